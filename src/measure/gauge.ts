@@ -180,7 +180,7 @@ export class AgeGauge {
     const { since, born } = this;
     if (now <= since) return;
     if (born === NEVER) this.weights.recordWeighted(0, now - since);
-    else this.weights.recordEvenly(since - born, now - born, now - since);
+    else this.weights.recordRise(since - born, now - born);
     this.since = now;
   }
 }

@@ -6,10 +6,17 @@
  */
 const SUB_BUCKETS = 128;
 const MOST_BUCKETS = 54 * SUB_BUCKETS; // whole numbers up to 2^53
+const MARGIN = 2 * SUB_BUCKETS;
 const BIAS = 1023 * SUB_BUCKETS;
 
 const double = new Float64Array(1);
 const words = new Uint32Array(double.buffer);
+
+/** The smallest value of each bucket. */
+const LOWER_BOUNDS = Float64Array.from({ length: MOST_BUCKETS + 1 }, (_, bucket) => {
+  words.set([0, (bucket + BIAS) << 13]);
+  return double[0]! - 1;
+});
 
 const EMPTY = new Float64Array(0);
 /** So many observations are kept as they came before they go into their buckets. */
@@ -49,16 +56,19 @@ export function usualQuantiles(
  * the processor's caches any more: so an observation is only noted, and counted with others.
  */
 export class Histogram {
+  /** Weight, sum and extremes of all but `atZero`. */
   private weight = 0;
   private total = 0;
-  /** Weight of the value 0 that is not counted yet: most quantities are there most of the time. */
-  private atZero = 0;
   private smallest = Number.POSITIVE_INFINITY;
-  private largest = Number.NEGATIVE_INFINITY;
-  /** By bucket, up to the highest that was asked for: most histograms are empty or nearly so. */
+  private largest = 0;
+  /** Weight of the value 0, and rises from it: most quantities are there most of the time. */
+  private atZero = 0;
+  private risesFromZero = 0;
+  /** Buckets are kept from this one on, as far as they are needed: values lie close as a rule. */
+  private firstBucket = 0;
   private counts = EMPTY;
-  /** Where weight per unit of value begins (positive) and ends, before it goes into `counts`. */
-  private densities: Float64Array | null = null;
+  /** Rises that begin in a bucket less those that end in it; those between have its whole width. */
+  private rises = EMPTY;
   private notes = EMPTY;
   private noted = 0;
 
@@ -71,7 +81,7 @@ export class Histogram {
   /** How many observations there are, or their total weight. */
   get count(): number {
     this.settle();
-    return this.weight;
+    return this.weight + this.atZero;
   }
 
   /** The sum of all observations times their weights; exact below 2^53. */
@@ -88,34 +98,22 @@ export class Histogram {
   }
 
   /**
-   * Weight spread evenly over all values from `from` to `to` (ends of an interval, so that it has
-   * width `to - from`): what a quantity contributes that rises steadily from one to the other.
+   * All values from `from` up to `to`, each with a weight of 1, so `to - from` in all: what an age
+   * contributes that rises from one to the other.
    */
-  recordEvenly(from: number, to: number, weight: number): void {
-    if (to <= from) {
-      this.recordWeighted(from, weight);
-      return;
-    }
-    const density = weight / (to - from);
-    const first = bucketOf(from);
-    const last = bucketOf(to);
-    if (last >= this.counts.length) this.grow(last);
-    if (first === last) this.counts[first]! += weight;
-    else {
-      this.counts[first]! += density * (lowerBound(first + 1) - from);
-      this.counts[last]! += density * (to - lowerBound(last));
-      this.densities ??= new Float64Array(this.counts.length);
-      this.densities[first + 1]! += density;
-      this.densities[last]! -= density;
-    }
-    this.weight += weight;
-    this.total += ((from + to) / 2) * weight;
+  recordRise(from: number, to: number): void {
+    if (from === 0) this.risesFromZero++;
+    else this.markRise(from, 1);
+    this.markRise(to, -1);
+    this.weight += to - from;
+    this.total += ((from + to) / 2) * (to - from);
     if (from < this.smallest) this.smallest = from;
     if (to > this.largest) this.largest = to;
   }
 
   get min(): number | null {
-    return this.count > 0 ? this.smallest : null;
+    if (this.count === 0) return null;
+    return this.atZero > 0 ? 0 : this.smallest;
   }
 
   get max(): number | null {
@@ -136,29 +134,40 @@ export class Histogram {
 
   /** The same for several shares, smallest first, in one go through the buckets. */
   quantiles(shares: readonly number[]): (number | null)[] {
-    if (this.count === 0) return shares.map(() => null);
-    this.fold();
-    const { counts, weight } = this;
-    let bucket = bucketOf(this.smallest);
-    let seen = counts[bucket]!;
-    return shares.map((p) => {
-      const rank = p * weight * (1 - 1e-12); // so that 0.07 of 100 is 7 and not 7.000000000000001
-      if (rank <= 0) return this.smallest;
-      if (p >= 1) return this.largest;
-      while (seen < rank && bucket < counts.length - 1) seen += counts[++bucket]!;
-      return seen < rank ? this.largest : this.within(middle(bucket));
-    });
+    const { count, min, largest, counts, rises, firstBucket, atZero, risesFromZero } = this;
+    if (min === null) return shares.map(() => null);
+    const within = (bucket: number) => Math.min(largest, Math.max(min, middle(bucket)));
+    const below = atZero + risesFromZero * LOWER_BOUNDS[firstBucket]!;
+    let seen = below;
+    let rising = risesFromZero;
+    let place = 0;
+    const values: number[] = [];
+    for (const p of shares) {
+      const rank = p * count * (1 - 1e-12); // so that 0.07 of 100 is 7 and not 7.000000000000001
+      for (; seen < rank && place < counts.length; place++) {
+        if (rises !== EMPTY) rising += rises[place]!;
+        seen += counts[place]! + rising * widthOf(firstBucket + place);
+      }
+      if (p >= 1 || seen < rank) values.push(largest);
+      else if (rank <= atZero) values.push(min);
+      else if (rank <= below) values.push(within(bucketOf((rank - atZero) / risesFromZero)));
+      else values.push(within(firstBucket + place - 1));
+    }
+    return values;
   }
 
   /** All observations of the other histogram are this one's too. */
   merge(other: Histogram): void {
     this.settle();
     other.settle();
-    other.fold();
-    if (other.counts.length > this.counts.length) this.grow(other.counts.length - 1);
-    for (let i = 0; i < other.counts.length; i++) this.counts[i]! += other.counts[i]!;
+    other.counts.forEach((count, i) => {
+      const rises = other.rises === EMPTY ? 0 : other.rises[i]!;
+      if (count !== 0 || rises !== 0) this.add(other.firstBucket + i, count, rises);
+    });
     this.weight += other.weight;
     this.total += other.total;
+    this.atZero += other.atZero;
+    this.risesFromZero += other.risesFromZero;
     if (other.smallest < this.smallest) this.smallest = other.smallest;
     if (other.largest > this.largest) this.largest = other.largest;
   }
@@ -166,10 +175,9 @@ export class Histogram {
   /** Forgets everything: called when the warm-up ends. */
   clear(): void {
     this.counts.fill(0);
-    this.densities = null;
-    this.weight = this.total = this.atZero = this.noted = 0;
+    this.rises.fill(0);
+    this.weight = this.total = this.atZero = this.risesFromZero = this.largest = this.noted = 0;
     this.smallest = Number.POSITIVE_INFINITY;
-    this.largest = Number.NEGATIVE_INFINITY;
   }
 
   /** The usual numbers, in another unit: `summary(1e-9)` turns nanoseconds into seconds. */
@@ -181,9 +189,8 @@ export class Histogram {
   }
 
   private tally(value: number, weight: number): void {
-    const bucket = bucketOf(value);
-    if (bucket >= this.counts.length) this.grow(bucket);
-    this.counts[bucket]! += weight;
+    const place = this.placeOf(bucketOf(value));
+    this.counts[place]! += weight;
     this.weight += weight;
     this.total += value * weight;
     if (value < this.smallest) this.smallest = value;
@@ -197,57 +204,43 @@ export class Histogram {
 
   /** Counts what has been put off. */
   private settle(): void {
-    const { notes, noted, atZero } = this;
-    if (atZero > 0) {
-      this.atZero = 0;
-      this.tally(0, atZero);
-    }
-    if (noted === 0) return;
+    const { notes, noted } = this;
     this.noted = 0;
-    this.weight += noted;
-    let { total, smallest, largest } = this;
-    for (let i = 0; i < noted; i++) {
-      const value = notes[i]!;
-      const bucket = bucketOf(value);
-      if (bucket >= this.counts.length) this.grow(bucket);
-      this.counts[bucket]!++;
-      total += value;
-      if (value < smallest) smallest = value;
-      if (value > largest) largest = value;
-    }
-    this.total = total;
-    this.smallest = smallest;
-    this.largest = largest;
+    for (let i = 0; i < noted; i++) this.recordWeighted(notes[i]!, 1);
   }
 
-  /** Makes room for a bucket and those of its power of two. */
-  private grow(bucket: number): void {
-    const length = Math.min(MOST_BUCKETS, bucket - (bucket % SUB_BUCKETS) + SUB_BUCKETS);
-    const counts = new Float64Array(length);
-    counts.set(this.counts);
-    this.counts = counts;
-    if (this.densities === null) return;
-    const densities = new Float64Array(length);
-    densities.set(this.densities);
-    this.densities = densities;
+  /** A rise begins (1) or ends (-1) at a value: of its bucket it has what lies above, or below. */
+  private markRise(value: number, sign: 1 | -1): void {
+    const bucket = bucketOf(value);
+    this.add(bucket, sign * (LOWER_BOUNDS[bucket]! - value), sign);
   }
 
-  /** Weight that lies evenly over whole buckets is given to them. */
-  private fold(): void {
-    const { densities } = this;
-    if (!densities) return;
-    let density = 0;
-    for (let bucket = 0; bucket < densities.length; bucket++) {
-      density += densities[bucket]!;
-      if (density !== 0) {
-        this.counts[bucket]! += density * (lowerBound(bucket + 1) - lowerBound(bucket));
-      }
-    }
-    this.densities = null;
+  private add(bucket: number, weight: number, rises: number): void {
+    const place = this.placeOf(bucket);
+    this.counts[place]! += weight;
+    if (rises === 0) return;
+    if (this.rises === EMPTY) this.rises = new Float64Array(this.counts.length);
+    this.rises[place]! += rises;
   }
 
-  private within(value: number): number {
-    return Math.min(this.largest, Math.max(this.smallest, value));
+  private placeOf(bucket: number): number {
+    if ((bucket - this.firstBucket) >>> 0 >= this.counts.length) this.widen(bucket);
+    return bucket - this.firstBucket;
+  }
+
+  /** Makes room for a bucket, and for values from a quarter of its own to four times them. */
+  private widen(bucket: number): void {
+    const kept = this.counts === EMPTY ? bucket : this.firstBucket;
+    const first = Math.max(0, Math.min(kept, bucket - MARGIN));
+    const end = Math.min(MOST_BUCKETS, Math.max(kept + this.counts.length, bucket + MARGIN));
+    const widened = (numbers: Float64Array) => {
+      const wider = new Float64Array(end - first);
+      wider.set(numbers, kept - first);
+      return wider;
+    };
+    this.firstBucket = first;
+    this.counts = widened(this.counts);
+    if (this.rises !== EMPTY) this.rises = widened(this.rises);
   }
 }
 
@@ -257,16 +250,13 @@ function bucketOf(value: number): number {
   return (words[1]! >>> 13) - BIAS;
 }
 
-/** The smallest value of a bucket. */
-function lowerBound(bucket: number): number {
-  words[0] = 0;
-  words[1] = ((bucket + BIAS) << 13) >>> 0;
-  return double[0]! - 1;
+function widthOf(bucket: number): number {
+  return LOWER_BOUNDS[bucket + 1]! - LOWER_BOUNDS[bucket]!;
 }
 
 /** The middle of the whole numbers of a bucket. */
 function middle(bucket: number): number {
-  const low = Math.ceil(lowerBound(bucket));
-  const high = Math.ceil(lowerBound(bucket + 1)) - 1;
+  const low = Math.ceil(LOWER_BOUNDS[bucket]!);
+  const high = Math.ceil(LOWER_BOUNDS[bucket + 1]!) - 1;
   return high > low ? low + Math.floor((high - low) / 2) : low;
 }

@@ -1,68 +1,72 @@
 import type { Nanoseconds } from '../kernel/time.ts';
-import type { Observer, Topic } from '../kernel/trace.ts';
-import type { Clock } from './gauge.ts';
+import type { Topic } from '../kernel/trace.ts';
 
-const ENTRIES = 32_768;
-/** What an entry has: which reader it is for, the instant, and the event's four fields. */
-const STRIDE = 6;
-
-/** Called with an entry's place in the journal. */
-type Reader = (entry: number) => void;
+/** So many events of one server are read in a row. */
+export const BATCH = 2048;
 
 /**
- * Events that are read later, many in a row, by meters that need nothing but them. What such a
- * meter keeps of sixteen standbys is more than the processor's caches hold beside the model, and
- * each event would fetch its part anew; a line in a journal is written where the last one was.
- *
- * Readers hear all in its order, and look up what they need: numbers as large as instants are
- * objects where they are handed on, and these are many.
+ * Events of one server, oldest first: at every `stride`th place from `first` up to `end` stands an
+ * instant, and behind it the fields that follow the server's number. They are written over once
+ * they have been read.
  */
-export class Journal implements Clock {
-  private readonly clock: Clock;
+export interface Entries {
+  readonly numbers: Float64Array;
+  readonly first: number;
+  readonly end: number;
+  readonly stride: number;
+}
+
+type Reader = (server: number, entries: Entries) => void;
+
+/**
+ * Events of one kind, whose first field is a server, read later: server by server, many in a row.
+ * What a meter keeps of sixteen standbys is more than the processor's caches hold beside the model,
+ * and each event would fetch its part anew; a line in a journal is written where the last one was.
+ */
+export class Journal {
   private readonly readers: Reader[] = [];
-  private readonly entries = new Float64Array(STRIDE * ENTRIES);
-  private end = 0;
+  /** Numbers in an entry: two or four. */
+  private readonly width: number;
+  /** The first entry of each server, then the second of each: standbys keep step as a rule. */
+  private readonly numbers: Float64Array;
+  /** By server, where its next entry goes. */
+  private readonly ends: number[];
 
-  constructor(clock: Clock) {
-    this.clock = clock;
+  constructor(topic: Topic<number[]>, servers: number) {
+    const width = topic.fieldNames.length > 2 ? 4 : 2;
+    this.width = width;
+    this.numbers = new Float64Array(BATCH * servers * width);
+    this.ends = Array.from({ length: servers }, (_, server) => server * width);
+    topic.observe((at, server, b, c, d) => this.write(at, server, b, c, d));
   }
 
-  /** Up to when it has been read, after `read`. */
-  get now(): Nanoseconds {
-    return this.clock.now;
-  }
-
-  /** Has the reader hear of each event of a kind, some time after it. */
-  observe<Fields extends number[]>(topic: Topic<Fields>, reader: Reader): void {
-    const number = this.readers.push(reader) - 1;
-    const write = (at: Nanoseconds, a = 0, b = 0, c = 0, d = 0) => {
-      const { entries, end } = this;
-      entries[end] = number;
-      entries[end + 1] = at;
-      entries[end + 2] = a;
-      entries[end + 3] = b;
-      entries[end + 4] = c;
-      entries[end + 5] = d;
-      this.end = end + STRIDE;
-      if (this.end === entries.length) this.read();
-    };
-    topic.observe(write as Observer<number[]>);
-  }
-
-  /** When the event of an entry was. */
-  at(entry: number): Nanoseconds {
-    return this.entries[entry + 1]!;
-  }
-
-  /** One of its fields, from 0 on. */
-  field(entry: number, index: number): number {
-    return this.entries[entry + 2 + index]!;
+  /** Has the reader hear of each event, some time after it. */
+  observe(reader: Reader): this {
+    this.readers.push(reader);
+    return this;
   }
 
   /** Brings the readers up to date: before they report, and before they look at anything else. */
   read(): void {
-    const { entries, readers, end } = this;
-    this.end = 0;
-    for (let entry = 0; entry < end; entry += STRIDE) readers[entries[entry]!]!(entry);
+    const { numbers, ends, width } = this;
+    ends.forEach((end, server) => {
+      const entries = { numbers, first: server * width, end, stride: ends.length * width };
+      if (end === entries.first) return;
+      ends[server] = entries.first;
+      for (const reader of this.readers) reader(server, entries);
+    });
+  }
+
+  private write(at: Nanoseconds, server: number, b: number, c: number, d: number): void {
+    const { numbers, ends, width } = this;
+    const place = ends[server]!;
+    numbers[place] = at;
+    numbers[place + 1] = b;
+    if (width > 2) {
+      numbers[place + 2] = c;
+      numbers[place + 3] = d;
+    }
+    ends[server] = place + ends.length * width;
+    if (ends[server] >= numbers.length) this.read();
   }
 }

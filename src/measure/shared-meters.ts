@@ -1,3 +1,4 @@
+import type { Topic } from '../kernel/trace.ts';
 import { Failovers } from './failovers.ts';
 import { OperationHistory } from './history/history.ts';
 import { InFlight } from './in-flight.ts';
@@ -12,10 +13,9 @@ import type { Observed } from './observed.ts';
 export class SharedMeters {
   /** What sessions read and wrote; null where nobody has asked for it. */
   readonly history: OperationHistory | null;
-  /** For who can wait for its events. */
-  readonly journal: Journal;
   private readonly run: Observed;
   private readonly madeAt: number;
+  private readonly journals = new Map<Topic<number[]>, Journal>();
   private ofCommits: Ledger | null = null;
   private ofTransactions: InFlight | null = null;
   private ofLeaders: Failovers | null = null;
@@ -24,8 +24,15 @@ export class SharedMeters {
   constructor(run: Observed, history: OperationHistory | null = null) {
     this.run = run;
     this.history = history;
-    this.journal = new Journal(run.clock);
     this.madeAt = run.clock.now;
+  }
+
+  /** Events of servers, for who can wait for them. */
+  journalOf(topic: Topic<number[]>): Journal {
+    const journal =
+      this.journals.get(topic) ?? this.inTime(() => new Journal(topic, this.run.instances.length));
+    this.journals.set(topic, journal);
+    return journal;
   }
 
   get ledger(): Ledger {

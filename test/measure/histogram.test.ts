@@ -87,7 +87,7 @@ describe('Histogram', () => {
         fc.constantFrom(0.01, 0.1, 0.5, 0.9, 0.99),
         (from, width, p) => {
           const histogram = new Histogram();
-          histogram.recordEvenly(from, from + width, width);
+          histogram.recordRise(from, from + width);
           const truth = from + p * width;
           expect(Math.abs(histogram.quantile(p)! - truth)).toBeLessThanOrEqual(truth / 128 + 1);
           expect(histogram.mean).toBeCloseTo(from + width / 2, 3);
@@ -99,7 +99,7 @@ describe('Histogram', () => {
 
   it('has nulls and no numbers without observations, also after it was cleared', () => {
     const cleared = filled([1, 2, 3]);
-    cleared.recordEvenly(0, 1e6, 5);
+    cleared.recordRise(0, 1e6);
     cleared.clear();
     for (const histogram of [new Histogram(), cleared]) {
       const { count, ...statistics } = histogram.summary();

@@ -1,30 +1,30 @@
-import { describe, expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { Trace } from '../../src/kernel/index.ts';
-import { Journal } from '../../src/measure/journal.ts';
+import { BATCH, Journal } from '../../src/measure/journal.ts';
 
-describe('Journal', () => {
-  it('tells its readers of every event, in order, whether it was full or is asked', () => {
+test.each([[['server', 'lsn']], [['server', 'write', 'flush', 'replay']]])(
+  'a journal of %j tells each event of each server once and in order, full or asked',
+  (fields) => {
     const clock = { now: 0 };
-    const trace = new Trace(clock);
-    const journal = new Journal(clock);
-    const sent = trace.topic<[standby: number, lsn: number]>('sent', ['standby', 'lsn']);
-    const flushed = trace.topic<[server: number, lsn: number]>('flushed', ['server', 'lsn']);
-    const direct: number[][] = [];
-    const read: number[][] = [];
-    for (const [kind, topic] of [sent, flushed].entries()) {
-      topic.observe((at, server, lsn) => direct.push([kind, at, server, lsn]));
-      journal.observe(topic, (entry) => {
-        read.push([kind, journal.at(entry), journal.field(entry, 0), journal.field(entry, 1)]);
-      });
+    const topic = new Trace(clock).topic<number[]>('event', fields);
+    const direct: number[][] = [[], [], [], []];
+    const read: number[][] = [[], [], [], []];
+    topic.observe((at, server, ...rest) => {
+      direct[server]!.push(at, ...rest.slice(0, fields.length - 1));
+    });
+    const journal = new Journal(topic, 4).observe((server, { numbers, first, end, stride }) => {
+      for (let i = first; i < end; i += stride) {
+        read[server]!.push(...numbers.subarray(i, i + fields.length));
+      }
+    });
+    for (let i = 0; i < 5 * BATCH; i++) {
+      clock.now = 1e12 + i;
+      topic.emit([3, 0, 3, 2][i % 4]!, 8 * clock.now, i, -i - 1);
     }
-    for (clock.now = 1e12; clock.now < 1e12 + 40_000; clock.now++) {
-      (clock.now % 3 === 0 ? flushed : sent).emit(clock.now % 5, clock.now * 8);
-    }
-    expect(read.length).toBeGreaterThan(0);
-    expect(read.length).toBeLessThan(direct.length);
+    expect(read[0]!.length).toBeGreaterThan(0);
+    expect(read[0]!.length).toBeLessThan(direct[0]!.length);
+    journal.read();
     journal.read();
     expect(read).toEqual(direct);
-    journal.read();
-    expect(read.length).toBe(direct.length);
-  });
-});
+  },
+);

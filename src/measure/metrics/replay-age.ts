@@ -4,8 +4,9 @@ import type { Lsn } from '../../postgres/lsn.ts';
 import type { Meter, MetricDefinition, MetricFamily, MetricSheet } from '../family.ts';
 import { AgeGauge } from '../gauge.ts';
 import { Histogram } from '../histogram.ts';
-import type { Journal } from '../journal.ts';
+import type { Entries, Journal } from '../journal.ts';
 import type { Observed } from '../observed.ts';
+import type { SharedMeters } from '../shared-meters.ts';
 import { TimedPositions } from './timed-positions.ts';
 
 const NAME = 'servers.<server>.replication.last_xact_replay_age';
@@ -78,14 +79,16 @@ class ReplayAgeMeter implements Meter {
   private readonly leads: boolean[];
   private readonly wasStandby: boolean[];
 
-  constructor(run: Observed, journal: Journal) {
+  constructor(run: Observed, shared: SharedMeters) {
     this.run = run;
-    this.journal = journal;
-    const { instances, clusterOf } = run;
+    const { instances, clusterOf, postgres, clock } = run;
+    this.journal = shared.journalOf(postgres.replayed).observe((standby, replays) => {
+      this.replayed(standby, replays);
+    });
     this.clusters = Array.from({ length: Math.max(0, ...clusterOf) + 1 }, () => {
       return new Commits(instances.length);
     });
-    this.ages = instances.map(() => new AgeGauge(journal));
+    this.ages = instances.map(() => new AgeGauge(clock));
     this.delays = instances.map(() => new Histogram());
     this.leads = instances.map(({ server }) => server.state === 'primary');
     this.wasStandby = this.leads.map((leads) => !leads);
@@ -119,25 +122,21 @@ class ReplayAgeMeter implements Meter {
   }
 
   private observe({ postgres, clusterOf }: Observed): void {
-    const { journal } = this;
-    const server = (entry: number) => journal.field(entry, 0);
-    journal.observe(postgres.state, (entry) => {
-      this.changed(server(entry), journal.field(entry, 1) === PRIMARY, journal.at(entry));
+    postgres.state.observe((at, server, state) => {
+      this.journal.read();
+      this.changed(server, state === PRIMARY, at);
     });
-    journal.observe(postgres.committed, (entry) => {
-      const commits = this.clusterOf(server(entry));
-      if (server(entry) !== commits.leader) return;
-      commits.add(journal.field(entry, 2), journal.at(entry));
+    postgres.committed.observe((at, server, _, lsn) => {
+      const commits = this.clusterOf(server);
+      if (server === commits.leader) commits.add(lsn, at);
     });
-    journal.observe(postgres.promoted, (entry) => {
-      const leader = server(entry);
-      this.clusterOf(leader).fork(leader, journal.field(entry, 2));
+    postgres.promoted.observe((at, leader, _, lsn) => {
+      this.journal.read();
+      this.clusterOf(leader).fork(leader, lsn);
       clusterOf.forEach((of, other) => {
-        if (of !== clusterOf[leader] || other === leader) return;
-        this.changed(other, false, journal.at(entry));
+        if (of === clusterOf[leader] && other !== leader) this.changed(other, false, at);
       });
     });
-    journal.observe(postgres.replayed, (entry) => this.replayed(server(entry), entry));
   }
 
   /** A former primary comes back as a standby, and replays from where the others are. */
@@ -154,23 +153,26 @@ class ReplayAgeMeter implements Meter {
     commits.follow(server, commits.log.end);
   }
 
-  private replayed(standby: number, entry: number): void {
-    const at = this.journal.at(entry);
-    const lsn = this.journal.field(entry, 1);
+  /** It has replayed up to these positions. The log has commits from after that, too. */
+  private replayed(standby: number, { numbers, first, end, stride }: Entries): void {
     const { log, next } = this.clusterOf(standby);
-    const before = next[standby]!;
-    let first = before;
-    while (first < log.end && log.lsnOf(first) <= lsn) {
-      this.delays[standby]!.record(at - log.atOf(first++));
+    const delays = this.delays[standby]!;
+    const age = this.ages[standby]!;
+    let commit = next[standby]!;
+    for (let i = first; i < end; i += stride) {
+      const at = numbers[i]!;
+      const before = commit;
+      while (commit < log.end && log.lsnOf(commit) <= numbers[i + 1]! && log.atOf(commit) <= at) {
+        delays.recordWeighted(at - log.atOf(commit++), 1);
+      }
+      if (commit > before) age.bornAt(log.atOf(commit - 1), at);
     }
-    if (first === before) return;
-    this.ages[standby]!.bornAt(log.atOf(first - 1), at);
-    next[standby] = first;
+    next[standby] = commit;
   }
 }
 
 /** How old standbys seem by the timestamp of what they have replayed last. */
 export const replayAgeFamily: MetricFamily = {
   metrics: DEFINITIONS,
-  measure: (run, { journal }) => new ReplayAgeMeter(run, journal),
+  measure: (run, shared) => new ReplayAgeMeter(run, shared),
 };

@@ -3,13 +3,19 @@ import type { Lsn } from '../../postgres/lsn.ts';
 
 /** Positions of WAL with their instants, oldest first: a primary's flushes, or its commits. */
 export class TimedPositions {
-  private lsn: Float64Array = new Float64Array(1024);
-  private at: Float64Array = new Float64Array(1024);
+  private lsn: Float64Array;
+  private at: Float64Array;
   /** The numbers of the oldest kept and of the next one; a place is its number modulo the size. */
   first = 0;
   end = 0;
   /** The position before the oldest kept. */
   private firstLsn: Lsn = 0;
+
+  /** With room for so many at first: a power of two. */
+  constructor(room = 1024) {
+    this.lsn = new Float64Array(room);
+    this.at = new Float64Array(room);
+  }
 
   /** Another one would take more memory, unless some are forgotten. */
   get isFull(): boolean {

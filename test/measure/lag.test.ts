@@ -1,0 +1,59 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { Lag } from '../../src/measure/metrics/lag.ts';
+import { TimedPositions } from '../../src/measure/metrics/timed-positions.ts';
+
+/** After a pause the primary flushes so much more, or the standby gets up to so much further. */
+const step = fc.record({
+  pause: fc.nat(40),
+  kind: fc.constantFrom('flush', 'arrival'),
+  bytes: fc.integer({ min: 1, max: 50 }),
+  isRead: fc.boolean(),
+});
+
+const mean = (values: number[]) => values.reduce((sum, value) => sum + value, 0) / values.length;
+const p90 = (values: number[]) =>
+  values.toSorted((a, b) => a - b)[Math.ceil((9 * values.length) / 10) - 1]!;
+
+test('a lag that is read in batches is what one sees who looks in each nanosecond', () => {
+  const property = fc.property(fc.array(step, { minLength: 20, maxLength: 80 }), (steps) => {
+    const clock = { now: 0 };
+    const flushes = new TimedPositions(2);
+    const lag = new Lag(flushes, clock, 0);
+    const unread: number[] = [];
+    const read = () => {
+      const numbers = Float64Array.from(unread.splice(0));
+      lag.arrive({ numbers, first: 0, end: numbers.length, stride: 2 });
+      lag.settle();
+      flushes.forgetBefore(lag.next);
+    };
+    const all = [{ lsn: 0, at: 0 }];
+    const [ages, sizes]: [number[], number[]] = [[], []];
+    let position = 0;
+    for (const { pause, kind, bytes, isRead } of steps) {
+      const flushed = all.at(-1)!.lsn;
+      const oldest = all.find(({ lsn }) => lsn > position);
+      for (const end = clock.now + pause; clock.now < end; clock.now++) {
+        ages.push(oldest ? clock.now + 0.5 - oldest.at : 0);
+        sizes.push(flushed - position);
+      }
+      if (kind === 'flush') {
+        all.push({ lsn: flushed + bytes, at: clock.now });
+        flushes.push(flushed + bytes, clock.now);
+      } else {
+        position = Math.min(flushed, position + bytes);
+        unread.push(clock.now, position);
+      }
+      if (isRead) read();
+    }
+    fc.pre(clock.now > 0);
+    read();
+    const [seconds, bytes] = [lag.inSeconds(), lag.inBytes()];
+    expect(seconds.mean! * 1e9).toBeCloseTo(mean(ages), 6);
+    expect(Math.abs(seconds.p90! * 1e9 - p90(ages))).toBeLessThanOrEqual(1 + p90(ages) / 128);
+    expect(bytes.mean).toBeCloseTo(mean(sizes), 6);
+    expect(Math.abs(bytes.p90! - p90(sizes))).toBeLessThanOrEqual(p90(sizes) / 128);
+    expect(bytes.end).toBe(all.at(-1)!.lsn - position);
+  });
+  fc.assert(property, { seed: 1, numRuns: 300 });
+});
