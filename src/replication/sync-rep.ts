@@ -38,22 +38,53 @@ export function releasedPositions(
   names: StandbyNames,
   standbys: readonly Candidate[],
   replied?: Candidate,
+  priority = prioritiesBy(names),
 ): Positions | null {
-  const candidates = standbys
-    .map((standby) => ({ standby, priority: priorityOf(names, standby.applicationName) }))
-    .filter(({ standby, priority }) => priority > 0 && standby.streaming && standby.flush > 0);
+  const candidates = standbys.filter(
+    (each) => each.streaming && each.flush > 0 && priority(each) > 0,
+  );
   if (candidates.length < names.count) return null;
-  if (names.method === 'first') {
-    candidates.sort((a, b) => a.priority - b.priority);
+  if (names.method === 'first' && candidates.length > names.count) {
+    candidates.sort((a, b) => priority(a) - priority(b));
     candidates.length = names.count;
   }
-  if (replied && !candidates.some(({ standby }) => standby === replied)) return null;
-  const nthLargest = (positions: Lsn[]) => positions.sort((a, b) => b - a)[names.count - 1]!;
+  if (replied && !candidates.includes(replied)) return null;
   return {
-    write: nthLargest(candidates.map(({ standby }) => standby.write)),
-    flush: nthLargest(candidates.map(({ standby }) => standby.flush)),
-    apply: nthLargest(candidates.map(({ standby }) => standby.apply)),
+    write: nthLargest(
+      names.count,
+      candidates.map(({ write }) => write),
+    ),
+    flush: nthLargest(
+      names.count,
+      candidates.map(({ flush }) => flush),
+    ),
+    apply: nthLargest(
+      names.count,
+      candidates.map(({ apply }) => apply),
+    ),
   };
+}
+
+/** A standby's priority is looked up once for each setting, as in SyncRepInitConfig. */
+function prioritiesBy(names: StandbyNames): (standby: Candidate) => number {
+  const known = new Map<string, number>();
+  return ({ applicationName: name }) => {
+    if (!known.has(name)) known.set(name, priorityOf(names, name));
+    return known.get(name)!;
+  };
+}
+
+/** Brings the n largest to the front, one after the other: n is small, and each reply asks. */
+function nthLargest(n: number, positions: Lsn[]): Lsn {
+  for (let front = 0; front < n; front++) {
+    for (let i = front + 1; i < positions.length; i++) {
+      const position = positions[i]!;
+      if (position <= positions[front]!) continue;
+      positions[i] = positions[front]!;
+      positions[front] = position;
+    }
+  }
+  return positions[n - 1]!;
 }
 
 /** The three queues of one primary. */
@@ -69,6 +100,7 @@ export class SyncRep implements SynchronousReplication {
   waitingSince: Nanoseconds | null = null;
   /** Since when the setting has been what it is. */
   configuredAt: Nanoseconds = 0;
+  private priority: (standby: Candidate) => number = () => 0;
   private write: Watermark;
   private flush: Watermark;
   private apply: Watermark;
@@ -105,7 +137,10 @@ export class SyncRep implements SynchronousReplication {
     this.setting = setting;
     this.names = parsed.value;
     this.configuredAt = this.sim.now;
-    if (parsed.value) return;
+    if (parsed.value) {
+      this.priority = prioritiesBy(parsed.value);
+      return;
+    }
     for (const queue of [this.write, this.flush, this.apply]) queue.abandon();
     this.goneOn(0);
   }
@@ -143,7 +178,7 @@ export class SyncRep implements SynchronousReplication {
   release(replied: Candidate): number {
     this.instead?.release();
     if (!this.names) return 0;
-    const released = releasedPositions(this.names, this.standbys(), replied);
+    const released = releasedPositions(this.names, this.standbys(), replied, this.priority);
     if (!released) return 0;
     const before = this.waiters;
     this.write.advance(released.write);
