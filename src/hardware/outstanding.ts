@@ -6,8 +6,8 @@ import type { Nanoseconds } from '../kernel/index.ts';
  * when the oldest is, so that a request costs a constant time.
  */
 export class Outstanding {
-  private ends = new Float64Array(16);
-  private services = new Float64Array(16);
+  private ends = new Float64Array(8);
+  private services = new Float64Array(8);
   private first = 0;
   private length = 0;
 

@@ -2,7 +2,7 @@ import { lengthened } from './lengthened.ts';
 
 /** A first-in-first-out queue of small integers that grows by doubling. */
 export class Ring {
-  private items = new Int32Array(64);
+  private items = new Int32Array(16); // up to 64 bytes lie beside their owner in V8's heap
   private head = 0;
   private tail = 0;
 

@@ -77,6 +77,18 @@ export class PageTable {
     }
   }
 
+  /** How many pages are in, of each file that has any. */
+  pagesByFile(): Map<number, number> {
+    const files = this.scattered.pagesByFile();
+    this.lists.forEach((group, number) => {
+      if (group === NO_LISTS) return;
+      group.forEach((list, file) => {
+        if (list.length > 0) files.set(number * GROUP + file, list[0]!);
+      });
+    });
+    return files;
+  }
+
   private listOf(file: number): Int32Array {
     const group = this.lists[(file / GROUP) | 0];
     return group === undefined ? NO_LIST : group[file % GROUP]!;

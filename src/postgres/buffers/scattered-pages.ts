@@ -81,6 +81,19 @@ export class ScatteredPages {
     this.close(at / SLOT);
   }
 
+  /** How many pages are in, of each file that has any. */
+  pagesByFile(): Map<number, number> {
+    const { slots } = this;
+    const files = new Map<number, number>();
+    for (let at = 0; at < slots.length; at += SLOT) {
+      if (slots[at] === EMPTY) continue;
+      let pages = files.get(slots[at]! - 1) ?? 0;
+      for (let i = at + NUMBERS; i < at + SLOT; i++) if (slots[i] !== 0) pages++;
+      files.set(slots[at]! - 1, pages);
+    }
+    return files;
+  }
+
   /** Where the slot of a key begins, or the one in which it would be entered. */
   private placeOf(file: number, group: number): number {
     const { slots, mask, last } = this;

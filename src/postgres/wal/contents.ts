@@ -148,8 +148,13 @@ function countOf(first: Piece | null, upTo: Lsn): number {
     piece = piece.next;
   }
   if (piece === null) return count;
-  let low = 0;
+  let low = piece.length;
   let high = piece.length;
+  // From the end in growing steps: a standby that keeps up asks for nearly all.
+  for (let step = 1; low > 0 && piece.lsns[low - 1]! > upTo; step *= 4) {
+    high = low - 1;
+    low = Math.max(0, low - step);
+  }
   while (low < high) {
     const middle = (low + high) >> 1;
     if (piece.lsns[middle]! <= upTo) low = middle + 1;

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { pageOf } from '../../../src/postgres/buffers/page.ts';
+import { fileOf, pageOf } from '../../../src/postgres/buffers/page.ts';
 import { PageTable } from '../../../src/postgres/buffers/page-table.ts';
 
 /** Blocks near the beginning of their file and far behind it, in files of several servers. */
@@ -30,6 +30,9 @@ describe('where pages are', () => {
           expect(table.find(at)).toBe(map.get(at) ?? -1);
         });
         for (const { page: at } of steps) expect(table.find(at)).toBe(map.get(at) ?? -1);
+        const files = new Map<number, number>();
+        for (const at of map.keys()) files.set(fileOf(at), (files.get(fileOf(at)) ?? 0) + 1);
+        expect(table.pagesByFile()).toEqual(files);
       }),
       { numRuns: 500 },
     );
