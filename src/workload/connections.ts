@@ -14,7 +14,7 @@ import { statement } from './script.ts';
 
 interface Connection {
   readonly options: ConnectionOptions;
-  /** Attempts in vain so far. */
+  /** Attempts in vain so far, and connections that broke. */
   failed: number;
   endpoint: Endpoint<WireMessage> | null;
   serving: Serving | null;
@@ -106,7 +106,7 @@ export class Connections {
         this.replayed = message.replayed ?? this.replayed;
         return WELL;
       }
-      if (message?.type !== 'error' || message.fatal) this.hangUp();
+      if (message?.type !== 'error' || message.fatal) this.lose();
       return message?.type === 'error' ? message.sqlstate : `08006 ${ending}`;
     }
     return this.losePatience();
@@ -115,7 +115,7 @@ export class Connections {
   private losePatience(): string | null {
     const { sim, network } = this.context;
     if (sim.now >= this.hangsUpAt) {
-      this.hangUp();
+      this.lose();
       return '08006 timed out';
     }
     if (sim.now >= this.cancelsAt) {
@@ -123,6 +123,11 @@ export class Connections {
       sim.spawn(cancel(network, this.options.host, this.used.serving!));
     }
     return null;
+  }
+
+  private lose(): void {
+    this.used.failed++;
+    this.hangUp();
   }
 
   /** A server that is not in use has ended its connection. */
@@ -150,7 +155,7 @@ export class Connections {
   }
 }
 
-/** All hosts, or the one whose turn it is: after a break the same again. */
+/** All hosts, or the one whose turn it is: the next one after each failure. */
 function nextOptions(connection: Connection): ConnectionOptions {
   const { options } = connection;
   if (!options.oneHostPerAttempt) return options;

@@ -196,3 +196,25 @@ test('a program that goes through its hosts by itself tries one at each attempt'
   expect(first!.at).toBeGreaterThan(100 * MILLISECOND); // two standbys later
   expect(first!.at).toBeLessThan(150 * MILLISECOND);
 });
+
+test('when its connection breaks it goes on with the next host, as the client of V11 did', () => {
+  const world = new World({ servers: [{ name: 'pg1' }, { name: 'pg2', of: 'pg1' }] });
+  const log = outcomes(world);
+  clients(world, {
+    connection: {
+      targets: [world.target('pg1'), world.target('pg2')],
+      targetSessionAttrs: 'any',
+      loadBalanceHosts: false,
+      oneHostPerAttempt: true,
+      connectTimeout: 0,
+      socket: LINUX_SOCKET,
+    },
+    think: constant(MILLISECOND),
+    reconnect: constant(SECOND),
+  });
+  world.sim.run(SECOND);
+  world.server('pg1').crash();
+  world.sim.run(2.5 * SECOND); // time for one attempt
+  expect(log.at(-1)?.what).toBe('acknowledged');
+  expect(log.at(-1)!.at).toBeGreaterThan(2 * SECOND);
+});
