@@ -46,7 +46,8 @@ export function calibrate(data: CalibrationData): Calibration {
   const disk = diskLaws(data);
   const processor = processorCosts(data);
   const client = clientCost(data);
-  const derived = [...server.derived, ...client.derived, ...processor.derived, ...disk.derived];
+  const agents = agentFactor(data);
+  const derived = [...[server, client, processor, disk].flatMap((each) => each.derived), agents];
   const readCosts = disk.diskRead === null ? {} : { disk_read: us(disk.diskRead) };
   return {
     profile: {
@@ -54,6 +55,7 @@ export function calibrate(data: CalibrationData): Calibration {
       costs: { ...server.costs, ...readCosts },
       disk: disk.disk,
       processor: processor.processor,
+      agent_factor: agents.value,
     },
     clientMessage: client.message,
     flushInKernel: server.inKernel,
@@ -223,6 +225,18 @@ function clientCost(data: CalibrationData) {
   );
   const how = 'C2b same core, asynchronous: least squares over four workloads';
   return { message, derived: [value('client, per statement', message, how)] };
+}
+
+/** A backend's time for a prepared SELECT, as in C2b, where Patroni's times hold as they stand. */
+const SELECT_BESIDE_AGENTS_MICROSECONDS = 23;
+
+function agentFactor(data: CalibrationData): Derived {
+  return {
+    name: 'agent_factor',
+    value: pinned(data, 'select-only', 'server_cpu_us_per_txn') / SELECT_BESIDE_AGENTS_MICROSECONDS,
+    unit: 'times the defaults',
+    how: 'Patroni and etcd were measured on another server, and are scaled by a SELECT (C2b)',
+  };
 }
 
 /** A connection's CPU time, shared between its steps as the defaults are. */

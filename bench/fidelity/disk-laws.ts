@@ -30,14 +30,16 @@ export function meansOf(data: CalibrationData, name: string): number[] {
 export function diskLaws(data: CalibrationData) {
   const fsync = fsyncLaw(data);
   const read = readLaw(data);
-  const stream = streamRate(data, read.wholeMicroseconds);
+  const stream = streamRate(data, 'seqread_1M_odirect', read.wholeMicroseconds);
+  const written = streamRate(data, 'seqwrite_1M_odirect', read.wholeMicroseconds);
   return {
     diskRead: read.cpu,
     disk: {
       fsync: { samples: fsync.samples.map(us) },
       flush_share: FLUSH_SHARE,
       ...read.disk,
-      ...(stream === null ? {} : { stream: `${Math.round(stream / 1024 / 1024)}MB/s` }),
+      ...(stream === null ? {} : { stream }),
+      ...(written === null ? {} : { write_stream: written }),
     },
     derived: [
       ...fsync.derived,
@@ -132,12 +134,12 @@ function readCpu(data: CalibrationData): number | null {
   return each <= LONGEST_READ_CPU ? amongOthers(data, each, (threads / cores - 1) * each) : null;
 }
 
-/** Bytes a second of a read of 1 MiB beyond its first 8 KiB. */
-function streamRate(data: CalibrationData, readMicroseconds: number): number | null {
-  const rates = testsOf(data, 'seqread_1M_odirect').flatMap(({ MB_per_s }) =>
+/** How fast a request of 1 MiB streams beyond its first 8 KiB, which take as long as a read. */
+function streamRate(data: CalibrationData, test: string, readMicroseconds: number): string | null {
+  const rates = testsOf(data, test).flatMap(({ MB_per_s }) =>
     MB_per_s === undefined ? [] : [MB_per_s * 1e6],
   );
   if (rates.length === 0) return null;
   const seconds = 1_048_576 / mean(rates) - readMicroseconds / 1e6;
-  return seconds > 0 ? (1_048_576 - 8192) / seconds : null;
+  return seconds > 0 ? `${Math.round((1 - 8192 / 1_048_576) / seconds)}MB/s` : null;
 }

@@ -51,8 +51,9 @@ export interface DiskSpec {
   readonly flushShare?: number;
   /** Requests worked on at a time. */
   readonly queueDepth: number;
-  /** How fast one request streams what it has beyond the first 8 KiB. */
+  /** How fast one request streams what it has beyond the first 8 KiB; a write, if that differs. */
   readonly streamBytesPerSecond: number;
+  readonly writeStreamBytesPerSecond?: number | undefined;
   /** An operation of up to this size counts as one. */
   readonly mergeBytes: number;
   readonly sizeBytes: number;
@@ -134,7 +135,6 @@ export class Disk {
   private readonly random: Random;
   private readonly laws: Record<DiskRequest, Distribution>;
   private readonly ceilings: readonly Ceiling[];
-  private readonly streamInterval: number; // nanoseconds a byte
   private device: Station;
   private readonly flushes = new CacheFlushes();
   private readonly promises = new Outstanding();
@@ -157,7 +157,6 @@ export class Disk {
     const share = spec.burstBalance ?? 1;
     this.ceilings = spec.limits.map((limit) => new Ceiling(limit, sim.now, share));
     this.ceilingsNow = this.ceilings;
-    this.streamInterval = SECOND / spec.streamBytesPerSecond;
     this.device = new Station(sim, spec.queueDepth);
     this.outstandingUntil = sim.now;
   }
@@ -182,7 +181,9 @@ export class Disk {
     const now = this.sim.now;
     this.count(request, bytes);
     const admitted = this.admit(bytes, now);
-    const streamed = bytes > PAGE_BYTES ? (bytes - PAGE_BYTES) * this.streamInterval : 0;
+    const { streamBytesPerSecond: reading, writeStreamBytesPerSecond: writing } = this.spec;
+    const rate = request === 'read' ? reading : (writing ?? reading);
+    const streamed = bytes > PAGE_BYTES ? (bytes - PAGE_BYTES) * (SECOND / rate) : 0;
     const service = Math.round(
       this.degradations.length === 0
         ? this.laws[request].draw(this.random) + streamed

@@ -58,6 +58,8 @@ export interface HostOptions extends Place {
   readonly slice?: Nanoseconds;
   /** What changing from one process to another costs; nothing if not given. */
   readonly switching?: SwitchCosts;
+  /** CPU times of agents and their stores, as a multiple of the usual ones; 1 if not given. */
+  readonly agentFactor?: number;
 }
 
 export class Host {
@@ -72,6 +74,7 @@ export class Host {
   readonly nicBitsPerSecond: number;
   readonly nicBurstBitsPerSecond: number;
   readonly loopbackDelay: Nanoseconds;
+  readonly agentFactor: number;
   readonly cpu: Cores;
   readonly disk: Disk;
   readonly clock: WallClock;
@@ -108,6 +111,7 @@ export class Host {
     this.nicBitsPerSecond = given.nicBitsPerSecond;
     this.nicBurstBitsPerSecond = given.nicBurstBitsPerSecond ?? given.nicBitsPerSecond;
     this.loopbackDelay = given.loopbackDelay ?? LOOPBACK_DELAY;
+    this.agentFactor = given.agentFactor ?? 1;
     this.disk = given.disk;
     this.clock = shared?.clock ?? new WallClock(sim);
     this.memory = shared?.memory ?? memoryOf(options as HostOptions);

@@ -70,8 +70,6 @@ export interface CostProfile {
   readonly replayNewPage: Nanoseconds;
   /** Redo after a crash, whose shared memory is new: no page of it has been touched yet. */
   readonly redoPerByte: number;
-  /** WAL of one byte beyond what statements include: bulk loads, images, index builds. */
-  readonly walPerByte: number;
   /** A full-page image: finding its hole, its checksum and its copy. */
   readonly fullPageImage: Nanoseconds;
   /** Finding and pinning a cached page beyond what statements include: scans. */
@@ -134,7 +132,6 @@ export const DEFAULT_COSTS: CostProfile = {
   walPageWrite: 1 * MICROSECOND, // pg_test_fsync: 1 us for a write of 8 kB
   ...REPLICATION,
   redoPerByte: 6.1, // 96 MB took 0.59 s on one core (PostgreSQL 15, image-rich WAL)
-  walPerByte: 1,
   fullPageImage: 12 * MICROSECOND, // after a checkpoint 10 us more for 0.72 images (PostgreSQL 15)
   pageHit: 100,
   pageRead: 1.5 * MICROSECOND, // pread of 8 kB from the cache: 1.47 us in the mean

@@ -7,6 +7,8 @@ export interface Profile {
   readonly costs: CostProfile;
   /** One way between two processes of the machine, beside what they compute; null: the usual. */
   readonly loopbackDelay: Nanoseconds | null;
+  /** CPU times of Patroni and etcd, as a multiple of the usual ones. */
+  readonly agentFactor: number;
   readonly processor: ProcessorProfile;
 }
 

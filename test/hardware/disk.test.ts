@@ -83,6 +83,14 @@ describe('one request', () => {
     expect(device.submit('read', 8192 + 1_000_000)).toBe(2 * MS);
   });
 
+  it('streams writes at a rate of their own, if they have one', () => {
+    const beyond = (request: 'read' | 'write' | 'fsync') => {
+      const spec = { streamBytesPerSecond: 1e9, writeStreamBytesPerSecond: 2e9 };
+      return disk(spec).submit(request, 8192 + 2_000_000) - disk(spec).submit(request, 8192);
+    };
+    expect([beyond('read'), beyond('write'), beyond('fsync')]).toEqual([2 * MS, MS, MS]);
+  });
+
   it('is drawn from the law that is given: median and p99', () => {
     const law = { kind: 'log-normal', median: 0.7 * MS, p99: 1.8 * MS } as const;
     const device = disk({ read: law, queueDepth: 1_000_000 });

@@ -79,11 +79,11 @@ describe('hardware.X.profile', () => {
     expect(problems('{profile: {costs: {redo_per_byte: -1}}}')[0]).toContain('negative');
   });
 
-  test('what the model does not use yet is said', () => {
-    const loaded = load('{profile: {costs: {page_hit: 1us}}}');
-    expect(loaded.ok && loaded.warnings.map(({ what, why }) => `${what}: ${why}`)).toContain(
-      'hardware.m.profile.costs.page_hit: is not used by the model yet',
+  test('costs of pages are taken without a warning', () => {
+    const loaded = load(
+      '{profile: {costs: {page_hit: 1us, page_read: 2us, full_page_image: 3us}}}',
     );
+    expect(loaded.ok && loaded.warnings).toEqual([]);
   });
 });
 

@@ -66,7 +66,7 @@ export const v11b: Experiment = {
   ],
   ablatedEvery: 0,
   points: (folder, calibration) =>
-    pointsOf(folder, 'V11b', calibration, (runs) => [
+    pointsOf(folder, 'V11b', withUsualAgents(calibration), (runs) => [
       ...gathered(runs.filter(isFailover), nameOf, FAILOVER),
       ...gathered(
         runs.filter((run) => !isFailover(run)),
@@ -76,6 +76,11 @@ export const v11b: Experiment = {
       ...gathered(runs.filter(isCutOff), cutOffOf, CUT_OFF),
     ]),
 };
+
+/** V11b's machine is not that of the calibration, but the one on which Patroni was measured. */
+function withUsualAgents(calibration: Calibration): Calibration {
+  return { ...calibration, profile: { ...calibration.profile, agent_factor: 1 } };
+}
 
 /** Measured in the same way, and compared by the same figures. */
 interface Group {
@@ -111,7 +116,7 @@ function pointsOf(
       measured: predict.measured(runs),
       scenario: scenarioOf(first, box, settings),
       needs: [],
-      seeds: isFailover(first) ? SEEDS : SEEDS / 3,
+      seeds: SEEDS,
       predict: (metrics) => predict.predicted(first, metrics),
       ...(isRanged ? { ranged: ['outage_s', 'new_leader_s', 'old_writes_s'] } : {}),
     };

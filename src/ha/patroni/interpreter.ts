@@ -4,8 +4,9 @@
  * first write after it, where a step is a matter of milliseconds.
  *
  * Measured with 3.0.2 on an AMD EPYC of 2.6 GHz: 5 to 7 ms a cycle with one or two requests to the
- * store, and the others each by itself. Left out: faster and slower processors, whose times are the
- * same; a thread that has its turn is not interrupted after 5 ms.
+ * store, and the others each by itself. Together they make a switchover as long as it was where a
+ * prepared SELECT took a backend 23 us (`test/ha/patroni/switchover-time.test.ts`); a profile's
+ * `agent_factor` scales them. Left out: a thread that has its turn is not interrupted after 5 ms.
  */
 import type { Host } from '../../hardware/host.ts';
 import { MICROSECOND, type Simulation, Station } from '../../kernel/index.ts';
@@ -39,12 +40,13 @@ export class Interpreter {
 
   /** `yield python.does('answer')`: the running process goes on when that is done. */
   does(work: keyof typeof WORK): undefined {
-    const turnOver = this.lock.occupy(WORK[work]);
-    this.sim.holdUntil(Math.max(turnOver, this.host.cpu.visit(WORK[work])));
+    const time = Math.round(WORK[work] * this.host.agentFactor);
+    const turnOver = this.lock.occupy(time);
+    this.sim.holdUntil(Math.max(turnOver, this.host.cpu.visit(time)));
   }
 
   /** `yield python.runs(2)`: so many programs one after the other, beside its own threads. */
   runs(programs: number): undefined {
-    this.sim.holdUntil(this.host.cpu.visit(programs * PROGRAM));
+    this.sim.holdUntil(this.host.cpu.visit(Math.round(programs * PROGRAM * this.host.agentFactor)));
   }
 }

@@ -157,7 +157,10 @@ export class StoreNode implements StoreServer {
 
   private *parsing(ref: ClientRef, request: Request): Process {
     const more = request.type === 'range' ? 0 : WRITE_WORK;
-    yield this.host.cpu.serve(REQUEST_WORK + more, this.group);
+    yield this.host.cpu.serve(
+      Math.round((REQUEST_WORK + more) * this.host.agentFactor),
+      this.group,
+    );
     this.member.submit(ref, request);
   }
 

@@ -13,6 +13,7 @@ export interface DiskOptions extends DiskLaws {
   /** Requests worked on at a time, and how fast one of them streams; the kind's if not given. */
   readonly queueDepth?: number | undefined;
   readonly streamBytesPerSecond?: number | undefined;
+  readonly writeStreamBytesPerSecond?: number | undefined;
   /** What of an fsync is the flush of the drive's cache; 0 if not given: not known, or none. */
   readonly flushShare?: number | undefined;
   /** Share of the burst credits at the start; 1 if not given. */
@@ -43,6 +44,7 @@ export function diskSpec(
     flushShare: options.flushShare ?? 0,
     queueDepth: options.queueDepth ?? kind.queueDepth,
     streamBytesPerSecond: options.streamBytesPerSecond ?? kind.streamBytesPerSecond,
+    writeStreamBytesPerSecond: options.writeStreamBytesPerSecond,
     mergeBytes: kind.mergeBytes,
     sizeBytes: options.sizeBytes ?? kind.defaultSizeBytes,
     limits: link ? [...volume, ...linkLimits(link)] : volume,

@@ -95,6 +95,7 @@ function host(sim: Simulation, scenario: Scenario, name: string, index: number):
     nicBitsPerSecond: spec.machine.networkBitsPerSecond,
     nicBurstBitsPerSecond: spec.machine.networkBurstBitsPerSecond,
     ...(profile.loopbackDelay === null ? {} : { loopbackDelay: profile.loopbackDelay }),
+    agentFactor: profile.agentFactor,
     switching: switchingOf(profile.processor),
   });
 }

@@ -20,21 +20,18 @@ export interface Measured {
   readonly disk: DiskOptions;
 }
 
-/** What of a profile no part of the model uses yet. */
-const UNUSED = ['costs.wal_per_byte', 'costs.full_page_image', 'costs.page_hit', 'costs.page_read'];
-
 export function resolveProfile(
   context: Context,
   path: Path,
   written: string | ProfileFile | undefined,
 ): Measured {
   const given = (typeof written === 'string' ? fromFile(context, path, written) : written) ?? {};
-  if (typeof written === 'object') warnOfUnused(context, path, given);
   const { disk = {}, processor = {} } = given;
   return {
     profile: {
       costs: costsOf(given.costs ?? {}),
       loopbackDelay: given.loopback ?? null,
+      agentFactor: given.agent_factor ?? 1,
       processor: {
         contextSwitch: processor.context_switch ?? null,
         cacheRefill: processor.cache_refill ?? null,
@@ -53,6 +50,7 @@ export function resolveProfile(
       flushShare: disk.flush_share,
       queueDepth: disk.queue_depth,
       streamBytesPerSecond: disk.stream,
+      writeStreamBytesPerSecond: disk.write_stream,
     },
   };
 }
@@ -84,15 +82,6 @@ function fromFile(context: Context, path: Path, file: string): ProfileFile | nul
     say(`${file}:${line}: ${what}${finding.why}`, finding.nearest);
   }
   return null;
-}
-
-function warnOfUnused(context: Context, path: Path, given: ProfileFile): void {
-  for (const name of UNUSED) {
-    const [section, key] = name.split('.') as ['costs' | 'processor', string];
-    const values = given[section] as Readonly<Record<string, unknown>> | undefined;
-    if (values?.[key] === undefined) continue;
-    context.findings.warning([...path, section, key], 'is not used by the model yet');
-  }
 }
 
 function costsOf(given: CostsFile): CostProfile {
@@ -134,7 +123,6 @@ function costsOf(given: CostsFile): CostProfile {
     replayPerByte: given.replay_per_byte ?? usual.replayPerByte,
     replayNewPage: given.replay_new_page ?? usual.replayNewPage,
     redoPerByte: given.redo_per_byte ?? usual.redoPerByte,
-    walPerByte: given.wal_per_byte ?? usual.walPerByte,
     fullPageImage: given.full_page_image ?? usual.fullPageImage,
     pageHit: given.page_hit ?? usual.pageHit,
     pageRead: given.page_read ?? usual.pageRead,

@@ -51,7 +51,6 @@ const costs = section('costs', {
   replay_per_byte: notNegative.optional().describe('nanoseconds'),
   replay_new_page: duration.optional(),
   redo_per_byte: notNegative.optional().describe('nanoseconds, after a crash'),
-  wal_per_byte: notNegative.optional().describe('nanoseconds'),
   full_page_image: duration.optional(),
   page_hit: duration.optional(),
   page_read: duration.optional(),
@@ -73,6 +72,7 @@ export const profile = section('a profile', {
       .optional()
       .describe("of an fsync, the flush of the drive's cache: one at a time"),
     stream: throughput.optional(),
+    write_stream: throughput.optional().describe('of a large write; `stream` if not given'),
   }).optional(),
   loopback: duration.optional().describe('one way between two processes of the machine'),
   processor: section('processor', {
@@ -86,4 +86,7 @@ export const profile = section('a profile', {
     interruption: duration.optional(),
   }).optional(),
   costs: costs.optional(),
+  agent_factor: notNegative
+    .optional()
+    .describe('CPU times of Patroni and etcd; 1 where a prepared SELECT takes a backend 23 us'),
 }).describe('what was measured of a machine, or the file in which it stands');
