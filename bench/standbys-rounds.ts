@@ -1,22 +1,30 @@
 /**
  * The worker behind `bench/standbys.ts`: a primary under a load of writes with one standby and with
- * sixteen, by the package's own files: the world alone, the world with somebody who measures lags
- * and losses, and the whole run. They take turns, so that a slow minute hits all alike, and what
- * counts is the processor's time: others who use the machine take less of that.
+ * sixteen, by the package's own files.
+ *
+ * Whole runs take turns, round by round. Lags and losses are a few per cent, to be told on machines
+ * whose speed changes by a third from one second to the next: so the world alone and the world with
+ * those meters are under way together, in turns of a sixtieth of their way, from the building of
+ * the world to the last metric. Of each turn the median of the rounds counts.
  */
+import { performance } from 'node:perf_hooks';
 import { parentPort } from 'node:worker_threads';
 import type { Run } from '../src/scenario/index.ts';
 import { built } from './built.ts';
+import { median } from './timing.ts';
 
-const ROUNDS = 5;
+/** Rounds in which the compiler is at work, and those that count. */
+const WARMING_ROUNDS = 3;
+const ROUNDS = 21;
+const TURNS = 60;
 
-/** The processor's seconds in the fastest round. */
 export interface StandbyRounds {
   readonly standbys: number;
   readonly transactions: number;
-  readonly bare: number;
-  readonly withLags: number;
-  readonly whole: number;
+  /** The machine's seconds for a run with all metrics and laws, round by round. */
+  readonly whole: readonly number[];
+  /** The machine's seconds that lags and losses add to the world alone. */
+  readonly ofLags: number;
 }
 
 type Scenarios = typeof import('../src/scenario/index.ts');
@@ -24,6 +32,7 @@ const { buildWorld }: typeof import('../src/scenario/build/world.ts') =
   await built('scenario/build/world.js');
 const { simulate }: typeof import('../src/scenario/simulate.ts') =
   await built('scenario/simulate.js');
+const { MetricSheet }: typeof import('../src/measure/family.ts') = await built('measure/family.js');
 const { loadScenario }: Scenarios = await built('scenario/index.js');
 const { SharedMeters }: typeof import('../src/measure/shared-meters.ts') = await built(
   'measure/shared-meters.js',
@@ -55,52 +64,68 @@ workload:
   return loaded.runs[0]!;
 }
 
-/** Plays the world alone; `measures`: somebody keeps account of lags and losses. */
-function playWorld({ scenario }: Run, measures: boolean): number {
+/** The world, turn by turn; `measures`: somebody keeps account of lags and losses. */
+function* turnsOf({ scenario }: Run, measures: boolean) {
   const { sim, observed } = buildWorld(scenario, scenario.seed);
-  if (measures) {
-    const shared = new SharedMeters(observed, null);
-    if (shared.ledger === null) throw new Error('there is no ledger');
-    for (const family of [replicationFamily, replayAgeFamily]) family.measure(observed, shared);
+  const shared = new SharedMeters(observed, null);
+  const ledger = measures ? shared.ledger : null;
+  const families = measures ? [replicationFamily, replayAgeFamily] : [];
+  const meters = families.map((family) => family.measure(observed, shared));
+  for (let turn = 1; turn <= TURNS; turn++) {
+    sim.run((scenario.duration / TURNS) * turn);
+    if (sim.now === scenario.warmup) for (const meter of meters) meter.restart();
+    yield;
   }
-  sim.run(scenario.duration);
-  return observed.workload.acknowledged.count;
+  const sheet = new MetricSheet(sim.now - scenario.warmup);
+  for (const meter of meters) meter.report(sheet);
+  return ledger?.report;
 }
 
-function seconds(play: () => void): number {
-  const from = process.cpuUsage();
+function seconds(play: () => unknown): number {
+  const started = performance.now();
   play();
-  const { user, system } = process.cpuUsage(from);
-  return (user + system) / 1e6;
+  return (performance.now() - started) / 1000;
+}
+
+/** What the meters add to each turn. The two alternate, so that both find caches equally cold. */
+function addedByLags(run: Run, round: number): number[] {
+  const isFirst = round % 2 === 0;
+  const [first, second] = [turnsOf(run, isFirst), turnsOf(run, !isFirst)];
+  return Array.from({ length: TURNS + 1 }, () => {
+    const difference = seconds(() => first.next()) - seconds(() => second.next());
+    return isFirst ? difference : -difference;
+  });
+}
+
+/** By run, what a task gave in each round that counts. */
+function inRounds<T>(runs: readonly Run[], task: (run: Run, round: number) => T): T[][] {
+  const length = WARMING_ROUNDS + ROUNDS;
+  const all = Array.from({ length }, (_, round) => runs.map((run) => task(run, round)));
+  return runs.map((_, run) => all.slice(WARMING_ROUNDS).map((round) => round[run]!));
+}
+
+function transactionsOf(run: Run): number {
+  const result = simulate(run);
+  if ('refused' in result) throw new Error('the scenario is refused');
+  return result.cost.transactions;
 }
 
 function rounds(): StandbyRounds[] {
-  const kinds = [1, 16].map((standbys) => ({ standbys, run: runWith(standbys) }));
-  const results = kinds.map(({ standbys, run }) => ({
-    standbys,
-    transactions: playWorld(run, false),
-    bare: Number.POSITIVE_INFINITY,
-    withLags: Number.POSITIVE_INFINITY,
-    whole: Number.POSITIVE_INFINITY,
+  const counts = [1, 16];
+  const runs = counts.map(runWith);
+  const timed = inRounds(runs, (run, round) => ({
+    whole: seconds(() => simulate(run)),
+    added: addedByLags(run, round),
   }));
-  for (let round = 0; round < ROUNDS; round++) {
-    kinds.forEach(({ run }, i) => {
-      const result = results[i]!;
-      result.bare = Math.min(
-        result.bare,
-        seconds(() => playWorld(run, false)),
-      );
-      result.withLags = Math.min(
-        result.withLags,
-        seconds(() => playWorld(run, true)),
-      );
-      result.whole = Math.min(
-        result.whole,
-        seconds(() => simulate(run)),
-      );
-    });
-  }
-  return results;
+  return timed.map((own, run) => {
+    const ofTurns = own[0]!.added.map((_, turn) => median(own.map(({ added }) => added[turn]!)));
+    return {
+      standbys: counts[run]!,
+      transactions: transactionsOf(runs[run]!),
+      whole: own.map(({ whole }) => whole),
+      ofLags: ofTurns.reduce((sum, each) => sum + each, 0),
+    };
+  });
 }
 
 parentPort?.postMessage(rounds());

@@ -6,38 +6,35 @@ import { once } from 'node:events';
 import { startThread } from '../src/cli/threads.ts';
 import type { StandbyRounds } from './standbys-rounds.ts';
 import type { Row } from './table.ts';
+import { median } from './timing.ts';
 
 const TARGET_RATIO = 4;
-const TARGET_SHARE = 0.05;
+const TARGET_PERCENT = 5;
 
 export async function standbys(): Promise<Row[]> {
   const worker = startThread(new URL('./standbys-rounds.ts', import.meta.url));
   const [[one, sixteen]]: [readonly StandbyRounds[]] = (await once(worker, 'message')) as never;
   await worker.terminate();
+  const ratio = median(sixteen!.whole.map((seconds, round) => seconds / one!.whole[round]!));
   return [
-    { what: 'a write with 1 standby, metrics and laws on', ...costOf(one!, one!.whole) },
-    {
-      what: `with 16 (${verdict(sixteen!.whole / one!.whole, TARGET_RATIO)} the target of 4 times)`,
-      ...costOf(sixteen!, sixteen!.whole),
-      to: costOf(one!, one!.whole).nanoseconds,
-    },
+    { what: 'a write with 1 standby, metrics and laws on', ...costOf(one!) },
+    { what: `with 16: ${judged(ratio, TARGET_RATIO, ' times')}`, ...costOf(sixteen!) },
     ...[one!, sixteen!].map(ofLags),
   ];
 }
 
 function ofLags(rounds: StandbyRounds): Row {
-  const { standbys, bare, withLags, whole } = rounds;
-  const share = Math.max(0, withLags - bare) / whole;
-  const percent = (100 * share).toFixed(1);
-  const what = `lags and losses with ${standbys}: ${percent}% of a run`;
-  const judged = `${what} (${verdict(share, TARGET_SHARE)} the target of 5%)`;
-  return { what: judged, ...costOf(rounds, whole * share) };
+  const { standbys, whole } = rounds;
+  const percent = (100 * rounds.ofLags) / median(whole);
+  const what = `lags and losses with ${standbys}: ${judged(percent, TARGET_PERCENT, '%')}`;
+  return { what, ...costOf(rounds, percent / 100) };
 }
 
-function verdict(value: number, target: number): string {
-  return value <= target ? 'within' : 'ABOVE';
+function judged(value: number, target: number, unit: string): string {
+  const verdict = value <= target ? 'within' : 'ABOVE';
+  return `${value.toFixed(2)}${unit} (${verdict} the target of ${target}${unit})`;
 }
 
-function costOf({ transactions }: StandbyRounds, seconds: number) {
-  return { nanoseconds: (seconds * 1e9) / transactions, per: 'transaction' };
+function costOf({ whole, transactions }: StandbyRounds, share = 1) {
+  return { nanoseconds: (share * median(whole) * 1e9) / transactions, per: 'transaction' };
 }
