@@ -52,11 +52,11 @@ export interface Relation {
 }
 
 /** The fate of one transaction's commit, filled in by the server: the simulator's own knowledge. */
-export interface CommitRecord {
-  branch: Branch | null;
-  lsn: Lsn;
+export class CommitRecord {
+  branch: Branch | null = null;
+  lsn: Lsn = 0;
   /** The wait for synchronous standbys ended without them: committed here, perhaps nowhere else. */
-  unreplicated: boolean;
+  unreplicated = false;
 }
 
 /** Keys of several rows: from one to another, both included, one by one, or of no number yet. */

@@ -1,11 +1,11 @@
 import type { Nanoseconds, Random } from '../kernel/index.ts';
-import type {
+import {
   CommitRecord,
-  Relation,
-  Statement,
-  StatementDetails,
-  StatementUsage,
-  Verb,
+  type Relation,
+  type Statement,
+  type StatementDetails,
+  type StatementUsage,
+  type Verb,
 } from '../postgres/statement.ts';
 
 /** A kind of transaction that clients run. */
@@ -56,5 +56,5 @@ export function statement(
 }
 
 export function commitRecord(): CommitRecord {
-  return { branch: null, lsn: 0, unreplicated: false };
+  return new CommitRecord();
 }

@@ -3,7 +3,7 @@
  * all versions (test/postgres/heap/versions.test.ts).
  */
 
-import type { RegisteredBlock, WalRecord } from '../heap/wal-record.ts';
+import { RegisteredBlock, type WalRecord } from '../heap/wal-record.ts';
 import { PAGE_OVERHEAD_BYTES } from './btree-layout.ts';
 
 const XL_BTREE_INSERT = 2;
@@ -25,9 +25,7 @@ export interface IndexPage {
 }
 
 function block(page: IndexPage, dataBytes: number, neverImaged = false): RegisteredBlock {
-  const pageBytes = PAGE_OVERHEAD_BYTES + page.usedBytes;
-  const { relation } = page;
-  return { relation, fork: 'main', block: page.block, dataBytes, pageBytes, neverImaged };
+  return new RegisteredBlock(page, dataBytes, PAGE_OVERHEAD_BYTES + page.usedBytes, neverImaged);
 }
 
 export function leafInsertRecord(page: IndexPage, tupleBytes: number): WalRecord {

@@ -83,7 +83,7 @@ export class DeadVersions {
     let before = -1;
     let first = head;
     let left = limit;
-    removed.fill(0);
+    for (let kind = 0; kind < removed.length; kind++) removed[kind] = 0; // `fill` calls C++
     this.newestRemovedXid = 0;
     for (let at = head; at >= 0 && left > 0; ) {
       const following = next[at]!;

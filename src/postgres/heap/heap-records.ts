@@ -7,7 +7,7 @@
  */
 
 import { align, TUPLE_HEADER_BYTES } from './page-layout.ts';
-import type { RegisteredBlock, WalRecord } from './wal-record.ts';
+import { RegisteredBlock, type WalRecord } from './wal-record.ts';
 
 /** xl_heap_header: the part of a tuple's header that cannot be derived. */
 const HEADER_IN_RECORD = 5;
@@ -35,15 +35,7 @@ export interface PageImage {
 }
 
 function block(page: PageImage, dataBytes: number): RegisteredBlock {
-  const { relation, pageBytes, isNew } = page;
-  return {
-    relation,
-    fork: 'main',
-    block: page.block,
-    dataBytes,
-    pageBytes,
-    neverImaged: isNew,
-  };
+  return new RegisteredBlock(page, dataBytes, page.pageBytes, page.isNew);
 }
 
 function tupleInRecord(tupleBytes: number): number {
@@ -190,15 +182,9 @@ export function visibleRecord(
   snapshotConflictHorizon = 0,
 ): WalRecord {
   const { relation } = page;
-  const map: RegisteredBlock = {
-    relation,
-    fork: 'visibility map',
-    block: mapBlock,
-    dataBytes: 0,
-    pageBytes: align(8192),
-    neverImaged: false,
-  };
-  const heap = { ...block(page, 0), neverImaged: !hasChecksums };
+  const ofMap = { relation, block: mapBlock };
+  const map = new RegisteredBlock(ofMap, 0, align(8192), false, 'visibility map');
+  const heap = new RegisteredBlock(page, 0, page.pageBytes, !hasChecksums);
   const blocks = [map, heap];
   return { kind: 'Heap2/VISIBLE', mainBytes: XL_HEAP_VISIBLE, blocks, snapshotConflictHorizon };
 }

@@ -14,7 +14,7 @@ import { confirmRecord } from './heap-records.ts';
 import type { InsertTarget } from './insert-page.ts';
 import type { Passed } from './stale-versions.ts';
 import type { TableOptions } from './table-options.ts';
-import type { RegisteredBlock, WalRecord } from './wal-record.ts';
+import { RegisteredBlock, type WalRecord } from './wal-record.ts';
 
 /** A page that an operation reads: relation and block as one number. */
 export type TablePage = number;
@@ -211,10 +211,9 @@ export class Table {
 
   /** What is logged of a heap page on which a reader sets hint bits (XLOG_FPI_FOR_HINT). */
   hintRecord(page: TablePage): WalRecord {
-    const { relation, block, pageBytes } = this.heap.image(page % BLOCKS, false);
-    const sizes = { dataBytes: 0, pageBytes, neverImaged: false };
-    const kind = 'XLOG/FPI_FOR_HINT';
-    return { kind, mainBytes: 0, blocks: [{ relation, fork: 'main', block, ...sizes }] };
+    const image = this.heap.image(page % BLOCKS, false);
+    const blocks = [new RegisteredBlock(image, 0, image.pageBytes)];
+    return { kind: 'XLOG/FPI_FOR_HINT', mainBytes: 0, blocks };
   }
 
   /** The tuple that was inserted last on a heap page stays. */

@@ -78,8 +78,7 @@ export class StaleVersions {
     let before = -1;
     let entries = 0;
     let versions = 0;
-    seen.clear();
-    seen.add(home);
+    if (seen.size > 0) seen.clear();
     for (let at = head; at >= 0; ) {
       const following = this.next[at]!;
       const xid = this.xids[at]!;
@@ -87,7 +86,7 @@ export class StaleVersions {
       if (xid >= goneBelow) {
         entries++;
         versions += this.chains[at]!;
-        if (!seen.has(block)) {
+        if (block !== home && !seen.has(block)) {
           seen.add(block);
           visited.push(block);
         }

@@ -11,7 +11,8 @@ import type { Lsn } from '../lsn.ts';
 
 export type Fork = 'main' | 'visibility map';
 
-export interface RegisteredBlock {
+/** A page that a record is about (XLogRegisterBuffer). A class for speed: see `src/README.md`. */
+export class RegisteredBlock {
   readonly relation: number;
   readonly fork: Fork;
   readonly block: number;
@@ -21,6 +22,21 @@ export interface RegisteredBlock {
   readonly pageBytes: number;
   /** The record makes the page anew, or forbids an image: it never gets one. */
   readonly neverImaged: boolean;
+
+  constructor(
+    page: { readonly relation: number; readonly block: number },
+    dataBytes: number,
+    pageBytes: number,
+    neverImaged = false,
+    fork: Fork = 'main',
+  ) {
+    this.relation = page.relation;
+    this.fork = fork;
+    this.block = page.block;
+    this.dataBytes = dataBytes;
+    this.pageBytes = pageBytes;
+    this.neverImaged = neverImaged;
+  }
 }
 
 export interface WalRecord {

@@ -10,7 +10,7 @@
  * Left out: buffers for these pages, their growth, and their vacuum; few partitions share more of
  * their pages (10 of them needed two thirds of the images of 50).
  */
-import type { RegisteredBlock, WalRecord } from '../heap/wal-record.ts';
+import { RegisteredBlock, type WalRecord } from '../heap/wal-record.ts';
 import type { Lsn } from '../lsn.ts';
 import type { Wal } from '../wal/wal.ts';
 import type { PartitionCommand, PartitionCommandKind } from './command.ts';
@@ -135,7 +135,6 @@ function blocksAt(places: readonly number[], table: number): number[] {
 }
 
 function recordOn(block: number, dataBytes: number, pageBytes = PAGE_BYTES): WalRecord {
-  const page = { block, dataBytes, pageBytes, neverImaged: false };
-  const blocks = [{ relation: CATALOG, fork: 'main', ...page } as const];
+  const blocks = [new RegisteredBlock({ relation: CATALOG, block }, dataBytes, pageBytes)];
   return { kind: 'Heap/catalogs', mainBytes: 0, blocks };
 }

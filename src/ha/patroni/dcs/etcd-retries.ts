@@ -156,7 +156,7 @@ function attempting(request: ClientRequest): ClientRequest {
     connectTimeout: Math.min(connectTimeout(perNode), perNode),
     timeout: perNode,
   };
-  return { ...request, attempts: request.attempts + 1, action };
+  return Object.assign({}, request, { attempts: request.attempts + 1, action });
 }
 
 /** Sleeps if what is left after that gives a node a second, else gives up. */

@@ -108,7 +108,7 @@ export class SessionDcs implements Dcs {
     const mine = view?.members.get(this.name);
     const current = mine && mine.session === String(this.session.id);
     if (current && value === this.publishedMember) return true;
-    const options = { ...this.lease, retrying: false };
+    const options = { retrying: false, ...this.lease };
     if ((yield* this.keys.put(MEMBERS + this.name, value, options)) !== true) return false;
     this.publishedMember = value;
     return true;
