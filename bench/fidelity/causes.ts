@@ -21,11 +21,11 @@ export const CAUSES: readonly Cause[] = [
     experiments: ['V11'],
     text:
       'Nor is the range of switchovers one: two of 1.30 s lay below it, and three things were ' +
-      'looked into. The measured outages are 26 or 29 ticks where the successor is the next host ' +
-      'of the list and 27 where it is the last, so after a break the client went on with the next ' +
-      'host; the simulated one had asked the same again. The disk writes faster than it reads ' +
-      '(C1), which shortens a promotion by 5 ms. And Patroni’s times, which fit 20 switchovers on ' +
-      'a slower machine, are scaled by a SELECT. No value is taken from V11.',
+      'looked into. The measured outages are 26 or 29 ticks where the successor is the next ' +
+      'host of the list and 27 where it is the last, so after a break the client went on with ' +
+      'the next host; the simulated one had asked the same again. The disk writes faster than ' +
+      'it reads (C1), which shortens a promotion by 5 ms. And Patroni’s times, which fit 20 ' +
+      'switchovers on a slower machine, are scaled by a SELECT. No value is taken from V11.',
   },
   {
     experiments: ['V11b'],
@@ -134,11 +134,11 @@ export const CAUSES: readonly Cause[] = [
       'clients, that of simple-update 2.4 to 2.8 times. The model’s cores serve in the order ' +
       'of arrival, so its tails are those of flushes and of interruptions; missing is whom a ' +
       'scheduler that is fair by time prefers, and that some backends share a core with ' +
-      'pgbench’s thread and others do not. A trial outside the model with Linux’s rules (EEVDF on a ' +
-      'queue for each core, affine wake-ups, balancing) had the medians of simple-update with 4 ' +
-      'to 16 clients within 3%, and still only a fifth to two thirds of most tails. Autogroups ' +
-      'are not the cause: on another machine the tails were as long ' +
-      'with all processes in one group.',
+      'pgbench’s thread and others do not. A trial outside the model with Linux’s rules (EEVDF ' +
+      'on a queue for each core, affine wake-ups, balancing) had the medians of simple-update ' +
+      'with 4 to 16 clients within 3%, and still only a fifth to two thirds of most tails. ' +
+      'Autogroups are not the cause: on another machine the tails were as long with all ' +
+      'processes in one group.',
   },
   {
     experiments: ['V2'],
