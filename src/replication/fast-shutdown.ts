@@ -24,7 +24,7 @@ export function* shutDown(instance: Instance): Process {
   if (wasPrimary) {
     const end = server.wal.insertLsn;
     instance.shutdownLsn = end;
-    while (instance.senders.some(({ flush }) => flush < end)) yield changed.wait(sim.now + POLL);
+    while (instance.senders.some(({ flush }) => flush < end)) yield changed.wait();
   }
   instance.stopReceiver();
   yield* instance.received.flush();

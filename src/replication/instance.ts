@@ -44,7 +44,7 @@ export class Instance {
   readonly replay: Replay;
   readonly source: WalSource;
   readonly received: ReceivedWal;
-  /** Fired after each change of the server's state. */
+  /** Fired after each change of the server's state, and of what a shutdown waits for. */
   readonly changed: Signal;
   senders: (WalSender | LogicalWalSender)[] = [];
   receiver: WalReceiver | null = null;
@@ -253,6 +253,7 @@ export class Instance {
         server,
         replied: (by) => {
           this.logical?.standbyReplied();
+          if (this.shutdownLsn !== null) this.changed.fire();
           return this.syncRep.release(by);
         },
         senderEnded: (s) => this.senderEnded(s),
