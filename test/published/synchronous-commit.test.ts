@@ -91,7 +91,8 @@ describe('P3.1: the round trip is the least that a synchronous commit takes', ()
 /**
  * Published is the time from a message's writing to its reading: 8.76 ms, and 8.89 with the
  * standby. 0.13 ms are less than the way to any other zone and back, which a commit cannot be
- * spared; the source does not tell what hides it. Missed: here the writer waits for the way.
+ * spared; the two runs differ in wal_sync_method and wal_compression as well, and the writes of the
+ * second were the faster ones. Missed: here nothing else differs, and the writer waits for the way.
  */
 describe('P3.3: a synchronous standby in another zone, at a given rate', () => {
   const queue = (names: string) =>
