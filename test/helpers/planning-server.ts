@@ -1,14 +1,15 @@
-import { afterAll, beforeAll } from 'vitest';
+import { beforeAll } from 'vitest';
 import { type PlanningServer, startPglite } from '../../src/cli/plans/pglite.ts';
 
-/** A PGlite for all tests of a file; the function returned gives it to them. */
+let server: PlanningServer;
+
+/**
+ * A PGlite for the tests of a file; the function returned gives it to them. Its start takes seconds
+ * and every question is rolled back, so all files of a process ask the same one.
+ */
 export function planningServer(): () => PlanningServer {
-  let server: PlanningServer;
   beforeAll(async () => {
-    server = await startPglite();
+    server ??= await startPglite();
   }, 120_000);
-  afterAll(async () => {
-    await server.close();
-  });
   return () => server;
 }

@@ -3,6 +3,9 @@ import { Random } from '../../src/kernel/random.ts';
 import { loadScenario } from '../../src/scenario/index.ts';
 import { examples, strays } from './support.ts';
 
+// The parser of YAML asks the environment at each token whether to log it: a copy answers faster.
+process.env = { ...process.env };
+
 const FRAGMENTS = [
   ...['null', '[]', '{}', '-1', '1e400', '.nan', '~', '"', '{', '[', '&a ', '*a', '!!int ', '\n'],
   ...['\0', ' ', ':', '-', '|', '>', 'on', 'pg1', 'zone', '99999999999999999999', '%', '# ', '~a'],
