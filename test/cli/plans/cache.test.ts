@@ -13,23 +13,19 @@ import {
   readPlans,
   SHIPPED,
 } from '../../../src/cli/plans/cache.ts';
-import { type PlanningServer, startPglite } from '../../../src/cli/plans/pglite.ts';
 import type { PlanSources } from '../../../src/cli/plans/plans.ts';
 import { formatProblem, loadScenario } from '../../../src/scenario/index.ts';
 import type { PlanRequest } from '../../../src/workload/planner/request.ts';
+import { planningServer } from '../../helpers/planning-server.ts';
 import { PGHERD } from '../../helpers/program.ts';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 let folder = '';
-let server: PlanningServer;
-beforeAll(async () => {
+const server = planningServer();
+beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'pgherd-plans-'));
-  server = await startPglite();
-}, 120_000);
-afterAll(async () => {
-  rmSync(folder, { recursive: true });
-  await server.close();
 });
+afterAll(() => rmSync(folder, { recursive: true }));
 
 const TEXT = `
 network: {zones: {a: us-east-1}}
@@ -54,7 +50,7 @@ function counted(): PlanSources & { starts: number } {
     keep: folder,
     async start() {
       this.starts++;
-      return { ...server, close: async () => {} };
+      return { ...server(), close: async () => {} };
     },
   };
 }
@@ -104,7 +100,7 @@ describe('plans that were made before', () => {
     };
     const file = join(ROOT, 'scenarios/server/index-cliff.yaml');
     loadScenario(readFileSync(file, 'utf8'), { file, plans });
-    const planned = await ask(server, asked[0]!);
+    const planned = await ask(server(), asked[0]!);
     expect(planned.ok && JSON.parse(JSON.stringify(planned.answer))).toEqual(
       readPlans([SHIPPED], planKey(asked[0]!)),
     );
