@@ -3,6 +3,8 @@ import { type Nanoseconds, NEVER } from './time.ts';
 
 const BUCKETS_PER_LEVEL = 256;
 const LEVELS = 7; // 7 bytes hold every whole number that a double holds exactly, below 2^53
+const BUCKETS = LEVELS * BUCKETS_PER_LEVEL;
+const WORDS = BUCKETS / 32;
 const NONE = -1;
 /** The last instant that the clock can show. */
 const LAST: Nanoseconds = Number.MAX_SAFE_INTEGER;
@@ -25,21 +27,20 @@ export class Agenda {
   now: Nanoseconds = 0;
   size = 0;
 
-  private instant = new Float64Array(0);
-  private next = new Int32Array(0);
-  private previous = new Int32Array(0);
-  private bucketOf = new Int32Array(0);
-  private readonly head = new Int32Array(LEVELS * BUCKETS_PER_LEVEL).fill(NONE);
-  private readonly tail = new Int32Array(LEVELS * BUCKETS_PER_LEVEL).fill(NONE);
-  /** Which buckets hold something: one bit each, in words of 32, eight words a level ... */
-  private readonly occupied = new Int32Array((LEVELS * BUCKETS_PER_LEVEL) / 32);
-  /** ... which of a level's words are not zero, and which levels have any. */
-  private readonly occupiedWords = new Int32Array(LEVELS);
-  private occupiedLevels = 0;
+  /** By process. */
+  private instants = new Float64Array(0);
+  /**
+   * Each bucket is a ring of nodes: its own, and those of its processes, which are numbered behind
+   * all buckets. At twice a node's number is the next one, and behind that the previous one.
+   */
+  private links = new Int32Array(2 * BUCKETS);
+  /** A bit for each bucket that holds something; behind them one for each word that is not 0. */
+  private readonly occupied = new Int32Array(WORDS + 2);
   private nowLow = 0;
   private nowHigh = 0;
 
   constructor(capacity = 1024) {
+    for (let i = 0; i < 2 * BUCKETS; i++) this.links[i] = i >> 1;
     this.makeRoom(capacity);
   }
 
@@ -49,152 +50,117 @@ export class Agenda {
    * Throws a RangeError otherwise: the order of all that follows would be wrong without a sign.
    */
   enter(instant: Nanoseconds, process: number): void {
-    if (process >= this.instant.length) this.makeRoom(2 * process + 1);
-    if (
-      !(instant >= this.now && instant <= LAST) ||
-      instant !== Math.floor(instant) ||
-      this.bucketOf[process] !== NONE
-    ) {
+    if (process >= this.instants.length) this.makeRoom(2 * process + 1);
+    const isInstant = instant >= this.now && instant <= LAST && instant === Math.floor(instant);
+    if (!isInstant || this.isPending(process)) {
       if (!(instant > LAST && instant < NEVER)) this.refuse(instant, process);
       this.enter(LAST, process);
       return;
     }
-    this.instant[process] = instant;
+    this.instants[process] = instant;
     this.size++;
-    this.place(instant, process);
+    this.place(BUCKETS + process);
   }
 
   private refuse(instant: Nanoseconds, process: number): never {
     const reason = this.isPending(process)
-      ? `it is pending already, at ${this.instant[process]}`
+      ? `it is pending already, at ${this.instants[process]}`
       : `an instant is a whole number from now (${this.now}) to 2^53 - 1`;
     throw new RangeError(`process ${process} cannot go on at ${instant}: ${reason}`);
   }
 
   isPending(process: number): boolean {
-    return process < this.bucketOf.length && this.bucketOf[process] !== NONE;
+    const at = 2 * (BUCKETS + process);
+    return at < this.links.length && this.links[at] !== NONE;
   }
 
   /** The instant at which a pending process goes on. */
   instantOf(process: number): Nanoseconds {
-    return this.instant[process]!;
+    return this.instants[process]!;
   }
 
   /** Takes a process out again, if it is pending. */
   remove(process: number): void {
-    if (!this.isPending(process)) return;
-    const bucket = this.bucketOf[process]!;
-    const before = this.previous[process]!;
-    const after = this.next[process]!;
-    if (before === NONE) this.head[bucket] = after;
-    else this.next[before] = after;
-    if (after === NONE) this.tail[bucket] = before;
-    else this.previous[after] = before;
-    this.bucketOf[process] = NONE;
-    this.size--;
-    if (this.head[bucket] === NONE) this.markEmpty(bucket);
+    if (this.isPending(process)) this.unlink(BUCKETS + process);
   }
 
   /** Removes and returns the first process and moves the clock to its instant. Not when empty. */
   removeFirst(): number {
+    const { links, instants } = this;
     const bucket = this.firstBucket();
-    const first = this.head[bucket]!;
-    const second = this.next[first]!;
-    if (bucket < BUCKETS_PER_LEVEL || second === NONE) {
-      this.unlinkHead(bucket, second);
-      this.moveClock(this.instant[first]!);
-    } else {
-      this.dealOut(bucket);
-      return this.removeFirst();
+    const isOneInstant = bucket < BUCKETS_PER_LEVEL;
+    let first = links[2 * bucket]!;
+    for (let node = links[2 * first]!; !isOneInstant && node !== bucket; node = links[2 * node]!) {
+      if (instants[node - BUCKETS]! < instants[first - BUCKETS]!) first = node;
     }
-    this.bucketOf[first] = NONE;
-    this.size--;
-    return first;
+    this.unlink(first);
+    this.now = instants[first - BUCKETS]!;
+    this.nowLow = this.now | 0;
+    this.nowHigh = (this.now * IN_HIGH_WORD) | 0;
+    if (!isOneInstant && links[2 * bucket] !== bucket) this.dealOut(bucket);
+    return first - BUCKETS;
   }
 
-  private unlinkHead(bucket: number, second: number): void {
-    this.head[bucket] = second;
-    if (second === NONE) {
-      this.tail[bucket] = NONE;
-      this.markEmpty(bucket);
-    } else this.previous[second] = NONE;
-  }
-
-  /** Moves the clock to the earliest instant of a bucket, whose entries then find closer places. */
+  /** The clock has moved into a bucket, whose entries find closer places now. */
   private dealOut(bucket: number): void {
-    const { instant, next } = this;
-    let earliest = instant[this.head[bucket]!]!;
-    for (let p = this.head[bucket]!; p !== NONE; p = next[p]!) {
-      if (instant[p]! < earliest) earliest = instant[p]!;
-    }
-    let process = this.head[bucket]!;
-    this.head[bucket] = NONE;
-    this.tail[bucket] = NONE;
+    const { links } = this;
+    let node = links[2 * bucket]!;
+    links[2 * bucket] = links[2 * bucket + 1] = bucket;
     this.markEmpty(bucket);
-    this.moveClock(earliest);
-    while (process !== NONE) {
-      const following = next[process]!;
-      this.place(instant[process]!, process);
-      process = following;
+    while (node !== bucket) {
+      const following = links[2 * node]!;
+      this.place(node);
+      node = following;
     }
   }
 
-  private moveClock(instant: Nanoseconds): void {
-    this.now = instant;
-    this.nowLow = instant | 0;
-    this.nowHigh = (instant * IN_HIGH_WORD) | 0;
+  private place(node: number): void {
+    const { links, occupied } = this;
+    const bucket = this.bucketOf(this.instants[node - BUCKETS]!);
+    const last = links[2 * bucket + 1]!;
+    links[2 * node] = bucket;
+    links[2 * node + 1] = last;
+    links[2 * last] = links[2 * bucket + 1] = node;
+    occupied[bucket >> 5]! |= 1 << (bucket & 31);
+    occupied[WORDS + (bucket >> 10)]! |= 1 << ((bucket >> 5) & 31);
   }
 
-  private place(instant: Nanoseconds, process: number): void {
-    const low = instant | 0;
+  private bucketOf(instant: Nanoseconds): number {
     const high = (instant * IN_HIGH_WORD) | 0;
-    const differenceHigh = high ^ this.nowHigh;
-    let bucket: number;
-    if (differenceHigh === 0) {
-      const level = (31 - Math.clz32((low ^ this.nowLow) | 1)) >> 3;
-      bucket = (level << 8) | ((low >>> (level << 3)) & 255);
-    } else {
-      const level = (31 - Math.clz32(differenceHigh)) >> 3;
-      bucket = ((level + 4) << 8) | ((high >>> (level << 3)) & 255);
-    }
-    const last = this.tail[bucket]!;
-    this.next[process] = NONE;
-    this.previous[process] = last;
-    this.bucketOf[process] = bucket;
-    this.tail[bucket] = process;
-    if (last === NONE) {
-      this.head[bucket] = process;
-      this.markOccupied(bucket);
-    } else this.next[last] = process;
+    const isFar = high !== this.nowHigh;
+    const word = isFar ? high : instant | 0;
+    const byte = (31 - Math.clz32((word ^ (isFar ? this.nowHigh : this.nowLow)) | 1)) >> 3;
+    return ((isFar ? byte + 4 : byte) << 8) | ((word >>> (byte << 3)) & 255);
+  }
+
+  private unlink(node: number): void {
+    const { links } = this;
+    const next = links[2 * node]!;
+    const previous = links[2 * node + 1]!;
+    links[2 * previous] = next;
+    links[2 * next + 1] = previous;
+    links[2 * node] = NONE;
+    this.size--;
+    if (next === previous) this.markEmpty(next); // only the bucket's own node is left
   }
 
   private firstBucket(): number {
-    const level = lowestBit(this.occupiedLevels);
-    const word = (level << 3) | lowestBit(this.occupiedWords[level]!);
-    return (word << 5) | lowestBit(this.occupied[word]!);
-  }
-
-  private markOccupied(bucket: number): void {
-    const level = bucket >> 8;
-    this.occupied[bucket >> 5]! |= 1 << (bucket & 31);
-    this.occupiedWords[level]! |= 1 << ((bucket >> 5) & 7);
-    this.occupiedLevels |= 1 << level;
+    const { occupied } = this;
+    const half = occupied[WORDS] === 0 ? 1 : 0;
+    const word = (half << 5) | lowestBit(occupied[WORDS + half]!);
+    return (word << 5) | lowestBit(occupied[word]!);
   }
 
   private markEmpty(bucket: number): void {
+    const { occupied } = this;
     const word = bucket >> 5;
-    const level = bucket >> 8;
-    this.occupied[word]! &= ~(1 << (bucket & 31));
-    if (this.occupied[word] !== 0) return;
-    this.occupiedWords[level]! &= ~(1 << (word & 7));
-    if (this.occupiedWords[level] === 0) this.occupiedLevels &= ~(1 << level);
+    occupied[word]! &= ~(1 << (bucket & 31));
+    if (occupied[word] === 0) occupied[WORDS + (word >> 5)]! &= ~(1 << (word & 31));
   }
 
   private makeRoom(capacity: number): void {
-    this.instant = lengthened(this.instant, capacity);
-    this.next = lengthened(this.next, capacity);
-    this.previous = lengthened(this.previous, capacity);
-    this.bucketOf = lengthened(this.bucketOf, capacity, NONE);
+    this.instants = lengthened(this.instants, capacity);
+    this.links = lengthened(this.links, 2 * (BUCKETS + capacity), NONE);
   }
 }
 

@@ -16,7 +16,9 @@ export class Station {
   visits = 0;
   servers: number;
   protected readonly sim: Simulation;
-  private freeAt: Float64Array; // a heap, the server that falls free first on top
+  /** When each server falls free: a ring in the order of that, from `first` on. */
+  private freeAt: Float64Array;
+  private first = 0;
 
   constructor(sim: Simulation, servers: number) {
     this.sim = sim;
@@ -32,13 +34,13 @@ export class Station {
   /** A visit that nobody waits for; returns the instant at which it will be over. */
   occupy(duration: Nanoseconds, notBefore: Nanoseconds = this.sim.now): Nanoseconds {
     const now = notBefore;
-    const free = this.freeAt[0]!;
+    const free = this.firstFree;
     const start = Math.max(free, now);
     if (free < now) this.idleTime += now - free;
     else this.waitTime += free - now;
     this.busyTime += duration;
     this.visits++;
-    this.sink(start + duration);
+    this.rotate(start + duration);
     return start + duration;
   }
 
@@ -46,17 +48,18 @@ export class Station {
   resize(servers: number): void {
     this.idleTime = this.idle;
     this.servers = servers;
+    this.first = 0;
     this.freeAt = new Float64Array(servers).fill(this.sim.now);
   }
 
   /** The instant at which a visitor who comes now would be served. */
   get nextFree(): Nanoseconds {
-    return Math.max(this.sim.now, this.freeAt[0]!);
+    return Math.max(this.sim.now, this.firstFree);
   }
 
   /** Since when the first of the servers has been free, or from when on it will be. */
   get firstFree(): Nanoseconds {
-    return this.freeAt[0]!;
+    return this.freeAt[this.first]!;
   }
 
   /** Service received up to now: what was handed out less what lies in the future. */
@@ -73,19 +76,20 @@ export class Station {
     return this.idleTime + current;
   }
 
-  private sink(free: Nanoseconds): void {
-    const heap = this.freeAt;
-    const n = heap.length;
-    let i = 0;
-    for (;;) {
-      let child = 2 * i + 1;
-      if (child >= n) break;
-      if (child + 1 < n && heap[child + 1]! < heap[child]!) child++;
-      if (heap[child]! >= free) break;
-      heap[i] = heap[child]!;
-      i = child;
+  /** The first server's place becomes the last; those that fall free later than it move back. */
+  private rotate(free: Nanoseconds): void {
+    const { freeAt, first } = this;
+    const last = freeAt.length - 1;
+    const second = first === last ? 0 : first + 1;
+    let place = first;
+    while (place !== second) {
+      const before = place === 0 ? last : place - 1;
+      if (freeAt[before]! <= free) break;
+      freeAt[place] = freeAt[before]!;
+      place = before;
     }
-    heap[i] = free;
+    freeAt[place] = free;
+    this.first = second;
   }
 }
 
