@@ -86,28 +86,27 @@ export class BufferHeaders {
 
   /** A change of the page, by a WAL record that ends at `lsn`; without one, a hint. */
   markDirty(buffer: number, lsn: Lsn = 0): void {
-    const state = this.states[buffer]!;
-    if ((state & DIRTY) === 0) this.dirty++;
-    const former = (state & HAS_LSN) !== 0 ? this.lsns[buffer]! : 0;
+    const flags = this.uses[buffer]!;
+    if ((flags & DIRTY) === 0) this.dirty++;
+    const former = (flags & HAS_LSN) !== 0 ? this.lsns[buffer]! : 0;
     const isNewer = lsn > former;
-    this.states[buffer] = state | DIRTY | JUST_DIRTIED | (isNewer ? HAS_LSN : 0);
+    this.uses[buffer] = flags | DIRTY | JUST_DIRTIED | (isNewer ? HAS_LSN : 0);
     if (isNewer) this.lsns[buffer] = lsn;
   }
 
   /** A write begins; a change from now on leaves the page dirty. */
   startWrite(buffer: number): void {
-    this.states[buffer]! &= ~JUST_DIRTIED;
-    this.uses[buffer]! |= IO_IN_PROGRESS;
+    this.uses[buffer] = (this.uses[buffer]! & ~JUST_DIRTIED) | IO_IN_PROGRESS;
   }
 
   /** The write is done: true if the page is clean, and done with for the checkpoint. */
   finishWrite(buffer: number): boolean {
-    const state = this.states[buffer]!;
     this.uses[buffer]! &= ~IO_IN_PROGRESS;
-    const clean = (state & JUST_DIRTIED) === 0;
-    if (clean && (state & DIRTY) !== 0) this.dirty--;
-    this.states[buffer] = clean ? state & ~(DIRTY | CHECKPOINT_NEEDED) : state;
-    return clean;
+    if ((this.uses[buffer]! & JUST_DIRTIED) !== 0) return false;
+    if (this.isDirty(buffer)) this.dirty--;
+    this.uses[buffer]! &= ~DIRTY;
+    this.states[buffer]! &= ~CHECKPOINT_NEEDED;
+    return true;
   }
 
   /** Written out in one instant. */
@@ -126,7 +125,7 @@ export class BufferHeaders {
   }
 
   isDirty(buffer: number): boolean {
-    return (this.states[buffer]! & DIRTY) !== 0;
+    return (this.uses[buffer]! & DIRTY) !== 0;
   }
 
   /**
@@ -134,8 +133,8 @@ export class BufferHeaders {
    * changed since the redo pointer that were read since.
    */
   lsnOf(buffer: number): Lsn {
-    const needed = PERMANENT | HAS_LSN;
-    return (this.states[buffer]! & needed) === needed ? this.lsns[buffer]! : 0;
+    const hasLsn = (this.uses[buffer]! & HAS_LSN) !== 0;
+    return hasLsn && this.isPermanent(buffer) ? this.lsns[buffer]! : 0;
   }
 
   isPermanent(buffer: number): boolean {
@@ -152,7 +151,7 @@ export class BufferHeaders {
 
   /** Unpinned and at 0: the sweep would take it. */
   isReusable(buffer: number): boolean {
-    return (this.states[buffer]! & PINS) === 0 && (this.uses[buffer]! & USES) === 0;
+    return this.usageCount(buffer) === 0 && this.pinCount(buffer) === 0;
   }
 
   /** PinBuffer: one more up to 5; through a ring, 1 if it was 0. */

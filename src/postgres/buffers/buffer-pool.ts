@@ -18,13 +18,13 @@ import type { Lsn } from '../lsn.ts';
 import { BufferHeaders } from './buffer-headers.ts';
 import {
   CHECKPOINT_NEEDED,
-  DIRTY,
   HAS_LSN,
   IO_IN_PROGRESS,
   MAX_USAGE_COUNT,
   ONE_PIN,
   PERMANENT,
   PINS,
+  USES,
 } from './buffer-state.ts';
 import { ClockSweep } from './clock-sweep.ts';
 import { EvictedLsns } from './evicted-lsns.ts';
@@ -111,11 +111,15 @@ export class BufferPool extends BufferHeaders {
   /** A short look at a page, if it is in the pool and not being read or written. */
   touch(page: Page): boolean {
     const buffer = this.table.find(page);
-    if (buffer === MISS) return false;
+    return buffer !== MISS && this.look(buffer);
+  }
+
+  /** The same at a page that has been found. */
+  look(buffer: number): boolean {
     const uses = this.uses[buffer]!;
     if (uses >= IO_IN_PROGRESS) return false;
     this.hits++;
-    if (uses < MAX_USAGE_COUNT) this.uses[buffer] = uses + 1;
+    if ((uses & USES) < MAX_USAGE_COUNT) this.uses[buffer] = uses + 1;
     return true;
   }
 
@@ -165,7 +169,7 @@ export class BufferPool extends BufferHeaders {
       this.pin(other, ring);
       return other;
     }
-    if ((this.states[buffer]! & (PINS | DIRTY)) !== ONE_PIN) {
+    if (this.pinCount(buffer) !== 1 || this.isDirty(buffer)) {
       this.unpin(buffer);
       return VICTIM_TAKEN;
     }
@@ -243,11 +247,10 @@ export class BufferPool extends BufferHeaders {
    * CHECKPOINT_NEEDED (BufferSync). Unlogged pages are written at shutdown only.
    */
   markForCheckpoint(shutdown = false): Int32Array {
-    const wanted = shutdown ? DIRTY : DIRTY | PERMANENT;
     const pages = new Float64Array(this.dirty);
     let count = 0;
     for (let buffer = 0; buffer < this.sweep.everUsed; buffer++) {
-      if ((this.states[buffer]! & wanted) !== wanted) continue;
+      if (!this.isDirty(buffer) || !(shutdown || this.isPermanent(buffer))) continue;
       this.states[buffer]! |= CHECKPOINT_NEEDED;
       pages[count++] = this.pageIn(buffer);
     }
@@ -287,11 +290,11 @@ export class BufferPool extends BufferHeaders {
   }
 
   private enter(buffer: number, page: Page, state: number, uses: number): void {
-    this.uses[buffer] = uses;
     const lsn = this.evictedLsns.recall(page);
     if (lsn > 0) this.lsns[buffer] = lsn;
     this.pages[buffer] = page + 1;
-    this.states[buffer] = lsn > 0 ? state | HAS_LSN : state;
+    this.states[buffer] = state;
+    this.uses[buffer] = lsn > 0 ? uses | HAS_LSN : uses;
     this.table.insert(page, buffer);
   }
 

@@ -17,7 +17,8 @@ const PLACES = 4;
 const LEAST_PLACES = 1 << 16;
 const FIRST_PLACES = 64;
 /** Files are numbered in groups: each server has some thousands, of which few are ever used. */
-const GROUP = 256;
+const GROUP_BITS = 8;
+const GROUP = 1 << GROUP_BITS;
 
 /** Of a file of which no page is there, and of one whose pages are in the hash. */
 const NO_LIST = new Int32Array(0);
@@ -48,8 +49,7 @@ export class PageTable {
 
   /** The number of a page, or -1. */
   find(page: Page): number {
-    const file = fileOf(page);
-    const list = this.listOf(file);
+    const list = this.listOf(fileOf(page));
     const place = blockOf(page) + 1;
     if (place < list.length) return list[place]! - 1;
     return list === SCATTERED ? this.scattered.find(page) : -1;
@@ -90,8 +90,8 @@ export class PageTable {
   }
 
   private listOf(file: number): Int32Array {
-    const group = this.lists[(file / GROUP) | 0];
-    return group === undefined ? NO_LIST : group[file % GROUP]!;
+    const group = this.lists[file >> GROUP_BITS];
+    return group === undefined ? NO_LIST : group[file & (GROUP - 1)]!;
   }
 
   /** Beyond the file's list: that grows, or becomes part of the hash. */
@@ -118,10 +118,10 @@ export class PageTable {
   }
 
   private keep(file: number, list: Int32Array): void {
-    const group = (file / GROUP) | 0;
+    const group = file >> GROUP_BITS;
     while (this.lists.length <= group) this.lists.push(NO_LISTS);
     if (this.lists[group] === NO_LISTS) this.lists[group] = [...NO_LISTS];
     this.places += list.length - this.listOf(file).length;
-    this.lists[group]![file % GROUP] = list;
+    this.lists[group]![file & (GROUP - 1)] = list;
   }
 }

@@ -28,9 +28,8 @@ export function replayChange(
     storage.bringIn(page, lsn);
     return 'brought in';
   }
-  if (pool.ioInProgress(buffer)) return 'absent';
+  if (!pool.look(buffer)) return 'absent';
   pool.accesses++;
-  pool.hit(buffer, null);
   pool.markDirty(buffer, lsn);
   return 'changed';
 }
