@@ -27,7 +27,7 @@ function changed(version: number) {
 /** What a vacuum's first pass logs of the page, and what it conflicts with. */
 function vacuumed(version: number, horizon: number, freezeLimit: number) {
   const table = changed(version);
-  const entry = table.changed.find(table.changed.block[0]!);
+  const entry = table.changed.find(table.changed.block(0));
   const cutoffs = {
     horizon,
     freezeLimit,

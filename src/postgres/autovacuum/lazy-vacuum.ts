@@ -189,7 +189,7 @@ export class LazyVacuum {
   private hasStubs(block: number): boolean {
     const { changed } = this.table.heap;
     const entry = changed.find(block);
-    return entry >= 0 && changed.stubs[entry]! > 0;
+    return entry >= 0 && changed.stubs(entry) > 0;
   }
 
   /** vacuumlazy.c:lazy_check_wraparound_failsafe: everything but freezing is dropped. */

@@ -5,7 +5,7 @@ import type { PagePopulation } from '../heap/page-population.ts';
 export function contentOf(pages: PagePopulation, block: number): { live: number; dead: number } {
   const entry = pages.find(block);
   if (entry < 0) return { live: pages.loadedRows(block), dead: 0 };
-  return { live: pages.live[entry]!, dead: pages.dead[entry]! + pages.stubs[entry]! };
+  return { live: pages.live(entry), dead: pages.dead(entry) + pages.stubs(entry) };
 }
 
 /** Nothing is on the page that keeps it from being cut off. */

@@ -1,11 +1,13 @@
 /**
  * Which versions on a page are dead, and since when: for every page a short list of (transaction
  * that ended them, what they leave behind, how many). Lists of all pages share one pool of
- * memory, 32 bytes an entry; a transaction that ends many versions on one page is one entry.
+ * memory, 16 bytes an entry; a transaction that ends many versions on one page is one entry.
  *
  * The transaction matters because pruning removes a version only when everybody's snapshot is newer
  * (mechanisms 6.1). What a version leaves depends on its place in the chain of versions of its row.
  */
+
+import { lengthened } from '../../kernel/index.ts';
 
 /** The first version of its chain on this page, to which index entries point. */
 export const ROOT = 0;
@@ -17,8 +19,12 @@ export const CHAIN_END = 2;
 /** In an index there is one kind. */
 export const LEAF_ENTRY = 0;
 
-/** Numbers in an entry. */
+/** An entry is its place in memory, in numbers of 32 bits: two for the id, and these. */
 const STRIDE = 4;
+const NEXT = 2;
+/** How many, above the two bits of their kind. */
+const VERSIONS = 3;
+const ONE = 4;
 
 export class DeadVersions {
   /** Entries in use. */
@@ -26,37 +32,30 @@ export class DeadVersions {
   /** What `removeBelow` has removed last: how many of each kind, and the newest transaction. */
   readonly removed = [0, 0, 0, 0];
   newestRemovedXid = 0;
-  // An entry is its place in the memory, of which each field is a view.
-  private xids!: Float64Array;
-  private kinds!: Float64Array;
-  private counts!: Float64Array;
-  private next!: Float64Array;
+  /** Two views of the same memory. */
+  private words = new Int32Array(16 * STRIDE);
+  private xids = new Float64Array(this.words.buffer);
   private used = 0;
   private free = -1;
 
-  constructor() {
-    this.lay(new Float64Array(64 * STRIDE));
-  }
-
   /** Adds versions to the list that begins at `head`; returns the new head. */
   add(head: number, xid: number, kind: number, count = 1): number {
-    for (let at = head; at >= 0 && this.xids[at] === xid; at = this.next[at]!) {
-      if (this.kinds[at] !== kind) continue;
-      this.counts[at] = this.counts[at]! + count;
+    for (let at = head; at >= 0 && this.xid(at) === xid; at = this.next(at)) {
+      if (this.kind(at) !== kind) continue;
+      this.words[at + VERSIONS]! += count * ONE;
       return head;
     }
     const at = this.take();
-    this.xids[at] = xid;
-    this.kinds[at] = kind;
-    this.counts[at] = count;
-    this.next[at] = head;
+    this.xids[at >> 1] = xid;
+    this.words[at + VERSIONS] = count * ONE + kind;
+    this.words[at + NEXT] = head;
     return at;
   }
 
   /** Whether the list has a version of that transaction and kind. */
   has(head: number, xid: number, kind: number): boolean {
-    for (let at = head; at >= 0; at = this.next[at]!) {
-      if (this.xids[at] === xid && this.kinds[at] === kind) return true;
+    for (let at = head; at >= 0; at = this.next(at)) {
+      if (this.xid(at) === xid && this.kind(at) === kind) return true;
     }
     return false;
   }
@@ -64,10 +63,10 @@ export class DeadVersions {
   /** Takes one version of that transaction and kind off the list: it lives again. */
   withdraw(head: number, xid: number, kind: number): number {
     let before = -1;
-    for (let at = head; at >= 0; at = this.next[at]!) {
-      if (this.xids[at] === xid && this.kinds[at] === kind) {
-        this.counts[at] = this.counts[at]! - 1;
-        return this.counts[at] === 0 ? this.unlink(head, before, at) : head;
+    for (let at = head; at >= 0; at = this.next(at)) {
+      if (this.xid(at) === xid && this.kind(at) === kind) {
+        this.words[at + VERSIONS]! -= ONE;
+        return this.count(at) === 0 ? this.unlink(head, before, at) : head;
       }
       before = at;
     }
@@ -79,21 +78,21 @@ export class DeadVersions {
    * `removed` and `newestRemovedXid` tell what it was.
    */
   removeBelow(head: number, horizon: number, limit = Number.POSITIVE_INFINITY): number {
-    const { next, xids, kinds, counts, removed } = this;
+    const { removed } = this;
     let before = -1;
     let first = head;
     let left = limit;
     for (let kind = 0; kind < removed.length; kind++) removed[kind] = 0; // `fill` calls C++
     this.newestRemovedXid = 0;
     for (let at = head; at >= 0 && left > 0; ) {
-      const following = next[at]!;
-      const count = Math.min(counts[at]!, left);
-      if (xids[at]! < horizon) {
-        removed[kinds[at]!]! += count;
-        if (xids[at]! > this.newestRemovedXid) this.newestRemovedXid = xids[at]!;
+      const following = this.next(at);
+      const count = Math.min(this.count(at), left);
+      if (this.xid(at) < horizon) {
+        removed[this.kind(at)]! += count;
+        if (this.xid(at) > this.newestRemovedXid) this.newestRemovedXid = this.xid(at);
         left -= count;
-        counts[at] = counts[at]! - count;
-        if (counts[at] === 0) first = this.unlink(first, before, at);
+        this.words[at + VERSIONS]! -= count * ONE;
+        if (this.count(at) === 0) first = this.unlink(first, before, at);
         else before = at;
       } else before = at;
       at = following;
@@ -103,8 +102,8 @@ export class DeadVersions {
 
   /** Tells of each version its transaction, and its number among those that this one ended. */
   visit(head: number, tell: (xid: number, version: number) => void): void {
-    for (let at = head; at >= 0; at = this.next[at]!) {
-      for (let i = 0; i < this.counts[at]!; i++) tell(this.xids[at]!, i);
+    for (let at = head; at >= 0; at = this.next(at)) {
+      for (let i = 0; i < this.count(at); i++) tell(this.xid(at), i);
     }
   }
 
@@ -118,14 +117,14 @@ export class DeadVersions {
     this.removed.fill(0);
     this.newestRemovedXid = 0;
     for (let at = head; at >= 0; ) {
-      const following = this.next[at]!;
-      const xid = this.xids[at]!;
+      const following = this.next(at);
+      const xid = this.xid(at);
       let chosen = 0;
-      if (xid < horizon) for (let i = 0; i < this.counts[at]!; i++) if (isChosen(xid, i)) chosen++;
+      if (xid < horizon) for (let i = 0; i < this.count(at); i++) if (isChosen(xid, i)) chosen++;
       if (chosen > 0) this.newestRemovedXid = Math.max(this.newestRemovedXid, xid);
-      this.removed[this.kinds[at]!]! += chosen;
-      this.counts[at] = this.counts[at]! - chosen;
-      if (this.counts[at] === 0) head = this.unlink(head, left, at);
+      this.removed[this.kind(at)]! += chosen;
+      this.words[at + VERSIONS]! -= chosen * ONE;
+      if (this.count(at) === 0) head = this.unlink(head, left, at);
       else left = at;
       at = following;
     }
@@ -135,8 +134,8 @@ export class DeadVersions {
   /** How many versions of the list ended before the horizon. */
   countBelow(head: number, horizon: number): number {
     let sum = 0;
-    for (let at = head; at >= 0; at = this.next[at]!) {
-      if (this.xids[at]! < horizon) sum += this.counts[at]!;
+    for (let at = head; at >= 0; at = this.next(at)) {
+      if (this.xid(at) < horizon) sum += this.count(at);
     }
     return sum;
   }
@@ -144,8 +143,8 @@ export class DeadVersions {
   /** How many versions of the list are the last ones of their chains. */
   ends(head: number): number {
     let sum = 0;
-    for (let at = head; at >= 0; at = this.next[at]!) {
-      if ((this.kinds[at]! & CHAIN_END) !== 0) sum += this.counts[at]!;
+    for (let at = head; at >= 0; at = this.next(at)) {
+      if ((this.kind(at) & CHAIN_END) !== 0) sum += this.count(at);
     }
     return sum;
   }
@@ -153,7 +152,7 @@ export class DeadVersions {
   /** The oldest transaction of the list; 0 if it is empty. */
   oldest(head: number): number {
     let xid = Number.POSITIVE_INFINITY;
-    for (let at = head; at >= 0; at = this.next[at]!) xid = Math.min(xid, this.xids[at]!);
+    for (let at = head; at >= 0; at = this.next(at)) xid = Math.min(xid, this.xid(at));
     return xid === Number.POSITIVE_INFINITY ? 0 : xid;
   }
 
@@ -164,13 +163,13 @@ export class DeadVersions {
     let before = -1;
     let odd = false;
     for (let at = head; at >= 0; ) {
-      const following = this.next[at]!;
-      const count = this.counts[at]!;
+      const following = this.next(at);
+      const count = this.count(at);
       const share = odd ? Math.ceil(count / 2) : Math.floor(count / 2);
       if (count % 2 === 1) odd = !odd;
-      if (share > 0) moved = this.add(moved, this.xids[at]!, this.kinds[at]!, share);
-      this.counts[at] = count - share;
-      if (this.counts[at] === 0) kept = this.unlink(kept, before, at);
+      if (share > 0) moved = this.add(moved, this.xid(at), this.kind(at), share);
+      this.words[at + VERSIONS]! -= share * ONE;
+      if (this.count(at) === 0) kept = this.unlink(kept, before, at);
       else before = at;
       at = following;
     }
@@ -183,9 +182,9 @@ export class DeadVersions {
   }
 
   private unlink(head: number, before: number, at: number): number {
-    const following = this.next[at]!;
-    if (before >= 0) this.next[before] = following;
-    this.next[at] = this.free;
+    const following = this.next(at);
+    if (before >= 0) this.words[before + NEXT] = following;
+    this.words[at + NEXT] = this.free;
     this.free = at;
     this.entries--;
     return before >= 0 ? head : following;
@@ -195,23 +194,31 @@ export class DeadVersions {
     this.entries++;
     const recycled = this.free;
     if (recycled >= 0) {
-      this.free = this.next[recycled]!;
+      this.free = this.next(recycled);
       return recycled;
     }
-    if (this.used === this.xids.length) {
-      const former = this.xids;
-      this.lay(new Float64Array(former.length + STRIDE * Math.ceil(former.length / STRIDE / 2)));
-      this.xids.set(former);
+    if (this.used === this.words.length) {
+      this.words = lengthened(this.words, this.used + STRIDE * Math.ceil(this.used / STRIDE / 2));
+      this.xids = new Float64Array(this.words.buffer);
     }
     const at = this.used;
     this.used += STRIDE;
     return at;
   }
 
-  private lay(memory: Float64Array): void {
-    this.xids = memory;
-    this.kinds = memory.subarray(1);
-    this.counts = memory.subarray(2);
-    this.next = memory.subarray(3);
+  private xid(at: number): number {
+    return this.xids[at >> 1]!;
+  }
+
+  private kind(at: number): number {
+    return this.words[at + VERSIONS]! & (ONE - 1);
+  }
+
+  private count(at: number): number {
+    return this.words[at + VERSIONS]! >> 2;
+  }
+
+  private next(at: number): number {
+    return this.words[at + NEXT]!;
   }
 }

@@ -29,7 +29,7 @@ import * as records from './heap-records.ts';
 import { placementOf } from './hot.ts';
 import { findPage, type InsertTarget } from './insert-page.ts';
 import * as layout from './page-layout.ts';
-import { HINTS_MISSING, PAGE_FULL, PagePopulation } from './page-population.ts';
+import { PAGE_FULL, PagePopulation } from './page-population.ts';
 import { type Pruning, prunePage, prunesOnAccess } from './prune.ts';
 import { RowPlacement } from './row-placement.ts';
 import { NOTHING_PASSED } from './stale-versions.ts';
@@ -116,7 +116,7 @@ export class Heap {
       const { relation, fork, block } = blocks[i]!;
       if (relation !== this.definition.relation) continue;
       if (fork === 'visibility map') this.visibility.setLsn(block, lsn);
-      else this.changed.lsn[this.changed.touch(block)] = lsn;
+      else this.changed.setLsn(this.changed.touch(block), lsn);
     }
   }
 
@@ -153,20 +153,18 @@ export class Heap {
     const entry = this.changed.find(block);
     if (entry < 0) return AS_LOADED;
     const pages = this.changed;
-    const flags = pages.flags[entry]!;
-    const pruneXid = pages.pruneXid[entry]!;
+    const pruneXid = pages.pruneXid(entry);
     let record: WalRecord | null = null;
     if (pruneXid !== 0 && pruneXid < horizon) {
-      const isFull = (flags & PAGE_FULL) !== 0;
-      const free = this.changed.freeBytes(entry, this.definition.tupleBytes);
+      const isFull = (pages.flags(entry) & PAGE_FULL) !== 0;
+      const free = pages.freeBytes(entry, this.definition.tupleBytes);
       if (prunesOnAccess(pruneXid, horizon, isFull, free, this.definition.fillfactor)) {
         const pruning = this.prune(entry, horizon);
         if (pruning) record = this.pruneRecord(block, pruning);
         this.prunedByQueries += pruning ? pruning.removed - pruning.dead : 0;
       }
     }
-    const setsHints = (flags & HINTS_MISSING) !== 0 && pages.newestXid[entry]! < hintsBelow;
-    if (setsHints) pages.flags[entry] = pages.flags[entry]! & ~HINTS_MISSING;
+    const setsHints = pages.setHints(entry, hintsBelow);
     return record || setsHints ? { record, setsHints } : AS_LOADED;
   }
 
@@ -206,14 +204,14 @@ export class Heap {
     const need = layout.align(tupleBytes) + layout.reservedBytes(fillfactor);
     let placed = 1;
     while (placed < rows && this.freeBytesOf(found.block) >= need) {
-      this.addTuple(entry, xid);
+      this.changed.addTuple(entry, xid);
       placed++;
     }
     for (let i = 0; i < placed; i++) this.rows.place(first + i, found.block, false);
     this.nextRow = Math.max(this.nextRow, first + placed);
     this.inserted += placed;
     this.live += placed;
-    const image = { ...this.image(found.block), isNew: this.changed.pointers[entry] === placed };
+    const image = { ...this.image(found.block), isNew: this.changed.pointers(entry) === placed };
     const record = records.multiInsertRecord(image, tupleBytes, placed);
     return { rows: placed, change: inserted(first, xid, found, record) };
   }
@@ -223,7 +221,6 @@ export class Heap {
     const found = this.find(row, how.horizon);
     const { block, records: pruned } = found;
     if (block < 0) return null;
-    const list = pruned.length > 0 ? [...pruned] : [];
     const wasHeapOnly = this.rows.isHeapOnly(row, block);
     const placement = placementOf(
       layout.align(this.definition.tupleBytes),
@@ -235,11 +232,10 @@ export class Heap {
     this.inserted++;
     this.live++;
     if (hot) this.hotUpdates++;
-    const moved = placement === 'other page' ? this.moveTuple(row, block, how, list) : null;
+    if (placement === 'other page') return this.move(row, how, found, wasHeapOnly);
     this.kill(block, how.xid, wasHeapOnly, !hot);
-    if (!moved) this.stay(row, block, how, hot, list);
-    else list.push(this.movingRecord(moved.block, block));
-    return updated(row, how, found, moved, hot, list, wasHeapOnly);
+    const list = followedBy(pruned, this.stay(row, block, how, hot));
+    return updated(row, how, found, null, hot, list, wasHeapOnly);
   }
 
   delete(row: number, actor: Actor): HeapChange | null {
@@ -249,7 +245,7 @@ export class Heap {
     const wasHeapOnly = this.rows.isHeapOnly(row, block);
     this.kill(block, actor.xid, wasHeapOnly, true);
     this.rows.place(row, -1, false);
-    const list = [...pruned, records.deleteRecord(this.image(block))];
+    const list = followedBy(pruned, records.deleteRecord(this.image(block)));
     return inPlace('delete', row, actor.xid, found, list, wasHeapOnly);
   }
 
@@ -259,7 +255,7 @@ export class Heap {
     const { block, records: pruned } = found;
     if (block < 0) return null;
     this.visibility.unfreeze(this.changed.touch(block));
-    const list = [...pruned, records.lockRecord(this.image(block))];
+    const list = followedBy(pruned, records.lockRecord(this.image(block)));
     return inPlace('lock', row, actor.xid, found, list, false);
   }
 
@@ -274,8 +270,9 @@ export class Heap {
     if (kind !== 'delete') {
       const entry = pages.touch(newBlock);
       const left = hot ? HEAP_ONLY : ROOT | CHAIN_END;
-      pages.deadHead[entry] = this.versions.add(pages.deadHead[entry]!, 0, left);
-      this.count(entry, -1, 1);
+      pages.setDeadHead(entry, this.versions.add(pages.deadHead(entry), 0, left));
+      pages.addVersions(entry, -1, 1, 0);
+      this.count(1);
     }
     if (kind === 'insert') {
       this.rows.place(row, -1, false);
@@ -284,8 +281,9 @@ export class Heap {
     if (kind === 'update' && !hot) this.rows.comeBack(row);
     const entry = pages.touch(block);
     const left = (wasHeapOnly ? HEAP_ONLY : ROOT) | (hot ? 0 : CHAIN_END);
-    pages.deadHead[entry] = this.versions.withdraw(pages.deadHead[entry]!, change.xid, left);
-    this.count(entry, 1, -1);
+    pages.setDeadHead(entry, this.versions.withdraw(pages.deadHead(entry), change.xid, left));
+    pages.addVersions(entry, 1, -1, 0);
+    this.count(-1);
     this.rows.place(row, block, wasHeapOnly);
   }
 
@@ -308,40 +306,38 @@ export class Heap {
   }
 
   private hasOnlyOne(block: number): boolean {
-    const { pointers, live, dead } = this.changed;
-    const entry = this.changed.find(block);
-    return entry >= 0 && pointers[entry] === 1 && live[entry] === 1 && dead[entry] === 0;
+    const pages = this.changed;
+    const entry = pages.find(block);
+    if (entry < 0) return false;
+    return pages.pointers(entry) === 1 && pages.live(entry) === 1 && pages.dead(entry) === 0;
   }
 
-  private stay(row: number, block: number, how: UpdateHow, hot: boolean, list: WalRecord[]): void {
+  /** The new version goes to the page of the old one. */
+  private stay(row: number, block: number, how: UpdateHow, hot: boolean): WalRecord {
     const { tupleBytes, isLogical: logical = false } = this.definition;
     const { changedBytes } = how;
-    this.addTuple(this.changed.touch(block), how.xid);
+    this.changed.addTuple(this.changed.touch(block), how.xid);
     this.rows.place(row, block, hot);
     if (!hot) this.rows.leave(row, block, how.xid);
     const image = this.image(block, false);
-    const update = { hot, tupleBytes, changedBytes, logical };
-    list.push(records.samePageUpdateRecord(image, update));
+    return records.samePageUpdateRecord(image, { hot, tupleBytes, changedBytes, logical });
   }
 
   /** The old page is locked for the update, and flagged full, before room is sought elsewhere. */
-  private moveTuple(row: number, block: number, how: UpdateHow, list: WalRecord[]) {
+  private move(row: number, how: UpdateHow, found: Found, wasHeapOnly: boolean): HeapChange {
+    const { block } = found;
     const pages = this.changed;
     const entry = pages.touch(block);
-    list.push(records.lockRecord(this.image(block)));
-    const found = this.placeTuple(how.target, how.xid);
-    const newEntry = pages.touch(found.block);
-    pages.flags[entry] = pages.flags[entry]! | PAGE_FULL;
-    this.hintPrunable(newEntry, how.xid);
-    this.rows.place(row, found.block, false);
+    const locked = followedBy(found.records, records.lockRecord(this.image(block)));
+    const moved = this.placeTuple(how.target, how.xid);
+    pages.flag(entry, PAGE_FULL);
+    pages.setPrunable(pages.touch(moved.block), how.xid);
+    this.rows.place(row, moved.block, false);
     this.rows.leave(row, block, how.xid);
-    return found;
-  }
-
-  private movingRecord(newBlock: number, oldBlock: number): WalRecord {
-    const { tupleBytes } = this.definition;
-    const old = this.image(oldBlock, false);
-    return records.movingUpdateRecord(this.image(newBlock), old, tupleBytes);
+    this.kill(block, how.xid, wasHeapOnly, true);
+    const [old, next] = [this.image(block, false), this.image(moved.block)];
+    const record = records.movingUpdateRecord(next, old, this.definition.tupleBytes);
+    return updated(row, how, found, moved, false, followedBy(locked, record), wasHeapOnly);
   }
 
   private placeTuple(target: InsertTarget, xid: number) {
@@ -349,20 +345,8 @@ export class Heap {
     const wanted = layout.wantedFreeBytes(tupleBytes, fillfactor);
     const found = findPage(this, this.freeSpace, target, wanted);
     if (found.extends) this.pages++;
-    this.addTuple(this.changed.touch(found.block), xid);
+    this.changed.addTuple(this.changed.touch(found.block), xid);
     return found;
-  }
-
-  private addTuple(entry: number, xid: number): void {
-    const pages = this.changed;
-    if (pages.unused[entry]! > 0) pages.unused[entry] = pages.unused[entry]! - 1;
-    else pages.pointers[entry] = pages.pointers[entry]! + 1;
-    pages.live[entry] = pages.live[entry]! + 1;
-    pages.unfrozen[entry] = pages.unfrozen[entry]! + 1;
-    if (pages.oldestXid[entry] === 0) pages.oldestXid[entry] = xid;
-    if (xid > pages.newestXid[entry]!) pages.newestXid[entry] = xid;
-    pages.flags[entry] = pages.flags[entry]! | HINTS_MISSING;
-    this.visibility.clear(entry);
   }
 
   /** The newest version of a row on this page ends. */
@@ -370,28 +354,20 @@ export class Heap {
     const pages = this.changed;
     const entry = pages.touch(block);
     const kind = (isHeapOnly ? HEAP_ONLY : ROOT) | (isEnd ? CHAIN_END : 0);
-    const unfrozen = pages.unfrozen[entry]!;
-    const wasUnfrozen = unfrozen > 0 && (isHeapOnly || unfrozen >= pages.live[entry]!);
-    if (wasUnfrozen) pages.unfrozen[entry] = unfrozen - 1;
-    pages.deadHead[entry] = this.versions.add(pages.deadHead[entry]!, xid, kind);
-    this.count(entry, -1, 1);
-    this.hintPrunable(entry, xid);
-    if (xid > pages.newestXid[entry]!) pages.newestXid[entry] = xid;
-    pages.flags[entry] = pages.flags[entry]! | HINTS_MISSING;
-    this.visibility.clear(entry);
+    pages.setDeadHead(entry, this.versions.add(pages.deadHead(entry), xid, kind));
+    pages.endTuple(entry, xid, isHeapOnly);
+    this.count(1);
   }
 
-  private count(entry: number, live: number, dead: number): void {
-    const pages = this.changed;
-    pages.live[entry] = pages.live[entry]! + live;
-    pages.dead[entry] = pages.dead[entry]! + dead;
-    this.live += live;
-    this.dead += dead;
+  /** So many live versions are dead from now on. */
+  private count(died: number): void {
+    this.live -= died;
+    this.dead += died;
   }
+}
 
-  /** bufpage.h:PageSetPrunable: the hint is the oldest transaction that may leave something. */
-  private hintPrunable(entry: number, xid: number): void {
-    const hint = this.changed.pruneXid[entry]!;
-    if (hint === 0 || xid < hint) this.changed.pruneXid[entry] = xid;
-  }
+/** The two usual cases are spelled out: a spread makes room for seventeen, by a call to V8. */
+function followedBy(list: readonly WalRecord[], record: WalRecord): readonly WalRecord[] {
+  if (list.length === 0) return [record];
+  return list.length === 1 ? [list[0]!, record] : [...list, record];
 }

@@ -46,7 +46,7 @@ export function prunePage(
   entry: number,
   horizon: number,
 ): Pruning | null {
-  pages.deadHead[entry] = versions.removeBelow(pages.deadHead[entry]!, horizon);
+  const left = versions.removeBelow(pages.deadHead(entry), horizon);
   const roots = versions.removed[ROOT]!;
   const lastRoots = versions.removed[ROOT | CHAIN_END]!;
   const heapOnly = versions.removed[HEAP_ONLY]!;
@@ -54,15 +54,13 @@ export function prunePage(
   const removed = roots + lastRoots + heapOnly + lastHeapOnly;
   const unused = heapOnly + lastHeapOnly;
   const ends = lastRoots + lastHeapOnly;
-  pages.pruneXid[entry] = versions.oldest(pages.deadHead[entry]!);
-  pages.flags[entry] = pages.flags[entry]! & ~PAGE_FULL;
+  pages.setDeadHead(entry, left);
+  pages.setPruneXid(entry, versions.oldest(left));
+  pages.flag(entry, 0, PAGE_FULL);
   if (removed === 0) return null;
-  pages.dead[entry] = pages.dead[entry]! - removed;
-  pages.unused[entry] = pages.unused[entry]! + unused;
-  pages.stubs[entry] = pages.stubs[entry]! + ends;
-  const redirects = pages.redirects[entry]! + roots - lastHeapOnly;
-  pages.redirects[entry] = redirects;
-  const redirected = Math.min(roots + heapOnly, redirects);
+  pages.addVersions(entry, 0, -removed, 0);
+  pages.addPointers(entry, 0, unused, roots - lastHeapOnly, ends);
+  const redirected = Math.min(roots + heapOnly, pages.redirects(entry));
   const conflictXid = versions.newestRemovedXid;
   return { removed, redirected, dead: ends, unused, conflictXid };
 }
@@ -74,15 +72,13 @@ export function prunePage(
  * Returns how many stubs there were.
  */
 export function reclaimStubs(pages: PagePopulation, entry: number, version: number): number {
-  const stubs = pages.stubs[entry]!;
-  pages.stubs[entry] = 0;
-  const unused = pages.unused[entry]! + stubs;
-  const inUse = pages.pointers[entry]! - unused;
+  const stubs = pages.stubs(entry);
+  const unused = pages.unused(entry) + stubs;
+  const inUse = pages.pointers(entry) - unused;
   let returned = 0;
   if (version >= 14 && stubs > 0) {
     returned = inUse === 0 ? unused - 1 : Math.floor(unused / (inUse + 1));
   }
-  pages.unused[entry] = unused - returned;
-  pages.pointers[entry] = pages.pointers[entry]! - returned;
+  pages.addPointers(entry, -returned, stubs - returned, 0, -stubs);
   return stubs;
 }

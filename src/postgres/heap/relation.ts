@@ -9,7 +9,7 @@ import type { Lsn } from '../lsn.ts';
 import { ChangedColumns } from './changed-columns.ts';
 import { DeadFront } from './dead-front.ts';
 import { Heap } from './heap.ts';
-import type { Actor, HeapChange, HeapDefinition, UpdateHow } from './heap-change.ts';
+import type { Actor, Found, HeapChange, HeapDefinition, UpdateHow } from './heap-change.ts';
 import { confirmRecord } from './heap-records.ts';
 import type { InsertTarget } from './insert-page.ts';
 import type { Passed } from './stale-versions.ts';
@@ -104,10 +104,9 @@ export class Table {
   /** Looks a row up by the key of an index. */
   select(row: number, horizon: number, hintsBelow = horizon, through = 0): TableRead {
     const found = this.heap.find(row, horizon, hintsBelow);
-    const { block, visited, marked, passed, records, setsHints } = found;
+    const { block, marked, passed, records, setsHints } = found;
     const reads = this.keyPath(row, through);
-    this.readHeap(reads, visited);
-    if (block >= 0) reads.push(tablePage(this.definition.relation, block));
+    this.arrive(reads, found);
     if (marked > 0) this.hint(row, marked, through);
     return { reads, records, isFound: block >= 0, passed, setsHints };
   }
@@ -163,8 +162,7 @@ export class Table {
     if (!heap) return null;
     if (heap.marked > 0) this.hint(row, heap.marked, how.through);
     const { relation } = this.definition;
-    this.readHeap(reads, heap.visited);
-    reads.push(tablePage(relation, heap.block));
+    this.arrive(reads, heap);
     this.readHeap(reads, heap.tried);
     if (heap.newBlock !== heap.block) reads.push(tablePage(relation, heap.newBlock));
     if (heap.hot) return { heap, reads, records: heap.records };
@@ -182,8 +180,7 @@ export class Table {
       index.markDead(this.position(number, row), actor.xid);
       this.changedPositions[number]?.delete(row);
     });
-    this.readHeap(reads, heap.visited);
-    reads.push(tablePage(this.definition.relation, heap.block));
+    this.arrive(reads, heap);
     return { heap, reads, records: heap.records };
   }
 
@@ -191,8 +188,7 @@ export class Table {
     const reads = this.keyPath(row, actor.through);
     const heap = this.heap.lock(row, actor);
     if (!heap) return null;
-    this.readHeap(reads, heap.visited);
-    reads.push(tablePage(this.definition.relation, heap.block));
+    this.arrive(reads, heap);
     return { heap, reads, records: heap.records };
   }
 
@@ -326,16 +322,28 @@ export class Table {
     this.indexes[through]?.hintDead(this.position(through, row), marked);
   }
 
+  /** The pages of an index from its root to a row's entry, and a place for the row's own page. */
   private keyPath(row: number, through = 0): TablePage[] {
     const key = this.indexes[through];
-    if (!key) return [];
+    if (!key) return [0];
     const position = this.position(through, row);
-    const { relation } = key.definition;
-    const path: TablePage[] = [];
-    for (let level = key.levels.length - 1; level >= 0; level--) {
-      path.push(tablePage(relation, key.levels[level]!.blockOf(position)));
+    const { levels, definition } = key;
+    const path = new Array<TablePage>(levels.length + 1);
+    for (let i = 0; i < levels.length; i++) {
+      path[i] = tablePage(definition.relation, levels[levels.length - 1 - i]!.blockOf(position));
     }
     return path;
+  }
+
+  /** The path goes on to the pages of old versions, and ends at that of the row if there is one. */
+  private arrive(path: TablePage[], { visited, block }: Pick<Found, 'visited' | 'block'>): void {
+    const page = tablePage(this.definition.relation, block);
+    if (visited.length === 0 && block >= 0) path[path.length - 1] = page;
+    else {
+      path.pop();
+      this.readHeap(path, visited);
+      if (block >= 0) path.push(page);
+    }
   }
 
   private readHeap(reads: TablePage[], blocks: readonly number[]): void {

@@ -5,6 +5,7 @@
  */
 
 import type { DeadVersions } from './dead-versions.ts';
+import { GONE, IS_HEAP_ONLY } from './page-entries.ts';
 import { HAS_STALE_ENTRIES, type PagePopulation } from './page-population.ts';
 import { ROW_DELETED, ROW_HEAP_ONLY, ROW_LIVES, RowLocations } from './row-locations.ts';
 import { NOTHING_PASSED, type Passed, StaleVersions } from './stale-versions.ts';
@@ -26,24 +27,22 @@ export class RowPlacement {
   /** The block of a row's newest version; -1 if the row is deleted or never was. */
   blockOf(row: number): number {
     const home = this.homeOf(row);
-    return home >= 0 && this.isAtHome(row, home) ? home : this.locations.blockOf(row);
+    return (this.atHome(row, home) & GONE) === 0 ? home : this.locations.blockOf(row);
   }
 
   /** Whether the key of a row on this block may lead to old versions of it as well. */
   hasStale(row: number, block: number): boolean {
     if (block >= 0 && this.homeOf(row) === block) {
       const entry = this.pages.find(block);
-      if (entry < 0 || (this.pages.flags[entry]! & HAS_STALE_ENTRIES) === 0) return false;
+      if (entry < 0 || (this.pages.flags(entry) & HAS_STALE_ENTRIES) === 0) return false;
     }
     return this.locations.staleOf(row) >= 0;
   }
 
   /** Whether a row's newest version, on this block, is reached over a chain only. */
   isHeapOnly(row: number, block: number): boolean {
-    const home = this.homeOf(row);
-    if (home !== block || !this.isAtHome(row, home)) return this.locations.isHeapOnly(row);
-    const entry = this.pages.find(home);
-    return entry >= 0 && this.pages.isHeapOnly(entry, this.slotOf(row));
+    const bits = this.homeOf(row) === block ? this.atHome(row, block) : GONE;
+    return (bits & GONE) === 0 ? bits === IS_HEAP_ONLY : this.locations.isHeapOnly(row);
   }
 
   /** Notes where a row's newest version is; block -1: nowhere, the row is deleted. */
@@ -53,8 +52,13 @@ export class RowPlacement {
       if (this.remembersInserts) this.displace(row, block, heapOnly);
       return;
     }
-    const wasAtHome = this.isAtHome(row, home);
-    if (wasAtHome || block === home) this.noteAtHome(row, home, block === home, heapOnly);
+    const wasAtHome = (this.atHome(row, home) & GONE) === 0;
+    if (wasAtHome || block === home) {
+      const entry = this.pages.touch(home);
+      const bits = block !== home ? GONE : heapOnly ? IS_HEAP_ONLY : 0;
+      this.pages.setRow(entry, this.slotOf(row, home), bits);
+      if (!wasAtHome) this.pages.flag(entry, HAS_STALE_ENTRIES);
+    }
     if (block >= 0 && block !== home) this.displace(row, block, heapOnly);
     else if (!wasAtHome && this.locations.blockOf(row) >= 0) this.displace(row, -1, false);
   }
@@ -65,9 +69,8 @@ export class RowPlacement {
    * page.
    */
   leave(row: number, block: number, xid: number): void {
-    if (this.homeOf(row) === block && this.isAtHome(row, block)) {
-      const entry = this.pages.touch(block);
-      this.pages.flags[entry] = this.pages.flags[entry]! | HAS_STALE_ENTRIES;
+    if (this.homeOf(row) === block && (this.atHome(row, block) & GONE) === 0) {
+      this.pages.flag(this.pages.touch(block), HAS_STALE_ENTRIES);
       if (this.locations.staleOf(row) < 0) this.displace(row, -1, false);
     }
     const head = this.stale.add(this.locations.staleOf(row), block, xid, this.meanChain(block));
@@ -75,10 +78,10 @@ export class RowPlacement {
   }
 
   private meanChain(block: number): number {
-    const { live, dead, deadHead } = this.pages;
-    const entry = this.pages.find(block);
-    const chains = live[entry]! + this.versions.ends(deadHead[entry]!);
-    return (live[entry]! + dead[entry]!) / Math.max(1, chains);
+    const { pages } = this;
+    const entry = pages.find(block);
+    const chains = pages.live(entry) + this.versions.ends(pages.deadHead(entry));
+    return (pages.live(entry) + pages.dead(entry)) / Math.max(1, chains);
   }
 
   /** Its last new version was undone. */
@@ -116,27 +119,20 @@ export class RowPlacement {
     this.locations.set(row, Math.max(0, block), state);
   }
 
-  private noteAtHome(row: number, home: number, isThere: boolean, heapOnly: boolean): void {
-    const entry = this.pages.touch(home);
-    const slot = this.slotOf(row);
-    if (isThere && this.pages.isGone(entry, slot)) {
-      this.pages.flags[entry] = this.pages.flags[entry]! | HAS_STALE_ENTRIES;
-    }
-    this.pages.setGone(entry, slot, !isThere);
-    if (isThere) this.pages.setHeapOnly(entry, slot, heapOnly);
-  }
-
+  /** The block on which loading has put a row; -1 if it came later. */
   private homeOf(row: number): number {
     const { rows, rowsPerPage } = this.pages.loaded;
     return row < rows ? Math.floor(row / rowsPerPage) : -1;
   }
 
-  private slotOf(row: number): number {
-    return row % this.pages.loaded.rowsPerPage;
+  private slotOf(row: number, home: number): number {
+    return (row - home * this.pages.loaded.rowsPerPage) | 0;
   }
 
-  private isAtHome(row: number, home: number): boolean {
+  /** What its home says of a row; one without a home is `GONE`. */
+  private atHome(row: number, home: number): number {
+    if (home < 0) return GONE;
     const entry = this.pages.find(home);
-    return entry < 0 || !this.pages.isGone(entry, this.slotOf(row));
+    return entry < 0 ? 0 : this.pages.row(entry, this.slotOf(row, home));
   }
 }

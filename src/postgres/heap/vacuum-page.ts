@@ -7,7 +7,7 @@
 import { versionsToFreeze } from './freezing.ts';
 import type { Heap } from './heap.ts';
 import * as records from './heap-records.ts';
-import { ALL_FROZEN, ALL_VISIBLE, HINTS_MISSING } from './page-population.ts';
+import { ALL_FROZEN, ALL_VISIBLE } from './page-population.ts';
 import { type Pruning, reclaimStubs } from './prune.ts';
 import { mapBlockOf } from './visibility-map.ts';
 import type { RegisteredBlock, WalRecord } from './wal-record.ts';
@@ -34,10 +34,10 @@ export interface PageVisit {
 export function scanPage(heap: Heap, entry: number, cutoffs: PageCutoffs): PageVisit {
   const { version } = heap.definition;
   const pages = heap.changed;
-  const block = pages.block[entry]!;
+  const block = pages.block(entry);
   const list: WalRecord[] = [];
   const pruning = removeDead(heap, entry, cutoffs);
-  const setsHints = setHints(heap, entry, cutoffs.horizon) && cutoffs.hasChecksums;
+  const setsHints = pages.setHints(entry, cutoffs.horizon) && cutoffs.hasChecksums;
   const prune = heap.pruneRecord(block, pruning ?? NO_POINTERS, records.NOTHING_FROZEN);
   const wasImaged = (pruning !== null || setsHints) && cutoffs.isImaged(prune.blocks[0]!);
   const frozen = freezePage(heap, entry, cutoffs, wasImaged);
@@ -49,17 +49,9 @@ export function scanPage(heap: Heap, entry: number, cutoffs: PageCutoffs): PageV
     if (pruning) list.push(prune);
     if (frozen > 0) list.push(records.freezeRecord(heap.image(block), freezing, version));
   }
-  const stubs = pages.stubs[entry]!;
+  const stubs = pages.stubs(entry);
   if (stubs === 0) markVisible(heap, entry, cutoffs, list);
   return { removed: pruning?.removed ?? 0, frozen, stubs, records: list };
-}
-
-/** Notes outcomes that no reader has noted yet; with checksums that can take an image. */
-function setHints(heap: Heap, entry: number, horizon: number): boolean {
-  const { flags, newestXid } = heap.changed;
-  if ((flags[entry]! & HINTS_MISSING) === 0 || newestXid[entry]! >= horizon) return false;
-  flags[entry] = flags[entry]! & ~HINTS_MISSING;
-  return true;
 }
 
 /** Since 17 the line pointers of a table without indexes become unused at once. */
@@ -70,7 +62,7 @@ function removeDead(
 ): Pruning | null {
   const pruning = heap.prune(entry, horizon);
   const { version } = heap.definition;
-  if (hasIndexes || version < 17 || heap.changed.stubs[entry] === 0) return pruning;
+  if (hasIndexes || version < 17 || heap.changed.stubs(entry) === 0) return pruning;
   const stubs = reclaimStubs(heap.changed, entry, version);
   heap.stubs -= stubs;
   const { unused, ...rest } = pruning ?? NO_POINTERS;
@@ -79,7 +71,7 @@ function removeDead(
 
 /** The second pass: stubs become unused pointers, and the page may now be all-visible. */
 export function reclaimPage(heap: Heap, entry: number, cutoffs: PageCutoffs): PageVisit {
-  const block = heap.changed.block[entry]!;
+  const block = heap.changed.block(entry);
   const stubs = reclaimStubs(heap.changed, entry, heap.definition.version);
   heap.stubs -= stubs;
   if (stubs === 0) return { removed: 0, frozen: 0, stubs, records: [] };
@@ -100,8 +92,8 @@ const NO_POINTERS = { removed: 0, redirected: 0, dead: 0, unused: 0, conflictXid
 function freezeHorizon(heap: Heap, entry: number, cutoffs: PageCutoffs): number {
   if (heap.definition.version < 16) return cutoffs.freezeLimit - 1;
   const pages = heap.changed;
-  const isWhole = pages.dead[entry] === 0 && pages.oldestXid[entry] === 0;
-  return isWhole ? pages.newestXid[entry]! : cutoffs.horizon - 1;
+  const isWhole = pages.dead(entry) === 0 && pages.oldestXid(entry) === 0;
+  return isWhole ? pages.newestXid(entry) : cutoffs.horizon - 1;
 }
 
 /**
@@ -111,36 +103,36 @@ function freezeHorizon(heap: Heap, entry: number, cutoffs: PageCutoffs): number 
  */
 function freezePage(heap: Heap, entry: number, cutoffs: PageCutoffs, wasImaged: boolean): number {
   const pages = heap.changed;
-  const newestXid = pages.newestXid[entry]!;
-  const isSettled = pages.dead[entry] === 0 && newestXid < cutoffs.horizon;
-  const isDue = pages.oldestXid[entry]! < cutoffs.freezeLimit;
+  const newestXid = pages.newestXid(entry);
+  const isSettled = pages.dead(entry) === 0 && newestXid < cutoffs.horizon;
+  const isDue = pages.oldestXid(entry) < cutoffs.freezeLimit;
   const isWhole = heap.definition.version >= 16 && (isDue || (wasImaged && isSettled));
   const limit = isWhole ? cutoffs.horizon : cutoffs.freezeLimit;
   const versions = {
-    live: pages.live[entry]!,
-    unfrozen: pages.unfrozen[entry]!,
-    oldestXid: pages.oldestXid[entry]!,
+    live: pages.live(entry),
+    unfrozen: pages.unfrozen(entry),
+    oldestXid: pages.oldestXid(entry),
     newestXid,
   };
   const frozen = versionsToFreeze(versions, limit);
   if (frozen === 0) return 0;
   const isAll = newestXid < limit;
-  pages.unfrozen[entry] = isAll ? 0 : pages.unfrozen[entry]! - frozen;
-  pages.oldestXid[entry] = isAll ? 0 : limit;
+  pages.addVersions(entry, 0, 0, -(isAll ? versions.unfrozen : frozen));
+  pages.setOldestXid(entry, isAll ? 0 : limit);
   return frozen;
 }
 
 function markVisible(heap: Heap, entry: number, cutoffs: PageCutoffs, list: WalRecord[]): void {
   const pages = heap.changed;
-  if (pages.dead[entry] !== 0 || pages.newestXid[entry]! >= cutoffs.horizon) return;
-  const isFrozen = pages.oldestXid[entry] === 0 || pages.live[entry] === 0;
+  if (pages.dead(entry) !== 0 || pages.newestXid(entry) >= cutoffs.horizon) return;
+  const isFrozen = pages.oldestXid(entry) === 0 || pages.live(entry) === 0;
   const bits = ALL_VISIBLE | (isFrozen ? ALL_FROZEN : 0);
-  const flags = pages.flags[entry]!;
+  const flags = pages.flags(entry);
   if ((flags & (ALL_VISIBLE | ALL_FROZEN)) >= bits) return;
   heap.visibility.set(entry, isFrozen);
-  const block = pages.block[entry]!;
+  const block = pages.block(entry);
   const { hasChecksums } = cutoffs;
-  const newest = pages.newestXid[entry]!;
+  const newest = pages.newestXid(entry);
   list.push(records.visibleRecord(heap.image(block), mapBlockOf(block), hasChecksums, newest));
 }
 

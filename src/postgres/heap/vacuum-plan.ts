@@ -227,13 +227,13 @@ export class Vacuum {
     if (pages.visibleBelow === block) pages.visibleBelow++;
     if (!options.isAggressive && options.isPinned?.(block)) {
       this.countTuples(entry);
-      this.leave(pages.oldestXid[entry]!);
+      this.leave(pages.oldestXid(entry));
       return this.step('heap scan', block, 1, { skipped });
     }
     const visit = scanPage(heap, entry, this.cutoffs);
     this.countTuples(entry);
     const list = [...visit.records];
-    this.leave(pages.oldestXid[entry]!);
+    this.leave(pages.oldestXid(entry));
     summary.tuplesRemoved += visit.removed;
     summary.tuplesFrozen += visit.frozen;
     if (visit.stubs > 0 && this.indexes.length === 0) list.push(...this.reclaim(entry).records);
@@ -241,16 +241,16 @@ export class Vacuum {
       this.deadPages.push(block);
       this.deadPointers += visit.stubs;
       const { version } = heap.definition;
-      this.deadPointersBytes += rememberedBytes(visit.stubs, pages.pointers[entry]!, version);
+      this.deadPointersBytes += rememberedBytes(visit.stubs, pages.pointers(entry), version);
     }
-    if (pages.stubs[entry] === 0) heap.freeSpace.record(block, heap.freeBytesOf(block));
+    if (pages.stubs(entry) === 0) heap.freeSpace.record(block, heap.freeBytesOf(block));
     const { removed, frozen } = visit;
     return this.step('heap scan', block, 1, { skipped, records: list, removed, frozen });
   }
 
   private countTuples(entry: number): void {
-    this.summary.liveTuples += this.heap.changed.live[entry]!;
-    this.summary.recentlyDead += this.heap.changed.dead[entry]!;
+    this.summary.liveTuples += this.heap.changed.live(entry);
+    this.summary.recentlyDead += this.heap.changed.dead(entry);
   }
 
   private reclaim(entry: number) {
@@ -342,7 +342,7 @@ export class Vacuum {
     while (first > 0) {
       const entry = changed.find(first - 1);
       if (entry < 0) break;
-      if (changed.live[entry]! + changed.dead[entry]! + changed.stubs[entry]! > 0) break;
+      if (changed.live(entry) + changed.dead(entry) + changed.stubs(entry) > 0) break;
       first--;
     }
     return first;

@@ -36,32 +36,25 @@ export class VisibilityMap {
 
   /** How many of a table's first pages have a bit (visibilitymap_count). */
   pagesWith(bit: typeof ALL_VISIBLE | typeof ALL_FROZEN, pages: number): number {
-    const { visibleBelow, frozenBelow, block, flags, count } = this.pages;
+    const { visibleBelow, frozenBelow, count } = this.pages;
     const below = Math.min(pages, bit === ALL_FROZEN ? frozenBelow : visibleBelow);
     let found = below;
     for (let i = 0; i < count; i++) {
       const entry = this.pages.entryAt(i);
-      if (block[entry]! < below) found--;
-      if (block[entry]! < pages && (flags[entry]! & bit) !== 0) found++;
+      const block = this.pages.block(entry);
+      if (block < below) found--;
+      if (block < pages && (this.pages.flags(entry) & bit) !== 0) found++;
     }
     return found;
   }
 
-  /** Clears both bits of a changed page; true if they were not clear, and the map page is dirty. */
-  clear(entry: number): boolean {
-    const flags = this.pages.flags[entry]!;
-    this.pages.flags[entry] = flags & ~(ALL_VISIBLE | ALL_FROZEN);
-    return (flags & (ALL_VISIBLE | ALL_FROZEN)) !== 0;
-  }
-
   /** A row lock leaves the page all-visible, but no longer all-frozen. */
   unfreeze(entry: number): void {
-    this.pages.flags[entry] = this.pages.flags[entry]! & ~ALL_FROZEN;
+    this.pages.flag(entry, 0, ALL_FROZEN);
   }
 
   set(entry: number, frozen: boolean): void {
-    const flags = this.pages.flags[entry]! & ~(ALL_VISIBLE | ALL_FROZEN);
-    this.pages.flags[entry] = flags | ALL_VISIBLE | (frozen ? ALL_FROZEN : 0);
+    this.pages.flag(entry, ALL_VISIBLE | (frozen ? ALL_FROZEN : 0), ALL_FROZEN);
   }
 
   lsnOf(mapBlock: number): Lsn {

@@ -81,7 +81,7 @@ describe('mechanisms 6.2: pruning on access', () => {
     heap.update(5, how(101, 100));
     const entry = heap.changed.find(0);
     expect(heap.prune(entry, 102)).toMatchObject({ removed: 2, redirected: 1, dead: 0, unused: 1 });
-    expect(heap.changed.redirects[entry]).toBe(1);
+    expect(heap.changed.redirects(entry)).toBe(1);
     expect(heap.stubs).toBe(0);
   });
 
@@ -99,7 +99,7 @@ describe('mechanisms 6.2: pruning on access', () => {
     for (const xid of [100, 110, 120]) heap.update(5, how(xid, 100));
     expect(heap.prune(heap.changed.find(0), 111)!.removed).toBe(2);
     expect(heap.dead).toBe(1);
-    expect(heap.changed.pruneXid[heap.changed.find(0)]).toBe(120);
+    expect(heap.changed.pruneXid(heap.changed.find(0))).toBe(120);
   });
 
   test('standbys must have snapshots newer than the newest version that went', () => {
@@ -128,7 +128,7 @@ describe('mechanisms 1.6: hint bits', () => {
     expect(heap.fetch(0, 100, 100).setsHints).toBe(false);
     expect(heap.fetch(0, 100, 101).setsHints).toBe(true);
     expect(heap.fetch(0, 100, 101).setsHints).toBe(false);
-    expect(heap.changed.flags[0]! & HINTS_MISSING).toBe(0);
+    expect(heap.changed.flags(0) & HINTS_MISSING).toBe(0);
   });
 });
 
@@ -251,7 +251,7 @@ describe('size', () => {
     expect(large.select(9_999_999_999, 100).reads).toHaveLength(large.indexes[0]!.height + 2);
     expect(large.indexes[0]!.height).toBe(4);
     for (let i = 0; i < 10_000; i++) large.update(i * 999_983, how(100 + i, 100 + i));
-    expect(large.bytes / large.heap.changed.count).toBeLessThan(250);
+    expect(large.bytes / large.heap.changed.count).toBeLessThan(125);
     expect(large.heap.hotUpdates).toBe(10_000);
   });
 });

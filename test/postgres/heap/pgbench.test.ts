@@ -39,11 +39,11 @@ describe('uniform updates without vacuum, against PostgreSQL 15', () => {
     expectNear(updater.prunes, measured.PRUNES[fillfactor]);
     const { changed } = table.heap;
     const entries = [...changed.blocks()].map((block) => changed.find(block));
-    const mean = (of: Float64Array) =>
-      entries.reduce((sum, entry) => sum + of[entry]!, 0) / entries.length;
+    const mean = (of: 'pointers' | 'redirects') =>
+      entries.reduce((sum, entry) => sum + changed[of](entry), 0) / entries.length;
     const [realPointers, realRedirects] = measured.POINTERS[fillfactor];
-    expect(Math.abs(mean(changed.pointers) / realPointers - 1)).toBeLessThan(0.01);
-    expect(Math.abs(mean(changed.redirects) / realRedirects - 1)).toBeLessThan(0.015);
+    expect(Math.abs(mean('pointers') / realPointers - 1)).toBeLessThan(0.01);
+    expect(Math.abs(mean('redirects') / realRedirects - 1)).toBeLessThan(0.015);
     if (log) expectBytes(log);
   });
 });

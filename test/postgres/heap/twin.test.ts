@@ -15,12 +15,12 @@ function countsOf(heap: Heap, block: number) {
   if (entry < 0)
     return { pointers: rows, unused: 0, redirects: 0, stubs: 0, tuples: rows, hint: 0 };
   return {
-    pointers: pages.pointers[entry],
-    unused: pages.unused[entry],
-    redirects: pages.redirects[entry],
-    stubs: pages.stubs[entry],
-    tuples: pages.live[entry]! + pages.dead[entry]!,
-    hint: pages.pruneXid[entry],
+    pointers: pages.pointers(entry),
+    unused: pages.unused(entry),
+    redirects: pages.redirects(entry),
+    stubs: pages.stubs(entry),
+    tuples: pages.live(entry) + pages.dead(entry),
+    hint: pages.pruneXid(entry),
   };
 }
 
