@@ -13,14 +13,21 @@ const FIRST_SAMPLES = 32;
 
 export type LagKind = 0 | 1 | 2; // write, flush, apply
 
+/** How far the replies have come with one of the three positions. */
+class ReadHead {
+  /** The first sample that it has not reached. */
+  next = 0;
+  /** The last one that it has; at -1: everything noted has been reached. */
+  lsn: Lsn = 0;
+  at: Nanoseconds = -1;
+}
+
 export class LagTracker {
   /** Positions and instants in turns; a sample's place is its number modulo their count. */
   private samples = new Float64Array(2 * FIRST_SAMPLES);
   private mask = FIRST_SAMPLES - 1;
   private head = 0; // counts up
-  private readonly read = [0, 0, 0];
-  private readonly lastLsn = [0, 0, 0];
-  private readonly lastAt = [-1, -1, -1]; // -1: everything noted has been reached
+  private readonly heads = [new ReadHead(), new ReadHead(), new ReadHead()] as const;
 
   /** WAL up to here was sent, or stood ready to be, at this instant. */
   note(lsn: Lsn, now: Nanoseconds): void {
@@ -54,29 +61,26 @@ export class LagTracker {
   }
 
   private get oldest(): number {
-    return Math.min(this.read[0]!, this.read[1]!, this.read[2]!);
+    const { heads } = this;
+    return Math.min(heads[0].next, heads[1].next, heads[2].next);
   }
 
   /** The lag of a reported position; null if nothing is known that the standby has not reached. */
   lagOf(kind: LagKind, lsn: Lsn, now: Nanoseconds): Nanoseconds | null {
-    let at = -1;
-    let read = this.read[kind]!;
-    for (; read < this.head && this.lsnOf(read) <= lsn; read++) {
-      this.lastLsn[kind] = this.lsnOf(read);
-      at = this.lastAt[kind] = this.instantOf(read);
-    }
-    this.read[kind] = read;
-    const caughtUp = read === this.head;
-    if (caughtUp) this.lastAt[kind] = -1; // old samples say nothing about the next burst
-    if (at >= 0) return now - at;
-    return caughtUp ? null : this.between(kind, lsn, now);
+    const read = this.heads[kind];
+    let { next } = read;
+    while (next < this.head && this.lsnOf(next) <= lsn) next++;
+    if (next === read.next) return next === this.head ? null : this.between(read, lsn, now);
+    const at = this.instantOf(next - 1);
+    read.next = next;
+    read.lsn = this.lsnOf(next - 1);
+    read.at = next === this.head ? -1 : at; // old samples say nothing about the next burst
+    return now - at;
   }
 
   /** No sample was passed: interpolated between the last one and the next. */
-  private between(kind: LagKind, lsn: Lsn, now: Nanoseconds): Nanoseconds | null {
-    const next = this.read[kind]!;
-    const last = this.lastLsn[kind]!;
-    const since = this.lastAt[kind]!;
+  private between(read: ReadHead, lsn: Lsn, now: Nanoseconds): Nanoseconds | null {
+    const { next, lsn: last, at: since } = read;
     if (since < 0) return now - this.instantOf(next); // as if the next one were reached now
     if (lsn < last) return null;
     const share = (lsn - last) / (this.lsnOf(next) - last);

@@ -11,8 +11,10 @@
  * process ends; the startup process starts it, again when it has ended, and on the next timeline
  * when one is over (`wal-source.ts`); hot_standby_feedback (`feedback.ts`).
  */
+import type { WallClock } from '../hardware/clock.ts';
 import { connect, Endpoint, type Packet } from '../hardware/tcp.ts';
 import { Mailbox, type Nanoseconds, type Process, Signal } from '../kernel/index.ts';
+import type { Server } from '../postgres/server.ts';
 import { FeedbackReports } from './feedback.ts';
 import type { Instance } from './instance.ts';
 import { FEEDBACK_BYTES, REPLY_BYTES, type ReplicationMessage, type WalData } from './messages.ts';
@@ -27,6 +29,8 @@ export class WalReceiver {
   /** Why the last attempt failed, in the upstream's words. */
   lastError: string | null = null;
   private readonly instance: Instance;
+  private readonly server: Server;
+  private readonly clock: WallClock;
   readonly upstream: Instance;
   private readonly inbox: Mailbox<Packet<ReplicationMessage>>;
   private endpoint: Endpoint<ReplicationMessage> | null = null;
@@ -42,6 +46,8 @@ export class WalReceiver {
 
   constructor(instance: Instance, upstream: Instance) {
     this.instance = instance;
+    this.server = instance.server;
+    this.clock = instance.server.host.clock;
     this.upstream = upstream;
     this.inbox = new Mailbox(instance.server.context.sim);
     this.feedback = new FeedbackReports(instance.server);
@@ -107,7 +113,7 @@ export class WalReceiver {
 
   /** It has slept if it had to wait for the disk. */
   private get wakeCost(): Nanoseconds {
-    const { settings, costs } = this.instance.server;
+    const { settings, costs } = this.server;
     return settings.fsync ? costs.sleep : 0;
   }
 
@@ -117,12 +123,12 @@ export class WalReceiver {
   }
 
   makeEndpoint(): Endpoint<ReplicationMessage> {
-    const { server } = this.instance;
+    const { server } = this;
     return new Endpoint(server.host, this.inbox, server.options);
   }
 
   private *connect() {
-    const { server } = this.instance;
+    const { server } = this;
     const endpoint = this.makeEndpoint();
     const { upstream } = this;
     const listener = () => upstream.replicationListener(this.instance);
@@ -145,7 +151,7 @@ export class WalReceiver {
   }
 
   private beginStreaming(endpoint: Endpoint<ReplicationMessage>): void {
-    this.heardAt = this.repliedAt = this.instance.server.host.clock.now;
+    this.heardAt = this.repliedAt = this.clock.now;
     this.connected = true;
     this.announce(1);
     this.pingSent = false;
@@ -161,13 +167,13 @@ export class WalReceiver {
   }
 
   private announce(isStreaming: 0 | 1): void {
-    const { context, index } = this.instance.server;
+    const { context, index } = this.server;
     context.events.streaming.emit(index, isStreaming);
   }
 
   /** Replies that are due; false if the upstream has been silent for too long. */
   private attendTimers(endpoint: Endpoint<ReplicationMessage>): boolean {
-    const { now } = this.instance.server.host.clock;
+    const { now } = this.clock;
     if (now >= this.repliedAt + this.statusInterval) this.reply(endpoint, false);
     this.report(endpoint);
     if (now < this.deadline()) return true;
@@ -182,7 +188,7 @@ export class WalReceiver {
 
   /** Waits until there is something to do, or the next of its timers. */
   private rest(): undefined {
-    this.inbox.receive(this.instance.server.host.clock.instantOf(this.nextTimer()));
+    this.inbox.receive(this.clock.instantOf(this.nextTimer()));
   }
 
   /** By the wall clock, as all that it compares. */
@@ -201,7 +207,7 @@ export class WalReceiver {
     for (let packet = this.inbox.take(); packet; packet = this.inbox.take()) {
       if (packet.endpoint !== endpoint) continue;
       if (packet.ending) return 'ended';
-      this.heardAt = this.instance.server.host.clock.now;
+      this.heardAt = this.clock.now;
       this.pingSent = false;
       const message = packet.message!;
       if (message.type === 'wal') {
@@ -222,7 +228,7 @@ export class WalReceiver {
 
   /** False if there is no room on the disk for another segment: the process ends (ERROR). */
   private write(message: WalData): boolean {
-    const { wal } = this.instance.server;
+    const { wal } = this.server;
     if (!wal.receive(message.end)) {
       this.fail('could not write to file "pg_wal/xlogtemp": No space left on device');
       return false;
@@ -245,7 +251,7 @@ export class WalReceiver {
     const { server, replay } = this.instance;
     if (!forced && server.settings.wal_receiver_status_interval <= 0) return;
     this.replyForced = false;
-    this.repliedAt = server.host.clock.now;
+    this.repliedAt = this.clock.now;
     const { written: write, flushed } = server.wal;
     const { value: flush } = flushed;
     const { value: apply } = replay.position;
@@ -253,11 +259,11 @@ export class WalReceiver {
   }
 
   private get statusInterval(): Nanoseconds {
-    return this.instance.server.settings.wal_receiver_status_interval || Number.POSITIVE_INFINITY;
+    return this.server.settings.wal_receiver_status_interval || Number.POSITIVE_INFINITY;
   }
 
   private deadline(): Nanoseconds {
-    const timeout = this.instance.server.settings.wal_receiver_timeout;
+    const timeout = this.server.settings.wal_receiver_timeout;
     if (timeout <= 0) return Number.POSITIVE_INFINITY;
     return this.heardAt + (this.pingSent ? timeout : timeout / 2);
   }

@@ -13,6 +13,7 @@
  * socket's buffer, so what stands in it counts as not sent; lag times stay shown
  * until new ones come.
  */
+import type { WallClock } from '../hardware/clock.ts';
 import type { Endpoint, Packet } from '../hardware/tcp.ts';
 import { type Mailbox, type Nanoseconds, NEVER, type Process } from '../kernel/index.ts';
 import {
@@ -59,6 +60,8 @@ export class WalSender implements Candidate, SlotOwner {
   replayLag: Nanoseconds = 0;
   readonly endpoint: Endpoint<ReplicationMessage>;
   private readonly owner: WalSenderOwner;
+  private readonly server: Server;
+  private readonly clock: WallClock;
   private readonly inbox: Mailbox<Packet<ReplicationMessage>>;
   private readonly lag = new LagTracker();
   private lastReplyAt: Nanoseconds;
@@ -79,12 +82,14 @@ export class WalSender implements Candidate, SlotOwner {
     standby: number,
   ) {
     this.owner = owner;
+    this.server = owner.server;
+    this.clock = owner.server.host.clock;
     this.endpoint = endpoint;
     this.inbox = endpoint.inbox;
     this.applicationName = applicationName;
     this.standby = standby;
     this.branch = owner.server.wal.branch;
-    this.lastReplyAt = owner.server.host.clock.now;
+    this.lastReplyAt = this.clock.now;
     this.xmin = new HeldXid('standby feedback', applicationName);
   }
 
@@ -99,7 +104,7 @@ export class WalSender implements Candidate, SlotOwner {
   }
 
   *run(): Process {
-    const { server } = this.owner;
+    const { server } = this;
     this.pid = server.context.sim.running;
     for (;;) {
       const packet = this.inbox.take();
@@ -113,7 +118,7 @@ export class WalSender implements Candidate, SlotOwner {
         }
         yield this.inbox.receive();
       } else if (this.isOverdue && !this.keepAlive()) {
-        noteTimeout(this.owner.server, this.applicationName);
+        noteTimeout(this.server, this.applicationName);
         break;
       } else if (this.hasMore) {
         if (this.waitsForRoom()) yield;
@@ -132,14 +137,13 @@ export class WalSender implements Candidate, SlotOwner {
 
   /** Waits until there is something to do, or the standby has been silent for too long. */
   private rest(until = NEVER): undefined {
-    const { clock } = this.owner.server.host;
-    this.inbox.receive(Math.min(until, clock.instantOf(this.deadline())));
+    this.inbox.receive(Math.min(until, this.clock.instantOf(this.deadline())));
   }
 
   /** True: the socket takes no more WAL for now, and the process has to yield. */
   private waitsForRoom(): boolean {
     const { roomAt } = this.endpoint;
-    if (roomAt <= this.owner.server.context.sim.now) return false;
+    if (roomAt <= this.server.context.sim.now) return false;
     this.rest(roomAt);
     return true;
   }
@@ -150,14 +154,14 @@ export class WalSender implements Candidate, SlotOwner {
 
   /** Up to where there is something to send. */
   private get end(): Lsn {
-    const { wal } = this.owner.server;
+    const { wal } = this.server;
     if (this.branch === wal.branch) return wal.flushed.value;
     return switchPoint(wal.branch, this.branch) ?? 0;
   }
 
   /** All of an older timeline is sent: the standby will ask for the next one. */
   private endTimeline(): void {
-    const { branch: history } = this.owner.server.wal;
+    const { branch: history } = this.server.wal;
     this.endpoint.send({ type: 'end of timeline', history }, WAL_HEADER_BYTES);
     this.sent = 0;
     this.streaming = false;
@@ -165,13 +169,13 @@ export class WalSender implements Candidate, SlotOwner {
   }
 
   private releaseSlot(): void {
-    if (this.slot !== null) this.owner.server.slots.release(this.slot);
+    if (this.slot !== null) this.server.slots.release(this.slot);
     this.slot = null;
   }
 
   /** An error ends the conversation. */
   private refuse(reason: string): false {
-    const { branch: history } = this.owner.server.wal;
+    const { branch: history } = this.server.wal;
     this.endpoint.send({ type: 'refused', reason, history }, WAL_HEADER_BYTES);
     return false;
   }
@@ -187,8 +191,8 @@ export class WalSender implements Candidate, SlotOwner {
 
   /** False if the conversation is over. */
   private hear(message: ReplicationMessage): boolean {
-    const { server } = this.owner;
-    this.lastReplyAt = server.host.clock.now;
+    const { server } = this;
+    this.lastReplyAt = this.clock.now;
     this.keepaliveSent = false;
     if (message.type === 'reply') {
       this.accept(message);
@@ -200,7 +204,7 @@ export class WalSender implements Candidate, SlotOwner {
   }
 
   private start({ slot: name, from, branch }: StartReplication): boolean {
-    const { wal, slots } = this.owner.server;
+    const { wal, slots } = this.server;
     if (name !== null) {
       const slot = slots.acquire(name, this);
       if (typeof slot === 'string') return this.refuse(slot);
@@ -216,7 +220,7 @@ export class WalSender implements Candidate, SlotOwner {
 
   /** StartReplication's errors; a standby asks from the beginning of its last segment on. */
   private refusal(from: Lsn, branch: Branch): string | null {
-    const { wal } = this.owner.server;
+    const { wal } = this.server;
     const { timeline } = branch;
     const end = switchPoint(wal.branch, branch);
     const start = from - (from % WAL_SEGMENT_BYTES);
@@ -237,7 +241,7 @@ export class WalSender implements Candidate, SlotOwner {
   }
 
   private accept(reply: Reply): void {
-    const { sim, events } = this.owner.server.context;
+    const { sim, events } = this.server.context;
     const { now } = sim;
     const write = this.lag.lagOf(0, reply.write, now);
     const flush = this.lag.lagOf(1, reply.flush, now);
@@ -248,10 +252,10 @@ export class WalSender implements Candidate, SlotOwner {
     this.replayLag = apply ?? this.replayLag;
     this.write = reply.write;
     this.flush = reply.flush;
-    if (this.slot !== null) this.owner.server.slots.confirm(this.slot, reply.flush);
+    if (this.slot !== null) this.server.slots.confirm(this.slot, reply.flush);
     this.apply = reply.apply;
     const released = this.owner.replied(this);
-    const { host, costs } = this.owner.server;
+    const { host, costs } = this.server;
     if (released > 0) host.cpu.occupy(released * costs.latch);
   }
 
@@ -260,7 +264,7 @@ export class WalSender implements Candidate, SlotOwner {
    * if a checkpoint has removed the file in which it begins (xlog.c:CheckXLogRemoved).
    */
   private send(): boolean {
-    const { wal, context } = this.owner.server;
+    const { wal, context } = this.server;
     const segment = segmentOf(this.sent);
     if (segment < wal.segments.first) {
       const file = walFileName(wal.branch.timeline, segment);
@@ -286,12 +290,12 @@ export class WalSender implements Candidate, SlotOwner {
   }
 
   private get isOverdue(): boolean {
-    return this.owner.server.host.clock.now >= this.deadline();
+    return this.clock.now >= this.deadline();
   }
 
   /** By the wall clock. */
   private deadline(): Nanoseconds {
-    const timeout = this.owner.server.settings.wal_sender_timeout;
+    const timeout = this.server.settings.wal_sender_timeout;
     if (timeout <= 0) return Number.POSITIVE_INFINITY;
     return this.lastReplyAt + (this.keepaliveSent ? timeout : timeout / 2);
   }
