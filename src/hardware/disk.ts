@@ -315,6 +315,10 @@ export class Disk {
     return this.promises.count(this.sim.now);
   }
 
+  private get served(): Nanoseconds {
+    return this.promised - this.promises.future(this.sim.now);
+  }
+
   usage(): DiskUsage {
     const now = this.sim.now;
     return {
@@ -325,7 +329,7 @@ export class Disk {
       bytesRead: this.bytesRead,
       bytesWritten: this.bytesWritten,
       busyTime: this.outstandingTime - Math.max(0, this.outstandingUntil - now),
-      served: this.promised - this.promises.future(now),
+      served: this.served,
       waitTime: this.waitTime,
       taken: this.ceilings.map((ceiling) => ceiling.taken),
       balances: this.ceilings.map((ceiling) => ceiling.balance(now)),
@@ -345,7 +349,7 @@ export class Disk {
   utilization(since: DiskUsage): number {
     const window = this.sim.now - since.at;
     if (window <= 0) return 0;
-    const served = this.usage().served - since.served;
+    const served = this.served - since.served;
     let highest = served / (window * this.spec.queueDepth);
     for (let i = 0; i < this.ceilings.length; i++) {
       const ceiling = this.ceilings[i]!;

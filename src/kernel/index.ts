@@ -10,5 +10,5 @@ export { SharingStation } from './sharing.ts';
 export { Interrupt, type Process, type ProcessId, Simulation } from './simulation.ts';
 export { Processor, Station } from './station.ts';
 export * from './time.ts';
-export { type Note, type Observer, type Topic, Trace, type Witness } from './trace.ts';
+export * from './trace.ts';
 export { Latch, Signal, Watermark } from './waiting.ts';

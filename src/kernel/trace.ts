@@ -17,6 +17,13 @@ export interface Topic<Fields extends number[]> {
   readonly count: number;
   emit(...fields: Fields): void;
   observe(observer: Observer<Fields>): void;
+  /** The same for who only writes events down, to look at them later. */
+  recordTo(recorder: Recorder): void;
+}
+
+/** An observer that is an object. As long as all are of one class, no call is made for them. */
+export interface Recorder {
+  write(at: Nanoseconds, a: number, b: number, c: number, d: number): void;
 }
 
 class Emitter implements Topic<number[]> {
@@ -26,6 +33,7 @@ class Emitter implements Topic<number[]> {
   private readonly trace: Trace;
   private readonly salt: number;
   private readonly observers: Observer<number[]>[] = [];
+  private readonly recorders: Recorder[] = [];
 
   constructor(trace: Trace, name: string, fieldNames: readonly string[]) {
     this.trace = trace;
@@ -38,12 +46,16 @@ class Emitter implements Topic<number[]> {
     this.observers.push(observer);
   }
 
+  recordTo(recorder: Recorder): void {
+    this.recorders.push(recorder);
+  }
+
   emit(a = 0, b = 0, c = 0, d = 0): void {
-    const { trace, observers } = this;
+    const { trace, observers, recorders } = this;
     this.count++;
     trace.record(this, this.salt, a, b, c, d);
-    if (observers.length === 0) return;
     const { now } = trace.clock;
+    for (let i = 0; i < recorders.length; i++) recorders[i]!.write(now, a, b, c, d);
     for (let i = 0; i < observers.length; i++) observers[i]!(now, a, b, c, d);
   }
 }
@@ -114,8 +126,12 @@ export class Trace {
     const h = mix(mix(this.first ^ salt, low), high);
     this.first = h;
     this.second = (Math.imul(this.second, 31) + (h ^ (h >>> 15))) | 0;
-    if (this.witness) this.witness(at, topic, [a, b, c, d].slice(0, topic.fieldNames.length));
+    if (this.witness) this.witness(at, topic, fieldsOf(topic, a, b, c, d));
   }
+}
+
+function fieldsOf({ fieldNames }: Topic<number[]>, ...fields: number[]): number[] {
+  return fields.slice(0, fieldNames.length);
 }
 
 const IN_HIGH_WORD = 1 / 0x1_0000_0000;

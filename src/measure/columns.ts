@@ -1,51 +1,49 @@
-const FIRST_ROWS = 4096;
+/** Rows in a piece. Pieces are added and never moved: a run may have a hundred million commits. */
+const ROW_BITS = 12;
+const ROWS = 1 << ROW_BITS;
 
-/**
- * Acknowledged (or unknown) commits as columns of numbers: 24 bytes each, so that a run may have
- * millions.
- */
+/** Of each row its position, its instant, and session, branch and flag as one number. */
+const WIDTH = 3;
+const SESSIONS = 0x1_0000_0000;
+
+/** Acknowledged (or unknown) commits as rows of numbers: 24 bytes each. */
 export class CommitColumns {
   length = 0;
-  /** Two places a row: position and instant; session, and branch with the flag below. */
-  private wide = new Float64Array(2 * FIRST_ROWS);
-  private narrow = new Int32Array(2 * FIRST_ROWS);
+  private readonly pieces: Float64Array[] = [];
 
   /** `unreplicated` 1: acknowledged with the warning that the wait for standbys was cancelled. */
   push(session: number, branch: number, lsn: number, at: number, unreplicated: number): void {
-    const place = 2 * this.length++;
-    if (place === this.wide.length) this.grow();
-    this.wide[place] = lsn;
-    this.wide[place + 1] = at;
-    this.narrow[place] = session;
-    this.narrow[place + 1] = 2 * branch + unreplicated;
+    const row = this.length++;
+    const place = WIDTH * (row & (ROWS - 1));
+    if (place === 0) this.pieces.push(new Float64Array(WIDTH * ROWS));
+    const piece = this.pieces[row >>> ROW_BITS]!;
+    piece[place] = lsn;
+    piece[place + 1] = at;
+    piece[place + 2] = (2 * branch + unreplicated) * SESSIONS + session;
   }
 
   lsn(row: number): number {
-    return this.wide[2 * row]!;
+    return this.field(row, 0);
   }
 
   at(row: number): number {
-    return this.wide[2 * row + 1]!;
+    return this.field(row, 1);
   }
 
   session(row: number): number {
-    return this.narrow[2 * row]!;
+    return this.field(row, 2) | 0;
   }
 
   /** -1: the server never inserted the record. */
   branch(row: number): number {
-    return this.narrow[2 * row + 1]! >> 1;
+    return Math.floor(this.field(row, 2) / SESSIONS) >> 1;
   }
 
   isUnreplicated(row: number): boolean {
-    return (this.narrow[2 * row + 1]! & 1) === 1;
+    return (Math.floor(this.field(row, 2) / SESSIONS) & 1) === 1;
   }
 
-  private grow(): void {
-    const { wide, narrow } = this;
-    this.wide = new Float64Array(2 * wide.length);
-    this.narrow = new Int32Array(2 * narrow.length);
-    this.wide.set(wide);
-    this.narrow.set(narrow);
+  private field(row: number, field: number): number {
+    return this.pieces[row >>> ROW_BITS]![WIDTH * (row & (ROWS - 1)) + field]!;
   }
 }

@@ -1,8 +1,10 @@
 import type { Nanoseconds } from '../kernel/time.ts';
-import type { Topic } from '../kernel/trace.ts';
+import type { Recorder, Topic } from '../kernel/trace.ts';
 
 /** So many events of one server are read in a row. */
 export const BATCH = 2048;
+/** So many numbers are made ready at a time. */
+const STRETCH = 512;
 
 /**
  * Events of one server, oldest first: at every `stride`th place from `first` up to `end` stands an
@@ -23,21 +25,23 @@ type Reader = (server: number, entries: Entries) => void;
  * What a meter keeps of sixteen standbys is more than the processor's caches hold beside the model,
  * and each event would fetch its part anew; a line in a journal is written where the last one was.
  */
-export class Journal {
+export class Journal implements Recorder {
   private readonly readers: Reader[] = [];
   /** Numbers in an entry: two or four. */
   private readonly width: number;
   /** The first entry of each server, then the second of each: standbys keep step as a rule. */
   private readonly numbers: Float64Array;
   /** By server, where its next entry goes. */
-  private readonly ends: number[];
+  private readonly ends: Int32Array;
+  /** Nothing has been written from here on since the last reading. */
+  private readyEnd = 0;
 
   constructor(topic: Topic<number[]>, servers: number) {
     const width = topic.fieldNames.length > 2 ? 4 : 2;
     this.width = width;
     this.numbers = new Float64Array(BATCH * servers * width);
-    this.ends = Array.from({ length: servers }, (_, server) => server * width);
-    topic.observe((at, server, b, c, d) => this.write(at, server, b, c, d));
+    this.ends = Int32Array.from({ length: servers }, (_, server) => server * width);
+    topic.recordTo(this);
   }
 
   /** Has the reader hear of each event, some time after it. */
@@ -49,6 +53,7 @@ export class Journal {
   /** Brings the readers up to date: before they report, and before they look at anything else. */
   read(): void {
     const { numbers, ends, width } = this;
+    this.readyEnd = 0;
     ends.forEach((end, server) => {
       const entries = { numbers, first: server * width, end, stride: ends.length * width };
       if (end === entries.first) return;
@@ -57,7 +62,7 @@ export class Journal {
     });
   }
 
-  private write(at: Nanoseconds, server: number, b: number, c: number, d: number): void {
+  write(at: Nanoseconds, server: number, b: number, c: number, d: number): void {
     const { numbers, ends, width } = this;
     const place = ends[server]!;
     numbers[place] = at;
@@ -66,7 +71,22 @@ export class Journal {
       numbers[place + 2] = c;
       numbers[place + 3] = d;
     }
-    ends[server] = place + ends.length * width;
-    if (ends[server] >= numbers.length) this.read();
+    const next = place + ends.length * width;
+    ends[server] = next;
+    if (next >= this.readyEnd) this.goOn(next);
+  }
+
+  /**
+   * Wiping brings the next stretch into the caches in one go. Without it every fourth event would
+   * wait for a line of memory, which takes longer than all else that is done with the four.
+   */
+  private goOn(next: number): void {
+    const { numbers } = this;
+    if (next >= numbers.length) this.read();
+    else {
+      const from = Math.max(this.readyEnd, next);
+      this.readyEnd = Math.min(numbers.length, from + STRETCH);
+      numbers.fill(0, from, this.readyEnd);
+    }
   }
 }

@@ -14,6 +14,9 @@ const SAMPLED = [
 /** What a volume lets through in a burst is much of what it could do in less time than this. */
 const DISK_WINDOW = SECOND;
 
+/** A sample that says nothing. */
+const NONE = Number.NaN;
+
 /** Counters as they stood at the last look. */
 interface Counted {
   served: Nanoseconds;
@@ -28,7 +31,8 @@ interface Counted {
 export class ServerSamples {
   private readonly run: Observed;
   private readonly instants: number[] = [];
-  private readonly values: (number | null)[][];
+  /** By server: all that is sampled at the first instant, then at the second. */
+  private readonly values: number[][];
   private counted: Counted[];
   /** Of each server's disk, from the beginning of the window on. */
   private readonly disks: DiskUsage[][];
@@ -39,7 +43,7 @@ export class ServerSamples {
   constructor(run: Observed) {
     this.run = run;
     this.since = run.clock.now;
-    this.values = run.instances.flatMap(() => SAMPLED.map(() => []));
+    this.values = run.instances.map(() => []);
     this.counted = run.instances.map((instance) => this.countersOf(instance));
     this.disks = run.instances.map(({ server }) => [server.host.disk.usage()]);
   }
@@ -57,16 +61,12 @@ export class ServerSamples {
       const now = this.countersOf(instance);
       const { host } = instance.server;
       const offered = now.offered - before.offered;
-      const sample = [
-        offered > 0 ? (now.served - before.served) / offered : null,
+      this.values[index]!.push(
+        offered > 0 ? (now.served - before.served) / offered : NONE,
         this.diskUtilization(host.disk, this.disks[index]!),
         (now.walBytes - before.walBytes) / toSeconds(elapsed),
         this.behind(instance, this.leaders[clusterOf[index]!]),
-      ];
-      sample.forEach((value, i) => {
-        const short = value === null ? null : Number(value.toPrecision(4));
-        this.values[index * SAMPLED.length + i]!.push(short);
-      });
+      );
       return now;
     });
     this.since = clock.now;
@@ -76,7 +76,7 @@ export class ServerSamples {
     this.look();
     const entries = this.run.instances.flatMap(({ server: { name } }, index) =>
       SAMPLED.map((what, i): [string, SeriesPoints] => {
-        const v = this.values[index * SAMPLED.length + i]!;
+        const v = this.instants.map((_, n) => short(this.values[index]![n * SAMPLED.length + i]!));
         return [`servers.${name}.${what}`, { t: [...this.instants], v }];
       }),
     );
@@ -94,8 +94,14 @@ export class ServerSamples {
     return disk.utilization(window[0]!);
   }
 
-  private behind(instance: ObservedInstance, leader: ObservedInstance | undefined): number | null {
-    if (leader === undefined || instance.server.state !== 'hot standby') return null;
+  private behind(instance: ObservedInstance, leader: ObservedInstance | undefined): number {
+    if (leader === undefined || instance.server.state !== 'hot standby') return NONE;
     return Math.max(0, leader.server.wal.flushed.value - instance.replay.position.value);
   }
+}
+
+/** With as many digits as a plot shows. */
+function short(value: number): number | null {
+  if (Number.isNaN(value)) return null;
+  return Number.isInteger(value) && value < 10_000 ? value : Number(value.toPrecision(4));
 }

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Lag } from '../../src/measure/metrics/lag.ts';
 import { TimedPositions } from '../../src/measure/metrics/timed-positions.ts';
+import { metric, play } from '../published/run.ts';
 
 /** After a pause the primary flushes so much more, or the standby gets up to so much further. */
 const step = fc.record({
@@ -56,4 +57,25 @@ test('a lag that is read in batches is what one sees who looks in each nanosecon
     expect(bytes.end).toBe(all.at(-1)!.lsn - position);
   });
   fc.assert(property, { seed: 1, numRuns: 300 });
+});
+
+test('a standby that has the old history of a restored primary lacks all of the new one', () => {
+  const result = play(`
+duration: 60s
+servers: {main: {}, standby: {standby_of: main}}
+workload:
+  pgbench: {scale: 1}
+  transactions: {write: {builtin: simple-update}}
+  clients: {app: {count: 1, every: 100ms, run: write, connect: main}}
+faults:
+  - {at: 1s, snapshot: main}
+  - {at: 48s, crash: main}
+  - {at: 50s, restore: {target: main, rate: 100GB/s}}
+`);
+  const of = (name: string) => metric(result, `servers.${name}`);
+  const restoredAt = result.events.findLast(({ kind }) => kind === 'fault')!.t;
+  expect(of('main.wal.lsn.steps_back')).toBe(1);
+  expect(of('standby.wal.lsn.replayed')).toBeGreaterThan(of('main.wal.lsn.last'));
+  expect(of('standby.replication.replay_lag.end')).toBeCloseTo(60 - restoredAt, 0);
+  expect(of('standby.replication.replay_lag.bytes.end')).toBeGreaterThan(90 * 200); // its commits
 });

@@ -7,6 +7,12 @@ import { Breaches, type Law } from './law.ts';
 const STARTING = SERVER_STATES.indexOf('starting');
 const PRIMARY = SERVER_STATES.indexOf('primary');
 
+interface Sending {
+  readonly instance: ObservedInstance;
+  readonly place: number;
+  readonly sender: ObservedInstance['senders'][number];
+}
+
 /**
  * WAL is inserted before it is written, written before it is flushed, flushed before it is sent,
  * sent before a standby receives it, and there written, flushed and replayed in this order; and
@@ -24,6 +30,8 @@ export class ReplicationOrder implements Law {
   /** By standby: the furthest that it was sent, and wrote, since it started. */
   private readonly sent: Float64Array;
   private readonly written: Float64Array;
+  /** By standby: where its walsender was found last. */
+  private readonly lastSenders: (Sending | undefined)[] = [];
 
   constructor(run: Observed) {
     this.run = run;
@@ -82,10 +90,17 @@ export class ReplicationOrder implements Law {
 
   /** The server one of whose walsenders has just sent so much to the standby. */
   private senderOf(standby: number, lsn: Lsn): ObservedInstance | null {
+    const last = this.lastSenders[standby];
+    if (last?.sender.sent === lsn && last.instance.senders[last.place] === last.sender) {
+      return last.instance;
+    }
     for (const instance of this.run.instances) {
-      for (const sender of instance.senders) {
-        if (sender.standby === standby && sender.sent === lsn) return instance;
-      }
+      const place = instance.senders.findIndex(
+        (one) => one.standby === standby && one.sent === lsn,
+      );
+      if (place < 0) continue;
+      this.lastSenders[standby] = { instance, place, sender: instance.senders[place]! };
+      return instance;
     }
     return null;
   }

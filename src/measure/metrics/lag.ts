@@ -36,31 +36,34 @@ export class Lag {
   arrive({ numbers, first, end, stride }: Entries): void {
     const { flushes, ages, sizes } = this;
     let { next, since, counted, flushedLsn, position } = this;
-    let flushedAt = counted < flushes.end ? flushes.atOf(counted) : NEVER;
-    let level: Nanoseconds = 0; // time in which it lacked nothing
-    for (let i = first; i < end; ) {
-      const isFlush = flushedAt <= numbers[i]!;
-      const at = isFlush ? flushedAt : numbers[i]!;
-      if (position >= flushedLsn) level += at - since;
-      else if (at > since) {
-        const born = flushes.atOf(next);
-        if (next < counted) ages.recordRise(since - born, at - born);
-        else ages.recordWeighted(0, at - since); // what it lacks is from before this history
-        sizes.recordWeighted(flushedLsn - position, at - since);
+    const { lsns, instants, end: known } = flushes;
+    const mask = lsns.length - 1;
+    let flushedAt = counted < known ? instants[counted & mask]! : NEVER;
+    let aging: Nanoseconds = 0;
+    let lacking: Nanoseconds = 0;
+    for (let i = first; i < end; i += stride) {
+      const at = numbers[i]!;
+      for (let from = since; ; ) {
+        const to = Math.min(flushedAt, at);
+        if (flushedLsn > position) {
+          sizes.recordWeighted(flushedLsn - position, to - from);
+          lacking += to - from;
+        }
+        if (flushedAt > at) break;
+        from = to;
+        flushedLsn = lsns[counted++ & mask]!;
+        flushedAt = counted < known ? instants[counted & mask]! : NEVER;
       }
+      while (next < counted && lsns[next & mask]! <= position) next++;
+      const born = next < counted ? instants[next & mask]! : at; // what is older has no age here
+      const from = Math.max(since, born);
+      if (at > from) ages.recordRise(from - born, at - born);
+      aging += at - from;
       since = at;
-      if (isFlush) {
-        flushedLsn = flushes.lsnOf(counted++);
-        flushedAt = counted < flushes.end ? flushes.atOf(counted) : NEVER;
-      } else {
-        position = numbers[i + 1]!;
-        i += stride;
-      }
-      if (position >= flushedLsn) next = counted;
-      else if (!isFlush) while (next < counted && flushes.lsnOf(next) <= position) next++;
+      position = numbers[i + 1]!;
     }
-    ages.recordWeighted(0, level);
-    sizes.recordWeighted(0, level);
+    ages.recordWeighted(0, since - this.since - aging);
+    sizes.recordWeighted(0, since - this.since - lacking);
     Object.assign(this, { next, since, counted, flushedLsn, position });
   }
 

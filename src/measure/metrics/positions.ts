@@ -51,18 +51,21 @@ export const positionFamily: MetricFamily = {
       doc: 'Times that the position on the server’s disk went back: rewinding, another history.',
     },
   ],
-  measure: ({ postgres, instances }: Observed) => {
+  measure: ({ postgres, instances }: Observed, shared) => {
     const meters = instances.map(({ server }) => new PositionMeter(server));
     postgres.flushed.observe((_, server, lsn) => meters[server]!.flushed(lsn));
     postgres.standbyFlushed.observe((_, standby, lsn) => meters[standby]!.flushed(lsn));
-    postgres.replayed.observe((_, standby, lsn) => {
-      meters[standby]!.replayed = lsn;
-    });
+    const replays = shared
+      .journalOf(postgres.replayed)
+      .observe((standby, { numbers, end, stride }) => {
+        meters[standby]!.replayed = numbers[end - stride + 1]!;
+      });
     return {
       restart: () => {
         for (const meter of meters) meter.restart();
       },
       report: (sheet) => {
+        replays.read();
         for (const meter of meters) meter.report(sheet);
       },
     };

@@ -71,6 +71,11 @@ class ClusterMeter {
     if (this.leader === server) return;
     this.settle();
     this.leader = server;
+    this.begin(lsn);
+  }
+
+  /** Another history counts from here on. */
+  private begin(lsn: Lsn): void {
     this.flushes.begin(lsn);
     this.eachLag((lag) => lag.begin(lsn));
   }
@@ -81,7 +86,9 @@ class ClusterMeter {
 
   flushed(server: number, lsn: Lsn, at: Nanoseconds): void {
     if (server !== this.leader) return;
-    if (this.flushes.isFull) this.settle();
+    const hasGoneBack = lsn < this.flushes.newestLsn; // restored from a backup
+    if (hasGoneBack || this.flushes.isFull) this.settle();
+    if (hasGoneBack) this.begin(lsn);
     this.flushes.push(lsn, at);
   }
 
@@ -187,13 +194,11 @@ class ReplicationMeter {
 
   /** Of each reply its three lags; -1: that one was not brought up to date. */
   private replied(standby: number, { numbers, first, end, stride }: Entries): void {
-    const histograms = this.reported[standby]!;
-    for (let i = first; i < end; i += stride) {
-      for (let step = 0; step < REPORTED.length; step++) {
-        const lag = numbers[i + 1 + step]!;
-        if (lag >= 0) histograms[step]!.recordWeighted(lag, 1);
+    this.reported[standby]!.forEach((histogram, step) => {
+      for (let i = first + 1 + step; i < end; i += stride) {
+        if (numbers[i]! >= 0) histogram.recordWeighted(numbers[i]!, 1);
       }
-    }
+    });
   }
 }
 

@@ -3,8 +3,9 @@ import type { Lsn } from '../../postgres/lsn.ts';
 
 /** Positions of WAL with their instants, oldest first: a primary's flushes, or its commits. */
 export class TimedPositions {
-  private lsn: Float64Array;
-  private at: Float64Array;
+  /** By place; only who reads thousands in a row looks here himself. */
+  lsns: Float64Array;
+  instants: Float64Array;
   /** The numbers of the oldest kept and of the next one; a place is its number modulo the size. */
   first = 0;
   end = 0;
@@ -13,28 +14,28 @@ export class TimedPositions {
 
   /** With room for so many at first: a power of two. */
   constructor(room = 1024) {
-    this.lsn = new Float64Array(room);
-    this.at = new Float64Array(room);
+    this.lsns = new Float64Array(room);
+    this.instants = new Float64Array(room);
   }
 
   /** Another one would take more memory, unless some are forgotten. */
   get isFull(): boolean {
-    return this.end - this.first === this.lsn.length;
+    return this.end - this.first === this.lsns.length;
   }
 
   push(lsn: Lsn, at: Nanoseconds): void {
     if (this.isFull) this.grow();
-    const place = this.end++ & (this.lsn.length - 1);
-    this.lsn[place] = lsn;
-    this.at[place] = at;
+    const place = this.end++ & (this.lsns.length - 1);
+    this.lsns[place] = lsn;
+    this.instants[place] = at;
   }
 
   lsnOf(number: number): Lsn {
-    return this.lsn[number & (this.lsn.length - 1)]!;
+    return this.lsns[number & (this.lsns.length - 1)]!;
   }
 
   atOf(number: number): Nanoseconds {
-    return this.at[number & (this.at.length - 1)]!;
+    return this.instants[number & (this.instants.length - 1)]!;
   }
 
   get newestLsn(): Lsn {
@@ -58,12 +59,12 @@ export class TimedPositions {
   }
 
   private grow(): void {
-    const { lsn, at } = this;
-    this.lsn = new Float64Array(2 * lsn.length);
-    this.at = new Float64Array(2 * at.length);
+    const { lsns, instants } = this;
+    this.lsns = new Float64Array(2 * lsns.length);
+    this.instants = new Float64Array(2 * instants.length);
     for (let n = this.first; n < this.end; n++) {
-      this.lsn[n & (this.lsn.length - 1)] = lsn[n & (lsn.length - 1)]!;
-      this.at[n & (this.at.length - 1)] = at[n & (at.length - 1)]!;
+      this.lsns[n & (this.lsns.length - 1)] = lsns[n & (lsns.length - 1)]!;
+      this.instants[n & (this.instants.length - 1)] = instants[n & (instants.length - 1)]!;
     }
   }
 }
