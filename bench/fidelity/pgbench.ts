@@ -32,6 +32,8 @@ export interface PgbenchPlan {
   readonly hosts?: Record<string, unknown>;
   readonly more?: Record<string, unknown>;
   readonly rate?: number;
+  /** What differs of pgbench's sessions, as the language has it. */
+  readonly client?: Record<string, unknown>;
   /** Instead of a length by the expected number of transactions. */
   readonly seconds?: number;
   /** It ran long after the tables were loaded or vacuumed. */
@@ -108,6 +110,7 @@ export function pgbenchScenario(plan: PgbenchPlan): ScenarioFile {
           protocol: 'prepared',
           ...(ageing > 0 && { starts: duration(ageing) }),
           ...(plan.rate === undefined ? {} : { rate: `${plan.rate}/s` }),
+          ...plan.client,
         },
       },
     },

@@ -10,7 +10,7 @@ export interface Startup {
   readonly database?: string | null | undefined;
 }
 
-/** SCRAM's two messages from the client. */
+/** The client's password, or one of his two messages of SCRAM. */
 export interface Authentication {
   readonly type: 'authentication';
   readonly last: boolean;
@@ -23,6 +23,8 @@ export interface Terminate {
 /** The server asks for the next authentication message. */
 export interface AuthenticationRequest {
   readonly type: 'authentication request';
+  /** The client has to hash for it; otherwise he sends what he has. */
+  readonly isScram: boolean;
 }
 
 /** The connection can be used; the server has reported what libpq chooses by (version 14 on). */

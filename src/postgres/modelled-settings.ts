@@ -111,6 +111,7 @@ export const MODELLED = {
   idle_in_transaction_session_timeout: 'time',
   idle_session_timeout: 'time',
   authentication_timeout: 'time',
+  password_encryption: 'string',
   transaction_timeout: 'time',
   subtransaction_buffers: 'bytes',
   tcp_keepalives_idle: 'time',

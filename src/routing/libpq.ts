@@ -22,7 +22,13 @@ import {
   SECOND,
 } from '../kernel/index.ts';
 import { SCRAM_CLIENT_TIME } from '../postgres/costs.ts';
-import type { BackendKey, Ready, TransactionSettings, WireMessage } from '../postgres/statement.ts';
+import type {
+  AuthenticationRequest,
+  BackendKey,
+  Ready,
+  TransactionSettings,
+  WireMessage,
+} from '../postgres/statement.ts';
 import { type Address, isAddress, type Target } from './address.ts';
 import { NO_ROUTE_TIME } from './virtual-address.ts';
 
@@ -145,8 +151,8 @@ function* attempt(
       yield endpoint.inbox.receive(deadline);
     } else if (packet.endpoint === endpoint) {
       const answer = answerOf(packet);
-      if (answer === 'authenticate') {
-        yield sim.hold(SCRAM_CLIENT_TIME / 2);
+      if ('isScram' in answer) {
+        if (answer.isScram) yield sim.hold(SCRAM_CLIENT_TIME / 2);
         endpoint.send({ type: 'authentication', last: false }, SCRAM_BYTES);
       } else {
         if ('failure' in answer) endpoint.close();
@@ -156,7 +162,7 @@ function* attempt(
   }
 }
 
-function answerOf(packet: Packet<WireMessage>): Attempt | 'authenticate' {
+function answerOf(packet: Packet<WireMessage>): Attempt | AuthenticationRequest {
   if (packet.ending) return { failure: `08006 ${packet.ending}` };
   const message = packet.message!;
   switch (message.type) {
@@ -165,7 +171,7 @@ function answerOf(packet: Packet<WireMessage>): Attempt | 'authenticate' {
     case 'error':
       return { failure: message.sqlstate };
     default:
-      return 'authenticate';
+      return message as AuthenticationRequest;
   }
 }
 

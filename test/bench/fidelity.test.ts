@@ -73,7 +73,7 @@ describe('npm run fidelity on measurements of one’s own', () => {
 });
 
 describe('all that a directory has', () => {
-  const folder = directoryOf({ ...syntheticFiles(), V1: syntheticV1(), V12: {}, V9: {} });
+  const folder = directoryOf({ ...syntheticFiles(), V1: syntheticV1(), V13: {}, V12: {} });
   const json = join(folder, 'rows.json');
   let report: ReturnType<typeof run>;
   let rows: readonly Row[];
@@ -89,7 +89,7 @@ describe('all that a directory has', () => {
     expect(out).toContain('| V1 | throughput | 10% median, 20% |');
     expect(out).toContain('clients on cores of their own, at no cost');
     expect(out).toContain('processor.core_wakeup');
-    expect(out).toContain('No scenarios yet: V9, V12.');
+    expect(out).toContain('No scenarios yet: V12, V13.');
     expect(out).toContain('without a mechanism');
     expect(out).not.toContain('Known causes');
     expect(new Set(rows.map(({ experiment }) => experiment))).toEqual(new Set(['C2b', 'V1']));

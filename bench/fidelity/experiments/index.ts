@@ -8,11 +8,12 @@ import { v5 } from './v5.ts';
 import { v6 } from './v6.ts';
 import { v7 } from './v7.ts';
 import { v8 } from './v8.ts';
+import { v9 } from './v9.ts';
 import { v10 } from './v10.ts';
 import { v11, v11b } from './v11.ts';
 
 /** All experiments that have scenarios, in order; the first one is the calibration's own check. */
 export const EXPERIMENTS: readonly Experiment[] = [
   ...[c2b, v1, v2, v3, v4, v5],
-  ...[v6, v7, v8, v10, v11, v11b],
+  ...[v6, v7, v8, v9, v10, v11, v11b],
 ];

@@ -1,5 +1,5 @@
 /** pg_hba.conf as a server's text: TYPE DATABASE USER ADDRESS METHOD, where addresses are names. */
-import type { HbaLine } from '../../postgres/host-based-authentication.ts';
+import { HBA_METHODS, type HbaLine } from '../../postgres/host-based-authentication.ts';
 import type { Network } from '../model.ts';
 import type { Path } from '../problem.ts';
 import { type Context, unknownName } from './context.ts';
@@ -29,9 +29,12 @@ export function hbaOf(
     const isAll = address === 'all';
     if (!isAll && !places.includes(address!))
       unknownName(context, path, address!, 'a zone or a host', places);
+    const known = HBA_METHODS.find((each) => each === method);
+    if (known === undefined) {
+      unknownName(context, path, method, 'a method of authentication', HBA_METHODS);
+      return [];
+    }
     const from = isAll ? null : address!;
-    return [
-      { database: database === 'all' ? null : database!, from, rejects: method === 'reject' },
-    ];
+    return [{ database: database === 'all' ? null : database!, from, method: known }];
   });
 }

@@ -1,0 +1,46 @@
+import { z } from 'zod';
+import type { Experiment, Point } from '../experiment.ts';
+import { meta, pgbenchRun, readMeasurements } from '../measurements.ts';
+import { type PgbenchPlan, pgbenchPoint } from '../pgbench.ts';
+
+const run = pgbenchRun.extend({ workload: z.string(), pool_size: z.number().nullable() });
+const file = z.object({ meta, points: z.array(run).min(1) });
+
+/** pgbench's option for a new connection in each transaction, as the measurements name it. */
+const CONNECTS = ' -C';
+
+/** V9: many connections, and new ones for each transaction, by the simple protocol. */
+export const v9: Experiment = {
+  name: 'V9',
+  title: 'Many connections, and one for each transaction',
+  differences: [
+    'Clients came by TCP, and the profile is of a Unix socket. What parsing and planning cost is ' +
+      'the default: C1 to C3 have prepared statements only.',
+    'pgbench leaves connecting out of the latencies that it logs, so with -C they are not compared.',
+  ],
+  ablatedEvery: 0,
+  points(folder, calibration) {
+    const { meta: settings, points } = readMeasurements(folder, 'V9', file);
+    return points.map((each) => pointOf(each, { meta: settings, calibration }));
+  },
+};
+
+function pointOf(each: z.output<typeof run>, on: Pick<PgbenchPlan, 'meta' | 'calibration'>): Point {
+  const { workload, clients, pool_size: pool, tps: expected } = each;
+  const connects = workload.endsWith(CONNECTS);
+  const name = `${workload}, ${clients} clients, ${pool === null ? 'direct' : `pool of ${pool}`}`;
+  const point = pgbenchPoint(name, [each], {
+    ...on,
+    builtin: workload.replace(CONNECTS, ''),
+    clients,
+    expected,
+    servers: { pg1: { host: 'box', pg_hba: 'host all all all trust' } },
+    client: { protocol: 'simple', connection: connects ? 'per-transaction' : 'session' },
+  });
+  const { p50_ms: _median, p99_ms: _tail, ...others } = point.measured;
+  return {
+    ...point,
+    ...(connects && { measured: others }),
+    ...(pool !== null && { missing: 'PgBouncer is not in the simulator' }),
+  };
+}
