@@ -121,6 +121,26 @@ export const CAUSES: readonly Cause[] = [
       'has lost, and so not how much more there is to lose.',
   },
   {
+    experiments: ['V1', 'V6', 'V9'],
+    text:
+      'Many sessions that live for seconds are young: without huge pages a backend takes a page ' +
+      'fault for each 64 kB of shared buffers that it first touches, and the model charges none. ' +
+      'On another machine a backend had 715, 1,670, 4,620 and 5,660 of them after 482, 1,300, ' +
+      '7,800 and 38,000 selects (that rule gives 807, 1,730, 4,640 and 5,690), at 11 us each. ' +
+      'The server’s system time here grows with the clients as it would by that: 7, 10 and 17 us ' +
+      'a select with 16, 64 and 256 in V1, 15 and 39 with 16 and 256 in V9. C1 to C3 do not say ' +
+      'what a fault costs.',
+  },
+  {
+    experiments: ['V9'],
+    text:
+      'One client with -C is no blind test: the first prediction was 170 a second, as the model ' +
+      'had every client prove its password by SCRAM, which the measured server (trust) did not ' +
+      'ask for. It follows the method of pg_hba.conf since. With 16 clients a connection took ' +
+      '5.6 ms of CPU instead of 3.9, nearly all of the difference in the kernel; in the model ' +
+      'forks and exits that meet cost each other only their caches.',
+  },
+  {
     experiments: ['V1'],
     text:
       'One client: C2b needs 463 us pinned to two cores and 268 on one; free to move it took ' +

@@ -17,6 +17,7 @@ export const v9: Experiment = {
     'Clients came by TCP, and the profile is of a Unix socket. What parsing and planning cost is ' +
       'the default: C1 to C3 have prepared statements only.',
     'pgbench leaves connecting out of the latencies that it logs, so with -C they are not compared.',
+    'Nor is WAL: nobody writes, and the little that was counted is left from what ran before.',
   ],
   ablatedEvery: 0,
   points(folder, calibration) {
@@ -37,10 +38,11 @@ function pointOf(each: z.output<typeof run>, on: Pick<PgbenchPlan, 'meta' | 'cal
     servers: { pg1: { host: 'box', pg_hba: 'host all all all trust' } },
     client: { protocol: 'simple', connection: connects ? 'per-transaction' : 'session' },
   });
-  const { p50_ms: _median, p99_ms: _tail, ...others } = point.measured;
+  const { wal_bytes_per_txn: _bytes, flushes_per_txn: _flushes, ...ofReads } = point.measured;
+  const { p50_ms: _median, p99_ms: _tail, ...withoutLatencies } = ofReads;
   return {
     ...point,
-    ...(connects && { measured: others }),
+    measured: connects ? withoutLatencies : ofReads,
     ...(pool !== null && { missing: 'PgBouncer is not in the simulator' }),
   };
 }
