@@ -16,7 +16,8 @@ export const v9: Experiment = {
   differences: [
     'Clients came by TCP, and the profile is of a Unix socket. What parsing and planning cost is ' +
       'the default: C1 to C3 have prepared statements only.',
-    'pgbench leaves connecting out of the latencies that it logs, so with -C they are not compared.',
+    'pgbench leaves connecting out of the latencies that it logs, so with -C they are not ' +
+      'compared.',
     'Nor is WAL: nobody writes, and the little that was counted is left from what ran before.',
   ],
   ablatedEvery: 0,
