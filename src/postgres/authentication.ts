@@ -42,6 +42,10 @@ export function* authenticate(backend: Backend) {
     if (answer === null) endpoint.send(ERRORS.authenticationTimeout, RESULT_BYTES);
     if (answer === null || answer.ending) return false;
   }
+  if (backend.database !== null && server.storage.droppedDatabases.has(backend.database)) {
+    endpoint.send(ERRORS.noDatabase, RESULT_BYTES); // postinit.c: InitPostgres looks only now
+    return false;
+  }
   const { inRecovery: inHotStandby } = server;
   const isReadOnly = server.settings.default_transaction_read_only;
   const ready: WireMessage = { type: 'ready', inHotStandby, isReadOnly, key: backend };
@@ -70,7 +74,5 @@ function admit(backend: Backend, { settings, database = null }: Startup): Proof 
   if (server.wal.segments.areUnlinked) return ERRORS.noFiles;
   if (settings) transaction.set(settings);
   backend.database = database;
-  const proof = proofFor(server.hba, database, endpoint.peer.host, server.settings);
-  const isDropped = database !== null && server.storage.droppedDatabases.has(database);
-  return typeof proof === 'string' && isDropped ? ERRORS.noDatabase : proof;
+  return proofFor(server.hba, database, endpoint.peer.host, server.settings);
 }

@@ -63,6 +63,25 @@ describe('conflicts about what is dropped (5)', () => {
     ]);
   });
 
+  // 15.18: who has a wrong password is told so, and nothing of the database
+  test('that a database is gone, a client hears only after he has proved who he is', () => {
+    const { world } = pair();
+    const answers: string[] = [];
+    const times: number[] = [];
+    const body = function* (): Process {
+      yield* dropDatabase(world.server('pg1'), 'd');
+      for (const database of ['d', null]) {
+        const began = world.sim.now;
+        answers.push(yield* world.client(`to ${database}`).connect(['pg1'], { database }));
+        times.push(world.sim.now - began);
+      }
+    };
+    world.play(body());
+    world.sim.run(6 * SECOND);
+    expect(answers).toEqual(['3D000', 'complete']);
+    expect(times[0]! / times[1]!).toBeCloseTo(1, 1);
+  });
+
   test('5: on the primary nobody may be connected to it', () => {
     const { world } = pair();
     const client = world.client('user');
