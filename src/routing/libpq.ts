@@ -170,8 +170,10 @@ function answerOf(packet: Packet<WireMessage>): Attempt | AuthenticationRequest 
       return message;
     case 'error':
       return { failure: message.sqlstate };
+    case 'authentication request':
+      return message;
     default:
-      return message as AuthenticationRequest;
+      throw new Error(`a server has sent '${message.type}' before the session was ready`);
   }
 }
 
