@@ -212,11 +212,13 @@ export class Histogram {
   /** A rise begins (1) or ends (-1) at a value: of its bucket it has what lies above, or below. */
   private markRise(value: number, sign: 1 | -1): void {
     const bucket = bucketOf(value);
+    const weight = sign * (LOWER_BOUNDS[bucket]! - value);
     const place = bucket - this.firstBucket;
-    if (place >>> 0 < this.rises.length) {
-      this.counts[place]! += sign * (LOWER_BOUNDS[bucket]! - value);
+    const hasRoom = place >>> 0 < this.rises.length; // nearly always, and spares a call
+    if (hasRoom) {
+      this.counts[place]! += weight;
       this.rises[place]! += sign;
-    } else this.add(bucket, sign * (LOWER_BOUNDS[bucket]! - value), sign);
+    } else this.add(bucket, weight, sign);
   }
 
   private add(bucket: number, weight: number, rises: number): void {

@@ -272,7 +272,7 @@ export class Heap {
       const left = hot ? HEAP_ONLY : ROOT | CHAIN_END;
       pages.setDeadHead(entry, this.versions.add(pages.deadHead(entry), 0, left));
       pages.addVersions(entry, -1, 1, 0);
-      this.count(1);
+      this.countDeaths(1);
     }
     if (kind === 'insert') {
       this.rows.place(row, -1, false);
@@ -283,7 +283,7 @@ export class Heap {
     const left = (wasHeapOnly ? HEAP_ONLY : ROOT) | (hot ? 0 : CHAIN_END);
     pages.setDeadHead(entry, this.versions.withdraw(pages.deadHead(entry), change.xid, left));
     pages.addVersions(entry, 1, -1, 0);
-    this.count(-1);
+    this.countDeaths(-1);
     this.rows.place(row, block, wasHeapOnly);
   }
 
@@ -356,11 +356,11 @@ export class Heap {
     const kind = (isHeapOnly ? HEAP_ONLY : ROOT) | (isEnd ? CHAIN_END : 0);
     pages.setDeadHead(entry, this.versions.add(pages.deadHead(entry), xid, kind));
     pages.endTuple(entry, xid, isHeapOnly);
-    this.count(1);
+    this.countDeaths(1);
   }
 
   /** So many live versions are dead from now on. */
-  private count(died: number): void {
+  private countDeaths(died: number): void {
     this.live -= died;
     this.dead += died;
   }
