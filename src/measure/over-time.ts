@@ -1,4 +1,5 @@
 import { type Nanoseconds, SECOND } from '../kernel/time.ts';
+import { observeErrors } from './metrics/errors.ts';
 import type { Observed } from './observed.ts';
 import { Series, type SeriesPoints } from './series.ts';
 import { ServerSamples } from './server-samples.ts';
@@ -30,9 +31,7 @@ export class OverTime {
       this.acknowledged++;
       this.latencies += nanoseconds;
     });
-    const count = (at: number) => errors.add(at);
-    workload.failed.observe(count);
-    workload.unknown.observe(count);
+    observeErrors(run, (at) => errors.add(at));
   }
 
   /** What the window held goes into the series, and the next one begins. */

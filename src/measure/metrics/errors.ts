@@ -34,6 +34,25 @@ const UNKNOWN = '08007';
 const ALL_STATES = [...new Set([...SQLSTATES, UNKNOWN])].sort();
 const STATE_OF_FAILURE = SQLSTATES.map((state) => ALL_STATES.indexOf(state));
 
+/** Tells of all that counts as an error; of a connection alone with the number after the last. */
+export function observeErrors(
+  { workload, groups, transactions }: Observed,
+  tell: (at: number, session: number, transaction: number, state: number) => void,
+): void {
+  const groupOf = groupsOfSessions(groups);
+  workload.failed.observe((at, session, transaction, failure) =>
+    tell(at, session, transaction, STATE_OF_FAILURE[failure]!),
+  );
+  workload.unknown.observe((at, session, transaction) =>
+    tell(at, session, transaction, ALL_STATES.indexOf(UNKNOWN)),
+  );
+  workload.connectionFailed.observe((at, session, failure) => {
+    const { connectionPerTransaction } = groups[groupOf[session]!]!.options;
+    if (connectionPerTransaction) return; // told as the transaction's failure
+    tell(at, session, transactions.length, STATE_OF_FAILURE[failure]!);
+  });
+}
+
 class ErrorMeter {
   private readonly run: Observed;
   /** [group][transaction][state]; the transaction after the last is none: a connection alone. */
@@ -51,20 +70,8 @@ class ErrorMeter {
     workload.retried.observe((_, session, transaction) => {
       this.retries[groupOf[session]! * width + transaction]!++;
     });
-    const count = (session: number, transaction: number, state: number) => {
-      const place = (groupOf[session]! * width + transaction) * ALL_STATES.length + state;
-      this.counts[place]!++;
-    };
-    workload.failed.observe((_, session, transaction, failure) =>
-      count(session, transaction, STATE_OF_FAILURE[failure]!),
-    );
-    workload.unknown.observe((_, session, transaction) =>
-      count(session, transaction, ALL_STATES.indexOf(UNKNOWN)),
-    );
-    workload.connectionFailed.observe((_, session, failure) => {
-      const { connectionPerTransaction } = groups[groupOf[session]!]!.options;
-      if (connectionPerTransaction) return; // told as the transaction's failure
-      count(session, width - 1, STATE_OF_FAILURE[failure]!);
+    observeErrors(run, (_, session, transaction, state) => {
+      this.counts[(groupOf[session]! * width + transaction) * ALL_STATES.length + state]!++;
     });
   }
 
