@@ -8,7 +8,10 @@ import {
   type Simulation,
 } from '../kernel/index.ts';
 import { WallClock } from './clock.ts';
-import { Cores, FREE_SWITCHING, type SwitchCosts } from './cores.ts';
+import type { Cores, Scheduler } from './cores/cores.ts';
+import { EevdfCores } from './cores/eevdf-cores.ts';
+import { FifoCores } from './cores/fifo-cores.ts';
+import { FREE_SWITCHING, type SwitchCosts } from './cores/switch-costs.ts';
 import type { Disk } from './disk.ts';
 import { Memory } from './memory.ts';
 
@@ -56,6 +59,10 @@ export interface HostOptions extends Place {
   readonly loopbackDelay?: Nanoseconds;
   /** How long a process keeps a core while others wait; Linux's own rule if not given. */
   readonly slice?: Nanoseconds;
+  /** Who deals out the cores; `fifo` if not given. */
+  readonly scheduler?: Scheduler;
+  /** Of `eevdf`: its feature DELAY_ZERO; on if not given, as in Linux. */
+  readonly delayZero?: boolean;
   /** What changing from one process to another costs; nothing if not given. */
   readonly switching?: SwitchCosts;
   /** CPU times of agents and their stores, as a multiple of the usual ones; 1 if not given. */
@@ -281,11 +288,14 @@ function memoryOf({ memoryBytes, strictMemory }: HostOptions): Memory {
   return new Memory({ bytes: memoryBytes, strict: strictMemory ?? false });
 }
 
-function coresOf(sim: Simulation, { name, cores, slice, switching }: HostOptions): Cores {
-  const interrupted = switching !== undefined && switching.interruption > 0;
-  const random = interrupted ? sim.random(`hosts/${name}/cores`) : null;
-  const longest = slice ?? schedulerSlice(cores);
-  return new Cores(sim, cores, longest, switching ?? FREE_SWITCHING, random);
+function coresOf(sim: Simulation, options: HostOptions): Cores {
+  const { name, cores, switching = FREE_SWITCHING, scheduler = 'fifo' } = options;
+  const { slice = schedulerSlice(cores), delayZero = true } = options;
+  const random = () => sim.random(`hosts/${name}/cores`);
+  if (scheduler === 'eevdf') {
+    return new EevdfCores(sim, cores, { slice, delayZero }, switching, random());
+  }
+  return new FifoCores(sim, cores, slice, switching, switching.interruption > 0 ? random() : null);
 }
 
 /**

@@ -160,6 +160,11 @@ export class Simulation {
     }
   }
 
+  /** Who has a number at the moment: it tells a process from one that had the number before. */
+  bodyOf(process: ProcessId): Process | null {
+    return this.bodies[process] ?? null;
+  }
+
   isAlive(process: ProcessId): boolean {
     return this.bodies[process] != null;
   }

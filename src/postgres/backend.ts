@@ -7,6 +7,7 @@
  * termination does at each point, wait events, time-outs, statements outside of a block, each a
  * transaction of its own, cancelling. Left out: a cancel request takes no place among connections.
  */
+import { BACKEND } from '../hardware/cores/cores.ts';
 import type { Endpoint, Packet } from '../hardware/tcp.ts';
 import {
   Interrupt,
@@ -111,7 +112,7 @@ export class Backend implements LockClient {
           this.client.speaks();
           if (statement.usage !== null) this.executor.planned.account(null);
           transaction.statementComes(statement.session);
-          yield host.cpu.serve(this.costOf(statement), group, VISITS[statement.verb]);
+          yield host.cpu.serve(this.costOf(statement), group, VISITS[statement.verb], BACKEND);
           if (proc.mustWait()) yield* proc.waitForLock();
           if (this.parents.isPending) yield* this.parents.finish();
           let rest = this.execute(statement);
@@ -172,15 +173,13 @@ export class Backend implements LockClient {
   private goOn(): undefined {
     const { host, costs, group } = this.server;
     this.wait.now(CPU);
-    return host.cpu.serve(costs.sleep, group);
+    return host.cpu.serve(costs.sleep, group, 0, BACKEND);
   }
 
   /** Files of tables that are gone, behind the commit (storage.c: smgrDoPendingDeletes). */
   private unlinkFiles(): undefined {
     const { host, group } = this.server;
-    const time = Math.round(this.executor.changes.due);
-    this.executor.changes.due = 0;
-    return host.cpu.serve(time, group);
+    return host.cpu.serve(this.executor.changes.takeDue(), group);
   }
 
   /** There is no process for it: the client is told why. */

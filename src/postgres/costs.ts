@@ -72,6 +72,8 @@ export interface CostProfile {
   readonly redoPerByte: number;
   /** A full-page image: finding its hole, its checksum and its copy. */
   readonly fullPageImage: Nanoseconds;
+  /** A backend's first touch of 64 kB of shared buffers, unless they are huge pages. */
+  readonly pageFault: Nanoseconds;
   /** Finding and pinning a cached page beyond what statements include: scans. */
   readonly pageHit: Nanoseconds;
   /** A page that the operating system's cache has: system call, copy, the victim's eviction. */
@@ -88,7 +90,7 @@ export interface CostProfile {
  * send, 5.7 to hear a reply, 5.6 more for a backend that it wakes; walreceiver 17 to receive, write
  * and report, 18.5 after the fsync and 15 when replay has it report, without the fsync's own calls;
  * startup process 16.5. What they lose by cold caches (1.15 to 1.75 times, by the law of
- * `hardware/cores.ts`) is taken off. An asynchronous simple-update took 52 us there, 44.8 here.
+ * `hardware/cores/`) is taken off. An asynchronous simple-update took 52 us there, 44.8 here.
  * Replay of a backlog, everything cached: 0.9 us a record of simple-update, 0.5 of an INSERT, 4 to
  * 10 an image, on a machine that took twice as long for a simple-update.
  * Pages of a bulk load took 6.4 ns a byte, more than half of it the kernel's: the file grows, and
@@ -133,6 +135,7 @@ export const DEFAULT_COSTS: CostProfile = {
   ...REPLICATION,
   redoPerByte: 6.1, // 96 MB took 0.59 s on one core (PostgreSQL 15, image-rich WAL)
   fullPageImage: 12 * MICROSECOND, // after a checkpoint 10 us more for 0.72 images (PostgreSQL 15)
+  pageFault: 0, // 4 us or more on a virtual machine, far less on metal: none until it is measured
   pageHit: 100,
   pageRead: 1.5 * MICROSECOND, // pread of 8 kB from the cache: 1.47 us in the mean
   diskRead: 0, // part of the device's time until it is measured

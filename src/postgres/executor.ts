@@ -11,6 +11,7 @@
  * inserted row that is not committed is a row that others wait for, where in Postgres an UPDATE
  * does not see it; the dead tuple of an INSERT that fails with 23505.
  */
+import { BACKEND } from '../hardware/cores/cores.ts';
 import { scanIndex } from './access.ts';
 import { isAboutBatches, isLookUpInBatches, useBatches } from './columnar/statements.ts';
 import { conflictOf, isThere, meetsRow } from './conflicts.ts';
@@ -18,7 +19,7 @@ import { copyRows, SLICE } from './copying.ts';
 import { executeCompound, isCompound } from './foreign-keys.ts';
 import { plannedAnew } from './grown-table.ts';
 import type { InsertTarget } from './heap/insert-page.ts';
-import { type Table, type TableChange, type TableRead, tablePage } from './heap/relation.ts';
+import type { Table, TableChange, TableRead } from './heap/relation.ts';
 import type { LockManager, LockRequest } from './locking/lock-manager.ts';
 import type { RowLockMode } from './locking/lock-modes.ts';
 import type { LockOwner } from './locking/lock-table.ts';
@@ -79,7 +80,7 @@ export class Executor implements RowChanger {
   private setsHints = false;
   private error: ErrorResponse | null = null;
   isLeftOut = false;
-  /** Processor time owed for copies of pages and for images. */
+  /** Processor time owed for copies of pages, images and page faults. */
   private owed = 0;
   readonly planned: PlannedStatements;
   /** What the transaction has changed. */
@@ -197,7 +198,7 @@ export class Executor implements RowChanger {
       if (cancellation !== null) return cancellation;
       this.log();
     }
-    if (this.owed > 0) yield server.host.cpu.serve(Math.round(this.owed), server.group);
+    if (this.owed > 0) yield server.host.cpu.serve(Math.round(this.owed), server.group, 0, BACKEND);
     if (server.wal.mustWait()) yield* this.makeRoom();
     return null;
   }
@@ -336,14 +337,12 @@ export class Executor implements RowChanger {
     }
     const hasNewKey =
       makesNewVersion(statement, meets) && this.locks.updateRow(this.owner, rowIdOf(statement));
-    const { xid } = this.transaction;
-    const how = this.terms.of(statement, this.targets[index], xid, horizon);
+    const how = this.terms.of(statement, this.targets[index], this.transaction.xid, horizon);
     const change = changeOf(statement, table, how, meets);
     this.table = table;
     this.work = change ?? NO_WORK;
     this.used = 0;
-    const { relation: file } = table.definition;
-    this.newPage = change?.heap.extends ? tablePage(file, change.heap.newBlock) : -1;
+    this.newPage = change?.heap.extends ? table.pageAt(change.heap.newBlock) : -1;
     this.setsHints = false;
     this.isLeftOut = change === null;
     if (change === null) return true;
@@ -386,6 +385,7 @@ export class Executor implements RowChanger {
     const { storage, wal, costs } = this.server;
     const { reads, records } = this.work;
     const before = wal.images;
+    if (costs.pageFault > 0) this.owed += this.memory.faultsFor(reads, storage) * costs.pageFault;
     if (records.length > 0) this.changes.log(this.table!, records);
     if (this.setsHints) setHints(storage, this.table!, reads[reads.length - 1]!);
     if (wal.images > before) this.owed += (wal.images - before) * costs.fullPageImage;

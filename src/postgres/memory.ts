@@ -7,11 +7,19 @@
  * read a few rows. Page tables map the shared buffers that the backend has touched, 8 bytes for
  * 4 KiB, unless they are huge pages. Caches of the catalogs grow with the relations that it has
  * touched and are never trimmed: 29 MB for 1,000 partitions, 106 MB for 3,000 (mechanisms 7.4).
- * Left out: parallel workers, maintenance_work_mem, memory contexts' fragments.
+ *
+ * A fork does not copy the page tables of shared memory: a backend takes a page fault for each 64
+ * kB of it that it first touches (mm/memory.c: do_fault_around), unless they are huge pages.
+ * Measured: 715, 1,670, 4,620 and 5,660 of them after 482, 1,300, 7,800 and 38,000 selects by key.
+ *
+ * Left out: parallel workers, maintenance_work_mem, memory contexts' fragments; faults of scans, of
+ * the buffers' headers, and in a pool that is sampled.
  */
 import type { Memory, MemoryAnswer, MemoryUser } from '../hardware/memory.ts';
 import { exp } from '../kernel/index.ts';
+import type { TablePage } from './heap/relation.ts';
 import type { PostgresSettings } from './settings.ts';
+import type { Storage } from './storage/storage.ts';
 
 const FRESH_BYTES = 1_058_000 + 68_000 + 15_000;
 const FRESH_PAGE_TABLE_BYTES = 176_000;
@@ -19,6 +27,8 @@ const FIRST_QUERY_BYTES = 160_000;
 /** 8 bytes of page table for each page of 4 KiB. */
 const PAGE_TABLE_SHARE = 1 / 512;
 const MAPPED_BY_TABLE = 2 << 20;
+/** Buffers that one fault maps. */
+const FAULT_AROUND = 8;
 /** Pages of a query that are not those of every other: the index's leaf, and the row's page. */
 const OWN_PAGES = 2;
 /** Beyond some hundred relations the catalog caches grow by this for each one touched. */
@@ -32,6 +42,8 @@ export class BackendMemory implements MemoryUser {
   private readonly server: ServerMemory;
   private readonly killed: (bytes: number) => void;
   private mapped = 0;
+  /** A bit for each 64 kB of shared buffers: it has touched them. */
+  private faulted: Uint8Array | null = null;
   private queried = false;
   private working = 0;
 
@@ -72,6 +84,21 @@ export class BackendMemory implements MemoryUser {
     const { sharedBuffersBytes } = this.server;
     const share = 1 - exp((-count * OWN_PAGES * MAPPED_BY_TABLE) / sharedBuffersBytes);
     return this.touched(Math.round(share * sharedBuffersBytes));
+  }
+
+  /** It uses these pages, which are in shared buffers: how many page faults that takes. */
+  faultsFor(pages: readonly TablePage[], storage: Storage): number {
+    if (this.server.hugePages || storage.sampled !== null) return 0;
+    this.faulted ??= new Uint8Array(Math.ceil(storage.buffers / FAULT_AROUND / 8));
+    let faults = 0;
+    for (const page of pages) {
+      const stretch = Math.floor(storage.pool.find(storage.pageOf(page)) / FAULT_AROUND);
+      const bit = 1 << (stretch & 7);
+      if (stretch < 0 || (this.faulted[stretch >> 3]! & bit) !== 0) continue;
+      this.faulted[stretch >> 3]! |= bit;
+      faults++;
+    }
+    return faults;
   }
 
   /** It has opened so many relations (partitions, indexes) for the first time. */

@@ -4,6 +4,7 @@
  *
  * The rows that a COPY puts on one page are as many places of one change: there may be millions.
  */
+import type { Nanoseconds } from '../kernel/index.ts';
 import type { Table, TableChange } from './heap/relation.ts';
 import type { WalRecord } from './heap/wal-record.ts';
 import { rowId } from './locking/row-locks.ts';
@@ -36,6 +37,13 @@ export class TransactionChanges {
 
   constructor(server: Server) {
     this.server = server;
+  }
+
+  /** What is due, for who spends it now. */
+  takeDue(): Nanoseconds {
+    const time = Math.round(this.due);
+    this.due = 0;
+    return time;
   }
 
   /** How many there are: a mark to undo others back to. */

@@ -1,3 +1,4 @@
+import type { Scheduler } from '../hardware/cores/cores.ts';
 import type { Nanoseconds } from '../kernel/time.ts';
 import type { CostProfile } from '../postgres/costs.ts';
 
@@ -14,10 +15,16 @@ export interface Profile {
 
 /** What the operating system's scheduler adds; null: not measured. */
 export interface ProcessorProfile {
+  /** Null: `eevdf` where clients have threads, else `fifo`. */
+  readonly scheduler: Scheduler | null;
+  /** Of `eevdf`: who sleeps in a run queue saves up no lag. */
+  readonly delayZero: boolean;
   /** A core goes on with another process. */
   readonly contextSwitch: Nanoseconds | null;
   /** By which share a visit takes longer when nothing is left of it in its core's caches. */
   readonly cacheRefill: number | null;
+  /** Of `eevdf`: what backends evict of one another, as a multiple of the usual. */
+  readonly privateRefill: number | null;
   /** A process is woken on a core that is idle. */
   readonly coreWakeup: Nanoseconds | null;
   /** How much of that is processor time; null: all of it. */

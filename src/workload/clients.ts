@@ -93,7 +93,7 @@ export class ClientGroup {
     this.random = context.sim.random(`clients/${options.name}`);
     this.totalWeight = options.mix.reduce((sum, { weight }) => sum + weight, 0);
     for (let i = 0; i < (options.threads ?? 0); i++) {
-      this.threads.push(new ClientThread(context.sim, options.host.cpu));
+      this.threads.push(new ClientThread(context.sim, options.host.cpu, options.threads!));
     }
     for (const thread of this.threads) thread.start();
     for (let i = 0; i < options.sessions; i++) this.sessions.push(new Session(this, i));

@@ -70,7 +70,7 @@ export class Session {
 
   *run(): Process {
     const { sim, events } = this.group.context;
-    const { group, thread, connections } = this;
+    const { group, thread, connections, index } = this;
     const { options } = group;
     const { starts, ends, connectionPerTransaction, rate, think, cpu, host } = options;
     yield sim.holdUntil(this.ticks?.current ?? starts);
@@ -90,18 +90,17 @@ export class Session {
       const beginning = ofStatement >> 1; // sending it, as much as reading its answer
       if (time > 0 && !thread) yield host.cpu.serve(time);
       else if (thread) {
-        const turn = thread.begin(beginning);
-        yield;
+        yield thread.begin(index);
         began = sim.now;
         if (rate === null && again === null) events.invoked.emit(this.number, arrival.script.index);
-        yield sim.holdUntil(turn.ends);
+        yield thread.serve(index, beginning);
       }
       const execution = this.executionOf(arrival.script);
       this.failure = null;
       this.used = null;
       for (let step = execution.next(), sent = 0; step !== null; step = execution.next()) {
         if (typeof step === 'object') {
-          if (thread && sent++ > 0) yield thread.serve(ofStatement);
+          if (thread && sent++ > 0) yield thread.serve(index, ofStatement, ofStatement);
           this.send(step);
           while (!this.answered()) yield connections.wait();
           if (this.failure === null) this.completed(step);
@@ -112,7 +111,8 @@ export class Session {
         }
         if (this.failure !== null) break;
       }
-      if (thread && connections.isOpen) yield thread.serve(ofStatement - beginning);
+      if (thread && connections.isOpen)
+        yield thread.serve(index, ofStatement - beginning, ofStatement);
       const since = thread && rate === null ? began : arrival.at;
       if (this.failure === null) this.acknowledged(arrival, since, began);
       else yield* this.failed(arrival);

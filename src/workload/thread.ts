@@ -1,120 +1,105 @@
 /**
  * A thread of a client program that serves many sessions: pgbench -j, a driver's event loop.
  *
- * Kept: pgbench's passes over its sessions (pgbench.c:threadRun). One reads the answers that are
- * there when it looks (poll) and sends the sessions' next statements; whose transaction has ended
- * begins the next one in a pass of its own, which comes before the thread looks again. pgbench's
- * latency is from the one turn to the other: what a session waits between its transactions is in
- * no latency. The scheduler is fair by time, not by turns: while others wait for a core too, a
- * thread has it for as long as they have it at a time in the mean, and goes on with its pass when
- * it has a core again. What it does for the first of a pass is in the caches for the rest.
+ * Kept: pgbench's passes over its sessions, in the order of their numbers (pgbench.c:threadRun).
+ * One reads the answers that are there when it looks (poll) and sends the sessions' next
+ * statements; whose transaction has ended begins the next one in a pass of its own, which comes
+ * before the thread looks again. pgbench's latency is from the one turn to the other: what a
+ * session waits between its transactions is in no latency.
+ *
+ * Having sent a statement it looks for the answer at once (advanceConnectionState). If the backend
+ * has taken its core, the answer is there when it has one again, and it goes on with the same
+ * session while all others wait: on a machine that it shares with its server some transactions take
+ * a twentieth of the mean, and others three times as long.
  */
-import type { Cores } from '../hardware/cores.ts';
+import { type Cores, type Role, threadAmong } from '../hardware/cores/cores.ts';
 import type { Nanoseconds, Process, ProcessId, Simulation } from '../kernel/index.ts';
-import { Queue } from './queue.ts';
 
-/** Its passes, as kinds of visits of a core. */
+/** What it does, as kinds of visits of a core: reading answers, beginning, and having a core. */
 const ANSWERED = 0;
 const BEGINNING = 1;
+const LOOKING = 2;
 
-export interface Turn {
+/**
+ * What a message costs it that it does not have to poll for, as a share of what others do: pgbench
+ * 15.18 on the core of its backend took 6.1 and 6.4 us a message where that always preempted it,
+ * 8.6 and 8.8 where it never did (select-only, simple-update; medians of 20 in turns).
+ */
+const WITHOUT_POLL = 0.71;
+
+/** What a session wants of it. */
+interface Turn {
+  readonly session: number;
   readonly process: ProcessId;
   readonly ticket: number;
   readonly duration: Nanoseconds;
-  /** When the thread has done it, from its beginning on. */
-  ends: Nanoseconds;
+  /** What of it is for polling. */
+  readonly polling: number;
 }
 
 export class ClientThread {
   private readonly sim: Simulation;
   private readonly cpu: Cores;
+  private readonly role: Role;
   /** Sessions with an answer to read, and those that begin a transaction. */
-  private readonly answered = new Queue<Turn>();
-  private readonly beginning = new Queue<Turn>();
-  /** Those of the pass that it is in who have not had their turn. */
-  private readonly pass = new Queue<Turn>();
-  /** What it does in this pass, for the caches: reading answers, or beginning transactions. */
-  private kind: number = ANSWERED;
+  private readonly answered: Turn[] = [];
+  private readonly beginning: Turn[] = [];
   private process: ProcessId = -1;
   private idleTicket = -1;
 
-  constructor(sim: Simulation, cpu: Cores) {
+  /** One of so many threads of its program. */
+  constructor(sim: Simulation, cpu: Cores, threads = 1) {
     this.sim = sim;
     this.cpu = cpu;
+    this.role = threadAmong(threads);
   }
 
   start(): void {
     this.process = this.sim.spawn(this.run());
   }
 
-  /** `yield thread.serve(d)`: the running session goes on when the thread has worked d for it. */
-  serve(duration: Nanoseconds): undefined {
-    this.ask(this.answered, duration);
-  }
-
   /**
-   * `const turn = thread.begin(d); yield;`: the running session, which begins a transaction, goes
-   * on when its turn comes, and can send when `turn.ends`.
+   * `yield thread.serve(n, d, whole)`: session n, which runs, goes on when the thread has worked d
+   * for it. `whole` is the work for the message whose answer it reads; 0 if it reads none.
    */
-  begin(duration: Nanoseconds): Turn {
-    return this.ask(this.beginning, duration);
+  serve(session: number, duration: Nanoseconds, whole: Nanoseconds = 0): undefined {
+    this.ask(this.answered, session, duration, whole * (1 - WITHOUT_POLL));
   }
 
-  /** The running session waits for its turn. */
-  private ask(queue: Queue<Turn>, duration: Nanoseconds): Turn {
+  /** `yield thread.begin(n)`: session n goes on when it is its turn to begin a transaction. */
+  begin(session: number): undefined {
+    this.ask(this.beginning, session, 0, 0);
+  }
+
+  private ask(turns: Turn[], session: number, duration: Nanoseconds, polling: number): void {
     const { sim } = this;
-    const turn = { process: sim.running, ticket: sim.park(), duration, ends: 0 };
-    queue.push(turn);
+    turns.push({ session, process: sim.running, ticket: sim.park(), duration, polling });
     sim.wake(this.process, this.idleTicket);
-    return turn;
   }
 
   private *run(): Process {
-    const { sim, cpu } = this;
+    const { sim, cpu, role } = this;
     for (;;) {
-      if (this.answered.length + this.beginning.length + this.pass.length === 0) {
+      if (this.answered.length + this.beginning.length === 0) {
         this.idleTicket = sim.park();
         yield;
-        this.idleTicket = -1;
+        yield cpu.serve(0, null, LOOKING, role);
       }
-      const turns = this.turns();
-      const first = turns[0]!.duration;
-      let total = 0;
-      for (const { duration } of turns) total += duration;
-      const before = cpu.busyTime;
-      const end = cpu.visit(first, this.kind, total - first);
-      let at = end - (cpu.busyTime - before);
-      let lost = end - total - at;
-      for (const turn of turns) {
-        turn.ends = at + turn.duration + lost;
-        sim.wakeAt(turn.process, turn.ticket, this.kind === ANSWERED ? turn.ends : at);
-        at = turn.ends;
-        lost = 0;
+      const kind = this.beginning.length > 0 ? BEGINNING : ANSWERED;
+      const pass = (kind === BEGINNING ? this.beginning : this.answered).splice(0);
+      for (const first of pass.sort((a, b) => a.session - b.session)) {
+        for (let turn: Turn | undefined = first; turn; turn = this.takeAnswer(first.session)) {
+          const spared = turn === first ? 0 : Math.round(turn.polling);
+          if (turn.duration > 0) yield cpu.serve(turn.duration - spared, null, kind, role);
+          sim.wake(turn.process, turn.ticket);
+          yield cpu.serve(0, null, LOOKING, role);
+        }
       }
-      yield sim.holdUntil(end);
     }
   }
 
-  /** Whom it serves before others have the core, at least one; those of a new pass, if need be. */
-  private turns(): Turn[] {
-    if (this.pass.length === 0) {
-      const next = this.beginning.length > 0 ? this.beginning : this.answered;
-      this.kind = next === this.beginning ? BEGINNING : ANSWERED;
-      while (next.length > 0) this.pass.push(next.shift()!);
-    }
-    const turns: Turn[] = [];
-    for (let left = this.quantum(); left > 0 && this.pass.length > 0; ) {
-      const turn = this.pass.shift()!;
-      turns.push(turn);
-      left -= turn.duration;
-    }
-    return turns;
-  }
-
-  /** For how long it has a core: while nobody else wants one, for as long as it likes. */
-  private quantum(): Nanoseconds {
-    const { cpu } = this;
-    const isAlone = cpu.firstFree <= this.sim.now;
-    return isAlone ? Number.POSITIVE_INFINITY : cpu.busyTime / cpu.visits;
+  private takeAnswer(session: number): Turn | undefined {
+    const at = this.answered.findLastIndex((turn) => turn.session === session);
+    return at < 0 ? undefined : this.answered.splice(at, 1)[0];
   }
 }

@@ -7,7 +7,7 @@ import { readCalibrationData } from '../../bench/fidelity/calibration-data.ts';
 import { EXPERIMENTS } from '../../bench/fidelity/experiments/index.ts';
 import { main } from '../../bench/fidelity/main.ts';
 import type { Row } from '../../bench/fidelity/row.ts';
-import { LINUX_SWITCHING } from '../../src/hardware/cores.ts';
+import { LINUX_SWITCHING } from '../../src/hardware/cores/switch-costs.ts';
 import { loadScenario } from '../../src/scenario/load.ts';
 import { formatProblem } from '../../src/scenario/problem.ts';
 import { directoryOf, syntheticFiles, syntheticV1, TRUTH, withFewSamples } from './measurements.ts';
@@ -25,24 +25,11 @@ function run(...given: string[]) {
 
 const tiny = () => directoryOf({ ...syntheticFiles(), V1: syntheticV1() });
 
-/**
- * A select of one client on two cores: each message wakes an idle one, which has lost its caches,
- * and each side has lost of its own what the other and two idle cores, of two, take away.
- */
+/** A select of one client on two cores: each message wakes an idle one, which has cooled. */
 function roundTripAcrossCores(): number {
-  const { wakeLatency, refill, idleWork } = TRUTH;
-  const halfWork = LINUX_SWITCHING.halfWork / 1000;
-  const after = (service: number, other: number) => {
-    const others = (other + 2 * idleWork) / 2;
-    return wakeLatency + service * (1 + (refill * others) / (others + halfWork));
-  };
-  let server = 0;
-  let client = 0;
-  for (let turn = 0; turn < 50; turn++) {
-    server = after(TRUTH.message + TRUTH.select, client);
-    client = after(TRUTH.client, server);
-  }
-  return server + client;
+  const { wakeLatency, refill, idleWork, message, select, client } = TRUTH;
+  const gone = idleWork / (idleWork + LINUX_SWITCHING.halfWork / 1000);
+  return 2 * wakeLatency + (message + select + client) * (1 + refill * gone);
 }
 
 describe('npm run fidelity on measurements of one’s own', () => {

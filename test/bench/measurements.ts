@@ -1,7 +1,7 @@
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { LINUX_SWITCHING } from '../../src/hardware/cores.ts';
+import { LINUX_SWITCHING } from '../../src/hardware/cores/switch-costs.ts';
 
 /*
  * Measurements of a machine that does not exist, whose costs are known: what the calibration has to

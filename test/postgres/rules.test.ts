@@ -345,7 +345,7 @@ const RULES: Record<string, string> = {
     MaxBackends | locking/lock-manager | MaxBackends by version, from the defaults
     refusal | server | version %d with %j serves %d ordinary sessions, then 53300
     out of memory | memory | the kernel kills the largest, of equal ones the youngest
-    beyond the cores | ../hardware/cores | throughput rises to the number of cores, then declines`,
+    beyond the cores | ../hardware/cores/fifo-cores | throughput rises to the number of cores`,
   '7.5': `
     idle in transaction | timeouts | idle_in_transaction_session_timeout ends the session: 25P03
     idle session | timeouts | idle_session_timeout after %j: %s

@@ -232,6 +232,6 @@ describe('the price of a connection (C3)', () => {
     world.sim.run(SECOND);
     expect(took[0]! / MILLISECOND).toBeCloseTo(1.8, 1);
     expect(took[1]! / MILLISECOND).toBeCloseTo(0.57, 1);
-    expect(world.host('pg1').cpu.busyTime / MILLISECOND).toBeCloseTo(3.81, 1);
+    expect(world.host('pg1').cpu.served / MILLISECOND).toBeCloseTo(3.81, 1);
   });
 });

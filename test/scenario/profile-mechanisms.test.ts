@@ -113,3 +113,29 @@ test('pgbench’s latency leaves out what a session waits between its transactio
   expect(inFlight).toBeGreaterThan(5);
   expect(inFlight).toBeLessThan(12);
 });
+
+describe('page faults of a young backend', () => {
+  /** Faults of one backend in so many selects, by what a millisecond for each adds to its time. */
+  function faults(postgresql: Record<string, unknown>) {
+    const client = { starts: '1s', rate: '260/s', protocol: 'prepared' };
+    const plan = { builtin: 'select-only', scale: 20, client, postgresql } as const;
+    const [free, dear] = ['0us', '1ms'].map((page_fault) =>
+      run({ ...plan, costs: { page_fault }, processor: { cache_refill: 0 } }),
+    );
+    const seconds = (metrics = free!) => metrics['servers.pg1.cpu.utilization']! * 4 * 5;
+    return { selects: free!['latency.count']!, faults: (seconds(dear) - seconds()) * 1000 };
+  }
+
+  // PostgreSQL 15.18 took 1,670 in 1,300 selects, where the index lay together in shared buffers
+  test('two pages a select, anywhere among 32,787 of the table and 5,486 of its index', () => {
+    const { selects, faults: taken } = faults({ shared_buffers: '1GB' });
+    const stretches = (32_787 + 5_486) / 8;
+    const touched = stretches * (1 - Math.exp((-2 * selects) / stretches));
+    expect(selects).toBeGreaterThan(1_000);
+    expect(taken / touched).toBeCloseTo(1, 1);
+  });
+
+  test('with huge pages there are none', () => {
+    expect(faults({ shared_buffers: '1GB', huge_pages: 'on' }).faults).toBe(0);
+  });
+});

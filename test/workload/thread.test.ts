@@ -1,19 +1,32 @@
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { Cores, FREE_SWITCHING } from '../../src/hardware/cores.ts';
+import { calibrate } from '../../bench/fidelity/calibrate.ts';
+import { readCalibrationData } from '../../bench/fidelity/calibration-data.ts';
+import { v1 } from '../../bench/fidelity/experiments/v1.ts';
+import { predict } from '../../bench/fidelity/predict.ts';
+import { EevdfCores } from '../../src/hardware/cores/eevdf-cores.ts';
+import { FREE_SWITCHING } from '../../src/hardware/cores/switch-costs.ts';
 import { MILLISECOND, type Process, Random, Simulation } from '../../src/kernel/index.ts';
 import { ClientThread } from '../../src/workload/thread.ts';
 
-/** Sessions of one thread that ask at the given instants; when each was served. */
-function ask(asks: readonly { readonly at: number; readonly time: number }[], cores = 2) {
+/** A thread on a machine that loses nothing. */
+function threadOn(cores: number) {
   const sim = new Simulation();
-  const cpu = new Cores(sim, cores, MILLISECOND, FREE_SWITCHING);
+  const rules = { slice: MILLISECOND, delayZero: true };
+  const cpu = new EevdfCores(sim, cores, rules, FREE_SWITCHING, sim.random('cores'));
   const thread = new ClientThread(sim, cpu);
   thread.start();
+  return { sim, cpu, thread };
+}
+
+/** Sessions of one thread that ask at the given instants; when each was served. */
+function ask(asks: readonly { readonly at: number; readonly time: number }[], cores = 2) {
+  const { sim, cpu, thread } = threadOn(cores);
   const served: number[] = [];
   asks.forEach(({ at, time }, i) => {
     const session = function* (): Process {
       yield sim.hold(at);
-      yield thread.serve(time);
+      yield thread.serve(i, time);
       served[i] = sim.now;
     };
     sim.spawn(session());
@@ -23,7 +36,7 @@ function ask(asks: readonly { readonly at: number; readonly time: number }[], co
 }
 
 describe('a thread that serves many sessions (pgbench -j)', () => {
-  test('against a naive queue: one after the other, in the order of their answers', () => {
+  test('against a naive queue: one after the other', () => {
     const random = new Random('asks');
     let at = 0;
     const asks = Array.from({ length: 400 }, () => {
@@ -37,7 +50,7 @@ describe('a thread that serves many sessions (pgbench -j)', () => {
       return free;
     });
     expect(served).toEqual(expected);
-    expect(cpu.busyTime).toBe(asks.reduce((sum, { time }) => sum + time, 0));
+    expect(cpu.served).toBe(asks.reduce((sum, { time }) => sum + time, 0));
   });
 
   test('however many cores there are, a thread uses one', () => {
@@ -45,20 +58,23 @@ describe('a thread that serves many sessions (pgbench -j)', () => {
     expect(Math.max(...ask(asks, 8).served)).toBe(50_000);
   });
 
+  test('answers that are there when it looks are read by the sessions’ numbers', () => {
+    const asks = [3, 2, 1, 0].map((at) => ({ at, time: 1_000 }));
+    expect(ask(asks).served).toEqual([2_000, 3_000, 4_000, 1_000]);
+  });
+
   test('transactions begin in a pass of their own, before it looks for answers again', () => {
-    const sim = new Simulation();
-    const thread = new ClientThread(sim, new Cores(sim, 1, MILLISECOND, FREE_SWITCHING));
-    thread.start();
+    const { sim, thread } = threadOn(1);
     const turns: string[] = [];
-    const session = function* (name: string, from: number): Process {
-      yield sim.hold(from);
-      yield thread.serve(1_000);
+    const session = function* (name: string, number: number): Process {
+      yield sim.hold(number);
+      yield thread.serve(number, 1_000);
       turns.push(`${name} ends ${sim.now}`);
-      const turn = thread.begin(1_000);
-      yield;
+      yield thread.begin(number);
       turns.push(`${name} begins ${sim.now}`);
-      yield sim.holdUntil(turn.ends + 500); // its answer is there while the others begin
-      yield thread.serve(1_000);
+      yield thread.serve(number, 1_000);
+      yield sim.hold(500); // its answer is there while the others begin
+      yield thread.serve(number, 1_000);
       turns.push(`${name} again ${sim.now}`);
     };
     for (const [i, name] of ['a', 'b', 'c'].entries()) sim.spawn(session(name, i));
@@ -72,46 +88,30 @@ describe('a thread that serves many sessions (pgbench -j)', () => {
     ]);
   });
 
-  test('in a round only the first session finds the caches cold', () => {
-    const sim = new Simulation();
-    const costs = { ...FREE_SWITCHING, refill: 1, halfWork: 100_000, mostRefill: 1e9 };
-    const cpu = new Cores(sim, 1, MILLISECOND, costs);
-    const thread = new ClientThread(sim, cpu);
-    thread.start();
-    const session = function* (): Process {
-      yield thread.serve(4_000);
-      yield sim.hold(20_000);
-      if (cpu.busyTime === 20_000) cpu.occupy(100_000); // of others: half of it is gone
-      yield thread.serve(4_000);
-    };
-    for (let i = 0; i < 5; i++) sim.spawn(session());
-    sim.run(10 * MILLISECOND);
-    expect(cpu.switchTime).toBe(2_000);
-  });
-
-  test('while others wait for cores it has one for as long as they do, in the mean', () => {
-    const sim = new Simulation();
-    const cpu = new Cores(sim, 1, MILLISECOND, FREE_SWITCHING);
-    const thread = new ClientThread(sim, cpu);
-    thread.start();
-    let ofThread = 0;
-    let ofOther = 0;
-    const hog = function* (): Process {
-      for (;;) {
-        yield cpu.serve(40_000);
-        ofOther += 40_000;
+  test('an answer that is there once it has sent is read at once, and without a poll', () => {
+    const { sim, thread } = threadOn(1);
+    const ends: string[] = [];
+    const session = function* (name: string, number: number, messages: number): Process {
+      for (let i = 0; i < messages; i++) {
+        yield thread.serve(number, 1_000, 1_000);
+        ends.push(`${name} ${sim.now}`);
       }
     };
-    const session = function* (): Process {
-      for (;;) {
-        yield thread.serve(5_000);
-        ofThread += 5_000;
-      }
-    };
-    sim.spawn(hog());
-    for (let i = 0; i < 50; i++) sim.spawn(session());
-    sim.run(500 * MILLISECOND);
-    expect(ofThread / ofOther).toBeGreaterThan(0.8);
-    expect(ofThread / ofOther).toBeLessThan(1.25);
+    sim.spawn(session('a', 0, 3));
+    sim.spawn(session('b', 1, 1));
+    sim.run(MILLISECOND);
+    expect(ends).toEqual(['a 1000', 'a 1710', 'a 2420', 'b 3420']);
   });
 });
+
+test('16 clients of pgbench on two cores have a tail as far from the median as measured', () => {
+  const folder = join(import.meta.dirname, '../../bench/fidelity/data');
+  const points = v1.points(folder, calibrate(readCalibrationData(folder)));
+  const point = points.find(({ name }) => /^select-only.* 16 clients/.test(name))!;
+  const { rows } = predict('V1', { ...point, seeds: 1 }, ['warmup=900ms', 'duration=1200ms']);
+  const [median, tail] = ['p50_ms', 'p99_ms'].map((name) =>
+    rows.find((row) => row.metric === name),
+  );
+  expect(tail!.measured / median!.measured).toBeCloseTo(2.4, 1);
+  expect(Math.abs(tail!.predicted! / median!.predicted! / 2.4 - 1)).toBeLessThan(0.35);
+}, 30_000);

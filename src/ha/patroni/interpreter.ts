@@ -29,11 +29,9 @@ const PROGRAM = 1700 * MICROSECOND;
 
 export class Interpreter {
   private readonly host: Host;
-  private readonly sim: Simulation;
   private readonly lock: Station;
 
   constructor(sim: Simulation, host: Host) {
-    this.sim = sim;
     this.host = host;
     this.lock = new Station(sim, 1);
   }
@@ -41,12 +39,11 @@ export class Interpreter {
   /** `yield python.does('answer')`: the running process goes on when that is done. */
   does(work: keyof typeof WORK): undefined {
     const time = Math.round(WORK[work] * this.host.agentFactor);
-    const turnOver = this.lock.occupy(time);
-    this.sim.holdUntil(Math.max(turnOver, this.host.cpu.visit(time)));
+    this.host.cpu.serveWhole(time, this.lock.occupy(time));
   }
 
   /** `yield python.runs(2)`: so many programs one after the other, beside its own threads. */
   runs(programs: number): undefined {
-    this.sim.holdUntil(this.host.cpu.visit(Math.round(programs * PROGRAM * this.host.agentFactor)));
+    this.host.cpu.serveWhole(Math.round(programs * PROGRAM * this.host.agentFactor));
   }
 }

@@ -217,6 +217,11 @@ export class Table {
     return confirmRecord(this.heap.image(block, false));
   }
 
+  /** A block of the table's own file as a page. */
+  pageAt(block: number): TablePage {
+    return tablePage(this.definition.relation, block);
+  }
+
   /** Where a row's entry is in an index. */
   position(index: number, row: number): number {
     return this.changedPositions[index]?.get(row) ?? this.positionOf(index, row, row);

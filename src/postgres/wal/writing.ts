@@ -24,6 +24,7 @@
  * Left out: `fsync` as wal_sync_method (it also writes the file's times: taken as fdatasync), the
  * write that ends at the end of the buffers' ring, WALInsertLock (see README).
  */
+import { STAND_IN } from '../../hardware/cores/cores.ts';
 import type { Host } from '../../hardware/host.ts';
 import { type Nanoseconds, type Process, type ProcessGroup, Signal } from '../../kernel/index.ts';
 import type { ServerContext } from '../context.ts';
@@ -70,6 +71,8 @@ export class WalWriting {
   private last: WaitState | null = null;
   /** Somebody holds WALWriteLock. */
   private held = false;
+  /** Somebody has taken it for a flush since it was handed over. */
+  private isLed = false;
   private work: Signal;
   private released: Signal;
   /** The end of the segment whose file is open. */
@@ -128,7 +131,7 @@ export class WalWriting {
 
   private lead(): boolean {
     if (this.held) return false;
-    this.held = true;
+    this.held = this.isLed = true;
     this.work.fire();
     return true;
   }
@@ -259,15 +262,14 @@ export class WalWriting {
       if (upTo > this.wal.flushed.value) {
         if (this.beginSync(upTo)) {
           yield;
-          yield this.owner.host.cpu.serve(this.owner.costs.sleep, this.owner.group);
+          yield this.asLeader(this.owner.costs.sleep);
         }
         if (this.owner.host.disk.isDetached) yield this.fail();
         this.synced(upTo);
         if (this.handsOver()) {
           yield;
-          if (sim.timedOut && this.held)
-            yield this.work.wait(); // somebody was faster
-          else if (sim.timedOut) this.last?.now(WAL_SYNC);
+          if (!this.held) this.last?.now(WAL_SYNC);
+          else if (!this.isLed) yield this.work.wait(); // an inserter was faster
         }
       }
       this.released.fire();
@@ -347,12 +349,19 @@ export class WalWriting {
    * nobody is faster who is on one already. True if that takes time.
    */
   private handsOver(): boolean {
-    const { host, costs } = this.owner;
+    const { costs } = this.owner;
     if (this.wal.flushed.waiters === 0) return false;
-    this.held = false;
+    this.held = this.isLed = false;
     this.released.fire();
-    this.work.wait(host.cpu.visit(costs.wake + costs.sleep));
+    this.work.wait();
+    this.asLeader(costs.wake + costs.sleep);
     return true;
+  }
+
+  /** `yield this.asLeader(d)`: whoever leads has a core for so long. */
+  private asLeader(duration: Nanoseconds): undefined {
+    const { host, group } = this.owner;
+    return host.cpu.serve(duration, group, 0, STAND_IN);
   }
 
   private published(upTo: Lsn): void {
@@ -368,6 +377,7 @@ export function submitSync(
   bytes: number,
   calls: Nanoseconds = costs.flush,
 ): Nanoseconds {
+  host.cpu.callDevice();
   host.cpu.occupy(calls);
   if (costs.flushInKernel > 0) host.cpu.occupy(costs.flushInKernel);
   return host.disk.submit('fsync', bytes) + calls;

@@ -1,5 +1,5 @@
 /** Hosts and the network between them, from a scenario. */
-import { LINUX_SWITCHING, type SwitchCosts } from '../../hardware/cores.ts';
+import { LINUX_SWITCHING, type SwitchCosts } from '../../hardware/cores/switch-costs.ts';
 import { Disk } from '../../hardware/disk.ts';
 import { Host } from '../../hardware/host.ts';
 import { Network, type PathConditions } from '../../hardware/network.ts';
@@ -96,18 +96,28 @@ function host(sim: Simulation, scenario: Scenario, name: string, index: number):
     nicBurstBitsPerSecond: spec.machine.networkBurstBitsPerSecond,
     ...(profile.loopbackDelay === null ? {} : { loopbackDelay: profile.loopbackDelay }),
     agentFactor: profile.agentFactor,
+    scheduler: profile.processor.scheduler ?? (hasThreads(scenario, name) ? 'eevdf' : 'fifo'),
+    delayZero: profile.processor.delayZero,
     switching: switchingOf(profile.processor),
   });
 }
 
+/** A thread that serves many sessions would get one message done each time that it has queued. */
+function hasThreads(scenario: Scenario, machine: string): boolean {
+  return [...scenario.workload.clients.values()].some(
+    ({ host, threads }) => threads && host !== null && machineOf(scenario, host) === machine,
+  );
+}
+
 /** What was measured of the machine's scheduler, and the usual for the rest. */
 function switchingOf(measured: ProcessorProfile): SwitchCosts {
-  const { direct, refill, wakeup, crossing, idleWork } = LINUX_SWITCHING;
+  const { direct, refill, privateRefill, wakeup, crossing, idleWork } = LINUX_SWITCHING;
   const coreWakeup = measured.coreWakeup ?? wakeup;
   return {
     ...LINUX_SWITCHING,
     direct: measured.contextSwitch ?? direct,
     refill: measured.cacheRefill ?? refill,
+    privateRefill: measured.privateRefill ?? privateRefill,
     wakeup: coreWakeup,
     wakeupWork: Math.min(coreWakeup, measured.coreWakeupWork ?? coreWakeup),
     crossing: measured.crossing ?? crossing,

@@ -33,8 +33,11 @@ export function resolveProfile(
       loopbackDelay: given.loopback ?? null,
       agentFactor: given.agent_factor ?? 1,
       processor: {
+        scheduler: processor.scheduler ?? null,
+        delayZero: processor.delay_zero ?? true,
         contextSwitch: processor.context_switch ?? null,
         cacheRefill: processor.cache_refill ?? null,
+        privateRefill: processor.private_refill ?? null,
         coreWakeup: processor.core_wakeup ?? null,
         coreWakeupWork: processor.core_wakeup_work ?? null,
         crossing: processor.crossing ?? null,
@@ -126,6 +129,7 @@ function costsOf(given: CostsFile): CostProfile {
     fullPageImage: given.full_page_image ?? usual.fullPageImage,
     pageHit: given.page_hit ?? usual.pageHit,
     pageRead: given.page_read ?? usual.pageRead,
+    pageFault: given.page_fault ?? usual.pageFault,
     diskRead: given.disk_read ?? usual.diskRead,
     pageWrite: given.page_write ?? usual.pageWrite,
   };

@@ -1,5 +1,17 @@
 import type { z } from 'zod';
-import { amount, count, duration, law, refuse, section, text, throughput } from './values.ts';
+import { SCHEDULERS } from '../../hardware/cores/cores.ts';
+import {
+  amount,
+  count,
+  duration,
+  flag,
+  law,
+  refuse,
+  section,
+  text,
+  throughput,
+  word,
+} from './values.ts';
 
 /*
  * A hardware profile: what was measured of a machine. It stands in the scenario itself or in a file
@@ -52,6 +64,9 @@ const costs = section('costs', {
   replay_new_page: duration.optional(),
   redo_per_byte: notNegative.optional().describe('nanoseconds, after a crash'),
   full_page_image: duration.optional(),
+  page_fault: duration
+    .optional()
+    .describe('a backend touches 64 kB of shared buffers for the first time, without huge pages'),
   page_hit: duration.optional(),
   page_read: duration.optional(),
   disk_read: duration.optional(),
@@ -76,8 +91,18 @@ export const profile = section('a profile', {
   }).optional(),
   loopback: duration.optional().describe('one way between two processes of the machine'),
   processor: section('processor', {
+    scheduler: word(...SCHEDULERS)
+      .optional()
+      .describe(
+        "`eevdf` is Linux's, with a run queue for each core: truer tails where cores are busy, " +
+          'and slower to simulate. `fifo` if not given, unless clients have `threads` here',
+      ),
+    delay_zero: flag.optional().describe("of `eevdf`: Linux's feature DELAY_ZERO; on if not given"),
     context_switch: duration.optional(),
     cache_refill: notNegative.optional(),
+    private_refill: notNegative
+      .optional()
+      .describe('of `eevdf`: what backends evict of one another, as a multiple of the usual'),
     core_wakeup: duration.optional(),
     core_wakeup_work: duration.optional(),
     crossing: duration.optional(),

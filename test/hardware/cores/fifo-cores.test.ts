@@ -1,17 +1,17 @@
 import { describe, expect, test } from 'vitest';
+import { FifoCores } from '../../../src/hardware/cores/fifo-cores.ts';
 import {
-  Cores,
   FREE_SWITCHING,
   LINUX_SWITCHING,
   type SwitchCosts,
-} from '../../src/hardware/cores.ts';
+} from '../../../src/hardware/cores/switch-costs.ts';
 import {
   MILLISECOND,
   type Process,
   Processor,
   Random,
   Simulation,
-} from '../../src/kernel/index.ts';
+} from '../../../src/kernel/index.ts';
 
 const CACHES = { ...FREE_SWITCHING, refill: 1.5, halfWork: 250_000, mostRefill: 164_000 };
 
@@ -21,7 +21,7 @@ const ALL_WORK = { wakeup: 15_000, wakeupWork: 15_000 };
 /** Sessions that serve, pause, and serve; visits a second and the cores afterwards. */
 function run(sessions: number, cores: number, costs: SwitchCosts, pause = 1_000, service = 10_000) {
   const sim = new Simulation();
-  const cpu = new Cores(sim, cores, MILLISECOND, costs);
+  const cpu = new FifoCores(sim, cores, MILLISECOND, costs);
   let visits = 0;
   for (let i = 0; i < sessions; i++) {
     const body = function* (): Process {
@@ -44,7 +44,7 @@ function losses(
   story: (visit: Visit, sim: Simulation) => Process,
 ) {
   const sim = new Simulation();
-  const cpu = new Cores(sim, cores, MILLISECOND, costs);
+  const cpu = new FifoCores(sim, cores, MILLISECOND, costs);
   const lost: number[] = [];
   const visit: Visit = (duration, kind = 0) => {
     const before = cpu.switchTime;
@@ -77,7 +77,7 @@ describe('what cores lose between processes (7.4)', () => {
       return left;
     };
     const plain = leave((sim) => new Processor(sim, 3, 1_000));
-    expect(leave((sim) => new Cores(sim, 3, 1_000, FREE_SWITCHING))).toEqual(plain);
+    expect(leave((sim) => new FifoCores(sim, 3, 1_000, FREE_SWITCHING))).toEqual(plain);
   });
 
   test('one process alone on a core never switches', () => {
@@ -137,7 +137,7 @@ describe('cold caches', () => {
     });
     expect(lost, 'nobody else has run: its own other work evicts nothing').toEqual([0, 0, 0, 0]);
     const sim = new Simulation();
-    const cpu = new Cores(sim, 1, MILLISECOND, CACHES);
+    const cpu = new FifoCores(sim, 1, MILLISECOND, CACHES);
     const seen: number[] = [];
     const one = function* (): Process {
       for (const kind of [1, 2, 1, 2]) {
@@ -206,7 +206,7 @@ describe('waking', () => {
   test('while an idle core wakes up it idles, but for what is work', () => {
     const sim = new Simulation();
     const costs = { ...FREE_SWITCHING, wakeup: 15_000, wakeupWork: 9_000 };
-    const cpu = new Cores(sim, 1, MILLISECOND, costs);
+    const cpu = new FifoCores(sim, 1, MILLISECOND, costs);
     const ends: number[] = [];
     const body = function* (): Process {
       for (let i = 0; i < 100; i++) {
@@ -264,7 +264,7 @@ describe('against a naive twin that keeps lists of all visits', () => {
   test.each([1, 2, 5])('each loss is the same, on %d cores', (cores) => {
     const sim = new Simulation();
     const costs = { ...CACHES, mostRefill: 9_000 };
-    const cpu = new Cores(sim, cores, MILLISECOND, costs);
+    const cpu = new FifoCores(sim, cores, MILLISECOND, costs);
     const random = new Random('twin');
     const history: Done[] = [];
     let compared = 0;

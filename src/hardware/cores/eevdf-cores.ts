@@ -1,0 +1,388 @@
+/**
+ * Cores as Linux deals them out: each has a run queue of its own (`run-queue.ts`), a task that
+ * wakes is put into one (`placement.ts`) and may preempt who runs there. A visit takes three steps
+ * where `fifo-cores.ts` needs one; what that buys are the tails of a machine whose cores are busy.
+ *
+ * A process does not say that it sleeps or whom it wakes. When a visit is over, the core lets the
+ * process take its step, and all whom that makes ready: who asks for a core meanwhile was woken by
+ * it, and if it has not asked again itself it has gone to sleep.
+ *
+ * Kept: what is lost (`switch-costs.ts`), by the core on which it happens; a task that has moved
+ * finds nothing in its core's caches. Left out: a slice ends with a visit, or when somebody wakes,
+ * and not with a tick; who is woken over a network or by a disk has no waker, whichever core takes
+ * the interrupt.
+ */
+import {
+  MILLISECOND,
+  type Nanoseconds,
+  type Process,
+  ProcessGroup,
+  type ProcessId,
+  type Random,
+  Signal,
+  type Simulation,
+} from '../../kernel/index.ts';
+import { Caches, Footprint } from './caches.ts';
+import { type Cores, PROCESS, type Role } from './cores.ts';
+import { DecayingMean } from './decaying-mean.ts';
+import {
+  busiest,
+  idleNear,
+  idlest,
+  isDrawn,
+  noteWakeup,
+  start,
+  takenByBusy,
+  takenByIdle,
+} from './placement.ts';
+import { Entity, type QueueRules, RunQueue, TICK } from './run-queue.ts';
+import { Interruptions, type SwitchCosts } from './switch-costs.ts';
+
+const NOTHING = -1;
+/** Busy cores even out their loads once in so long for each of them (busy_factor). */
+const BALANCE_INTERVAL = 16 * MILLISECOND;
+
+/** A process as the scheduler sees it. */
+class Task extends Entity {
+  /** Where it is, or was last. */
+  core: Core | null = null;
+  /** The visit that it has asked for and not begun, */
+  asked: Nanoseconds = NOTHING;
+  kind = 0;
+  /** and what is left of those that it has, with what they lose. */
+  left: Nanoseconds = 0;
+  /** Who waits for the end. */
+  process: ProcessId = NOTHING;
+  ticket = 0;
+  notBefore: Nanoseconds = 0;
+  readonly footprint = new Footprint();
+
+  get hasWork(): boolean {
+    return this.left > 0 || this.asked !== NOTHING;
+  }
+}
+
+class Core extends RunQueue<Task> {
+  /** Its process has to look again. */
+  readonly changed: Signal;
+  /** The kernel's thread for what is nobody's. */
+  readonly worker = new Task();
+  /** Up to when its time is accounted for. */
+  since: Nanoseconds;
+  readonly caches: Caches;
+  /** It has nothing to do, or is about to wake up. */
+  isHalted = true;
+  /** Ticks in a row at which it was idle and could take nobody of those who wait elsewhere. */
+  failedBalances = 0;
+
+  constructor(sim: Simulation, rules: QueueRules, costs: SwitchCosts) {
+    super(sim, rules);
+    this.caches = new Caches(costs);
+    this.changed = new Signal(sim);
+    this.since = sim.now;
+    this.worker.core = this;
+  }
+}
+
+export class EevdfCores implements Cores {
+  readonly slice: Nanoseconds;
+  switches = 0;
+  switchTime: Nanoseconds = 0;
+  /** Times that a task went on on another core. */
+  migrations = 0;
+  private readonly sim: Simulation;
+  private readonly rules: QueueRules;
+  private readonly costs: SwitchCosts;
+  private readonly random: Random;
+  private readonly interruptions: Interruptions;
+  private readonly group: ProcessGroup;
+  private cores: Core[] = [];
+  private tasks = new WeakMap<Process, Task>();
+  /** The core whose task takes its step at this instant. */
+  private waker: Core | null = null;
+  private busyTime: Nanoseconds = 0;
+  private idleTime: Nanoseconds = 0;
+  private offeredBefore: Nanoseconds = 0;
+  private resizedAt: Nanoseconds;
+  private readonly busyCores = new DecayingMean();
+  private running = 0;
+  private tickAt: Nanoseconds = 0;
+  private balanceAt: Nanoseconds = 0;
+
+  constructor(
+    sim: Simulation,
+    cores: number,
+    rules: QueueRules,
+    costs: SwitchCosts,
+    random: Random,
+  ) {
+    this.sim = sim;
+    this.slice = rules.slice;
+    this.rules = rules;
+    this.costs = costs;
+    this.random = random;
+    this.interruptions = new Interruptions(costs, random);
+    this.group = new ProcessGroup(sim);
+    this.resizedAt = sim.now;
+    this.resize(cores);
+  }
+
+  get servers(): number {
+    return this.cores.length;
+  }
+
+  get offered(): Nanoseconds {
+    return this.offeredBefore + this.servers * (this.sim.now - this.resizedAt);
+  }
+
+  get served(): Nanoseconds {
+    return this.busyTime + this.unaccounted(true);
+  }
+
+  get idle(): Nanoseconds {
+    return this.idleTime + this.unaccounted(false);
+  }
+
+  resize(cores: number): void {
+    const { sim } = this;
+    for (const core of this.cores) this.account(core);
+    this.group.kill();
+    this.offeredBefore = this.offered;
+    this.resizedAt = sim.now;
+    this.tasks = new WeakMap();
+    this.waker = null;
+    this.count(-this.running);
+    this.cores = Array.from({ length: cores }, () => new Core(sim, this.rules, this.costs));
+    for (const core of this.cores) sim.spawn(this.run(core), this.group);
+  }
+
+  serve(
+    duration: Nanoseconds,
+    group: ProcessGroup | null = null,
+    kind = 0,
+    role: Role = PROCESS,
+  ): undefined {
+    const { sim } = this;
+    const task = this.taskOf(sim.running, role);
+    if (duration <= this.slice) this.ask(task, duration, kind);
+    else sim.spawn(this.inSlices(task, duration, kind, [sim.running, sim.park()]), group);
+  }
+
+  serveWhole(duration: Nanoseconds, notBefore: Nanoseconds = 0): undefined {
+    this.ask(this.taskOf(this.sim.running, PROCESS), duration, 0, notBefore);
+  }
+
+  /** Whoever takes his step does it before anything else; without one, the kernel. */
+  occupy(duration: Nanoseconds): void {
+    const task = this.waker?.current ?? idlest(this.cores).worker;
+    if (task.state !== 'runnable') this.wakeOn(task.core!, task);
+    this.account(task.core!);
+    task.left += duration;
+  }
+
+  callDevice(): void {
+    this.waker?.caches.cool();
+  }
+
+  private taskOf(process: ProcessId, role: Role): Task {
+    const body = this.sim.bodyOf(process)!;
+    let task = this.tasks.get(body);
+    if (task === undefined) {
+      task = new Task();
+      this.tasks.set(body, task);
+    }
+    task.role = role;
+    return task;
+  }
+
+  private *inSlices(task: Task, duration: Nanoseconds, kind: number, visitor: [number, number]) {
+    for (let left = duration; left > 0; left -= this.slice) {
+      if (!this.sim.isWaiting(...visitor)) return; // cancelled
+      yield this.ask(task, Math.min(left, this.slice), kind);
+    }
+    this.sim.wake(...visitor);
+  }
+
+  /** The running process waits for the end of a visit of the task. */
+  private ask(task: Task, duration: Nanoseconds, kind: number, notBefore = 0): undefined {
+    task.asked = Math.max(0, task.asked) + duration;
+    task.kind = kind;
+    task.process = this.sim.running;
+    task.ticket = this.sim.park();
+    task.notBefore = notBefore;
+    if (task.state !== 'runnable') this.wake(task);
+  }
+
+  /** try_to_wake_up. */
+  private wake(task: Task): void {
+    const { waker, costs } = this;
+    if (waker?.current) noteWakeup(waker.current, task, this.sim.now);
+    const core = task.state === 'delayed' ? task.core! : this.coreFor(task);
+    if (task.state === 'asleep') task.weight = task.role.weight;
+    if (core !== task.core) this.migrate(task, core);
+    if (waker !== null && waker !== core && !core.isHalted) this.lose(task, costs.crossing);
+    this.wakeOn(core, task);
+  }
+
+  private wakeOn(core: Core, task: Task): void {
+    this.account(core);
+    core.wake(task);
+    if (core.mustPick) core.changed.fire();
+  }
+
+  private coreFor(task: Task): Core {
+    const { cores, waker } = this;
+    const { now } = this.sim;
+    const previous = task.core;
+    if (previous === null) {
+      // a new task is taken to use half of what its core has left (post_init_entity_util_avg)
+      this.busyCores.add((1 - this.busyCores.at(now) / cores.length) / 2, now);
+      return start(task, cores, this.random, now);
+    }
+    const isElsewhere = waker !== null && waker !== previous;
+    const target =
+      isElsewhere && isDrawn(task, previous, waker, cores.length, now) ? waker : previous;
+    return idleNear(cores, target, previous, this.busyCores.at(now) / cores.length) ?? target;
+  }
+
+  /** Its load goes with it; of its caches only the last one, which all share. */
+  private migrate(task: Task, to: Core): void {
+    const from = task.core;
+    task.core = to;
+    if (from === null) return;
+    const { now } = this.sim;
+    from.load.add(-task.load.at(now), now);
+    to.load.add(task.load.at(now), now);
+    from.caches.move(task.footprint, to.caches);
+    this.migrations++;
+  }
+
+  private *run(core: Core): Process {
+    const { sim, costs } = this;
+    for (;;) {
+      if (core.isHalted) {
+        const since = sim.now;
+        if (core.runnable === 0) yield core.changed.wait();
+        const hasSlept = sim.now > since;
+        if (hasSlept && costs.wakeup > costs.wakeupWork)
+          yield sim.hold(costs.wakeup - costs.wakeupWork);
+        this.leaveIdle(core, hasSlept);
+      } else if (core.mustPick) this.switch(core);
+      const task = core.current;
+      if (task === null) continue;
+      if (task.asked !== NOTHING) this.begin(task, core);
+      if (task.left > 0) {
+        yield core.changed.wait(sim.now + task.left);
+        this.account(core);
+        if (task.hasWork) continue;
+      }
+      this.step(task, core);
+      yield sim.hold(0);
+      this.waker = null;
+      this.account(core);
+      if (!task.hasWork) core.sleep();
+      if (sim.now >= this.tickAt) this.tick();
+    }
+  }
+
+  private leaveIdle(core: Core, hasSlept: boolean): void {
+    this.account(core);
+    const task = core.pick();
+    if (task === null) return; // another core has taken it meanwhile
+    core.isHalted = false;
+    this.count(1);
+    if (!hasSlept) return;
+    core.caches.cool();
+    this.lose(task, this.costs.wakeupWork);
+  }
+
+  /** schedule(): the next one, if need be of another core's (sched_balance_newidle). */
+  private switch(core: Core): void {
+    const before = core.current;
+    if (core.runnable === 0) this.pull(core);
+    const task = core.pick();
+    if (task === null) {
+      core.isHalted = true;
+      this.count(-1);
+    } else if (task !== before) {
+      this.switches++;
+      this.lose(task, this.costs.direct + (before === null ? 0 : this.costs.preemption));
+    }
+  }
+
+  /** A visit begins, and finds what others have left of the last of its kind. */
+  private begin(task: Task, core: Core): void {
+    const { asked, kind, footprint, role } = task;
+    const lost = core.caches.refill(footprint, role.isBackend, asked, kind);
+    this.switchTime += lost;
+    task.left += this.interruptions.lengthen(asked + lost);
+    task.asked = NOTHING;
+  }
+
+  private lose(task: Task, time: Nanoseconds): void {
+    task.left += time;
+    this.switchTime += time;
+  }
+
+  /** The visit is over, and who has waited for that goes on. */
+  private step({ process, ticket, notBefore }: Task, core: Core): void {
+    this.waker = core;
+    if (notBefore > this.sim.now) this.sim.wakeAt(process, ticket, notBefore);
+    else this.sim.wake(process, ticket);
+  }
+
+  /** Busy cores see to idle ones, and now and then to one another (nohz_balancer_kick). */
+  private tick(): void {
+    const { now } = this.sim;
+    const balances = now >= this.balanceAt;
+    this.tickAt = now + TICK;
+    if (balances) this.balanceAt = now + this.servers * BALANCE_INTERVAL;
+    for (const core of this.cores) {
+      if (core.current !== null) noteWakeup(core.current, core.worker, now); // RCU's, or a timer's
+      const isInVain = (balances || core.runnable === 0) && !this.pull(core);
+      core.failedBalances = isInVain ? core.failedBalances + 1 : 0;
+    }
+  }
+
+  /** False: somebody waits on another core, and none could be taken. */
+  private pull(to: Core): boolean {
+    const { now } = this.sim;
+    const from = busiest(this.cores, to, now);
+    if (from === null) return true;
+    this.account(from);
+    this.account(to);
+    const taken =
+      to.runnable === 0 ? takenByIdle(from, now, to.failedBalances) : takenByBusy(from, to, now);
+    for (const task of taken) {
+      from.move(task, to);
+      this.migrate(task, to);
+    }
+    if (to.mustPick) to.changed.fire();
+    return taken.length > 0 || to.runnable > 0;
+  }
+
+  /** The core's time up to now goes to its task, or was idle. */
+  private account(core: Core): void {
+    const time = this.sim.now - core.since;
+    const task = core.current;
+    core.since = this.sim.now;
+    if (task === null) this.idleTime += time;
+    else if (time > 0) {
+      this.busyTime += time;
+      core.caches.use(task.footprint, task.role.isBackend, time);
+      task.left -= time;
+      core.charge(time);
+    }
+  }
+
+  private unaccounted(ofBusy: boolean): Nanoseconds {
+    const cores = this.cores.filter(({ current }) => (current !== null) === ofBusy);
+    return cores.reduce((sum, { since }) => sum + this.sim.now - since, 0);
+  }
+
+  /** So many more cores are at work. */
+  private count(cores: number): void {
+    this.running += cores;
+    this.busyCores.set(this.running, this.sim.now);
+  }
+}
