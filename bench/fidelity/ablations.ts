@@ -38,13 +38,33 @@ export const ABLATIONS: readonly Ablation[] = [
     changes: whereThereIs(
       'workload.clients.pgbench.threads',
       'workload.clients.pgbench.threads=null',
+      `${PROFILE}.processor.scheduler=eevdf`,
     ),
+  },
+  {
+    name: 'the same with one queue for all cores (`fifo`, as scenarios have it by default)',
+    changes: whereThereIs(
+      'workload.clients.pgbench.threads',
+      'workload.clients.pgbench.threads=null',
+    ),
+  },
+  {
+    name: 'DELAY_ZERO on, as Linux has it by default',
+    changes: whereThereIs(
+      'workload.clients.pgbench.threads',
+      `${PROFILE}.processor.delay_zero=true`,
+    ),
+  },
+  {
+    name: 'no page faults (huge pages)',
+    changes: whereThereIs('workload.clients.pgbench', 'postgresql.huge_pages=on'),
   },
   {
     name: 'caches that stay warm',
     changes: whereThereIs(
       `${PROFILE}.processor.cache_refill`,
       `${PROFILE}.processor.cache_refill=0`,
+      `${PROFILE}.processor.private_refill=0`,
     ),
   },
   {

@@ -18,6 +18,7 @@ import {
   flushInKernel,
   interruptions,
   MESSAGES,
+  pageFault,
   pinned,
   WORKLOADS,
   wakeup,
@@ -94,6 +95,7 @@ function serverCosts(data: CalibrationData) {
     wake: us(sleep),
     sleep: us(sleep),
     page_read: us(mean(meansOf(data, 'randread8k_pagecache'))),
+    page_fault: us(pageFault(data)),
     ...connection.costs,
     ...standby.costs,
     ...(images === null ? {} : { full_page_image: us(images) }),
@@ -111,6 +113,11 @@ function serverCosts(data: CalibrationData) {
           ),
         ]),
     ...connection.derived,
+    value(
+      'costs.page_fault',
+      pageFault(data),
+      'C2b same core: 0.21 of `select-only` (the share was measured on another machine)',
+    ),
     ...standby.derived,
     ...(images === null
       ? []
@@ -155,6 +162,7 @@ function processorCosts(data: CalibrationData) {
   const { refill, idleWork } = cachesOf(data);
   return {
     processor: {
+      delay_zero: false, // as machines of the measured one's make are booted
       context_switch: us(0),
       cache_refill: refill,
       core_wakeup: us(latency),

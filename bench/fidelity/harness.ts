@@ -104,12 +104,13 @@ function resultOf(
     if (outcome.refused !== null) refused.set(point.name, outcome.refused);
     return outcome.rows;
   });
+  // ablations are many, and coarse: of a point that is a mean of runs they play the first
   const runnable = ablated.filter(({ name }) => !refused.has(name));
   const ablations = ABLATIONS.flatMap(({ name, changes }): AblationResult[] => {
     const changed = runnable.flatMap((point) => {
       const set = changes(point.scenario);
       tick(`${experiment.name} with ${name}: ${point.name}`);
-      return set === null ? [] : predict(experiment.name, point, set).rows;
+      return set === null ? [] : predict(experiment.name, { ...point, seeds: 1 }, set).rows;
     });
     return changed.length === 0 ? [] : [{ name, rows: changed }];
   });

@@ -78,6 +78,7 @@ export const percentiles = z.object({ p50_ms: number, p99_ms: number });
 
 /** The columns of a run of pgbench that predictions are compared with. */
 export const pgbenchRun = z.object({
+  secs: number.optional(),
   clients: number,
   rep: number.optional(),
   tps: number,

@@ -12,10 +12,12 @@ import {
 import type { Meta, PgbenchRun } from './measurements.ts';
 import type { Measured, Predicted } from './row.ts';
 
-/** A run is long enough for so many transactions, and neither very short nor very long. */
+/** A run is as long as it was, or as so many transactions; neither very short nor very long. */
 const TRANSACTIONS = 50_000;
 const SHORTEST_SECONDS = 1.5;
 const LONGEST_SECONDS = 8;
+/** So many runs are played of a point that varies from one to the next; their mean counts. */
+const SEEDS = 5;
 /** Starting a backend takes about 4 ms of two cores, and the first transactions meet each other. */
 const WARMUP_SECONDS = 0.5;
 const WARMUP_SECONDS_PER_CLIENT = 0.008;
@@ -36,6 +38,8 @@ export interface PgbenchPlan {
   readonly client?: Record<string, unknown>;
   /** Instead of a length by the expected number of transactions. */
   readonly seconds?: number;
+  /** For so many seconds its sessions were there: backends are slower while they are young. */
+  readonly lasted?: number | undefined;
   /** It ran long after the tables were loaded or vacuumed. */
   readonly isAged?: boolean;
   /** So many transactions after a checkpoint, where that matters; then it is aged before it. */
@@ -84,8 +88,9 @@ export function pgbenchScenario(plan: PgbenchPlan): ScenarioFile {
   const { meta, calibration, builtin, clients } = plan;
   const before = plan.isAged ? ageingOf(plan) : NOTHING_BEFORE;
   const ageing = before.seconds;
-  const warmup = ageing + WARMUP_SECONDS + clients * WARMUP_SECONDS_PER_CLIENT;
-  const wanted = TRANSACTIONS / Math.max(1, plan.expected);
+  const starting = WARMUP_SECONDS + clients * WARMUP_SECONDS_PER_CLIENT;
+  const warmup = ageing + starting;
+  const wanted = plan.lasted ? plan.lasted - starting : TRANSACTIONS / Math.max(1, plan.expected);
   const length = plan.seconds ?? Math.min(LONGEST_SECONDS, Math.max(SHORTEST_SECONDS, wanted));
   return {
     seed: 1,
@@ -204,20 +209,28 @@ export function predictedOf(metrics: Metrics, cores: number, flushInKernel = 0):
   };
 }
 
+/**
+ * Short transactions are as fast as their processes happen to lie on the cores, and a stall of the
+ * disk holds up so many that one or two of them decide a 99th percentile.
+ */
+function variesBySeed({ builtin, clients }: PgbenchPlan): boolean {
+  return clients >= 32 || (clients > 1 && MESSAGES[builtin] === 1);
+}
+
 /** A point whose scenario and columns are those of pgbench alone. */
 export function pgbenchPoint(
   name: string,
   repeats: readonly PgbenchRun[],
   plan: PgbenchPlan,
 ): Point {
-  const scenario = pgbenchScenario(plan);
+  const scenario = pgbenchScenario({ lasted: repeats[0]?.secs, ...plan });
   const { cores } = machine(plan.meta, plan.calibration);
   return {
     name,
     measured: measuredOf(repeats),
     scenario,
     needs: [],
-    seeds: 1,
+    seeds: variesBySeed(plan) ? SEEDS : 1,
     predict: (metrics) => predictedOf(metrics, Number(cores), plan.calibration.flushInKernel),
   };
 }

@@ -2,7 +2,7 @@
  * What C2b tells of one client and its server, each pinned to a core: its columns, and what cold
  * caches, wake-ups and flushes have in them, each apart from the rest.
  */
-import { LINUX_SWITCHING } from '../../src/hardware/cores.ts';
+import { LINUX_SWITCHING } from '../../src/hardware/cores/switch-costs.ts';
 import { type CalibrationData, missingFrom, type PinnedPoint } from './calibration-data.ts';
 import { mean, slopeThroughOrigin } from './statistics.ts';
 
@@ -227,6 +227,19 @@ export function crossing(data: CalibrationData): number {
     pinned(data, 'select 1', 'server_cpu_us_per_txn', placement) +
     pinned(data, 'select 1', 'client_cpu_us_per_txn', placement);
   return Math.max(0, (BUSY_SHARE * (of('cross') - of('same'))) / 2);
+}
+
+/**
+ * C1 to C3 do not say what a page fault costs. On another machine with the same processor, a new
+ * backend and an old one in turns on one core: 3,000 selects of the new one had 3,530
+ * page faults, each 5.8 us where a select took client and server 27.9 (medians of eleven).
+ */
+const FAULT_SHARE = 0.21;
+
+/** CPU time of a page fault in shared buffers. */
+export function pageFault(data: CalibrationData): number {
+  const of = (column: Column) => pinned(data, 'select-only', column);
+  return FAULT_SHARE * (of('server_cpu_us_per_txn') + of('client_cpu_us_per_txn'));
 }
 
 /** What a process that slept takes on a core that has gone idle until it can go on. */

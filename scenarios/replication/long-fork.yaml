@@ -8,7 +8,8 @@ lesson: |
   order of the two explains both: snapshot isolation is broken (Long Fork), on a healthy cluster.
   It takes commits that overlap: of 1,800 reads beside 400 writes a second eight disagree with
   somebody, with a tenth of the writes none. Nor is there any if one session writes them all, or if
-  all read on the primary.
+  all read on the primary. Where every commit waits, as in Jepsen's test of RDS, it takes busy cores:
+  those whom the standby releases leave the ProcArray in the order in which they get one.
 seed: 34
 duration: 3s
 
@@ -67,11 +68,30 @@ variants:
     set: {workload.clients.writers.rate: 40/s}
     observe: [commits.acknowledged > 90]
     expect: [anomalies.long_fork == 0]
+  all-wait:
+    title: Every commit waits for the standby, on two busy cores under Linux's scheduler
+    set:
+      duration: 1s
+      hardware.db.cores: 2
+      hardware.db.profile.processor.scheduler: eevdf
+      workload.clients.writers.run: patient
+      workload.clients.writers.rate: 800/s
+      workload.clients.near.count: 32
+      workload.clients.near.rate: 8000/s
+      workload.clients.far.count: 16
+      workload.clients.far.rate: 3000/s
+    observe: [commits.acknowledged > 700, servers.main.cpu.utilization > 0.6]
+    expect: [anomalies.long_fork > 0]
 
 claims:
   - id: C34
     says: Reads from a healthy replica show orders that are impossible
     source: https://jepsen.io/analyses/amazon-rds-for-postgresql-17.4
+    expect: [anomalies.long_fork > 0]
+  - id: C34-all-wait
+    says: They do so too where no commit is told before the standby has it
+    source: https://jepsen.io/analyses/amazon-rds-for-postgresql-17.4
+    variant: all-wait
     expect: [anomalies.long_fork > 0]
   - id: C34-primary
     says: They do not if all read on the primary
