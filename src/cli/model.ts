@@ -61,8 +61,9 @@ export interface ExplainedStatement {
 
 export interface PlannedRun {
   variant: string;
-  /** The variant's own, if it sets one. */
+  /** The variant's own, if it sets them. */
   seed: number;
+  durationSeconds: number;
   /** Why it would be refused, if it would. */
   refusals(): Promise<readonly Problem[]>;
   /** What decided how long each phase of these outages took. */

@@ -94,6 +94,7 @@ function planned(run: Run): PlannedRun {
   return {
     variant: run.variant,
     seed: run.scenario.seed,
+    durationSeconds: toSeconds(run.scenario.duration),
     async refusals() {
       const { unbuilt } = await import('../scenario/build/unbuilt.ts');
       return unbuilt(run.scenario).map((each) => run.locate(each));

@@ -41,21 +41,26 @@ export function timeLeft(startedMilliseconds: number, share: number): string {
 export class Progress {
   private readonly line: StatusLine;
   private readonly names: readonly string[];
-  private readonly durationSeconds: number;
+  private readonly seconds: readonly number[];
   private readonly done: number[];
   private readonly started = performance.now();
   private finished = 0;
 
-  /** `names`: what each task is called, in their order; all simulate the same duration. */
-  constructor(output: Output, names: readonly string[], durationSeconds: number, quiet: boolean) {
+  /** What each task is called and how many seconds it simulates, in their order. */
+  constructor(
+    output: Output,
+    names: readonly string[],
+    seconds: readonly number[],
+    quiet: boolean,
+  ) {
     this.line = new StatusLine(output, quiet);
     this.names = names;
-    this.durationSeconds = durationSeconds;
+    this.seconds = seconds;
     this.done = names.map(() => 0);
   }
 
   advance(task: number, simulatedSeconds: number): void {
-    this.done[task] = Math.min(1, simulatedSeconds / this.durationSeconds);
+    this.done[task] = Math.min(1, simulatedSeconds / this.seconds[task]!);
     this.draw(task);
   }
 

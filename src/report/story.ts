@@ -1,4 +1,5 @@
 import type { RunEvent, RunResult } from '../measure/result.ts';
+import { longestOf } from './lengths.ts';
 import { marks, scale, sparkline } from './plot.ts';
 import { type Style, shorten, wrap } from './style.ts';
 import { pointNames } from './tables.ts';
@@ -11,14 +12,11 @@ const MOST_LOSSES = 5;
 const MOST_REPEATED = 3;
 
 /** Throughput over time, one line a run on a common scale, with a mark under each fault. */
-export function throughputPlot(
-  runs: readonly RunResult[],
-  durationSeconds: number,
-  style: Style,
-): string[] {
+export function throughputPlot(runs: readonly RunResult[], style: Style): string[] {
   const plotted = runs.filter((run) => run.series[THROUGHPUT]).slice(0, MOST_PLOTS);
   if (plotted.length === 0) return [];
   const { top, peak } = scale(plotted.map((run) => run.series[THROUGHPUT]!));
+  const durationSeconds = longestOf(plotted);
   const names = pointNames(plotted.map((run) => run.variant));
   const label = Math.min(28, Math.max(...names.map((name) => name.length)));
   const columns = Math.min(72, style.width - label - 4);
@@ -27,7 +25,8 @@ export function throughputPlot(
   const lines = [style.strong(`  ${title}`)];
   plotted.forEach((run, index) => {
     const name = shorten(names[index]!, label).padEnd(label);
-    lines.push(`  ${name}  ${sparkline(run.series[THROUGHPUT]!, columns, top)}`);
+    const own = Math.ceil((columns * run.cost.simulatedSeconds) / durationSeconds);
+    lines.push(`  ${name}  ${sparkline(run.series[THROUGHPUT]!, own, top)}`);
   });
   const faults = faultsOf(plotted);
   const under = marks(

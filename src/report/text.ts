@@ -1,5 +1,6 @@
 import type { RunResult } from '../measure/result.ts';
 import { backlogLines, deadlockLines } from './backlog.ts';
+import { lengthsOf, warmupOf } from './lengths.ts';
 import type { Report } from './report.ts';
 import {
   claimLines,
@@ -26,7 +27,7 @@ export function renderText(report: Report, style: Style): string {
     verdictLines(runs, style),
     report.summary ? summaryTable(report.summary, style) : figureTable(runs, style),
     [...backlogLines(first, style), ...deadlockLines(first, style)],
-    throughputPlot(first, report.scenario.durationSeconds, style),
+    throughputPlot(first, style),
     ...storiesOf(first, style),
     sampleLines(runs, style),
     warningLines(runs, style, report.warned),
@@ -37,15 +38,15 @@ export function renderText(report: Report, style: Style): string {
 }
 
 function header(report: Report, style: Style): string[] {
-  const { name, title, durationSeconds, warmupSeconds } = report.scenario;
+  const { name, title } = report.scenario;
   const variants = firstOfEach(report.runs).length;
   const noun = report.comparesScenarios ? 'scenarios' : 'variants';
   const facts = [
     variants === 1 ? `variant ${report.runs[0]!.variant}` : `${variants} ${noun}`,
     seedsIn(report),
-    `${formatSeconds(durationSeconds)} simulated each`,
+    `${lengthsOf(report.runs)} simulated each`,
+    ...warmupOf(report),
   ];
-  if (warmupSeconds > 0) facts.push(`figures without the first ${formatSeconds(warmupSeconds)}`);
   const headline = wrap(title && title !== name ? `${name}: ${title}` : name, style.width).map(
     style.strong,
   );

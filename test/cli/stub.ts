@@ -71,6 +71,7 @@ function planned(
   return {
     variant,
     seed: run.seed ?? SEED,
+    durationSeconds: duration,
     refusals: async () => refusalsOf(run),
     hunt: async () => {
       throw new Error('there is nothing to hunt in a stub');

@@ -12,7 +12,9 @@ const drawing = (v: (number | null)[], unit: 'seconds' | 'per second' | 'fractio
     title: 'a',
     hasLegend: false,
     unit,
-    lines: [{ name: 'base', colour: 'red', points: { t: v.map((_, i) => i), v } }],
+    lines: [
+      { name: 'base', colour: 'red', points: { t: v.map((_, i) => i), v }, endSeconds: v.length },
+    ],
     faults: [],
     durationSeconds: v.length,
   }).text;

@@ -47,15 +47,15 @@ export async function atCommand(
   if (!found.ok) return wrong(found.message);
   const loaded = await io.model.load(found.source, options.set ?? []);
   if (!loaded.ok) return refuse(loaded.problems.map(formatProblem), io);
-  const { durationSeconds, runs } = loaded.scenario;
+  const { runs } = loaded.scenario;
   const chosen = chooseRun(loaded.scenario, options.variant ?? runs[0]!.variant);
   if (!chosen.ok) return wrong(chosen.message);
   const seconds = toSeconds(at.value);
-  if (seconds > durationSeconds) {
-    return wrong(`${time}: the run is over after ${formatSeconds(durationSeconds)}`);
-  }
   const run = runs[chosen.run]!;
-  const progress = new Progress(io.stderr, [run.variant], seconds, options.quiet === true);
+  if (seconds > run.durationSeconds) {
+    return wrong(`${time}: the run is over after ${formatSeconds(run.durationSeconds)}`);
+  }
+  const progress = new Progress(io.stderr, [run.variant], [seconds], options.quiet === true);
   const hear = (simulated: number) => progress.advance(0, simulated);
   const sheets = await run.look!(name, options.seed ?? run.seed, at.value, hear);
   progress.clear();

@@ -128,7 +128,8 @@ class Inquiry {
       tasks.map(({ seed }) => (set.length > 0 ? `with ${set.join(', ')}` : `seed ${seed}`)),
     );
     const quiet = options.quiet === true;
-    const progress = new Progress(io.stderr, names, scenario.durationSeconds, quiet);
+    const lengths = names.map(() => scenario.runs[place]!.durationSeconds);
+    const progress = new Progress(io.stderr, names, lengths, quiet);
     const cores = options.jobs ?? availableParallelism();
     const atOnce = Math.max(1, Math.floor(cores / tasks.length));
     const outcomes: TaskOutcome[][] = [];

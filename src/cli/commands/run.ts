@@ -151,7 +151,8 @@ async function execute(plan: Plan, options: RunOptions, io: Io): Promise<TaskOut
   const { source, scenario, tasks } = plan;
   const names = tasks.map(({ run, seed }) => `${scenario.runs[run]!.variant}, seed ${seed}`);
   const quiet = options.quiet === true;
-  const progress = new Progress(io.stderr, names, scenario.durationSeconds, quiet);
+  const lengths = tasks.map(({ run }) => scenario.runs[run]!.durationSeconds);
+  const progress = new Progress(io.stderr, names, lengths, quiet);
   const jobs = options.jobs ?? availableParallelism();
   const history = options.history === undefined ? null : formatOf(options.history);
   const outcomes = await io.execute(

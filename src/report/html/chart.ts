@@ -15,6 +15,8 @@ export interface ChartLine {
   readonly name: string;
   readonly colour: string;
   readonly points: SeriesPoints;
+  /** Where its run ends, which may be before others do. */
+  readonly endSeconds: number;
 }
 
 export interface Chart {
@@ -47,8 +49,8 @@ export function chart(options: Chart): Markup {
   const instants = scaleUtc([0, durationSeconds * 1000], [0, 1])
     .ticks(9)
     .map((date) => Number(date) / 1000);
-  const drawn = lines.map(({ colour, points }) => {
-    const path = pathOf(points, durationSeconds, x, y);
+  const drawn = lines.map(({ colour, points, endSeconds }) => {
+    const path = pathOf(points, endSeconds, x, y);
     return html`<path d="${path}" stroke="${colour}"/>`;
   });
   return html`<figure><figcaption>${title}${note}${hasLegend ? legend(lines) : null}</figcaption>
@@ -100,11 +102,18 @@ function pathOf({ t, v }: SeriesPoints, end: number, x: Scale, y: Scale): string
   return path(values) ?? '';
 }
 
+function valueAt({ points, endSeconds }: ChartLine, instant: number): number | null {
+  if (instant >= endSeconds) return null;
+  return points.v[points.t.findLastIndex((from) => from <= instant)] ?? null;
+}
+
 function strips(lines: readonly ChartLine[], unit: Unit, end: number, x: Scale): Markup[] {
-  const { t } = lines[0]!.points;
+  const { t } = lines.reduce((a, b) => (b.endSeconds > a.endSeconds ? b : a)).points;
   return t.map((instant, i) => {
     const [from, to] = [rounded(x(instant)), rounded(x(t[i + 1] ?? end))];
-    const values = lines.map(({ name, points }) => `${name}: ${formatValue(points.v[i], unit)}`);
+    const values = lines.map(
+      (each) => `${each.name}: ${formatValue(valueAt(each, instant), unit)}`,
+    );
     const title = [`from ${formatSeconds(instant)} on`, ...values].join('\n');
     return html`<rect x="${from}" y="${TOP}" width="${rounded(to - from)}"
  height="${HEIGHT - TOP - BOTTOM}"><title>${title}</title></rect>`;

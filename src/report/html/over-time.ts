@@ -1,6 +1,7 @@
 /** Every variant over simulated time, with the faults that struck it. */
 import type { RunResult } from '../../measure/result.ts';
 import type { SeriesPoints } from '../../measure/series.ts';
+import { longestOf } from '../lengths.ts';
 import { faultsOf } from '../story.ts';
 import { unitOf } from '../units.ts';
 import { type ChartLine, chart, legend } from './chart.ts';
@@ -26,9 +27,10 @@ const CHARTS: readonly { series: string; title: string; highest?: string }[] = [
   },
 ];
 
-export function overTime(shown: readonly Shown[], durationSeconds: number): Markup | null {
+export function overTime(shown: readonly Shown[]): Markup | null {
   const drawn = shown.filter(({ colour }) => colour !== null);
-  const faults = faultsOf(drawn.map(({ run }) => run));
+  const runs = drawn.map(({ run }) => run);
+  const [faults, durationSeconds] = [faultsOf(runs), longestOf(runs)];
   const figures = CHARTS.flatMap(({ series, title, highest }) => {
     const unit = series === 'errors' ? 'per second' : unitOf(series);
     const lines = linesOf(drawn, series);
@@ -52,7 +54,7 @@ ${figures}
 function linesOf(drawn: readonly Shown[], series: string): ChartLine[] {
   const [before, after] = series.split('*');
   if (after === undefined) {
-    return drawn.flatMap(({ run, name, colour }) => lineOf(name, colour!, run.series[series]));
+    return drawn.flatMap(({ run, name, colour }) => lineOf(name, colour!, run.series[series], run));
   }
   const ofServers = ({ run }: { run: RunResult }) =>
     Object.entries(run.series).flatMap(([name, points]) =>
@@ -63,16 +65,23 @@ function linesOf(drawn: readonly Shown[], series: string): ChartLine[] {
   if (drawn.length > 1) {
     return drawn.flatMap((each) => {
       const points = highestOf(ofServers(each).map((server) => server.points));
-      return lineOf(each.name, each.colour!, points);
+      return lineOf(each.name, each.colour!, points, each.run);
     });
   }
   const servers = drawn.flatMap(ofServers).slice(0, COLOURS.length);
-  return servers.flatMap(({ name, points }, i) => lineOf(name, COLOURS[i]!, points));
+  return servers.flatMap(({ name, points }, i) => lineOf(name, COLOURS[i]!, points, drawn[0]!.run));
 }
 
 /** None where there was nothing all the time. */
-function lineOf(name: string, colour: string, points: SeriesPoints | undefined): ChartLine[] {
-  return points?.v.some(Boolean) ? [{ name, colour, points }] : [];
+function lineOf(
+  name: string,
+  colour: string,
+  points: SeriesPoints | undefined,
+  { cost }: RunResult,
+): ChartLine[] {
+  return points?.v.some(Boolean)
+    ? [{ name, colour, points, endSeconds: cost.simulatedSeconds }]
+    : [];
 }
 
 function highestOf(all: readonly SeriesPoints[]): SeriesPoints | undefined {

@@ -5,10 +5,11 @@
  */
 import { Marked, type Tokens } from 'marked';
 import type { RunResult } from '../../measure/result.ts';
+import { lengthsOf, warmupOf } from '../lengths.ts';
 import type { Report } from '../report.ts';
 import { withoutRepetitions } from '../story.ts';
 import { pointNames } from '../tables.ts';
-import { formatCount, formatSeconds } from '../units.ts';
+import { formatCount } from '../units.ts';
 import { firstOfEach, sides, tally } from '../verdicts.ts';
 import { figures } from './figures.ts';
 import { STYLE_SHEET } from './look.ts';
@@ -39,7 +40,7 @@ export function renderHtml(report: Report): string {
 ${new Markup(MARKDOWN.parse(scenario.lesson ?? '', { async: false }))}
 ${figures(shown, summary)}
 ${summary ? html`<p class="why">What follows is of seed ${first[0]!.seed}.</p>` : null}
-${overTime(shown, scenario.durationSeconds)}
+${overTime(shown)}
 ${waits(shown)}
 ${outages(shown, report.causes)}
 ${stories.length > 0 ? html`<h2>What happened</h2>` : null}
@@ -51,14 +52,14 @@ ${warnings(report)}
   return page.text;
 }
 
-function factsOf({ scenario, runs }: Report): string {
+function factsOf(report: Report): string {
+  const { scenario, runs } = report;
   const seeds = [...new Set(runs.map(({ seed }) => seed))];
-  const warmup = `figures without the first ${formatSeconds(scenario.warmupSeconds)}`;
   return [
     ...(scenario.title === undefined ? [] : [scenario.name]), // else it is the headline
     seeds.length === 1 ? `seed ${seeds[0]}` : `${seeds.length} seeds from ${seeds[0]} on`,
-    `${formatSeconds(scenario.durationSeconds)} simulated`,
-    ...(scenario.warmupSeconds > 0 ? [warmup] : []),
+    `${lengthsOf(runs)} simulated`,
+    ...warmupOf(report),
   ].join(', ');
 }
 
