@@ -173,7 +173,7 @@ export class Backend implements LockClient {
   private goOn(): undefined {
     const { host, costs, group } = this.server;
     this.wait.now(CPU);
-    return host.cpu.serve(costs.sleep, group, 0, BACKEND);
+    return host.cpu.serve(costs.sleep, group);
   }
 
   /** Files of tables that are gone, behind the commit (storage.c: smgrDoPendingDeletes). */

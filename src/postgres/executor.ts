@@ -11,7 +11,6 @@
  * inserted row that is not committed is a row that others wait for, where in Postgres an UPDATE
  * does not see it; the dead tuple of an INSERT that fails with 23505.
  */
-import { BACKEND } from '../hardware/cores/cores.ts';
 import { scanIndex } from './access.ts';
 import { isAboutBatches, isLookUpInBatches, useBatches } from './columnar/statements.ts';
 import { conflictOf, isThere, meetsRow } from './conflicts.ts';
@@ -198,7 +197,7 @@ export class Executor implements RowChanger {
       if (cancellation !== null) return cancellation;
       this.log();
     }
-    if (this.owed > 0) yield server.host.cpu.serve(Math.round(this.owed), server.group, 0, BACKEND);
+    if (this.owed > 0) yield server.host.cpu.serve(Math.round(this.owed), server.group);
     if (server.wal.mustWait()) yield* this.makeRoom();
     return null;
   }

@@ -12,12 +12,13 @@ export function longestOf(runs: readonly RunResult[]): number {
 export function lengthsOf(runs: readonly RunResult[]): string {
   const most = longestOf(runs);
   const least = runs.reduce((sofar, { cost }) => Math.min(sofar, cost.simulatedSeconds), most);
-  return [...new Set([least, most])].map((seconds) => formatSeconds(seconds)).join(' to ');
+  return [...new Set([formatSeconds(least), formatSeconds(most)])].join(' to ');
 }
 
 /** What is left out of the figures, in words; nothing if nothing is. */
-export function warmupOf({ scenario, runs }: Report): string[] {
-  if (runs.some(({ set }) => 'warmup' in set)) return ['figures without each one’s warm-up'];
+export function warmupOf({ scenario, runs, warmupsDiffer }: Report): string[] {
+  if (warmupsDiffer || runs.some(({ set }) => 'warmup' in set))
+    return ['figures without each one’s warm-up'];
   const { warmupSeconds } = scenario;
   return warmupSeconds > 0 ? [`figures without the first ${formatSeconds(warmupSeconds)}`] : [];
 }

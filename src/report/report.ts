@@ -16,6 +16,8 @@ export interface Report {
   runs: RunResult[];
   /** Each variant is the base of a scenario of its own. */
   comparesScenarios?: true;
+  /** They have warm-ups of their own, of which the scenario's is the longest. */
+  warmupsDiffer?: boolean;
   /** What decided the length of each phase, by variant, for each outage of its first run. */
   causes?: { readonly [variant: string]: readonly Causes[] };
   /** Warnings that were given before the runs, and need not be given again. */

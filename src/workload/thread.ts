@@ -10,7 +10,8 @@
  * Having sent a statement it looks for the answer at once (advanceConnectionState). If the backend
  * has taken its core, the answer is there when it has one again, and it goes on with the same
  * session while all others wait: on a machine that it shares with its server some transactions take
- * a twentieth of the mean, and others three times as long.
+ * a twentieth of the mean, and others three times as long. That takes a profile with `loopback: 0`,
+ * as a Unix socket has it: a message that is some time on its way finds the thread further on.
  */
 import { type Cores, type Role, threadAmong } from '../hardware/cores/cores.ts';
 import type { Nanoseconds, Process, ProcessId, Simulation } from '../kernel/index.ts';
@@ -41,9 +42,9 @@ export class ClientThread {
   private readonly sim: Simulation;
   private readonly cpu: Cores;
   private readonly role: Role;
-  /** Sessions with an answer to read, and those that begin a transaction. */
-  private readonly answered: Turn[] = [];
-  private readonly beginning: Turn[] = [];
+  /** By session: those with an answer to read, and those that begin a transaction. */
+  private readonly answered = new Map<number, Turn>();
+  private readonly beginning = new Map<number, Turn>();
   private process: ProcessId = -1;
   private idleTicket = -1;
 
@@ -71,23 +72,30 @@ export class ClientThread {
     this.ask(this.beginning, session, 0, 0);
   }
 
-  private ask(turns: Turn[], session: number, duration: Nanoseconds, polling: number): void {
+  private ask(
+    turns: Map<number, Turn>,
+    session: number,
+    duration: Nanoseconds,
+    polling: number,
+  ): void {
     const { sim } = this;
-    turns.push({ session, process: sim.running, ticket: sim.park(), duration, polling });
+    turns.set(session, { session, process: sim.running, ticket: sim.park(), duration, polling });
     sim.wake(this.process, this.idleTicket);
   }
 
   private *run(): Process {
     const { sim, cpu, role } = this;
     for (;;) {
-      if (this.answered.length + this.beginning.length === 0) {
+      if (this.answered.size + this.beginning.size === 0) {
         this.idleTicket = sim.park();
         yield;
         yield cpu.serve(0, null, LOOKING, role);
       }
-      const kind = this.beginning.length > 0 ? BEGINNING : ANSWERED;
-      const pass = (kind === BEGINNING ? this.beginning : this.answered).splice(0);
-      for (const first of pass.sort((a, b) => a.session - b.session)) {
+      const kind = this.beginning.size > 0 ? BEGINNING : ANSWERED;
+      const turns = kind === BEGINNING ? this.beginning : this.answered;
+      const pass = [...turns.values()].sort((a, b) => a.session - b.session);
+      turns.clear();
+      for (const first of pass) {
         for (let turn: Turn | undefined = first; turn; turn = this.takeAnswer(first.session)) {
           const spared = turn === first ? 0 : Math.round(turn.polling);
           if (turn.duration > 0) yield cpu.serve(turn.duration - spared, null, kind, role);
@@ -99,7 +107,8 @@ export class ClientThread {
   }
 
   private takeAnswer(session: number): Turn | undefined {
-    const at = this.answered.findLastIndex((turn) => turn.session === session);
-    return at < 0 ? undefined : this.answered.splice(at, 1)[0];
+    const turn = this.answered.get(session);
+    this.answered.delete(session);
+    return turn;
   }
 }

@@ -73,6 +73,7 @@ export async function compareCommand(
     },
     runs,
     comparesScenarios: true,
+    warmupsDiffer: new Set(scenarios.map(({ warmupSeconds }) => warmupSeconds)).size > 1,
     causes,
     summary: summarize(runs, names[0]),
     elapsedSeconds: (performance.now() - began) / 1000,

@@ -12,7 +12,7 @@ export const VISIT_KINDS = 7;
 export interface Role {
   /** What it gets of a core beside one of 1024 (nice 0). */
   readonly weight: number;
-  /** It plays the parts of many, one after the other: none of them owes for the one before. */
+  /** It plays the parts of many, and with this visit that of another, who was asleep somewhere. */
   readonly standsIn: boolean;
   /** It is one of many that run the same code. */
   readonly isBackend: boolean;
@@ -46,15 +46,17 @@ export interface Cores {
 
   /**
    * `yield cpu.serve(d)`: the running process goes on when it has had a core for d, and for what it
-   * loses. A visit of more than a slice stops while `group` is frozen, and ends with the wait.
+   * loses. A visit of more than a slice stops while `group` is frozen, and ends with the wait. A
+   * process keeps the role that it has last told.
    */
   serve(duration: Nanoseconds, group?: ProcessGroup | null, kind?: number, role?: Role): undefined;
   /**
    * The same in one piece however long it is; the process goes on at `notBefore` at the soonest.
    */
   serveWhole(duration: Nanoseconds, notBefore?: Nanoseconds): undefined;
-  /** Work that nobody waits for. */
+  /** Work that nobody waits for: of whoever runs, and of others on whichever core. */
   occupy(duration: Nanoseconds): void;
+  occupyAny(duration: Nanoseconds): void;
   /** Whoever runs gives a device work, for which a virtual machine's core goes to its host. */
   callDevice(): void;
   /** Another number of them from now on; what they were doing is over. */

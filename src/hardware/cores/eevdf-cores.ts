@@ -19,11 +19,10 @@ import {
   ProcessGroup,
   type ProcessId,
   type Random,
-  Signal,
   type Simulation,
 } from '../../kernel/index.ts';
-import { Caches, Footprint } from './caches.ts';
-import { type Cores, PROCESS, type Role } from './cores.ts';
+import { Core, NOTHING, Task } from './core.ts';
+import type { Cores, Role } from './cores.ts';
 import { DecayingMean } from './decaying-mean.ts';
 import {
   busiest,
@@ -35,54 +34,11 @@ import {
   takenByBusy,
   takenByIdle,
 } from './placement.ts';
-import { Entity, type QueueRules, RunQueue, TICK } from './run-queue.ts';
+import { type QueueRules, TICK } from './run-queue.ts';
 import { Interruptions, type SwitchCosts } from './switch-costs.ts';
 
-const NOTHING = -1;
 /** Busy cores even out their loads once in so long for each of them (busy_factor). */
 const BALANCE_INTERVAL = 16 * MILLISECOND;
-
-/** A process as the scheduler sees it. */
-class Task extends Entity {
-  /** Where it is, or was last. */
-  core: Core | null = null;
-  /** The visit that it has asked for and not begun, */
-  asked: Nanoseconds = NOTHING;
-  kind = 0;
-  /** and what is left of those that it has, with what they lose. */
-  left: Nanoseconds = 0;
-  /** Who waits for the end. */
-  process: ProcessId = NOTHING;
-  ticket = 0;
-  notBefore: Nanoseconds = 0;
-  readonly footprint = new Footprint();
-
-  get hasWork(): boolean {
-    return this.left > 0 || this.asked !== NOTHING;
-  }
-}
-
-class Core extends RunQueue<Task> {
-  /** Its process has to look again. */
-  readonly changed: Signal;
-  /** The kernel's thread for what is nobody's. */
-  readonly worker = new Task();
-  /** Up to when its time is accounted for. */
-  since: Nanoseconds;
-  readonly caches: Caches;
-  /** It has nothing to do, or is about to wake up. */
-  isHalted = true;
-  /** Ticks in a row at which it was idle and could take nobody of those who wait elsewhere. */
-  failedBalances = 0;
-
-  constructor(sim: Simulation, rules: QueueRules, costs: SwitchCosts) {
-    super(sim, rules);
-    this.caches = new Caches(costs);
-    this.changed = new Signal(sim);
-    this.since = sim.now;
-    this.worker.core = this;
-  }
-}
 
 export class EevdfCores implements Cores {
   readonly slice: Nanoseconds;
@@ -97,7 +53,7 @@ export class EevdfCores implements Cores {
   private readonly interruptions: Interruptions;
   private readonly group: ProcessGroup;
   private cores: Core[] = [];
-  private tasks = new WeakMap<Process, Task>();
+  private readonly tasks = new WeakMap<Process, Task>();
   /** The core whose task takes its step at this instant. */
   private waker: Core | null = null;
   private busyTime: Nanoseconds = 0;
@@ -145,22 +101,31 @@ export class EevdfCores implements Cores {
 
   resize(cores: number): void {
     const { sim } = this;
-    for (const core of this.cores) this.account(core);
+    for (const core of this.cores) this.retire(core);
     this.group.kill();
     this.offeredBefore = this.offered;
     this.resizedAt = sim.now;
-    this.tasks = new WeakMap();
     this.waker = null;
     this.count(-this.running);
     this.cores = Array.from({ length: cores }, () => new Core(sim, this.rules, this.costs));
     for (const core of this.cores) sim.spawn(this.run(core), this.group);
   }
 
+  /** Its visits are over, for those too who outlive a loss of power. */
+  private retire(core: Core): void {
+    this.account(core);
+    core.isGone = true;
+    for (const task of core.tasks) {
+      Object.assign(task, { state: 'asleep', asked: NOTHING, left: 0 });
+      this.sim.wake(task.process, task.ticket);
+    }
+  }
+
   serve(
     duration: Nanoseconds,
     group: ProcessGroup | null = null,
     kind = 0,
-    role: Role = PROCESS,
+    role?: Role,
   ): undefined {
     const { sim } = this;
     const task = this.taskOf(sim.running, role);
@@ -169,12 +134,19 @@ export class EevdfCores implements Cores {
   }
 
   serveWhole(duration: Nanoseconds, notBefore: Nanoseconds = 0): undefined {
-    this.ask(this.taskOf(this.sim.running, PROCESS), duration, 0, notBefore);
+    this.ask(this.taskOf(this.sim.running), duration, 0, notBefore);
   }
 
   /** Whoever takes his step does it before anything else; without one, the kernel. */
   occupy(duration: Nanoseconds): void {
-    const task = this.waker?.current ?? idlest(this.cores).worker;
+    this.give(this.waker?.current ?? idlest(this.cores).worker, duration);
+  }
+
+  occupyAny(duration: Nanoseconds): void {
+    this.give(idlest(this.cores).worker, duration);
+  }
+
+  private give(task: Task, duration: Nanoseconds): void {
     if (task.state !== 'runnable') this.wakeOn(task.core!, task);
     this.account(task.core!);
     task.left += duration;
@@ -184,14 +156,16 @@ export class EevdfCores implements Cores {
     this.waker?.caches.cool();
   }
 
-  private taskOf(process: ProcessId, role: Role): Task {
+  private taskOf(process: ProcessId, role?: Role): Task {
     const body = this.sim.bodyOf(process)!;
     let task = this.tasks.get(body);
-    if (task === undefined) {
+    if (task === undefined || role?.standsIn) {
       task = new Task();
+      if (role?.standsIn) task.core = this.cores[this.random.integer(0, this.servers - 1)]!;
+      task.hasEnded = () => this.sim.bodyOf(process) !== body;
       this.tasks.set(body, task);
     }
-    task.role = role;
+    task.role = role ?? task.role;
     return task;
   }
 
@@ -205,6 +179,8 @@ export class EevdfCores implements Cores {
 
   /** The running process waits for the end of a visit of the task. */
   private ask(task: Task, duration: Nanoseconds, kind: number, notBefore = 0): undefined {
+    // one who has served a long visit of it in slices, until that was cancelled
+    if (task.process !== this.sim.running) this.sim.wake(task.process, task.ticket);
     task.asked = Math.max(0, task.asked) + duration;
     task.kind = kind;
     task.process = this.sim.running;
@@ -216,7 +192,6 @@ export class EevdfCores implements Cores {
   /** try_to_wake_up. */
   private wake(task: Task): void {
     const { waker, costs } = this;
-    if (waker?.current) noteWakeup(waker.current, task, this.sim.now);
     const core = task.state === 'delayed' ? task.core! : this.coreFor(task);
     if (task.state === 'asleep') task.weight = task.role.weight;
     if (core !== task.core) this.migrate(task, core);
@@ -233,16 +208,21 @@ export class EevdfCores implements Cores {
   private coreFor(task: Task): Core {
     const { cores, waker } = this;
     const { now } = this.sim;
-    const previous = task.core;
-    if (previous === null) {
+    if (waker?.current) noteWakeup(waker.current, task, now);
+    const { core: previous, recent } = task;
+    task.recent = previous;
+    if (previous === null || previous.isGone) {
       // a new task is taken to use half of what its core has left (post_init_entity_util_avg)
-      this.busyCores.add((1 - this.busyCores.at(now) / cores.length) / 2, now);
+      const presumed = (1 - this.busyCores.at(now) / cores.length) / 2;
+      task.presumed.add(presumed, now);
+      this.busyCores.add(presumed, now);
       return start(task, cores, this.random, now);
     }
     const isElsewhere = waker !== null && waker !== previous;
     const target =
       isElsewhere && isDrawn(task, previous, waker, cores.length, now) ? waker : previous;
-    return idleNear(cores, target, previous, this.busyCores.at(now) / cores.length) ?? target;
+    const known = recent?.isGone === false ? [target, previous, recent] : [target, previous];
+    return idleNear(cores, known, this.busyCores.at(now) / cores.length) ?? target;
   }
 
   /** Its load goes with it; of its caches only the last one, which all share. */
@@ -280,9 +260,18 @@ export class EevdfCores implements Cores {
       yield sim.hold(0);
       this.waker = null;
       this.account(core);
-      if (!task.hasWork) core.sleep();
+      if (!task.hasWork) this.sleep(task, core);
       if (sim.now >= this.tickAt) this.tick();
     }
+  }
+
+  /** Of one that has ended nothing counts any more (remove_entity_load_avg). */
+  private sleep(task: Task, core: Core): void {
+    core.sleep();
+    if (!task.hasEnded()) return;
+    const { now } = this.sim;
+    this.busyCores.add(-task.presumed.at(now), now);
+    core.load.add(-task.load.at(now), now);
   }
 
   private leaveIdle(core: Core, hasSlept: boolean): void {

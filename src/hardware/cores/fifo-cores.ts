@@ -82,6 +82,10 @@ export class FifoCores extends Processor implements Cores {
     this.sim.holdUntil(Math.max(notBefore, this.visit(duration, 0)));
   }
 
+  occupyAny(duration: Nanoseconds): void {
+    this.occupy(duration);
+  }
+
   /** Here it is idling that cools caches. */
   callDevice(): void {}
 

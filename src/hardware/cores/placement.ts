@@ -5,7 +5,8 @@
  * one. Afterwards it is moved seldom, and not while its caches are warm.
  *
  * Left out: that only a socket promises that its waker will sleep (here all do: WF_SYNC), packages
- * and hyper-threads as levels of their own.
+ * and hyper-threads as levels of their own, that a core whose pauses are short does not balance
+ * before them (avg_idle).
  */
 import { MICROSECOND, type Nanoseconds, type Random, SECOND } from '../../kernel/index.ts';
 import type { Entity, RunQueue } from './run-queue.ts';
@@ -73,21 +74,21 @@ export function isDrawn(
 }
 
 /**
- * select_idle_sibling: the target if it is idle, else the former core, else one of those that
- * follow the target; null if none of them is. `utilization`, from 0 to 1, decides how many are
- * looked at: none from 85 % on, and of two cores from 60 % on (SIS_UTIL: update_idle_cpu_scan).
+ * select_idle_sibling: the first that is idle of those that the task knows (the target, its former
+ * core, the one before), else of those that follow the target; null if none is. `utilization`, from
+ * 0 to 1, decides how many of these are looked at: none from 85 % on, and of two cores from 60 % on
+ * (SIS_UTIL: update_idle_cpu_scan).
  */
 export function idleNear<Q extends Queue>(
   queues: readonly Q[],
-  target: Q,
-  previous: Q,
+  known: readonly Q[],
   utilization: number,
 ): Q | null {
-  if (target.runnable === 0) return target;
-  if (previous.runnable === 0) return previous;
+  const idle = known.find(({ runnable }) => runnable === 0);
+  if (idle) return idle;
   const pressure = utilization * IMBALANCE;
   const depth = Math.floor(queues.length * (1 - pressure * pressure));
-  const first = queues.indexOf(target) + 1;
+  const first = queues.indexOf(known[0]!) + 1;
   for (let i = 0; i < depth; i++) {
     const queue = queues[(first + i) % queues.length]!;
     if (queue.runnable === 0) return queue;
@@ -107,7 +108,9 @@ export function busiest<Q extends Queue>(queues: readonly Q[], own: Q, now: Nano
 
 /** Who waits in a queue, the one that has not run for the longest first. */
 function waitingIn<Task extends Entity>({ tasks, current }: RunQueue<Task>): Task[] {
-  const waiting = tasks.filter((task) => task !== current && task.state === 'runnable');
+  const waiting = tasks.filter(
+    (task) => task !== current && task.state === 'runnable' && !task.isWorker,
+  );
   return waiting.sort((a, b) => a.ranAt - b.ranAt);
 }
 

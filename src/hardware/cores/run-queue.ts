@@ -9,7 +9,10 @@
  * up (DELAY_DEQUEUE). So one who does much in short visits, as a client's thread does, is ahead
  * most of the time, and is preempted by whom he wakes.
  *
- * Left out: slices of a task's own, other classes than the fair one, groups within groups.
+ * Left out: slices of a task's own, and that the first is half as long; that who is picked again
+ * after his slice is not protected in the next; other classes than the fair one, groups within
+ * groups. A pick looks at all who wait: with thousands on a core that is most of what a visit
+ * costs.
  */
 import { MILLISECOND, type Nanoseconds } from '../../kernel/index.ts';
 import { PROCESS, type Role } from './cores.ts';
@@ -29,6 +32,10 @@ export class Entity {
   lag = 0;
   /** `delayed`: it sleeps, and is in its queue still. */
   state: 'asleep' | 'runnable' | 'delayed' = 'asleep';
+  /**
+   * A core's own thread for the work of many: it stays there, and none of them owes for another.
+   */
+  isWorker = false;
   /** When it last had a core. */
   ranAt: Nanoseconds = 0;
   /** Whom it woke last, how often that was another than the time before, and since when. */
@@ -91,7 +98,7 @@ export class RunQueue<Task extends Entity = Entity> {
   /** The current task goes to sleep. */
   sleep(): void {
     const task = this.current!;
-    const keepsLag = !task.role.standsIn;
+    const keepsLag = !task.isWorker;
     if (keepsLag && !this.isEligible(task)) {
       task.state = 'delayed';
       this.runnable--;

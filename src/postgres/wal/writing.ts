@@ -24,7 +24,7 @@
  * Left out: `fsync` as wal_sync_method (it also writes the file's times: taken as fdatasync), the
  * write that ends at the end of the buffers' ring, WALInsertLock (see README).
  */
-import { STAND_IN } from '../../hardware/cores/cores.ts';
+import { BACKEND, STAND_IN } from '../../hardware/cores/cores.ts';
 import type { Host } from '../../hardware/host.ts';
 import { type Nanoseconds, type Process, type ProcessGroup, Signal } from '../../kernel/index.ts';
 import type { ServerContext } from '../context.ts';
@@ -262,7 +262,7 @@ export class WalWriting {
       if (upTo > this.wal.flushed.value) {
         if (this.beginSync(upTo)) {
           yield;
-          yield this.asLeader(this.owner.costs.sleep);
+          yield this.owner.host.cpu.serve(this.owner.costs.sleep, this.owner.group, 0, BACKEND);
         }
         if (this.owner.host.disk.isDetached) yield this.fail();
         this.synced(upTo);
@@ -341,7 +341,7 @@ export class WalWriting {
     this.wal.advanceFlushed(upTo);
     if (sleeping <= 0) return;
     const { host, costs } = this.owner;
-    host.cpu.occupy(sleeping * costs.wake + flushed.waiters * costs.sleep);
+    host.cpu.occupyAny(sleeping * costs.wake + flushed.waiters * costs.sleep);
   }
 
   /**
@@ -349,19 +349,13 @@ export class WalWriting {
    * nobody is faster who is on one already. True if that takes time.
    */
   private handsOver(): boolean {
-    const { costs } = this.owner;
+    const { host, group, costs } = this.owner;
     if (this.wal.flushed.waiters === 0) return false;
     this.held = this.isLed = false;
     this.released.fire();
     this.work.wait();
-    this.asLeader(costs.wake + costs.sleep);
+    host.cpu.serve(costs.wake + costs.sleep, group, 0, STAND_IN);
     return true;
-  }
-
-  /** `yield this.asLeader(d)`: whoever leads has a core for so long. */
-  private asLeader(duration: Nanoseconds): undefined {
-    const { host, group } = this.owner;
-    return host.cpu.serve(duration, group, 0, STAND_IN);
   }
 
   private published(upTo: Lsn): void {

@@ -1,5 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { BACKEND, PROCESS, type Role, threadAmong } from '../../../src/hardware/cores/cores.ts';
+import {
+  BACKEND,
+  PROCESS,
+  type Role,
+  STAND_IN,
+  threadAmong,
+} from '../../../src/hardware/cores/cores.ts';
 import { EevdfCores } from '../../../src/hardware/cores/eevdf-cores.ts';
 import { TICK } from '../../../src/hardware/cores/run-queue.ts';
 import {
@@ -71,17 +77,42 @@ describe('against closed forms', () => {
 });
 
 describe('which core', () => {
-  test('hogs that are left on one core are spread again', () => {
+  test('four hogs on one core and one on the other become three and two', () => {
     const { sim, cpu, hog } = machine(2);
-    const hogs = Array.from({ length: 12 }, () => hog());
-    sim.run(200 * MILLISECOND);
-    expect(cpu.migrations).toBe(0);
-    for (const { process } of hogs.slice(4)) sim.kill(process);
-    sim.run(500 * MILLISECOND);
-    const before = hogs.slice(0, 4).map(({ time }) => time);
-    sim.run(1_500 * MILLISECOND);
-    const shares = before.map((time, i) => Math.round((10 * (hogs[i]!.time - time)) / SECOND));
-    expect(shares).toEqual([5, 5, 5, 5]);
+    const hogs = Array.from({ length: 8 }, () => hog());
+    const shares = (from: number) => {
+      sim.run(from);
+      const before = hogs.map(({ time }) => time);
+      sim.run(from + 300 * MILLISECOND);
+      return hogs.map(({ time }, i) => Math.round((time - before[i]!) / (25 * MILLISECOND)));
+    };
+    expect(new Set(shares(0))).toEqual(new Set([3]));
+    // they came by twos, one to each core: whom the first one's end speeds up shared its core
+    sim.kill(hogs[0]!.process);
+    const mates = shares(sim.now).flatMap((share, i) => (share === 4 ? [hogs[i]!] : []));
+    expect([mates.length, cpu.migrations]).toEqual([3, 0]);
+    for (const { process } of mates.slice(1)) sim.kill(process);
+    const after = shares(sim.now + 300 * MILLISECOND).filter((share) => share > 0);
+    expect(after.sort()).toEqual([4, 4, 4, 6, 6]);
+  });
+
+  test('processes that come and go leave no load behind: two who meet find a core each', () => {
+    const { sim, cpu } = machine(2);
+    const brief = function* (): Process {
+      yield cpu.serve(10 * MICROSECOND);
+    };
+    let waited = 0;
+    const visitor = function* (period: number): Process {
+      for (let at = period; ; at += period) {
+        yield sim.holdUntil(at);
+        yield cpu.serve(200 * MICROSECOND);
+        if (sim.now - at > 250 * MICROSECOND) waited++;
+        for (let i = 0; i < 3; i++) sim.spawn(brief());
+      }
+    };
+    for (const period of [2, 3, 5]) sim.spawn(visitor(period * MILLISECOND));
+    sim.run(3 * SECOND);
+    expect(waited, 'only where all three meet').toBe(Math.floor(2_999 / 30));
   });
 
   test('a core that has nothing to do takes one of two on another by the third tick', () => {
@@ -204,6 +235,57 @@ describe('what happens to a visit', () => {
     const offered = 2 * 9.5 * MILLISECOND + 8 * (SECOND - 9.5 * MILLISECOND);
     expect([cpu.served, cpu.served + cpu.idle]).toEqual([9.5 * MILLISECOND, offered]);
     expect(cpu.offered).toBe(offered);
+  });
+
+  test('who outlives the change is let go on, and finds the new cores', () => {
+    const { sim, cpu, ended } = longVisit();
+    cpu.resize(1);
+    sim.run(SECOND);
+    expect(ended.at).toBe(49.5 * MILLISECOND);
+  });
+
+  test('one that is cancelled leaves no process behind', () => {
+    const { sim, cpu } = machine(1);
+    const body = function* (): Process {
+      for (;;) {
+        sim.park(sim.now + 1.5 * MILLISECOND);
+        yield cpu.serve(10 * MILLISECOND);
+      }
+    };
+    sim.spawn(body());
+    sim.run(SECOND);
+    expect(Array.from({ length: 1_000 }).filter((_, id) => sim.isAlive(id)).length).toBeLessThan(6);
+  });
+
+  test('a stand-in queues for each new part, as whoever it plays would have', () => {
+    const ends = [PROCESS, STAND_IN].map((role) => {
+      const { sim, cpu, hog } = machine(1);
+      const body = function* (): Process {
+        yield cpu.serve(1_000);
+        hog();
+        yield cpu.serve(1_000, null, 0, role);
+        yield cpu.serve(1_000, null, 0, role);
+        sim.stop();
+      };
+      sim.spawn(body());
+      sim.run(SECOND);
+      return sim.now;
+    });
+    expect(ends[0]).toBe(3_000);
+    expect(ends[1]).toBeGreaterThan(100 * MICROSECOND);
+  });
+
+  test('work of others goes to an idle core, and holds up nobody', () => {
+    const { sim, cpu } = machine(2);
+    const body = function* (): Process {
+      yield cpu.serve(1_000);
+      cpu.occupyAny(800_000);
+      yield cpu.serve(1_000);
+      sim.stop();
+    };
+    sim.spawn(body());
+    sim.run(SECOND);
+    expect(sim.now).toBe(2_000);
   });
 
   test('what nobody waits for holds up who asked for it, and an instant can hold him up', () => {

@@ -22,8 +22,8 @@ function queuesOf(...runnable: number[]): RunQueue[] {
 describe('select_idle_sibling', () => {
   test('the target, else the former core, however busy the machine is', () => {
     const [busy, idle, other] = queuesOf(1, 0, 0) as [RunQueue, RunQueue, RunQueue];
-    expect(idleNear([busy, idle, other], other, idle, 1)).toBe(other);
-    expect(idleNear([busy, idle, other], busy, other, 1)).toBe(other);
+    expect(idleNear([busy, idle, other], [other, idle], 1)).toBe(other);
+    expect(idleNear([busy, idle, other], [busy, other], 1)).toBe(other);
   });
 
   // fair.c, update_idle_cpu_scan: of 112 cores 108, 93, 47 and 1 are looked at with 15 to 85 %
@@ -35,7 +35,7 @@ describe('select_idle_sibling', () => {
   ])('SIS_UTIL: at a utilization of %d it looks at %d of 112', (utilization, depth) => {
     const finds = (place: number) => {
       const queues = queuesOf(...Array.from({ length: 112 }, (_, i) => (i === place ? 0 : 1)));
-      return idleNear(queues, queues[0]!, queues[0]!, utilization) !== null;
+      return idleNear(queues, [queues[0]!], utilization) !== null;
     };
     expect([finds(depth), finds(depth + 1)]).toEqual([true, false]);
   });

@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { STAND_IN } from '../../../src/hardware/cores/cores.ts';
 import { DecayingMean } from '../../../src/hardware/cores/decaying-mean.ts';
 import { Entity, RunQueue } from '../../../src/hardware/cores/run-queue.ts';
 import { MICROSECOND, MILLISECOND, Random } from '../../../src/kernel/index.ts';
@@ -83,9 +82,9 @@ describe('EEVDF on one core', () => {
     expect([sleeper.state, sleeper.lag]).toEqual(['asleep', lag]);
   });
 
-  test('a stand-in owes nothing', () => {
+  test('the kernel’s thread, which works for many, owes nothing', () => {
     const { queue, tasks } = queueOf([1024, 1024]);
-    tasks[0]!.role = STAND_IN;
+    tasks[0]!.isWorker = true;
     queue.charge(600 * MICROSECOND);
     queue.sleep();
     expect([tasks[0]!.state, tasks[0]!.lag]).toEqual(['asleep', 0]);
