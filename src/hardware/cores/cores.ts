@@ -59,6 +59,8 @@ export interface Cores {
   occupyAny(duration: Nanoseconds): void;
   /** Whoever runs gives a device work, for which a virtual machine's core goes to its host. */
   callDevice(): void;
+  /** Whether the running process would find its own core taken; never where it has none. */
+  readonly isOwnTaken: boolean;
   /** Another number of them from now on; what they were doing is over. */
   resize(cores: number): void;
 }

@@ -99,6 +99,10 @@ export class EevdfCores implements Cores {
     return this.idleTime + this.unaccounted(false);
   }
 
+  get isOwnTaken(): boolean {
+    return (this.taskOf(this.sim.running).core?.runnable ?? 0) > 0;
+  }
+
   resize(cores: number): void {
     const { sim } = this;
     for (const core of this.cores) this.retire(core);

@@ -33,6 +33,7 @@ const END = 8;
 export class FifoCores extends Processor implements Cores {
   switchTime: Nanoseconds = 0;
   switches = 0;
+  readonly isOwnTaken = false;
   /** What idle cores have lost, as service of others. */
   private idled: Nanoseconds = 0;
   /** How long the core that was found idle idles still before it goes on with the visit. */

@@ -262,6 +262,7 @@ export class WalWriting {
       if (upTo > this.wal.flushed.value) {
         if (this.beginSync(upTo)) {
           yield;
+          if (this.owner.host.cpu.isOwnTaken) yield* this.turnBetween();
           yield this.owner.host.cpu.serve(this.owner.costs.sleep, this.owner.group, 0, BACKEND);
         }
         if (this.owner.host.disk.isDetached) yield this.fail();
@@ -274,6 +275,15 @@ export class WalWriting {
       }
       this.released.fire();
     }
+  }
+
+  /**
+   * An fdatasync sleeps twice, for the write and for the flush of the drive's cache, and needs its
+   * core in between. What that takes on an idle one is in the disk's law.
+   */
+  private *turnBetween(): Generator<undefined, void, undefined> {
+    yield this.owner.host.cpu.serve(0);
+    yield this.context.sim.hold(1);
   }
 
   /** Completes segments, each made durable at once, and opens the one in which the rest goes. */

@@ -275,6 +275,22 @@ describe('what happens to a visit', () => {
     expect(ends[1]).toBeGreaterThan(100 * MICROSECOND);
   });
 
+  test('a process is told whether the core that it had last is taken', () => {
+    const { sim, cpu, hog } = machine(1);
+    const told: boolean[] = [];
+    const body = function* (): Process {
+      yield cpu.serve(1_000);
+      for (const meanwhile of [() => {}, hog]) {
+        meanwhile();
+        yield sim.hold(1_000);
+        told.push(cpu.isOwnTaken);
+      }
+    };
+    sim.spawn(body());
+    sim.run(MILLISECOND);
+    expect(told).toEqual([false, true]);
+  });
+
   test('work of others goes to an idle core, and holds up nobody', () => {
     const { sim, cpu } = machine(2);
     const body = function* (): Process {
