@@ -6,10 +6,10 @@ lesson: |
   a transaction that waits has its record before that of one that does not, a reader on the primary
   sees the second without the first, and a reader on the standby the first without the second. No
   order of the two explains both: snapshot isolation is broken (Long Fork), on a healthy cluster.
-  It takes commits that overlap: of 1,800 reads beside 400 writes a second eight disagree with
+  It takes commits that overlap: of 1,800 reads beside 400 writes a second six disagree with
   somebody, with a tenth of the writes none. Nor is there any if one session writes them all, or if
-  all read on the primary. Where every commit waits, as in Jepsen's test of RDS, it takes busy cores:
-  those whom the standby releases leave the ProcArray in the order in which they get one.
+  all read on the primary. Where every commit waits, as in Jepsen's test of RDS, it is
+  rare: of two whom the standby releases the first has to find his core taken for long, as by a fork.
 seed: 34
 duration: 3s
 
@@ -69,18 +69,14 @@ variants:
     observe: [commits.acknowledged > 90]
     expect: [anomalies.long_fork == 0]
   all-wait:
-    title: Every commit waits for the standby, on two busy cores under Linux's scheduler
+    title: Every commit waits for the standby, while backends are forked on the primary's two cores
     set:
-      duration: 1s
+      duration: 15s
       hardware.db.cores: 2
       hardware.db.profile.processor.scheduler: eevdf
       workload.clients.writers.run: patient
-      workload.clients.writers.rate: 800/s
-      workload.clients.near.count: 32
-      workload.clients.near.rate: 8000/s
-      workload.clients.far.count: 16
-      workload.clients.far.rate: 3000/s
-    observe: [commits.acknowledged > 700, servers.main.cpu.utilization > 0.6]
+      workload.clients.near.connection: per-transaction
+    observe: [commits.acknowledged > 5000, servers.main.cpu.utilization > 0.5]
     expect: [anomalies.long_fork > 0]
 
 claims:
