@@ -8,8 +8,8 @@ lesson: |
   order of the two explains both: snapshot isolation is broken (Long Fork), on a healthy cluster.
   It takes commits that overlap: of 1,800 reads beside 400 writes a second six disagree with
   somebody, with a tenth of the writes none. Nor is there any if one session writes them all, or if
-  all read on the primary. Where every commit waits, as in Jepsen's test of RDS, it is
-  rare: of two whom the standby releases the first has to find his core taken for long, as by a fork.
+  all read on the primary. Where every commit waits, as in Jepsen's test of RDS, it is rare: of two
+  whom the standby releases, the first has to find his core taken for long, as by a new backend.
 seed: 34
 duration: 3s
 
@@ -69,7 +69,7 @@ variants:
     observe: [commits.acknowledged > 90]
     expect: [anomalies.long_fork == 0]
   all-wait:
-    title: Every commit waits for the standby, while backends are forked on the primary's two cores
+    title: Every commit waits for the standby, while new backends start on the primary's two cores
     set:
       duration: 15s
       hardware.db.cores: 2
