@@ -86,107 +86,84 @@ export const CAUSES: readonly Cause[] = [
     text:
       'WAL of tpcb-like: the model prunes the tellers’ page at 7 of 10 updates, and so does ' +
       'PostgreSQL 15.18 on tables that are new (14,176 times in 20,000 transactions, besides ' +
-      '10,387 of accounts). Measured were 5.9 records a transaction, which leaves no room for ' +
-      'it: those tellers had been spread over more pages by what ran before.',
+      '10,387 of accounts). Measured were 5.9 records a transaction, which leaves no room for it: ' +
+      'those tellers had been spread over more pages by what ran before. One run in five of the ' +
+      'model has 8% less than the others.',
   },
   {
-    experiments: ['V1', 'V2'],
+    experiments: ['V1', 'V6'],
     text:
-      'CPU per simple-update is within 9% up to 16 clients, and 12% and 17% too low with 64 and ' +
-      '128. The server’s user time there is 2.9 to 3.1 times what C2b has on one core; idle ' +
-      'cores, the coldest that C2b knows, make it 1.9 times, and the law of refills ends at ' +
-      '2.5. Left out are lines that the two cores take from one another (buffer headers, lock ' +
-      'tables, WAL positions), which C1 to C3, with one backend, cannot show, and the ' +
-      'third-level cache.',
+      'Four clients of select-only: where two threads and four backends come to lie decides the ' +
+      'run, and stays so for seconds. On another machine, by a trace of who woke whom, three runs ' +
+      'of eight had each thread beside its backends (73,000 to 78,000 a second) and five had not ' +
+      '(61,000 to 75,000). The model’s runs end side by side more often, where a thread and one ' +
+      'backend take the core from each other four or five times in a row: more than half of their ' +
+      'transactions take 20 us, of the real ones more than a tenth and never half. That kernel ' +
+      'has settings of its own for placement, which are not modelled.',
   },
   {
-    experiments: ['V1'],
+    experiments: ['V1', 'V2', 'V5'],
     text:
-      'With 4 to 16 clients Postgres and pgbench had the cores 77, 85 and 88% busy, in the model ' +
-      '88, 94 and 97%: a core of the model never idles while somebody waits. Linux leaves a ' +
-      'process that has run within 0.5 ms on its core, though another idles. A trial with a ' +
-      'queue for each core, woken processes on their last core, else on an idle one, else on ' +
-      'one that is free 0.5 ms earlier, all caches lost with each move, changed throughput by ' +
-      '3% at most: woken processes fill an idle core too soon.',
+      'Writers on busy cores take 2 to 11% less CPU than measured, and with 64 clients and more ' +
+      'make a fifth more flushes. Those whom a flush wakes in vain are one piece of work here; in ' +
+      'life each of them queues for a core and finds cold caches. Of the tails that is left out ' +
+      'too, and that a commit’s leader has run for longer than others and so waits longer for its ' +
+      'next turn.',
   },
   {
-    experiments: ['V1'],
+    experiments: ['V1', 'V9'],
     text:
-      'CPU per select-only is 15 and 13% too high with 16 and 64 clients and 20% too low with ' +
-      '256: the law has one steepness and one share for all, and a select touches less than it ' +
-      'supposes (C2b: 1.57 times across cores, simple-update 1.9); with 256 the backends’ own ' +
-      'memory goes beyond the second-level cache. A trial with a share of its own for what ' +
-      'writes, both from C2b, had select-only right with 16 and 64 clients and all the rest ' +
-      'worse (36% with 128, 51% with 256): C2b does not tell how much of a cache an idle core ' +
-      'has lost, and so not how much more there is to lose.',
+      'With 256 clients the median is too high and the tail too short: more sessions race and ' +
+      'others wait longer than in the model. The two repeats of V1 had medians of 2.3 and 4.0 ms.',
   },
   {
-    experiments: ['V1', 'V6', 'V9'],
+    experiments: ['V9'],
     text:
-      'Many sessions that live for seconds are young: without huge pages a backend takes a page ' +
-      'fault for each 64 kB of shared buffers that it first touches, and the model charges none. ' +
-      'On another machine a backend had 715, 1,670, 4,620 and 5,660 of them after 482, 1,300, ' +
-      '7,800 and 38,000 selects (that rule gives 807, 1,730, 4,640 and 5,690), at 11 us each. ' +
-      'The server’s system time here grows with the clients as it would by that: 7, 10 and 17 us ' +
-      'a select with 16, 64 and 256 in V1, 15 and 39 with 16 and 256 in V9. C1 to C3 do not say ' +
-      'what a fault costs.',
+      'With 16 clients a select took 53 us of CPU, and takes 41 here: TCP and the simple protocol ' +
+      'are by the defaults, of which C1 to C3 say nothing.',
   },
   {
     experiments: ['V9'],
     text:
       'One client with -C is no blind test: the first prediction was 170 a second, as the model ' +
       'had every client prove its password by SCRAM, which the measured server (trust) did not ' +
-      'ask for. It follows the method of pg_hba.conf since. With 16 clients a connection took ' +
-      '5.6 ms of CPU instead of 3.9, nearly all of the difference in the kernel; in the model ' +
-      'forks and exits that meet cost each other only their caches.',
+      'ask for. It follows the method of pg_hba.conf since. With 16 clients a connection took 5.6 ' +
+      'ms of CPU instead of 3.9, nearly all of the difference in the kernel; in the model forks ' +
+      'and exits that meet cost each other only their caches.',
   },
   {
     experiments: ['V1'],
     text:
-      'One client: C2b needs 463 us pinned to two cores and 268 on one; free to move it took ' +
-      '435, so that the scheduler let the two share a core at times. The model always wakes ' +
-      'the other.',
-  },
-  {
-    experiments: ['V1', 'V5', 'V6'],
-    text:
-      'Tails: the measured p99 of select-only is 2.4 to 9 times the median with 4 and more ' +
-      'clients, that of simple-update 2.4 to 2.8 times. The model’s cores serve in the order ' +
-      'of arrival, so its tails are those of flushes and of interruptions; missing is whom a ' +
-      'scheduler that is fair by time prefers, and that some backends share a core with ' +
-      'pgbench’s thread and others do not. A trial outside the model with Linux’s rules (EEVDF ' +
-      'on a queue for each core, affine wake-ups, balancing) had the medians of simple-update ' +
-      'with 4 to 16 clients within 3%, and still only a fifth to two thirds of most tails. ' +
-      'Autogroups are not the cause: on another machine the tails were as long with all ' +
-      'processes in one group.',
+      'One client: C2b needs 463 us pinned to two cores and 268 on one; free to move it took 435, ' +
+      'so that the scheduler let the two share a core at times. The model always wakes the other.',
   },
   {
     experiments: ['V2'],
     text:
-      'remote_apply at 10 ms with 8 and 32 clients was measured while something else used 0.5 ' +
-      'and 1.0 of the two cores (foreign_cpu_cores): the p99 of 45 ms is not Postgres’s.',
+      'remote_apply at 10 ms with 8 and 32 clients was measured while something else used 0.5 and ' +
+      '1.0 of the two cores (foreign_cpu_cores): the p99 of 45 ms is not Postgres’s.',
   },
   {
-    experiments: ['V2'],
+    experiments: ['V2', 'V4'],
     text:
-      'With 8 clients and a near standby throughput is 16 to 23% too high. CPU of all processes ' +
-      'was 423 us a transaction (server 235, standby 76, client 57, the rest the proxy’s and the ' +
-      'kernel’s), of which the model has 356. What is left out of V1’s transactions is left out ' +
-      'here: lines that two cores take from one another.',
+      'The proxy that delays WAL was a process on the same two cores, and on busy ones had to ' +
+      'queue for them, there and back. Here it is a delay (C1’s ping-pong on an idle machine) and ' +
+      'takes no CPU: lags behind 16 clients are too short, and throughput with a near standby or ' +
+      'two too high.',
   },
   {
     experiments: ['V2'],
     text:
       'One client and a near standby: primary, proxy and standby work one after the other, so ' +
-      'that the scheduler may keep them on one core. remote_apply took 0.593 ms, on 0.676, ' +
-      'though it waits for less. The model wakes another core each time (0.80 ms for both).',
+      'that the scheduler may keep them on one core. remote_apply took 0.593 ms, on 0.676, though ' +
+      'it waits for less. The model wakes another core each time (0.84 ms for both).',
   },
   {
     experiments: ['V2'],
     text:
-      'The p99 with ANY and 32 clients is at the edge of what stalls do: each of three servers ' +
-      'has C1’s longest one (57 ms) once in 10,000 flushes, and all 32 transactions wait for it. ' +
-      'By the seed it is 27 to 72 ms.',
+      'The p99 with 32 clients is at the edge of what stalls do: each server has C1’s longest one ' +
+      '(57 ms) once in 10,000 flushes, and all 32 transactions wait for it. By the seed it is as ' +
+      'measured, or half as long again at 2 ms and up to three times as long at 10.',
   },
   {
     experiments: ['V2'],
@@ -199,7 +176,7 @@ export const CAUSES: readonly Cause[] = [
     experiments: ['V4'],
     text:
       'Bytes that are not replayed without a delay: the median of 70 samples between 0 and 160 ' +
-      'kB, mostly some images; the lag in time of the same samples is within its target.',
+      'kB, mostly some images.',
   },
   {
     experiments: ['V7'],
@@ -210,12 +187,12 @@ export const CAUSES: readonly Cause[] = [
   {
     experiments: ['V6'],
     text:
-      'With 4 clients the measurements are of two kinds: in three runs (16 MB, zipf, 1 GB) ' +
-      'pgbench took 7.1 to 8.2 us a transaction, in the others 10 to 10.8, though the buffer ' +
-      'pool is nothing to a client; every page in the pool made 80,255 transactions a second at ' +
-      '1 GB and 62,473 at 1500 MB. README calls it the placement: in the one kind thread and ' +
-      'backends share a core (zipf has the median of C2b’s one core), in the other each message ' +
-      'goes across. The model takes every second one across, is within 12% of the first kind ' +
-      'and 30 to 33% above the second. The runs of one client made 15% fewer than V1’s.',
+      'The measurements are of two kinds: in three runs (16 MB, zipf, 1 GB) pgbench took 7.1 to ' +
+      '8.2 us a transaction, in the others 10 to 10.8, though the buffer pool is nothing to a ' +
+      'client. With all pages in the pool the median was 0.037 ms at 1 GB and 0.053 at 1500 MB: ' +
+      'no one value is within 15% of both. README calls it the placement. With one queue for all ' +
+      'cores, which takes every second message across, throughput was nearer to the slow kind (30 ' +
+      'to 33% above it), and the tails further from both. The runs of one client made 15% fewer ' +
+      'than V1’s.',
   },
 ];

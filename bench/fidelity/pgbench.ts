@@ -16,8 +16,8 @@ import type { Measured, Predicted } from './row.ts';
 const TRANSACTIONS = 50_000;
 const SHORTEST_SECONDS = 1.5;
 const LONGEST_SECONDS = 8;
-/** So many runs are played of a point that varies from one to the next; their mean counts. */
-const SEEDS = 5;
+/** So many runs are played of a point that varies from one to the next. */
+export const SEEDS = 5;
 /** Starting a backend takes about 4 ms of two cores, and the first transactions meet each other. */
 const WARMUP_SECONDS = 0.5;
 const WARMUP_SECONDS_PER_CLIENT = 0.008;

@@ -4,7 +4,7 @@ import { knownMetric } from '../../src/measure/catalog.ts';
 import type { Metrics, Point } from './experiment.ts';
 import { keptPlans, lacksPlans } from './plans.ts';
 import { type Predicted, type Row, rowsOf } from './row.ts';
-import { leastShare, mean } from './statistics.ts';
+import { leastShare, mean, median } from './statistics.ts';
 
 export interface Outcome {
   readonly rows: readonly Row[];
@@ -75,12 +75,15 @@ function playAll(point: Point, set: readonly string[]): readonly Predicted[] | s
 /** What the last scenario's runs gave, by seed: the next point may look at the same ones. */
 let last: { readonly key: string; readonly runs: Metrics[] } = { key: '', runs: [] };
 
+/** It is one of two, by whether a run had a stall of the disk too many: the middle run counts. */
+const TAIL = 'p99_ms';
+
 function average(runs: readonly Predicted[]): Predicted {
   const names = Object.keys(runs[0] ?? {});
   return Object.fromEntries(
     names.map((name) => {
       const values = runs.flatMap((run) => run[name] ?? []);
-      return [name, values.length === 0 ? null : mean(values)];
+      return [name, values.length === 0 ? null : (name === TAIL ? median : mean)(values)];
     }),
   );
 }

@@ -19,6 +19,13 @@ measured on another server and is scaled by a SELECT (C2b); V10 says what of it 
 errors in view. What walsender, walreceiver and startup process cost was measured there as well, and
 what of an fsync is the flush of the drive's cache; both again after V2 had shown its errors.
 
+Runs of pgbench are played under Linux's scheduler (\`src/hardware/cores\`), which is not the
+default of scenarios; the ablations say what that gives. Its rules are the kernel's, and were added
+one by one with the errors of V1, V2, V5, V6 and V9 in view: none of them is a blind test of it. What
+backends evict of one another, a page fault and a poll were measured on another machine with the
+same processor. DELAY_ZERO is off because that one boots so; of the measured one it is not known.
+Where runs vary by their seed five are played: their mean counts, of the 99th percentile the median.
+
 Errors are (predicted - measured) / measured, those of hit ratios plain differences. The noise is
 how far repeats of a measurement lie apart, as a share of their mean; points measured once have the
 median noise of their experiment's repeated points. A row is within its target also where it is

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { MESSAGES } from '../calibrate.ts';
 import type { Experiment } from '../experiment.ts';
 import { meta, pgbenchRun, readMeasurements } from '../measurements.ts';
-import { pgbenchPoint, STEADY } from '../pgbench.ts';
+import { pgbenchPoint, SEEDS, STEADY } from '../pgbench.ts';
 import { groupBy, mean } from '../statistics.ts';
 
 const run = pgbenchRun.partial({ tps: true, clients: true }).extend({
@@ -46,7 +46,7 @@ export const c2b: Experiment = {
         clients: 1,
         tps: each.tps ?? 1000 / each.lat.p50_ms,
       }));
-      return pgbenchPoint(name, runs, {
+      const point = pgbenchPoint(name, runs, {
         meta: { ...read.meta, hardware: '1 vCPU, 24 GB RAM' },
         calibration,
         builtin,
@@ -56,6 +56,9 @@ export const c2b: Experiment = {
         isAged: builtin === 'tpcb-like' || (builtin === 'simple-update' && sync_commit === 'on'),
         settings: { synchronous_commit: sync_commit, full_page_writes: 'off' },
       });
+      // how often the tellers' page is pruned differs from run to run
+      const varies = builtin === 'tpcb-like' && point.measured['wal_bytes_per_txn'] !== undefined;
+      return varies ? { ...point, seeds: SEEDS } : point;
     });
   },
 };

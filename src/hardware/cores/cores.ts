@@ -57,7 +57,7 @@ export interface Cores {
   /** Work that nobody waits for: of whoever runs, and of others on whichever core. */
   occupy(duration: Nanoseconds): void;
   occupyAny(duration: Nanoseconds): void;
-  /** Whoever runs gives a device work, for which a virtual machine's core goes to its host. */
+  /** Whoever runs has a disk read or flush, for which a virtual machine's core goes to its host. */
   callDevice(): void;
   /** Whether the running process would find its own core taken; never where it has none. */
   readonly isOwnTaken: boolean;

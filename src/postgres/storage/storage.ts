@@ -381,6 +381,7 @@ export class Storage {
     this.sampled?.sample.found(page, pages > 0 ? ON_DISK : IN_PAGE_CACHE);
     if (pages === 0) return costs.pageRead;
     wait.now(DATA_FILE_READ);
+    host.cpu.callDevice();
     yield host.disk.read(pages * PAGE_BYTES);
     wait.now(CPU);
     return costs.pageRead + costs.diskRead;
