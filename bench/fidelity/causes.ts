@@ -86,29 +86,29 @@ export const CAUSES: readonly Cause[] = [
     text:
       'WAL of tpcb-like: the model prunes the tellers’ page at 7 of 10 updates, and so does ' +
       'PostgreSQL 15.18 on tables that are new (14,176 times in 20,000 transactions, besides ' +
-      '10,387 of accounts). Measured were 5.9 records a transaction, which leaves no room for it: ' +
-      'those tellers had been spread over more pages by what ran before. One run in five of the ' +
-      'model has 8% less than the others.',
+      '10,387 of accounts). Measured were 5.9 records a transaction, which leaves no room for ' +
+      'it: those tellers had been spread over more pages by what ran before. One run in five of ' +
+      'the model has 8% less than the others.',
   },
   {
     experiments: ['V1', 'V6'],
     text:
       'Four clients of select-only: where two threads and four backends come to lie decides the ' +
-      'run, and stays so for seconds. On another machine, by a trace of who woke whom, three runs ' +
-      'of eight had each thread beside its backends (73,000 to 78,000 a second) and five had not ' +
-      '(61,000 to 75,000). The model’s runs end side by side more often, where a thread and one ' +
-      'backend take the core from each other four or five times in a row: more than half of their ' +
-      'transactions take 20 us, of the real ones more than a tenth and never half. That kernel ' +
-      'has settings of its own for placement, which are not modelled.',
+      'run, and stays so for seconds. On another machine, by a trace of who woke whom, three ' +
+      'runs of eight had each thread beside its backends (73,000 to 78,000 a second) and five ' +
+      'had not (61,000 to 75,000). The model’s runs end side by side more often, where a thread ' +
+      'and one backend take the core from each other four or five times in a row: more than half ' +
+      'of their transactions take 20 us, of the real ones more than a tenth and never half. That ' +
+      'kernel has settings of its own for placement, which are not modelled.',
   },
   {
     experiments: ['V1', 'V2', 'V5'],
     text:
       'Writers on busy cores take 2 to 11% less CPU than measured, and with 64 clients and more ' +
-      'make a fifth more flushes. Those whom a flush wakes in vain are one piece of work here; in ' +
-      'life each of them queues for a core and finds cold caches. Of the tails that is left out ' +
-      'too, and that a commit’s leader has run for longer than others and so waits longer for its ' +
-      'next turn.',
+      'make a fifth more flushes. Those whom a flush wakes in vain are one piece of work here; ' +
+      'in life each of them queues for a core and finds cold caches. Of the tails that is left ' +
+      'out too, and that a commit’s leader has run for longer than others and so waits longer ' +
+      'for its next turn.',
   },
   {
     experiments: ['V1', 'V9'],
@@ -119,51 +119,52 @@ export const CAUSES: readonly Cause[] = [
   {
     experiments: ['V9'],
     text:
-      'With 16 clients a select took 53 us of CPU, and takes 41 here: TCP and the simple protocol ' +
-      'are by the defaults, of which C1 to C3 say nothing.',
+      'With 16 clients a select took 53 us of CPU, and takes 41 here: TCP and the simple ' +
+      'protocol are by the defaults, of which C1 to C3 say nothing.',
   },
   {
     experiments: ['V9'],
     text:
       'One client with -C is no blind test: the first prediction was 170 a second, as the model ' +
       'had every client prove its password by SCRAM, which the measured server (trust) did not ' +
-      'ask for. It follows the method of pg_hba.conf since. With 16 clients a connection took 5.6 ' +
-      'ms of CPU instead of 3.9, nearly all of the difference in the kernel; in the model forks ' +
-      'and exits that meet cost each other only their caches.',
+      'ask for. It follows the method of pg_hba.conf since. With 16 clients a connection took ' +
+      '5.6 ms of CPU instead of 3.9, nearly all of the difference in the kernel; in the model ' +
+      'forks and exits that meet cost each other only their caches.',
   },
   {
     experiments: ['V1'],
     text:
-      'One client: C2b needs 463 us pinned to two cores and 268 on one; free to move it took 435, ' +
-      'so that the scheduler let the two share a core at times. The model always wakes the other.',
+      'One client: C2b needs 463 us pinned to two cores and 268 on one; free to move it took ' +
+      '435, so that the scheduler let the two share a core at times. The model always wakes the ' +
+      'other.',
   },
   {
     experiments: ['V2'],
     text:
-      'remote_apply at 10 ms with 8 and 32 clients was measured while something else used 0.5 and ' +
-      '1.0 of the two cores (foreign_cpu_cores): the p99 of 45 ms is not Postgres’s.',
+      'remote_apply at 10 ms with 8 and 32 clients was measured while something else used 0.5 ' +
+      'and 1.0 of the two cores (foreign_cpu_cores): the p99 of 45 ms is not Postgres’s.',
   },
   {
     experiments: ['V2', 'V4'],
     text:
       'The proxy that delays WAL was a process on the same two cores, and on busy ones had to ' +
-      'queue for them, there and back. Here it is a delay (C1’s ping-pong on an idle machine) and ' +
-      'takes no CPU: lags behind 16 clients are too short, and throughput with a near standby or ' +
-      'two too high.',
+      'queue for them, there and back. Here it is a delay (C1’s ping-pong on an idle machine) ' +
+      'and takes no CPU: lags behind 16 clients are too short, and throughput with a near ' +
+      'standby or two too high.',
   },
   {
     experiments: ['V2'],
     text:
       'One client and a near standby: primary, proxy and standby work one after the other, so ' +
-      'that the scheduler may keep them on one core. remote_apply took 0.593 ms, on 0.676, though ' +
-      'it waits for less. The model wakes another core each time (0.84 ms for both).',
+      'that the scheduler may keep them on one core. remote_apply took 0.593 ms, on 0.676, ' +
+      'though it waits for less. The model wakes another core each time (0.84 ms for both).',
   },
   {
     experiments: ['V2'],
     text:
-      'The p99 with 32 clients is at the edge of what stalls do: each server has C1’s longest one ' +
-      '(57 ms) once in 10,000 flushes, and all 32 transactions wait for it. By the seed it is as ' +
-      'measured, or half as long again at 2 ms and up to three times as long at 10.',
+      'The p99 with 32 clients is at the edge of what stalls do: each server has C1’s longest ' +
+      'one (57 ms) once in 10,000 flushes, and all 32 transactions wait for it. By the seed it ' +
+      'is as measured, or half as long again at 2 ms and up to three times as long at 10.',
   },
   {
     experiments: ['V2'],
@@ -191,8 +192,8 @@ export const CAUSES: readonly Cause[] = [
       '8.2 us a transaction, in the others 10 to 10.8, though the buffer pool is nothing to a ' +
       'client. With all pages in the pool the median was 0.037 ms at 1 GB and 0.053 at 1500 MB: ' +
       'no one value is within 15% of both. README calls it the placement. With one queue for all ' +
-      'cores, which takes every second message across, throughput was nearer to the slow kind (30 ' +
-      'to 33% above it), and the tails further from both. The runs of one client made 15% fewer ' +
-      'than V1’s.',
+      'cores, which takes every second message across, throughput was nearer to the slow kind ' +
+      '(30 to 33% above it), and the tails further from both. The runs of one client made 15% ' +
+      'fewer than V1’s.',
   },
 ];

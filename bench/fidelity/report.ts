@@ -21,7 +21,7 @@ what of an fsync is the flush of the drive's cache; both again after V2 had show
 
 Runs of pgbench are played under Linux's scheduler (\`src/hardware/cores\`), which is not the
 default of scenarios; the ablations say what that gives. Its rules are the kernel's, and were added
-one by one with the errors of V1, V2, V5, V6 and V9 in view: none of them is a blind test of it. What
+one by one with the errors of V1, V2, V5, V6 and V9 in view: none is a blind test of it. What
 backends evict of one another, a page fault and a poll were measured on another machine with the
 same processor. DELAY_ZERO is off because that one boots so; of the measured one it is not known.
 Where runs vary by their seed five are played: their mean counts, of the 99th percentile the median.
