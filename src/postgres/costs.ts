@@ -135,7 +135,7 @@ export const DEFAULT_COSTS: CostProfile = {
   ...REPLICATION,
   redoPerByte: 6.1, // 96 MB took 0.59 s on one core (PostgreSQL 15, image-rich WAL)
   fullPageImage: 12 * MICROSECOND, // after a checkpoint 10 us more for 0.72 images (PostgreSQL 15)
-  pageFault: 0, // 4 us or more on a virtual machine, far less on metal: none until it is measured
+  pageFault: 0, // virtual machines took 4 to 11 us; none until it is measured
   pageHit: 100,
   pageRead: 1.5 * MICROSECOND, // pread of 8 kB from the cache: 1.47 us in the mean
   diskRead: 0, // part of the device's time until it is measured
