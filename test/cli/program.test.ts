@@ -63,6 +63,12 @@ describe('at', () => {
     expect(status).toBe(2);
     expect(err).toContain(why);
   });
+
+  it('goes as far as the variant does, not its base', async () => {
+    const file = scenario('{duration: 10, runs: {base: {}, long: {duration: 30}}}');
+    const { err } = await pgherd(['at', file, '31s', 'pg_locks', '--variant', 'long']);
+    expect(err).toContain('the run is over after 30 s');
+  });
 });
 
 describe('exit status', () => {

@@ -17,6 +17,8 @@ const SEED = 7;
 interface StubRun {
   seed?: number;
   tps?: number;
+  /** Its own, in seconds. */
+  duration?: number;
   verdict?: Verdict;
   broken?: string;
   throws?: string;
@@ -56,7 +58,7 @@ function load(file: string, text: string, set: readonly string[]): LoadOutcome {
       warmupSeconds: 0,
       warnings: warning ? [{ ...at, what: 'huge_pages', why: warning }] : [],
       runs: Object.entries(document.runs).map(([variant, run]) =>
-        planned(variant, run, duration, set),
+        planned(variant, run, run.duration ?? duration, set),
       ),
     },
   };

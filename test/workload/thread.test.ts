@@ -104,14 +104,13 @@ describe('a thread that serves many sessions (pgbench -j)', () => {
   });
 });
 
-test('16 clients of pgbench on two cores have a tail as far from the median as measured', () => {
+test('16 clients of pgbench on two cores are within the targets of the measurement', () => {
   const folder = join(import.meta.dirname, '../../bench/fidelity/data');
   const points = v1.points(folder, calibrate(readCalibrationData(folder)));
   const point = points.find(({ name }) => /^select-only.* 16 clients/.test(name))!;
-  const { rows } = predict('V1', { ...point, seeds: 1 }, ['warmup=900ms', 'duration=1200ms']);
-  const [median, tail] = ['p50_ms', 'p99_ms'].map((name) =>
-    rows.find((row) => row.metric === name),
-  );
-  expect(tail!.measured / median!.measured).toBeCloseTo(2.4, 1);
-  expect(Math.abs(tail!.predicted! / median!.predicted! / 2.4 - 1)).toBeLessThan(0.35);
-}, 30_000);
+  const { rows } = predict('V1', { ...point, seeds: 1 });
+  const error = (metric: string) => Math.abs(rows.find((row) => row.metric === metric)!.error!);
+  expect(error('tps')).toBeLessThan(0.1);
+  expect(error('p50_ms')).toBeLessThan(0.15);
+  expect(error('p99_ms')).toBeLessThan(0.35);
+});
