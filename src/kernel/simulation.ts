@@ -166,7 +166,7 @@ export class Simulation {
   }
 
   isAlive(process: ProcessId): boolean {
-    return this.bodies[process] != null;
+    return this.bodyOf(process) !== null;
   }
 
   /** A frozen process keeps its place in all queues, but takes no step until it is thawed. */

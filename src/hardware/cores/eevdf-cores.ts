@@ -44,8 +44,6 @@ export class EevdfCores implements Cores {
   readonly slice: Nanoseconds;
   switches = 0;
   switchTime: Nanoseconds = 0;
-  /** Times that a task went on on another core. */
-  migrations = 0;
   private readonly sim: Simulation;
   private readonly rules: QueueRules;
   private readonly costs: SwitchCosts;
@@ -238,7 +236,6 @@ export class EevdfCores implements Cores {
     from.load.add(-task.load.at(now), now);
     to.load.add(task.load.at(now), now);
     from.caches.move(task.footprint, to.caches);
-    this.migrations++;
   }
 
   private *run(core: Core): Process {

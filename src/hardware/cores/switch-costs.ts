@@ -76,18 +76,13 @@ const CACHE_FILL = 164 * MICROSECOND;
  * on that virtual machine and cooled its caches; neither is charged until it is calibrated.
  */
 export const LINUX_SWITCHING: SwitchCosts = {
+  ...FREE_SWITCHING,
   direct: 2 * MICROSECOND,
-  preemption: 1.3 * MICROSECOND, // a backend's, if it always preempts pgbench or never
+  preemption: 1.3 * MICROSECOND, // what a backend took more where it always preempted pgbench
   refill: 1,
   halfWork: 250 * MICROSECOND,
   privateRefill: 1,
   mostRefill: CACHE_FILL,
-  wakeup: 0,
-  wakeupWork: 0,
-  crossing: 0,
-  idleWork: 0,
-  interruptedEvery: 0,
-  interruption: 0,
 };
 
 /** What a visit of so much service loses after others have done so much on its core. */
@@ -105,8 +100,8 @@ export function refillOf(costs: SwitchCosts, service: Nanoseconds, others: numbe
  *     select by key, us            11.8  14.3  16.3  17.8  19.5  20.3  23.8  42.2
  *     asynchronous simple-update     67    77    84    92   102   137   190   213
  *
- * By the work of the others between two statements both grow alike: soon by 5 us, as does `SELECT
- * 1` (the first cache, the TLB), then slowly by a share of the service (the second and the third).
+ * By the work of the others between two statements both grow alike: soon by 5 us, as `SELECT 1`
+ * does (the first cache, the TLB), then slowly by a share of the service (the second, the third).
  */
 export function privateRefillOf(costs: SwitchCosts, service: Nanoseconds, others: number): number {
   const near = (5 * MICROSECOND * others) / (others + 22 * MICROSECOND);

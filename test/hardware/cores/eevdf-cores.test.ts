@@ -78,7 +78,7 @@ describe('against closed forms', () => {
 
 describe('which core', () => {
   test('four hogs on one core and one on the other become three and two', () => {
-    const { sim, cpu, hog } = machine(2);
+    const { sim, hog } = machine(2);
     const hogs = Array.from({ length: 8 }, () => hog());
     const shares = (from: number) => {
       sim.run(from);
@@ -90,7 +90,7 @@ describe('which core', () => {
     // they came by twos, one to each core: whom the first one's end speeds up shared its core
     sim.kill(hogs[0]!.process);
     const mates = shares(sim.now).flatMap((share, i) => (share === 4 ? [hogs[i]!] : []));
-    expect([mates.length, cpu.migrations]).toEqual([3, 0]);
+    expect(mates).toHaveLength(3);
     for (const { process } of mates.slice(1)) sim.kill(process);
     const after = shares(sim.now + 300 * MILLISECOND).filter((share) => share > 0);
     expect(after.sort()).toEqual([4, 4, 4, 6, 6]);
