@@ -5,6 +5,7 @@ compile();
 
 /** Files that simulate for long: each in a process of its own, compiled for nothing but it. */
 const LONG = [
+  'test/**/*.slow.test.ts',
   'test/bench/fidelity.test.ts',
   'test/determinism/**/*.test.ts',
   'test/figures/lost-commits.test.ts',
