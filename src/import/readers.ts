@@ -1,0 +1,17 @@
+import { ImportError, type Reader, type SourceFile } from './reader.ts';
+import { TOPOLOGY_READERS } from './topology/readers.ts';
+
+/**
+ * All file readers. The first one that recognizes a file reads it, and files are read in the order
+ * of this list, whatever their order on the command line.
+ */
+export const READERS: readonly Reader[] = [...TOPOLOGY_READERS];
+
+/** The reader for a file's content. Throws `ImportError` if there is none. */
+export function readerFor(file: SourceFile): Reader {
+  if (file.text.trim() === '') throw new ImportError(file.name, 'is empty');
+  const reader = READERS.find((each) => each.recognizes(file));
+  if (reader !== undefined) return reader;
+  const kinds = READERS.map(({ kind }) => kind).join('; ');
+  throw new ImportError(file.name, `is not a kind of file that can be imported (${kinds})`);
+}
