@@ -81,7 +81,7 @@ export class Trace {
   private first = 0x243f6a88;
   private second = 0x85a308d3;
   private witness: Witness | null = null;
-  private noted: Topic<[kind: number, text: number]> | null = null;
+  private noted: Topic<[kind: number]> | null = null;
 
   constructor(clock: { readonly now: Nanoseconds }) {
     this.clock = clock;
@@ -99,10 +99,10 @@ export class Trace {
     return this.topics.get(name);
   }
 
-  /** Something rare and worth telling; its words are part of the digest. */
+  /** Adds an entry to the event log. Its time and kind enter the digest; its text does not. */
   note(kind: string, text: string): void {
-    this.noted ??= this.topic<[kind: number, text: number]>('note', ['kind', 'text']);
-    this.noted.emit(hashOf(kind), hashOf(text));
+    this.noted ??= this.topic<[kind: number]>('note', ['kind']);
+    this.noted.emit(hashOf(kind));
     this.notes.push({ at: this.clock.now, kind, text });
   }
 

@@ -140,3 +140,22 @@ describe('topics', () => {
     expect(seen).toEqual(['1 none []', '1 two [3,4]']);
   });
 });
+
+describe('event log entries', () => {
+  function digestWithNote(at: number, kind: string, text: string): string {
+    const trace = new Trace({ now: at });
+    trace.note(kind, text);
+    expect(trace.notes).toEqual([{ at, kind, text }]);
+    return trace.digest;
+  }
+
+  test('rewording an entry leaves the digest unchanged', () => {
+    expect(digestWithNote(5, 'fault', 'pg1 crashes')).toBe(digestWithNote(5, 'fault', 'pg1 fails'));
+  });
+
+  test('the time and kind of an entry change the digest', () => {
+    const digest = digestWithNote(5, 'fault', 'pg1');
+    expect(digestWithNote(6, 'fault', 'pg1')).not.toBe(digest);
+    expect(digestWithNote(5, 'promotion', 'pg1')).not.toBe(digest);
+  });
+});
