@@ -1,6 +1,7 @@
 import { isUsedOption } from '../postgres/heap/table-options.ts';
 import { connectionsForAll } from '../postgres/modelled-settings.ts';
 import { parseStandbyNames, priorityOf } from '../replication/standby-names.ts';
+import { scriptWarnings } from './lint-scripts.ts';
 import { unknownReferences, wideRows } from './lint-statistics.ts';
 import type { ConnectTarget, FencingLayer, Scenario } from './model.ts';
 import type { Finding } from './problem.ts';
@@ -20,6 +21,7 @@ export function lint(scenario: Scenario, file: ScenarioFile): Finding[] {
     ...disksFullOfWal(scenario),
     ...otherIndexes(scenario),
     ...unusedOptions(scenario),
+    ...scriptWarnings(scenario),
     ...rowsFoundAgain(scenario),
     ...unknownReferences(scenario),
     ...wideRows(scenario),

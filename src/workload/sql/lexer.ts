@@ -1,5 +1,5 @@
 /** The words of scripts: of SQL (scan.l) and of pgbench's expressions (exprscan.l) alike. */
-import { Refusal } from './problem.ts';
+import { Refusal, type ScriptProblem, warningAt } from './problem.ts';
 
 export type TokenKind = 'name' | 'integer' | 'double' | 'text' | 'variable' | 'symbol' | 'end';
 
@@ -104,6 +104,7 @@ function meaningOf(kind: TokenKind, text: string): string {
 
 /** Walks over the tokens of a command. */
 export class Tokens {
+  readonly warnings: ScriptProblem[] = [];
   private at = 0;
   private readonly tokens: readonly Token[];
 
@@ -173,6 +174,11 @@ export class Tokens {
 
   expectEnd(supported: string): void {
     if (!this.isAtEnd) this.refuse(supported);
+  }
+
+  /** Records a warning about this command; the scenario reports it at the token's position. */
+  warn(at: Pick<Token, 'offset' | 'text'>, why: string): void {
+    this.warnings.push(warningAt(at, why));
   }
 
   refuse(why: string, candidates: readonly string[] = []): never {

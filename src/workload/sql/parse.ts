@@ -91,6 +91,7 @@ const METAS = ['set', 'sleep', 'if', 'elif', 'else', 'endif'];
 
 class ScriptParser {
   readonly problems: ScriptProblem[] = [];
+  private readonly warnings: ScriptProblem[] = [];
   private readonly text: string;
   private readonly commands: Command[] = [];
   /** Where each command stands. */
@@ -124,6 +125,7 @@ class ScriptParser {
       commands,
       variables: variables.values,
       clientId: variables.clientId,
+      warnings: this.warnings,
       writes: statements.some(
         ({ template: { verb } }) => changes(verb) || verb === 'commit prepared',
       ),
@@ -150,7 +152,9 @@ class ScriptParser {
   }
 
   private sql(tokens: Tokens) {
-    return this.statements.read(tokens, this.variables, this.text);
+    const template = this.statements.read(tokens, this.variables, this.text);
+    this.warnings.push(...tokens.warnings, ...(template.warnings ?? []));
+    return template;
   }
 
   private note(problem: ScriptProblem): void {

@@ -31,3 +31,11 @@ export class Refusal extends Error implements ScriptProblem {
     this.candidates = candidates;
   }
 }
+
+/** A located warning: the script runs, but the model ignores or guesses something here. */
+export function warningAt(
+  at: { readonly offset: number; readonly text: string },
+  why: string,
+): ScriptProblem {
+  return { offset: at.offset, token: at.text, why, candidates: [] };
+}

@@ -18,6 +18,7 @@ import type { RowRouting } from '../planner/routing.ts';
 import { commitRecord, statement } from '../script.ts';
 import type { Expression } from './expression.ts';
 import type { Environment } from './functions.ts';
+import type { ScriptProblem } from './problem.ts';
 import type { Value } from './values.ts';
 
 /** Rows of a column without an index: its values have them in turn. */
@@ -96,6 +97,8 @@ export interface Template {
   readonly moves?: RowRouting;
   /** The name of a prepared transaction. */
   readonly gid?: (environment: Environment) => string;
+  /** What the model ignores or guesses about the statement (`warningAt`). */
+  readonly warnings?: readonly ScriptProblem[];
 }
 
 export { PLAIN };
@@ -371,4 +374,6 @@ export interface Program {
   /** The variable that holds the client's number. */
   readonly clientId: number;
   readonly writes: boolean;
+  /** Warnings of all commands, in the order of the script. */
+  readonly warnings: readonly ScriptProblem[];
 }

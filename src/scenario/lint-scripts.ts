@@ -1,0 +1,14 @@
+import { readScripts } from './build/scripts.ts';
+import type { Scenario } from './model.ts';
+import type { Finding } from './problem.ts';
+import { scriptFindings } from './resolve/scripts.ts';
+
+/** What the model ignores or guesses in the scripts of a workload, at its line and column. */
+export function scriptWarnings(scenario: Scenario): Finding[] {
+  return [...readScripts(scenario)].flatMap(([name, parsed]) => {
+    const spec = scenario.workload.transactions.get(name);
+    if (!parsed.ok || spec?.kind !== 'script') return [];
+    const path = ['workload', 'transactions', name, ...(spec.isNested ? ['script'] : [])];
+    return scriptFindings(path, parsed.program.warnings);
+  });
+}
