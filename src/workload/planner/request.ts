@@ -49,6 +49,23 @@ const statement = z.object({
   custom: z.array(planSchema),
 });
 
+/** Something that the model ignores or guesses. It becomes a warning of the scenario. */
+const warning = z.object({
+  at: z.discriminatedUnion('kind', [
+    z.object({ kind: z.literal('schema') }),
+    z.object({ kind: z.literal('statement'), index: z.number() }),
+    z.object({ kind: z.literal('statistics'), table: z.string(), column: z.string().nullable() }),
+  ]),
+  /** UTF-16 units into the schema or the statement; -1: no particular position. */
+  offset: z.number(),
+  /** The start of the sentence, such as `the trigger audit`. */
+  subject: z.string(),
+  /** The rest of the sentence, such as `never fires`. */
+  message: z.string(),
+});
+
+export type PlanWarning = z.output<typeof warning>;
+
 export const answerSchema = z.object({
   format: z.literal(PLAN_FORMAT),
   /** Who planned: `PostgreSQL 18.6 (PGlite 0.5.16)`. */
@@ -56,6 +73,7 @@ export const answerSchema = z.object({
   catalog: catalogSchema,
   facts: factsSchema,
   statements: z.array(statement),
+  warnings: z.array(warning).optional(),
 });
 
 export type PlanAnswer = z.output<typeof answerSchema>;

@@ -1,0 +1,174 @@
+/**
+ * Splits a psql script (a dump, or concatenated migrations) into SQL statements and meta-commands.
+ * The server's grammar cannot read such a file whole, because meta-commands and COPY data are not
+ * SQL. So this file finds only the boundaries, by psql's rules (psqlscan.l), and Postgres's parser
+ * reads each statement. Await `loadParser()` first.
+ */
+import { type Node, nodeAs, type ParseError, parseSql } from './parser.ts';
+
+export interface ScriptStatement {
+  readonly kind: 'sql';
+  /** From the first token to the semicolon, inclusive. */
+  readonly text: string;
+  /** UTF-16 offset of `text` in the script. */
+  readonly offset: number;
+  /** The parse tree, with locations in bytes of `text`; null after a syntax error. */
+  readonly node: Node | null;
+  /** The syntax error, with an offset into the script. */
+  readonly error: ParseError | null;
+  /** The lines after `COPY ... FROM stdin`, without the closing `\.`; otherwise null. */
+  readonly copyData: string | null;
+}
+
+export interface MetaCommand {
+  readonly kind: 'meta';
+  /** Without the backslash: `connect`, `restrict`, `i`. */
+  readonly name: string;
+  /** The rest of the line, trimmed. */
+  readonly argument: string;
+  readonly offset: number;
+  /** The lines after `\copy ... from stdin`; otherwise null. */
+  readonly copyData: string | null;
+}
+
+export type ScriptItem = ScriptStatement | MetaCommand;
+
+/** Returns all items of a script. Prefer `scriptItems` for dumps with data. */
+export function splitScript(script: string): ScriptItem[] {
+  return [...scriptItems(script)];
+}
+
+/** Yields the items of a script one at a time, so that parse trees need not all be kept. */
+export function* scriptItems(script: string): Generator<ScriptItem> {
+  for (let offset = skipBlank(script, 0); offset < script.length; ) {
+    const read = script[offset] === '\\' ? readMetaCommand : readStatement;
+    const { item, end } = read(script, offset);
+    if (item !== null) yield item;
+    offset = skipBlank(script, end);
+  }
+}
+
+interface Read {
+  readonly item: ScriptItem | null;
+  readonly end: number;
+}
+
+function readMetaCommand(script: string, offset: number): Read {
+  const lineEnd = endOfLine(script, offset);
+  const [, name, rest] = /^\\([^\s\\]*)(.*)/s.exec(script.slice(offset, lineEnd))!;
+  const argument = rest!.trim();
+  const hasData = name!.toLowerCase() === 'copy' && /\bfrom\s+stdin\b/i.test(argument);
+  const { copyData, end } = hasData ? readData(script, lineEnd) : { copyData: null, end: lineEnd };
+  return { item: { kind: 'meta', name: name!, argument, offset, copyData }, end };
+}
+
+function readStatement(script: string, offset: number): Read {
+  const textEnd = endOfStatement(script, offset);
+  const text = script.slice(offset, textEnd);
+  const parsed = parseSql(text);
+  if (!parsed.ok) {
+    const error = { message: parsed.error.message, offset: offset + parsed.error.offset };
+    return { item: { kind: 'sql', text, offset, node: null, error, copyData: null }, end: textEnd };
+  }
+  const node = parsed.value[0]?.node;
+  if (node === undefined) return { item: null, end: textEnd };
+  const copy = nodeAs(node, 'CopyStmt');
+  const hasData = copy?.is_from === true && copy.filename === undefined;
+  const { copyData, end } = hasData ? readData(script, textEnd) : { copyData: null, end: textEnd };
+  return { item: { kind: 'sql', text, offset, node, error: null, copyData }, end };
+}
+
+/** COPY data starts on the next line and ends at a line `\.` or at the end of the script. */
+function readData(script: string, commandEnd: number): { copyData: string; end: number } {
+  const lineEnd = endOfLine(script, commandEnd);
+  const marker = /\n\\\.\r?(?=\n|$)/g;
+  marker.lastIndex = lineEnd;
+  const found = marker.exec(script);
+  if (found === null) return { copyData: script.slice(lineEnd + 1), end: script.length };
+  return { copyData: script.slice(lineEnd + 1, found.index + 1), end: marker.lastIndex };
+}
+
+function endOfLine(script: string, from: number): number {
+  const end = script.indexOf('\n', from);
+  return end < 0 ? script.length : end;
+}
+
+/** Skips white space, byte order marks and comments. An unclosed comment is left to the parser. */
+function skipBlank(script: string, from: number): number {
+  const blank = /\s+|--[^\n]*/y;
+  for (let at = from; ; ) {
+    blank.lastIndex = at;
+    const end = blank.test(script)
+      ? blank.lastIndex
+      : script.startsWith('/*', at)
+        ? endOfComment(script, at)
+        : -1;
+    if (end < 0) return at;
+    at = end;
+  }
+}
+
+/** Block comments nest. Returns -1 if this one is not closed. */
+function endOfComment(script: string, from: number): number {
+  const marks = /\/\*|\*\//g;
+  marks.lastIndex = from;
+  let depth = 0;
+  for (let mark = marks.exec(script); mark !== null; mark = marks.exec(script)) {
+    depth += mark[0] === '/*' ? 1 : -1;
+    if (depth === 0) return marks.lastIndex;
+  }
+  return -1;
+}
+
+const LETTER = 'A-Za-z_\\u0080-\\uffff';
+const WORD = `[${LETTER}][${LETTER}\\d$]*`;
+const DOLLAR_QUOTE = `\\$(?:[${LETTER}][${LETTER}\\d]*)?\\$`;
+/** Everything that matters for finding the end of a statement. */
+const MARKS = new RegExp(`[eE]'|${WORD}|${DOLLAR_QUOTE}|--|/\\*|['"();\\\\]`, 'g');
+
+/**
+ * A statement ends at a semicolon or before a meta-command. Semicolons do not count inside BEGIN
+ * ATOMIC or in the action list of a rule. Unlike psql, other parentheses do not hide them, so that
+ * one missing parenthesis does not swallow the rest of the script.
+ */
+function endOfStatement(script: string, from: number): number {
+  let parentheses = 0;
+  let blocks = 0;
+  let isRule = false;
+  let previous = '';
+  for (let at = from; ; ) {
+    MARKS.lastIndex = at;
+    const found = MARKS.exec(script);
+    if (found === null) return script.length;
+    const mark = found[0].toLowerCase();
+    at = endOfQuoted(script, found[0], found.index);
+    if (at < 0) return script.length;
+    if (mark === '\\') return found.index;
+    if (mark === ';' && blocks === 0 && !(isRule && parentheses > 0)) return at;
+    if (mark === '(') parentheses++;
+    else if (mark === ')') parentheses--;
+    else if (mark === 'rule' && (previous === 'create' || previous === 'replace')) isRule = true;
+    else if (mark === 'atomic' && previous === 'begin') blocks++;
+    else if (mark === 'case' && blocks > 0) blocks++;
+    else if (mark === 'end' && blocks > 0) blocks--;
+    if (mark !== '--' && mark !== '/*') previous = mark;
+  }
+}
+
+/** Returns the end of the quote or comment that `mark` opens, or of the mark; -1 if not closed. */
+function endOfQuoted(script: string, mark: string, start: number): number {
+  const inside = start + mark.length;
+  if (mark === '--') return endOfLine(script, start);
+  if (mark === '/*') return endOfComment(script, start);
+  if (mark === "e'" || mark === "E'") {
+    const next = /\\.|''|'/gs;
+    next.lastIndex = inside;
+    for (let found = next.exec(script); found !== null; found = next.exec(script)) {
+      if (found[0] === "'") return next.lastIndex;
+    }
+    return -1;
+  }
+  if (mark !== "'" && mark !== '"' && mark[0] !== '$') return inside;
+  const close = script.indexOf(mark, inside);
+  return close < 0 ? -1 : close + mark.length;
+}
