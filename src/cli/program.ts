@@ -11,59 +11,60 @@ import { type RunOptions, runCommand } from './commands/run.ts';
 import { EXIT, type ExitStatus } from './exit.ts';
 import type { Io } from './io.ts';
 
-/** Commands of the reference that later versions will have. */
+/** Reserved command names that are not implemented. */
 const NOT_BUILT = ['calibrate', 'claims', 'import', 'play', 'size'];
 const NOT_BUILT_OPTIONS = ['--trace <file>', '--prometheus <file>'];
 
-const DESCRIPTION = `A deterministic simulator of distributed Postgres: you describe servers,
-replication, failover, pooling, workload and faults in a YAML file; it tells you what happens.`;
+const DESCRIPTION = `A deterministic simulator of distributed Postgres. Describe servers,
+replication, failover, pooling, workload and faults in a YAML file, and pgherd reports latency,
+replication lag, data loss and cost.`;
 
 const EXAMPLES = `
 Examples:
-  $ pgherd list                                     what comes with it
-  $ pgherd run async-failover                       a bundled scenario with all its variants
-  $ pgherd new my.yaml && pgherd run my.yaml        one of your own
+  $ pgherd list                                     list the bundled scenarios
+  $ pgherd run async-failover                       run one with all its variants
+  $ pgherd new my.yaml && pgherd run my.yaml        create and run your own
 
-Exit status: 0 everything held, 1 an expectation failed, 2 bad input, 3 inconclusive (what had to
-happen did not), 70 a fault of pgherd itself, 130 interrupted.`;
+Exit status: 0 all checks passed, 1 a check failed, 2 bad input, 3 inconclusive (a condition that
+the scenario requires never occurred), 70 internal error, 130 interrupted.`;
 
 const RUN_EXAMPLES = `
-FILE is a path or the name of a bundled scenario (\`pgherd list\`). Without options the base, every
-variant and every point of the sweep run once, with the scenario's seed.
+FILE is a path or the name of a bundled scenario (\`pgherd list\`). By default the base, every
+variant and every sweep point run once, with the scenario's seed.
 
 Examples:
   $ pgherd run async-failover --variant base --variant sync
   $ pgherd run my.yaml --set postgresql.synchronous_commit=remote_apply
-  $ pgherd run my.yaml --set servers.pg2=null       without that server
+  $ pgherd run my.yaml --set servers.pg2=null       remove a server
   $ pgherd run my.yaml --seeds 20                   means with 95 % confidence intervals
-  $ pgherd run my.yaml --html report.html           to look at and to pass on
+  $ pgherd run my.yaml --html report.html           write a report with charts
   $ pgherd run my.yaml --json - | jq '.runs[].metrics["throughput.tps"]'`;
 
 const COMPARE_EXAMPLES = `
-What two variants of one scenario differ in \`pgherd run --seeds 5\` says.
+To compare the variants of one scenario, use \`pgherd run --seeds 5\`.
 
 Examples:
-  $ pgherd compare small.yaml large.yaml            what the larger machine is worth
+  $ pgherd compare small.yaml large.yaml            compare two instance types
   $ pgherd compare patroni.yaml rds.yaml --seeds 20 --html topologies.html`;
 
 const AT_EXAMPLES = `
 Examples:
   $ pgherd at recovery-conflict 95s pg_stat_replication
-  $ pgherd at deadlock 3.2s pg_locks                who waits for whom
+  $ pgherd at deadlock 3.2s pg_locks                show blocked and blocking sessions
   $ pgherd at async-failover 150.1s 'patronictl list' --variant sync
-  $ pgherd at my.yaml 0s                            which views there are`;
+  $ pgherd at my.yaml 0s                            list the available views`;
 
 const HUNT_EXAMPLES = `
-What may be drawn is what the topology promises to survive, or what the section \`hunt\` of the
-scenario says. Schedule N is the same each time, however many run at a time.
+The faults are chosen from those that the topology should tolerate, or from the scenario's \`hunt\`
+section. Schedule N is always the same, whatever the value of --jobs.
 
 Examples:
   $ pgherd hunt split-brain --variant lease
-  $ pgherd hunt my.yaml --from 1000 --runs 5000     the next 5,000
-  $ pgherd hunt small.yaml --exhaustive             leaves nothing out, if there is little
+  $ pgherd hunt my.yaml --from 1000 --runs 5000     try the next 5,000 schedules
+  $ pgherd hunt small.yaml --exhaustive             try every schedule of a small search space
 
-Exit status: 1 a promise was broken, 0 none was, 2 bad input, 3 a promise was about nothing that
-happens here, 70 a fault of pgherd itself.`;
+Exit status: 0 no invariant was violated, 1 an invariant was violated, 2 bad input, 3 an invariant
+was never exercised, 70 internal error.`;
 
 const CHECK_EXAMPLES = `
 Examples:
@@ -72,22 +73,22 @@ Examples:
 
 const EXPLAIN_EXAMPLES = `
 Examples:
-  $ pgherd explain async-failover                   why it took so long, and what would shorten it
-  $ pgherd explain async-failover --seeds 20        the same as means over where in a loop it fell
+  $ pgherd explain async-failover                   break the outage into phases
+  $ pgherd explain async-failover --seeds 20        average the what-if results over 20 seeds
   $ pgherd explain fan-out --plans`;
 
 const SCHEMA_EXAMPLES = `
 Examples:
   $ pgherd schema > pgherd.schema.json
-  and as the first line of a scenario, for editors with a YAML language server:
+  For editors with a YAML language server, start the scenario with this line:
   # yaml-language-server: $schema=pgherd.schema.json`;
 
 const NEW_EXAMPLES = `
 Examples:
   $ pgherd new my.yaml
-  $ pgherd new my.yaml --from fan-out               a copy of a bundled scenario`;
+  $ pgherd new my.yaml --from fan-out               copy a bundled scenario`;
 
-/** Reads the words of a command line, does what they say and answers with the exit status. */
+/** Parses the command-line arguments, runs the command and returns its exit status. */
 export async function runProgram(words: readonly string[], io: Io): Promise<ExitStatus> {
   let status: ExitStatus = EXIT.held;
   const program = programFor(io, (outcome) => {
@@ -107,7 +108,7 @@ function programFor(io: Io, finish: (status: ExitStatus) => void): Command {
     .description(DESCRIPTION)
     .version(io.version, '-V, --version', 'print the version')
     .helpOption('-h, --help', 'print this help')
-    .helpCommand('help [command]', 'print the help of a command')
+    .helpCommand('help [command]', 'print the help for a command')
     .addHelpText('after', EXAMPLES)
     .showSuggestionAfterError()
     .exitOverride()
@@ -126,27 +127,30 @@ function programFor(io: Io, finish: (status: ExitStatus) => void): Command {
   return program;
 }
 
-/** What all have that run scenarios and set their results side by side. */
+/** Adds the output options shared by `run` and `compare`. */
 function reporting(command: Command): Command {
   return command
-    .option('--jobs <n>', 'simulations at a time (default: one for each core)', wholeNumber(1))
-    .option('--json <file>', 'write all results as JSON; - is standard output, and nothing else')
-    .option('--html <file>', 'write a page with charts, for a browser')
-    .option('--quiet', 'no table and no progress; the exit status says it all');
+    .option('--jobs <n>', 'simulations to run in parallel (default: one per core)', wholeNumber(1))
+    .option(
+      '--json <file>',
+      'write all results as JSON; use - to print only JSON to standard output',
+    )
+    .option('--html <file>', 'write an HTML report with charts')
+    .option('--quiet', 'print no results or progress; only set the exit status');
 }
 
 function addRun(program: Command, io: Io, finish: (status: ExitStatus) => void): void {
   const run = program
     .command('run')
-    .summary('run a scenario and judge what came out')
-    .description('Runs a scenario: its base, its variants and the points of its sweep.')
-    .argument('<file>', 'a scenario: a path or the name of a bundled one')
-    .option('--variant <name>', 'only this variant (repeatable)', collect)
-    .addOption(new Option('--base-only', 'only the base').conflicts('variant'))
-    .option('--set <path=value>', 'change a value of the scenario (repeatable)', collect)
-    .option('--seed <n>', "a seed instead of the scenario's", wholeNumber(0))
-    .option('--seeds <n>', 'as many seeds, with a summary', wholeNumber(1))
-    .option('--history <file>', 'what sessions read and wrote, for Jepsen (.edn, or .json)');
+    .summary('run a scenario and check its expectations')
+    .description('Runs a scenario: its base configuration, its variants and its sweep points.')
+    .argument('<file>', 'a scenario file, or the name of a bundled scenario')
+    .option('--variant <name>', 'run only this variant (repeatable)', collect)
+    .addOption(new Option('--base-only', 'run only the base configuration').conflicts('variant'))
+    .option('--set <path=value>', 'override a scenario value (repeatable)', collect)
+    .option('--seed <n>', "override the scenario's random seed", wholeNumber(0))
+    .option('--seeds <n>', 'run with n consecutive seeds and summarize the results', wholeNumber(1))
+    .option('--history <file>', 'write the read/write history for Jepsen (.edn or .json)');
   reporting(run).addHelpText('after', RUN_EXAMPLES);
   for (const flags of NOT_BUILT_OPTIONS) run.addOption(new Option(flags).hideHelp());
   run.action(async (file: string, options: RunOptions & Record<string, unknown>) => {
@@ -162,15 +166,15 @@ function addRun(program: Command, io: Io, finish: (status: ExitStatus) => void):
 function addCompare(program: Command, io: Io, finish: (status: ExitStatus) => void): void {
   const compare = program
     .command('compare')
-    .summary('run scenarios side by side: what differs, and what each costs')
+    .summary('compare the results and costs of several scenarios')
     .description(
-      'Runs the base of each scenario with the same seeds, sets the means side by side, and says ' +
-        'what differs from the first one by more than chance.',
+      'Runs the base configuration of each scenario with the same seeds, shows the means side ' +
+        'by side, and marks statistically significant differences from the first scenario.',
     )
-    .argument('<file...>', 'scenarios: paths or names of bundled ones')
-    .option('--set <path=value>', 'change a value of each scenario (repeatable)', collect)
+    .argument('<file...>', 'scenario files, or names of bundled scenarios')
+    .option('--set <path=value>', 'override a value in every scenario (repeatable)', collect)
     .option('--seed <n>', "the first seed (default: the first scenario's)", wholeNumber(0))
-    .option('--seeds <n>', 'as many seeds (default: 5)', wholeNumber(1));
+    .option('--seeds <n>', 'number of seeds (default: 5)', wholeNumber(1));
   reporting(compare)
     .addHelpText('after', COMPARE_EXAMPLES)
     .action(async (files: string[], options: CompareOptions) =>
@@ -181,70 +185,70 @@ function addCompare(program: Command, io: Io, finish: (status: ExitStatus) => vo
 function addHunt(program: Command, io: Io, finish: (status: ExitStatus) => void): void {
   program
     .command('hunt')
-    .summary('search schedules of faults for a broken promise')
+    .summary('search for a fault schedule that violates an invariant')
     .description(
-      "Draws faults for a scenario until one of its invariants breaks, in place of the scenario's" +
-        ' own. What it finds it makes as small as it can, explains it, and writes a scenario that' +
-        ' replays it.',
+      "Replaces the scenario's faults with random fault schedules until an invariant is " +
+        'violated. Then shrinks the failing schedule, explains it, and writes a scenario that ' +
+        'replays it.',
     )
-    .argument('<file>', 'a scenario: a path or the name of a bundled one')
-    .option('--runs <n>', 'schedules to try', wholeNumber(1), 1000)
+    .argument('<file>', 'a scenario file, or the name of a bundled scenario')
+    .option('--runs <n>', 'number of schedules to try', wholeNumber(1), 1000)
     .option(
       '--from <n>',
-      'the first of them: a hunt goes on where another ended',
+      'number of the first schedule, to resume an earlier search',
       wholeNumber(0),
       0,
     )
-    .option('--exhaustive', 'every combination of faults at every interesting instant')
-    .option('--variant <name>', 'this variant instead of the base')
-    .option('--set <path=value>', 'change a value of the scenario (repeatable)', collect)
-    .option('--seed <n>', "a seed instead of the scenario's", wholeNumber(0))
-    .option('--jobs <n>', 'schedules at a time (default: one for each core)', wholeNumber(1))
-    .option('--out <file>', 'where to write the replay (default: SCENARIO-INVARIANT.yaml)')
-    .option('--quiet', 'no text and no progress; the exit status says it all')
+    .option('--exhaustive', 'try every combination of faults at every relevant time')
+    .option('--variant <name>', 'use this variant instead of the base')
+    .option('--set <path=value>', 'override a scenario value (repeatable)', collect)
+    .option('--seed <n>', "override the scenario's random seed", wholeNumber(0))
+    .option('--jobs <n>', 'schedules to run in parallel (default: one per core)', wholeNumber(1))
+    .option('--out <file>', 'file for the replay scenario (default: SCENARIO-INVARIANT.yaml)')
+    .option('--quiet', 'print no results or progress; only set the exit status')
     .addHelpText('after', HUNT_EXAMPLES)
     .action(async (file: string, options: HuntOptions) =>
       finish(await huntCommand(file, options, io)),
     );
 }
 
-/** What looks into a run. */
+/** Adds the commands that inspect a run: `explain` and `at`. */
 function addInsights(program: Command, io: Io, finish: (status: ExitStatus) => void): void {
   program
     .command('explain')
-    .summary('say why: outages by their phases, lost commits, where time went')
+    .summary('explain outages, lost commits and wait events')
     .description(
-      'Says what the scenario is to show, runs the base, and says why it came out so: each time ' +
-        'without a primary by its phases, the setting that decides each, and how long it would ' +
-        'have been with another value (which is run too); why commits were lost; where the time ' +
-        'of client backends went.',
+      "Prints the scenario's lesson, runs the base configuration and explains the result. " +
+        'Each outage is broken into phases, with the setting that controls each phase and the ' +
+        'simulated effect of changing it. Also shows why commits were lost, and what client ' +
+        'backends waited for.',
     )
-    .argument('<file>', 'a scenario: a path or the name of a bundled one')
-    .option('--variant <name>', 'this variant instead of the base')
-    .option('--set <path=value>', 'change a value of the scenario (repeatable)', collect)
-    .option('--seed <n>', "a seed instead of the scenario's", wholeNumber(0))
-    .option('--seeds <n>', 'as many seeds, for means of what would have been', wholeNumber(1))
-    .option('--jobs <n>', 'simulations at a time (default: one for each core)', wholeNumber(1))
-    .option('--quiet', 'no progress')
-    .option('--plans', "instead: each statement's plan, as EXPLAIN shows it")
+    .argument('<file>', 'a scenario file, or the name of a bundled scenario')
+    .option('--variant <name>', 'use this variant instead of the base')
+    .option('--set <path=value>', 'override a scenario value (repeatable)', collect)
+    .option('--seed <n>', "override the scenario's random seed", wholeNumber(0))
+    .option('--seeds <n>', 'average the what-if results over n seeds', wholeNumber(1))
+    .option('--jobs <n>', 'simulations to run in parallel (default: one per core)', wholeNumber(1))
+    .option('--quiet', 'print no progress')
+    .option('--plans', "print each statement's EXPLAIN plan instead")
     .addHelpText('after', EXPLAIN_EXAMPLES)
     .action(async (file: string, options: ExplainOptions & { plans?: boolean }) => {
       finish(await (options.plans ? explainPlans : explainCommand)(file, options, io));
     });
   program
     .command('at')
-    .summary('show pg_stat_replication, pg_locks, ... at an instant of a run')
+    .summary('show pg_stat_replication, pg_locks, ... at a point in a run')
     .description(
-      'Runs a scenario up to an instant, and shows what an administrator would see there: a view ' +
-        'of each server, or what Patroni says.',
+      'Runs a scenario up to the given time and prints a system view of each server, or the ' +
+        'output of `patronictl list`.',
     )
-    .argument('<file>', 'a scenario: a path or the name of a bundled one')
-    .argument('<time>', 'since the beginning of the run, as 95s or 2min')
-    .argument('[view]', 'pg_stat_replication, ...; without it: which there are')
-    .option('--variant <name>', 'this variant instead of the base')
-    .option('--set <path=value>', 'change a value of the scenario (repeatable)', collect)
-    .option('--seed <n>', "a seed instead of the scenario's", wholeNumber(0))
-    .option('--quiet', 'no progress')
+    .argument('<file>', 'a scenario file, or the name of a bundled scenario')
+    .argument('<time>', 'simulated time since the start of the run, such as 95s or 2min')
+    .argument('[view]', 'a view such as pg_stat_replication; omit it to list the views')
+    .option('--variant <name>', 'use this variant instead of the base')
+    .option('--set <path=value>', 'override a scenario value (repeatable)', collect)
+    .option('--seed <n>', "override the scenario's random seed", wholeNumber(0))
+    .option('--quiet', 'print no progress')
     .addHelpText('after', AT_EXAMPLES)
     .action(async (file: string, time: string, view: string | undefined, options: AtOptions) =>
       finish(await atCommand(file, time, view, options, io)),
@@ -255,9 +259,11 @@ function addOthers(program: Command, io: Io, finish: (status: ExitStatus) => voi
   program
     .command('check')
     .summary('validate scenarios without running them')
-    .description('Validates scenarios and says where and why one is wrong. Runs nothing.')
-    .argument('<file...>', 'scenarios: paths or names of bundled ones')
-    .option('--set <path=value>', 'change a value of the scenario (repeatable)', collect)
+    .description(
+      'Validates scenarios without running them, and reports where and why each error occurs.',
+    )
+    .argument('<file...>', 'scenario files, or names of bundled scenarios')
+    .option('--set <path=value>', 'override a scenario value (repeatable)', collect)
     .addHelpText('after', CHECK_EXAMPLES)
     .action(async (files: string[], options: { set?: string[] }) =>
       finish(await checkCommand(files, options, io)),
@@ -277,11 +283,11 @@ function addOthers(program: Command, io: Io, finish: (status: ExitStatus) => voi
     .action(async () => finish(await listCommand(io)));
   program
     .command('new')
-    .summary('write a scenario to start from')
-    .description('Writes a small scenario that runs, to a file or to standard output.')
-    .argument('[file]', 'where to write it')
-    .option('--from <scenario>', 'copy this one instead')
-    .option('--force', 'replace the file if it exists')
+    .summary('create a starter scenario')
+    .description('Writes a small, runnable scenario to a file or to standard output.')
+    .argument('[file]', 'the file to create (default: standard output)')
+    .option('--from <scenario>', 'copy this scenario instead')
+    .option('--force', 'overwrite the file if it exists')
     .addHelpText('after', NEW_EXAMPLES)
     .action((file: string | undefined, options: NewOptions) =>
       finish(newCommand(file, options, io)),
@@ -303,7 +309,7 @@ function addNotBuilt(
 }
 
 function notBuilt(what: string, io: Io): ExitStatus {
-  io.stderr.write(`pgherd: ${what} is not built yet; \`pgherd --help\` shows what there is\n`);
+  io.stderr.write(`pgherd: ${what} is not implemented; see \`pgherd --help\`\n`);
   return EXIT.badInput;
 }
 
@@ -315,6 +321,6 @@ function wholeNumber(least: number): (text: string) => number {
   return (text) => {
     const value = Number(text);
     if (/^\d+$/.test(text) && value >= least && Number.isSafeInteger(value)) return value;
-    throw new InvalidArgumentError(`A whole number from ${least} up is wanted.`);
+    throw new InvalidArgumentError(`Expected an integer of at least ${least}.`);
   };
 }
