@@ -1,7 +1,9 @@
 /** Makes the empty tables look full to the planner: file sizes and statistics. */
 import type { Catalog } from '../../workload/planner/catalog.ts';
+import { completeFacts } from '../../workload/planner/derived-facts.ts';
 import type { Facts } from '../../workload/planner/facts.ts';
 import type { PlanRequest } from '../../workload/planner/request.ts';
+import { sizeErrors } from '../../workload/planner/size-limits.ts';
 import { fileSizes, statisticsCommands } from '../../workload/planner/statistics.ts';
 import { tableDefinitions } from '../../workload/planner/tables.ts';
 import type { PlanningSession } from './session.ts';
@@ -12,14 +14,24 @@ const NOT_TAKEN = {
   hint: null,
 };
 
-/** Sets sizes and statistics from `request.facts`. Returns the facts to keep in the answer. */
+/**
+ * Sets sizes and statistics from `request.facts`, from those that a dump has (`dumped`, by the
+ * catalog's names) and from the schema's keys. Returns the facts to keep in the answer.
+ */
 export async function fillStatistics(
   session: PlanningSession,
   catalog: Catalog,
   request: PlanRequest,
+  dumped: Facts = {},
 ): Promise<Facts> {
-  const { facts, version } = request;
+  const { version } = request;
+  const facts = completeFacts(catalog, request.facts, dumped);
   const definitions = tableDefinitions(catalog, facts, { version, isLogical: false });
+  const [tooLarge] = sizeErrors(definitions);
+  if (tooLarge !== undefined) {
+    session.error(tooLarge.at, -1, tooLarge);
+    return facts;
+  }
   for (const { file, pages, height } of fileSizes(catalog, definitions)) {
     session.server.resize(file, pages, height);
   }

@@ -11,6 +11,7 @@ import {
   stepsAfter,
 } from '../../workload/calendar.ts';
 import type { Compression, PartitionManager } from '../../workload/planner/managers.ts';
+import { plainName } from '../../workload/planner/names.ts';
 import { naturalEntries } from '../natural.ts';
 import type { Path } from '../problem.ts';
 import type { ScenarioFile } from '../schema/root.ts';
@@ -25,12 +26,16 @@ export function resolvePartitions(
   now: Moment | null,
 ): Map<string, Partitions> {
   const partitions = new Map<string, Partitions>();
-  for (const [table, written] of naturalEntries(given.partitions ?? {})) {
-    const path = ['workload', 'partitions', table];
+  for (const [key, written] of naturalEntries(given.partitions ?? {})) {
+    const path = ['workload', 'partitions', key];
+    const table = plainName(key, given.schema ?? '');
+    if (partitions.has(table)) {
+      context.findings.problem(path, `names ${table} again; keep only one`, { atKey: true });
+    }
     if ('hash' in written) partitions.set(table, { kind: 'hash', modulus: written.hash });
     else if ('list' in written) {
       const lists = Object.entries(written.list).map(([name, values]) => ({
-        name: `${table}_${name}`,
+        name: `${table}_${name.toLowerCase()}`,
         values: values.map(String),
       }));
       partitions.set(table, { kind: 'list', lists });

@@ -4,9 +4,9 @@
  */
 import type { PostgresSettings } from '../../postgres/settings.ts';
 import { formatMoment, type Moment } from '../../workload/calendar.ts';
-import { tableName } from '../../workload/planner/catalog.ts';
 import type { CommandText } from '../../workload/planner/commands.ts';
 import type { Facts } from '../../workload/planner/facts.ts';
+import { plainName, sqlName } from '../../workload/planner/names.ts';
 import { planningMoment } from '../../workload/planner/planning-clock.ts';
 import type { ReadScript } from '../../workload/planner/reader.ts';
 import {
@@ -15,6 +15,7 @@ import {
   type PlanAnswer,
   type PlanError,
   type PlanRequest,
+  type PlanWarning,
 } from '../../workload/planner/request.ts';
 import { statementRequests } from '../../workload/planner/samples.ts';
 import { collectScripts } from '../../workload/planner/scripts.ts';
@@ -23,8 +24,7 @@ import { type PlannedStatement, placeInScript } from '../../workload/planner/sta
 import { quoted } from '../../workload/planner/statistics.ts';
 import { newerThan, refusedByVersion } from '../../workload/planner/version-rules.ts';
 import type { Scenario } from '../model.ts';
-import { type Path, pathText } from '../problem.ts';
-import { nearest } from '../suggest.ts';
+import type { Path } from '../problem.ts';
 import type {
   ColumnStatistics,
   Partitions,
@@ -34,6 +34,12 @@ import type {
 import type { Context } from './context.ts';
 import { scriptFindings, scriptsOf } from './scripts.ts';
 import type { Servers } from './servers.ts';
+import {
+  checkStatisticsNames,
+  reportStatisticsError,
+  writtenKey,
+  writtenStatistics,
+} from './statistics.ts';
 
 interface Parts {
   readonly transactions: ReadonlyMap<string, TransactionSpec>;
@@ -71,7 +77,9 @@ export function resolvePlans(context: Context, servers: Servers, parts: Parts): 
   if (planned.ok) {
     const refused = refusedByVersion(planned.answer.catalog, version);
     tellVersion(context, statements, [...refused, ...newerThan(statements, version)]);
-    return checkNames(context, parts, planned.answer);
+    for (const warning of planned.answer.warnings ?? []) warn(context, warning, scripts);
+    checkStatisticsNames(context, parts.statistics, planned.answer.catalog);
+    return planned.answer;
   }
   for (const error of planned.errors) tell(context, error, scripts);
   return null;
@@ -133,7 +141,7 @@ function requestOf(
     commands.filter(({ kind }) => kind === 'create'),
   );
   const parts = [...partitions].flatMap(([table, each]) =>
-    partitionCommands(table, each).map((sql) => ({ table, sql })),
+    partitionCommands(table, each, schema).map((sql) => ({ table, sql })),
   );
   const definitions = [schema, ...parts.map(({ sql }) => sql)].join(';');
   const now = planningMoment(statements, given, definitions);
@@ -148,7 +156,7 @@ function requestOf(
       })),
     ],
     facts: {
-      ...factsOf(statistics, partitions, now === null ? null : given),
+      ...factsOf(statistics, partitions, now === null ? null : given, schema),
       ...absentFacts(partitions, created),
     },
     version,
@@ -159,18 +167,17 @@ function requestOf(
 }
 
 /** What the shorthand `workload.partitions` stands for. */
-function partitionCommands(table: string, partitions: Partitions): string[] {
-  const part = (name: string, values: string) =>
-    `CREATE TABLE ${name} PARTITION OF ${table} FOR VALUES ${values}`;
+function partitionCommands(table: string, partitions: Partitions, schema: string): string[] {
+  const create = (name: string) =>
+    `CREATE TABLE ${sqlName(name, schema)} PARTITION OF ${sqlName(table, schema)}`;
+  const part = (name: string, values: string) => `${create(name)} FOR VALUES ${values}`;
   switch (partitions.kind) {
     case 'range':
       return [
         ...[...partitions.ranges, ...partitions.later].map(({ name, from, to }) =>
           part(name, `FROM (${quoted(from)}) TO (${quoted(to)})`),
         ),
-        ...(partitions.hasDefault
-          ? [`CREATE TABLE ${table}_default PARTITION OF ${table} DEFAULT`]
-          : []),
+        ...(partitions.hasDefault ? [`${create(`${table}_default`)} DEFAULT`] : []),
       ];
     case 'list':
       return partitions.lists.map(({ name, values }) =>
@@ -203,11 +210,12 @@ function factsOf(
   statistics: ReadonlyMap<string, TableStatistics>,
   partitions: ReadonlyMap<string, Partitions>,
   now: Moment | null,
+  schema: string,
 ): Facts {
   return Object.fromEntries(
     [...statistics].map(([table, { rows, columns }]) => {
       const own = [...columns].map(([name, column]) => [name, columnFacts(column)] as const);
-      const isTimed = now !== null && partitions.get(table)?.kind === 'range';
+      const isTimed = now !== null && partitions.get(plainName(table, schema))?.kind === 'range';
       const until = isTimed ? { until: `${formatMoment(now)}+00` } : {};
       return [table, { rows: rows ?? 0, columns: Object.fromEntries(own), ...until }];
     }),
@@ -234,31 +242,6 @@ function tellVersion(
   }
 }
 
-/** Statistics are about tables and columns that the schema has. */
-function checkNames(context: Context, { statistics }: Parts, answer: PlanAnswer): PlanAnswer {
-  const tables = new Map(answer.catalog.tables.map((table) => [tableName(table), table]));
-  for (const [name, { columns }] of statistics) {
-    const path = ['workload', 'statistics', name];
-    const table = tables.get(name);
-    if (table === undefined) unknown(context, path, 'a table of the schema', [...tables.keys()]);
-    const known = table?.columns.map((column) => column.name);
-    for (const column of known === undefined ? [] : columns.keys()) {
-      if (!known!.includes(column)) {
-        unknown(context, [...path, 'columns', column], `a column of ${name}`, known!);
-      }
-    }
-  }
-  return answer;
-}
-
-function unknown(context: Context, path: Path, what: string, names: readonly string[]): void {
-  const why = `is not ${what}; there is ${names.join(', ')}`;
-  context.findings.problem(path, why, {
-    nearest: nearest(String(path.at(-1)), names),
-    atKey: true,
-  });
-}
-
 /** An error of Postgres, in its own words, where it belongs. */
 function tell(context: Context, error: PlanError, scripts: ReadonlyMap<string, ReadScript>): void {
   const why = errorText(error);
@@ -274,26 +257,37 @@ function tell(context: Context, error: PlanError, scripts: ReadonlyMap<string, R
       return;
     }
     case 'partitions': {
-      const isShort = context.file.workload.partitions?.[at.table] !== undefined;
-      const path = ['workload', ...(isShort ? ['partitions', at.table] : ['transactions'])];
+      const key = writtenKey(context, context.file.workload.partitions, at.table);
+      const path = ['workload', ...(key === undefined ? ['transactions'] : ['partitions', key])];
       context.findings.problem(path, why, { atKey: true });
       return;
     }
     case 'settings':
       context.findings.problem(['postgresql', at.name], why);
       return;
-    case 'statistics': {
-      const path = ['workload', 'statistics', at.table];
-      const what = pathText(at.column === null ? path : [...path, 'columns', at.column]);
-      const isThere = at.column !== null && hasColumn(context, at.table, at.column);
-      const place = isThere ? [...path, 'columns', at.column!] : ['workload', 'schema'];
-      context.findings.problem(place, why, { what, atKey: true });
-    }
+    case 'statistics':
+      reportStatisticsError(context, at, why);
   }
 }
 
-function hasColumn({ file }: Context, table: string, column: string): boolean {
-  return file.workload.statistics?.[table]?.columns?.[column] !== undefined;
+/** Reports a warning of the planner at its position in the scenario. */
+function warn(
+  context: Context,
+  { at, offset, subject: what, message }: PlanWarning,
+  scripts: ReadonlyMap<string, ReadScript>,
+): void {
+  const { findings } = context;
+  const written = at.kind === 'statistics' ? writtenStatistics(context, at) : null;
+  if (at.kind === 'statement') {
+    const [name, statement] = statementAt(scripts, at.index);
+    const inScript = placeInScript(statement, offset);
+    findings.warning(scriptPath(context, name), message, { what, offset: inScript });
+  } else if (written !== null) {
+    findings.warning(written, message, { what, atKey: true });
+  } else {
+    const where = offset < 0 ? { atKey: true } : { offset };
+    findings.warning(['workload', 'schema'], message, { what, ...where });
+  }
 }
 
 function statementAt(

@@ -18,12 +18,21 @@ import {
 
 /** The section about what clients do: tables, transactions and groups of clients. */
 
-const tableName = z
-  .string()
-  .regex(/^[A-Za-z_][A-Za-z0-9_$.]*$/, 'is not the name of a table or column');
+const tableName = z.string().regex(/^\P{Cc}+$/u, 'is not the name of a table or column');
+
+/** pg_stats.n_distinct: a count, or a fraction of the rows with a minus sign. */
+const distinct = z
+  .union([z.string(), z.number()], { error: 'is not a number such as 20k or -0.5' })
+  .transform((given, context): number => {
+    if (Number(given) < -1) return refuse(context, given, 'a fraction of the rows is at least -1');
+    if (Number(given) < 0) return Number(given);
+    const parsed = amount.safeParse(given);
+    return parsed.success ? parsed.data : refuse(context, given, parsed.error.issues[0]!.message);
+  })
+  .describe('distinct values, such as 20k; from -1 to 0, a fraction of the rows as in pg_stats');
 
 const column = section('a column', {
-  distinct: amount.optional(),
+  distinct: distinct.optional(),
   width: count(0).optional(),
   null_fraction: fraction.optional(),
   most_common: z.union([z.array(z.unknown()), z.record(z.string(), fraction)]).optional(),

@@ -17,6 +17,10 @@ const column = z.object({
   notNull: z.boolean(),
   isIdentity: z.boolean(),
   default: z.string().nullable(),
+  /** The number of labels of an enum; null for other types. */
+  labels: z.number().nullish(),
+  /** pg_attribute.attstorage: plain, main, external or extended. */
+  storage: z.enum(['p', 'm', 'e', 'x']).optional(),
 });
 
 const index = z.object({
@@ -109,6 +113,8 @@ const STORAGE = `'type', format_type(a.atttypid, a.atttypmod), 'length', a.attle
 
 const COLUMNS = `(SELECT coalesce(json_agg(json_build_object('name', a.attname, ${STORAGE},
       'notNull', a.attnotnull, 'isIdentity', a.attidentity <> '',
+      'labels', (SELECT nullif(count(*), 0) FROM pg_enum e WHERE e.enumtypid = a.atttypid),
+      'storage', a.attstorage,
       'default', pg_get_expr(d.adbin, d.adrelid)) ORDER BY a.attnum), '[]')
     FROM pg_attribute a LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
     WHERE a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped)`;
