@@ -1,20 +1,20 @@
 name: cloudnative-pg
-title: CloudNativePG waits for Kubernetes to miss a node, then for the old primary's lease
+title: CloudNativePG waits for Kubernetes to detect a dead node, then for the old primary's lease
 lesson: |
-  The operator believes the kubelets. A machine that has lost its power says nothing, and Kubernetes
-  gives a silent node 50 s before it calls its pods not ready; only then is another instance chosen.
-  From version 1.30 on that one has to hold a lease first, and a lease that nobody has given back
-  lasts another 15 s. Writes are away for 67 s; with 1.29 for 50 s, and for 1 s if only Postgres has
-  crashed, since its pod says so itself.
+  The operator relies on the kubelets. A host that loses power reports nothing, and Kubernetes waits
+  50 s before it marks the pods of a silent node as not ready; only then does the operator choose
+  another instance. From version 1.30 that instance must first acquire a lease, and a lease that was
+  not released lasts another 15 s. Writes are down for 67 s, for 50 s with 1.29, and for 1 s if only
+  Postgres crashed, because the pod reports that itself.
 
-  The lease holds a promotion back and fences nobody. A primary that is cut off is ended by its
-  kubelet after 30 s, but by a smart shutdown: whoever has a session goes on writing for 180 s more.
-  In `isolated` two primaries take writes for 146 s, and one side's commits are lost, unless they wait
-  for a standby. With smartShutdownTimeout 0 there is never a second one.
+  The lease delays a promotion but does not fence the old primary. The kubelet stops an isolated
+  primary after 30 s, but with a smart shutdown, so open sessions keep writing for another 180 s. In
+  `isolated`, two primaries accept writes for 146 s and one side's commits are lost, unless commits
+  wait for a standby. With smartShutdownTimeout 0 there is never a second primary.
 
-  A cut that lasts 45 s is enough for that shutdown to begin, and nothing stops it when the network is
-  back. Under 1.29 there are two primaries in a network without a fault. Under 1.30 the old one keeps
-  the lease until its last session has ended, and everybody else waits as long.
+  A 45 s partition is enough to start that shutdown, and the shutdown continues after the network
+  heals. Under 1.29 this leaves two primaries on a healthy network. Under 1.30 the old primary keeps
+  the lease until its last session ends, and all other clients wait that long.
 seed: 5
 duration: 110s
 warmup: 5s
@@ -50,7 +50,7 @@ expect:
 
 claims:
   - id: C13
-    says: An isolated primary goes on taking writes from open sessions for smartShutdownTimeout
+    says: An isolated primary keeps accepting writes from open sessions for smartShutdownTimeout
     source: https://github.com/cloudnative-pg/cloudnative-pg/issues/11280
     variant: isolated
     expect: [split_brain.duration > 120s, commits.lost > 0]
@@ -71,7 +71,7 @@ variants:
     set: {faults: [{at: 30s, crash: pg1}], duration: 45s}
     expect: [outage.write < 5s]
   isolated:
-    title: The primary's zone is cut off, with one client in it
+    title: The primary's zone is isolated, with one client in it
     set: {faults: [{at: 30s, partition: [[a], [b, c]]}], duration: 250s}
     expect: [split_brain.duration > 120s, split_brain.duration < 180s]
   isolated-hurry:
@@ -79,11 +79,11 @@ variants:
     set: {faults: [{at: 30s, partition: [[a], [b, c]]}], cloudnative_pg.smartShutdownTimeout: 0}
     expect: [split_brain.duration == 0s]
   isolated-synchronous:
-    title: The same, and commits wait for a standby
+    title: The same with synchronous replication
     set: {faults: [{at: 30s, partition: [[a], [b, c]]}], cloudnative_pg.postgresql.synchronous: {number: 1}}
     expect: [commits.lost == 0]
   stall:
-    title: The zone is back after 45 s
+    title: The partition heals after 45 s
     set: {faults: [{at: 30s, partition: [[a], [b, c]], for: 45s}], duration: 130s}
     expect: [split_brain.duration == 0s, clients.far.outage.write > 90s]
   stall-before-1-30:

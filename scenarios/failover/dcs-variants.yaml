@@ -1,21 +1,21 @@
 name: dcs-variants
 title: The same failover on etcd, Consul, ZooKeeper and Kubernetes
 lesson: |
-  Patroni's leader key lives in a store that others have written, and each lets it go in its own way.
-  etcd looks for expired leases twice a second. A session of Consul lasts up to twice its time to
-  live, and does, so Patroni asks for half. ZooKeeper's is kept alive between the agent's loops too,
-  and ends with a tick of 2 s. Kubernetes ends nothing: each standby measures with its own clock. Cut
-  off from all, the primary stops itself 20 to 22 s after its last renewal, 8 s before anybody can
-  take over. Writes are back after 28 s, with ZooKeeper after 34 s.
+  Patroni keeps its leader key in a DCS, and each DCS expires the key differently. etcd checks for
+  expired leases twice a second. A Consul session lasts up to twice its TTL, so Patroni asks for
+  half. A ZooKeeper session is also kept alive between Patroni's loops and expires on a 2 s tick.
+  Kubernetes expires nothing: each standby measures the age of the key with its own clock. An
+  isolated primary demotes itself 20 to 22 s after its last renewal, 8 s before a standby can take
+  over. Writes resume after 28 s, or 34 s with ZooKeeper.
 
-  Two settings of the store matter more than its name. Consul's own lock-delay of 15 s, which Patroni
-  sets to 1 ms, would make it 49 s: nothing wakes an agent when the delay is over, so it is the second
-  loop after that finds the key free. And if the store's leader is cut off with the database, the next
-  one gives every lease its full time anew: 35 s here, and up to a whole ttl more had it gone later.
-  Machines of its own spare a store that.
+  Two details matter more than the choice of DCS. Consul's default lock-delay of 15 s, which Patroni
+  sets to 1 ms, would make the outage 49 s: nothing wakes Patroni when the delay ends, so only the
+  second loop afterwards finds the key free. And if the DCS leader is isolated together with the
+  database, the next DCS leader resets every lease to its full TTL: 35 s here, and up to a whole ttl
+  more if it fails later. Running the DCS on separate hosts avoids that.
 
-  Whoever asks Kubernetes may be shown two primaries, or three: a pod that is cut off or dead keeps the
-  label that its agent wrote last. None of them takes writes but one (`kubernetes-twice`).
+  Kubernetes may show two or three primaries, because an isolated or dead pod keeps the label that
+  its Patroni wrote last. Only one of them accepts writes (`kubernetes-twice`).
 seed: 5
 duration: 90s
 
@@ -62,7 +62,7 @@ variants:
     set: {etcd: null, kubernetes: {members: *members}}
     expect: [outage.write > 20s, outage.write < 36s, split_brain.duration == 0]
   kubernetes-twice:
-    title: Kubernetes, and the next primary loses its power while the first one is still cut off
+    title: Kubernetes; the next primary loses power while the first is still isolated
     set:
       duration: 100s
       etcd: null
@@ -72,11 +72,11 @@ variants:
     observe: [failover.count == 2]
     expect: [split_brain.duration == 0]
   consul-lock-delay:
-    title: Consul with its own lock-delay of 15 s instead of Patroni's 1 ms
+    title: Consul with its default lock-delay of 15 s instead of Patroni's 1 ms
     set: {etcd: null, consul: {members: *members, lock_delay: 15s}}
     expect: [outage.write > 45s, split_brain.duration == 0]
   store-leader-too:
-    title: etcd on the databases' machines; the one that is cut off holds its leader
+    title: etcd on the database hosts; the isolated host runs the etcd leader
     set: {etcd.members: [a, b, c]}
     observe: [failover.count == 1, failover.etcd_leader_changed == 1]
     expect: [outage.write > 33s, outage.write < 45s, split_brain.duration == 0]
@@ -86,10 +86,10 @@ claims:
     says: etcd serves as the distributed consensus store
     source: S0
     expect: [failover.count == 1, outage.write < 40s, split_brain.duration == 0]
-  - {id: D153-consul, says: So does Consul, source: S0, variant: consul, expect: &safe [failover.count == 1, outage.write < 40s, split_brain.duration == 0]}
-  - {id: D153-zookeeper, says: So does ZooKeeper, source: S0, variant: zookeeper, expect: *safe}
+  - {id: D153-consul, says: Consul can serve as the consensus store, source: S0, variant: consul, expect: &safe [failover.count == 1, outage.write < 40s, split_brain.duration == 0]}
+  - {id: D153-zookeeper, says: ZooKeeper can serve as the consensus store, source: S0, variant: zookeeper, expect: *safe}
   - id: C15
-    says: On Kubernetes a dead node and a partition leave two primaries, and then three, that take writes
+    says: On Kubernetes a dead node and a partition leave two and then three writable primaries
     source: https://github.com/patroni/patroni/issues/3194
     variant: kubernetes-twice
     expect: [split_brain.commits > 0]

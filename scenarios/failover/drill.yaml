@@ -1,16 +1,17 @@
 name: drill
-title: A switchover drill costs seconds, whichever tool does it
+title: A switchover drill costs seconds with every tool
 lesson: |
-  Somebody hands the cluster over to another server, as one should every month. Every tool does the
-  same: the primary stops in order, the next one has all of its WAL, and nothing is lost. What clients
-  notice is mostly that they have to connect again. Only RDS takes longer, 6 s, since its standby runs
-  no Postgres until then.
+  An operator hands the primary role to another server, as a monthly drill. Every tool does the same
+  thing: the primary shuts down cleanly, the candidate has all of its WAL, and nothing is lost.
+  Clients mostly notice that they must reconnect. Only RDS takes longer, 6 s, because its standby
+  does not run Postgres until then.
 
-  repmgr's command runs on the server that is to lead. If that dies halfway, the old primary is down, each
-  repmgrd has been told to keep still, and nobody leads until somebody looks (`repmgr-interrupted`).
+  repmgr's command runs on the candidate. If that host dies halfway, the old primary is down, every
+  repmgrd is paused, and the cluster has no primary until an operator steps in
+  (`repmgr-interrupted`).
 
-  So a drill shows that the way is open: rights, pg_hba.conf, connection strings, names. It says
-  nothing of how long a failure takes, which is the time until somebody believes in it
+  A drill therefore proves that privileges, pg_hba.conf, connection strings and DNS names work. It
+  does not tell you how long a failover takes, which is mostly the time to detect the failure
   (`which-tool`).
 seed: 3
 duration: 40s
@@ -52,7 +53,7 @@ variants:
     set: {patroni: null, etcd: null, repmgr: {failover: automatic}}
     expect: [outage.write < 3s, commits.lost == 0]
   repmgr-interrupted:
-    title: The machine on which repmgr runs dies halfway
+    title: The host that runs the repmgr command dies halfway
     set:
       patroni: null
       etcd: null

@@ -1,13 +1,14 @@
 name: fencing-layers
-title: Each layer of fencing stops what the one before it cannot
+title: Each layer of fencing stops a split brain that the previous layer cannot
 lesson: |
-  The lease makes the agent of an old leader stop its Postgres, also when it is cut off from
-  everybody; it does nothing when the agent itself hangs. Then both sides write until the agent goes
-  on, and what clients were told on the old side is lost. A watchdog resets the machine 5 s before the
-  key runs out. STONITH switches it off before the winner promotes, some 7 s later than without; if
-  its controller does not answer nobody promotes, and if the map names the wrong machine that one is
-  switched off and both write. Taking the volume away stops the old server at its next flush. A load
-  balancer keeps new sessions away, and old ones only if it ends them (on-marked-down).
+  The lease makes Patroni on the old leader stop its Postgres, even when the host is isolated. It
+  does nothing when Patroni itself hangs: both sides then accept writes until Patroni resumes, and
+  commits acknowledged on the old side are lost. A watchdog resets the host 5 s before the leader
+  key expires. STONITH powers the host off before the winner promotes, which adds about 7 s. If the
+  power controller does not respond, no standby promotes; if the map names the wrong host, that host
+  is powered off and both primaries accept writes. Detaching the volume stops the old server at its
+  next flush. A load balancer keeps new sessions away, but existing sessions only if it closes them
+  (on-marked-down).
 seed: 8
 duration: 140s
 warmup: 5s
@@ -32,7 +33,7 @@ workload:
   clients:
     app: {zone: a, count: 4, rate: 10/s, run: write, connect: {hosts: [pg1, pg2, pg3], target_session_attrs: read-write, connect_timeout: 2s, tcp_user_timeout: 5s}}
 
-faults:                             # Patroni is stopped and Postgres is not: nobody demotes it
+faults:                             # Patroni is frozen but Postgres is not, so nothing demotes it
   - {at: 30s, pause: pg1.patroni, for: 60s}
 
 observe:
@@ -43,11 +44,11 @@ expect:
 
 variants:
   cut-off:
-    title: The lease is enough where the agent lives, also when it is cut off
+    title: The lease is enough while Patroni runs, even on an isolated host
     set: {faults.0: {at: 30s, partition: [[a], [b, c]], for: 60s}}
     expect: [split_brain.duration == 0]
   cut-off-unfenced:
-    title: Without the lease the side that is cut off goes on
+    title: Without the lease, the isolated primary keeps accepting writes
     set: {faults.0: {at: 30s, partition: [[a], [b, c]], for: 60s}, fencing: none}
     expect: [split_brain.duration > 20s]
   watchdog:
@@ -57,24 +58,24 @@ variants:
     set: {fencing: stonith}
     expect: [split_brain.duration == 0, fencing.resets == 1]
   stonith-fails:
-    title: The controller does not answer, and nobody promotes
+    title: The power controller does not respond, so no standby promotes
     set: {fencing: stonith, stonith: {failure: 100%}}
     observe: [failover.count == 0, servers.pg2.patroni.refused.pre_promote > 0]
     expect: [split_brain.duration == 0, promotions.count == 0]
   stonith-wrong-host:
-    title: The map of controllers names the wrong machine
+    title: The map of power controllers names the wrong host
     set: {fencing: stonith, stonith: {pcmk_host_map: {pg1: pg3}}, servers.pg3.tags: {nofailover: true}}
     expect: [split_brain.commits > 0, fencing.resets == 1]
   storage:
-    title: The volume is taken away from the old primary
+    title: The volume is detached from the old primary
     set: {fencing: storage}
     expect: [split_brain.duration < 200ms, fencing.detached == 1]
   routing:
-    title: HAProxy sends nobody there any more, but sessions stay where they are
+    title: HAProxy routes no new sessions to the old primary, but existing ones stay
     set: {haproxy: {zone: b, inter: 2s}, workload.clients.app.connect: haproxy.primary}
     expect: [commits.lost > 50]
   connections:
-    title: HAProxy also ends the sessions of a server that is down
+    title: HAProxy also closes the sessions of a server that is marked down
     set:
       haproxy: {zone: b, inter: 2s, on-marked-down: shutdown-sessions}
       workload.clients.app.connect: haproxy.primary
@@ -91,7 +92,7 @@ claims:
     variant: stonith
     expect: [split_brain.duration == 0]
   - id: D144-wrong-host
-    says: STONITH prevents a split brain, whatever its map says
+    says: STONITH prevents a split brain even with a wrong host map
     source: S0, S1
     variant: stonith-wrong-host
     expect: [split_brain.duration == 0]
@@ -101,30 +102,30 @@ claims:
     variant: storage
     expect: [split_brain.duration < 100ms]
   - id: D145
-    says: Patroni demotes itself when its lease runs out
+    says: Patroni demotes itself when its lease expires
     source: S0
     variant: cut-off
     expect: [split_brain.duration == 0]
   - id: D145-frozen
-    says: The same, where the agent hangs
+    says: Patroni demotes itself when its lease expires, even if it hangs
     source: S0
     expect: [split_brain.duration == 0]
   - id: D151
-    says: A node that is isolated steps down
+    says: An isolated node steps down
     source: S1
     variant: cut-off
     expect: [split_brain.commits == 0]
   - id: D152
-    says: Without its watcher, or without routing, a failure becomes fatal
+    says: Without its HA manager, or without routing, a failure becomes fatal
     source: S1
     variant: routing
     expect: [commits.lost > 0]
   - id: C15-frozen
-    says: With an agent that hangs two primaries do take writes
+    says: When Patroni hangs, two primaries accept writes
     source: https://github.com/patroni/patroni/issues/3194
     expect: [split_brain.duration > 20s, split_brain.commits > 0]
   - id: C15-watchdog
-    says: A watchdog prevents that
+    says: A watchdog prevents a split brain when Patroni hangs
     source: https://github.com/patroni/patroni/issues/3194
     variant: watchdog
     expect: [split_brain.duration == 0]

@@ -1,29 +1,27 @@
 name: finding-the-primary
-title: The failover is over after 20 s, and some clients write again after 5 minutes
+title: The failover takes 20 s, but some clients need 5 minutes to find the new primary
 lesson: |
-  The machine of the primary dies, Patroni promotes another server, and five applications look for
-  it, each in its own way. All of them notice within 3 s that their connections are dead
-  (`tcp_user_timeout`); what differs is how they find the new primary.
+  The primary's host dies, Patroni promotes a standby, and five applications look for the new
+  primary in different ways. All of them detect their dead connections within 3 s
+  (`tcp_user_timeout`).
 
-  - A virtual address moves within a second or so of the promotion.
-  - A connection string with all hosts (`target_session_attrs=read-write`) tries them one by one.
-  - HAProxy believes in a new primary after `rise` checks.
-  - A DNS record is found when the copies of the old one have expired: up to `ttl` later. With 5 s
-    hardly anybody notices, with 5 minutes the application is down for that long, although the
-    database is not.
+  - A virtual IP moves within about a second of the promotion.
+  - A multi-host connection string (`target_session_attrs=read-write`) tries the hosts in turn.
+  - HAProxy routes to the new primary after `rise` successful checks.
+  - A DNS change is seen once cached copies expire, up to `ttl` later. A TTL of 5 s is hardly
+    noticeable. With 5 minutes the application is down that long, although the database is up.
 
-  The variant `switchover` shows what happens if the old primary is alive. Whoever connects to it
-  before the record has changed gets a connection that works, to a standby: every write fails with
-  25006 (read-only), and nothing ends the connection. A pool does not mind that error either, and
-  its test of idle connections passes. Only `maxLifetime` ends it: with 2 min and a record of 5 s,
-  eight connections are free of it one after the other, 53 s later on average and 2 min later at
-  worst. With a record of 5 min they end, connect to the old primary again, and have another life
-  there: the two times add up. Without a pool nobody writes again before somebody restarts the
-  application. Ask for `read-write`.
+  The variant `switchover` shows what happens when the old primary is still running. A client that
+  connects before the record changes gets a working connection to a standby: every write fails with
+  25006 (read-only), and nothing closes the connection. A pool ignores that error, and its
+  idle-connection test passes. Only `maxLifetime` closes the connection: with 2 min and a TTL of 5
+  s, eight connections recover one by one, after 53 s on average and 2 min at worst. With a TTL of 5
+  min they reconnect to the old primary for another lifetime, so the two delays add up. Without a
+  pool, writes fail until the application is restarted. Use `target_session_attrs=read-write`.
 
-  `untested-failover`: the database is back after 20 s, and pg_hba.conf on the new primary has no
-  line for the zone of the applications. No record and no proxy helps; it lasts until somebody
-  sees it.
+  In `untested-failover` the database is back after 20 s, but pg_hba.conf on the new primary has no
+  entry for the applications' zone. Neither DNS nor a proxy helps; the outage lasts until an
+  operator fixes the file.
 seed: 7
 duration: 360s
 warmup: 5s
@@ -69,16 +67,16 @@ expect:
 
 claims:
   - id: D156
-    says: A record with 5 minutes to live keeps applications on a dead primary
+    says: A DNS record with a TTL of 5 minutes keeps applications on a dead primary
     source: S2
     expect: [clients.by_old_dns.outage.write > failover.total.mean + 60s, clients.by_old_dns.outage.write < 300s + failover.total.mean + 10s]
   - id: D156-hba
-    says: A pg_hba.conf that nobody has tried forbids the application, and that is permanent
+    says: An untested pg_hba.conf locks the application out until it is fixed
     source: S2
     variant: untested-failover
     expect: [clients.by_address.errors.28000 > 0, clients.by_address.outage.write > 330s]
   - id: D159
-    says: A virtual address or a load balancer leads clients to the new primary
+    says: A virtual IP or a load balancer routes clients to the new primary
     source: S0, S1
     expect: [clients.by_address.outage.write < failover.total.mean + 5s, clients.by_haproxy.outage.write < failover.total.mean + 10s]
   - id: C10
@@ -87,14 +85,14 @@ claims:
     variant: sessions-kept
     expect: [clients.by_haproxy.outage.write > 60s]
   - id: C12
-    says: An application keeps writing to the old writer until maxLifetime and the record have run out
+    says: An application keeps writing to the old writer until maxLifetime and the DNS TTL expire
     source: https://github.com/brettwooldridge/HikariCP/issues/1075
     variant: switchover
     expect: [clients.by_dns.errors.25006 > 0, clients.by_old_dns.outage.write > 120s]
 
 variants:
   switchover:
-    title: The old primary is alive, and a standby now; who still finds it cannot write
+    title: The old primary is now a standby; clients that still reach it cannot write
     set:
       faults: [{at: 20s, switchover: pg2}]
       workload.clients.by_dns.count: 8
@@ -107,12 +105,12 @@ variants:
       - clients.by_address.outage.write < 5s
       - clients.by_hosts.outage.write < 5s
       - clients.by_haproxy.outage.write < 15s
-      - clients.by_dns.errors.25006 > 4/s * 120s / 8   # more than the whole life of one connection
-      - clients.by_dns.errors.25006 < 4/s * 120s       # 211 on average, 110 to 420 by the seed
+      - clients.by_dns.errors.25006 > 4/s * 120s / 8   # more than the lifetime of one connection
+      - clients.by_dns.errors.25006 < 4/s * 120s       # 211 on average, 110 to 420 depending on the seed
       - clients.by_old_dns.outage.write > 120s
       - clients.without_pool.outage.write > 300s
   untested-failover:
-    title: Nobody has ever tried whether pg_hba.conf of the others lets the application in
+    title: The standbys' pg_hba.conf was never tested and rejects the application
     set:
       servers.pg2.pg_hba: &hba |
         host all all a scram-sha-256
@@ -124,7 +122,7 @@ variants:
       - clients.by_haproxy.outage.write > 330s
       - clients.by_address.errors.28000 > 0
   no-timeouts:
-    title: Without tcp_user_timeout a client waits for a dead machine until its kernel gives up
+    title: Without tcp_user_timeout a client waits for a dead host until its kernel gives up
     set:
       workload.clients.by_dns.connect: {hosts: [dns.short]}
       workload.clients.by_hosts.connect: {hosts: all, target_session_attrs: read-write}
@@ -133,7 +131,7 @@ variants:
       - clients.by_hosts.outage.write > 300s
       - clients.by_address.outage.write < 25s
   sessions-kept:
-    title: HAProxy leaves sessions where they are, and its kernel waits for the dead machine
+    title: HAProxy keeps existing sessions, and its kernel waits for the dead host
     set:
       haproxy.on-marked-down: none
     expect:

@@ -1,30 +1,30 @@
 name: gitlab-2017
-title: A data directory is removed on the wrong machine, and the last backup is six hours old
+title: A data directory is removed on the wrong host, and the last backup is six hours old
 lesson: |
-  On 31 January 2017 GitLab's standby fell so far behind that the primary had removed the WAL it
-  needed. The way out is a new copy: remove the standby's data directory, run pg_basebackup. It said
-  nothing for minutes, and somebody who thought that the directory was in its way removed it once
-  more, on the primary.
+  On 31 January 2017 GitLab's standby fell so far behind that the primary had already removed the
+  WAL it needed. The fix is a new base backup: remove the standby's data directory and run
+  pg_basebackup. The command printed nothing for minutes. An engineer who suspected the directory
+  removed it again, but on the primary.
 
-  | then, UTC     | what happened                                          | here, from 16:30 on                        |
-  | ------------- | ------------------------------------------------------ | ------------------------------------------ |
-  | 17:20         | a snapshot of the volume, by hand, for a test          | at 50 min                                  |
-  | 21:00 - 23:00 | spam, and a job that deletes a user: many more writes  | from 315 min on                            |
-  | 22:00         | the standby lags, and the WAL that it asks for is gone | at 372 min                                 |
-  | 23:00 - 23:27 | pg_basebackup seems to hang                            | from 410 min on: it waits for a checkpoint |
-  | 23:27         | the data directory of the primary is removed           | at 417 min; Postgres ends 36 s later       |
-  | then          | no dump can be used, and WAL was never archived        | there is the snapshot                      |
-  | until 18:00   | it is copied back from a slow volume                   | 17 h                                       |
+  | then, UTC | what happened | here, from 16:30 |
+  | --- | --- | --- |
+  | 17:20 | a manual snapshot of the volume, for a test | at 50 min |
+  | 21:00 - 23:00 | spam and a job that deletes a user raise the write load | from 315 min |
+  | 22:00 | the standby lags, and the WAL that it requests is gone | at 372 min |
+  | 23:00 - 23:27 | pg_basebackup seems to hang | from 410 min: it waits for a checkpoint |
+  | 23:27 | the primary's data directory is removed | at 417 min; Postgres stops 36 s later |
+  | then | no dump is usable, and WAL was never archived | only the snapshot exists |
+  | until 18:00 | the snapshot is copied back from a slow volume | 17 h |
 
-  What is lost is whatever was committed since the last copy that can be restored: 6 h 7 min. How long
-  nobody could work is its size divided by the speed of the copy: 17 h. Neither has to do with
-  replication. The variant `archive` has the same snapshot and one thing more, an archive of WAL: it
-  loses the last minutes, and takes as long.
+  The data loss is everything committed since the last restorable copy: 6 h 7 min. The downtime is
+  the size of that copy divided by the restore speed: 17 h. Neither depends on replication. The
+  variant `archive` adds a WAL archive to the same snapshot: it loses only the last minutes, and
+  takes as long.
 
-  The hours are real. The data are a thousandth of GitLab's 300 GB, and so is the speed of the slow
-  volume. Why the standby fell behind was never told: here the network is thin.
+  The durations are real. The data size is a thousandth of GitLab's 300 GB, and so is the speed of
+  the slow volume. Why the standby fell behind was not published; here the network is slow.
 seed: 2017
-duration: 26h                         # from 16:30 on
+duration: 26h                         # starts at 16:30
 warmup: 1min
 
 hardware:
@@ -52,10 +52,10 @@ faults:
   - {at: 450min, restore: {target: db1, rate: 5kB/s}}
 
 observe:
-  - servers.db2.replication.flush_lag.bytes.max > 3 * 16MB   # behind by more than is kept
-  - redundancy.reduced > 18h                                 # it never came back
-  - servers.db2.basebackup.count == 0                        # nor did its new copy
-  - promotions.count == 1                                    # the snapshot went into service
+  - servers.db2.replication.flush_lag.bytes.max > 3 * 16MB   # behind by more than the retained WAL
+  - redundancy.reduced > 18h                                 # the standby never returned
+  - servers.db2.basebackup.count == 0                        # and its base backup never finished
+  - promotions.count == 1                                    # the snapshot became the primary
 expect:
   - clients.app.commits.lost > 4/min * 367min * 0.9
   - clients.app.commits.lost < 4/min * 367min * 1.1
@@ -70,7 +70,7 @@ claims:
 
 variants:
   archive:
-    title: With its WAL in an archive the snapshot is only where recovery begins
+    title: With a WAL archive, the snapshot is only the starting point of recovery
     set:
       archive: {throughput: 100MB/s}
       postgresql.archive_mode: on

@@ -1,18 +1,19 @@
 name: guard-data-loss
-title: Two of three machines die, and the third may not take over
+title: Two of three hosts die, and pg_auto_failover refuses to promote the third
 lesson: |
   A primary has two standbys, and commits wait for one of them. The primary and one standby die
-  together. Which of the two standbys had the last commits nobody can say any more, so
-  pg_auto_failover refuses to promote the one that is left (`guard_data_loss`), and nothing is
-  written until somebody brings a machine back or drops it from the cluster.
+  together. The monitor cannot tell which standby had the last commits, so pg_auto_failover refuses
+  to promote the remaining one (`guard_data_loss`). Writes stop until an operator brings a host back
+  or drops it from the cluster.
 
-  Here the far standby was cut off for the last 2 s. With the guard off it takes over after 52 s, and
-  those seconds' commits, which clients had been promised, are gone. In `one-dies` both standbys
-  report how far they are, the one that is furthest is promoted, and nothing is lost.
+  Here the remote standby was disconnected for the last 2 s. With the guard off it takes over after
+  52 s, and the commits acknowledged in those seconds are lost. In `one-dies` both standbys report
+  their positions, the most advanced one is promoted, and nothing is lost.
 
-  The guard does not help a primary whose synchronous standby went first (`back-too-early`): its commits
-  wait for nobody from then on. It dies too and is back after 40 s, while its successor gives it
-  `primary_demote_timeout` to stop, but nobody tells it to. It takes writes for 23 s, and loses them all.
+  The guard does not protect a primary whose synchronous standby failed first (`back-too-early`),
+  because its commits no longer wait for any standby. That primary also dies and returns after 40 s.
+  Its successor is waiting `primary_demote_timeout` for it to stop, but nothing tells it to. It
+  accepts writes for 23 s and loses all of them.
 seed: 11
 duration: 100s
 warmup: 10s
@@ -35,7 +36,7 @@ workload:
     app: {zone: a, count: 4, rate: 15/s, run: order, connect: {hosts: all, target_session_attrs: read-write, connect_timeout: 2, tcp_user_timeout: 3000}}
 
 faults:
-  - {at: 38s, partition: [[a], [c]], for: 3s}  # the last thing that the far standby hears of the primary
+  - {at: 38s, partition: [[a], [c]], for: 3s}  # the remote standby loses contact with the primary
   - {at: 40s, power_off: pg1}
   - {at: 40s, power_off: pg2}
 
@@ -47,13 +48,13 @@ expect:
 
 claims:
   - id: C18
-    says: A failover refuses because a node of the quorum is missing
+    says: A failover is refused because a node of the quorum is missing
     source: https://github.com/hapostgres/pg_auto_failover/pull/1142
     expect: [failover.count == 0, outage.write > 55s]
 
 variants:
   guard-off:
-    title: The one that is left takes over all the same
+    title: With the guard off, the remaining standby takes over
     set:
       pg_auto_failover.guard_data_loss: false
     observe: [failover.count == 1]
@@ -69,7 +70,7 @@ variants:
       - outage.write < 65s
       - commits.lost == 0
   back-too-early:
-    title: A primary without its synchronous standby dies, and is back before its successor takes writes
+    title: A primary without a synchronous standby dies, and returns before its successor accepts writes
     set:
       duration: 130s
       pg_auto_failover.nodes: {pg3: {replication_quorum: false}}

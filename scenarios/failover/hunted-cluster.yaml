@@ -1,16 +1,16 @@
 name: hunted-cluster
-title: What it takes to break three nodes under Patroni, found by hunting
+title: Which faults break a three-node Patroni cluster, found with pgherd hunt
 lesson: |
-  `pgherd hunt hunted-cluster` draws crashes, power cuts, partitions, one-way cuts, packet loss
-  and slow disks, heals all of them and demands that writes go on. Under the lease no schedule
-  leaves two primaries, as long as the agents do what they should. A hunt in `frozen-agent` needs
-  one fault: the leader key runs out after 30 s, a standby is promoted, and nobody has stopped the
-  old primary. A frozen machine goes on as the primary that it was, for the 8 ms that its agent
-  needs to notice. A watchdog, or STONITH before the promotion, survives both; STONITH that has
-  the controllers mixed up switches off a healthy standby and leaves the old primary running.
+  `pgherd hunt hunted-cluster` draws crashes, power failures, partitions, one-way cuts, packet loss
+  and slow disks, heals all of them and requires writes to resume. With the lease, no schedule
+  leaves two primaries as long as Patroni itself keeps running. In `frozen-agent` one fault is
+  enough: the leader key expires after 30 s, a standby is promoted, and nothing has stopped the old
+  primary. A frozen host resumes as a primary for the 8 ms that Patroni needs to notice. A watchdog,
+  or STONITH before the promotion, survives both faults. STONITH with a wrong host map powers off a
+  healthy standby and leaves the old primary running.
 
-  Hunts also say what clients need: without `socket_timeout` one that has asked a server which is
-  frozen and then reset waits for its answer for ever.
+  Hunts also show what clients need: without `socket_timeout`, a client whose server freezes and is
+  then reset waits for its reply forever.
 seed: 1
 duration: 110s
 
@@ -36,7 +36,7 @@ workload:
 faults:
   - {at: 20s, partition: [[pg1], [pg2, pg3]], for: 60s}
 invariants: [noSplitBrain, eventuallyWritable]
-hunt:                             # agents do what they should: nothing strikes them alone
+hunt:                             # no fault targets Patroni alone
   faults:
     - {crash: [pg1, pg2, pg3, etcd.a, etcd.b, etcd.c]}
     - power_off
@@ -49,37 +49,37 @@ observe:
 
 variants:
   watchdog:
-    title: A watchdog resets the machine whose agent is frozen
+    title: A watchdog resets the host whose Patroni is frozen
     set:
       fencing: watchdog
       faults: [{at: 20s, pause: pg1.patroni, for: 60s}]
       hunt.faults: [crash, pause, power_off, partition, cut, packet_loss, slow_disk]
   stonith:
-    title: Whoever takes over switches that machine off before
+    title: The new leader powers off the old one before it promotes
     set:
       fencing: stonith
       faults: [{at: 20s, pause: pg1.patroni, for: 60s}]
       hunt.faults: [crash, pause, power_off, partition, cut, packet_loss, slow_disk]
   none:
-    title: Without fencing the isolated leader stays what it was
+    title: Without fencing, the isolated leader stays a primary
     set: {fencing: none, invariants: [], hunt.faults: [power_off, partition, cut]}
     expect: [split_brain.duration > 0]
   frozen-agent:
-    title: A frozen agent demotes nobody
+    title: A frozen Patroni cannot demote its server
     set:
       faults: [{at: 20s, pause: pg1.patroni, for: 60s}]
       invariants: []
       hunt.faults: [{pause: [pg1.patroni, pg2.patroni, pg3.patroni]}, power_off, partition]
     expect: [split_brain.duration > 0]
   frozen-machine:
-    title: A frozen machine goes on as the primary that it was
+    title: A frozen host resumes as a primary
     set:
       faults: [{at: 20s, pause: a, for: 60s}]
       invariants: []
       hunt.faults: [{pause: [a, b, c]}, power_off, partition]
     expect: [split_brain.duration > 0]
   wrong-machine:
-    title: STONITH switches off another machine than it should
+    title: STONITH powers off the wrong host
     set:
       fencing: stonith
       stonith: {pcmk_host_map: {pg1: pg2, pg2: pg3, pg3: pg1}}

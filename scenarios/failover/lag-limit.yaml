@@ -1,11 +1,12 @@
 name: lag-limit
-title: maximum_lag_on_failover chooses between no leader and lost commits
+title: maximum_lag_on_failover chooses between having no leader and losing commits
 lesson: |
-  A standby that is further behind the last published position than maximum_lag_on_failover does not
-  run for leader: "My wal position exceeds maximum replication lag". If all are, there is no leader
-  until the old one returns or somebody decides, and nothing is lost. A generous limit brings writes
-  back after half a minute and gives up what the standby lacked. The limit bounds the loss only up to
-  the last publication: whatever was written after it, for up to a loop_wait, comes on top.
+  A standby that is more than maximum_lag_on_failover behind the leader's last published position
+  does not take part in the election: "My wal position exceeds maximum replication lag". If that
+  applies to all standbys, there is no leader until the old one returns or an operator decides, and
+  nothing is lost. A generous limit restores writes after half a minute and gives up the WAL that
+  the standby lacked. The limit bounds the loss only up to the last published position. Commits
+  after that, for up to one loop_wait, are lost in addition.
 seed: 3
 duration: 100s
 warmup: 5s
@@ -28,7 +29,7 @@ workload:
   clients:
     app: {zone: b, count: 4, rate: 20/s, run: write, connect: {hosts: all, target_session_attrs: read-write, connect_timeout: 2s, tcp_user_timeout: 5s}}
 
-faults:                             # the line to the standby is too thin for the WAL
+faults:                             # the link to the standby is too slow for the WAL
   - {at: 10s, slow_network: {from: pg1, to: pg2, bandwidth: 0.4Mbit}}
   - {at: 50s, power_off: pg1}
 
@@ -42,16 +43,16 @@ expect:
 
 variants:
   generous:
-    title: 100 MB may be missing
+    title: Up to 100 MB of lag is allowed
     set: {patroni.maximum_lag_on_failover: 100MB}
     expect: [failover.count == 1, commits.lost > 100, outage.write < 45s]
   keeps-up:
-    title: The line carries it, and what is lost was written in the last moments
+    title: The link keeps up, so only the last commits are lost
     set: {faults.0: {at: 10s, slow_network: {from: pg1, to: pg2, bandwidth: 80Mbit}}}
     observe: [failover.count == 1]
     expect: [commits.lost < 10]
 
-sweep:                              # the thinner the line the more is lost, until nobody may lead
+sweep:                              # a slower link loses more, until no standby is eligible
   faults.0.slow_network.bandwidth: [1.4Mbit, 1.6Mbit, 1.8Mbit, 2Mbit, 2.4Mbit]
 sweep_expect: [commits.acknowledged > 0]
 

@@ -1,20 +1,21 @@
 name: link-between-the-servers
-title: Everybody sees both servers, and they do not see each other
+title: The monitor sees both servers, but they cannot see each other
 lesson: |
-  Two servers in two data centres, whoever watches them in a third, and the link between the two
-  servers is cut for 80 s. Nobody has failed, so nobody fails over; but with synchronous replication
-  each commit waits for a standby that the primary cannot reach.
+  Two servers run in two data centres, the monitor runs in a third, and the link between the servers
+  is cut for 80 s. Neither server has failed, so there is no failover. But with synchronous
+  replication, every commit waits for a standby that the primary cannot reach.
 
-  pg_auto_failover has `replication_stall_timeout` against that since after version 2.2: 10 s after the
-  standby has gone from pg_stat_replication, which takes `wal_sender_timeout`, commits are to wait no
-  longer. By the rules in its source that holds for a moment only. The standby still looks well to
-  the monitor, so the primary's next report has commits wait for it again, until the link is back.
-  Patroni drops the standby from `synchronous_standby_names` in its next cycle, for good.
+  After version 2.2, pg_auto_failover has `replication_stall_timeout` for this case: commits should
+  stop waiting 10 s after the standby leaves pg_stat_replication, which takes `wal_sender_timeout`.
+  By the rules in its source, that lasts only a moment. The standby still looks healthy to the
+  monitor, so after the primary's next report commits wait for it again until the link returns.
+  Patroni removes the standby from `synchronous_standby_names` in its next cycle and leaves it out.
 
-  Under repmgr, here without synchronous replication, nothing hangs, and worse happens: the standby
-  takes the primary for dead and is promoted, although the witness sees both. Every client is still
-  on the old primary, and one of the two histories will have to go. `primary_visibility_consensus`,
-  off by default, has the standby ask who else still sees the primary.
+  Under repmgr, here with asynchronous replication, nothing hangs but the result is worse: the
+  standby considers the primary dead and is promoted, although the witness sees both. All clients
+  are still on the old primary, and one of the two timelines must be discarded.
+  `primary_visibility_consensus`, off by default, makes the standby ask whether other nodes still
+  see the primary.
 seed: 11
 duration: 160s
 warmup: 10s
@@ -44,7 +45,7 @@ expect:
 
 claims:
   - id: C17
-    says: With the link between the two data nodes cut, commits hang until it is back
+    says: With the link between the two data nodes cut, commits hang until it returns
     source: https://github.com/hapostgres/pg_auto_failover/issues/997
     expect: [latency.write.max > 75s]
 

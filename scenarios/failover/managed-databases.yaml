@@ -1,20 +1,22 @@
 name: managed-databases
-title: Managed databases fail over by what they share, a volume or its log
+title: Failover time on RDS and Aurora depends on what the instances share
 lesson: |
-  Whoever runs the database has to notice first. What follows depends on what the instances share. The
-  standby of an RDS Multi-AZ instance has a copy of the volume and no Postgres: the copy is handed over,
-  Postgres starts there and recovers as after a crash, which takes 27 s, and clients are back 79 s after
-  the failure. 1.5 GB of WAL to redo add some 15 s. In a Multi-AZ cluster a reader is promoted in 0.1 s:
-  18 s in all. In Aurora one restarts on the volume that all of them share: 30 s.
+  The control plane must first detect the failure. What follows depends on what the instances share.
+  The standby of an RDS Multi-AZ instance has a copy of the volume but does not run Postgres: the
+  copy is handed over and Postgres starts with crash recovery, which takes 27 s. Clients are back 79
+  s after the failure, and 1.5 GB of WAL to replay adds about 15 s. In a Multi-AZ cluster a reader
+  is promoted in 0.1 s, for 18 s in total. In Aurora a reader restarts on the shared volume, for 30
+  s in total.
 
-  Amazon tells the total alone, 60 to 120 s for an instance. What the other steps leave of it, 51 s, is
-  put down to noticing; for the others that takes 16 s here.
+  Amazon publishes only the total, 60 to 120 s for an instance. The model attributes the 51 s that
+  the other steps do not explain to detection. For the other two services, detection takes 16 s
+  here.
 
-  A Postgres that hangs is not dead: its machine answers, and it is given a minute first.
+  A hung Postgres is not treated as dead: its host still responds, so it gets a minute to recover.
 
-  None of them loses a commit. A primary that is cut off with its volume cannot write, since the other
-  copies are out of reach, and stands still. That of a cluster runs on and stands ready; its commits wait
-  for a reader that never answers.
+  None of the three loses a commit. An isolated Multi-AZ instance cannot write, because the other
+  copies of its volume are unreachable. The isolated primary of a cluster keeps running, but its
+  commits wait for a reader that never replies.
 seed: 4
 duration: 120s
 warmup: 5s
@@ -49,11 +51,11 @@ expect:
 
 claims:
   - id: D154
-    says: RDS Multi-AZ loses no commit and is back within 120 s, by a change in the DNS
+    says: RDS Multi-AZ loses no commit and is back within 120 s, through a DNS change
     source: S2
     expect: [commits.lost == 0, failover.total.max < 120s]
   - id: D154-minute
-    says: It takes 60 to 120 s
+    says: An RDS Multi-AZ failover takes 60 to 120 s
     source: S2
     expect: [failover.total.max > 60s, failover.total.max < 120s]
   - id: D154-cluster
@@ -79,22 +81,22 @@ variants:
     set: {servers.db-3: {zone: c, hardware: db, standby_of: db-1}, rds: null, aurora: {}}
     expect: [commits.lost == 0, failover.total.max < 30s]
   cut-off:
-    title: The primary's zone is cut off, and comes back
+    title: The primary's zone is isolated and then returns
     set: {faults.0: {at: 30s, partition: [[a], [b, c]], for: 75s}}
     expect: [commits.lost == 0, split_brain.duration == 0s]
   cluster-cut-off:
-    title: The same with a cluster
+    title: The same with a Multi-AZ DB cluster
     set:
       servers.db-3: {zone: c, hardware: db, standby_of: db-1}
       rds.deployment: cluster
       faults.0: {at: 30s, partition: [[a], [b, c]], for: 45s}
     expect: [commits.lost == 0, split_brain.duration > 10s]
   hangs:
-    title: Postgres hangs, on a machine that answers
+    title: Postgres hangs while its host still responds
     set: {faults.0: {at: 30s, pause: db-1}, duration: 140s}
     expect: [commits.lost == 0, outage.write > 60s, outage.write < 120s]
   postgres-crashes:
-    title: Only Postgres crashes, and starts again where it is
+    title: Only Postgres crashes and restarts in place
     set: {faults.0: {at: 30s, crash: db-1}, duration: 40s}
     observe: [outage.write > 1s]
     expect: [failover.count == 0, outage.write < 5s]

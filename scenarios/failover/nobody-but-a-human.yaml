@@ -1,16 +1,16 @@
 name: nobody-but-a-human
-title: At 3 am a failover takes as long as a human does
+title: A manual failover at 3 am takes as long as the on-call engineer needs
 lesson: |
-  The primary's machine dies at night, and no program is there to do anything about it. Monitoring
-  sees it at once and waits a minute before it wakes anybody, as alerts do. The rest of the 14 minutes
-  is a human being: 11 minutes until the first command, here at the quick end of the usual 10 to 30,
-  then a DNS record to change, and its old copies that have to expire. The promotion itself takes
-  0.07 s. With Patroni the same failure costs 34 s.
+  The primary's host dies at night, and there is no HA manager. Monitoring detects it at once and,
+  as alerts usually do, waits a minute before it pages. The rest of the 14 minutes is manual work:
+  11 minutes until the first command (the quick end of the usual 10 to 30), then a DNS change, and
+  the wait for cached copies of the record to expire. The promotion itself takes 0.07 s. With
+  Patroni the same failure costs 34 s.
 
-  Nothing is fenced either. In `the-old-one-boots` somebody is awake and promotes the standby within
-  5 minutes, then the dead machine gets its power back, and the service manager starts Postgres as
-  what it was: a second primary. For 4 minutes each application that still finds it can write there,
-  until the pager goes off again and somebody has it rewound.
+  There is no fencing either. In `the-old-one-boots` the engineer is awake and promotes the standby
+  within 5 minutes. Then the dead host regains power, and the service manager starts Postgres as a
+  second primary. For 4 minutes every application that still reaches it can write there, until the
+  pager fires again and the engineer rewinds it.
 seed: 10
 duration: 16min
 warmup: 10s
@@ -59,7 +59,7 @@ variants:
     expect:
       - outage.write < 45s
   the-old-one-boots:
-    title: Somebody is quick, and the old primary comes back as a primary
+    title: The engineer is quick, and the old primary boots as a second primary
     set:
       on_call.response: {min: 2min, max: 3min}
       faults: [{at: 60s, power_off: pg1, for: 7min}]

@@ -1,16 +1,16 @@
 name: old-primary-returns
-title: What it takes until an old primary is a standby again
+title: How long an old primary takes to rejoin as a standby
 lesson: |
-  A zone is cut off with the primary and its clients. Until Patroni's lease is over they go on
-  writing there, and what they write no other server will ever have. When the network is back, the
-  old primary has to lose it before it can follow. pg_rewind reads its WAL since the last common
-  checkpoint and copies the pages that this has changed, and the new primary's whole pg_wal: here 9 s
-  for 9 MB of its own, whatever the size of the database. Without it all 3 GB are copied, after a
-  checkpoint: 79 s, and hours for a terabyte. All that time there is one standby less: 36 s or 106 s
-  from the cut of the network on (`redundancy.reduced`).
+  A zone is isolated with the primary and its clients. They keep writing until Patroni's lease
+  expires, and no other server ever receives those writes. When the network heals, the old primary
+  must discard them before it can follow the new one. pg_rewind reads its WAL since the last common
+  checkpoint, then copies the pages that this WAL changed and the new primary's whole pg_wal. Here
+  that takes 9 s for 9 MB of diverged WAL, regardless of the database size. Without pg_rewind all 3
+  GB are copied after a checkpoint, which takes 79 s, or hours for a terabyte. Meanwhile the cluster
+  has one standby fewer: for 36 s or 106 s from the start of the partition (`redundancy.reduced`).
 
-  pg_rewind needs that WAL to be there, and the checkpoint at the end of each shutdown and recovery
-  removes what is older. Patroni's `wal_keep_size` of 128 MB is what usually saves it.
+  pg_rewind needs that WAL, and the checkpoint at the end of every shutdown and recovery removes
+  older segments. Patroni's `wal_keep_size` of 128 MB usually preserves it.
 seed: 24
 duration: 300s
 warmup: 10s
@@ -62,7 +62,7 @@ variants:
       - servers.pg1.basebackup.bytes > 2.9GB
       - servers.pg1.basebackup.time > 25s            # 1 Gbit/s, after a checkpoint
   no-wal:
-    title: Without wal_keep_size pg_rewind does not find what it needs
+    title: Without wal_keep_size, pg_rewind does not find the WAL that it needs
     set:
       postgresql.wal_keep_size: 0
       patroni.remove_data_directory_on_rewind_failure: true
@@ -72,16 +72,16 @@ variants:
 
 claims:
   - id: C24
-    says: An old primary that has diverged is copied as a whole
+    says: An old primary that has diverged needs a full copy
     source: https://github.com/patroni/patroni/issues/2238
     variant: reinit
     expect: [servers.pg1.basebackup.bytes > 2.9GB]
   - id: C24-rewind
-    says: pg_rewind does it in a fraction of the time
+    says: pg_rewind takes a fraction of the time of a full copy
     source: https://github.com/patroni/patroni/issues/3652
     expect: [servers.pg1.rewind.count == 1, servers.pg1.rewind.time < 30s]
   - id: C24-failed
-    says: pg_rewind fails where the WAL since the last common checkpoint is gone
+    says: pg_rewind fails if the WAL since the last common checkpoint is gone
     source: https://github.com/patroni/patroni/issues/2118
     variant: no-wal
     expect: [servers.pg1.rewind.count == 0, servers.pg1.basebackup.count == 1]

@@ -1,19 +1,20 @@
 name: pg-auto-failover
-title: pg_auto_failover waits for a primary that cannot answer
+title: pg_auto_failover waits for a dead primary to demote itself
 lesson: |
-  The primary's machine dies. The monitor believes it after 20 s without a report and three failed
-  checks (27 s), and has the standby promoted at once, but read-only: the old primary may be alive
-  somewhere, so it first gets `primary_demote_timeout`, 30 s, to stop. Writes are back after 57 s,
-  and none are lost, since commits wait for the standby. `jobs` asks for any primary instead of one that
-  is `read-write`, finds the new one at once, and gets nothing but errors (25006) for those 30 s.
+  The primary's host dies. The monitor declares it dead after 20 s without a report and three failed
+  checks (27 s). It promotes the standby at once, but read-only: the old primary may still be
+  running, so it gets `primary_demote_timeout`, 30 s, to stop. Writes resume after 57 s, and no
+  commit is lost because replication is synchronous. The `jobs` clients ask for `primary` instead of
+  `read-write`, reach the new primary at once, and get only errors (25006) for those 30 s.
 
-  `isolated` shows what the 30 s are for. A primary that hears of nobody stops itself, 20 s after
-  it last saw a standby; but a standby that is cut off stays in pg_stat_replication until
-  `wal_sender_timeout`, another 30 s. That makes 50 s, and 7 s to spare. If the primary loses the
-  monitor first and its standby 20 s later (`in-two-steps`), they are not enough: there are two
-  primaries for 9 s. Only synchronous replication keeps the old one from promising anything then.
+  `isolated` shows what the 30 s are for. A primary that reaches no other node stops itself 20 s
+  after it last saw a standby. But a disconnected standby stays in pg_stat_replication until
+  `wal_sender_timeout`, another 30 s. That makes 50 s, with 7 s to spare. If the primary loses the
+  monitor first and its standby 20 s later (`in-two-steps`), the margin is too small and there are
+  two primaries for 9 s. Only synchronous replication then keeps the old one from acknowledging
+  commits.
 
-  The monitor itself may be away (`no-monitor`): the cluster runs on, but no failure has an answer.
+  If the monitor itself is down (`no-monitor`), the cluster keeps running but cannot fail over.
 seed: 11
 duration: 3min
 warmup: 10s
@@ -46,24 +47,24 @@ expect:
 
 claims:
   - id: C11
-    says: In the middle of a failover target_session_attrs=read-write leads to a server that takes no writes
+    says: During a failover, target_session_attrs=read-write selects a server that rejects writes
     source: https://github.com/hapostgres/pg_auto_failover/issues/575
     expect: [clients.app.errors.25006 > 0]
   - id: C11-primary
-    says: The same of target_session_attrs=primary
+    says: During a failover, target_session_attrs=primary selects a server that rejects writes
     source: https://github.com/hapostgres/pg_auto_failover/issues/575
     expect: [clients.jobs.errors.25006 > 0]
 
 variants:
   isolated:
-    title: The primary is cut off instead, and stops by itself
+    title: The primary is isolated and stops itself
     set:
       faults: [{at: 60s, partition: [[a], [b, c]], for: 80s}]
     expect:
       - split_brain.duration == 0s
       - commits.lost == 0
   in-two-steps:
-    title: It loses the monitor first, and its standby 20 s later
+    title: The primary loses the monitor first and its standby 20 s later
     set:
       faults:
         - {at: 60s, partition: [[a], [c]], for: 90s}

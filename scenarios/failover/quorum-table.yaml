@@ -1,10 +1,10 @@
 name: quorum-table
-title: A majority of the store's members must be left, and a fourth member adds nothing
+title: A majority of DCS members must survive, and a fourth member adds nothing
 lesson: |
-  Somebody may lead while more than half of the store's members are there: floor(n/2) + 1. So 3
-  members survive the loss of 1, 5 of 2, 7 of 3, and 2, 4 or 6 no more than one member less would.
-  The member that makes the majority needs no data: here two servers and a witness. It keeps no copy
-  either.
+  The cluster can have a leader while more than half of the DCS members are up: floor(n/2) + 1. So 3
+  members survive the loss of 1, 5 survive 2 and 7 survive 3, while 2, 4 or 6 members survive no
+  more than one member fewer would. The member that completes the majority needs no database: here
+  there are two servers and a witness. The witness does not add a copy of the data either.
 seed: 9
 duration: 100s
 warmup: 5s
@@ -38,7 +38,7 @@ expect:                             # 2 of 3; the third votes and holds no data
 
 variants:
   one:
-    title: 1 member, in the zone that goes
+    title: 1 member, in the zone that fails
     set: {etcd.members: [a]}
     expect: [failover.count == 0, outage.write > 65s]
   two:

@@ -1,11 +1,11 @@
 name: read-continuity
-title: While the leader is dead nobody can write, and reads go on
+title: While the leader is down, writes stop but reads continue
 lesson: |
-  The leader's machine dies. Writes stop until its key has run out, a standby has taken it and the
-  load balancer has seen that: 37 s with Patroni's defaults, 27 s with a ttl of 20 s. Readers who
-  use the standbys notice next to nothing. Those whose standby becomes the leader are cut off once,
-  when the load balancer takes it off its list of replicas, and connect to the other one: four reads
-  of thousands. Who reads from the leader is as blind as writers are.
+  The leader's host dies. Writes stop until the leader key expires, a standby takes it and the load
+  balancer notices: 37 s with Patroni's defaults, 27 s with a ttl of 20 s. Clients that read from
+  standbys hardly notice. Those whose standby is promoted are disconnected once, when the load
+  balancer removes it from the replica list, and reconnect to the other standby; four reads out of
+  thousands fail. Clients that read from the leader are down as long as the writers.
 seed: 89
 duration: 55s
 warmup: 2s
@@ -40,12 +40,12 @@ observe:
 expect:
   - availability.read > 0.999
   - outage.read < 1s
-  - outage.write > 30s                               # ttl, and up to a loop_wait before it
+  - outage.write > 30s                               # ttl minus up to one loop_wait
   - outage.write < 45s
 
 variants:
   short-ttl:
-    title: A time to live of 20 s
+    title: A ttl of 20 s
     set: {patroni: {ttl: 20, loop_wait: 5, retry_timeout: 5}, duration: 45s}
     expect:
       - availability.read > 0.999
@@ -58,7 +58,7 @@ variants:
 
 claims:
   - id: D89
-    says: During a failover reads go on, and only writes stop, for 15 to 30 s
+    says: During a failover reads continue and only writes stop, for 15 to 30 s
     source: S2
     variant: short-ttl
     expect: [availability.read > 0.999, outage.write > 15s, outage.write < 30s]

@@ -1,25 +1,26 @@
 name: repmgr
-title: repmgr promotes a standby and holds nobody back
+title: repmgr promotes a standby but does not fence the old primary
 lesson: |
-  The primary's machine dies. The standby's repmgrd tries to reach it 6 times with 10 s between, sees
-  that the witness is there too, and promotes its server: 66 s without writes. Then the machine gets
-  its power back, and the service manager starts Postgres as what it was, a primary. No lease, no
-  watchdog and no vote tells it that it has been replaced. It stands first in the applications'
-  connection string, so whoever connects from now on writes there, and all of that is lost when
-  somebody finds out and runs `repmgr node rejoin`.
+  The primary's host dies. The standby's repmgrd tries to reach it 6 times at 10 s intervals,
+  confirms that it can see the witness, and promotes its server. Writes are down for 66 s. Then the
+  host regains power, and the service manager starts Postgres as a primary again. No lease, watchdog
+  or vote tells it that it has been replaced. It comes first in the applications' connection string,
+  so all new connections write there, and those writes are lost when an operator runs `repmgr node
+  rejoin`.
 
-  A primary that is only cut off is a second one right away (`isolated`). A quorum decides who may
-  be promoted and says nothing to the one that was. `child_nodes_disconnect_command` can: a script
-  that stops a primary without standbys. By its defaults that takes `wal_sender_timeout` and 30 s
-  more, so there are still two for 25 s (`child-nodes`). With the witness beside the primary, a
-  standby that sees neither leaves everything as it is, and so it does if it is in another `location`
-  than the primary (`two-regions`). Nothing is lost, and half of the clients wait until the network is
-  back.
+  A primary that is only isolated becomes a second primary at once (`isolated`). The quorum decides
+  which standby may be promoted, but does not stop the old primary. `child_nodes_disconnect_command`
+  can: it runs a script that stops a primary without standbys. With the defaults that takes
+  `wal_sender_timeout` plus 30 s, so there are still two primaries for 25 s (`child-nodes`). If the
+  witness is next to the primary, a standby that sees neither does not promote. Nor does a standby
+  in another `location` than the primary (`two-regions`). Nothing is lost, and half of the clients
+  wait until the network heals.
 
   HAProxy with the standby as `backup` does no better: the old primary passes its checks again, and
-  everybody is led back to it (`balancer`). With a stick table and `stick on dst` all go where the
-  last one was connected (`stick-on-dst`). The usual recipe has a table of `size 1`, which forgets
-  its entry while somebody is being connected, and with `nopurge` never takes another server.
+  all clients are routed back to it (`balancer`). With a stick table and `stick on dst`, every
+  client goes to the server of the previous connection (`stick-on-dst`). The usual recipe has a
+  table of `size 1`, which evicts its entry while a connection is being set up, and with `nopurge`
+  never switches to another server.
 seed: 12
 duration: 4min
 warmup: 10s
@@ -39,9 +40,9 @@ workload:
   transactions:
     order: {builtin: simple-update}
   clients:
-    # keeps its connections, and makes new ones only when they break
+    # keeps its connections and reconnects only when they break
     app: {zone: c, count: 2, rate: 2/s, run: order, connect: {hosts: all, target_session_attrs: read-write, connect_timeout: 2, tcp_user_timeout: 3000}}
-    # connects each time, and so finds whoever takes writes first
+    # connects for every transaction, so it uses the first writable server in the list
     jobs: {zone: a, count: 2, rate: 2/s, run: order, connection: per-transaction, connect: {hosts: all, target_session_attrs: read-write, connect_timeout: 2, tcp_user_timeout: 3000}}
 
 faults:
@@ -55,23 +56,25 @@ expect:
 
 claims:
   - id: C19
-    says: A primary that returns makes two, whatever the quorum was
+    says: A returning primary causes a split brain, regardless of the quorum
     source: https://github.com/EnterpriseDB/repmgr/issues/42
     expect: [split_brain.duration > 55s, split_brain.commits > 0]
   - id: C36
-    says: A partition inside a region elects a second primary, and the first one goes on
+    says: A partition inside a region elects a second primary while the first keeps running
     source: https://github.com/fly-apps/postgres-flex/issues/55
     variant: isolated
     expect: [split_brain.duration > 100s, commits.lost > 0]
   - id: C36-regions
-    says: Between regions it does not, since only that of the primary may elect
+    says: >-
+      A partition between regions elects no second primary, because only the primary's region may
+      elect
     source: https://github.com/fly-apps/postgres-flex/issues/55
     variant: two-regions
     expect: [promotions.count == 0, split_brain.duration == 0s]
 
 variants:
   isolated:
-    title: The primary is cut off with some of its clients
+    title: The primary is isolated with some of its clients
     set:
       faults: [{at: 60s, partition: [[a], [b, c]], for: 120s}]
     expect:
@@ -86,7 +89,7 @@ variants:
       - split_brain.duration > 10s
       - split_brain.duration < 40s
   witness-with-the-primary:
-    title: The same with the witness beside the primary
+    title: The same with the witness next to the primary
     set:
       repmgr.witness.zone: a
       faults: [{at: 60s, partition: [[a], [b, c]], for: 120s}]
@@ -104,14 +107,14 @@ variants:
     observe: [clients.app.outage.write > 115s]
     expect: [promotions.count == 0, commits.lost == 0]
   balancer:
-    title: HAProxy leads everybody back to the old primary as soon as it answers
+    title: HAProxy routes all clients back to the old primary as soon as it responds
     set:
       haproxy: {zone: c, backup: pg2, timeout connect: 4s, on-marked-down: shutdown-sessions}
       workload.clients.app.connect: haproxy.primary
       workload.clients.jobs.connect: haproxy.primary
     expect: [commits.lost > 100]
   stick-on-dst:
-    title: The same with a stick table, which keeps them with the new one
+    title: The same with a stick table, which keeps clients on the new primary
     set:
       haproxy: {zone: c, backup: pg2, timeout connect: 4s, on-marked-down: shutdown-sessions, stick-table: type ip size 100, stick on: dst}
       workload.clients.app.connect: haproxy.primary

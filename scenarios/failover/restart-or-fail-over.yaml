@@ -1,11 +1,11 @@
 name: restart-or-fail-over
-title: Patroni starts a crashed primary again for up to five minutes before it thinks of a failover
+title: Patroni tries to restart a crashed primary for up to five minutes before it fails over
 lesson: |
-  Patroni that sees its Postgres dead starts it again and keeps the leader key meanwhile. If recovery
-  hangs, here on a volume whose flushes take 20 s, standbys wait for primary_start_timeout, 300 s by
-  default, plus up to two loops. With 20 s writes are back after some 20 s; with 0 the key is given
-  away at the next loop, which is the quickest failover there is, and one for every crash that a
-  restart would have healed in a second.
+  When Postgres crashes, Patroni restarts it and keeps the leader key meanwhile. If recovery hangs,
+  here on a volume whose flushes take 20 s, the standbys wait for primary_start_timeout (300 s by
+  default) plus up to two loops. With a timeout of 20 s, writes resume after about 20 s. With 0,
+  Patroni releases the key in its next loop. That is the fastest possible failover, but it also
+  happens for every crash that a restart would have fixed in a second.
 seed: 4
 duration: 120s
 warmup: 5s
@@ -28,7 +28,7 @@ workload:
   clients:
     app: {zone: b, count: 4, rate: 10/s, run: write, connect: {hosts: all, target_session_attrs: read-write, connect_timeout: 2s, tcp_user_timeout: 5s}}
 
-faults:                             # its volume hardly answers any more, and recovery has to flush
+faults:                             # the volume barely responds, and recovery has to flush
   - {at: 30s, slow_disk: {target: pg1, fsync: 20s}}
   - {at: 30s, crash: pg1}
 
@@ -49,18 +49,18 @@ variants:
     observe: [failover.count == 1]
     expect: [outage.write < 12s]
   healthy-disk:
-    title: The same crash with a disk that answers
+    title: The same crash with a healthy disk
     set: {faults.0: {at: 5s, slow_disk: {target: pg1, factor: 1}}}
     observe: [outage.write > 100ms]
     expect: [failover.count == 0, outage.write < 15s]
 
 claims:
   - id: C5
-    says: A crashed primary is started again for primary_start_timeout and not failed over
+    says: Patroni restarts a crashed primary for primary_start_timeout instead of failing over
     source: https://github.com/patroni/patroni/issues/1663
     expect: [failover.count == 0, outage.write > 60s]
   - id: C5-bound
-    says: At worst it takes loop_wait, primary_start_timeout and loop_wait again
+    says: The worst case is loop_wait + primary_start_timeout + loop_wait
     source: Patroni manual, Dynamic Configuration Settings
     variant: twenty-seconds
     expect: [outage.write < 10s + 20s + 10s + 5s]

@@ -1,11 +1,11 @@
 name: returning-leader
-title: A leader that was cut off comes back as a standby; Patroni 3.0.2 gave it the key again
+title: An isolated leader rejoins as a standby; Patroni 3.0.2 took the leader key back
 lesson: |
-  A leader that is cut off with its member of etcd stops its Postgres and starts it again read-only.
-  When the network heals its member of etcd is behind for a moment, and still says that the key is
-  its. Patroni then moves the key to a new lease, but only while the key has its name: it has not, and
-  the old leader follows the new one. Version 3.0.2 did not compare: it took the key from the new
-  leader, which stopped at once, and everything written since the failover was lost.
+  A leader that is isolated with its etcd member stops Postgres and restarts it read-only. When the
+  network heals, that etcd member is briefly out of date and still reports the old leader as the
+  key's owner. Patroni then moves the key to a new lease, but only if the key still holds its name.
+  It does not, so the old leader follows the new one. Version 3.0.2 skipped that comparison: it took
+  the key from the new leader, which stopped at once, and every commit since the failover was lost.
 seed: 7
 duration: 110s
 warmup: 5s

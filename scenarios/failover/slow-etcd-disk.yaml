@@ -1,14 +1,14 @@
 name: slow-etcd-disk
-title: A slow disk under etcd stops a healthy primary
+title: A slow etcd disk demotes a healthy primary
 lesson: |
-  etcd's members flush each entry of their log before they go on, and a leader that waits for its disk
-  sends no heartbeats. When fsync jumps to 4 s the others elect somebody who has the same disk, nothing
-  can be written for as long, and Patroni cannot renew its key within retry_timeout: it stops a primary
-  with which nothing is wrong. Its clients wait until the disks are well again. Stalls of 1 s are below
-  the election timeout and only make the key a second older.
+  etcd members flush every log entry before they continue, and a leader that is waiting for its disk
+  sends no heartbeats. When fsync jumps to 4 s, the members elect a new leader with an equally slow
+  disk, and etcd accepts no writes. Patroni cannot renew its key within retry_timeout, so it demotes
+  a healthy primary. Clients wait until the disks recover. Stalls of 1 s stay below the election
+  timeout and only delay the renewal by a second.
 
-  With failsafe_mode the same minute passes unnoticed, since the members of the cluster agree without the
-  store. The other remedy is a disk of etcd's own, here given and slow all the same.
+  With failsafe_mode, clients do not notice that minute, because the Patroni members agree without
+  the DCS. The other remedy is a dedicated disk for etcd; here etcd has one, and it is slow anyway.
 seed: 3
 duration: 100s
 warmup: 5s
@@ -46,11 +46,11 @@ expect:
 
 claims:
   - id: C9
-    says: A disk whose fsync jumps from 40 ms to 4 s makes etcd elect leaders
+    says: When fsync jumps from 40 ms to 4 s, etcd holds leader elections
     source: https://github.com/etcd-io/etcd/issues/7970
     expect: [store.elections > 0]
   - id: C9-primary
-    says: A slow disk of etcd's costs a healthy primary its leadership
+    says: A slow etcd disk costs a healthy primary its leadership
     source: https://github.com/patroni/patroni/issues/1521
     expect: [outage.write > 10s]
 
@@ -61,6 +61,6 @@ variants:
     observe: [leader_key.age.max > 10.5s]
     expect: [store.elections == 0, leader_key.age.max < 12s, outage.write < 1s]
   failsafe:
-    title: failsafe_mode, and all members answer
+    title: failsafe_mode, and all members respond
     set: {patroni.failsafe_mode: on}
     expect: [outage.write < 1s]

@@ -1,11 +1,11 @@
 name: store-outage
-title: A healthy primary stops when it loses its store, unless every member lets it go on
+title: Patroni demotes a healthy primary when the DCS is down, unless failsafe_mode is on
 lesson: |
-  Patroni stops a primary that cannot renew its key, although nothing is wrong with it: somebody else
-  might have it. While the store is away there is no primary anywhere, and for clients the outage
-  begins up to 20 s after the store's. Standbys go on reading. With failsafe_mode the primary asks all
-  members of the cluster in each loop and goes on as long as every one of them agrees; a single
-  standby that does not answer is enough to stop it. One member of three is not missed.
+  Patroni demotes a primary that cannot renew its leader key, even if it is healthy, because another
+  member might hold the key. While the DCS is down there is no primary, and for clients the outage
+  starts up to 20 s after the DCS fails. Standbys keep serving reads. With failsafe_mode, the
+  primary contacts all cluster members in every loop and continues as long as all of them agree; one
+  unresponsive standby is enough to demote it. Losing one DCS member of three has no effect.
 seed: 10
 duration: 110s
 warmup: 5s
@@ -47,36 +47,36 @@ expect:
 
 variants:
   failsafe:
-    title: failsafe_mode, and all members answer
+    title: failsafe_mode, and all members respond
     set: {patroni.failsafe_mode: on}
     expect: [outage.write < 1s]
   failsafe-one-away:
-    title: failsafe_mode, and one standby is away
+    title: failsafe_mode, and one standby is down
     set: {patroni.failsafe_mode: on}
     faults+: [{at: 20s, power_off: pg3, for: 60s}]
     expect: [outage.write > 25s]
   one-member:
-    title: One member of the store is lost
+    title: One DCS member is lost
     set: {faults.0: {at: 30s, power_off: e1, for: 45s}}
     expect: [outage.write < 1s]
 
 claims:
   - id: D149
-    says: Trouble with etcd demotes the primary and halts all writes
+    says: An etcd outage demotes the primary and halts all writes
     source: S0
     expect: [outage.write > 10s]
   - id: D149-failsafe
-    says: The same with failsafe_mode
+    says: An etcd outage halts all writes even with failsafe_mode
     source: S0
     variant: failsafe
     expect: [outage.write > 10s]
   - id: C8
-    says: Without its store a leader is demoted in spite of failsafe_mode
+    says: Without the DCS a leader can be demoted despite failsafe_mode
     source: https://github.com/patroni/patroni/issues/3403
     variant: failsafe-one-away
     expect: [outage.write > 25s]
   - id: C8-all-answer
-    says: It is not if every member answers
+    says: With failsafe_mode the leader stays if every member responds
     source: https://github.com/patroni/patroni/issues/3403
     variant: failsafe
     expect: [outage.write < 1s]

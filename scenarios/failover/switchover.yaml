@@ -1,12 +1,12 @@
 name: switchover
-title: A planned switchover loses nothing and takes seconds; a dead leader takes the ttl
+title: A planned switchover loses nothing and takes seconds; a dead leader costs the ttl
 lesson: |
-  `patronictl switchover` stops the leader in order: Postgres leaves only when its standbys have the
-  last record, the key is deleted instead of running out, and the candidate takes it. So nothing is
-  lost even on asynchronous replication, and the outage is the hand-over plus the load balancer's
-  checks. When the host dies instead, the key first has to run out. A crash of Postgres alone is
-  healed by its Patroni, which starts it again: no failover, and no loss. Postgres that hangs is worse:
-  Patroni's loop hangs with it until the key has run out, and when it goes on, it writes for the few
+  `patronictl switchover` shuts the leader down cleanly. Postgres exits only when its standbys have
+  the last WAL record, the leader key is deleted instead of expiring, and the candidate takes it.
+  Nothing is lost, even with asynchronous replication, and the outage is the handover plus the load
+  balancer's checks. When the host dies instead, the key must expire first. When only Postgres
+  crashes, Patroni restarts it, with no failover and no loss. A hung Postgres is worse: Patroni's
+  loop hangs with it until the key expires, and when Postgres resumes it accepts writes for the few
   milliseconds that the demotion takes.
 seed: 3
 duration: 100s
@@ -49,18 +49,18 @@ variants:
     observe: [failover.count == 1]
     expect: [outage.write > 20s, outage.write < 45s]
   postgres-crashes:
-    title: Postgres alone is killed, and its agent starts it again
+    title: Only Postgres is killed, and Patroni restarts it
     set: {faults.0: {at: 40s, crash: pg1}}
     observe: [outage.write > 100ms]
     expect: [failover.count == 0, commits.lost == 0, outage.write < 15s]
   postgres-hangs:
-    title: Postgres is stopped (SIGSTOP) and takes its agent's loop with it; after 45 s it goes on
+    title: Postgres is frozen (SIGSTOP) for 45 s and blocks Patroni's loop
     set: {faults.0: {at: 40s, pause: pg1, for: 45s}}
     observe: [failover.count == 1]
     expect: [outage.write > 20s, split_brain.duration < 1s]
 
 claims:
   - id: D155
-    says: A switchover by patronictl can be drilled monthly, since it loses nothing and takes seconds
+    says: A patronictl switchover can be drilled monthly, because it loses nothing and takes seconds
     source: S2
     expect: [commits.lost == 0, outage.write < 10s]

@@ -1,19 +1,25 @@
 name: synchronous-modes
-title: What off, on, strict and quorum keep of writes and of data when one server goes, and then another
+title: Availability and data loss under Patroni's synchronous modes off, on, strict and quorum
 lesson: |
-  Four losses, in four modes. The primary dies: `off` loses the last half second, the others
-  nothing, and all are back after half a minute. The synchronous standby dies: `on` waits until its
-  walsender has ended and the next loop has chosen another, `quorum` has another already. Both standbys
-  die and then, before they are back, the primary: `on` and `quorum` had gone on unprotected, `strict` had
-  stopped all writes; afterwards nobody may lead in any of them. Who refuses whom is under
-  `servers.X.patroni.refused`: `synchronous_mode` where /sync does not name the server,
-  `maximum_lag_on_failover` where it is too far behind. Only the release after 4.1 keeps the names in
-  /sync in strict mode, and can promote one of them.
+  This scenario runs four failures in four modes.
 
-  The primary dies together with the standby that has its commits: `off` goes on without them; in the
-  other modes the third server may not lead, and a person has to choose between data and service. And
-  no mode helps who does not wait: a commit that its driver has cancelled after 100 ms is there, was
-  answered with a warning, and is gone after the promotion, in strict mode as well.
+  - The primary dies. `off` loses the last half second and the other modes lose nothing. All accept
+    writes again after half a minute.
+  - The synchronous standby dies. `on` waits until its walsender exits and the next loop picks
+    another standby. `quorum` already has another.
+  - Both standbys die, then the primary dies before they return. `on` and `quorum` had continued
+    without protection, and `strict` had stopped all writes. Afterwards no member is eligible in any
+    of them. Only the release after 4.1 keeps the names in /sync in strict mode and can promote one.
+  - The primary dies together with the standby that has its commits. `off` continues without those
+    commits. In the other modes the third server is not eligible, and an operator must choose
+    between data and availability.
+
+  `servers.X.patroni.refused` counts why a member was not eligible: `synchronous_mode` if /sync does
+  not name it, `maximum_lag_on_failover` if it is too far behind.
+
+  No mode protects a client that does not wait. A commit that the driver cancels after 100 ms is
+  committed locally, is acknowledged with a warning, and is lost after the promotion, even in strict
+  mode.
 seed: 11
 duration: 130s
 warmup: 5s
@@ -42,7 +48,7 @@ workload:
   clients:
     app: {zone: a, count: 4, rate: 10/s, run: write, connect: {hosts: all, target_session_attrs: read-write, connect_timeout: 2s, tcp_user_timeout: 5s, keepalives_idle: 5, keepalives_interval: 2, keepalives_count: 3}}
 
-faults:                               # failing power takes the primary's uplink first
+faults:                               # the power failure takes out the primary's uplink first
   - {at: 30s, partition: [[pg1], [pg2, pg3]], for: 1s}
   - {at: 30.5s, power_off: pg1}
 
@@ -111,28 +117,30 @@ variants:
     set: {patroni.synchronous_mode: quorum, faults: *pair, duration: 80s}
     expect: [failover.count == 0]
   strict-cancelled:
-    title: Drivers cancel after 100 ms what waits for the standby
+    title: Drivers cancel commits that wait more than 100 ms for the standby
     set: {patroni.synchronous_mode_strict: on, workload.clients.app.query_timeout: 100ms, duration: 80s}
     expect: [commits.unreplicated > 0, commits.lost == commits.unreplicated]
 
 claims:
   - id: C6
-    says: When its synchronous standby dies, synchronous_mode goes on without any
+    says: When its synchronous standby dies, synchronous_mode continues without one
     source: https://github.com/patroni/patroni/issues/397
     variant: both-on
     expect: [outage.write > 5s, servers.pg2.patroni.refused.synchronous_mode > 0]
   - id: C6-strict
-    says: Strict mode stops all writes instead
+    says: Strict mode stops all writes when it has no synchronous standby
     source: https://github.com/patroni/patroni/issues/397
     variant: both-strict
     expect: [outage.write > 95s]
   - id: C6-pair
-    says: Nothing is lost when the primary and its synchronous standby die together, and nobody leads
+    says: >-
+      When the primary and its synchronous standby die together, nothing is lost and no leader is
+      elected
     source: https://github.com/patroni/patroni/issues/397
     variant: pair-on
     expect: [commits.lost == 0, failover.count == 0]
   - id: C7-strict
-    says: A commit whose wait was cancelled is gone after a promotion, even in strict mode
+    says: A commit whose wait was cancelled is lost after a promotion, even in strict mode
     source: https://github.com/patroni/patroni/issues/1412
     variant: strict-cancelled
     expect: [commits.unreplicated > 0, commits.lost == commits.unreplicated]
@@ -146,7 +154,7 @@ claims:
     variant: quorum
     expect: [failover.count == 1, commits.lost == 0]
   - id: C20
-    says: A standby is not promoted although the store has its quorum
+    says: A standby is not promoted although the DCS has a quorum
     source: https://github.com/sorintlab/stolon/issues/327
     variant: both-on
     expect: [failover.count == 0, servers.pg2.patroni.refused.synchronous_mode > 0]

@@ -1,17 +1,18 @@
 name: which-tool
-title: The same five minutes under Patroni, pg_auto_failover, repmgr and a human
+title: A five-minute partition under Patroni, pg_auto_failover, repmgr and manual failover
 lesson: |
-  A zone is cut off for five minutes, with the primary and half of its clients in it. How long are
-  the others (`far`) down, and what is lost? With their defaults, and Patroni also synchronous:
+  A zone with the primary and half of the clients is isolated for five minutes. How long are the
+  other clients (`far`) down, and what is lost? Each tool runs with its defaults, and Patroni also
+  in synchronous mode.
 
-  - Patroni: 26 s. The old primary gives up 11 s after the cut, when it cannot renew its lease. What
-    it had promised until then is lost, unless commits waited for a standby.
-  - pg_auto_failover: 52 s, of which 30 s are for the old primary to stop. Nothing is lost.
-  - repmgr: 68 s. Nobody stops the old primary. Its clients (`near`) notice nothing, write on, and
-    lose all of it, also what they write after the network is back.
-  - a human: 5 min. The pager goes off after one, and by the time that somebody is at a computer all
-    is well again. Two primaries never were. If the machine had died, it would be 14 min
-    (`nobody-but-a-human`).
+  - Patroni: 26 s. The old primary demotes itself 11 s into the partition, when it cannot renew its
+    lease. Commits that it acknowledged until then are lost, unless replication is synchronous.
+  - pg_auto_failover: 52 s, of which 30 s are reserved for the old primary to stop. Nothing is lost.
+  - repmgr: 68 s. Nothing stops the old primary. Its clients (`near`) keep writing and lose all of
+    those commits, including the ones after the network heals.
+  - Manual failover: 5 min. The pager fires after one minute, and the partition heals before the
+    engineer can act, so there is never a second primary. If the host had died, the outage would be
+    14 min (`nobody-but-a-human`).
 seed: 14
 duration: 7min
 warmup: 10s
@@ -74,7 +75,7 @@ variants:
       - commits.lost > 100
       - split_brain.duration > 280s
   human:
-    title: A human on call
+    title: An on-call engineer
     set:
       patroni: null
       etcd: null
