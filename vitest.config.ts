@@ -3,9 +3,8 @@ import { compile } from './test/compile.ts';
 
 compile();
 
-/** Files that simulate for long: each in a process of its own, compiled for nothing but it. */
+/** Long simulations. Each file gets its own process, so V8 optimizes for that file alone. */
 const LONG = [
-  'test/**/*.slow.test.ts',
   'test/bench/fidelity.test.ts',
   'test/determinism/**/*.test.ts',
   'test/figures/lost-commits.test.ts',
@@ -16,13 +15,38 @@ const LONG = [
   'test/scenarios/**/*.test.ts',
 ];
 
-/** Most of what a run allocates lives for a message: a large nursery saves a quarter of the time. */
+/** Files that take several seconds, or need PGlite, a real server or a browser. */
+const SLOW = [
+  'test/**/*.slow.test.ts',
+  'test/bench/fidelity-plans.test.ts',
+  'test/cli/{explain,process}.test.ts',
+  'test/cli/plans/*.test.ts',
+  'test/ha/patroni/patronictl.test.ts',
+  'test/hardware/disk.test.ts',
+  'test/planted/planted.test.ts',
+  'test/postgres/autovacuum/truncation.test.ts',
+  'test/postgres/btree/{btree,growth}.test.ts',
+  'test/postgres/heap/pgbench.test.ts',
+  'test/postgres/locking/deadlock.test.ts',
+  'test/postgres/procarray/procarray.test.ts',
+  'test/published/*.test.ts',
+  'test/readme.test.ts',
+  'test/scenario/{plans,profile-mechanisms,robustness,simulate}.test.ts',
+  'test/testing/{hunt,library}.test.ts',
+  'test/workload/columnar/compression.test.ts',
+  'test/workload/planner/{default-partition,opens,partition-managers,plans-executed}.test.ts',
+  'test/workload/schemas/schemas.test.ts',
+  'test/workload/thread.test.ts',
+];
+
+/** Most objects live for one message, so a large young generation saves a quarter of the time. */
 const NURSERY = '--max-semi-space-size=64';
 
 /**
- * Node itself imports all modules: they run a quarter faster than those that vitest rewrites. All
- * but the long files share them: nothing in them keeps state, so that importing some 500 of them
- * anew for each file would only take time.
+ * `npm test` runs `fast`; `npm run test:all` runs all three projects.
+ *
+ * Node imports the modules itself, because they run a quarter faster than the ones that vitest
+ * rewrites. The modules keep no state, so files outside `long` share them.
  */
 export default defineConfig({
   test: {
@@ -31,11 +55,17 @@ export default defineConfig({
     execArgv: [NURSERY, '--import', 'tsx'],
     experimental: { viteModuleRunner: false, nodeLoader: false },
     projects: [
-      { extends: true, test: { name: 'long', include: LONG } },
       {
         extends: true,
-        test: { name: 'short', include: ['test/**/*.test.ts'], exclude: LONG, isolate: false },
+        test: {
+          name: 'fast',
+          include: ['test/**/*.test.ts'],
+          exclude: [...LONG, ...SLOW],
+          isolate: false,
+        },
       },
+      { extends: true, test: { name: 'slow', include: SLOW, exclude: LONG, isolate: false } },
+      { extends: true, test: { name: 'long', include: LONG } },
     ],
   },
 });
