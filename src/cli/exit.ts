@@ -1,6 +1,6 @@
 import type { RunResult } from '../measure/result.ts';
 
-/** What a command's exit status says. */
+/** The exit statuses of all commands. */
 export const EXIT = {
   held: 0,
   failed: 1,
@@ -12,7 +12,7 @@ export const EXIT = {
 
 export type ExitStatus = (typeof EXIT)[keyof typeof EXIT];
 
-/** Several runs: a fault of the program before a failure before an inconclusive run. */
+/** Returns the worst status of the runs: internal error, then failed, then inconclusive. */
 export function statusOf(runs: readonly RunResult[]): ExitStatus {
   if (runs.some((run) => run.lawsBroken.length > 0)) return EXIT.programFault;
   if (runs.some((run) => run.verdict === 'failed')) return EXIT.failed;

@@ -7,8 +7,8 @@ import { runProgram } from './program.ts';
 import { threadAhead, threadExecutor } from './threads.ts';
 
 /**
- * The process: its streams, its signals and its exit status. `worker` is the entry of the threads
- * in which simulations run.
+ * Runs the command line with the process's streams, signals and exit status. `worker` is the entry
+ * point of the simulation threads.
  */
 export async function runProcess(model: Model, worker: URL): Promise<void> {
   survivePipes();
@@ -34,13 +34,13 @@ export async function runProcess(model: Model, worker: URL): Promise<void> {
     const story = error instanceof Error ? (error.stack ?? error.message) : String(error);
     const words = process.argv.slice(2).join(' ');
     io.stderr.write(
-      `pgherd ${version}: a fault of the program, before or after the simulation\n` +
-        `  to see it again: pgherd ${words}\n${story}\n`,
+      `pgherd ${version}: internal error outside the simulation\n  to reproduce: pgherd ` +
+        `${words}\n${story}\n`,
     );
   }
 }
 
-/** The first interrupt ends the work in order, a second one ends the process. */
+/** The first SIGINT requests a clean stop; the second exits immediately. */
 function interruptedBySignal(): AbortSignal {
   const controller = new AbortController();
   process.on('SIGINT', () => {
@@ -50,7 +50,7 @@ function interruptedBySignal(): AbortSignal {
   return controller.signal;
 }
 
-/** Whoever reads us has gone (`| head`): that is no error, and there is nobody left to tell. */
+/** Exits quietly when the reader closes the pipe (`| head`), and reports other write errors. */
 function survivePipes(): void {
   for (const stream of [process.stdout, process.stderr]) {
     stream.on('error', (error: NodeJS.ErrnoException) => {

@@ -4,7 +4,7 @@ import type { Output } from './io.ts';
 const PERIOD_MILLISECONDS = 100;
 const CLEAR = '\r\x1b[2K';
 
-/** One line on a terminal that is written over again and again; nothing at all elsewhere. */
+/** A terminal line that is redrawn in place. Prints nothing if the output is not a terminal. */
 export class StatusLine {
   private readonly output: Output;
   private readonly shown: boolean;
@@ -15,7 +15,7 @@ export class StatusLine {
     this.shown = output.isTTY === true && !quiet;
   }
 
-  /** Ten times a second at most. */
+  /** Redraws the line, at most ten times per second. */
   show(line: () => string): void {
     if (!this.shown) return;
     const now = performance.now();
@@ -24,20 +24,20 @@ export class StatusLine {
     this.output.write(CLEAR + line().slice(0, (this.output.columns || 80) - 1));
   }
 
-  /** Takes the line away, so that results stand alone. */
+  /** Erases the line before results are printed. */
   clear(): void {
     if (this.shown && this.last > 0) this.output.write(CLEAR);
   }
 }
 
-/** Seconds that are left, in words, when a share of the work has been done; at first nothing. */
+/** Estimates the remaining time from the completed share; empty until 2 % is done. */
 export function timeLeft(startedMilliseconds: number, share: number): string {
   if (share <= 0.02) return '';
   const elapsed = (performance.now() - startedMilliseconds) / 1000;
   return `, ${formatSeconds(Math.ceil((elapsed / share) * (1 - share)))} left`;
 }
 
-/** How far the runs of a scenario have come. */
+/** Shows the progress of a scenario's runs. */
 export class Progress {
   private readonly line: StatusLine;
   private readonly names: readonly string[];
@@ -46,7 +46,7 @@ export class Progress {
   private readonly started = performance.now();
   private finished = 0;
 
-  /** What each task is called and how many seconds it simulates, in their order. */
+  /** `names` and `seconds` give each task's label and simulated duration. */
   constructor(
     output: Output,
     names: readonly string[],
@@ -70,7 +70,7 @@ export class Progress {
     this.draw(task);
   }
 
-  /** Takes the line away, so that results stand alone. */
+  /** Erases the line before results are printed. */
   clear(): void {
     this.line.clear();
   }

@@ -3,19 +3,19 @@ import type { Io } from './io.ts';
 import { StatusLine, timeLeft } from './progress.ts';
 import type { Fault, Job } from './tasks.ts';
 
-/** The run that is searched, and by how many threads. */
+/** The run to search, and the number of threads. */
 export interface Ground extends Omit<Job, 'tasks'> {
   readonly run: number;
 }
 
-/** Why a search did not come to its end: an interrupt, or a fault of the program. */
+/** The reason a search stopped early: an interrupt or an internal error. */
 export interface Stopped {
   readonly stopped: Fault | 'interrupted';
 }
 
-/** Carries out searches in threads, with a line that says how far they have come. */
+/** Runs fault searches in threads and shows their progress. */
 export class Searcher {
-  /** Trials for this purpose that are done, in their order: none before them is missing. */
+  /** The number of consecutive trials completed since `begin()`. */
   tried = 0;
   private readonly ground: Ground;
   private readonly io: Pick<Io, 'stderr' | 'execute' | 'interrupted'>;
@@ -31,7 +31,7 @@ export class Searcher {
     this.line = new StatusLine(io.stderr, quiet);
   }
 
-  /** From now on `expected` trials for a purpose; 0: nobody knows how many. */
+  /** Starts a stage of `expected` trials; 0 means the number is unknown. */
   begin(purpose: string, expected: number): void {
     this.purpose = purpose;
     this.expected = expected;
@@ -40,7 +40,7 @@ export class Searcher {
     this.started = performance.now();
   }
 
-  /** Machine time of one trial among all threads, in seconds, as measured so far. */
+  /** Mean wall-clock seconds per trial so far, across all threads. */
   get secondsEach(): number {
     return (performance.now() - this.started) / 1000 / Math.max(1, this.done);
   }

@@ -3,7 +3,7 @@ import { parentPort } from 'node:worker_threads';
 import type { LoadOutcome, Model } from './model.ts';
 import { faultOf, type Job, perform, type Task, type TaskOutcome } from './tasks.ts';
 
-/** What a thread is told: the next task, by its place in the list. */
+/** A task sent to a thread, with its index in the job. */
 export interface Assignment extends Task {
   task: number;
 }
@@ -12,12 +12,14 @@ export type Reply =
   | { kind: 'progress'; task: number; simulatedSeconds: number }
   | { kind: 'done'; task: number; outcome: TaskOutcome };
 
-/** What a thread is told first. */
+/** The first message of each job. */
 export type Beginning = Pick<Job, 'source' | 'set' | 'history'>;
 
 const PROGRESS_MILLISECONDS = 100;
 
-/** The life of a thread: it reads a scenario once, then does task after task, job after job. */
+/**
+ * The main loop of a worker thread. It loads each scenario once, then runs tasks as they arrive.
+ */
 export function serve(model: Model): void {
   if (!parentPort) throw new Error('serve runs in a worker thread');
   const port = parentPort;

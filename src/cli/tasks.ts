@@ -2,26 +2,26 @@ import type { HistoryFormat } from '../report/history.ts';
 import type { Trial, Tried } from '../testing/trial.ts';
 import type { FinishedRun, Model, PlannedRun, Refusal, Source } from './model.ts';
 
-/** One simulation: a run of the scenario, by its place in the list, with one seed. */
+/** One simulation: the index of a run, and a seed. */
 export interface Task {
   run: number;
   seed: number;
-  /** What a hunt tries with the run, in place of the run itself. */
+  /** If set, the task runs this trial of a fault search instead. */
   trial?: Trial;
 }
 
-/** Everything that a thread needs: it reads the scenario again for itself. */
+/** A batch of tasks. Each thread loads the scenario from `source` itself. */
 export interface Job {
   source: Source;
   set: readonly string[];
   tasks: readonly Task[];
-  /** Whether the histories of the runs are wanted, and as what. */
+  /** The format in which to return histories; null or absent for none. */
   history?: HistoryFormat | null;
-  /** At most so many simulations at a time. */
+  /** The maximum number of parallel simulations. */
   jobs: number;
 }
 
-/** A fault of the program: what was thrown, and how far the run had come. */
+/** An internal error, with the simulated time at which it was thrown. */
 export interface Fault {
   message: string;
   stack: string;
@@ -30,7 +30,7 @@ export interface Fault {
 
 export type TaskOutcome = { result: FinishedRun } | { tried: Tried } | Refusal | { fault: Fault };
 
-/** After a fault, or a trial that broke a promise, no further task is begun. */
+/** Whether the outcome cancels the remaining tasks: an internal error or a violation. */
 export function endsAll(outcome: TaskOutcome): boolean {
   return 'fault' in outcome || ('tried' in outcome && outcome.tried.violation !== null);
 }
@@ -42,13 +42,12 @@ export interface ExecutionHooks {
 }
 
 /**
- * Takes the tasks in their order and answers with their outcomes in the same order, however many
- * run at a time. Nothing is begun after one that `endsAll`, so the answer may be shorter than the
- * list; those before it are all there. Interrupted, it answers with what it has.
+ * Runs tasks and returns their outcomes in task order. No task starts after an outcome that
+ * `endsAll` or after an interrupt, so the result may be a prefix of the list.
  */
 export type Executor = (job: Job, hooks: ExecutionHooks) => Promise<TaskOutcome[]>;
 
-/** Runs one task and turns whatever is thrown into a fault. */
+/** Runs one task, returning any exception as an internal error. */
 export async function perform(
   run: PlannedRun,
   { seed, trial }: Task,
@@ -75,7 +74,7 @@ export function faultOf(thrown: unknown, simulatedSeconds: number): Fault {
   return { message: `${name}: ${message}`, stack: stack ?? '', simulatedSeconds };
 }
 
-/** An executor without threads, one task after another: for tests and for a browser's worker. */
+/** Returns an executor that runs tasks sequentially without threads, for tests and browsers. */
 export function inlineExecutor(model: Model): Executor {
   return async (job, hooks) => {
     const loaded = await model.load(job.source, job.set);

@@ -3,13 +3,13 @@ import type { Output } from './io.ts';
 
 const WIDTH = 100;
 
-/** The variables of the environment that decide how text looks. */
+/** The environment variables that control colour. */
 export interface TerminalEnvironment {
   readonly NO_COLOR?: string | undefined;
   readonly TERM?: string | undefined;
 }
 
-/** Colours for a terminal unless NO_COLOR is set (https://no-color.org) or it is a dumb one. */
+/** Uses colours on a terminal unless NO_COLOR is set (https://no-color.org) or TERM is `dumb`. */
 export function styleFor(output: Output, environment: TerminalEnvironment): Style {
   const width = Math.min(160, Math.max(60, (output.isTTY && output.columns) || WIDTH));
   const plain = !output.isTTY || Boolean(environment.NO_COLOR) || environment.TERM === 'dumb';

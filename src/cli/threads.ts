@@ -12,9 +12,9 @@ import {
 } from './tasks.ts';
 
 /**
- * Runs tasks in worker threads, also when only one runs at a time: the main thread stays free to
- * hear an interrupt and to show progress. Threads that are done wait for the next job, as what they
- * have compiled makes them fast; they do not keep the process alive.
+ * Runs tasks in worker threads, even one at a time, so that the main thread can handle interrupts
+ * and show progress. Idle threads are reused to keep their JIT-compiled code; they do not keep the
+ * process alive.
  */
 export function threadExecutor(entry: URL, first: Worker | null = null): Executor {
   const idle: Worker[] = first ? [first] : [];
@@ -22,8 +22,8 @@ export function threadExecutor(entry: URL, first: Worker | null = null): Executo
 }
 
 /**
- * A thread that loads its modules while the scenario is being read, for `threadExecutor`. It does
- * not keep the process alive until it has something to do.
+ * Starts a thread early, so that it loads its modules while the scenario is being read. It does not
+ * keep the process alive until it gets a task.
  */
 export function threadAhead(entry: URL): Worker {
   const worker = startThread(entry);
@@ -31,10 +31,10 @@ export function threadAhead(entry: URL): Worker {
   return worker;
 }
 
-/** Most of what a run allocates lives for a message: a large nursery saves collecting it often. */
+/** Most allocations are short-lived, so a large young generation saves garbage collections. */
 const resourceLimits = { maxYoungGenerationSizeMb: 192 };
 
-/** A thread that runs the entry; source files are compiled on the way in, which only tests need. */
+/** Starts a worker thread. A TypeScript entry point, used only in tests, is compiled on load. */
 export function startThread(entry: URL): Worker {
   if (!entry.pathname.endsWith('.ts')) return new Worker(entry, { resourceLimits });
   const resolved = createRequire(import.meta.url).resolve('tsx/esm/api');
@@ -52,7 +52,7 @@ class Crew {
   private readonly hooks: ExecutionHooks;
   private readonly outcomes: (TaskOutcome | undefined)[] = [];
   private readonly workers = new Set<Worker>();
-  /** Those with a task. */
+  /** The workers that are running a task. */
   private readonly busy = new Set<Worker>();
   private readonly idle: Worker[];
   private next = 0;
@@ -84,7 +84,7 @@ class Crew {
 
   private async dismiss(): Promise<void> {
     for (const worker of this.workers) {
-      // not all: the worker's own listeners keep its port open
+      // Keep the worker's internal listeners, which hold its port open.
       worker.removeAllListeners('message').removeAllListeners('error');
       if (this.busy.has(worker)) continue;
       worker.unref();
@@ -134,7 +134,7 @@ class Crew {
     return this.next < this.job.tasks.length;
   }
 
-  /** Up to the first that is missing or ends all, whatever came in after it. */
+  /** Returns the outcomes up to the first missing one, or through the first that `endsAll`. */
   private inOrder(): TaskOutcome[] {
     const ordered: TaskOutcome[] = [];
     for (let i = 0; i < this.job.tasks.length; i++) {

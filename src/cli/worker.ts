@@ -1,6 +1,6 @@
-import '../scenario/simulate.ts'; // what the thread will run is loaded with all else
+import '../scenario/simulate.ts'; // preload the simulator at thread startup
 import { model } from './pgherd.ts';
 import { serve } from './serve.ts';
 
-/** What a thread of `pgherd run` runs. */
+/** The entry point of simulation threads. */
 serve(model);

@@ -6,24 +6,24 @@ import { formatSeconds, formatValue } from './units.ts';
 
 const BAR = 24;
 const MOST_WAITS = 8;
-/** Share of the backends' time below which a wait is not worth a line. */
+/** Wait events with a smaller share of backend time are not listed. */
 const LEAST_WAIT = 0.005;
 
-/** How an outage ended, by several seeds. */
+/** The result of one outage across several seeds. */
 export interface Outcome {
-  /** The outage's length in seconds with each seed; Infinity: no end; null: it did not happen. */
+  /** Outage length in seconds per seed. Infinity: it never ended. Null: it did not happen. */
   readonly totals: readonly (number | null)[];
-  /** Commits lost in the run; the mean of all seeds. */
+  /** Commits lost per run, averaged over the seeds. */
   readonly lost: number;
 }
 
-/** The same with other settings. */
+/** The outcome of a rerun with different settings. */
 export interface Alternative extends Outcome {
-  /** `path=value`, one or several. */
+  /** The overrides, each as `path=value`. */
   readonly set: readonly string[];
 }
 
-/** The length of an outage in seconds; null: it was not over when the run was. */
+/** Returns the outage length in seconds, or null if it was still ongoing when the run ended. */
 export function lengthOf({ phases }: Outage): number | null {
   let sum = 0;
   for (const { seconds } of phases) {
@@ -33,15 +33,16 @@ export function lengthOf({ phases }: Outage): number | null {
   return sum;
 }
 
-/** Up to the one that was not over at the end. */
+/** Returns the phases up to and including the first unfinished one. */
 export function begunPhases({ phases }: Outage): Outage['phases'] {
   const last = phases.findIndex(({ seconds }) => seconds === null);
   return last < 0 ? phases : phases.slice(0, last + 1);
 }
 
 /**
- * An outage phase by phase, each with what decides its length. `withoutWrites`: the longest time
- * without any in the run, in seconds; in a longer outage clients still wrote to the old leader.
+ * Renders an outage phase by phase, with the cause of each phase's length. `withoutWrites` is the
+ * run's write downtime in seconds. If the outage is longer than that, clients were still writing to
+ * the old primary during part of it.
  */
 export function outageLines(
   outage: Outage,
@@ -52,14 +53,15 @@ export function outageLines(
   const total = lengthOf(outage);
   const what =
     total !== null && total > withoutWrites + 1
-      ? `until ${outage.to} took writes`
-      : 'without writes';
-  const lasted = total === null ? 'not over at the end' : `${formatSeconds(total)} ${what}`;
-  const title = `${titleOf(outage)}: ${lasted}, from ${outage.at.toFixed(3)} s on`;
+      ? `until ${outage.to} accepted writes`
+      : 'of write downtime';
+  const lasted =
+    total === null ? 'still ongoing at the end of the run' : `${formatSeconds(total)} ${what}`;
+  const title = `${titleOf(outage)}: ${lasted}, starting at ${outage.at.toFixed(3)} s`;
   const lines = [style.strong(`  ${title}`)];
   const longest = Math.max(...outage.phases.map(({ seconds }) => seconds ?? 0));
   for (const { name, seconds } of begunPhases(outage)) {
-    const took = seconds === null ? 'never' : formatSeconds(seconds);
+    const took = seconds === null ? 'ongoing' : formatSeconds(seconds);
     const share = longest > 0 ? (seconds ?? 0) / longest : 0;
     const bar = '█'.repeat(Math.round(share * BAR)).padEnd(BAR);
     lines.push(`    ${name.padEnd(10)} ${took.padStart(8)}  ${style.faint(bar)}`.trimEnd());
@@ -67,23 +69,23 @@ export function outageLines(
   }
   if (outage.storeElected) {
     const why =
-      'The store had to elect a leader of its own too. That one begins every lease anew, so that ' +
-      "the leader key lived for up to another ttl: keep the store's members off these machines.";
+      'The DCS also had to elect a new leader, which renews every lease, so the leader key ' +
+      'lasted up to one more ttl. Run the DCS members on separate hosts from Postgres.';
     lines.push(...wrap(why, style.width - 4).map((line) => `    ${line}`));
   }
   return lines;
 }
 
-/** A group of clients that wrote nothing for longer than any outage took, and why. */
+/** Renders a client group whose write downtime exceeded every outage, with the cause. */
 export function lateLines(group: string, seconds: number, { why }: Cause, style: Style): string[] {
   const time = formatSeconds(seconds);
-  const title = `clients ${group}: ${time} without writes, longer than the others`;
+  const title = `clients ${group}: ${time} of write downtime, longer than any outage`;
   const lines = wrap(why, style.width - 4).map((line) => style.faint(`    ${line}`));
   return [style.strong(`  ${title}`), ...lines];
 }
 
 export function titleOf({ kind, from, to }: Outage): string {
-  const after = to === null ? 'and nobody leads' : 'and leads again';
+  const after = to === null ? 'and no server takes over' : 'and is primary again';
   switch (kind) {
     case 'restart':
       return `${from} restarts`;
@@ -103,7 +105,7 @@ function reason(cause: Cause | undefined, style: Style): string[] {
   return wrap(cause.why, style.width - 15).map((line) => style.faint(`${' '.repeat(15)}${line}`));
 }
 
-/** `with patroni.loop_wait=5s: 31.2 s instead of 38.6 s`, each way on a line. */
+/** Renders one line per alternative: `with patroni.loop_wait=5s: 31.2 s instead of 38.6 s`. */
 export function alternativeLines(
   { totals, lost: lostBefore }: Outcome,
   alternatives: readonly Alternative[],
@@ -111,9 +113,9 @@ export function alternativeLines(
 ): string[] {
   if (alternatives.length === 0) return [];
   const seeds = totals.length;
-  const of = seeds > 1 ? `means of ${seeds} seeds` : 'one seed; --seeds 5 tells it from chance';
+  const of = seeds > 1 ? `mean of ${seeds} seeds` : 'one seed; use --seeds 5 to rule out noise';
   return [
-    `    what it would have been (${of})`,
+    `    with other settings (${of})`,
     ...alternatives.flatMap(({ set, totals: others, lost }) => {
       const change = difference(totals, others);
       const price =
@@ -124,27 +126,29 @@ export function alternativeLines(
   ];
 }
 
-/** Runs with the same seed share their random numbers; what is left of chance is no difference. */
+/** Describes the change, paired by seed. It is significant if its interval excludes zero. */
 function difference(totals: Outcome['totals'], others: Outcome['totals']): string {
   const [before, after] = [said(totals), said(others)];
   if (after === before) return 'no difference';
   const ended = (all: Outcome['totals']) => all.map((each) => (each === Infinity ? null : each));
   const { low, high, n } = pairedDifference(ended(totals), ended(others)) ?? { n: 0 };
   const isChance = n === totals.length && low != null && high != null && low <= 0 && high >= 0;
-  return isChance ? `no clear difference (${after}, ${before})` : `${after} instead of ${before}`;
+  return isChance
+    ? `no significant difference (${after} vs. ${before})`
+    : `${after} instead of ${before}`;
 }
 
-const NONE = 'no such outage';
+const NONE = 'no outage';
 
 function said(totals: readonly (number | null)[]): string {
   const ended = totals.filter((each) => each !== null && each < Infinity) as number[];
-  if (ended.length === 0) return totals.includes(Infinity) ? 'no end' : NONE;
+  if (ended.length === 0) return totals.includes(Infinity) ? 'no recovery' : NONE;
   const mean = ended.reduce((sum, each) => sum + each, 0) / ended.length;
   const of = ended.length < totals.length ? ` (in ${ended.length} of ${totals.length} runs)` : '';
   return `${formatSeconds(mean)}${of}`;
 }
 
-/** What client backends did with their time, by Postgres's wait events. */
+/** Renders the share of client backend time spent in each wait event. */
 export function waitLines(run: RunResult, style: Style): string[] {
   const shares = Object.entries(run.metrics).flatMap(([name, share]) =>
     name.startsWith('waits.') && (share ?? 0) >= LEAST_WAIT ? [{ name, share: share! }] : [],
@@ -152,7 +156,7 @@ export function waitLines(run: RunResult, style: Style): string[] {
   if (shares.length === 0) return [];
   shares.sort((a, b) => b.share - a.share);
   return [
-    style.strong('  where the time of client backends went'),
+    style.strong('  client backend time by wait event'),
     ...shares.slice(0, MOST_WAITS).map(({ name, share }) => {
       const bar = '█'.repeat(Math.round(share * BAR));
       const label = name.slice('waits.'.length).padEnd(28);

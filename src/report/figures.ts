@@ -8,11 +8,11 @@ const MOST_ASKED = 12;
 const MOST_ERRORS = 3;
 const LONGEST_CONDITION = 30;
 
-/** The figures that a person looks for first, in this order. */
+/** A labelled metric in the results table. */
 export interface Figure {
   label: string;
   metric: string;
-  /** `always`: also when nothing happened; else only where some run has more than 0. */
+  /** `always` shows the row even if it is zero; `if any` needs a nonzero value in some run. */
   shown: 'always' | 'if any';
 }
 
@@ -28,33 +28,33 @@ export const KEY_FIGURES: readonly Figure[] = [
   figure('read latency, 99th percentile', 'latency.read.p99'),
   figure('write latency, median', 'latency.write.p50'),
   figure('write latency, 99th percentile', 'latency.write.p99'),
-  figure('errors that clients saw', 'errors'),
+  figure('client errors', 'errors'),
   figure('commits acknowledged', 'commits.acknowledged', 'always'),
-  figure('  of them lost', 'commits.lost', 'always'),
-  figure('  acknowledged unreplicated', 'commits.unreplicated'),
-  figure('commits without an answer', 'commits.unknown'),
-  figure('  of them durable', 'commits.phantom'),
-  figure('longest time without writes', 'outage.write'),
-  figure('longest time without reads', 'outage.read'),
+  figure('  lost', 'commits.lost', 'always'),
+  figure('  not yet replicated', 'commits.unreplicated'),
+  figure('commits with unknown outcome', 'commits.unknown'),
+  figure('  actually committed', 'commits.phantom'),
+  figure('write downtime (RTO)', 'outage.write'),
+  figure('read downtime', 'outage.read'),
   figure('failovers', 'failover.count'),
-  figure('  until it was noticed', 'failover.detection.mean'),
-  figure('  until the lease expired', 'failover.expiry.mean'),
-  figure('  race for the leader key', 'failover.race.mean'),
+  figure('  failure detection', 'failover.detection.mean'),
+  figure('  lease expiry', 'failover.expiry.mean'),
+  figure('  leader race', 'failover.race.mean'),
   figure('  promotion', 'failover.promotion.mean'),
   figure('  routing', 'failover.routing.mean'),
   figure('  reconnecting', 'failover.reconnect.mean'),
-  figure('  from crash to first commit', 'failover.total.mean'),
+  figure('  crash to first commit', 'failover.total.mean'),
   figure('switchovers', 'switchover.count'),
-  figure('two primaries at once', 'split_brain.duration'),
-  figure('  commits meanwhile', 'split_brain.commits'),
+  figure('split brain (two primaries)', 'split_brain.duration'),
+  figure('  commits during split brain', 'split_brain.commits'),
   figure('stale reads', 'reads.stale'),
   figure('  share of reads', 'reads.stale_fraction'),
-  figure('machines, a month', 'cost.monthly'),
+  figure('monthly cost', 'cost.monthly'),
 ];
 
 type Measured = readonly { readonly metrics: RunResult['metrics'] }[];
 
-/** What there is room for where variants are columns: errors by what they are, too. */
+/** Returns the rows of the wide table: the key figures plus the most common SQLSTATEs. */
 export function keyFigures(runs: Measured): Figure[] {
   return KEY_FIGURES.flatMap((each) =>
     each.metric === 'errors' ? [each, ...commonestErrors(runs)] : [each],
@@ -75,7 +75,7 @@ function commonestErrors(runs: Measured): Figure[] {
   });
 }
 
-/** In a table with one row a run there is room for these only. */
+/** The columns of the narrow table, which has one row per run. */
 export const NARROW_FIGURES: readonly Figure[] = [
   figure('tps', 'throughput.tps', 'always'),
   figure('read p50', 'latency.read.p50'),
@@ -86,10 +86,10 @@ export const NARROW_FIGURES: readonly Figure[] = [
   figure('lost', 'commits.lost'),
   figure('outage', 'outage.write'),
   figure('stale', 'reads.stale'),
-  figure('a month', 'cost.monthly'),
+  figure('cost/month', 'cost.monthly'),
 ];
 
-/** The figures that say something about these runs. */
+/** Drops figures that have no value to show in any of the runs. */
 export function figuresFor(figures: readonly Figure[], runs: Measured): Figure[] {
   return figures.filter(({ metric, shown }) =>
     runs.some((run) => {
@@ -99,7 +99,7 @@ export function figuresFor(figures: readonly Figure[], runs: Measured): Figure[]
   );
 }
 
-/** Figures that the scenario itself asks about and that the list does not have. */
+/** Returns the metrics used by the scenario's checks that are not in `listed`. */
 export function figuresAsked(listed: readonly Figure[], runs: readonly RunResult[]): Figure[] {
   const known = new Set(listed.map(({ metric }) => metric));
   const asked: Figure[] = [];

@@ -1,6 +1,6 @@
 import type { Operation, OperationHistory, Step } from '../measure/history/history.ts';
 
-/** `edn`: one operation a line, as Jepsen writes it; `json`: an array, as elle-cli reads it. */
+/** `edn`: one operation per line, as Jepsen writes it. `json`: an array for elle-cli. */
 export type HistoryFormat = 'edn' | 'json';
 
 interface Event {
@@ -10,9 +10,9 @@ interface Event {
 }
 
 /**
- * A history as Jepsen's checkers read it (jepsen.history; elle.list-append): of each operation its
- * invocation and its end, in order of time, with its micro-operations. Who goes on at the end of
- * the run has no end. Times are in nanoseconds.
+ * Renders a history for Jepsen's checkers (jepsen.history; elle.list-append): the invocation and
+ * completion of each operation in time order, with its micro-operations. Operations still running
+ * at the end have no completion. Times are in nanoseconds.
  */
 export function renderHistory(history: OperationHistory, format: HistoryFormat): string {
   const events = history.operations.flatMap((operation): Event[] => {
@@ -47,7 +47,7 @@ function jsonLine({ at, type, operation }: Event, index: number, nameOf: NameOf)
   return JSON.stringify({ index, time: at, type, process: operation.process, f: 'txn', value });
 }
 
-/** What was read is known only to who has heard the answer. */
+/** Returns a step's value. Reads have one only in a successful completion. */
 function valuesIn(step: Step, type: Event['type']): number | readonly number[] | null {
   if (step.kind === 'append') return step.value;
   return type === 'ok' ? step.values : null;

@@ -2,9 +2,8 @@ import type { RunResult, VariantSummary } from '../measure/result.ts';
 import type { Report } from './report.ts';
 
 /**
- * The JSON of `--json`: the same bytes for the same scenario, seed and version. Keys stand in the
- * order of the reference; metrics, series and settings in order of their names. What the run cost
- * the machine is not in it.
+ * Renders the `--json` output, which is byte-identical for the same scenario, seed and version.
+ * Keys have a fixed order; metrics and series are sorted by name. Wall-clock time is omitted.
  */
 export function renderJson(report: Report): string {
   const document = {

@@ -1,9 +1,9 @@
-/** For how long runs were simulated: a variant may have a duration and a warm-up of its own. */
+/** Describes run durations. Each variant can override the duration and the warm-up. */
 import type { RunResult } from '../measure/result.ts';
 import type { Report } from './report.ts';
 import { formatSeconds } from './units.ts';
 
-/** Simulated seconds of the longest of them, to which a common axis of time goes. */
+/** Returns the longest simulated duration in seconds, for a shared time axis. */
 export function longestOf(runs: readonly RunResult[]): number {
   return runs.reduce((most, { cost }) => Math.max(most, cost.simulatedSeconds), 0);
 }
@@ -15,10 +15,9 @@ export function lengthsOf(runs: readonly RunResult[]): string {
   return [...new Set([formatSeconds(least), formatSeconds(most)])].join(' to ');
 }
 
-/** What is left out of the figures, in words; nothing if nothing is. */
+/** Describes the excluded warm-up; empty if there is none. */
 export function warmupOf({ scenario, runs, warmupsDiffer }: Report): string[] {
-  if (warmupsDiffer || runs.some(({ set }) => 'warmup' in set))
-    return ['figures without each one’s warm-up'];
+  if (warmupsDiffer || runs.some(({ set }) => 'warmup' in set)) return ['warm-up excluded'];
   const { warmupSeconds } = scenario;
-  return warmupSeconds > 0 ? [`figures without the first ${formatSeconds(warmupSeconds)}`] : [];
+  return warmupSeconds > 0 ? [`${formatSeconds(warmupSeconds)} warm-up excluded`] : [];
 }

@@ -1,4 +1,4 @@
-/** What EXPLAIN (ANALYZE, BUFFERS) adds to a plan (explain.c: show_buffer_usage), of version 18. */
+/** The output that EXPLAIN (ANALYZE, BUFFERS) adds in version 18 (explain.c: show_buffer_usage). */
 import type { NodeUsage } from '../postgres/plan/node-usage.ts';
 import { nodesOf, type PlanNode } from '../workload/planner/plan.ts';
 
@@ -6,10 +6,10 @@ const MILLISECONDS = 1e-6;
 
 export class ActualUsage {
   private readonly usage: ReadonlyMap<PlanNode, NodeUsage>;
-  /** Nodes that workers run too. */
+  /** Nodes that parallel workers also execute. */
   private readonly shared: ReadonlySet<PlanNode>;
 
-  /** Of each node in the order of EXPLAIN. */
+  /** `usage` has one entry per node, in EXPLAIN order. */
   constructor(plan: PlanNode, usage: readonly NodeUsage[]) {
     const nodes = nodesOf(plan);
     this.usage = new Map(nodes.map((node, i) => [node, usage[i]!]));
@@ -17,7 +17,7 @@ export class ActualUsage {
     this.shared = new Set(gathers.flatMap((node) => nodesOf(node).slice(1)));
   }
 
-  /** Times and rows are means of the loops; times with the nodes below. */
+  /** Renders the `actual` clause. Values are per-loop means; times include child nodes. */
   timesOf(node: PlanNode): string {
     const own = this.usage.get(node)!;
     if (own.loops === 0) return ' (never executed)';
@@ -29,7 +29,7 @@ export class ActualUsage {
     return ` (actual time=${times} rows=${rows} loops=${own.loops})`;
   }
 
-  /** Buffers, and what a sort, a hash or a Gather tells. */
+  /** Renders the lines for workers, batches, memory and buffers. */
   linesOf(node: PlanNode): string[] {
     const own = this.usage.get(node)!;
     if (own.loops === 0) return [];

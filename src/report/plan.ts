@@ -3,13 +3,13 @@ import type { NodeUsage } from '../postgres/plan/node-usage.ts';
 import type { PlanNode } from '../workload/planner/plan.ts';
 import { ActualUsage } from './plan-usage.ts';
 
-/** The lines of a plan, without a trailing line break; what VERBOSE adds is left out. */
+/** Renders a plan without VERBOSE details and without a trailing newline. */
 export function renderPlan(plan: PlanNode, usage: readonly NodeUsage[] = []): string {
   const actual = usage.length > 0 ? new ActualUsage(plan, usage) : null;
   return linesOf(plan, '', 2, actual).join('\n');
 }
 
-/** `inner`: how far a node's properties are indented, and the arrows of those below it. */
+/** `inner` is the indentation of the node's properties and of its children's arrows. */
 function linesOf(
   node: PlanNode,
   arrow: string,

@@ -1,16 +1,16 @@
 import type { SeriesPoints } from '../measure/series.ts';
 
-/** Plots of one line: eight heights of block, a dot where nothing was observed. */
+/** Sparklines use eight block heights, and a dot where there is no sample. */
 const BLOCKS = '▁▂▃▄▅▆▇█';
 
-/** A series as one line of so many characters, scaled from 0 to `top`. */
+/** Renders a series as `columns` characters, scaled from 0 to `top`. */
 export function sparkline(points: SeriesPoints, columns: number, top: number): string {
   return resample(points.v, columns)
     .map((value) => (value === null ? '·' : block(value, top)))
     .join('');
 }
 
-/** The largest value of a series; 0 where it has none. */
+/** Returns the largest value of a series, or 0 if it is empty. */
 export function peak(points: SeriesPoints): number {
   return points.v.reduce<number>(
     (most, value) => (value !== null && value > most ? value : most),
@@ -19,8 +19,8 @@ export function peak(points: SeriesPoints): number {
 }
 
 /**
- * The scale of several series: their common peak, unless that is a burst, more than twice what
- * nine tenths of the time stay below; then twice that, and what is above it is cut off.
+ * Returns a shared scale. `top` is the peak, capped at twice the highest 90th percentile so that a
+ * short spike does not flatten the plot.
  */
 export function scale(all: readonly SeriesPoints[]): { top: number; peak: number } {
   const highest = Math.max(0, ...all.map(peak));
@@ -33,7 +33,7 @@ function quantile(points: SeriesPoints, p: number): number {
   return values[Math.floor(p * (values.length - 1))] ?? 0;
 }
 
-/** A line with a mark under each instant, for a plot of a run of that duration. */
+/** Renders a line with a marker under each of the given times. */
 export function marks(
   instants: readonly number[],
   durationSeconds: number,
@@ -53,10 +53,7 @@ function block(value: number, top: number): string {
   return BLOCKS[Math.min(BLOCKS.length - 1, level)]!;
 }
 
-/**
- * As many values as there are columns. Where several share a column the smallest is taken: a short
- * outage must not disappear in a mean.
- */
+/** Resamples to one value per column, taking the minimum so that short outages stay visible. */
 function resample(values: readonly (number | null)[], columns: number): (number | null)[] {
   const result: (number | null)[] = [];
   for (let column = 0; column < columns; column++) {

@@ -1,29 +1,29 @@
 import type { RunResult, VariantSummary } from '../measure/result.ts';
 import type { Causes } from '../scenario/outage-causes.ts';
 
-/** Everything that one invocation produced: what the text, the JSON and later pages are made of. */
+/** The results of one command, from which the text, JSON and HTML reports are rendered. */
 export interface Report {
   /** The simulator's version. */
   version: string;
   scenario: {
     name: string;
     title?: string;
-    /** What its author wants to be seen in it, as Markdown. */
+    /** The scenario's lesson, in Markdown. */
     lesson?: string;
     durationSeconds: number;
     warmupSeconds: number;
   };
   runs: RunResult[];
-  /** Each variant is the base of a scenario of its own. */
+  /** Set by `compare`: each variant is the base of a different scenario. */
   comparesScenarios?: true;
-  /** They have warm-ups of their own, of which the scenario's is the longest. */
+  /** The compared scenarios have different warm-ups; `warmupSeconds` is the longest. */
   warmupsDiffer?: boolean;
-  /** What decided the length of each phase, by variant, for each outage of its first run. */
+  /** The causes of each phase's length, by variant, for each outage of its first run. */
   causes?: { readonly [variant: string]: readonly Causes[] };
-  /** Warnings that were given before the runs, and need not be given again. */
+  /** Warnings already printed before the runs started. */
   warned?: readonly string[];
-  /** Real time from the command to its report; not given: the runs came one after another. */
+  /** Wall-clock time of the command. If absent, the runs' times are summed. */
   elapsedSeconds?: number;
-  /** With several seeds only. */
+  /** Present only when several seeds were run. */
   summary?: VariantSummary[];
 }

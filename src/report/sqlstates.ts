@@ -1,4 +1,4 @@
-/** Postgres's names (errcodes.txt) of the SQLSTATEs that servers and drivers answer with. */
+/** Condition names (errcodes.txt) of the SQLSTATEs that simulated servers and drivers return. */
 const NAMES = new Map(
   `08001 sqlclient_unable_to_establish_sqlconnection
 08006 connection_failure

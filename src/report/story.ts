@@ -11,7 +11,7 @@ const MOST_EVENTS = 14;
 const MOST_LOSSES = 5;
 const MOST_REPEATED = 3;
 
-/** Throughput over time, one line a run on a common scale, with a mark under each fault. */
+/** Plots throughput over time: one line per run on a shared scale, with fault markers. */
 export function throughputPlot(runs: readonly RunResult[], style: Style): string[] {
   const plotted = runs.filter((run) => run.series[THROUGHPUT]).slice(0, MOST_PLOTS);
   if (plotted.length === 0) return [];
@@ -20,7 +20,7 @@ export function throughputPlot(runs: readonly RunResult[], style: Style): string
   const names = pointNames(plotted.map((run) => run.variant));
   const label = Math.min(28, Math.max(...names.map((name) => name.length)));
   const columns = Math.min(72, style.width - label - 4);
-  const burst = peak > top ? ` (bursts of up to ${formatCount(peak)} are cut off)` : '';
+  const burst = peak > top ? ` (peaks of up to ${formatCount(peak)} are clipped)` : '';
   const title = `transactions per second over time, 0 to ${formatCount(top)}${burst}`;
   const lines = [style.strong(`  ${title}`)];
   plotted.forEach((run, index) => {
@@ -37,19 +37,19 @@ export function throughputPlot(runs: readonly RunResult[], style: Style): string
   const margin = ' '.repeat(label + 4);
   if (under) lines.push(margin + style.bad(under));
   const end = formatSeconds(durationSeconds);
-  const legend = under ? '▲ a fault begins or ends' : '';
+  const legend = under ? '▲ fault starts or ends' : '';
   lines.push(margin + style.faint(`0 s${beside(legend, end, columns - 3)}`));
   return lines;
 }
 
-/** Words in the middle and at the end of a line so wide; the middle only if there is room. */
+/** Right-aligns `end` in `width` columns, and centres `middle` if it fits. */
 function beside(middle: string, end: string, width: number): string {
   const left = Math.floor((width - middle.length) / 2);
   if (left < 2 || left + middle.length + 2 + end.length > width) return end.padStart(width);
   return (' '.repeat(left) + middle).padEnd(width - end.length) + end;
 }
 
-/** The faults of all runs, each once. */
+/** Returns the distinct fault events of all runs, in time order. */
 export function faultsOf(runs: readonly RunResult[]): RunEvent[] {
   const seen = new Map<string, RunEvent>();
   for (const run of runs) {
@@ -60,14 +60,14 @@ export function faultsOf(runs: readonly RunResult[]): RunEvent[] {
   return [...seen.values()].sort((a, b) => a.t - b.t);
 }
 
-/** What happened, by simulated time. */
+/** Renders a run's event log. */
 export function eventLines(run: RunResult, style: Style): string[] {
   if (run.events.length === 0) return [];
   const events = withoutRepetitions(run.events);
   const shown = mostTelling(events);
   const times = shown.map(({ t }) => `${t.toFixed(3)} s`);
   const width = Math.max(...times.map((time) => time.length));
-  const lines = [style.strong(`  what happened in ${run.variant}`)];
+  const lines = [style.strong(`  events in ${run.variant}`)];
   shown.forEach((event, index) => {
     const indent = width + 4;
     const [first, ...rest] = wrap(event.text, style.width - indent);
@@ -77,7 +77,7 @@ export function eventLines(run: RunResult, style: Style): string[] {
   return [...lines, ...andMore(events.length, shown.length, width + 4)];
 }
 
-/** What is said over and over, such as that a query was cancelled, once and how often. */
+/** Collapses a frequently repeated event into its first occurrence and a count. */
 export function withoutRepetitions(events: readonly RunEvent[]): readonly RunEvent[] {
   const alike = new Map<string, RunEvent[]>();
   for (const event of events) {
@@ -94,7 +94,7 @@ export function withoutRepetitions(events: readonly RunEvent[]): readonly RunEve
   });
 }
 
-/** Where there is not room for all, the daily work of background processes gives way. */
+/** Picks at most MOST_EVENTS events, dropping vacuums and checkpoints first. */
 function mostTelling(events: readonly RunEvent[]): readonly RunEvent[] {
   const isDaily = ({ kind }: RunEvent) => kind === 'vacuum' || kind === 'checkpoint';
   const telling = events.filter((event) => !isDaily(event)).slice(0, MOST_EVENTS);
@@ -103,7 +103,7 @@ function mostTelling(events: readonly RunEvent[]): readonly RunEvent[] {
   return events.filter((event) => shown.has(event));
 }
 
-/** The first commits that clients were told of and that are gone, under what became of them. */
+/** Renders the first few lost commits, grouped by cause. */
 export function lossLines(run: RunResult, style: Style): string[] {
   const lost = run.metrics['commits.lost'] ?? 0;
   if (run.losses.length === 0 || lost === 0) return [];
@@ -122,7 +122,7 @@ export function lossLines(run: RunResult, style: Style): string[] {
   return [...lines, ...andMore(lost, shown.length, 4)];
 }
 
-/** Each claim of a source, with its verdict. */
+/** Renders each claim with its verdict and source. */
 export function claimLines(run: RunResult, style: Style): string[] {
   return run.claims.flatMap((claim) => {
     const text = `${claim.id} ${claim.verdict}: ${claim.says} (${claim.source})`;
@@ -136,7 +136,7 @@ export function claimLines(run: RunResult, style: Style): string[] {
   });
 }
 
-/** Servers of which not every page was followed: their hit ratio with its error. */
+/** Renders the hit ratio and its error for servers whose buffer cache was sampled. */
 export function sampleLines(runs: readonly RunResult[], style: Style): string[] {
   return runs.flatMap(({ variant, metrics }) =>
     Object.keys(metrics).flatMap((name) => {
@@ -148,16 +148,16 @@ export function sampleLines(runs: readonly RunResult[], style: Style): string[] 
       const where = runs.length > 1 ? `${variant}, ${server}` : server;
       const known =
         ratio === null || error === null
-          ? 'without any access'
-          : `buffer hit ratio ${formatValue(ratio, 'fraction')}, give or take ` +
+          ? 'no buffer accesses'
+          : `buffer hit ratio ${formatValue(ratio, 'fraction')} ± ` +
             formatValue(error, 'fraction');
-      const text = `${where}: ${known}; one page of ${formatCount(oneOf)} was followed`;
+      const text = `${where}: ${known} (estimated by sampling 1 page in ${formatCount(oneOf)})`;
       return wrap(text, style.width - 2, 4).map((line) => `  ${line}`);
     }),
   );
 }
 
-/** Every warning that is new once, and which runs it is about unless it is about all. */
+/** Renders each warning not in `known` once, naming its variants unless it applies to all. */
 export function warningLines(
   runs: readonly RunResult[],
   style: Style,

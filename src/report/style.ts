@@ -1,6 +1,6 @@
-/** How text gets onto the page: width and colours, decided once by whoever knows the terminal. */
+/** The width and colours of text output. */
 export interface Style {
-  /** Columns; lines are broken or shortened to it. */
+  /** Lines are wrapped or truncated to this number of columns. */
   readonly width: number;
   good(text: string): string;
   bad(text: string): string;
@@ -16,7 +16,7 @@ export function plainStyle(width = 100): Style {
   return { width, good: same, bad: same, doubtful: same, faint: same, strong: same };
 }
 
-/** ANSI colours, by the numbers of ECMA-48. */
+/** ANSI colours (ECMA-48). */
 export function colourStyle(width = 100): Style {
   const colour = (number: number) => (text: string) => `\x1b[${number}m${text}\x1b[0m`;
   return {
@@ -29,7 +29,7 @@ export function colourStyle(width = 100): Style {
   };
 }
 
-/** The text in so many columns, shortened with an ellipsis where it does not fit. */
+/** Truncates text to `width` columns, ending with an ellipsis. */
 export function shorten(text: string, width: number): string {
   if (text.length <= width) return text;
   return width <= 1 ? text.slice(0, width) : `${text.slice(0, width - 1)}…`;
@@ -50,7 +50,7 @@ export function wrap(text: string, width: number, indent = 0): string[] {
   return lines.map((each, index) => (index === 0 ? each : ' '.repeat(indent) + each));
 }
 
-/** A table: the first column to the left, the others to the right; the first row is its head. */
+/** Renders a table with a header row. The first column is left-aligned, the rest right-aligned. */
 export function table(rows: readonly (readonly string[])[], style: Style, indent = 2): string[] {
   const widths: number[] = [];
   for (const row of rows) {

@@ -14,8 +14,8 @@ import { formatValue, unitOf } from './units.ts';
 const GAP = 2;
 
 /**
- * The key figures, variants side by side as columns as long as they fit; where they do not, one row
- * a variant and fewer figures.
+ * Renders the key figures with one column per variant. If that is too wide, renders one row per
+ * variant with fewer figures.
  */
 export function figureTable(runs: readonly RunResult[], style: Style): string[] {
   const figures = figuresOf(runs);
@@ -30,7 +30,7 @@ export function figureTable(runs: readonly RunResult[], style: Style): string[] 
   return narrowTable(runs, names, style);
 }
 
-/** What there is to say of these runs, and what their scenario asks about. */
+/** Returns the key figures that have values, plus the metrics used by the scenario's checks. */
 export function figuresOf(runs: readonly RunResult[]): Figure[] {
   const key = keyFigures(runs);
   return figuresFor([...key, ...figuresAsked(key, runs)], runs);
@@ -54,7 +54,7 @@ function narrowTable(runs: readonly RunResult[], names: readonly string[], style
   }
 }
 
-/** Means over seeds with their 95 % intervals; then what differs from the base, pair by pair. */
+/** Renders means over seeds with 95 % intervals, then paired differences from the base. */
 export function summaryTable(summary: readonly VariantSummary[], style: Style): string[] {
   const lines: string[] = [];
   const means = summary.map(({ metrics }) => ({ metrics: meansOf(metrics) }));
@@ -78,7 +78,7 @@ interface Column {
   cell(figure: Figure): string;
 }
 
-/** How variants differ from the first one, and in which of the figures; null: there is one. */
+/** Returns the table of differences from the first variant, or null if there is only one. */
 export function differencesIn(summary: readonly VariantSummary[], figures: readonly Figure[]) {
   const differing = summary.filter(({ difference }) => difference);
   if (differing.length === 0) return null;
@@ -91,7 +91,7 @@ export function differencesIn(summary: readonly VariantSummary[], figures: reado
     }),
   );
   return {
-    title: `differences from ${from}, seed by seed (* the 95 % interval leaves out 0)`,
+    title: `differences from ${from}, paired by seed (* significant at the 95 % level)`,
     columns,
     figures: figures.filter(({ metric }) =>
       differing.some(({ difference }) => (difference?.[metric]?.mean ?? 0) !== 0),
@@ -99,7 +99,7 @@ export function differencesIn(summary: readonly VariantSummary[], figures: reado
   };
 }
 
-/** As many columns beside each other as fit, the rest below. */
+/** Renders the columns as several tables, each as wide as fits. */
 function blocks(figures: readonly Figure[], columns: readonly Column[], style: Style): string[] {
   const lines: string[] = [];
   for (let from = 0; from < columns.length; ) {
@@ -156,20 +156,20 @@ function widthOf(rows: readonly (readonly string[])[]): number {
   return widths.reduce((sum, width) => sum + width + GAP, 0);
 }
 
-/** What the points of a sweep differ in, each path by its last part: `synchronous_commit, rtt`. */
+/** Names the swept paths by their last parts: `synchronous_commit, rtt`. */
 export function sweptPaths(names: readonly string[]): string {
   const swept = new Set(names.filter((name) => name.includes('=')).map(pathsOf));
   return swept.size === 1 ? [...swept].join('') : '';
 }
 
-/** Points by their values alone, where all are values of the same paths: `off, 0.5ms`. */
+/** Names sweep points by their values (`off, 0.5ms`) when all of them set the same paths. */
 export function pointNames(names: readonly string[]): string[] {
   if (sweptPaths(names) === '') return shortNames(names);
   const bare = names.map((name) => name.replace(PATH, '$1').replace(/^,/, '').replace(/,/g, ', '));
   return new Set(bare).size === new Set(names).size ? bare : shortNames(names);
 }
 
-/** `path=`, with the comma before it. */
+/** Matches `path=` and the comma before it. */
 const PATH = /(^|,)[^=,()]+=/g;
 
 function pathsOf(name: string): string {
@@ -178,8 +178,8 @@ function pathsOf(name: string): string {
 }
 
 /**
- * A point of a sweep is called `path=value,...`; here each path is shortened to its last part as
- * long as this leaves all names different.
+ * Shortens each path in a sweep point's name (`path=value,...`) to its last part, provided the
+ * names stay distinct.
  */
 export function shortNames(names: readonly string[]): string[] {
   const shortened = names.map((name) =>

@@ -17,7 +17,7 @@ import { firstOfEach, verdictLines } from './verdicts.ts';
 
 const MOST_STORIES = 3;
 
-/** The report that a person reads in a terminal. Sections are parted by an empty line. */
+/** Renders the terminal report, with a blank line between sections. */
 export function renderText(report: Report, style: Style): string {
   const { runs } = report;
   if (runs.length === 0) return 'no runs\n';
@@ -59,7 +59,7 @@ function seedsIn({ runs, summary }: Report): string {
   return summary ? `seeds ${seeds[0]} to ${seeds.at(-1)}` : `seeds ${seeds.join(' and ')}`;
 }
 
-/** The base and what did not hold come first where there is not room for all. */
+/** Renders events, losses and claims. With many runs, shows only the base and failed runs. */
 function storiesOf(runs: readonly RunResult[], style: Style): string[][] {
   const told = runs.length <= MOST_STORIES ? runs : chosen(runs);
   return told.flatMap((run) => [
@@ -74,7 +74,7 @@ function chosen(runs: readonly RunResult[]): RunResult[] {
   return telling.slice(0, MOST_STORIES);
 }
 
-/** How fast the simulator was; nothing else in a report depends on the machine. */
+/** Reports the simulator's speed, the only part of a report that depends on the computer. */
 function footer({ runs, elapsedSeconds }: Report, style: Style): string[] {
   let [inTurn, simulated, transactions] = [0, 0, 0];
   for (const { cost } of runs) {

@@ -1,6 +1,6 @@
 import type { Expression } from '../scenario/expression.ts';
 
-/** Numbers as people read them. Metrics are in SI base units; their names say which. */
+/** The display unit of a metric. Values are in SI base units, and the name implies the unit. */
 
 export type Unit =
   | 'seconds'
@@ -11,7 +11,7 @@ export type Unit =
   | 'dollars'
   | 'count';
 
-/** The first rule that a metric's name matches gives its unit; what matches none is a count. */
+/** The first matching pattern gives a metric's unit. The default is a count. */
 const UNITS: readonly (readonly [RegExp, Unit])[] = [
   [/\.count$/, 'count'],
   [/(^|\.)throughput\./, 'per second'],
@@ -33,7 +33,7 @@ export function unitOf(metric: string): Unit {
   return UNITS.find(([pattern]) => pattern.test(metric))?.[1] ?? 'count';
 }
 
-/** The unit of one side of a comparison; a ratio of two metrics and their product have none. */
+/** Returns the unit of an expression. A ratio or product of two metrics is a plain count. */
 export function unitOfExpression(expression: Expression): Unit {
   switch (expression.kind) {
     case 'number':
@@ -61,7 +61,7 @@ function unitOfArithmetic(expression: Extract<Expression, { kind: 'arithmetic' }
   }
 }
 
-/** Whether there is no metric in it. */
+/** Whether the expression contains no metric. */
 export function isNumber(expression: Expression): boolean {
   switch (expression.kind) {
     case 'number':
@@ -75,7 +75,7 @@ export function isNumber(expression: Expression): boolean {
   }
 }
 
-/** `41.2 ms`, `1,204/s`, `96 %`; a dash where there were no observations. */
+/** Formats a value as `41.2 ms`, `1,204/s` or `96 %`, or as a dash if there were no samples. */
 export function formatValue(value: number | null | undefined, unit: Unit): string {
   if (value === null || value === undefined) return '-';
   if (!Number.isFinite(value)) return String(value);
@@ -97,7 +97,7 @@ export function formatValue(value: number | null | undefined, unit: Unit): strin
   }
 }
 
-/** Three significant digits, in the largest unit that leaves a whole part. */
+/** Formats a duration with three significant digits, in the largest unit that fits. */
 export function formatSeconds(seconds: number): string {
   const size = Math.abs(seconds);
   if (size === 0) return '0 s';
@@ -132,7 +132,7 @@ export function formatCount(value: number): string {
   return formatNumber(value);
 }
 
-/** Three significant digits, all digits of the whole part, thousands apart, no empty decimals. */
+/** Formats with at least three significant digits and thousands separators. */
 export function formatNumber(value: number): string {
   const size = Math.abs(value);
   if (size === 0) return '0';

@@ -5,14 +5,19 @@ import { formatSeconds, formatValue, isNumber, type Unit, unitOfExpression } fro
 
 export const SIGNS: Record<Verdict, string> = { held: '✓', failed: '✗', inconclusive: '?' };
 
-const UNJUDGED = 'of which nothing was expected';
+export const INVARIANT_LABELS = {
+  held: 'passed',
+  broken: 'violated',
+  'not observed': 'never exercised',
+} as const;
+const UNJUDGED = 'with no checks';
 
-/** Each variant once: with its first seed, if it was run with several. */
+/** Returns the first run (the first seed) of each variant. */
 export function firstOfEach(runs: readonly RunResult[]): RunResult[] {
   return runs.filter((run, i) => runs.findIndex(({ variant }) => variant === run.variant) === i);
 }
 
-/** What became of each run: one line if all held, else every comparison that did not. */
+/** Renders each run's verdict, followed by the checks that did not pass. */
 export function verdictLines(runs: readonly RunResult[], style: Style): string[] {
   if (firstOfEach(runs).length < runs.length) return verdictsOverSeeds(runs, style);
   const judged = runs.filter(
@@ -28,12 +33,12 @@ export function verdictLines(runs: readonly RunResult[], style: Style): string[]
 
 function verdictOf(run: RunResult, name: string, style: Style): string[] {
   const head = `${coloured(run.verdict, SIGNS[run.verdict], style)} ${style.strong(name)}`;
-  const lines = [`${head}  ${coloured(run.verdict, run.verdict, style)}${tally(run)}`];
+  const lines = [`${head}  ${coloured(run.verdict, outcomeOf(run), style)}`];
   for (const law of run.lawsBroken) {
-    lines.push(...indented(`a law of the simulator is broken: ${law}`, style).map(style.bad));
+    lines.push(...indented(`internal consistency check failed: ${law}`, style).map(style.bad));
   }
   for (const comparison of run.observe.filter(({ holds }) => !holds)) {
-    const why = 'had to happen for the run to mean anything';
+    const why = 'is required for a conclusive result';
     const text = `${comparison.text} ${why}: ${sides(comparison)}`;
     lines.push(...indented(text, style).map(style.doubtful));
   }
@@ -44,30 +49,32 @@ function verdictOf(run: RunResult, name: string, style: Style): string[] {
   return lines;
 }
 
-/** Each promise that was broken, or that the run did not come to. */
+/** Renders each invariant that was violated or never exercised. */
 function invariantLines({ invariants }: RunResult, style: Style): string[] {
   return invariants.flatMap(({ name, verdict, at, who, why }) => {
     if (verdict === 'held') return [];
     if (verdict === 'broken') {
-      const text = `${name} is broken at ${formatSeconds(at!)}: ${who}: ${why}`;
+      const text = `${name} violated at ${formatSeconds(at!)}: ${who}: ${why}`;
       return indented(text, style).map(style.bad);
     }
-    const text = `${name}: the run did not come to what is promised`;
+    const text = `${name}: never exercised in this run`;
     return indented(text, style).map(style.doubtful);
   });
 }
 
-export function tally({ expect, invariants }: RunResult): string {
-  const expected = expect.filter(({ holds }) => holds).length;
-  const kept = invariants.filter(({ verdict }) => verdict === 'held').length;
-  return part(expected, expect.length, 'expectation') + part(kept, invariants.length, 'invariant');
+/** Summarizes a run's expectations and invariants: `passed (3 checks)`, `1 of 3 checks failed`. */
+export function outcomeOf({ verdict, expect, invariants }: RunResult): string {
+  if (verdict === 'inconclusive') return verdict;
+  const all = expect.length + invariants.length;
+  const checks = `${all} ${all === 1 ? 'check' : 'checks'}`;
+  if (verdict === 'held') return all === 0 ? 'passed' : `passed (${checks})`;
+  const failed =
+    expect.filter(({ holds }) => !holds).length +
+    invariants.filter((invariant) => invariant.verdict === 'broken').length;
+  return failed === 0 ? 'failed' : `${failed} of ${checks} failed`;
 }
 
-function part(held: number, all: number, noun: string): string {
-  return all === 0 ? '' : `, ${held} of ${all} ${noun}${all === 1 ? '' : 's'}`;
-}
-
-/** One line a variant: in how many seeds it held, and where it did not. */
+/** Renders one line per variant with the number of seeds that passed, then the failures. */
 function verdictsOverSeeds(runs: readonly RunResult[], style: Style): string[] {
   const variants = [...new Set(runs.map((run) => run.variant))];
   const width = Math.max(...variants.map((variant) => variant.length));
@@ -77,7 +84,7 @@ function verdictsOverSeeds(runs: readonly RunResult[], style: Style): string[] {
     const verdict = worst(own);
     const sign = coloured(verdict, SIGNS[verdict], style);
     const lines = [
-      `${sign} ${style.strong(variant.padEnd(width))}  held for ${held} of ${own.length} seeds`,
+      `${sign} ${style.strong(variant.padEnd(width))}  passed with ${held} of ${own.length} seeds`,
     ];
     const [first, ...rest] = own.filter((run) => !isFine(run));
     if (first) {
@@ -85,7 +92,7 @@ function verdictsOverSeeds(runs: readonly RunResult[], style: Style): string[] {
       lines.push(`    ${first.verdict} with seed ${first.seed}:`);
       lines.push(...reasons.map((line) => `  ${line}`));
     }
-    for (const [name, seeds] of bySeed(rest)) lines.push(`    ${name} also with ${seeds}`);
+    for (const [name, seeds] of bySeed(rest)) lines.push(`    also ${name} with ${seeds}`);
     return lines;
   });
 }
@@ -105,27 +112,27 @@ function isFine(run: RunResult): boolean {
   return run.verdict === 'held' && run.lawsBroken.length === 0;
 }
 
-/** Failed before inconclusive before held. */
+/** Returns the worst verdict: failed, then inconclusive, then held. */
 export function worst(runs: readonly RunResult[]): Verdict {
   if (runs.some((run) => run.verdict === 'failed')) return 'failed';
   return runs.some((run) => run.verdict === 'inconclusive') ? 'inconclusive' : 'held';
 }
 
-/** What came out: `observed 61.2 s`, or both sides where the bound is a metric as well. */
+/** Describes the observed value (`observed 61.2 s`), and the bound if it is also a metric. */
 export function sides({ text, left, right, reason }: ComparisonResult): string {
   if (reason) return reason;
-  if (left === null || right === null) return 'there were no observations';
+  if (left === null || right === null) return 'no samples were recorded';
   const parsed = parseComparison(text);
-  if (!parsed.ok) return `observed ${left} against ${right}`;
+  if (!parsed.ok) return `observed ${left} vs. ${right}`;
   const { comparison } = parsed;
   const own = unitOfExpression(comparison.left);
   const unit = own === 'count' ? unitOfExpression(comparison.right) : own;
   const observed = distinct(left, right, unit);
   if (isNumber(comparison.right)) return `observed ${observed}`;
-  return `${observed} against ${distinct(right, left, unit)}`;
+  return `observed ${observed} vs. ${distinct(right, left, unit)}`;
 }
 
-/** With all digits where the short form would look like the bound that it missed. */
+/** Formats a value, with all digits if rounding would make it look equal to `other`. */
 function distinct(value: number, other: number, unit: Unit): string {
   const short = formatValue(value, unit);
   const plain = (text: string) => text.replace(/\.0+(?!\d)/, '');

@@ -43,26 +43,28 @@ describe('pgherd explain', () => {
     const slow = ['hardware.db.disk.read=700s', 'start={os_cache: cold, buffers: cold}'];
     const set = slow.flatMap((one) => ['--set', one]);
     const { out } = await explain('index-cliff', '--plans', ...set);
-    expect(out).toMatch(/\n {4}Simulated: given up before its end\n$/);
+    expect(out).toMatch(/\n {4}Simulated: stopped before completion\n$/);
   });
 
   test('a failover by its phases, and what it would have been by running that', async () => {
     const { status, out } = await explain(light);
     expect(status).toBe(0);
-    const [, lasted] = /failover from pg1 to pg\d: ([\d.]+) s without writes, from 8/.exec(out)!;
+    const [, lasted] = (/failover from pg1 to pg\d: ([\d.]+) s of write downtime, starting at 8/).exec(out)!;
     expect(out).toMatch(/detection {4}[\d.]+ s {2}█+\n +the leader key lives for ttl \(20s\)/);
     const [, other] = new RegExp(`with haproxy.inter=1s: ([\\d.]+) s instead of ${lasted} s`).exec(
       out,
     )!;
     const sooner = await metricsOf('haproxy.inter=1s');
     expect(Number(other)).toBeCloseTo(sooner['failover.total.max']!, 1);
-    expect(out).toMatch(/where the time of client backends went\n {4}Client.ClientRead +9\d/);
+    expect(out).toMatch(/client backend time by wait event\n {4}Client.ClientRead +9\d/);
   });
 
   test('a primary that nobody replaces is away all the same', async () => {
     const set = setting('faults=[{at: 2s, power_off: pg1}]', 'duration=4s');
     const { out } = await explain(light, ...set);
-    expect(out).toMatch(/pg1 is lost, and nobody leads: not over at the end, from 2\.000 s on/);
+    expect(out).toMatch(
+      /pg1 is lost, and no server takes over: still ongoing at the end of the run, starting at 2\.000 s/,
+    );
     expect(out).toMatch(/detection +never\n +the leader key lives for ttl/);
   });
 
@@ -70,7 +72,7 @@ describe('pgherd explain', () => {
     const handOver = ['faults=[{at: 2s, switchover: pg2}]', 'duration=14s', 'haproxy.inter=1s'];
     const { out } = await explain(light, ...setting(...handOver, 'lesson=What is to be seen.'));
     expect(out).toMatch(/^ {2}What is to be seen\.\n\n {2}what happened/);
-    const [, late] = /clients app: ([\d.]+) s without writes, longer than the others/.exec(out)!;
+    const [, late] = /clients app: ([\d.]+) s of write downtime, longer than any outage/.exec(out)!;
     const [, other] = new RegExp(`haproxy.fall=1: ([\\d.]+) s instead of ${late} s`).exec(out)!;
     const group = 'clients.app.outage.write';
     expect(Number(late)).toBeCloseTo((await metricsOf(...handOver))[group]!, 1);
@@ -79,7 +81,7 @@ describe('pgherd explain', () => {
 
   test.each([
     [['async-failover', '--variant', 'snyc'], 'did you mean sync?'],
-    [['group-commit', '--plans'], 'has no workload.schema, so that nothing is planned'],
+    [['group-commit', '--plans'], 'no plans to show; add a workload.schema'],
     [['nothing-like-it', '--plans'], 'no such file'],
   ])('%j is refused', async (words, why) => {
     const { status, out, err } = await explain(...words);

@@ -46,9 +46,12 @@ describe('compare', () => {
     const one = scenario('{name: one, duration: 20, runs: {base: {}}}', 'one.yaml');
     const other = scenario('{name: one, runs: {base: {}}}', 'other.yaml');
     const twice = await pgherd(['compare', one, other]);
-    expect([twice.status, twice.err]).toEqual([2, 'pgherd: two scenarios are called one\n']);
+    expect([twice.status, twice.err]).toEqual([
+      2,
+      'pgherd: two scenarios are named one; give each a different `name`\n',
+    ]);
     const { err } = await pgherd(['compare', one, 'alpha']);
-    expect(err).toMatch(/^warning: they run for different times.*one 20 s, alpha 10 s/);
+    expect(err).toMatch(/^warning: the scenarios have different durations.*one 20 s, alpha 10 s/);
   });
 });
 
@@ -56,7 +59,7 @@ describe('at', () => {
   it.each([
     [['alpha', '3s', 'pg_lock'], 'pgherd: pg_lock: did you mean pg_locks?'],
     [['alpha', 'soon', 'pg_locks'], 'pgherd: soon: '],
-    [['alpha', '11s', 'pg_locks'], 'pgherd: 11s: the run is over after 10 s'],
+    [['alpha', '11s', 'pg_locks'], 'pgherd: 11s: the run ends at 10; choose an earlier time s'],
     [['alpha', '1s', 'pg_locks', '--variant', 'fats'], 'did you mean fast?'],
   ])('%j is refused', async (words, why) => {
     const { status, err } = await pgherd(['at', ...words]);
@@ -67,7 +70,7 @@ describe('at', () => {
   it('goes as far as the variant does, not its base', async () => {
     const file = scenario('{duration: 10, runs: {base: {}, long: {duration: 30}}}');
     const { err } = await pgherd(['at', file, '31s', 'pg_locks', '--variant', 'long']);
-    expect(err).toContain('the run is over after 30 s');
+    expect(err).toContain('the run ends at 30 s');
   });
 });
 
@@ -227,7 +230,7 @@ describe('run', () => {
     const file = scenario('runs: {base: {}, "a b": {throws: heap is empty}, c: {throws: no}}');
     const { status, out, err } = await pgherd(['run', file, '--set', 'x=1', '--seeds', '2']);
     expect([status, out]).toEqual([70, '']);
-    expect(err).toContain('pgherd 1.2.3: a fault of the program');
+    expect(err).toContain('pgherd 1.2.3: internal error');
     expect(err).toContain('RangeError: heap is empty');
     expect(err).toContain('variant a b, seed 7, simulated second 5');
     expect(err).toContain(`pgherd run ${file} --variant 'a b' --seed 7 --set x=1\n`);
@@ -238,7 +241,7 @@ describe('run', () => {
     const file = scenario('runs: {base: {}, neon: {refused: storage.neon}, last: {}}');
     const { status, out, err } = await pgherd(['run', file, '--seeds', '2']);
     expect(err).toBe('it.yaml:2:9: storage.neon: is not built yet\n');
-    expect(out).toMatch(/base +held for 2 of 2 seeds\n. last/);
+    expect(out).toMatch(/base +passed with 2 of 2 seeds\n. last/);
     expect(status).toBe(2);
     const alone = await pgherd(['run', file, '--variant', 'neon']);
     expect([alone.status, alone.out]).toEqual([2, '']);
@@ -247,8 +250,8 @@ describe('run', () => {
   it('reports what a broken law was and how to see it again', async () => {
     const file = scenario('runs: {base: {broken: acknowledged 7 = durable 5 + lost 1}}');
     const { out, err } = await pgherd(['run', file]);
-    expect(out).toContain('a law of the simulator is broken: acknowledged 7');
-    expect(err).toContain('a law is broken: acknowledged 7 = durable 5 + lost 1');
+    expect(out).toContain('internal consistency check failed: acknowledged 7');
+    expect(err).toContain('consistency check failed: acknowledged 7 = durable 5 + lost 1');
     expect(err).toContain(`pgherd run ${file} --variant base --seed 7\n`);
   });
 });
@@ -313,7 +316,7 @@ describe('the small commands', () => {
     const again = await pgherd(['new', file]);
     expect([again.status, again.err]).toEqual([
       2,
-      `pgherd: ${file}: exists; --force replaces it\n`,
+      `pgherd: ${file}: already exists; use --force to overwrite it\n`,
     ]);
     expect((await pgherd(['new', file, '--force', '--from', 'beta'])).status).toBe(0);
     expect((await pgherd(['run', file])).status).toBe(1);

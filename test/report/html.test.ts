@@ -74,9 +74,9 @@ describe('the page', () => {
     );
     const page = renderHtml({ ...failover, runs, summary: summarize(runs) });
     expect(page).toContain('>820/s ± 24.8/s</td>');
-    expect(page).toContain('3 seeds from 1 on');
-    expect(page).toContain('What follows is of seed 1.');
-    expect(page).toContain('Differences from the base, seed by seed');
+    expect(page).toContain('3 seeds starting at 1');
+    expect(page).toContain('The sections below show seed 1.');
+    expect(page).toContain('Differences from the base, paired by seed');
     expect(page).toContain('<td>+102/s ± 2.48/s *</td>');
   });
 

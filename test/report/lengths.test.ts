@@ -22,7 +22,7 @@ describe('a variant that runs for a third of the time of its base', () => {
     const text = renderText(report, plainStyle(100));
     const widths = [...text.matchAll(/^ {2}(?:short|long) +([▁-█]+)$/gm)].map(([, bars]) => bars!);
     expect(widths.map(({ length }) => length)).toEqual([24, 72]);
-    expect(text).toContain('20 s to 60 s simulated each, figures without each one’s warm-up');
+    expect(text).toContain('20 s to 60 s simulated each, warm-up excluded');
   });
 
   it('ends there on the page, where each instant tells of both what they had then', () => {

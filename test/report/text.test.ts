@@ -99,11 +99,11 @@ describe('the text report', () => {
         metrics: { ...served(1, 0.004), 'clients.web.latency.service.p99': 2 },
       }),
     ];
-    const said = renderText({ ...failover, runs }, plainStyle(400)).match(/.*gets done.*/g);
+    const said = renderText({ ...failover, runs }, plainStyle(400)).match(/.*overloaded.*/g);
     expect(said).toEqual([
-      '  base, web: more comes in than gets done. Of the median latency of 5.32 s, 210 ms ' +
-        'are the transaction, and the rest is the wait for a free client; backends spent ' +
-        '88 % of their time in IO.DataFileRead',
+      '  base, web: overloaded; transactions arrive faster than they complete. Median latency ' +
+        'is 5.32 s, of which 210 ms is execution and the rest is queueing for a free client; ' +
+        'backends spent 88 % of their time in IO.DataFileRead',
     ]);
   });
 
@@ -119,15 +119,15 @@ describe('the text report', () => {
     ];
     const said = renderText({ ...failover, runs }, plainStyle(400)).match(/.*deadlocks, .*/g);
     expect(said).toEqual([
-      expect.stringMatching(/^ {2}base: 24 deadlocks, .* backends spent 70 % of their time so\. /),
+      expect.stringMatching(/^ {2}base: 24 deadlocks, .* Backends spent 70 % of their time waiting for row locks\. /),
     ]);
   });
 
   it('counts the commonest errors by what Postgres calls them', () => {
     const metrics = { errors: 1772, 'errors.25006': 1770, 'errors.40001': 0, 'errors.57P01': 2 };
     const text = renderText({ ...failover, runs: [run({ metrics })] }, plainStyle(100));
-    expect(text.match(/errors that clients saw.*\n.*\n.*/)![0].split(/\s{2,}/)).toEqual([
-      ...['errors that clients saw', '1,772'],
+    expect(text.match(/client errors.*\n.*\n.*/)![0].split(/\s{2,}/)).toEqual([
+      ...['client errors', '1,772'],
       ...['read_only_sql_transaction', '1,770', 'admin_shutdown', '2'],
     ]);
   });
@@ -140,7 +140,7 @@ describe('the text report', () => {
         plainStyle(100),
       )[1]!.trim();
     expect(lines([30])).toBe('with a=1: 30 s instead of no end');
-    expect(lines([null])).toBe('with a=1: no such outage instead of no end');
+    expect(lines([null])).toBe('with a=1: no outage instead of no recovery');
     expect(lines([Infinity])).toBe('with a=1: no difference');
     expect(lines([30], 7)).toBe('with a=1: 30 s instead of no end, and 7 commits lost');
   });
@@ -151,7 +151,9 @@ describe('the text report', () => {
       const lines = alternativeLines(before, [{ set: ['a=1'], totals, lost: 0 }], plainStyle(100));
       return lines.at(-1)!.trim();
     };
-    expect(change(33, 31, 40, 35, 34)).toBe('with a=1: no clear difference (34.6 s, 34.2 s)');
+    expect(change(33, 31, 40, 35, 34)).toBe(
+      'with a=1: no significant difference (34.6 s vs. 34.2 s)',
+    );
     expect(change(27, 31, 36, 30, 32)).toBe('with a=1: 31.2 s instead of 34.2 s');
   });
 
@@ -181,7 +183,7 @@ describe('the text report', () => {
   it('names a broken law before anything else about the run', () => {
     const broken = run({ lawsBroken: ['acknowledged = durable + lost: 7 = 5 + 1'] });
     const text = renderText({ ...failover, runs: [broken] }, plainStyle(100));
-    expect(text).toContain('a law of the simulator is broken: acknowledged = durable + lost');
+    expect(text).toContain('internal consistency check failed: acknowledged = durable + lost');
   });
 
   it('says which runs a warning is about', () => {

@@ -99,7 +99,7 @@ workload:
 faults: [{at: 10s, power_off: x}]
 `;
   const roles = (seconds: number) =>
-    look(scenario, 'patronictl list', seconds, 'the cluster').map((row) => row['Role']);
+    look(scenario, 'patronictl list', seconds, 'cluster').map((row) => row['Role']);
   expect(roles(9)).toEqual(['Leader', 'Replica', 'Replica']);
   expect(roles(15)).toEqual(['Replica', 'Replica']);
   expect(roles(50).sort()).toEqual(['Leader', 'Replica']);

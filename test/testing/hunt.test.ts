@@ -123,7 +123,7 @@ describe('pgherd hunt', () => {
     const set = [reads, promises, faults].flatMap((each) => ['--set', each]);
     const { status, out } = await hunt('--runs', '2', ...set);
     expect(status).toBe(3);
-    expect(out).toContain('2 schedules keep what is promised: noSplitBrain.');
+    expect(out).toContain('2 schedules passed. Invariants checked: noSplitBrain.');
     expect(out).toContain('Nothing happens here that noAcknowledgedLoss is about');
   });
 });

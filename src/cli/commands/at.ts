@@ -18,8 +18,8 @@ export interface AtOptions {
 }
 
 /**
- * `pgherd at FILE TIME VIEW`: runs a scenario up to an instant and shows what an administrator
- * would see there. Without a view it says which there are.
+ * `pgherd at FILE TIME VIEW`: runs a scenario up to a given time and prints a system view. Without
+ * a view, lists the available ones.
  */
 export async function atCommand(
   file: string,
@@ -39,7 +39,8 @@ export async function atCommand(
   const wrong = (message: string) => refuse([`pgherd: ${message}`], io);
   if (!names.includes(name)) {
     const guess = nearest(name, names);
-    return wrong(`${name}: ${guess ? `did you mean ${guess}?` : `there is ${names.join(', ')}`}`);
+    const hint = guess ? `did you mean ${guess}?` : `available views: ${names.join(', ')}`;
+    return wrong(`${name}: unknown view; ${hint}`);
   }
   const at = parseDuration(time);
   if (!at.ok) return wrong(`${time}: ${at.why}`);
@@ -53,7 +54,9 @@ export async function atCommand(
   const seconds = toSeconds(at.value);
   const run = runs[chosen.run]!;
   if (seconds > run.durationSeconds) {
-    return wrong(`${time}: the run is over after ${formatSeconds(run.durationSeconds)}`);
+    return wrong(
+      `${time}: the run ends at ${formatSeconds(run.durationSeconds)}; choose an earlier time`,
+    );
   }
   const progress = new Progress(io.stderr, [run.variant], [seconds], options.quiet === true);
   const hear = (simulated: number) => progress.advance(0, simulated);
@@ -67,7 +70,7 @@ export async function atCommand(
   return EXIT.held;
 }
 
-/** As psql has them: numbers to the right, all else to the left. */
+/** Aligns columns as psql does: numbers right, text left. */
 function columns([head = [], ...rows]: readonly (readonly string[])[]): string[] {
   const isNumber = head.map((_, i) => rows.every((row) => /^[\d.]*$/.test(row[i]!)));
   const widths = head.map((name, i) => Math.max(name.length, ...rows.map((row) => row[i]!.length)));

@@ -6,7 +6,7 @@ import type { Io } from '../io.ts';
 
 const MOST_NAMES = 8;
 
-/** `pgherd check FILE...`: validates, runs nothing, and shows all problems of all files. */
+/** `pgherd check FILE...`: validates the files without running them and prints every problem. */
 export async function checkCommand(
   files: readonly string[],
   options: { set?: string[] },
@@ -33,7 +33,7 @@ async function checkOne(file: string, set: readonly string[], io: Io): Promise<b
   }
   const { runs, warnings } = loaded.scenario;
   for (const warning of warnings) io.stderr.write(`warning: ${formatProblem(warning)}\n`);
-  const refusals = new Set<string>(); // one that several runs share is told once
+  const refusals = new Set<string>(); // report an error shared by several runs once
   for (const run of runs) {
     for (const problem of await run.refusals()) refusals.add(formatProblem(problem));
   }

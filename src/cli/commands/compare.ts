@@ -23,13 +23,13 @@ export type CompareOptions = Pick<
   'set' | 'seed' | 'seeds' | 'jobs' | 'json' | 'html' | 'quiet'
 >;
 
-/** Enough for an interval, and soon over. */
+/** The default number of seeds: enough for a confidence interval, and still quick. */
 const SEEDS = 5;
 
 /**
- * `pgherd compare A B ...`: the base of each scenario with the same seeds, side by side, and what
- * differs from the first one. Equal seeds draw the same arrivals and latencies wherever scenarios
- * have components of the same name, so that differences are seldom those of chance.
+ * `pgherd compare A B ...`: runs the base of each scenario with the same seeds and shows the
+ * differences from the first. Components with the same name get the same random numbers, which
+ * reduces noise in the differences.
  */
 export async function compareCommand(
   files: readonly string[],
@@ -48,11 +48,12 @@ export async function compareCommand(
   const scenarios = plans.map(({ scenario }) => scenario);
   const names = scenarios.map(({ name }) => name);
   const twice = names.find((name, i) => names.indexOf(name) !== i);
-  if (twice !== undefined) return refuse([`pgherd: two scenarios are called ${twice}`], io);
+  if (twice !== undefined)
+    return refuse([`pgherd: two scenarios are named ${twice}; give each a different \`name\``], io);
   const durations = scenarios.map(({ durationSeconds }) => durationSeconds);
   if (new Set(durations).size > 1 && !options.quiet) {
     const each = names.map((name, i) => `${name} ${formatSeconds(durations[i]!)}`).join(', ');
-    warn(io, `they run for different times, and counts differ by that alone: ${each}`);
+    warn(io, `the scenarios have different durations, so their counts are not comparable: ${each}`);
   }
   const runs: RunResult[] = [];
   const causes: Record<string, readonly Causes[]> = {};

@@ -3,19 +3,19 @@ import { begunPhases, lateLines, lengthOf, outageLines } from '../../report/auto
 import type { Style } from '../../report/style.ts';
 import type { Cause, Causes, Settings } from '../../scenario/outage-causes.ts';
 
-/** A time without writes, as `pgherd explain` gives an account of it. */
+/** A period of write downtime that `pgherd explain` reports. */
 export interface Delay {
   lines(style: Style): string[];
-  /** What is worth a run each, since it may have been shorter with it. */
+  /** Settings that might shorten it; each gets a what-if run. */
   readonly instead: readonly Settings[];
-  /** How long it lasted in another run, in seconds; null: it did not happen. */
+  /** Returns its length in another run, in seconds, or null if it did not happen there. */
   lengthIn(run: RunResult): number | null;
 }
 
-/** Share of an outage below which it is not worth a run to shorten a phase. */
+/** Phases shorter than this share of the outage get no what-if run. */
 const LEAST_SHARE = 0.05;
 
-/** Each outage by its phases, with what decides how long each took. */
+/** Returns one delay per outage, with its phases and their causes. */
 export function outageDelays(run: RunResult, causes: readonly Causes[]): Delay[] {
   const withoutWrites = run.metrics['outage.write'] ?? 0;
   return run.outages.map((outage, i) => ({
@@ -25,7 +25,7 @@ export function outageDelays(run: RunResult, causes: readonly Causes[]): Delay[]
   }));
 }
 
-/** What decides the phases that took long, or the one that never ended. */
+/** Returns the settings that control the long phases, or the phase that never ended. */
 function settingsToTry(outage: Outage, causes: Causes): Settings[] {
   const total = lengthOf(outage);
   const isLong = (seconds: number | null) =>
@@ -35,8 +35,8 @@ function settingsToTry(outage: Outage, causes: Causes): Settings[] {
 }
 
 /**
- * How long an outage of one run lasted in another: the one in its place if there are as many, else
- * those that fall into its time. Null: it did not happen.
+ * Returns the length, in another run, of outage number `place` of `first`. Outages are matched by
+ * index if both runs have as many, otherwise by overlapping time. Null if there is no match.
  */
 function totalOf({ outages }: RunResult, first: RunResult, place: number): number | null {
   if (outages.length === first.outages.length) return lengthOf(outages[place]!) ?? Infinity;
@@ -52,8 +52,8 @@ const longestOf = ({ metrics }: RunResult, group: string) =>
   metrics[`clients.${group}.outage.write`] ?? 0;
 
 /**
- * The groups of clients that wrote nothing for longer than any outage took: the first of all
- * clients that writes again ends an outage, and others may look for the new primary for minutes.
+ * Returns the client groups whose write downtime exceeded every outage. An outage ends when the
+ * first client writes again, but other groups may take minutes to find the new primary.
  */
 export function lateGroups(run: RunResult): string[] {
   const known = run.outages.map((outage) => lengthOf(outage) ?? Infinity);
@@ -65,7 +65,7 @@ export function lateGroups(run: RunResult): string[] {
   });
 }
 
-/** Each of those groups, with the way on which it looks for a primary. */
+/** Returns one delay per late group, explaining how the group finds the primary. */
 export function lateDelays(run: RunResult, causes: ReadonlyMap<string, Cause>): Delay[] {
   return [...causes].map(([group, cause]) => ({
     lines: (style) => lateLines(group, longestOf(run, group), cause, style),

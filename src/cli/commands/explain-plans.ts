@@ -26,14 +26,16 @@ export async function explainPlans(
   }
   const statements = (await loaded.scenario.statements?.()) ?? [];
   if (statements.length === 0) {
-    io.stderr.write(`pgherd: ${file}: has no workload.schema, so that nothing is planned\n`);
+    io.stderr.write(
+      `pgherd: ${file}: no plans to show; add a workload.schema to have statements planned\n`,
+    );
     return EXIT.badInput;
   }
   io.stdout.write(statements.map(explained).join('\n'));
   return EXIT.held;
 }
 
-/** The plan for the first sample's values, and that for whatever values where it is another one. */
+/** Renders the custom plan for the first sample, and the generic plan if it differs. */
 function explained({ transaction, sql, generic, custom, usage }: ExplainedStatement): string {
   const heading = `${transaction}:\n${indented(sql.trim())}\n`;
   const [first] = custom;
@@ -51,9 +53,9 @@ function shown(title: string, plan: PlanNode, usage: readonly NodeUsage[] = []):
   return `  ${title}\n${indented(renderPlan(plan, usage))}\n`;
 }
 
-/** Of the statement as the server executed it, alone; one that took too long has no time. */
+/** Renders the totals of the statement run alone. A time of 0 means it was stopped early. */
 function totals({ hits, reads }: StatementUsage, time: number): string {
-  if (time === 0) return '    Simulated: given up before its end\n';
+  if (time === 0) return '    Simulated: stopped before completion\n';
   const buffers = `shared hit=${hits}${reads > 0 ? ` read=${reads}` : ''}`;
   return `    Simulated: ${(time / 1e6).toFixed(3)} ms, ${buffers}\n`;
 }

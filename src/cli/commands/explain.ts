@@ -27,8 +27,8 @@ export interface ExplainOptions {
 }
 
 /**
- * `pgherd explain FILE`: what happened in one run; each time without a primary by its phases, with
- * what decides their length; and how long it would have been otherwise, by running that too.
+ * `pgherd explain FILE`: prints one run's events and breaks each outage into phases with their
+ * causes. Reruns the scenario with other settings to show their effect on the outage.
  */
 export async function explainCommand(
   file: string,
@@ -61,7 +61,7 @@ export async function explainCommand(
   return EXIT.held;
 }
 
-/** Every time without writes that there was, in order. */
+/** Returns the run's outages, then its late client groups. */
 async function delaysOf(run: RunResult, planned: PlannedRun): Promise<Delay[]> {
   const { outages } = run;
   const causes = (await planned.causes?.(outages)) ?? outages.map(() => ({}));
@@ -69,12 +69,12 @@ async function delaysOf(run: RunResult, planned: PlannedRun): Promise<Delay[]> {
   return [...outageDelays(run, causes), ...lateDelays(run, ways)];
 }
 
-/** Each once. */
+/** Removes duplicate sets of overrides. */
 const distinct = (settings: readonly Settings[]) => [
   ...new Map(settings.map((set) => [set.join(), set])).values(),
 ];
 
-/** What the scenario itself says about what is to be seen. */
+/** Renders the scenario's lesson. */
 function lessonLines({ lesson = '' }: LoadedScenario, style: Style): string[] {
   const paragraphs = lesson.split(/\n\s*\n/).filter((text) => text.trim() !== '');
   return paragraphs.flatMap((text) => [
@@ -83,18 +83,18 @@ function lessonLines({ lesson = '' }: LoadedScenario, style: Style): string[] {
   ]);
 }
 
-/** The variant's place in the list of runs, or what is wrong with its name. */
+/** Returns the variant's index in the list of runs, or an error message. */
 function placeOf({ runs }: LoadedScenario, wanted: string | undefined): number | string {
   const names = runs.map(({ variant }) => variant);
   if (wanted === undefined) return Math.max(0, names.indexOf('base'));
   const place = names.indexOf(wanted);
   if (place >= 0) return place;
   const guess = nearest(wanted, names);
-  const hint = guess ? `did you mean ${guess}?` : `there are ${names.join(', ')}`;
+  const hint = guess ? `did you mean ${guess}?` : `available variants: ${names.join(', ')}`;
   return `--variant ${wanted}: the scenario has no such variant; ${hint}`;
 }
 
-/** Runs one variant again and again, each time with other settings, all with the same seeds. */
+/** Reruns one variant with different settings and the same seeds. */
 class Inquiry {
   private readonly source: Source;
   private readonly scenario: LoadedScenario;
@@ -116,7 +116,7 @@ class Inquiry {
     this.io = io;
   }
 
-  /** For each of the settings the outcomes of all seeds; as many at a time as there are cores. */
+  /** Returns the outcomes of all seeds for each set of overrides, running them in parallel. */
   async run(settings: readonly Settings[]): Promise<TaskOutcome[][]> {
     const { io, source, scenario, place, options } = this;
     const first = options.seed ?? scenario.runs[place]!.seed;
@@ -155,18 +155,18 @@ class Inquiry {
   }
 }
 
-/** The results, or why there are none. */
+/** Returns the results, or an error message. */
 function resultsOf(outcomes: readonly TaskOutcome[]): RunResult[] | string {
   const results: RunResult[] = [];
   for (const outcome of outcomes) {
-    if ('fault' in outcome) return `pgherd: a fault of the program: ${outcome.fault.message}`;
+    if ('fault' in outcome) return `pgherd: internal error: ${outcome.fault.message}`;
     if ('refused' in outcome) return outcome.refused.map(formatProblem).join('\n');
     if ('result' in outcome) results.push(outcome.result);
   }
   return results.length > 0 ? results : 'pgherd: nothing was run';
 }
 
-/** What the variant sets itself, or a part of that, would have no effect in the base. */
+/** Redirects overrides into the variant where the variant's own values would mask them. */
 function inVariant(settings: Settings, { variant, set }: RunResult): Settings {
   return settings.map((setting) => {
     const steps = setting.slice(0, setting.indexOf('=')).split('.');
@@ -214,18 +214,18 @@ function explained(
     .slice(0, -1);
 }
 
-/** The longest time without writes, if a primary was there and its commits waited for nobody. */
+/** Reports the longest gap between writes if no outage accounts for it. */
 function unexplained({ outages, metrics }: RunResult, style: Style): string[] {
   const longest = metrics['outage.write'] ?? 0;
   const known = outages.reduce((sum, each) => sum + (lengthOf(each) ?? Infinity), 0);
   if (outages.length > 0 && longest <= known + 1) return [];
   const text =
-    'a primary was there, and commits did not wait for standbys, in the longest time without ' +
-    `writes: ${formatValue(longest, 'seconds')}`;
+    `longest gap between writes: ${formatValue(longest, 'seconds')} (not caused by a missing ` +
+    'primary or by waiting for synchronous standbys)';
   return wrap(text, style.width - 2).map((line) => `  ${line}`);
 }
 
-/** Commits that were lost, in the mean of all seeds. */
+/** Returns the mean number of lost commits per run. */
 function lostIn(runs: readonly RunResult[]): number {
   return runs.reduce((sum, { metrics }) => sum + (metrics['commits.lost'] ?? 0), 0) / runs.length;
 }

@@ -3,14 +3,14 @@ import type { HistoryFormat } from '../../report/history.ts';
 import { writeWhole } from '../files.ts';
 import type { FinishedRun } from '../model.ts';
 
-/** The file's name says what is written: EDN as Jepsen has it, or JSON. */
+/** Chooses the format by extension: JSON for `.json`, otherwise Jepsen's EDN. */
 export function formatOf(file: string): HistoryFormat {
   return extname(file) === '.json' ? 'json' : 'edn';
 }
 
 /**
- * Writes each run's history; of several runs each has a file of its own, `out-VARIANT-SEED.edn`
- * for `out.edn`. Says what failed, if anything did.
+ * Writes each run's history. With several runs, `out.edn` becomes `out-VARIANT-SEED.edn`. Returns
+ * an error message, or null on success.
  */
 export function writeHistories(file: string, runs: readonly FinishedRun[]): string | null {
   for (const { variant, seed, historyText } of runs) {
@@ -23,7 +23,7 @@ export function writeHistories(file: string, runs: readonly FinishedRun[]): stri
   return null;
 }
 
-/** A point of a sweep is named by values in which there may be anything. */
+/** Returns a run's file name, replacing unsafe characters in sweep point names. */
 function fileFor(file: string, run: string): string {
   const extension = extname(file);
   const stem = extension === '' ? file : file.slice(0, -extension.length);

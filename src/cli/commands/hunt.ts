@@ -25,8 +25,8 @@ export interface HuntOptions {
 }
 
 /**
- * `pgherd hunt FILE`: tries schedules of faults until a promise breaks; 1 if one does, 3 if one of
- * them cannot, else 0.
+ * `pgherd hunt FILE`: tries fault schedules until an invariant is violated. Returns 1 on a
+ * violation, 3 if an invariant was never exercised, and otherwise 0.
  */
 export async function huntCommand(file: string, options: HuntOptions, io: Io): Promise<ExitStatus> {
   const prepared = await prepare(file, options, io);
@@ -37,14 +37,14 @@ export async function huntCommand(file: string, options: HuntOptions, io: Io): P
   const { hunt, ground, scenario } = prepared;
   const searcher = new Searcher(ground, io, options.quiet === true);
   searcher.begin('schedules', options.runs);
-  /** The first schedule that the searcher has now been told to try. */
+  /** The number of the first schedule in the current stage. */
   let first = options.exhaustive ? 0 : options.from;
   let levels = 0;
   const announce = (level: Level) => {
     if (!options.quiet) io.stderr.write(`${levelText(level, searcher.secondsEach)}\n`);
     first = levels + level.settled;
     levels += level.schedules;
-    searcher.begin(`schedules of ${level.faults}`, level.schedules - level.settled);
+    searcher.begin(`${level.faults}-fault schedules`, level.schedules - level.settled);
   };
   const explored = await searcher.conduct(
     options.exhaustive
@@ -60,7 +60,7 @@ export async function huntCommand(file: string, options: HuntOptions, io: Io): P
     if (!options.quiet) io.stdout.write(nothingFound(hunt, next, calm.answer, options));
     return calm.answer.length > 0 ? EXIT.inconclusive : EXIT.held;
   }
-  searcher.begin('making it smaller', 0);
+  searcher.begin('shrinking', 0);
   const shrunk = await searcher.conduct(hunt.shrink(found));
   const smallest = 'answer' in shrunk ? shrunk.answer : found;
   return handOver(smallest, hunt, scenario, options, io);
@@ -86,21 +86,25 @@ async function prepare(file: string, options: HuntOptions, io: Io): Promise<Prep
   const run = scenario.runs[chosen.run]!;
   const hunt = await run.hunt(options.seed ?? run.seed);
   if ('refused' in hunt) return { ok: false, messages: hunt.refused.map(formatProblem) };
-  if (hunt.kinds.length === 0) return wrong('no fault is left that could be tried here');
+  if (hunt.kinds.length === 0)
+    return wrong('no fault applies to this scenario; check its `hunt` section');
   const jobs = options.jobs ?? availableParallelism();
   return { ok: true, ground: { source, set, jobs, run: chosen.run }, scenario, hunt };
 }
 
-/** How many schedules there are of a number of faults, and how long they may take. */
+/** Describes one level of an exhaustive search: its schedule count and estimated time. */
 function levelText({ faults, schedules, settled, next }: Level, secondsEach: number): string {
   const time = (count: number) => `about ${formatSeconds(Math.ceil(count * secondsEach))}`;
-  const here = `${schedules} schedules of ${faults} ${faults === 1 ? 'fault' : 'faults'}`;
-  const left = settled > 0 ? `${here}, ${schedules - settled} of them left` : here;
-  const then = next === null ? '' : `; then about ${next} of ${faults + 1}, ${time(next)}`;
+  const here = `${schedules} schedules with ${faults} ${faults === 1 ? 'fault' : 'faults'}`;
+  const left = settled > 0 ? `${here}, ${schedules - settled} remaining` : here;
+  const then = next === null ? '' : `; then about ${next} with ${faults + 1} faults, ${time(next)}`;
   return `${left}, ${time(schedules - settled)}${then}`;
 }
 
-/** With none in n, the share is below 3 / n at a confidence of 95 % (Hanley, Lippman-Hand 1983). */
+/**
+ * Reports a search with no violation. With 0 failures in n trials, the failure rate is below 3 / n
+ * at 95 % confidence (Hanley, Lippman-Hand 1983).
+ */
 function nothingFound(
   hunt: Hunt,
   next: number,
@@ -110,21 +114,20 @@ function nothingFound(
   const names = hunt.subject.promised.map(({ name }) => name);
   const promises = names.filter((name) => !idle.includes(name)).join(', ') || 'nothing';
   const nothing =
-    idle.length > 0
-      ? `Nothing happens here that ${idle.join(', ')} is about, even without faults.\n`
-      : '';
+    idle.length > 0 ? `Never exercised, even without faults: ${idle.join(', ')}.\n` : '';
   const tried = next - from;
-  const which = exhaustive && from === 0 ? 'every one of' : `schedules ${from} to ${next - 1}:`;
+  const which = exhaustive && from === 0 ? 'all' : `schedules ${from} to ${next - 1}:`;
   const rare = Math.floor(tried / 3);
-  const bound = `\nWith a confidence of 95 % fewer than 1 in ${rare} schedules break one.`;
+  const bound = `\nWith 95 % confidence, fewer than 1 in ${rare} schedules violates an invariant.`;
   const { unfit } = hunt;
-  const others = unfit.length > 0 ? ` Nothing here fits ${unfit.join(', ')}.` : '';
+  const others = unfit.length > 0 ? ` Not applicable to this scenario: ${unfit.join(', ')}.` : '';
   const says = exhaustive || rare < 2 ? '' : bound;
-  return `${which} ${tried} schedules keep what is promised: ${promises}.
-Drawn were ${hunt.kinds.join(', ')}, at most ${hunt.atMost} at a time.${others}${says}\n${nothing}`;
+  return `${which} ${tried} schedules passed. Invariants checked: ${promises}.
+Faults injected: ${hunt.kinds.join(', ')} (at most ${hunt.atMost} at a time).${others}${says}
+${nothing}`;
 }
 
-/** `next`: the schedule that would have been tried next. */
+/** Reports an early stop. `next` is the first schedule not yet tried. */
 function explainStop(
   { stopped }: Stopped,
   next: number,
@@ -142,18 +145,18 @@ function explainStop(
     return commandLine([...words, ...set.flatMap((each) => ['--set', each])]);
   };
   if (stopped === 'interrupted') {
-    const more = `; to go on: ${replay(options.runs - tried)}`;
-    io.stderr.write(`pgherd: interrupted, ${tried} schedules kept their promises${more}\n`);
+    const more = `; to resume: ${replay(options.runs - tried)}`;
+    io.stderr.write(`pgherd: interrupted after ${tried} schedules with no violation${more}\n`);
     return EXIT.interrupted;
   }
   io.stderr.write(
-    `pgherd ${io.version}: a fault of the program, not of the scenario\n  ${stopped.message}\n` +
-      `  to see it again: ${replay(1)}\n${stopped.stack}\n`,
+    `pgherd ${io.version}: internal error (a bug in pgherd, not in the scenario)\n  ` +
+      `${stopped.message}\n  to reproduce: ${replay(1)}\n${stopped.stack}\n`,
   );
   return EXIT.programFault;
 }
 
-/** Writes the scenario that replays what was found, and says why it breaks. */
+/** Writes the counterexample as a replay scenario and explains the violation. */
 function handOver(
   found: Found,
   hunt: Hunt,
@@ -170,6 +173,6 @@ function handOver(
     return EXIT.badInput;
   }
   const replay = commandLine(['pgherd', 'run', path]);
-  if (!options.quiet) io.stdout.write(`${explain(found)}\n\nto see it again: ${replay}\n`);
+  if (!options.quiet) io.stdout.write(`${explain(found)}\n\nto reproduce: ${replay}\n`);
   return invariant === LAW ? EXIT.programFault : EXIT.failed;
 }

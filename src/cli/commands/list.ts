@@ -19,7 +19,7 @@ export async function listCommand(io: Io): Promise<ExitStatus> {
   return EXIT.held;
 }
 
-/** The title alone: reading and checking all of every scenario takes seconds. */
+/** Parses only the title, because loading every scenario takes seconds. */
 function titleIn(text: string): string {
   const [entry = ''] = /^title:.*(\n[ \t]+.*)*/m.exec(text) ?? [];
   return String(parse(entry)?.title ?? '');

@@ -9,7 +9,7 @@ export interface NewOptions {
   force?: boolean;
 }
 
-/** `pgherd new [FILE]`: a scenario to start from, in a file or on standard output. */
+/** `pgherd new [FILE]`: writes a starter scenario to a file or to standard output. */
 export function newCommand(file: string | undefined, options: NewOptions, io: Io): ExitStatus {
   const refuse = (message: string) => {
     io.stderr.write(`pgherd: ${message}\n`);
@@ -21,7 +21,8 @@ export function newCommand(file: string | undefined, options: NewOptions, io: Io
     io.stdout.write(text.text);
     return EXIT.held;
   }
-  if (isFile(file) && !options.force) return refuse(`${file}: exists; --force replaces it`);
+  if (isFile(file) && !options.force)
+    return refuse(`${file}: already exists; use --force to overwrite it`);
   const failure = obstacleTo(file) ?? writeWhole(file, text.text);
   if (failure) return refuse(failure);
   io.stdout.write(`${file}: written; try \`${commandLine(['pgherd', 'run', file])}\`\n`);

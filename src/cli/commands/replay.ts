@@ -1,4 +1,4 @@
-/** The one command that repeats one run of many. */
+/** Returns the command that reproduces a single run. */
 export function replayCommand(
   file: string,
   variant: string,
@@ -10,12 +10,12 @@ export function replayCommand(
   return { command: commandLine(words), variant, seed };
 }
 
-/** Words as one types them. */
+/** Joins arguments into a shell command. */
 export function commandLine(words: readonly string[]): string {
   return words.map(quoted).join(' ');
 }
 
-/** As a shell wants it. */
+/** Quotes an argument for a POSIX shell if necessary. */
 function quoted(word: string): string {
   return /^[\w./=,:@%+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

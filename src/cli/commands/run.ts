@@ -32,7 +32,7 @@ export interface RunOptions {
   quiet?: boolean;
 }
 
-/** `pgherd run FILE`: runs what the file describes, reports, and judges. */
+/** `pgherd run FILE`: runs the scenario, prints the report and returns the exit status. */
 export async function runCommand(file: string, options: RunOptions, io: Io): Promise<ExitStatus> {
   const began = performance.now();
   const plan = await prepare(file, options, io);
@@ -57,7 +57,7 @@ export interface Plan {
   tasks: Task[];
 }
 
-/** Everything that can be found wrong before the first simulation. */
+/** Loads the scenario, validates the options and lists the tasks, without simulating. */
 export async function prepare(
   file: string,
   options: RunOptions,
@@ -82,7 +82,7 @@ export function refuse(messages: readonly string[], io: Io): ExitStatus {
   return EXIT.badInput;
 }
 
-/** The runs of a plan; `isPartial`: some were refused, which the user has been told. */
+/** The results of a plan. `isPartial` means some runs were rejected, with an error printed. */
 type Played = { runs: RunResult[]; isPartial: boolean } | { status: ExitStatus };
 
 export async function play(plan: Plan, file: string, options: RunOptions, io: Io): Promise<Played> {
@@ -105,7 +105,7 @@ export async function play(plan: Plan, file: string, options: RunOptions, io: Io
 
 type Choice = { ok: true; runs: number[] } | { ok: false; message: string };
 
-/** Which of the scenario's runs are wanted, by their place in the list. */
+/** Returns the indices of the runs that the options select. */
 function choose(scenario: LoadedScenario, options: RunOptions): Choice {
   const names = scenario.runs.map((run) => run.variant);
   if (options.baseOnly) {
@@ -122,7 +122,7 @@ function choose(scenario: LoadedScenario, options: RunOptions): Choice {
   return { ok: true, runs };
 }
 
-/** The place of the run with this name. */
+/** Returns the index of the named run, or an error message. */
 export function chooseRun(
   scenario: LoadedScenario,
   wanted: string,
@@ -131,13 +131,13 @@ export function chooseRun(
   const run = names.indexOf(wanted);
   if (run >= 0) return { ok: true, run };
   const guess = nearest(wanted, names);
-  const hint = guess ? `did you mean ${guess}?` : `there are ${names.join(', ')}`;
+  const hint = guess ? `did you mean ${guess}?` : `available variants: ${names.join(', ')}`;
   return { ok: false, message: `--variant ${wanted}: the scenario has no such variant; ${hint}` };
 }
 
 /**
- * Every run with every seed; runs in the order of the file, seeds one after another in each. One
- * seed is the run's own; several are the same for all, for they are compared seed by seed.
+ * Returns one task per run and seed, in file order. A single run uses its variant's seed. With
+ * `--seeds`, all variants use the same seeds so that they can be compared pairwise.
  */
 function tasksOf(scenario: LoadedScenario, chosen: readonly number[], options: RunOptions): Task[] {
   return chosen.flatMap((run) => {
@@ -184,7 +184,7 @@ function reportOf(
   };
 }
 
-/** What decided how long the outages took, for those who look at them. */
+/** Returns the causes of each variant's outages, for the HTML report. */
 export async function causesOf({ runs: planned }: LoadedScenario, runs: readonly RunResult[]) {
   const causes: Record<string, readonly Causes[]> = {};
   for (const { variant, outages } of firstOfEach(runs)) {
@@ -194,7 +194,7 @@ export async function causesOf({ runs: planned }: LoadedScenario, runs: readonly
   return causes;
 }
 
-/** Writes what was asked for; then the exit status says how the runs went. */
+/** Writes the requested outputs and returns the exit status. */
 export async function publish(
   report: Report,
   options: RunOptions,
@@ -212,27 +212,25 @@ export async function publish(
   for (const run of report.runs) {
     const { lawsBroken, cost } = run;
     if (lawsBroken.length === 0) continue;
-    const message = `a law is broken: ${lawsBroken.join('; ')}`;
+    const message = `consistency check failed: ${lawsBroken.join('; ')}`;
     const fault = { message, stack: '', simulatedSeconds: cost.simulatedSeconds };
     explainFault(fault, replayOf(run), io);
   }
   return statusOf(report.runs);
 }
 
-/** What draws is loaded only for those who look. */
+/** Renders the HTML report, importing the chart code only when it is needed. */
 async function page(report: Report): Promise<string> {
   const { renderHtml } = await import('../../report/html/page.ts');
   return renderHtml(report);
 }
 
-/** A fault of the program: all that is needed to see it again. */
+/** Prints an internal error with the command that reproduces it. */
 function explainFault(fault: Fault, replay: Replay, io: Io): ExitStatus {
   io.stderr.write(
-    `pgherd ${io.version}: a fault of the program, not of the scenario\n` +
-      `  ${fault.message}\n` +
-      `  variant ${replay.variant}, seed ${replay.seed}, ` +
-      `simulated second ${fault.simulatedSeconds}\n` +
-      `  to see it again: ${replay.command}\n` +
+    `pgherd ${io.version}: internal error (a bug in pgherd, not in the scenario)\n  ` +
+      `${fault.message}\n  variant ${replay.variant}, seed ${replay.seed}, simulated second ` +
+      `${fault.simulatedSeconds}\n  to reproduce: ${replay.command}\n` +
       (fault.stack ? `${fault.stack}\n` : ''),
   );
   return EXIT.programFault;

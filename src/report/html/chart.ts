@@ -1,6 +1,6 @@
 /**
- * A quantity over simulated time as an SVG drawing, a line for each variant. It needs no script:
- * the browser shows the values under the pointer, which are titles of invisible strips.
+ * An SVG time-series chart with one line per variant. Tooltips are the titles of invisible strips,
+ * so the chart needs no script.
  */
 import { type ScaleContinuousNumeric, scaleLinear, scaleLog, scaleUtc } from 'd3-scale';
 import { curveStepAfter, line } from 'd3-shape';
@@ -15,26 +15,26 @@ export interface ChartLine {
   readonly name: string;
   readonly colour: string;
   readonly points: SeriesPoints;
-  /** Where its run ends, which may be before others do. */
+  /** The end of this line's run, which may be shorter than the others. */
   readonly endSeconds: number;
 }
 
 export interface Chart {
   readonly title: string;
-  /** Whether it says itself which line is whose. */
+  /** Whether the chart has its own legend. */
   readonly hasLegend: boolean;
   readonly unit: Unit;
   readonly lines: readonly ChartLine[];
-  /** Numbered in the order that they have here. */
+  /** Fault markers are numbered in this order. */
   readonly faults: readonly RunEvent[];
   readonly durationSeconds: number;
 }
 
 const [WIDTH, HEIGHT] = [960, 200];
 const [LEFT, RIGHT, TOP, BOTTOM] = [76, 24, 22, 24];
-/** Where the longest time is so many times the median, short ones are seen on a log scale only. */
+/** Durations use a log scale when the maximum exceeds this multiple of the median. */
 const FAR_APART = 20;
-/** Pixels between the numbers of two faults. */
+/** Minimum distance between fault labels, in pixels. */
 const APART = 24;
 
 type Scale = ScaleContinuousNumeric<number, number>;
@@ -69,7 +69,7 @@ export function legend(lines: readonly Pick<ChartLine, 'name' | 'colour'>[]): Ma
   return html`<span class="legend">${names}</span>`;
 }
 
-/** Times that are far apart by powers of ten; all else from 0 on, without what bursts above. */
+/** Chooses the y axis: logarithmic for widely spread durations, otherwise linear from 0. */
 function axisOf(all: readonly SeriesPoints[], unit: Unit) {
   const range = [HEIGHT - BOTTOM, TOP];
   const values = all.flatMap(({ v }) => v.filter((value) => value !== null && value > 0));
@@ -79,18 +79,18 @@ function axisOf(all: readonly SeriesPoints[], unit: Unit) {
     const y = scaleLog([least, most], range).nice().clamp(true);
     const [low = 0, high = 0] = y.domain().map((end) => Math.round(Math.log10(end)));
     const ticks = Array.from({ length: high - low + 1 }, (_, i) => Number(`1e${low + i}`));
-    return { y, ticks, note: ', each line ten times the one below' };
+    return { y, ticks, note: ' (log scale)' };
   }
   const { top, peak } = unit === 'fraction' ? { top: 1, peak: 1 } : scale(all);
   const size = unit.startsWith('bytes') ? 1024 ** Math.floor(Math.log2(top || 1) / 10) : 1;
   const axis = scaleLinear([0, top / size || 1], range).nice(4);
   const end = axis.domain()[1]! * size;
-  const note = peak > end ? `, bursts of up to ${formatValue(peak, unit)} are cut off` : '';
+  const note = peak > end ? ` (peaks of up to ${formatValue(peak, unit)} are clipped)` : '';
   const ticks = axis.ticks(4).map((tick) => tick * size);
   return { y: scaleLinear([0, end], range).clamp(true), ticks, note };
 }
 
-/** A point stands for the time up to the next one; where nothing was observed there is a gap. */
+/** Builds a step line with gaps where there are no samples. */
 function pathOf({ t, v }: SeriesPoints, end: number, x: Scale, y: Scale): string {
   const instants = [...t, end];
   const values = [...v, v.at(-1) ?? null];
@@ -114,7 +114,7 @@ function strips(lines: readonly ChartLine[], unit: Unit, end: number, x: Scale):
     const values = lines.map(
       (each) => `${each.name}: ${formatValue(valueAt(each, instant), unit)}`,
     );
-    const title = [`from ${formatSeconds(instant)} on`, ...values].join('\n');
+    const title = [`at ${formatSeconds(instant)}`, ...values].join('\n');
     return html`<rect x="${from}" y="${TOP}" width="${rounded(to - from)}"
  height="${HEIGHT - TOP - BOTTOM}"><title>${title}</title></rect>`;
   });
@@ -129,7 +129,7 @@ function timeMark(x: number, text: string): Markup {
   return html`<text x="${rounded(x)}" y="${HEIGHT - 6}" text-anchor="middle">${text}</text>`;
 }
 
-/** Faults that strike so near to each other that their numbers would touch have one mark. */
+/** Renders fault markers, merging those whose labels would overlap. */
 function faultMarks(faults: readonly RunEvent[], x: Scale): Markup[] {
   const marks: { at: number; first: number; texts: string[] }[] = [];
   faults.forEach(({ t, text }, i) => {
@@ -146,7 +146,7 @@ function faultMarks(faults: readonly RunEvent[], x: Scale): Markup[] {
   });
 }
 
-/** A tenth of a pixel is enough. */
+/** Rounds to a tenth of a pixel. */
 function rounded(pixels: number): number {
   return Math.round(pixels * 10) / 10;
 }

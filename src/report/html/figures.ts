@@ -1,4 +1,4 @@
-/** The key figures. Where variants differ, each stands before a bar: its share of the largest. */
+/** The table of key figures. Where variants differ, a bar shows each value's relative size. */
 import type { RunResult, VariantSummary } from '../../measure/result.ts';
 import {
   cell,
@@ -12,9 +12,9 @@ import { differencesIn, figuresOf, meansOf, withInterval } from '../tables.ts';
 import { html, type Markup } from './markup.ts';
 import { dot, type Shown, sign } from './shown.ts';
 
-/** So many variants stand side by side; more of them have a row each, and fewer figures. */
+/** With more variants than this, the table has one row per variant and fewer figures. */
 const MOST_COLUMNS = 6;
-/** Share of the largest from which on values count as the same. */
+/** No bars are drawn when every value is at least this share of the largest. */
 const SAME = 0.95;
 
 interface Column {
@@ -33,7 +33,7 @@ export function figures(shown: readonly Shown[], summary: readonly VariantSummar
   return html`${oriented(asked, heads, cells, isNarrow)}${further}`;
 }
 
-/** What differs from the first variant, by more than chance where there is a star. */
+/** Renders the differences from the first variant. An asterisk marks significant ones. */
 function differences(
   shown: readonly Shown[],
   summary: readonly VariantSummary[],
@@ -52,7 +52,7 @@ function differences(
 ${table}`;
 }
 
-/** A row for each figure, or for each variant. */
+/** Renders one row per figure, or one row per variant if `isNarrow`. */
 function oriented(
   asked: readonly Figure[],
   heads: readonly Markup[],

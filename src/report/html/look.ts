@@ -1,4 +1,4 @@
-/** How the page looks: by day and by night, on screens and on paper. */
+/** The report's CSS, for light mode, dark mode and print. */
 export const STYLE_SHEET = `
 :root { color-scheme: light dark; --ink: #1b1f24; --faint: #6b7280; --rule: #d8dce2;
   --paper: #fff; --bar: #4269d026; --bad: #c0362c; --good: #2b8a3e; --doubtful: #a66a00; }

@@ -1,4 +1,4 @@
-/** Text that is HTML already, and not to be escaped once more. */
+/** HTML that must not be escaped again. */
 export class Markup {
   readonly text: string;
   constructor(text: string) {
@@ -20,7 +20,7 @@ export function escaped(text: string): string {
   return text.replace(/[&<>"']/g, (character) => ENTITIES[character]!);
 }
 
-/** A piece of a page: what stands in the template is HTML, what is put into it is text. */
+/** A template tag that treats the template as HTML and escapes interpolated text. */
 export function html(template: TemplateStringsArray, ...contents: Content[]): Markup {
   return new Markup(String.raw({ raw: template }, ...contents.map(textOf)));
 }

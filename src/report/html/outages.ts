@@ -1,4 +1,4 @@
-/** Each time without a primary as a bar, its phases in the order in which they came. */
+/** Draws each outage as a bar of its phases, in time order. */
 import type { OutagePhase, RunResult } from '../../measure/result.ts';
 import type { Causes } from '../../scenario/outage-causes.ts';
 import { begunPhases, lengthOf, titleOf } from '../autopsy.ts';
@@ -8,7 +8,7 @@ import { html, type Markup } from './markup.ts';
 import { dot, type Shown } from './shown.ts';
 
 const MOST_OUTAGES = 24;
-/** Share of the page's width that a phase's name takes. */
+/** The minimum share of the page width at which a phase is labelled. */
 const LEGIBLE = 0.12;
 
 const COLOURS: Record<OutagePhase, string> = {
@@ -33,35 +33,35 @@ export function outages(shown: readonly Shown[], causes: Report['causes'] = {}):
   const drawn = all.slice(0, MOST_OUTAGES);
   const longest = Math.max(...drawn.map(({ outage }) => secondsOf(outage)));
   const more = all.length - drawn.length;
-  return html`<h2>Times without a primary</h2>
+  return html`<h2>Outages</h2>
 ${drawn.map((each) => bar(each.name, each.outage, longest, each.causes))}
 ${more > 0 ? html`<p class="why">and ${more} more</p>` : null}`;
 }
 
 type Outage = RunResult['outages'][number];
 
-/** As far as it has got. */
+/** Returns the total length of the outage's finished phases. */
 function secondsOf(outage: Outage): number {
   return outage.phases.reduce((sum, { seconds }) => sum + (seconds ?? 0), 0);
 }
 
 function bar(name: string, outage: Outage, longest: number, causes: Causes): Markup {
   const total = lengthOf(outage);
-  const lasted = total === null ? 'not over at the end' : formatSeconds(total);
+  const lasted = total === null ? 'still ongoing at the end of the run' : formatSeconds(total);
   const phases = begunPhases(outage).filter(({ seconds }) => seconds !== 0);
   const width = longest > 0 ? (100 * secondsOf(outage)) / longest : 100;
   const parts = phases.map(({ name: phase, seconds }) => {
-    const text = `${phase} ${seconds === null ? 'never' : formatSeconds(seconds)}`;
+    const text = `${phase} ${seconds === null ? 'ongoing' : formatSeconds(seconds)}`;
     const style = `flex:${seconds ?? 0} 0 0;background:${COLOURS[phase]}`;
     const hasRoom = (seconds ?? 0) > LEGIBLE * longest;
     return html`<span style="${style}" title="${text}">${hasRoom ? text : ''}</span>`;
   });
   const reasons = phases.map(({ name: phase, seconds }) => {
-    const took = seconds === null ? 'never' : formatSeconds(seconds);
+    const took = seconds === null ? 'ongoing' : formatSeconds(seconds);
     const head = html`<td>${dot(COLOURS[phase])}${phase}</td><td>${took}</td>`;
     return html`<tr>${head}<td>${causes[phase]?.why ?? ''}</td></tr>`;
   });
-  return html`<h3>${name}: ${titleOf(outage)}, ${lasted} from ${outage.at.toFixed(3)} s on</h3>
+  return html`<h3>${name}: ${titleOf(outage)}, ${lasted}, starting at ${outage.at.toFixed(3)} s</h3>
 <div class="phases" style="width:${width.toFixed(1)}%">${parts}</div>
 <table class="why">${reasons}</table>
 `;

@@ -1,4 +1,4 @@
-/** Every variant over simulated time, with the faults that struck it. */
+/** Time-series charts of every variant, with fault markers. */
 import type { RunResult } from '../../measure/result.ts';
 import type { SeriesPoints } from '../../measure/series.ts';
 import { longestOf } from '../lengths.ts';
@@ -8,22 +8,26 @@ import { type ChartLine, chart, legend } from './chart.ts';
 import { html, type Markup } from './markup.ts';
 import { COLOURS, type Shown } from './shown.ts';
 
-/** `servers.*` of what stands behind it: a line for each server, or the highest of each variant. */
+/** A `servers.*` series is drawn per server for one variant, else as each variant's maximum. */
 const CHARTS: readonly { series: string; title: string; highest?: string }[] = [
   { series: 'throughput.tps', title: 'transactions per second' },
   { series: 'latency.mean', title: 'mean latency' },
   { series: 'errors', title: 'errors per second' },
   {
     series: 'servers.*.cpu.utilization',
-    title: 'processors in use',
-    highest: 'of the busiest server',
+    title: 'CPU utilization',
+    highest: 'busiest server',
   },
-  { series: 'servers.*.disk.utilization', title: 'disk in use', highest: 'of the busiest server' },
-  { series: 'servers.*.wal.rate', title: 'WAL a second', highest: 'of the server that wrote most' },
+  {
+    series: 'servers.*.disk.utilization',
+    title: 'disk I/O utilization',
+    highest: 'busiest server',
+  },
+  { series: 'servers.*.wal.rate', title: 'WAL write rate', highest: 'busiest server' },
   {
     series: 'servers.*.replication.replay_lag.bytes',
-    title: 'WAL that standbys have not replayed',
-    highest: 'the furthest behind',
+    title: 'replay lag',
+    highest: 'maximum over all standbys',
   },
 ];
 
@@ -45,7 +49,7 @@ export function overTime(shown: readonly Shown[]): Markup | null {
   const variants = drawn.map(({ name, colour }) => ({ name, colour: colour! }));
   return html`<h2>Over time</h2>
 <p>${drawn.length > 1 ? legend(variants) : null}
-${others > 0 ? `and ${others} more, not drawn` : null}</p>
+${others > 0 ? `and ${others} more, not shown` : null}</p>
 ${figures}
 <ol class="why">${faults.map(({ t, text }) => html`<li>${t.toFixed(3)} s: ${text}</li>`)}</ol>
 `;
@@ -72,7 +76,7 @@ function linesOf(drawn: readonly Shown[], series: string): ChartLine[] {
   return servers.flatMap(({ name, points }, i) => lineOf(name, COLOURS[i]!, points, drawn[0]!.run));
 }
 
-/** None where there was nothing all the time. */
+/** Returns no line if the series is missing or always zero. */
 function lineOf(
   name: string,
   colour: string,

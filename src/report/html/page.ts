@@ -1,7 +1,6 @@
 /**
- * A report as one page that needs nothing beside it: no script, no font, no network. It says what
- * the text says, and draws what people would rather look at than read: every variant over time with
- * its faults, and each outage by its phases.
+ * Renders a report as a self-contained HTML page with no scripts, fonts or network requests. It has
+ * the content of the text report, plus time-series charts and outage breakdowns.
  */
 import { Marked, type Tokens } from 'marked';
 import type { RunResult } from '../../measure/result.ts';
@@ -10,7 +9,7 @@ import type { Report } from '../report.ts';
 import { withoutRepetitions } from '../story.ts';
 import { pointNames } from '../tables.ts';
 import { formatCount } from '../units.ts';
-import { firstOfEach, sides, tally } from '../verdicts.ts';
+import { firstOfEach, INVARIANT_LABELS, outcomeOf, sides } from '../verdicts.ts';
 import { figures } from './figures.ts';
 import { STYLE_SHEET } from './look.ts';
 import { type Content, escaped, html, Markup } from './markup.ts';
@@ -39,14 +38,14 @@ export function renderHtml(report: Report): string {
 <p class="facts">${factsOf(report)}</p>
 ${new Markup(MARKDOWN.parse(scenario.lesson ?? '', { async: false }))}
 ${figures(shown, summary)}
-${summary ? html`<p class="why">What follows is of seed ${first[0]!.seed}.</p>` : null}
+${summary ? html`<p class="why">The sections below show seed ${first[0]!.seed}.</p>` : null}
 ${overTime(shown)}
 ${waits(shown)}
 ${outages(shown, report.causes)}
-${stories.length > 0 ? html`<h2>What happened</h2>` : null}
+${stories.length > 0 ? html`<h2>Checks and events</h2>` : null}
 ${stories}
 ${warnings(report)}
-<footer>pgherd ${version}. The same scenario, seed and version give the same figures on any machine.
+<footer>pgherd ${version}. The same scenario, seed and version give the same results everywhere.
 </footer></body></html>
 `;
   return page.text;
@@ -56,14 +55,14 @@ function factsOf(report: Report): string {
   const { scenario, runs } = report;
   const seeds = [...new Set(runs.map(({ seed }) => seed))];
   return [
-    ...(scenario.title === undefined ? [] : [scenario.name]), // else it is the headline
-    seeds.length === 1 ? `seed ${seeds[0]}` : `${seeds.length} seeds from ${seeds[0]} on`,
+    ...(scenario.title === undefined ? [] : [scenario.name]), // otherwise the name is the heading
+    seeds.length === 1 ? `seed ${seeds[0]}` : `${seeds.length} seeds starting at ${seeds[0]}`,
     `${lengthsOf(runs)} simulated`,
     ...warmupOf(report),
   ].join(', ');
 }
 
-/** HTML in a lesson is shown as it stands, and only the web is linked to. */
+/** Renders lessons with raw HTML escaped. Only http and https links are kept. */
 const MARKDOWN = new Marked({
   renderer: {
     html: ({ text }: Tokens.HTML | Tokens.Tag) => escaped(text),
@@ -75,7 +74,7 @@ const MARKDOWN = new Marked({
   },
 });
 
-/** Most points of a sweep are figures and no more. */
+/** Whether a run has checks, events or losses to show. Most sweep points have none. */
 function hasStory({ run }: Shown): boolean {
   const { observe, expect, invariants, claims, events, losses, lawsBroken } = run;
   return [observe, expect, invariants, claims, events, losses, lawsBroken].some(
@@ -83,13 +82,13 @@ function hasStory({ run }: Shown): boolean {
   );
 }
 
-/** One run: what was expected of it, what happened in it, what it lost. */
+/** Renders one run's checks, claims, events and lost commits. */
 function story({ run, name }: Shown, isOpen: boolean, known: string): Markup {
   const { title = '' } = run;
   const own = title === known || title === name ? '' : title;
-  const head = html`${sign(run)} <strong>${name}</strong> ${own} ${run.verdict}${tally(run)}`;
+  const head = html`${sign(run)} <strong>${name}</strong> ${own} ${outcomeOf(run)}`;
   return html`<details${isOpen ? ' open' : ''}><summary>${head}</summary>
-${run.lawsBroken.map((law) => html`<p class="bad">a law of the simulator is broken: ${law}</p>`)}
+${run.lawsBroken.map((law) => html`<p class="bad">internal consistency check failed: ${law}</p>`)}
 ${comparisons(run)}${claims(run)}${events(run)}${losses(run)}</details>
 `;
 }
@@ -99,7 +98,7 @@ function comparisons({ observe, expect, invariants }: RunResult): Markup {
     row(judged(each.holds), html`<code>${each.text}</code>`, sides(each)),
   );
   const promises = invariants.map(({ name, verdict, why }) =>
-    row(judged(verdict === 'held'), name, why ?? verdict),
+    row(judged(verdict === 'held'), name, why ?? INVARIANT_LABELS[verdict]),
   );
   return html`<table>${compared}${promises}</table>`;
 }
@@ -117,7 +116,7 @@ function claims(run: RunResult): Markup | null {
   const lines = run.claims.map(({ says, source, verdict }) => {
     return html`<li>${says} <span class="why">(${source})</span>: <strong>${verdict}</strong></li>`;
   });
-  return html`<h3>What others say of it</h3><ul>${lines}</ul>`;
+  return html`<h3>Claims tested</h3><ul>${lines}</ul>`;
 }
 
 function events(run: RunResult): Markup | null {
@@ -126,7 +125,7 @@ function events(run: RunResult): Markup | null {
   const rows = told.slice(0, MOST_EVENTS).map(({ t, kind, text }) => {
     return row(`${t.toFixed(3)} s`, kind.startsWith('fault') ? html`<b>${text}</b>` : text);
   });
-  return html`<h3>Step by step</h3>
+  return html`<h3>Event log</h3>
 <table class="events">${rows}</table>${rest(told.length, rows.length)}`;
 }
 
@@ -139,7 +138,7 @@ function losses(run: RunResult): Markup | null {
   });
   const noun = lost === 1 ? 'acknowledged commit' : 'acknowledged commits';
   return html`<h3>${formatCount(lost)} ${noun} lost</h3><div class="wide"><table>
-<thead><tr><th>session</th><th>LSN</th><th>acknowledged</th><th>why</th></tr></thead>
+<thead><tr><th>session</th><th>LSN</th><th>acknowledged</th><th>cause</th></tr></thead>
 ${rows}</table></div>${rest(lost, rows.length)}`;
 }
 

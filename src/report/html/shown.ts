@@ -2,16 +2,16 @@ import type { RunResult, Verdict } from '../../measure/result.ts';
 import { SIGNS } from '../verdicts.ts';
 import { html, type Markup } from './markup.ts';
 
-/** Observable's categorical palette: apart from each other on white and on black. */
+/** Observable's categorical palette, which is distinguishable on white and on black. */
 export const COLOURS = [
   ...['#4269d0', '#efb118', '#ff725c', '#6cc5b0', '#3ca951'],
   ...['#ff8ab7', '#a463f2', '#97bbf5', '#9c6b4e', '#9498a0'],
 ];
-/** A run with what it is called on the page, and the colour of its lines. */
+/** A run with its display name and line colour. */
 export interface Shown {
   readonly run: RunResult;
   readonly name: string;
-  /** Null: there are more runs than colours, and this one is not drawn. */
+  /** Null if the palette ran out; such a run is left out of the charts. */
   readonly colour: string | null;
 }
 

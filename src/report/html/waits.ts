@@ -1,6 +1,6 @@
 /**
- * What client backends did while they had something to do, by Postgres's wait events: a bar for
- * each variant, an event in the same colour in all. Time spent waiting for the client is left out.
+ * Draws client backend time by wait event, with one bar per variant and one colour per event. Time
+ * spent waiting for the client is excluded.
  */
 import type { RunResult } from '../../measure/result.ts';
 import { formatValue } from '../units.ts';
@@ -9,9 +9,9 @@ import { COLOURS, dot, type Shown } from './shown.ts';
 
 const PREFIX = 'waits.';
 const IDLE = 'waits.Client.ClientRead';
-/** Share of a variant's time below which an event is one of the others. */
+/** Events below this share in every variant are grouped as "others". */
 const LEAST = 0.02;
-/** Share of a bar that a name takes. */
+/** The minimum share of a bar at which an event is labelled. */
 const LEGIBLE = 0.15;
 const OTHERS = { name: 'others', colour: COLOURS.at(-1)! };
 
@@ -32,14 +32,14 @@ export function waits(shown: readonly Shown[]): Markup | null {
     .map(({ event }, i) => ({ name: event, colour: COLOURS[i]! }));
   if (events.length === 0) return null;
   const names = [...events, OTHERS].map(({ name, colour }) => html`${dot(colour)}${name}`);
-  return html`<h2>Where the time of client backends went</h2>
+  return html`<h2>Client backend time by wait event</h2>
 <p><span class="legend">${names}</span></p>
 <table class="waits">${bars.map(
     ({ name, shares }) => html`<tr><td>${name}</td><td>${barOf(shares, events)}</td></tr>\n`,
   )}</table>`;
 }
 
-/** Of the time in which they were not idle. */
+/** Returns each wait event's share of non-idle time. */
 function sharesOf({ metrics }: RunResult): Shares {
   const busy = Object.entries(metrics).flatMap(([name, share]) =>
     name.startsWith(PREFIX) && name !== IDLE && share ? [[name, share] as const] : [],

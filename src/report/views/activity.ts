@@ -10,7 +10,7 @@ import { interval, ofServers } from './view.ts';
 
 export const pgStatActivity = ofServers(
   'pg_stat_activity',
-  'what each client’s backend does, the oldest transaction first',
+  'the state of each client backend, oldest transaction first',
   [
     ...['pid', 'application_name', 'state', 'wait_event_type', 'wait_event'],
     ...['now() - xact_start', 'backend_xid', 'backend_xmin'],
@@ -35,14 +35,14 @@ function stateOf({ wait, transaction }: Backend): string {
   return transaction.isAborted ? 'idle in transaction (aborted)' : 'idle in transaction';
 }
 
-/** Of its transaction; -1: it has none. */
+/** Returns the age of the backend's transaction, or -1 if it is idle. */
 function ageOf(backend: Backend, { sim }: World): number {
   return backend.wait.is(CLIENT_READ) ? -1 : sim.now - backend.transaction.startedAt;
 }
 
 export const pgLocks = ofServers(
   'pg_locks',
-  'who waits for which lock, and who holds it',
+  'locks that a session is waiting for, and their holders',
   ['locktype', 'relation', 'pid', 'application_name', 'mode', 'granted'],
   ({ server }, world) => {
     const backends = new Map([...server.backends].map((backend) => [backend.owner, backend]));
@@ -50,7 +50,7 @@ export const pgLocks = ofServers(
     const rowOf = (lock: Lock, owner: LockOwner, mode: number, granted: 't' | 'f') => {
       const backend = backends.get(owner);
       const session = backend?.transaction.session ?? -1;
-      const name = backend ? sessionName(world.observed.groups, session) : 'a background process';
+      const name = backend ? sessionName(world.observed.groups, session) : 'background process';
       const pid = String(backend?.process ?? '');
       return [lock.kind, relationOf(lock, server), pid, name, LOCK_MODE_NAMES[mode]!, granted];
     };

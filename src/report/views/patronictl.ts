@@ -5,12 +5,12 @@ const MEGABYTE = 1024 * 1024;
 const HEAD = ['Member', 'Role', 'State', 'TL', 'Lag in MB'];
 
 /**
- * The members as their agents see them. `patronictl` reads what they have written into the store,
- * which is up to loop_wait older; one whose agent is dead is missing there once its lease is over.
+ * Lists the members as their own agents see them. The real `patronictl` reads the DCS, whose data
+ * is up to loop_wait older and keeps a dead agent's member until its lease expires.
  */
 export const patronictlList: View = {
   name: 'patronictl list',
-  doc: 'the members of the cluster under Patroni',
+  doc: 'the members of the Patroni cluster',
   look({ cluster: { agents } }) {
     if (agents.size === 0) return [];
     const members = [...agents.values()].filter(({ alive }) => alive);
@@ -33,6 +33,6 @@ export const patronictlList: View = {
         isReplica && leaders.length > 0 ? String(Math.round(Math.max(0, lag) / MEGABYTE)) : '',
       ];
     });
-    return [{ title: 'the cluster', rows: [HEAD, ...rows] }];
+    return [{ title: 'cluster', rows: [HEAD, ...rows] }];
   },
 };

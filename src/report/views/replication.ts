@@ -10,7 +10,7 @@ const xid = (id: Xid) => (id === NO_XID ? '' : String(id));
 
 export const pgStatReplication = ofServers(
   'pg_stat_replication',
-  'the standbys of each server, and how far they are',
+  "each server's standbys and their replication progress",
   [
     ...['application_name', 'state', 'sent_lsn', 'write_lsn', 'flush_lsn', 'replay_lsn'],
     ...['replay_lag', 'sync_priority', 'sync_state'],
@@ -43,7 +43,7 @@ function syncOf({ syncRep: { names }, senders }: Instance, sender: WalSender): [
 
 export const pgReplicationSlots = ofServers(
   'pg_replication_slots',
-  'what is kept for whom, and how much room there is left',
+  'replication slots, what they retain, and their safe WAL size',
   [
     ...['slot_name', 'slot_type', 'active', 'xmin', 'catalog_xmin', 'restart_lsn', 'wal_status'],
     'safe_wal_size',

@@ -4,7 +4,7 @@ import { ofServers } from './view.ts';
 
 export const pgStatUserTables = ofServers(
   'pg_stat_user_tables',
-  'rows as autovacuum counts them, and the size of each table',
+  'live and dead tuples, vacuum counts and size of each table',
   ['relname', 'n_live_tup', 'n_dead_tup', 'autovacuum_count', 'vacuum_count', 'pg_relation_size'],
   ({ server: { storage, autovacuum } }) =>
     storage.tables.map(({ definition, heap }, index) => {

@@ -1,22 +1,22 @@
-/** What an administrator sees of a running system at one instant, as its own tools show it. */
+/** Snapshots of a running simulation, formatted like the real system views and tools. */
 import type { Nanoseconds } from '../../kernel/index.ts';
 import type { Instance } from '../../replication/instance.ts';
 import type { World } from '../../scenario/build/world.ts';
 
-/** One table; its first row is the head. */
+/** One table. The first row is the header. */
 export interface Sheet {
   readonly title: string;
   readonly rows: readonly (readonly string[])[];
 }
 
 export interface View {
-  /** As one asks for it: `pg_stat_replication`, `patronictl list`. */
+  /** The name given on the command line: `pg_stat_replication`, `patronictl list`. */
   readonly name: string;
   readonly doc: string;
   look(world: World): readonly Sheet[];
 }
 
-/** A view of Postgres's, which each server has for itself; one that is down answers nobody. */
+/** Defines a per-server system view. A server that is down gets a notice instead of rows. */
 export function ofServers(
   name: string,
   doc: string,
@@ -30,14 +30,14 @@ export function ofServers(
       [...world.cluster.instances.values()].flatMap((instance) => {
         const { name: server, takesSessions, state } = instance.server;
         if (!takesSessions)
-          return [{ title: `${server} takes no connections: ${state}`, rows: [] }];
+          return [{ title: `${server} is not accepting connections: ${state}`, rows: [] }];
         const rows = rowsOf(instance, world);
         return rows.length > 0 ? [{ title: server, rows: [head, ...rows] }] : [];
       }),
   };
 }
 
-/** As Postgres writes an interval: `00:00:01.5`; nothing for null. */
+/** Formats a time as a Postgres interval (`00:00:01.5`); null gives an empty string. */
 export function interval(time: Nanoseconds | null): string {
   if (time === null) return '';
   const microseconds = Math.round(time / 1000);
