@@ -7,12 +7,13 @@ import type { FaultDefinition } from './definition.ts';
 /** `pg_basebackup -D ... -S slot` where a standby was, from its upstream. */
 export const basebackup: FaultDefinition<'basebackup'> = {
   kind: 'basebackup',
-  doc: `An operator gives a standby up and puts a new copy of its upstream in its place: the server
-    stops, its data go, pg_basebackup runs, and it starts again. Its replication slot, if it has
-    one, is made anew where it was lost. Without \`checkpoint: fast\` it waits for a spread one.`,
-  refusal: ({ for: duration }) => (duration === null ? null : 'a copy takes the time it takes'),
-  begins: ({ server }) => `an operator replaces ${server} by a new copy`,
-  ends: ({ server }) => `${server} has been replaced`,
+  doc: `Rebuilds a standby from its upstream: stops it, removes its data, runs pg_basebackup
+    and starts it again. A lost replication slot is recreated. Without \`checkpoint: fast\`, the
+    backup waits for a spread checkpoint.`,
+  refusal: ({ for: duration }) =>
+    duration === null ? null : 'basebackup ends when the copy completes; remove `for`',
+  begins: ({ server }) => `an operator rebuilds ${server} with pg_basebackup`,
+  ends: ({ server }) => `${server} has been rebuilt`,
   apply(world, { server, options }) {
     const instance = world.instance(server);
     const { host } = instance.server;

@@ -15,12 +15,12 @@ const PIECE_BYTES = 4 << 20;
 
 export const bulkLoad: FaultDefinition<'bulk_load'> = {
   kind: 'bulk_load',
-  doc: `Somebody loads so much data into a table (\`table\`; the largest if nothing is said) by COPY
-    in one transaction, from the server's own zone, as fast as the server takes it or at a \`rate\`.
-    It is over when all is there; with \`for\` it is given up after that time, and rolled back.`,
+  doc: `Loads the given amount of data into \`table\` (default: the largest) with COPY in one
+    transaction, from the server's own zone, at \`rate\` or as fast as possible. With \`for\`, a
+    load that is still running after that time is rolled back.`,
   begins: ({ bytes, server, table }) =>
-    `somebody loads ${megabytes(bytes)} into ${table ?? 'the largest table'} of ${server}`,
-  ends: ({ server }) => `the load into ${server} has had its time`,
+    `bulk load of ${megabytes(bytes)} into ${table ?? 'the largest table'} on ${server} starts`,
+  ends: ({ server }) => `bulk load on ${server} reaches its time limit`,
   apply(world, fault) {
     const load = new Load(world, fault);
     world.sim.spawn(load.run());
@@ -64,10 +64,7 @@ class Load {
     }
     visitor.leave();
     const how = error === null ? ends : `fails with ${error}`;
-    sim.trace.note(
-      'fault',
-      `the load into ${fault.server} ends after ${megabytes(loaded)}: ${how}`,
-    );
+    sim.trace.note('fault', `bulk load on ${fault.server} ends after ${megabytes(loaded)}: ${how}`);
   }
 
   giveUp(): void {

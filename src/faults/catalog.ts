@@ -75,6 +75,6 @@ export function findFault(kind: string): AnyFault | undefined {
 /** Why a fault of the language cannot be played, or null if it can. */
 export function faultRefusal(fault: { readonly kind: string }): string | null {
   const definition = findFault(fault.kind);
-  if (!definition) return `${fault.kind} is not built yet`;
+  if (!definition) return `${fault.kind} is not implemented`;
   return definition.refusal?.(fault as Fault) ?? null;
 }

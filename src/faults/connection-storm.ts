@@ -39,12 +39,12 @@ class Storm {
 
 export const connectionStorm: FaultDefinition<'connection_storm'> = {
   kind: 'connection_storm',
-  doc: `So many clients connect to a server, evenly drawn over a time (\`over\`; all at once if
-    nothing is said), as after the restart of an application. They are idle once they are in; who
-    is refused comes again after a second, spread by half. With \`for\` all hang up at its end.`,
+  doc: `Opens the given number of connections to a server, spread uniformly over \`over\`
+    (default: all at once), as after an application restart. The connections stay idle. A rejected
+    client retries after one second, with jitter. With \`for\`, all of them then disconnect.`,
   begins: ({ count, server, over }) =>
     `${count} clients connect to ${server}${over > 0 ? ` within ${durationText(over)}` : ''}`,
-  ends: ({ count, server }) => `the ${count} clients of ${server} hang up`,
+  ends: ({ count, server }) => `the ${count} extra clients of ${server} disconnect`,
   apply(world, fault) {
     const storm = new Storm(world, fault);
     for (let i = 0; i < fault.count; i++) world.sim.spawn(storm.guest(i));

@@ -6,11 +6,11 @@ import { programsOf } from './world.ts';
 /** SIGKILL: the kernel sends what the process had written and closes its connections. */
 export const crash: FaultDefinition<'crash'> = {
   kind: 'crash',
-  doc: `Kills processes: a Postgres server, an agent, an etcd member, HAProxy. What they had sent
-    still arrives, then their connections are closed. With \`for\` they are started again after it;
-    a Postgres server under Patroni is started by Patroni, and as soon as it likes. A crash of one
-    backend (\`pg1.backend\`: the one that is connected longest) makes the postmaster end all others
-    and recover, as shared memory may be damaged, unless restart_after_crash is off.`,
+  doc: `Kills a process: a Postgres server, an HA agent, an etcd member or HAProxy. Data
+    already sent is delivered, then its connections close. With \`for\`, it restarts after that
+    time; Patroni restarts its own Postgres regardless. Crashing one backend (\`pg1.backend\`, the
+    oldest connection) makes the postmaster terminate all others and run crash recovery, unless
+    restart_after_crash is off.`,
   refusal: ({ targets }) => processRefusal(targets.filter(({ kind }) => kind !== 'backend')),
   strikesPrograms: true,
   demands: ({ targets }) =>

@@ -5,10 +5,10 @@ import { hostsOfAll } from './world.ts';
 
 export const cut: FaultDefinition<'cut'> = {
   kind: 'cut',
-  doc: `Closes the network one way: nothing gets from \`from\` to \`to\`, everything gets back. What
-    is on the way is dropped.`,
+  doc: `Creates a one-way network partition: packets from \`from\` to \`to\` are dropped,
+    including those in flight. The opposite direction still works.`,
   demands: () => 'nothing',
-  begins: ({ from, to }) => `nothing gets from ${namesOf(from)} to ${namesOf(to)}`,
+  begins: ({ from, to }) => `one-way partition: ${namesOf(from)} cannot reach ${namesOf(to)}`,
   ends: ({ from, to }) => `${namesOf(from)} can reach ${namesOf(to)} again`,
   apply: (world, { from, to }) =>
     closePaths(world.network.pathsBetween(hostsOfAll(world, from), hostsOfAll(world, to))),

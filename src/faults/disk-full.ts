@@ -5,14 +5,13 @@ import { hostsOfAll } from './world.ts';
 
 export const diskFull: FaultDefinition<'disk_full'> = {
   kind: 'disk_full',
-  doc: `Something else fills the disks of the targets' machines, and takes what becomes free. Files
-    that are there can be written to, but none can grow: an INSERT or UPDATE that finds no page with
-    room fails with 53100. WAL goes on in the segments that were recycled, and the server crashes
-    (PANIC) when it needs a new one. It is started again and crashes again until there is room. A
-    standby without room for a segment cannot receive, and asks again.`,
+  doc: `Fills the disks of the target hosts and keeps them full. Existing files can be written
+    but cannot grow, so an INSERT or UPDATE that needs a new page fails with 53100. WAL continues
+    in recycled segments; when it needs a new one, the server PANICs and keeps crashing until
+    there is free space. A standby with no space for a segment stops receiving and retries.`,
   refusal: ({ targets }) => unbuilt(targets),
   begins: ({ targets }) => `the disk of ${namesOf(targets)} is full`,
-  ends: ({ targets }) => `the disk of ${namesOf(targets)} has room again`,
+  ends: ({ targets }) => `the disk of ${namesOf(targets)} has free space again`,
   apply(world, { targets }) {
     const undo = hostsOfAll(world, targets).map((host) => host.disk.fill());
     return () => {

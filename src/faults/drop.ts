@@ -5,10 +5,11 @@ import type { FaultDefinition } from './definition.ts';
 /** `DROP DATABASE name` or `DROP TABLESPACE name`, which standbys replay. */
 export const drop: FaultDefinition<'drop'> = {
   kind: 'drop',
-  doc: `An operator drops a database or a tablespace on a primary. Standbys end all sessions of that
-    database at once, and transactions that may have temporary files in that tablespace after
-    max_standby_streaming_delay. Clients are connected to a database by their \`database\`.`,
-  refusal: ({ for: duration }) => (duration === null ? null : 'what is dropped is gone: no `for`'),
+  doc: `Drops a database or tablespace on a primary. Standbys terminate all sessions in that
+    database immediately, and cancel transactions that may have temporary files in that tablespace
+    after max_standby_streaming_delay. A client group chooses its database with \`database\`.`,
+  refusal: ({ for: duration }) =>
+    duration === null ? null : 'a drop cannot be undone; remove `for`',
   begins: ({ server, what, name }) => `an operator drops the ${what} ${name} on ${server}`,
   ends: ({ what, name }) => `the ${what} ${name} has been dropped`,
   apply(world, { server: target, what, name }) {

@@ -14,14 +14,14 @@ export function closePaths(paths: Iterable<Path>): () => void {
 
 export const partition: FaultDefinition<'partition'> = {
   kind: 'partition',
-  doc: `Closes the network between sides, in both directions: between every host of one side and
-    every host of another. What is on the way is dropped. Hosts on no side reach everybody.`,
+  doc: `Partitions the network: hosts on different sides cannot reach each other in either
+    direction, and packets in flight are dropped. Hosts on no side can still reach every host.`,
   demands: () => 'nothing',
   begins({ sides }) {
     const [first, ...others] = sides.map(namesOf);
-    return `the network parts: ${first} | ${others.join(' | ')}`;
+    return `network partition: ${first} | ${others.join(' | ')}`;
   },
-  ends: ({ sides }) => `the network is whole again: ${sides.map(namesOf).join(', ')}`,
+  ends: ({ sides }) => `network partition heals: ${sides.map(namesOf).join(', ')}`,
   apply: (world, { sides }) => closePaths(pathsAcross(world, sides)),
 };
 

@@ -4,14 +4,14 @@ import { durationText } from './words.ts';
 
 export const patronictl: FaultDefinition<'patronictl'> = {
   kind: 'patronictl',
-  doc: `An operator's command to Patroni: pause (with \`for\`: resume after that time), resume,
-    failover to a server, restart or reinit of one, a switchover at a later time.`,
+  doc: `Runs a patronictl command: pause (with \`for\`, resume after that time), resume,
+    failover to a server, restart, reinit, or a scheduled switchover.`,
   refusal({ given, for: duration }) {
     const mayEnd = duration === null || given.command === 'pause';
-    return mayEnd ? null : `patronictl ${given.command} is not undone: it has no \`for\``;
+    return mayEnd ? null : `patronictl ${given.command} cannot be undone; remove \`for\``;
   },
-  begins: ({ given }) => `an operator calls patronictl ${wordsOf(given)}`,
-  ends: () => 'an operator calls patronictl resume',
+  begins: ({ given }) => `an operator runs patronictl ${wordsOf(given)}`,
+  ends: () => 'an operator runs patronictl resume',
   apply(world, { given }) {
     world.patronictl(given);
     return given.command === 'pause' ? () => world.patronictl({ command: 'resume' }) : null;

@@ -6,14 +6,14 @@ import { hostsOfAll, programsOf } from './world.ts';
 /** SIGSTOP for processes, a stopped virtual machine for hosts; a machine's kernel goes silent. */
 export const pause: FaultDefinition<'pause'> = {
   kind: 'pause',
-  doc: `Stops processes (their kernel goes on answering SYNs and acknowledging data) or, given a
-    host, a zone or a group of clients, whole virtual machines, which then answer nothing. When they
-    go on, deadlines that have passed meanwhile have passed.`,
+  doc: `Freezes processes; their kernel still answers SYNs and acknowledges data. Given a host,
+    zone or client group, freezes whole virtual machines, which then answer nothing. On resume,
+    any timeouts that passed in the meantime expire.`,
   refusal: ({ targets }) => unbuilt(targets),
   strikesPrograms: true,
   demands: () => 'outside fencing',
   begins: ({ targets }) => verb(targets, 'is paused', 'are paused'),
-  ends: ({ targets }) => verb(targets, 'goes on', 'go on'),
+  ends: ({ targets }) => verb(targets, 'resumes', 'resume'),
   apply(world, { targets }) {
     const { overlaps } = world;
     const programs = programsOf(world, targets);

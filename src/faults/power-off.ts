@@ -14,13 +14,13 @@ export function switchOff(world: FaultWorld, targets: Targets): () => void {
 
 export const powerOff: FaultDefinition<'power_off'> = {
   kind: 'power_off',
-  doc: `Machines lose power: processes, memory and what was in their sockets are gone, packets that
-    have left arrive, nobody is told. With \`for\` they boot after it, and what starts at boot
-    (agents, etcd, HAProxy, Postgres where Patroni does not manage it) starts.`,
+  doc: `Cuts power to hosts: processes, memory and socket buffers are lost. Packets already
+    sent are delivered, and peers are not notified. With \`for\`, the hosts then boot and start
+    their services (HA agents, etcd, HAProxy, and Postgres unless Patroni manages it).`,
   refusal: ({ targets }) => unbuilt(targets),
   demands: () => 'nothing',
   begins: ({ targets }) => verb(targets, 'loses power', 'lose power', machineOf),
   ends: ({ targets }) =>
-    verb(targets, 'has power again and boots', 'have power again and boot', machineOf),
+    verb(targets, 'regains power and boots', 'regain power and boot', machineOf),
   apply: (world, { targets }) => switchOff(world, targets),
 };

@@ -3,11 +3,13 @@ import { namesOf } from './words.ts';
 
 export const promote: FaultDefinition<'promote'> = {
   kind: 'promote',
-  doc: `Somebody calls pg_promote() on a standby, whatever its primary does: the mistake that makes
-    two primaries. Nothing happens on a server that is no standby.`,
+  doc: `Calls pg_promote() on a standby regardless of the state of its primary, which can cause
+    a split brain. Has no effect on a server that is not a standby.`,
   refusal({ targets, for: duration }) {
-    if (duration !== null) return 'a promotion is not undone: it has no `for`';
-    return targets.every(({ kind }) => kind === 'server') ? null : 'promote strikes servers';
+    if (duration !== null) return 'a promotion cannot be undone; remove `for`';
+    return targets.every(({ kind }) => kind === 'server')
+      ? null
+      : 'promote can only target servers';
   },
   begins: ({ targets }) => `an operator promotes ${namesOf(targets)}`,
   ends: ({ targets }) => `${namesOf(targets)} has been promoted`,

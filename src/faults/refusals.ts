@@ -6,13 +6,13 @@ export function processRefusal(targets: Targets): string | null {
   const wrong = targets.find(
     ({ kind }) => kind === 'host' || kind === 'zone' || kind === 'clients',
   );
-  return wrong ? `${nameOf(wrong)} is no process; power_off strikes machines` : unbuilt(targets);
+  return wrong ? `${nameOf(wrong)} is not a process; use power_off for hosts` : unbuilt(targets);
 }
 
 /** Why nothing can strike these, if nothing can; a backend can crash, which `crash` knows. */
 export function unbuilt(targets: Targets): string | null {
   const backend = targets.find(({ kind }) => kind === 'backend');
-  if (backend) return `${nameOf(backend)} can crash, and nothing else`;
+  if (backend) return `${nameOf(backend)} supports only the crash fault`;
   const wrong = targets.find(({ kind }) => kind === 'pgbouncer');
-  return wrong ? `${nameOf(wrong)} is not part of the model yet` : null;
+  return wrong ? `${nameOf(wrong)} is not modelled` : null;
 }

@@ -4,17 +4,17 @@ import { programsOf } from './world.ts';
 
 export const reload: FaultDefinition<'reload'> = {
   kind: 'reload',
-  doc: `HAProxy gets another configuration, as from confd (\`systemctl reload haproxy\`): a new
-    process takes the new sessions, and takes all servers for up until their first checks. The old
-    one keeps its sessions and checks nobody any more, so that those of a server that goes down
-    stay where they are. With \`postgresql\` a server gets another synchronous_standby_names (ALTER
-    SYSTEM, pg_reload_conf()): if it is empty, commits that wait for standbys wait no more.`,
+  doc: `Reloads HAProxy, as confd or \`systemctl reload haproxy\` does. A new process takes new
+    sessions and treats all servers as up until their first checks. The old process keeps its
+    sessions but stops checking, so they stay connected to a server that goes down. With
+    \`postgresql\`, changes a server's synchronous_standby_names instead (ALTER SYSTEM,
+    pg_reload_conf()); an empty value releases commits that are waiting for standbys.`,
   refusal({ targets, settings, for: duration }) {
-    if (duration !== null) return 'reload has no `for`: it is over at once';
+    if (duration !== null) return 'reload is instantaneous; remove `for`';
     if (settings !== undefined) return null;
     return targets.every(({ kind }) => kind === 'haproxy')
       ? null
-      : 'reload is for haproxy, and for a server with other settings';
+      : 'reload can only target haproxy, or a server together with `postgresql` settings';
   },
   begins({ targets, settings = {} }) {
     const changes = Object.entries(settings).map(([name, value]) => `${name} = '${value}'`);

@@ -4,14 +4,15 @@ import type { FaultWorld } from './world.ts';
 
 export const removeDataDirectory: FaultDefinition<'remove_data_directory'> = {
   kind: 'remove_data_directory',
-  doc: `Somebody removes a server's data directory, on the wrong machine perhaps. Sessions go on
-    with the files that are open, and nobody can connect any more. The server ends when it wants
-    the next segment of WAL (PANIC), or when the postmaster misses its lock file, within a minute.
-    It does not start again before there is a copy: by Patroni, by \`basebackup\`, by
-    \`restore\`.`,
+  doc: `Deletes a server's data directory. Existing sessions continue on their open files, but
+    new connections fail. The server stops when it needs the next WAL segment (PANIC), or within a
+    minute when the postmaster finds its lock file missing. It cannot start until Patroni,
+    \`basebackup\` or \`restore\` rebuilds it.`,
   refusal: ({ for: duration }) =>
-    duration === null ? null : 'what was removed does not come back: see `restore`',
-  begins: ({ server }) => `somebody removes the data directory of ${server}`,
+    duration === null
+      ? null
+      : 'removing the data directory cannot be undone; replace `for` with a `restore` fault',
+  begins: ({ server }) => `the data directory of ${server} is deleted`,
   ends: ({ server }) => `the data directory of ${server} is gone`,
   apply(world, { server, index }) {
     world.instance(server).data.unlink();

@@ -36,13 +36,13 @@ class Resize {
 
 export const resize: FaultDefinition<'resize'> = {
   kind: 'resize',
-  doc: `A machine becomes another one of the section \`hardware\`, with its cores and its memory;
-    the volume stays. Postgres ends by a fast shutdown, the machine is away for as long as \`for\`
-    says, and starts what starts at boot. Under Patroni it goes as by a loss of power: switch over
-    first. Settings and the price stay as they were.`,
+  doc: `Changes a host to the cores and memory of another \`hardware\` entry, keeping its
+    volume. Postgres does a fast shutdown, the host is down for the time given by \`for\`, and
+    then it boots. Under Patroni this acts like a power loss, so switch over first. Settings and
+    cost do not change.`,
   begins: ({ targets, hardware }) =>
-    `${verb(targets, 'is stopped', 'are stopped')} to become a machine of ${hardware}`,
-  ends: ({ targets }) => verb(targets, 'boots with its new size', 'boot with their new size'),
+    `${verb(targets, 'is stopped', 'are stopped')} for a resize to ${hardware}`,
+  ends: ({ targets }) => verb(targets, 'boots with the new hardware', 'boot with the new hardware'),
   apply(world, fault) {
     const [target] = fault.targets;
     const server = target?.kind === 'server' ? target.server : '';

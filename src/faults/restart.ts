@@ -5,12 +5,12 @@ import { programsOf } from './world.ts';
 
 export const restart: FaultDefinition<'restart'> = {
   kind: 'restart',
-  doc: `Restarts processes: Postgres by a fast shutdown (sessions end, standbys get all WAL) and a
-    start in the same role; Patroni with its Postgres, after it has given the leader key away;
-    everything else by the end of the process and a new one at once. With \`postgresql\` a server
-    has other settings afterwards.`,
+  doc: `Restarts processes. Postgres does a fast shutdown (sessions end, standbys receive all
+    WAL) and starts in the same role. Patroni releases the leader key and restarts with its
+    Postgres. Other processes restart immediately. With \`postgresql\`, the server starts with
+    those settings.`,
   refusal(fault) {
-    if (fault.for !== null) return 'restart has no `for`: it takes the time it takes';
+    if (fault.for !== null) return 'restart ends when the process is back; remove `for`';
     return processRefusal(fault.targets);
   },
   strikesPrograms: true,

@@ -10,12 +10,12 @@ const BYTES_PER_SECOND = 100e6;
 
 export const restore: FaultDefinition<'restore'> = {
   kind: 'restore',
-  doc: `An operator brings a server back from the last \`snapshot\` of its volume. The files are
-    copied at \`rate\` (100 MB/s if nothing is said); then it starts with recovery.signal: it
-    replays what the snapshot has of WAL, and with a restore_command what the archive has, and
-    becomes a primary on a new timeline. What was committed after that is lost.`,
+  doc: `Restores a server from the last \`snapshot\` of its volume. The files are copied at
+    \`rate\` (default 100 MB/s). The server then starts with recovery.signal, replays the WAL in
+    the snapshot and, with a restore_command, in the archive, and becomes a primary on a new
+    timeline. Later commits are lost.`,
   refusal: ({ for: duration }) =>
-    duration === null ? null : 'restore has no `for`: it takes the time it takes',
+    duration === null ? null : 'restore ends when the server is back; remove `for`',
   begins: ({ server }) => `an operator restores ${server} from its last snapshot`,
   ends: ({ server }) => `${server} has been restored`,
   apply(world, fault) {
@@ -34,13 +34,13 @@ function* bringBack(
   const { server, data } = instance;
   const { lastSnapshot } = data;
   if (lastSnapshot === null) return say('there is no snapshot to restore');
-  if (server.isRunning) return say('it runs: nothing is restored');
+  if (server.isRunning) return say('restore skipped because the server is running');
   if (!data.isEmpty) data.remove();
   const time = (lastSnapshot.bytes / (bytesPerSecond ?? BYTES_PER_SECOND)) * SECOND;
   yield sim.hold(Math.round(time));
   if (!server.host.disk.allocate(lastSnapshot.bytes)) return say('no space left for the copy');
   data.place(lastSnapshot);
-  say(`its files are back after ${durationText(Math.round(time / SECOND) * SECOND)}`);
+  say(`files restored after ${durationText(Math.round(time / SECOND) * SECOND)}`);
   yield* recover(instance);
 }
 

@@ -7,13 +7,15 @@ import type { FaultWorld } from './world.ts';
 
 export const rollingRestart: FaultDefinition<'rolling_restart'> = {
   kind: 'rolling_restart',
-  doc: `Restarts servers one after another, as for a change of settings: each by a fast shutdown and
-    a start in the same role, and the next one only when the last one takes connections again.`,
+  doc: `Restarts servers one at a time, as for a settings change. Each does a fast shutdown and
+    starts in the same role; the next follows once it accepts connections.`,
   refusal({ targets, for: duration }) {
-    if (duration !== null) return 'rolling_restart has no `for`: it takes the time it takes';
-    return targets.every(({ kind }) => kind === 'server') ? null : 'it restarts servers';
+    if (duration !== null) return 'rolling_restart ends when the last server is back; remove `for`';
+    return targets.every(({ kind }) => kind === 'server')
+      ? null
+      : 'rolling_restart can only target servers';
   },
-  begins: ({ targets }) => `${namesOf(targets)} are restarted one after another`,
+  begins: ({ targets }) => `rolling restart of ${namesOf(targets)}`,
   ends: ({ targets }) => `${namesOf(targets)} have been restarted`,
   apply(world, fault) {
     world.sim.spawn(restartAll(world, fault));

@@ -8,13 +8,13 @@ import { hostsOfAll } from './world.ts';
 
 export const slowDisk: FaultDefinition<'slow_disk'> = {
   kind: 'slow_disk',
-  doc: `The disks of the targets' machines are worse: every request takes \`factor\` times as long
-    (10 if nothing is said), or follows the laws given for \`read\`, \`write\` and \`fsync\`, and
-    passes the limits \`iops\` and \`throughput\` beside the disk's own.`,
+  doc: `Slows the disks of the target hosts. Each request takes \`factor\` times as long
+    (default 10), or follows the latency distributions given for \`read\`, \`write\` and
+    \`fsync\`. \`iops\` and \`throughput\` add limits on top of the disk's own.`,
   refusal: ({ targets }) => unbuilt(targets),
   demands: () => 'nothing',
   begins: ({ targets, ...how }) => `the disk of ${namesOf(targets)} ${changeOf(how)}`,
-  ends: ({ targets }) => `the disk of ${namesOf(targets)} is as fast as before`,
+  ends: ({ targets }) => `the disk of ${namesOf(targets)} is back to normal`,
   apply(world, { targets, iops, throughputBytesPerSecond, for: lasts, ...laws }) {
     const until = lasts === null ? NEVER : world.sim.now + lasts;
     const limits = [...limit('operations', iops), ...limit('bytes', throughputBytesPerSecond)];
@@ -29,7 +29,7 @@ export const slowDisk: FaultDefinition<'slow_disk'> = {
 type Change = Pick<FaultOf<'slow_disk'>, 'factor' | 'iops' | 'throughputBytesPerSecond'>;
 
 function changeOf({ factor, iops, throughputBytesPerSecond }: Change): string {
-  if (factor !== 1) return `takes ${factor} times as long`;
+  if (factor !== 1) return `is ${factor} times slower`;
   return iops === null && throughputBytesPerSecond === null ? 'is slow' : 'is throttled';
 }
 

@@ -26,19 +26,19 @@ export function stretchText({ from, to, bothWays }: Stretch): string {
 
 export const slowNetwork: FaultDefinition<'slow_network'> = {
   kind: 'slow_network',
-  doc: `Slows the network: \`delay\` is added to the way in each direction that is slowed,
-    \`factor\` multiplies the path's own delay, \`bandwidth\` is a further bottleneck of each.`,
+  doc: `Slows the network. \`delay\` is added in each affected direction, \`factor\` multiplies
+    the link's own delay, and \`bandwidth\` adds a limit in each direction.`,
   demands: () => 'nothing',
   begins(fault) {
     const { stretch, delay, factor, bandwidthBitsPerSecond: bandwidth } = fault;
     const how = [
-      ...(factor === 1 ? [] : [`${factor} times as slow`]),
+      ...(factor === 1 ? [] : [`${factor} times slower`]),
       ...(delay === null ? [] : ['delayed']),
       ...(bandwidth === null ? [] : [`limited to ${bandwidth / 1e6} Mbit/s`]),
     ];
     return `the network ${stretchText(stretch)} is ${enumerate(how)}`;
   },
-  ends: ({ stretch }) => `the network ${stretchText(stretch)} is as fast as before`,
+  ends: ({ stretch }) => `the network ${stretchText(stretch)} is back to normal`,
   apply: (world, { stretch, delay, factor, bandwidthBitsPerSecond }) =>
     degrade(world, stretch, {
       delay: delay && distributionOf(delay),

@@ -2,15 +2,16 @@ import type { FaultDefinition } from './definition.ts';
 
 export const switchover: FaultDefinition<'switchover'> = {
   kind: 'switchover',
-  doc: `An operator's \`patronictl switchover\` (\`kubectl cnpg promote\`, a reboot with failover):
-    the leader (or the server named \`from\`) hands over to \`to\`, or to whoever is fittest.`,
-  refusal: (fault) => (fault.for === null ? null : 'a switchover is not undone: it has no `for`'),
+  doc: `Requests a planned switchover (\`patronictl switchover\`, \`kubectl cnpg promote\`, or
+    a reboot with failover). The primary, or the server named in \`from\`, hands over to \`to\` or
+    to the best candidate.`,
+  refusal: (fault) => (fault.for === null ? null : 'a switchover cannot be undone; remove `for`'),
   demands: () => 'nothing',
   begins({ from, to }) {
     const roles = `${from === null ? '' : ` from ${from}`}${to === null ? '' : ` to ${to}`}`;
-    return `an operator asks for a switchover${roles}`;
+    return `an operator requests a switchover${roles}`;
   },
-  ends: () => 'the switchover has been asked for',
+  ends: () => 'the switchover has been requested',
   apply(world, { from, to }) {
     world.patronictl({ command: 'switchover', leader: from, candidate: to, scheduledAt: null });
     return null;

@@ -45,7 +45,7 @@ export function verb(targets: Targets, one: string, several: string, names = nam
 /** A server's machine has its name; that of another program may be a server's as well. */
 export function machineOf(target: FaultTarget): string {
   const isMachine = ['server', 'host', 'zone', 'clients'].includes(target.kind);
-  return `${isMachine ? '' : 'the machine of '}${nameOf(target)}`;
+  return `${isMachine ? '' : 'the host of '}${nameOf(target)}`;
 }
 
 /** '1.5 s', '3 min', '250 ms'. */

@@ -4,12 +4,12 @@ import { verb } from './words.ts';
 
 export const zoneOutage: FaultDefinition<'zone_outage'> = {
   kind: 'zone_outage',
-  doc: `All machines of zones lose power at one instant, those of clients and proxies included.
-    With \`for\` all of them boot after it.`,
+  doc: `Cuts power to all hosts in the given zones at once, including clients and proxies. With
+    \`for\`, all of them boot after that time.`,
   refusal: ({ targets }) =>
-    targets.every(({ kind }) => kind === 'zone') ? null : 'zone_outage strikes zones',
+    targets.every(({ kind }) => kind === 'zone') ? null : 'zone_outage can only target zones',
   demands: () => 'nothing',
-  begins: ({ targets }) => verb(targets, 'goes dark', 'go dark'),
+  begins: ({ targets }) => verb(targets, 'has an outage', 'have an outage'),
   ends: ({ targets }) => verb(targets, 'is back', 'are back'),
   apply: (world, { targets }) => switchOff(world, targets),
 };

@@ -152,8 +152,8 @@ export interface TimingNote {
 function ruleNote(name: keyof Timing, timing: Timing): TimingNote {
   const [wait, retry] = [timing.loop_wait / SECOND, timing.retry_timeout / SECOND];
   const why =
-    'loop_wait + 2 * retry_timeout exceeds ttl, so that Patroni runs with ' +
-    `loop_wait ${wait} s and retry_timeout ${retry} s`;
+    `loop_wait + 2 * retry_timeout exceeds ttl, so Patroni runs with loop_wait ${wait} s and ` +
+    `retry_timeout ${retry} s`;
   return { name, why };
 }
 

@@ -84,7 +84,7 @@ export function* rejoined(
   yield* stopped(instance);
   const { isEmpty } = instance.data;
   if (isEmpty || instance.divergedFrom(primary)) {
-    let error: string | null = isEmpty ? 'there is no data directory' : 'its history has diverged';
+    let error: string | null = isEmpty ? 'there is no data directory' : 'its timeline has diverged';
     if (rewind && !isEmpty) error = yield* instance.rewind(primary);
     if (error !== null && copy) error = yield* instance.copyFrom(primary);
     if (error !== null) return error;

@@ -24,19 +24,19 @@ export const ALERT_METRICS: readonly MetricDefinition[] = [
     name: 'alerts.<alert>.fired',
     kind: 'number',
     unit: 'count',
-    doc: 'Times that the alert began to fire.',
+    doc: 'Number of times the alert started firing.',
   },
   {
     name: 'alerts.<alert>.duration',
     kind: 'number',
     unit: 'seconds',
-    doc: 'How long it fired, all times together.',
+    doc: 'Total time the alert was firing.',
   },
   {
     name: 'alerts.<alert>.first_at',
     kind: 'number',
     unit: 'seconds',
-    doc: 'When it fired first, from the beginning of the run; null if it never did.',
+    doc: 'Time from the start of the run until the alert first fired; null if it never did.',
   },
 ];
 
@@ -88,7 +88,7 @@ class Alert {
   private end(now: Nanoseconds): void {
     this.duration += now - this.firingSince;
     this.firingSince = NEVER;
-    this.say(now, 'is over');
+    this.say(now, 'is resolved');
   }
 
   private say(now: Nanoseconds, what: string): void {

@@ -40,7 +40,7 @@ function isOwnLoss({ leftFor, survivor }: Kept, { server }: Reign): boolean {
 }
 
 function unsyncedCause({ server, to }: Reign): string {
-  return `fsync = off, not written by the kernel when ${server.name} lost power at ${instant(to)}`;
+  return `fsync = off, still in the OS page cache when ${server.name} lost power at ${instant(to)}`;
 }
 
 /**
@@ -61,12 +61,14 @@ function promotionCause(
   if (predecessor.departure && predecessor.to <= at) {
     return `${where}: ${old} ${predecessor.departure} at ${instant(predecessor.to)} with ${bytes}`;
   }
-  return `${where}: ${old} went on as primary with ${bytes}`;
+  return `${where}: ${old} continued as primary with ${bytes}`;
 }
 
 function isolated(reign: Reign, promotion: Promotion): string {
   const until =
-    reign.to === NEVER ? 'until the end' : `until it ${reign.departure} at ${instant(reign.to)}`;
+    reign.to === NEVER
+      ? 'until the end of the run'
+      : `until it ${reign.departure} at ${instant(reign.to)}`;
   const taken = `${promotion.server.name} was promoted at ${instant(promotion.at)}`;
   const why =
     reign.from > promotion.at
@@ -87,12 +89,12 @@ function abandonedCause(
   const end = shared ? kept.get(shared.index)! : null;
   const other = end?.leftFor ? chronicle.promotions.get(end.leftFor.index) : undefined;
   const reign = chronicle.reignOn(branch, acknowledgedAt);
-  const survivor = end ? end.survivor.name : 'nobody';
+  const survivor = end ? end.survivor.name : 'no server';
   if (other && reign && other.at >= reign.from && other.at <= acknowledgedAt) {
     return isolated(reign, other);
   }
   return (
-    `on timeline ${branch.timeline} of ${reign?.server.name ?? branch.server}, which is no part ` +
-    `of the history of ${survivor}, the leader at the end`
+    `on timeline ${branch.timeline} of ${reign?.server.name ?? branch.server}, which is not ` +
+    `in the timeline history of ${survivor}, the final primary`
   );
 }

@@ -249,41 +249,44 @@ export const PHASES: readonly {
   {
     name: 'detection',
     doc:
-      'From the failure (the last fault that struck the leader, unless it renewed its key after ' +
-      'the fault was over; else its last renewal) to the end of its lease, ttl after the last ' +
-      'renewal, or to the end of the key if the agent gave it up before.',
+      "Time from the failure to the end of the leader's lease (ttl after its last renewal), " +
+      'or to the release of the leader key if that came first. The failure is the last fault ' +
+      'injected on the leader, or its last renewal if it renewed the key after that fault ' +
+      'ended.',
     of: (f) => f.detectedAt - f.failedAt,
   },
   {
     name: 'expiry',
-    doc: 'From the end of the lease to the leader key being gone from the store.',
+    doc: 'Time from the end of the lease until the DCS deletes the leader key.',
     of: (f) => f.keyGoneAt - f.detectedAt,
   },
   {
     name: 'race',
-    doc: 'From there to another server holding the key.',
+    doc: 'Time from the deletion of the leader key until another server acquires it.',
     of: (f) => f.acquiredAt - f.keyGoneAt,
   },
   {
     name: 'promotion',
-    doc: 'From there to its new timeline, or to its first writes if it is read-only before.',
+    doc:
+      'Time from acquiring the leader key until the new timeline starts, or until the ' +
+      'first write if the server is read-only at first.',
     of: (f) => (f.promotedAt === null ? null : f.promotedAt - f.acquiredAt),
   },
   {
     name: 'routing',
     doc:
-      'From there to the first way on which clients are led to it: HAProxy, a name in the DNS, a ' +
-      'virtual address, a service; 0 if they know the server itself, or if that came first.',
+      'Time from promotion until the first route (HAProxy, DNS, virtual IP or service) points ' +
+      'to the new primary; 0 if clients connect directly or the route changed earlier.',
     of: (f) => (f.routedAt === null ? null : f.routedAt - f.promotedAt!),
   },
   {
     name: 'reconnect',
-    doc: 'From there to the first write on the new timeline that a client was told of.',
+    doc: 'Time from the route change until the first acknowledged write on the new timeline.',
     of: (f) => (f.firstWriteAt === null ? null : f.firstWriteAt - f.routedAt!),
   },
   {
     name: 'total',
-    doc: 'From the failure to that first write: the sum of all phases.',
+    doc: 'Time from the failure until the first acknowledged write: the sum of all phases.',
     of: (f) => (f.firstWriteAt === null ? null : f.firstWriteAt - f.failedAt),
   },
 ];

@@ -98,8 +98,8 @@ export function scopesOf(run: Observed): Scope[] {
 export function underScopes(metrics: readonly MetricDefinition[]): MetricDefinition[] {
   const scopes = [
     { prefix: '', of: '' },
-    { prefix: 'transactions.<transaction>.', of: ' Of one transaction of the scenario.' },
-    { prefix: 'clients.<clients>.', of: ' Of one group of clients.' },
+    { prefix: 'transactions.<transaction>.', of: ' For one transaction type.' },
+    { prefix: 'clients.<clients>.', of: ' For one client group.' },
   ];
   return scopes.flatMap(({ prefix, of }) =>
     metrics.map((metric) => ({ ...metric, name: prefix + metric.name, doc: metric.doc + of })),

@@ -128,15 +128,15 @@ export class InFlight {
     const arrived = this.queues[this.groupOf[session]!]!.shift();
     if (arrived !== at - waited) {
       this.disorder ??=
-        `session ${session} began a transaction that arrived at ${at - waited} ns, ` +
-        `while the oldest that waited had arrived at ${arrived} ns`;
+        `session ${session} started a transaction that arrived at ${at - waited} ns, but the ` +
+        `oldest queued one arrived at ${arrived} ns`;
     }
     this.occupy(session, transaction, at - waited);
   }
 
   private occupy(session: number, transaction: number, since: Nanoseconds): void {
     if (this.since[session]! >= 0) {
-      this.disorder ??= `session ${session} began a transaction while it ran another one`;
+      this.disorder ??= `session ${session} started a transaction while another was still running`;
     }
     this.since[session] = since;
     this.transaction[session] = transaction;
@@ -147,7 +147,7 @@ export class InFlight {
     this.change(at, -1);
     const since = this.since[session]!;
     if (!(since >= 0)) {
-      this.disorder ??= `session ${session} ended a transaction that it had not begun`;
+      this.disorder ??= `session ${session} ended a transaction that it had not started`;
       return;
     }
     this.sojourns += latency < 0 ? at - since : latency;

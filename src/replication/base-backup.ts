@@ -58,7 +58,10 @@ export function* baseBackup(
     return result;
   }
   context.events.rebuilt.emit(instance.server.index, 0, result, context.sim.now - began);
-  context.sim.trace.note('replication', `${name}: is a new copy of ${source.server.name}`);
+  context.sim.trace.note(
+    'replication',
+    `${name}: base backup from ${source.server.name} completed`,
+  );
   return null;
 }
 

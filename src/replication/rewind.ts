@@ -74,7 +74,7 @@ export function* rewind(instance: Instance, source: Instance): Working<string | 
   instance.data.adopt(source, checkpoint.redoLsn, instance.data.bytes);
   context.events.rebuilt.emit(server.index, 1, received, context.sim.now - began);
   context.events.diverged.emit(server.index, diverged);
-  const size = `${(diverged / 1e6).toFixed(1)} MB of its own WAL are gone`;
+  const size = `discarding ${(diverged / 1e6).toFixed(1)} MB of diverged WAL`;
   const text = `rewound to ${formatLsn(common)}, ${size}`;
   context.sim.trace.note('replication', `${server.name}: ${text}`);
   return null;

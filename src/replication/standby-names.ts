@@ -67,7 +67,7 @@ function tokenOf(match: RegExpMatchArray): Token {
 
 function syntaxError(token: Token | undefined, text: string): ParsedStandbyNames {
   const where = token ? `at or near "${token.text}"` : 'at end of input';
-  const right = 'it is FIRST n (names), ANY n (names) or a list of names';
+  const right = 'expected FIRST n (names), ANY n (names) or a list of names';
   return refused(`syntax error ${where}: ${right}`, token?.offset ?? text.length);
 }
 

@@ -107,7 +107,7 @@ export class DnsName implements Address {
         if (server.state === 'primary') {
           this.record = { host: server.host, listener: () => server.listener };
           this.changedAt = this.sim.now;
-          this.sim.trace.note('dns', `dns.${this.name} names ${server.name}`);
+          this.sim.trace.note('dns', `dns.${this.name} now points to ${server.name}`);
         }
       }
       wasPrimary = isPrimary;

@@ -204,7 +204,7 @@ export class HaproxyBackend implements Listener<WireMessage> {
     const { up } = server;
     const limit = this.settings['error-limit'];
     if (server.observe(connected)) {
-      this.compare(server, up, () => `${limit} connections in a row failed`);
+      this.compare(server, up, () => `${limit} consecutive connections failed`);
     }
   }
 
@@ -247,9 +247,9 @@ export class HaproxyBackend implements Listener<WireMessage> {
       const result = afterCheck(server.check, settings, passed, sim.now);
       server.check = result.state;
       const streak = server.count(passed);
-      const checks = streak === 1 ? 'a check' : `${streak} checks in a row`;
+      const checks = streak === 1 ? 'a check' : `${streak} consecutive checks`;
       const verdict = passed ? 'passed' : 'failed';
-      this.compare(server, up, () => `${checks} ${verdict}, the last: ${why}`);
+      this.compare(server, up, () => `${checks} ${verdict}, last result: ${why}`);
       const next = result.nextCheckAt + this.spread(result.state);
       if (settings.observe === 'none') yield sim.holdUntil(next);
       else yield* server.waitForCheck(next);
@@ -282,11 +282,11 @@ export class HaproxyBackend implements Listener<WireMessage> {
   private hear(server: HaproxyServer, line: string): void {
     const { up, weight } = server;
     server.hear(line);
-    const why = `its agent says ${line}`;
+    const why = `agent reports ${line}`;
     this.compare(server, up, () => why);
     const isDrained = server.weight === 0;
     if (server.up && isDrained !== (weight === 0)) {
-      this.tell(server, `${isDrained ? 'gets no new clients' : 'gets new clients again'} (${why})`);
+      this.tell(server, `${isDrained ? 'is draining' : 'accepts new connections again'} (${why})`);
     }
     this.room.fire();
   }

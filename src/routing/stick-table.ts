@@ -100,16 +100,18 @@ export function parseStickTable(text: string): StickTableSettings | string {
   const words = text.trim().split(/\s+/);
   for (let i = 0; i < words.length; i++) {
     const word = words[i]!;
-    if (!WORDS.includes(word)) return `${word || 'nothing'} is none of ${WORDS.join(', ')}`;
+    if (!WORDS.includes(word))
+      return `unexpected ${word || 'nothing'}; expected one of ${WORDS.join(', ')}`;
     given.set(word, word === 'nopurge' ? '' : (words[++i] ?? ''));
   }
   const type = given.get('type') ?? '';
   if (!TYPES.includes(type)) return `needs a type: ${TYPES.join(', ')}`;
   const size = quantity(given.get('size') ?? '', SIZES);
-  if (!size) return 'needs a size: how many entries it has room for, such as size 100k';
+  if (!size) return 'needs a size, which is the maximum number of entries, such as size 100k';
   const expire = given.get('expire');
   const lifetime = expire === undefined ? null : quantity(expire, TIMES);
-  if (lifetime === undefined) return `expire ${expire} is not a time such as 30m`;
+  if (lifetime === undefined)
+    return `expire ${expire} is not a valid time; use a value such as 30m`;
   return { size, expire: lifetime || null, nopurge: given.has('nopurge') };
 }
 

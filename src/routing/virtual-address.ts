@@ -148,11 +148,11 @@ export class VipManager {
         yield sim.hold(takeover);
         this.holds = true;
         this.address.announce(this.target, sim.now);
-        sim.trace.note('vip', `${server.name} has the virtual address`);
+        sim.trace.note('vip', `${server.name} acquires the virtual IP`);
       } else if (leads === false && this.holds) {
         this.holds = false;
         this.address.giveUp(this.target);
-        sim.trace.note('vip', `${server.name} gives up the virtual address`);
+        sim.trace.note('vip', `${server.name} releases the virtual IP`);
       }
       yield sim.hold(interval);
     }

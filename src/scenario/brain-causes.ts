@@ -28,15 +28,16 @@ export function brainCauses(brain: BrainSpec | null): Causes {
 }
 
 const STOPS =
-  'the old primary stops in order: its sessions end, and its standbys get all of its WAL';
+  'the old primary shuts down cleanly: it ends its sessions and sends all WAL to its standbys';
 
 /** The same where somebody has asked for another leader; null: under Patroni. */
 export function handOverCauses(brain: BrainSpec | null): Causes {
   const stops = { why: STOPS, instead: [] };
-  const promotion = { why: 'the new primary begins a timeline of its own', instead: [] };
+  const promotion = { why: 'the new primary starts a new timeline', instead: [] };
   switch (brain?.kind) {
     case undefined: {
-      const why = 'the candidate hears at once that the leader key is free, and takes it';
+      const why =
+        'the candidate is notified as soon as the leader key is released, and acquires it';
       return { expiry: stops, race: { why, instead: [] }, promotion };
     }
     case 'rds':
@@ -44,11 +45,11 @@ export function handOverCauses(brain: BrainSpec | null): Causes {
     case 'aurora':
       return { race: stops, promotion: restartOf(brain) };
     case 'pg_auto_failover': {
-      const why = 'the new primary takes writes as soon as the old one has stopped';
+      const why = 'the new primary accepts writes as soon as the old one has stopped';
       return { race: stops, promotion: { why, instead: [] } };
     }
     case 'repmgr':
-      return { race: { why: `${STOPS}; repmgr looks once a second`, instead: [] }, promotion };
+      return { race: { why: `${STOPS}; repmgr polls once per second`, instead: [] }, promotion };
     case 'cloudnative_pg':
       return { promotion: stops };
     default:
@@ -68,9 +69,9 @@ function autoFailoverCauses({ settings }: AutoFailoverSpec): Causes {
   return {
     detection: {
       why:
-        `the monitor takes a node for dead after node_considered_unhealthy_timeout ` +
-        `(${seconds(silence)}) without a report and ${checks} failed checks, of up to ` +
-        `health_check_timeout (${seconds(settings.health_check_timeout)}) each`,
+        'the monitor marks a node unhealthy after node_considered_unhealthy_timeout ' +
+        `(${seconds(silence)}) without a report and ${checks} failed health checks, each ` +
+        `taking up to health_check_timeout (${seconds(settings.health_check_timeout)})`,
       instead: [
         [
           'pg_auto_failover.node_considered_unhealthy_timeout=10s',
@@ -81,14 +82,14 @@ function autoFailoverCauses({ settings }: AutoFailoverSpec): Causes {
     },
     race: {
       why:
-        'the monitor asks the standbys how far they are, and promotes nobody as long as one that ' +
-        'is away may have commits that the others lack (guard_data_loss)',
+        "the monitor collects the standbys' LSNs, and promotes none while an unreachable " +
+        'standby may have commits that the others lack (guard_data_loss)',
       instead: settings.guard_data_loss ? [['pg_auto_failover.guard_data_loss=false']] : [],
     },
     promotion: {
       why:
-        'the new primary is read-only until the old one has stopped, or has had ' +
-        `primary_demote_timeout (${seconds(demote)}) to do so`,
+        'the new primary stays read-only until the old one has stopped or ' +
+        `primary_demote_timeout (${seconds(demote)}) has expired`,
       instead: [['pg_auto_failover.primary_demote_timeout=15s', ...STOPS_SOONER]],
     },
   };
@@ -99,12 +100,14 @@ function repmgrCauses({ settings }: RepmgrSpec): Causes {
   return {
     detection: {
       why:
-        `repmgrd tries reconnect_attempts (${attempts}) times to reach the primary, ` +
+        `repmgrd makes reconnect_attempts (${attempts}) attempts to reach the primary, ` +
         `reconnect_interval (${seconds(interval)}) apart`,
       instead: [['repmgr.reconnect_attempts=3', 'repmgr.reconnect_interval=5s']],
     },
     race: {
-      why: 'before it promotes its server it looks for another primary, 2s at each that is gone',
+      why:
+        'before promoting, repmgrd checks for another primary and waits 2s for each ' +
+        'unreachable node',
       instead: [],
     },
   };
@@ -114,12 +117,13 @@ function onCallCauses({ interval, holdsFor, response }: OnCallSpec): Causes {
   return {
     detection: {
       why:
-        `monitoring looks every interval (${seconds(interval)}), and pages somebody when there ` +
-        `has been no primary for so long: for (${seconds(holdsFor)})`,
+        `monitoring polls every interval (${seconds(interval)}) and pages the on-call ` +
+        'engineer once there has been no primary for the time set by `for` ' +
+        `(${seconds(holdsFor)})`,
       instead: holdsFor > 0 ? [['on_call.for=0s']] : [],
     },
     race: {
-      why: 'somebody wakes up, finds a computer and understands (response)',
+      why: 'the on-call engineer responds to the page and diagnoses the problem (response)',
       instead: mostOf(response) > MINUTE ? [['on_call.response=1min']] : [],
     },
   };
@@ -138,18 +142,19 @@ function cloudNativePgCauses({ settings, primaryLease: lease }: CloudNativePgSpe
   return {
     detection: {
       why:
-        'Kubernetes calls the pods of a silent node not ready after nodeMonitorGracePeriod ' +
-        `(${seconds(silence)}); a pod that answers says so itself`,
+        'Kubernetes marks the pods of an unreachable node as not ready after ' +
+        `nodeMonitorGracePeriod (${seconds(silence)}); on a reachable node, the readiness ` +
+        'probe reports the failure',
       instead: [['cloudnative_pg.nodeMonitorGracePeriod=20s']],
     },
     promotion: {
       why:
         lease === null
-          ? 'the new primary replays what it has received'
-          : 'a lease that nobody has given back lasts for leaseDurationSeconds ' +
-            `(${seconds(lease.leaseDurationSeconds)}) more, and an old primary that is shutting ` +
-            'down keeps it until its last session has ended, or smartShutdownTimeout ' +
-            `(${seconds(patience)}) has`,
+          ? 'the new primary replays the WAL that it has received'
+          : 'an unreleased lease lasts another leaseDurationSeconds ' +
+            `(${seconds(lease.leaseDurationSeconds)}), and an old primary that is shutting ` +
+            'down holds it until its last session ends or smartShutdownTimeout ' +
+            `(${seconds(patience)}) expires`,
       instead:
         lease === null
           ? []
@@ -161,10 +166,12 @@ function cloudNativePgCauses({ settings, primaryLease: lease }: CloudNativePgSpe
 function rdsCauses(spec: RdsSpec): Causes {
   const detection = healthChecks(spec);
   if (spec.deployment === 'cluster') {
-    const why = 'the reader replays what it has received';
+    const why = 'the reader replays the WAL that it has received';
     return { detection, promotion: { why, instead: [] } };
   }
-  const why = 'the copy of the volume is handed over (attachment), and Postgres recovers on it';
+  const why =
+    'the replicated volume is attached to the standby (attachment), and Postgres runs crash ' +
+    'recovery';
   const instead = mostOf(spec.attachment) > SECOND ? [['rds.attachment=1s']] : [];
   return { detection, promotion: { why, instead } };
 }
@@ -179,9 +186,9 @@ function healthChecks({ kind, health }: RdsSpec | AuroraSpec): Cause {
   const { unresponsive_threshold: silences } = health;
   return {
     why:
-      `the control plane looks every health_check_interval (${seconds(interval)}), and takes a ` +
-      `machine for dead after unreachable_threshold (${looks}) looks, one whose Postgres alone ` +
-      `is silent after unresponsive_threshold (${silences})`,
+      `the control plane polls every health_check_interval (${seconds(interval)}); it fails ` +
+      `over after unreachable_threshold (${looks}) failed checks if the host is unreachable, ` +
+      `or unresponsive_threshold (${silences}) if only Postgres is unresponsive`,
     instead: interval > SECOND ? [[`${kind}.health_check_interval=1s`]] : [],
   };
 }

@@ -56,7 +56,10 @@ export function wayBack(scenario: Scenario, group: string): Cause {
 
 function whereTheyLook(group: ClientGroup): Cause {
   if (group.connect.kind === 'server') return knownByName([group]);
-  return { why: 'they look for a primary among the servers that they can reach', instead: [] };
+  return {
+    why: 'the clients look for a primary among the servers that they can reach',
+    instead: [],
+  };
 }
 
 /** A name that still leads to the old primary leads to a standby, if that one is alive. */
@@ -64,8 +67,8 @@ function misledCauses({ name, connect, pool }: ClientGroup): Cause[] {
   const path = `workload.clients.${name}.connect`;
   const life = pool?.maxLifetime
     ? `for maxLifetime (${seconds(pool.maxLifetime)})`
-    : 'until somebody ends it';
-  const why = `without target_session_attrs a connection to a standby is kept, ${life}`;
+    : 'until it is closed';
+  const why = `without target_session_attrs, a connection to a standby is kept ${life}`;
   if (connect.kind === 'dns' || connect.kind === 'vip') {
     const host = `${connect.kind}.${connect.name}`;
     return [{ why, instead: [[`${path}={hosts: [${host}], target_session_attrs: read-write}`]] }];
@@ -92,8 +95,8 @@ function routingCause(scenario: Scenario, groups: readonly ClientGroup[]): Cause
 
 function haproxyCause({ inter, rise }: NonNullable<Scenario['haproxy']>['settings']): Cause {
   const why =
-    `HAProxy asks every inter (${seconds(inter)}) who is primary, and believes it after ` +
-    `rise (${rise}) answers`;
+    `HAProxy checks each server every inter (${seconds(inter)}), and routes to the new ` +
+    `primary after rise (${rise}) successful checks`;
   return { why, instead: shorter({ 'haproxy.inter': inter }, SECOND) };
 }
 
@@ -101,15 +104,13 @@ type SpecOf<Section extends 'dns' | 'vip'> =
   Scenario[Section] extends ReadonlyMap<string, infer Spec> ? Spec : never;
 
 function dnsCause(name: string, { ttl, update, resolverCache }: SpecOf<'dns'>): Cause {
-  const changes = update > 0 ? `changes after update (${seconds(update)}), and ` : '';
+  const changes = update > 0 ? `is changed after update (${seconds(update)}) and ` : '';
   const kept =
     resolverCache > 0
-      ? `, and applications keep it for resolver_cache (${seconds(resolverCache)})`
+      ? `, and applications cache it for resolver_cache (${seconds(resolverCache)})`
       : '';
   return {
-    why:
-      `the record ${name} ${changes}is asked for again when a copy is older than ` +
-      `ttl (${seconds(ttl)})${kept}`,
+    why: `the DNS record ${name} ${changes}is cached for its ttl (${seconds(ttl)})${kept}`,
     instead: [
       ...shorter(
         { [`dns.${name}.ttl`]: ttl, [`dns.${name}.resolver_cache`]: resolverCache },
@@ -122,14 +123,14 @@ function dnsCause(name: string, { ttl, update, resolverCache }: SpecOf<'dns'>): 
 
 function vipCause(name: string, { interval, takeover }: SpecOf<'vip'>): Cause {
   const why =
-    `the new primary's machine looks every interval (${seconds(interval)}) whether it leads, and ` +
-    `takes vip.${name} over within takeover (${seconds(takeover)})`;
+    `the new primary's host checks its role every interval (${seconds(interval)}), and ` +
+    `acquires vip.${name} within takeover (${seconds(takeover)})`;
   const settings = { [`vip.${name}.interval`]: interval, [`vip.${name}.takeover`]: takeover };
   return { why, instead: shorter(settings, SECOND) };
 }
 
 const SERVICE: Cause = {
-  why: 'the service cloudnative_pg.rw leads to the new primary as soon as its pod is ready',
+  why: 'the service cloudnative_pg.rw routes to the new primary as soon as its pod is ready',
   instead: [],
 };
 
@@ -149,7 +150,7 @@ function reconnectCause(scenario: Scenario, groups: readonly ClientGroup[]): Cau
   if (areProxied(scenario, groups)) return proxiedCause(scenario.haproxy!.settings);
   const { why, instead } = silenceCause(groups);
   return {
-    why: `clients come back \`reconnect\` after the end of their connection${why}`,
+    why: `clients wait for their \`reconnect\` delay after losing a connection${why}`,
     instead,
   };
 }
@@ -159,9 +160,9 @@ export function returnCause(scenario: Scenario): Cause | null {
   if (!areProxied(scenario, writersOf(scenario))) return null;
   const { fall, rise, inter } = scenario.haproxy!.settings;
   const why =
-    'clients try again `reconnect` after the end of their connection; a server that HAProxy has ' +
-    `marked down meanwhile, after fall (${fall}) failed checks, has to pass rise (${rise}) of ` +
-    `them, inter (${seconds(inter)}) apart`;
+    'clients wait for their `reconnect` delay after losing a connection; if HAProxy has ' +
+    `marked the server down after fall (${fall}) failed checks, it must pass rise (${rise}) ` +
+    `checks, inter (${seconds(inter)}) apart`;
   return { why, instead: shorter({ 'haproxy.inter': inter }, SECOND) };
 }
 
@@ -176,7 +177,9 @@ export function lonelyCause(scenario: Scenario, leader: string): Cause | null {
 function knownByName(groups: readonly ClientGroup[]): Cause {
   const all = '{hosts: all, target_session_attrs: read-write, tcp_user_timeout: 3s}';
   const known = groups.flatMap(({ name, connect }) =>
-    connect.kind === 'server' ? [`clients ${name} know no server but ${connect.server}`] : [],
+    connect.kind === 'server'
+      ? [`clients ${name} are configured to connect only to ${connect.server}`]
+      : [],
   );
   return {
     why: known.join(', '),
@@ -189,13 +192,13 @@ function proxiedCause(settings: NonNullable<Scenario['haproxy']>['settings']): C
   const { fall, inter } = settings;
   if (settings['on-marked-down'] === 'none') {
     const why =
-      'HAProxy leaves connections to a server that is marked down as they are, unless ' +
-      'on-marked-down is shutdown-sessions: to a dead machine, or to a standby that refuses writes';
+      'unless on-marked-down is shutdown-sessions, HAProxy keeps existing connections to a ' +
+      'server that is marked down, even a dead host or a read-only standby';
     return { why, instead: [['haproxy.on-marked-down=shutdown-sessions']] };
   }
   const why =
     `HAProxy keeps clients on the old primary until fall (${fall}) checks have failed, inter ` +
-    `(${seconds(inter)}) apart; then they come back after \`reconnect\``;
+    `(${seconds(inter)}) apart; they then wait for their \`reconnect\` delay`;
   return { why, instead: fall > 1 ? [['haproxy.fall=1']] : [] };
 }
 
@@ -220,9 +223,9 @@ function silenceCause(groups: readonly ClientGroup[]): Cause {
   const most = Math.max(...waits.map(({ limit }) => limit));
   const why =
     most === NEVER
-      ? '; one to a dead machine ends when their kernel gives up, or another machine answers at ' +
-        'its address (no tcp_user_timeout is set)'
-      : `; one to a dead machine ends after tcp_user_timeout (${seconds(most)})`;
+      ? '; with no tcp_user_timeout, a connection to a dead host lasts until TCP times out or ' +
+        'another host answers at that address'
+      : `; a connection to a dead host ends after tcp_user_timeout (${seconds(most)})`;
   const set = waits.flatMap((each) => (each.limit > PROMPT ? [each.set] : []));
   return { why, instead: set.length > 0 ? [set] : [] };
 }

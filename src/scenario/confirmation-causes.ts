@@ -22,8 +22,8 @@ function choiceCause({ patroni, brain }: Scenario, silence: Nanoseconds): Cause 
   if (synchronous_mode === 'on') instead.push(['patroni.synchronous_mode=quorum']);
   return {
     why:
-      'Patroni asks for other standbys in the loop (loop_wait, ' +
-      `${seconds(loop_wait)}) after the walsender of the lost one has ended, which takes ` +
+      'Patroni chooses other synchronous standbys in its next cycle (loop_wait, ' +
+      `${seconds(loop_wait)}) after the lost standby's walsender exits, which takes ` +
       `wal_sender_timeout (${seconds(silence)})`,
     instead,
   };
@@ -38,15 +38,15 @@ export function isUnanswered({ patroni }: Scenario, { kind, phases }: Outage): b
 export function unansweredCause(scenario: Scenario): Cause {
   const { choice } = confirmationCauses(scenario);
   const why =
-    'the standbys that were asked for did not answer, and Patroni asked for no others until this ' +
-    `was over: it has to reach ${scenario.store?.name ?? 'the store'} for that, and ${choice?.why}`;
+    'the synchronous standbys did not reply, and Patroni did not replace them during the ' +
+    `outage: it must reach ${scenario.store?.name ?? 'the DCS'} to do so, and ${choice?.why}`;
   return { why, instead: choice?.instead ?? [] };
 }
 
 function replyCause({ patroni, servers }: Scenario): Cause {
   if (patroni?.settings.synchronous_mode_strict) {
     const why =
-      'synchronous_mode_strict has commits wait until a standby is there that confirms them';
+      'synchronous_mode_strict blocks commits until a standby is available to confirm them';
     return { why, instead: [['patroni.synchronous_mode_strict=off']] };
   }
   const standby = [...servers.values()].find(({ standbyOf }) => standbyOf !== null);
@@ -54,13 +54,12 @@ function replyCause({ patroni, servers }: Scenario): Cause {
   if (patroni !== null) {
     return {
       why:
-        'whoever is asked for releases commits with its next reply, which comes every ' +
-        `wal_receiver_status_interval (${seconds(interval)}) if there is nothing new`,
+        'the new synchronous standby releases commits with its next reply, sent every ' +
+        `wal_receiver_status_interval (${seconds(interval)}) when there is no new WAL`,
       instead: interval > SECOND ? [['postgresql.wal_receiver_status_interval=1s']] : [],
     };
   }
-  const why =
-    'commits wait without a time-out for the standbys that synchronous_standby_names asks for';
+  const why = 'commits wait indefinitely for the standbys in synchronous_standby_names';
   return { why, instead: [['postgresql.synchronous_commit=local']] };
 }
 

@@ -95,8 +95,8 @@ export function evaluate(comparison: Comparison, metrics: Metrics): Outcome {
 
 function whyNot(comparison: Comparison, metrics: Metrics): string {
   const missing = metricsOf(comparison).find(({ name }) => (metrics(name) ?? null) === null);
-  if (missing === undefined) return 'divides by zero, so that there is no value to compare';
-  return `${missing.name} has no observations in this run`;
+  if (missing === undefined) return 'division by zero';
+  return `${missing.name} has no samples in this run`;
 }
 
 function compare(left: number, operator: Comparator, right: number): boolean {
@@ -199,7 +199,7 @@ class Parser {
     const left = this.sum();
     const operator = this.comparator();
     const right = this.sum();
-    if (this.at < this.tokens.length) this.fail('the comparison should end here');
+    if (this.at < this.tokens.length) this.fail('expected the end of the comparison');
     return { text, left, operator, right };
   }
 
@@ -209,8 +209,8 @@ class Parser {
       this.at++;
       return token.text as Comparator;
     }
-    if (token?.text === '=') this.fail('"=" is no comparison', '==');
-    else this.fail('here one of <, <=, >, >=, == or != is missing');
+    if (token?.text === '=') this.fail('"=" is not a comparison operator', '==');
+    else this.fail('expected one of <, <=, >, >=, == or !=');
     return '==';
   }
 
@@ -240,11 +240,11 @@ class Parser {
 
   private atom(): Expression {
     const token = this.tokens[this.at];
-    if (token === undefined) return this.fail('a metric or a number is missing');
+    if (token === undefined) return this.fail('expected a metric or a number');
     if (this.take('-')) return { kind: 'negated', of: this.factor() };
     if (this.take('(')) {
       const inner = this.sum();
-      if (!this.take(')')) this.fail('a closing parenthesis is missing');
+      if (!this.take(')')) this.fail('expected a closing parenthesis');
       return inner;
     }
     if (token.kind === 'name') {
@@ -253,14 +253,14 @@ class Parser {
     }
     return token.kind === 'number'
       ? this.number(token)
-      : this.fail('a metric or number is missing');
+      : this.fail('expected a metric or a number');
   }
 
   private number(token: Token): Expression {
     const digits = /^[\d_.]+(?:[eE][+-]?\d+)?/.exec(token.text)![0];
     const unit = token.text.slice(digits.length).trim();
     const size = literalUnit(unit);
-    if (size === undefined) return this.fail(`"${unit}" is no unit`);
+    if (size === undefined) return this.fail(`"${unit}" is not a known unit`);
     this.at++;
     const value = scale(Number(digits.replaceAll('_', '')), size);
     return { kind: 'number', value, unit, offset: token.offset };

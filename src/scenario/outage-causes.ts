@@ -68,21 +68,21 @@ function both(one: Cause, other: Cause | undefined): Cause {
 /** Of clients that the old leader served on after there was a new one. */
 function splitCause({ fencing }: Scenario, { from, servedUntil }: Outage): Cause {
   const why =
-    `${from} went on as a primary until ${servedUntil!.toFixed(3)} s, and clients stay with a ` +
-    'server that answers: a split brain';
+    `${from} kept running as a primary until ${servedUntil!.toFixed(3)} s, and its clients ` +
+    'stayed connected (split brain)';
   return { why, instead: fencing.includes('watchdog') ? [] : [['fencing=watchdog']] };
 }
 
 /** Somebody has asked for it. */
 const RESTART_IN_ORDER: Causes = {
   down: { why: 'Postgres ends its sessions and writes a checkpoint before it stops', instead: [] },
-  recovery: { why: 'after a shutdown in order there is nothing to replay', instead: [] },
+  recovery: { why: 'there is no WAL to replay after a clean shutdown', instead: [] },
 };
 
 /** Of a leader whose Postgres is gone, or its data, and whose agent lives and says so. */
 function releaseCause(scenario: Scenario, { phases, shutDown }: Outage): Cause {
   if (shutDown) {
-    const why = 'the old leader shuts its server down in order, and gives the leader key away';
+    const why = 'the old primary shuts down cleanly and releases the leader key';
     return { why, instead: [] };
   }
   const { primary_start_timeout: patience } = scenario.patroni!.settings;
@@ -90,13 +90,15 @@ function releaseCause(scenario: Scenario, { phases, shutDown }: Outage): Cause {
   if (patience > 0 && took !== null && took * SECOND >= patience)
     return patienceCauses(scenario).recovery!;
   const down = patroniCauses(scenario).down!;
-  return { ...down, why: `${down.why}, and gave the leader key away` };
+  return { ...down, why: `${down.why}, and then released the leader key` };
 }
 
 /** Where nothing decides who leads. */
 function byHand({ patroni, brain }: Scenario): Causes {
   if (patroni !== null || brain !== null) return {};
-  return { race: { why: 'nobody promotes a server here but whoever runs it', instead: [] } };
+  return {
+    race: { why: 'there is no HA manager, so only an operator can promote a standby', instead: [] },
+  };
 }
 
 function patroniCauses({ patroni, store, fencing }: Scenario): Causes {
@@ -113,18 +115,18 @@ function patroniCauses({ patroni, store, fencing }: Scenario): Causes {
   return {
     detection: {
       why:
-        `the leader key lives for ttl (${seconds(ttl)}) after its last renewal, and the leader ` +
+        `the leader key expires ttl (${seconds(ttl)}) after its last renewal, and the leader ` +
         `renews it every loop_wait (${seconds(loop_wait)})`,
       instead: ttl > least.ttl ? [shorter] : [],
     },
     expiry: {
-      why: `${store?.name ?? 'the store'} takes so long to end a lease that has run out`,
+      why: `${store?.name ?? 'the DCS'} takes this long to revoke an expired lease`,
       instead: [],
     },
     race: raceCause(store, loop_wait, half),
     promotion: promotionCause(fencing),
     down: {
-      why: `Patroni looks after its server every loop_wait (${seconds(loop_wait)})`,
+      why: `Patroni checks Postgres every loop_wait (${seconds(loop_wait)})`,
       instead: half < loop_wait ? [[`patroni.loop_wait=${seconds(half)}`]] : [],
     },
   };
@@ -133,26 +135,27 @@ function patroniCauses({ patroni, store, fencing }: Scenario): Causes {
 function promotionCause(fencing: Scenario['fencing']): Cause {
   if (fencing.includes('stonith')) {
     const why =
-      'before it promotes its server the new leader has the old machine switched off (STONITH), ' +
-      'and gives the leader key back if it cannot';
+      "before promoting, the new leader powers off the old primary's host (STONITH), and " +
+      'releases the leader key if that fails';
     return { why, instead: [['fencing=watchdog']] };
   }
   const why =
-    'the new leader replays what it has received, and copies 16 MB of WAL to a timeline of its own';
+    'the new leader replays the WAL that it has received, and copies a 16 MB segment to start ' +
+    'a new timeline';
   return { why, instead: [] };
 }
 
 function raceCause(store: Scenario['store'], loopWait: Nanoseconds, half: Nanoseconds): Cause {
   const { lock_delay: delay = 0 } = (store?.settings ?? {}) as Partial<ConsulSettings>;
   const asked =
-    'members hear at once that the key is free, ask each other for their positions, and wait ' +
-    `${seconds(API_TIMEOUT)} for one that is gone; who hears nothing looks every loop_wait ` +
-    `(${seconds(loopWait)})`;
+    'members are notified as soon as the leader key is free and compare WAL positions, ' +
+    `waiting ${seconds(API_TIMEOUT)} for an unreachable member; without a notification they ` +
+    `poll every loop_wait (${seconds(loopWait)})`;
   const sooner = half < loopWait ? [[`patroni.loop_wait=${seconds(half)}`]] : [];
   if (delay < SECOND) return { why: asked, instead: sooner };
-  const held = `Consul gives nobody the key of a session that has ended for ${seconds(delay)}`;
+  const held = `Consul blocks the key of an expired session for ${seconds(delay)}`;
   return {
-    why: `${held} (lock_delay), and tells nobody when that is over; ${asked}`,
+    why: `${held} (lock_delay), and sends no notification when that ends; ${asked}`,
     instead: [['consul.lock_delay=1ms'], ...sooner],
   };
 }
@@ -162,9 +165,9 @@ function demotionCauses({ patroni, store, servers }: Scenario): Causes {
   if (patroni === null) return {};
   const { retry_timeout, failsafe_mode } = patroni.settings;
   const why =
-    `a leader that cannot renew its key for retry_timeout (${seconds(retry_timeout)}) stops, and ` +
-    `leads again when it reaches ${store?.name ?? 'the store'}`;
-  const unless = '; failsafe_mode lets it go on only if every member answers it';
+    `a leader that cannot renew its key within retry_timeout (${seconds(retry_timeout)}) ` +
+    `demotes itself, and is promoted again once it can reach ${store?.name ?? 'the DCS'}`;
+  const unless = '; failsafe_mode keeps it primary only if every member responds';
   const down = shutdownCause([...servers.values()][0]!.settings.wal_sender_timeout);
   return failsafe_mode
     ? { down, store: { why: `${why}${unless}`, instead: [] } }
@@ -174,8 +177,8 @@ function demotionCauses({ patroni, store, servers }: Scenario): Causes {
 /** Of a server that has lost its standbys as well. */
 function shutdownCause(silence: Nanoseconds): Cause {
   const why =
-    'Postgres stops when its walsenders have sent all WAL, and waits for a standby that is gone ' +
-    `until the connection ends, or for wal_sender_timeout (${seconds(silence)})`;
+    'Postgres stops once its walsenders have sent all WAL; an unreachable standby delays this ' +
+    `until its connection closes or wal_sender_timeout (${seconds(silence)}) expires`;
   const half = Math.max(SECOND, Math.floor(silence / 2 / SECOND) * SECOND);
   return {
     why,
@@ -188,8 +191,8 @@ function majorityCauses({ store, network }: Scenario): Causes {
   if (store === null) return {};
   const { name, members } = store;
   const why =
-    `${name} ends a lease that has run out as long as more than half of its members ` +
-    `(${members.length}) are there`;
+    `${name} revokes an expired lease only while a majority of its ${members.length} members ` +
+    'is available';
   const inZone = (zone: string) => members.filter((member) => member.zone === zone).length;
   const zones = [...network.zones.keys()].slice(0, 3);
   const isSafe = members.every(({ zone }) => 2 * inZone(zone) < members.length);
@@ -202,8 +205,8 @@ function patienceCauses({ patroni }: Scenario): Causes {
   if (patroni === null) return {};
   const { primary_start_timeout: patience } = patroni.settings;
   const why =
-    `Patroni waits for its server for primary_start_timeout (${seconds(patience)}) before it ` +
-    'gives the leader key away';
+    `Patroni waits primary_start_timeout (${seconds(patience)}) for Postgres to start before ` +
+    'it releases the leader key';
   return { recovery: { why, instead: patience > 0 ? [['patroni.primary_start_timeout=0']] : [] } };
 }
 
@@ -212,8 +215,8 @@ function recoveryCauses({ servers }: Scenario): Causes {
   if (!first) return {};
   const { checkpoint_timeout } = first.settings;
   const why =
-    'all WAL since the last checkpoint is replayed: of at most checkpoint_timeout ' +
-    `(${seconds(checkpoint_timeout)}), or what max_wal_size allows`;
+    'crash recovery replays all WAL since the last checkpoint, which checkpoint_timeout ' +
+    `(${seconds(checkpoint_timeout)}) and max_wal_size limit`;
   const half = Math.max(30 * SECOND, Math.round(checkpoint_timeout / 2 / SECOND) * SECOND);
   const instead = [[`postgresql.checkpoint_timeout=${seconds(half)}`]];
   return { recovery: { why, instead: half < checkpoint_timeout ? instead : [] } };

@@ -26,7 +26,10 @@ export function refusalCause({ patroni }: Scenario, refused: Refused): Cause {
     const servers = refused.filter((each) => each.rule === rule).map(({ server }) => server);
     const value = settings[rule];
     const name = value === undefined ? rule : `${rule} (${written(value)})`;
-    return { servers, text: `${servers.join(', ')} may not lead by ${name}: ${RULE_TEXTS[rule]}` };
+    return {
+      servers,
+      text: `${servers.join(', ')} cannot be promoted because of ${name}: ${RULE_TEXTS[rule]}`,
+    };
   });
   const lifted = rules.flatMap((rule, i) => LIFTED[rule]?.(told[i]!.servers) ?? []);
   const why = told.map(({ text }) => text).join('; ');

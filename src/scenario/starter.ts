@@ -1,10 +1,10 @@
-/** The scenario that `pgherd new` writes: small, complete, and meant to be changed. */
+/** The scenario that `pgherd new` writes: a small, complete starting point. */
 export function starterScenario(name: string): string {
   return `name: ${/^[A-Za-z0-9_-]+$/.test(name) ? name : JSON.stringify(name)}
 title: A failover under Patroni
 lesson: |
-  The primary loses its power; Patroni promotes a standby when the leader key has run out.
-  With asynchronous replication, what had not left the primary by then is lost.
+  The primary loses power, and Patroni promotes a standby once the leader key expires.
+  With asynchronous replication, commits that had not reached that standby are lost.
 seed: 1
 duration: 120s
 warmup: 10s
@@ -36,9 +36,9 @@ workload:
 faults:
   - {at: 40s, power_off: pg1}
 
-observe:                          # what must happen for the run to mean anything
+observe:                          # if these do not occur, the run is inconclusive
   - failover.count == 1
-expect:                           # what must hold
+expect:                           # if these do not hold, the run fails
   - outage.write < 60s
 
 variants:

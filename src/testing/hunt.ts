@@ -115,7 +115,7 @@ export function huntFindings(scenario: Scenario): Finding[] {
   const progress = progressOf(scenario);
   const duration = scenario.hunt?.duration ?? null;
   if (duration === null || duration > progress) return findings;
-  const why = `leaves no time for faults: recovery may take ${toSeconds(progress)} s`;
+  const why = `leaves no time for faults: recovery may take ${toSeconds(progress)} s; increase it`;
   return [...findings, { path: ['hunt', 'duration'], why }];
 }
 

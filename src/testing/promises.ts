@@ -48,7 +48,7 @@ export function scenarioUnderTest(
 }
 
 /** Why a property that cannot fail does. */
-const IDLE = 'nothing happens here that this is about, even without faults';
+const IDLE = 'this invariant is never exercised by the scenario, even without faults';
 
 /** Holds at every instant of the safety phase, while faults strike. */
 export function always(hunt: Hunt, ...promises: readonly InvariantDefinition[]): Property {

@@ -13,18 +13,18 @@ export function explain({ trial, violation, events }: Found, isShrunk = true): s
   const { at, who, why, invariant } = violation;
   const isLaw = invariant === LAW;
   const what = isLaw
-    ? `The simulator is wrong, it breaks a law of its own: ${why}.`
-    : `${invariant} is broken at ${seconds(at)} by ${who}: ${why}.`;
+    ? `Internal error: a consistency check of the simulator failed: ${why}.`
+    : `${invariant} violated at ${seconds(at)}: ${who}: ${why}.`;
   const before = events.filter(({ t }) => t <= at || isLaw);
   const sentences = shortened(before).map(({ t, text }) => `at ${seconds(t)} ${text}`);
-  const story = sentences.length === 0 ? '' : ` What happened: ${sentences.join('; ')}.`;
+  const story = sentences.length === 0 ? '' : ` Events: ${sentences.join('; ')}.`;
   return `${what}${story}${isShrunk ? ` ${neededText(trial.faults.length)}` : ''}`;
 }
 
 function neededText(faults: number): string {
-  if (faults === 0) return 'It takes no fault at all.';
-  if (faults === 1) return 'Without this fault the promise holds.';
-  return `It takes all ${faults} faults: without any one of them the promise holds.`;
+  if (faults === 0) return 'The violation occurs without any fault.';
+  if (faults === 1) return 'Without this fault the invariant holds.';
+  return `All ${faults} faults are needed: removing any one of them makes the invariant hold.`;
 }
 
 function shortened(events: readonly RunEvent[]): readonly RunEvent[] {
@@ -53,7 +53,9 @@ export function replayText(
   const { invariant } = violation;
   const document = new Document({
     name,
-    title: `A schedule that breaks ${invariant === LAW ? 'a law of the simulator' : invariant}`,
+    title:
+      'A fault schedule that violates ' +
+      `${invariant === LAW ? 'an internal consistency check' : invariant}`,
     lesson: `${explain(found)}\n`,
     ...Object.fromEntries(kept.filter(([key]) => key !== 'name')),
     seed: trial.seed,

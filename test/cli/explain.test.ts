@@ -49,8 +49,9 @@ describe('pgherd explain', () => {
   test('a failover by its phases, and what it would have been by running that', async () => {
     const { status, out } = await explain(light);
     expect(status).toBe(0);
-    const [, lasted] = (/failover from pg1 to pg\d: ([\d.]+) s of write downtime, starting at 8/).exec(out)!;
-    expect(out).toMatch(/detection {4}[\d.]+ s {2}█+\n +the leader key lives for ttl \(20s\)/);
+    const [, lasted] =
+      /failover from pg1 to pg\d: ([\d.]+) s of write downtime, starting at 8/.exec(out)!;
+    expect(out).toMatch(/detection {4}[\d.]+ s {2}█+\n +the leader key expires ttl \(20s\)/);
     const [, other] = new RegExp(`with haproxy.inter=1s: ([\\d.]+) s instead of ${lasted} s`).exec(
       out,
     )!;
@@ -63,15 +64,15 @@ describe('pgherd explain', () => {
     const set = setting('faults=[{at: 2s, power_off: pg1}]', 'duration=4s');
     const { out } = await explain(light, ...set);
     expect(out).toMatch(
-      /pg1 is lost, and no server takes over: still ongoing at the end of the run, starting at 2\.000 s/,
+      /pg1 is lost, and no server takes over: still ongoing .*, starting at 2\.000 s/,
     );
-    expect(out).toMatch(/detection +never\n +the leader key lives for ttl/);
+    expect(out).toMatch(/detection +ongoing\n +the leader key expires ttl/);
   });
 
   test('clients whom HAProxy leaves with the old primary are later than the others', async () => {
     const handOver = ['faults=[{at: 2s, switchover: pg2}]', 'duration=14s', 'haproxy.inter=1s'];
     const { out } = await explain(light, ...setting(...handOver, 'lesson=What is to be seen.'));
-    expect(out).toMatch(/^ {2}What is to be seen\.\n\n {2}what happened/);
+    expect(out).toMatch(/^ {2}What is to be seen\.\n\n {2}events in/);
     const [, late] = /clients app: ([\d.]+) s of write downtime, longer than any outage/.exec(out)!;
     const [, other] = new RegExp(`haproxy.fall=1: ([\\d.]+) s instead of ${late} s`).exec(out)!;
     const group = 'clients.app.outage.write';

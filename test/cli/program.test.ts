@@ -57,9 +57,9 @@ describe('compare', () => {
 
 describe('at', () => {
   it.each([
-    [['alpha', '3s', 'pg_lock'], 'pgherd: pg_lock: did you mean pg_locks?'],
+    [['alpha', '3s', 'pg_lock'], 'pgherd: pg_lock: unknown view; did you mean pg_locks?'],
     [['alpha', 'soon', 'pg_locks'], 'pgherd: soon: '],
-    [['alpha', '11s', 'pg_locks'], 'pgherd: 11s: the run ends at 10; choose an earlier time s'],
+    [['alpha', '11s', 'pg_locks'], 'pgherd: 11s: the run ends at 10 s; choose an earlier time'],
     [['alpha', '1s', 'pg_locks', '--variant', 'fats'], 'did you mean fast?'],
   ])('%j is refused', async (words, why) => {
     const { status, err } = await pgherd(['at', ...words]);
@@ -111,7 +111,10 @@ describe('bad input', () => {
     [['run', 'alpha', '--jobs', 'many'], 'Expected an integer of at least 1.'],
     [['run', 'alpha', '--variant', 'x', '--base-only'], 'cannot be used with'],
     [['run', 'alpha', '--variant', 'fats'], 'no such variant; did you mean fast?'],
-    [['run', 'alpha', '--variant', 'qqqqq'], 'no such variant; there are base, slow, fast'],
+    [
+      ['run', 'alpha', '--variant', 'qqqqq'],
+      'no such variant; available variants: base, slow, fast',
+    ],
     [['run', 'alhpa'], 'no bundled scenario of that name; did you mean alpha?'],
     [['run', './alpha.yaml'], './alpha.yaml: no such file'],
     [['run', '/'], '/: is a folder, not a scenario'],
@@ -240,7 +243,7 @@ describe('run', () => {
   it('runs what it can when a variant needs something that is not built yet', async () => {
     const file = scenario('runs: {base: {}, neon: {refused: storage.neon}, last: {}}');
     const { status, out, err } = await pgherd(['run', file, '--seeds', '2']);
-    expect(err).toBe('it.yaml:2:9: storage.neon: is not built yet\n');
+    expect(err).toBe('it.yaml:2:9: storage.neon: is not implemented\n');
     expect(out).toMatch(/base +passed with 2 of 2 seeds\n. last/);
     expect(status).toBe(2);
     const alone = await pgherd(['run', file, '--variant', 'neon']);
@@ -285,7 +288,7 @@ describe('the small commands', () => {
   it('check says once what runs would be refused for', async () => {
     const file = scenario('runs: {base: {refused: storage.neon}, b: {refused: storage.neon}}');
     const { status, out, err } = await pgherd(['check', file]);
-    expect([status, out, err]).toEqual([2, '', 'it.yaml:2:9: storage.neon: is not built yet\n']);
+    expect([status, out, err]).toEqual([2, '', 'it.yaml:2:9: storage.neon: is not implemented\n']);
   });
 
   it('an option is not taken for the name of a file', async () => {

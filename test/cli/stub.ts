@@ -103,7 +103,7 @@ function planned(
 
 function refusalsOf({ refused }: StubRun) {
   const at = { file: 'it.yaml', line: 2, column: 9 };
-  return refused ? [{ ...at, what: refused, why: 'is not built yet' }] : [];
+  return refused ? [{ ...at, what: refused, why: 'is not implemented' }] : [];
 }
 
 function resultOf(

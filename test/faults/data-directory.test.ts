@@ -112,7 +112,7 @@ describe('a snapshot that is restored', () => {
     };
     expect(told()).toBe('2000 pg1: there is no snapshot to restore');
     expect(told(fault('snapshot', 1_000, null, PG1))).toBe(
-      '2000 pg1: it runs: nothing is restored',
+      '2000 pg1: restore skipped because the server is running',
     );
   });
 });

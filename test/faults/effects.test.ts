@@ -23,8 +23,8 @@ describe('the network', () => {
     expect(closedAt(made, 29)).toHaveLength(4);
     expect(closedAt(made, 30)).toEqual([]);
     expect(story(made)).toEqual([
-      '10 the network parts: zone a | zone b and zone c for 20 ms',
-      '30 the network is whole again: zone a, zone b and zone c',
+      '10 network partition: zone a | zone b and zone c for 20 ms',
+      '30 network partition heals: zone a, zone b and zone c',
     ]);
   });
 
@@ -105,7 +105,7 @@ describe('machines', () => {
     const store = { kind: 'store', store: 'etcd', member: 'a' } as const;
     const { begins } = findFault('power_off')!;
     const off = fault('power_off', 10, null, { targets: [store] });
-    expect(begins(off)).toBe('the machine of etcd member a loses power');
+    expect(begins(off)).toBe('the host of etcd member a loses power');
   });
 
   it('stay off while any fault keeps them off', () => {
@@ -258,7 +258,7 @@ describe('processes', () => {
     play(made, fault('switchover', 10, null, { from: null, to: 'pg2' }));
     made.sim.run(20 * MILLISECOND);
     expect(made.switchovers).toEqual([[null, 'pg2']]);
-    expect(story(made)).toEqual(['10 an operator asks for a switchover to pg2']);
+    expect(story(made)).toEqual(['10 an operator requests a switchover to pg2']);
   });
 });
 
@@ -286,11 +286,11 @@ describe('the catalogue', () => {
       fault('crash', 0, 5, { targets: [server('pg1')] }),
     ].map(faultRefusal);
     expect(refusals).toEqual([
-      'zone a is no process; power_off strikes machines',
-      'PgBouncer p is not part of the model yet',
-      'a promotion is not undone: it has no `for`',
-      'restart has no `for`: it takes the time it takes',
-      'zone_outage strikes zones',
+      'zone a is not a process; use power_off for hosts',
+      'PgBouncer p is not modelled',
+      'a promotion cannot be undone; remove `for`',
+      'restart ends when the process is back; remove `for`',
+      'zone_outage can only target zones',
       null,
     ]);
   });

@@ -21,7 +21,7 @@ describe('a slot that is dropped', () => {
     const { kept, left, told } = drop(false);
     expect(kept).toBeGreaterThan(0);
     expect(left).toBe(0);
-    expect(told).toEqual(['1000 an operator drops the slot pg9 of pg1']);
+    expect(told).toEqual(['1000 an operator drops slot pg9 on pg1']);
   });
 
   it('stays if somebody streams through it, as Postgres says', () => {

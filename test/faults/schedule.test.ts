@@ -63,13 +63,13 @@ describe('when', () => {
     );
     made.sim.run(SECOND);
     expect(made.log).toEqual(['500 began 1']);
-    expect(story(made)).toEqual(['500 nothing gets from host a to host b for 1 min']);
+    expect(story(made)).toEqual(['500 one-way partition: host a cannot reach host b for 1 min']);
   });
 
   it('what the builder should have refused is a bug', () => {
     const made = faultyWorld();
     expect(() => play(made, { ...fault('crash', 0, 1, { targets: [host('a')] }) })).toThrow(
-      'faults.0: host a is no process',
+      'faults.0: host a is not a process',
     );
     const start = { kind: 'event', event: 'txn.aknowledged', count: 1 } as const;
     const wrong = { ...fault('crash', 0, 1, { targets: [server('pg1')] }), start };

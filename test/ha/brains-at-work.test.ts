@@ -40,7 +40,7 @@ describe('pg_auto_failover', () => {
     const away = '{at: 8s, partition: [b, d], for: 48s}';
     const faults = `${away}, {at: 20s, power_off: a, for: 35s}`;
     const result = run('pg_auto_failover: {monitor: {zone: d}}', faults, '58s');
-    expect(saidAt(result, 'pg1 is to be wait_primary')).toBeGreaterThan(55);
+    expect(saidAt(result, 'pg1 is assigned state wait_primary')).toBeGreaterThan(55);
     expect(saidAt(result, 'prepare_promotion')).toBe(null);
     expect(result.metrics['commits.lost']).toBe(0);
   });
@@ -59,8 +59,8 @@ describe('pg_auto_failover', () => {
   nodes: {pg3: {candidate_priority: 60}}`;
     const faults = '{at: 16s, partition: [a, c]}, {at: 20s, power_off: pg1}';
     const result = run(brain, faults, '70s', 2);
-    expect(saidAt(result, 'pg3 is to be fast_forward')).toBeGreaterThan(40);
-    expect(saidAt(result, 'pg3 is to be wait_primary')).toBeLessThan(60);
+    expect(saidAt(result, 'pg3 is assigned state fast_forward')).toBeGreaterThan(40);
+    expect(saidAt(result, 'pg3 is assigned state wait_primary')).toBeLessThan(60);
     expect(result.metrics['commits.lost']).toBe(0);
     expect(result.metrics['commits.acknowledged']).toBeGreaterThan(25);
   });
@@ -126,7 +126,7 @@ describe('CloudNativePG', () => {
     const result = run('cloudnative_pg: {zone: d}', '{at: 10s, restart: pg1}', '30s');
     expect(result.metrics['promotions.count']).toBe(0);
     expect(result.metrics['split_brain.duration']).toBe(0);
-    expect(saidAt(result, 'Postgres has ended')).toBeNull();
+    expect(saidAt(result, 'Postgres has exited')).toBeNull();
   });
 
   /** failover.md, instance_manager.md: what each of them adds to 15 s, 30 s and 6 s. */
@@ -176,8 +176,8 @@ describe('repmgr', () => {
   it('promotes no standby whose repmgrd is dead', () => {
     const brain = 'repmgr: {failover: automatic, reconnect_attempts: 1}';
     const faults = '{at: 5s, crash: pg2.repmgrd}, {at: 10s, power_off: pg1}';
-    expect(saidAt(run(brain, faults, '30s'), 'is to be promoted')).toBe(null);
-    expect(saidAt(run(brain, '{at: 10s, power_off: pg1}', '30s'), 'is to be promoted')).not.toBe(
+    expect(saidAt(run(brain, faults, '30s'), 'wins the election')).toBe(null);
+    expect(saidAt(run(brain, '{at: 10s, power_off: pg1}', '30s'), 'wins the election')).not.toBe(
       null,
     );
   });
@@ -222,7 +222,7 @@ describe('repmgr', () => {
       const brain = `repmgr: {failover: automatic, ${settings}, ${nodes}}`;
       const result = run(brain, '{at: 10s, power_off: pg1}', '55s', 2);
       const gaveUpAt = saidAt(result, `${winner} cannot reach pg1`)! + 2;
-      return Math.round(saidAt(result, `${winner} is to be promoted`)! - gaveUpAt);
+      return Math.round(saidAt(result, `${winner} wins the election`)! - gaveUpAt);
     });
     expect([last, first]).toEqual([5, 35]);
   });

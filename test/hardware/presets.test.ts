@@ -161,9 +161,9 @@ describe('disks', () => {
   it('gp3 refuses what AWS refuses', () => {
     expect(gp3.refusals(volume(100, 12_000, 500))).toEqual([]);
     expect(gp3.refusals(volume(160, 80_000, 2000))).toEqual([]);
-    expect(gp3.refusals(volume(10, 6000))).toEqual(['gp3 allows at most 500 IOPS a GiB']);
+    expect(gp3.refusals(volume(10, 6000))).toEqual(['gp3 allows at most 500 IOPS per GiB']);
     expect(gp3.refusals(volume(500, 3000, 1000))).toEqual([
-      'gp3 allows at most 0.25 MiB/s an IOPS',
+      'gp3 allows at most 0.25 MiB/s per provisioned IOPS',
     ]);
     expect(gp3.refusals(volume(100, 100_000, 2001))).toHaveLength(3);
     expect(findDisk('gp2')!.refusals(volume(100, 500))).toHaveLength(1);

@@ -112,7 +112,7 @@ describe('eventuallyWritable', () => {
       stage.at(161).workload.acknowledged.emit(0, 1, 150 * SECOND, 150 * SECOND);
     });
     expect(result).toMatchObject({ verdict: 'broken', at: 160, who: 'all clients' });
-    expect(result.why).toContain('the last fault was at 100 s; recovery takes 60 s at most');
+    expect(result.why).toContain('the last fault was at 100 s; recovery should take at most 60 s');
   });
 
   it('is not observed if the run ends before that, or nobody writes', () => {
@@ -176,7 +176,7 @@ describe('noUnboundedSlot', () => {
   it('names the slot that keeps more than the limit', () => {
     const steps = (stage: Stage) => write(stage, 2 ** 20);
     const result = judge('noUnboundedSlot', steps, {}, 100 * 2 ** 20);
-    const why = 'keeps 199 MB of WAL, more than 100 MB, and nobody streams through it';
+    const why = 'retains 199 MB of WAL, over the limit of 100 MB, and it is inactive';
     expect(result).toMatchObject({ verdict: 'broken', at: 7, who: 'slot gone of pg1', why });
   });
 

@@ -81,7 +81,7 @@ describe('each law finds its breach', () => {
       stage.transact(0, 1, 1, 2);
       stage.workload.acknowledged.emit(0, 1, SECOND, SECOND);
     };
-    expect(broken(twice)[0]).toBe('session 0 ended a transaction that it had not begun');
+    expect(broken(twice)[0]).toBe('session 0 ended a transaction that it had not started');
   });
 
   it('arrivals are taken in turn, one at a time', () => {
@@ -98,7 +98,7 @@ describe('each law finds its breach', () => {
       stage.at(1).workload.invoked.emit(0, 0);
       stage.at(2).workload.invoked.emit(0, 0);
     };
-    expect(broken(both)[0]).toBe('session 0 began a transaction while it ran another one');
+    expect(broken(both)[0]).toBe('session 0 started a transaction while another was still running');
   });
 
   it('Little’s law, by a latency that leaves a microsecond out', () => {
@@ -107,8 +107,8 @@ describe('each law finds its breach', () => {
       stage.at(2).workload.acknowledged.emit(0, 1, SECOND - 1000, SECOND - 1000);
     };
     expect(broken(play)).toEqual([
-      'Little’s law: transactions in flight add up to 1000000000 ns over the run, ' +
-        'the times that they took to 999999000 ns',
+      'Little’s law: in-flight time adds up to 1000000000 ns over the run, but transaction ' +
+        'latencies add up to 999999000 ns',
     ]);
   });
 
@@ -119,7 +119,7 @@ describe('each law finds its breach', () => {
         stage.flush(0, 100);
         stream(stage, 108);
       },
-      'order of WAL on pg2: 0/6C sent, but 0/64 flushed by its upstream',
+      'WAL order on pg2: 0/6C sent, but 0/64 flushed by its upstream',
     ],
     [
       'received before it is sent',
@@ -127,7 +127,7 @@ describe('each law finds its breach', () => {
         stage.flush(0, 100);
         stage.postgres.standbyWritten.emit(1, 50);
       },
-      'order of WAL on pg2: 0/32 written, but 0/0 sent',
+      'WAL order on pg2: 0/32 written, but 0/0 sent',
     ],
     [
       'flushed before it is written',
@@ -136,14 +136,14 @@ describe('each law finds its breach', () => {
         stream(stage, 100);
         stage.postgres.standbyFlushed.emit(1, 101);
       },
-      'order of WAL on pg2: 0/65 flushed, but 0/64 written',
+      'WAL order on pg2: 0/65 flushed, but 0/64 written',
     ],
     [
       'replayed before it is flushed',
       (stage) => {
         stage.postgres.replayed.emit(1, 1);
       },
-      'order of WAL on pg2: 0/1 replayed, but 0/0 flushed',
+      'WAL order on pg2: 0/1 replayed, but 0/0 flushed',
     ],
     [
       'flushed back',
@@ -151,7 +151,7 @@ describe('each law finds its breach', () => {
         stage.flush(0, 100);
         stage.postgres.flushed.emit(0, 90);
       },
-      'order of WAL on pg1: 0/64 flushed before, but 0/5A flushed',
+      'WAL order on pg1: 0/64 flushed before, but 0/5A flushed',
     ],
     [
       'flushed before it is inserted',
@@ -159,7 +159,7 @@ describe('each law finds its breach', () => {
         stage.server(0).wal.written = 100;
         stage.postgres.flushed.emit(0, 100);
       },
-      'order of WAL on pg1: 0/64 written, but 0/0 inserted',
+      'WAL order on pg1: 0/64 written, but 0/0 inserted',
     ],
   ])('order of WAL: %s', (_, play, sentence) => {
     expect(broken((stage) => play(stage.at(1)))).toEqual([`${sentence} at 1 s (1000000000 ns)`]);
@@ -169,7 +169,7 @@ describe('each law finds its breach', () => {
     const play = (stage: Stage) => {
       for (let i = 1; i <= 3; i++) stage.at(i).postgres.replayed.emit(1, i);
     };
-    expect(broken(play)[0]).toMatch(/, and 2 times more$/);
+    expect(broken(play)[0]).toMatch(/, and 2 more times$/);
   });
 
   it('a server that starts anew may flush less than before', () => {
@@ -188,8 +188,7 @@ describe('each law finds its breach', () => {
       stage.at(10).server(1).host.cpu.served = 100;
     };
     expect(broken(play)).toEqual([
-      'busy + idle = cores x time: the 2 cores of pg2 have an account of 20000000100 ns ' +
-        'in 10000000000 ns',
+      'busy + idle = cores x time: the 2 cores of pg2 account for 20000000100 ns in 10000000000 ns',
     ]);
   });
 
@@ -204,8 +203,8 @@ describe('each law finds its breach', () => {
     };
     expect(broken(play(0))).toEqual([]);
     expect(broken(play(1000))).toEqual([
-      'waits fill connections: the backends of pg1 were there for 7000000000 ns in all, ' +
-        'their wait events and CPU add up to 6999999000 ns',
+      'wait events cover connected time: the backends of pg1 were connected for 7000000000 ns ' +
+        'in total, but their wait events and CPU add up to 6999999000 ns',
     ]);
   });
 
@@ -252,7 +251,7 @@ describe('each law finds its breach', () => {
       };
     expect(broken(play({}))).toEqual([]);
     expect(broken(play({ removed: 4 }))[0]).toMatch(/^inserted = live .* of 10 versions of t 5 /);
-    expect(broken(play({}, 3))[0]).toMatch(/; on its pages are 5 and 3$/);
+    expect(broken(play({}, 3))[0]).toMatch(/; its pages hold 5 live and 3 dead$/);
   });
 
   it('nothing visible is removed', () => {
@@ -272,8 +271,9 @@ describe('each law finds its breach', () => {
     };
     expect(broken(divided)).toEqual([]);
     expect(broken(play(100, 2, true))).toEqual([
-      'nothing visible is removed: a snapshot on pg1 sees what transactions from 100 on ended, ' +
-        'but versions that 100 ended are gone at 3 s (3000000000 ns)',
+      'nothing visible is removed: a snapshot on pg1 sees row versions deleted by ' +
+        'transactions 100 and later, but versions deleted by 100 were removed at 3 s ' +
+        '(3000000000 ns)',
     ]);
   });
 
@@ -297,11 +297,11 @@ describe('each law finds its breach', () => {
     expect(broken(play([rowExclusive, accessShare], share))).toEqual([]);
     expect(broken(play([accessShare], rowExclusive, 8))).toEqual([]); // behind AccessExclusiveLock
     expect(broken(play([rowExclusive, share], 0))[0]).toMatch(
-      /^locks are in order: relation 7 on pg1 is held in RowExclusiveLock and in ShareLock/,
+      /: relation 7 on pg1 is held in conflicting modes RowExclusiveLock and ShareLock/,
     );
     expect(broken(play([rowExclusive], accessShare))).toEqual([
-      'locks are in order: relation 7 on pg1 is waited for in AccessShareLock, and nobody is in ' +
-        'the way at 1 s (1000000000 ns)',
+      'lock table consistency: relation 7 on pg1 has a waiter for AccessShareLock but no ' +
+        'blocker at 1 s (1000000000 ns)',
     ]);
   });
 

@@ -68,8 +68,8 @@ describe('the ledger of acknowledged commits', () => {
     const report = ledger.report;
     expect(report.all).toMatchObject({ durable: 2, lost: 2 });
     expect(causes(report)).toEqual([
-      '1 not on pg2 when it was promoted at 90 s: ' +
-        'pg1 went on as primary with 100 bytes not received',
+      '1 not on pg2 when it was promoted at 90 s: pg1 continued as primary with 100 bytes not ' +
+        'received',
       '1 written on pg1, the isolated side of a split brain since pg2 was promoted at 90 s, ' +
         'until it was shut down at 95 s',
     ]);
@@ -101,7 +101,7 @@ describe('the ledger of acknowledged commits', () => {
     stage.commit(1, 3000);
     expect(ledger.report.survivors[0]!.name).toBe('pg1');
     expect(causes(ledger.report)).toEqual([
-      '1 on timeline 2 of pg2, which is no part of the history of pg1, the leader at the end',
+      '1 on timeline 2 of pg2, which is not in the timeline history of pg1, the final primary',
     ]);
   });
 

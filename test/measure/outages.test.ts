@@ -142,7 +142,7 @@ describe('outages without another leader', () => {
     const { failover, restart, demotion } = causesOf(loaded.runs[0]!.scenario);
     expect(failover.reconnect!.why).toContain('on the old primary');
     for (const { reconnect } of [restart, demotion]) {
-      expect(reconnect!.why).toMatch(/^clients try again `reconnect`.* rise \(2\)/);
+      expect(reconnect!.why).toMatch(/^clients wait for their `reconnect`.* rise \(2\)/);
       expect(reconnect!.instead).toEqual([['haproxy.inter=1s']]);
     }
   });
@@ -165,7 +165,9 @@ describe('outages without another leader', () => {
     const { outages, causes } = play(`${QUIET}${sync}fencing: none\n${parts}`);
     const wait = outages.findIndex(({ kind }) => kind === 'confirmation');
     expect(outages[wait]!.phases.map(({ name }) => name)).toEqual(['reply']);
-    expect(causes[wait]!.reply!.why).toMatch(/^the standbys .* did not answer, .* to reach etcd/);
+    expect(causes[wait]!.reply!.why).toMatch(
+      /^the synchronous standbys did not reply, .* must reach etcd/,
+    );
   });
 
   test('clients stay with an old leader that nobody stops, and that is the reason given', () => {
@@ -173,7 +175,7 @@ describe('outages without another leader', () => {
     const { outages, causes } = play(`${QUIET}${PATRONI}${frozen}`);
     const servedUntil = expect.closeTo(35.0026, 3); // a look at the cluster, and it stops
     expect(outages).toMatchObject([{ kind: 'failover', from: 'pg1', servedUntil }]);
-    expect(causes[0]!.reconnect!.why).toMatch(/^pg1 went on as a primary until 35\.\d+ s/);
+    expect(causes[0]!.reconnect!.why).toMatch(/^pg1 kept running as a primary until 35\.\d+ s/);
     expect(causes[0]!.reconnect!.instead).toEqual([['fencing=watchdog']]);
   });
 

@@ -29,7 +29,7 @@ describe('a variant that runs for a third of the time of its base', () => {
     const page = renderHtml(report);
     const ends = [...page.matchAll(/L([\d.]+),[\d.]+" stroke/g)].map(([, x]) => Number(x) - 76);
     expect(ends[0]! / ends[1]!).toBeCloseTo(1 / 3, 2);
-    expect(page).toMatch(/from 10 s on\nshort: 106\S*\nlong: 102/);
-    expect(page).toMatch(/from 20 s on\nshort: \D*\nlong: 104/);
+    expect(page).toMatch(/at 10 s\nshort: 106\S*\nlong: 102/);
+    expect(page).toMatch(/at 20 s\nshort: \D*\nlong: 104/);
   });
 });

@@ -119,7 +119,9 @@ describe('the text report', () => {
     ];
     const said = renderText({ ...failover, runs }, plainStyle(400)).match(/.*deadlocks, .*/g);
     expect(said).toEqual([
-      expect.stringMatching(/^ {2}base: 24 deadlocks, .* Backends spent 70 % of their time waiting for row locks\. /),
+      expect.stringMatching(
+        /^ {2}base: 24 deadlocks, .* Backends spent 70 % of their time waiting for row locks\. /,
+      ),
     ]);
   });
 
@@ -139,10 +141,10 @@ describe('the text report', () => {
         [{ set: ['a=1'], totals, lost }],
         plainStyle(100),
       )[1]!.trim();
-    expect(lines([30])).toBe('with a=1: 30 s instead of no end');
+    expect(lines([30])).toBe('with a=1: 30 s instead of no recovery');
     expect(lines([null])).toBe('with a=1: no outage instead of no recovery');
     expect(lines([Infinity])).toBe('with a=1: no difference');
-    expect(lines([30], 7)).toBe('with a=1: 30 s instead of no end, and 7 commits lost');
+    expect(lines([30], 7)).toBe('with a=1: 30 s instead of no recovery, and 7 commits lost');
   });
 
   it('does not take for a difference what chance can be', () => {

@@ -164,10 +164,12 @@ describe('up', () => {
       ...['0 0 0', '0 1 1', '1 0 1', '1 1 0'],
     ]);
     const told = made.sim.trace.notes.map(({ text }) => text);
-    expect(told).toContain('primary: pg1 is DOWN (3 checks in a row failed, the last: status 503)');
-    expect(told.some((text) => /^replica: pg1 is UP \(2 checks in a row passed/.test(text))).toBe(
-      true,
+    expect(told).toContain(
+      'primary: pg1 is DOWN (3 consecutive checks failed, the last: status 503)',
     );
+    expect(
+      told.some((text) => /^replica: pg1 is UP \(2 consecutive checks passed/.test(text)),
+    ).toBe(true);
   });
 });
 

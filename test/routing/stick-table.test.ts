@@ -21,8 +21,8 @@ describe('a stick table is read as in haproxy.cfg', () => {
   test.each([
     ['size 1', 'needs a type'],
     ['type ip', 'needs a size'],
-    ['type ip size 1 expire soon', 'expire soon is not a time'],
-    ['type ip size 1 nopurg', 'nopurg is none of'],
+    ['type ip size 1 expire soon', 'expire soon is not a valid time'],
+    ['type ip size 1 nopurg', 'unexpected nopurg; expected one of'],
   ])('%s is refused', (text, why) => expect(parseStickTable(text)).toContain(why));
 });
 

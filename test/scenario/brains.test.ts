@@ -110,7 +110,9 @@ describe('who leads where it is not Patroni', () => {
     const outage = { from: 'pg1', to: null, at: 1, phases: [], storeElected: false };
     const refused = RULES.map((rule) => ({ server: 'pg2', rule }));
     const kept = causesFor(scenario, { ...outage, kind: 'vacancy', refused });
-    expect(kept.race!.why).toContain('pg2 may not lead by maximum_lag_on_failover (1 MB): it was');
+    expect(kept.race!.why).toContain(
+      'pg2 cannot be promoted because of maximum_lag_on_failover (1 MB): it was',
+    );
     expect(kept.race!.instead[0]).toContain('patroni.synchronous_mode=off');
     expect(kept.expiry!.instead).toEqual([['etcd.members=[a, b, c]']]);
     const never = [{ name: 'recovery' as const, seconds: null }];
@@ -177,12 +179,12 @@ workload: {clients: {app: {connect: pg1}, reports: {connect: pg2, run: select-on
       ...{ kind: 'failover', from: 'pg1', at: 0, phases: [], storeElected: false },
     };
     const { reconnect } = causesFor(scenario, { ...change, to: 'pg2' });
-    expect(reconnect!.why).toMatch(/^clients app know no server but pg1; /);
+    expect(reconnect!.why).toMatch(/^clients app are configured to connect only to pg1; /);
     expect(reconnect!.instead[0]).toEqual([
       expect.stringMatching(/^workload\.clients\.app\.connect=\{hosts: all, .*read-write/),
     ]);
     const back = causesFor(scenario, { ...change, kind: 'restart', to: 'pg1' });
-    expect(back.reconnect!.why).not.toContain('know no server');
+    expect(back.reconnect!.why).not.toContain('configured to connect only to');
   });
 
   test('HAProxy as it comes leaves clients with the old primary, unless it is told', () => {

@@ -63,13 +63,13 @@ describe('comparisons', () => {
   test('a metric without observations makes it not hold, and it says so', () => {
     const none = outcome('reads.stale < 5', { 'reads.stale': null });
     expect(none).toMatchObject({ left: null, right: 5, holds: false });
-    expect(none.why).toBe('reads.stale has no observations in this run');
+    expect(none.why).toBe('reads.stale has no samples in this run');
     expect(outcome('reads.stale != 5', { 'reads.stale': null }).holds).toBe(false);
   });
 
   test('a division by zero has no value', () => {
     expect(outcome('1 / a > 0', { a: 0 })).toMatchObject({ holds: false, left: null });
-    expect(outcome('1 / a > 0', { a: 0 }).why).toContain('divides by zero');
+    expect(outcome('1 / a > 0', { a: 0 }).why).toContain('division by zero');
   });
 
   test('names are found with their places', () => {
@@ -88,15 +88,15 @@ describe('comparisons', () => {
   });
 
   test.each([
-    ['a = 1', 2, '"=" is no comparison'],
-    ['a', 1, 'one of <, <=, >, >=, == or != is missing'],
-    ['a <', 3, 'a metric or a number is missing'],
-    ['a < 1 < 2', 6, 'should end here'],
-    ['(a < 1', 3, 'a closing parenthesis is missing'],
-    ['a < 3 bananas', 6, 'should end here'],
-    ['a < 3parsec', 4, '"parsec" is no unit'],
-    ['a < ?', 4, 'a metric or number is missing'],
-    ['', 0, 'a metric or a number is missing'],
+    ['a = 1', 2, '"=" is not a comparison operator'],
+    ['a', 1, 'expected one of <, <=, >, >=, == or !='],
+    ['a <', 3, 'expected a metric or a number'],
+    ['a < 1 < 2', 6, 'expected the end of the comparison'],
+    ['(a < 1', 3, 'expected a closing parenthesis'],
+    ['a < 3 bananas', 6, 'expected the end of the comparison'],
+    ['a < 3parsec', 4, '"parsec" is not a known unit'],
+    ['a < ?', 4, 'expected a metric or a number'],
+    ['', 0, 'expected a metric or a number'],
     [`${'('.repeat(40)}1`, 32, 'nested too deeply'],
   ])('%s is refused at %d', (text, offset, why) => {
     const parsed = parseComparison(text);
@@ -109,7 +109,7 @@ describe('comparisons', () => {
 describe('expectations in a scenario', () => {
   test('an error points into the text', () => {
     expect(problems(minimal('expect:\n  - failover.count = 1'))).toEqual([
-      'x.yaml:4:20: "failover.count = 1": "=" is no comparison; did you mean ==?',
+      'x.yaml:4:20: "failover.count = 1": "=" is not a comparison operator; did you mean ==?',
     ]);
   });
 

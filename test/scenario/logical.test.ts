@@ -32,11 +32,17 @@ describe('logical: publications and subscriptions', () => {
   });
 
   test.each([
-    ['{publisher: pg1, subscribers: pg2}', 'pg2 is a standby, which cannot subscribe'],
-    ['{publisher: pg1, subscribers: pg1}', "pg1 is of the publisher's own cluster"],
+    ['{publisher: pg1, subscribers: pg2}', 'pg2 is a standby; only a primary can subscribe'],
+    [
+      '{publisher: pg1, subscribers: pg1}',
+      'pg1 is in the same cluster as the publisher; subscribe from another cluster',
+    ],
     ['{publisher: sub, subscribers: pg1}', 'logical decoding requires "wal_level" >= "logical"'],
     ['{publisher: pg1, subscribers: sub, tables: pgbench_accout}', 'does not exist'],
-    ['{publisher: pg1, subscribers: sub, two_phase: on}', 'two-phase commits are not built'],
+    [
+      '{publisher: pg1, subscribers: sub, two_phase: on}',
+      'two-phase commit is not implemented for subscriptions',
+    ],
   ])('%s is refused when it is to run', (logical, why) => {
     const findings = unbuilt(load(scenario(logical)).scenario);
     expect(findings.map((each) => each.why).join()).toContain(why);

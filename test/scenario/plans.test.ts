@@ -175,15 +175,15 @@ describe('what is not built is refused when it is to be run', () => {
 
   test('a scenario whose statements have not been planned', () => {
     expect(refusals(undefined)).toEqual([
-      's.yaml:4:3: workload.schema: its statements have not been planned: ' +
-        'loadScenario takes the plans, as plansFor of pgherd/plans makes them',
+      's.yaml:4:3: workload.schema: its statements have no plans; get them with plansFor from ' +
+        'pgherd/plans and pass them to loadScenario',
     ]);
   });
 
   test('a node that is not built, at its statement, if somebody runs it', () => {
     expect(refusals({ ok: true, answer: both(join, scan) })).toEqual([
       expect.stringMatching(
-        /^s\.yaml:13:7: workload\.transactions\.look: SELECT: Foreign Scan is not built yet; /,
+        /^s\.yaml:13:7: workload\.transactions\.look: SELECT: Foreign Scan is not implemented; /,
       ),
     ]);
     expect(refusals({ ok: true, answer: both(scan, join) })).toEqual([]);
@@ -268,7 +268,7 @@ describe('what is not built is refused when it is to be run', () => {
     const text = TEXT.replace('CREATE TABLE', `CREATE ${word} TABLE`);
     const planned = { ok: true as const, answer: both(scan) };
     expect(problems(planned, text)).toEqual([
-      `s.yaml:5:5: workload.schema: ${word} tables are not built yet`,
+      `s.yaml:5:5: workload.schema: ${word} tables are not implemented`,
     ]);
   });
 

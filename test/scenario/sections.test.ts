@@ -214,7 +214,10 @@ describe('settings of PostgreSQL', () => {
   test.each([
     ['shared_bufers: 8GB', 'did you mean shared_buffers?'],
     ['shared_buffers: 8gb', 'did you mean 8GB?'],
-    ['shared_buffers: 8ms', '"ms" is no unit of shared_buffers; its units are B, kB, MB, GB, TB'],
+    [
+      'shared_buffers: 8ms',
+      '"ms" is not a known unit of shared_buffers; its units are B, kB, MB, GB, TB',
+    ],
     ['max_connections: 0', '0 is outside its valid range (1 .. 262143)'],
     ['max_connections: many', 'it takes a whole number'],
     ['fsync: maybe', 'it takes a Boolean value'],
@@ -224,7 +227,7 @@ describe('settings of PostgreSQL', () => {
     ['version: 12', '13 to 18 are'],
     ['server_version: 18', 'is reported by the server and cannot be set'],
     ['synchronous_standby_names: "FIRST 0 (a)"', 'must be greater than zero'],
-    ['synchronous_standby_names: "FIRST 2 (a, b"', 'it is FIRST n (names)'],
+    ['synchronous_standby_names: "FIRST 2 (a, b"', 'expected FIRST n (names)'],
   ])('%s is refused with its place', (text, why) => {
     const found = problems(minimal(`postgresql: {${text}}`));
     expect(found.join()).toContain(why);

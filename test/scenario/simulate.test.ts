@@ -72,7 +72,7 @@ test('two primaries under Patroni are no cluster, and may have been meant as one
     'servers: {pg1: {}, pg2: {}}\npatroni: {}\nworkload: {clients: {app: {}}}',
   );
   const refused = loaded.ok && simulate(loaded.runs[0]!);
-  expect(JSON.stringify(refused)).toMatch(/servers\.pg2.*and so is pg1: say standby_of: pg1 if/);
+  expect(JSON.stringify(refused)).toMatch(/servers\.pg2.*and so is pg1; add standby_of: pg1 if/);
 });
 
 test('tables that the disk has no room for are refused where their server stands', () => {
@@ -85,7 +85,9 @@ test('tables that the disk has no room for are refused where their server stands
   const refused = sized('100MB');
   if (!('refused' in refused)) throw new Error('it ran');
   const { why } = refused.refused[0]!;
-  expect(why).toMatch(/^its tables and WAL take 0\.2 GB and its disk has 0\.1 GB$/);
+  expect(why).toMatch(
+    /^its tables and WAL need 0\.2 GB, but its disk has 0\.1 GB; use a larger disk or less data$/,
+  );
   expect('refused' in sized('2GB')).toBe(false);
 });
 

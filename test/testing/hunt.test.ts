@@ -112,7 +112,7 @@ describe('pgherd hunt', () => {
     expect(scenario.faults).toMatchObject([{ kind: 'promote' }]);
     expect(result.invariants).toMatchObject([{ name: 'noSplitBrain', verdict: 'broken' }]);
     expect(out).toContain(result.invariants[0]!.why);
-    expect(out).toContain('Without this fault the promise holds.');
+    expect(out).toContain('Without this fault the invariant holds.');
     expect(out).toContain(`pgherd run ${path}`);
   });
 
@@ -124,7 +124,7 @@ describe('pgherd hunt', () => {
     const { status, out } = await hunt('--runs', '2', ...set);
     expect(status).toBe(3);
     expect(out).toContain('2 schedules passed. Invariants checked: noSplitBrain.');
-    expect(out).toContain('Nothing happens here that noAcknowledgedLoss is about');
+    expect(out).toContain('Never exercised, even without faults: noAcknowledgedLoss');
   });
 });
 
@@ -135,9 +135,9 @@ describe('a broken law', () => {
   const found: Found = { trial, violation, digest: '', events: [] };
 
   it('is the simulator’s fault, and its replay keeps all promises in sight', () => {
-    expect(explain(found)).toMatch(/^The simulator is wrong, .* a commit is missing\. Without/);
+    expect(explain(found)).toMatch(/^Internal error: .* a commit is missing\. Without/);
     const [{ scenario }] = runsOf(hunt.replayText('it', found)) as [(typeof runs)[number]];
     expect(scenario.invariants).toEqual(runs[0]!.scenario.invariants);
-    expect(scenario.title).toBe('A schedule that breaks a law of the simulator');
+    expect(scenario.title).toBe('A fault schedule that violates an internal consistency check');
   });
 });

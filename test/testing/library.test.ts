@@ -55,7 +55,7 @@ workload:
   clients: {app: {rate: 1/s, run: read, connect: pg1}}
 hunt: {faults: [crash]}
 `);
-    const idle = 'noAcknowledgedLoss: nothing happens here that this is about';
+    const idle = 'noAcknowledgedLoss: this invariant is never exercised';
     expect(() => always(reader, invariants.noAcknowledgedLoss)([])).toThrow(idle);
     expect(() => always(reader, invariants.noSplitBrain)([])).not.toThrow();
     const wrong = 'noLoss' as unknown as typeof invariants.noSplitBrain;
@@ -84,7 +84,7 @@ hunt: {faults: [crash]}
     const { counterexample, errorInstance } = fc.check(property, { seed: 1, numRuns: 60 });
     expect(counterexample![0]).toHaveLength(1);
     expect(counterexample![0][0]).toMatchObject({ pause: 'pg1.patroni' });
-    expect((errorInstance as Error).message).toContain('noSplitBrain is broken at');
+    expect((errorInstance as Error).message).toContain('noSplitBrain violated at');
   });
 
   it('says what is wrong with a scenario, and where', () => {

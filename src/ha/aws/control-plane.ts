@@ -62,7 +62,7 @@ export class ControlPlane {
     const others = reachable(found, from);
     const named = others.filter(({ server }) => name === null || server.name === name);
     const to = deployment.successor(named);
-    if (to === null) return this.say('a user requested a failover, and nobody can take over');
+    if (to === null) return this.say('a user requested a failover, but no standby can take over');
     this.say(`a user requested a failover: ${to.server.name} takes over`);
     leadership.switchOver(to);
     const { health_check_timeout: patience } = this.settings;
@@ -142,9 +142,9 @@ export class ControlPlane {
     if (this.stuckSince !== null) return;
     this.stuckSince = network.sim.now;
     const { hostReplacement } = deployment;
-    if (hostReplacement === null) this.say(`${reason}, and nobody can take over`);
+    if (hostReplacement === null) this.say(`${reason}, but no standby can take over`);
     else {
-      this.say(`${reason}, and there is no reader: ${name} is to be made anew in ${host.zone}`);
+      this.say(`${reason}, and there is no reader: recreating ${name} in zone ${host.zone}`);
       network.sim.spawn(this.replacing(host, hostReplacement, this.stuckSince));
     }
   }
@@ -156,7 +156,7 @@ export class ControlPlane {
     yield sim.hold(duration.draw(sim.random('aws/host-replacement')));
     while (this.stuckSince === since && !this.machines.isWhole(host.zone)) yield sim.hold(interval);
     if (this.stuckSince !== since) return;
-    this.say(`${host.name} is a new machine`);
+    this.say(`host ${host.name} has been replaced`);
     this.findings = [];
     this.stuckSince = null;
     host.replace();

@@ -52,11 +52,14 @@ export function decide(situation: Situation): Decision {
   const reason = unclear(situation);
   if (reason !== null) return reason;
   const first = inElectionOrder(pods)[0]!;
-  if (first.name === primary) return { kind: 'nothing', why: 'the primary is well' };
-  if (first.status === null) return { kind: 'nothing', why: 'no instance answers' };
+  if (first.name === primary) return { kind: 'nothing', why: 'the primary is healthy' };
+  if (first.status === null) return { kind: 'nothing', why: 'no instance responds' };
   if (situation.failingFor < situation.failoverDelay) return { kind: 'wait for failoverDelay' };
   if (quorum !== null && !hasEveryCommit(quorum, pods)) {
-    return { kind: 'nothing', why: 'who is left may lack commits (failoverQuorum)' };
+    return {
+      kind: 'nothing',
+      why: 'the remaining instances may be missing commits (failoverQuorum)',
+    };
   }
   const isReceiving = pods.some(({ name, status }) => name !== primary && status?.isReceiving);
   return { kind: 'fail over', to: isReceiving ? null : first.name };
@@ -68,16 +71,16 @@ function unclear({ primary, pods }: Situation): Decision | null {
     return { kind: 'look again', after: seconds * SECOND, why };
   };
   if (pods.filter(({ status }) => status?.isPrimary).length > 1) {
-    return later(5, 'an old primary has not seen its new role');
+    return later(5, 'a former primary has not yet switched to its new role');
   }
   const ready = pods.filter(({ isReady }) => isReady);
   if (ready.length > 0 && ready.every(({ status }) => status === null)) {
-    return later(10, 'no ready instance answers');
+    return later(10, 'no ready instance responds');
   }
   const first = inElectionOrder(pods)[0]!;
   if (first.status !== null && !first.isReady) return later(10, `${first.name} is not ready yet`);
   if (ready.some(({ name, status }) => name === primary && status === null)) {
-    return later(10, 'the primary does not answer, and the kubelet calls it ready');
+    return later(10, 'the primary does not respond, but the kubelet reports it as ready');
   }
   return null;
 }

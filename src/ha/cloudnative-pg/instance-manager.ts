@@ -200,7 +200,7 @@ export class InstanceManager implements Service<null, InstanceStatus | null> {
     if (server.state !== 'primary' && server.state !== 'hot standby') return SECOND;
     if (state.targetPrimary === this.name) return yield* this.lead(state);
     if (server.state === 'primary') {
-      this.say('a former primary: stopping to become a replica');
+      this.say('former primary is shutting down to become a replica');
       this.isTerminating = true;
       yield* stopped(this.instance, this.network.sim.now + this.options.settings.switchoverDelay);
       yield* this.exit();
@@ -242,7 +242,7 @@ export class InstanceManager implements Service<null, InstanceStatus | null> {
     const { server, changed } = this.instance;
     for (;;) {
       const isExpected = this.isTerminating || this.isRestarting;
-      if (!server.isRunning && !isExpected) yield* this.exit('Postgres has ended');
+      if (!server.isRunning && !isExpected) yield* this.exit('Postgres has exited');
       yield changed.wait();
     }
   }

@@ -143,7 +143,7 @@ export class Kubelet {
       const isAlive = !manager.listening || (yield* manager.isAlive(this.others));
       failures = isAlive ? 0 : failures + 1;
       if (failures === failureThreshold) {
-        sim.trace.note('cloudnative-pg', `${manager.name}: isolated, the kubelet ends it`);
+        sim.trace.note('cloudnative-pg', `${manager.name}: isolated, so the kubelet terminates it`);
         manager.terminate();
       }
       yield sim.holdUntil(Math.max(sim.now, began + periodSeconds));

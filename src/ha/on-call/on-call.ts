@@ -106,13 +106,13 @@ export class OnCall {
   private *page(trouble: NonNullable<Trouble>): Waiting {
     const { sim } = this.network;
     if (trouble.kind === 'no primary') this.leadership.giveUp();
-    this.say(`the pager goes off: ${trouble.kind}`);
+    this.say(`the on-call engineer is paged: ${trouble.kind}`);
     yield sim.hold(this.options.response.draw(this.random));
     const answers = yield* this.askAll();
     const now = diagnose(this.leader, answers);
     if (now?.kind === 'no primary') return yield* this.failOver(answers);
     this.leadership.passTo(this.leadership.leader);
-    if (now === null) this.say('somebody answers the page, and all is well again');
+    if (now === null) this.say('the on-call engineer responds; the cluster has already recovered');
     else yield* this.rejoin(now.server);
   }
 
@@ -120,9 +120,10 @@ export class OnCall {
     const { host, instances } = this.options;
     const { sim } = this.network;
     const chosen = fittest(answers);
-    if (chosen === null) return this.say('somebody answers the page, and finds no standby');
+    if (chosen === null)
+      return this.say('the on-call engineer responds, but finds no standby to promote');
     const instance = instances.get(chosen)!;
-    this.say(`somebody answers the page, and promotes ${chosen}`);
+    this.say(`the on-call engineer responds and promotes ${chosen}`);
     const deadline = sim.now + PATIENCE;
     const promote = () => instance.promote();
     if (!(yield* command(this.network, host, instance.server.host, promote, deadline))) return;
@@ -141,7 +142,7 @@ export class OnCall {
     const instance = instances.get(name)!;
     const { leader } = this.leadership;
     const machine = instance.server.host;
-    this.say(`somebody answers the page, and has ${name} follow ${this.leader}`);
+    this.say(`the on-call engineer responds and makes ${name} a standby of ${this.leader}`);
     const rejoining = function* (): Process {
       yield* rejoined(instance, leader, { rewind: true, copy: true });
     };

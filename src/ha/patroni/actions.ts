@@ -203,7 +203,7 @@ export class Actions {
     if (!source) return;
     yield* stopped(this.agent.instance);
     const { state } = source.server;
-    const error = state === 'primary' ? yield* instance.rewind(source) : 'it is no primary';
+    const error = state === 'primary' ? yield* instance.rewind(source) : 'it is not a primary';
     if (error !== null) memory.rewindFailed = true;
   }
 

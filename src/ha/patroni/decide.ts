@@ -70,7 +70,7 @@ function withoutDcs(input: HaInput): Decision {
   const silence = `DCS is not accessible${sinceRenewal(input)}`;
   if (!isPrimary(input.postgres) || input.paused) return { kind: 'nothing', message: silence };
   if (!input.demotesItself) {
-    return { kind: 'nothing', message: `${silence}: without the lease I stay primary` };
+    return { kind: 'nothing', message: `${silence}: staying primary without the lease` };
   }
   const failsafe = failsafeCheck(input);
   if (failsafe !== null) return failsafe;
@@ -97,7 +97,7 @@ function failsafeCheck(input: HaInput): Decision | null {
     return {
       kind: 'ask failsafe',
       members: others,
-      message: 'DCS is not accessible: asking every member of /failsafe whether I may go on',
+      message: 'DCS is not accessible: contacting every member of /failsafe to stay primary',
     };
   }
   if (!others.every((name) => answers?.get(name) === true)) return null;
@@ -149,7 +149,7 @@ function demoteWithoutKey(input: HaInput, cluster: ClusterView, why: string): De
   const leader = cluster.leader?.name ?? null;
   const otherLeader = leader !== null && leader !== input.me;
   if (!input.demotesItself && !otherLeader) return null;
-  const key = leader === null ? 'nobody holds it' : `it reads ${leader}`;
+  const key = leader === null ? 'it has no holder' : `it is held by ${leader}`;
   return { kind: 'demote', mode: 'immediate-nolock', message: `${why} (${key}): immediate stop` };
 }
 
@@ -157,7 +157,11 @@ function demoteWithoutKey(input: HaInput, cluster: ClusterView, why: string): De
 function starting(input: HaInput, cluster: ClusterView): Decision | null {
   if (input.postgres.state !== 'starting' || !hasLock(input, cluster)) return null;
   if (input.progress.renewal === null) {
-    return { kind: 'renew', publish: false, message: 'Postgres starts: keeping the leader key' };
+    return {
+      kind: 'renew',
+      publish: false,
+      message: 'Postgres is starting: keeping the leader key',
+    };
   }
   if (input.progress.renewal === 'refused') {
     const why = 'the leader key was lost while Postgres was starting';
@@ -173,7 +177,7 @@ function starting(input: HaInput, cluster: ClusterView): Decision | null {
   const verdict = failoverVerdict(input, cluster);
   if (verdict.kind === 'ask') return verdict;
   const late = 'Postgres has not started within primary_start_timeout';
-  if (!verdict.possible) return inProgress(`${late}; waiting on, since ${verdict.message}`);
+  if (!verdict.possible) return inProgress(`${late}; still waiting, because ${verdict.message}`);
   return { kind: 'demote', mode: 'immediate', message: `${late}: giving up, ${verdict.message}` };
 }
 
@@ -211,13 +215,13 @@ function withLeader(input: HaInput, cluster: ClusterView): Decision {
 }
 
 function renewalRefused(input: HaInput, cluster: ClusterView): Decision {
-  const why = 'the leader key could not be renewed: somebody else holds it';
+  const why = 'the leader key could not be renewed: another member holds it';
   if (!isPrimary(input.postgres)) return { kind: 'nothing', message: `${why}; not promoting` };
   return (
     demoteWithoutKey(input, cluster, why) ?? {
       kind: 'nothing',
       message:
-        'the renewal was refused; without fencing I stay primary until I read another leader',
+        'the renewal was rejected; without fencing, staying primary until another leader is seen',
     }
   );
 }
@@ -234,16 +238,16 @@ function beLeader(input: HaInput, cluster: ClusterView): Decision {
       : { kind: 'release', message: `${why}: not promoting, releasing the leader key` };
   }
   if (isPrimary(input.postgres)) {
-    return { kind: 'lead', failsafe: false, message: `I am ${input.me}, the leader with the key` };
+    return { kind: 'lead', failsafe: false, message: `I am ${input.me}, the leader with the lock` };
   }
   if (input.postgres.role === 'promoted') {
     return {
       kind: 'lead',
       failsafe: false,
-      message: 'the promotion is under way, the key is mine',
+      message: 'holding the leader key while the promotion is in progress',
     };
   }
-  const gained = input.progress.race === 'won' ? 'won the race' : 'the leader key is mine';
+  const gained = input.progress.race === 'won' ? 'won the leader race' : 'holding the leader key';
   const at = formatLsn(walPosition(input.postgres));
   return {
     kind: 'promote',
@@ -255,7 +259,7 @@ function beLeader(input: HaInput, cluster: ClusterView): Decision {
 /** What the published position tells about the WAL that this promotion discards. */
 function loss(input: HaInput, cluster: ClusterView): string {
   const missing = cluster.status.optime - walPosition(input.postgres);
-  return missing > 0 ? `, ${formatBytes(missing)} short of the last published position` : '';
+  return missing > 0 ? `, ${formatBytes(missing)} behind the last published LSN` : '';
 }
 
 /** process_unhealthy_cluster. */
@@ -263,7 +267,7 @@ function withoutLeader(input: HaInput, cluster: ClusterView): Decision {
   const { race, raceAnswers } = input.progress;
   if (race === 'won') return afterVictory(input, cluster);
   if (race === 'lost') return follow(input, cluster, 'lost the race for the leader key');
-  if (race === 'abstained') return follow(input, cluster, 'not fit to lead');
+  if (race === 'abstained') return follow(input, cluster, 'not eligible for promotion');
   const backoff = backoffRefusal(input, cluster);
   if (backoff !== null) return { kind: 'nothing', message: backoff };
   const step = eligibility(input, cluster);
@@ -287,7 +291,7 @@ function eligibility(input: HaInput, cluster: ClusterView): Eligibility | Decisi
 
 function afterVictory(input: HaInput, cluster: ClusterView): Decision {
   if (cluster.failover !== null) {
-    return { kind: 'clear failover', message: 'the leader key is mine: the request is fulfilled' };
+    return { kind: 'clear failover', message: 'holding the leader key: the request is complete' };
   }
   return beLeader(input, cluster);
 }
@@ -304,7 +308,7 @@ function follow(input: HaInput, cluster: ClusterView, why: string): Decision {
     return (
       demoteWithoutKey(input, cluster, why) ?? {
         kind: 'nothing',
-        message: `${why}; without fencing I stay primary until I read another leader`,
+        message: `${why}; without fencing, staying primary until another leader is seen`,
       }
     );
   }
@@ -315,17 +319,20 @@ function follow(input: HaInput, cluster: ClusterView, why: string): Decision {
     return {
       kind: 'follow',
       leader,
-      message: `${followReason(input, cluster)}: following ${leader ?? 'nobody'}`,
+      message: `${followReason(input, cluster)}: following ${leader ?? 'no server'}`,
     };
   }
-  const diverged = input.divergence === 'diverged' ? '; history has diverged, no rewind' : '';
-  return { kind: 'nothing', message: `a standby of ${leader ?? 'nobody'}${diverged}` };
+  const diverged = input.divergence === 'diverged' ? '; timeline has diverged, no rewind' : '';
+  return { kind: 'nothing', message: `a standby of ${leader ?? 'no server'}${diverged}` };
 }
 
 function followReason({ progress, tags, me }: HaInput, cluster: ClusterView): string {
-  if (progress.race === 'lost') return 'lost the race';
-  if (progress.race === 'abstained') return 'not fit to lead';
+  if (progress.race === 'lost') return 'lost the leader race';
+  if (progress.race === 'abstained') return 'not eligible for promotion';
   const { replicatefrom: wanted } = tags;
   if (wanted == null || wanted === me) return 'the leader has changed';
-  return `${wanted}, which it is to follow, is ${cluster.members.has(wanted) ? '' : 'not '}there`;
+  return (
+    `its configured upstream ${wanted} is ${cluster.members.has(wanted) ? '' : 'not '}a ` +
+    'cluster member'
+  );
 }

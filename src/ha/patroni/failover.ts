@@ -77,7 +77,7 @@ export function candidateObstacle(
   }
   const late = `Member ${name} exceeds maximum replication lag`;
   if (shutdownLsn !== null && answer.lsn < shutdownLsn) {
-    return `${late}: it has no shutdown checkpoint at ${formatLsn(shutdownLsn)}`;
+    return `${late}: it has not received the shutdown checkpoint at ${formatLsn(shutdownLsn)}`;
   }
   const lag = shutdownLsn === null ? lagText(input.settings, cluster, answer.lsn) : null;
   if (lag !== null) return `${late}: ${lag}`;
@@ -109,8 +109,8 @@ export function isFailoverPossible(
     else obstacles.push(obstacle);
   }
   const quorum = votesNeeded(input, cluster, excludeCandidate);
-  if (fit > quorum) return { possible: true, message: `${fit} fit to take over` };
-  const message = `Quorum requirement ${quorum} can not be reached: ${fit} fit`;
+  if (fit > quorum) return { possible: true, message: `${fit} eligible to take over` };
+  const message = `Quorum requirement ${quorum} can not be reached: ${fit} eligible`;
   return { possible: false, message: fit > 0 ? message : obstacles.join('; ') };
 }
 
@@ -143,7 +143,7 @@ export function failoverVerdict(
 ): FailoverVerdict {
   const names = failoverCandidates(input, cluster, excludeCandidate);
   if (input.progress.failoverAnswers === null && names.length > 0) {
-    return asking('failover', names, `${failoverName(cluster)}: is any of these fit?`);
+    return asking('failover', names, `${failoverName(cluster)}: checking for a healthy candidate`);
   }
   const answers = input.progress.failoverAnswers ?? new Map();
   return { kind: 'verdict', ...isFailoverPossible(input, cluster, answers, excludeCandidate) };
@@ -200,7 +200,7 @@ function scheduled(
   if (paused || at - now > loop_wait) return 'later';
   if (now - at > 1.5 * loop_wait) return 'stale';
   if (at <= now) return 'now';
-  return { kind: 'wait', until: at, message: 'the time of the scheduled switchover is near' };
+  return { kind: 'wait', until: at, message: 'the scheduled switchover is almost due' };
 }
 
 /** Step one of the race where a failover is requested (nofailover has been looked at). */
@@ -212,7 +212,7 @@ export function requestedEligibility(input: HaInput, cluster: ClusterView): Elig
     return { verdict: 'abstain', ...outside };
   }
   if (request.candidate === input.me) {
-    return { verdict: 'take', message: `${name}: I am the candidate` };
+    return { verdict: 'take', message: `${name}: this member is the candidate` };
   }
   if (request.candidate !== null) {
     if (input.settings.synchronous_mode === 'on' && outside !== null) {
@@ -233,7 +233,8 @@ function candidateIsFit(
   if (!cluster.members.has(candidate)) return null;
   const answers = input.progress.candidateAnswers;
   const name = failoverName(cluster);
-  if (answers === null) return asking('candidate', [candidate], `${name}: is ${candidate} fit?`);
+  if (answers === null)
+    return asking('candidate', [candidate], `${name}: checking whether ${candidate} is healthy`);
   if (failoverLimitation(answers, candidate) !== null) return null;
   return abstain('candidate', `${name}: to ${candidate}, i am ${input.me}`);
 }
@@ -250,8 +251,8 @@ function openRequest(input: HaInput, cluster: ClusterView): Eligibility | Decisi
     const verdict = failoverVerdict(input, cluster, request.candidate !== null);
     if (verdict.kind === 'ask') return verdict;
     return verdict.possible
-      ? abstain('candidate', `${name}: somebody else can take over from me`)
-      : { verdict: 'take', message: `${name}: nobody else can (${verdict.message})` };
+      ? abstain('candidate', `${name}: another member can take over`)
+      : { verdict: 'take', message: `${name}: no other member can take over (${verdict.message})` };
   }
   const behind = behindRefusal(input, cluster, false);
   if (behind !== null) return { verdict: 'abstain', ...behind };

@@ -51,10 +51,10 @@ function withoutLeader(input: HaInput, cluster: ClusterView): Decision {
   if (race === 'won') return afterVictory(input, cluster);
   if (race !== null) return follow(input, cluster);
   if (isPrimary(input.postgres) && (cluster.failover?.candidate ?? null) === null) {
-    return { kind: 'acquire', message: 'running as primary and nobody holds the leader key' };
+    return { kind: 'acquire', message: 'running as primary while the leader key has no holder' };
   }
   if (cluster.failover?.candidate === input.me)
-    return { kind: 'acquire', message: `${failoverName(cluster)}: to me` };
+    return { kind: 'acquire', message: `${failoverName(cluster)}: this member is the candidate` };
   const rule: Rule = 'pause';
   return { kind: 'reread', after: 0, rule, message: 'no leader race in the maintenance mode' };
 }

@@ -64,7 +64,7 @@ export function raceEligibility(input: HaInput, cluster: ClusterView): Eligibili
   return {
     verdict: 'compare',
     members,
-    message: `no leader key: comparing my WAL position with ${listed(members)}`,
+    message: `no leader key: comparing WAL positions with ${listed(members)}`,
   };
 }
 
@@ -85,7 +85,7 @@ export function basicRefusal(input: HaInput, cluster: ClusterView): Eligibility 
   if (isPrimary(postgres)) {
     const stale = behaviour.comparesTimelines ? timelineRefusal(postgres.timeline, cluster) : null;
     if (stale !== null) return { verdict: 'abstain', ...stale };
-    return { verdict: 'take', message: 'running as primary and nobody holds the leader key' };
+    return { verdict: 'take', message: 'running as primary while the leader key has no holder' };
   }
   if (isNofailover(tags)) {
     const why = tags.nofailover ? 'nofailover' : 'failover_priority: 0';
@@ -104,8 +104,8 @@ export function backoffRefusal(input: HaInput, cluster: ClusterView): string | n
     walPosition(input.postgres) > input.previousLsn;
   const fresh = left > backoff - input.settings.loop_wait;
   if (!(left > 0 && moving) && !fresh) return null;
-  const why = moving ? 'WAL still streams in' : 'the leader key has only just gone';
-  return `${why}: the race waits up to ${toSeconds(left)} s more (primary_race_backoff)`;
+  const why = moving ? 'WAL is still arriving' : 'the leader key has only just disappeared';
+  return `${why}: delaying the leader race by up to ${toSeconds(left)} s (primary_race_backoff)`;
 }
 
 function watchdogRefusal(input: HaInput): Refusal | null {
@@ -117,7 +117,7 @@ function failsafeRefusal(input: HaInput): Refusal | null {
   const topology = input.failsafeTopology;
   if (!input.settings.failsafe_mode || topology === null || topology.length === 0) return null;
   if (topology.includes(input.me)) return null;
-  return { rule: 'failsafe_mode', message: `the /failsafe key names only ${listed(topology)}` };
+  return { rule: 'failsafe_mode', message: `the /failsafe key lists only ${listed(topology)}` };
 }
 
 function syncRefusal(input: HaInput, cluster: ClusterView): Refusal | null {
@@ -130,7 +130,10 @@ function syncRefusal(input: HaInput, cluster: ClusterView): Refusal | null {
 export function outsideSync(input: HaInput, cluster: ClusterView): Refusal | null {
   if (syncMatches(cluster.sync, input.me, true)) return null;
   const members = listed(syncMembers(cluster.sync));
-  return { rule: 'synchronous_mode', message: `only ${members} of the /sync key may promote` };
+  return {
+    rule: 'synchronous_mode',
+    message: `only the members in the /sync key (${members}) may be promoted`,
+  };
 }
 
 /** Why my WAL position or timeline rules me out, or null. */
@@ -231,11 +234,11 @@ export function isHealthiest(
   }
   const mine = formatLsn(walPosition(input.postgres));
   if (!isQuorumActive(input.settings, cluster)) {
-    return { healthiest: true, message: `nobody who answered is ahead of my ${mine}` };
+    return { healthiest: true, message: `no reachable member is ahead of ${mine}` };
   }
   const needed = cluster.sync.quorum + (voting.includes(input.me) ? 0 : 1);
   const wasLeader = cluster.sync.leader === input.me;
-  const message = `got ${confirmations} quorum votes for my ${mine}, the quorum needs ${needed}`;
+  const message = `got ${confirmations} quorum votes for ${mine}, and ${needed} are needed`;
   if (confirmations >= needed || wasLeader) return { healthiest: true, message };
   return { healthiest: false, rule: 'quorum', message };
 }
@@ -297,5 +300,5 @@ export const YIELD_TIME = 2 * SECOND;
 
 /** Names for a sentence. */
 export function listed(names: readonly string[]): string {
-  return names.length === 0 ? 'nobody' : names.join(', ');
+  return names.length === 0 ? 'no other member' : names.join(', ');
 }

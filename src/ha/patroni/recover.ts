@@ -29,14 +29,17 @@ export function recover(input: HaInput, cluster: ClusterView): Decision {
   return {
     kind: 'demote',
     mode: 'immediate',
-    message: `the primary crashed, primary_start_timeout is 0: giving it up, ${verdict.message}`,
+    message: `the primary crashed and primary_start_timeout is 0: failing over, ${verdict.message}`,
   };
 }
 
 /** A Postgres whose files are gone, or cannot be read, is stopped before anything else is done. */
 export function orphaned({ postgres }: HaInput): Decision | null {
   if (postgres.dataDirectory === 'present' || !isRunning(postgres)) return null;
-  return { kind: 'quit', message: `data dir ${postgres.dataDirectory}: stopping Postgres at once` };
+  return {
+    kind: 'quit',
+    message: `data dir ${postgres.dataDirectory}: stopping Postgres immediately`,
+  };
 }
 
 function recoverLeader(input: HaInput, cluster: ClusterView): Decision {
@@ -47,7 +50,7 @@ function recoverLeader(input: HaInput, cluster: ClusterView): Decision {
       kind: 'start',
       role: 'primary',
       leader: null,
-      message: 'the primary crashed: starting it in place, the leader key stays mine',
+      message: 'the primary crashed: restarting it and keeping the leader key',
     };
   }
   return recoverAsStandby(input, cluster);
@@ -63,7 +66,7 @@ function recoverAsStandby(input: HaInput, cluster: ClusterView): Decision {
       kind: 'start',
       role: 'replica',
       leader: null,
-      message: 'starting read-only, the leader key is mine: promotion follows',
+      message: 'starting read-only with the leader key; promotion follows',
     };
   }
   const rewinding = rewindOrReinitialize(input, cluster);
@@ -73,7 +76,7 @@ function recoverAsStandby(input: HaInput, cluster: ClusterView): Decision {
     kind: 'start',
     role: 'replica',
     leader,
-    message: `starting as a standby of ${leader ?? 'nobody'}${divergenceRemark(input)}`,
+    message: `starting as a standby of ${leader ?? 'no server'}${divergenceRemark(input)}`,
   };
 }
 
@@ -96,9 +99,13 @@ export function rewindOrReinitialize(input: HaInput, cluster: ClusterView): Deci
       if (recovery !== null) return recovery;
     }
     if (waiting) {
-      return { kind: 'nothing', message: `pg_rewind waits for the checkpoint of ${leader}` };
+      return { kind: 'nothing', message: `pg_rewind is waiting for a checkpoint on ${leader}` };
     }
-    return { kind: 'rewind', leader, message: `history has diverged: pg_rewind from ${leader}` };
+    return {
+      kind: 'rewind',
+      leader,
+      message: `timeline has diverged: running pg_rewind from ${leader}`,
+    };
   }
   const { settings } = input;
   const remove =
@@ -106,7 +113,7 @@ export function rewindOrReinitialize(input: HaInput, cluster: ClusterView): Deci
     (input.rewindFailed && settings.remove_data_directory_on_rewind_failure);
   if (remove) {
     const sources = cloneSources(cluster, input.me);
-    const message = `history has diverged: a copy of ${listed(sources)} replaces the data`;
+    const message = `timeline has diverged: reinitializing from ${listed(sources)}`;
     return { kind: 'reinitialize', sources, message };
   }
   return null;
@@ -115,8 +122,8 @@ export function rewindOrReinitialize(input: HaInput, cluster: ClusterView): Deci
 function divergenceRemark(input: HaInput): string {
   if (input.divergence !== 'diverged') return '';
   return input.rewindFailed
-    ? '; history has diverged and pg_rewind failed: streaming will fail'
-    : '; history has diverged and use_pg_rewind is off: streaming will fail';
+    ? '; timeline has diverged and pg_rewind failed: streaming will fail'
+    : '; timeline has diverged and use_pg_rewind is off: streaming will fail';
 }
 
 /** The replicatefrom member, else the leader; null if that is nobody or oneself, or nostream. */

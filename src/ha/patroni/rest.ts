@@ -81,7 +81,8 @@ const LAG: SettingFact = readFacts('lag|integer|0|B|0|')[0]!;
 export function parseCheck(text: string): RestCheck | string {
   const [wanted, ...rest] = text.split('?');
   const path = REST_PATHS.find((each) => each === wanted);
-  if (path === undefined) return `${wanted} is none of ${REST_PATHS.join(', ')}`;
+  if (path === undefined)
+    return `${wanted} is not a Patroni endpoint; use one of ${REST_PATHS.join(', ')}`;
   const query: { lag?: number; replication_state?: string; mode?: 'apply' | 'write' } = {};
   for (const part of rest.join('?').split('&').filter(Boolean)) {
     const [name, value = ''] = part.split('=');
@@ -91,7 +92,7 @@ export function parseCheck(text: string): RestCheck | string {
       query.lag = Number(parsed.value);
     } else if (name === 'replication_state') query.replication_state = value;
     else if (name === 'mode') query.mode = value === 'write' ? 'write' : 'apply';
-    else return `${name} is not known; there is lag, mode and replication_state`;
+    else return `unknown parameter ${name}; use lag, mode or replication_state`;
   }
   return { path, query };
 }

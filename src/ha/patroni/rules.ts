@@ -20,18 +20,19 @@ export type Rule = (typeof RULES)[number];
 
 /** What each rule says, for the reference of metrics. */
 export const RULE_TEXTS: Readonly<Record<Rule, string>> = {
-  starting: 'its Postgres was still starting',
-  nofailover: 'its tag nofailover, or a failover_priority of 0, forbids it to promote',
+  starting: 'Postgres was still starting',
+  nofailover: 'it is tagged nofailover or has failover_priority 0',
   watchdog: 'a watchdog is required and it has none',
-  failsafe_mode: 'the key /failsafe does not name it',
-  synchronous_mode: 'the key /sync does not name it: it may lack commits',
-  maximum_lag_on_failover: 'it was further behind the last published position than that',
-  timeline: 'its timeline was not the last one',
-  primary_alive: 'another server still ran as a primary',
+  failsafe_mode: 'it is not listed in the /failsafe key',
+  synchronous_mode: 'it is not listed in the /sync key, so it may be missing commits',
+  maximum_lag_on_failover: 'its lag behind the last published LSN exceeded the limit',
+  timeline: 'it was not on the latest timeline',
+  primary_alive: 'another server was still running as a primary',
   wal_position: 'another standby had more WAL',
-  failover_priority: 'an equal standby has a higher priority',
-  quorum: 'too few members of /sync said that they were not ahead',
-  candidate: 'the switchover or failover was meant for another server',
-  pre_promote: 'fencing the former leader, or another pre_promote script, had failed before',
-  pause: 'in the maintenance mode only the named candidate of a failover takes the key',
+  failover_priority: 'an equally up-to-date standby has a higher priority',
+  quorum: 'too few members of /sync confirmed that they were not ahead',
+  candidate: 'the switchover or failover named another candidate',
+  pre_promote:
+    'an earlier attempt to fence the former leader, or another pre_promote script, failed',
+  pause: 'in maintenance mode only the named failover candidate may take the leader key',
 };

@@ -112,5 +112,5 @@ function syncState(
 
 function describe(step: Exclude<SyncStep, { kind: 'wait' }>): string {
   if (step.kind === 'set names') return `synchronous_standby_names = '${step.standbyNames}'`;
-  return `/sync = ${step.sync.standbys.join(', ') || 'nobody'}`;
+  return `/sync = ${step.sync.standbys.join(', ') || 'empty'}`;
 }

@@ -242,9 +242,9 @@ function multisyncSteps(input: SyncInput, before: SyncState, state: ReplicationS
     }
     return { steps, commitsWait: false };
   }
-  if (sync.leader !== input.me) write([], `/sync names ${sync.leader} as the leader, which I am`);
+  if (sync.leader !== input.me) write([], `/sync still names ${sync.leader} as the leader`);
   if (same(active, sync.standbys) && !same(sync.standbys, confirmed)) {
-    write(confirmed, `only ${confirmed.join(', ') || 'nobody'} is confirmed as synchronous`);
+    write(confirmed, `confirmed synchronous standbys: ${confirmed.join(', ') || 'none'}`);
   }
   const { names } = state;
   if (input.behaviour.keepsNamesWhenStrict) {
@@ -258,13 +258,16 @@ function multisyncSteps(input: SyncInput, before: SyncState, state: ReplicationS
     return { steps, commitsWait: false };
   }
   const common = sync.standbys.filter((name) => confirmed.includes(name));
-  if (!same(common, sync.standbys)) write(common, 'leaves /sync before it leaves the names');
+  if (!same(common, sync.standbys))
+    write(common, 'removing standbys from /sync before synchronous_standby_names');
   const minimum = minimumSynchronousNodes(input.settings);
   const commitsWait = active.length < minimum;
   const wanted = formatStandbyNames(active, commitsWait ? minimum : null, false);
-  steps.push(...setNames(input, wanted, active.length === 0 ? 'no standby streams' : 'picked'));
+  steps.push(
+    ...setNames(input, wanted, active.length === 0 ? 'no standby is streaming' : 'picked'),
+  );
   if (active.length > 0 && !same(confirmed, active)) {
-    const message = 'until the new names are in effect';
+    const message = 'until the new synchronous_standby_names takes effect';
     steps.push({ kind: 'wait', duration: 2 * SECOND, message });
   } else if (confirmed.length > 0 && !same(confirmed, common)) {
     write(confirmed, `confirmed as synchronous: ${confirmed.join(', ')}`);
@@ -282,13 +285,13 @@ function strictSteps(input: SyncInput, sync: SyncState, state: ReplicationState)
     const type = quorum ? 'quorum' : 'priority';
     const kept = same(sync.standbys, names.names) && num === names.num && type === names.type;
     const wanted = formatStandbyNames(sync.standbys, num, quorum);
-    const message = 'synchronous_mode_strict without a standby: commits wait';
+    const message = 'synchronous_mode_strict with no standby: commits will block';
     return { steps: kept ? [] : setNames(input, wanted, message), commitsWait: true };
   }
   const leftover = names.names.length > 0 || names.num > 0;
   const clear =
     minimum === 0 && state.active.length === 0 && sync.standbys.length === 0 && leftover;
-  const message = 'no candidate is streaming: commits go on unprotected';
+  const message = 'no candidate is streaming: commits continue asynchronously';
   return { steps: clear ? setNames(input, '', message) : [], commitsWait: false };
 }
 
@@ -315,7 +318,7 @@ function quorumSteps(input: SyncInput, sync: SyncState, state: ReplicationState)
   for (const { kind, leader, num, names } of transitions) {
     if (kind === 'quorum') {
       const next = { leader, standbys: [...names].sort(), quorum: num };
-      const message = `quorum ${num} of ${next.standbys.join(', ') || 'nobody'}`;
+      const message = `quorum ${num} of ${next.standbys.join(', ') || 'no standby'}`;
       steps.push({ kind: 'write sync', sync: next, message });
     } else if (kind === 'sync') {
       const wanted = formatStandbyNames(names, Math.max(num, least), true);

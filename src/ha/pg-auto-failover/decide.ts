@@ -21,7 +21,7 @@ export function decide(
   const group = new Group(nodes, clock);
   const node = group.get(name);
   if (node.reported === 'demote_timeout' && !AFTER_A_STOP.includes(node.goal)) {
-    group.assign(name, 'demoted', 'it has stopped by itself');
+    group.assign(name, 'demoted', 'it has stopped on its own');
   } else if (leads(node)) lead(group, name);
   else if (!apply([STALLED], group, name)) followUp(group, name);
   return group.assignments;

@@ -53,7 +53,7 @@ function retreat(group: Group, chosen: NodeRecord): boolean {
   const sources = group.others(chosen.name).filter((node) => isStable(node, 'report_lsn'));
   if (sources.length === 0 || sources.some((node) => isHealthy(node, clock))) return false;
   if (!clock.settings.guard_data_loss) return false; // it will be promoted as it is
-  group.assign(chosen.name, 'report_lsn', 'nobody is there who has the WAL that it lacks');
+  group.assign(chosen.name, 'report_lsn', 'no reachable node has the WAL that it is missing');
   return true;
 }
 
@@ -75,7 +75,7 @@ function callForReports(group: Group): Reports {
     else if (node.goal === 'report_lsn') missing++;
     else if (canReport(node)) {
       missing++;
-      group.assign(node.name, 'report_lsn', 'a new primary is looked for');
+      group.assign(node.name, 'report_lsn', 'a new primary is being elected');
     }
   }
   return { candidates, missing };
@@ -108,7 +108,7 @@ function choose(
   if (selected === null) return false;
   if (selected.lsn < end && !furthest.some((node) => isHealthy(node, clock))) return false;
   const goal = selected.lsn === end ? 'prepare_promotion' : 'fast_forward';
-  group.assign(selected.name, goal, 'it is chosen');
+  group.assign(selected.name, goal, 'it was elected');
   return true;
 }
 

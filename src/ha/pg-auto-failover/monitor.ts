@@ -129,7 +129,7 @@ export class Monitor implements Service<Report, Instruction> {
   private assign({ node: name, goal, why }: Assignment): void {
     const { sim } = this.network;
     this.change(name, (node) => ({ ...node, goal, changedAt: sim.now }));
-    sim.trace.note('pg_auto_failover', `${name} is to be ${goal}: ${why}`);
+    sim.trace.note('pg_auto_failover', `${name} is assigned state ${goal}: ${why}`);
     const path = this.network.path(this.host, this.options.instances.get(name)!.server.host);
     if (!path.open) return;
     const notify = function* (monitor: Monitor): Process {

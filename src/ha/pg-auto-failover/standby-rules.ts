@@ -65,12 +65,12 @@ export const STANDBY_RULES: readonly Rule[] = [
   {
     when: ({ node }) => isStable(node, 'fast_forward'),
     node: 'prepare_promotion',
-    why: 'it has fetched the WAL that it lacked',
+    why: 'it has fetched the missing WAL',
   },
   {
     when: ({ node }) => isStable(node, 'report_lsn'),
     elects: true,
-    why: 'a failover is going on',
+    why: 'a failover is in progress',
   },
   {
     when: (pair) =>
@@ -96,18 +96,18 @@ export const STANDBY_RULES: readonly Rule[] = [
     when: ({ node, primary }) =>
       isStable(node, 'prepare_promotion') && isStable(primary, 'wait_primary'),
     node: 'stop_replication',
-    why: 'it is to be promoted',
+    why: 'it is being promoted',
   },
   {
     when: ({ node, primary }) => isStable(node, 'prepare_promotion') && primary !== null,
     node: 'stop_replication',
     primary: 'demote_timeout',
-    why: 'it is to be promoted, and the old primary to stop',
+    why: 'it is being promoted, and the old primary must stop',
   },
   {
     when: ({ node }) => isStable(node, 'prepare_promotion'),
     node: 'wait_primary',
-    why: 'it is to be promoted, and there is nobody to be stopped',
+    why: 'it is being promoted, and there is no old primary to stop',
   },
   {
     when: ({ node, primary }) =>
@@ -121,7 +121,7 @@ export const STANDBY_RULES: readonly Rule[] = [
       isStable(node, 'stop_replication') && hadTimeToStop(primary, clock),
     node: 'wait_primary',
     primary: 'demoted',
-    why: 'the old primary has had primary_demote_timeout to stop',
+    why: 'primary_demote_timeout has expired for the old primary',
   },
   {
     when: ({ node, primary, clock: { now, settings } }) =>
@@ -130,7 +130,7 @@ export const STANDBY_RULES: readonly Rule[] = [
       now - node.changedAt > settings.primary_demote_timeout,
     node: 'wait_primary',
     primary: 'demoted',
-    why: 'the old primary is taken for dead after primary_demote_timeout',
+    why: 'the old primary is presumed dead after primary_demote_timeout',
   },
   {
     when: ({ node, primary, clock }) =>

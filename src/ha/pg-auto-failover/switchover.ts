@@ -20,15 +20,15 @@ export type Command =
 
 export function performSwitchover(nodes: readonly NodeRecord[], to: string | null): Command {
   const primary = nodes.find((node) => isStable(node, 'primary'));
-  if (!primary) return { refused: 'no node is stably a primary' };
+  if (!primary) return { refused: 'no node is in a stable primary state' };
   const standbys = nodes.filter((node) => node !== primary);
   const named = to === null ? standbys[0] : standbys.find(({ name }) => name === to);
-  if (!named) return { refused: `${to} is the primary` };
+  if (!named) return { refused: `${to} is already the primary` };
   const isPair = standbys.length === 1;
   if ((isPair || to !== null) && !isStable(named, 'secondary')) {
-    return { refused: `${named.name} is no secondary` };
+    return { refused: `${named.name} is not a secondary` };
   }
-  const why = 'an operator asks for it';
+  const why = 'an operator requested it';
   const drain: Assignment = { node: primary.name, goal: 'draining', why };
   if (!isPair) {
     const preferences = new Map([[primary.name, -PREFERENCE]]);

@@ -60,9 +60,9 @@ export function elect(ballot: Ballot): Result {
       : { kind: 'lost', why: 'the primary is in another location' };
   }
   const promoted = visible.find((node) => isPrimary(node) && node.canBeFollowed);
-  if (promoted) return { kind: 'follow', primary: promoted.name, why: 'it is a primary already' };
+  if (promoted) return { kind: 'follow', primary: promoted.name, why: 'it is already a primary' };
   if (![self, ...visible].some((node) => node.location === location)) {
-    return { kind: 'cancelled', why: `nobody in the primary's location ${location} answers` };
+    return { kind: 'cancelled', why: `no node in the primary's location ${location} responds` };
   }
   const witness = visible.find((node) => node.seesPrimary && node.isWatched && !isPrimary(node));
   if (witness && settings.primary_visibility_consensus) {
@@ -73,8 +73,8 @@ export function elect(ballot: Ballot): Result {
   }
   const rival = visible.find((node) => isCandidate(node) && isAhead(node, self));
   return rival
-    ? { kind: 'lost', why: `${rival.name} comes first` }
-    : { kind: 'won', why: 'no standby comes before it' };
+    ? { kind: 'lost', why: `${rival.name} is a better candidate` }
+    : { kind: 'won', why: 'it is the best candidate' };
 }
 
 /** Somebody has promoted it by hand; if it cannot be followed, it is left alone. */

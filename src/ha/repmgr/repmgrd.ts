@@ -68,7 +68,7 @@ export class Repmgrd {
   private *watchStandbys(instance: Instance): Waiting {
     const { now } = this.cluster.network.sim;
     if (!this.guard.isAlone(instance.senders.length, now) || this.node.isPaused) return;
-    this.say('has had too few standbys for too long, and stops');
+    this.say('shuts down after having too few standbys for too long');
     yield* stopped(instance);
   }
 
@@ -210,7 +210,7 @@ export class Repmgrd {
     const { fenceAgents } = this.cluster;
     if (fenceAgents.length === 0) return true;
     const isFenced = yield* fencedByAny(fenceAgents, this.node.host, name);
-    if (!isFenced) this.say(`cannot fence ${name}, and is not promoted`);
+    if (!isFenced) this.say(`cannot fence ${name}, so it is not promoted`);
     return isFenced;
   }
 
@@ -269,8 +269,8 @@ export class Repmgrd {
 }
 
 const RESULTS = {
-  won: 'is to be promoted',
-  lost: 'is not to be promoted',
+  won: 'wins the election',
+  lost: 'loses the election',
   cancelled: 'cancels the failover',
   follow: 'finds a new primary',
 } as const;

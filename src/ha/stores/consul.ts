@@ -75,8 +75,8 @@ lock_delay|real|0.001|s|0|60
   objection({ session_ttl_min: least }, ttl) {
     if (ttl === null || ttl / LIVES >= least) return null;
     const why =
-      `Consul grants no session below session_ttl_min, ${least / SECOND} s, and Patroni asks for ` +
-      `half of its ttl: the leader key lasts ${(LIVES * least) / SECOND} s`;
+      `Consul's session_ttl_min is ${least / SECOND} s and Patroni requests half of its ttl, ` +
+      `so the leader key lasts ${(LIVES * least) / SECOND} s`;
     return { about: ['session_ttl_min'], why, runs: true };
   },
   longestElection: ({ raft_multiplier }) => 3 * raft_multiplier * HEARTBEAT_TIMEOUT,

@@ -59,8 +59,8 @@ maxSessionTimeout|integer||ms|1|
     if (ttl === null || (ttl >= least && ttl <= most)) return null;
     const granted = Math.min(Math.max(ttl, least), most) / SECOND;
     const why =
-      `ZooKeeper grants sessions of ${least / SECOND} to ${most / SECOND} s: the leader key ` +
-      `lasts ${granted} s, whatever the ttl says`;
+      `ZooKeeper limits session timeouts to between ${least / SECOND} and ${most / SECOND} s, ` +
+      `so the leader key lasts ${granted} s regardless of ttl`;
     return { about: ['maxSessionTimeout', 'minSessionTimeout', 'tickTime'], why, runs: true };
   },
   longestElection: ({ tickTime, syncLimit }) => syncLimit * tickTime + 5 * FINALIZE_WAIT,

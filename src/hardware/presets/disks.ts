@@ -90,7 +90,7 @@ const nothingRefused = () => [];
 
 const nvme: DiskKind = {
   name: 'nvme',
-  title: 'NVMe drive of a data centre, with power-loss protection',
+  title: 'Data centre NVMe drive with power-loss protection',
   attached: 'local',
   read: micro(90, 200),
   write: micro(20, 60),
@@ -105,8 +105,8 @@ const nvme: DiskKind = {
   price: perGigabyte(0),
   managedPrice: null,
   source:
-    'ranges of vendors and reviews: 8 KiB read 60-120 us, flush 15-50 us, 300 k to 1 M IOPS; ' +
-    'stream rate as measured with 1 MiB direct reads, one at a time',
+    'typical ranges from vendors and reviews: 8 KiB read 60-120 us, flush 15-50 us, 300 k to ' +
+    '1 M IOPS; sequential rate measured with 1 MiB direct reads at queue depth 1',
   date: '2025-06',
   grade: 'K',
 };
@@ -125,12 +125,15 @@ const gp2: DiskKind = {
   allowanceSeconds: 0.1,
   allowance: gp2Allowance,
   refusals: (wanted) => [
-    ...(wanted.sizeBytes > 16_384 * GIB ? ['gp2 volumes end at 16 TiB'] : []),
-    ...(wanted.iops !== null ? ['gp2 takes its IOPS from its size; provision them on gp3'] : []),
+    ...(wanted.sizeBytes > 16_384 * GIB ? ['gp2 volumes are limited to 16 TiB'] : []),
+    ...(wanted.iops !== null
+      ? ['gp2 IOPS depend on the volume size; use gp3 to provision IOPS']
+      : []),
   ],
   price: perGigabyte(0.1),
   managedPrice: () => perGigabyte(0.115),
-  source: 'Amazon EBS User Guide, "General Purpose SSD volumes", and price list; latency K',
+  source:
+    'Amazon EBS User Guide, "General Purpose SSD volumes", and price list; latency is an estimate',
   date: '2025-06',
   grade: 'D',
 };
@@ -164,7 +167,7 @@ const gp3: DiskKind = {
   managedPrice: gp3Managed,
   source:
     'Amazon EBS User Guide, "General Purpose SSD volumes" (limits as of September 2025), and ' +
-    'price list; latency 0.5-1 ms to read, 0.7-2 ms to make durable: K',
+    'price list; estimated latency: 0.5-1 ms per read, 0.7-2 ms per durable write',
   date: '2025-10',
   grade: 'D',
 };
@@ -180,14 +183,14 @@ function gp3Managed(sizeBytes: number): VolumePrice {
 function gp3Refusals({ sizeBytes, iops, throughputBytesPerSecond }: VolumeSize): string[] {
   const operations = iops ?? 3000;
   const refusals: string[] = [];
-  if (operations > 80_000) refusals.push('gp3 ends at 80,000 IOPS');
+  if (operations > 80_000) refusals.push('gp3 is limited to 80,000 IOPS');
   if (operations > Math.max(3000, (500 * sizeBytes) / GIB)) {
-    refusals.push('gp3 allows at most 500 IOPS a GiB');
+    refusals.push('gp3 allows at most 500 IOPS per GiB');
   }
   if (throughputBytesPerSecond !== null) {
-    if (throughputBytesPerSecond > 2000 * MIB) refusals.push('gp3 ends at 2,000 MiB/s');
+    if (throughputBytesPerSecond > 2000 * MIB) refusals.push('gp3 is limited to 2,000 MiB/s');
     if (throughputBytesPerSecond > Math.max(125, operations / 4) * MIB) {
-      refusals.push('gp3 allows at most 0.25 MiB/s an IOPS');
+      refusals.push('gp3 allows at most 0.25 MiB/s per provisioned IOPS');
     }
   }
   return refusals;
@@ -207,8 +210,8 @@ const io2: DiskKind = {
   allowanceSeconds: 0.1,
   allowance: fixed(16_000, 4000 * MIB),
   refusals: ({ sizeBytes, iops }) => [
-    ...((iops ?? 0) > 256_000 ? ['io2 ends at 256,000 IOPS'] : []),
-    ...((iops ?? 0) > (1000 * sizeBytes) / GIB ? ['io2 allows at most 1,000 IOPS a GiB'] : []),
+    ...((iops ?? 0) > 256_000 ? ['io2 is limited to 256,000 IOPS'] : []),
+    ...((iops ?? 0) > (1000 * sizeBytes) / GIB ? ['io2 allows at most 1,000 IOPS per GiB'] : []),
   ],
   price: {
     ...perGigabyte(0.125),
@@ -223,15 +226,15 @@ const io2: DiskKind = {
     iopsTiers: [{ above: 0, perIopsMonth: 0.1 }],
   }),
   source:
-    'Amazon EBS User Guide, "Provisioned IOPS SSD volumes" (average below 0.5 ms at 16 KiB), and ' +
-    'price list; typical 0.25-0.4 ms to read, 0.3-0.5 ms to make durable: K',
+    'Amazon EBS User Guide, "Provisioned IOPS SSD volumes" (average below 0.5 ms at 16 KiB), ' +
+    'and price list; estimated latency: 0.25-0.4 ms per read, 0.3-0.5 ms per durable write',
   date: '2025-06',
   grade: 'D',
 };
 
 const hdd: DiskKind = {
   name: 'hdd',
-  title: 'Hard disk, 7,200 turns a minute',
+  title: 'Hard disk, 7,200 rpm',
   attached: 'local',
   read: milli(8, 18),
   write: milli(8, 18),
@@ -245,7 +248,7 @@ const hdd: DiskKind = {
   refusals: nothingRefused,
   price: perGigabyte(0),
   managedPrice: null,
-  source: 'seek 4-9 ms and half a turn of 4.2 ms; 5-10 ms to read, 5-15 ms to make durable',
+  source: 'seek 4-9 ms plus 4.2 ms rotational latency; 5-10 ms per read, 5-15 ms per durable write',
   date: '2025-06',
   grade: 'K',
 };
@@ -268,10 +271,10 @@ const pdSsd: DiskKind = {
     throughputBytesPerSecond: Math.min(1200, 240 + (0.48 * sizeBytes) / GIB) * MIB,
   }),
   refusals: ({ iops }) =>
-    iops !== null ? ['pd-ssd takes its IOPS from its size; provision them on hyperdisk'] : [],
+    iops !== null ? ['pd-ssd IOPS depend on the volume size; use hyperdisk to provision IOPS'] : [],
   price: perGigabyte(0.17),
   managedPrice: () => perGigabyte(0.17),
-  source: 'Google Cloud, "Persistent Disk performance" and price list; latency K',
+  source: 'Google Cloud, "Persistent Disk performance" and price list; latency is an estimate',
   date: '2025-06',
   grade: 'K',
 };
@@ -284,11 +287,15 @@ const premiumSsd: DiskKind = {
   managedPrice: null,
   refusals: ({ sizeBytes, iops, throughputBytesPerSecond }) => [
     ...((iops ?? 0) > Math.max(3000, Math.min(80_000, (500 * sizeBytes) / GIB))
-      ? ['Premium SSD v2 allows at most 500 IOPS a GiB and 80,000 in all']
+      ? ['Premium SSD v2 allows at most 500 IOPS per GiB and 80,000 in total']
       : []),
-    ...((throughputBytesPerSecond ?? 0) > 1200 * MIB ? ['Premium SSD v2 ends at 1,200 MB/s'] : []),
+    ...((throughputBytesPerSecond ?? 0) > 1200 * MIB
+      ? ['Premium SSD v2 is limited to 1,200 MB/s']
+      : []),
   ],
-  source: 'Azure, "Deploy a Premium SSD v2" and price list; latency below 1 ms promised, K',
+  source:
+    'Azure, "Deploy a Premium SSD v2" and price list; latency is an estimate (documented as ' +
+    'below 1 ms)',
   date: '2025-06',
   grade: 'K',
 };

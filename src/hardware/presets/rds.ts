@@ -42,7 +42,9 @@ function managed(instance: Instance, hourlyPrice: number, note: string): Instanc
     provider: 'rds',
     hourlyPrice,
     monthlyPrice: monthly(hourlyPrice),
-    source: `Amazon RDS for PostgreSQL price list, us-east-1, Single-AZ${note}; machine: EC2's`,
+    source:
+      `Amazon RDS for PostgreSQL price list, us-east-1, Single-AZ${note}; hardware as for the ` +
+      'EC2 type',
   };
 }
 

@@ -73,8 +73,8 @@ class ClusterLag {
     const { name } = run.instances[late]!.server;
     const primary = run.instances[this.leader]!.server.name;
     const why =
-      `has not replayed what ${primary} flushed at ${instant(due - this.limit)}, ` +
-      `${instant(this.limit)} before; ${faults.words}`;
+      `has not replayed WAL that ${primary} flushed at ${instant(due - this.limit)}, ` +
+      `${instant(this.limit)} earlier; ${faults.words}`;
     this.breach = { at: due, who: name, why };
   }
 }
@@ -83,9 +83,9 @@ export const boundedLag: InvariantDefinition = {
   name: 'boundedLag',
   kind: 'eventually',
   doc:
-    'Once a cluster has recovered from the last fault, each standby replays what its primary ' +
-    'flushes within the limit, 10 s if none is given. Servers that a fault still strikes are ' +
-    'excused.',
+    'Once the cluster has recovered from the last fault, each standby replays the WAL that ' +
+    'its primary flushes within the limit (default 10 s). Servers with an active fault are ' +
+    'exempt.',
   limit: { unit: 'seconds', default: 10 * SECOND },
   watch(run, _, limit) {
     const faults = new FaultTimes(run, () => {});

@@ -31,9 +31,9 @@ export const eventuallyWritable: InvariantDefinition = {
   name: 'eventuallyWritable',
   kind: 'eventually',
   doc:
-    'After the last fault is over (or has struck, if it is never undone) writes succeed again, ' +
-    'and are never missing for longer than the scenario’s time-outs explain: those of its ' +
-    'leases, elections, promotions, health checks and connections.',
+    'After the last fault ends (or starts, if it is permanent), writes succeed again. Write ' +
+    'downtime never exceeds the time allowed by the scenario’s leases, elections, promotions, ' +
+    'health checks and connection timeouts.',
   limit: null,
   watch(run) {
     const demand = demandForWrites(run);
@@ -47,8 +47,8 @@ export const eventuallyWritable: InvariantDefinition = {
         at: missing.from + bound,
         who: 'all clients',
         why:
-          `no write has succeeded for ${instant(missing.lasted)} since ${instant(missing.from)}, ` +
-          `${faults.words}; recovery takes ${instant(bound)} at most`,
+          `no write succeeded for ${instant(missing.lasted)} from ${instant(missing.from)}, ` +
+          `${faults.words}; recovery should take at most ${instant(bound)}`,
       };
     };
   },

@@ -30,6 +30,6 @@ export class FaultTimes {
 
   /** For a sentence about what came after it. */
   get words(): string {
-    return this.happened ? `the last fault was at ${instant(this.last)}` : 'without any fault';
+    return this.happened ? `the last fault was at ${instant(this.last)}` : 'with no fault injected';
   }
 }

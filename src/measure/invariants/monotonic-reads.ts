@@ -2,8 +2,8 @@ import { sessionGuarantee } from './session-guarantee.ts';
 
 export const monotonicReads = sessionGuarantee(
   'monotonicReads',
-  'Who has seen a change of a row sees it ever after, wherever he asks. Looked for in all that ' +
-    'clients have read and written, which makes runs slower.',
+  'Once a session has seen a change to a row, all its later reads see it too, on any server. ' +
+    'Checking this records the full read/write history, which slows the run.',
   'went back',
   'a change that it had already seen',
 );

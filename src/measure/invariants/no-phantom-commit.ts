@@ -5,9 +5,9 @@ export const noPhantomCommit: InvariantDefinition = {
   name: 'noPhantomCommit',
   kind: 'always',
   doc:
-    'No commit whose answer never came is in the surviving history (commits.phantom is 0). A ' +
-    'client that tries again after a broken connection writes such a commit twice. Every server ' +
-    'that fails between a commit and its answer breaks this.',
+    'No commit with an unknown outcome survives (commits.phantom is 0). A client that retries ' +
+    'after a broken connection would apply such a commit twice. Any server failure between a ' +
+    'commit and its acknowledgement violates this invariant.',
   limit: null,
   watch(_, { ledger }) {
     return () => {
@@ -16,7 +16,7 @@ export const noPhantomCommit: InvariantDefinition = {
       return {
         at: fromSeconds(phantom.acknowledgedAt),
         who: phantom.session,
-        why: `lost its connection while it committed, and the commit at ${phantom.lsn} is there`,
+        why: `lost its connection during COMMIT, but the commit at ${phantom.lsn} survived`,
       };
     };
   },

@@ -19,8 +19,8 @@ export const noSplitBrain: InvariantDefinition = {
   name: 'noSplitBrain',
   kind: 'always',
   doc:
-    'At no time do two servers of one cluster stand ready to accept writes, whether or not a ' +
-    'client can reach them (split_brain.duration is 0).',
+    'Two servers of one cluster never accept writes at the same time, whether or not clients ' +
+    'can reach them (split_brain.duration is 0).',
   limit: null,
   watch(run) {
     let breach: Breach | null = null;

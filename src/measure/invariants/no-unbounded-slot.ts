@@ -28,9 +28,9 @@ class SlotWatch {
       const kept = slot.restartLsn > 0 ? written - slot.restartLsn : 0;
       if (kept <= this.limit || slots.find(slot.name) !== slot) continue;
       const [megabytes, most] = [kept, this.limit].map((each) => Math.round(each / MEGABYTE));
-      const consumer = slot.owner === null ? 'nobody streams through it' : 'its consumer is behind';
-      const why = `keeps ${megabytes} MB of WAL, more than ${most} MB, and ${consumer}`;
-      this.breach = { at: this.run.clock.now, who: `slot ${slot.name} of ${name}`, why };
+      const consumer = slot.owner === null ? 'it is inactive' : 'its consumer is lagging';
+      const why = `retains ${megabytes} MB of WAL, over the limit of ${most} MB, and ${consumer}`;
+      this.breach = { at: this.run.clock.now, who: `slot ${slot.name} on ${name}`, why };
       return;
     }
   }
@@ -40,8 +40,8 @@ export const noUnboundedSlot: InvariantDefinition = {
   name: 'noUnboundedSlot',
   kind: 'always',
   doc:
-    'No replication slot keeps more WAL than the limit, 1 GB if none is given. What is kept for ' +
-    'a consumer that is gone fills the disk, unless max_slot_wal_keep_size bounds it.',
+    'No replication slot retains more WAL than the limit (default 1 GB). An abandoned slot ' +
+    'fills the disk unless max_slot_wal_keep_size is set.',
   limit: { unit: 'bytes', default: 1024 * MEGABYTE },
   watch(run, _, limit) {
     const watches = run.instances.map((_, index) => new SlotWatch(run, index, limit));

@@ -58,7 +58,7 @@ export function sessionGuarantee(
         return {
           at: operation.endedAt,
           who: sessionName(run.groups, operation.session),
-          why: `read ${history.nameOf(row)} on ${server}, asking at ${since}, without ${lacks}`,
+          why: `read ${history.nameOf(row)} on ${server} at ${since} and did not see ${lacks}`,
         };
       };
     },

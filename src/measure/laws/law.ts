@@ -21,7 +21,7 @@ export class Breaches {
 
   sentences(): string[] {
     return [...this.first.values()].map(({ text, more }) =>
-      more > 0 ? `${text}, and ${more} times more` : text,
+      more > 0 ? `${text}, and ${more} more times` : text,
     );
   }
 }

@@ -33,7 +33,11 @@ export class LocksAreInOrder implements Law {
     const own = lock.holders.get(owner) ?? 0;
     for (const [other, modes] of lock.holders) {
       if (other !== owner && conflict(own, modes)) {
-        this.add(server, lock, `is held in ${namesOf(own)} and in ${namesOf(modes)}`);
+        this.add(
+          server,
+          lock,
+          `is held in conflicting modes ${namesOf(own)} and ${namesOf(modes)}`,
+        );
       }
     }
   }
@@ -47,11 +51,11 @@ export class LocksAreInOrder implements Law {
       if (before === owner) break;
       if (conflict(wanted, 1 << before.waitMode)) return;
     }
-    this.add(server, lock, `is waited for in ${namesOf(wanted)}, and nobody is in the way`);
+    this.add(server, lock, `has a waiter for ${namesOf(wanted)} but no blocker`);
   }
 
   private add(server: string, { kind, id }: ObservedLock, what: string): void {
-    const text = () => `locks are in order: ${kind} ${id} on ${server} ${what}`;
+    const text = () => `lock table consistency: ${kind} ${id} on ${server} ${what}`;
     this.breaches.add(this.run.clock.now, `${server} ${kind} ${what}`, text);
   }
 }

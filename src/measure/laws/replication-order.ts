@@ -116,8 +116,8 @@ export class ReplicationOrder implements Law {
     if (lsn <= limit) return;
     const { name } = this.run.instances[server]!.server;
     this.breaches.add(at, `${server} ${what}`, () => {
-      const end = limit < 0 ? 'by nobody' : `${formatLsn(limit)} ${before}`;
-      return `order of WAL on ${name}: ${formatLsn(lsn)} ${what}, but ${end}`;
+      const end = limit < 0 ? 'not by any upstream' : `${formatLsn(limit)} ${before}`;
+      return `WAL order on ${name}: ${formatLsn(lsn)} ${what}, but ${end}`;
     });
   }
 }

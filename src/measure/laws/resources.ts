@@ -16,7 +16,7 @@ export function busyAndIdleFillTheTime(run: Observed): Law {
           cpu.offered === undefined ? (clock.now - since) * cpu.servers : cpu.offered - offered[i]!;
         if (isClose(accounted, passed)) return [];
         return [
-          `busy + idle = cores x time: the ${cpu.servers} cores of ${name} have an account of ` +
+          `busy + idle = cores x time: the ${cpu.servers} cores of ${name} account for ` +
             `${accounted} ns in ${clock.now - since} ns`,
         ];
       }),
@@ -51,8 +51,8 @@ export class WaitsFillConnections implements Law {
       const connected = this.connected[index]!;
       if (isClose(waits, connected)) return [];
       return [
-        `waits fill connections: the backends of ${server.name} were there for ${connected} ns ` +
-          `in all, their wait events and CPU add up to ${waits} ns`,
+        `wait events cover connected time: the backends of ${server.name} were connected for ` +
+          `${connected} ns in total, but their wait events and CPU add up to ${waits} ns`,
       ];
     });
   }

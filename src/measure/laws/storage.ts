@@ -28,9 +28,9 @@ export function versionsAddUp({ instances }: Observed): Law {
         const isWhole = inserted === live + dead + removed;
         if (isWhole && pages.live === live && pages.dead === dead) return [];
         return [
-          `inserted = live + dead + removed: of ${inserted} versions of ${name} ${live} are ` +
-            `live, ${dead} dead and ${removed} removed; on its pages are ${pages.live} and ` +
-            `${pages.dead}`,
+          `inserted = live + dead + removed: of ${inserted} row versions of ${name}, ${live} ` +
+            `are live, ${dead} dead and ${removed} removed; its pages hold ${pages.live} live ` +
+            `and ${pages.dead} dead`,
         ];
       }),
   };
@@ -80,8 +80,10 @@ export class NothingVisibleIsRemoved implements Law {
       const sees = (executing || hasTransactionSnapshot) && oldestSeen.since > stateSince;
       if (!sees || snapshot.xmin > removed) continue;
       this.breaches.add(this.run.clock.now, name, () => {
-        const seen = `a snapshot on ${name} sees what transactions from ${snapshot.xmin} on ended`;
-        return `nothing visible is removed: ${seen}, but versions that ${removed} ended are gone`;
+        const seen =
+          `a snapshot on ${name} sees row versions deleted by transactions ${snapshot.xmin} ` +
+          'and later';
+        return `nothing visible is removed: ${seen}, but rows deleted by ${removed} are gone`;
       });
     }
   }

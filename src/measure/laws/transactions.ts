@@ -46,8 +46,8 @@ export function little(inFlight: InFlight): Law {
       const { area, sojourns } = inFlight.little();
       if (isClose(area, sojourns)) return [];
       return [
-        `Little’s law: transactions in flight add up to ${area} ns over the run, ` +
-          `the times that they took to ${sojourns} ns`,
+        `Little’s law: in-flight time adds up to ${area} ns over the run, but transaction ` +
+          `latencies add up to ${sojourns} ns`,
       ];
     },
   };

@@ -50,8 +50,8 @@ export const activityFamily: MetricFamily = {
       kind: 'number',
       unit: 'count',
       doc:
-        'Client backends in this state of pg_stat_activity, on average over time; one that ' +
-        'starts or waits for a lock, a page or the disk is active.',
+        'Time-averaged number of client backends in this pg_stat_activity state. A backend ' +
+        'that is starting, or waiting for a lock, a buffer or I/O, counts as active.',
     },
   ],
   measure: (run: Observed) => {

@@ -7,19 +7,19 @@ import type { SharedMeters } from '../shared-meters.ts';
 const nameOf = (kind: AnomalyKind) => `anomalies.${kind.replaceAll(/[ -]/g, '_')}`;
 
 const DOCS: Readonly<Record<AnomalyKind, string>> = {
-  G0: 'Groups of transactions whose writes came in a cycle of orders.',
-  G1c: 'Groups with a cycle of writes and reads, without anybody who missed a write.',
-  'G-single': 'Groups with a cycle in which one has missed a write (read skew).',
-  'G-nonadjacent': 'Groups with a cycle that snapshot isolation forbids, as Long Fork.',
-  G2: 'Groups with a cycle that only serializability forbids (write skew).',
-  'long fork': 'Readers who saw two rows change in another order than somebody else did.',
-  G1a: 'Reads of what was rolled back.',
-  G1b: 'Reads of what its writer changed once more in the same transaction.',
-  'incompatible order': 'Rows of which two histories were read.',
-  'lost update': 'Versions of rows that two have read and, on that basis, changed.',
-  'own write unseen': 'Reads without what the reader had been told that he had written.',
-  'went back': 'Reads that saw less of a row than the same reader had seen before.',
-  'stale read': 'Reads without a change that had been acknowledged to somebody before.',
+  G0: 'Write cycles: groups of transactions that overwrote each other’s writes (G0).',
+  G1c: 'Cycles of write-write and write-read dependencies (G1c).',
+  'G-single': 'Dependency cycles with exactly one anti-dependency (read skew).',
+  'G-nonadjacent': 'Cycles with non-adjacent anti-dependencies, which snapshot isolation forbids.',
+  G2: 'Dependency cycles that only serializability forbids (write skew).',
+  'long fork': 'Readers that saw changes to two rows in a different order than another reader.',
+  G1a: 'Reads of data that was later rolled back (aborted reads).',
+  G1b: 'Reads of a value that its writer overwrote in the same transaction (intermediate reads).',
+  'incompatible order': 'Rows for which readers saw conflicting version histories.',
+  'lost update': 'Row versions that two transactions both read and then updated.',
+  'own write unseen': 'Reads that missed the session’s own acknowledged write.',
+  'went back': 'Reads that saw an older version of a row than the same session had seen before.',
+  'stale read': 'Reads that missed a write already acknowledged to any client.',
 };
 
 class AnomalyMeter {
@@ -52,7 +52,7 @@ export const anomalyFamily: MetricFamily = {
       name: nameOf(kind),
       kind: 'number',
       unit: 'count',
-      doc: `${DOCS[kind]} Looked for in runs whose comparisons name such a metric.`,
+      doc: `${DOCS[kind]} Computed only if a check in the scenario uses an anomaly metric.`,
     }),
   ),
   measure: (run, shared) => new AnomalyMeter(run, shared),

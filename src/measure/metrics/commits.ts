@@ -4,14 +4,14 @@ import type { Observed } from '../observed.ts';
 import type { SharedMeters } from '../shared-meters.ts';
 
 const KINDS: readonly (readonly [name: keyof CommitCounts, doc: string])[] = [
-  ['acknowledged', 'Commits that a client was told of.'],
-  ['lost', 'Of these, not in the history of the server that leads at the end.'],
+  ['acknowledged', 'Commits acknowledged to a client.'],
+  ['lost', 'Acknowledged commits that are missing on the final primary.'],
   [
     'unreplicated',
-    'Commits acknowledged with Postgres’s warning of a cancelled wait for standbys.',
+    'Commits acknowledged with a warning after the wait for synchronous replication was cancelled.',
   ],
-  ['unknown', 'Commits whose answer never came because the connection broke.'],
-  ['phantom', 'Of the unknown ones, those in the history that survives.'],
+  ['unknown', 'Commits whose outcome the client never learned, because the connection broke.'],
+  ['phantom', 'Commits with an unknown outcome that are present on the final primary.'],
 ];
 
 const DEFINITIONS: readonly MetricDefinition[] = ['', 'clients.<clients>.'].flatMap((prefix) =>

@@ -8,7 +8,9 @@ export const conflictFamily: MetricFamily = {
       name: 'servers.<server>.conflicts.{tablespace,database,lock,snapshot,bufferpin,deadlock}',
       kind: 'number',
       unit: 'count',
-      doc: 'Statements and sessions of this standby that replay has ended, by what for.',
+      doc:
+        'Statements and sessions cancelled by recovery conflicts on this standby, by ' +
+        'conflict type.',
     },
   ],
   measure: ({ instances, postgres }) => {

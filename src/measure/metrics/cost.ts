@@ -12,15 +12,17 @@ export const costFamily: MetricFamily = {
       kind: 'number',
       unit: 'dollars',
       doc:
-        'The machines of servers and those under `hosts`, with their volumes, US dollars a month ' +
-        'on demand in us-east-1; under `rds` at the prices of RDS; null if the price of one of ' +
-        'them is not known, as that of Aurora.',
+        'Monthly on-demand cost in US dollars (us-east-1) of the servers, the hosts under ' +
+        '`hosts` and their volumes. Uses RDS prices under `rds`. Null if any price is ' +
+        'unknown, as for Aurora.',
     },
     {
       name: 'cost.per_million_transactions',
       kind: 'number',
       unit: 'dollars',
-      doc: 'The same per million transactions, if the run’s throughput lasted for a month (730 h).',
+      doc:
+        'Cost in US dollars per million transactions, at the run’s throughput for a month ' +
+        '(730 h).',
     },
   ],
   measure: (run) => {

@@ -15,16 +15,18 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     kind: 'number',
     unit: 'count',
     doc:
-      'Transactions that failed or whose outcome nobody knows, and failed attempts to connect ' +
-      'outside of a transaction.',
+      'Transactions that failed or have an unknown outcome, plus failed connection attempts ' +
+      'outside a transaction.',
   },
   {
     name: 'errors.<sqlstate>',
     kind: 'number',
     unit: 'count',
-    doc: 'The same by SQLSTATE; 08007 (transaction_resolution_unknown) for unknown outcomes.',
+    doc:
+      'Client errors by SQLSTATE. Unknown outcomes count as 08007 ' +
+      '(transaction_resolution_unknown).',
   },
-  { name: 'retries', kind: 'number', unit: 'count', doc: 'Transactions tried again.' },
+  { name: 'retries', kind: 'number', unit: 'count', doc: 'Transaction retries.' },
 ];
 
 /** Each failure's SQLSTATE: its first word. */

@@ -10,23 +10,28 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     kind: 'number',
     unit: 'count',
     doc:
-      'Changes of leader to another server that nobody asked for. One that gives the leader key ' +
-      'away before it is promoted, as where its fencing fails, does not count.',
+      'Unplanned changes of primary. A server that releases the leader key before it is ' +
+      'promoted, for example because fencing failed, is not counted.',
   },
   {
     name: 'switchover.count',
     kind: 'number',
     unit: 'count',
-    doc: 'Changes of leader that somebody asked for.',
+    doc: 'Planned changes of primary, requested by an operator.',
   },
-  { name: 'promotions.count', kind: 'number', unit: 'count', doc: 'New timelines.' },
+  {
+    name: 'promotions.count',
+    kind: 'number',
+    unit: 'count',
+    doc: 'Promotions, each of which starts a new timeline.',
+  },
   {
     name: 'failover.etcd_leader_changed',
     kind: 'number',
     unit: 'count',
     doc:
-      'Failovers in which an etcd member became leader between the failure and the new key: a ' +
-      'new etcd leader begins every lease anew, which can prolong the detection by up to ttl.',
+      'Failovers during which etcd elected a new leader. A new etcd leader renews every ' +
+      'lease, which can delay failure detection by up to ttl.',
   },
   ...PHASES.map(({ name, doc }) => ({
     name: `failover.${name}`,

@@ -15,25 +15,27 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     name: 'throughput.{tps,read,write}',
     kind: 'number',
     unit: '1/s',
-    doc: 'Acknowledged transactions per second: all, those that only read, those that write.',
+    doc: 'Acknowledged transactions per second: total, read-only and writing.',
   },
   {
     name: 'latency',
     kind: 'distribution',
     unit: 'seconds',
-    doc: 'From the arrival of a transaction (closed loop: from its start) to its last answer.',
+    doc: 'Time from a transaction’s arrival (its start, in a closed loop) to its last reply.',
   },
   {
     name: 'latency.{read,write}',
     kind: 'distribution',
     unit: 'seconds',
-    doc: 'The same for transactions that only read, or that write.',
+    doc: 'Latency of read-only or of writing transactions, from arrival to the last reply.',
   },
   {
     name: 'latency.service',
     kind: 'distribution',
     unit: 'seconds',
-    doc: 'From the instant at which a session takes the transaction to its last answer.',
+    doc:
+      'Service time: from when a session starts the transaction to its last reply, without ' +
+      'queueing.',
   },
 ];
 

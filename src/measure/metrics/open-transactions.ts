@@ -13,8 +13,8 @@ export const openTransactionFamily: MetricFamily = {
       kind: 'number',
       unit: 'seconds',
       doc:
-        'When the run ends, how long the oldest open transaction of these clients has been open, ' +
-        'from its first statement on; null if there is none.',
+        'Age of the oldest transaction that these clients have open at the end of the run, ' +
+        'measured from its first statement; null if there is none.',
     },
   ],
   measure: ({ workload, groups, clock }: Observed) => {

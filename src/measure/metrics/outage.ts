@@ -10,17 +10,17 @@ const DEFINITIONS: readonly MetricDefinition[] = ['', 'clients.<clients>.'].flat
     kind: 'number' as const,
     unit: 'seconds' as const,
     doc:
-      'The longest time without a success while one was asked for: from a success, or from the ' +
-      'first transaction or connection asked for after it, to the next success or the end of ' +
-      'the run. Over all clients together; under `clients.` over one group.',
+      'Downtime: the longest interval with pending requests and no success. It starts at a ' +
+      'success, or at the first request after it, and ends at the next success or the end of ' +
+      'the run. Measured over all clients, or over one group under `clients.`.',
   },
   {
     name: `${prefix}availability.{read,write}`,
     kind: 'number' as const,
     unit: 'fraction' as const,
     doc:
-      'Acknowledged transactions per attempt. One in flight at the end is an attempt if it has ' +
-      'taken longer already than any that was acknowledged.',
+      'Acknowledged transactions per attempt. A transaction still running at the end counts ' +
+      'as an attempt if it has already taken longer than every acknowledged one.',
   },
 ]);
 

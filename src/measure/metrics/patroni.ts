@@ -8,19 +8,19 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     name: `servers.<server>.${REFUSED}${rule}`,
     kind: 'number' as const,
     unit: 'count' as const,
-    doc: `Times that Patroni kept it out of a race for the leader key: ${RULE_TEXTS[rule]}.`,
+    doc: `Times Patroni excluded this server from a leader race because ${RULE_TEXTS[rule]}.`,
   })),
   {
     name: 'fencing.resets',
     kind: 'number',
     unit: 'count',
-    doc: 'Machines that a watchdog or a STONITH has reset.',
+    doc: 'Hosts reset by a watchdog or by STONITH.',
   },
   {
     name: 'fencing.detached',
     kind: 'number',
     unit: 'count',
-    doc: 'Volumes that were taken away from the machine of a former primary.',
+    doc: 'Volumes detached from the host of a former primary.',
   },
 ];
 

@@ -41,14 +41,19 @@ class PositionMeter {
 /** Where in its history each server is: a position is a number of bytes (datatype pg_lsn). */
 export const positionFamily: MetricFamily = {
   metrics: [
-    position('first', 'Up to where the WAL was on the server’s disk when the warm-up ended.'),
-    position('last', 'Up to where it was there at the end.'),
-    position('replayed', 'Up to where a standby had replayed it; null if it replayed nothing.'),
+    position('first', 'The server’s flushed LSN at the end of the warm-up.'),
+    position('last', 'The server’s flushed LSN at the end of the run.'),
+    position(
+      'replayed',
+      'A standby’s replay LSN at the end of the run; null if it replayed nothing.',
+    ),
     {
       name: 'servers.<server>.wal.lsn.steps_back',
       kind: 'number',
       unit: 'count',
-      doc: 'Times that the position on the server’s disk went back: rewinding, another history.',
+      doc:
+        'Times the server’s flushed LSN moved backwards, as after pg_rewind or a timeline ' +
+        'switch.',
     },
   ],
   measure: ({ postgres, instances }: Observed, shared) => {

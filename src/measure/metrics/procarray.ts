@@ -13,37 +13,37 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     name: 'servers.<server>.procarray.wait',
     kind: 'number',
     unit: 'fraction',
-    doc: 'Share of its backends’ time in waits for ProcArrayLock and for group clearing.',
+    doc: 'Share of backend time spent waiting for ProcArrayLock or for group XID clearing.',
   },
   {
     name: 'servers.<server>.procarray.snapshot_time',
     kind: 'number',
     unit: 'seconds',
-    doc: 'Processor time of a snapshot, on average; it grows with the connections.',
+    doc: 'Mean CPU time to take a snapshot. It grows with the number of connections.',
   },
   {
     name: 'servers.<server>.xmin_horizon.age',
     kind: 'gauge',
     unit: 'seconds',
     doc:
-      'For how long the oldest transaction, snapshot, slot or standby has held the horizon of ' +
-      'removable rows; 0 while nobody holds it. Looked up at commits, on standbys when WAL is ' +
-      'replayed, 100 times a second at most.',
+      'How long the oldest transaction, snapshot, slot or standby has held back the xmin ' +
+      'horizon; 0 if none does. Sampled at commits (during replay on standbys), at most 100 ' +
+      'times per second.',
   },
   {
     name: 'servers.<server>.xmin_horizon.held_by.{backend,prepared_transaction,slot,standby}',
     kind: 'number',
     unit: 'fraction',
     doc:
-      'Share of the time in which it was one of these who held it: a transaction or snapshot ' +
-      'here, a prepared transaction, a slot (of a standby with feedback too), a standby without ' +
-      'one.',
+      'Share of time the xmin horizon was held by this kind of holder: a local transaction or ' +
+      'snapshot, a prepared transaction, a replication slot, or hot_standby_feedback without ' +
+      'a slot.',
   },
   {
     name: 'servers.<server>.memory',
     kind: 'gauge',
     unit: 'bytes',
-    doc: 'Memory of the host that the server has: shared memory and all its backends.',
+    doc: 'Host memory used by the server: shared memory plus all backends.',
   },
 ];
 

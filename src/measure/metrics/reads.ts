@@ -12,20 +12,27 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     name: 'reads.total',
     kind: 'number',
     unit: 'count',
-    doc: 'Reads of a row that the same session had written last, in runs whose clients reread.',
+    doc: 'Reads of the row that the same session wrote last, for clients that reread their writes.',
   },
   {
     name: 'reads.stale',
     kind: 'number',
     unit: 'count',
-    doc: 'Of these, reads that did not see the acknowledged write.',
+    doc: 'Rereads that did not see the session’s acknowledged write.',
   },
-  { name: 'reads.stale_fraction', kind: 'number', unit: 'fraction', doc: 'Their share.' },
+  {
+    name: 'reads.stale_fraction',
+    kind: 'number',
+    unit: 'fraction',
+    doc: 'Stale reads as a share of rereads.',
+  },
   {
     name: 'reads.staleness',
     kind: 'distribution',
     unit: 'seconds',
-    doc: 'How old what a stale read saw was: the age of the first commit that was missing there.',
+    doc:
+      'Staleness of a stale read: the age of the oldest commit missing on the server that ' +
+      'was read.',
   },
 ];
 

@@ -12,17 +12,29 @@ const DEFINITIONS: readonly MetricDefinition[] = [
   number(
     'redundancy.reduced',
     'seconds',
-    'Time in which fewer standbys streamed than the run had at its beginning.',
+    'Time with fewer streaming standbys than at the start of the run.',
   ),
-  number('servers.<server>.{basebackup,rewind}.count', 'count', 'Times that it succeeded here.'),
-  number('servers.<server>.{basebackup,rewind}.time', 'seconds', 'How long that took in all.'),
-  number('servers.<server>.{basebackup,rewind}.bytes', 'bytes', 'What was copied for it.'),
+  number(
+    'servers.<server>.{basebackup,rewind}.count',
+    'count',
+    'Successful runs of pg_basebackup or pg_rewind on this server.',
+  ),
+  number(
+    'servers.<server>.{basebackup,rewind}.time',
+    'seconds',
+    'Total time spent in pg_basebackup or pg_rewind on this server.',
+  ),
+  number(
+    'servers.<server>.{basebackup,rewind}.bytes',
+    'bytes',
+    'Bytes copied to this server by pg_basebackup or pg_rewind.',
+  ),
   number(
     'servers.<server>.rewind.diverged_bytes',
     'bytes',
-    'WAL of its own that pg_rewind took away: what no other server has.',
+    'Diverged WAL that pg_rewind discarded and that no other server has.',
   ),
-  number('servers.<server>.wal.restored', 'count', 'Segments that restore_command has fetched.'),
+  number('servers.<server>.wal.restored', 'count', 'WAL segments fetched by restore_command.'),
 ];
 
 /** What one server went through to be a standby again. */

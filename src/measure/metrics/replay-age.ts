@@ -18,17 +18,17 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     kind: 'gauge',
     unit: 'seconds',
     doc:
-      'What now() - pg_last_xact_replay_timestamp() says on this standby: how long ago the last ' +
-      'transaction that it has replayed was committed. Where nothing is written it grows, ' +
-      'although nothing is missing; 0 before the first one, and while it leads.',
+      'now() - pg_last_xact_replay_timestamp() on this standby: the age of the last replayed ' +
+      'commit. It grows while the primary is idle, even with no lag. 0 before the first ' +
+      'replayed commit and while the server is primary.',
   },
   {
     name: DELAY,
     kind: 'distribution',
     unit: 'seconds',
     doc:
-      'From the commit record of a transaction on the primary until the queries of this standby ' +
-      'see what it did; one observation for each that was replayed.',
+      'Time from a commit record on the primary until the transaction is visible on this ' +
+      'standby; one sample per replayed transaction.',
   },
 ];
 

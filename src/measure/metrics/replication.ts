@@ -20,28 +20,30 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     kind: 'gauge',
     unit: 'seconds',
     doc:
-      'The age of the oldest WAL that its cluster’s primary has on disk and that this standby ' +
-      'has not been sent, written, flushed, replayed; 0 if there is none, or while it leads.',
+      'Age of the oldest WAL flushed on the primary that this standby has not yet been sent, ' +
+      'written, flushed or replayed; 0 if it has caught up or is primary.',
   },
   {
     name: `${PREFIX}{sent,write,flush,replay}_lag.bytes`,
     kind: 'gauge',
     unit: 'bytes',
-    doc: 'How much WAL that is.',
+    doc:
+      'Bytes of WAL flushed on the primary that this standby has not yet been sent, ' +
+      'written, flushed or replayed.',
   },
   {
     name: `${PREFIX}reported.{write,flush,replay}_lag`,
     kind: 'distribution',
     unit: 'seconds',
     doc:
-      'The columns write_lag, flush_lag and replay_lag of pg_stat_replication on its upstream, ' +
-      'one observation for each reply that brought them up to date.',
+      'The write_lag, flush_lag and replay_lag columns of pg_stat_replication on the upstream ' +
+      'server; one sample per standby reply that updates them.',
   },
   {
     name: `${PREFIX}senders`,
     kind: 'number',
     unit: 'count',
-    doc: 'Its walsenders at the end of the run: the rows of its pg_stat_replication.',
+    doc: 'Number of walsenders (rows in pg_stat_replication) at the end of the run.',
   },
 ];
 

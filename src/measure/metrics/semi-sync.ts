@@ -7,7 +7,7 @@ export const semiSyncFamily: MetricFamily = {
       name: 'servers.<server>.semi_sync.{yes_tx,no_tx}',
       kind: 'number',
       unit: 'count',
-      doc: 'Semi-synchronous commits that enough replicas had received, and those they had not.',
+      doc: 'Semi-synchronous commits that were, or were not, confirmed by enough replicas.',
     },
   ],
   measure: ({ instances, postgres }) => {

@@ -15,82 +15,110 @@ function gauge(name: string, doc: string): MetricDefinition {
 }
 
 const DEFINITIONS: readonly MetricDefinition[] = [
-  number('cpu.utilization', 'fraction', 'Time that the host’s cores were busy, of all they had.'),
+  number(
+    'cpu.utilization',
+    'fraction',
+    'CPU utilization of the host: busy time as a share of all core time.',
+  ),
   number(
     'cpu.switching',
     'fraction',
-    'Of the time of the host’s cores, what changing from one process to another took: the ' +
-      'switches themselves and the caches that are filled anew.',
+    'Share of the host’s core time spent on context switches, including cache refills.',
   ),
-  number('cpu.switches', 'count', 'Times that a process had to wait for a core to change to it.'),
+  number('cpu.switches', 'count', 'Times a process had to wait for a context switch.'),
   number(
     'disk.utilization',
     'fraction',
-    'Of what the host’s volume could have done, by the tightest of its parallel requests and ' +
-      'limits; at 1 it is the bottleneck.',
+    'Utilization of the host’s volume against its tightest limit (parallel requests, IOPS or ' +
+      'throughput). At 1 the disk is the bottleneck.',
   ),
   number('wal.bytes', 'bytes', 'WAL inserted, page headers included.'),
   number('wal.records', 'count', 'WAL records inserted.'),
-  number('wal.flushes', 'count', 'Times that the server made its own WAL durable.'),
+  number('wal.flushes', 'count', 'WAL flushes performed by the server.'),
   number('wal.fpi', 'count', 'Full-page images in the WAL.'),
-  number('wal.fpi_bytes', 'bytes', 'What those images are of the WAL.'),
-  number('wal.buffers_full', 'count', 'Pages of WAL that an inserter had to write out itself.'),
-  gauge('wal.size', 'The files in pg_wal, those included that are kept ready.'),
-  number('oom_kills', 'count', 'Backends that the kernel of its host killed for want of memory.'),
-  number('panics', 'count', 'Crashes by PANIC: WAL that had no room on the disk.'),
+  number('wal.fpi_bytes', 'bytes', 'Full-page images as a share of WAL volume.'),
+  number(
+    'wal.buffers_full',
+    'count',
+    'WAL pages that a backend had to write out itself because the WAL buffers were full.',
+  ),
+  gauge('wal.size', 'Size of pg_wal, including recycled segments.'),
+  number('oom_kills', 'count', 'Backends killed by the host’s OOM killer.'),
+  number('panics', 'count', 'PANIC crashes caused by running out of disk space for WAL.'),
   number('archiver.archived', 'count', 'WAL segments archived.'),
-  number('archiver.failed', 'count', 'Attempts to archive a segment that failed.'),
-  gauge('archiver.backlog', 'Finished WAL segments that are not in the archive.'),
-  gauge('disk.used', 'What is not free of the host’s volume: data, WAL, whatever else fills it.'),
+  number('archiver.failed', 'count', 'Failed attempts to archive a WAL segment.'),
+  gauge('archiver.backlog', 'Completed WAL segments waiting to be archived.'),
+  gauge('disk.used', 'Used space on the host’s volume: data, WAL and anything else.'),
   {
     name: 'servers.<server>.wal.rate',
     kind: 'distribution',
     unit: 'bytes/s',
-    doc: 'WAL flushed in each whole second after the warm-up, as a primary.',
+    doc: 'WAL flushed per second as a primary; one sample for each full second after the warm-up.',
   },
   number(
     'checkpoints.{timed,requested}',
     'count',
-    'Checkpoints by checkpoint_timeout, and by max_wal_size or because somebody asked; as in ' +
-      'pg_stat_checkpointer (num_timed, num_requested) those included that had nothing to do.',
+    'Checkpoints started by checkpoint_timeout (timed), or by max_wal_size or a request ' +
+      '(requested). As in pg_stat_checkpointer, skipped checkpoints are included.',
   ),
-  number('checkpoints.buffers', 'count', 'Pages that checkpoints wrote; those that ended.'),
-  number('checkpoints.write_time', 'seconds', 'What checkpoints spent on writing, naps included.'),
-  number('checkpoints.sync_time', 'seconds', 'What checkpoints spent on fsyncs of data files.'),
+  number('checkpoints.buffers', 'count', 'Pages written by completed checkpoints.'),
+  number(
+    'checkpoints.write_time',
+    'seconds',
+    'Time checkpoints spent in the write phase, including sleeps.',
+  ),
+  number('checkpoints.sync_time', 'seconds', 'Time checkpoints spent syncing data files.'),
   {
     name: 'servers.<server>.checkpoints.duration',
     kind: 'distribution',
     unit: 'seconds',
-    doc: 'Writes and fsyncs of a checkpoint or restartpoint that ended after the warm-up.',
+    doc:
+      'Duration (write and sync) of each checkpoint or restartpoint that ended after the ' +
+      'warm-up.',
   },
-  number('locks.waits', 'count', 'Waits for heavyweight locks; a row can take two.'),
-  number('buffers.hits', 'count', 'Accesses that found their page in shared buffers.'),
+  number(
+    'locks.waits',
+    'count',
+    'Waits for heavyweight locks. Waiting for a row can count twice (tuple and transactionid).',
+  ),
+  number('buffers.hits', 'count', 'Page accesses served from shared buffers.'),
   number('buffers.reads', 'count', 'Pages read into shared buffers.'),
-  number('temporary.files', 'count', 'Temporary files: of a join’s batches one for each side.'),
-  number('temporary.bytes', 'bytes', 'Written to them (pg_stat_database.temp_bytes).'),
-  number('buffers.hit_ratio', 'fraction', 'Hits as a share of all accesses; null without any.'),
+  number(
+    'temporary.files',
+    'count',
+    'Temporary files created. Each hash join batch uses one per side.',
+  ),
+  number(
+    'temporary.bytes',
+    'bytes',
+    'Bytes written to temporary files (pg_stat_database.temp_bytes).',
+  ),
+  number(
+    'buffers.hit_ratio',
+    'fraction',
+    'Buffer hits as a share of all page accesses; null if there were none.',
+  ),
   number(
     'buffers.hit_ratio.error',
     'fraction',
-    'How far hit_ratio is from the true one at most, in 99 of 100 samples of pages; 0 where all ' +
-      'pages are followed.',
+    'Sampling error of hit_ratio at 99 % confidence; 0 if every page is simulated.',
   ),
   number(
     'buffers.sampled_one_of',
     'count',
-    'One of so many pages is followed, and the others fare as these do; 1: all are followed.',
+    'The buffer cache simulates 1 page in this many and extrapolates; 1 means every page.',
   ),
   number(
     'buffers.written_by.{checkpointer,bgwriter,backend}',
     'count',
-    'Pages written out of shared buffers to the operating system, by who did it.',
+    'Pages written from shared buffers to the operating system, by process type.',
   ),
-  number('locks.deadlocks', 'count', 'Deadlocks found, each the error of one transaction.'),
+  number('locks.deadlocks', 'count', 'Deadlocks detected. Each aborts one transaction.'),
   {
     name: 'servers.<server>.connections',
     kind: 'gauge',
     unit: 'count',
-    doc: 'Client backends from fork to exit.',
+    doc: 'Number of client backends, each counted from fork to exit.',
   },
 ];
 

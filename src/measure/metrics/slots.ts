@@ -11,42 +11,40 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     kind: 'gauge',
     unit: 'bytes',
     doc:
-      'WAL from the slot’s restart_lsn to the end, which the server has to keep for it: ' +
-      'pg_wal_lsn_diff(pg_current_wal_lsn(), restart_lsn). To 64 kB.',
+      'WAL retained by the slot: pg_wal_lsn_diff(pg_current_wal_lsn(), restart_lsn), to ' +
+      'within 64 kB.',
   },
   {
     name: `${PREFIX}active`,
     kind: 'number',
     unit: 'fraction',
-    doc: 'Share of the time in which somebody streamed through the slot.',
+    doc: 'Share of time the slot was active.',
   },
   {
     name: `${PREFIX}wal_status.{reserved,extended,unreserved,lost}`,
     kind: 'number',
     unit: 'fraction',
-    doc: 'Share of the time in which pg_replication_slots showed this wal_status.',
+    doc: 'Share of time the slot had this wal_status in pg_replication_slots.',
   },
   {
     name: `${PREFIX}safe_wal_size`,
     kind: 'number',
     unit: 'bytes',
     doc:
-      'The least that could still be written before the slot was in danger of being lost; below ' +
-      '0 it goes with the next checkpoint. Null without max_slot_wal_keep_size, or once lost.',
+      'Minimum safe_wal_size of the slot. Below 0, the next checkpoint invalidates the slot. ' +
+      'Null if max_slot_wal_keep_size is not set or the slot is lost.',
   },
   {
     name: `${PREFIX}catalog_xmin_age`,
     kind: 'gauge',
     unit: 'count',
-    doc:
-      'Age of catalog_xmin: ids given out since the one from which on the slot keeps dead rows ' +
-      'of catalogs. 0 for a physical slot.',
+    doc: 'age(catalog_xmin) of the slot, in transaction IDs; 0 for a physical slot.',
   },
   {
     name: `${PREFIX}invalidated`,
     kind: 'number',
     unit: 'count',
-    doc: 'Times that a checkpoint gave the slot up.',
+    doc: 'Times a checkpoint invalidated the slot.',
   },
 ];
 

@@ -9,14 +9,14 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     kind: 'number',
     unit: 'seconds',
     doc:
-      'Time in which two or more servers of one cluster stood ready to accept writes: running ' +
-      'as primary, neither they nor their host paused, whether or not a client could reach them.',
+      'Time during which two or more servers of one cluster were running as primary and not ' +
+      'paused, whether or not clients could reach them.',
   },
   {
     name: 'split_brain.commits',
     kind: 'number',
     unit: 'count',
-    doc: 'Commits that clients were told of during that time, on either side.',
+    doc: 'Commits acknowledged by any primary during a split brain.',
   },
 ];
 

@@ -9,20 +9,21 @@ const PREFIX = 'servers.<server>.startup.';
 
 /** Each with what it says, where the manual's words need a standby's eyes. */
 const MEANINGS: Readonly<Record<Event, string>> = {
-  CPU: 'In none of Postgres’s wait events: it replays, or could if it had a core.',
-  'Activity.RecoveryWalStream': 'It has replayed all that has come.',
-  'IPC.RecoveryConflictSnapshot': 'A query may still see what is to be removed.',
-  'Lock.relation': 'A query holds a table that is to be locked exclusively.',
-  'BufferPin.BufferPin': 'A query looks at the page that is to be cleaned.',
-  'Timeout.RecoveryApplyDelay': 'A commit is younger than recovery_min_apply_delay.',
-  'Timeout.RecoveryRetrieveRetryInterval': 'Nobody streams; it will look for WAL again.',
-  'IPC.RestoreCommand': 'restore_command asks the archive for the next segment.',
-  'IPC.RecoveryPause': 'A setting is lower than on the primary: it has given up.',
-  'IO.DataFileRead': 'A page that WAL changes has to be read.',
-  'IO.DataFileWrite': 'A dirty page has to make room for it.',
-  'IPC.BufferIo': 'A query reads that page already.',
-  'LWLock.ControlFile': 'Somebody else moves minRecoveryPoint.',
-  'IO.ControlFileSyncUpdate': 'It moves minRecoveryPoint, for a page that it writes out.',
+  CPU: 'No wait event: replaying WAL, or waiting for a CPU.',
+  'Activity.RecoveryWalStream': 'All received WAL has been replayed.',
+  'IPC.RecoveryConflictSnapshot': 'Waiting for a query that can still see rows to be removed.',
+  'Lock.relation': 'Waiting for an exclusive lock on a table that a query is using.',
+  'BufferPin.BufferPin': 'Waiting for a query to unpin a page that must be cleaned.',
+  'Timeout.RecoveryApplyDelay': 'Delaying a commit because of recovery_min_apply_delay.',
+  'Timeout.RecoveryRetrieveRetryInterval':
+    'Not streaming; waiting before the next attempt to get WAL.',
+  'IPC.RestoreCommand': 'Waiting for restore_command to fetch a segment.',
+  'IPC.RecoveryPause': 'Recovery is paused because a setting is lower than on the primary.',
+  'IO.DataFileRead': 'Reading a page that a WAL record modifies.',
+  'IO.DataFileWrite': 'Writing a dirty page to free a buffer.',
+  'IPC.BufferIo': 'Waiting for a query that is already reading the page.',
+  'LWLock.ControlFile': 'Waiting for another process to update minRecoveryPoint.',
+  'IO.ControlFileSyncUpdate': 'Updating minRecoveryPoint before writing a page.',
 };
 
 const EVENTS = Object.entries(STARTUP_WAITS) as [Event, number][];
@@ -33,7 +34,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
       name: `${PREFIX}waits.${event}`,
       kind: 'number',
       unit: 'fraction',
-      doc: `Share of the startup process’s time. ${MEANINGS[event]}`,
+      doc: `Share of the startup process’s time in this state. ${MEANINGS[event]}`,
     }),
   ),
   {
@@ -41,8 +42,8 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     kind: 'number',
     unit: 'fraction',
     doc:
-      'Share of the startup process’s time in which it could have gone on, and waited for a core ' +
-      'or for what others had evicted from its caches; a part of waits.CPU.',
+      'Share of the startup process’s time spent runnable but waiting for a core or refilling ' +
+      'CPU caches; part of waits.CPU.',
   },
 ];
 

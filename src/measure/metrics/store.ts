@@ -6,15 +6,15 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     name: 'store.elections',
     kind: 'number',
     unit: 'count',
-    doc: 'Leaders that members of the store have elected, after the one that a run begins with.',
+    doc: 'DCS leader elections, not counting the initial leader.',
   },
   {
     name: 'leader_key.age',
     kind: 'distribution',
     unit: 'seconds',
     doc:
-      'How long ago the leader key had been renewed when its holder did it again: a loop_wait if ' +
-      'all is well; retry_timeout later a primary stops itself, and after ttl the key is gone.',
+      'Interval between renewals of the leader key, normally loop_wait. After a further ' +
+      'retry_timeout the primary demotes itself, and after ttl the key expires.',
   },
 ];
 

@@ -14,47 +14,47 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     name: `${PREFIX}delay`,
     kind: 'distribution',
     unit: 'seconds',
-    doc: 'From a transaction’s commit at the publisher to its commit at the subscriber.',
+    doc: 'Time from a transaction’s commit on the publisher to its commit on the subscriber.',
   },
   {
     name: `${PREFIX}lag`,
     kind: 'gauge',
     unit: 'seconds',
     doc:
-      'The age of the oldest commit of the publisher of which the subscriber does not know yet ' +
-      'whether it concerns it: how old its tables may be.',
+      'Age of the oldest publisher commit that the subscriber has not yet processed: an upper ' +
+      'bound on how stale its tables are.',
   },
   {
     name: `${PREFIX}{errors,copy_errors}`,
     kind: 'number',
     unit: 'count',
-    doc: 'Workers that ended with an error: apply_error_count, sync_error_count.',
+    doc: 'Workers that exited with an error (apply_error_count, sync_error_count).',
   },
   {
     name: `${PREFIX}conflicts.{insert_exists,update_missing,delete_missing}`,
     kind: 'number',
     unit: 'count',
-    doc: 'The columns confl_... of pg_stat_subscription_stats (18; counted in all versions).',
+    doc:
+      'The confl_* columns of pg_stat_subscription_stats (added in 18; counted for all ' +
+      'versions).',
   },
   {
     name: `${PREFIX}missing`,
     kind: 'number',
     unit: 'count',
-    doc:
-      'Transactions of the publisher’s surviving history that were passed over: the subscriber ' +
-      'is beyond them and has not applied them.',
+    doc: 'Surviving publisher transactions that the subscriber skipped without applying.',
   },
   {
     name: `${PREFIX}ahead`,
     kind: 'number',
     unit: 'count',
-    doc: 'Transactions that it has applied and that the publisher has lost.',
+    doc: 'Transactions that the subscriber applied and the publisher later lost.',
   },
   {
     name: `${PREFIX}repeated`,
     kind: 'number',
     unit: 'count',
-    doc: 'Transactions that it has applied more than once.',
+    doc: 'Transactions that the subscriber applied more than once.',
   },
 ];
 

@@ -7,7 +7,7 @@ export const subtransFamily: MetricFamily = {
       name: 'servers.<server>.subtrans.{hits,reads}',
       kind: 'number',
       unit: 'count',
-      doc: 'Look-ups of parents of subtransactions, found in memory or read (pg_stat_slru).',
+      doc: 'pg_subtrans lookups served from memory or read from disk (pg_stat_slru).',
     },
   ],
   measure: ({ instances }) => {

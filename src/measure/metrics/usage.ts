@@ -7,7 +7,7 @@ function metric(
   doc: string,
   unit: MetricDefinition['unit'] = 'count',
 ): MetricDefinition {
-  const of = ' Of transactions on tables of a schema of one’s own; null for those on pgbench’s.';
+  const of = ' Only for transactions on a user-defined schema; null for pgbench tables.';
   return {
     name: `transactions.<transaction>.${name}`,
     kind: 'distribution',
@@ -19,17 +19,17 @@ function metric(
 const DEFINITIONS: readonly MetricDefinition[] = [
   metric(
     'partitions_scanned',
-    'Partitions into which the statements of an acknowledged transaction have looked.',
+    'Partitions accessed by the statements of an acknowledged transaction.',
   ),
-  metric('buffers_hit', 'Accesses of its statements to pages that were in shared buffers.'),
-  metric('buffers_read', 'Pages that its statements have read into shared buffers.'),
+  metric('buffers_hit', 'Shared buffer hits of a transaction’s statements.'),
+  metric('buffers_read', 'Pages read into shared buffers by a transaction’s statements.'),
   metric(
     'planning_time',
-    'From the first lock of a statement’s planner to its plan, summed over the statements; of ' +
-      'plans that were kept, their locks.',
+    'Planning time, summed over a transaction’s statements. Includes the planner’s lock ' +
+      'waits; for cached plans, only locking is counted.',
     'seconds',
   ),
-  metric('execution_time', 'From the plan to the answer, summed over the statements.', 'seconds'),
+  metric('execution_time', 'Execution time, summed over a transaction’s statements.', 'seconds'),
 ];
 
 class Usage {

@@ -62,9 +62,14 @@ export const waitFamily: MetricFamily = {
       name: 'waits.<type>.<event>',
       kind: 'number',
       unit: 'fraction',
-      doc: 'Share of all client backends’ time, from fork to exit, in a wait event of Postgres.',
+      doc: 'Share of total client backend time, from fork to exit, spent in this wait event.',
     },
-    { name: 'waits.CPU', kind: 'number', unit: 'fraction', doc: 'The share in none of them.' },
+    {
+      name: 'waits.CPU',
+      kind: 'number',
+      unit: 'fraction',
+      doc: 'Share of total client backend time spent in no wait event.',
+    },
   ],
   measure: (run) => new WaitMeter(run),
 };

@@ -36,14 +36,17 @@ function autoFailoverDelays(settings: AutoFailoverSettings): readonly Delay[] {
   const checks = settings.health_check_period + (retries + 1) * settings.health_check_timeout;
   return [
     {
-      what: 'the monitor takes a node for dead (node_considered_unhealthy_timeout, health checks)',
+      what: 'the monitor marks a node unhealthy (node_considered_unhealthy_timeout, health checks)',
       duration: settings.node_considered_unhealthy_timeout + checks + retries * pause,
     },
     {
-      what: 'the old primary has time to stop (primary_demote_timeout)',
+      what: 'the old primary is given time to stop (primary_demote_timeout)',
       duration: settings.primary_demote_timeout,
     },
-    { what: 'keepers come to their states, and a standby catches up', duration: 10 * SECOND },
+    {
+      what: 'keepers reach their assigned states, and a standby catches up',
+      duration: 10 * SECOND,
+    },
   ];
 }
 
@@ -55,7 +58,7 @@ function repmgrDelays(settings: RepmgrSettings): readonly Delay[] {
       duration: settings.monitor_interval_secs + attempts * (ONE_TRY + interval),
     },
     {
-      what: 'standbys hear of the new one, or look for it (primary_notification_timeout)',
+      what: 'standbys learn of the new primary (primary_notification_timeout)',
       duration: settings.primary_notification_timeout,
     },
   ];
@@ -65,29 +68,32 @@ function cloudNativePgDelays(spec: CloudNativePgSpec): readonly Delay[] {
   const { settings, readiness, primaryLease: lease } = spec;
   return [
     {
-      what: 'Kubernetes calls the primary not ready (nodeMonitorGracePeriod, readiness probe)',
+      what: 'Kubernetes marks the primary not ready (nodeMonitorGracePeriod, readiness probe)',
       duration:
         settings.nodeMonitorGracePeriod + readiness.failureThreshold * readiness.periodSeconds,
     },
     { what: 'the operator waits (failoverDelay)', duration: settings.failoverDelay },
     {
-      what: 'the old primary lets its sessions end (smartShutdownTimeout)',
+      what: 'the old primary waits for its sessions to end (smartShutdownTimeout)',
       duration: settings.smartShutdownTimeout,
     },
     {
-      what: 'its lease ends (leaseDurationSeconds, retryPeriodSeconds)',
+      what: "the old primary's lease expires (leaseDurationSeconds, retryPeriodSeconds)",
       duration: lease === null ? 0 : lease.leaseDurationSeconds + 3 * lease.retryPeriodSeconds,
     },
-    { what: 'containers start, and a probe finds them ready', duration: 20 * SECOND },
+    { what: 'containers start and pass their readiness probe', duration: 20 * SECOND },
   ];
 }
 
 function attachment(spec: RdsSpec): Delay {
-  return { what: 'the volume is handed over (attachment)', duration: mostOf(spec.attachment) };
+  return {
+    what: 'the volume is attached to the standby (attachment)',
+    duration: mostOf(spec.attachment),
+  };
 }
 
 function healthCheckDelays(health: HealthCheckSettings): readonly Delay[] {
   const { health_check_interval: interval, health_check_timeout: patience } = health;
   const duration = health.unresponsive_threshold * Math.max(interval, patience);
-  return [{ what: 'the writer is given up (unresponsive_threshold)', duration }];
+  return [{ what: 'the writer is declared failed (unresponsive_threshold)', duration }];
 }

@@ -27,7 +27,7 @@ export function buildFenceAgents(
     const { settings, hostMap, silence } = scenario.stonith;
     const controllerOf = (server: string) => hostOf(hostMap.get(server) ?? server);
     const onReset = (host: Host, by: Host) => {
-      sim.trace.note('fencing', `${by.name} has ${host.name} switched off and on again (STONITH)`);
+      sim.trace.note('fencing', `${by.name} power-cycles ${host.name} (STONITH)`);
       events.reset.emit(host.index);
     };
     const how = { controllerOf, silence, bootTime: BOOT_TIME, onReset };
@@ -35,7 +35,7 @@ export function buildFenceAgents(
   }
   if (scenario.fencing.includes('storage')) {
     const onDetach = (host: Host, by: Host) => {
-      sim.trace.note('fencing', `${by.name} has the volume of ${host.name} detached`);
+      sim.trace.note('fencing', `${by.name} detaches the volume of ${host.name}`);
       events.detached.emit(host.index);
     };
     agents.push(new StorageFence(sim, hostOf, onDetach));
@@ -56,8 +56,8 @@ export function buildWatchdogs(
     const { host } = server;
     if (devices.has(host)) continue;
     const onReset = (timeout: number) => {
-      const silence = `its watchdog has heard nothing for ${toSeconds(timeout)} s`;
-      sim.trace.note('fencing', `${host.name}: ${silence}: the machine is reset`);
+      const silence = `watchdog expired after ${toSeconds(timeout)} s without a keepalive`;
+      sim.trace.note('fencing', `${host.name}: ${silence}: resetting the host`);
       events.reset.emit(host.index);
     };
     devices.set(host, new WatchdogDevice(sim, host, BOOT_TIME, onReset));

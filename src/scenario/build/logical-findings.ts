@@ -26,7 +26,7 @@ function ofPublisher(spec: LogicalSpec, publisher: Server): Finding[] {
   const { settings, version, standbyOf, name } = publisher;
   const findings: Finding[] = [];
   if (settings.wal_level !== 'logical') {
-    const why = `${requiresLogical(settings)}, and ${name} has another one`;
+    const why = `${requiresLogical(settings)}; set it on ${name}`;
     findings.push(finding(spec, ['publisher'], why));
   }
   if (standbyOf !== null && version < 16) {
@@ -34,10 +34,13 @@ function ofPublisher(spec: LogicalSpec, publisher: Server): Finding[] {
     findings.push(finding(spec, ['publisher'], why));
   }
   if (spec.isFailover && version < 17) {
-    const why = `unrecognized option: failover, which came with version 17; ${name} has ${version}`;
+    const why = `unrecognized option: failover requires version 17; ${name} runs ${version}`;
     findings.push(finding(spec, ['failover'], why));
   }
-  if (spec.twoPhase) findings.push(finding(spec, ['two_phase'], 'two-phase commits are not built'));
+  if (spec.twoPhase)
+    findings.push(
+      finding(spec, ['two_phase'], 'two-phase commit is not implemented for subscriptions'),
+    );
   return findings;
 }
 
@@ -45,13 +48,23 @@ function ofSubscribers(scenario: Scenario, spec: LogicalSpec, publisher: Server)
   return spec.subscribers.flatMap((name, i) => {
     const { primary, standbyOf, version } = scenario.servers.get(name)!;
     if (standbyOf !== null) {
-      return [finding(spec, ['subscribers', i], `${name} is a standby, which cannot subscribe`)];
+      return [
+        finding(spec, ['subscribers', i], `${name} is a standby; only a primary can subscribe`),
+      ];
     }
     if (primary !== publisher.primary) {
       const unknown = unknownOptions(spec, version);
-      return unknown.map(([at, why]) => finding(spec, [at], `${why}; ${name} has ${version}`));
+      return unknown.map(([at, why]) =>
+        finding(spec, [at], `${why}; ${name} runs version ${version}`),
+      );
     }
-    return [finding(spec, ['subscribers', i], `${name} is of the publisher's own cluster`)];
+    return [
+      finding(
+        spec,
+        ['subscribers', i],
+        `${name} is in the same cluster as the publisher; subscribe from another cluster`,
+      ),
+    ];
   });
 }
 

@@ -149,6 +149,6 @@ function* cutOver(
   const { sim } = publisher.server.context;
   yield sim.holdUntil(at);
   if (setsSequences) for (const { table } of subscription.tables) table.sequence = null;
-  sim.trace.note('subscription', `${publisher.server.name} is shut down for good`);
+  sim.trace.note('subscription', `${publisher.server.name} is shut down permanently`);
   publisher.stop();
 }

@@ -28,7 +28,7 @@ export function recoveryDelays(scenario: Scenario): Delay[] {
     ...brainDelays(brain),
     ...fencingDelays(scenario),
     ...(haproxy ? routingDelays(haproxy) : []),
-    { what: 'clients connect again', duration: 2 * SECOND },
+    { what: 'clients reconnect', duration: 2 * SECOND },
   ];
 }
 
@@ -41,26 +41,26 @@ function failoverDelays({ settings }: Patroni, store: Store): Delay[] {
   const { ttl, loop_wait, retry_timeout } = settings;
   return [
     {
-      what: 'the store elects a leader',
+      what: 'the DCS elects a leader',
       duration: ELECTIONS * storeKind(store.name).longestElection(store.settings),
     },
     { what: 'the leader key expires (ttl)', duration: ttl + EXPIRY_CHECK },
     {
-      what: 'agents end the cycle that they are in (loop_wait, retry_timeout)',
+      what: 'Patroni finishes its current HA cycle (loop_wait, retry_timeout)',
       duration: loop_wait + 2 * retry_timeout,
     },
-    { what: 'the race, and the promotion of who wins it', duration: 5 * SECOND },
+    { what: 'leader race and promotion', duration: 5 * SECOND },
   ];
 }
 
 /** Machines that were reset last may have held the store's majority, or be all that is left. */
 function fencingDelays({ fencing, stonith }: Scenario): Delay[] {
   const fences = fencing.includes('stonith');
-  const what = 'who may still write is switched off (power_wait, power_timeout)';
+  const what = 'the old primary is fenced (power_wait, power_timeout)';
   return [
     ...(fences ? [{ what, duration: longestFencing(stonith.settings) }] : []),
     ...(fences || fencing.includes('watchdog')
-      ? [{ what: 'machines that were reset boot', duration: BOOT_TIME }]
+      ? [{ what: 'fenced hosts reboot', duration: BOOT_TIME }]
       : []),
   ];
 }
@@ -73,5 +73,7 @@ function restartDelays(): Delay[] {
 function routingDelays({ settings }: Haproxy): Delay[] {
   const { inter, rise } = settings;
   const interval = Math.max(inter, settings.fastinter ?? 0, settings.downinter ?? 0);
-  return [{ what: 'HAProxy sees the leader (inter, rise)', duration: (rise + 1) * 2 * interval }];
+  return [
+    { what: 'HAProxy detects the new primary (inter, rise)', duration: (rise + 1) * 2 * interval },
+  ];
 }

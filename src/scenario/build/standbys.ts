@@ -28,11 +28,11 @@ function ofUpstream(scenario: Scenario, server: Server, standbys: readonly Serve
   const own = useSlots ? scenario.servers.size - 1 : standbys.filter(({ slot }) => slot).length;
   const findings: Finding[] = [];
   if (standbys.length > senders) {
-    const why = `has ${standbys.length} standbys, and max_wal_senders = ${senders}`;
+    const why = `has ${standbys.length} standbys, but max_wal_senders = ${senders}; increase it`;
     findings.push(finding(server, why));
   }
   if (own > slots) {
-    const why = `needs ${own} replication slots, and max_replication_slots = ${slots}`;
+    const why = `needs ${own} replication slots, but max_replication_slots = ${slots}; increase it`;
     findings.push(finding(server, why));
   }
   return findings;

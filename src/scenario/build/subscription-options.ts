@@ -45,7 +45,10 @@ export function unknownOptions(
   const names = Object.keys(SINCE) as (keyof typeof SINCE)[];
   const unknown = names.filter((name) => given[name] && subscriber < SINCE[name]);
   const found = unknown.map((name): [string, string] => {
-    return [name, `unrecognized subscription parameter: "${name}", which came with ${SINCE[name]}`];
+    return [
+      name,
+      `unrecognized subscription parameter: "${name}"; it requires version ${SINCE[name]}`,
+    ];
   });
   if (streaming !== 'parallel' || subscriber < SINCE.streaming || subscriber >= PARALLEL) {
     return found;

@@ -31,7 +31,7 @@ export function unbuilt(scenario: Scenario): Finding[] {
 }
 
 function refuse(path: Finding['path'], what: string, atKey = true): Finding {
-  return { path, why: `${what} not built yet`, atKey };
+  return { path, why: `${what} not implemented`, atKey };
 }
 
 function servers(scenario: Scenario): Finding[] {
@@ -58,7 +58,9 @@ function room(scenario: Scenario): Finding[] {
     taken.set(spec.host, all);
     if (all <= disk.sizeBytes) continue;
     const [tables, size] = [all, disk.sizeBytes].map((each) => (each / GIGABYTE).toFixed(1));
-    const why = `its tables and WAL take ${tables} GB and its disk has ${size} GB`;
+    const why =
+      `its tables and WAL need ${tables} GB, but its disk has ${size} GB; use a larger disk ` +
+      'or less data';
     findings.push({ path: ['servers', spec.group ?? spec.name], why, atKey: true });
   }
   return findings;
@@ -74,8 +76,8 @@ function sharedMemory(scenario: Scenario): Finding[] {
     if (settings.shared_buffers <= memoryBytes) return [];
     const [asked, size] = [settings.shared_buffers, memoryBytes].map((each) => each / GIGABYTE);
     const why =
-      `could not map anonymous shared memory: shared_buffers are ${asked!.toFixed(1)} GB ` +
-      `and its machine has ${size!.toFixed(1)} GB`;
+      `could not map anonymous shared memory: shared_buffers is ${asked!.toFixed(1)} GB, but ` +
+      `the host has ${size!.toFixed(1)} GB; lower it or use a larger host`;
     return [{ path: ['servers', group ?? name], why, atKey: true }];
   });
 }
@@ -92,8 +94,8 @@ function availability(scenario: Scenario): Finding[] {
   if ((!patroni && !brain) || !second) return [];
   const path = ['servers', second.group ?? second.name];
   const why =
-    `is a primary, and so is ${first!.name}: say standby_of: ${first!.name} if they are one ` +
-    `cluster; two clusters with ${brain?.kind ?? 'patroni'} are`;
+    `is a primary, and so is ${first!.name}; add standby_of: ${first!.name} if they are one ` +
+    `cluster; two clusters under ${brain?.kind ?? 'patroni'} are`;
   return [refuse(path, why)];
 }
 
@@ -104,15 +106,17 @@ function workload(scenario: Scenario): Finding[] {
   if (plans !== null) findings.push(...unbuiltScripts(scenario));
   else if (schema !== null) {
     const why =
-      'its statements have not been planned: loadScenario takes the plans, as plansFor of ' +
-      'pgherd/plans makes them';
+      'its statements have no plans; get them with plansFor from pgherd/plans and pass them ' +
+      'to loadScenario';
     findings.push({ path: [at, 'schema'], why, atKey: true });
   }
   if (schema !== null && pgbench !== null) {
-    findings.push(refuse([at, 'pgbench'], "pgbench's tables beside a schema of one's own are"));
+    findings.push(
+      refuse([at, 'pgbench'], 'pgbench tables together with a user-defined schema are'),
+    );
   }
   if (partitions.size > 0 && schema === null) {
-    findings.push(refuse([at, 'partitions'], "partitions of pgbench's tables are"));
+    findings.push(refuse([at, 'partitions'], 'partitioned pgbench tables are'));
   }
   if (pgbench && pgbench.partitions > 0) {
     findings.push(refuse([at, 'pgbench', 'partitions'], 'partitions are'));
@@ -147,12 +151,14 @@ function faults(scenario: Scenario): Finding[] {
 export function refusalOf(scenario: Scenario, fault: Scenario['faults'][number]): string | null {
   const { patroni, brain } = scenario;
   const { kind } = fault;
-  if (kind === 'patronictl' && !patroni) return 'nobody listens without Patroni';
+  if (kind === 'patronictl' && !patroni) return 'patronictl needs Patroni; add a `patroni` section';
   if (kind === 'switchover' && !patroni && !brain?.switchesOver) {
-    return `nobody listens: ${brain ? `${brain.kind} has none` : 'nobody leads the cluster'}`;
+    return brain
+      ? `${brain.kind} does not support switchovers`
+      : 'switchover needs an HA manager; add a section such as `patroni` or `repmgr`';
   }
   if (kind === 'restore' && patroni) {
-    return 'Patroni makes new members from its leader: see patronictl: {reinit: SERVER}';
+    return 'Patroni rebuilds members from the leader; use patronictl: {reinit: SERVER} instead';
   }
   return missingTable(scenario, fault) ?? faultRefusal(fault);
 }
@@ -164,5 +170,5 @@ function missingTable(scenario: Scenario, fault: Scenario['faults'][number]): st
   const names = tables.map(({ definition }) => definition.name);
   if (names.includes(fault.table)) return null;
   const near = nearest(fault.table, names) ?? names[0];
-  return `there is no table ${fault.table} that has rows; did you mean ${near}?`;
+  return `table ${fault.table} does not exist or has no rows; did you mean ${near}?`;
 }

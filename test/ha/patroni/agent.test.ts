@@ -61,7 +61,7 @@ describe('an agent among real processes', () => {
       rate: '2/s',
     });
     const demoted = saidAt(result, 'demoting self because DCS is not accessible')!;
-    const started = saidAt(result, 'pg1: the leader key is mine: promoting')!;
+    const started = saidAt(result, 'pg1: holding the leader key: promoting')!;
     expect(started - demoted, 'and a second until the agent sees it up').toBeCloseTo(5 + 1, 1);
     const given = { primary_stop_timeout: 5 * SECOND };
     expect(primaryStopTimeout(settings({ ...given, synchronous_mode: 'quorum' }))).toBe(5 * SECOND);
@@ -85,7 +85,7 @@ describe('an agent among real processes', () => {
   test('a stopped Postgres stops its agent: the key runs out, another is promoted', () => {
     const { metrics, events } = run({ faults: '{at: 20s, pause: pg1, for: 45s}', duration: '90s' });
     expect(metrics['failover.count']).toBe(1);
-    const promoted = events.find(({ text }) => text.startsWith('pg2: won the race'))!;
+    const promoted = events.find(({ text }) => text.startsWith('pg2: won the leader race'))!;
     expect(promoted.t).toBeGreaterThan(20 + 20);
     expect(promoted.t).toBeLessThan(20 + 30 + 5);
   });
@@ -100,7 +100,7 @@ describe('an agent among real processes', () => {
   test('an agent that was killed on a machine that is off starts when that boots', () => {
     const faults = '{at: 10s, crash: pg1.patroni, for: 5s}, {at: 12s, power_off: pg1, for: 20s}';
     const { metrics, events } = run({ faults, duration: '90s' });
-    expect(events.some(({ text }) => text.includes('has power again'))).toBe(true);
+    expect(events.some(({ text }) => text.includes('regains power'))).toBe(true);
     expect(metrics['commits.acknowledged']).toBeGreaterThan(500);
   });
 

@@ -11,9 +11,9 @@ describe('STONITH', () => {
     const result = fenced('fencing: stonith');
     expect(result.metrics['split_brain.duration']).toBe(0);
     expect(result.metrics['fencing.resets']).toBe(1);
-    const off = saidAt(result, 'has pg1 switched off and on again')!;
+    const off = saidAt(result, 'power-cycles pg1')!;
     // From the race on: three commands, power_wait twice, and maybe a cycle that was faster.
-    const taken = off - saidAt(result, 'pg2: won the race')!;
+    const taken = off - saidAt(result, 'pg2: won the leader race')!;
     expect(taken).toBeGreaterThan(0.9);
     expect(taken).toBeLessThan(0.96);
     expect(result.metrics['failover.promotion.max']).toBeGreaterThan(2 * 2 + 3 * 0.2);
@@ -29,7 +29,7 @@ describe('STONITH', () => {
   test('the map names the wrong machine: that one is reset, and both write', () => {
     const sections = 'fencing: stonith\nstonith: {pcmk_host_map: {pg1: pg3}}';
     const result = run({ faults, duration: '140s', standbys: ['', ''], sections });
-    expect(saidAt(result, 'has pg3 switched off and on again')).not.toBeNull();
+    expect(saidAt(result, 'power-cycles pg3')).not.toBeNull();
     expect(result.metrics['split_brain.commits']).toBeGreaterThan(0);
   });
 

@@ -81,8 +81,8 @@ describe('10.2, the order of the loop', () => {
   // ha.py:_get_node_to_follow, with dcs/__init__.py:get_member
   test.each([
     [{}, 'a', 'the leader has changed'],
-    [{ replicatefrom: 'c' }, 'c', 'c, which it is to follow, is there'],
-    [{ replicatefrom: 'd' }, 'a', 'd, which it is to follow, is not there'],
+    [{ replicatefrom: 'c' }, 'c', 'its configured upstream c is a cluster member'],
+    [{ replicatefrom: 'd' }, 'a', 'its configured upstream d is not a cluster member'],
     [{ replicatefrom: 'b' }, 'a', 'the leader has changed'],
     [{ nostream: true, replicatefrom: 'c' }, null, ''],
   ])('a standby with the tags %j follows %s', (tags, leader, why) => {
@@ -311,7 +311,7 @@ describe('10.7, the old primary on return', () => {
     });
     expect(waiting).toEqual({
       kind: 'nothing',
-      message: 'pg_rewind waits for the checkpoint of a',
+      message: 'pg_rewind is waiting for a checkpoint on a',
     });
   });
 

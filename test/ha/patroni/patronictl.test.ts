@@ -16,7 +16,7 @@ describe('what an operator asks of Patroni', () => {
     const faults = '{at: 20s, patronictl: {failover: pg3}}';
     const result = run({ ...two, faults, duration: '40s' });
     expect(result.metrics['switchover.count']).toBe(1);
-    expect(saidAt(result, 'pg3: won the race')).toBeLessThan(26);
+    expect(saidAt(result, 'pg3: won the leader race')).toBeLessThan(26);
   });
 
   test('a switchover for later happens then', () => {
@@ -45,8 +45,8 @@ describe('what an operator asks of Patroni', () => {
     const faults = `{at: 10s, patronictl: {reinit: pg2}}, {at: 15s, patronictl: {reinit: pg3}},
       {at: 45s, patronictl: {restart: pg1}}`;
     const result = run({ standbys: ['', 'tags: {clonefrom: true}'], faults, duration: '60s' });
-    expect(saidAt(result, 'pg2: is a new copy of pg3')).toBeLessThan(15);
-    expect(saidAt(result, 'pg3: is a new copy of pg1')).not.toBeNull();
+    expect(saidAt(result, 'pg2: base backup from pg3 completed')).toBeLessThan(15);
+    expect(saidAt(result, 'pg3: base backup from pg1 completed')).not.toBeNull();
     expect(result.metrics['promotions.count']).toBe(0);
     expect(result.metrics['outage.write']).toBeGreaterThan(0.1);
     expect(result.metrics['outage.write']).toBeLessThan(5);
@@ -59,7 +59,7 @@ describe('what an operator asks of Patroni', () => {
       '{at: 20s, switchover: pg2}, {when: {event: patroni.callback, count: 3}, crash: pg1}';
     const result = run({ faults, duration: '50s' });
     const crashed = saidAt(result, 'pg1 crashes')!;
-    expect(crashed).toBeGreaterThan(saidAt(result, 'pg2: won the race')!);
+    expect(crashed).toBeGreaterThan(saidAt(result, 'pg2: won the leader race')!);
     expect(crashed).toBeLessThan(27);
     const fourth = run({ faults: faults.replace('count: 3', 'count: 4'), duration: '50s' });
     expect(saidAt(fourth, 'pg1 crashes')).toBeNull();
@@ -70,7 +70,7 @@ describe('what an operator asks of Patroni', () => {
     const result = run({ faults, duration: '60s', sections: 'fencing: watchdog' });
     expect(result.metrics['outage.write']).toBeLessThan(6);
     expect(saidAt(result, 'pg1: starting as a standby')).not.toBeNull();
-    expect(saidAt(result, 'immediate stop'), 'it is no primary any more').toBeNull();
+    expect(saidAt(result, 'immediate stop'), 'it is not a primary any more').toBeNull();
     expect(result.metrics['commits.lost']).toBe(0);
     expect(result.metrics['fencing.resets']).toBe(0);
   });
@@ -103,7 +103,7 @@ test('a standby that hears of a new timeline with the rest of the old one goes o
     duration: '45s',
     rate: '4/s',
   });
-  expect(saidAt(result, 'pg3: won the race')).toBeLessThan(40);
+  expect(saidAt(result, 'pg3: won the leader race')).toBeLessThan(40);
 });
 
 describe('clocks', () => {
@@ -111,7 +111,7 @@ describe('clocks', () => {
     const faults = '{at: 15s, clock_jump: {target: pg1, by: -1h}}';
     const result = run({ faults, duration: '80s' });
     expect(
-      saidAt(result, 'pg1: running as primary and nobody holds the leader key'),
+      saidAt(result, 'pg1: running as primary while the leader key has no holder'),
     ).toBeGreaterThan(35);
     expect(result.metrics['servers.pg2.patroni.refused.primary_alive']).toBeGreaterThan(0);
     expect(result.metrics['promotions.count']).toBe(0);

@@ -20,7 +20,9 @@ test('a check is read as it stands in haproxy.cfg', () => {
     query: { lag: 10 * 1_048_576, replication_state: 'streaming' },
   });
   expect(parseCheck('/async')).toEqual({ path: '/async', query: {} });
-  expect(parseCheck('/replicas')).toContain('/replicas is none of /, /primary');
+  expect(parseCheck('/replicas')).toContain(
+    '/replicas is not a Patroni endpoint; use one of /, /primary',
+  );
   expect(parseCheck('/replica?lag=much')).toContain('lag: ');
   expect(parseCheck('/replica?lug=1')).toContain('lug is not known');
 });

@@ -161,7 +161,7 @@ const DIFFERENCES: Readonly<Record<keyof typeof CHANGES, Difference>> = {
         duration: '18s',
         rate: '2/s',
       });
-      return Math.floor(saidAt(result, 'pg2: switchover: I am the candidate')! - 12);
+      return Math.floor(saidAt(result, 'pg2: switchover: this member is the candidate')! - 12);
     },
   },
   hasQuorumCommit: {

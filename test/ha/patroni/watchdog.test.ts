@@ -28,7 +28,7 @@ describe('the timeout leaves a margin before the key runs out', () => {
 });
 
 const watchdog = 'fencing: watchdog';
-const RESET = 'the machine is reset';
+const RESET = 'resetting the host';
 
 describe('the machine of a leader', () => {
   test('whose agent has died is reset before another leads, and comes back as a standby', () => {
@@ -42,7 +42,7 @@ describe('the machine of a leader', () => {
     const reset = saidAt(result, RESET)!;
     expect(reset).toBeGreaterThan(20 + 25 - 10);
     expect(reset).toBeLessThanOrEqual(20 + 25);
-    expect(saidAt(result, 'won the race')! - reset).toBeGreaterThan(5);
+    expect(saidAt(result, 'won the leader race')! - reset).toBeGreaterThan(5);
     // A minute for the boot; then its agent, and by it Postgres.
     expect(saidAt(result, 'pg1: starting as a standby of pg2')).toBeCloseTo(reset + 60, 0);
   });

@@ -43,7 +43,7 @@ describe('fsync = off, in a run that begins in service', () => {
     const lost = losses.map(({ acknowledgedAt }) => acknowledgedAt);
     expect(metrics['commits.lost']).toBe(losses.length);
     expect([Math.floor(lost[0]!), Math.floor(lost.at(-1)!)]).toEqual([35, 49]);
-    const cause = 'fsync = off, not written by the kernel when pg1 lost power at 50 s';
+    const cause = 'fsync = off, still in the OS page cache when pg1 lost power at 50 s';
     expect(new Set(losses.map((each) => each.cause))).toEqual(new Set([cause]));
     const said = events.map(({ text }) => text).join('\n');
     expect(said).toContain('pg1: fsync = off: the kernel had not written the last');
