@@ -28,7 +28,7 @@ export function refusalCause({ patroni }: Scenario, refused: Refused): Cause {
     const name = value === undefined ? rule : `${rule} (${written(value)})`;
     return {
       servers,
-      text: `${servers.join(', ')} cannot be promoted because of ${name}: ${RULE_TEXTS[rule]}`,
+      text: `${servers.join(', ')} excluded from promotion by ${name}: ${RULE_TEXTS[rule]}`,
     };
   });
   const lifted = rules.flatMap((rule, i) => LIFTED[rule]?.(told[i]!.servers) ?? []);

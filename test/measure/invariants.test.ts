@@ -177,7 +177,7 @@ describe('noUnboundedSlot', () => {
     const steps = (stage: Stage) => write(stage, 2 ** 20);
     const result = judge('noUnboundedSlot', steps, {}, 100 * 2 ** 20);
     const why = 'retains 199 MB of WAL, over the limit of 100 MB, and it is inactive';
-    expect(result).toMatchObject({ verdict: 'broken', at: 7, who: 'slot gone of pg1', why });
+    expect(result).toMatchObject({ verdict: 'broken', at: 7, who: 'slot gone on pg1', why });
   });
 
   it('holds below it, and says nothing without a slot', () => {

@@ -92,7 +92,7 @@ describe('each law finds its breach', () => {
       stage.groups[0]!.queueLength = 1;
     };
     expect(broken(overtaking, { rate: 10 })[0]).toMatch(
-      /^session 0 began .* arrived at 2000000000/,
+      /^session 0 started .* arrived at 2000000000/,
     );
     const both = (stage: Stage) => {
       stage.at(1).workload.invoked.emit(0, 0);
@@ -250,7 +250,9 @@ describe('each law finds its breach', () => {
         stage.addTable('t', { ...heap, ...counts, changed: { census: () => ({ live: 5, dead }) } });
       };
     expect(broken(play({}))).toEqual([]);
-    expect(broken(play({ removed: 4 }))[0]).toMatch(/^inserted = live .* of 10 versions of t 5 /);
+    expect(broken(play({ removed: 4 }))[0]).toMatch(
+      /^inserted = live .* of 10 row versions of t, 5 /,
+    );
     expect(broken(play({}, 3))[0]).toMatch(/; its pages hold 5 live and 3 dead$/);
   });
 
@@ -272,7 +274,7 @@ describe('each law finds its breach', () => {
     expect(broken(divided)).toEqual([]);
     expect(broken(play(100, 2, true))).toEqual([
       'nothing visible is removed: a snapshot on pg1 sees row versions deleted by ' +
-        'transactions 100 and later, but versions deleted by 100 were removed at 3 s ' +
+        'transactions 100 and later, but rows deleted by 100 are gone at 3 s ' +
         '(3000000000 ns)',
     ]);
   });

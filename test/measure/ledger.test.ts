@@ -88,7 +88,7 @@ describe('the ledger of acknowledged commits', () => {
     stage.at(131).commit(1, 1500);
     expect(causes(ledger.report)).toEqual([
       '1 written on pg1, which came back as a primary at 120 s although pg2 was promoted ' +
-        'at 90 s, until the end',
+        'at 90 s, until the end of the run',
     ]);
   });
 

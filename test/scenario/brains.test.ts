@@ -111,7 +111,7 @@ describe('who leads where it is not Patroni', () => {
     const refused = RULES.map((rule) => ({ server: 'pg2', rule }));
     const kept = causesFor(scenario, { ...outage, kind: 'vacancy', refused });
     expect(kept.race!.why).toContain(
-      'pg2 cannot be promoted because of maximum_lag_on_failover (1 MB): it was',
+      'pg2 excluded from promotion by maximum_lag_on_failover (1 MB): its lag',
     );
     expect(kept.race!.instead[0]).toContain('patroni.synchronous_mode=off');
     expect(kept.expiry!.instead).toEqual([['etcd.members=[a, b, c]']]);

@@ -183,7 +183,7 @@ describe('what is not built is refused when it is to be run', () => {
   test('a node that is not built, at its statement, if somebody runs it', () => {
     expect(refusals({ ok: true, answer: both(join, scan) })).toEqual([
       expect.stringMatching(
-        /^s\.yaml:13:7: workload\.transactions\.look: SELECT: Foreign Scan is not implemented; /,
+        /^s\.yaml:13:7: workload\.transactions\.look: SELECT: Foreign Scan is not built yet; /,
       ),
     ]);
     expect(refusals({ ok: true, answer: both(scan, join) })).toEqual([]);
@@ -268,7 +268,7 @@ describe('what is not built is refused when it is to be run', () => {
     const text = TEXT.replace('CREATE TABLE', `CREATE ${word} TABLE`);
     const planned = { ok: true as const, answer: both(scan) };
     expect(problems(planned, text)).toEqual([
-      `s.yaml:5:5: workload.schema: ${word} tables are not implemented`,
+      `s.yaml:5:5: workload.schema: ${word} tables are not built yet`,
     ]);
   });
 

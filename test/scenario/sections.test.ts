@@ -214,10 +214,7 @@ describe('settings of PostgreSQL', () => {
   test.each([
     ['shared_bufers: 8GB', 'did you mean shared_buffers?'],
     ['shared_buffers: 8gb', 'did you mean 8GB?'],
-    [
-      'shared_buffers: 8ms',
-      '"ms" is not a known unit of shared_buffers; its units are B, kB, MB, GB, TB',
-    ],
+    ['shared_buffers: 8ms', '"ms" is no unit of shared_buffers; its units are B, kB, MB, GB, TB'],
     ['max_connections: 0', '0 is outside its valid range (1 .. 262143)'],
     ['max_connections: many', 'it takes a whole number'],
     ['fsync: maybe', 'it takes a Boolean value'],

@@ -24,7 +24,7 @@ test('a check is read as it stands in haproxy.cfg', () => {
     '/replicas is not a Patroni endpoint; use one of /, /primary',
   );
   expect(parseCheck('/replica?lag=much')).toContain('lag: ');
-  expect(parseCheck('/replica?lug=1')).toContain('lug is not known');
+  expect(parseCheck('/replica?lug=1')).toContain('unknown parameter lug');
 });
 
 test('HAProxy sends nobody to a standby that is too far behind', () => {

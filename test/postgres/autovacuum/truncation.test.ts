@@ -39,7 +39,7 @@ describe('mechanisms 6.5: truncation of the empty tail', () => {
     const first = array.nextXid;
     expect(bench.vacuum(0, { analyze: true }).summary.pagesCut).toBe(1000);
     expect(array.nextXid, 'one each').toBe(first + 2);
-    expect(array.oldestNonRemovableXid(), 'it has no holder').toBe(first + 2);
+    expect(array.oldestNonRemovableXid(), 'nobody holds it').toBe(first + 2);
   });
 
   test('TRUNCATE off, and vacuum_truncate of version 18', () => {

@@ -20,7 +20,7 @@ function bench(version = 15, settings: Record<string, number> = {}) {
   const log: string[] = [];
   const enter = (name: string, cancelAutovacuum?: () => void) =>
     locks.enter({
-      lockWait: (kind) => log.push(`${sim.now / SECOND} ${name} ${kind ?? 'resumes'}`),
+      lockWait: (kind) => log.push(`${sim.now / SECOND} ${name} ${kind ?? 'goes on'}`),
       ...(cancelAutovacuum ? { cancelAutovacuum } : {}),
     });
   return { sim, locks, log, enter };
@@ -180,7 +180,7 @@ describe('waiting', () => {
       sim.spawn(play(name, i, i + 5));
     });
     sim.run(20 * SECOND);
-    expect(log.filter((line) => !line.includes('resumes'))).toEqual([
+    expect(log.filter((line) => !line.includes('goes on'))).toEqual([
       '0 a has it',
       '1 b transactionid',
       '2 c tuple',

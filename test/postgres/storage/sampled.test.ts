@@ -152,7 +152,7 @@ describe('what is sampled', () => {
     const run = played({ buffers: '64GB', memory: '128GB', duration });
     const [line, ...more] = sampleLines([run], plainStyle(200));
     expect(more).toEqual([]);
-    expect(line).toMatch(/main: buffer hit ratio .*% ± .* (estimated by sampling 1 page in 64)/);
+    expect(line).toMatch(/main: buffer hit ratio .*% ± .* \(estimated by sampling 1 page in 64\)/);
     expect(sampleLines([played({ duration })], plainStyle(200))).toEqual([]);
   });
 });
