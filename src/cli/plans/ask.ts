@@ -40,7 +40,7 @@ async function answer(session: PlanningSession, request: PlanRequest): Promise<P
   await configure(session, request);
   const statements: PlanAnswer['statements'] = [];
   for (const index of request.statements.keys()) {
-    const plans = await planStatement(session, request, index);
+    const plans = await planStatement(session, request, index, { catalog, facts });
     if (plans !== null) statements.push({ ...plans, custom: [...plans.custom] });
   }
   if (errors.length > 0) return { ok: false, errors };

@@ -1,5 +1,4 @@
 /** Plans one statement with PREPARE and EXPLAIN: a generic plan, and a custom one per sample. */
-import { unitsOf } from '../../import/sql/parser.ts';
 import { explainSchema, type PlanNode } from '../../workload/planner/plan.ts';
 import { withClock } from '../../workload/planner/planning-clock.ts';
 import type {
@@ -9,71 +8,119 @@ import type {
   StatementRequest,
 } from '../../workload/planner/request.ts';
 import { quoted } from '../../workload/planner/statistics.ts';
+import { addLimits } from './limits.ts';
+import { type Bound, bind } from './parameters/bind.ts';
+import type { Contents } from './parameters/draws.ts';
+import { type Failure, prepare } from './parameters/infer-types.ts';
 import type { PlanningSession } from './session.ts';
+
+type At = Extract<PlanError['at'], { kind: 'statement' }>;
 
 /** Plans `request.statements[index]`. Returns null after recording an error in the session. */
 export async function planStatement(
   session: PlanningSession,
   request: PlanRequest,
   index: number,
+  tables: Omit<Contents, 'now'>,
 ): Promise<StatementPlans | null> {
-  const statement = request.statements[index]!;
-  const { sql, types, samples } = statement;
+  const { now } = request;
+  const given = request.statements[index]!;
+  const statement = now === undefined ? given : { ...given, sql: withClock(given.sql) };
+  const { sql, types, open } = statement;
   const at = { kind: 'statement', index } as const;
-  const head = `PREPARE statement${types.length > 0 ? ` (${types.join(', ')})` : ''} AS `;
-  const prepared = await session.guarded(head + (request.now === undefined ? sql : withClock(sql)));
-  if (!prepared.ok) {
-    const { position } = prepared.error;
-    const offset = position < head.length ? -1 : unitsOf(sql, position - head.length);
-    session.error(at, offset, prepared.error);
+  const asWritten = () => prepare(session, { sql, original: (offset) => offset }, types);
+  let failure: Failure | null = null;
+  if (open === undefined) {
+    failure = await asWritten();
+    if (failure === null) return await planPrepared(session, statement, at, false);
+  }
+  const bound = types.length > 0 ? await bind(session, statement, { ...tables, now }) : null;
+  if (bound !== null && 'draws' in bound) return await planBound(session, statement, bound, at);
+  failure = bound ?? failure ?? (await asWritten());
+  if (failure === null) return await planPrepared(session, statement, at, false);
+  session.error(at, failure.offset, failure.error);
+  return null;
+}
+
+/** Plans a statement whose parameters were given types and values here. */
+async function planBound(
+  session: PlanningSession,
+  statement: StatementRequest,
+  { text, types, samples, draws, statistics, guesses }: Bound,
+  at: At,
+): Promise<StatementPlans | null> {
+  const failure = await prepare(session, text, types);
+  if (failure !== null) {
+    session.error(at, failure.offset, failure.error);
     return null;
   }
-  if (statement.isCursor) return await planCursor(session, statement, at);
+  await session.must('SAVEPOINT histograms');
+  for (const sql of statistics) await session.guarded(sql);
+  const own = { ...statement, sql: text.sql, types, samples };
+  const plans = await planPrepared(session, own, at, true);
+  await session.must('ROLLBACK TO histograms; RELEASE histograms');
+  if (guesses !== '') session.warn(at, -1, 'guessed parameter values', guesses);
+  return plans && { ...plans, parameters: [...draws] };
+}
+
+/**
+ * Plans and deallocates what PREPARE has accepted. `areGuessed`: a sample that Postgres rejects is
+ * not the user's mistake and is left out.
+ */
+async function planPrepared(
+  session: PlanningSession,
+  { sql, types, samples, isCursor }: StatementRequest,
+  at: At,
+  areGuessed: boolean,
+): Promise<StatementPlans | null> {
+  // DECLARE applies cursor_tuple_fraction.
+  const declare = (value: (place: number) => string) => {
+    const typed = (place: number) =>
+      areGuessed ? `CAST(${value(place)} AS ${types[place]})` : value(place);
+    return `DECLARE c CURSOR FOR ${sql.replace(/\$(\d+)/g, (_, n) => typed(Number(n) - 1))}`;
+  };
   const custom: PlanNode[] = [];
+  const accepted: Values[] = [];
   await session.must('SET LOCAL plan_cache_mode = force_custom_plan');
   for (const values of samples) {
-    const plan = await explain(session, execute(values), at);
-    if (plan !== null) custom.push(plan);
+    const command = isCursor ? declare((place) => literal(values[place]!)) : execute(values);
+    const plan = await explain(session, command, areGuessed ? null : at);
+    if (plan === null) continue;
+    custom.push(plan);
+    accepted.push(values);
   }
   await session.must('SET LOCAL plan_cache_mode = force_generic_plan');
   // Executed with values, so that run-time pruning leaves some partitions in the plan.
-  const generic = await explain(session, execute(samples[0] ?? []), at);
+  const [values] = accepted;
+  const command = isCursor
+    ? declare((place) => `$${place + 1}`)
+    : execute(values ?? types.map(() => null));
+  const options = isCursor || values === undefined ? 'GENERIC_PLAN, ' : '';
+  const generic = await explain(session, command, at, options);
   await session.must('DEALLOCATE statement');
-  return generic === null ? null : { generic, custom };
+  if (generic === null) return null;
+  addLimits(sql, [generic, ...custom]);
+  return { generic, custom };
 }
 
-/** Plans a cursor's query through DECLARE, which applies cursor_tuple_fraction. */
-async function planCursor(
-  session: PlanningSession,
-  { sql, samples }: StatementRequest,
-  at: PlanError['at'],
-): Promise<StatementPlans | null> {
-  await session.must('DEALLOCATE statement');
-  const custom: PlanNode[] = [];
-  for (const values of samples) {
-    const given = sql.replace(/\$(\d+)/g, (_, place) => literal(values[Number(place) - 1]!));
-    const plan = await explain(session, `DECLARE c CURSOR FOR ${given}`, at);
-    if (plan !== null) custom.push(plan);
-  }
-  const generic = await explain(session, `DECLARE c CURSOR FOR ${sql}`, at, 'GENERIC_PLAN, ');
-  return generic === null ? null : { generic, custom };
-}
+type Values = readonly (string | null)[];
 
+/** `at`: where to record an error; null to ignore it. */
 async function explain(
   session: PlanningSession,
   statement: string,
-  at: PlanError['at'],
+  at: At | null,
   options = '',
 ): Promise<PlanNode | null> {
   const answer = await session.guarded(`EXPLAIN (${options}VERBOSE, FORMAT JSON) ${statement}`);
   if (!answer.ok) {
-    session.error(at, -1, answer.error);
+    if (at !== null) session.error(at, -1, answer.error);
     return null;
   }
   return explainSchema.parse(answer.rows[0]!['QUERY PLAN'])[0]!.Plan;
 }
 
-function execute(values: readonly (string | null)[]): string {
+function execute(values: Values): string {
   return `EXECUTE statement${values.length > 0 ? `(${values.map(literal).join(', ')})` : ''}`;
 }
 

@@ -145,7 +145,8 @@ function* hashed(run: PlanRunner, node: AggregateNode, sink: Sink): Running {
 }
 
 /** Counts anew in each loop; what is below it ends when it has enough. */
-export function* runLimit(run: PlanRunner, node: LimitNode, sink: Sink): Running {
+export function* runLimit(run: PlanRunner, given: LimitNode, sink: Sink): Running {
+  const node = given.forValues?.(run.plan.values) ?? given;
   let skip = node.offset;
   let left = node.rows;
   let isWanted = true;
@@ -153,10 +154,10 @@ export function* runLimit(run: PlanRunner, node: LimitNode, sink: Sink): Running
   yield* run.run(node.below, function* (rows) {
     const skipped = Math.min(skip, rows);
     skip -= skipped;
-    const given = Math.min(left, rows - skipped);
-    if (given === 0) return true;
-    left -= given;
-    isWanted = yield* sink(given);
+    const passed = Math.min(left, rows - skipped);
+    if (passed === 0) return true;
+    left -= passed;
+    isWanted = yield* sink(passed);
     return isWanted && left > 0;
   });
   return isWanted && !run.isOver;

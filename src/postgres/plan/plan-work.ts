@@ -145,6 +145,8 @@ export interface LimitNode extends Above {
   readonly kind: 'limit';
   readonly offset: number;
   readonly rows: number;
+  /** Where LIMIT or OFFSET is a parameter: the node for the values of one execution. */
+  readonly forValues?: (values: PlanValues) => LimitNode;
 }
 
 export interface MaterializeNode extends Above {

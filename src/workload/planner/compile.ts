@@ -12,11 +12,14 @@ import type { StatementDetails, Verb } from '../../postgres/statement.ts';
 import { Refusal } from '../sql/problem.ts';
 import { PLAIN, type Rows, type Template } from '../sql/template.ts';
 import type { CatalogTable } from './catalog.ts';
-import { type Condition, conditionsOf, conditionsOfNode } from './conditions.ts';
+import { type Condition, conditionsOf } from './conditions.ts';
 import { conflictOf, givenKey, rowsOfConflict } from './conflict.ts';
 import { dealtRows, filteredRows } from './filters.ts';
 import { foreignKeyChecks } from './foreign-keys.ts';
+import { generaliser } from './generalise.ts';
+import { limitOf } from './limits.ts';
 import { ancestorsOf, NOTHING_OPENED, openedBy, openedForValues } from './opens.ts';
+import { bindParameters } from './parameters.ts';
 import { keyColumnOf, leavesOf } from './partitions.ts';
 import { nodesOf, type PlanNode } from './plan.ts';
 import { keptPlan, type PlanCacheSettings } from './plan-cache.ts';
@@ -31,6 +34,17 @@ import { changedColumns } from './words.ts';
 import type { PlannedTable, PlannedWorld } from './world.ts';
 
 export function templateOf(
+  statement: PlannedStatement,
+  plans: StatementPlans,
+  world: PlannedWorld,
+  settings: PlanCacheSettings,
+): Template {
+  if (plans.parameters === undefined) return compiled(statement, plans, world, settings);
+  const { parameters, draw } = bindParameters(statement.parameters, plans.parameters);
+  return { ...compiled({ ...statement, parameters }, plans, world, settings), draw };
+}
+
+function compiled(
   statement: PlannedStatement,
   plans: StatementPlans,
   world: PlannedWorld,
@@ -89,11 +103,8 @@ class Compiler implements QueryContext {
   readonly statement: PlannedStatement;
   private readonly generic: PlanNode;
   readonly world: PlannedWorld;
-  /**
-   * What columns are compared with, parameters in place, wherever the generic plan does it; null:
-   * with one thing here and another there.
-   */
-  private readonly general = new Map<string, string | null>();
+  /** Puts parameters back where the plan that is being compiled has a sample's values. */
+  generalised: (condition: Condition) => Condition = (condition) => condition;
 
   private readonly settings: PlanCacheSettings;
   /** The key by whose bounds the partition was chosen that is being compiled. */
@@ -109,14 +120,10 @@ class Compiler implements QueryContext {
     this.statement = statement;
     this.generic = generic;
     this.world = world;
-    for (const { column, operator, text } of nodesOf(generic).flatMap(conditionsOfNode)) {
-      const name = `${column} ${operator}`;
-      const known = this.general.get(name);
-      this.general.set(name, known === undefined || known === text ? text : null);
-    }
   }
 
   template(plan: PlanNode): Template {
+    this.generalised = generaliser(this.generic, plan);
     if (plan['Node Type'] === 'Result' && !plan.Plans) return NO_TABLE;
     return this.simple(plan) ?? this.query(plan);
   }
@@ -273,8 +280,11 @@ class Compiler implements QueryContext {
   private read(node: PlanNode, limit: number | null): Found[] {
     const [below] = node.Plans ?? [];
     switch (node['Node Type']) {
-      case 'Limit':
-        return this.read(below!, node['Plan Rows']);
+      case 'Limit': {
+        const { fixed } = limitOf(node, false, this.statement);
+        if (fixed === null || fixed.offset > 0) return this.refuse(node);
+        return this.read(below!, fixed.rows);
+      }
       case 'Aggregate':
         if (node['Strategy'] !== 'Plain' || limit !== null) return this.refuse(node);
         return this.read(below!, null);
@@ -329,12 +339,6 @@ class Compiler implements QueryContext {
     if (reach === null) return this.refuse(node, 'an array of keys that is a parameter');
     const rows: Rows = { kind: 'reach', index: index.number, scan: kind, reach, limit };
     return [{ table, rows, details: {} }];
-  }
-
-  /** The condition with parameters where a custom plan has values. */
-  generalised(condition: Condition): Condition {
-    const text = this.general.get(`${condition.column} ${condition.operator}`);
-    return text == null ? condition : { ...condition, text };
   }
 
   /** The node of the generic plan that has the same table and does the same. */

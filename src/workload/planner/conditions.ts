@@ -14,6 +14,8 @@ import type { PlanNode } from './plan.ts';
 /** A comparison of a column with a value. */
 export interface Condition {
   readonly column: string;
+  /** Of the column's table, where the plan names it. */
+  readonly alias?: string;
   /** `=`, `<`, `>=` ...; `= ANY` for a list; `?` for what is none of these. */
   readonly operator: string;
   /** The other side, as Postgres writes it. */
@@ -77,7 +79,9 @@ function comparison(tokens: readonly Token[], text: string): Condition[] {
   if (column === null || !OPERATORS.includes(operator)) {
     return [{ column: '', operator: '?', text: whole }];
   }
-  return compared(column, operator, tokens.slice(dots + 1), text);
+  const [alias] = columnsIn(left)[0] ?? [];
+  const found = compared(column, operator, tokens.slice(dots + 1), text);
+  return alias === undefined ? found : found.map((each) => ({ ...each, alias }));
 }
 
 /** Where the operator is, behind a name with dots or a column as another type. */
@@ -177,9 +181,15 @@ export function operandOf(
 const CASTS =
   /::(?:smallint|integer|bigint|numeric|double precision|real|text|bpchar)(?:\([\d,]*\))?/g;
 
+const TYPE =
+  '::(?:"[^"]+"|[\\w.])+(?: varying| precision)?(?:\\([\\d,]+\\))?(?: with(?:out)? time zone)?';
+/** A parameter stands for the n-th value in whatever type it is cast to. */
+const PARAMETER_CASTS = new RegExp(`(\\$\\d+\\)*)(?:${TYPE})`, 'g');
+
 /** Casts of numbers change nothing of their value, as far as keys go. */
 function numberOf(text: string, parameters: readonly Expression[]): Expression | null {
   const simple = text
+    .replace(PARAMETER_CASTS, '$1')
     .replace(CASTS, '')
     .replace(/'(-?\d+(?:\.\d+)?)'/g, '($1)')
     .replace(/\$(\d+)/g, ':p$1');
@@ -201,7 +211,11 @@ function numberOf(text: string, parameters: readonly Expression[]): Expression |
  * null: it is something else.
  */
 export function elementsOf(list: string): string[] | null {
-  const inner = list.replace(/^\(+|\)+$/g, '').replace(/::[\w\s]+\[\]$/, '');
+  let inner = list;
+  for (let before = ''; inner !== before; ) {
+    before = inner;
+    inner = inner.replace(/^\(+|\)+$/g, '').replace(/::[\w\s".(),]+\[\]$/, '');
+  }
   const constant = /^'\{(.*)\}'$/.exec(inner);
   if (constant !== null) {
     const elements = constant[1]!.match(/"(?:[^"\\]|\\.)*"|[^,]+/g) ?? [];

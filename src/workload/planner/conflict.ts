@@ -10,6 +10,7 @@ import type { Environment } from '../sql/functions.ts';
 import type { Rows } from '../sql/template.ts';
 import { type Columns, type Condition, fraction, operandOf } from './conditions.ts';
 import { reachOf } from './entries.ts';
+import { parameterIn } from './parameters.ts';
 import type { PlanNode } from './plan.ts';
 import type { PlannedStatement } from './statements.ts';
 import { changedColumns } from './words.ts';
@@ -48,7 +49,7 @@ export function conflictOf(
     const place = table.catalog.columns.findIndex((each) => each.name === column);
     return { column: column ?? '', operator: '=', text: values[place] ?? 'NULL' };
   });
-  const isFresh = conditions.some(({ text }) => FRESH.test(text));
+  const isFresh = conditions.some(({ text }) => FRESH.test(text) || isNew(text, statement));
   const about = { rows: table.rows, before: table.before, estimate: 1 };
   const scanned = columns === undefined ? about : { ...about, columns };
   const reach = reachOf(index, conditions, statement.parameters, scanned);
@@ -68,6 +69,11 @@ export function conflictOf(
     return found.kind === 'row' ? found.key : found.from + 1;
   };
   return { key, details };
+}
+
+/** Whether a value is a parameter that gets a key which no row has. */
+function isNew(text: string, { parameters }: PlannedStatement): boolean {
+  return parameterIn(text, parameters)?.draw?.written === 'new';
 }
 
 /** Whether there is a row of this combination of values. */
@@ -97,17 +103,18 @@ function taken(
  * several columns, or is known to Postgres alone.
  */
 export function givenKey(
-  { parameters }: PlannedStatement,
+  statement: PlannedStatement,
   values: readonly string[],
   table: PlannedTable,
 ): Rows | null {
+  const { parameters } = statement;
   const index = table.indexes.find(({ unique }) => unique);
   const column = index?.columns.length === 1 ? index.columns[0]!.name : null;
   const text = values[table.catalog.columns.findIndex(({ name }) => name === column)];
   if (index?.definition.correlation !== 'exact' || column === null || text === undefined) {
     return null;
   }
-  if (operandOf(text, parameters).kind !== 'number') return null;
+  if (operandOf(text, parameters).kind !== 'number' || isNew(text, statement)) return null;
   const about = { rows: table.rows, before: table.before, estimate: 1 };
   const reach = reachOf(index, [{ column, operator: '=', text }], parameters, about);
   return rowsOfConflict({

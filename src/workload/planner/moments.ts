@@ -8,6 +8,7 @@ import { parseMoment } from '../calendar.ts';
 import type { Expression } from '../sql/expression.ts';
 import type { Environment } from '../sql/functions.ts';
 import { operandOf } from './conditions.ts';
+import { parameterIn } from './parameters.ts';
 
 /** Undefined: a parameter has no value, or none that is a number. */
 export type Seconds = (environment: Environment) => number | undefined;
@@ -40,6 +41,12 @@ export function secondsOf(text: string): number {
 
 function moment(text: string, parameters: readonly Expression[]): MomentValue | null {
   const inner = unwrapped(text);
+  const parameter = parameterIn(inner, parameters);
+  const clock = parameter?.draw?.clock;
+  if (clock !== undefined) {
+    const of: Seconds = (at) => clock.first + (Number(parameter!.value(at)) - 1) * clock.step;
+    return { of, isDate: false };
+  }
   const [, literal, type] = LITERAL.exec(inner) ?? [];
   if (literal !== undefined) {
     const seconds = secondsOf(literal);

@@ -30,6 +30,9 @@ const own = z.looseObject({
   'CTE Name': z.string().optional(),
   'Conflict Resolution': z.string().optional(),
   'Conflict Arbiter Indexes': z.array(z.string()).optional(),
+  /** Not from EXPLAIN: the expressions after LIMIT and OFFSET (`../../cli/plans/limits.ts`). */
+  'Limit Count': z.string().optional(),
+  'Limit Offset': z.string().optional(),
   Output: z.array(z.string()).optional(),
 });
 

@@ -17,6 +17,7 @@ import { type Condition, conditionsOf, operandOf } from './conditions.ts';
 import { placeByHash } from './hash-partition.ts';
 import { momentOf, secondsOf } from './moments.ts';
 import { ancestorsOf } from './opens.ts';
+import { parameterIn } from './parameters.ts';
 import { keyColumnOf, leavesOf, rangeOf } from './partitions.ts';
 import { nodesOf, type PlanNode } from './plan.ts';
 import { builtIndexes } from './tables.ts';
@@ -56,6 +57,8 @@ export function pruningOf(
     .flatMap((text) => conditionsOf(text))
     .filter(({ column }) => column === key)
     .map(generalised);
+  const isOther = ({ text }: Condition) => parameterIn(text, parameters)?.draw?.type === 'other';
+  if (conditions.some(isOther) && !root.partitionKey?.startsWith('HASH')) return null;
   const known = keyConditions(conditions, parameters);
   const leaves = leavesOf(world.catalog, root).map((leaf) => world.plannedOf(leaf)!);
   const tests = known === null ? null : leaves.map(({ catalog }) => testOf(catalog, known));

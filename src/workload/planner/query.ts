@@ -3,18 +3,25 @@
  * parallel scans, changes of rows. Nodes keep their places in the order of EXPLAIN, tables get
  * slots for the row at hand, those of partitions the one of their table.
  */
-import type { InitialPlan, JoinType, PlanWork, QueryPlan } from '../../postgres/plan/plan-work.ts';
+import type {
+  InitialPlan,
+  JoinType,
+  LimitNode,
+  PlanValues,
+  PlanWork,
+  QueryPlan,
+} from '../../postgres/plan/plan-work.ts';
 import type { Environment } from '../sql/functions.ts';
 import type { CatalogTable } from './catalog.ts';
 import { locking, locksOf, modifying } from './changes.ts';
 import { type Condition, operandOf } from './conditions.ts';
 import { rowCountOf } from './leaves.ts';
+import { type Bounds, limitOf } from './limits.ts';
 import { childrenOf, nodesOf, type PlanNode } from './plan.ts';
 import { PlanColumns, SCANS } from './plan-columns.ts';
 import { ScanCompiler } from './query-scans.ts';
 import { recursiveNode, workTableNode } from './recursive.ts';
 import type { PlannedStatement } from './statements.ts';
-import { limitWords } from './words.ts';
 import type { PlannedTable, PlannedWorld } from './world.ts';
 
 /** What the compiler of statements does for its trees. */
@@ -218,38 +225,35 @@ class QueryCompiler {
   }
 
   private limit(node: PlanNode, below: PlanNode): PlanWork {
-    const words = limitWords(this.context.statement);
     const isOutermost = nodesOf(this.root).find((n) => n['Node Type'] === 'Limit') === node;
-    if (words.offset === 'unknown') return this.context.refuse(node, 'OFFSET of a variable');
-    const offset = isOutermost ? words.offset : 0;
-    const rows = (isOutermost ? words.limit : null) ?? node['Plan Rows'];
+    const { fixed, bounds } = limitOf(node, isOutermost, this.context.statement);
     const number = this.number(node);
-    if (below['Node Type'] === 'Merge Append') {
-      return {
-        kind: 'limit',
-        number,
-        named: [],
-        below: this.merged(below, rows + offset),
-        offset,
-        rows,
-      };
-    }
-    const own = this.of(below);
-    const bound = own.kind === 'sort' ? { ...own, bound: rows + offset } : own;
-    return { kind: 'limit', number, named: [], below: bound, offset, rows };
+    const first = below['Node Type'] === 'Merge Append' ? this.merged(below) : this.sorted(below);
+    const build = ({ offset, rows }: Bounds): LimitNode => {
+      return { kind: 'limit', number, named: [], below: first(rows + offset), offset, rows };
+    };
+    if (fixed !== null) return build(fixed);
+    const forValues = ({ environment }: PlanValues) => build(bounds(environment as Environment));
+    return { ...build({ offset: 0, rows: node['Plan Rows'] }), forValues };
   }
 
-  /** Of so many rows each child is asked for its share, and for one that is not taken any more. */
-  private merged(node: PlanNode, wanted: number): PlanWork {
-    const number = this.number(node);
-    const children = childrenOf(node);
-    const rows = Math.ceil(wanted / children.length) + 1;
-    const of = children.map((each): PlanWork => {
+  /** A node below a LIMIT, by the rows wanted: a sort keeps no more than those. */
+  private sorted(node: PlanNode): (wanted: number) => PlanWork {
+    const own = this.of(node);
+    return (bound) => (own.kind === 'sort' && Number.isFinite(bound) ? { ...own, bound } : own);
+  }
+
+  /** A Merge Append below a LIMIT asks each child for its share of the rows, and one more. */
+  private merged(node: PlanNode): (wanted: number) => PlanWork {
+    const children = childrenOf(node).map((each) => {
       const below = this.of(each);
-      const own = { number: below.number, named: this.namedUnder(each), offset: 0, rows };
-      return { kind: 'limit', ...own, below };
+      return { number: below.number, named: this.namedUnder(each), offset: 0, below };
     });
-    return { kind: 'append', number, of };
+    return (wanted) => {
+      const rows = Math.ceil(wanted / children.length) + 1;
+      const of = children.map((each): PlanWork => ({ kind: 'limit', ...each, rows }));
+      return { kind: 'append', number: this.number(node), of };
+    };
   }
 
   private aggregate(node: PlanNode, below: PlanNode): PlanWork {

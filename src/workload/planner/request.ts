@@ -5,6 +5,7 @@
 import { z } from 'zod';
 import { catalogSchema } from './catalog.ts';
 import { type Facts, factsSchema } from './facts.ts';
+import { type ParameterDraw, parameterSchema } from './parameters.ts';
 import { type PlanNode, planSchema } from './plan.ts';
 
 /** Grows when the answer to the same request would be another. */
@@ -18,6 +19,8 @@ export interface StatementRequest {
   readonly types: readonly string[];
   /** Values of the parameters, as a run of the script gave them, for custom plans. */
   readonly samples: readonly (readonly (string | null)[])[];
+  /** `$1` to `$open` were written so and have no values; variables are numbered after them. */
+  readonly open?: number;
   /** It is the query of a cursor. */
   readonly isCursor?: true;
 }
@@ -47,6 +50,8 @@ const statement = z.object({
   generic: planSchema,
   /** One for each sample. */
   custom: z.array(planSchema),
+  /** How each parameter gets its value; absent if all are the script's numbers. */
+  parameters: z.array(parameterSchema).optional(),
 });
 
 /** Something that the model ignores or guesses. It becomes a warning of the scenario. */
@@ -81,6 +86,7 @@ export type PlanAnswer = z.output<typeof answerSchema>;
 export interface StatementPlans {
   readonly generic: PlanNode;
   readonly custom: readonly PlanNode[];
+  readonly parameters?: ParameterDraw[] | undefined;
 }
 
 /** What Postgres did not take, in its own words. */

@@ -16,6 +16,7 @@ import { instantOf, rangeTexts, takesNumber, takesText } from './bounds.ts';
 import { type CatalogTable, tableName } from './catalog.ts';
 import { commandOf } from './commands.ts';
 import { type Columns, operandOf } from './conditions.ts';
+import { parameterIn } from './parameters.ts';
 import { keyColumnOf, leavesOf } from './partitions.ts';
 import { nodesOf, type PlanNode } from './plan.ts';
 import type { PlannedStatement } from './statements.ts';
@@ -49,10 +50,11 @@ const NOW = /^(now|statement_timestamp|clock_timestamp|transaction_timestamp)\(\
 export function routingOf(
   world: PlannedWorld,
   root: CatalogTable,
-  keyText: string | null,
+  written: string | null,
   parameters: readonly Expression[],
   columns?: Columns,
 ): RowRouting {
+  const keyText = written === null ? null : routedBy(written, root, parameters);
   const all = boundedOf(world, root);
   const ranged = all.filter(({ bound }) => bound !== 'DEFAULT');
   const fallback = all.find(({ bound }) => bound === 'DEFAULT');
@@ -73,6 +75,14 @@ export function routingOf(
   }
   const choose = keyText === null ? null : chooser(keyText, ranged, parameters, world.now, columns);
   return { ...common, how: 'given', choose };
+}
+
+/** A drawn key is the current time, or else unknown: its number need not fit any bound. */
+function routedBy(text: string, root: CatalogTable, parameters: readonly Expression[]) {
+  const draw = parameterIn(text, parameters)?.draw;
+  if (draw === undefined || root.partitionKey?.startsWith('HASH')) return text;
+  if (draw.source.kind === 'script' && draw.type === undefined) return text;
+  return draw.type === 'time' ? 'now()' : null;
 }
 
 /** Of a hypertable: how its chunks are made. */

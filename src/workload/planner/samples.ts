@@ -23,10 +23,10 @@ export function statementRequests(
   const samples = new Map<Template, (readonly Value[])[]>();
   const random = new Random(`plans/${name}`);
   for (let run = 0; run < RUNS; run++) sampleRun(program, statements, random, samples);
-  return [...statements].map(([template, { sql, parameters, isCursor }]) => {
+  return [...statements].map(([template, { sql, parameters, isCursor, open }]) => {
     const seen = samples.get(template) ?? [];
     const types = parameters.map((_, i) => typeOf(seen.map((values) => values[i])));
-    const own = isCursor ? { isCursor } : {};
+    const own = { ...(isCursor && { isCursor }), ...(open !== undefined && { open }) };
     return { sql, types, samples: seen.map((values) => values.map(textOf)), ...own };
   });
 }

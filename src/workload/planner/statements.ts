@@ -2,7 +2,7 @@
  * The statements of a script as Postgres gets them: the text with `$1`, `$2` ... in place of
  * variables, and the way back from a place in it to the place in the script.
  */
-import type { Expression, Names } from '../sql/expression.ts';
+import { constantOf, type Expression, type Names } from '../sql/expression.ts';
 import type { Token, Tokens } from '../sql/lexer.ts';
 import { Refusal } from '../sql/problem.ts';
 
@@ -11,6 +11,8 @@ export interface PlannedStatement {
   readonly sql: string;
   /** What its parameters are, `$1` first. */
   readonly parameters: readonly Expression[];
+  /** The highest `$n` that the script itself has; variables are numbered after it. */
+  readonly open?: number;
   readonly tokens: readonly Token[];
   /** Where it begins in the script. */
   readonly offset: number;
@@ -31,7 +33,8 @@ export function plannedStatement(tokens: Tokens, text: string, names: Names): Pl
   while (!tokens.isAtEnd) taken.push(tokens.take());
   const start = taken[0]!.offset;
   const last = taken.at(-1)!;
-  const parameters: Expression[] = [];
+  const open = highestParameter(taken);
+  const parameters: Expression[] = Array.from({ length: open }, () => constantOf(null));
   const numbers = new Map<string, number>();
   const shifts: Shift[] = [{ from: 0, by: start }];
   let sql = '';
@@ -47,7 +50,25 @@ export function plannedStatement(tokens: Tokens, text: string, names: Names): Pl
     shifts.push({ from: sql.length, by: copied - sql.length });
   }
   sql += text.slice(copied, last.offset + last.text.length);
-  return { sql, parameters, tokens: taken, offset: start, shifts };
+  return { sql, parameters, tokens: taken, offset: start, shifts, ...(open > 0 && { open }) };
+}
+
+/** The wire protocol counts parameters in 16 bits. */
+const MAX_PARAMETERS = 65_535;
+
+function highestParameter(tokens: readonly Token[]): number {
+  let highest = 0;
+  tokens.forEach(({ text, offset }, i) => {
+    const next = tokens[i + 1];
+    if (text !== '$' || next?.kind !== 'integer' || next.offset !== offset + 1) return;
+    const number = Number(next.text);
+    if (number < 1 || number > MAX_PARAMETERS) {
+      const why = `is not a parameter; they are numbered from $1 to $${MAX_PARAMETERS}`;
+      throw new Refusal({ offset, text: `$${next.text}` }, why);
+    }
+    highest = Math.max(highest, number);
+  });
+  return highest;
 }
 
 /** pgbench puts values into quotes too, but with the simple protocol alone. */

@@ -95,6 +95,8 @@ export interface Template {
   readonly checks?: readonly CheckFor[];
   /** An UPDATE of the partition key: where rows go, by the values of an execution. */
   readonly moves?: RowRouting;
+  /** Draws the values of `$1` ... for one execution, and returns the environment with them. */
+  readonly draw?: (environment: Environment) => Environment;
   /** The name of a prepared transaction. */
   readonly gid?: (environment: Environment) => string;
   /** What the model ignores or guesses about the statement (`warningAt`). */
@@ -123,9 +125,10 @@ function boundOf(value: Value): number | undefined {
 /** The statement with its values; undefined if one of them has none. */
 export function fillIn(
   template: Template,
-  environment: Environment,
+  given: Environment,
   prepared: boolean,
 ): Statement | undefined {
+  const environment = template.draw === undefined ? given : template.draw(given);
   const filled = withValues(template, environment, prepared);
   const { checks } = template;
   if (checks === undefined || filled === undefined) return filled;

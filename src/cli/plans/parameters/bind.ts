@@ -1,0 +1,276 @@
+/**
+ * Turns a statement with parameters that have no values (`$1`), or with variables of the wrong
+ * type, into one that Postgres can plan: types, sample values, and a rule for drawing each one.
+ */
+import { findNodes, type Node, objectsIn, parseSql } from '../../../import/sql/parser.ts';
+import { Random } from '../../../kernel/index.ts';
+import type { ParameterDraw } from '../../../workload/planner/parameters.ts';
+import type { StatementRequest } from '../../../workload/planner/request.ts';
+import { quoted } from '../../../workload/planner/statistics.ts';
+import type { PlanningSession } from '../session.ts';
+import { type Contents, clockOf, countOf, factsOf, guessFor, mainUse } from './draws.ts';
+import { type Failure, inferTypes } from './infer-types.ts';
+import { isSquashed, type Rewritten, rewrite } from './text.ts';
+import { type Use, type Uses, usesIn } from './uses.ts';
+import { describeType, nthValue, type SqlType } from './values.ts';
+import { columnsInPlan } from './views.ts';
+
+/** The number of elements in an array parameter or a shortened IN list. */
+const LIST_LENGTH = 10;
+const SAMPLES = 3;
+const HISTOGRAM_PARTS = 100;
+
+export interface Bound {
+  readonly text: Rewritten;
+  readonly types: readonly string[];
+  readonly samples: StatementRequest['samples'];
+  readonly draws: readonly ParameterDraw[];
+  /** Commands that give the planner a histogram that fits the samples. */
+  readonly statistics: readonly string[];
+  /** What was guessed, for a warning; empty if nothing that matters. */
+  readonly guesses: string;
+}
+
+interface Parameter {
+  readonly use: Use | undefined;
+  readonly type: SqlType;
+  readonly draw: ParameterDraw;
+}
+
+/** Returns null if the statement does not parse; Postgres then reports the error. */
+export async function bind(
+  session: PlanningSession,
+  statement: StatementRequest,
+  contents: Contents,
+): Promise<Bound | Failure | null> {
+  const { sql, open = 0 } = statement;
+  const parsed = parseSql(sql);
+  const node = parsed.ok ? parsed.value[0]?.node : undefined;
+  if (node === undefined) return null;
+  const twins = twinsIn(node, open);
+  let found = usesIn(node, contents.catalog);
+  const fixed = ({ number, literal }: Use) => {
+    if (number > open) return undefined;
+    return literal ?? (twins.has(number) ? `$${twins.get(number)}` : undefined);
+  };
+  const first = rewrite(sql, found.uses, fixed);
+  const kept = found.uses.filter((use) => fixed(use) === undefined);
+  const declared = statement.types.map((type, place) => {
+    const own = kept.filter(({ number }) => number === place + 1);
+    return own.length === 0 ? 'text' : declaredType(own, type);
+  });
+  const names = await inferTypes(session, sql, first, kept, declared);
+  if (!Array.isArray(names)) return names;
+  if (found.uses.some(({ role, met }) => met === undefined && role !== 'free')) {
+    const fallback = await columnsInPlan(session, first, names, contents.catalog);
+    found = usesIn(node, contents.catalog, fallback);
+  }
+  const types = new Map<string, SqlType>();
+  for (const name of new Set(names)) types.set(name, await describeType(session, name));
+  const binder = new Binder(statement, contents, found);
+  binder.decide(names.map((name) => types.get(name)!));
+  return binder.result((use) => {
+    const number = twins.get(use.number) ?? use.number;
+    return (number <= open ? use.literal : undefined) ?? binder.textOf(number);
+  });
+}
+
+const NUMBERS = /^(smallint|integer|bigint|numeric|real|double)/;
+
+/** `given`: the type of a variable's values, or `unknown`. */
+function declaredType(uses: readonly Use[], given: string): string {
+  const { met, isElement, isIndirect, isArray } = mainUse(uses)!;
+  if (isElement && !isIndirect && met !== undefined) return met.column.type;
+  if (given === 'unknown') return met ? given : (uses.find(({ type }) => type)?.type ?? given);
+  const isOther = met !== undefined && !NUMBERS.test(met.column.type);
+  return isArray || (isOther && !isIndirect) ? 'unknown' : given;
+}
+
+/**
+ * Parameters that have to equal another one. pg_stat_statements numbers the constants of a grouped
+ * expression differently in the select list and in GROUP BY, which Postgres then rejects.
+ */
+function twinsIn(statement: Node, open: number): Map<number, number> {
+  const twins = new Map<number, number>();
+  const shape = (tree: unknown) =>
+    JSON.stringify(tree, (key, value) => (/location|^number$|list_/.test(key) ? 0 : value));
+  const numbers = (tree: unknown) => findNodes(tree, 'ParamRef').map(({ number }) => number!);
+  for (const select of findNodes(statement, 'SelectStmt')) {
+    const { groupClause = [], distinctClause, targetList, havingClause, sortClause } = select;
+    const distinct = distinctClause && [...distinctClause, ...findNodes(sortClause, 'SortBy')];
+    const keys = [...groupClause, ...(distinct ?? [])].map((key) =>
+      'node' in key ? key.node : key,
+    );
+    for (const key of keys) {
+      const own = numbers(key);
+      if (own.length === 0 || own.some((number) => twins.has(number))) continue;
+      for (const other of objectsIn([targetList, havingClause, sortClause])) {
+        if (shape(other) !== shape(key)) continue;
+        numbers(other).forEach((number, i) => {
+          if (number <= open && number !== own[i]) twins.set(number, own[i]!);
+        });
+      }
+    }
+  }
+  return twins;
+}
+
+class Binder {
+  private readonly parameters: Parameter[] = [];
+  /** The SQL that replaces a parameter: a constant, or a list of parameters. */
+  private readonly texts = new Map<number, string>();
+  /** Parameters by what was guessed about them. */
+  private readonly notes = new Map<string, number[]>();
+  private readonly statement: StatementRequest;
+  private readonly contents: Contents;
+  private readonly found: Uses;
+
+  constructor(statement: StatementRequest, contents: Contents, found: Uses) {
+    this.statement = statement;
+    this.contents = contents;
+    this.found = found;
+  }
+
+  textOf(number: number): string {
+    return this.texts.get(number) ?? `$${number}`;
+  }
+
+  decide(types: readonly SqlType[]): void {
+    const lists = types.flatMap((type, place) => (this.add(place + 1, type) ? [place + 1] : []));
+    for (const number of lists) {
+      const first = this.parameters[number - 1]!;
+      const numbers = [number];
+      for (let by = 1; by < LIST_LENGTH; by++) {
+        const { source } = first.draw;
+        const next = source.kind === 'script' ? { kind: 'after', parameter: number, by } : source;
+        const draw = { ...first.draw, source: { ...next } as typeof source };
+        numbers.push(this.parameters.push({ ...first, draw }));
+      }
+      const list = numbers.map((each) => `$${each}`).join(', ');
+      this.texts.set(number, types[number - 1]!.element === null ? list : `(ARRAY[${list}])`);
+    }
+  }
+
+  /** Adds a parameter. Returns true if it stands for a list. */
+  private add(number: number, declared: SqlType): boolean {
+    const { statement, contents, found } = this;
+    const uses = found.uses.filter((each) => each.number === number);
+    const use = mainUse(uses);
+    const isArray = declared.element !== null && uses.some((each) => each.isArray);
+    const isList = isArray || (use !== undefined && isSquashed(statement.sql, use));
+    const type = isArray ? declared.element! : declared;
+    const clock = clockOf(contents, use?.met);
+    const kind: Partial<ParameterDraw> =
+      type.category === 'N' ? {} : type.category === 'D' ? { type: 'time', clock } : OTHER;
+    const list = `a list of ${LIST_LENGTH}`;
+    if (number > (statement.open ?? 0)) {
+      this.parameters.push({ use, type, draw: { source: { kind: 'script' }, ...kind } });
+      if (isList) this.note(`${list} consecutive values`, number);
+      return isList;
+    }
+    const guess = use === undefined || use.literal ? null : guessFor(use, found, contents);
+    const { source, written, note } = guess ?? { source: isList ? ANY_NUMBER : ONE, note: null };
+    this.parameters.push({ use, type, draw: { source, ...kind, ...(written && { written }) } });
+    if (isList) this.note(note === null ? list : `${list}, each ${note}`, number);
+    else if (note !== null) this.note(note, number);
+    else if (guess === null && use !== undefined) {
+      const value = constantOf(type, nthValue(type, 1, clock));
+      this.texts.set(number, `CAST(${value} AS ${type.name})`);
+      this.note(use.literal ?? value, number);
+    }
+    return isList;
+  }
+
+  private note(text: string, number: number): void {
+    this.notes.set(text, [...(this.notes.get(text) ?? []), number]);
+  }
+
+  result(replace: (use: Use) => string): Bound {
+    const { parameters, statement } = this;
+    const guesses = [...this.notes].map(([text, numbers]) => {
+      const names = numbers.map((each) => `$${each}`);
+      const shown = names.length > 4 ? [...names.slice(0, 2), '...', names.at(-1)] : names;
+      return `${shown.join(', ')} ${numbers.length > 1 ? 'are' : 'is'} ${text}`;
+    });
+    const random = new Random(`parameters/${statement.sql}`);
+    const given = statement.samples;
+    const samples = Array.from({ length: given.length > 0 ? SAMPLES : 0 }, (_, i) =>
+      this.sample(given[i % given.length]!, random),
+    );
+    return {
+      text: rewrite(statement.sql, this.found.uses, replace),
+      types: parameters.map(({ type }) => type.name),
+      samples,
+      draws: parameters.map(({ draw }) => draw),
+      statistics: [...new Set(parameters.flatMap((each) => this.histogram(each)))],
+      guesses: guesses.join('; '),
+    };
+  }
+
+  /** `given`: the values of the script's variables. */
+  private sample(given: readonly (string | null)[], random: Random): (string | null)[] {
+    const own = this.parameters.map(({ draw: { source } }, place) => {
+      if (source.kind === 'uniform') return random.integer(source.low, source.high);
+      return Number(given[place] ?? Number.NaN);
+    });
+    return this.parameters.map((parameter, place) => {
+      const { source } = parameter.draw;
+      const n = source.kind === 'after' ? own[source.parameter - 1]! + source.by : own[place]!;
+      const isAsGiven = Number.isNaN(n) || (source.kind === 'script' && !parameter.draw.type);
+      return isAsGiven ? (given[place] ?? null) : this.valueOf(parameter, n);
+    });
+  }
+
+  private valueOf({ use, type, draw }: Parameter, n: number): string | null {
+    const { met, role, isIndirect } = use ?? {};
+    const known = met && !isIndirect && draw.type ? this.knownValues(met) : [];
+    if (role === 'equal' && known[n - 1] !== undefined) return known[n - 1]!;
+    // A short value, which fits any length or precision that the column is limited to.
+    if (draw.written && type.category === 'S') return known[0] ?? '1';
+    const value = nthValue(type, n, draw.clock ?? clockOf(this.contents, undefined));
+    return role === 'like' && !isIndirect && value !== null ? `${value}%` : value;
+  }
+
+  /** Values that a column is known to have: its most common ones, or its partitions'. */
+  private knownValues({ source: { table }, column }: NonNullable<Use['met']>): string[] {
+    const common = factsOf(this.contents, table)?.columns[column.name]?.common ?? [];
+    return common.map(({ value }) => value);
+  }
+
+  /** Without a histogram the planner takes any range for a third of the table. */
+  private histogram({ use, type, draw }: Parameter): string[] {
+    const { met, role, isIndirect } = use ?? {};
+    if (met === undefined || (role !== 'lower' && role !== 'upper')) return [];
+    const { table } = met.source;
+    const count = countOf(this.contents, met);
+    const isOrdered = ['N', 'D', 'S'].includes(type.category) || type.name === 'uuid';
+    const isOwnType = !isIndirect || met.column.type.slice(0, 4) === type.name.slice(0, 4);
+    if (table.kind !== 'r' || !isOrdered || !isOwnType || count <= HISTOGRAM_PARTS) return [];
+    const clock = clockOf(this.contents, met);
+    const bounds = Array.from({ length: HISTOGRAM_PARTS + 1 }, (_, i) => {
+      const n = 1 + Math.floor(((count - 1) * i) / HISTOGRAM_PARTS);
+      return JSON.stringify(nthValue(type, n, draw.clock ?? clock));
+    });
+    const pairs = {
+      schemaname: table.schema,
+      relname: table.name,
+      attname: met.column.name,
+      histogram_bounds: `{${bounds.join(',')}}`,
+    };
+    const list = Object.entries(pairs).map(([name, text]) => `'${name}', ${quoted(text)}::text`);
+    return [`SELECT pg_restore_attribute_stats('inherited', false, ${list.join(', ')})`];
+  }
+}
+
+const OTHER = { type: 'other' } as const;
+const ONE = { kind: 'uniform', low: 1, high: 1 } as const;
+/** Elements of a list that meets no column only have to differ between executions. */
+const ANY_NUMBER = { kind: 'uniform', low: 1, high: 30_000 } as const;
+
+/** The SQL for a parameter that meets no column. */
+function constantOf({ category }: SqlType, first: string | null): string {
+  if (category === 'B') return 'true';
+  if (category === 'N' && first === '1') return '1';
+  if (category === 'S') return "'1'";
+  return first === null ? 'NULL' : quoted(first);
+}
