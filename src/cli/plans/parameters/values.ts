@@ -31,7 +31,7 @@ export interface Clock {
   readonly step: number;
 }
 
-/** Returns value `n` of a type; ascending for numbers, times, text and uuids. Null: unknown type. */
+/** Value `n` of a type, ascending for numbers, times, text and uuids; null for unknown types. */
 export function nthValue(type: SqlType, n: number, clock: Clock): string | null {
   const { name, category, element, labels } = type;
   if (element !== null) {
