@@ -2,15 +2,16 @@ import {
   accessSync,
   constants,
   readdirSync,
-  readFileSync,
   renameSync,
   rmSync,
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { basename, dirname, extname, join, resolve, sep } from 'node:path';
+import { basename, dirname, extname, isAbsolute, join, resolve, sep } from 'node:path';
+import type { FileText } from '../scenario/resolve/context.ts';
 import { nearest } from '../scenario/suggest.ts';
 import type { Source } from './model.ts';
+import { readRegularFile, readStream } from './text-file.ts';
 
 const STANDARD_INPUT = 0;
 
@@ -22,24 +23,34 @@ export function findScenario(name: string, folder: string): Found {
   const path = name === '-' || isFile(name) ? name : bundled.get(name.replace(/\.ya?ml$/, ''));
   if (path === undefined) return { ok: false, message: notFound(name, [...bundled.keys()]) };
   try {
-    const text = readFileSync(path === '-' ? STANDARD_INPUT : path, 'utf8');
+    const text = readStream(path === '-' ? STANDARD_INPUT : path);
     return { ok: true, source: { file: path, text } };
   } catch (error) {
     return { ok: false, message: `${path}: ${reasonOf(error)}` };
   }
 }
 
-/** The text of a file that another one names by a path of its own. */
-export function readBeside(
-  file: string,
-  name: string,
-): { ok: true; text: string } | { ok: false; why: string } {
-  const path = resolve(dirname(file), name);
+/** Reads a regular file that another one names, by a path relative to that one. */
+export function readBeside(file: string, name: string): FileText {
+  const path = isAbsolute(name) ? name : join(dirname(file), name);
   try {
-    return { ok: true, text: readFileSync(path, 'utf8') };
+    return { ok: true, text: readRegularFile(path), path };
   } catch (error) {
-    return { ok: false, why: `${path}: ${reasonOf(error)}` };
+    return { ok: false, why: `${resolve(path)}: ${reasonOf(error)}` };
   }
+}
+
+/**
+ * A `readFile` option for a scenario. Each file is read once and kept in `source.files`, so that
+ * all runs and worker threads see the same text.
+ */
+export function filesOf(source: Pick<Source, 'file' | 'files'>): (name: string) => FileText {
+  return (name) => {
+    source.files ??= new Map();
+    const read = source.files.get(name) ?? readBeside(source.file, name);
+    source.files.set(name, read);
+    return read;
+  };
 }
 
 /** The bundled scenarios: path by name, in order of name. */

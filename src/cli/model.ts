@@ -5,6 +5,7 @@ import type { HistoryFormat } from '../report/history.ts';
 import type { Sheet } from '../report/views/view.ts';
 import type { Cause, Causes } from '../scenario/outage-causes.ts';
 import type { Problem } from '../scenario/problem.ts';
+import type { FileText } from '../scenario/resolve/context.ts';
 import type { Hunt as Hunted } from '../testing/hunt.ts';
 import type { Trial, Tried } from '../testing/trial.ts';
 import type { PlanNode } from '../workload/planner/plan.ts';
@@ -29,6 +30,8 @@ export interface Source {
   text: string;
   /** Postgres's plans for it, once they are known. */
   plans?: KnownPlans;
+  /** The files that it names, once they are read. */
+  files?: Map<string, FileText>;
 }
 
 export type LoadOutcome =

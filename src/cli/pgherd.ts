@@ -11,7 +11,7 @@ import { explainedStatements } from '../scenario/resolve/plans.ts';
 import { starterScenario } from '../scenario/starter.ts';
 import type { Run } from '../scenario/variants.ts';
 import type { Subject } from '../testing/subject.ts';
-import { readBeside } from './files.ts';
+import { filesOf } from './files.ts';
 import type {
   ExplainedStatement,
   LoadedScenario,
@@ -53,13 +53,13 @@ async function load(
   return read();
 }
 
-/** A profile's file is looked for beside the scenario that names it. */
-function optionsFor(file: string, plans: Plans): ResolveOptions {
-  return { knownMetric, readProfile: (name) => readBeside(file, name), plans: plans.lookUp };
+function optionsFor(source: Source, plans: Plans): ResolveOptions {
+  return { knownMetric, readFile: filesOf(source), plans: plans.lookUp };
 }
 
-function readWith({ file, text }: Source, set: readonly string[], plans: Plans): LoadOutcome {
-  const loaded = loadScenario(text, { ...optionsFor(file, plans), file, set });
+function readWith(source: Source, set: readonly string[], plans: Plans): LoadOutcome {
+  const { file, text } = source;
+  const loaded = loadScenario(text, { ...optionsFor(source, plans), file, set });
   if (!loaded.ok) return loaded;
   const { name, title, lesson, seed, duration, warmup } = loaded.scenario;
   const scenario: LoadedScenario = {

@@ -102,6 +102,13 @@ export const PATRONI_POSTGRESQL_UNUSED: readonly string[] = [
 ];
 export const WATCHDOG_UNUSED: readonly string[] = ['device'];
 
+/** Parameters that only the dynamic configuration can set (CMDLINE_OPTIONS in config.py). */
+export const PATRONI_CLUSTER_WIDE: readonly string[] = [
+  ...['max_connections', 'max_locks_per_transaction', 'max_worker_processes', 'wal_level'],
+  ...['max_prepared_transactions', 'track_commit_timestamp', 'max_wal_senders', 'wal_log_hints'],
+  ...['max_replication_slots', 'wal_keep_segments', 'wal_keep_size'],
+];
+
 /** Former names of settings. */
 export const PATRONI_RENAMED: Readonly<Record<string, string>> = {
   master_start_timeout: 'primary_start_timeout',

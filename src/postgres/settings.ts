@@ -46,6 +46,24 @@ const VERSION_STEP = 10_000;
 /** The versions whose behaviour is known. */
 export const POSTGRES_VERSIONS: readonly number[] = [13, 14, 15, 16, 17, 18];
 
+/** The major version of `16`, `16.4` or `v16.4`; undefined if the value is not a version. */
+export function majorVersion(value: unknown): number | undefined {
+  const major = /^v?(\d{1,3})(?:\.\d+){0,2}$/.exec(String(value).trim())?.[1];
+  return major === undefined ? undefined : Number(major);
+}
+
+/** Settings that were removed before version 13 and still occur in old files. */
+export const REMOVED_SETTINGS: readonly string[] = [
+  ...['wal_keep_segments', 'checkpoint_segments', 'default_with_oids', 'replacement_sort_tuples'],
+  ...['min_parallel_relation_size', 'sql_inheritance', 'ssl_renegotiation_limit'],
+  ...['unix_socket_directory', 'standby_mode', 'trigger_file'],
+];
+
+/** Whether a scenario can give the setting. `data_checksums` stands for the choice of initdb. */
+export function isSettable(fact: SettingFact): boolean {
+  return !fact.internal || fact.name === 'data_checksums';
+}
+
 /** Defaults that changed: the value up to and including a version (release notes of 14 to 18). */
 const FORMER_DEFAULTS: readonly (readonly [name: string, until: number, value: string])[] = [
   ['checkpoint_completion_target', 13, '0.5'],
@@ -75,6 +93,15 @@ const HIDDEN_WORDS: Readonly<Record<string, string>> = {
   false: 'off',
   no: 'off',
   0: 'off',
+};
+
+/** Former names of values that the server still accepts, by setting. */
+const FORMER_WORDS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  wal_level: { archive: 'replica', hot_standby: 'replica' },
+  password_encryption: { on: 'md5', true: 'md5', yes: 'md5', 1: 'md5' },
+  client_min_messages: { debug: 'debug2', info: 'notice' },
+  log_min_messages: { debug: 'debug2' },
+  log_min_error_statement: { debug: 'debug2' },
 };
 
 const FACTS = [...readFacts(SETTINGS_A_TO_K), ...readFacts(SETTINGS_L_TO_Z)];
@@ -190,7 +217,7 @@ function parseEnum(fact: SettingFact, text: string): ParsedSetting {
   const word = text.toLowerCase();
   const value = fact.values.find((each) => each.toLowerCase() === word);
   if (value !== undefined) return { ok: true, value };
-  const meant = HIDDEN_WORDS[word];
+  const meant = FORMER_WORDS[fact.name]?.[word] ?? HIDDEN_WORDS[word];
   if (meant !== undefined && fact.values.includes(meant)) return { ok: true, value: meant };
   return { ok: false, why: `it takes one of ${fact.values.join(', ')}`, candidates: fact.values };
 }
@@ -226,10 +253,17 @@ function parseNumber(fact: SettingFact, text: string): ParsedSetting {
   if (unit !== '' && !Object.hasOwn(units, unit)) return wrongUnit(fact, Object.keys(units), unit);
   const base = TIME_UNITS[fact.unit] ?? MEMORY_UNITS[fact.unit] ?? 1;
   const perUnit = unit === '' ? base : units[unit]!;
-  const amount = (Number(match[1]) * perUnit) / base;
+  const amount = (numberOf(fact, match[1]!) * perUnit) / base;
   const value = fact.type === 'integer' ? roundHalfEven(amount) : amount;
+  if (Number.isNaN(value)) return { ok: false, why: `it takes ${article(fact)}` };
   if (value < fact.min || value > fact.max) return outside(fact, value);
   return { ok: true, value: value < 0 ? value : Math.round(value * base * 1e6) / 1e6 };
+}
+
+/** Integers are read by C's strtol, to which a leading zero means octal. */
+function numberOf(fact: SettingFact, digits: string): number {
+  const isOctal = fact.type === 'integer' && /^[+-]?0[0-7]+$/.test(digits);
+  return isOctal ? Number.parseInt(digits, 8) : Number(digits);
 }
 
 /** C's rint, by which Postgres rounds a fraction given for a whole number. */

@@ -27,13 +27,13 @@ export function applyOptions(
 export function applySet(document: ScenarioDocument, option: string): ChangedDocument {
   const equals = option.indexOf('=');
   if (equals < 1) return refused(option, 1, 'is not of the form path=value');
-  const value = readYaml(option.slice(equals + 1));
+  const target = option.slice(0, equals).trim();
+  const value = readYaml(option.slice(equals + 1), target);
   if (!value.ok) {
     const [first] = value.errors;
     return refused(option, equals + 2 + first!.offset, first!.why);
   }
   const origin = { kind: 'option' as const, name: OPTION, column: equals + 2 };
-  const target = option.slice(0, equals).trim();
   const result = setValue(document, target, value.source.value, origin);
   return result.ok ? result : refused(option, 1, result.why, result.nearest);
 }

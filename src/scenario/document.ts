@@ -1,4 +1,4 @@
-import { enablePatches, type Patch, produceWithPatches } from 'immer';
+import { enablePatches, type Patch, produce, produceWithPatches } from 'immer';
 import { type Obstacle, place } from './place.ts';
 import type { Finding, Path, Problem } from './problem.ts';
 import { pathText } from './problem.ts';
@@ -42,22 +42,59 @@ export type SetResult =
 
 /** Changes one value; null removes it. Maps on the way to it are made where they are missing. */
 export function setValue(
-  document: ScenarioDocument,
+  unchanged: ScenarioDocument,
   target: string,
   value: unknown,
   origin: Origin,
 ): SetResult {
-  const path = splitPath(document.value, target);
+  const path = splitPath(unchanged.value, target);
   if (typeof path === 'string') return { ok: false, why: path };
+  const isSetting = isSettingsSection(path.slice(0, -1));
+  const document = isSetting ? withTextAsMap(unchanged, path.slice(0, -1)) : unchanged;
   let obstacle: Obstacle | undefined;
   const [changed, patches] = produceWithPatches(document.value, (draft) => {
-    obstacle = place(draft as Record<string, unknown>, path, value);
+    const section = isSetting ? valueAt(draft, path.slice(0, -1)) : undefined;
+    const key = String(path.at(-1));
+    // A pasted setting is removed when the text is read; null marks it until then.
+    if (value === null && !PASTED.includes(key) && PASTED.some((each) => childOf(section, each)))
+      (section as Record<string, unknown>)[key] = null;
+    else obstacle = place(draft as Record<string, unknown>, path, value);
   });
   // what an earlier change has removed may be removed again
   if (obstacle?.isAbsent && document.source.has(path)) return { ok: true, document, patches: [] };
   if (obstacle !== undefined) return { ok: false, ...obstacle };
   const changes = [...document.changes, { path, origin }];
   return { ok: true, document: { ...document, value: changed, changes }, patches };
+}
+
+/** The keys of a `postgresql` section that hold many settings. */
+const PASTED: readonly string[] = ['file', 'conf', 'parameters'];
+
+function isSettingsSection(path: Path): boolean {
+  const isOfServer = path.length === 3 && path[0] === 'servers';
+  return path.at(-1) === 'postgresql' && (path.length === 1 || isOfServer);
+}
+
+function valueAt(root: unknown, path: Path): unknown {
+  return path.reduce((node, step) => childOf(node, String(step)), root);
+}
+
+/** Turns a section that is pasted text into `{conf: text}`, so that settings can be added to it. */
+function withTextAsMap(document: ScenarioDocument, path: Path): ScenarioDocument {
+  const conf = valueAt(document.value, path);
+  if (typeof conf !== 'string') return document;
+  const value = produce(document.value, (draft) => {
+    place(draft as Record<string, unknown>, path, { conf });
+  });
+  const last = document.changes.findLast((change) => startsWith(path, change.path));
+  const { origin: outer, path: head } = last ?? { origin: { kind: 'file', path: [] }, path: [] };
+  const origin =
+    outer.kind === 'file' ? { ...outer, path: [...outer.path, ...path.slice(head.length)] } : outer;
+  return {
+    ...document,
+    value,
+    changes: [...document.changes, { path: [...path, 'conf'], origin }],
+  };
 }
 
 /** Appends to a list, as `faults+` does; entries are located where they were written. */
@@ -84,7 +121,7 @@ const MOST_STEPS = 32;
 
 /**
  * A path's steps. Steps are separated by dots; where a map has a name with dots in it
- * (`citus.shard_count`), the longest such name is one step.
+ * (`citus.shard_count`), the longest such name is one step. So is the name of a setting.
  */
 function splitPath(root: unknown, target: string): (string | number)[] | string {
   const parts = target.split('.');
@@ -94,7 +131,10 @@ function splitPath(root: unknown, target: string): (string | number)[] | string 
   const path: (string | number)[] = [];
   let node: unknown = root;
   for (let at = 0; at < parts.length; ) {
-    const taken = stepsTaken(node, parts, at);
+    const isSetting =
+      (path.at(-1) === 'parameters' && path.at(-2) === 'postgresql') ||
+      (isSettingsSection(path) && parts[at] !== 'parameters');
+    const taken = isSetting ? parts.length - at : stepsTaken(node, parts, at);
     const step = parts.slice(at, at + taken).join('.');
     path.push(Array.isArray(node) && /^\d{1,6}$/.test(step) ? Number(step) : step);
     node = childOf(node, step);
@@ -153,7 +193,8 @@ export class Locator {
   }
 }
 
-function startsWith(path: Path, head: Path): boolean {
+/** Whether `path` is `head` or lies within it. */
+export function startsWith(path: Path, head: Path): boolean {
   return head.length <= path.length && head.every((step, i) => String(step) === String(path[i]));
 }
 

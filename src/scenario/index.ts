@@ -20,7 +20,7 @@ export { knownMetric } from './metric-names.ts';
 export type * from './model.ts';
 export { naturalCompare, naturalEntries } from './natural.ts';
 export { formatProblem, type Problem } from './problem.ts';
-export type { MetricVerdict, ResolveOptions } from './resolve/context.ts';
+export type { FileText, MetricVerdict, ResolveOptions } from './resolve/context.ts';
 export { pathKey, pathOf } from './resolve/network.ts';
 export { explainedStatements } from './resolve/plans.ts';
 export { FAULT_NAMES, type FaultKind } from './schema/faults.ts';

@@ -1,5 +1,5 @@
 import { applyOptions } from './changes.ts';
-import { documentOf, Locator, lineStartsOf, position, type ScenarioDocument } from './document.ts';
+import { documentOf, lineStartsOf, position, type ScenarioDocument } from './document.ts';
 import { unusedThroughout } from './lint.ts';
 import type { Scenario } from './model.ts';
 import { inTextOrder, normalise } from './normalise.ts';
@@ -61,12 +61,12 @@ export function loadDocument(unchanged: ScenarioDocument, options: LoadOptions =
   const { document } = changed;
   const base = normalise(document, options);
   if (!base.ok) return base;
-  const runs = expandRuns(document, base.scenario, options);
+  const runs = expandRuns(document, base, options);
   if (!runs.ok) return runs;
-  const locator = new Locator(document);
   const scenarios = runs.runs.map((run) => run.scenario);
-  const unused = unusedThroughout(base.scenario, scenarios).map((each) => locator.problem(each));
+  const unused = unusedThroughout(base.scenario, scenarios).map((each) => base.locate(each));
   const warnings = inTextOrder([...base.warnings, ...unused]);
   const [first, ...others] = runs.runs;
-  return { ...base, runs: [{ ...first!, warnings }, ...others], document, warnings };
+  const { scenario } = base;
+  return { ok: true, scenario, runs: [{ ...first!, warnings }, ...others], document, warnings };
 }

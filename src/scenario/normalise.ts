@@ -1,4 +1,6 @@
-import { Locator, type ScenarioDocument } from './document.ts';
+import type { ScenarioDocument } from './document.ts';
+import type { Locate, Values } from './expand/expansion.ts';
+import { expand } from './expand/index.ts';
 import { findingsOf } from './issues.ts';
 import { lint } from './lint.ts';
 import type { Scenario } from './model.ts';
@@ -11,20 +13,30 @@ const MOST_PROBLEMS = 50;
 
 /** One document as a scenario, without regard to its variants. */
 export type Normalised =
-  | { readonly ok: true; readonly scenario: Scenario; readonly warnings: readonly Problem[] }
+  | {
+      readonly ok: true;
+      readonly scenario: Scenario;
+      readonly warnings: readonly Problem[];
+      /** The document's values with the content of the files that they name. */
+      readonly values: Values;
+      readonly locate: Locate;
+    }
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
 /** Validates and resolves the values of one document. */
 export function normalise(document: ScenarioDocument, options: ResolveOptions): Normalised {
-  const parsed = scenarioSchema.safeParse(document.value, { reportInput: true });
-  if (!parsed.success) return failed(document, findingsOf(parsed.error.issues));
+  const expansion = expand(document, options);
+  const { value: values, locate } = expansion;
+  if (expansion.problems.length > 0)
+    return { ok: false, problems: inTextOrder(expansion.problems.slice(0, MOST_PROBLEMS)) };
+  const parsed = scenarioSchema.safeParse(values, { reportInput: true });
+  if (!parsed.success) return failed(locate, findingsOf(parsed.error.issues));
   const context = contextOf({ name: nameOf(document.file), ...parsed.data }, options);
   const scenario = resolveScenario(context);
   const { problems, warnings } = context.findings;
-  if (problems.length > 0) return failed(document, problems);
-  const locator = new Locator(document);
-  const all = [...warnings, ...lint(scenario, parsed.data)];
-  return { ok: true, scenario, warnings: all.map((each) => locator.problem(each)) };
+  if (problems.length > 0) return failed(locate, problems);
+  const all = [...warnings, ...lint(scenario, parsed.data)].map((each) => locate(each));
+  return { ok: true, scenario, warnings: [...expansion.warnings, ...all], values, locate };
 }
 
 /** A scenario that does not say what it is called is called as its file is. */
@@ -32,13 +44,16 @@ function nameOf(file: string): string {
   return file.replace(/^.*[\\/]/, '').replace(/\.ya?ml$/, '');
 }
 
-function failed(document: ScenarioDocument, findings: readonly Finding[]): Normalised {
-  const locator = new Locator(document);
-  const problems = findings.slice(0, MOST_PROBLEMS).map((each) => locator.problem(each));
+function failed(locate: Locate, findings: readonly Finding[]): Normalised {
+  const problems = findings.slice(0, MOST_PROBLEMS).map((each) => locate(each));
   return { ok: false, problems: inTextOrder(problems) };
 }
 
-/** Problems as one meets them when reading the file. */
+/** Problems file by file, each in the order of its text. */
 export function inTextOrder(problems: readonly Problem[]): Problem[] {
-  return [...problems].sort((a, b) => a.line - b.line || a.column - b.column);
+  const files = [...new Set(problems.map(({ file }) => file))];
+  return [...problems].sort(
+    (a, b) =>
+      files.indexOf(a.file) - files.indexOf(b.file) || a.line - b.line || a.column - b.column,
+  );
 }

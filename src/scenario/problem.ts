@@ -45,6 +45,12 @@ export function pathText(path: Path): string {
   return path.length === 0 ? 'the scenario' : path.join('.');
 }
 
+/** Names for a message: the first `most` of them, and how many more there are. */
+export function listed(names: readonly string[], most = 12): string {
+  const more = names.length > most ? ` and ${names.length - most} more` : '';
+  return names.slice(0, most).join(', ') + more;
+}
+
 /** Collects what is wrong while a scenario is resolved. */
 export class Findings {
   readonly problems: Finding[] = [];

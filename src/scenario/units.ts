@@ -51,7 +51,8 @@ export const COUNT_UNITS: Units = { k: 1e3, K: 1e3, M: 1e6, B: 1e9 };
 type Units = Readonly<Record<string, number>>;
 
 /** A number at the head of a text, and what stands after it. */
-const QUANTITY = /^\s*([+-]?(?:\d[\d_]*\.?\d*|\.\d+)(?:[eE][+-]?\d+)?)\s*(\S*)\s*$/;
+const QUANTITY =
+  /^\s*([+-]?(?:(?:[1-9]\d{0,2}(?:,\d{3})+(?!\d)|\d[\d_]*)\.?\d*|\.\d+)(?:[eE][+-]?\d+)?)\s*(\S*)\s*$/;
 
 interface Quantity {
   readonly amount: number;
@@ -62,7 +63,7 @@ function split(raw: string | number): Quantity | undefined {
   if (typeof raw === 'number') return { amount: raw, unit: '' };
   const match = raw.length <= 64 ? QUANTITY.exec(raw) : null;
   if (match === null) return undefined;
-  return { amount: Number(match[1]!.replaceAll('_', '')), unit: match[2]! };
+  return { amount: Number(match[1]!.replaceAll(/[_,]/g, '')), unit: match[2]! };
 }
 
 function parse(raw: string | number, units: Units, kind: string, example: string): Parsed<number> {
@@ -73,12 +74,54 @@ function parse(raw: string | number, units: Units, kind: string, example: string
   if (amount < 0) return { ok: false, why: `${kind} cannot be negative` };
   if (unit === '' && amount === 0) return { ok: true, value: 0 };
   if (unit === '') return { ok: false, why: `${kind} needs a unit, as in ${example}` };
-  if (Object.hasOwn(units, unit)) return { ok: true, value: amount * units[unit]! };
+  const known = Object.hasOwn(units, unit) ? unit : unitSpelled(unit, Object.keys(units));
+  if (known !== undefined) return { ok: true, value: amount * units[known]! };
+  if (unit.startsWith(',')) return decimalComma(raw);
   return {
     ok: false,
-    why: `"${unit}" is no unit of ${kind}`,
+    why: ambiguity(unit, units) ?? `"${unit}" is no unit of ${kind}`,
     nearest: foldedUnit(amount, unit, units),
   };
+}
+
+function decimalComma(raw: string | number): Parsed<never> {
+  const why = 'a comma separates groups of three digits; write a fraction with a point';
+  return { ok: false, why, nearest: String(raw).replace(',', '.') };
+}
+
+/** Why a unit that looks right is refused; undefined if it is simply unknown. */
+function ambiguity(unit: string, units: Units): string | undefined {
+  if (units === TIME_UNITS && /^m$/i.test(unit))
+    return `"${unit}" is ambiguous: write min for minutes or ms for milliseconds`;
+  if (units === SIZE_UNITS && /^[kmgt]$/i.test(unit))
+    return `"${unit}" is ambiguous: a power of 1000 to Kubernetes, and of 1024 to Docker`;
+  if (units === BITS && /^[kmgt]b?(?:\/s|ps)?$/i.test(unit))
+    return `"${unit}" is ambiguous: write bits as in 10Gbit, or bytes as in 500MB/s`;
+  return undefined;
+}
+
+/** The one of `names` that a unit such as `gb`, `Gi` or `minutes` can only mean. */
+function unitSpelled(unit: string, names: readonly string[]): string | undefined {
+  const folded = unit.toLowerCase();
+  const size = /^([kmgt])(?:i|i?b|bytes?)$/.exec(folded)?.[1];
+  // a small b after a capital letter, or in "bps", stands for bits
+  const bits =
+    /^([kKMGT])b(?:\/s|ps)$/.exec(unit) ?? /^([kmgt])(?:bps|bits?(?:\/s)?)$/.exec(folded);
+  const isBytes = /Bps$/.test(unit);
+  const meant = [
+    folded,
+    LONG_NAMES.get(folded),
+    size && `${size}b`,
+    bits && !isBytes && `${bits[1]!.toLowerCase()}bit`,
+  ];
+  return names.find((name) => meant.includes(name.toLowerCase()));
+}
+
+/** A quantity such as `8gb` with its unit as one of `names` spells it; undefined if none does. */
+export function withUnitSpelled(text: string, names: readonly string[]): string | undefined {
+  const quantity = split(text);
+  const unit = quantity && unitSpelled(quantity.unit, names);
+  return unit === undefined ? undefined : `${quantity!.amount}${unit}`;
 }
 
 function foldedUnit(amount: number, unit: string, units: Units): string | undefined {
@@ -90,37 +133,47 @@ function foldedUnit(amount: number, unit: string, units: Units): string | undefi
 export function unitMeant(unit: string, names: readonly string[]): string | undefined {
   const folded = unit.toLowerCase();
   const isMeant = (name: string) => [folded, `${folded}b`].includes(name.toLowerCase());
-  const long = LONG_NAMES[folded];
-  return names.find(isMeant) ?? names.find((name) => name === long);
+  return names.find(isMeant) ?? unitSpelled(folded === 'm' ? 'min' : unit, names);
 }
 
-const LONG_NAMES: Readonly<Record<string, string>> = {
-  sec: 's',
-  secs: 's',
-  second: 's',
-  seconds: 's',
-  m: 'min',
-  mins: 'min',
-  minute: 'min',
-  minutes: 'min',
-  hr: 'h',
-  hour: 'h',
-  hours: 'h',
-  day: 'd',
-  days: 'd',
-  gbps: 'Gbit',
-  mbps: 'Mbit',
-};
+const LONG_NAMES: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    ns: ['nsec', 'nanosecond'],
+    us: ['μs', 'usec', 'microsecond'],
+    ms: ['msec', 'milli', 'millisecond'],
+    s: ['sec', 'second'],
+    min: ['min', 'minute'],
+    h: ['hr', 'hour'],
+    d: ['day'],
+    b: ['byte'],
+  }).flatMap(([unit, words]) =>
+    words.flatMap((word) => [word, `${word}s`].map((each) => [each, unit] as const)),
+  ),
+);
 
 /** Longest duration that a clock of whole nanoseconds counts exactly: 104 days. */
 const LONGEST = Number.MAX_SAFE_INTEGER;
 
 /** `200ms`, `3min`: whole nanoseconds. */
 export function parseDuration(raw: string | number): Parsed<number> {
-  const parsed = parse(raw, TIME_UNITS, 'a duration', '30s');
+  const parsed = parseCompound(raw) ?? parse(raw, TIME_UNITS, 'a duration', '30s');
   if (!parsed.ok) return parsed;
   if (parsed.value > LONGEST) return { ok: false, why: 'is longer than the 104 days of the clock' };
   return { ok: true, value: Math.round(parsed.value) };
+}
+
+/** `1h30m` or `2 min 30 s`: several units from large to small, among which `m` is minutes. */
+function parseCompound(raw: string | number): Parsed<number> | undefined {
+  if (typeof raw !== 'string' || raw.length > 64) return undefined;
+  if (!/^(?:\d+ ?[a-z]+ ?){2,}$/.test(raw)) return undefined;
+  let [value, previous] = [0, Number.POSITIVE_INFINITY];
+  for (const [, amount, unit] of raw.matchAll(/(\d+) ?([a-z]+)/g)) {
+    const size = TIME_UNITS[unitMeant(unit!, Object.keys(TIME_UNITS)) ?? ''];
+    if (size === undefined || size >= previous) return undefined;
+    value += Number(amount) * size;
+    previous = size;
+  }
+  return { ok: true, value };
 }
 
 /** `8GB`: bytes. */
@@ -133,7 +186,7 @@ export function parseSize(raw: string | number): Parsed<number> {
 
 /** `10Gbit` or `500MB/s`: bits per second. */
 export function parseBandwidth(raw: string | number): Parsed<number> {
-  if (typeof raw === 'string' && /B\/s\s*$/.test(raw)) {
+  if (typeof raw === 'string' && /B(?:\/s|\/sec|ps)\s*$/.test(raw)) {
     const bytes = parseThroughput(raw);
     return bytes.ok ? { ok: true, value: bytes.value * 8 } : bytes;
   }
@@ -142,7 +195,11 @@ export function parseBandwidth(raw: string | number): Parsed<number> {
 
 /** `500MB/s`: bytes per second. */
 export function parseThroughput(raw: string | number): Parsed<number> {
-  const text = String(raw).trim();
+  const text = String(raw)
+    .trim()
+    .replace(/(?:\/sec(?:ond)?|(?<=B)ps)$/, '/s');
+  if (/[kmgt]b\/s$/i.test(text) && text.endsWith('b/s'))
+    return { ok: false, why: '"b" is ambiguous, bits or bytes; write bytes as in 500MB/s' };
   if (!text.endsWith('/s') && text !== '0')
     return {
       ok: false,
@@ -161,9 +218,12 @@ const PER: Readonly<Record<string, number>> = { s: 1, min: 60, h: 3600, d: 86400
 /** `1500/s`, `2k/s`, `30/min`: per second. */
 export function parseRate(raw: string | number): Parsed<number> {
   if (raw === 0 || raw === '0') return { ok: true, value: 0 };
-  const text = String(raw);
+  const text = String(raw)
+    .replace(/ per /, '/')
+    .replace(/[tqr]ps$/i, '/s');
   const slash = text.lastIndexOf('/');
-  const per = PER[text.slice(slash + 1).trim()];
+  const unit = text.slice(slash + 1).trim();
+  const per = PER[unitSpelled(unit === 'm' ? 'min' : unit, Object.keys(PER)) ?? ''];
   if (slash < 0 || per === undefined)
     return { ok: false, why: 'a rate needs its unit of time, as in 1500/s', ...rateHint(raw) };
   const count = parseCount(text.slice(0, slash));
@@ -180,6 +240,7 @@ export function parseCount(raw: string | number): Parsed<number> {
   if (quantity === undefined) return { ok: false, why: 'is not a number such as 100, 20k or 3M' };
   const { amount, unit } = quantity;
   if (amount < 0) return { ok: false, why: 'a number of things cannot be negative' };
+  if (unit.startsWith(',')) return decimalComma(raw);
   if (unit !== '' && !Object.hasOwn(COUNT_UNITS, unit))
     return { ok: false, why: `"${unit}" is no unit of a count; k, M and B are` };
   const value = unit === '' ? amount : Math.round(amount * COUNT_UNITS[unit]! * 1e3) / 1e3;

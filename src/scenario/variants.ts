@@ -8,7 +8,7 @@ import {
 } from './document.ts';
 import type { Comparison } from './expression.ts';
 import type { Scenario } from './model.ts';
-import { normalise } from './normalise.ts';
+import { type Normalised, normalise } from './normalise.ts';
 import type { Finding, Path, Problem } from './problem.ts';
 import type { ResolveOptions } from './resolve/context.ts';
 import { sweepPoints } from './sweep.ts';
@@ -24,7 +24,7 @@ export interface Run {
   /** What differs from the base's file, as immer tells it. */
   readonly patches: readonly Patch[];
   readonly scenario: Scenario;
-  /** The values of a file that says this run and no other. */
+  /** The values of a file that says this run and no other, and names no other file. */
   readonly values: Readonly<Record<string, unknown>>;
   readonly observe: readonly Comparison[];
   readonly expect: readonly Comparison[];
@@ -46,11 +46,12 @@ export type Runs =
  */
 export function expandRuns(
   document: ScenarioDocument,
-  scenario: Scenario,
+  normalised: Extract<Normalised, { ok: true }>,
   options: ResolveOptions,
 ): Runs {
+  const { scenario } = normalised;
   const base = plainDocument(document);
-  const runs: Run[] = [baseRun(scenario, document)];
+  const runs: Run[] = [baseRun(normalised, document)];
   const problems: Problem[] = [];
   const keep = (result: MadeRun) => {
     if (result.ok) runs.push(result.run);
@@ -88,10 +89,11 @@ function plainDocument(document: ScenarioDocument): ScenarioDocument {
   return { ...document, value };
 }
 
-function baseRun(scenario: Scenario, document: ScenarioDocument): Run {
+function baseRun(made: Extract<Normalised, { ok: true }>, document: ScenarioDocument): Run {
+  const { scenario, locate } = made;
   const { title, observe, expect } = scenario;
-  const judged = { observe, expect, warnings: [], locate: locatorOf(document) };
-  const { value: values } = plainDocument(document);
+  const judged = { observe, expect, warnings: [], locate };
+  const { value: values } = plainDocument({ ...document, value: made.values });
   return {
     variant: 'base',
     kind: 'base',
@@ -102,10 +104,6 @@ function baseRun(scenario: Scenario, document: ScenarioDocument): Run {
     values,
     ...judged,
   };
-}
-
-function locatorOf(document: ScenarioDocument): (finding: Finding) => Problem {
-  return (finding) => new Locator(document).problem(finding);
 }
 
 type MadeRun = { ok: true; run: Run } | { ok: false; problems: readonly Problem[] };
@@ -163,11 +161,11 @@ function variantRun(
   const scenario = ofBase(made.scenario, baseScenario);
   const { observe, expect } = scenario;
   const title = variant.title ?? name;
-  const judged = { observe, expect, warnings: made.warnings, locate: locatorOf(own) };
+  const judged = { observe, expect, warnings: made.warnings, locate: made.locate };
   return {
     ok: true,
     run: {
-      ...{ variant: name, kind: 'variant', title, set, patches, scenario, values: own.value },
+      ...{ variant: name, kind: 'variant', title, set, patches, scenario, values: made.values },
       ...judged,
     },
   };
@@ -226,11 +224,11 @@ function pointRun(
       set,
       patches,
       scenario,
-      values: value,
+      values: made.values,
       observe: [],
       expect: scenario.sweepExpect,
       warnings: made.warnings,
-      locate: locatorOf(result.document),
+      locate: made.locate,
     },
   };
 }
@@ -246,7 +244,7 @@ const MOST_PROBLEMS = 50;
 function unique(problems: readonly Problem[]): Problem[] {
   const seen = new Map<string, Problem>();
   for (const each of problems) {
-    const key = `${each.line}:${each.column}:${each.what}`;
+    const key = `${each.file}:${each.line}:${each.column}:${each.what}`;
     if (!seen.has(key)) seen.set(key, each);
   }
   return [...seen.values()].slice(0, MOST_PROBLEMS);

@@ -10,14 +10,16 @@ import {
   type Node,
   type Pair,
   Parser,
+  type Scalar,
+  type YAMLError,
   type YAMLMap,
 } from 'yaml';
 import type { Finding, Path } from './problem.ts';
 
 /**
  * Reads YAML 1.2 into plain values and remembers where each stands. Whatever a scenario has no use
- * for is refused here, so that no text can make reading it expensive: merge keys, tags, circular
- * aliases, names that occur twice, nesting deeper than 64 and files beyond the limits below.
+ * for is refused here, so that no text can make reading it expensive: tags, circular aliases,
+ * names that occur twice, nesting deeper than 64 and files beyond the limits below.
  */
 export interface YamlSource {
   /** Strings, numbers, booleans, nulls, arrays and plain objects. */
@@ -51,8 +53,14 @@ const OPTIONS = {
   prettyErrors: false,
 } as const;
 
-/** Reads a text; errors are values, in the order of the text. */
-export function readYaml(text: string): Read {
+/**
+ * Keys whose numbers are kept as written: version 1.30 is not 1.3, and the mode 0600 is octal. A
+ * path under `set` or `sweep` ends in such a key.
+ */
+const AS_WRITTEN = /(?:^|\.)(?:version|log_file_mode|unix_socket_permissions|data_directory_mode)$/;
+
+/** Reads a text; errors are values, in the order of the text. `key` is what it is the value of. */
+export function readYaml(text: string, key = ''): Read {
   const parsed = parseTokens(text);
   if (!parsed.ok) return { ok: false, errors: [parsed.error] };
   const documents = [...new Composer(OPTIONS).compose(parsed.tokens, true, text.length)];
@@ -61,17 +69,31 @@ export function readYaml(text: string): Read {
     const why = 'a scenario is one document; a second one begins here';
     return { ok: false, errors: [{ offset: second.range[0], why }] };
   }
-  return readDocument(document!, text);
+  return readDocument(document!, text, key);
 }
 
-function readDocument(document: Document.Parsed, text: string): Read {
+/** Reads each document of another tool's file, whose tags (`!reset`, `!!str`) are passed over. */
+export function readYamlDocuments(text: string): Read[] {
+  const parsed = parseTokens(text);
+  if (!parsed.ok) return [{ ok: false, errors: [parsed.error] }];
+  return [...new Composer(OPTIONS).compose(parsed.tokens, true, text.length)].map((document) => {
+    const errors = document.errors.slice(0, MOST_ERRORS).map(errorOf);
+    return errors.length > 0 ? { ok: false, errors } : new Reader(document, text, true).read('');
+  });
+}
+
+function errorOf(error: YAMLError): YamlError {
+  return { offset: error.pos[0], why: firstLine(error.message) };
+}
+
+function readDocument(document: Document.Parsed, text: string, key: string): Read {
   const broken = [...document.errors, ...document.warnings].slice(0, MOST_ERRORS);
-  const errors = broken.map((error) => ({ offset: error.pos[0], why: firstLine(error.message) }));
+  const errors = broken.map(errorOf);
   const version = document.directives?.yaml.version;
   if (version !== undefined && version !== '1.2')
     errors.unshift({ offset: 0, why: 'a scenario is YAML 1.2; leave out the %YAML directive' });
   if (errors.length > 0) return { ok: false, errors };
-  return new Reader(document, text).read();
+  return new Reader(document, text, false).read(key);
 }
 
 function firstLine(message: string): string {
@@ -143,56 +165,77 @@ class Reader implements YamlSource {
   private nodes = 0;
   private readonly text: string;
 
-  constructor(document: Document.Parsed, text: string) {
+  /** A file of another tool: tags are allowed, and the last of two equal keys wins. */
+  private readonly isForeign: boolean;
+
+  constructor(document: Document.Parsed, text: string, isForeign: boolean) {
+    this.isForeign = isForeign;
     this.document = document;
     this.text = text;
   }
 
-  read(): Read {
-    this.value = this.plain(this.document.contents);
+  read(key: string): Read {
+    this.value = this.plain(this.document.contents, key);
     if (this.errors.length === 0) return { ok: true, source: this };
     return { ok: false, errors: this.errors };
   }
 
-  private plain(node: Node | null | undefined): unknown {
+  private plain(node: Node | null | undefined, key: string): unknown {
     if (node === null || node === undefined || this.errors.length >= MOST_ERRORS) return null;
     if (++this.nodes > MOST_NODES) {
       if (this.nodes === MOST_NODES + 1)
         this.fail(node, 'it has too many values, or its aliases do');
       return null;
     }
-    if (isAlias(node)) return this.aliased(node.source, node);
-    if (node.tag !== undefined) return this.fail(node, 'tags have no meaning in a scenario');
+    if (isAlias(node)) return this.aliased(node.source, node, key);
+    if (node.tag !== undefined && !this.isForeign)
+      return this.fail(node, 'tags have no meaning in a scenario');
     if (node.anchor !== undefined) this.anchors.set(node.anchor, node);
-    if (isScalar(node)) return typeof node.value === 'bigint' ? Number(node.value) : node.value;
+    if (isScalar(node)) return scalarOf(node, key);
     this.open.add(node);
-    const value = isMap(node) ? this.object(node) : isSeq(node) ? this.list(node.items) : null;
+    const value = isMap(node) ? this.object(node) : isSeq(node) ? this.list(node.items, key) : null;
     this.open.delete(node);
     return value;
   }
 
-  private aliased(name: string, alias: Node): unknown {
+  private aliased(name: string, alias: Node, key: string): unknown {
     const target = this.anchors.get(name);
     if (target === undefined) return this.fail(alias, `the anchor &${name} does not stand before`);
     if (this.open.has(target)) return this.fail(alias, `the alias *${name} contains itself`);
     this.targets.set(alias, target);
-    return this.plain(target);
+    return this.plain(target, key);
   }
 
-  private list(items: readonly unknown[]): unknown[] {
-    return items.map((item) => this.plain(item as Node | null));
+  private list(items: readonly unknown[], key: string): unknown[] {
+    return items.map((item) => this.plain(item as Node | null, key));
   }
 
   private object(map: YAMLMap): Record<string, unknown> {
     const object: Record<string, unknown> = {};
+    const merged: object[] = [];
+    if (map.flow) joinThousands(map);
     for (const pair of map.items as Pair<Node | null, Node | null>[]) {
       const key = this.keyOf(pair, map);
       if (key === undefined) continue;
-      if (Object.hasOwn(object, key))
+      if (key === MERGE) merged.push(...this.merged(pair, map));
+      else if (Object.hasOwn(object, key) && !this.isForeign)
         this.fail(pair.key ?? map, `${quoted(key)} stands here twice`);
-      else object[key] = this.plain(pair.value);
+      else object[key] = this.plain(pair.value, key);
     }
+    for (const [key, value] of merged.flatMap((each) => Object.entries(each)))
+      if (!Object.hasOwn(object, key)) object[key] = value;
     return object;
+  }
+
+  /** The maps of a merge key. The map's own keys override theirs, and the first one the others. */
+  private merged(pair: Pair<Node | null, Node | null>, map: YAMLMap): object[] {
+    const before = this.errors.length;
+    const maps = [this.plain(pair.value, MERGE)].flat();
+    if (maps.every((each) => typeof each === 'object' && each !== null && !Array.isArray(each)))
+      return maps as object[];
+    if (this.errors.length === before && this.nodes <= MOST_NODES)
+      this.fail(pair.value ?? map, '<< takes a map or a list of maps, as in <<: *defaults');
+    return [];
   }
 
   private keyOf(pair: Pair<Node | null, Node | null>, map: YAMLMap): string | undefined {
@@ -200,7 +243,6 @@ class Reader implements YamlSource {
     const node = pair.key ?? pair.value ?? map;
     if (key === undefined) this.fail(node, 'a name is missing or is not a plain word');
     else if (key === '__proto__') this.fail(node, '"__proto__" cannot be a name');
-    else if (key === '<<') this.fail(node, 'merge keys are not allowed; repeat what is the same');
     else return key;
     return undefined;
   }
@@ -257,8 +299,45 @@ class Reader implements YamlSource {
     if (!isMap(node)) return undefined;
     const pairs = node.items as Pair<Node | null, Node | null>[];
     const pair = pairs.find((each) => keyText(each) === String(step));
-    return pair === undefined ? undefined : { key: pair.key, value: pair.value };
+    if (pair !== undefined) return { key: pair.key, value: pair.value };
+    for (const { value } of pairs.filter((each) => keyText(each) === MERGE)) {
+      const target = this.targets.get(value as Node) ?? value;
+      for (const each of isSeq(target) ? target.items : [target]) {
+        const found = this.child(each as Node | null, step);
+        if (found !== undefined) return found;
+      }
+    }
+    return undefined;
   }
+}
+
+const MERGE = '<<';
+
+function scalarOf({ value, source }: Scalar, key: string): unknown {
+  if (typeof value !== 'number' && typeof value !== 'bigint') return value;
+  const isAltered = source !== undefined && source !== String(value) && /^[\d.]+$/.test(source);
+  return isAltered && AS_WRITTEN.test(key) ? source : Number(value);
+}
+
+/** YAML reads `{rate: 1,000/s}` as `rate: 1` and a key `000/s` without a value; this rejoins them. */
+function joinThousands(map: YAMLMap): void {
+  const kept: Pair[] = [];
+  for (const pair of map.items) {
+    const [head, tail] = [kept.at(-1)?.value, pair.key];
+    const isSplit =
+      isScalar(head) &&
+      isScalar(tail) &&
+      pair.value === null &&
+      head.range![1] + 1 === tail.range![0] &&
+      /^[\d,]{1,32}$/.test(head.source ?? '') &&
+      /^\d/.test(tail.source ?? '');
+    if (!isSplit) kept.push(pair);
+    else {
+      head.value = head.source = `${head.source},${tail.source}`;
+      head.range = [head.range![0], tail.range![1], tail.range![2]];
+    }
+  }
+  map.items = kept;
 }
 
 /** Where a character of a block's value stands, from the block's `|` on: lines are indented. */

@@ -132,8 +132,6 @@ describe('Patroni and etcd', () => {
   test.each([
     ['patroni: {postgresql: {data_dir: /data}}', 'postgresql.data_dir: is known, but'],
     ['patroni: {watchdog: {device: /dev/watchdog}}', 'watchdog.device: is known, but'],
-    ['patroni: {postgresql: {parameters: {work_mem: 8MB}}}', 'it is the section postgresql'],
-    ['cloudnative_pg: {postgresql: {parameters: {}}}', 'it is the section postgresql'],
     ['patroni: {}\netcd: {quota-backend-bytes: 8589934592}', 'quota-backend-bytes: is known, but'],
     ['repmgr: {promote_command: repmgr standby promote}', 'promote_command: is known, but'],
     ['repmgr: {priority: 50}', 'each node has its own, as repmgr.nodes.NAME.priority'],
@@ -213,7 +211,7 @@ describe('workload', () => {
 describe('settings of PostgreSQL', () => {
   test.each([
     ['shared_bufers: 8GB', 'did you mean shared_buffers?'],
-    ['shared_buffers: 8gb', 'did you mean 8GB?'],
+    ['shared_buffers: 8G', 'did you mean 8GB?'],
     ['shared_buffers: 8ms', '"ms" is no unit of shared_buffers; its units are B, kB, MB, GB, TB'],
     ['max_connections: 0', '0 is outside its valid range (1 .. 262143)'],
     ['max_connections: many', 'it takes a whole number'],

@@ -59,7 +59,7 @@ describe('quantities', () => {
   test.each([
     ['a duration without a unit', 'duration: 60', 'a duration needs a unit, as in 30s'],
     ['a unit of something else', 'duration: 60GB', '"GB" is no unit of a duration'],
-    ['a long name of a unit', 'duration: 3 minutes', 'did you mean 3min?'],
+    ['an ambiguous unit', 'duration: 3m', 'did you mean 3min?'],
     ['a negative duration', 'duration: -3s', 'a duration cannot be negative'],
     ['more than the clock holds', 'duration: 105d', 'is longer than the 104 days of the clock'],
     ['no number at all', 'duration: .inf', 'is not a duration'],

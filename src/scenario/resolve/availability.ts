@@ -58,7 +58,6 @@ const PATRONI_VERSION = '4.1.4';
 
 /** The same of what files of other tools say about the servers that they lead. */
 export const SERVERS_ELSEWHERE: Readonly<Record<string, string>> = {
-  parameters: 'does nothing here: it is the section postgresql',
   pg_hba: 'does nothing here: each server has its own, as servers.NAME.pg_hba',
 };
 
@@ -69,7 +68,7 @@ const PATRONI_ELSEWHERE: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
     STORE_NAMES.map((each) => [each, 'does nothing here: it is a section of its own']),
   ),
-  bootstrap: 'does nothing here: what patroni.yml has under bootstrap.dcs stands in patroni itself',
+  bootstrap: 'only bootstrap.dcs is used; the rest is not simulated',
   pause: 'does nothing here: it is a fault, patronictl: pause',
 };
 

@@ -15,15 +15,19 @@ export interface Context {
 export interface ResolveOptions {
   /** Whether a metric can exist in a scenario; without it the language's own list decides. */
   readonly knownMetric?: ((name: string, scope: MetricScope) => MetricVerdict) | undefined;
-  /** Reads a hardware profile that is a file; without it profiles are written out. */
+  /** Reads a file that the scenario names; without it a scenario cannot name files. */
+  readonly readFile?: ((file: string) => FileText) | undefined;
+  /** Reads a hardware profile that is a file; `readFile` by default. */
   readonly readProfile?: ((file: string) => ProfileText) | undefined;
   /** What Postgres answers about a schema; undefined: it has not been asked yet. */
   readonly plans?: ((request: PlanRequest) => Planned | undefined) | undefined;
 }
 
-/** The text of a profile, or why it cannot be read. */
-export type ProfileText =
-  | { readonly ok: true; readonly text: string }
+export type ProfileText = FileText;
+
+/** The text of a file and the path by which messages name it, or why it cannot be read. */
+export type FileText =
+  | { readonly ok: true; readonly text: string; readonly path?: string }
   | { readonly ok: false; readonly why: string };
 
 /** Whether a metric exists, and the nearest one that does. */

@@ -62,11 +62,12 @@ export function resolveProfile(
 function fromFile(context: Context, path: Path, file: string): ProfileFile | null {
   const { findings, options } = context;
   const say = (why: string, nearest?: string) => findings.problem(path, why, { nearest });
-  if (!options.readProfile) {
+  const { readFile, readProfile = readFile } = options;
+  if (!readProfile) {
     say('names a file, and nothing here reads files; write the profile out in its place');
     return null;
   }
-  const read = options.readProfile(file);
+  const read = readProfile(file);
   if (!read.ok) {
     say(read.why);
     return null;

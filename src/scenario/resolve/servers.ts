@@ -4,6 +4,7 @@ import { AUTO_FAILOVER_PARAMETERS } from '../../ha/pg-auto-failover/settings.ts'
 import { SECOND } from '../../kernel/time.ts';
 import {
   findSetting,
+  majorVersion,
   POSTGRES_VERSIONS,
   type PostgresSettings,
   parseSetting,
@@ -11,7 +12,7 @@ import {
 } from '../../postgres/settings.ts';
 import type { SemiSyncSettings } from '../../replication/semi-sync.ts';
 import { parseStandbyNames } from '../../replication/standby-names.ts';
-import type { HostSpec, Network, Server } from '../model.ts';
+import type { Network, Server } from '../model.ts';
 import { naturalCompare, naturalEntries } from '../natural.ts';
 import type { Path } from '../problem.ts';
 import type { ScenarioFile } from '../schema/root.ts';
@@ -19,7 +20,13 @@ import { type Context, unknownName } from './context.ts';
 import { hbaOf } from './hba.ts';
 import type { Hosts } from './hosts.ts';
 import { withPatroniUpstreams } from './patroni-upstreams.ts';
-import { DEFAULT_VERSION, mergeSettings, readSettings, versionOf } from './settings.ts';
+import {
+  DEFAULT_VERSION,
+  formulaSettings,
+  mergeSettings,
+  readSettings,
+  versionOf,
+} from './settings.ts';
 
 type ServerFile = ScenarioFile['servers'][string];
 
@@ -128,14 +135,21 @@ function serversOf(resolver: Resolver, name: string, given: ServerFile): Server[
   const settings = heeded(context, own, written);
   checkSyncNames(context, own, settings);
   const delay = applyDelay(context, path, given);
-  const merged = settingsOf(resolver, version, { ...settings, ...delay });
+  const sections = [
+    [['postgresql'], context.file.postgresql],
+    [own, given.postgresql],
+  ] as const;
   const names = resolver.groups.get(name)!;
   const group = given.replicas === undefined ? null : name;
   const standbyOf = upstreamOf(resolver, path, given);
-  return names.map((each) => ({
+  const hosts = names.map((each) => resolver.hosts.place(path, given, each));
+  const formulas = formulaSettings(context, sections, version, hosts[0]!.machine);
+  const merged = settingsOf(resolver, version, { ...settings, ...formulas, ...delay });
+  return names.map((each, i) => ({
     name: each,
     group,
-    ...placeOf(resolver, path, each, given),
+    zone: hosts[i]!.zone,
+    host: hosts[i]!.name,
     standbyOf,
     primary: each,
     storage: given.storage ?? { kind: 'local' as const },
@@ -156,8 +170,8 @@ function upstreamVersion({ context, version }: Resolver, given: ServerFile): num
   const way = new Set<string>();
   for (let at = given.standby_of; at !== undefined && !way.has(at); at = servers[at]?.standby_of) {
     way.add(at);
-    const found = Number(servers[at]?.postgresql?.['version']);
-    if (POSTGRES_VERSIONS.includes(found)) return found;
+    const found = majorVersion(servers[at]?.postgresql?.['version']);
+    if (found !== undefined && POSTGRES_VERSIONS.includes(found)) return found;
   }
   return version;
 }
@@ -170,11 +184,6 @@ function settingsOf(
 ): PostgresSettings {
   if (version === resolver.version && Object.keys(own).length === 0) return resolver.shared;
   return mergeSettings(version, [resolver.common, own]);
-}
-
-function placeOf(resolver: Resolver, path: Path, name: string, given: ServerFile) {
-  const host: HostSpec = resolver.hosts.place(path, given, name);
-  return { zone: host.zone, host: host.name };
 }
 
 function startOf(context: Context, given: ServerFile): Server['start'] {

@@ -1,7 +1,9 @@
 import {
   defaultSettings,
   findSetting,
+  isSettable,
   MODELLED,
+  majorVersion,
   POSTGRES_VERSIONS,
   type PostgresSettings,
   parseSetting,
@@ -9,10 +11,13 @@ import {
   type SettingValue,
   settingNames,
 } from '../../postgres/settings.ts';
+import { isFormula, parseFormula } from '../../postgres/settings-formula.ts';
+import { INCLUDES } from '../../postgres/settings-text.ts';
 import { PLAN_CACHE_MODE, PLANNER_SETTINGS } from '../../workload/planner/settings.ts';
-import type { Path } from '../problem.ts';
+import type { Machine } from '../model.ts';
+import { type Finding, listed, type Path } from '../problem.ts';
 import { nearest } from '../suggest.ts';
-import { unitMeant } from '../units.ts';
+import { unitMeant, withUnitSpelled } from '../units.ts';
 import type { Context } from './context.ts';
 
 const FOR_PLANS: ReadonlySet<string> = new Set([...PLANNER_SETTINGS, PLAN_CACHE_MODE]);
@@ -31,8 +36,8 @@ const NEWEST = POSTGRES_VERSIONS.at(-1)!;
 export function versionOf(context: Context, path: Path, raw: Raw | undefined): number | undefined {
   const { version: given } = raw ?? {};
   if (given === undefined) return undefined;
-  const version = Number(given);
-  if (POSTGRES_VERSIONS.includes(version)) return version;
+  const version = majorVersion(given);
+  if (version !== undefined && POSTGRES_VERSIONS.includes(version)) return version;
   const oldest = POSTGRES_VERSIONS[0]!;
   const why = `is no version that is modelled; ${oldest} to ${NEWEST} are`;
   const major = Number.parseInt(String(given), 10);
@@ -46,7 +51,7 @@ export const DEFAULT_VERSION = NEWEST;
 
 /**
  * One section of GUCs, read as `postgresql.conf` is. Unknown names are errors, known ones that the
- * model does not use are warnings.
+ * model does not use are warnings. Formulas are left to `formulaSettings`.
  */
 export function readSettings(
   context: Context,
@@ -55,37 +60,152 @@ export function readSettings(
   version: number,
 ): Record<string, SettingValue> {
   const settings: Record<string, SettingValue> = {};
+  const unmodelled: string[] = [];
+  const ofExtensions: string[] = [];
   for (const [name, value] of Object.entries(raw ?? {})) {
     if (name === 'version') continue;
-    const fact = factOf(context, [...path, name], name, version);
-    if (fact === undefined) continue;
-    const parsed = parseSetting(fact, value);
-    if (!parsed.ok) {
-      refuseValue(context, [...path, name], value, parsed);
+    const at = [...path, name];
+    if (name.includes('.') && findSetting(name, version) === undefined) {
+      ofExtensions.push(name);
       continue;
     }
-    settings[fact.name] = parsed.value;
-    const price = parsed.value === false ? NOT_LOST[fact.name] : undefined;
-    if (price !== undefined) context.findings.warning([...path, name], price, { atKey: true });
+    const fact = factOf(context, at, name, version);
+    if (fact === undefined) continue;
+    if (!Object.hasOwn(MODELLED, fact.name) && !FOR_PLANS.has(fact.name)) unmodelled.push(name);
+    const parsed = readValue(context, at, fact, value);
+    if (parsed === undefined) continue;
+    settings[fact.name] = parsed;
+    const price = parsed === false ? NOT_LOST[fact.name] : undefined;
+    if (price !== undefined) context.findings.warning(at, price, { atKey: true });
+  }
+  warnUnmodelled(context, path, unmodelled, settings, version);
+  warnOfEach(context, path, ofExtensions, {
+    one: "is an extension's setting, which nothing in the model uses",
+    many: `settings of extensions are not simulated: ${listed(prefixesOf(ofExtensions))}`,
+  });
+  return settings;
+}
+
+function prefixesOf(names: readonly string[]): string[] {
+  return [...new Set(names.map((name) => `${name.split('.')[0]}.*`))];
+}
+
+/** More ignored names than this in one section share one warning. */
+const MOST_SINGLE_WARNINGS = 3;
+
+/** Warns of each ignored name, or once of all; `many` follows their count. */
+export function warnOfEach(
+  { findings }: Context,
+  path: Path,
+  names: readonly string[],
+  { one, many }: { readonly one: string; readonly many: string },
+): void {
+  if (names.length > MOST_SINGLE_WARNINGS) {
+    const more = { what: path.join('.'), atKey: true };
+    findings.warning([...path, names[0]!], `${names.length} ${many}`, more);
+  } else for (const name of names) findings.warning([...path, name], one, { atKey: true });
+}
+
+/** Logging, files, locales and the like: named last, as they hardly affect performance. */
+const HOUSEKEEPING =
+  /^(?:log|syslog|ssl|lc_|unix_|krb|cluster|listen|port|client_enc|applic)|file|dir|zone|style|search/i;
+
+function warnUnmodelled(
+  context: Context,
+  path: Path,
+  names: readonly string[],
+  settings: Readonly<Record<string, SettingValue>>,
+  version: number,
+): void {
+  const defaults = defaultSettings(version);
+  const changed = names
+    .map((name) => findSetting(name, version)!.name)
+    .filter((name) => settings[name] !== defaults[name])
+    .sort((a, b) => Number(HOUSEKEEPING.test(a)) - Number(HOUSEKEEPING.test(b)));
+  const which = changed.length === 0 ? 'all have their default' : `changed: ${listed(changed)}`;
+  warnOfEach(context, path, names, {
+    one: 'is known, but nothing in the model uses it yet',
+    many: `settings are known but not simulated; ${which}`,
+  });
+}
+
+/** Undefined for a formula, and for a value that is refused. */
+function readValue(
+  { findings }: Context,
+  path: Path,
+  fact: SettingFact,
+  value: Raw[string],
+): SettingValue | undefined {
+  if (isFormula(fact, value)) {
+    const formula = parseFormula(value);
+    if (!formula.ok) findings.problems.push(invalidValue(path, value, formula));
+    else if (path[0] === 'faults') findings.problem(path, 'a fault takes a value, not a formula');
+    return undefined;
+  }
+  const parsed = parseSetting(fact, value);
+  if (parsed.ok) return parsed.value;
+  const spelled = withUnitSpelled(String(value), parsed.candidates ?? []);
+  const meant = spelled === undefined ? parsed : parseSetting(fact, spelled);
+  if (!meant.ok) {
+    findings.problems.push(invalidValue(path, value, meant));
+    return undefined;
+  }
+  findings.warning(path, `is read as ${spelled}; PostgreSQL itself accepts only that spelling`);
+  return meant.value;
+}
+
+/** The RDS formulas of the sections that apply to a server, evaluated for its machine. */
+export function formulaSettings(
+  { findings }: Context,
+  sections: readonly (readonly [path: Path, raw: Raw | undefined])[],
+  version: number,
+  machine: Machine,
+): Record<string, SettingValue> {
+  const formulas = new Map<SettingFact, readonly [path: Path, text: string]>();
+  for (const [path, raw] of sections)
+    for (const [name, value] of Object.entries(raw ?? {})) {
+      const fact = findSetting(name, version);
+      if (fact === undefined) continue;
+      if (isFormula(fact, value)) formulas.set(fact, [[...path, name], value]);
+      else formulas.delete(fact);
+    }
+  const settings: Record<string, SettingValue> = {};
+  for (const [fact, [path, text]] of formulas) {
+    const formula = parseFormula(text);
+    if (!formula.ok) continue;
+    const result = formula.evaluate({
+      DBInstanceClassMemory: machine.memoryBytes,
+      DBInstanceVCPU: machine.cores,
+      AllocatedStorage: machine.disk.sizeBytes,
+      EndPointPort: 5432,
+    });
+    const parsed = parseSetting(fact, result);
+    if (parsed.ok) settings[fact.name] = parsed.value;
+    else if (!findings.problems.some((each) => each.path.join() === path.join())) {
+      const why = `comes to ${result} on the hardware ${machine.name}: ${parsed.why}`;
+      findings.problems.push(invalidValue(path, text, { why }));
+    }
   }
   return settings;
 }
 
-function refuseValue(
-  context: Context,
+/** The finding for a value that a setting does not take, with the nearest one that it does. */
+export function invalidValue(
   path: Path,
   value: string | number | boolean,
   parsed: { readonly why: string; readonly candidates?: readonly string[] },
-): void {
+): Finding {
   const text = String(value);
   const amount = /^\s*[\d.]+/.exec(text)?.[0] ?? '';
   const { candidates = [] } = parsed;
   const unit = unitMeant(text.slice(amount.length).trim(), candidates);
   const words = candidates.map((each) => `${amount}${each}`);
-  context.findings.problem(path, parsed.why, {
+  return {
+    path,
+    why: parsed.why,
     what: `${path.join('.')} = ${text.length > 40 ? `${text.slice(0, 40)}...` : text}`,
     nearest: unit === undefined ? nearest(text, words) : `${amount}${unit}`,
-  });
+  };
 }
 
 /** What was merged lately: some 360 settings, and most servers of all variants have the same. */
@@ -113,28 +233,24 @@ function factOf(
   name: string,
   version: number,
 ): SettingFact | undefined {
+  if (INCLUDES.includes(name.toLowerCase())) {
+    const why = 'is not followed; add the settings of the included files to this section';
+    context.findings.warning(path, why, { atKey: true });
+    return undefined;
+  }
   const fact = findSetting(name, version);
   if (fact === undefined) {
     refuseName(context, path, name, version);
     return undefined;
   }
-  if (fact.internal) {
+  if (!isSettable(fact)) {
     context.findings.problem(path, 'is reported by the server and cannot be set', { atKey: true });
     return undefined;
   }
-  if (!Object.hasOwn(MODELLED, fact.name) && !FOR_PLANS.has(fact.name))
-    context.findings.warning(path, 'is known, but nothing in the model uses it yet', {
-      atKey: true,
-    });
   return fact;
 }
 
 function refuseName(context: Context, path: Path, name: string, version: number): void {
-  if (name.includes('.')) {
-    const why = "is an extension's setting, which nothing in the model uses";
-    context.findings.warning(path, why, { atKey: true });
-    return;
-  }
   const elsewhere = POSTGRES_VERSIONS.filter((each) => findSetting(name, each) !== undefined);
   const why =
     elsewhere.length > 0

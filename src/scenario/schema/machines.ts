@@ -54,8 +54,12 @@ export const hardware = named(machine);
 const rawSettings = z.record(
   z.string(),
   z.union([z.string(), z.number(), z.boolean()], { error: 'is not a single value' }),
+  { error: 'must be a map of settings, {file: PATH} or the text of a postgresql.conf' },
 );
-export const postgresql = rawSettings.describe("PostgreSQL's settings and its version, 13 to 18");
+export const postgresql = rawSettings.describe(
+  "PostgreSQL's settings and its version, 13 to 18: a map, {file: PATH}, or the text of a " +
+    'postgresql.conf or of SHOW ALL',
+);
 
 export const hosts = named(
   section('hosts', {

@@ -39,6 +39,8 @@ export function refuse(
   return z.NEVER;
 }
 
+const UNUSED = z.unknown().optional();
+
 const CANDIDATES = '\u0000';
 
 /**
@@ -210,6 +212,19 @@ export function word<const Words extends readonly [string, ...string[]]>(...word
 /** Text, in whatever form YAML read it. */
 export const text = z.union([z.string(), z.number(), z.boolean()]).transform(String);
 
+export const fileName = z.string().describe('the path of a file, relative to the scenario');
+
+/** A text or `{file: PATH}`. `expand/` has replaced a well-formed file by its text by now. */
+export const textOrFile = z.union(
+  [
+    z.string(),
+    section('a file reference', { file: fileName }).transform((given, context): string =>
+      refuse(context, given, 'names a file, which only loadScenario reads'),
+    ),
+  ],
+  { error: 'must be a text or {file: PATH}' },
+);
+
 /** on or off; YAML 1.2 reads these words as text, and true and false as themselves. */
 export const flag = z
   .union([z.boolean(), z.enum(['on', 'off', 'yes', 'no', 'true', 'false'])], {
@@ -247,8 +262,6 @@ export function settingDescription(fact: SettingFact): string {
   const byDefault = fact.default === '' ? '' : `; default ${fact.default}`;
   return `${fact.type}${values}${unit}${byDefault}`;
 }
-
-const UNUSED = z.unknown().optional();
 
 /** What a tool's file may say, and nothing here goes by. */
 export const unused = (names: readonly string[]) =>

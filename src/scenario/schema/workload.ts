@@ -3,6 +3,7 @@ import {
   amount,
   count,
   duration,
+  fileName,
   flag,
   fraction,
   law,
@@ -13,6 +14,7 @@ import {
   refuse,
   section,
   text,
+  textOrFile,
   word,
 } from './values.ts';
 
@@ -99,10 +101,11 @@ const transaction = z.union(
     section('a transaction', {
       builtin: builtin.optional(),
       script: z.string().optional(),
+      file: fileName.optional(),
       read_only: flag.optional(),
     }),
   ],
-  { error: 'is not a pgbench script or {builtin: NAME}' },
+  { error: 'is not a pgbench script, {file: PATH} or {builtin: NAME}' },
 );
 
 const run = z.union([name, z.record(name, amount)]);
@@ -192,7 +195,7 @@ export const clients = section('a group of clients', {
 });
 
 export const workload = section('workload', {
-  schema: z.string().optional(),
+  schema: textOrFile.optional(),
   statistics: statistics.optional(),
   partitions: partitions.optional(),
   now: z.string().optional(),

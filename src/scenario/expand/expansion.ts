@@ -1,0 +1,133 @@
+import { produce } from 'immer';
+import { Locator, lineStartsOf, position, type ScenarioDocument, startsWith } from '../document.ts';
+import { type Finding, type Path, type Problem, pathText } from '../problem.ts';
+import type { ResolveOptions } from '../resolve/context.ts';
+
+export type Values = Readonly<Record<string, unknown>>;
+
+/** Turns a finding into a problem with a file, a line and a column. */
+export type Locate = (finding: Finding) => Problem;
+
+/** A text, and a function that locates a finding by its offset in that text. */
+export interface LocatedText {
+  readonly text: string;
+  readonly locate: Locate;
+}
+
+export function isMap(value: unknown): value is Values {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+/**
+ * A document's values while files are inlined and pasted configuration is moved to the scenario's
+ * own keys. Remembers where each moved value was written.
+ */
+export class Expansion {
+  value: Values;
+  readonly problems: Problem[] = [];
+  readonly warnings: Problem[] = [];
+  readonly options: ResolveOptions;
+  private readonly document: ScenarioDocument;
+  private locator: Locator | undefined;
+  private readonly origins: { readonly path: Path; readonly locate: Locate }[] = [];
+
+  constructor(document: ScenarioDocument, options: ResolveOptions) {
+    this.document = document;
+    this.value = document.value;
+    this.options = options;
+  }
+
+  /** Locates a finding about the expanded values. */
+  readonly locate: Locate = (finding) => this.locateBefore(this.origins.length, finding);
+
+  private locateBefore(count: number, finding: Finding): Problem {
+    const origin = this.origins.findLast(
+      ({ path }, i) => i < count && startsWith(finding.path, path),
+    );
+    if (origin !== undefined) return origin.locate(finding);
+    this.locator ??= new Locator(this.document);
+    return this.locator.problem(finding);
+  }
+
+  /** Locates findings about `to` and its parts where the value now at `from` was written. */
+  originAt(from: Path, to: Path = from): Locate {
+    const count = this.origins.length;
+    return (finding) =>
+      this.locateBefore(count, { ...finding, path: [...from, ...finding.path.slice(to.length)] });
+  }
+
+  get(path: Path): unknown {
+    let node: unknown = this.value;
+    for (const step of path)
+      node = isMap(node) && Object.hasOwn(node, step) ? node[step] : undefined;
+    return node;
+  }
+
+  /** The entries of the map at a path; none if it is not a map. */
+  entries(path: Path): [string, unknown][] {
+    const node = this.get(path);
+    return isMap(node) ? Object.entries(node) : [];
+  }
+
+  /** Sets a value, or removes it if undefined. Creates missing maps; never replaces other values. */
+  set(path: Path, value: unknown): void {
+    this.value = produce(this.value, (draft: Record<string, unknown>) => {
+      let node = draft;
+      for (const step of path.slice(0, -1)) {
+        if (value !== undefined) node[step] ??= {};
+        if (!isMap(node[step])) return;
+        node = node[step] as Record<string, unknown>;
+      }
+      if (value === undefined) delete node[path.at(-1)!];
+      else node[path.at(-1)!] = value;
+    });
+  }
+
+  /** Records where the value at a path was written. */
+  setOrigin(path: Path, locate: Locate): void {
+    this.origins.push({ path, locate });
+  }
+
+  /** Moves a value. A value that is already at `to` takes precedence. */
+  move(from: Path, to: Path): void {
+    if (this.get(to) === undefined) {
+      this.set(to, this.get(from));
+      this.setOrigin(to, this.originAt(from, to));
+    }
+    this.set(from, undefined);
+  }
+
+  problem(path: Path, why: string, more: Partial<Finding> = {}): void {
+    this.problems.push(this.locate({ path, why, ...more }));
+  }
+
+  warning(path: Path, why: string, more: Partial<Finding> = {}): void {
+    this.warnings.push(this.locate({ path, why, ...more }));
+  }
+
+  /** Reads the file whose name is at a path; reports a problem and returns null if that fails. */
+  readFile(path: Path): LocatedText | null {
+    const name = this.get(path);
+    const { readFile } = this.options;
+    if (typeof name !== 'string' || name.trim() === '')
+      this.problem(path, 'must be the path of a file, relative to the scenario');
+    else if (readFile === undefined)
+      this.problem(path, 'names a file; pass the readFile option, or write its text in place');
+    else {
+      const read = readFile(name);
+      if (read.ok) return locatedText(read.path ?? name, read.text);
+      this.problem(path, read.why);
+    }
+    return null;
+  }
+}
+
+function locatedText(file: string, text: string): LocatedText {
+  let lineStarts: readonly number[] | undefined;
+  const locate: Locate = ({ path, what = pathText(path), why, nearest, offset = 0 }) => {
+    lineStarts ??= lineStartsOf(text);
+    const hint = nearest === undefined ? {} : { nearest };
+    return { file, ...position(lineStarts, Math.min(offset, text.length)), what, why, ...hint };
+  };
+  return { text, locate };
+}

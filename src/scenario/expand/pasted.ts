@@ -1,0 +1,83 @@
+/** Decides which pasted settings apply, and warns of the others in groups. */
+import {
+  findSetting,
+  isSettable,
+  POSTGRES_VERSIONS,
+  parseSetting,
+  REMOVED_SETTINGS,
+} from '../../postgres/settings.ts';
+import { isFormula, parseFormula } from '../../postgres/settings-formula.ts';
+import { INCLUDES } from '../../postgres/settings-text.ts';
+import { listed, type Path } from '../problem.ts';
+import { invalidValue } from '../resolve/settings.ts';
+import type { Expansion, Locate } from './expansion.ts';
+
+/** A setting that was not written directly in a `postgresql` section. */
+export interface PastedSetting {
+  /** In lower case. */
+  readonly name: string;
+  readonly value: unknown;
+  /**
+   * Errors in a `conf` text and in `written` keys are errors, as they are to Postgres. In a
+   * server's own report (`table`) and under an HA manager (`nested`) they are warnings.
+   */
+  readonly source: 'conf' | 'table' | 'nested' | 'written';
+  readonly locate: Locate;
+}
+
+/** These may hold a password, and would be copied to the replay file of a hunt. */
+const SECRET = /conninfo|passphrase|\..*(?:pass|secret|token|key)/;
+const WAL_SEGMENT_MB = 16;
+
+/** The settings to hand on to `resolve/settings.ts`, which checks them like any others. */
+export function usableSettings(
+  expansion: Expansion,
+  section: Path,
+  settings: readonly PastedSetting[],
+  version: number,
+): PastedSetting[] {
+  const unknown: PastedSetting[] = [];
+  const hasKeepSize = settings.some(({ name }) => name === 'wal_keep_size');
+  const usable = settings.flatMap((setting): PastedSetting[] => {
+    const { name, value, source, locate } = setting;
+    const path = [...section, name];
+    const fact = findSetting(name, version);
+    if (source === 'written' || INCLUDES.includes(name)) return [setting];
+    if (value === null || (source === 'table' && fact && !isSettable(fact))) return [];
+    if (SECRET.test(name) && (fact?.type ?? 'string') === 'string' && (fact || name.includes('.')))
+      return [{ ...setting, value: value === '' ? '' : 'hidden' }];
+    // Patroni makes the same conversion for PostgreSQL 13 and later.
+    if (name === 'wal_keep_segments' && /^\d{1,7}$/.test(String(value)) && !hasKeepSize)
+      return [{ ...setting, name: 'wal_keep_size', value: Number(value) * WAL_SEGMENT_MB }];
+    if (fact === undefined && name.includes('.')) return [{ ...setting, value: String(value) }];
+    if (fact === undefined || !isSettable(fact)) {
+      if (source === 'conf' && (fact || !isOfAnotherVersion(name))) return [setting];
+      unknown.push(setting);
+      return [];
+    }
+    const text = String(value);
+    const parsed = isFormula(fact, text) ? parseFormula(text) : parseSetting(fact, text);
+    if (parsed.ok && typeof value !== 'object') return [setting];
+    const finding = invalidValue(path, text, parsed.ok ? { why: 'is not a single value' } : parsed);
+    if (source === 'conf') expansion.problems.push(locate(finding));
+    else expansion.warnings.push(locate({ ...finding, why: `is ignored: ${finding.why}` }));
+    return [];
+  });
+  const [first] = unknown;
+  if (first !== undefined) {
+    const names = unknown.map(({ name }) => name);
+    const hint = names.some(isOfModelledVersion) ? '; set `version` if the server is another' : '';
+    const why = `PostgreSQL ${version} cannot set, and the run ignores: ${listed(names)}${hint}`;
+    const what = section.join('.');
+    expansion.warnings.push(first.locate({ path: section, what, why, atKey: true }));
+  }
+  return usable;
+}
+
+function isOfModelledVersion(name: string): boolean {
+  return POSTGRES_VERSIONS.some((version) => findSetting(name, version) !== undefined);
+}
+
+function isOfAnotherVersion(name: string): boolean {
+  return isOfModelledVersion(name) || REMOVED_SETTINGS.includes(name);
+}
