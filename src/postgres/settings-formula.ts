@@ -3,6 +3,7 @@
  * result counts the setting's own unit. Division truncates and `log` is to base 2 (Amazon RDS User
  * Guide, "Specifying DB parameters").
  */
+import { ln } from '../kernel/arithmetic.ts';
 import type { SettingFact } from './settings.ts';
 
 /** The variables of a formula. Sizes are in bytes. */
@@ -30,8 +31,13 @@ const FUNCTIONS: ReadonlyMap<string, (values: number[]) => number> = new Map([
   ['least', (values: number[]) => Math.min(...values)],
   ['greatest', (values: number[]) => Math.max(...values)],
   ['sum', (values: number[]) => values.reduce((sum, value) => sum + value)],
-  ['log', (values: number[]) => Math.log2(values[0]!)],
+  ['log', (values: number[]) => log2(values[0]!)],
 ]);
+
+/** Rounded so that it is exact for powers of two, which the result's truncation relies on. */
+function log2(value: number): number {
+  return value <= 0 ? Number.NEGATIVE_INFINITY : Math.round((ln(value) / Math.LN2) * 1e12) / 1e12;
+}
 
 const OPERATORS: Readonly<Record<string, (a: number, b: number) => number>> = {
   '+': (a, b) => a + b,

@@ -1,6 +1,6 @@
 /**
- * Reads the output of `SHOW ALL` or of a query on `pg_settings`: psql's aligned, unaligned, expanded
- * and CSV formats, or tab-separated cells copied from a grid, with or without the header.
+ * Reads the output of `SHOW ALL` or of a query on `pg_settings`: psql's aligned, unaligned,
+ * expanded and CSV formats, or tab-separated cells copied from a grid, with or without the header.
  */
 import type { SettingEntry } from './settings-text.ts';
 

@@ -51,8 +51,9 @@ export const COUNT_UNITS: Units = { k: 1e3, K: 1e3, M: 1e6, B: 1e9 };
 type Units = Readonly<Record<string, number>>;
 
 /** A number at the head of a text, and what stands after it. */
-const QUANTITY =
-  /^\s*([+-]?(?:(?:[1-9]\d{0,2}(?:,\d{3})+(?!\d)|\d[\d_]*)\.?\d*|\.\d+)(?:[eE][+-]?\d+)?)\s*(\S*)\s*$/;
+const QUANTITY = /^\s*([+-]?(?:\d[\d_]*\.?\d*|\.\d+)(?:[eE][+-]?\d+)?)\s*(\S*)\s*$/;
+/** A number with commas between its thousands. */
+const GROUPED = /^\s*[1-9]\d{0,2}(?:,\d{3})+(?![\d,])/;
 
 interface Quantity {
   readonly amount: number;
@@ -61,9 +62,10 @@ interface Quantity {
 
 function split(raw: string | number): Quantity | undefined {
   if (typeof raw === 'number') return { amount: raw, unit: '' };
-  const match = raw.length <= 64 ? QUANTITY.exec(raw) : null;
+  if (raw.length > 64) return undefined;
+  const match = QUANTITY.exec(raw.replace(GROUPED, (digits) => digits.replaceAll(',', '')));
   if (match === null) return undefined;
-  return { amount: Number(match[1]!.replaceAll(/[_,]/g, '')), unit: match[2]! };
+  return { amount: Number(match[1]!.replaceAll('_', '')), unit: match[2]! };
 }
 
 function parse(raw: string | number, units: Units, kind: string, example: string): Parsed<number> {

@@ -319,7 +319,7 @@ function scalarOf({ value, source }: Scalar, key: string): unknown {
   return isAltered && AS_WRITTEN.test(key) ? source : Number(value);
 }
 
-/** YAML reads `{rate: 1,000/s}` as `rate: 1` and a key `000/s` without a value; this rejoins them. */
+/** YAML reads `{rate: 1,000/s}` as `rate: 1` and a key `000/s` with no value; this rejoins them. */
 function joinThousands(map: YAMLMap): void {
   const kept: Pair[] = [];
   for (const pair of map.items) {

@@ -48,7 +48,7 @@ describe('hostile YAML', () => {
   test.each([
     ['an alias that contains itself', 'name: &a [*a]', 'contains itself'],
     ['an alias of nothing', 'name: *a', 'a'],
-    ['a merge key', 'x: &x {name: a}\n<<: *x', 'merge keys are not allowed'],
+    ['a merge key without a map', 'x: {<<: 1}', '<< takes a map'],
     ['a key that appears twice', 'seed: 1\nseed: 2', '"seed" stands here twice'],
     ['__proto__', '__proto__: {seed: 1}', '"__proto__" cannot be a name'],
     ['__proto__ in a map of names', 'hardware: {__proto__: {}}', '"__proto__" cannot be a name'],

@@ -69,7 +69,7 @@ export class Expansion {
     return isMap(node) ? Object.entries(node) : [];
   }
 
-  /** Sets a value, or removes it if undefined. Creates missing maps; never replaces other values. */
+  /** Sets a value, or removes it if undefined. Creates the maps above it if they are missing. */
   set(path: Path, value: unknown): void {
     this.value = produce(this.value, (draft: Record<string, unknown>) => {
       let node = draft;

@@ -1,4 +1,4 @@
-/** Replaces `{file: PATH}` in the workload, and the names of hardware profiles, by their content. */
+/** Replaces `{file: PATH}` in the workload and the names of hardware profiles by their content. */
 import type { Path } from '../problem.ts';
 import { profile } from '../schema/profile.ts';
 import { readYaml } from '../yaml.ts';

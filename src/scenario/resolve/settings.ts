@@ -107,8 +107,7 @@ export function warnOfEach(
 }
 
 /** Logging, files, locales and the like: named last, as they hardly affect performance. */
-const HOUSEKEEPING =
-  /^(?:log|syslog|ssl|lc_|unix_|krb|cluster|listen|port|client_enc|applic)|file|dir|zone|style|search/i;
+const HOUSEKEEPING = /^(?:log_|syslog|ssl|lc_|unix_|krb|listen|port)|name|file|dir|zone|style/i;
 
 function warnUnmodelled(
   context: Context,
