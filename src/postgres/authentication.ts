@@ -47,7 +47,7 @@ export function* authenticate(backend: Backend) {
     return false;
   }
   const { inRecovery: inHotStandby } = server;
-  const isReadOnly = server.settings.default_transaction_read_only;
+  const { isReadOnly } = backend.transaction;
   const ready: WireMessage = { type: 'ready', inHotStandby, isReadOnly, key: backend };
   endpoint.send(ready, RESULT_BYTES);
   return true;
@@ -73,6 +73,7 @@ function admit(backend: Backend, { settings, database = null }: Startup): Proof 
   const { server, endpoint, transaction } = backend;
   if (server.wal.segments.areUnlinked) return ERRORS.noFiles;
   if (settings) transaction.set(settings);
+  transaction.settings.keepAsDefaults();
   backend.database = database;
   return proofFor(server.hba, database, endpoint.peer.host, server.settings);
 }

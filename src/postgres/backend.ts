@@ -17,6 +17,7 @@ import {
   type ProcessId,
 } from '../kernel/index.ts';
 import { authenticate } from './authentication.ts';
+import { BatchReader } from './batch.ts';
 import { Cursors, isOfCursors } from './cursors.ts';
 import { Executor } from './executor.ts';
 import { IdleClient } from './idle-client.ts';
@@ -26,13 +27,16 @@ import { ParentSearch } from './parents.ts';
 import type { ProcSession } from './procarray/index.ts';
 import type { ConflictReason } from './recovery-conflict.ts';
 import { refusalOf } from './refusal.ts';
+import { reportResult } from './result-row.ts';
 import type { Server } from './server.ts';
+import { applyEffects, lockNotifyQueue } from './session-effects.ts';
 import { StatementSort } from './sort.ts';
 import {
   ERRORS,
   type ErrorResponse,
   RESULT_BYTES,
   type Statement,
+  type StatementDetails,
   type Verb,
   type WireMessage,
 } from './statement.ts';
@@ -53,6 +57,10 @@ const COMPLETE: WireMessage = { type: 'complete' };
 /** What a statement that is executed has left to do. */
 type Rest = 'nothing' | 'the rest' | 'commit';
 
+function involvesSession({ effects, result, cursor }: StatementDetails): boolean {
+  return (effects !== null || result !== null) && cursor === null;
+}
+
 export class Backend implements LockClient {
   readonly wait: WaitState;
   readonly proc: ProcSession;
@@ -63,6 +71,11 @@ export class Backend implements LockClient {
   /** The one that its client has named; null: that of the tables. */
   database: string | null = null;
   private started = false;
+  /** The kernel's ticket for waking it from pg_sleep. */
+  sleepTicket = -1;
+  /** The pipeline or compound command that is being executed, and its first error. */
+  private batch: BatchReader | null = null;
+  private batchAnswer: WireMessage = COMPLETE;
   /** Queries so far, and at how many of them its page tables are looked at next. */
   private queries = 0;
   private mapsAt = 1;
@@ -100,15 +113,17 @@ export class Backend implements LockClient {
       yield* proc.connect();
       if (!(yield* authenticate(this))) return;
       for (;;) {
-        const packet = this.inbox.take();
+        const batched = this.batch === null ? null : this.nextOfBatch(this.batch);
+        const packet = batched === null ? this.inbox.take() : null;
         if (packet === undefined) {
           if (this.client.outstays(this)) return;
           this.wait.now(transaction.inBlock ? CLIENT_READ_IN_TRANSACTION : CLIENT_READ);
           yield this.inbox.receive(this.client.until);
           this.wait.now(CPU);
-        } else if (packet.ending || packet.message!.type === 'terminate') return;
+        } else if (packet?.ending || packet?.message?.type === 'terminate') return;
+        else if (packet?.message?.type === 'batch') this.batch = new BatchReader(packet.message);
         else {
-          const statement = packet.message as Statement;
+          const statement = batched ?? (packet!.message as Statement);
           this.client.speaks();
           if (statement.usage !== null) this.executor.planned.account(null);
           transaction.statementComes(statement.session);
@@ -121,8 +136,13 @@ export class Backend implements LockClient {
             if (this.sort.isPending) yield* this.sort.finish();
             rest = this.executed(error, statement.verb);
           }
+          let record = statement.commit;
+          if (rest === 'commit' && transaction.notifies) {
+            if (!transaction.hasXid) record = null;
+            rest = yield* this.queueNotifications();
+          }
           if (rest === 'commit') {
-            if (transaction.flushes(statement.commit)) {
+            if (transaction.flushes(record)) {
               yield;
               if (!this.wait.is(WAL_SYNC)) yield this.goOn(); // who led the flush has not slept
             }
@@ -131,15 +151,17 @@ export class Backend implements LockClient {
               yield;
               yield this.goOn();
             }
-            transaction.confirmed(statement.commit);
+            transaction.confirmed(record);
             if (proc.endsLater()) yield* transaction.leaveRunning();
             this.endTransaction();
             if (this.executor.changes.due > 0) yield this.unlinkFiles();
           }
           if (proc.entry.executing) proc.endStatement(transaction.inBlock);
           if (statement.usage !== null) this.executor.planned.account(statement.usage);
-          this.endpoint.send(this.answer, RESULT_BYTES);
-          if (this.answer.type === 'error' && this.answer.fatal) return;
+          const isFatal = this.answer.type === 'error' && this.answer.fatal;
+          if (this.batch === null || isFatal) this.endpoint.send(this.answer, RESULT_BYTES);
+          else this.recordInBatch(this.batch, statement);
+          if (isFatal) return;
         }
       }
     } catch (thrown) {
@@ -152,13 +174,56 @@ export class Backend implements LockClient {
   }
 
   private finish(statement: Statement) {
+    const { details } = statement;
+    if (details !== null && involvesSession(details)) return this.executeWithEffects(statement);
     return (isOfCursors(statement) ? this.cursors : this.executor).finish(statement);
+  }
+
+  /** Executes a statement whose result the client reads, or that has effects on the session. */
+  private *executeWithEffects(statement: Statement) {
+    const { executor } = this;
+    const { effects, result } = statement.details!;
+    const changesBefore = executor.changes.count;
+    const error = executor.begin(statement) ? null : yield* executor.finish(statement);
+    if (error !== null) return error;
+    if (result !== null) reportResult(executor, statement, changesBefore, result);
+    return effects === null ? null : yield* applyEffects(this, effects);
+  }
+
+  /**
+   * Takes the lock that a notifying transaction commits under. If it has written nothing else, its
+   * commit waits for neither the disk nor standbys (xact.c: RecordTransactionCommit).
+   */
+  private *queueNotifications(): Generator<undefined, Rest, undefined> {
+    const { transaction } = this;
+    if (!transaction.hasXid) transaction.settings.set({ synchronousCommit: 'off' });
+    const error = yield* lockNotifyQueue(this);
+    if (error === null) return 'commit';
+    this.endTransaction();
+    this.answer = error;
+    return 'nothing';
+  }
+
+  /** The next statement of the batch; after the last one, sends the answer and returns null. */
+  private nextOfBatch(batch: BatchReader): Statement | null {
+    const statement = batch.next(this.transaction.inBlock);
+    if (statement !== null) return statement;
+    this.endpoint.send(this.batchAnswer, RESULT_BYTES);
+    this.batch = null;
+    this.batchAnswer = COMPLETE;
+    return null;
+  }
+
+  private recordInBatch(batch: BatchReader, statement: Statement): void {
+    const succeeded = this.answer.type !== 'error';
+    batch.record(statement, succeeded);
+    if (!succeeded && this.batchAnswer === COMPLETE) this.batchAnswer = this.answer;
   }
 
   /** Of a commit that may not be replicated nobody hears (syncrep.c: whereToSendOutput). */
   private dismiss(): void {
     const { hasCommitted, isReplicated } = this.transaction;
-    if (hasCommitted && !isReplicated) return;
+    if (hasCommitted && (!isReplicated || this.batch !== null)) return;
     if (hasCommitted) this.endpoint.send(COMPLETE, RESULT_BYTES);
     this.endpoint.send(ERRORS.adminShutdown, RESULT_BYTES);
   }
@@ -200,7 +265,9 @@ export class Backend implements LockClient {
 
   /** pg_cancel_backend(): one that reads its next command ignores it. */
   cancel(): void {
-    if (!this.client.isIdle) this.transaction.cancel();
+    if (this.client.isIdle) return;
+    this.transaction.cancel();
+    this.server.context.sim.wake(this.process, this.sleepTicket);
   }
 
   /** The postmaster forks a child for a cancel request, which then signals. */
@@ -221,6 +288,7 @@ export class Backend implements LockClient {
 
   wake(): void {
     this.inbox.nudge();
+    this.server.context.sim.wake(this.process, this.sleepTicket);
   }
 
   /** The server has crashed: without a commit record in what is left of WAL all is undone. */
@@ -250,7 +318,9 @@ export class Backend implements LockClient {
     const { verb, prepared } = statement;
     const { costs } = this.server;
     const { hasXid, isAborted, inBlock } = this.transaction;
-    const cost = costs.statement(verb, prepared);
+    // One read and one write of the socket serve a whole batch.
+    const shared = this.batch !== null && this.batch.batch.started.length > 1 ? costs.message : 0;
+    const cost = Math.max(0, costs.statement(verb, prepared) - Math.round(shared));
     if (verb === 'commit') return hasXid && !isAborted ? cost + costs.commit : cost;
     const commit = statement.commit !== null && !inBlock ? costs.commit : 0;
     if (!takesSnapshot(statement)) return cost;
@@ -285,7 +355,7 @@ export class Backend implements LockClient {
         transaction.begin();
         return this.set(statement);
       case 'set':
-        return this.set(statement);
+        return statement.details?.effects ? 'the rest' : this.set(statement);
       case 'commit':
         return this.commit();
       case 'rollback':
@@ -305,7 +375,10 @@ export class Backend implements LockClient {
       case 'rollback to':
         return this.subtransaction(statement);
       default:
-        if (!this.sort.begin(statement)) return this.executed(ERRORS.outOfMemory, statement.verb);
+        if (!this.sort.begin(statement, transaction.settings.now.workMemory)) {
+          return this.executed(ERRORS.outOfMemory, statement.verb);
+        }
+        if (statement.details !== null && involvesSession(statement.details)) return 'the rest';
         return this.executor.begin(statement) ? this.executed(null, statement.verb) : 'the rest';
     }
   }
@@ -318,10 +391,10 @@ export class Backend implements LockClient {
 
   /** Outside of a block a statement is a transaction of its own; an error ends any. */
   private executed(error: ErrorResponse | null, verb: Verb): Rest {
-    const { inBlock, hasXid, serializable } = this.transaction;
+    const { inBlock, hasXid, serializable, notifies } = this.transaction;
     if (error) this.fail(error);
     else if (verb === 'commit') return this.commit();
-    else if (!inBlock && (hasXid || serializable !== null)) return this.commit();
+    else if (!inBlock && (hasXid || notifies || serializable !== null)) return this.commit();
     else if (!inBlock) this.server.locks.releaseAll(this.owner);
     return 'nothing';
   }
@@ -335,7 +408,7 @@ export class Backend implements LockClient {
       transaction.isAborted = true;
     }
     if (!transaction.isAborted) transaction.settings.commits();
-    if (transaction.hasXid && !transaction.isAborted) return 'commit';
+    if ((transaction.hasXid || transaction.notifies) && !transaction.isAborted) return 'commit';
     this.endTransaction();
     return 'nothing';
   }
@@ -345,7 +418,9 @@ export class Backend implements LockClient {
     const { inBlock, isAborted } = this.transaction;
     const isPrepare = statement.verb === 'prepare transaction';
     const isNothing = isPrepare && (isAborted || !inBlock);
-    const refusal = isNothing ? null : this.server.prepared.execute(this, this.executor, statement);
+    let refusal =
+      isPrepare && !isNothing && this.transaction.notifies ? ERRORS.preparedNotify : null;
+    if (!isNothing) refusal ??= this.server.prepared.execute(this, this.executor, statement);
     if (!isNothing && refusal === null) return 'commit';
     if (isPrepare) this.endTransaction();
     if (refusal !== null) this.fail(refusal);
@@ -355,7 +430,9 @@ export class Backend implements LockClient {
   private subtransaction(statement: Statement): Rest {
     const { count: changes, defined } = this.executor.changes;
     const made = { changes, defined, cursors: this.cursors.declared };
-    const outcome = this.transaction.subtransaction(statement, made);
+    const outcome = this.batch?.isImplicit
+      ? ERRORS.notInBlock
+      : this.transaction.subtransaction(statement, made);
     if (outcome !== null && 'sqlstate' in outcome) this.fail(outcome);
     else if (outcome !== null) this.undo(outcome);
     return 'nothing';

@@ -8,6 +8,11 @@ export function fatal(sqlstate: string, message: string): ErrorResponse {
 /** The errors of this model, with Postgres's codes and words (errcodes.txt). */
 export const ERRORS = {
   readOnly: errorOf('25006', 'cannot execute in a read-only transaction'),
+  inRecovery: errorOf('25006', 'cannot execute LISTEN or NOTIFY during recovery'),
+  readWriteInRecovery: errorOf('0A000', 'cannot set transaction read-write mode during recovery'),
+  readWriteTooLate: errorOf('25001', 'transaction read-write mode must be set before any query'),
+  discardInBlock: errorOf('25001', 'DISCARD ALL cannot run inside a transaction block'),
+  preparedNotify: errorOf('0A000', 'cannot PREPARE a transaction that has executed NOTIFY'),
   aborted: errorOf('25P02', 'current transaction is aborted'),
   deadlock: errorOf('40P01', 'deadlock detected'),
   serializationFailure: errorOf('40001', 'could not serialize access due to concurrent update'),

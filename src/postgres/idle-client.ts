@@ -21,9 +21,8 @@ export class IdleClient {
   /** Whether it has kept the session waiting for too long: it is told, and that is it. */
   outstays(backend: Backend): boolean {
     const { server, endpoint, transaction } = backend;
-    const { timeouts, context } = server;
-    const { began, conflict } = transaction;
-    const { now } = context.sim;
+    const { began, conflict, timeouts } = transaction;
+    const { now } = server.context.sim;
     if (conflict.isPending) {
       conflict.end(backend);
       return true;

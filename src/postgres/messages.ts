@@ -1,4 +1,5 @@
 /** What clients and servers say to each other beside statements. */
+import type { Batch } from './batch.ts';
 import type { Lsn } from './lsn.ts';
 import type { Statement, TransactionSettings } from './statement.ts';
 
@@ -66,6 +67,7 @@ export type WireMessage =
   | Startup
   | Authentication
   | Statement
+  | Batch
   | Terminate
   | AuthenticationRequest
   | Ready

@@ -2,7 +2,7 @@ import type { Server } from './server.ts';
 
 /**
  * ALTER SYSTEM SET default_transaction_read_only, and a reload: from now on whoever writes is told
- * that its transaction is read-only (25006). Left out: sessions that say otherwise for themselves.
+ * that its transaction is read-only (25006). A session can override it for itself.
  */
 export function setReadOnly(server: Server, isReadOnly: boolean): void {
   if (server.settings.default_transaction_read_only === isReadOnly) return;

@@ -18,7 +18,7 @@ export function refusalOf(
   if (server.inRecovery && wantsSerializable(proc, statement)) return ERRORS.serializableInRecovery;
   const locks = details !== null && details.rowLock !== null;
   if (!changes(verb) && !locks) return null;
-  if (server.inRecovery || server.settings.default_transaction_read_only) return ERRORS.readOnly;
+  if (server.inRecovery || (transaction.isReadOnly && verb !== 'vacuum')) return ERRORS.readOnly;
   const unidentified = server.storage.database.refusal(verb, relation);
   if (unidentified !== null) return unidentified;
   return transaction.hasXid || verb === 'vacuum' ? null : server.autovacuum.refusal();

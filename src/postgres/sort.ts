@@ -70,14 +70,14 @@ export class StatementSort {
   }
 
   /** It takes its memory as its rows come, here at once; false if there is none. */
-  begin(statement: Statement): boolean {
+  begin(statement: Statement, workMemory: number): boolean {
     const { sortedBytes = 0 } = statement.details ?? {};
     if (sortedBytes <= 0) return true;
-    const { settings, storage } = this.server;
+    const { storage } = this.server;
     const rows = sortedRows(statement, storage.tables[statement.relation!.index]!.heap.live);
     if (rows < 2) return true;
     this.time = sortTime(rows);
-    const bytes = Math.min(sortBytes(rows, sortedBytes), settings.work_mem);
+    const bytes = Math.min(sortBytes(rows, sortedBytes), workMemory);
     return this.memory.takeWorkMemory(bytes) !== 'refused';
   }
 

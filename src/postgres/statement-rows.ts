@@ -40,6 +40,8 @@ export const PLAIN: StatementDetails = {
   lockedRows: 'wait',
   sortedBytes: 0,
   settings: null,
+  effects: null,
+  result: null,
   savepoint: null,
   cursor: null,
   gid: null,

@@ -14,6 +14,9 @@ import type { RowKey } from './partitioning/strays.ts';
 import type { NodeUsage } from './plan/node-usage.ts';
 import type { QueryPlan } from './plan/plan-work.ts';
 import type { Isolation } from './procarray/entry.ts';
+import type { ResultRow } from './result-row.ts';
+import type { SessionEffects } from './session-effects.ts';
+import type { SessionValues } from './session-settings.ts';
 import type { TableCommand } from './table-command.ts';
 import type { Branch } from './timeline.ts';
 
@@ -67,11 +70,10 @@ export type Keys =
   | { readonly kind: 'copy'; readonly count: number };
 
 /** What SET, SET LOCAL, SET TRANSACTION and BEGIN's options set. */
-export interface TransactionSettings {
+export interface TransactionSettings extends Partial<SessionValues> {
   readonly isolation?: Isolation;
-  readonly synchronousCommit?: string;
-  readonly lockTimeout?: Nanoseconds;
-  readonly statementTimeout?: Nanoseconds;
+  /** RESET, or SET ... TO DEFAULT: the settings that get their value of the session's start. */
+  readonly resets?: readonly (keyof SessionValues)[];
   /** SET without LOCAL: it goes on holding if the transaction commits. */
   readonly isForSession?: boolean;
 }
@@ -125,6 +127,10 @@ export interface StatementDetails {
   /** ORDER BY without an index: the sorted columns' bytes of each row; 0: nothing is sorted. */
   readonly sortedBytes: number;
   readonly settings: TransactionSettings | null;
+  /** pg_sleep, set_config, NOTIFY and the like. */
+  readonly effects: SessionEffects | null;
+  /** Where the server reports the row that it returned; null: the client does not read it. */
+  readonly result: ResultRow | null;
   /** SAVEPOINT, RELEASE, ROLLBACK TO: of which name. */
   readonly savepoint: string | null;
   /** DECLARE, whose query is the plan, FETCH and CLOSE. */

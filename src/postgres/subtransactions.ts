@@ -9,6 +9,7 @@
  * undone, ids used up, and the records; looking parents up (`procarray/subtrans.ts`).
  */
 import type { HeldLocks } from './locking/savepoint-locks.ts';
+import type { SettingsMark } from './session-settings.ts';
 
 /** Ids of subtransactions in one record for standbys (proc.h: PGPROC_MAX_CACHED_SUBXIDS). */
 const IDS_IN_RECORD = 64;
@@ -22,6 +23,8 @@ export interface Marks {
   readonly loggedLocks: number;
   readonly cursors: number;
   readonly locks: HeldLocks;
+  readonly settings?: SettingsMark;
+  readonly notifies?: boolean;
 }
 
 interface Subtransaction {

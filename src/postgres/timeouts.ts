@@ -18,6 +18,12 @@ import { type Nanoseconds, NEVER } from '../kernel/index.ts';
 import type { PostgresSettings } from './settings.ts';
 import { ERRORS, type ErrorResponse } from './statement.ts';
 
+type TimeoutSetting =
+  | 'idle_in_transaction_session_timeout'
+  | 'idle_session_timeout'
+  | 'transaction_timeout'
+  | 'statement_timeout';
+
 export class SessionTimeouts {
   private readonly inTransaction: Nanoseconds;
   private readonly idle: Nanoseconds;
@@ -25,7 +31,7 @@ export class SessionTimeouts {
   /** statement_timeout of the server; 0 is none. */
   readonly statement: Nanoseconds;
 
-  constructor(settings: PostgresSettings) {
+  constructor(settings: Pick<PostgresSettings, TimeoutSetting>) {
     const orNever = (timeout: Nanoseconds) => (timeout > 0 ? timeout : NEVER);
     this.inTransaction = orNever(settings.idle_in_transaction_session_timeout);
     this.idle = orNever(settings.idle_session_timeout);

@@ -17,7 +17,7 @@ import { ASSIGNMENT_BYTES } from './record-sizes.ts';
 import { RecoveryConflict } from './recovery-conflict.ts';
 import type { SerializableTransaction } from './serializable/conflicts.ts';
 import type { Server } from './server.ts';
-import { SessionSettings } from './session-settings.ts';
+import { SessionSettings, type SessionValues } from './session-settings.ts';
 import {
   type CommitRecord,
   ERRORS,
@@ -26,6 +26,7 @@ import {
   type TransactionSettings,
 } from './statement.ts';
 import { type Marks, Subtransactions, type Undo } from './subtransactions.ts';
+import { SessionTimeouts } from './timeouts.ts';
 import { noteEnd, noteLocked, noteUnlocked } from './transaction-notes.ts';
 import { CPU, SYNC_REP, WAL_SYNC, WAL_WRITE_LOCK, type WaitState } from './waits.ts';
 import { ABORTED, COMMITTED, SUBXIDS } from './wal/contents.ts';
@@ -50,6 +51,12 @@ export class Transaction {
   /** The server wants the process to end. */
   terminating = false;
   readonly settings: SessionSettings;
+  /** The server's timeouts, or the session's own once it has SET one. */
+  timeouts: SessionTimeouts;
+  /** The values that `timeouts` and the lock timeout were last derived from. */
+  private applied: SessionValues;
+  /** It has executed NOTIFY, which takes effect at commit. */
+  notifies = false;
   /** When the statement came that is being executed. */
   private statementAt: Nanoseconds = 0;
   readonly subtransactions = new Subtransactions();
@@ -78,9 +85,16 @@ export class Transaction {
     this.locks = server.locks;
     this.owner = owner;
     this.wait = wait;
-    const { synchronous_commit: synchronousCommit, lock_timeout: lockTimeout } = server.settings;
-    const { statement: statementTimeout } = server.timeouts;
-    this.settings = new SessionSettings({ synchronousCommit, lockTimeout, statementTimeout });
+    this.settings = new SessionSettings(server.settings);
+    this.timeouts = server.timeouts;
+    this.applied = this.settings.now;
+  }
+
+  /** transaction_read_only. A default that is SET in a block applies from the next transaction. */
+  get isReadOnly(): boolean {
+    const { now, atStart } = this.settings;
+    const own = now.readOnly ?? atStart.defaultReadOnly;
+    return own ?? this.server.settings.default_transaction_read_only;
   }
 
   /** What now() is. */
@@ -90,7 +104,8 @@ export class Transaction {
 
   /** A statement of a session has come: from now on its time counts. */
   statementComes(session: number): void {
-    const { context, timeouts } = this.server;
+    const { context } = this.server;
+    const { timeouts } = this;
     const { statementTimeout } = this.settings.now;
     this.session = session;
     this.isCancelled = this.wait.buffers.areExhausted = false;
@@ -110,14 +125,14 @@ export class Transaction {
   /** Why the statement is not to go on at this instant; null: it is not. */
   get cancellation(): ErrorResponse | null {
     if (this.wait.buffers.areExhausted) return ERRORS.noUnpinnedBuffers;
-    const { context, timeouts } = this.server;
+    const { context } = this.server;
     const { cancelAt } = this.owner;
     if (context.sim.now < cancelAt) return null;
     const conflict = this.conflict.error(this.subtransactions.isOpen);
     if (conflict !== null) return conflict;
     if (this.isCancelled) return ERRORS.userRequest;
     const { statementTimeout } = this.settings.now;
-    return timeouts.cancellation(cancelAt, this.statementAt, statementTimeout, this.began);
+    return this.timeouts.cancellation(cancelAt, this.statementAt, statementTimeout, this.began);
   }
 
   /**
@@ -178,11 +193,36 @@ export class Transaction {
   set(settings: TransactionSettings): ErrorResponse | null {
     const { isolation, isForSession } = settings;
     if (!this.inBlock && !isForSession) return null;
+    if (settings.readOnly === false) {
+      if (this.server.inRecovery) return ERRORS.readWriteInRecovery;
+      if (this.isReadOnly && this.proc.entry.hasTransactionSnapshot) return ERRORS.readWriteTooLate;
+    }
     this.settings.set(settings);
-    if (!this.inBlock) this.settings.commits();
-    this.owner.lockTimeout = this.settings.now.lockTimeout;
+    this.applyTimeouts();
+    if (!this.inBlock) {
+      this.settings.commits();
+      this.applyDefaultIsolation();
+    }
     if (isolation === undefined || this.proc.isolate(isolation)) return null;
     return ERRORS.isolationTooLate;
+  }
+
+  private applyTimeouts(): void {
+    const { now } = this.settings;
+    if (now === this.applied) return;
+    this.applied = now;
+    this.owner.lockTimeout = now.lockTimeout;
+    this.timeouts = new SessionTimeouts({
+      idle_in_transaction_session_timeout: now.idleInTransactionTimeout,
+      idle_session_timeout: now.idleSessionTimeout,
+      transaction_timeout: now.transactionTimeout,
+      statement_timeout: now.statementTimeout,
+    });
+  }
+
+  private applyDefaultIsolation(): void {
+    this.proc.entry.isolation =
+      this.settings.now.defaultIsolation ?? this.server.procArray.isolation;
   }
 
   /** What is no commit waits for a flush at most (syncrep.c: SyncRepWaitForLSN). */
@@ -320,9 +360,10 @@ export class Transaction {
     this.locks.releaseAll(this.owner, this.hasCommitted);
     this.subtransactions.clear();
     this.conflict.clear();
-    this.hasXid = this.inBlock = this.isAborted = this.hasCommitted = false;
+    this.hasXid = this.inBlock = this.isAborted = this.hasCommitted = this.notifies = false;
     this.settings.end();
-    this.owner.lockTimeout = this.settings.now.lockTimeout;
+    this.applyTimeouts();
+    this.applyDefaultIsolation();
     this.began = -1;
   }
 
@@ -343,7 +384,8 @@ export class Transaction {
     if (verb === 'savepoint') {
       const rowLocks = owner.rows.length;
       const loggedLocks = this.loggedLocks.length;
-      const marks = { ...made, rowLocks, loggedLocks, locks: heldLocks(owner) };
+      const session = { settings: this.settings.mark(), notifies: this.notifies };
+      const marks = { ...made, ...session, rowLocks, loggedLocks, locks: heldLocks(owner) };
       subtransactions.define(name, marks);
       return null;
     }
@@ -357,6 +399,9 @@ export class Transaction {
   /** Its locks and its records say that a part of it is undone; its changes are others' concern. */
   undo({ marks, aborted }: Undo): void {
     this.logAborts(aborted, false);
+    if (marks.settings) this.settings.rollBackTo(marks.settings);
+    this.applyTimeouts();
+    this.notifies = marks.notifies ?? false;
     this.locks.releaseRows(this.owner, marks.rowLocks);
     releaseSince(this.locks, this.owner, marks.locks);
     noteUnlocked(this.server, this.loggedLocks, marks.loggedLocks);

@@ -35,6 +35,8 @@ export const WAIT_EVENTS = [
   'Lock.advisory',
   'IO.AioIoCompletion',
   'IO.AioIoUringExecution',
+  'Timeout.PgSleep',
+  'Lock.object',
 ] as const;
 
 export type WaitEvent = (typeof WAIT_EVENTS)[number];
@@ -67,6 +69,7 @@ export const CONTROL_FILE_SYNC = 24;
 /** Version 18: a read that a worker does (io_method = worker), or the kernel (io_uring). */
 export const AIO_COMPLETION = 26;
 export const AIO_URING_EXECUTION = 27;
+export const PG_SLEEP = 28;
 
 /** ClientRead within a transaction, kept apart: pg_stat_activity calls it idle in transaction. */
 export const CLIENT_READ_IN_TRANSACTION = WAIT_EVENTS.length;
@@ -78,6 +81,7 @@ export const LOCK_WAITS = {
   relation: 13,
   extend: 14,
   advisory: 25,
+  object: 29,
 } as const;
 
 /** The time that all backends of a server have spent in each state. */

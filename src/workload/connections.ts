@@ -6,6 +6,7 @@
  */
 import type { Endpoint, Packet } from '../hardware/tcp.ts';
 import { Mailbox, type Nanoseconds, NEVER, type Random } from '../kernel/index.ts';
+import type { Batch } from '../postgres/batch.ts';
 import type { Lsn } from '../postgres/lsn.ts';
 import { STATEMENT_BYTES, type Statement, type WireMessage } from '../postgres/statement.ts';
 import { type ConnectionOptions, cancel, open, type Serving } from '../routing/libpq.ts';
@@ -74,12 +75,13 @@ export class Connections {
     return null;
   }
 
-  send(statement: Statement): void {
+  send(message: Statement | Batch): void {
     const { now } = this.context.sim;
     const { queryTimeout = NEVER, socketTimeout = NEVER } = this.options;
     this.cancelsAt = now + queryTimeout;
     this.hangsUpAt = now + socketTimeout;
-    this.used.endpoint!.send(statement, STATEMENT_BYTES);
+    const statements = message.type === 'batch' ? message.segments.flat().length : 1;
+    this.used.endpoint!.send(message, statements * STATEMENT_BYTES);
   }
 
   /** An empty query, to see whether anybody answers before a time is over. */

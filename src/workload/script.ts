@@ -1,4 +1,5 @@
 import type { Nanoseconds, Random } from '../kernel/index.ts';
+import type { Batch } from '../postgres/batch.ts';
 import {
   CommitRecord,
   type Relation,
@@ -29,11 +30,12 @@ export interface ScriptClient {
 }
 
 /**
- * What a client has to do next: send a statement and wait for its answer, or sleep for a time
- * (a number). Null: the script is at its end. `no value`: an expression has none (a division by
+ * What a client has to do next: send a statement or a batch and wait for the answer, or sleep for
+ * a time (a number).
+ * Null: the script is at its end. `no value`: an expression has none (a division by
  * zero, a variable that is not set), where pgbench gives the client up.
  */
-export type Step = Statement | Nanoseconds | null | 'no value';
+export type Step = Statement | Batch | Nanoseconds | null | 'no value';
 
 /** A script as one session runs it: each message is drawn when its turn comes. */
 export interface Execution {

@@ -4,6 +4,7 @@
  * unknown because the connection broke between COMMIT and its answer.
  */
 import type { Distribution, Nanoseconds, Process, Random } from '../kernel/index.ts';
+import type { Batch } from '../postgres/batch.ts';
 import type { CommitRecord, Statement, StatementUsage } from '../postgres/statement.ts';
 import { endsBlock } from '../postgres/statement-rows.ts';
 import { OwnWrites, WRITES } from '../routing/read-routing.ts';
@@ -101,9 +102,12 @@ export class Session {
       for (let step = execution.next(), sent = 0; step !== null; step = execution.next()) {
         if (typeof step === 'object') {
           if (thread && sent++ > 0) yield thread.serve(index, ofStatement, ofStatement);
-          this.send(step);
-          while (!this.answered()) yield connections.wait();
-          if (this.failure === null) this.completed(step);
+          if (step.type === 'batch') yield* this.runBatch(step);
+          else {
+            this.send(step);
+            while (!this.answered()) yield connections.wait();
+            if (this.failure === null) this.completed(step);
+          }
         } else if (step === 'no value') this.failure = NO_VALUE;
         else {
           yield sim.hold(step);
@@ -244,6 +248,32 @@ export class Session {
     this.connections.send(statement);
   }
 
+  /** Sends a pipeline or a compound command, and accounts for each of its statements. */
+  private *runBatch(batch: Batch) {
+    const { connections, number } = this;
+    for (const segment of batch.segments) for (const each of segment) each.session = number;
+    connections.send(batch);
+    while (!this.answered()) yield connections.wait();
+    if (!this.isSilent()) {
+      for (const each of batch.completed) this.completed(each);
+      this.inBlock = batch.inBlock;
+      this.statement = null;
+      return;
+    }
+    // No answer came, so every commit of the batch is unknown. `failed` reports the last one.
+    const committed = batch.started.filter(({ commit }) => commit?.branch);
+    this.statement = committed.pop() ?? batch.segments.flat().find(({ commit }) => commit) ?? null;
+    const { events } = this.group.context;
+    for (const { commit } of committed) {
+      events.commitUnknown.emit(number, commit!.branch!.index, commit!.lsn);
+    }
+  }
+
+  /** Whether the connection broke before the server answered. */
+  private isSilent(): boolean {
+    return !this.connections.isOpen && this.failure?.startsWith('08') === true;
+  }
+
   /** Whether the server has answered, or never will; `failure` tells how that went. */
   private answered(): boolean {
     const told = this.connections.hear();
@@ -298,8 +328,7 @@ export class Session {
     const { prepared, reconnect } = this.group.options;
     const commit = this.statement?.commit;
     const { index } = arrival.script;
-    const isSilent = !this.connections.isOpen && this.failure!.startsWith('08');
-    const isUnknown = isSilent && commit;
+    const isUnknown = this.isSilent() && commit;
     const retries = !isUnknown && this.attempts.retries(arrival, this.failure!);
     if (isUnknown) this.reportUnknown(index, commit);
     else if (retries) events.retried.emit(this.number, index);

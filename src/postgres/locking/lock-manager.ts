@@ -6,7 +6,7 @@
  * Kept: the eight modes, first come first served with Postgres's exceptions, the fast path, row
  * locks that cost nothing shared until they are contended, the deadlock check after
  * deadlock_timeout, lock_timeout, the cancelling of autovacuum, the table's capacity, advisory
- * locks (`advisory-locks.ts`). Left out: page, object and virtual transaction locks,
+ * locks (`advisory-locks.ts`). Left out: page and virtual transaction locks,
  * subtransactions, and the time that all this takes beyond waiting.
  */
 import { type Nanoseconds, NEVER, type Simulation } from '../../kernel/index.ts';

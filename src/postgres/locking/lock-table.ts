@@ -13,7 +13,7 @@ import { CONFLICTS, type LockMode } from './lock-modes.ts';
 import type { RowLock } from './row-locks.ts';
 
 /** What a heavyweight lock is on: the wait events of type Lock, as `pg_locks.locktype` has them. */
-export type LockKind = 'relation' | 'extend' | 'tuple' | 'advisory' | 'transactionid';
+export type LockKind = 'relation' | 'extend' | 'tuple' | 'advisory' | 'object' | 'transactionid';
 /** Those by which the table finds its entries. */
 export type TableLockKind = Exclude<LockKind, 'transactionid'>;
 
@@ -109,6 +109,7 @@ export class LockTable {
     extend: new Map<number, Lock>(),
     tuple: new Map<number, Lock>(),
     advisory: new Map<number, Lock>(),
+    object: new Map<number, Lock>(),
   };
   private readonly free: Lock[] = [];
 

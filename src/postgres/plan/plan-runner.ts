@@ -363,12 +363,12 @@ export class PlanRunner implements Scanner {
 
   /** work_mem, and what hash tables may have. */
   get sortMemoryBytes(): number {
-    return this.server.settings.work_mem;
+    return this.transaction.settings.now.workMemory;
   }
 
   get hashMemoryBytes(): number {
     const { settings } = this.server;
-    return settings.work_mem * Number(settings['hash_mem_multiplier'] ?? 1);
+    return this.sortMemoryBytes * Number(settings['hash_mem_multiplier'] ?? 1);
   }
 
   newFile(): TemporaryFile {

@@ -1,3 +1,4 @@
+import { SESSION_SETTINGS } from '../../postgres/session-settings.ts';
 import type { TransactionSettings } from '../../postgres/statement.ts';
 import type { Path } from '../problem.ts';
 import type { Context } from './context.ts';
@@ -5,13 +6,6 @@ import { DEFAULT_VERSION, readSettings } from './settings.ts';
 
 /** One setting as a server's command line has it: `-c name=value` or `--name=value`. */
 const OPTION = /\s*(?:-c\s*|--)([A-Za-z_][\w.-]*)=((?:\\.|[^\s\\])*)/y;
-
-/** What sessions can set, by its name in Postgres. */
-const KNOWN: Readonly<Record<string, keyof TransactionSettings>> = {
-  synchronous_commit: 'synchronousCommit',
-  lock_timeout: 'lockTimeout',
-  statement_timeout: 'statementTimeout',
-};
 
 /** libpq's `options`, which the server reads as its command line (PGOPTIONS). */
 export function sessionSettings(
@@ -34,7 +28,7 @@ export function sessionSettings(
   const values = readSettings(context, path, raw, DEFAULT_VERSION);
   const settings: Record<string, unknown> = { isForSession: true };
   for (const [name, value] of Object.entries(values)) {
-    const known = KNOWN[name];
+    const known = SESSION_SETTINGS.get(name);
     if (known !== undefined) settings[known] = value;
     else context.findings.warning(path, `${name} has no effect on a session in the model`);
   }
