@@ -41,7 +41,10 @@ export interface Access {
 export interface Scanner {
   readonly server: Server;
   readonly wait: WaitState;
-  readonly transaction: Pick<Transaction, 'critical' | 'endCritical' | 'cancellation' | 'pins'>;
+  readonly transaction: Pick<
+    Transaction,
+    'critical' | 'endCritical' | 'cancellation' | 'pins' | 'settings'
+  >;
 }
 
 /** Processor time that is owed and has not been asked for yet. */

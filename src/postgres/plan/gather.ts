@@ -150,6 +150,7 @@ class Gather {
       const transaction = {
         critical: false,
         pins: [],
+        settings: leader.transaction.settings,
         endCritical: () => {},
         get cancellation() {
           const { areExhausted } = wait.buffers;
