@@ -50,14 +50,26 @@ function managersOf(partitions: Scenario['workload']['partitions']): PartitionMa
 export function unbuiltScripts(scenario: Scenario): Finding[] {
   const { clients, transactions } = scenario.workload;
   const groups = [...clients.values()];
-  const isRun = (name: string) =>
-    groups.some(({ run }) => run.some(({ transaction }) => transaction === name));
   return [...readScripts(scenario)].flatMap(([name, parsed]) => {
-    if (parsed.ok || !isRun(name)) return [];
+    const running = groups.filter(({ run }) => run.some(({ transaction }) => transaction === name));
+    if (running.length === 0) return [];
     const spec = transactions.get(name);
     const path = ['workload', 'transactions', name];
     const at = spec?.kind === 'script' && spec.isNested ? [...path, 'script'] : path;
-    return scriptFindings(at, parsed.problems);
+    if (!parsed.ok) return scriptFindings(at, parsed.problems);
+    const { unlessExtended, unlessSimple } = parsed.program;
+    const unfit = running.flatMap(({ name: group, protocol }) => {
+      const problem = protocol === 'simple' ? unlessExtended : unlessSimple;
+      if (problem === null) return [];
+      const { offset, token, why } = problem;
+      return {
+        offset,
+        token,
+        why: `${why}, but clients.${group} uses ${protocol}`,
+        candidates: [],
+      };
+    });
+    return scriptFindings(at, unfit);
   });
 }
 

@@ -9,10 +9,13 @@ import type { Names } from '../sql/expression.ts';
 import type { Lexed, Tokens } from '../sql/lexer.ts';
 import { type Parsed, parseScript, type StatementReader } from '../sql/parse.ts';
 import { preparedStatement } from '../sql/prepared-transactions.ts';
+import type { ReadTemplate } from '../sql/program.ts';
+import { SESSION_WORDS } from '../sql/session-statements.ts';
 import { readLock, type TableCommandText } from '../sql/table-commands.ts';
 import { PLAIN, type Rows, type Template } from '../sql/template.ts';
 import { transactionStatement } from '../sql/transaction-statements.ts';
 import { readVacuum, type VacuumText } from '../sql/vacuum.ts';
+import type { Predefined } from '../sql/variables.ts';
 import { type CommandText, readCommand } from './commands.ts';
 import { type CopyText, readCopy } from './copy.ts';
 import { type JobText, readJob } from './jobs.ts';
@@ -23,7 +26,7 @@ import { leadingWord, type PlannedStatement, plannedStatement } from './statemen
 export type UtilityText = CommandText | TableCommandText | VacuumText;
 
 /** What becomes of each statement, in the order of the script; a refusal is thrown. */
-export type Compile = (statement: PlannedStatement, number: number) => Template;
+export type Compile = (statement: PlannedStatement, number: number) => ReadTemplate;
 
 /** A script, and its statements for Postgres by what they became. */
 export interface ReadScript {
@@ -44,12 +47,12 @@ const PLANNABLE = ['select', 'insert', 'update', 'delete', 'with', 'values', 'me
 /** Without `compile` the statements are only collected. */
 export function readScript(
   text: string,
-  scale: number,
+  predefined: Predefined,
   compile: Compile = placeholder,
   others: CompileOthers = PLACEHOLDERS,
 ): ReadScript {
   const reader = new PlannedReader(compile, others);
-  const parsed = parseScript(text, scale, reader);
+  const parsed = parseScript(text, predefined, reader);
   const { statements, count, commands } = reader;
   return { parsed, statements, count, commands };
 }
@@ -90,7 +93,7 @@ class PlannedReader implements StatementReader {
     if (fetched !== null) return { ...fetched, rows: COUNTED };
     const cursor = readDeclaration(tokens);
     if (!tokens.isWord(...PLANNABLE) && !tokens.isSymbol('(')) {
-      const words = PLANNABLE.map((word) => word.toUpperCase());
+      const words = [...PLANNABLE, ...SESSION_WORDS].map((word) => word.toUpperCase());
       const why = `is not a statement that can be planned; there is ${words.join(', ')}, COPY`;
       return tokens.refuse(`${why}, cursors, and what begins and ends transactions`, words);
     }

@@ -4,7 +4,8 @@
  */
 import { Random } from '../../kernel/index.ts';
 import type { Environment } from '../sql/functions.ts';
-import type { Program, Template } from '../sql/template.ts';
+import type { Program } from '../sql/program.ts';
+import type { Template } from '../sql/template.ts';
 import { isTrue, type Value } from '../sql/values.ts';
 import type { StatementRequest } from './request.ts';
 import type { PlannedStatement } from './statements.ts';

@@ -4,6 +4,7 @@ import type { Parsed } from '../sql/parse.ts';
 import { Refusal } from '../sql/problem.ts';
 import { tableCommandTemplate } from '../sql/table-commands.ts';
 import type { Template } from '../sql/template.ts';
+import type { Predefined } from '../sql/variables.ts';
 import { commandTemplate, plannedTable } from './commands.ts';
 import { templateOf } from './compile.ts';
 import { copyTemplate } from './copy.ts';
@@ -12,6 +13,7 @@ import type { PartitionManagers } from './managers.ts';
 import type { PlanCacheSettings } from './plan-cache.ts';
 import { type ReadScript, readScript, type UtilityText } from './reader.ts';
 import type { PlanAnswer } from './request.ts';
+import { plannedSource } from './results.ts';
 import { vacuumTemplate } from './vacuum.ts';
 import { PlannedWorld } from './world.ts';
 
@@ -23,9 +25,9 @@ export interface NamedScript {
 /** The scripts as they are read without plans, by name. */
 export function collectScripts(
   scripts: readonly NamedScript[],
-  scale: number,
+  predefined: Predefined,
 ): ReadonlyMap<string, ReadScript> {
-  return new Map(scripts.map(({ name, text }) => [name, readScript(text, scale)]));
+  return new Map(scripts.map(({ name, text }) => [name, readScript(text, predefined)]));
 }
 
 /**
@@ -34,14 +36,14 @@ export function collectScripts(
  */
 export function compileScripts(
   scripts: readonly NamedScript[],
-  scale: number,
+  predefined: Predefined,
   answer: PlanAnswer,
   version: number,
   settings: PlanCacheSettings,
   now: Moment | null = null,
   managers: PartitionManagers = new Map(),
 ): ReadonlyMap<string, Parsed> {
-  const commands = scripts.flatMap(({ text }) => readScript(text, scale).commands);
+  const commands = scripts.flatMap(({ text }) => readScript(text, predefined).commands);
   const world = new PlannedWorld(answer, version, now, commands, managers);
   let first = 0;
   const compiled = new Map<string, Parsed>();
@@ -49,13 +51,14 @@ export function compileScripts(
     const start = first;
     const { parsed, count } = readScript(
       text,
-      scale,
+      predefined,
       (statement, number) => {
         const plans = answer.statements[start + number];
         const { offset, tokens } = statement;
         const at = { offset, text: tokens[0]!.text };
         if (plans === undefined) throw new Refusal(at, 'has no plan among those that were kept');
-        return templateOf(statement, plans, world, settings);
+        const source = plannedSource(plans.custom[0] ?? plans.generic, world);
+        return { ...templateOf(statement, plans, world, settings), source };
       },
       {
         command: (command) => utilityTemplate(command, world),

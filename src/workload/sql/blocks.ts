@@ -1,5 +1,5 @@
 import { endsBlock } from '../../postgres/statement-rows.ts';
-import type { Command } from './template.ts';
+import type { Command } from './program.ts';
 
 /** How a script may leave its session. */
 export interface BlockStates {

@@ -19,6 +19,9 @@ export interface Expression {
 export interface Names {
   /** Its value, or a refusal. */
   variable(token: Token): Expression;
+  has?(name: string): boolean;
+  /** The functions that can be called, if they are not pgbench's. */
+  readonly functions?: ReadonlyMap<string, PgbenchFunction>;
 }
 
 export function constantOf(value: Value): Expression {
@@ -175,12 +178,13 @@ export class ExpressionParser {
       const why = 'cannot be evaluated here: use a number, or \\set a :variable';
       throw new Refusal(token, why);
     }
-    const found = FUNCTIONS.get(token.value);
+    const found = (this.names.functions ?? FUNCTIONS).get(token.value);
     if (found === undefined || !this.tokens.isSymbol('(')) {
       const names = [...FUNCTIONS.keys()];
       throw new Refusal(token, `is not a function; there is ${names.join(', ')}`, names);
     }
     this.tokens.take();
+    if (token.value === 'debug') this.tokens.warn(token, 'returns its argument and prints nothing');
     return call(found, this.argumentsOf(token, found));
   }
 

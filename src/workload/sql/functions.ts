@@ -1,6 +1,8 @@
 /** The functions of pgbench's expressions (pgbench.c: evalStandardFunc). */
 import { exp, ln, pow, type Random } from '../../kernel/index.ts';
+import type { ResultRow } from '../../postgres/result-row.ts';
 import { fnv1a, murmur2 } from './hash.ts';
+import { permute } from './permute.ts';
 import { exponential, gaussian, uniform, zipfian } from './random.ts';
 import { integer, operate, toDouble, toInteger, type Value } from './values.ts';
 
@@ -11,6 +13,8 @@ export interface Environment {
   readonly variables: readonly Value[];
   /** While a plan is run: of each of its tables the row at hand. */
   readonly slots?: Float64Array;
+  /** The last result that the script stores; `place`, in [0, 1), picks a row where none is known. */
+  readonly result?: (ResultRow & { readonly place: number }) | undefined;
 }
 
 export interface PgbenchFunction {
@@ -110,8 +114,17 @@ const raised = fixed(2, 2, ([left, right]) => {
 
 const hash = hashed(murmur2);
 
+const permuted = fixed(2, 3, ([given, among, seeded = DEFAULT_SEED]) => {
+  const [value, size, seed] = [given, among, seeded].map(toInteger);
+  if (typeof value !== 'bigint' || typeof size !== 'bigint' || typeof seed !== 'bigint') {
+    return undefined;
+  }
+  return size > 0n ? permute(value, size, seed) : undefined;
+});
+
 export const FUNCTIONS: ReadonlyMap<string, PgbenchFunction> = new Map([
   ['abs', absolute],
+  ['debug', fixed(1, 1, ([value]) => value)],
   ['double', fixed(1, 1, ([value]) => toDouble(value))],
   ['exp', ofDouble(exp)],
   ['greatest', extreme('>')],
@@ -122,6 +135,7 @@ export const FUNCTIONS: ReadonlyMap<string, PgbenchFunction> = new Map([
   ['least', extreme('<')],
   ['ln', ofDouble((x) => (x < 0 ? Number.NaN : ln(x)))],
   ['mod', fixed(2, 2, ([left, right]) => operate('%', left, right))],
+  ['permute', permuted],
   ['pi', fixed(0, 0, () => Math.PI)],
   ['pow', raised],
   ['power', raised],

@@ -33,6 +33,7 @@ const WORDS: readonly (readonly [TokenKind, RegExp])[] = [
   ['name', /"[^"\n]+"/y],
   ['text', /'(?:[^']|'')*'/y],
   ['variable', /:[A-Za-z0-9_]+/y],
+  ['symbol', /\$(?=\d)/y],
   ['symbol', /<>|<=|>=|!=|<<|>>|::|\|\||[-+*/%()<>=|#&~,.;[\]]/y],
 ];
 
@@ -112,6 +113,11 @@ export class Tokens {
     this.tokens = tokens;
   }
 
+  /** All tokens of the command, taken or not, up to the one of kind `end`. */
+  get all(): readonly Token[] {
+    return this.tokens;
+  }
+
   get next(): Token {
     return this.tokens[this.at]!;
   }
@@ -133,6 +139,23 @@ export class Tokens {
     const token = this.next;
     if (token.kind !== 'end') this.at++;
     return token;
+  }
+
+  takeRest(): Token[] {
+    const rest: Token[] = [];
+    while (!this.isAtEnd) rest.push(this.take());
+    return rest;
+  }
+
+  /** Takes a name, a literal, a variable, or the `$1` that pg_stat_statements shows for them. */
+  takeOperand(what: string): Token {
+    if (this.isSymbol('$') && this.following.kind === 'integer') {
+      const sign = this.take();
+      const text = `$${this.take().text}`;
+      return { ...sign, text, value: text };
+    }
+    if (this.isAtEnd || this.next.kind === 'symbol') this.refuse(`${what} is expected here`);
+    return this.take();
   }
 
   isWord(...words: string[]): boolean {

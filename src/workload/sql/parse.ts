@@ -7,12 +7,16 @@
 import { MICROSECOND, MILLISECOND, SECOND } from '../../kernel/index.ts';
 import { changes } from '../../postgres/statement-rows.ts';
 import { type BlockStates, followBlocks } from './blocks.ts';
-import { constantOf, type Expression, ExpressionParser, type Names } from './expression.ts';
+import { readCalls } from './calls.ts';
+import { type Expression, ExpressionParser, type Names } from './expression.ts';
 import { commandEnd, type Lexed, lex, skipBlank, type Token, Tokens } from './lexer.ts';
-import { Refusal, type ScriptProblem } from './problem.ts';
+import { pgbenchSource } from './pgbench-results.ts';
+import { Refusal, type ScriptProblem, warningAt } from './problem.ts';
+import type { Command, Program, ReadTemplate, StatementCommand } from './program.ts';
+import { ResultReader, type ResultSource, type Stored } from './results.ts';
+import { ROUND_TRIP, sessionStatement } from './session-statements.ts';
 import { readStatement } from './sql.ts';
-import type { Command, Program, Template } from './template.ts';
-import type { Value } from './values.ts';
+import { type Predefined, scaleOf, Variables } from './variables.ts';
 
 export type Parsed =
   | { readonly ok: true; readonly program: Program }
@@ -21,61 +25,32 @@ export type Parsed =
 /** How statements of SQL are read: those on pgbench's tables here, others with Postgres's help. */
 export interface StatementReader {
   lex(text: string, from: number): Lexed;
-  read(tokens: Tokens, names: Names, text: string): Template;
+  read(tokens: Tokens, names: Names, text: string): ReadTemplate;
 }
 
-const PGBENCH_STATEMENTS: StatementReader = {
-  lex: (text, from) => lex(text, from, 'sql'),
-  read: readStatement,
-};
+function pgbenchStatements(scale: number): StatementReader {
+  return {
+    lex: (text, from) => lex(text, from, 'sql'),
+    read: (tokens, names) => {
+      const template = readStatement(tokens, names);
+      return { ...template, source: pgbenchSource(template, scale) };
+    },
+  };
+}
 
-/** Reads a script for tables of the given scale. Never throws, whatever the text. */
+/** Reads a script. Never throws, whatever the text. */
 export function parseScript(
   text: string,
-  scale: number,
-  statements: StatementReader = PGBENCH_STATEMENTS,
+  predefined: Predefined,
+  statements: StatementReader = pgbenchStatements(scaleOf(predefined)),
 ): Parsed {
-  const parser = new ScriptParser(text, scale, statements);
+  const parser = new ScriptParser(text, predefined, statements);
   const program = parser.read();
   const { problems } = parser;
   return problems.length > 0 ? { ok: false, problems } : { ok: true, program };
 }
 
 const MOST_PROBLEMS = 10;
-
-/** The variables that pgbench sets itself; `random_seed` tells what no simulation may know. */
-class Variables implements Names {
-  readonly values: Value[] = [];
-  readonly clientId: number;
-  private readonly meanings = new Map<string, Expression>();
-
-  constructor(scale: number) {
-    this.meanings.set('scale', constantOf(BigInt(scale)));
-    this.meanings.set('default_seed', constantOf(0n));
-    this.clientId = this.define('client_id');
-  }
-
-  /** The number of the variable from here on. */
-  define(name: string): number {
-    const number = this.values.push(undefined) - 1;
-    const value: Expression['value'] = ({ variables }) => variables[number];
-    this.meanings.set(name, { isConstant: false, value, variable: number });
-    return number;
-  }
-
-  /** The variable's number for \set, which may set it again. */
-  assign(name: string): number {
-    return this.meanings.get(name)?.variable ?? this.define(name);
-  }
-
-  variable(token: Token): Expression {
-    const found = this.meanings.get(token.value);
-    if (found !== undefined) return found;
-    if (token.value === 'random_seed') throw new Refusal(token, 'has no meaning in a simulation');
-    const names = [...this.meanings.keys()].map((name) => `:${name}`);
-    throw new Refusal(token, `is not set before; there is ${names.join(', ')}`, names);
-  }
-}
 
 /** An \if that waits for its \endif. */
 interface OpenIf {
@@ -87,7 +62,32 @@ interface OpenIf {
   hasElse: boolean;
 }
 
-const METAS = ['set', 'sleep', 'if', 'elif', 'else', 'endif'];
+/** A statement whose result a \gset or \aset can store. */
+interface Stated {
+  readonly command: StatementCommand;
+  readonly tokens: readonly Token[];
+  readonly source: ResultSource | undefined;
+}
+
+const PIPELINE = { startpipeline: 'start', syncpipeline: 'sync', endpipeline: 'end' } as const;
+const METAS = [
+  'set',
+  'sleep',
+  'if',
+  'elif',
+  'else',
+  'endif',
+  'gset',
+  'aset',
+  ...Object.keys(PIPELINE),
+];
+
+/** Commands of pgbench that are refused, with what to write instead. */
+const REFUSED: ReadonlyMap<string, string> = new Map([
+  ['shell', 'is refused: scenarios never run programs; use \\sleep for the time that it takes'],
+  ['setshell', 'is refused: scenarios never run programs; use \\set or workload.variables'],
+  ['setrandom', 'was removed in pgbench 9.6; write \\set NAME random(MIN, MAX)'],
+]);
 
 class ScriptParser {
   readonly problems: ScriptProblem[] = [];
@@ -100,19 +100,37 @@ class ScriptParser {
   private readonly open: OpenIf[] = [];
   private readonly statements: StatementReader;
 
-  constructor(text: string, scale: number, statements: StatementReader) {
+  /** The statements of the SQL command read last: several if `\;` joins them. */
+  private stated: Stated[] = [];
+  /** Whether the last statement ended in `\;`. */
+  private isCompound = false;
+  /** The \startpipeline that is open at this point of the text. */
+  private pipeline: Token | null = null;
+  /** Pipelines that begin or end within an \if are checked when the script runs. */
+  private hasConditionalPipeline = false;
+  /** Variables that hold a column's value. */
+  private readonly fromResults = new Set<string>();
+  private notifies = false;
+  private unlessExtended: ScriptProblem | null = null;
+  private unlessSimple: ScriptProblem | null = null;
+
+  constructor(text: string, predefined: Predefined, statements: StatementReader) {
     this.text = text;
     this.statements = statements;
-    this.variables = new Variables(scale);
+    this.variables = new Variables(predefined, text);
   }
 
   read(): Program {
     const { text, variables, commands } = this;
     let at = skipBlank(text, 0, 'sql');
     while (at < text.length && this.problems.length < MOST_PROBLEMS) {
-      if (text[at] === ';') at++;
+      if (text.startsWith('\\;', at)) at += 2;
       else at = this.command(at, text[at] === '\\');
       at = skipBlank(text, at, 'sql');
+    }
+    this.endCompound();
+    if (this.pipeline !== null && !this.hasConditionalPipeline) {
+      this.note(new Refusal(this.pipeline, 'has no \\endpipeline'));
     }
     const unclosed = this.open.at(-1);
     if (unclosed !== undefined) this.note(new Refusal(unclosed.token, 'has no \\endif'));
@@ -126,9 +144,11 @@ class ScriptParser {
       variables: variables.values,
       clientId: variables.clientId,
       warnings: this.warnings,
-      writes: statements.some(
-        ({ template: { verb } }) => changes(verb) || verb === 'commit prepared',
-      ),
+      unlessExtended: this.unlessExtended,
+      unlessSimple: this.unlessSimple,
+      writes:
+        this.notifies ||
+        statements.some(({ template: { verb } }) => changes(verb) || verb === 'commit prepared'),
     };
   }
 
@@ -138,23 +158,139 @@ class ScriptParser {
     const from = isMeta ? at + 1 : at;
     let end = from;
     try {
+      if (isMeta) this.refuseUnsupported(at);
       const lexed = isMeta ? lex(this.text, from, kind) : this.statements.lex(this.text, from);
       end = lexed.end;
-      const tokens = new Tokens(lexed.tokens);
+      const tokens = new Tokens(isMeta ? lexed.tokens : this.unquoted(lexed.tokens));
       if (isMeta) this.meta(tokens, at);
-      else this.add(tokens.next, { kind: 'statement', template: this.sql(tokens) });
+      else this.statement(tokens, end);
+      this.warnings.push(...tokens.warnings);
     } catch (thrown) {
       if (!(thrown instanceof Refusal)) throw thrown;
       this.note(thrown);
+      if (!isMeta) this.stated = [];
       if (end === from) end = Math.max(commandEnd(this.text, thrown.offset + 1, kind), from);
     }
     return end;
   }
 
-  private sql(tokens: Tokens) {
-    const template = this.statements.read(tokens, this.variables, this.text);
-    this.warnings.push(...tokens.warnings, ...(template.warnings ?? []));
-    return template;
+  /** pgbench replaces variables within quotes too: `':id'` is read as `:id`. */
+  private unquoted(tokens: readonly Token[]): readonly Token[] {
+    if (tokens.some(({ value }, at) => at < 2 && /^prepared?$/.test(value))) return tokens;
+    return tokens.map((token) => {
+      const name = token.kind === 'text' ? /^':(\w+)'$/.exec(token.text)?.[1] : undefined;
+      const isVariable = name !== undefined && this.variables.has(name);
+      return isVariable ? { ...token, kind: 'variable', value: name } : token;
+    });
+  }
+
+  /** Reads a statement that ends at `end`. */
+  private statement(tokens: Tokens, end: number): void {
+    const { text, variables } = this;
+    const place = tokens.next;
+    const continues = tokens.all.at(-1)!.text === '' && text.startsWith('\\;', end);
+    if (!this.isCompound) this.stated = [];
+    if (continues && !this.isCompound) this.startCompound({ ...place, text: '\\;', offset: end });
+    const calls = readCalls(tokens, variables);
+    const template: ReadTemplate = tokens.isAtEnd
+      ? ROUND_TRIP
+      : (calls?.template ??
+        sessionStatement(tokens, variables) ??
+        this.statements.read(tokens, variables, text));
+    this.warnings.push(...(template.warnings ?? []));
+    this.notifies ||= calls?.notifies === true || template.details?.effects?.notifies === true;
+    const effects = calls?.effects ?? template.effects ?? null;
+    const command: StatementCommand = { kind: 'statement', template, effects, storesResult: false };
+    this.add(place, command);
+    this.stated.push({ command, tokens: tokens.all, source: template.source });
+    if (!continues) this.endCompound();
+  }
+
+  private startCompound(at: Token): void {
+    if (this.pipeline !== null) throw new Refusal(at, 'is not allowed in a pipeline; write ;');
+    this.unlessSimple ??= new Refusal(at, 'joins commands, which needs protocol: simple');
+    this.isCompound = true;
+    this.add(at, { kind: 'batch', does: 'start' });
+  }
+
+  private endCompound(): void {
+    if (this.isCompound) this.add(this.places.at(-1)!, { kind: 'batch', does: 'end' });
+    this.isCompound = false;
+  }
+
+  private pipelineCommand(does: 'start' | 'sync' | 'end', name: Token): void {
+    this.hasConditionalPipeline ||= this.open.length > 0;
+    if (!this.hasConditionalPipeline && (does === 'start') !== (this.pipeline === null)) {
+      const why =
+        does === 'start' ? 'is within another pipeline' : 'has no \\startpipeline before it';
+      throw new Refusal(name, why);
+    }
+    if (does !== 'sync') this.pipeline = does === 'start' ? name : null;
+    this.unlessExtended ??= new Refusal(name, 'needs protocol: extended or prepared');
+    this.add(name, { kind: 'batch', does });
+  }
+
+  /** \gset stores the row of the last statement, \aset those of all statements joined by `\;`. */
+  private store(tokens: Tokens, name: Token, stated: readonly Stated[], isStrict: boolean): void {
+    const prefix = tokens.isAtEnd ? '' : tokens.expectName('a prefix').text;
+    if (this.pipeline !== null) throw new Refusal(name, 'is not allowed in a pipeline');
+    if (stated.length === 0) {
+      if (this.problems.length > 0) return;
+      throw new Refusal(name, 'must follow an SQL statement');
+    }
+    const used = [...this.text.slice(name.offset).matchAll(/(?<!:):(\w+)/g)].map(
+      ([, each]) => each!,
+    );
+    const unset = [...new Set(used)]
+      .filter((each) => each.startsWith(prefix) && !this.variables.has(each))
+      .map((each) => each.slice(prefix.length));
+    stated.at(-1)!.command.storesResult = true;
+    for (const each of isStrict ? stated.slice(-1) : stated) {
+      const reader = new ResultReader(each.tokens, this.variables, each.source);
+      if (isStrict && !reader.returnsRows) {
+        throw new Refusal(name, 'needs a statement that returns a row; add RETURNING');
+      }
+      const mayBeEmpty = each === stated.at(-1) && !reader.alwaysHasRow;
+      if (isStrict && mayBeEmpty) this.requireRow(name);
+      const columns = reader.returnsRows ? reader.stored(unset) : [];
+      // All columns are evaluated with the variables that the statement was sent with.
+      const held = columns.map(({ value }, at) => this.assignHidden(name, `#${at}`, value));
+      columns.forEach((column, at) => {
+        this.storeColumn(name, { ...column, name: prefix + column.name }, held[at]!, mayBeEmpty);
+      });
+    }
+  }
+
+  /** pgbench aborts a client whose \gset gets no row. */
+  private requireRow(place: Token): void {
+    const value: Expression['value'] = ({ result }) => (result?.isEmpty ? undefined : true);
+    this.assignHidden(place, '#row', { isConstant: false, value });
+  }
+
+  private assignHidden(place: Token, name: string, expression: Expression): number {
+    const variable = this.variables.assign(name);
+    this.add(place, { kind: 'set', variable, expression });
+    return variable;
+  }
+
+  private storeColumn(place: Token, column: Stored, held: number, mayBeEmpty: boolean): void {
+    const { name, guessed } = column;
+    const why = `gives :${name} the value 1, because the model cannot compute it`;
+    const warn = guessed === null ? undefined : () => this.warnings.push(warningAt(guessed, why));
+    const variable = this.variables.assign(name, warn);
+    if (guessed === null) this.fromResults.add(name);
+    const value: Expression['value'] = ({ variables, result }) =>
+      mayBeEmpty && result?.isEmpty ? (variables[variable] ?? null) : variables[held];
+    this.add(place, { kind: 'set', variable, expression: { isConstant: false, value } });
+  }
+
+  /** Before lexing, since the arguments of a shell command can be any text. */
+  private refuseUnsupported(at: number): void {
+    const [text, word, variable] = /^\\(\w*)(?:[ \t]+(\w+))?/.exec(this.text.slice(at, at + 200))!;
+    const why = REFUSED.get(word!.toLowerCase());
+    if (why === undefined) return;
+    if (variable !== undefined) this.variables.assign(variable);
+    throw new Refusal({ offset: at, text: text.slice(0, word!.length + 1) }, why);
   }
 
   private note(problem: ScriptProblem): void {
@@ -169,12 +305,19 @@ class ScriptParser {
   private meta(tokens: Tokens, at: number): void {
     const word = tokens.next;
     const name = { ...word, text: `\\${word.text}`, offset: at };
+    const { stated } = this;
+    this.stated = [];
+    this.endCompound();
     if (word.kind !== 'name' || !METAS.includes(word.value)) {
       const known = METAS.map((each) => `\\${each}`);
       throw new Refusal(name, `is not supported; there is ${known.join(', ')}`, known);
     }
     tokens.take();
-    if (word.value === 'set') this.set(tokens);
+    const does = PIPELINE[word.value as keyof typeof PIPELINE];
+    if (does !== undefined) this.pipelineCommand(does, name);
+    else if (word.value === 'gset' || word.value === 'aset') {
+      this.store(tokens, name, stated, word.value === 'gset');
+    } else if (word.value === 'set') this.set(tokens);
     else if (word.value === 'sleep') this.sleep(tokens);
     else if (word.value === 'if') this.if(tokens, name);
     else this.branch(word.value, tokens, name);
@@ -185,6 +328,7 @@ class ScriptParser {
     const token = tokens.expectName('the name of a variable');
     const expression = this.expression(tokens, () => this.variables.assign(token.text));
     const variable = this.variables.assign(token.text);
+    this.fromResults.delete(token.text);
     this.add(token, { kind: 'set', variable, expression });
   }
 
@@ -221,6 +365,15 @@ class ScriptParser {
 
   private unless(open: OpenIf, tokens: Tokens, token: Token): void {
     const condition = this.expression(tokens);
+    const stored = tokens.find(
+      ({ kind, value }) => kind === 'variable' && this.fromResults.has(value),
+    );
+    if (stored !== undefined) {
+      tokens.warn(
+        stored,
+        'decides a branch, but the model does not keep the values that are written',
+      );
+    }
     const command = { kind: 'unless' as const, condition, to: 0 };
     open.pending = command;
     this.add(token, command);

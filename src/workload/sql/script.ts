@@ -1,9 +1,12 @@
 /** Runs a script that has been read: a counter over its commands, for one session at a time. */
 import { type Nanoseconds, NEVER } from '../../kernel/index.ts';
+import { batchOf } from '../../postgres/batch.ts';
+import type { Statement } from '../../postgres/statement.ts';
 import type { Execution, Script, ScriptClient, Step } from '../script.ts';
 import type { Expression } from './expression.ts';
 import type { Environment } from './functions.ts';
-import { fillIn, type Program } from './template.ts';
+import type { Program, StatementCommand } from './program.ts';
+import { fillIn, PLAIN } from './template.ts';
 import { isTrue, toInteger, type Value } from './values.ts';
 
 /** A script of one's own under the name that a scenario gives it; `readOnly` overrules it. */
@@ -14,9 +17,20 @@ export function sqlScript(
   readOnly: boolean | null = null,
 ): Script {
   const writes = readOnly === null ? program.writes : !readOnly;
-  const statements = program.commands.filter(({ kind }) => kind === 'statement').length;
+  const statements = roundTrips(program);
   const execution = (client: ScriptClient) => new ProgramExecution(program, client);
   return { name, index, writes, statements, execution };
+}
+
+/** A pipeline or a compound command counts once. */
+function roundTrips({ commands }: Program): number {
+  let count = 0;
+  let inBatch = false;
+  for (const command of commands) {
+    if (command.kind === 'batch') inBatch = command.does !== 'end';
+    if (!inBatch && (command.kind === 'statement' || command.kind === 'batch')) count++;
+  }
+  return Math.max(1, count);
 }
 
 class ProgramExecution implements Execution {
@@ -25,7 +39,9 @@ class ProgramExecution implements Execution {
   private readonly prepared: boolean;
   /** They keep their values from one execution to the next, as pgbench's do. */
   private readonly variables: Value[];
-  private readonly environment: Environment;
+  private environment: Environment;
+  /** The statements of the open batch, between its sync points; null outside of one. */
+  private segments: Statement[][] | null = null;
 
   constructor(program: Program, client: ScriptClient) {
     this.program = program;
@@ -37,6 +53,7 @@ class ProgramExecution implements Execution {
 
   start(): void {
     this.at = 0;
+    this.segments = null;
   }
 
   next(): Step {
@@ -45,8 +62,19 @@ class ProgramExecution implements Execution {
     while (this.at < commands.length) {
       const command = commands[this.at++]!;
       switch (command.kind) {
-        case 'statement':
-          return fillIn(command.template, environment, this.prepared) ?? 'no value';
+        case 'statement': {
+          const statement = this.statementOf(command);
+          if (statement === undefined || this.segments === null) return statement ?? 'no value';
+          this.segments.at(-1)!.push(statement);
+          break;
+        }
+        case 'batch': {
+          const { segments } = this;
+          if ((command.does === 'start') !== (segments === null)) return 'no value';
+          this.segments = command.does === 'end' ? null : [...(segments ?? []), []];
+          if (command.does === 'end') return batchOf(segments!);
+          break;
+        }
         case 'sleep': {
           const time = this.timeOf(command.amount, command.unit);
           if (time === undefined) return 'no value';
@@ -69,7 +97,20 @@ class ProgramExecution implements Execution {
           this.at = command.to;
       }
     }
-    return null;
+    return this.segments === null ? null : 'no value';
+  }
+
+  private statementOf({ template, effects: effectsFor, storesResult }: StatementCommand) {
+    const { environment } = this;
+    const filled = fillIn(template, environment, this.prepared);
+    if (filled === undefined || (effectsFor === null && !storesResult)) return filled;
+    const effects =
+      effectsFor === null ? (filled.details?.effects ?? null) : effectsFor(environment);
+    if (effects === undefined) return undefined;
+    const place = storesResult ? environment.random.uniform() : 0;
+    const result = storesResult ? { isEmpty: false, relation: -1, row: -1, place } : null;
+    if (result !== null) this.environment = { ...environment, result };
+    return { ...filled, details: { ...(filled.details ?? PLAIN), effects, result } };
   }
 
   private timeOf(amount: Expression, unit: Nanoseconds): Nanoseconds | undefined {

@@ -17,6 +17,7 @@ import type { Token, Tokens } from './lexer.ts';
 import { maintenanceStatement } from './maintenance.ts';
 import { preparedStatement } from './prepared-transactions.ts';
 import { Refusal } from './problem.ts';
+import { SESSION_WORDS } from './session-statements.ts';
 import { type SqlTable, tableOf } from './tables.ts';
 import { PLAIN, type Rows, type Template } from './template.ts';
 import {
@@ -24,7 +25,6 @@ import {
   checkpointStatement,
   endStatement,
   savepointStatement,
-  setStatement,
 } from './transaction-statements.ts';
 
 type Reader = (parser: StatementParser) => Template;
@@ -42,11 +42,11 @@ const STATEMENTS: ReadonlyMap<string, Reader> = new Map<string, Reader>([
   ['abort', (parser) => endStatement(parser.tokens, 'rollback')],
   ['savepoint', (parser) => savepointStatement(parser.tokens, 'savepoint')],
   ['release', (parser) => savepointStatement(parser.tokens, 'release')],
-  ['set', (parser) => setStatement(parser.tokens)],
   ['checkpoint', (parser) => checkpointStatement(parser.tokens)],
 ]);
 
 const OTHERS = [
+  ...SESSION_WORDS.map((word) => word.toUpperCase()),
   'DECLARE',
   'FETCH',
   'CLOSE',
@@ -153,11 +153,16 @@ class StatementParser {
     const keys = [this.row(columns, keyAt)];
     while (tokens.skipSymbol(',')) keys.push(this.row(columns, keyAt));
     const conflict = this.onConflict(table);
+    this.returning(table);
     tokens.expectEnd('is not supported behind the VALUES of an INSERT');
     const isKeyGiven = table.key !== null;
     const details = isKeyGiven || keys.length > 1 ? { isKeyGiven, ...conflict } : {};
     const rows: Rows = keys.length > 1 ? { kind: 'list', keys } : { kind: 'one', key: keys[0]! };
     return of('insert', table, rows, details);
+  }
+
+  private returning(table: SqlTable): void {
+    if (this.tokens.skipWords('returning')) this.checkNames(this.list([]), table);
   }
 
   private table(): SqlTable {
@@ -231,7 +236,7 @@ class StatementParser {
       throw new Refusal(column, 'is the primary key, and a row keeps its key');
     }
     tokens.expectSymbol('=');
-    this.checkNames(this.value(['where']), table);
+    this.checkNames(this.value(['where', 'returning']), table);
     return column;
   }
 
@@ -241,6 +246,7 @@ class StatementParser {
       tokens.refuse('WHERE with a condition on the primary key is expected here');
     }
     const rows = this.where(table);
+    this.returning(table);
     tokens.expectEnd(ONE_CONDITION);
     return rows;
   }

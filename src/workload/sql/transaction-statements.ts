@@ -1,8 +1,6 @@
-/** BEGIN and the end of a transaction with their options, and what is SET for one transaction. */
-import { MICROSECOND, MILLISECOND, type Nanoseconds, SECOND } from '../../kernel/index.ts';
+/** BEGIN and the end of a transaction with their options, savepoints, and CHECKPOINT. */
 import type { TransactionSettings } from '../../postgres/statement.ts';
 import type { Token, Tokens } from './lexer.ts';
-import { Refusal } from './problem.ts';
 import { PLAIN, type Template } from './template.ts';
 
 function of(verb: Template['verb'], settings: TransactionSettings | null): Template {
@@ -19,21 +17,34 @@ export function transactionStatement(tokens: Tokens): Template | null {
   }
   if (tokens.skipWords('savepoint')) return savepointStatement(tokens, 'savepoint');
   if (tokens.skipWords('release')) return savepointStatement(tokens, 'release');
-  if (tokens.skipWords('checkpoint')) return checkpointStatement(tokens);
-  return tokens.skipWords('set') ? setStatement(tokens) : null;
+  return tokens.skipWords('checkpoint') ? checkpointStatement(tokens) : null;
 }
 
-/** Behind BEGIN or START. */
+/** After BEGIN or START. */
 export function beginStatement(tokens: Tokens): Template {
   if (!tokens.skipWords('work')) tokens.skipWords('transaction');
-  let settings: TransactionSettings | null = null;
-  do {
-    if (tokens.skipWords('read', 'write')) continue;
-    if (tokens.skipWords('isolation', 'level')) settings = isolation(tokens);
-    else if (!tokens.isAtEnd) tokens.refuse('is not supported: ISOLATION LEVEL and READ WRITE are');
-  } while (tokens.skipSymbol(','));
-  tokens.expectEnd('is not supported behind BEGIN: ISOLATION LEVEL and READ WRITE are');
-  return of('begin', settings);
+  return of('begin', transactionModes(tokens));
+}
+
+/** The modes of BEGIN and SET TRANSACTION, with or without commas; null if there is none. */
+export function transactionModes(tokens: Tokens): TransactionSettings | null {
+  let modes: TransactionSettings = {};
+  let deferrable: Token | null = null;
+  while (!tokens.isAtEnd) {
+    if (tokens.skipWords('read', 'write')) modes = { ...modes, readOnly: false };
+    else if (tokens.skipWords('read', 'only')) modes = { ...modes, readOnly: true };
+    else if (tokens.skipWords('isolation', 'level')) modes = { ...modes, ...isolation(tokens) };
+    else if (tokens.isWord('deferrable')) deferrable = tokens.take();
+    else if (!tokens.skipWords('not', 'deferrable')) {
+      const known = 'ISOLATION LEVEL, READ ONLY, READ WRITE and [NOT] DEFERRABLE';
+      tokens.refuse(`is not a transaction mode; the modes are ${known}`);
+    }
+    tokens.skipSymbol(',');
+  }
+  if (deferrable !== null) {
+    tokens.warn(deferrable, 'is ignored: the transaction does not wait for a safe snapshot');
+  }
+  return Object.keys(modes).length > 0 ? modes : null;
 }
 
 /** Behind SAVEPOINT, RELEASE [SAVEPOINT] or ROLLBACK TO [SAVEPOINT]: its name. */
@@ -41,8 +52,10 @@ export function savepointStatement(
   tokens: Tokens,
   verb: 'savepoint' | 'release' | 'rollback to',
 ): Template {
-  if (verb !== 'savepoint') tokens.skipWords('savepoint');
-  const savepoint = tokens.expectName('the name of a savepoint').value;
+  if (verb !== 'savepoint' && tokens.following.kind !== 'end') tokens.skipWords('savepoint');
+  let savepoint = tokens.takeOperand('the name of a savepoint').value;
+  // `sp_:n` is one name, whatever the variable's value.
+  while (tokens.next.kind === 'variable') savepoint += tokens.take().text;
   tokens.expectEnd('is not supported behind the name of a savepoint');
   return { verb, relation: null, rows: { kind: 'none' }, details: { ...PLAIN, savepoint } };
 }
@@ -53,6 +66,9 @@ export function endStatement(tokens: Tokens, verb: 'commit' | 'rollback'): Templ
   if (verb === 'rollback' && tokens.skipWords('to')) {
     return savepointStatement(tokens, 'rollback to');
   }
+  tokens.skipWords('and', 'no', 'chain');
+  if (tokens.isWord('and'))
+    tokens.refuse('CHAIN is not supported; write BEGIN after the statement');
   tokens.expectEnd('is not supported behind the end of a transaction');
   return of(verb, null);
 }
@@ -63,27 +79,6 @@ export function checkpointStatement(tokens: Tokens): Template {
   return of('checkpoint', null);
 }
 
-/** Behind SET: LOCAL lasts as long as the transaction, all else as the session. */
-export function setStatement(tokens: Tokens): Template {
-  if (tokens.skipWords('transaction', 'isolation', 'level')) {
-    const settings = isolation(tokens);
-    tokens.expectEnd('is not supported behind an isolation level');
-    return of('set', settings);
-  }
-  const isForSession = !tokens.skipWords('local');
-  if (isForSession) tokens.skipWords('session');
-  const name = tokens.expectName('the name of a setting');
-  const read = SETTINGS.get(name.value);
-  if (read === undefined) {
-    const names = [...SETTINGS.keys()];
-    throw new Refusal(name, `cannot be SET here; supported are ${names.join(', ')}`, names);
-  }
-  if (!tokens.skipSymbol('=') && !tokens.skipWords('to')) tokens.refuse('= or TO is expected here');
-  const settings = read(tokens);
-  tokens.expectEnd('is not supported behind the value of a setting');
-  return of('set', isForSession ? { ...settings, isForSession } : settings);
-}
-
 function isolation(tokens: Tokens): TransactionSettings {
   if (tokens.skipWords('repeatable', 'read')) return { isolation: 'repeatable read' };
   if (tokens.skipWords('serializable')) return { isolation: 'serializable' };
@@ -91,35 +86,4 @@ function isolation(tokens: Tokens): TransactionSettings {
     return { isolation: 'read committed' };
   }
   return tokens.refuse('READ COMMITTED, REPEATABLE READ or SERIALIZABLE is expected here');
-}
-
-type SettingReader = (tokens: Tokens) => TransactionSettings;
-
-const SETTINGS: ReadonlyMap<string, SettingReader> = new Map<string, SettingReader>([
-  ['synchronous_commit', (tokens) => ({ synchronousCommit: synchronousCommit(tokens) })],
-  ['lock_timeout', (tokens) => ({ lockTimeout: duration(tokens) })],
-  ['statement_timeout', (tokens) => ({ statementTimeout: duration(tokens) })],
-]);
-
-const LEVELS = ['off', 'local', 'remote_write', 'on', 'remote_apply'];
-
-function synchronousCommit(tokens: Tokens): string {
-  const token = tokens.take();
-  if (LEVELS.includes(token.value)) return token.value;
-  throw new Refusal(token, `is not one of ${LEVELS.join(', ')}`, LEVELS);
-}
-
-const UNITS: Readonly<Record<string, Nanoseconds>> = {
-  us: MICROSECOND,
-  ms: MILLISECOND,
-  s: SECOND,
-  min: 60 * SECOND,
-};
-
-/** A number of milliseconds, or a text with a unit. */
-function duration(tokens: Tokens): Nanoseconds {
-  const token: Token = tokens.take();
-  const parts = /^(\d{1,9})\s*(us|ms|s|min)?$/.exec(token.value);
-  if (parts !== null) return Number(parts[1]) * UNITS[parts[2] ?? 'ms']!;
-  throw new Refusal(token, "is no time: write a number of milliseconds, or '5s'");
 }

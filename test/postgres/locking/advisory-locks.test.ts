@@ -72,7 +72,7 @@ describe('advisory locks', () => {
   });
 
   test.each([
-    ['SELECT pg_advisory_lock(1, 2)', 'is not supported: the key is one number'],
+    ['SELECT pg_advisory_lock(1, 2, 3)', 'takes one key or two'],
     ['SELECT pg_advisory_xact_unlock(1)', 'is no function'],
     [
       'SELECT bid FROM pgbench_branches WHERE pg_try_advisory_lock(1)',

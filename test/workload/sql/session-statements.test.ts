@@ -1,0 +1,121 @@
+import { describe, expect, test } from 'vitest';
+import { MILLISECOND } from '../../../src/kernel/index.ts';
+import { WAIT_EVENTS } from '../../../src/postgres/waits.ts';
+import { loadScript, runScript, WRITE } from './fixtures.ts';
+
+const SLOW = 'SELECT pg_sleep(0.05);';
+const ON_STANDBY = {
+  clients: { connect: 'copy' },
+  scenario: { servers: { main: {}, copy: { standby_of: 'main' } } },
+};
+
+describe('transaction modes and settings', () => {
+  test.each([
+    [`BEGIN READ ONLY; ${WRITE}; COMMIT;`, '25006'],
+    [`BEGIN READ ONLY; SELECT 1; COMMIT; ${WRITE};`, 'ok'],
+    [
+      `START TRANSACTION ISOLATION LEVEL SERIALIZABLE READ ONLY, DEFERRABLE; ${WRITE}; END;`,
+      '25006',
+    ],
+    ['BEGIN READ ONLY; NOTIFY x; COMMIT;', 'ok'],
+    ['BEGIN READ ONLY; SELECT 1; SET TRANSACTION READ WRITE; END;', '25001'],
+    [`BEGIN; SET default_transaction_read_only = on; ${WRITE}; COMMIT;`, 'ok'],
+    [`SET SESSION CHARACTERISTICS AS TRANSACTION READ ONLY; ${WRITE};`, '25006'],
+    [`SET default_transaction_read_only TO on; BEGIN READ WRITE; ${WRITE}; END;`, 'ok'],
+    [`BEGIN; SAVEPOINT a; SET TRANSACTION READ ONLY; ROLLBACK TO a; ${WRITE}; END;`, 'ok'],
+    ['BEGIN; DISCARD ALL; END;', '25001'],
+    [`SET statement_timeout = '10ms'; ${SLOW}`, '57014'],
+    [`\\set t 10\nSET statement_timeout = :t; ${SLOW}`, '57014'],
+    [`SET statement_timeout = 10; RESET statement_timeout; ${SLOW}`, 'ok'],
+    [`SET statement_timeout = 10; DISCARD ALL; ${SLOW}`, 'ok'],
+    [`BEGIN; SET statement_timeout = 10; ROLLBACK; ${SLOW}`, 'ok'],
+    [`BEGIN; SET LOCAL statement_timeout = 10; COMMIT; ${SLOW}`, 'ok'],
+    [`SELECT pg_catalog.set_config('statement_timeout', '10', false); ${SLOW}`, '57014'],
+    [`SELECT set_config('statement_timeout', '10', true); ${SLOW}`, 'ok'],
+    [`BEGIN; SELECT set_config('statement_timeout', '10', true); ${SLOW} END;`, '57014'],
+    ['SET idle_in_transaction_session_timeout = 5; BEGIN;\n\\sleep 20 ms\nEND;', '25P03'],
+    ['BEGIN; SAVEPOINT $1; RELEASE SAVEPOINT $1; SAVEPOINT "a b"; RELEASE "a b"; END;', 'ok'],
+    ['SHOW ALL; SHOW TRANSACTION ISOLATION LEVEL; UNLISTEN *; DEALLOCATE ALL; ;', 'ok'],
+    ['SELECT pg_advisory_lock($1); SELECT pg_sleep($1); SELECT pg_advisory_unlock($1);', 'ok'],
+  ])('%s ends with %s', (script, outcome) => {
+    expect(runScript(script).outcomes).toEqual([outcome]);
+  });
+
+  test('RESET restores the value of the connection options', () => {
+    const clients = { options: '-c statement_timeout=10' };
+    const { outcomes } = runScript(`SET statement_timeout = 0; RESET ALL; ${SLOW}`, { clients });
+    expect(outcomes).toEqual(['57014']);
+  });
+
+  test.each([
+    ['NOTIFY x;', '25006'],
+    ['BEGIN READ WRITE; END;', '0A000'],
+    ["SET default_transaction_isolation = 'serializable'; SELECT 1;", '0A000'],
+  ])('on a standby, %s fails with %s', (script, outcome) => {
+    expect(runScript(script, ON_STANDBY).outcomes).toEqual([outcome]);
+  });
+
+  test('what has no effect in the model gets a warning, and nothing else does', () => {
+    const { warnings } = loadScript(
+      "SET application_name = 'a'; SET lock_timeout = 1; SET app.user_id = $1; SET TIME ZONE 'UTC';" +
+        ' SET enable_seqscan = off; SET lock_timeout = $1; SHOW work_mem; SELECT pg_sleep($1);',
+    );
+    expect(warnings.map(({ what }) => what.split(': ')[1])).toEqual([
+      ...['application_name', 'app.user_id', 'timezone', 'enable_seqscan'],
+      ...['lock_timeout', 'pg_sleep'],
+    ]);
+  });
+});
+
+describe('pg_sleep', () => {
+  test.each([
+    ['SELECT pg_sleep(0.05);', 50],
+    ['\\set ms 30\nSELECT pg_sleep(:ms / 1000.0), pg_sleep(0.01) AS done;', 40],
+    ["SELECT * FROM pg_sleep_for('0.1 s 20 milliseconds');", 120],
+    ["SELECT pg_sleep_for(3 * interval '00:00:00.02');", 60],
+    ['SELECT abalance, pg_sleep(0.05) FROM pgbench_accounts WHERE aid = 1;', 50],
+  ])('%s sleeps %i ms', (script, ms) => {
+    const { server, outcomes } = runScript(script);
+    expect(outcomes).toEqual(['ok']);
+    expect(server.waits.total[WAIT_EVENTS.indexOf('Timeout.PgSleep')]).toBe(ms * MILLISECOND);
+  });
+
+  test('a cancel request ends it', () => {
+    const clients = { query_timeout: '20ms' };
+    expect(runScript('SELECT pg_sleep(60);', { clients }).outcomes).toEqual(['57014']);
+  });
+
+  test('the backend keeps its snapshot meanwhile', () => {
+    const { server } = runScript('SELECT pg_sleep(60);');
+    expect(server.procArray.array.holder()).toMatchObject({ kind: 'backend' });
+  });
+
+  test('the rows of its statement stay locked', () => {
+    const script = 'SELECT pg_sleep(0.1) FROM pgbench_branches WHERE bid = 1 FOR UPDATE;';
+    const { latencies } = runScript(script, { clients: { count: 3 } });
+    expect(latencies.map((each) => Math.round(each / (100 * MILLISECOND)))).toEqual([1, 2, 3]);
+  });
+});
+
+describe('NOTIFY', () => {
+  const clients = { count: 8, think: '1us', ends: '200ms' };
+  const flushesPerCommit = (script: string) => {
+    const { commits, server } = runScript(script, { clients });
+    return server.context.events.flushed.count / commits;
+  };
+
+  test('commits that notify cannot share a WAL flush', () => {
+    expect(flushesPerCommit(`BEGIN; ${WRITE}; END;`)).toBeLessThan(0.8);
+    expect(flushesPerCommit(`BEGIN; ${WRITE}; NOTIFY a, 'b'; END;`)).toBeGreaterThanOrEqual(1);
+  });
+
+  test('alone, it writes a commit record and does not wait for the flush', () => {
+    const { commits, server } = runScript("SELECT pg_notify('a', 'b');");
+    expect(commits).toBe(1);
+    expect(server.waits.total[WAIT_EVENTS.indexOf('IO.WalSync')]).toBe(0);
+  });
+
+  test('it is undone with its savepoint', () => {
+    expect(runScript('BEGIN; SAVEPOINT a; NOTIFY a; ROLLBACK TO a; END;').commits).toBe(0);
+  });
+});
