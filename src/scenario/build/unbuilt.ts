@@ -103,8 +103,8 @@ function workload(scenario: Scenario): Finding[] {
   const { schema, plans, partitions, pgbench } = scenario.workload;
   const findings: Finding[] = [];
   const at = 'workload';
-  if (plans !== null) findings.push(...unbuiltScripts(scenario));
-  else if (schema !== null) {
+  if (plans !== null || schema === null) findings.push(...unbuiltScripts(scenario));
+  else {
     const why =
       'its statements have no plans; get them with plansFor from pgherd/plans and pass them ' +
       'to loadScenario';

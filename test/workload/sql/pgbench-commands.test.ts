@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { MILLISECOND } from '../../../src/kernel/index.ts';
 import { WAIT_EVENTS } from '../../../src/postgres/waits.ts';
-import { simulate } from '../../../src/scenario/index.ts';
+import { simulate } from '../../../src/scenario/simulate.ts';
 import { permute } from '../../../src/workload/sql/permute.ts';
 import { loadScript, runScript, WRITE } from './fixtures.ts';
 
