@@ -126,7 +126,7 @@ export function isFile(path: string): boolean {
   return kindOf(path) === 'file';
 }
 
-function isFolder(path: string): boolean {
+export function isFolder(path: string): boolean {
   return kindOf(path) === 'folder';
 }
 

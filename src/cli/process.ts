@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { withoutPasswords } from '../import/secrets.ts';
 import { EXIT } from './exit.ts';
 import type { Io } from './io.ts';
 import type { Model } from './model.ts';
@@ -32,7 +33,7 @@ export async function runProcess(model: Model, worker: URL): Promise<void> {
   } catch (error) {
     process.exitCode = EXIT.programFault;
     const story = error instanceof Error ? (error.stack ?? error.message) : String(error);
-    const words = process.argv.slice(2).join(' ');
+    const words = process.argv.slice(2).map(withoutPasswords).join(' ');
     io.stderr.write(
       `pgherd ${version}: internal error outside the simulation\n  to reproduce: pgherd ` +
         `${words}\n${story}\n`,

@@ -1,10 +1,12 @@
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
+import { withoutPasswords } from '../import/secrets.ts';
 import { type AtOptions, atCommand } from './commands/at.ts';
 import { checkCommand } from './commands/check.ts';
 import { type CompareOptions, compareCommand } from './commands/compare.ts';
 import { type ExplainOptions, explainCommand } from './commands/explain.ts';
 import { explainPlans } from './commands/explain-plans.ts';
 import { type HuntOptions, huntCommand } from './commands/hunt.ts';
+import { addImport } from './commands/import.ts';
 import { listCommand } from './commands/list.ts';
 import { type NewOptions, newCommand } from './commands/new.ts';
 import { type RunOptions, runCommand } from './commands/run.ts';
@@ -12,7 +14,7 @@ import { EXIT, type ExitStatus } from './exit.ts';
 import type { Io } from './io.ts';
 
 /** Reserved command names that are not implemented. */
-const NOT_BUILT = ['calibrate', 'claims', 'import', 'play', 'size'];
+const NOT_BUILT = ['calibrate', 'claims', 'play', 'size'];
 const NOT_BUILT_OPTIONS = ['--trace <file>', '--prometheus <file>'];
 
 const DESCRIPTION = `A deterministic simulator of distributed Postgres. Describe servers,
@@ -115,13 +117,14 @@ function programFor(io: Io, finish: (status: ExitStatus) => void): Command {
     .configureOutput({
       writeOut: (text) => io.stdout.write(text),
       writeErr: (text) => io.stderr.write(text),
-      outputError: (text, write) => write(text.replace(/^error: /, 'pgherd: ')),
+      outputError: (text, write) => write(withoutPasswords(text).replace(/^error: /, 'pgherd: ')),
       getOutHelpWidth: () => Math.min(100, io.stdout.columns || 100),
     });
   addRun(program, io, finish);
   addCompare(program, io, finish);
   addHunt(program, io, finish);
   addInsights(program, io, finish);
+  addImport(program, io, finish);
   addOthers(program, io, finish);
   for (const name of NOT_BUILT) addNotBuilt(program, name, io, finish);
   return program;

@@ -1,11 +1,20 @@
+import { dumpReader } from './dump/reader.ts';
 import { ImportError, type Reader, type SourceFile } from './reader.ts';
+import { settingsTableReader, settingsTextReader } from './settings-readers.ts';
+import { statementsReader } from './statements/reader.ts';
 import { TOPOLOGY_READERS } from './topology/readers.ts';
 
 /**
  * All file readers. The first one that recognizes a file reads it, and files are read in the order
  * of this list, whatever their order on the command line.
  */
-export const READERS: readonly Reader[] = [...TOPOLOGY_READERS];
+export const READERS: readonly Reader[] = [
+  ...TOPOLOGY_READERS,
+  settingsTextReader,
+  settingsTableReader,
+  statementsReader,
+  dumpReader,
+];
 
 /** The reader for a file's content. Throws `ImportError` if there is none. */
 export function readerFor(file: SourceFile): Reader {

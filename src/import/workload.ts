@@ -1,19 +1,26 @@
 /** What sources say about the database and its load, before it becomes a `workload` section. */
 
 export interface ImportedWorkload {
-  /** DDL without data or credentials, in the order in which it is to run. */
-  readonly schemas: { readonly source: string; readonly sql: string }[];
-  /** By table name as `workload.statistics` spells it. */
+  /** DDL statements without data or credentials, in the order in which they are to run. */
+  readonly schema: SchemaStatement[];
+  /** By `tableKey`. */
   readonly tables: Map<string, TableFigures>;
   activity: Activity | null;
 }
 
+export interface SchemaStatement {
+  readonly source: string;
+  /** Ends with a semicolon. */
+  readonly sql: string;
+}
+
 export interface TableFigures {
+  /** Null if no source gave a count. */
   rows: number | null;
   readonly columns: Map<string, ColumnFigures>;
 }
 
-/** The aggregates of pg_stats; never a value of the column. */
+/** The aggregates of pg_stats; never a value of the column. Null where unknown. */
 export interface ColumnFigures {
   /** As pg_stats.n_distinct: a negative number is a fraction of the rows. */
   readonly distinct: number | null;
@@ -28,6 +35,10 @@ export interface Activity {
   readonly statements: readonly StatementCounters[];
   /** The length of the period in seconds; null if the source does not say. */
   readonly seconds: number | null;
+  /** An upper bound on the transactions in the period, from pg_stat_database; null if unknown. */
+  readonly transactions: number | null;
+  /** The client connections at the time of the import; null if unknown. */
+  readonly connections: number | null;
 }
 
 /** One row of pg_stat_statements. Counters are totals over the period. */
@@ -40,4 +51,17 @@ export interface StatementCounters {
   /** Shared buffers hit and read. */
   readonly buffers: number | null;
   readonly walBytes: number | null;
+  readonly fullPageImages: number | null;
+}
+
+/** A table's name as `workload.statistics` spells it: unquoted, and without `public`. */
+export function tableKey(schema: string | undefined, name: string): string {
+  return schema === undefined || schema === 'public' ? name : `${schema}.${name}`;
+}
+
+/** The figures of a table, created empty if no source has named it yet. */
+export function figuresOf({ tables }: ImportedWorkload, key: string): TableFigures {
+  const figures = tables.get(key) ?? { rows: null, columns: new Map() };
+  tables.set(key, figures);
+  return figures;
 }

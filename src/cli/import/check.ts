@@ -1,0 +1,41 @@
+/** Checks an imported scenario before it is written: loads it and runs it briefly. */
+import type { CheckResult, ScenarioFiles } from '../../import/import.ts';
+import type { FinishedRun, Model, Source } from '../model.ts';
+import type { KnownPlans } from '../plans/plans.ts';
+
+const TRIAL_TRANSACTIONS = 1000;
+const MAX_TRIAL_SECONDS = 10;
+const MAX_WARNINGS = 8;
+
+/** Returns the `check` of an import. `schemaFile` is the name under which the schema is found. */
+export function checkWith(model: Model, schemaFile: string | null) {
+  const plans: KnownPlans = new Map();
+  return async ({ scenario, schema }: ScenarioFiles, rate: number): Promise<CheckResult> => {
+    const source: Source = { file: 'scenario.yaml', text: scenario, plans, files: new Map() };
+    if (schema !== null)
+      source.files!.set(schemaFile!, { ok: true, text: schema, path: schemaFile! });
+    const seconds = Math.ceil(Math.min(MAX_TRIAL_SECONDS, TRIAL_TRANSACTIONS / rate));
+    const loaded = await model.load(source, [`duration=${seconds}s`]);
+    if (!loaded.ok) return { problems: loaded.problems, warnings: [] };
+    const [base] = loaded.scenario.runs;
+    const result = await base!.simulate(base!.seed, () => {});
+    if ('refused' in result) return { problems: result.refused, warnings: [] };
+    return { problems: [], warnings: trialWarnings(result, rate, seconds).slice(0, MAX_WARNINGS) };
+  };
+}
+
+function trialWarnings({ metrics }: FinishedRun, rate: number, seconds: number): string[] {
+  const warnings = Object.entries(metrics).flatMap(([metric, errors]) => {
+    const [, name, state] = /^transactions\.([^.]+)\.errors\.(\w+)$/.exec(metric) ?? [];
+    const completed = metrics[`transactions.${name}.count`] ?? 0;
+    if (name === undefined || !errors || errors < 0.05 * completed) return [];
+    const times = `${errors} of ${errors + completed} times`;
+    return [`in a trial run, ${name} failed ${times} with SQLSTATE ${state}; edit its parameters`];
+  });
+  const throughput = metrics['throughput.tps'] ?? 0;
+  if (warnings.length === 0 && rate * seconds >= 200 && throughput < 0.7 * rate) {
+    const reached = `${Math.round(throughput)} of ${Math.round(rate)} transactions/s`;
+    warnings.push(`a trial run reached ${reached}; check the hardware and the number of clients`);
+  }
+  return warnings;
+}

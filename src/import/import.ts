@@ -1,0 +1,223 @@
+/** Reads all sources into a draft, and revises the scenario until it passes the check. */
+import { type Problem, problemText } from '../scenario/problem.ts';
+import { Draft } from './draft.ts';
+import type { Sampling } from './live/activity.ts';
+import { ConnectionError } from './live/connection.ts';
+import { readServer } from './live/server.ts';
+import { busyCores, completeLoad, type Load, type LoadInputs } from './load.ts';
+import { type Note, Notes } from './notes.ts';
+import { ImportError, type SourceFile } from './reader.ts';
+import { READERS, readerFor } from './readers.ts';
+import { locate, renderScenario } from './render.ts';
+import { completeServers, PRIMARY } from './servers.ts';
+import { completeSettings } from './settings.ts';
+import { loadParser } from './sql/parser.ts';
+import { percent, type Statement, selectStatements, weightOf } from './statements/selection.ts';
+import { outlineOf } from './table-outline.ts';
+import type { SchemaStatement } from './workload.ts';
+
+export interface ImportRequest extends Sampling {
+  readonly files: readonly SourceFile[];
+  readonly url: string | null;
+  /** The scenario's `name`. */
+  readonly name: string;
+  /** The name of the schema's file beside the scenario; null puts the schema in the scenario. */
+  readonly schemaFile: string | null;
+  /** The number of statements to import at most. */
+  readonly top: number;
+  /** The seconds that the counters of pg_stat_statements cover; null if not given. */
+  readonly periodSeconds: number | null;
+  /** Loads the scenario and runs it briefly, at `rate` transactions per second. */
+  check(files: ScenarioFiles, rate: number): Promise<CheckResult>;
+}
+
+export interface ScenarioFiles {
+  readonly scenario: string;
+  /** The text of `schemaFile`; null if there is no such file. */
+  readonly schema: string | null;
+}
+
+export interface CheckResult {
+  /** Why the scenario does not run. Those in the schema's file have `schemaFile` as their file. */
+  readonly problems: readonly Problem[];
+  /** What a user should know about a scenario that runs. */
+  readonly warnings: readonly string[];
+}
+
+export interface Imported extends ScenarioFiles {
+  readonly notes: readonly Note[];
+  /** A sentence on the share of the load that the statements cover; null without statements. */
+  readonly coverage: string | null;
+}
+
+/** Each round removes all that one stage of the check rejects, so few are needed. */
+const MAX_ROUNDS = 12;
+
+/** Throws `ImportError` on bad input. */
+export async function importScenario(request: ImportRequest): Promise<Imported> {
+  const draft = await readSources(request);
+  await loadParser();
+  const { activity } = draft.workload;
+  const schema = outlineOf(draft.workload.schema);
+  const selection = activity && selectStatements(activity, schema, request.top, draft.notes);
+  if (selection?.all.length === 0) {
+    draft.notes.warning(activity!.source, 'pg_stat_statements has no statements of this database');
+  }
+  const settings = completeSettings(draft);
+  completeServers(draft, settings, busyCores(draft));
+  draft.set(['name'], request.name);
+  const inputs = { draft, schema, selection: selection?.all.length ? selection : null, settings };
+  return await new Revision(request, inputs).run();
+}
+
+async function readSources(request: ImportRequest): Promise<Draft> {
+  const draft = new Draft();
+  const readers = request.files.map(readerFor);
+  for (const reader of READERS) {
+    for (const [index, file] of request.files.entries()) {
+      if (readers[index] === reader) await reader.read(file, draft);
+    }
+  }
+  try {
+    if (request.url !== null) await readServer(request.url, draft, request);
+  } catch (error) {
+    if (!(error instanceof ConnectionError) || request.files.length === 0) throw error;
+    draft.notes.warning('', `${error.message}; only the files were imported`);
+  }
+  const { workload } = draft;
+  if (workload.activity !== null && request.periodSeconds !== null) {
+    workload.activity = { ...workload.activity, seconds: request.periodSeconds };
+  }
+  return draft;
+}
+
+/** Leaves out whatever the check rejects, each with a note, until the scenario runs. */
+class Revision {
+  private readonly request: ImportRequest;
+  private readonly inputs: LoadInputs;
+  /** The SQL of the statements that cannot be simulated. */
+  private readonly rejected = new Set<string>();
+  private readonly removedPaths: string[][] = [];
+  private definitions: readonly SchemaStatement[];
+
+  constructor(request: ImportRequest, inputs: LoadInputs) {
+    this.request = request;
+    this.inputs = inputs;
+    this.definitions = inputs.draft.workload.schema;
+  }
+
+  async run(): Promise<Imported> {
+    const { draft } = this.inputs;
+    for (let round = 1; ; round++) {
+      const notes = new Notes();
+      const load = completeLoad(this.inputs, this.rejected, notes);
+      const files = this.render(load);
+      const { problems, warnings } = await this.request.check(files, load.rate);
+      this.request.interrupted.throwIfAborted();
+      if (problems.length === 0) {
+        for (const warning of warnings) notes.warning('', warning);
+        return { ...files, notes: [...draft.notes.all, ...notes.all], coverage: load.coverage };
+      }
+      const definitions = this.definitions;
+      const mended = problems.filter((problem) => this.mend(problem, files, load, definitions));
+      if (mended.length === 0 || round === MAX_ROUNDS) {
+        const reasons = problems.slice(0, 3).map(problemText).join('; ');
+        throw new ImportError('the sources', `give a scenario that does not run: ${reasons}`);
+      }
+    }
+  }
+
+  private render({ coverage }: Load): ScenarioFiles {
+    const { draft } = this.inputs;
+    const { schemaFile } = this.request;
+    const hasSchema = draft.get(['workload', 'schema']) !== undefined;
+    const schema = this.definitions.map(({ sql }) => `${sql}\n`).join('\n');
+    if (hasSchema) draft.set(['workload', 'schema'], schemaFile ? { file: schemaFile } : schema);
+    for (const path of this.removedPaths) draft.delete(path);
+    const header = [
+      'Written by `pgherd import`. Review the values marked "guessed".',
+      ...(coverage === null ? [] : [coverage]),
+    ];
+    if (hasSchema && coverage !== null) {
+      const text =
+        'guessed from call counts: which statements share a transaction, and their order';
+      draft.comment(['workload', 'transactions'], text);
+    }
+    const isAlone = draft.keys(['servers']).join() === PRIMARY;
+    const scenario = renderScenario(draft, header, isAlone ? SYNCHRONOUS_VARIANT : []);
+    return { scenario, schema: hasSchema && schemaFile !== null ? schema : null };
+  }
+
+  /** Removes the cause of a problem. Returns false if there is nothing that can be removed. */
+  private mend(
+    problem: Problem,
+    files: ScenarioFiles,
+    load: Load,
+    definitions: readonly SchemaStatement[],
+  ): boolean {
+    if (problem.file === this.request.schemaFile) {
+      return this.removeDefinition(definitions, problem.line - 1, problem);
+    }
+    const { path, lineInValue } = locate(files.scenario, problem.line, problem.column);
+    const [section, part, name] = path;
+    if (section === 'workload' && part === 'schema') {
+      return (
+        this.request.schemaFile === null && this.removeDefinition(definitions, lineInValue, problem)
+      );
+    }
+    if (section === 'workload' && part === 'transactions') {
+      const lines = load.transactions.find((each) => each.name === name)?.lines ?? [];
+      const located = lines[lineInValue]?.statement;
+      const statements = located ? [located] : lines.flatMap(({ statement }) => statement ?? []);
+      for (const statement of statements) this.reject(statement, problem);
+      return statements.length > 0;
+    }
+    const isRequired = section === 'workload' ? path.length < 3 : section === 'servers' && !part;
+    if (section === undefined || isRequired) return false;
+    this.removedPaths.push(path);
+    this.inputs.draft.notes.warning('', `left out of the scenario: ${problemText(problem)}`);
+    return true;
+  }
+
+  private reject(statement: Statement, { why }: Problem): void {
+    if (this.rejected.has(statement.sql)) return;
+    this.rejected.add(statement.sql);
+    const { draft, selection } = this.inputs;
+    if (!selection?.statements.includes(statement)) return; // a placeholder
+    const share = percent(weightOf([statement]), weightOf(selection.all));
+    const text = `${abbreviated(statement.sql)} (${share} of the load)`;
+    draft.notes.warning(draft.workload.activity!.source, `cannot simulate ${text}: ${why}`);
+  }
+
+  /** `line` counts from 0 in the text of `definitions`. */
+  private removeDefinition(
+    definitions: readonly SchemaStatement[],
+    line: number,
+    { why }: Problem,
+  ) {
+    let end = 0;
+    const found = definitions.find(({ sql }) => {
+      end += sql.split('\n').length + 1;
+      return line < end;
+    });
+    if (found === undefined || line < 0) return false;
+    this.definitions = this.definitions.filter((each) => each !== found);
+    const text = `left out of the schema: ${abbreviated(found.sql)}: ${why}`;
+    this.inputs.draft.notes.warning(found.source, text);
+    return true;
+  }
+}
+
+const SYNCHRONOUS_VARIANT = [
+  'To see what a synchronous standby would cost, uncomment these lines.',
+  'variants:',
+  '  synchronous:',
+  '    set:',
+  `      servers.pg2: {standby_of: ${PRIMARY}, zone: b, hardware: db}`,
+  '      postgresql.synchronous_standby_names: pg2',
+];
+
+function abbreviated(sql: string): string {
+  const line = sql.replace(/\s+/g, ' ');
+  return `"${line.length > 70 ? `${line.slice(0, 67)}...` : line}"`;
+}

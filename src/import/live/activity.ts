@@ -1,0 +1,145 @@
+/** Reads pg_stat_statements for one database, with the period that its counters cover. */
+import { setTimeout } from 'node:timers/promises';
+import type { Draft } from '../draft.ts';
+import { combine, countersOf, HIDDEN_QUERY, noteNested } from '../statements/counters.ts';
+import { percent, weightOf } from '../statements/selection.ts';
+import type { StatementCounters } from '../workload.ts';
+import { type Connection, QueryError } from './connection.ts';
+
+export interface Sampling {
+  /** Measure the load over this many seconds; null uses the counters since their last reset. */
+  readonly sampleSeconds: number | null;
+  readonly interrupted: AbortSignal;
+}
+
+const EXTENSION = `
+  SELECT extnamespace::regnamespace::text AS schema,
+    EXISTS (SELECT FROM pg_class
+      WHERE relnamespace = extnamespace AND relname = 'pg_stat_statements_info') AS has_info,
+    current_setting('pg_stat_statements.track', true) AS track
+  FROM pg_extension WHERE extname = 'pg_stat_statements'`;
+
+interface Extension {
+  schema: string;
+  has_info: boolean;
+  track: string | null;
+}
+
+/** Times are seconds since the epoch, by the server's clock. */
+interface Clock {
+  now: number;
+  since: number;
+  database_since: number | null;
+  transactions: number;
+  connections: number;
+}
+
+interface Entry {
+  readonly isHere: boolean;
+  readonly isNested: boolean;
+  readonly counters: StatementCounters;
+}
+
+const NOT_PRELOADED = '55000';
+const PRELOAD = 'add it to shared_preload_libraries, restart the server';
+
+export async function readActivity(
+  server: Connection,
+  draft: Draft,
+  { sampleSeconds, interrupted }: Sampling,
+): Promise<void> {
+  const { label } = server;
+  const { notes } = draft;
+  const [extension] = await server.query<Extension>(EXTENSION);
+  if (extension === undefined) {
+    const fix = `${PRELOAD}, and run CREATE EXTENSION pg_stat_statements in this database`;
+    notes.warning(label, `pg_stat_statements is not installed, so no statements were read; ${fix}`);
+    return;
+  }
+  const first = await snapshot(server, extension).catch((error: unknown) => {
+    if (!(error instanceof QueryError) || error.code !== NOT_PRELOADED) throw error;
+    notes.warning(
+      label,
+      `pg_stat_statements is not loaded, so no statements were read; ${PRELOAD}`,
+    );
+    return null;
+  });
+  if (first === null) return;
+  let { entries, clock } = first;
+  let seconds = clock.now - clock.since;
+  // The commit counter bounds the transactions only if it is at least as old as the statements'.
+  const isComparable = (clock.database_since ?? 0) <= clock.since + 0.02 * seconds;
+  let transactions = isComparable ? clock.transactions : null;
+  if (sampleSeconds !== null) {
+    await setTimeout(1000 * sampleSeconds, undefined, { signal: interrupted });
+    ({ entries, clock } = await snapshot(server, extension));
+    entries = difference(entries, first.entries);
+    seconds = clock.now - first.clock.now;
+    transactions = clock.transactions - first.clock.transactions;
+  } else if (!extension.has_info) {
+    const why = 'this pg_stat_statements does not record its last reset';
+    notes.guessed(
+      label,
+      `rates are means since the server started, as ${why}; --sample measures them`,
+    );
+  }
+  const all = [...entries.values()].filter(({ counters }) => counters.calls > 0);
+  const topLevel = all.filter(({ isNested }) => !isNested);
+  const here = topLevel.filter(({ isHere }) => isHere).map(({ counters }) => counters);
+  noteNested(notes, label, all.filter(({ isHere, isNested }) => isHere && isNested).length);
+  if (!extension.has_info && extension.track === 'all') {
+    const effect = 'statements inside functions and triggers may be counted twice';
+    notes.warning(label, `with pg_stat_statements.track = all before version 14, ${effect}`);
+  }
+  const whole = weightOf(topLevel.map(({ counters }) => counters));
+  if (whole - weightOf(here) > 0.001 * whole) {
+    const share = percent(whole - weightOf(here), whole);
+    notes.ignored(label, `other databases, with ${share} of the server's execution time`);
+  }
+  draft.workload.activity = {
+    source: label,
+    statements: here,
+    seconds: Math.max(seconds, 0.001),
+    transactions: transactions !== null && transactions > 0 ? transactions : null,
+    connections: clock.connections,
+  };
+}
+
+async function snapshot(server: Connection, { schema, has_info: hasInfo }: Extension) {
+  const since = hasInfo
+    ? `(SELECT stats_reset FROM ${schema}.pg_stat_statements_info)`
+    : 'pg_postmaster_start_time()';
+  const rows = await server.query<Record<string, unknown>>(`
+    SELECT s.*, dbid = (SELECT oid FROM pg_database WHERE datname = current_database()) AS is_here
+    FROM ${schema}.pg_stat_statements s ORDER BY calls DESC, query`);
+  const [clock] = await server.query<Clock>(`
+    SELECT date_part('epoch', clock_timestamp()) AS now, date_part('epoch', ${since}) AS since,
+      date_part('epoch', stats_reset) AS database_since,
+      (xact_commit + xact_rollback)::float8 AS transactions, numbackends - 1 AS connections
+    FROM pg_stat_database WHERE datname = current_database()`);
+  const entries = new Map<string, Entry>();
+  for (const row of rows) {
+    const query = String(row['query'] ?? HIDDEN_QUERY);
+    const counters = countersOf(query, (name) => (row[name] == null ? null : Number(row[name])));
+    // Hidden statements have no queryid, so those of one role add up.
+    const key = [row['userid'], row['dbid'], row['queryid'], row['toplevel']].join(' ');
+    const known = entries.get(key)?.counters;
+    entries.set(key, {
+      isHere: row['is_here'] === true,
+      isNested: row['toplevel'] === false,
+      counters: known === undefined ? counters : combine(known, counters),
+    });
+  }
+  return { entries, clock: clock! };
+}
+
+/** What was added between two snapshots. An entry that was reset in between counts from zero. */
+function difference(after: Map<string, Entry>, before: Map<string, Entry>): Map<string, Entry> {
+  return new Map(
+    [...after].map(([key, entry]) => {
+      const earlier = before.get(key)?.counters;
+      if (earlier === undefined || earlier.calls > entry.counters.calls) return [key, entry];
+      return [key, { ...entry, counters: combine(entry.counters, earlier, -1) }];
+    }),
+  );
+}

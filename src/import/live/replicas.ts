@@ -1,0 +1,43 @@
+/** Reads a server's streaming standbys from pg_stat_replication. */
+import { type Draft, scenarioName } from '../draft.ts';
+import { counted, listOf } from '../notes.ts';
+import { PRIMARY } from '../servers.ts';
+import type { Connection } from './connection.ts';
+
+/** `state` is null for a role without pg_read_all_stats; the name is visible to all. */
+const WALSENDERS = `
+  SELECT application_name AS name, slot_type AS slot
+  FROM pg_stat_replication LEFT JOIN pg_replication_slots ON active_pid = pid
+  WHERE state IS DISTINCT FROM 'backup' ORDER BY 1`;
+
+export async function readReplicas(server: Connection, draft: Draft): Promise<void> {
+  const { label } = server;
+  const { notes } = draft;
+  const [role] = await server.query<{ standby: boolean }>('SELECT pg_is_in_recovery() AS standby');
+  if (role!.standby) {
+    const fix = 'import the primary to get the writes and the other standbys';
+    notes.warning(label, `this server is a standby and is written as the primary; ${fix}`);
+  }
+  const senders = await server.query<{ name: string | null; slot: string | null }>(WALSENDERS);
+  const standbys = senders.filter(({ slot }) => slot !== 'logical');
+  const logical = senders.length - standbys.length;
+  if (logical > 0) notes.ignored(label, counted(logical, 'logical replication connection'));
+  if (standbys.length === 0) return;
+  if (draft.keys(['servers']).length > 0) {
+    notes.ignored(label, `${counted(standbys.length, 'standby')}, since a file lists the servers`);
+    return;
+  }
+  draft.set(['servers', PRIMARY], {});
+  for (const [index, { name, slot }] of standbys.entries()) {
+    const own = name && name !== 'walreceiver' ? scenarioName(name) : null;
+    const isFree = own !== null && !/^pg\d+$/.test(own) && !draft.keys(['servers']).includes(own);
+    const key = isFree ? own : `pg${index + 2}`;
+    draft.set(['servers', key], {
+      standby_of: PRIMARY,
+      ...(name && name !== key ? { application_name: name } : {}),
+      ...(slot === null ? {} : { slot: true }),
+    });
+  }
+  const names = listOf(draft.keys(['servers']).slice(1));
+  notes.mapped(label, `${counted(standbys.length, 'standby')}: ${names}`);
+}

@@ -1,0 +1,69 @@
+/** Rebuilds a live database's schema from its catalogs. */
+import type { Draft } from '../draft.ts';
+import { cleanDefinition } from '../dump/clean-definition.ts';
+import { checkSchemaSize } from '../dump/reader.ts';
+import { counted } from '../notes.ts';
+import { type Connection, QueryError } from './connection.ts';
+import { DEFINITION_QUERIES, DEPENDENCIES, USER_RELATION } from './schema-queries.ts';
+
+const COUNTS = `
+  SELECT count(*) FILTER (WHERE relkind IN ('r', 'p'))::int AS tables,
+    count(*) FILTER (WHERE relkind = 'f')::int AS foreign_tables,
+    count(*) FILTER (WHERE relrowsecurity)::int AS secured
+  FROM pg_class c WHERE ${USER_RELATION}`;
+
+export async function readSchema(server: Connection, draft: Draft): Promise<void> {
+  const { label } = server;
+  const { notes } = draft;
+  const [counts] =
+    await server.query<Record<'tables' | 'foreign_tables' | 'secured', number>>(COUNTS);
+  const { tables, foreign_tables: foreign, secured } = counts!;
+  checkSchemaSize(label, tables, 0);
+  if (tables === 0) {
+    notes.warning(label, "this database has no tables; name the application's database in the URL");
+    return;
+  }
+  const definitions = new Map<string, string>();
+  const found: string[] = [];
+  for (const [kind, sql] of Object.entries(DEFINITION_QUERIES)) {
+    try {
+      const rows = await server.query<{ id: string; sql: string }>(sql);
+      for (const row of rows) definitions.set(row.id, row.sql);
+      if (rows.length > 0) found.push(`${kind} ${rows.length}`);
+    } catch (error) {
+      if (!(error instanceof QueryError) || kind === 'tables') throw error;
+      notes.warning(label, `${kind} could not be read and are missing: ${error.message}`);
+    }
+  }
+  const dependencies = await server.query<{ id: string; needs: string }>(DEPENDENCIES);
+  let masked = 0;
+  const statements = ['SET check_function_bodies = off', ...inOrder(definitions, dependencies)].map(
+    (sql) => `${cleanDefinition(sql, () => masked++).trimEnd()};`,
+  );
+  checkSchemaSize(label, tables, statements.join('').length);
+  for (const sql of statements) draft.workload.schema.push({ source: label, sql });
+  notes.mapped(label, `the schema: ${found.join(', ')}`);
+  if (foreign > 0) notes.ignored(label, counted(foreign, 'foreign table'));
+  if (secured > 0) notes.ignored(label, `row-level security on ${counted(secured, 'table')}`);
+  if (masked > 0)
+    notes.ignored(label, `${counted(masked, 'string')} that may be credentials, in the DDL`);
+}
+
+/** Orders definitions so that each follows those that it needs, and otherwise keeps their order. */
+function inOrder(
+  definitions: ReadonlyMap<string, string>,
+  dependencies: readonly { id: string; needs: string }[],
+): string[] {
+  const needed = new Map<string, string[]>();
+  for (const { id, needs } of dependencies) needed.set(id, [...(needed.get(id) ?? []), needs]);
+  const visited = new Set<string>();
+  const ordered: string[] = [];
+  const visit = (id: string) => {
+    if (visited.has(id) || !definitions.has(id)) return;
+    visited.add(id);
+    for (const each of needed.get(id) ?? []) visit(each);
+    ordered.push(definitions.get(id)!);
+  };
+  for (const id of definitions.keys()) visit(id);
+  return ordered;
+}

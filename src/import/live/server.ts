@@ -1,0 +1,62 @@
+/** Imports a live server. Each part that cannot be read becomes a warning; the others go on. */
+import type { Draft } from '../draft.ts';
+import { addSettingRow, type SettingRow } from '../settings-readers.ts';
+import { loadParser } from '../sql/parser.ts';
+import { readActivity, type Sampling } from './activity.ts';
+import { Connection, ConnectionError, QueryError } from './connection.ts';
+import { readReplicas } from './replicas.ts';
+import { readSchema } from './schema.ts';
+import { readStatistics } from './statistics.ts';
+
+/** `reset_val` is free of this session's SETs. Strings such as primary_conninfo are not read. */
+const SETTINGS = `
+  SELECT name, CASE source WHEN 'session' THEN 'default' ELSE source END AS source,
+    CASE WHEN name ~ '_command$' AND reset_val <> '' THEN 'set' ELSE reset_val END AS setting
+  FROM pg_settings
+  WHERE vartype <> 'string' OR name IN ('synchronous_standby_names', 'archive_command')
+  ORDER BY name`;
+
+const OLDEST_VERSION = 12;
+
+export async function readServer(url: string, draft: Draft, sampling: Sampling): Promise<void> {
+  const server = await Connection.open(url);
+  const { label } = server;
+  const attempt = async (part: string, read: () => Promise<void>) => {
+    try {
+      await read();
+    } catch (error) {
+      if (!(error instanceof QueryError)) throw error;
+      const fix = error.code === '42501' ? '; grant this role access, for example pg_monitor' : '';
+      draft.notes.warning(label, `${part} could not be read: ${error.message}${fix}`);
+    }
+  };
+  try {
+    await loadParser();
+    draft.version = await versionOf(server);
+    const other = draft.workload.activity?.source;
+    if (other !== undefined) draft.notes.ignored(label, `statements, since ${other} has them`);
+    else await attempt('pg_stat_statements', () => readActivity(server, draft, sampling));
+    await attempt('the settings', async () => {
+      for (const row of await server.query<SettingRow>(SETTINGS)) addSettingRow(draft, label, row);
+    });
+    await attempt('the replicas', () => readReplicas(server, draft));
+    const dump = draft.workload.schema[0]?.source;
+    if (dump !== undefined) draft.notes.ignored(label, `the schema, since ${dump} has it`);
+    else await attempt('the schema', () => readSchema(server, draft));
+    await attempt('the statistics', () => readStatistics(server, draft));
+  } finally {
+    await server.close();
+  }
+}
+
+async function versionOf(server: Connection): Promise<number> {
+  const [row] = await server
+    .query<{ major: number }>("SELECT current_setting('server_version_num')::int / 10000 AS major")
+    .catch((error: Error) => {
+      const need = `a URL must lead to PostgreSQL ${OLDEST_VERSION} or later`;
+      throw new ConnectionError(server.label, `${error.message}; ${need}`);
+    });
+  if (row!.major >= OLDEST_VERSION) return row!.major;
+  const fix = 'import a dump and an export of pg_stat_statements instead';
+  throw new ConnectionError(server.label, `PostgreSQL ${row!.major} is too old for a URL; ${fix}`);
+}

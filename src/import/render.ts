@@ -1,0 +1,89 @@
+/** Writes a draft as YAML, and finds the value to which a position in that text belongs. */
+import { Document, isMap, isNode, isScalar, isSeq, parseDocument, type YAMLMap } from 'yaml';
+import type { Draft, DraftPath } from './draft.ts';
+import { printable } from './secrets.ts';
+
+const FIRST = [
+  'name',
+  'duration',
+  'warmup',
+  'network',
+  'hardware',
+  'hosts',
+  'postgresql',
+  'servers',
+];
+/** A collection that is no longer than this as JSON is written on one line. */
+const FLOW_WIDTH = 84;
+const ALWAYS_BLOCK = [
+  'postgresql',
+  'servers',
+  'hardware',
+  'workload',
+  'statistics',
+  'transactions',
+];
+
+/** `header` and `footer` are lines of comment. */
+export function renderScenario(
+  draft: Draft,
+  header: readonly string[],
+  footer: readonly string[],
+): string {
+  const rank = (key: string) => {
+    if (FIRST.includes(key)) return FIRST.indexOf(key);
+    return FIRST.length + Number(key === 'workload');
+  };
+  const sections = Object.entries(draft.values).sort(([a], [b]) => rank(a) - rank(b));
+  const document = new Document(Object.fromEntries(sections), { aliasDuplicateObjects: false });
+  layOut(draft, document.contents as YAMLMap, []);
+  const comments = (lines: readonly string[]) =>
+    lines.map((line) => `${`# ${printable(line)}`.trimEnd()}\n`).join('');
+  const body = document.toString({ lineWidth: 0, flowCollectionPadding: false });
+  return `${comments(header)}${body}${footer.length > 0 ? '\n' : ''}${comments(footer)}`;
+}
+
+/** Attaches comments and chooses flow style. Returns whether the map has a comment inside. */
+function layOut(draft: Draft, map: YAMLMap, path: DraftPath): boolean {
+  let hasComments = false;
+  for (const { key, value } of map.items) {
+    if (!isScalar(key) || !isNode(value)) continue;
+    const here = [...path, String(key.value)];
+    const isCommented = isMap(value) && layOut(draft, value, here);
+    if (isMap(value) || isSeq(value)) {
+      const json = JSON.stringify(value.toJSON());
+      const isShort = json.replaceAll('"', '').length + 2 * here.length <= FLOW_WIDTH;
+      const isBlock = here.length <= 2 && ALWAYS_BLOCK.includes(here.at(-1)!);
+      value.flow = isShort && !isBlock && !isCommented && !json.includes('\\n');
+    }
+    if (path.length === 0 && !isScalar(value)) key.spaceBefore = true;
+    const comment = draft.commentAt(here);
+    hasComments ||= isCommented || Boolean(comment);
+    if (!comment) continue;
+    const isOneLine = isScalar(value)
+      ? !String(value.value).includes('\n')
+      : 'flow' in value && value.flow;
+    if (isOneLine) value.comment = ` ${printable(comment)}`;
+    else key.commentBefore = ` ${printable(comment)}`;
+  }
+  return hasComments;
+}
+
+/** The path of the innermost key around a position, and the line's index below that key's line. */
+export function locate(text: string, line: number, column: number) {
+  const lines = text.split('\n');
+  const offset = lines.slice(0, line - 1).reduce((sum, each) => sum + each.length + 1, column - 1);
+  const path: string[] = [];
+  let keyOffset = 0;
+  for (let node: unknown = parseDocument(text).contents; isMap(node); ) {
+    const pair = node.items.find(({ key, value }) => {
+      const start = isScalar(key) ? key.range![0] : Infinity;
+      return start <= offset && isNode(value) && offset < value.range![2];
+    });
+    if (!isScalar(pair?.key)) break;
+    path.push(String(pair.key.value));
+    keyOffset = pair.key.range![0];
+    node = pair.value;
+  }
+  return { path, lineInValue: line - text.slice(0, keyOffset).split('\n').length - 1 };
+}

@@ -1,0 +1,79 @@
+/** Fills in the servers, zones and hardware that no source describes. */
+import type { SettingValue } from '../postgres/settings.ts';
+import { parseStandbyNames, priorityOf } from '../replication/standby-names.ts';
+import { type Draft, scenarioName } from './draft.ts';
+import { counted } from './notes.ts';
+
+/** The name of the primary, where no source names it. */
+export const PRIMARY = 'pg1';
+
+const GB = 2 ** 30;
+const ZONES = ['a', 'b', 'c'];
+const MANAGERS = ['patroni', 'cloudnative_pg', 'repmgr', 'pg_auto_failover'];
+
+/** `busyCores` is the mean number of statements that were executing on the real server. */
+export function completeServers(
+  draft: Draft,
+  settings: ReadonlyMap<string, SettingValue>,
+  busyCores: number,
+): void {
+  if (draft.keys(['servers']).length === 0) draft.set(['servers', PRIMARY], {});
+  addSynchronousStandbys(draft, String(settings.get('synchronous_standby_names') ?? ''));
+  const servers = draft.keys(['servers']);
+  if (draft.get(['network', 'zones']) === undefined) {
+    const zones = Object.fromEntries(ZONES.map((zone) => [zone, 'us-east-1']));
+    draft.set(['network', 'zones'], zones, 'guessed');
+    if (servers.length > 1) draft.notes.guessed('', 'the servers are spread over three zones');
+  }
+  const zones = draft.keys(['network', 'zones']);
+  const placed = servers.filter((name) => draft.get(['servers', name, 'host']) === undefined);
+  for (const [index, name] of placed.entries()) {
+    const path = ['servers', name];
+    if (draft.get([...path, 'zone']) === undefined) {
+      draft.set([...path, 'zone'], zones[index % zones.length]);
+    }
+    if (draft.get([...path, 'hardware']) !== undefined) continue;
+    if (draft.get(['hardware', 'db']) === undefined) guessHardware(draft, settings, busyCores);
+    draft.set([...path, 'hardware'], 'db');
+  }
+}
+
+/** Postgres does not report its machine; shared_buffers is usually a quarter of the memory. */
+function guessHardware(draft: Draft, settings: ReadonlyMap<string, SettingValue>, busy: number) {
+  const powerOfTwo = (least: number) => 2 ** Math.ceil(Math.log2(least));
+  const memory = powerOfTwo(Math.max(8, (4 * Number(settings.get('shared_buffers') ?? 0)) / GB));
+  const cores = Math.min(128, powerOfTwo(Math.max(4, 2 * busy, memory / 8)));
+  const machine = { cores, memory: `${memory}GB`, disk: 'nvme' };
+  draft.set(['hardware', 'db'], machine, 'guessed; latency depends on it');
+  draft.notes.guessed('', `hardware: ${cores} cores, ${memory} GB of memory and a local NVMe disk`);
+}
+
+/** Commits would wait forever for synchronous standbys that the scenario does not have. */
+function addSynchronousStandbys(draft: Draft, text: string): void {
+  const parsed = parseStandbyNames(text);
+  if (!parsed.ok || parsed.value === null) return;
+  const wanted = parsed.value;
+  if (MANAGERS.some((key) => draft.get([key]) !== undefined)) {
+    draft.delete(['postgresql', 'synchronous_standby_names']);
+    draft.notes.ignored('', 'synchronous_standby_names, which the HA manager sets');
+    return;
+  }
+  const servers = draft.keys(['servers']);
+  const standbys = servers.filter((name) => draft.get(['servers', name, 'standby_of']));
+  const primary = servers.find((name) => !standbys.includes(name));
+  const known = standbys.map((name) =>
+    String(draft.get(['servers', name, 'application_name']) ?? name),
+  );
+  const missing = wanted.count - known.filter((name) => priorityOf(wanted, name) > 0).length;
+  const absent = wanted.names.filter((name) => name !== '*' && !known.includes(name));
+  for (let added = 0; added < Math.min(missing, 10); added++) {
+    const name = absent[added];
+    let key = scenarioName(name ?? `pg${servers.length + added + 1}`);
+    while (draft.keys(['servers']).includes(key)) key += '_2';
+    const alias = name === undefined || name === key ? {} : { application_name: name };
+    draft.set(['servers', key], { standby_of: primary, ...alias }, 'guessed');
+  }
+  if (missing > 0) {
+    draft.notes.guessed('', `${counted(missing, 'standby')}, from synchronous_standby_names`);
+  }
+}

@@ -1,0 +1,101 @@
+/** Chooses the settings to write: those that the model uses and that differ from the default. */
+import {
+  defaultOf,
+  findSetting,
+  MODELLED,
+  measureOf,
+  POSTGRES_VERSIONS,
+  parseSetting,
+  type SettingFact,
+  type SettingValue,
+} from '../postgres/settings.ts';
+import { PLAN_CACHE_MODE, PLANNER_SETTINGS } from '../workload/planner/settings.ts';
+import type { Draft } from './draft.ts';
+import { counted, listOf } from './notes.ts';
+
+/** Only their presence matters to the model, and their text may hold credentials. */
+const COMMANDS = ['archive_command', 'archive_library', 'restore_command'];
+/** These name things on one particular server. */
+const LOCAL = ['primary_slot_name', 'temp_tablespaces', 'recovery_min_apply_delay'];
+
+/** Sets the `postgresql` section. Returns the settings in it, in bytes and nanoseconds. */
+export function completeSettings(draft: Draft): ReadonlyMap<string, SettingValue> {
+  const version = versionOf(draft);
+  draft.set(['postgresql', 'version'], version);
+  const chosen = new Map<string, SettingValue>();
+  const sources = new Set([...draft.settings.values()].map(({ source }) => source));
+  for (const source of sources) {
+    const mapped: string[] = [];
+    const unused: string[] = [];
+    for (const [name, given] of draft.settings) {
+      if (given.source !== source || name.startsWith('server_version')) continue;
+      const fact = findSetting(name, version);
+      const parsed = fact && parseSetting(fact, given.value);
+      if (fact?.internal || (parsed?.ok && isDefault(draft, fact!, parsed.value, version)))
+        continue;
+      if (fact === undefined || !isUsed(fact.name)) unused.push(name);
+      else if (!parsed!.ok) draft.notes.warning(source, `${name} is left out: ${parsed!.why}`);
+      else {
+        const { value } = parsed as { value: SettingValue };
+        const isCommand = COMMANDS.includes(name);
+        const comment = isCommand ? 'the real command is not imported' : undefined;
+        draft.set(['postgresql', name], isCommand ? 'command' : spelled(fact, value), comment);
+        chosen.set(name, value);
+        mapped.push(name);
+      }
+    }
+    if (mapped.length > 0) {
+      draft.notes.mapped(source, `${counted(mapped.length, 'setting')}: ${listOf(mapped)}`);
+    }
+    if (unused.length > 0) {
+      const what = `${counted(unused.length, 'setting')} that the model does not use`;
+      draft.notes.ignored(source, `${what}: ${listOf(unused)}`);
+    }
+  }
+  return chosen;
+}
+
+function versionOf({ version, notes }: Draft): number {
+  const [oldest, newest] = [POSTGRES_VERSIONS[0]!, POSTGRES_VERSIONS.at(-1)!];
+  if (version === null) {
+    notes.guessed('', `PostgreSQL ${newest}, since no source gives the version`);
+    return newest;
+  }
+  const nearest = Math.min(newest, Math.max(oldest, version));
+  if (nearest !== version) notes.guessed('', `PostgreSQL ${nearest}, the nearest to ${version}`);
+  return nearest;
+}
+
+function isUsed(name: string): boolean {
+  const isRead = Object.hasOwn(MODELLED, name) || PLANNER_SETTINGS.includes(name);
+  return (isRead || name === PLAN_CACHE_MODE) && !LOCAL.includes(name);
+}
+
+/** HA managers have defaults of their own for these, so Postgres's default is worth writing. */
+const MANAGED = /^(?:wal_level|wal_log_hints|wal_keep_size|archive_\w+|wal_\w+_timeout)$/;
+
+function isDefault(draft: Draft, fact: SettingFact, value: SettingValue, version: number): boolean {
+  if (value === '(disabled)') return true; // how archive_command shows while archiving is off
+  const isManaged = ['patroni', 'cloudnative_pg'].some((key) => draft.get([key]) !== undefined);
+  if (isManaged && MANAGED.test(fact.name) && value !== '') return false;
+  const usual = parseSetting(fact, defaultOf(fact, version));
+  return usual.ok && usual.value === value;
+}
+
+const UNITS = {
+  bytes: Object.entries({ TB: 2 ** 40, GB: 2 ** 30, MB: 2 ** 20, kB: 2 ** 10, B: 1 }),
+  time: Object.entries({ h: 3600e9, min: 60e9, s: 1e9, ms: 1e6, us: 1e3 }),
+};
+
+/** A parsed value as one writes it in postgresql.conf, with the largest unit that divides it. */
+function spelled(fact: SettingFact, value: SettingValue): string | number {
+  if (typeof value === 'boolean') return value ? 'on' : 'off';
+  const measure = measureOf(fact);
+  if (typeof value === 'string' || value <= 0 || (measure !== 'bytes' && measure !== 'time')) {
+    return value;
+  }
+  if (fact.unit === 'us') return value / 1e3;
+  const units = UNITS[measure];
+  const [unit, size] = units.find(([, each]) => value % each === 0) ?? units.at(-1)!;
+  return `${value / size}${unit}`;
+}

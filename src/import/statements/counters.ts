@@ -1,0 +1,46 @@
+/** Turns rows of pg_stat_statements, of versions 12 to 18, into counters. */
+import { counted, type Notes } from '../notes.ts';
+import type { StatementCounters } from '../workload.ts';
+
+/** The text of a statement that the reading role may not see. */
+export const HIDDEN_QUERY = '<insufficient privilege>';
+
+/** `number` returns a column's value, or null if the row has no such column. */
+export function countersOf(
+  query: string,
+  number: (column: string) => number | null,
+): StatementCounters {
+  const calls = number('calls') ?? 0;
+  const mean = number('mean_exec_time') ?? number('mean_time');
+  const hit = number('shared_blks_hit');
+  return {
+    query,
+    calls,
+    time:
+      number('total_exec_time') ?? number('total_time') ?? (mean === null ? null : mean * calls),
+    rows: number('rows'),
+    buffers: hit === null ? null : hit + (number('shared_blks_read') ?? 0),
+    walBytes: number('wal_bytes'),
+    fullPageImages: number('wal_fpi'),
+  };
+}
+
+/** Adds `factor` times the counters of `b` to those of `a`. */
+export function combine(a: StatementCounters, b: StatementCounters, factor = 1): StatementCounters {
+  const sum = (x: number | null, y: number | null) => (x === null ? null : x + factor * (y ?? 0));
+  return {
+    query: a.query,
+    calls: a.calls + factor * b.calls,
+    time: sum(a.time, b.time),
+    rows: sum(a.rows, b.rows),
+    buffers: sum(a.buffers, b.buffers),
+    walBytes: sum(a.walBytes, b.walBytes),
+    fullPageImages: sum(a.fullPageImages, b.fullPageImages),
+  };
+}
+
+/** Reports statements that ran inside functions and triggers, and so are not imported. */
+export function noteNested(notes: Notes, source: string, count: number): void {
+  if (count === 0) return;
+  notes.ignored(source, `${counted(count, 'nested statement')}; they run through their callers`);
+}

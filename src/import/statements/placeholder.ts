@@ -1,0 +1,42 @@
+/** Stand-in statements for a schema that comes without any, so that its scenario runs. */
+import { quoteName, type SchemaOutline, type TableOutline } from '../table-outline.ts';
+import type { ImportedWorkload } from '../workload.ts';
+import type { Statement } from './selection.ts';
+
+const TABLES = 3;
+const READS_PER_WRITE = 4;
+
+/** Lookups and updates by primary key on the largest tables; counts of rows if none has a key. */
+export function placeholderStatements(
+  schema: SchemaOutline,
+  { tables }: ImportedWorkload,
+): Statement[] {
+  const rowsOf = (key: string) => tables.get(key)?.rows ?? 0.5;
+  const candidates = [...schema.tables]
+    .filter(([, { parent }]) => parent === null)
+    .sort(([a], [b]) => rowsOf(b) - rowsOf(a))
+    .map(([, table]) => table);
+  const keyed = candidates.filter(({ primaryKey }) => primaryKey.length > 0);
+  return (keyed.length > 0 ? keyed : candidates).slice(0, TABLES).flatMap(statementsOn);
+}
+
+function statementsOn(table: TableOutline): Statement[] {
+  const name = `${quoteName(table.schema)}.${quoteName(table.name)}`;
+  const key = table.primaryKey
+    .map((column, at) => `${quoteName(column)} = $${at + 1}`)
+    .join(' AND ');
+  if (key === '') return [statementOf('select', table.name, `SELECT * FROM ${name} LIMIT 10`)];
+  const read = statementOf('select', table.name, `SELECT * FROM ${name} WHERE ${key}`);
+  const column = [...table.columns.keys()].find((each) => !table.indexed.has(each));
+  if (column === undefined) return [read];
+  const change = `${quoteName(column)} = ${quoteName(column)}`;
+  return [read, statementOf('update', table.name, `UPDATE ${name} SET ${change} WHERE ${key}`)];
+}
+
+/** A statement without counters, called in proportion to its kind. */
+export function statementOf(verb: 'select' | 'update', subject: string, sql: string): Statement {
+  const writes = verb === 'update';
+  const unknown = { time: null, rows: null, buffers: null, walBytes: null, fullPageImages: null };
+  const calls = writes ? 1 : READS_PER_WRITE;
+  return { sql, query: sql, verb, subject, writes, hasGuessedLimit: false, calls, ...unknown };
+}

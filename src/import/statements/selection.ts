@@ -1,0 +1,85 @@
+/** Chooses the statements to import, and accounts for those that are left out. */
+import { counted, type Notes } from '../notes.ts';
+import type { SchemaOutline } from '../table-outline.ts';
+import type { Activity, StatementCounters } from '../workload.ts';
+import { combine, HIDDEN_QUERY } from './counters.ts';
+import { type PreparedText, prepareStatement } from './text.ts';
+
+export interface Statement extends PreparedText, StatementCounters {}
+
+export interface Selection {
+  /** By execution time, longest first. */
+  readonly statements: readonly Statement[];
+  /** The counters of BEGIN, COMMIT and ROLLBACK. */
+  readonly control: readonly StatementCounters[];
+  /** The calls of BEGIN; null if there are none. */
+  readonly begins: number | null;
+  /** Everything that ran, except the importer's own queries. */
+  readonly all: readonly StatementCounters[];
+}
+
+/** A statement that ran once beside one that ran this often is taken for a one-off job. */
+const RECURRING_CALLS = 100;
+
+/** A statement's execution time, or its calls if the source has no times. */
+export function weightOf(statements: readonly StatementCounters[]): number {
+  return statements.reduce((sum, { time, calls }) => sum + (time ?? calls), 0);
+}
+
+/** A share as a percentage that is 0% or 100% only if it is exactly that. */
+export function percent(part: number, whole: number): string {
+  const share = whole === 0 ? 0 : (100 * part) / whole;
+  if (share > 0 && share < 0.1) return 'under 0.1%';
+  return `${Math.floor(share * 10 + 1e-6) / 10}%`;
+}
+
+/** Selects at most `top` statements; texts that differ only in constants or comments are one. */
+export function selectStatements(
+  activity: Activity,
+  schema: SchemaOutline,
+  top: number,
+  notes: Notes,
+): Selection {
+  const all: StatementCounters[] = [];
+  const control: StatementCounters[] = [];
+  const work = new Map<string, Statement>();
+  const leftOut = new Map<string, StatementCounters[]>();
+  const leave = (reason: string, statement: StatementCounters) => {
+    if (!leftOut.has(reason)) leftOut.set(reason, []);
+    leftOut.get(reason)!.push(statement);
+  };
+  let begins = 0;
+  for (const counters of activity.statements) {
+    const { query, calls, rows } = counters;
+    if (calls <= 0) continue;
+    const prepared =
+      query === HIDDEN_QUERY
+        ? ({ kind: 'left out', reason: HIDDEN } as const)
+        : prepareStatement(query, rows === null ? null : rows / calls, schema);
+    if (prepared.kind === 'own') continue;
+    all.push(counters);
+    if (prepared.kind === 'left out') leave(prepared.reason, counters);
+    else if (prepared.kind === 'work') {
+      const known = work.get(prepared.sql);
+      work.set(prepared.sql, { ...prepared, ...(known ? combine(known, counters) : counters) });
+    } else control.push(counters);
+    if (prepared.kind === 'begin') begins += calls;
+  }
+  const ranked = [...work.values()].sort((a, b) => weightOf([b]) - weightOf([a]));
+  const isBusy = ranked.some(({ calls }) => calls >= RECURRING_CALLS);
+  const statements: Statement[] = [];
+  for (const statement of ranked) {
+    if (isBusy && statement.calls === 1) leave('that ran only once', statement);
+    else if (statements.length >= top) leave(`below the top ${top}; see --top`, statement);
+    else statements.push(statement);
+  }
+  for (const [reason, left] of leftOut) {
+    const share = percent(weightOf(left), weightOf(all));
+    const text = `${counted(left.length, 'statement')} (${share} of the load) ${reason}`;
+    if (reason === HIDDEN) notes.warning(activity.source, text);
+    else notes.ignored(activity.source, text);
+  }
+  return { statements, control, begins: begins > 0 ? begins : null, all };
+}
+
+const HIDDEN = 'that this role may not read; GRANT pg_monitor to it and import again';

@@ -1,0 +1,112 @@
+/** Builds `workload.statistics`: row counts of all tables, column figures of those in use. */
+import type { DraftMap } from './draft.ts';
+import type { SchemaOutline, TableOutline } from './table-outline.ts';
+import {
+  type ColumnFigures,
+  type ImportedWorkload,
+  type TableFigures,
+  tableKey,
+} from './workload.ts';
+
+/** The rows of a table that statements use and that no source gives a count for. */
+export const GUESSED_ROWS = 100_000;
+
+const FIXED_WIDTH =
+  /^(?:\w*serial\d?|int[248]?|float[48]|bool|date|time(?:stamp)?(?:tz)?|interval|uuid|money)$/;
+
+export interface Statistics {
+  readonly section: DraftMap;
+  /** The tables that were given `GUESSED_ROWS`. */
+  readonly guessed: readonly string[];
+  /** The partitioned tables, whose rows are shared evenly among their partitions. */
+  readonly partitioned: readonly string[];
+}
+
+/** `statements` are the SQL texts of the scenario's transactions. */
+export function statisticsOf(
+  workload: ImportedWorkload,
+  schema: SchemaOutline,
+  statements: readonly string[],
+): Statistics {
+  const words = wordsInUse(schema, statements);
+  const partitions = new Map<TableOutline, TableFigures[]>();
+  for (const [key, table] of schema.tables) {
+    let root = table;
+    for (let depth = 0; root.parent !== null && depth < 100; depth++) root = root.parent;
+    const figures = workload.tables.get(key);
+    if (root === table || figures === undefined) continue;
+    partitions.set(root, [...(partitions.get(root) ?? []), figures]);
+  }
+  const entries: [string, DraftMap][] = [];
+  const guessed: string[] = [];
+  const partitioned: string[] = [];
+  for (const [key, table] of schema.tables) {
+    if (table.parent !== null) continue;
+    const own = workload.tables.get(key) ?? workload.tables.get(tableKey(undefined, table.name));
+    const figures = merged(own, partitions.get(table) ?? []);
+    const isUsed = words.has(table.name.toLowerCase());
+    if (figures.rows === null && !isUsed) continue;
+    if (figures.rows === null) guessed.push(key);
+    if (isUsed && partitions.has(table)) partitioned.push(key);
+    const columns = [...(isUsed ? figures.columns : [])]
+      .filter(([name]) => table.columns.has(name))
+      .map(([name, column]) => [name, columnEntry(table, name, column, words)] as const)
+      .filter(([, entry]) => Object.keys(entry).length > 0);
+    const more = columns.length > 0 ? { columns: Object.fromEntries(columns) } : {};
+    entries.push([key, { rows: figures.rows ?? GUESSED_ROWS, ...more }]);
+  }
+  return { section: Object.fromEntries(entries), guessed, partitioned };
+}
+
+/** The lower-case words of the statements, and of the functions, views and triggers they reach. */
+function wordsInUse(schema: SchemaOutline, statements: readonly string[]): Set<string> {
+  const words = new Set<string>();
+  const add = (sql: string) => {
+    for (const [word, quoted] of sql.toLowerCase().matchAll(/"((?:[^"]|"")+)"|[\p{L}\p{N}_$]+/gu)) {
+      words.add(quoted?.replaceAll('""', '"') ?? word);
+    }
+  };
+  for (const sql of statements) add(sql);
+  const pending = new Set(schema.code);
+  for (let before = -1; before !== pending.size; ) {
+    before = pending.size;
+    for (const code of pending) {
+      if (!words.has(code.name.toLowerCase())) continue;
+      pending.delete(code);
+      add(code.sql);
+    }
+  }
+  return words;
+}
+
+/** Autovacuum does not analyze a partitioned table, so its largest partition stands in for it. */
+function merged(own: TableFigures | undefined, partitions: readonly TableFigures[]): TableFigures {
+  const counts = partitions.flatMap(({ rows }) => rows ?? []);
+  const rows = counts.length > 0 ? counts.reduce((a, b) => a + b) : (own?.rows ?? null);
+  if (own !== undefined && own.columns.size > 0) return { rows, columns: own.columns };
+  const [largest] = [...partitions].sort((a, b) => (b.rows ?? 0) - (a.rows ?? 0));
+  const columns = [...(largest?.columns ?? [])].map(([name, column]): [string, ColumnFigures] => {
+    return [name, { ...column, distinct: null }];
+  });
+  return { rows, columns: new Map(columns) };
+}
+
+/** Keeps the figures that change the simulation and that the schema does not imply. */
+function columnEntry(
+  table: TableOutline,
+  name: string,
+  { distinct, width, nullFraction, correlation }: ColumnFigures,
+  words: ReadonlySet<string>,
+): DraftMap {
+  const isKey = table.primaryKey.length === 1 && table.primaryKey[0] === name;
+  const isIndexed = table.indexed.has(name);
+  const isSearched = isIndexed || words.has(name.toLowerCase());
+  const short = (value: number) => Number(value.toPrecision(3));
+  const entry: DraftMap = {};
+  if (distinct && isSearched && !isKey)
+    entry['distinct'] = distinct < 0 ? short(distinct) : distinct;
+  if (width && !FIXED_WIDTH.test(table.columns.get(name)!)) entry['width'] = width;
+  if (nullFraction !== null && nullFraction >= 0.005) entry['null_fraction'] = short(nullFraction);
+  if (correlation !== null && isIndexed) entry['correlation'] = Number(correlation.toFixed(2)) || 0;
+  return entry;
+}

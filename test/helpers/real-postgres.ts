@@ -1,0 +1,160 @@
+/** A real PostgreSQL server for a test, in a temporary directory on a free loopback port. */
+import { execFileSync, spawnSync } from 'node:child_process';
+import {
+  appendFileSync,
+  chownSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+
+const DEBIAN = '/usr/lib/postgresql';
+const PROGRAMS = ['initdb', 'pg_ctl', 'psql', 'pgbench', 'pg_dump', 'pg_basebackup'];
+const SUPERUSER = 'postgres';
+
+/** PGHERD_TEST_PG_BIN if it is set, else Debian's newest version, else the first one on PATH. */
+function findBinaries(): string {
+  const versions = existsSync(DEBIAN)
+    ? readdirSync(DEBIAN).sort((a, b) => Number(b) - Number(a))
+    : [];
+  const chosen = process.env['PGHERD_TEST_PG_BIN'];
+  const folders = chosen
+    ? [chosen]
+    : [
+        ...versions.map((version) => join(DEBIAN, version, 'bin')),
+        ...(process.env['PATH'] ?? '').split(delimiter),
+      ];
+  const found = folders.find((folder) => PROGRAMS.every((name) => existsSync(join(folder, name))));
+  if (found !== undefined) return found;
+  throw new Error(
+    'This test needs PostgreSQL with pgbench and pg_stat_statements. Install it (on Debian: ' +
+      'apt-get install postgresql), or set PGHERD_TEST_PG_BIN to the directory with initdb.',
+  );
+}
+
+/** Postgres refuses to run as root, so root runs it as `postgres` or `nobody`. */
+function serverAccount(): { uid: number; gid: number } | null {
+  if (process.getuid?.() !== 0) return null;
+  const name = spawnSync('id', ['postgres']).status === 0 ? 'postgres' : 'nobody';
+  const id = (flag: string) => Number(execFileSync('id', [flag, name], { encoding: 'utf8' }));
+  return { uid: id('-u'), gid: id('-g') };
+}
+
+export async function freePort(): Promise<number> {
+  const server = createServer();
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  const { port } = server.address() as AddressInfo;
+  await new Promise((resolve) => server.close(resolve));
+  return port;
+}
+
+/** Call `stop` in `afterAll`. The server also stops when the process exits or is interrupted. */
+export class RealPostgres {
+  readonly port: number;
+  private readonly binaries = findBinaries();
+  private readonly account = serverAccount();
+  private readonly folder = mkdtempSync(join(tmpdir(), 'pgherd-postgres-'));
+  private readonly data = join(this.folder, 'data');
+  private readonly onExit = () => this.stop();
+  private readonly onSignal = (signal: NodeJS.Signals) => {
+    this.stop();
+    process.kill(process.pid, signal);
+  };
+
+  private constructor(port: number) {
+    this.port = port;
+    if (this.account !== null) chownSync(this.folder, this.account.uid, this.account.gid);
+    process.on('exit', this.onExit).on('SIGINT', this.onSignal).on('SIGTERM', this.onSignal);
+  }
+
+  /** Starts a new cluster. The superuser needs no password; all other roles need theirs. */
+  static async start(settings: Readonly<Record<string, string>> = {}): Promise<RealPostgres> {
+    const server = new RealPostgres(await freePort());
+    server.boot(settings, () => {
+      const locale = ['--encoding=UTF8', '--locale=C'];
+      server.run('initdb', [
+        '-D',
+        server.data,
+        '-U',
+        SUPERUSER,
+        '--no-sync',
+        '-A',
+        'trust',
+        ...locale,
+      ]);
+      const rules = [
+        `host all,replication ${SUPERUSER} 127.0.0.1/32 trust`,
+        'host all all 127.0.0.1/32 md5',
+      ];
+      writeFileSync(join(server.data, 'pg_hba.conf'), `${rules.join('\n')}\n`);
+    });
+    return server;
+  }
+
+  /** Starts a streaming standby of this server under an application name. */
+  async startStandby(name: string): Promise<RealPostgres> {
+    const standby = new RealPostgres(await freePort());
+    const source = `${this.url('postgres')}?application_name=${name}`;
+    standby.boot({}, () => {
+      standby.run('pg_basebackup', ['-d', source, '-D', standby.data, '-R', '-N', '-c', 'fast']);
+    });
+    return standby;
+  }
+
+  url(database: string, login = SUPERUSER): string {
+    return `postgres://${login}@127.0.0.1:${this.port}/${database}`;
+  }
+
+  /** Runs a psql script as the superuser and returns its output, unaligned and without headers. */
+  sql(database: string, script: string, flags: readonly string[] = ['-At']): string {
+    const words = ['-X', '-q', '-v', 'ON_ERROR_STOP=1', ...flags, this.url(database)];
+    return this.run('psql', words, script).trim();
+  }
+
+  /** Runs one of PostgreSQL's programs and returns its standard output. Throws if it fails. */
+  run(program: string, words: readonly string[], input = ''): string {
+    return execFileSync(join(this.binaries, program), words, {
+      ...this.account,
+      cwd: this.folder,
+      env: { PATH: process.env['PATH'], LC_ALL: 'C' },
+      encoding: 'utf8',
+      input,
+      stdio: 'pipe',
+      maxBuffer: 256 * 1024 * 1024,
+    });
+  }
+
+  /** Writes a file that `run` can read, such as a pgbench script, and returns its path. */
+  file(name: string, text: string): string {
+    writeFileSync(join(this.folder, name), text, { mode: 0o644 });
+    return join(this.folder, name);
+  }
+
+  stop(): void {
+    process.off('exit', this.onExit).off('SIGINT', this.onSignal).off('SIGTERM', this.onSignal);
+    if (existsSync(join(this.data, 'postmaster.pid'))) {
+      this.run('pg_ctl', ['-D', this.data, '-m', 'immediate', '-w', 'stop']);
+    }
+    rmSync(this.folder, { recursive: true, force: true });
+  }
+
+  private boot(settings: Readonly<Record<string, string>>, createData: () => void): void {
+    try {
+      createData();
+      const own = { port: this.port, listen_addresses: '127.0.0.1', unix_socket_directories: '' };
+      const lines = Object.entries({ ...settings, ...own }).map(
+        ([name, value]) => `${name} = '${value}'\n`,
+      );
+      appendFileSync(join(this.data, 'postgresql.conf'), lines.join(''));
+      this.run('pg_ctl', ['-D', this.data, '-l', join(this.folder, 'log'), '-w', 'start']);
+    } catch (error) {
+      this.stop();
+      throw error;
+    }
+  }
+}
