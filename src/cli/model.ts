@@ -11,24 +11,24 @@ import type { Trial, Tried } from '../testing/trial.ts';
 import type { PlanNode } from '../workload/planner/plan.ts';
 import type { KnownPlans } from './plans/plans.ts';
 
-/** What the command line needs of the layers below it; tests give it a small one of their own. */
+/** The simulator as the command line uses it. Tests substitute a stub. */
 export interface Model {
   /**
-   * Reads a scenario, with `path=value` settings of the command line applied, and lists its runs:
-   * the base, then the variants, then the points of the sweep, in the order of the file.
+   * Loads a scenario with the `path=value` overrides applied and lists its runs: the base, the
+   * variants, then the sweep points, in file order.
    */
   load(source: Source, set: readonly string[]): Promise<LoadOutcome>;
-  /** The JSON Schema of the language. */
+  /** Returns the JSON Schema of scenario files. */
   schema(): unknown;
-  /** The text of a small scenario that runs. */
+  /** Returns the text of a small, runnable scenario. */
   starter(name: string): string;
 }
 
 export interface Source {
-  /** As it is named in messages. */
+  /** The file name shown in messages. */
   file: string;
   text: string;
-  /** Postgres's plans for it, once they are known. */
+  /** The scenario's query plans, filled in on first load. */
   plans?: KnownPlans;
   /** The files that it names, once they are read. */
   files?: Map<string, FileText>;
@@ -41,14 +41,14 @@ export type LoadOutcome =
 export interface LoadedScenario {
   name: string;
   title?: string;
-  /** What the scenario's author wants to be seen in it, in paragraphs. */
+  /** The scenario's lesson, in Markdown. */
   lesson?: string;
   seed: number;
   durationSeconds: number;
   warmupSeconds: number;
   warnings: readonly Problem[];
   runs: readonly PlannedRun[];
-  /** The base's statements that Postgres has planned. */
+  /** Returns the base configuration's statements with their Postgres plans. */
   statements?(): Promise<readonly ExplainedStatement[]>;
 }
 
@@ -58,46 +58,46 @@ export interface ExplainedStatement {
   sql: string;
   generic: PlanNode;
   custom: readonly PlanNode[];
-  /** What the simulator made of it, run once by itself; null: it could not. */
+  /** Simulated resource usage when run alone; null if it could not be run. */
   usage?: StatementUsage | null;
 }
 
 export interface PlannedRun {
   variant: string;
-  /** The variant's own, if it sets them. */
+  /** The variant's seed and duration, which may override the scenario's. */
   seed: number;
   durationSeconds: number;
-  /** Why it would be refused, if it would. */
+  /** Returns the errors that would prevent this run from starting. */
   refusals(): Promise<readonly Problem[]>;
-  /** What decided how long each phase of these outages took. */
+  /** Returns the causes of each phase's length, for each outage. */
   causes?(outages: readonly Outage[]): Promise<readonly Causes[]>;
-  /** What decides how long each of these groups of clients looks for a new primary. */
+  /** Returns what determines how long each client group takes to find a new primary. */
   waysBack?(groups: readonly string[]): Promise<ReadonlyMap<string, Cause>>;
-  /** Takes the run to its end; `onProgress` hears how many seconds have been simulated. */
+  /** Runs the simulation. `onProgress` receives the simulated time in seconds. */
   simulate(
     seed: number,
     onProgress: (simulatedSeconds: number) => void,
     history?: HistoryFormat | null,
   ): Promise<FinishedRun | Refusal>;
-  /** What a view shows at an instant of the run, server by server. */
+  /** Runs up to time `at` and returns the view's contents for each server. */
   look?(
     view: string,
     seed: number,
     at: Nanoseconds,
     onProgress: (simulatedSeconds: number) => void,
   ): Promise<readonly Sheet[] | Refusal>;
-  /** The run as something to hunt in, from this seed on. */
+  /** Prepares a fault search on this run, starting from `seed`. */
   hunt(seed: number): Promise<Hunt | Refusal>;
-  /** Runs it as a hunt's trial has it. */
+  /** Runs one trial of a fault search. */
   attempt(trial: Trial): Promise<Tried>;
 }
 
-/** A result that crosses from a thread to another one, with the history as the text of a file. */
+/** A result that can be sent between threads, with the history already rendered as text. */
 export interface FinishedRun extends Omit<RunResult, 'history'> {
   historyText?: string;
 }
 
-/** What the command line needs of a hunt; see `testing/hunt.ts`. */
+/** The part of a fault search that the command line uses; see `testing/hunt.ts`. */
 export type Hunt = Pick<
   Hunted,
   | 'kinds'
@@ -112,7 +112,7 @@ export type Hunt = Pick<
   | 'replayText'
 >;
 
-/** The run needs something that the language has and the simulator does not have yet. */
+/** The run uses a valid scenario feature that the simulator does not implement. */
 export interface Refusal {
   refused: readonly Problem[];
 }

@@ -22,12 +22,9 @@ import type {
 } from './model.ts';
 import { type PlanSources, Plans, usualSources } from './plans/plans.ts';
 
-/*
- * What reads scenarios is loaded with this module; what runs them only where something is run, as
- * half of the program's start is the loading of its modules.
- */
+/* The simulation modules are imported lazily, because module loading is half of startup time. */
 
-/** The simulator as the command line sees it, with Postgres's plans from these sources. */
+/** Returns the command line's model, which takes query plans from `sources`. */
 export function modelWith(sources: PlanSources): Model {
   return {
     load: async (source, set) => load(source, set, sources),
@@ -38,7 +35,7 @@ export function modelWith(sources: PlanSources): Model {
 
 export const model: Model = modelWith(usualSources());
 
-/** Plans that are missing are made before the scenario is read once more. */
+/** Loads a scenario. If plans are missing, generates them and loads it again. */
 async function load(
   source: Source,
   set: readonly string[],
@@ -76,7 +73,7 @@ function readWith(source: Source, set: readonly string[], plans: Plans): LoadOut
   return { ok: true, scenario };
 }
 
-/** The statements with what each of them has used when it was run by itself. */
+/** Returns the statements, each with its resource usage when run alone. */
 async function withUsage(scenario: Scenario): Promise<ExplainedStatement[]> {
   const { analyzed } = await import('../scenario/analyze.ts');
   const seen = new Map<string, (StatementUsage | null)[]>();
@@ -88,7 +85,7 @@ async function withUsage(scenario: Scenario): Promise<ExplainedStatement[]> {
   });
 }
 
-/** The clock of the machine is read out here: the simulator itself must not know it. */
+/** Wall-clock time is measured here, because the simulator must not read the real clock. */
 function planned(run: Run): PlannedRun {
   let subject: Subject | null = null;
   return {

@@ -343,9 +343,7 @@ export class Server implements Listener<WireMessage> {
   backendKilled(backend: Backend, bytes: number): void {
     this.context.events.oomKill.emit(this.index, bytes);
     const megabytes = (bytes / 1e6).toFixed(1);
-    this.note(
-      `the kernel killed a backend of ${megabytes} MB for want of memory: all sessions end`,
-    );
+    this.note(`the OOM killer terminated a backend using ${megabytes} MB; all sessions are closed`);
     this.backendCrashed(backend);
   }
 

@@ -182,7 +182,7 @@ export function parseSetting(fact: SettingFact, raw: string | number | boolean):
       return { ok: true, value: String(raw) };
     default:
       return typeof raw === 'boolean'
-        ? { ok: false, why: `it takes ${article(fact)}, not ${raw}` }
+        ? { ok: false, why: `expected ${article(fact)}, not ${raw}` }
         : parseNumber(fact, String(raw));
   }
 }
@@ -210,7 +210,7 @@ function parseBoolean(text: string): ParsedSetting {
   if (isPrefix('true', 1) || isPrefix('yes', 1) || word === 'on') return { ok: true, value: true };
   if (isPrefix('false', 1) || isPrefix('no', 1) || isPrefix('off', 2))
     return { ok: true, value: false };
-  return { ok: false, why: 'it takes a Boolean value, on or off', candidates: ['on', 'off'] };
+  return { ok: false, why: 'expected a Boolean value, on or off', candidates: ['on', 'off'] };
 }
 
 function parseEnum(fact: SettingFact, text: string): ParsedSetting {
@@ -219,7 +219,7 @@ function parseEnum(fact: SettingFact, text: string): ParsedSetting {
   if (value !== undefined) return { ok: true, value };
   const meant = FORMER_WORDS[fact.name]?.[word] ?? HIDDEN_WORDS[word];
   if (meant !== undefined && fact.values.includes(meant)) return { ok: true, value: meant };
-  return { ok: false, why: `it takes one of ${fact.values.join(', ')}`, candidates: fact.values };
+  return { ok: false, why: `expected one of ${fact.values.join(', ')}`, candidates: fact.values };
 }
 
 /** Nanoseconds in each unit of time that Postgres knows. */
@@ -247,7 +247,7 @@ const NUMBER =
 
 function parseNumber(fact: SettingFact, text: string): ParsedSetting {
   const match = text.length <= 64 ? NUMBER.exec(text) : null;
-  if (match === null) return { ok: false, why: `it takes ${article(fact)}` };
+  if (match === null) return { ok: false, why: `expected ${article(fact)}` };
   const units = unitsOf(fact);
   const unit = match[2]!;
   if (unit !== '' && !Object.hasOwn(units, unit)) return wrongUnit(fact, Object.keys(units), unit);
@@ -255,7 +255,7 @@ function parseNumber(fact: SettingFact, text: string): ParsedSetting {
   const perUnit = unit === '' ? base : units[unit]!;
   const amount = (numberOf(fact, match[1]!) * perUnit) / base;
   const value = fact.type === 'integer' ? roundHalfEven(amount) : amount;
-  if (Number.isNaN(value)) return { ok: false, why: `it takes ${article(fact)}` };
+  if (Number.isNaN(value)) return { ok: false, why: `expected ${article(fact)}` };
   if (value < fact.min || value > fact.max) return outside(fact, value);
   return { ok: true, value: value < 0 ? value : Math.round(value * base * 1e6) / 1e6 };
 }
@@ -282,10 +282,13 @@ function unitsOf(fact: SettingFact): Readonly<Record<string, number>> {
 function wrongUnit(fact: SettingFact, units: readonly string[], unit: string): ParsedSetting {
   if (units.length === 0) {
     const counted = fact.unit === '' ? '' : ` of ${fact.unit}`;
-    return { ok: false, why: `it is a plain number${counted} and takes no unit such as "${unit}"` };
+    return {
+      ok: false,
+      why: `expected a plain number${counted}, without a unit such as "${unit}"`,
+    };
   }
   const candidates = units.filter((each) => each !== '8kB');
-  const why = `"${unit}" is no unit of ${fact.name}; its units are ${candidates.join(', ')}`;
+  const why = `"${unit}" is not a unit of ${fact.name}; use ${candidates.join(', ')}`;
   return { ok: false, why, candidates };
 }
 

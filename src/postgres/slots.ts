@@ -270,7 +270,7 @@ export class ReplicationSlots implements Iterable<ReplicationSlot> {
   private tellOfOwner(slot: ReplicationSlot, pid: number): void {
     const { context, name } = this.server;
     const what = `terminating process ${pid} to release replication slot "${slot.name}"`;
-    context.sim.trace.note('slots', `${name}: ${what}; until it has ended the checkpoint waits`);
+    context.sim.trace.note('slots', `${name}: ${what}; the checkpoint waits for it to exit`);
   }
 
   private lose(slot: ReplicationSlot, cause: InvalidationCause, first: number): void {

@@ -79,8 +79,8 @@ function* waitForTable({ server, owner, transaction }: Definer, lock: LockMode, 
   const waited = context.sim.now - began;
   if (waited >= settings.deadlock_timeout) {
     const what = `${LOCK_MODE_NAMES[lock]} on ${storage.tables[index]!.definition.name}`;
-    const wait = `a wait of ${(waited / SECOND).toFixed(1)} s for ${what} is over`;
-    const behind = `waiting behind it: ${locks.waitersFor(index)}`;
+    const wait = `waited ${(waited / SECOND).toFixed(1)} s for ${what}`;
+    const behind = `requests queued behind it: ${locks.waitersFor(index)}`;
     context.sim.trace.note('lock', `${name}: ${wait}; ${holder}${behind}`);
   }
   return outcome === 'granted' ? null : lockError(outcome, server, transaction);
@@ -94,5 +94,5 @@ function holderOf({ locks, backends }: Server, index: number): string {
     .sort((a, b) => a.transaction.startedAt - b.transaction.startedAt);
   if (oldest === undefined) return '';
   const since = (oldest.transaction.startedAt / SECOND).toFixed(3);
-  return `backend ${oldest.proc.entry.own.name} had it, in a transaction since ${since} s; `;
+  return `held by backend ${oldest.proc.entry.own.name}, in a transaction since ${since} s; `;
 }

@@ -26,7 +26,7 @@ export function applyOptions(
 /** Makes one change; problems are located as `--set:1:column`. */
 export function applySet(document: ScenarioDocument, option: string): ChangedDocument {
   const equals = option.indexOf('=');
-  if (equals < 1) return refused(option, 1, 'is not of the form path=value');
+  if (equals < 1) return refused(option, 1, 'must have the form path=value');
   const target = option.slice(0, equals).trim();
   const value = readYaml(option.slice(equals + 1), target);
   if (!value.ok) {

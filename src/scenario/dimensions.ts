@@ -32,7 +32,7 @@ const WORDS: readonly (readonly [Dimension, string])[] = [
   [SIZE, 'a size, such as 16MB'],
   [[-1, 1, 0], 'a throughput, such as 16MB/s'],
   [[-1, 0, 0], 'a rate, such as 100/s'],
-  [[0, 0, 1], 'an amount of dollars, which has no unit'],
+  [[0, 0, 1], 'a dollar amount, written without a unit'],
   [NUMBER, 'a plain number'],
 ];
 
@@ -109,7 +109,7 @@ function between(left: Expression, right: Expression): ExpressionError | undefin
   if (isAlike(a, b) && !isShareOfThings(left, right) && !isShareOfThings(right, left)) return;
   const wrong = literalIn(right) ?? literalIn(left) ?? metricIn(right)!;
   const other = literalIn(right) || !literalIn(left) ? left : right;
-  const name = other.kind === 'metric' ? other.name : 'what it is compared with';
+  const name = other.kind === 'metric' ? other.name : 'the other side';
   return {
     offset: wrong.offset,
     why: `${name} is ${wordsFor(dimensionOf(other)!)}, and ${said(wrong)}`,
@@ -156,7 +156,7 @@ const COUNTED: Readonly<Record<string, string>> = {
 function said(leaf: Leaf): string {
   if (leaf.kind === 'metric') return `${leaf.name} is ${wordsFor(dimensionOf(leaf)!)}`;
   const { unit } = leaf;
-  if (unit === '%') return '"%" is for shares';
+  if (unit === '%') return '"%" is for fractions';
   return Object.hasOwn(COUNTED, unit)
     ? `"${unit}" counts ${COUNTED[unit]}`
     : `"${unit}" is for ${wordsFor(ofUnit(unit)).split(',')[0]}`;

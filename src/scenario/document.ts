@@ -126,8 +126,8 @@ const MOST_STEPS = 32;
 function splitPath(root: unknown, target: string): (string | number)[] | string {
   const parts = target.split('.');
   if (parts.length > MOST_STEPS) return `a path has at most ${MOST_STEPS} steps`;
-  if (parts.some((part) => part.trim() === '')) return 'a step of the path is empty';
-  if (parts.some((part) => FORBIDDEN.has(part))) return 'that is no path of a scenario';
+  if (parts.some((part) => part.trim() === '')) return 'the path has an empty step';
+  if (parts.some((part) => FORBIDDEN.has(part))) return 'is not a valid scenario path';
   const path: (string | number)[] = [];
   let node: unknown = root;
   for (let at = 0; at < parts.length; ) {

@@ -33,7 +33,7 @@ function unknownKey(path: Path, key: string, message: string): Finding {
   const isPath = key.includes('.') && candidates.includes('set');
   const near = isPath ? `set: {${key}: ...}` : nearest(key, candidates);
   const listed = near === undefined && told.length > 0 && told.length <= MOST_LISTED;
-  const there = listed ? `; there is ${told.join(', ')}` : '';
+  const there = listed ? `; expected one of ${told.join(', ')}` : '';
   return { path: [...path, key], why: why + there, nearest: near, atKey: true };
 }
 
@@ -76,7 +76,7 @@ function wrongKind(issue: z.core.$ZodIssueInvalidUnion): string {
   if (issue.message !== 'Invalid input') return splitCandidates(issue.message).why;
   const messages = issue.errors.flat().map((each) => splitCandidates(each.message).why);
   const told = messages.find((message) => !message.startsWith('Invalid input'));
-  return told ?? 'has not the form of any value that may stand here';
+  return told ?? 'does not match any form allowed here';
 }
 
 function plainFinding(issue: z.core.$ZodIssue): Pick<Finding, 'why' | 'nearest'> {
@@ -89,14 +89,14 @@ function plainFinding(issue: z.core.$ZodIssue): Pick<Finding, 'why' | 'nearest'>
   }
   if (issue.code === 'invalid_type') return { why: typeMessage(issue, why) };
   if (issue.code === 'too_small' && why.startsWith('Too small'))
-    return { why: issue.origin === 'array' ? `has fewer than ${issue.minimum} entries` : why };
+    return { why: issue.origin === 'array' ? `needs at least ${issue.minimum} entries` : why };
   if (issue.code === 'too_big' && why.startsWith('Too big'))
-    return { why: issue.origin === 'array' ? `has more than ${issue.maximum} entries` : why };
+    return { why: issue.origin === 'array' ? `can have at most ${issue.maximum} entries` : why };
   return { why };
 }
 
 const KINDS: Readonly<Record<string, string>> = {
-  string: 'a text',
+  string: 'a string',
   number: 'a number',
   array: 'a list',
   object: 'a map',

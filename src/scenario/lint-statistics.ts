@@ -27,8 +27,8 @@ export function unknownReferences(scenario: Scenario): Finding[] {
     return unknown.map(({ column, to, rows }) => ({
       path: ['workload', 'statistics', tableName(table)],
       why:
-        `does not say how many values ${column.name} has, which refers to ${to}: Postgres plans ` +
-        `with ${DEFAULT_DISTINCT}; say columns: {${column.name}: {distinct: ${rows}}}`,
+        `gives no distinct count for ${column.name}, which references ${to}, so Postgres ` +
+        `assumes ${DEFAULT_DISTINCT}; add columns: {${column.name}: {distinct: ${rows}}}`,
       atKey: true,
     }));
   });
@@ -53,9 +53,10 @@ export function wideRows({ workload: { plans } }: Scenario): Finding[] {
     const [widest] = widths.sort((a, b) => widthOf(b) - widthOf(a));
     if (bytes <= WIDEST_ROW || widest === undefined) return [];
     const why =
-      `has rows of ${bytes} bytes. Postgres moves values out of rows beyond ${WIDEST_ROW} ` +
-      '(TOAST), and here they stay: each UPDATE writes them again. If most leave them alone, say ' +
-      `columns: {${widest}: {width: ${POINTER}}}, as pg_stats.avg_width does`;
+      `has rows of ${bytes} bytes. Postgres moves values out of rows wider than ${WIDEST_ROW} ` +
+      '(TOAST), but the model keeps them inline and rewrites them on every UPDATE. If most ' +
+      `updates leave them unchanged, set columns: {${widest}: {width: ${POINTER}}}, as ` +
+      'pg_stats.avg_width would show';
     return [{ path: ['workload', 'statistics', name], why, atKey: true }];
   });
 }

@@ -16,9 +16,9 @@ type Node = Record<string | number, unknown>;
 const COMPONENTS: Readonly<Record<string, string>> = {
   servers: 'a server',
   hosts: 'a host',
-  hardware: 'a kind of hardware',
+  hardware: 'a hardware entry',
   logical: 'a publication',
-  'workload.clients': 'a group of clients',
+  'workload.clients': 'a client group',
   'workload.transactions': 'a transaction',
 };
 
@@ -32,7 +32,7 @@ export function place(root: Node, path: Path, value: unknown): Obstacle | undefi
       if (obstacle) return obstacle;
       node[step] = {};
     } else if (typeof next !== 'object') {
-      return { why: `${String(step)} is a single value without parts` };
+      return { why: `${String(step)} is a single value and has no fields` };
     }
     node = node[step] as Node;
   }
@@ -50,7 +50,7 @@ function placeInList(
   value: unknown,
 ): Obstacle | undefined {
   if (typeof index !== 'number' || index >= list.length)
-    return { why: `the list has ${list.length} entries, counted from 0` };
+    return { why: `the list has ${list.length} entries, numbered from 0` };
   if (value === null) list.splice(index, 1);
   else list[index] = value;
   return undefined;
@@ -65,7 +65,7 @@ function noComponent(node: Node, path: Path, at: number): Obstacle | undefined {
   const kind = COMPONENTS[path.slice(0, at).join('.')];
   const names = Object.keys(node);
   if (kind === undefined || names.length === 0) return undefined;
-  const why = `${path[at]} is not ${kind}; there is ${names.slice(0, 8).join(', ')}`;
+  const why = `${path[at]} is not ${kind}; expected one of ${names.slice(0, 8).join(', ')}`;
   return { why, ...meant(node, path, at) };
 }
 

@@ -20,7 +20,7 @@ export function sweepPoints(
   const entries = Object.entries(sweep);
   const total = entries.reduce((product, [, values]) => product * values.length, 1);
   if (total > MOST_POINTS)
-    return { ok: false, why: `has ${total} points; at most ${MOST_POINTS} are run` };
+    return { ok: false, why: `has ${total} points; the limit is ${MOST_POINTS}` };
   let points: (readonly [string, unknown])[][] = entries.length === 0 ? [] : [[]];
   for (const [path, values] of entries)
     points = points.flatMap((point) => values.map((value) => [...point, [path, value] as const]));

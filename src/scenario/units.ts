@@ -81,7 +81,7 @@ function parse(raw: string | number, units: Units, kind: string, example: string
   if (unit.startsWith(',')) return decimalComma(raw);
   return {
     ok: false,
-    why: ambiguity(unit, units) ?? `"${unit}" is no unit of ${kind}`,
+    why: ambiguity(unit, units) ?? `"${unit}" is not a valid unit for ${kind}`,
     nearest: foldedUnit(amount, unit, units),
   };
 }
@@ -160,7 +160,8 @@ const LONGEST = Number.MAX_SAFE_INTEGER;
 export function parseDuration(raw: string | number): Parsed<number> {
   const parsed = parseCompound(raw) ?? parse(raw, TIME_UNITS, 'a duration', '30s');
   if (!parsed.ok) return parsed;
-  if (parsed.value > LONGEST) return { ok: false, why: 'is longer than the 104 days of the clock' };
+  if (parsed.value > LONGEST)
+    return { ok: false, why: "exceeds the simulator's limit of 104 days" };
   return { ok: true, value: Math.round(parsed.value) };
 }
 
@@ -205,7 +206,7 @@ export function parseThroughput(raw: string | number): Parsed<number> {
   if (!text.endsWith('/s') && text !== '0')
     return {
       ok: false,
-      why: 'a throughput is bytes per second, as in 500MB/s',
+      why: 'a throughput must be in bytes per second, as in 500MB/s',
       ...perSecond(text),
     };
   return parse(text.slice(0, -2), SIZE_UNITS, 'a throughput', '500MB/s');
@@ -227,7 +228,7 @@ export function parseRate(raw: string | number): Parsed<number> {
   const unit = text.slice(slash + 1).trim();
   const per = PER[unitSpelled(unit === 'm' ? 'min' : unit, Object.keys(PER)) ?? ''];
   if (slash < 0 || per === undefined)
-    return { ok: false, why: 'a rate needs its unit of time, as in 1500/s', ...rateHint(raw) };
+    return { ok: false, why: 'a rate needs a time unit, as in 1500/s', ...rateHint(raw) };
   const count = parseCount(text.slice(0, slash));
   return count.ok ? { ok: true, value: count.value / per } : count;
 }
@@ -241,12 +242,12 @@ export function parseCount(raw: string | number): Parsed<number> {
   const quantity = split(raw);
   if (quantity === undefined) return { ok: false, why: 'is not a number such as 100, 20k or 3M' };
   const { amount, unit } = quantity;
-  if (amount < 0) return { ok: false, why: 'a number of things cannot be negative' };
+  if (amount < 0) return { ok: false, why: 'a count cannot be negative' };
   if (unit.startsWith(',')) return decimalComma(raw);
   if (unit !== '' && !Object.hasOwn(COUNT_UNITS, unit))
-    return { ok: false, why: `"${unit}" is no unit of a count; k, M and B are` };
+    return { ok: false, why: `"${unit}" is not a valid suffix for a count; use k, M or B` };
   const value = unit === '' ? amount : Math.round(amount * COUNT_UNITS[unit]! * 1e3) / 1e3;
-  if (value > LONGEST) return { ok: false, why: 'is larger than can be counted exactly' };
+  if (value > LONGEST) return { ok: false, why: 'is too large to represent exactly' };
   return { ok: true, value };
 }
 
@@ -254,11 +255,11 @@ export function parseCount(raw: string | number): Parsed<number> {
 export function parseFraction(raw: string | number): Parsed<number> {
   const quantity = split(raw);
   if (quantity === undefined || (quantity.unit !== '' && quantity.unit !== '%'))
-    return { ok: false, why: 'is not a share such as 20% or 0.2' };
+    return { ok: false, why: 'is not a fraction such as 20% or 0.2' };
   const value = quantity.unit === '%' ? quantity.amount / 100 : quantity.amount;
   if (value >= 0 && value <= 1) return { ok: true, value };
   const percent = value > 1 && value <= 100 ? { nearest: `${value}%` } : {};
-  return { ok: false, why: 'a share lies between 0 and 1, or 0% and 100%', ...percent };
+  return { ok: false, why: 'a fraction must be between 0 and 1, or 0% and 100%', ...percent };
 }
 
 const LITERALS: Units = {

@@ -124,7 +124,7 @@ function changed(
   for (const [target, value] of Object.entries(set)) {
     const path = originOf(target);
     const result: SetResult = FIXED.has(target.split('.')[0]!)
-      ? { ok: false, why: 'cannot be changed for a single run' }
+      ? { ok: false, why: 'cannot be changed per variant or sweep point' }
       : setValue(document, target, value, { kind: 'file', path });
     if (result.ok) {
       document = result.document;

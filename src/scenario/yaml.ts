@@ -66,7 +66,7 @@ export function readYaml(text: string, key = ''): Read {
   const documents = [...new Composer(OPTIONS).compose(parsed.tokens, true, text.length)];
   const [document, second] = documents as Document.Parsed[];
   if (second !== undefined) {
-    const why = 'a scenario is one document; a second one begins here';
+    const why = 'a scenario must be a single YAML document, but a second one starts here';
     return { ok: false, errors: [{ offset: second.range[0], why }] };
   }
   return readDocument(document!, text, key);
@@ -91,7 +91,7 @@ function readDocument(document: Document.Parsed, text: string, key: string): Rea
   const errors = broken.map(errorOf);
   const version = document.directives?.yaml.version;
   if (version !== undefined && version !== '1.2')
-    errors.unshift({ offset: 0, why: 'a scenario is YAML 1.2; leave out the %YAML directive' });
+    errors.unshift({ offset: 0, why: 'a scenario is always YAML 1.2; remove the %YAML directive' });
   if (errors.length > 0) return { ok: false, errors };
   return new Reader(document, text, false).read(key);
 }
@@ -109,14 +109,16 @@ function parseTokens(
   text: string,
 ): { ok: true; tokens: CST.Token[] } | { ok: false; error: YamlError } {
   const refuse = (offset: number, why: string) => ({ ok: false as const, error: { offset, why } });
-  if (text.length > MOST_CHARACTERS) return refuse(0, 'a scenario is at most 4 MiB');
+  if (text.length > MOST_CHARACTERS) return refuse(0, 'a scenario can be at most 4 MiB');
   const depth = new DepthGauge();
   const parser = new Parser();
   const tokens: CST.Token[] = [];
   let words = 0;
   for (const lexeme of new Lexer().lex(text)) {
-    if (++words > MOST_WORDS) return refuse(parser.offset, 'has too many words for a scenario');
-    if (depth.exceededBy(lexeme)) return refuse(parser.offset, `is nested deeper than ${DEEPEST}`);
+    if (++words > MOST_WORDS)
+      return refuse(parser.offset, 'has too many YAML tokens for a scenario');
+    if (depth.exceededBy(lexeme))
+      return refuse(parser.offset, `is nested more than ${DEEPEST} levels deep`);
     tokens.push(...parser.next(lexeme));
   }
   tokens.push(...parser.end());
@@ -184,12 +186,12 @@ class Reader implements YamlSource {
     if (node === null || node === undefined || this.errors.length >= MOST_ERRORS) return null;
     if (++this.nodes > MOST_NODES) {
       if (this.nodes === MOST_NODES + 1)
-        this.fail(node, 'it has too many values, or its aliases do');
+        this.fail(node, 'it has too many values once aliases are expanded');
       return null;
     }
     if (isAlias(node)) return this.aliased(node.source, node, key);
     if (node.tag !== undefined && !this.isForeign)
-      return this.fail(node, 'tags have no meaning in a scenario');
+      return this.fail(node, 'YAML tags are not supported');
     if (node.anchor !== undefined) this.anchors.set(node.anchor, node);
     if (isScalar(node)) return scalarOf(node, key);
     this.open.add(node);
@@ -200,7 +202,8 @@ class Reader implements YamlSource {
 
   private aliased(name: string, alias: Node, key: string): unknown {
     const target = this.anchors.get(name);
-    if (target === undefined) return this.fail(alias, `the anchor &${name} does not stand before`);
+    if (target === undefined)
+      return this.fail(alias, `the anchor &${name} is not defined before this alias`);
     if (this.open.has(target)) return this.fail(alias, `the alias *${name} contains itself`);
     this.targets.set(alias, target);
     return this.plain(target, key);
@@ -219,7 +222,7 @@ class Reader implements YamlSource {
       if (key === undefined) continue;
       if (key === MERGE) merged.push(...this.merged(pair, map));
       else if (Object.hasOwn(object, key) && !this.isForeign)
-        this.fail(pair.key ?? map, `${quoted(key)} stands here twice`);
+        this.fail(pair.key ?? map, `duplicate key ${quoted(key)}`);
       else object[key] = this.plain(pair.value, key);
     }
     for (const [key, value] of merged.flatMap((each) => Object.entries(each)))
@@ -241,7 +244,7 @@ class Reader implements YamlSource {
   private keyOf(pair: Pair<Node | null, Node | null>, map: YAMLMap): string | undefined {
     const key = keyText(pair);
     const node = pair.key ?? pair.value ?? map;
-    if (key === undefined) this.fail(node, 'a name is missing or is not a plain word');
+    if (key === undefined) this.fail(node, 'a key is missing or is not a plain string');
     else if (key === '__proto__') this.fail(node, '"__proto__" cannot be a name');
     else return key;
     return undefined;

@@ -50,7 +50,7 @@ export function parseMoment(text: string): Parsed<Moment> {
   if (match === null) return { ok: false, why };
   const [year, month, day, hour, minute, second] = match.slice(1).map((each) => Number(each ?? 0));
   if (month! < 1 || month! > 12 || day! < 1 || day! > daysIn(year!, month!))
-    return { ok: false, why: 'is not a day of the calendar' };
+    return { ok: false, why: 'is not a valid calendar date' };
   if (hour! > 23 || minute! > 59 || second! > 59) return { ok: false, why };
   const seconds = hour! * 3600 + minute! * 60 + second!;
   return { ok: true, value: { days: dayNumber(year!, month!, day!), seconds } };

@@ -76,10 +76,10 @@ describe('containers', () => {
     const { hosts } = load(text('inner: {host: box}')).scenario;
     expect(hosts.get('inner')).toMatchObject({ host: 'box', machine: { cores: 8 } });
     expect(problems(text('inner: {host: box, hardware: big}')).join()).toContain(
-      'a container has the hardware of its host box',
+      'a container uses the hardware of its host box',
     );
     expect(problems(text('c: {host: box}, inner: {host: c}')).join()).toContain(
-      'c is a container itself, on box',
+      'c is itself a container on box; containers cannot be nested',
     );
     const resize = '\nfaults: [{at: 1s, resize: {target: pg2, hardware: big}, for: 1s}]';
     expect(problems(`${text('inner: {host: box}')}${resize}`).join()).toContain('in a container');

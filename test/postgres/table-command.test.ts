@@ -134,14 +134,29 @@ describe('LOCK TABLE and ALTER TABLE', () => {
   });
 
   test.each([
-    ['ALTER TABLE pgbench_accounts ALTER bid SET NOT NULL, DROP filler', 'one change is'],
-    ['LOCK pgbench_accounts, pgbench_tellers', 'one table, IN ... MODE and NOWAIT are'],
-    ['LOCK TABLE pgbench_accounts IN WRITE MODE', 'is no mode of a lock: ACCESS SHARE, ROW SHARE'],
-    ['ALTER TABLE pgbench_accounts ADD a int, ADD b int', 'is not supported: one change is'],
-    ['ALTER TABLE pgbench_accounts ADD UNIQUE (bid)', 'is not supported: CHECK is'],
-    ['ALTER TABLE pgbench_accounts ADD id bigserial', 'it would write the whole table anew'],
-    ['ALTER TABLE pgbench_accounts ALTER bid TYPE bigint', 'DEFAULT, NOT NULL and STATISTICS are'],
-    ['ALTER TABLE pgbench_acounts DROP bid', 'is not a table; there is pgbench_accounts'],
+    [
+      'ALTER TABLE pgbench_accounts ALTER bid SET NOT NULL, DROP filler',
+      'use one action per ALTER TABLE',
+    ],
+    ['LOCK pgbench_accounts, pgbench_tellers', 'LOCK TABLE name [IN mode MODE] [NOWAIT]'],
+    [
+      'LOCK TABLE pgbench_accounts IN WRITE MODE',
+      'is not a lock mode; expected one of ACCESS SHARE, ROW SHARE',
+    ],
+    [
+      'ALTER TABLE pgbench_accounts ADD a int, ADD b int',
+      'is not supported; use one action per ALTER TABLE',
+    ],
+    [
+      'ALTER TABLE pgbench_accounts ADD UNIQUE (bid)',
+      'is not supported; only CHECK constraints are',
+    ],
+    ['ALTER TABLE pgbench_accounts ADD id bigserial', 'it would rewrite the table'],
+    [
+      'ALTER TABLE pgbench_accounts ALTER bid TYPE bigint',
+      'DEFAULT, NOT NULL and STATISTICS can be set',
+    ],
+    ['ALTER TABLE pgbench_acounts DROP bid', 'is not a table; expected one of pgbench_accounts'],
   ])('%s is refused', (sql, why) => {
     expect(() => statementOf(sql)).toThrow(why);
   });

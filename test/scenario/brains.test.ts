@@ -167,7 +167,7 @@ workload: {clients: {app: {connect: dns.db}, jobs: {connect: {hosts: [dns.db]}}}
     const on = (section: string) => load(text(section)).scenario.servers.get('pg1')!.settings;
     expect(on('').hot_standby).toBe(false);
     expect(on('patroni: {}\n').hot_standby).toBe(true);
-    expect(warnings(text('patroni: {}\n')).join()).toContain('Patroni has it on');
+    expect(warnings(text('patroni: {}\n')).join()).toContain('Patroni always turns it on');
   });
 
   test('clients that know one server, and not the one that takes writes, are told of all', () => {
@@ -197,19 +197,25 @@ workload: {clients: {app: {connect: pg1}, reports: {connect: pg2, run: select-on
   });
 
   test.each([
-    ['on_call: {}\npatroni: {}', 'a cluster is led by one of them, here by patroni'],
+    [
+      'on_call: {}\npatroni: {}',
+      'a cluster can have only one HA manager, and this one already has patroni',
+    ],
     ['on_call: {reponse: 5min}', 'did you mean response?'],
-    ['on_call: {interval: 0s}', 'must be longer than nothing'],
+    ['on_call: {interval: 0s}', 'must be greater than 0'],
     ['on_call: {zone: q}', 'is not a zone'],
     ['repmgr: {nodes: {witness: {priority: 0}}}', 'is not a node'],
     ['pg_auto_failover: {nodes: {pg9: {}}}', 'is not a server'],
-    ['pg_auto_failover: {number_sync_standbys: 1}', 'wants 2 standbys with replication_quorum'],
-    ['rds: {}', 'has 1 of standby_of, here are 0'],
+    ['pg_auto_failover: {number_sync_standbys: 1}', 'needs 2 standbys with replication_quorum'],
+    ['rds: {}', 'needs exactly 1 of its servers to have standby_of; found 0'],
     ['aurora: {tiers: {pg9: 0}}', 'is not a server'],
     ['cloudnative_pg: {failoverdelay: 5}', 'did you mean failoverDelay?'],
-    ['cloudnative_pg: {version: 1.29, primaryLease: {}}', 'came with version 1.30'],
-    ['cloudnative_pg: {primaryLease: {leaseDurationSeconds: 5}}', 'has to be longer than'],
-    ['cloudnative_pg: {postgresql: {synchronous: {number: 3}}}', 'there are \\d other instances'],
+    ['cloudnative_pg: {version: 1.29, primaryLease: {}}', 'requires version 1.30'],
+    ['cloudnative_pg: {primaryLease: {leaseDurationSeconds: 5}}', 'must be greater than'],
+    [
+      'cloudnative_pg: {postgresql: {synchronous: {number: 3}}}',
+      'exceeds the number of other instances \\(\\d\\)',
+    ],
   ])('%s is refused, at its place', (text, why) => {
     expect(problems(minimal(text)).join()).toMatch(new RegExp(`:\\d+:\\d+: .*${why}`));
   });
@@ -218,6 +224,8 @@ workload: {clients: {app: {connect: pg1}, reports: {connect: pg2, run: select-on
 test('who connects to rds by its name is told of its endpoint', () => {
   const servers = 'servers: {a: {}, b: {standby_of: a}}\nrds: {}\n';
   expect(problems(`${servers}workload: {clients: {x: {connect: rds.w}}}`)).toEqual([
-    expect.stringMatching(/^.*:3:.*the endpoint of a managed database is a record.*dns\.endpoint$/),
+    expect.stringMatching(
+      /^.*:3:.*define a managed database's endpoint as a DNS record.*dns\.endpoint$/,
+    ),
   ]);
 });

@@ -140,7 +140,7 @@ describe('expectations in a scenario', () => {
     ['outage.write < 1min + 2 * 5MB', '5MB', 'is a duration, such as 30s, and "MB" is for a size'],
     ['servers.pg1.wal.bytes < 500B', '500B', 'is a size, such as 16MB, and "B" counts billions'],
     ['servers.pg1.wal.bytes / 2s < 5MB', '5MB', 'is a throughput, such as 16MB/s, and "MB"'],
-    ['commits.lost < 5%', '5%', 'commits.lost is a plain number, and "%" is for shares'],
+    ['commits.lost < 5%', '5%', 'commits.lost is a plain number, and "%" is for fractions'],
     [
       'throughput.tps > latency.p99',
       'latency',
@@ -218,7 +218,7 @@ describe('expectations in a scenario', () => {
     expect(usual!.limit).toBe(10e9);
     const why = problems(minimal('invariants: [boundedLag: 5, noSplitBrain: 1s]')).join();
     expect(why).toContain('a duration needs a unit');
-    expect(why).toContain('noSplitBrain has no limit');
+    expect(why).toContain('noSplitBrain does not take a limit');
   });
 
   test('claims are read with their comparisons', () => {
@@ -230,7 +230,7 @@ describe('expectations in a scenario', () => {
     ]);
     expect(scenario.claims[0]!.expect[0]!.text).toBe('latency.p50 < 1ms');
     const twice = minimal('claims: [{id: A, says: x, expect: []}, {id: A, says: y, expect: []}]');
-    expect(problems(twice).join()).toContain('another claim has the id A too');
+    expect(problems(twice).join()).toContain('another claim already has the id A');
   });
 
   test('the examples name no metric that is unknown', () => {

@@ -38,7 +38,7 @@ test('default-server and the section defaults hold where haproxy itself says not
   expect(settingsOf('global: {nbthread: 4, spread-checks: 5}')['spread-checks']).toBe(5);
   const wrong = (words: string) => problems(minimal(`haproxy: {default-server: ${words}}`)).join();
   expect(wrong('intr 5s')).toContain('did you mean inter?');
-  expect(wrong('fall often')).toContain('fall has no value that it can have');
+  expect(wrong('fall often')).toContain('fall has an invalid value');
 });
 
 test('HAProxy has backup servers where the file names them', () => {
@@ -47,7 +47,7 @@ test('HAProxy has backup servers where the file names them', () => {
   expect(load(two('backup: pg2')).scenario.haproxy!.backups).toEqual(['pg2']);
   expect(problems(two('backup: pg3')).join()).toContain('did you mean');
   expect(load(two('weight: {pg2: 0}')).scenario.haproxy!.weights).toEqual(new Map([['pg2', 0]]));
-  expect(warnings(two('on-marked-up: shutdown-backup-sessions')).join()).toContain('names none');
+  expect(warnings(two('on-marked-up: shutdown-backup-sessions')).join()).toContain('lists none');
 });
 
 test('HAProxy’s stick table is written as in haproxy.cfg', () => {
@@ -55,7 +55,9 @@ test('HAProxy’s stick table is written as in haproxy.cfg', () => {
   expect(
     load(minimal(`haproxy: {${table}, stick on: dst}`)).scenario.haproxy!.settings.stick,
   ).toEqual({ on: 'dst', table: { size: 1, expire: 1800 * S, nopurge: false } });
-  expect(problems(minimal(`haproxy: {${table}}`)).join()).toContain('go together');
+  expect(problems(minimal(`haproxy: {${table}}`)).join()).toContain(
+    'set both `stick-table` and `stick on`',
+  );
   expect(problems(minimal('haproxy: {stick-table: type ip, stick on: dst}')).join()).toContain(
     'haproxy.stick-table: needs a size',
   );
@@ -69,8 +71,10 @@ test('agents answer in HAProxy’s words, and faults may have them say something
   });
   for (const says of ['up ready idle%', '50%'])
     expect(warnings(minimal(`haproxy: {agent-check: '${says}'}`)).join()).toContain(
-      'anything below 100% is 0',
+      'of its weight of 1 rounds to 0',
     );
   expect(problems(minimal(`${asked}\n${fault('drian')}`)).join()).toContain('did you mean drain?');
-  expect(problems(minimal(`haproxy: {}\n${fault('drain')}`)).join()).toContain('asks agents');
+  expect(problems(minimal(`haproxy: {}\n${fault('drain')}`)).join()).toContain(
+    'needs HAProxy agent checks',
+  );
 });

@@ -49,10 +49,10 @@ workload:
   });
 
   test.each([
-    ['host all all', 'which is not as in: host all all ZONE md5'],
+    ['host all all', 'expected: host all all ZONE md5'],
     ['host all web all md5', 'names the user web'],
     ['host all all c md5', 'is not a zone or a host'],
-    ['host all all all scram', 'is not a method of authentication'],
+    ['host all all all scram', 'is not an authentication method'],
   ])('%s is refused', (text, why) => {
     expect(problems(withFile(text)).join()).toContain(why);
   });

@@ -30,7 +30,7 @@ describe('everything is optional but servers and a workload', () => {
       expect.stringContaining('workload: is missing'),
     ]);
     expect(problems('servers: {}\nworkload: {}').join()).toContain('at least one server');
-    expect(problems('servers: {pg1: {}}\nworkload: {}').join()).toContain('group of clients');
+    expect(problems('servers: {pg1: {}}\nworkload: {}').join()).toContain('client group');
   });
 
   test('Patroni without a store gets an etcd of three members', () => {
@@ -129,11 +129,7 @@ workload:
     ],
     ['a group', '{r: {replicas: 2}, s: {standby_of: r}}', 'follows one of them; did you mean r-1?'],
     ['an unknown zone', '{pg1: {zone: b}}', 'is not a zone: network.zones names none'],
-    [
-      'unknown hardware',
-      '{pg1: {hardware: db}}',
-      'is not a machine of hardware: hardware names none',
-    ],
+    ['unknown hardware', '{pg1: {hardware: db}}', 'is not a hardware entry: hardware names none'],
     ['an unknown host', '{pg1: {host: db}}', 'is not a host: hosts names none'],
     ['a server that is empty', '{pg1: }', 'servers.pg1: is empty; {} stands for the defaults'],
     ['an unknown key', '{pg1: {standby_off: x}}', 'did you mean standby_of?'],
@@ -213,7 +209,7 @@ describe('hardware', () => {
 
   test.each([
     ['{instance: db.r6g.xlage}', 'did you mean db.r6g.xlarge?'],
-    ['{disk: {kind: gp4}}', 'is no kind of disk'],
+    ['{disk: {kind: gp4}}', 'is not a known disk type'],
     ['{cores: 0}', 'must be at least 1'],
     ['{memory: 8}', 'a size needs a unit'],
     ['{disk: {kind: gp3, iops: 1M}}', 'hardware.db.disk'],
@@ -251,7 +247,7 @@ describe('network', () => {
   });
 
   test.each([
-    ['{zones: {a: x, b: y}}', 'no round trip is known between x and y'],
+    ['{zones: {a: x, b: y}}', 'the round-trip time between x and y is unknown'],
     ['{zones: {a: us-east-1, b: us-est-2}}', 'did you mean us-east-2?'],
     ['{zones: {a: x}, rtt: {sam-zone: 1ms}}', 'did you mean same-zone?'],
     ['{zones: {aa: x, bb: x}, rtt: {aa~bc: 1ms}}', 'did you mean aa~bb?'],

@@ -26,13 +26,13 @@ describe('what is probably not meant is a warning', () => {
     ['a store without Patroni', 'etcd: {}', 'there is no Patroni'],
     ['a fence agent without fencing', 'patroni: {}\nstonith: {power_wait: 3}', 'does not name'],
     ['tags for all', 'patroni: {tags: {nofailover: true}}', 'servers.NAME.tags'],
-    ['a lag below zero', 'patroni: {maximum_lag_on_failover: -1}', 'does not mean any lag'],
-    ['a release before 3.0', 'patroni: {version: 2.1}', 'runs as 3.0'],
+    ['a lag below zero', 'patroni: {maximum_lag_on_failover: -1}', 'does not disable the limit'],
+    ['a release before 3.0', 'patroni: {version: 2.1}', 'treated as 3.0'],
     ['a fault in the warm-up', 'warmup: 9s\nfaults: [{at: 1s, crash: pg1}]', 'within the warm-up'],
     [
       'a quarter of what RDS gives',
       'hardware: {db: {instance: db.r6g.large, disk: {kind: gp3, size: 500GB}}}',
-      'RDS gives 12,000',
+      'RDS provides 12,000',
     ],
     [
       'nobody left to see a failover',
@@ -49,8 +49,8 @@ describe('what is probably not meant is a warning', () => {
   });
 
   test.each([
-    ['standby_of: pg2', 'Patroni has it follow pg1; with tags: {replicatefrom: pg2} it would'],
-    ['standby_of: pg1, tags: {replicatefrom: pg22}', 'is no server, so that Patroni has it follow'],
+    ['standby_of: pg2', 'Patroni makes it follow pg1; add tags: {replicatefrom: pg2} to follow'],
+    ['standby_of: pg1, tags: {replicatefrom: pg22}', 'is not a server, so Patroni makes it follow'],
     ['standby_of: pg2, tags: {replicatefrom: pg2}', null],
     ['standby_of: pg1, tags: {replicatefrom: pg2}', null],
   ])('under Patroni {%s}', (given, why) => {
@@ -94,6 +94,6 @@ describe('what is probably not meant is a warning', () => {
   });
 
   test('a warm-up as long as the run is an error', () => {
-    expect(problems(minimal('warmup: 60s\nduration: 60s')).join()).toContain('nothing would be');
+    expect(problems(minimal('warmup: 60s\nduration: 60s')).join()).toContain('nothing is measured');
   });
 });

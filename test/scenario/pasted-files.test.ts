@@ -2,15 +2,15 @@ import { describe, expect, test } from 'vitest';
 import { load, minimal, problems, warnings } from './support.ts';
 
 const S = 1_000_000_000;
-const UNUSED = 'nothing in the model uses it yet';
+const UNUSED = 'is recognized but not modelled';
 
 /** What files of running systems have beside what a simulation goes by. */
 describe('sections pasted from a running system', () => {
   test.each([
     ['patroni', 'thread_pool_size: 5', UNUSED],
-    ['patroni', 'etcd: {host: localhost}', 'it is a section of its own'],
+    ['patroni', 'etcd: {host: localhost}', 'make it a top-level section'],
     ['patroni', 'postgresql: {parameters_replica: {work_mem: 8MB}, krbsrvname: x}', UNUSED],
-    ['etcd', 'hosts: [a, b]', '`members` says where the store is'],
+    ['etcd', 'hosts: [a, b]', 'use `members` to place the DCS nodes'],
     ['etcd', 'log-outputs: [stderr]', UNUSED],
     ['consul', 'server: true', UNUSED],
     ['zookeeper', 'autopurge.purgeInterval: 1', UNUSED],
@@ -35,7 +35,7 @@ describe('sections pasted from a running system', () => {
       'did you mean log-outputs?',
     );
     const [why] = problems(minimal('consul: {xyz: 1}'));
-    expect(why).toContain('there is version, members, raft_multiplier');
+    expect(why).toContain('expected one of version, members, raft_multiplier');
     expect(why).not.toContain('telemetry');
   });
 });

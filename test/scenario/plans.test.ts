@@ -84,11 +84,11 @@ describe('errors of Postgres stand where they were made', () => {
     const planned = { ok: true as const, answer: answer([]) };
     expect(problems(planned, TEXT.replace('owner:', 'ownr:'))).toEqual([
       's.yaml:9:33: workload.statistics.items.columns.ownr: is not a column of items; ' +
-        'there is id, key, owner, state; did you mean owner?',
+        'expected one of id, key, owner, state; did you mean owner?',
     ]);
     expect(problems(planned, TEXT.replace('    items: {rows', '    itms: {rows'))).toEqual([
-      's.yaml:9:5: workload.statistics.itms: is not a table of the schema; there is items; ' +
-        'did you mean items?',
+      's.yaml:9:5: workload.statistics.itms: is not a table of the schema; expected one of ' +
+        'items; did you mean items?',
     ]);
   });
 
@@ -227,10 +227,10 @@ describe('what is not built is refused when it is to be run', () => {
       const loaded = loadScenario(text, { file: 's.yaml', plans: () => planned });
       return loaded.ok ? loaded.warnings.map(formatProblem).join() : 'not valid';
     };
-    const why = 'does not say how many values owner has, which refers to owners: ';
+    const why = 'gives no distinct count for owner, which references owners, ';
     const looking = TEXT.replace('AND state = 1', 'AND owner = 1');
     expect(told(20_000, looking)).toContain(`s.yaml:9:5: workload.statistics.items: ${why}`);
-    expect(told(20_000, looking)).toContain('say columns: {owner: {distinct: 20000}}');
+    expect(told(20_000, looking)).toContain('add columns: {owner: {distinct: 20000}}');
     expect(told(20_000, TEXT), 'nobody looks for it').not.toContain(why);
     expect(told(100, looking), 'Postgres takes more').not.toContain(why);
     expect(told(20_000, looking, FACTS.items.columns), 'it is said').not.toContain(why);
@@ -259,8 +259,8 @@ describe('what is not built is refused when it is to be run', () => {
     const loaded = loadScenario(TEXT, { file: 's.yaml', plans });
     const told = loaded.ok ? loaded.warnings.map(formatProblem) : [];
     expect(told.filter((warning) => warning.includes('storage parameter'))).toEqual([
-      's.yaml:4:3: the storage parameter toast_tuple_target: ' +
-        'is known, but nothing in the model uses it yet',
+      's.yaml:4:3: the storage parameter toast_tuple_target: is recognized but not modelled, ' +
+        'so it has no effect',
     ]);
   });
 
@@ -268,7 +268,7 @@ describe('what is not built is refused when it is to be run', () => {
     const text = TEXT.replace('CREATE TABLE', `CREATE ${word} TABLE`);
     const planned = { ok: true as const, answer: both(scan) };
     expect(problems(planned, text)).toEqual([
-      `s.yaml:5:5: workload.schema: ${word} tables are not built yet`,
+      `s.yaml:5:5: workload.schema: ${word} tables are not implemented`,
     ]);
   });
 
@@ -287,7 +287,7 @@ describe('what is not built is refused when it is to be run', () => {
     const plans = () => ({ ok: true as const, answer: both(scan) });
     const loaded = loadScenario(text, { file: 's.yaml', plans });
     expect(loaded.ok && loaded.warnings.map(formatProblem)).toContain(
-      's.yaml:8:5: the trigger audit: never fires: its time and what it writes are missing',
+      's.yaml:8:5: the trigger audit: is not fired, so its run time and writes are not simulated',
     );
   });
 });

@@ -47,7 +47,7 @@ describe('what stands between clients and servers', () => {
   test.each([
     ['pg3', '', 'did you mean pg1?'],
     ['haproxy.primry', 'haproxy: {}', 'did you mean haproxy.primary?'],
-    ['haproxy.primary', '', 'needs the section haproxy, which is not there'],
+    ['haproxy.primary', '', 'needs a `haproxy` section'],
     ['pgbouncer.q', 'pgbouncer: {p: {server: pg1}}', 'did you mean pgbouncer.p?'],
     ['{hosts: [pg1], target_session_attrs: readwrite}', '', 'did you mean read-write?'],
     ['{hosts: [pg9]}', '', 'did you mean pg1?'],
@@ -64,7 +64,7 @@ describe('what stands between clients and servers', () => {
       ].join('\n');
     expect(warnings(within('a: us-east-1, b: us-east-1'))).toEqual([]);
     expect(problems(within('a: us-east-1, b: eu-west-1')).join()).toContain(
-      'cannot move from us-east-1 to eu-west-1',
+      'cannot move between regions (us-east-1 to eu-west-1)',
     );
   });
 
@@ -101,7 +101,7 @@ describe('Patroni and etcd', () => {
     ['etcd: {members: [a, b]}', 'is not a zone'],
     ['etcd: {election-timeout: 400}', 'at least 5 times heartbeat-interval'],
     ['etcd: {election-timeout: 60s}', 'outside its valid range'],
-    ['etcd: {}\nconsul: {}', 'keeps its keys in one store'],
+    ['etcd: {}\nconsul: {}', 'can use only one DCS'],
     ['patroni: {ttl: 30.5}', 'takes a whole number of s'],
     ['haproxy: {fall: 2.5, inter: 1.5s}', 'haproxy.fall: takes a whole number'],
     ['fencing: watchdg', 'did you mean watchdog?'],
@@ -125,16 +125,19 @@ describe('Patroni and etcd', () => {
     expect(
       warnings(minimal('patroni: {scope: batman, postgresql: {use_pg_rewind: true}}')),
     ).toEqual([
-      expect.stringContaining('patroni.scope: is known, but nothing in the model uses it yet'),
+      expect.stringContaining('patroni.scope: is recognized but not modelled, so it has no effect'),
     ]);
   });
 
   test.each([
-    ['patroni: {postgresql: {data_dir: /data}}', 'postgresql.data_dir: is known, but'],
-    ['patroni: {watchdog: {device: /dev/watchdog}}', 'watchdog.device: is known, but'],
-    ['patroni: {}\netcd: {quota-backend-bytes: 8589934592}', 'quota-backend-bytes: is known, but'],
-    ['repmgr: {promote_command: repmgr standby promote}', 'promote_command: is known, but'],
-    ['repmgr: {priority: 50}', 'each node has its own, as repmgr.nodes.NAME.priority'],
+    ['patroni: {postgresql: {data_dir: /data}}', 'postgresql.data_dir: is recognized but'],
+    ['patroni: {watchdog: {device: /dev/watchdog}}', 'watchdog.device: is recognized but'],
+    [
+      'patroni: {}\netcd: {quota-backend-bytes: 8589934592}',
+      'quota-backend-bytes: is recognized but',
+    ],
+    ['repmgr: {promote_command: repmgr standby promote}', 'promote_command: is recognized but'],
+    ['repmgr: {priority: 50}', 'set repmgr.nodes.NAME.priority'],
   ])('%s is known, and does nothing', (line, why) => {
     expect(warnings(minimal(line))).toEqual([expect.stringContaining(why)]);
   });
@@ -180,15 +183,15 @@ describe('workload', () => {
   });
 
   test.each([
-    ['{}', 'run: is missing; the transactions are r, w'],
-    ['{run: x}', 'is not a transaction; there is r, w'],
-    ['{run: {r: 0}}', 'gives no transaction a weight above 0'],
+    ['{}', 'run: is missing; choose from r, w'],
+    ['{run: x}', 'is not a transaction; expected one of r, w'],
+    ['{run: {r: 0}}', 'needs at least one transaction with a weight above 0'],
     ['{run: r, rate: 100}', 'did you mean 100/s?'],
-    ['{run: r, rate: 10/s, think: 1s}', 'belongs to a closed loop'],
-    ['{run: r, every: 1s, rate: 10/s}', 'and so does every'],
-    ['{run: r, every: 1s, reconnect: 1s}', 'and so does every'],
-    ['{run: r, every: 0s}', 'is no interval'],
-    ['{run: r, starts: 2min, ends: 1min}', 'is not after the group starts'],
+    ['{run: r, rate: 10/s, think: 1s}', 'applies only to closed-loop clients'],
+    ['{run: r, every: 1s, rate: 10/s}', 'cannot be combined with `every`'],
+    ['{run: r, every: 1s, reconnect: 1s}', 'cannot be combined with `every`'],
+    ['{run: r, every: 0s}', 'must be greater than 0'],
+    ['{run: r, starts: 2min, ends: 1min}', 'must be after the group starts'],
     ['{run: r, cuont: 3}', 'did you mean count?'],
     ['{run: r, count: 1.5}', 'must be a whole number'],
     ['{run: r, protocol: simpel}', 'did you mean simple?'],
@@ -196,15 +199,18 @@ describe('workload', () => {
     ['{run: r, zone: z}', 'is not a zone'],
     ['{run: r, host: z}', 'is not a host'],
     ['{run: r, pool: {maxLifeTime: 1h}}', 'did you mean maxLifetime?'],
-    ['{run: r, pool: {maxLifetime: 10s}}', 'pool.maxLifetime: is less than 30 s'],
-    ['{run: r, pool: {}, connection: per-transaction}', 'each transaction wants one of its own'],
+    ['{run: r, pool: {maxLifetime: 10s}}', "pool.maxLifetime: is below HikariCP's minimum of 30 s"],
+    [
+      '{run: r, pool: {}, connection: per-transaction}',
+      'cannot be combined with per-transaction connections',
+    ],
   ])('clients %s are refused', (text, why) => {
     expect(problems(clients(text)).join()).toContain(why);
   });
 
   test('a builtin next to a schema of one’s own needs pgbench’s tables', () => {
     const text = 'servers: {p: {}}\nworkload: {schema: "CREATE TABLE t ()", clients: {a: {}}}';
-    expect(problems(text).join()).toContain("needs pgbench's tables");
+    expect(problems(text).join()).toContain('needs the pgbench tables');
   });
 });
 
@@ -231,7 +237,7 @@ describe('settings of PostgreSQL', () => {
 
   test('a known setting that the model does not use is a warning', () => {
     expect(warnings(minimal('postgresql: {log_statement: all}'))).toEqual([
-      'x.yaml:3:14: postgresql.log_statement: is known, but nothing in the model uses it yet',
+      'x.yaml:3:14: postgresql.log_statement: is recognized but not modelled, so it has no effect',
     ]);
     expect(warnings(minimal('postgresql: {citus.shard_count: 32}')).join()).toContain(
       "an extension's setting",
@@ -320,7 +326,7 @@ faults: [${text}]`;
     expect(one('{at: 59s, pause: pg1, for: 1h}').for).toBe(3600 * S);
     expect(problems(faults('{at: 60s, crash: pg1}'))).toEqual([
       expect.stringMatching(
-        /^x\.yaml:5:15: faults\.0\.at: begins at 60 s, but the run ends at 60 s$/,
+        /^x\.yaml:5:15: faults\.0\.at: starts at 60 s, but the run ends at 60 s$/,
       ),
     ]);
   });
@@ -328,24 +334,24 @@ faults: [${text}]`;
   test.each([
     ['{at: 1s, crash: pg2}', 'did you mean pg1?'],
     ['{at: 1s, crahs: pg1}', 'did you mean crash?'],
-    ['{crash: pg1}', 'begins either at a time (at) or on an event (when)'],
-    ['{at: 1s}', 'says no fault, such as crash: pg1'],
+    ['{crash: pg1}', 'needs exactly one of `at` (a time) and `when` (an event)'],
+    ['{at: 1s}', 'needs a fault, such as crash: pg1'],
     ['{when: {event: txn.acknowleged}, crash: pg1}', 'did you mean txn.acknowledged?'],
     ['{at: 1s, drop_slot: {slot: r_1}}', 'drop_slot.target: is missing'],
     ['{at: 1s, connection_storm: {target: pg1, count: 9, zone: pg1}}', 'zone: is not a zone'],
-    ['{at: 1s, crash: pg1, pause: pg1}', 'has 2 kinds of fault instead of one'],
-    ['{at: 1s, partition: [[a, b]]}', 'a partition has at least two sides'],
-    ['{at: 1s, partition: [[a], [a, b]]}', 'stands on two sides of the partition'],
-    ['{at: 1s, promote: r}', 'this fault strikes one; did you mean r-1?'],
+    ['{at: 1s, crash: pg1, pause: pg1}', 'has 2 faults; write one per entry'],
+    ['{at: 1s, partition: [[a, b]]}', 'a partition needs at least two sides'],
+    ['{at: 1s, partition: [[a], [a, b]]}', 'appears on two sides of the partition'],
+    ['{at: 1s, promote: r}', 'this fault takes only one; did you mean r-1?'],
     ['{at: 1s, remove_data_directory: pg2}', 'did you mean pg1?'],
-    ['{at: 1s, snapshot: r}', 'this fault strikes one; did you mean r-1?'],
+    ['{at: 1s, snapshot: r}', 'this fault takes only one; did you mean r-1?'],
     ['{at: 1s, restore: {target: pg1, rate: fast}}', 'x.yaml:5:48: faults.0.restore.rate'],
     ['{at: 1s, packet_loss: {from: a, to: b}}', 'loss: is missing'],
-    ['{at: 1s, drop: {target: pg1}}', 'names a database or a tablespace'],
-    ['{at: 1s, restart: {target: pg1, postgresql: {work_mem: 1MB}}}', 'cannot be changed in a run'],
+    ['{at: 1s, drop: {target: pg1}}', 'needs either `database` or `tablespace`'],
+    ['{at: 1s, restart: {target: pg1, postgresql: {work_mem: 1MB}}}', 'during a run; supported:'],
     ['{at: 1s, reload: {target: pg1, postgresql: {max_connections: 9}}}', 'by restart'],
     ['{at: 1s, reload: {target: pg1, postgresql: {synchronous_standby_names: 2 (}}}', '5:84'],
-    ['{at: 1s, slow_network: {from: a, to: b}}', 'says nothing of delay, factor or bandwidth'],
+    ['{at: 1s, slow_network: {from: a, to: b}}', 'needs delay, factor or bandwidth'],
   ])('%s is refused', (text, why) => {
     expect(problems(faults(text)).join('\n')).toContain(why);
   });
@@ -364,7 +370,7 @@ describe('fencing is one layer or several', () => {
 
   test('with the lease and without it is a contradiction', () => {
     const text = minimal('patroni: {}\nfencing: [none, lease]');
-    expect(problems(text).join()).toContain('says both lease and none');
+    expect(problems(text).join()).toContain('lists both lease and none');
   });
 });
 
@@ -379,7 +385,7 @@ test('a scenario that does not say what it is called is called as its file is', 
 
 test('where no name is near, all are told', () => {
   const told = problems(minimal('faults: [{at: 1s, kill: pg1}]')).join();
-  expect(told).toMatch(/kill: is not a kind of fault; there is .*crash, power_off, /);
+  expect(told).toMatch(/kill: is not a kind of fault; expected one of .*crash, power_off, /);
 });
 
 test('a problem is one line with file, line, column, what, why and the nearest right thing', () => {

@@ -147,12 +147,12 @@ variants:
     [
       'a part of no server',
       'v: {set: {servers.pg9.zone: a}}',
-      /^x\.yaml:5:13: .*pg9 is not a server; there is pg1; did you mean servers\.pg1\.zone\?/,
+      /^x\.yaml:5:13: .*pg9 is not a server; expected one of pg1; did you mean servers\.pg1\.zone\?/,
     ],
     [
       'a part of no clients',
       'v: {set: {workload.clients.ap.rate: 9/s}}',
-      /ap is not a group of clients; there is app; did you mean workload\.clients\.app\.rate\?/,
+      /ap is not a group of clients; expected one of app; did you mean workload\.clients\.app\.rate\?/,
     ],
     ['a part of a value', 'v: {set: {seed.x: 1}}', /seed is a single value without parts/],
     ['__proto__', 'v: {set: {servers.__proto__.x: 1}}', /is no path of a scenario/],
@@ -190,7 +190,7 @@ describe('sweeps', () => {
   test('too many points are refused', () => {
     const values = `[${Array.from({ length: 100 }, (_, i) => i + 1)}]`;
     const text = minimal(`sweep: {seed: ${values}, workload.clients.app.count: ${values}}`);
-    expect(problems(text).join()).toContain('has 10000 points; at most 5000 are run');
+    expect(problems(text).join()).toContain('has 10000 points; the limit is 5000');
   });
 });
 

@@ -30,8 +30,8 @@ export function vacuumNote(
     `tuples: ${summary.tuplesRemoved} removed, ${summary.recentlyDead} dead but not yet removable`,
     `index scans: ${summary.indexPasses}`,
   ];
-  if (summary.recentlyDead > 0 && holder !== null) parts.push(`rows are kept for ${holder}`);
-  if (summary.pagesCut > 0) parts.push(`${summary.pagesCut} pages cut off`);
+  if (summary.recentlyDead > 0 && holder !== null) parts.push(`xmin horizon held by ${holder}`);
+  if (summary.pagesCut > 0) parts.push(`${summary.pagesCut} pages truncated`);
   const { name } = table.definition;
   return `${kind}${how} of ${name} ${end} ${time}: ${parts.join('; ')}`;
 }

@@ -24,7 +24,7 @@ interface DirtyFile {
  */
 export function notWrittenBack(bytes: number): string {
   const wal = `the last ${(bytes / 1e6).toFixed(1)} MB of WAL`;
-  return `fsync = off: the kernel had not written ${wal}; expect corrupt tables and indexes`;
+  return `fsync = off: ${wal} had not reached the disk; expect corrupt tables and indexes`;
 }
 
 export class KernelWriteBack {

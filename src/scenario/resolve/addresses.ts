@@ -26,21 +26,20 @@ export function resolveAddresses(
   const regions = new Set([...zones].map((zone) => network.zones.get(zone)?.region));
   const vip = naturalEntries(file.vip ?? {}).map(([name, given]): [string, VipSpec] => {
     const { interval = INTERVAL, takeover, zone } = given;
-    if (interval <= 0) findings.problem(['vip', name, 'interval'], 'must be longer than nothing');
+    if (interval <= 0) findings.problem(['vip', name, 'interval'], 'must be greater than 0');
     if (zone !== undefined && !network.zones.has(zone))
       unknownName(context, ['vip', name, 'zone'], zone, 'a zone', network.zones.keys());
     if (regions.size > 1)
       findings.problem(
         ['vip', name],
-        'belongs to the network of one region, and its servers are in several: ' +
-          `it cannot move from ${[...regions].join(' to ')}; a name can (dns)`,
+        `a virtual IP cannot move between regions (${[...regions].join(' to ')}); use dns instead`,
         { atKey: true },
       );
     else if (takeover === undefined && zones.size > 1)
       findings.warning(
         ['vip', name],
-        'its servers are in several zones, where an announcement (ARP) does not reach: to move ' +
-          "it takes a call of the cloud's API, to which `takeover` gives a time (0 here)",
+        'its servers are in several zones, which ARP does not span; moving the address needs ' +
+          'a cloud API call, so set `takeover` (now 0)',
       );
     return [name, { interval, takeover: takeover ?? 0 }];
   });

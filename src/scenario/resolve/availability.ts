@@ -49,7 +49,7 @@ export function warnUnused(
 ): void {
   for (const name of unused)
     if (given[name] !== undefined) {
-      const why = elsewhere[name] ?? 'is known, but nothing in the model uses it yet';
+      const why = elsewhere[name] ?? 'is recognized but not modelled, so it has no effect';
       context.findings.warning([...path, name], why, { atKey: true });
     }
 }
@@ -58,18 +58,18 @@ const PATRONI_VERSION = '4.1.4';
 
 /** The same of what files of other tools say about the servers that they lead. */
 export const SERVERS_ELSEWHERE: Readonly<Record<string, string>> = {
-  pg_hba: 'does nothing here: each server has its own, as servers.NAME.pg_hba',
+  pg_hba: 'has no effect here; set servers.NAME.pg_hba',
 };
 
 /** Where the language has what patroni.yml says in its own place. */
 const PATRONI_ELSEWHERE: Readonly<Record<string, string>> = {
-  tags: 'does nothing here: each server has its own, as servers.NAME.tags',
-  etcd3: 'does nothing here: it is the section etcd',
+  tags: 'has no effect here; set servers.NAME.tags',
+  etcd3: 'has no effect here; use the top-level `etcd` section',
   ...Object.fromEntries(
-    STORE_NAMES.map((each) => [each, 'does nothing here: it is a section of its own']),
+    STORE_NAMES.map((each) => [each, 'has no effect here; make it a top-level section']),
   ),
   bootstrap: 'only bootstrap.dcs is used; the rest is not simulated',
-  pause: 'does nothing here: it is a fault, patronictl: pause',
+  pause: 'has no effect here; use the fault patronictl: pause',
 };
 
 /** Patroni with its settings as it would run with them. */
@@ -85,14 +85,14 @@ export function resolvePatroni(context: Context): Patroni | null {
   }
   const version = versionText(context, ['patroni', 'version'], file.version, PATRONI_VERSION);
   if (Number.parseInt(version.replace('v', ''), 10) < 3) {
-    const why = 'is older than what is simulated: it runs as 3.0 does';
+    const why = 'is older than the simulated versions and is treated as 3.0';
     context.findings.warning(['patroni', 'version'], why);
   }
   const settings = withDefaults<PatroniSettings>(PATRONI_FACTS, given);
   if (settings.maximum_lag_on_failover < 0) {
     const why =
-      'does not mean any lag: only a standby that is ahead of the last published position ' +
-      'may then take over; 1TB is any lag';
+      'a negative value does not disable the limit: only a standby ahead of the last ' +
+      'published LSN can then be promoted; use 1TB to allow any lag';
     context.findings.warning(['patroni', 'maximum_lag_on_failover'], why);
   }
   return {
@@ -145,7 +145,10 @@ export function resolveStonith(
 export function resolveFencing(context: Context): FencingLayer[] {
   const { fencing = [], patroni, repmgr } = context.file;
   if (fencing.includes('none') && fencing.includes('lease')) {
-    context.findings.problem(['fencing'], 'says both lease and none, which is without the lease');
+    context.findings.problem(
+      ['fencing'],
+      'lists both lease and none, which contradict each other; remove one',
+    );
   }
   if (patroni === undefined) {
     if (repmgr === undefined) return [];

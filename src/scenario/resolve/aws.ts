@@ -36,7 +36,9 @@ export function resolveRds(ground: Ground, given: Given<'rds'>): RdsSpec {
   const standbys = standbysOf(ground);
   const wanted = deployment === 'instance' ? 1 : 2;
   if (standbys.length !== wanted) {
-    const why = `a Multi-AZ DB ${deployment} has ${wanted} of standby_of, here are`;
+    const why =
+      `a Multi-AZ DB ${deployment} needs exactly ${wanted} of its servers to have standby_of; ` +
+      'found';
     findings.problem(['rds'], `${why} ${standbys.length}`, { atKey: true });
   }
   const idle = deployment === 'instance' ? standbys : [];
@@ -54,7 +56,7 @@ export function resolveAurora(ground: Ground, given: Given<'aurora'>): AuroraSpe
   }
   const storageZones = [...ground.zones].slice(0, ZONES);
   if (storageZones.length < ZONES) {
-    const why = `keeps its storage in ${ZONES} zones, and the network has`;
+    const why = `needs ${ZONES} zones for its storage, but the network has`;
     context.findings.problem(['aurora'], `${why} ${storageZones.length}`, { atKey: true });
   }
   const plane = controlPlane(ground, given);

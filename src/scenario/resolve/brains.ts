@@ -43,7 +43,7 @@ export function resolveBrain(ground: Ground): BrainSpec | null {
   const given = (['patroni', ...kinds] as const).filter((kind) => file[kind] !== undefined);
   const [first, second] = given;
   if (second !== undefined) {
-    const why = `a cluster is led by one of them, here by ${first}`;
+    const why = `a cluster can have only one HA manager, and this one already has ${first}`;
     findings.problem([second], why, { atKey: true });
   }
   if (first === undefined || first === 'patroni') return null;
@@ -60,7 +60,7 @@ const RESPONSE = { kind: 'uniform', min: 10 * MINUTE, max: 30 * MINUTE } as cons
 function resolveOnCall({ context, hosts }: Ground, given: Given<'on_call'>): OnCallSpec {
   const { interval = 15 * SECOND, for: holdsFor = MINUTE, response = RESPONSE } = given;
   if (interval <= 0) {
-    context.findings.problem(['on_call', 'interval'], 'must be longer than nothing');
+    context.findings.problem(['on_call', 'interval'], 'must be greater than 0');
   }
   const zone = hosts.zone(['on_call'], given.zone);
   const machines = [{ use: 'monitoring', zone }];
@@ -94,7 +94,7 @@ function resolveAutoFailover(
   const settings = withDefaults<AutoFailoverSettings>(AUTO_FAILOVER_FACTS, given, defaults);
   const { number_sync_standbys: sync } = settings;
   if (sync > 0 && sync >= standbys) {
-    const why = `wants ${sync + 1} standbys with replication_quorum, and there are ${standbys}`;
+    const why = `needs ${sync + 1} standbys with replication_quorum, but there are ${standbys}`;
     context.findings.problem([...path, 'number_sync_standbys'], why);
   }
   const program = { agent: 'pg_autoctl', switchesOver: true };

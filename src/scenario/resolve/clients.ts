@@ -29,10 +29,7 @@ export function resolveClients(
 ): Map<string, ClientGroup> {
   const given = naturalEntries(context.file.workload.clients ?? {});
   if (given.length === 0)
-    context.findings.problem(
-      ['workload', 'clients'],
-      'a workload has at least one group of clients',
-    );
+    context.findings.problem(['workload', 'clients'], 'a workload needs at least one client group');
   const resolver = {
     context,
     servers,
@@ -88,7 +85,7 @@ function clientGroup(resolver: Resolver, name: string, given: ClientsFile): Clie
 function rereadOf({ context, transactions }: Resolver, path: Path, given: ClientsFile): number {
   const { reread = 0 } = given;
   if (reread > 0 && transactions.has(REREAD)) {
-    const why = `makes transactions called ${REREAD}, and there is one of that name`;
+    const why = `adds a transaction named ${REREAD}, which already exists; rename yours`;
     context.findings.problem([...path, 'reread'], why);
   }
   return reread;
@@ -111,9 +108,9 @@ function clientPlace(
   const { hosts, context } = resolver;
   if (given.host === undefined) {
     if (given.cpu !== undefined)
-      context.findings.warning([...path, 'cpu'], 'is charged to a host, and the group names none');
+      context.findings.warning([...path, 'cpu'], 'has no effect unless the group has a `host`');
     if (given.threads !== undefined)
-      context.findings.problem([...path, 'threads'], 'run on a host, and the group names none');
+      context.findings.problem([...path, 'threads'], 'needs a `host` on the client group');
     return { zone: hosts.zone(path, given.zone), host: null };
   }
   const host = hosts.find([...path, 'host'], given.host);
@@ -124,19 +121,19 @@ function checkTimes(resolver: Resolver, path: Path, given: ClientsFile): void {
   const { findings, file } = resolver.context;
   const { starts = 0, ends, rate, think, every } = given;
   if (file.duration !== undefined && starts >= file.duration && starts > 0)
-    findings.problem([...path, 'starts'], 'is not before the end of the run');
+    findings.problem([...path, 'starts'], 'must be before the end of the run');
   if (ends !== undefined && ends <= starts)
-    findings.problem([...path, 'ends'], 'is not after the group starts');
+    findings.problem([...path, 'ends'], 'must be after the group starts');
   if (rate !== undefined && think !== undefined)
     findings.problem(
       [...path, 'think'],
-      'belongs to a closed loop; with a rate, arrivals do not wait for answers',
+      'applies only to closed-loop clients and cannot be combined with `rate`',
     );
   if (every === undefined) return;
-  if (every === 0) findings.problem([...path, 'every'], 'is no interval');
+  if (every === 0) findings.problem([...path, 'every'], 'must be greater than 0');
   for (const other of ['rate', 'think', 'reconnect'] as const) {
     if (given[other] !== undefined)
-      findings.problem([...path, other], 'says when the next transaction comes, and so does every');
+      findings.problem([...path, other], 'cannot be combined with `every`; remove one of them');
   }
 }
 
@@ -155,7 +152,7 @@ function runOf(resolver: Resolver, path: Path, given: ClientsFile['run']): Weigh
     return { transaction, weight };
   });
   if (!weighted.some(({ weight }) => weight > 0))
-    context.findings.problem(at, 'gives no transaction a weight above 0');
+    context.findings.problem(at, 'needs at least one transaction with a weight above 0');
   return weighted;
 }
 
@@ -167,7 +164,7 @@ export function usualRun({ transactions }: ScenarioFile['workload']): Record<str
 function usualTransaction({ context }: Resolver, path: Path): WeightedTransaction[] {
   const names = naturalEntries(usualRun(context.file.workload)).map(([name]) => name);
   if (names.length > 1) {
-    const why = `is missing; the transactions are ${names.join(', ')}`;
+    const why = `is missing; choose from ${names.join(', ')}`;
     context.findings.problem([...path, 'run'], why);
   }
   return names.map((transaction) => ({ transaction, weight: 1 }));

@@ -70,15 +70,15 @@ function leaseOf(
   const at = [...path, 'primaryLease'];
   const version = versionText(context, [...path, 'version'], given.version, VERSION);
   if (Number(version.split('.')[1] ?? LEASE_SINCE) < LEASE_SINCE) {
-    if (given.primaryLease) findings.problem(at, `came with version ${VERSION}`, { atKey: true });
+    if (given.primaryLease) findings.problem(at, `requires version ${VERSION}`, { atKey: true });
     return null;
   }
   const lease = withDefaults<PrimaryLeaseSettings>(PRIMARY_LEASE_FACTS, given.primaryLease ?? {});
   const { leaseDurationSeconds, renewDeadlineSeconds, retryPeriodSeconds } = lease;
   if (leaseDurationSeconds <= renewDeadlineSeconds) {
-    findings.problem(at, 'leaseDurationSeconds has to be longer than renewDeadlineSeconds');
+    findings.problem(at, 'leaseDurationSeconds must be greater than renewDeadlineSeconds');
   } else if (renewDeadlineSeconds <= 1.2 * retryPeriodSeconds) {
-    findings.problem(at, 'renewDeadlineSeconds has to be longer than 1.2 retryPeriodSeconds');
+    findings.problem(at, 'renewDeadlineSeconds must be greater than 1.2 times retryPeriodSeconds');
   }
   return lease;
 }
@@ -93,7 +93,7 @@ function synchronousOf(
   const settings = withDefaults<SynchronousSettings>(SYNCHRONOUS_FACTS, postgresql.synchronous);
   if (settings.number > standbys) {
     const at = [...path, 'postgresql', 'synchronous', 'number'];
-    findings.problem(at, `there are ${standbys} other instances`);
+    findings.problem(at, `exceeds the number of other instances (${standbys})`);
   }
   return settings;
 }

@@ -49,7 +49,7 @@ export function namedZones({ file }: Context): string[] {
 const SECTION_OF: Readonly<Record<string, string>> = {
   'a zone': 'network.zones',
   'a host': 'hosts',
-  'a machine of hardware': 'hardware',
+  'a hardware entry': 'hardware',
 };
 
 /** Complains of a name that nothing has; `kind` is a phrase such as `a zone`. */
@@ -64,8 +64,8 @@ export function unknownName(
   const listed = known.length <= 8 ? known.join(', ') : `${known.slice(0, 8).join(', ')}, ...`;
   const there =
     known.length === 0
-      ? `: ${SECTION_OF[kind] ?? 'the scenario'} names none`
-      : `; there is ${listed}`;
+      ? `: ${SECTION_OF[kind] ?? 'the scenario'} defines none`
+      : `; expected one of ${listed}`;
   const why = `is not ${kind}${there}`;
   context.findings.problem(path, why, { nearest: nearest(wrong, known) });
 }

@@ -47,11 +47,11 @@ function startOf(
   }
   const earliest = leastOf(at!);
   if (earliest >= duration) {
-    const what = `begins at ${toSeconds(earliest)} s, but the run ends at ${toSeconds(duration)} s`;
+    const what = `starts at ${toSeconds(earliest)} s, but the run ends at ${toSeconds(duration)} s`;
     context.findings.problem([...path, 'at'], what);
   } else if (toDistribution(at!).quantile(0.99) >= duration) {
-    const why = `may lie after the end of the run at ${toSeconds(duration)} s`;
-    context.findings.warning([...path, 'at'], `${why}, and then the fault does not happen`);
+    const why = `may fall after the end of the run at ${toSeconds(duration)} s`;
+    context.findings.warning([...path, 'at'], `${why}, in which case the fault is not injected`);
   }
   return at!.kind === 'constant' ? { kind: 'time', at: at!.value } : { kind: 'drawn', at: at! };
 }
@@ -133,7 +133,7 @@ function zoneOutage(reader: FaultReader): Strike {
   const { context, targets, path, given } = reader;
   const found = targets.read(path, given.zone_outage!, true);
   for (const each of found)
-    if (each.kind !== 'zone') context.findings.problem(path, 'strikes zones, and this is none');
+    if (each.kind !== 'zone') context.findings.problem(path, 'can only target zones');
   return { kind: 'zone_outage', targets: found };
 }
 
@@ -160,7 +160,7 @@ function networkStrike(reader: FaultReader): Strike | null {
     return { kind: 'packet_loss', stretch, loss: given.packet_loss!.loss };
   const { delay, factor, bandwidth } = given.slow_network!;
   if (delay === undefined && factor === undefined && bandwidth === undefined)
-    reader.context.findings.problem(path, 'says nothing of delay, factor or bandwidth');
+    reader.context.findings.problem(path, 'needs delay, factor or bandwidth');
   return {
     kind: 'slow_network',
     stretch,
@@ -178,7 +178,7 @@ function checkSides(reader: FaultReader, sides: readonly (readonly FaultTarget[]
       if (seen.has(key))
         reader.context.findings.problem(
           [...reader.path, i],
-          'stands on two sides of the partition',
+          'appears on two sides of the partition',
         );
       seen.add(key);
     }
@@ -199,7 +199,7 @@ function stretchOf(
   const { from, to, between } = written;
   if (between !== undefined) {
     if (from !== undefined || to !== undefined)
-      context.findings.problem(path, 'has between, and beside it from or to');
+      context.findings.problem(path, 'cannot combine `between` with `from` or `to`');
     const sides = between.map((names, i) => side([...path, 'between', i], names));
     return { from: sides[0]!, to: sides[1]!, bothWays: true };
   }
@@ -240,7 +240,7 @@ function resize({ context, targets, path, given }: FaultReader): Strike | null {
   const server = targets.resizable([...path, 'target'], target);
   const machine = targets.machine([...path, 'hardware'], hardware);
   if (given.for === undefined)
-    context.findings.problem(path, 'needs `for`: how long the machine is away');
+    context.findings.problem(path, 'needs `for`: how long the host is down');
   if (server === null || machine === null) return null;
   const { cores, memoryBytes } = machine;
   return { kind: 'resize', targets: [{ kind: 'server', server }], hardware, cores, memoryBytes };
@@ -269,7 +269,7 @@ function agentCheck({ context, targets, path, given }: FaultReader): Strike | nu
   const server = targets.server([...path, 'target'], target);
   checkAgentLine(context, [...path, 'says'], says);
   if (context.file.haproxy?.['agent-check'] === undefined) {
-    context.findings.problem(path, 'wants a HAProxy that asks agents: see haproxy.agent-check');
+    context.findings.problem(path, 'needs HAProxy agent checks; set haproxy.agent-check');
   }
   return server === null ? null : { kind: 'agent_check', server, says };
 }
@@ -282,7 +282,7 @@ function operatorsCommand({ context, targets, path, given }: FaultReader): Strik
     (each) => commands[each] !== undefined,
   );
   if (command === undefined || others.length > 0) {
-    context.findings.problem(path, 'is one of failover, restart, reinit and switchover');
+    context.findings.problem(path, 'needs exactly one of failover, restart, reinit and switchover');
     return null;
   }
   const server = targets.server([...path, command], commands[command]!);

@@ -76,7 +76,7 @@ function instanceOf(context: Context, path: Path, name: string | undefined): Ins
   if (name === undefined) return null;
   const found = findInstance(name);
   if (found === null) {
-    const why = 'is no instance that pgherd knows; give cores, memory and disk instead';
+    const why = 'is not a known instance type; give cores, memory and disk instead';
     context.findings.problem([...path, 'instance'], why, {
       nearest: nearest(name, instanceNames),
       what: `the instance "${name}"`,
@@ -142,7 +142,7 @@ function kindOf(
   if (kind !== null) return kind;
   context.findings.problem(
     typeof written === 'string' ? path : [...path, 'kind'],
-    `is no kind of disk; there is ${diskKinds.join(', ')}`,
+    `is not a known disk type; expected one of ${diskKinds.join(', ')}`,
     { nearest: nearest(name, diskKinds), what: `the disk "${name}"` },
   );
   return findDisk('nvme')!;
@@ -152,8 +152,8 @@ function kindOf(
 function warnOfStripes(context: Context, path: Path, { size, iops }: DiskFile): void {
   if ((size ?? 0) < 400 * GIB || iops !== undefined || context.file.patroni !== undefined) return;
   const why =
-    'is simulated with the 3,000 IOPS and 125 MB/s of one volume; RDS gives 12,000 and 500MB/s ' +
-    'from 400 GB on: set iops and throughput';
+    'is simulated with the 3,000 IOPS and 125 MB/s of one volume, but RDS provides 12,000 ' +
+    'IOPS and 500MB/s from 400 GB up; set iops and throughput';
   context.findings.warning(path, why);
 }
 

@@ -21,17 +21,18 @@ export function hbaOf(
     const [type, database, user, address, method] = fields;
     if (type === '' || type === 'local' || database === 'replication') return [];
     if (!TYPES.includes(type!) || method === undefined) {
-      const why = `has the line "${written.trim()}", which is not as in: host all all ZONE md5`;
+      const why = `has an invalid line "${written.trim()}"; expected: host all all ZONE md5`;
       context.findings.problem(path, why);
       return [];
     }
-    if (user !== 'all') context.findings.problem(path, `names the user ${user}: clients have none`);
+    if (user !== 'all')
+      context.findings.problem(path, `names the user ${user}, but users are not modelled; use all`);
     const isAll = address === 'all';
     if (!isAll && !places.includes(address!))
       unknownName(context, path, address!, 'a zone or a host', places);
     const known = HBA_METHODS.find((each) => each === method);
     if (known === undefined) {
-      unknownName(context, path, method, 'a method of authentication', HBA_METHODS);
+      unknownName(context, path, method, 'an authentication method', HBA_METHODS);
       return [];
     }
     const from = isAll ? null : address!;

@@ -41,7 +41,7 @@ export class Hosts {
     if (given.host !== undefined) return this.named(path, given, given.host);
     const taken = this.hosts.get(ownName);
     if (taken?.named) {
-      const why = `a host has this name too; say host: ${ownName} if it runs there`;
+      const why = `a host has the same name; add host: ${ownName} if it runs there`;
       this.context.findings.problem(path, why, { atKey: true });
     }
     const host = this.make(path, ownName, given, false);
@@ -71,7 +71,7 @@ export class Hosts {
     if (host === null) return this.make(path, name, {}, true);
     const { findings } = this.context;
     if (given.zone !== undefined && given.zone !== host.zone)
-      findings.problem([...path, 'zone'], `the host ${name} lies in zone ${host.zone}`);
+      findings.problem([...path, 'zone'], `the host ${name} is in zone ${host.zone}`);
     if (given.hardware !== undefined && given.hardware !== host.machine.name)
       findings.problem([...path, 'hardware'], `the host ${name} is a ${host.machine.name}`);
     return host;
@@ -89,9 +89,12 @@ export class Hosts {
     if (host === null) return this.make(path, name, given, true);
     const { findings } = this.context;
     if (host.host !== host.name)
-      findings.problem([...path, 'host'], `${on} is a container itself, on ${host.host}`);
+      findings.problem(
+        [...path, 'host'],
+        `${on} is itself a container on ${host.host}; containers cannot be nested`,
+      );
     if (given.hardware !== undefined)
-      findings.problem([...path, 'hardware'], `a container has the hardware of its host ${on}`);
+      findings.problem([...path, 'hardware'], `a container uses the hardware of its host ${on}`);
     const zone = given.zone === undefined ? host.zone : this.zone(path, given.zone);
     return { name, zone, machine: host.machine, host: host.host, named: true };
   }
@@ -101,7 +104,7 @@ export class Hosts {
     if (given.hardware === undefined || machines.has(given.hardware))
       return machineFor(context, machines, given.hardware);
     const at = [...path, 'hardware'];
-    unknownName(context, at, given.hardware, 'a machine of hardware', machines.keys());
+    unknownName(context, at, given.hardware, 'a hardware entry', machines.keys());
     this.fallback ??= defaultMachine(context);
     return this.fallback;
   }

@@ -72,7 +72,7 @@ export function resolveClaims(context: Context, scope: MetricScope): Claim[] {
     const path = ['claims', i];
     const { id, says, source, variant } = given;
     if (ids.has(id))
-      context.findings.problem([...path, 'id'], `another claim has the id ${id} too`);
+      context.findings.problem([...path, 'id'], `another claim already has the id ${id}`);
     ids.add(id);
     if (variant !== undefined) checkVariant(context, [...path, 'variant'], variant);
     const expect = resolveComparisons(context, [...path, 'expect'], given.expect, scope);
@@ -83,7 +83,7 @@ export function resolveClaims(context: Context, scope: MetricScope): Claim[] {
 function checkVariant(context: Context, path: Path, variant: string): void {
   const names = Object.keys(context.file.variants ?? {});
   if (variant === 'base' || names.includes(variant)) return;
-  const why = 'is no variant of this scenario';
+  const why = 'is not a variant of this scenario';
   context.findings.problem(path, why, { nearest: nearest(variant, ['base', ...names]) });
 }
 
@@ -95,7 +95,7 @@ export function resolveAlerts(context: Context, scope: MetricScope): Alert[] {
   return naturalEntries(context.file.alerts ?? {}).flatMap(([name, given]) => {
     const { when, for: holdsFor = 0, every = EVALUATION_INTERVAL } = given;
     const path = ['alerts', name, 'when'];
-    if (every <= 0) context.findings.problem(['alerts', name, 'every'], 'must be longer than 0');
+    if (every <= 0) context.findings.problem(['alerts', name, 'every'], 'must be greater than 0');
     const parsed = parseComparison(when);
     if (parsed.ok) {
       checkGauges(context, path, parsed.comparison, scope);
@@ -112,7 +112,8 @@ function checkGauges(context: Context, path: Path, when: Comparison, scope: Metr
     const verdict = knownMetric(`${name}.end`, scope);
     if (verdict.known && familyOfGauge(name) >= 0) continue;
     const hint = verdict.known ? undefined : verdict.nearest?.replace(/\.\w+$/, '');
-    const why = 'has no value at an instant; an alert looks at gauges, named without .max and such';
+    const why =
+      'has no instantaneous value; an alert needs a gauge, named without a suffix such as .max';
     context.findings.problem(path, why, { offset, what: quoted(name), nearest: hint });
   }
   checkUnits(context, path, when);
@@ -127,7 +128,7 @@ export function resolveInvariants(context: Context): Promised[] {
       const found = findInvariant(name);
       if (found) return [{ name, limit: limitOf(context, [...path, name], found, limit) }];
       const names = INVARIANTS.map((each) => each.name);
-      const why = `is not an invariant; there is ${names.join(', ')}`;
+      const why = `is not an invariant; expected one of ${names.join(', ')}`;
       context.findings.problem(path, why, { what: quoted(name), nearest: nearest(name, names) });
       return [];
     });
@@ -141,7 +142,8 @@ function limitOf(
   given: string | number | null,
 ): number {
   if (limit === null) {
-    if (given !== null) context.findings.problem(path, `${name} has no limit`, { atKey: true });
+    if (given !== null)
+      context.findings.problem(path, `${name} does not take a limit`, { atKey: true });
     return 0;
   }
   if (given === null) return limit.default;

@@ -40,7 +40,7 @@ const MOST_ZONES = 200;
 
 function resolveZones(context: Context): Map<string, Zone> {
   const given = naturalEntries(context.file.network?.zones ?? { a: 'us-east-1' });
-  if (given.length === 0) context.findings.problem(['network', 'zones'], 'has no zone');
+  if (given.length === 0) context.findings.problem(['network', 'zones'], 'needs at least one zone');
   if (given.length > MOST_ZONES)
     context.findings.problem(['network', 'zones'], `has more than ${MOST_ZONES} zones`);
   return new Map(given.slice(0, MOST_ZONES).map(([name, region]) => [name, { name, region }]));
@@ -80,10 +80,10 @@ function checkPair(
   for (const side of sides) {
     if (known.includes(side)) continue;
     if (regionNames.includes(side)) {
-      context.findings.warning(path, `no zone lies in ${side}`, { atKey: true });
+      context.findings.warning(path, `no zone is in ${side}`, { atKey: true });
       continue;
     }
-    const why = `"${side}" is neither a zone nor the region of one`;
+    const why = `"${side}" is neither a zone nor a zone's region`;
     const hint = nearest(side, known);
     const pair = hint === undefined ? undefined : path.at(-1)!.replace(side, hint);
     context.findings.problem(path, why, { nearest: pair, atKey: true });
@@ -123,8 +123,8 @@ function knownRoundTrip(context: Context, from: Zone, to: Zone): DurationLaw {
   const wrong = regionNames.includes(from.region) ? to : from;
   context.findings.problem(
     ['network', 'zones', wrong.name],
-    `no round trip is known between ${from.region} and ${to.region}; ` +
-      `give network.rtt "${from.region}~${to.region}"`,
+    `the round-trip time between ${from.region} and ${to.region} is unknown; set network.rtt ` +
+      `"${from.region}~${to.region}"`,
     { nearest: nearest(wrong.region, regionNames) },
   );
   return constantLaw(0);

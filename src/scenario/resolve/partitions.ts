@@ -125,10 +125,10 @@ function managerOf(
   const isHypertable = 'chunk_time_interval' in written;
   const isManaged = isHypertable || written.premake !== undefined;
   if (!isHypertable && !isManaged && written.retention !== undefined)
-    findings.problem([...path, 'retention'], 'is of pg_partman, and needs premake beside it');
+    findings.problem([...path, 'retention'], 'is a pg_partman setting and also needs premake');
   if (!isManaged) return null;
   if (now === null) {
-    findings.problem(['workload', 'now'], 'is needed: partitions are made as time goes on');
+    findings.problem(['workload', 'now'], 'is required when partitions are created over time');
     return null;
   }
   if (isHypertable) return { kind: 'hypertable', compression: compressionOf(written) };
@@ -154,7 +154,7 @@ function numericRanges(
 ): Partitions | undefined {
   const [from, to, every] = [Number(given.from), Number(given.to), Number(given.every)];
   if (!Number.isFinite(from) || !Number.isFinite(to) || !(every > 0) || !Number.isFinite(every)) {
-    context.findings.problem([...path, 'every'], 'is not a step above 0 between numbers');
+    context.findings.problem([...path, 'every'], 'must be a numeric step greater than 0');
     return undefined;
   }
   const ranges: PartitionRange[] = [];
@@ -163,7 +163,10 @@ function numericRanges(
     ranges.push({ name: `${table}_${i + 1}`, from: String(from + i * every), to: String(end) });
   }
   if (given.premake !== undefined)
-    context.findings.problem([...path, 'premake'], 'is built for times, not for numbers');
+    context.findings.problem(
+      [...path, 'premake'],
+      'is supported only for time ranges, not numeric ones',
+    );
   const none = { later: [], hasDefault: given.default === true, manager: null };
   return checkedRanges(context, path, { ranges, every, ...none });
 }
@@ -174,9 +177,9 @@ function checkedRanges(
   found: Omit<Extract<Partitions, { kind: 'range' }>, 'kind'>,
 ): Partitions | undefined {
   const { length } = found.ranges;
-  if (length === 0) context.findings.problem([...path, 'to'], 'is not after from');
+  if (length === 0) context.findings.problem([...path, 'to'], 'must be after `from`');
   else if (length + found.later.length > MOST_PARTITIONS)
-    context.findings.problem([...path, 'every'], `makes more than ${MOST_PARTITIONS} partitions`);
+    context.findings.problem([...path, 'every'], `creates more than ${MOST_PARTITIONS} partitions`);
   else return { kind: 'range', ...found };
   return undefined;
 }

@@ -27,13 +27,13 @@ function warn({ findings }: Context, servers: Servers, server: Server, followed:
   const path = ['servers', group ?? name];
   const { replicatefrom: wanted } = tags;
   if (wanted !== null && !servers.has(wanted)) {
-    const why = `is no server, so that Patroni has it follow the leader, at first ${primary}`;
+    const why = `is not a server, so Patroni makes it follow the leader, initially ${primary}`;
     const near = nearest(wanted, [...servers.keys()]);
     findings.warning([...path, 'tags', 'replicatefrom'], why, { nearest: near });
   } else if (!tags.nostream && standbyOf !== followed && standbyOf !== primary) {
     const why =
-      `Patroni has it follow ${followed}; with tags: {replicatefrom: ${standbyOf}} it would ` +
-      `follow ${standbyOf}`;
+      `Patroni makes it follow ${followed}; add tags: {replicatefrom: ${standbyOf}} to follow ` +
+      `${standbyOf}`;
     findings.warning([...path, 'standby_of'], why);
   }
 }

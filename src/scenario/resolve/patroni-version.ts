@@ -27,7 +27,7 @@ export function settingsOf(
   }
   if (!behaviour.hasQuorumCommit && given.synchronous_mode === 'quorum') {
     settings.synchronous_mode = 'off';
-    later(context, ['patroni', 'synchronous_mode'], 'hasQuorumCommit', 'it means off');
+    later(context, ['patroni', 'synchronous_mode'], 'hasQuorumCommit', 'it is treated as off');
   }
   if (!behaviour.hasRaceBackoff && given.primary_race_backoff > 0) {
     settings.primary_race_backoff = 0;
@@ -46,9 +46,9 @@ function later(
   context: Context,
   path: Path,
   change: keyof typeof CHANGES,
-  effect = 'nothing heeds it',
+  effect = 'it is ignored',
 ): void {
   const [since] = CHANGES[change].since;
-  const why = `came with Patroni ${since}, and here ${effect}`;
+  const why = `requires Patroni ${since}; in this version ${effect}`;
   context.findings.warning(path, why, { atKey: true });
 }

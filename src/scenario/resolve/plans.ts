@@ -96,7 +96,7 @@ function isPermanent(context: Context, schema: string): boolean {
     schema,
   );
   if (found === null) return true;
-  const why = `${found[1]!.toUpperCase()} tables are not built yet`;
+  const why = `${found[1]!.toUpperCase()} tables are not implemented`;
   context.findings.problem(['workload', 'schema'], why, { offset: found.index });
   return false;
 }
@@ -105,7 +105,7 @@ function isPermanent(context: Context, schema: string): boolean {
 function tellTriggers(context: Context, schema: string): void {
   const made = /\bCREATE\s+(?:OR\s+REPLACE\s+)?(?:CONSTRAINT\s+)?TRIGGER\s+("[^"]+"|[\w$]+)/gi;
   for (const { 1: name, index: offset } of schema.matchAll(made)) {
-    const why = 'never fires: its time and what it writes are missing';
+    const why = 'is not fired, so its run time and writes are not simulated';
     context.findings.warning(['workload', 'schema'], why, { what: `the trigger ${name}`, offset });
   }
 }

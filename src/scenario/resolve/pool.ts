@@ -33,13 +33,13 @@ export function poolOf(
   if (given === undefined) return null;
   const at = [...path, 'pool'];
   if (connection === 'per-transaction')
-    findings.problem(at, 'keeps connections, and each transaction wants one of its own');
+    findings.problem(at, 'cannot be combined with per-transaction connections');
   if (typeof connect === 'string' && connect.startsWith('routing.'))
-    findings.problem(at, 'has connections to one place; a route chooses among several');
+    findings.problem(at, 'cannot be combined with a route: a pool connects to a single target');
   for (const [name, least] of LEAST) {
     const time: Nanoseconds = given[name] ?? least;
     if (time >= least || (time === 0 && name !== 'connectionTimeout')) continue;
-    const why = `is less than ${toSeconds(least)} s, which HikariCP does not take`;
+    const why = `is below HikariCP's minimum of ${toSeconds(least)} s`;
     findings.problem([...at, name], why);
   }
   const defined = Object.entries(given).filter(([, value]) => value !== undefined);

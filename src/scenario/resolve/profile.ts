@@ -64,7 +64,7 @@ function fromFile(context: Context, path: Path, file: string): ProfileFile | nul
   const say = (why: string, nearest?: string) => findings.problem(path, why, { nearest });
   const { readFile, readProfile = readFile } = options;
   if (!readProfile) {
-    say('names a file, and nothing here reads files; write the profile out in its place');
+    say('names a file, but files cannot be read here; write the profile inline');
     return null;
   }
   const read = readProfile(file);

@@ -11,8 +11,8 @@ const DEFAULTS: RepmgrNodeSettings = { priority: 100, location: 'default' };
 
 /** Each node has a repmgr.conf, and here there is one section for all. */
 const ELSEWHERE = {
-  priority: 'does nothing here: each node has its own, as repmgr.nodes.NAME.priority',
-  location: 'does nothing here: each node has its own, as repmgr.nodes.NAME.location',
+  priority: 'has no effect here; set repmgr.nodes.NAME.priority',
+  location: 'has no effect here; set repmgr.nodes.NAME.location',
 };
 
 /** There is a witness if the file says so, on a machine of its own unless it names one. */

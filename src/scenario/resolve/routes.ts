@@ -23,7 +23,8 @@ import type { Servers } from './servers.ts';
 
 /** Where the language has what haproxy.cfg says in another way. */
 const HAPROXY_ELSEWHERE: Readonly<Record<string, string>> = {
-  option: 'does nothing here: httpchk, redispatch, persist and allbackups stand in haproxy itself',
+  option:
+    'has no effect here; put httpchk, redispatch, persist and allbackups directly under `haproxy`',
 };
 
 /** HAProxy where the file puts it; in a zone it costs nothing. */
@@ -45,7 +46,7 @@ export function resolveHaproxy(context: Context, servers: Servers, hosts: Hosts)
   const targets = new Targets(context, servers);
   const { backup = [] } = given;
   if (backup.length === 0 && settings['on-marked-up'] !== 'none') {
-    const why = 'ends the sessions of backup servers, and `backup` names none';
+    const why = 'applies to backup servers, but `backup` lists none';
     context.findings.warning(['haproxy', 'on-marked-up'], why, { atKey: true });
   }
   const backups = backup.flatMap((each, i) => targets.servers(['haproxy', 'backup', i], each));
@@ -96,7 +97,9 @@ function checkAgents(
   const isShare = line.includes(IDLE_SHARE) || /\b\d\d?%/.test(line);
   const light = [...servers.keys()].find((each) => !weights.has(each));
   if (!isShare || light === undefined) return;
-  const why = `shuts ${light} out: of its weight of 1 anything below 100% is 0; use 100`;
+  const why =
+    `excludes ${light}: any percentage below 100% of its weight of 1 rounds to 0; use a ` +
+    'weight of 100';
   context.findings.warning(path, why);
 }
 
@@ -104,7 +107,7 @@ function checkAgents(
 export function checkAgentLine(context: Context, path: Path, line: string): void {
   const wrong = unknownWord(line.replaceAll(IDLE_SHARE, '1%'));
   if (wrong === undefined && line.trim() !== '') return;
-  const why = `${wrong ?? 'nothing'} is no word that HAProxy knows of an agent`;
+  const why = `${wrong ?? 'nothing'} is not a valid HAProxy agent reply`;
   context.findings.problem(path, why, { nearest: nearest(wrong ?? '', [...WORDS, IDLE_SHARE]) });
 }
 
@@ -117,7 +120,7 @@ function stickiness(
   const lonely = text === undefined ? 'stick on' : 'stick-table';
   const table = text === undefined ? null : parseStickTable(text);
   if (table === null || on === undefined) {
-    const why = 'does nothing alone: `stick-table` and `stick on` go together';
+    const why = 'has no effect alone; set both `stick-table` and `stick on`';
     context.findings.problem(['haproxy', lonely], why, { atKey: true });
     return null;
   }
@@ -196,8 +199,8 @@ type LibpqFile = Exclude<
 >;
 
 const ENDPOINT =
-  'the endpoint of a managed database is a record, as dns: {endpoint: {ttl: 5s}}, and clients ' +
-  'connect to dns.endpoint';
+  "define a managed database's endpoint as a DNS record, such as dns: {endpoint: {ttl: 5s}}, " +
+  'and connect to dns.endpoint';
 
 const SECTIONS = ['pgbouncer', 'routing', 'proxysql', 'dns', 'vip'] as const;
 
@@ -224,10 +227,10 @@ export class Targets {
       if (found !== undefined) return found;
     }
     if (name !== undefined && this.isAbsent(section!))
-      this.context.findings.problem(path, `needs the section ${section}, which is not there`);
+      this.context.findings.problem(path, `needs a \`${section}\` section`);
     else if (section === 'rds' || section === 'aurora')
-      this.context.findings.problem(path, `is no name: ${ENDPOINT}`);
-    else unknownName(this.context, path, text, 'anything to connect to', this.names());
+      this.context.findings.problem(path, `is not a known target: ${ENDPOINT}`);
+    else unknownName(this.context, path, text, 'a connection target', this.names());
     return { kind: 'server', server: firstPrimary(this.known.servers) };
   }
 

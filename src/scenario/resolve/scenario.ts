@@ -54,9 +54,9 @@ export function resolveScenario(context: Context): Scenario {
 
 function checkTimes(context: Context, duration: number): void {
   const { findings, file } = context;
-  if (duration <= 0) findings.problem(['duration'], 'must be longer than nothing');
+  if (duration <= 0) findings.problem(['duration'], 'must be greater than 0');
   if (file.warmup !== undefined && file.warmup >= duration && file.warmup > 0)
-    findings.problem(['warmup'], 'is not shorter than the run, so that nothing would be measured');
+    findings.problem(['warmup'], 'must be shorter than the duration, or nothing is measured');
 }
 
 function resolveTopology(context: Context) {

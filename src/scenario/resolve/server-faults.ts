@@ -28,7 +28,7 @@ export function reconfigured(
   for (const name of Object.keys(settings)) {
     if (CHANGEABLE[kind].includes(name)) continue;
     const ways = Object.entries(CHANGEABLE).map(([way, names]) => `${names.join(', ')} by ${way}`);
-    const why = `cannot be changed in a run by ${kind}; there is ${ways.join('; ')}`;
+    const why = `cannot be changed by ${kind} during a run; supported: ${ways.join('; ')}`;
     context.findings.problem([...at, name], why, { atKey: true });
   }
   checkSyncNames(context, at, settings);
@@ -40,7 +40,7 @@ export function drop({ context, targets, path, given }: FaultReader): Strike | n
   const server = targets.server([...path, 'target'], target);
   const name = database ?? tablespace;
   if (name === undefined || (database !== undefined && tablespace !== undefined)) {
-    context.findings.problem(path, 'names a database or a tablespace');
+    context.findings.problem(path, 'needs either `database` or `tablespace`');
     return null;
   }
   const what = database === undefined ? 'tablespace' : 'database';

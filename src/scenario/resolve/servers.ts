@@ -83,7 +83,7 @@ function heeded(context: Context, path: Path, settings: Readonly<Record<string, 
   const { patroni, cloudnative_pg: operator } = context.file;
   const { hot_standby: takesReaders } = settings;
   if (takesReaders !== false || !(patroni || operator)) return settings;
-  const why = `does nothing: ${patroni ? 'Patroni' : 'CloudNativePG'} has it on in all its servers`;
+  const why = `has no effect: ${patroni ? 'Patroni' : 'CloudNativePG'} always turns it on`;
   context.findings.warning([...path, 'hot_standby'], why, { atKey: true });
   return { ...settings, hot_standby: true };
 }
@@ -113,7 +113,10 @@ function groupsOf(context: Context): Map<string, readonly string[]> {
     if (replicas === undefined) continue;
     for (const member of members) {
       if (taken.has(member))
-        context.findings.problem(['servers', member], `replicas of ${name} already make it`);
+        context.findings.problem(
+          ['servers', member],
+          `has the same name as one of the replicas of ${name}`,
+        );
       groups.set(member, [member]);
     }
   }
@@ -225,7 +228,7 @@ function upstreamOf(resolver: Resolver, path: Path, given: ServerFile): string |
     return null;
   }
   if (members.length === 1) return members[0]!;
-  const why = `${upstream} is a group of ${members.length} servers; a standby follows one of them`;
+  const why = `${upstream} is a group of ${members.length} servers; name one of them`;
   context.findings.problem(at, why, { nearest: members[0] });
   return null;
 }
@@ -281,6 +284,6 @@ function reportCircle(
   const [first] = circle;
   context.findings.problem(
     ['servers', servers.get(first!)?.group ?? first!, ...key],
-    `${[...circle, first].join(' follows ')}: standbys cannot follow one another in a circle`,
+    `${[...circle, first].join(' follows ')}: replication cannot form a cycle`,
   );
 }

@@ -20,7 +20,7 @@ export function sessionSettings(
   while (OPTION.lastIndex < text.length) {
     const match = OPTION.exec(text);
     if (match === null) {
-      context.findings.problem(path, "is read as the server's options: -c name=value ...");
+      context.findings.problem(path, 'must be server options of the form -c name=value ...');
       return null;
     }
     raw[match[1]!.replaceAll('-', '_')] = match[2]!.replaceAll(/\\(.)/g, '$1');
@@ -30,7 +30,11 @@ export function sessionSettings(
   for (const [name, value] of Object.entries(values)) {
     const known = SESSION_SETTINGS.get(name);
     if (known !== undefined) settings[known] = value;
-    else context.findings.warning(path, `${name} has no effect on a session in the model`);
+    else
+      context.findings.warning(
+        path,
+        `${name} is not modelled as a session setting, so it has no effect`,
+      );
   }
   return settings;
 }

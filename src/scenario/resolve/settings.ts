@@ -24,8 +24,10 @@ const FOR_PLANS: ReadonlySet<string> = new Set([...PLANNER_SETTINGS, PLAN_CACHE_
 
 /** What is bought with safety: the price is not simulated, and whoever switches it off is told. */
 const NOT_LOST: Readonly<Record<string, string>> = {
-  fsync: 'a loss of power takes WAL here, but not the pages that it corrupts on such a server',
-  full_page_writes: 'pages that a loss of power tears, and redo cannot mend then, are whole here',
+  fsync:
+    'a power loss is simulated as losing WAL, but the page corruption that it also causes is not',
+  full_page_writes:
+    'torn pages after a power loss, which recovery could not repair, are not simulated',
 };
 
 type Raw = Readonly<Record<string, string | number | boolean>>;
@@ -39,7 +41,7 @@ export function versionOf(context: Context, path: Path, raw: Raw | undefined): n
   const version = majorVersion(given);
   if (version !== undefined && POSTGRES_VERSIONS.includes(version)) return version;
   const oldest = POSTGRES_VERSIONS[0]!;
-  const why = `is no version that is modelled; ${oldest} to ${NEWEST} are`;
+  const why = `is not a modelled version; use ${oldest} to ${NEWEST}`;
   const major = Number.parseInt(String(given), 10);
   const nearest = String(Math.min(NEWEST, Math.max(oldest, major || NEWEST)));
   context.findings.problem([...path, 'version'], why, { nearest });
@@ -80,7 +82,7 @@ export function readSettings(
   }
   warnUnmodelled(context, path, unmodelled, settings, version);
   warnOfEach(context, path, ofExtensions, {
-    one: "is an extension's setting, which nothing in the model uses",
+    one: "is an extension's setting and is not modelled, so it has no effect",
     many: `settings of extensions are not simulated: ${listed(prefixesOf(ofExtensions))}`,
   });
   return settings;
@@ -123,7 +125,7 @@ function warnUnmodelled(
     .sort((a, b) => Number(HOUSEKEEPING.test(a)) - Number(HOUSEKEEPING.test(b)));
   const which = changed.length === 0 ? 'all have their default' : `changed: ${listed(changed)}`;
   warnOfEach(context, path, names, {
-    one: 'is known, but nothing in the model uses it yet',
+    one: 'is recognized but not modelled, so it has no effect',
     many: `settings are known but not simulated; ${which}`,
   });
 }
@@ -243,7 +245,7 @@ function factOf(
     return undefined;
   }
   if (!isSettable(fact)) {
-    context.findings.problem(path, 'is reported by the server and cannot be set', { atKey: true });
+    context.findings.problem(path, 'is read-only and cannot be set', { atKey: true });
     return undefined;
   }
   return fact;

@@ -54,7 +54,7 @@ function checkedNames<Item>(
     if (item === undefined) {
       const names = all.map(nameOf);
       const more = names.length > LISTED ? ` and ${names.length - LISTED} more` : '';
-      const why = `is not ${what}; there is ${names.slice(0, LISTED).join(', ')}${more}`;
+      const why = `is not ${what}; expected one of ${names.slice(0, LISTED).join(', ')}${more}`;
       findings.problem(at, why, { nearest: nearest(key, names), atKey: true });
     } else if (matches.length > 1) {
       const why = `is ambiguous; write one of ${matches.map(nameOf).join(', ')}`;

@@ -8,7 +8,7 @@ import type { Hosts } from './hosts.ts';
 const CLIENT_ELSEWHERE = Object.fromEntries(
   ['host', 'hosts', 'url'].map((each) => [
     each,
-    'does nothing here: `members` says where the store is',
+    'has no effect here; use `members` to place the DCS nodes',
   ]),
 );
 
@@ -23,7 +23,10 @@ export function resolveStore(
   const { file, findings } = context;
   const given = STORE_NAMES.filter((name) => file[name] !== undefined);
   if (given.length > 1)
-    findings.problem([given[1]!], `Patroni keeps its keys in one store, here ${given[0]}`);
+    findings.problem(
+      [given[1]!],
+      `Patroni can use only one DCS, and this scenario already has ${given[0]}`,
+    );
   const name = given[0] ?? (file.patroni === undefined ? null : STORE_NAMES[0]!);
   if (name === null) return null;
   const kind = storeKind(name);
@@ -73,7 +76,7 @@ function membersOf(
     const zone = memberZone(context, path, member, typeof each === 'string', network, hosts);
     const name = unusedName(member.name ?? zone, names);
     if (member.name !== undefined && name !== member.name)
-      context.findings.problem(path, `another member is called ${member.name} too`);
+      context.findings.problem(path, `another member is already named ${member.name}`);
     names.add(name);
     if (member.host !== undefined) {
       const host = hosts.find([...path, 'host'], member.host);

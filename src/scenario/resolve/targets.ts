@@ -35,7 +35,7 @@ export class FaultTargets {
       const found = this.lookUp(name, zonesFirst);
       if (found !== undefined) return found;
       const at = names.length > 1 ? [...path, i] : path;
-      unknownName(this.context, at, name, 'anything that a fault can strike', this.names());
+      unknownName(this.context, at, name, 'a valid fault target', this.names());
       return [];
     });
   }
@@ -47,7 +47,7 @@ export class FaultTargets {
     if (members.length === 1) return members[0]!;
     if (members.length === 0) unknownName(this.context, path, name, 'a server', groups.keys());
     else {
-      const why = `${name} is a group of ${members.length} servers; this fault strikes one`;
+      const why = `${name} is a group of ${members.length} servers; this fault takes only one`;
       this.context.findings.problem(path, why, { nearest: members[0]! });
     }
     return null;
@@ -66,7 +66,7 @@ export class FaultTargets {
     const server = this.server(path, name);
     const host = this.named.hosts.get(this.named.servers.get(server ?? '')?.host ?? '');
     if (host === undefined || host.host === host.name) return server;
-    this.context.findings.problem(path, `${name} runs in a container, on ${host.host}`);
+    this.context.findings.problem(path, `${name} runs in a container on ${host.host}`);
     return null;
   }
 
@@ -75,7 +75,7 @@ export class FaultTargets {
     const { hardware } = this.named;
     const found = hardware.get(name);
     if (found === undefined)
-      unknownName(this.context, path, name, 'a machine of hardware', hardware.keys());
+      unknownName(this.context, path, name, 'a hardware entry', hardware.keys());
     return found ?? null;
   }
 

@@ -64,7 +64,7 @@ function resolveTransactions(context: Context): Map<string, TransactionSpec> {
       ? { script: written, builtin: undefined, read_only: undefined }
       : written;
     if ((builtin === undefined) === (script === undefined))
-      context.findings.problem(path, 'is either a builtin or a script');
+      context.findings.problem(path, 'needs exactly one of `builtin` and `script`');
     if (builtin !== undefined)
       transactions.set(name, {
         kind: 'builtin',
@@ -85,7 +85,7 @@ function resolveTransactions(context: Context): Map<string, TransactionSpec> {
     }
   }
   if (transactions.size === 0)
-    context.findings.problem(['workload', 'transactions'], 'has no transaction');
+    context.findings.problem(['workload', 'transactions'], 'needs at least one transaction');
   return transactions;
 }
 
@@ -124,7 +124,7 @@ function resolvePgbench(
     if (builtin === undefined && schema !== undefined) return null;
     if (builtin !== undefined && schema !== undefined) {
       const path = ['workload', 'transactions', builtin.name];
-      context.findings.problem(path, "needs pgbench's tables: say workload.pgbench: {scale: N}");
+      context.findings.problem(path, 'needs the pgbench tables; add workload.pgbench: {scale: N}');
     }
   }
   return {

@@ -51,10 +51,10 @@ export const patroni = section('Patroni', {
 
 const member = z.union([
   name,
-  section('a member of the store', { name: name, zone: name.optional(), host: name.optional() }),
+  section('a DCS member', { name: name, zone: name.optional(), host: name.optional() }),
 ]);
 
-const members = z.array(member).min(1, 'a store has at least one member').max(15);
+const members = z.array(member).min(1, 'a DCS needs at least one member').max(15);
 
 function store(kind: StoreName) {
   const { title, facts, unused: others, nested } = storeKind(kind);

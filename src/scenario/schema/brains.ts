@@ -35,8 +35,8 @@ export const onCall = section('on_call', {
   for: duration.optional(),
   response: law.optional(),
 }).describe(
-  'nobody but a human who is paged: how often monitoring looks, how long it waits before \
-the pager goes off, and from there to the first command',
+  'manual failover by an on-call engineer: the monitoring interval, the delay before paging, ' +
+    'and the response time until the first command',
 );
 
 const place = { zone: name.optional(), hardware: name.optional(), host: name.optional() };
@@ -52,7 +52,7 @@ export const autoFailover = section('pg_auto_failover', {
     }),
   ).optional(),
 }).describe(
-  "pg_auto_failover: the monitor's settings (pgautofailover.*), the keepers', the nodes'",
+  'pg_auto_failover: settings of the monitor (pgautofailover.*), the keepers and the nodes',
 );
 
 const isolationCheck = section('isolationCheck', settingsShape(ISOLATION_CHECK_FACTS));
@@ -83,8 +83,8 @@ export const cloudNativePg = section('cloudnative_pg', {
   replicationSlots: replicationSlots.optional(),
   ...unused(CLOUDNATIVE_PG_UNUSED),
 }).describe(
-  "CloudNativePG: the Cluster's `spec` as far as it decides failovers, and where the API server \
-and the operator run; clients connect to cloudnative_pg.rw, .ro or .r",
+  'CloudNativePG: the failover-related parts of the Cluster `spec`, and where the API server ' +
+    'and the operator run; clients connect to cloudnative_pg.rw, .ro or .r',
 );
 export const repmgr = section('repmgr', {
   witness: section('the witness', place).optional(),
@@ -102,8 +102,8 @@ export const rds = section('rds', {
   ...aws,
   attachment: law.optional(),
 }).describe(
-  'RDS Multi-AZ: an instance, whose standby cannot be read and has a copy of the volume, or a \
-cluster with two readers, of which one has to have each commit',
+  'RDS Multi-AZ: either an instance with an unreadable standby on a replicated volume, or a ' +
+    'cluster with two readers, one of which must confirm each commit',
 );
 
 export const aurora = section('aurora', {
@@ -111,4 +111,4 @@ export const aurora = section('aurora', {
   tiers: named(count(0, 15)).optional(),
   restart: law.optional(),
   host_replacement: law.optional(),
-}).describe('Aurora as far as it decides failovers: readers on a shared volume, with their tiers');
+}).describe("Aurora's failover behaviour: readers on a shared volume, with promotion tiers");

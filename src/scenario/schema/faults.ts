@@ -26,7 +26,9 @@ const between = { from: targets.optional(), to: targets.optional(), between: z.a
 /** A server with other settings. */
 const configured = { target, postgresql: z.record(z.string(), z.any()) };
 
-const jump = z.union([z.string(), z.number()]).describe('a jump: a duration, with a minus back');
+const jump = z
+  .union([z.string(), z.number()])
+  .describe('a jump: a duration, negative to step the clock back');
 const drift = z.number().min(-1e5).max(1e5).describe('a drift: microseconds gained per second');
 
 /** Each kind of fault with what it takes. */
@@ -38,7 +40,7 @@ export const FAULT_KINDS = {
   reload: z.union([targets, section('reload', configured)]),
   restart: z.union([targets, section('restart', configured)]),
   resize: section('resize', { target: target, hardware: name }),
-  partition: z.array(targets).min(2, 'a partition has at least two sides'),
+  partition: z.array(targets).min(2, 'a partition needs at least two sides'),
   cut: section('cut', { from: targets, to: targets }),
   slow_network: section('slow_network', {
     ...between,
@@ -150,11 +152,11 @@ export const fault = z
   .transform((given, context) => {
     const kinds = FAULT_NAMES.filter((kind) => given[kind] !== undefined);
     if (kinds.length === 0 && context.issues.length > 0) return z.NEVER; // a misspelt kind is told
-    if (kinds.length === 0) return refuse(context, given, 'says no fault, such as crash: pg1');
+    if (kinds.length === 0) return refuse(context, given, 'needs a fault, such as crash: pg1');
     if (kinds.length > 1)
-      return refuse(context, given, `has ${kinds.length} kinds of fault instead of one`);
+      return refuse(context, given, `has ${kinds.length} faults; write one per entry`);
     if ((given.at === undefined) === (given.when === undefined))
-      return refuse(context, given, 'begins either at a time (at) or on an event (when)');
+      return refuse(context, given, 'needs exactly one of `at` (a time) and `when` (an event)');
     return { ...given, kind: kinds[0]! };
   });
 
@@ -168,9 +170,9 @@ const kindName = z.enum(FAULT_NAMES as [FaultKind, ...FaultKind[]], {
 export const hunt = section('hunt', {
   faults: z
     .array(z.union([kindName, z.partialRecord(kindName, targets)]))
-    .min(1, 'names no kind of fault')
+    .min(1, 'needs at least one kind of fault')
     .optional()
-    .describe('kinds of faults, or {KIND: what it may strike}'),
+    .describe('kinds of fault, or {KIND: allowed targets}'),
   at_most: count(1, 1000).optional(),
   duration: duration.optional(),
 });

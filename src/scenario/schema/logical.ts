@@ -4,53 +4,66 @@ import { duration, flag, name, named, oneOrMore, section, text, word } from './v
 
 const cutover = section('a cutover', {
   at: duration.describe(
-    'when the publisher is shut down for good, which waits until its subscribers have everything',
+    'when the publisher is shut down permanently; the shutdown waits for its subscribers to ' +
+      'catch up',
   ),
   sequences: flag
     .optional()
-    .describe('whether the subscribers’ sequences are set (setval) before; default off'),
+    .describe('whether the subscribers’ sequences are advanced (setval) first; default off'),
 });
 
 const publication = section('a publication', {
-  publisher: name.describe('the server that is decoded; of its cluster whoever is the primary'),
-  subscribers: oneOrMore(name).describe('servers, each the primary of another cluster'),
-  tables: oneOrMore(text).optional().describe('what is published; all tables if not given'),
+  publisher: name.describe(
+    'the publishing server; after a failover, the new primary of its cluster',
+  ),
+  subscribers: oneOrMore(name).describe(
+    'the subscribing servers, each the primary of another cluster',
+  ),
+  tables: oneOrMore(text).optional().describe('the published tables; default all'),
   publish: oneOrMore(word('insert', 'update', 'delete'))
     .optional()
     .describe('default: all three'),
   replica_identity_full: oneOrMore(text)
     .optional()
-    .describe('tables whose rows are found by all of their values (REPLICA IDENTITY FULL)'),
+    .describe('tables with REPLICA IDENTITY FULL, whose rows are matched on all columns'),
   starts: duration
     .optional()
-    .describe('when CREATE SUBSCRIPTION is typed; without it it has been there for long'),
+    .describe('when CREATE SUBSCRIPTION runs; by default the subscription already exists'),
   copy_data: flag
     .optional()
-    .describe('with starts: the subscriber’s tables are empty, and copied; default on'),
+    .describe(
+      'with `starts`: whether the subscriber’s tables start empty and are copied; default on',
+    ),
   streaming: word('off', 'on', 'parallel')
     .optional()
     .describe(
-      'whether large transactions are sent before they commit; default parallel if the ' +
-        'subscriber has version 18',
+      'whether large transactions are streamed before they commit; default parallel on ' +
+        'version 18 subscribers',
     ),
   two_phase: flag.optional(),
-  synchronous_commit: text.optional().describe('of the subscribers’ workers; default off'),
-  disable_on_error: flag.optional().describe('the first error is the last one; default off'),
+  synchronous_commit: text
+    .optional()
+    .describe('synchronous_commit of the apply workers; default off'),
+  disable_on_error: flag
+    .optional()
+    .describe('disable the subscription after its first error; default off'),
   origin: word('any', 'none')
     .optional()
-    .describe('none: only what clients of the publisher change'),
+    .describe('none: publish only changes made by the publisher’s own clients'),
   connect_timeout: duration
     .optional()
-    .describe('of each attempt to connect to a publisher; without it as long as TCP tries'),
+    .describe('timeout of each connection attempt to the publisher; default: the TCP timeout'),
   failover: flag
     .optional()
-    .describe('standbys with sync_replication_slots have copies of the slot (17 and later)'),
+    .describe('synchronize the slot to standbys that have sync_replication_slots (17 and later)'),
   slot_copies: duration
     .optional()
-    .describe('how often a cluster manager copies the slot to standbys, as Patroni each loop_wait'),
+    .describe(
+      'how often an HA manager copies the slot to standbys, as Patroni does every loop_wait',
+    ),
   slot_recreated: duration
     .optional()
-    .describe('how long after a promotion a slot that is missing is created anew'),
+    .describe('delay after a promotion before a missing slot is recreated'),
   cutover: cutover.optional(),
 }).describe('a publication and its subscriptions');
 

@@ -26,7 +26,7 @@ export const network = section('network', {
   rtt: byPair(law).optional(),
   bandwidth: byPair(bandwidth).optional(),
   loss: byPair(fraction).optional(),
-}).describe('zones, and round trips, bandwidths and losses between them');
+}).describe('zones, and the round-trip times, bandwidth and packet loss between them');
 
 export const disk = section('disk', {
   kind: text.optional(),
@@ -45,15 +45,15 @@ export const machine = section('hardware', {
   memory: size.optional(),
   network: bandwidth.optional(),
   disk: z.union([disk, text]).optional(),
-  price: amount.optional().describe('US dollars a month'),
-}).describe('a machine: an instance that can be rented, or its own figures, or both');
+  price: amount.optional().describe('US dollars per month'),
+}).describe("a host's hardware: a cloud instance type, explicit figures, or both");
 
 export const hardware = named(machine);
 
 /** Settings as they stand in the file; what they mean depends on the version. */
 const rawSettings = z.record(
   z.string(),
-  z.union([z.string(), z.number(), z.boolean()], { error: 'is not a single value' }),
+  z.union([z.string(), z.number(), z.boolean()], { error: 'must be a single value' }),
   { error: 'must be a map of settings, {file: PATH} or the text of a postgresql.conf' },
 );
 export const postgresql = rawSettings.describe(
@@ -65,7 +65,9 @@ export const hosts = named(
   section('hosts', {
     zone: name.optional(),
     hardware: name.optional(),
-    host: name.optional().describe('a container on that host, whose cores, memory and disk it has'),
+    host: name
+      .optional()
+      .describe('run as a container on this host, sharing its cores, memory and disk'),
   }),
 );
 
@@ -109,7 +111,7 @@ export const archive = section('archive', {
   throughput: throughput.optional(),
   latency: duration.optional(),
   fails: z.array(section('a failure', { at: duration, for: duration.optional() })).optional(),
-}).describe('where finished WAL segments go, how long each takes, and when that fails');
+}).describe('the WAL archive: its location, the time per segment, and when archiving fails');
 
 const start = section('start', {
   buffers: word('warm', 'cold').optional(),
@@ -130,8 +132,8 @@ export const simulation = section('the simulation', {
     ])
     .optional(),
 }).describe(
-  'how closely memory is simulated: buffer_sample is how much of a server’s shared buffers is ' +
-    'followed page by page, the rest by what becomes of these; auto: all up to 16GB, 1GB of more',
+  'simulation detail: buffer_sample is how much of shared_buffers is simulated page by page, ' +
+    'with the rest extrapolated; auto simulates all of it up to 16GB, and 1GB above that',
 );
 
 const mysql = section('MySQL’s replication', {
@@ -140,7 +142,7 @@ const mysql = section('MySQL’s replication', {
     .optional(),
   rpl_semi_sync_source_wait_for_replica_count: count(1, 65_535).optional(),
   rpl_semi_sync_source_wait_point: word('AFTER_SYNC', 'AFTER_COMMIT').optional(),
-}).describe('commits wait as MySQL’s semi-synchronous ones do; all else is Postgres');
+}).describe('use MySQL-style semi-synchronous commit; everything else behaves as in Postgres');
 
 export const server = section('a server', {
   mysql: mysql.optional(),
@@ -160,5 +162,5 @@ export const server = section('a server', {
 });
 
 export const servers = named(server).refine((given) => Object.keys(given).length > 0, {
-  error: 'a scenario has at least one server',
+  error: 'a scenario needs at least one server',
 });

@@ -62,11 +62,11 @@ const costs = section('costs', {
   replay_record: duration.optional(),
   replay_per_byte: notNegative.optional().describe('nanoseconds'),
   replay_new_page: duration.optional(),
-  redo_per_byte: notNegative.optional().describe('nanoseconds, after a crash'),
+  redo_per_byte: notNegative.optional().describe('crash recovery cost, in nanoseconds'),
   full_page_image: duration.optional(),
   page_fault: duration
     .optional()
-    .describe('a backend touches 64 kB of shared buffers for the first time, without huge pages'),
+    .describe("cost of a backend's first access to 64 kB of shared buffers, without huge pages"),
   page_hit: duration.optional(),
   page_read: duration.optional(),
   disk_read: duration.optional(),
@@ -85,24 +85,27 @@ export const profile = section('a profile', {
         value >= 0 && value <= 1 ? value : refuse(context, value, 'must be from 0 to 1'),
       )
       .optional()
-      .describe("of an fsync, the flush of the drive's cache: one at a time"),
+      .describe(
+        "the part of an fsync that flushes the drive's cache; these flushes are serialized",
+      ),
     stream: throughput.optional(),
-    write_stream: throughput.optional().describe('of a large write; `stream` if not given'),
+    write_stream: throughput.optional().describe('throughput of a large write; default `stream`'),
   }).optional(),
-  loopback: duration.optional().describe('one way between two processes of the machine'),
+  loopback: duration.optional().describe('one-way latency between two processes on the host'),
   processor: section('processor', {
     scheduler: word(...SCHEDULERS)
       .optional()
       .describe(
-        "`eevdf` is Linux's, with a run queue for each core: truer tails where cores are busy, " +
-          'and slower to simulate. `fifo` if not given, unless clients have `threads` here',
+        '`eevdf` is the Linux scheduler, with a run queue per core: it gives more accurate ' +
+          'tail latency on busy cores but is slower to simulate. The default is `fifo`, unless ' +
+          'clients have `threads` on this host',
       ),
-    delay_zero: flag.optional().describe("of `eevdf`: Linux's feature DELAY_ZERO; on if not given"),
+    delay_zero: flag.optional().describe('for `eevdf`: the Linux DELAY_ZERO feature; default on'),
     context_switch: duration.optional(),
     cache_refill: notNegative.optional(),
     private_refill: notNegative
       .optional()
-      .describe('of `eevdf`: what backends evict of one another, as a multiple of the usual'),
+      .describe('for `eevdf`: a multiplier for the CPU cache eviction between backends'),
     core_wakeup: duration.optional(),
     core_wakeup_work: duration.optional(),
     crossing: duration.optional(),
@@ -113,5 +116,8 @@ export const profile = section('a profile', {
   costs: costs.optional(),
   agent_factor: notNegative
     .optional()
-    .describe('CPU times of Patroni and etcd; 1 where a prepared SELECT takes a backend 23 us'),
-}).describe('what was measured of a machine, or the file in which it stands');
+    .describe(
+      'multiplier for the CPU times of Patroni and etcd; 1 on a host where a prepared SELECT ' +
+        'takes 23 us of backend time',
+    ),
+}).describe('a measured hardware profile, inline or as a file name');

@@ -60,7 +60,7 @@ const variant = section('a variant', {
 function refuseBase(variants: object, context: z.RefinementCtx): void {
   if (!('base' in variants)) return;
   const params = { atKey: true };
-  const message = 'is the name of the scenario without its variants';
+  const message = 'is reserved for the scenario without variants; choose another name';
   context.addIssue({ code: 'custom', message, path: ['base'], params });
 }
 

@@ -44,8 +44,7 @@ const serverLine = text.transform((line, context): Record<string, SettingValue> 
     const value = keyword?.safeParse(words.shift());
     if (value?.success && value.data !== undefined) settings[word] = value.data;
     else {
-      const why =
-        value === undefined ? 'is not known of a server' : 'has no value that it can have';
+      const why = value === undefined ? 'is not a known server option' : 'has an invalid value';
       const names = [...HAPROXY_OF_SERVERS, ...HAPROXY_FLAGS];
       return refuse(context, word, `${word} ${why}`, { candidates: value ? [] : names });
     }

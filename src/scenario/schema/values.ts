@@ -70,8 +70,8 @@ export function section<Shape extends z.ZodRawShape>(what: string, shape: Shape)
         : issue.input === undefined
           ? 'is missing'
           : issue.input === null
-            ? 'is empty; {} stands for the defaults'
-            : `${what} is written as a map of ${someOf(names)}`,
+            ? 'is empty; write {} for the defaults'
+            : `${what} must be a map with keys such as ${someOf(names)}`,
   });
 }
 
@@ -83,13 +83,13 @@ function someOf(names: readonly string[]): string {
 export const name = z
   .string()
   .max(63, 'a name has at most 63 characters, as in Postgres')
-  .regex(/^[A-Za-z0-9_][A-Za-z0-9_-]*$/, 'a name is made of letters, digits, "_" and "-"');
+  .regex(/^[A-Za-z0-9_][A-Za-z0-9_-]*$/, 'a name may contain only letters, digits, "_" and "-"');
 
 /** A map from names chosen by the author. */
 export function named<T extends z.ZodType>(value: T) {
   return z.record(name, value, {
     error: (issue) =>
-      issue.input === undefined ? 'is missing' : 'is written as a map from names to values',
+      issue.input === undefined ? 'is missing' : 'must be a map from names to values',
   });
 }
 
@@ -119,7 +119,7 @@ function quantity(parse: Parser, kind: string, example: string, range?: Range) {
       if (!parsed.ok) return refuse(context, raw, parsed.why, { nearest: parsed.nearest });
       const { value } = parsed;
       if (value >= least && value <= most) return value;
-      return refuse(context, raw, `${kind} is at least ${range![0]} and at most ${range![1]}`);
+      return refuse(context, raw, `${kind} must be between ${range![0]} and ${range![1]}`);
     })
     .describe(`${kind}, such as ${example}`);
 }
@@ -166,7 +166,7 @@ const shapeOfLaw = z.strictObject(
   {
     error: (issue) =>
       issue.code === 'unrecognized_keys'
-        ? withCandidates('is no part of a distribution', [
+        ? withCandidates('is not a parameter of a distribution', [
             ...['median', 'p99', 'mean', 'min', 'max', 'samples'],
           ])
         : 'is not a duration such as 1ms or a distribution such as {median: 1ms, p99: 2ms}',
@@ -187,16 +187,16 @@ function lawOf(given: z.output<typeof shapeOfLaw>): DurationLaw | string {
   const { median, p99, mean, min, max, samples } = given;
   const parts = Object.values(given).filter((each) => each !== undefined).length;
   if (median !== undefined && p99 !== undefined && parts === 2) {
-    if (p99 < median) return 'the p99 lies below the median';
-    if (median === 0) return 'the median of a log-normal distribution is above 0';
+    if (p99 < median) return 'the p99 must not be below the median';
+    if (median === 0) return 'the median of a log-normal distribution must be above 0';
     return { kind: 'log-normal', median, p99 };
   }
   if (mean !== undefined && parts === 1) return { kind: 'exponential', mean };
   if (min !== undefined && max !== undefined && parts === 2)
-    return max < min ? 'the max lies below the min' : { kind: 'uniform', min, max };
+    return max < min ? 'the max must not be below the min' : { kind: 'uniform', min, max };
   if (samples !== undefined && parts === 1)
     return { kind: 'empirical', samples: [...samples].sort((a, b) => a - b) };
-  return 'a distribution is {median, p99}, {mean}, {min, max} or {samples}, and no mixture';
+  return 'a distribution must be exactly one of {median, p99}, {mean}, {min, max} or {samples}';
 }
 
 /** One of a few words. */
@@ -228,7 +228,7 @@ export const textOrFile = z.union(
 /** on or off; YAML 1.2 reads these words as text, and true and false as themselves. */
 export const flag = z
   .union([z.boolean(), z.enum(['on', 'off', 'yes', 'no', 'true', 'false'])], {
-    error: 'is not on or off',
+    error: 'must be on or off',
   })
   .transform((given) => given === true || given === 'on' || given === 'yes' || given === 'true');
 
@@ -237,7 +237,7 @@ type Raw = string | number | boolean;
 /** A setting of a tool, read by Postgres's rules once it is written as Postgres would. */
 export function setting(fact: SettingFact, asPostgres = (raw: Raw): Raw => raw) {
   return z
-    .union([z.string(), z.number(), z.boolean()], { error: 'is not a single value' })
+    .union([z.string(), z.number(), z.boolean()], { error: 'must be a single value' })
     .transform((given, context): SettingValue => {
       const raw = asPostgres(given);
       const parsed = parseSetting(fact, raw);

@@ -172,13 +172,13 @@ function inserting(node: PlanNode, context: QueryContext, columns: PlanColumns):
   const values = sourceOutput(node, context);
   const hasConflict = node['Conflict Resolution'] !== undefined;
   if (root.kind === 'p') {
-    if (hasConflict) return context.refuse(node, 'ON CONFLICT of partitions');
+    if (hasConflict) return context.refuse(node, 'ON CONFLICT on a partitioned table');
     const at = root.columns.findIndex(({ name }) => name === keyColumnOf(root));
     const { parameters } = context.statement;
     const routing = routingOf(context.world, root, values[at] ?? null, parameters, columns.columns);
     const relation = [...routing.partitions, routing.fallback].find((each) => each)?.relation;
     if (relation === undefined) {
-      return context.refuse(node, 'INSERT into a table without partitions');
+      return context.refuse(node, 'INSERT into a partitioned table that has no partitions');
     }
     return (slots, { environment }) => {
       const at: Environment = { ...(environment as Environment), slots };
@@ -230,7 +230,7 @@ function merging(node: PlanNode, context: QueryContext, columns: PlanColumns): C
   const { statement, world } = context;
   if (world.version < MERGE_SINCE) {
     const at = { offset: statement.offset, text: 'MERGE' };
-    throw new Refusal(at, `is of version ${MERGE_SINCE} and later`);
+    throw new Refusal(at, `requires version ${MERGE_SINCE} or later`);
   }
   const actions = mergeActions(statement);
   const taken = (kind: string) => {

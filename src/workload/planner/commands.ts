@@ -47,7 +47,7 @@ export function readCommand(tokens: Tokens): CommandText | TableCommandText | nu
   const table = readTable(tokens);
   if (isAttach) return { kind: 'attach', place, parent, table, bound: readBound(tokens) };
   const isConcurrent = tokens.skipWords('concurrently');
-  tokens.expectEnd('is not supported behind DETACH PARTITION: CONCURRENTLY is');
+  tokens.expectEnd('is not supported after DETACH PARTITION; only CONCURRENTLY is');
   const kind = isConcurrent ? 'detach concurrently' : 'detach';
   return { kind, place, parent, table, bound: null };
 }
@@ -56,7 +56,7 @@ function readCreate(tokens: Tokens, place: Token): CommandText {
   const ifExists = tokens.skipWords('if', 'not', 'exists');
   const table = readTable(tokens);
   if (!tokens.skipWords('partition', 'of')) {
-    return tokens.refuse('is not supported: CREATE TABLE ... PARTITION OF is');
+    return tokens.refuse('is not supported; supported syntax: CREATE TABLE ... PARTITION OF');
   }
   const parent = readTable(tokens);
   return { kind: 'create', place, parent, table, bound: readBound(tokens), ifExists };
@@ -67,7 +67,7 @@ function readDrop(tokens: Tokens, place: Token): CommandText {
   const table = readTable(tokens);
   const cascades = tokens.skipWords('cascade');
   tokens.skipWords('restrict');
-  tokens.expectEnd('is not supported behind DROP TABLE: one table is');
+  tokens.expectEnd('is not supported; DROP TABLE takes a single table');
   return { kind: 'drop', place, parent: null, table, bound: null, ifExists, cascades };
 }
 
@@ -76,7 +76,7 @@ function skipIfExists(tokens: Tokens): boolean {
 }
 
 function readBound(tokens: Tokens): string {
-  if (!tokens.isWord('for', 'default')) tokens.refuse('FOR VALUES or DEFAULT is expected here');
+  if (!tokens.isWord('for', 'default')) tokens.refuse('expected FOR VALUES or DEFAULT');
   const words: string[] = [];
   while (!tokens.isAtEnd) {
     const { kind, text } = tokens.take();
@@ -89,8 +89,8 @@ function readBound(tokens: Tokens): string {
 export function commandTemplate(text: CommandText, world: PlannedWorld): Template {
   const { kind, place } = text;
   if (kind === 'detach concurrently' && world.version < CONCURRENTLY_SINCE) {
-    const why = `CONCURRENTLY is of version ${CONCURRENTLY_SINCE} and later`;
-    throw new Refusal(place, `cannot detach so: ${why}`);
+    const why = `CONCURRENTLY requires version ${CONCURRENTLY_SINCE} or later`;
+    throw new Refusal(place, `cannot detach the partition: ${why}`);
   }
   const table = tableNamed(text.table, world);
   const { relation } = plannedTable(text.table, world);
@@ -104,7 +104,8 @@ export function commandTemplate(text: CommandText, world: PlannedWorld): Templat
 export function plannedTable(name: Token, world: PlannedWorld): PlannedTable {
   const table = tableNamed(name, world);
   const planned = world.tables.find(({ catalog }) => catalog === table);
-  if (planned === undefined) throw new Refusal(name, 'has partitions of its own: name one of them');
+  if (planned === undefined)
+    throw new Refusal(name, 'is itself partitioned; name one of its partitions');
   return planned;
 }
 
@@ -112,7 +113,7 @@ export function tableNamed({ value, ...place }: Token, { catalog }: PlannedWorld
   const found = catalog.tables.find((each) => tableName(each) === value);
   if (found !== undefined) return found;
   const names = catalog.tables.map(tableName);
-  throw new Refusal({ ...place, value } as Token, 'is no table of the schema', names);
+  throw new Refusal({ ...place, value } as Token, 'is not a table in the schema', names);
 }
 
 export function commandOf(

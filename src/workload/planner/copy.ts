@@ -24,14 +24,14 @@ export function readCopy(tokens: Tokens, names: Names): CopyText | null {
   if (!tokens.skipWords('copy')) return null;
   const table = readTable(tokens);
   skipBrackets(tokens);
-  if (!tokens.skipWords('from', 'stdin')) tokens.refuse('FROM STDIN is expected here');
+  if (!tokens.skipWords('from', 'stdin')) tokens.refuse('expected FROM STDIN');
   tokens.skipWords('with');
   skipBrackets(tokens);
   if (!tokens.skipWords('rows')) {
-    tokens.refuse('ROWS and how many there are is expected here, as there is no data');
+    tokens.refuse('expected ROWS and a row count, because a script has no COPY data');
   }
   const count = readCount(tokens, names);
-  tokens.expectEnd('is not supported behind the number of rows');
+  tokens.expectEnd('is not supported after the row count');
   return { table, count };
 }
 
@@ -41,7 +41,7 @@ function readCount(tokens: Tokens, names: Names): Expression {
     tokens.take();
     return constantOf(BigInt(text));
   }
-  if (kind !== 'variable') tokens.refuse('a whole number or a :variable is expected here');
+  if (kind !== 'variable') tokens.refuse('expected an integer or a :variable');
   return new ExpressionParser(tokens, names, true).operand();
 }
 
@@ -55,7 +55,7 @@ function skipBrackets(tokens: Tokens): void {
 export function copyTemplate({ table, count }: CopyText, world: PlannedWorld): Template {
   const found = world.catalog.tables.find((each) => tableName(each) === table.value);
   const names = world.catalog.tables.map(tableName);
-  if (found === undefined) throw new Refusal(table, 'is no table of the schema', names);
+  if (found === undefined) throw new Refusal(table, 'is not a table in the schema', names);
   const [leaf] = found.kind === 'p' ? leavesOf(world.catalog, found) : [found];
   const planned = world.tables.find(({ catalog }) => catalog === leaf);
   if (planned === undefined) throw new Refusal(table, 'has no partitions');

@@ -52,8 +52,9 @@ function readCompression(place: Token, taken: readonly Token[]): JobText {
   const step = found === null ? null : parseStep(found[3]!);
   if (step === null || !step.ok || step.value.months > 0) {
     const why =
-      'is called in a way that is not built: SELECT compress_chunk(c) FROM ' +
-      "show_chunks(TABLE, older_than => INTERVAL '14 days') c is, in days or less";
+      'this form of the call is not supported; use SELECT compress_chunk(c) FROM ' +
+      "show_chunks(TABLE, older_than => INTERVAL '14 days') c, with an interval in days or a " +
+      'smaller unit';
     throw new Refusal(taken[1] ?? place, why);
   }
   const text = taken.find(({ kind }) => kind === 'text')!;
@@ -70,7 +71,7 @@ function readCompression(place: Token, taken: readonly Token[]): JobText {
 function readMaintenance(place: Token, taken: readonly Token[]): JobText {
   const found = CALLS.exec(taken.map(({ text }) => text).join(' '));
   if (found === null) {
-    const why = 'is called in a way that is not built: SELECT partman.run_maintenance(TABLE) is';
+    const why = 'this form of the call is not supported; use SELECT partman.run_maintenance(TABLE)';
     throw new Refusal(taken[1] ?? place, why);
   }
   const text = taken.find(({ kind }) => kind === 'text');
@@ -99,7 +100,8 @@ export function jobTemplate(text: JobText, world: PlannedWorld): Template {
       ...world.managers.keys(),
     ]);
   }
-  if (managed.length > 1) throw new Refusal(place, 'of several tables is not built: name one');
+  if (managed.length > 1)
+    throw new Refusal(place, 'is not supported for several tables at once; name one');
   const [name, manager] = first;
   const root = tableNamed({ ...place, value: name }, world);
   return kind === 'maintenance'

@@ -39,7 +39,7 @@ function tokenAt(text: string, offset: number): Token {
     if (kind === 'text' && found.endsWith('$')) return dollarQuoted(text, found, offset);
     return { kind, text: found, value: meaningOf(kind, found), offset };
   }
-  throw new Refusal({ offset, text: text[offset]! }, 'the quote or the comment has no end');
+  throw new Refusal({ offset, text: text[offset]! }, 'unterminated quoted string or comment');
 }
 
 function meaningOf(kind: TokenKind, text: string): string {
@@ -51,7 +51,7 @@ function meaningOf(kind: TokenKind, text: string): string {
 
 function dollarQuoted(text: string, tag: string, offset: number): Token {
   const end = text.indexOf(tag, offset + tag.length);
-  if (end < 0) throw new Refusal({ offset, text: tag }, 'the quote has no end');
+  if (end < 0) throw new Refusal({ offset, text: tag }, 'unterminated quoted string');
   const whole = text.slice(offset, end + tag.length);
   return { kind: 'text', text: whole, value: whole.slice(tag.length, -tag.length), offset };
 }

@@ -162,7 +162,7 @@ export class ScanCompiler {
     const { context } = this;
     const name = node['Index Name'];
     const index = table.indexes.find(({ definition }) => definition.name === name);
-    if (index === undefined) return context.refuse(node, `${name} is no b-tree, which`);
+    if (index === undefined) return context.refuse(node, `a scan of the non-b-tree index ${name}`);
     const stated = conditionsOf(node['Index Cond']).map((each) => context.generalised(each));
     const list = stated.find(({ operator }) => operator === '= ANY');
     const slot = list === undefined ? -1 : this.listOf(list.text);
@@ -172,7 +172,7 @@ export class ScanCompiler {
     const { rows, before } = table;
     const scanned = { rows, before, estimate, columns: this.columns.columns };
     const all = reachesOf(index, conditions, context.statement.parameters, scanned);
-    if (all === null) return context.refuse(node, 'an array of keys that is a parameter');
+    if (all === null) return context.refuse(node, 'an array parameter as an index key');
     return (slots, { environment, lists }) => {
       const at: Environment = { ...(environment as Environment), slots };
       const each = () => all.flatMap((reach) => reach(at) ?? []);

@@ -94,8 +94,8 @@ class PlannedReader implements StatementReader {
     const cursor = readDeclaration(tokens);
     if (!tokens.isWord(...PLANNABLE) && !tokens.isSymbol('(')) {
       const words = [...PLANNABLE, ...SESSION_WORDS].map((word) => word.toUpperCase());
-      const why = `is not a statement that can be planned; there is ${words.join(', ')}, COPY`;
-      return tokens.refuse(`${why}, cursors, and what begins and ends transactions`, words);
+      const why = `is not a supported statement; supported: ${words.join(', ')}, COPY`;
+      return tokens.refuse(`${why}, cursors and transaction control`, words);
     }
     const query = plannedStatement(tokens, text, names);
     const statement = cursor === null ? query : { ...query, isCursor: true as const };

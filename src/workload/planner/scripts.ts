@@ -56,7 +56,7 @@ export function compileScripts(
         const plans = answer.statements[start + number];
         const { offset, tokens } = statement;
         const at = { offset, text: tokens[0]!.text };
-        if (plans === undefined) throw new Refusal(at, 'has no plan among those that were kept');
+        if (plans === undefined) throw new Refusal(at, 'has no stored plan');
         const source = plannedSource(plans.custom[0] ?? plans.generic, world);
         return { ...templateOf(statement, plans, world, settings), source };
       },

@@ -23,7 +23,7 @@ export function sizeErrors(definitions: readonly TableDefinition[]): PlanError[]
       ? `${definition.rows} rows of ${definition.name} take ${terabytes(largest)} TB; ` +
         `the limit is ${terabytes(MOST_PAGES)} TB for one table, partition or index`
       : `with ${definition.name} the tables are over the limit of ${MOST_TERABYTES} TB in total`;
-    const hint = isTooLarge ? 'Give fewer rows, or more partitions.' : 'Give fewer rows.';
+    const hint = isTooLarge ? 'Use fewer rows or more partitions.' : 'Use fewer rows.';
     const at = {
       kind: 'statistics',
       table: definition.parent ?? definition.name,

@@ -76,7 +76,10 @@ function checkQuoted(token: Token, names: Names): void {
   if (token.text.startsWith('$')) return;
   for (const [text, name] of token.text.matchAll(/:([A-Za-z_]\w*)/g)) {
     if (isKnown(names, { ...token, kind: 'variable', text, value: name! })) {
-      throw new Refusal(token, `has ${text} within quotes, where it is no parameter`);
+      throw new Refusal(
+        token,
+        `has ${text} inside quotes, where it is not a parameter; remove the quotes`,
+      );
     }
   }
 }

@@ -11,11 +11,11 @@ export function vacuumTemplate(text: VacuumText, world: PlannedWorld): Template 
   const named = text.tables.flatMap((name) => {
     const found = catalog.tables.find((each) => tableName(each) === name.value);
     if (found !== undefined) return leavesOf(catalog, found);
-    throw new Refusal(name, 'is no table of the schema', catalog.tables.map(tableName));
+    throw new Refusal(name, 'is not a table in the schema', catalog.tables.map(tableName));
   });
   const all = named.length > 0 ? named : tables.map((each) => each.catalog);
   const places = all.map((each) => lockIds.get(each)!);
   const first = tables[places[0] ?? 0];
-  if (first === undefined) throw new Refusal(text.place, 'finds no table in the schema');
+  if (first === undefined) throw new Refusal(text.place, 'the schema has no tables to process');
   return vacuumOf(text, first.relation, places);
 }

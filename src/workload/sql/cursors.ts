@@ -17,12 +17,12 @@ export function cursorStatement(tokens: Tokens): Template | null {
     const rows = readCount(tokens);
     if (!tokens.skipWords('from')) tokens.skipWords('in');
     const name = readName(tokens);
-    tokens.expectEnd('is not supported behind FETCH count FROM cursor');
+    tokens.expectEnd('is not supported after FETCH count FROM cursor');
     return of('fetch', { name, rows });
   }
   if (!tokens.skipWords('close')) return null;
   const name = tokens.skipWords('all') ? null : readName(tokens);
-  tokens.expectEnd('is not supported behind CLOSE cursor');
+  tokens.expectEnd('is not supported after CLOSE cursor');
   return of('close', { name });
 }
 
@@ -30,18 +30,18 @@ export function cursorStatement(tokens: Tokens): Template | null {
 function readCount(tokens: Tokens): number {
   if (tokens.skipWords('next')) return 1;
   const back = ['prior', 'first', 'last', 'absolute', 'relative', 'backward'];
-  if (tokens.isWord(...back)) tokens.refuse('is not supported: FETCH goes forward');
+  if (tokens.isWord(...back)) tokens.refuse('is not supported; FETCH can only move forward');
   tokens.skipWords('forward');
   if (tokens.skipWords('all')) return Number.POSITIVE_INFINITY;
   const { kind, text } = tokens.next;
   if (kind !== 'integer') return 1;
-  if (Number(text) === 0) tokens.refuse('is not supported: FETCH goes forward');
+  if (Number(text) === 0) tokens.refuse('is not supported; FETCH can only move forward');
   tokens.take();
   return Number(text);
 }
 
 function readName(tokens: Tokens): string {
-  return tokens.expectName('the name of a cursor').value;
+  return tokens.expectName('a cursor name').value;
 }
 
 /** DECLARE up to the query, if one begins here. */
@@ -54,7 +54,7 @@ export function readDeclaration(tokens: Tokens): CursorCommand | null {
   if (!isHeld) tokens.skipWords('without', 'hold');
   tokens.expectWord('for');
   if (!tokens.isWord('select', 'with', 'values', 'table') && !tokens.isSymbol('(')) {
-    tokens.refuse('a query is expected here: SELECT, WITH, VALUES or TABLE');
+    tokens.refuse('expected a query: SELECT, WITH, VALUES or TABLE');
   }
   return { ...NO_COMMAND, name, isHeld, isForwardOnly };
 }
@@ -68,7 +68,7 @@ export function declared(query: Template, cursor: CursorCommand): Template {
 export function declaredScan(tokens: Tokens, cursor: CursorCommand, query: Template): Template {
   const { relation, rows, details } = query;
   if (relation === null || rows.kind !== 'all' || details !== null) {
-    const why = 'reads all of a table, in no order; with `schema` it may be any query';
+    const why = 'must read a whole table without ORDER BY; define a `schema` to use any query';
     throw new Refusal(tokens.next, `a cursor on pgbench's tables ${why}`);
   }
   const scan = { number: 0, relation, isPartition: false, slot: 0, tableSlot: -1, first: 0 };

@@ -56,7 +56,7 @@ export class ExpressionParser {
 
   /** The whole of it, AND, OR and comparisons included. */
   expression(): Expression {
-    if (++this.depth > DEEPEST) this.tokens.refuse(`is nested deeper than ${DEEPEST}`);
+    if (++this.depth > DEEPEST) this.tokens.refuse(`is nested more than ${DEEPEST} levels deep`);
     let left = this.conjunction();
     while (this.tokens.skipWords('or')) left = either(left, this.conjunction());
     this.depth--;
@@ -65,7 +65,7 @@ export class ExpressionParser {
 
   /** What stands on one side of a comparison. */
   operand(): Expression {
-    if (++this.depth > DEEPEST) this.tokens.refuse(`is nested deeper than ${DEEPEST}`);
+    if (++this.depth > DEEPEST) this.tokens.refuse(`is nested more than ${DEEPEST} levels deep`);
     const operand = this.binary(BITWISE, () => this.sum());
     this.depth--;
     return operand;
@@ -104,7 +104,7 @@ export class ExpressionParser {
     for (const [word, value] of CONSTANTS) {
       if (tokens.skipWords(word)) return is(of, value, isNegated);
     }
-    return tokens.refuse('NULL, TRUE or FALSE is expected here');
+    return tokens.refuse('expected NULL, TRUE or FALSE');
   }
 
   private comparison(): Expression {
@@ -135,7 +135,7 @@ export class ExpressionParser {
   private factor(): Expression {
     const { tokens } = this;
     if (tokens.isSymbol('+', '-', '~')) {
-      if (++this.depth > DEEPEST) tokens.refuse(`is nested deeper than ${DEEPEST}`);
+      if (++this.depth > DEEPEST) tokens.refuse(`is nested more than ${DEEPEST} levels deep`);
       const sign = tokens.take().text;
       const of = this.factor();
       this.depth--;
@@ -157,7 +157,7 @@ export class ExpressionParser {
       case 'integer': {
         tokens.take();
         const value = integer(BigInt(token.text));
-        if (value === undefined) throw new Refusal(token, 'is beyond the range of bigint');
+        if (value === undefined) throw new Refusal(token, 'is out of range for bigint');
         return constantOf(value);
       }
       case 'double':
@@ -167,7 +167,7 @@ export class ExpressionParser {
       case 'name':
         return this.named(tokens.take());
       default:
-        return tokens.refuse('a number, a :variable or a function is expected here');
+        return tokens.refuse('expected a number, a :variable or a function');
     }
   }
 
@@ -181,7 +181,7 @@ export class ExpressionParser {
     const found = (this.names.functions ?? FUNCTIONS).get(token.value);
     if (found === undefined || !this.tokens.isSymbol('(')) {
       const names = [...FUNCTIONS.keys()];
-      throw new Refusal(token, `is not a function; there is ${names.join(', ')}`, names);
+      throw new Refusal(token, `is not a function; expected one of ${names.join(', ')}`, names);
     }
     this.tokens.take();
     if (token.value === 'debug') this.tokens.warn(token, 'returns its argument and prints nothing');
@@ -209,7 +209,7 @@ export class ExpressionParser {
       tokens.expectWord('then');
       whens.push([condition, this.expression()]);
     }
-    if (whens.length === 0) tokens.refuse('WHEN is expected here');
+    if (whens.length === 0) tokens.refuse('expected WHEN');
     const otherwise = tokens.skipWords('else') ? this.expression() : constantOf(null);
     tokens.expectWord('end');
     return combine([...whens.flat(), otherwise], (environment) => {

@@ -91,9 +91,10 @@ function tokenAt(text: string, at: number): Token {
       return { kind, text: found, value: meaningOf(kind, found), offset: at };
   }
   const wrong = { offset: at, text: text[at]! };
-  if (wrong.text === "'" || wrong.text === '"') throw new Refusal(wrong, 'the quote has no end');
-  if (text.startsWith('/*', at)) throw new Refusal(wrong, 'the comment has no end');
-  throw new Refusal(wrong, 'is no part of SQL or of an expression of pgbench');
+  if (wrong.text === "'" || wrong.text === '"')
+    throw new Refusal(wrong, 'unterminated quoted string');
+  if (text.startsWith('/*', at)) throw new Refusal(wrong, 'unterminated comment');
+  throw new Refusal(wrong, 'is not valid in SQL or in a pgbench expression');
 }
 
 function meaningOf(kind: TokenKind, text: string): string {
@@ -154,7 +155,7 @@ export class Tokens {
       const text = `$${this.take().text}`;
       return { ...sign, text, value: text };
     }
-    if (this.isAtEnd || this.next.kind === 'symbol') this.refuse(`${what} is expected here`);
+    if (this.isAtEnd || this.next.kind === 'symbol') this.refuse(`expected ${what}`);
     return this.take();
   }
 
@@ -183,15 +184,15 @@ export class Tokens {
   }
 
   expectWord(word: string): void {
-    if (!this.skipWords(word)) this.refuse(`${word.toUpperCase()} is expected here`);
+    if (!this.skipWords(word)) this.refuse(`expected ${word.toUpperCase()}`);
   }
 
   expectSymbol(symbol: string): void {
-    if (!this.skipSymbol(symbol)) this.refuse(`${symbol} is expected here`);
+    if (!this.skipSymbol(symbol)) this.refuse(`expected ${symbol}`);
   }
 
   expectName(what: string): Token {
-    if (this.next.kind !== 'name') this.refuse(`${what} is expected here`);
+    if (this.next.kind !== 'name') this.refuse(`expected ${what}`);
     return this.take();
   }
 

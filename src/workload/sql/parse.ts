@@ -310,7 +310,7 @@ class ScriptParser {
     this.endCompound();
     if (word.kind !== 'name' || !METAS.includes(word.value)) {
       const known = METAS.map((each) => `\\${each}`);
-      throw new Refusal(name, `is not supported; there is ${known.join(', ')}`, known);
+      throw new Refusal(name, `is not supported; expected one of ${known.join(', ')}`, known);
     }
     tokens.take();
     const does = PIPELINE[word.value as keyof typeof PIPELINE];
@@ -321,11 +321,11 @@ class ScriptParser {
     else if (word.value === 'sleep') this.sleep(tokens);
     else if (word.value === 'if') this.if(tokens, name);
     else this.branch(word.value, tokens, name);
-    tokens.expectEnd('is too much here');
+    tokens.expectEnd('is unexpected; the command should end here');
   }
 
   private set(tokens: Tokens): void {
-    const token = tokens.expectName('the name of a variable');
+    const token = tokens.expectName('a variable name');
     const expression = this.expression(tokens, () => this.variables.assign(token.text));
     const variable = this.variables.assign(token.text);
     this.fromResults.delete(token.text);
@@ -345,14 +345,14 @@ class ScriptParser {
   private sleep(tokens: Tokens): void {
     const place = tokens.next;
     if (place.kind !== 'integer' && place.kind !== 'variable') {
-      tokens.refuse('a whole number or a :variable is expected here');
+      tokens.refuse('expected an integer or a :variable');
     }
     const amount = new ExpressionParser(tokens, this.variables, true).operand();
     let unit = SECOND;
     if (!tokens.isAtEnd) {
       if (tokens.skipWords('us')) unit = MICROSECOND;
       else if (tokens.skipWords('ms')) unit = MILLISECOND;
-      else if (!tokens.skipWords('s')) tokens.refuse('us, ms or s is expected here');
+      else if (!tokens.skipWords('s')) tokens.refuse('expected us, ms or s');
     }
     this.add(place, { kind: 'sleep', amount, unit });
   }
@@ -382,9 +382,9 @@ class ScriptParser {
   /** \elif, \else and \endif: the branch before ends here. */
   private branch(word: string, tokens: Tokens, token: Token): void {
     const open = this.open.at(-1);
-    if (open === undefined) throw new Refusal(token, 'has no \\if before it');
+    if (open === undefined) throw new Refusal(token, 'has no matching \\if');
     if (word !== 'endif') {
-      if (open.hasElse) throw new Refusal(token, 'stands behind \\else');
+      if (open.hasElse) throw new Refusal(token, 'cannot follow \\else');
       const exit = { kind: 'jump' as const, to: 0 };
       open.exits.push(exit);
       this.add(token, exit);
@@ -404,6 +404,6 @@ class ScriptParser {
     const ends: BlockStates = followBlocks(this.commands);
     if (ends.openedBy === null) return;
     const place = this.places[ends.openedBy]!;
-    this.note(new Refusal(place, 'begins a transaction that the script may not end'));
+    this.note(new Refusal(place, 'starts a transaction that the script may leave open'));
   }
 }

@@ -13,9 +13,9 @@ export function preparedStatement(tokens: Tokens, names: Names): Template | null
   const verb = verbOf(tokens);
   if (verb === null) return null;
   const token = tokens.take();
-  if (token.kind !== 'text') throw new Refusal(token, 'is no name in quotes');
+  if (token.kind !== 'text') throw new Refusal(token, 'must be a quoted name');
   if (token.value.length >= MOST_CHARACTERS) throw new Refusal(token, 'is too long for a name');
-  tokens.expectEnd('is not supported behind the name of a prepared transaction');
+  tokens.expectEnd('is not supported after the name of a prepared transaction');
   const gid = withVariables(token, names);
   return { verb, relation: null, rows: { kind: 'none' }, details: PLAIN, gid };
 }

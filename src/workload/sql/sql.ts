@@ -70,7 +70,7 @@ export function readStatement(tokens: Tokens, names: Names): Template {
   const first = tokens.next;
   const read = first.kind === 'name' ? STATEMENTS.get(first.value) : undefined;
   if (read === undefined) {
-    const why = `is not a statement that can be run; supported are ${SUPPORTED.join(', ')}`;
+    const why = `is not a supported statement; supported: ${SUPPORTED.join(', ')}`;
     return tokens.refuse(why, first.kind === 'name' ? SUPPORTED : []);
   }
   tokens.take();
@@ -81,9 +81,10 @@ export function readStatement(tokens: Tokens, names: Names): Template {
 const VALUES = ['null', 'true', 'false', 'default', 'current_timestamp', 'current_date'];
 
 const SELECT_ENDS =
-  'is not supported in a SELECT: FROM one table [WHERE key] [ORDER BY columns] [FOR UPDATE]';
+  'is not supported in a SELECT; supported syntax: FROM one table [WHERE key] [ORDER BY ' +
+  'columns] [FOR UPDATE]';
 
-const ONE_CONDITION = 'is not supported: rows are found by one condition on the primary key';
+const ONE_CONDITION = 'is not supported; WHERE must be a single condition on the primary key';
 
 class StatementParser {
   readonly tokens: Tokens;
@@ -148,13 +149,15 @@ class StatementParser {
     tokens.expectWord('values');
     const keyAt = table.key === null ? -1 : columns.indexOf(table.key);
     if (table.key !== null && keyAt < 0) {
-      tokens.refuse(`the columns lack ${table.key}, which is the primary key and has no default`);
+      tokens.refuse(
+        `the column list must include ${table.key}, which is the primary key and has no default`,
+      );
     }
     const keys = [this.row(columns, keyAt)];
     while (tokens.skipSymbol(',')) keys.push(this.row(columns, keyAt));
     const conflict = this.onConflict(table);
     this.returning(table);
-    tokens.expectEnd('is not supported behind the VALUES of an INSERT');
+    tokens.expectEnd('is not supported after the VALUES of an INSERT');
     const isKeyGiven = table.key !== null;
     const details = isKeyGiven || keys.length > 1 ? { isKeyGiven, ...conflict } : {};
     const rows: Rows = keys.length > 1 ? { kind: 'list', keys } : { kind: 'one', key: keys[0]! };
@@ -166,11 +169,11 @@ class StatementParser {
   }
 
   private table(): SqlTable {
-    return tableOf(this.tokens.expectName('the name of a table'));
+    return tableOf(this.tokens.expectName('a table name'));
   }
 
   private column(table: SqlTable): Token {
-    const token = this.tokens.expectName('the name of a column');
+    const token = this.tokens.expectName('a column name');
     checkColumn(token, table);
     return token;
   }
@@ -217,7 +220,7 @@ class StatementParser {
     }
     if (tokens.skipWords('do', 'nothing')) return { onConflict: 'nothing' };
     if (!tokens.skipWords('do', 'update', 'set')) {
-      tokens.refuse('DO NOTHING or DO UPDATE SET is expected here');
+      tokens.refuse('expected DO NOTHING or DO UPDATE SET');
     }
     return { onConflict: 'update', changedBytes: changedBytes(table, this.assignments(table)) };
   }
@@ -233,7 +236,7 @@ class StatementParser {
     const { tokens } = this;
     const column = this.column(table);
     if (column.value === table.key) {
-      throw new Refusal(column, 'is the primary key, and a row keeps its key');
+      throw new Refusal(column, 'is the primary key, which cannot be updated');
     }
     tokens.expectSymbol('=');
     this.checkNames(this.value(['where', 'returning']), table);
@@ -243,7 +246,7 @@ class StatementParser {
   private whereOfWrite(table: SqlTable): Rows {
     const { tokens } = this;
     if (!tokens.skipWords('where')) {
-      tokens.refuse('WHERE with a condition on the primary key is expected here');
+      tokens.refuse('expected WHERE with a condition on the primary key');
     }
     const rows = this.where(table);
     this.returning(table);
@@ -256,8 +259,8 @@ class StatementParser {
     const { tokens } = this;
     const column = this.qualified(table);
     if (column.value !== table.key) {
-      const why = table.key === null ? 'the table has none' : `that is ${table.key}`;
-      throw new Refusal(column, `is not the primary key, by which rows are found: ${why}`);
+      const why = table.key === null ? 'this table has none' : `use ${table.key}`;
+      throw new Refusal(column, `is not the primary key, which WHERE must use; ${why}`);
     }
     const parser = new ExpressionParser(tokens, this.names, true);
     if (tokens.skipSymbol('=')) return this.only({ kind: 'one', key: parser.operand() });
@@ -266,7 +269,7 @@ class StatementParser {
       tokens.expectWord('and');
       return this.only({ kind: 'range', first, last: parser.operand() });
     }
-    if (!tokens.skipWords('in')) tokens.refuse('=, BETWEEN or IN is expected here');
+    if (!tokens.skipWords('in')) tokens.refuse('expected =, BETWEEN or IN');
     tokens.expectSymbol('(');
     const keys = [parser.operand()];
     while (tokens.skipSymbol(',')) keys.push(parser.operand());
@@ -294,7 +297,7 @@ class StatementParser {
   private rowLock(rows: Rows): Partial<StatementDetails> {
     const { tokens } = this;
     const rowLock = this.lockMode();
-    if (tokens.isWord('of')) tokens.refuse('is not supported behind FOR');
+    if (tokens.isWord('of')) tokens.refuse('is not supported after FOR');
     if (rows.kind === 'all') tokens.refuse('a row lock needs a WHERE with the primary key');
     if (tokens.skipWords('nowait')) return { rowLock, lockedRows: 'error' };
     return { rowLock, lockedRows: tokens.skipWords('skip', 'locked') ? 'skip' : 'wait' };
@@ -306,7 +309,7 @@ class StatementParser {
     if (tokens.skipWords('no', 'key', 'update')) return FOR_NO_KEY_UPDATE;
     if (tokens.skipWords('share')) return FOR_SHARE;
     if (tokens.skipWords('key', 'share')) return FOR_KEY_SHARE;
-    return tokens.refuse('UPDATE, NO KEY UPDATE, SHARE or KEY SHARE is expected here');
+    return tokens.refuse('expected UPDATE, NO KEY UPDATE, SHARE or KEY SHARE');
   }
 
   /** A list of values whose evaluation changes nothing here: the names that occur in it. */
@@ -325,11 +328,11 @@ class StatementParser {
       if (depth === 0 && (tokens.isSymbol(',', ')') || tokens.isWord(...stops))) break;
       if (tokens.isSymbol('(')) depth++;
       if (tokens.isSymbol(')')) depth--;
-      if (tokens.isWord('select')) tokens.refuse('a query within another one is not supported');
+      if (tokens.isWord('select')) tokens.refuse('subqueries are not supported on pgbench tables');
       this.part(named);
     }
-    if (depth > 0) tokens.refuse(') is expected here');
-    if (tokens.next === start) tokens.refuse('a value is expected here');
+    if (depth > 0) tokens.refuse('expected )');
+    if (tokens.next === start) tokens.refuse('expected a value');
     return named;
   }
 
@@ -381,10 +384,10 @@ function of(
 }
 
 function checkColumn(token: Token, table: SqlTable | null): void {
-  if (table === null) throw new Refusal(token, 'is no value: there are no columns here');
+  if (table === null) throw new Refusal(token, 'is not a value; columns cannot be referenced here');
   const names = table.columns.map(({ name }) => name);
   if (names.includes(token.value)) return;
-  const why = `is not a column of ${table.relation.name}; there is ${names.join(', ')}`;
+  const why = `is not a column of ${table.relation.name}; expected one of ${names.join(', ')}`;
   throw new Refusal(token, why, names);
 }
 

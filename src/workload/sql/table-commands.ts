@@ -41,11 +41,16 @@ export function readLock(tokens: Tokens): TableCommandText | null {
     const found = MODES.findIndex(
       (mode) => mode !== '' && tokens.skipWords(...mode.toLowerCase().split(' '), 'mode'),
     );
-    if (found < 0) tokens.refuse(`is no mode of a lock: ${MODES.slice(1).join(', ')} MODE are`);
+    if (found < 0)
+      tokens.refuse(
+        `is not a lock mode; expected one of ${MODES.slice(1).join(', ')}, followed by MODE`,
+      );
     lock = found as LockMode;
   }
   const waits = !tokens.skipWords('nowait');
-  tokens.expectEnd('is not supported behind LOCK TABLE: one table, IN ... MODE and NOWAIT are');
+  tokens.expectEnd(
+    'is not supported here; supported syntax: LOCK TABLE name [IN mode MODE] [NOWAIT]',
+  );
   const does = { lock, waits, change: null, scans: false, columns: null };
   return { kind: 'table command', table, does };
 }
@@ -74,17 +79,18 @@ function readChange(tokens: Tokens): Change {
     return ended(tokens, [SHARE_UPDATE_EXCLUSIVE, 'attribute', true]);
   }
   if (tokens.skipWords('set')) {
-    if (!tokens.isSymbol('(')) tokens.refuse('is not supported: SET (storage parameters) is');
+    if (!tokens.isSymbol('('))
+      tokens.refuse('is not supported; supported syntax: SET (storage parameters)');
     return ended(tokens, [SHARE_UPDATE_EXCLUSIVE, 'attribute']);
   }
   if (tokens.skipWords('drop')) return ofColumns(tokens, (drops) => ({ adds: null, drops }));
   if (tokens.skipWords('rename')) {
-    if (tokens.isWord('to')) tokens.refuse('is not supported: tables keep their names');
+    if (tokens.isWord('to')) tokens.refuse('is not supported; tables cannot be renamed');
     return ofColumns(tokens, (drops, adds) => ({ adds, drops }));
   }
   if (tokens.skipWords('alter')) return readColumnChange(tokens);
   if (tokens.skipWords('add')) return readAddition(tokens);
-  return tokens.refuse(`is not supported in ALTER TABLE: ${FORMS.join(', ')} are`, FORMS);
+  return tokens.refuse(`is not supported in ALTER TABLE; supported: ${FORMS.join(', ')}`, FORMS);
 }
 
 /** DROP and RENAME, of a column or a constraint. */
@@ -99,17 +105,19 @@ function ofColumns(tokens: Tokens, change: (first: string, last: string) => Colu
 
 function readColumnChange(tokens: Tokens): Change {
   tokens.skipWords('column');
-  tokens.expectName('the name of a column');
+  tokens.expectName('a column name');
   if (tokens.skipWords('set', 'statistics')) {
     return ended(tokens, [SHARE_UPDATE_EXCLUSIVE, 'attribute']);
   }
   if (tokens.skipWords('set', 'default')) return ended(tokens, [ACCESS_EXCLUSIVE, 'default']);
   const whole = WHOLE.find(([words]) => tokens.skipWords(...words.split(' ')));
   if (whole !== undefined) {
-    tokens.expectEnd('is not supported: one change is');
+    tokens.expectEnd('is not supported; use one action per ALTER TABLE');
     return whole[1];
   }
-  return tokens.refuse('is not supported: DEFAULT, NOT NULL and STATISTICS are SET and DROPped');
+  return tokens.refuse(
+    'is not supported; only DEFAULT, NOT NULL and STATISTICS can be set or dropped',
+  );
 }
 
 /** Changes of a column that say all in these words. */
@@ -121,13 +129,13 @@ const WHOLE: readonly (readonly [words: string, change: Change])[] = [
 
 /** ADD CHECK looks at the rows unless it says NOT VALID; ADD COLUMN with a constant does not. */
 function readAddition(tokens: Tokens): Change {
-  if (tokens.skipWords('constraint')) tokens.expectName('the name of a constraint');
+  if (tokens.skipWords('constraint')) tokens.expectName('a constraint name');
   if (tokens.isWord('check')) {
     const words = rest(tokens).map(({ value }) => value);
     const isValid = words.at(-2) !== 'not' || words.at(-1) !== 'valid';
     return [ACCESS_EXCLUSIVE, 'constraint', isValid];
   }
-  if (tokens.isWord(...OF_INDEXES)) tokens.refuse('is not supported: CHECK is');
+  if (tokens.isWord(...OF_INDEXES)) tokens.refuse('is not supported; only CHECK constraints are');
   tokens.skipWords('column');
   tokens.skipWords('if', 'not', 'exists');
   const words = rest(tokens).map(({ value }) => value);
@@ -151,21 +159,22 @@ function rest(tokens: Tokens): Token[] {
   for (let depth = 0; !tokens.isAtEnd; words.push(tokens.take())) {
     if (tokens.isSymbol('(')) depth++;
     else if (tokens.isSymbol(')')) depth--;
-    else if (tokens.isSymbol(',') && depth === 0) tokens.refuse('is not supported: one change is');
+    else if (tokens.isSymbol(',') && depth === 0)
+      tokens.refuse('is not supported; use one action per ALTER TABLE');
     else if (tokens.isWord(...OF_INDEXES)) tokens.refuse('is not supported in ADD COLUMN');
     else if (tokens.isWord(...REWRITES)) {
-      tokens.refuse('is not supported: it would write the whole table anew');
+      tokens.refuse('is not supported, because it would rewrite the table');
     }
   }
-  if (words.length === 0) tokens.refuse('more is expected here');
+  if (words.length === 0) tokens.refuse('the statement is incomplete');
   return words;
 }
 
 /** A name, with its schema or without. */
 export function readTable(tokens: Tokens): Token {
-  const first = tokens.expectName('the name of a table');
+  const first = tokens.expectName('a table name');
   if (!tokens.skipSymbol('.')) return first;
-  const second = tokens.expectName('the name of a table');
+  const second = tokens.expectName('a table name');
   const value = first.value === 'public' ? second.value : `${first.value}.${second.value}`;
   return { ...second, value };
 }

@@ -67,5 +67,5 @@ export function tableOf(name: Token): SqlTable {
   const found = TABLES.find(({ relation }) => relation.name === name.value);
   if (found !== undefined) return found;
   const names = TABLES.map(({ relation }) => relation.name);
-  throw new Refusal(name, `is not a table; there is ${names.join(', ')}`, names);
+  throw new Refusal(name, `is not a table; expected one of ${names.join(', ')}`, names);
 }

@@ -53,7 +53,8 @@ export function readVacuum(tokens: Tokens): VacuumText | null {
   const options: Options = {};
   if (tokens.isSymbol('(')) inBrackets(tokens, options);
   else {
-    if (tokens.isWord('full')) tokens.refuse('is not supported: FREEZE, VERBOSE and ANALYZE are');
+    if (tokens.isWord('full'))
+      tokens.refuse('is not supported; supported: FREEZE, VERBOSE and ANALYZE');
     if (tokens.skipWords('freeze')) options.freeze = true;
     tokens.skipWords('verbose');
     if (tokens.skipWords('analyze')) options.analyze = true;
@@ -63,7 +64,7 @@ export function readVacuum(tokens: Tokens): VacuumText | null {
     do tables.push(readTable(tokens));
     while (tokens.skipSymbol(','));
   }
-  tokens.expectEnd('is not supported behind the tables of VACUUM');
+  tokens.expectEnd('is not supported after the table list of VACUUM');
   return { kind: 'vacuum', place, options, tables };
 }
 
@@ -72,7 +73,8 @@ function inBrackets(tokens: Tokens, options: Options): void {
   do {
     const names = Object.keys(OPTIONS).map((name) => name.toUpperCase());
     const take = OPTIONS[tokens.next.value];
-    if (take === undefined) tokens.refuse(`is not supported: ${names.join(', ')} are`, names);
+    if (take === undefined)
+      tokens.refuse(`is not supported; supported: ${names.join(', ')}`, names);
     tokens.take();
     const isBare = tokens.isSymbol(',', ')');
     const value = isBare ? 'on' : tokens.take().value;

@@ -315,6 +315,6 @@ describe('each change can be seen', () => {
 
 test('settings that came later are ignored, and a warning says so', () => {
   const warnings = read('3.1').warnings.join('\n');
-  expect(warnings).toContain('came with Patroni 4.0.0, and here it means off');
-  expect(warnings).toContain('came with Patroni 3.2.0');
+  expect(warnings).toContain('requires Patroni 4.0.0; in this version it is treated as off');
+  expect(warnings).toContain('requires Patroni 3.2.0');
 });

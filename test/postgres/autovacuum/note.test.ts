@@ -15,8 +15,8 @@ test('what a vacuum did is told in the words of its log, unless it was nothing',
   const table = { definition: { name: 't' } } as Table;
   const held = report(1.26 * MILLISECOND, { recentlyDead: 7 });
   expect(vacuumNote(table, held, true, 'slot s, since 1.000 s')).toBe(
-    'autovacuum of t took 1.3 ms: pages: 1 scanned, 9 skipped; tuples: 0 removed, ' +
-      '7 dead but not yet removable; index scans: 0; rows are kept for slot s, since 1.000 s',
+    'autovacuum of t took 1.3 ms: pages: 1 scanned, 9 skipped; tuples: 0 removed, 7 dead but ' +
+      'not yet removable; index scans: 0; xmin horizon held by slot s, since 1.000 s',
   );
   expect([held, report(SECOND), report(MILLISECOND)].map(isWorthTelling)).toEqual([
     ...[true, true, false],

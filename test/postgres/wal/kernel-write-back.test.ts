@@ -46,7 +46,7 @@ describe('fsync = off, in a run that begins in service', () => {
     const cause = 'fsync = off, still in the OS page cache when pg1 lost power at 50 s';
     expect(new Set(losses.map((each) => each.cause))).toEqual(new Set([cause]));
     const said = events.map(({ text }) => text).join('\n');
-    expect(said).toContain('pg1: fsync = off: the kernel had not written the last');
+    expect(said).toContain('pg1: fsync = off: the last');
     expect(said, 'a standby that has more cannot follow').toMatch(/pg2: re.* (ahead|prev-link)/);
   });
 

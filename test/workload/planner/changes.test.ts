@@ -194,7 +194,7 @@ test('MERGE updates the rows that are met, and inserts for the others', () => {
   expect(play(sql('DELETE'), [plan]).heap!.live).toBe(ROWS - 1);
   expect(play(sql('DO NOTHING'), [plan]).heap!.live).toBe(ROWS + 1);
   const { problems } = play(sql('DO NOTHING'), [plan], 1, 14);
-  expect(problems).toEqual([expect.stringContaining('MERGE: is of version 15 and later')]);
+  expect(problems).toEqual([expect.stringContaining('MERGE: requires version 15 or later')]);
 });
 
 describe('FOR UPDATE SKIP LOCKED', () => {
@@ -285,9 +285,9 @@ describe('COPY', () => {
   });
 
   test.each([
-    ['COPY items FROM STDIN;', 'ROWS and how many there are is expected here'],
-    ["COPY items FROM '/tmp/x' ROWS 5;", 'FROM STDIN is expected here'],
-    ['COPY others FROM STDIN ROWS 5;', 'is no table of the schema'],
+    ['COPY items FROM STDIN;', 'expected ROWS and a row count'],
+    ["COPY items FROM '/tmp/x' ROWS 5;", 'expected FROM STDIN'],
+    ['COPY others FROM STDIN ROWS 5;', 'is not a table in the schema'],
   ])('%s is refused at its place', (script, why) => {
     expect(play(script, []).problems[0]).toMatch(/^s:1:/);
     expect(play(script, []).problems[0]).toContain(why);

@@ -159,7 +159,7 @@ describe('plans become statements', () => {
   test.each([
     ['Sample Scan on items', node('Sample Scan', onItems)],
     ['Foreign Scan', node('Foreign Scan', { Plans: [node('Seq Scan', onItems)] })],
-    ['an array of keys that is a parameter', byKey('(items.id = ANY ($1))')],
+    ['an array parameter as an index key', byKey('(items.id = ANY ($1))')],
   ])('%s is refused at the statement', (name, plan) => {
     const parsed = compile('SELECT 1', same(plan));
     expect(parsed.ok).toBe(false);

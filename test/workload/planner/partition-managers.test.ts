@@ -109,9 +109,9 @@ describe('partman.run_maintenance', () => {
     };
     const partitions = { ev: { ...RANGE, premake: 2 } };
     const { now: _, ...timeless } = base({ partitions });
-    expect(problemsOf(timeless).join()).toMatch(/now.*partitions are made as time goes on/);
+    expect(problemsOf(timeless).join()).toMatch(/now.*partitions are created over time/);
     const retained = { ev: { ...RANGE, retention: '1 month' } };
-    expect(problemsOf(base({ partitions: retained })).join()).toMatch(/needs premake beside it/);
+    expect(problemsOf(base({ partitions: retained })).join()).toMatch(/also needs premake/);
   });
 });
 
@@ -208,8 +208,8 @@ describe('CREATE TABLE ... PARTITION OF', () => {
   });
 
   test.each([
-    ['CREATE TABLE x (id int);', /CREATE TABLE ... PARTITION OF is/],
-    ["SELECT partman.partition_data_proc('ev');", /partman.run_maintenance\(TABLE\) is/],
+    ['CREATE TABLE x (id int);', /supported syntax: CREATE TABLE ... PARTITION OF/],
+    ["SELECT partman.partition_data_proc('ev');", /use SELECT partman.run_maintenance\(TABLE\)/],
     [MAINTAIN, /has no premake in workload.partitions/],
     ["SELECT compress_chunk('ev_1');", /SELECT compress_chunk\(c\) FROM show_chunks/],
   ])('what is not built is refused: %s', async (sql, why) => {

@@ -117,12 +117,12 @@ const REFUSED: readonly (readonly [string, string, RegExp])[] = [
   ['SELECT * FROM pgbench_accounts WHERE aid = :ad;', ':ad', /is not set/],
   ['UPDATE pgbench_accounts SET aid = 3 WHERE aid = 1;', 'aid', /keeps its key/],
   ['UPDATE pgbench_accounts SET bid = 3;', ';', /WHERE/],
-  ['SAVEPOINT;', ';', /name of a savepoint/],
-  ['BEGIN; ROLLBACK TO a b; END;', 'b', /behind the name/],
+  ['SAVEPOINT;', ';', /savepoint/],
+  ['BEGIN; ROLLBACK TO a b; END;', 'b', /savepoint/],
   ['BEGIN;\nSELECT 1;', 'BEGIN', /may not end/],
-  ['DECLARE c CURSOR FOR DELETE FROM pgbench_accounts;', 'DELETE', /query is expected/],
-  ['DECLARE c CURSOR FOR SELECT * FROM pgbench_accounts WHERE aid = 1;', ';', /all of a table/],
-  ['FETCH BACKWARD 1 FROM c;', 'BACKWARD', /goes forward/],
+  ['DECLARE c CURSOR FOR DELETE FROM pgbench_accounts;', 'DELETE', /expected a query/],
+  ['DECLARE c CURSOR FOR SELECT * FROM pgbench_accounts WHERE aid = 1;', ';', /a whole table/],
+  ['FETCH BACKWARD 1 FROM c;', 'BACKWARD', /only move forward/],
   ['\\set x random(1)\nSELECT 1;', 'random', /takes 2 arguments/],
   ['\\set x rndom(1, 2)\nSELECT 1;', 'rndom', /not a function/],
   ['\\shell touch /tmp/x; echo "\nSELECT 1;', '\\shell', /never run programs/],
@@ -176,7 +176,7 @@ workload:
     expect(problems.map((each) => each.replace(/(: is not a function).*(; did)/, '$1$2'))).toEqual([
       's.yaml:9:16: workload.transactions.one: randm: is not a function; did you mean random?',
       's.yaml:11:37: workload.transactions.one: abalnce: is not a column of pgbench_accounts; ' +
-        'there is aid, bid, abalance, filler; did you mean abalance?',
+        'expected one of aid, bid, abalance, filler; did you mean abalance?',
       's.yaml:14:20: workload.transactions.two: FRO: is no value: there are no columns here',
     ]);
   });
