@@ -57,6 +57,8 @@ export class Transaction {
   private applied: SessionValues;
   /** It has executed NOTIFY, which takes effect at commit. */
   notifies = false;
+  /** A query has run since BEGIN, so its isolation level and READ ONLY are fixed. */
+  private hasQueried = false;
   /** When the statement came that is being executed. */
   private statementAt: Nanoseconds = 0;
   readonly subtransactions = new Subtransactions();
@@ -151,6 +153,7 @@ export class Transaction {
   /** A query takes a snapshot; the first one begins a serializable transaction. */
   takesSnapshot(isNew: boolean): void {
     const { context, index } = this.server;
+    this.hasQueried = true;
     if (isNew) context.events.rows.snapshot.emit(index, this.session);
     if (this.serializable !== null || !this.proc.isSerializable) return;
     this.serializable = this.server.predicateLocks.begin();
@@ -186,6 +189,7 @@ export class Transaction {
   begin(): void {
     if (this.inBlock) return;
     this.inBlock = true;
+    this.hasQueried = false;
     this.began = this.server.context.sim.now;
   }
 
@@ -195,7 +199,7 @@ export class Transaction {
     if (!this.inBlock && !isForSession) return null;
     if (settings.readOnly === false) {
       if (this.server.inRecovery) return ERRORS.readWriteInRecovery;
-      if (this.isReadOnly && this.proc.entry.hasTransactionSnapshot) return ERRORS.readWriteTooLate;
+      if (this.isReadOnly && this.hasQueried) return ERRORS.readWriteTooLate;
     }
     this.settings.set(settings);
     this.applyTimeouts();
@@ -203,8 +207,8 @@ export class Transaction {
       this.settings.commits();
       this.applyDefaultIsolation();
     }
-    if (isolation === undefined || this.proc.isolate(isolation)) return null;
-    return ERRORS.isolationTooLate;
+    if (isolation === undefined || isolation === this.proc.entry.isolation) return null;
+    return !this.hasQueried && this.proc.isolate(isolation) ? null : ERRORS.isolationTooLate;
   }
 
   private applyTimeouts(): void {

@@ -98,15 +98,19 @@ describe('pg_sleep', () => {
 });
 
 describe('NOTIFY', () => {
-  const clients = { count: 8, think: '1us', ends: '200ms' };
-  const flushesPerCommit = (script: string) => {
-    const { commits, server } = runScript(script, { clients });
-    return server.context.events.flushed.count / commits;
-  };
-
-  test('commits that notify cannot share a WAL flush', () => {
-    expect(flushesPerCommit(`BEGIN; ${WRITE}; END;`)).toBeLessThan(0.8);
-    expect(flushesPerCommit(`BEGIN; ${WRITE}; NOTIFY a, 'b'; END;`)).toBeGreaterThanOrEqual(1);
+  test('commits that notify wait for a distant synchronous standby one at a time', () => {
+    const scenario = {
+      network: { zones: { a: 'us-east-1', b: 'us-east-2' } },
+      postgresql: { synchronous_standby_names: 'copy' },
+      servers: { main: { zone: 'a' }, copy: { zone: 'b', standby_of: 'main' } },
+    };
+    const commits = (count: number, sql: string) => {
+      const clients = { count, zone: 'a', think: '1us' };
+      return runScript(`${WRITE}${sql};`, { clients, scenario }).acknowledgedCommits;
+    };
+    const alone = commits(1, '');
+    expect(commits(8, '') / alone).toBeGreaterThan(6);
+    expect(commits(8, "\\; NOTIFY a, 'b'") / alone).toBeCloseTo(1, 0);
   });
 
   test('alone, it writes a commit record and does not wait for the flush', () => {
