@@ -21,9 +21,6 @@ test('times are written as in haproxy.cfg, where m is a minute', () => {
   const { settings } = load(minimal('haproxy: {timeout client: 30m, inter: 3000}')).scenario
     .haproxy!;
   expect(settings).toMatchObject({ 'timeout client': 1800 * S, inter: 3 * S });
-  expect(problems(minimal('haproxy: {option httpchk: GET /replica}')).join()).toContain(
-    'did you mean httpchk?',
-  );
 });
 
 test('default-server and the section defaults hold where haproxy itself says nothing', () => {

@@ -2,6 +2,7 @@ import { basename } from 'node:path';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import { findScenario, isFile, obstacleTo, writeWhole } from '../files.ts';
 import type { Io } from '../io.ts';
+import { rebased } from '../rebase.ts';
 import { commandLine } from './replay.ts';
 
 export interface NewOptions {
@@ -34,7 +35,8 @@ type Text = { ok: true; text: string } | { ok: false; message: string };
 function textFor(file: string | undefined, options: NewOptions, io: Io): Text {
   if (options.from !== undefined) {
     const found = findScenario(options.from, io.scenarios);
-    return found.ok ? { ok: true, text: found.source.text } : found;
+    if (!found.ok) return found;
+    return { ok: true, text: rebased(found.source.text, found.source.file, file ?? '-') };
   }
   const name = file === undefined || file === '-' ? 'my-cluster' : file;
   return { ok: true, text: io.model.starter(basename(name).replace(/\.ya?ml$/, '')) };

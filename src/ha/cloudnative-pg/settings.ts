@@ -78,6 +78,10 @@ periodSeconds|integer|10|s|1|
 failureThreshold|integer|3||1|
 `);
 
+const PROBE_UNUSED: readonly string[] = [
+  ...['initialDelaySeconds', 'successThreshold', 'terminationGracePeriodSeconds', 'timeoutSeconds'],
+];
+
 export const PRIMARY_LEASE_FACTS: readonly SettingFact[] = readFacts(`
 leaseDurationSeconds|integer|15|s|1|
 renewDeadlineSeconds|integer|10|s|1|
@@ -111,7 +115,21 @@ export const CLOUDNATIVE_PG_UNUSED: readonly string[] = [
   ...['topologySpreadConstraints', 'priorityClassName', 'serviceAccountTemplate', 'env', 'envFrom'],
   ...['projectedVolumeTemplate', 'ephemeralVolumeSource', 'ephemeralVolumesSizeLimit'],
   ...['seccompProfile', 'podSecurityContext', 'securityContext'],
+  ...['podSelectorRefs', 'serviceAccountName'],
 ];
+
+/** Fields within modelled parts of the spec that the model does not use, by their parent's path. */
+export const CLUSTER_NESTED_UNUSED: Readonly<Record<string, readonly string[]>> = {
+  probes: ['startup'],
+  'probes.liveness': PROBE_UNUSED,
+  'probes.readiness': [...PROBE_UNUSED, 'type', 'maximumLag'],
+  primaryLease: ['releasedLeaseDurationSeconds'],
+  'replicationSlots.highAvailability': ['synchronizeLogicalDecoding'],
+  'postgresql.synchronous': [
+    ...['maxStandbyNamesFromCluster', 'standbyNamesPre', 'standbyNamesPost'],
+    ...['nodeFailureDomainKeys', 'podFailureDomainKeys'],
+  ],
+};
 
 /** The same of its `postgresql`. */
 export const CLUSTER_POSTGRESQL_UNUSED: readonly string[] = [

@@ -2,6 +2,7 @@ import type { ScenarioDocument } from '../document.ts';
 import type { ResolveOptions } from '../resolve/context.ts';
 import { Expansion } from './expansion.ts';
 import { inlineFiles } from './files.ts';
+import { expandHaproxy } from './haproxy.ts';
 import { liftManagerSettings } from './managers.ts';
 import { expandSettings } from './settings.ts';
 
@@ -13,5 +14,6 @@ export function expand(document: ScenarioDocument, options: ResolveOptions): Exp
   const expansion = new Expansion(document, options);
   inlineFiles(expansion);
   expandSettings(expansion, liftManagerSettings(expansion));
+  expandHaproxy(expansion);
   return expansion;
 }

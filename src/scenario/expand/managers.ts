@@ -1,4 +1,5 @@
 /** Moves settings from where `patroni.yml` and a CloudNativePG Cluster keep them. */
+import { CLUSTER_NESTED_UNUSED } from '../../ha/cloudnative-pg/settings.ts';
 import { PATRONI_CLUSTER_WIDE } from '../../ha/patroni-settings.ts';
 import { listed, type Path } from '../problem.ts';
 import { patroni } from '../schema/availability.ts';
@@ -9,6 +10,7 @@ import { settingsAt } from './settings.ts';
 /** Returns the PostgreSQL parameters found there, in rising order of precedence. */
 export function liftManagerSettings(expansion: Expansion): PastedSetting[] {
   liftClusterSpec(expansion);
+  dropUnusedFields(expansion);
   return [...liftPatroni(expansion), ...takeParameters(expansion, ['cloudnative_pg'])];
 }
 
@@ -53,6 +55,17 @@ function liftValid(expansion: Expansion, dcs: Path, keys: readonly string[]): vo
     const why = issue.code === 'unrecognized_keys' ? 'Patroni has no such setting' : issue.message;
     expansion.warning(from, `is ignored: ${why}`, { atKey: true });
   }
+}
+
+function dropUnusedFields(expansion: Expansion): void {
+  if (expansion.get(['cloudnative_pg']) === undefined) return;
+  const paths = Object.entries(CLUSTER_NESTED_UNUSED)
+    .flatMap(([parent, keys]) => keys.map((key) => ['cloudnative_pg', ...parent.split('.'), key]))
+    .filter((path) => expansion.get(path) !== undefined);
+  if (paths.length === 0) return;
+  const why = `known, but not simulated: ${listed(paths.map((path) => path.slice(1).join('.')))}`;
+  expansion.warning(paths[0]!, why, { what: 'cloudnative_pg', atKey: true });
+  for (const path of paths) expansion.set(path, undefined);
 }
 
 /** A whole manifest may be pasted: its `spec` is the section, and keys beside it override it. */
