@@ -84,10 +84,10 @@ variants:
 claims:
   - id: D153
     says: etcd serves as the distributed consensus store
-    source: S0
+    source: common advice
     expect: [failover.count == 1, outage.write < 40s, split_brain.duration == 0]
-  - {id: D153-consul, says: Consul can serve as the consensus store, source: S0, variant: consul, expect: &safe [failover.count == 1, outage.write < 40s, split_brain.duration == 0]}
-  - {id: D153-zookeeper, says: ZooKeeper can serve as the consensus store, source: S0, variant: zookeeper, expect: *safe}
+  - {id: D153-consul, says: Consul can serve as the consensus store, source: common advice, variant: consul, expect: &safe [failover.count == 1, outage.write < 40s, split_brain.duration == 0]}
+  - {id: D153-zookeeper, says: ZooKeeper can serve as the consensus store, source: common advice, variant: zookeeper, expect: *safe}
   - id: C15
     says: On Kubernetes a dead node and a partition leave two and then three writable primaries
     source: https://github.com/patroni/patroni/issues/3194

@@ -70,49 +70,49 @@ variants:
 claims:
   - id: D138
     says: An election has six steps, and detection takes 10 to 30 s
-    source: S0
+    source: common advice
     expect: [failover.detection.max > 10s, failover.detection.max < 30s, failover.routing.count == 1]
   - id: D139
     says: The whole failover takes up to a minute, including a reload of HAProxy
-    source: S0
+    source: common advice
     variant: etcd-leader-too
     expect: [failover.total.max < 60s]
   - id: D140
     says: Patroni detects a failure in 5 s and restores writes after 20 s
-    source: S2
+    source: common advice
     expect: [failover.detection.max < 5s, failover.total.max < 20s]
   - id: D140-crash
     says: >-
       Patroni restores writes within 20 s if only Postgres crashed and primary_start_timeout is 0
-    source: S2
+    source: common advice
     variant: agent-of-the-dead
     expect: [failover.detection.max < 5s, failover.total.max < 20s]
   - id: D142
     says: The standby with the highest LSN wins
-    source: S0, S1
+    source: common advice
     variant: behind
     expect: [servers.pg3.patroni.refused.wal_position > 0]
   - id: D148
     says: Three zones, each with a server and an etcd member, survive the loss of one zone
-    source: S0
+    source: common advice
     expect: [failover.count == 1, outage.write < 60s]
   - id: D157
     says: With ttl 30, loop_wait 10 and retry_timeout 10 there is a new leader within about 30 s
-    source: S2
+    source: common advice
     expect: ["failover.detection.max + failover.expiry.max + failover.race.max < 32s"]
   - id: D157-etcd
     says: There is a new leader within about 30 s even if the etcd leader died too
-    source: S2
+    source: common advice
     variant: etcd-leader-too
     expect: ["failover.detection.max + failover.expiry.max + failover.race.max < 32s"]
   - id: D161
     says: A tie-break rule decides between equal LSNs
-    source: S1
+    source: common advice
     variant: tie
     expect: [servers.pg2.patroni.refused.failover_priority == 1]
   - id: D171
     says: HAProxy polls a health endpoint, where status 200 means primary
-    source: S0
+    source: common advice
     expect: [failover.routing.max > 3s, failover.routing.max <= 2 * 3s]
   - id: C1
     says: A failover takes 20, 40 or 60 s, depending on timing

@@ -84,40 +84,40 @@ variants:
 claims:
   - id: D143
     says: With two primaries both accept writes, and the histories cannot be merged
-    source: S0, S1
+    source: common advice
     expect: [split_brain.commits > 0, commits.lost > 0]
   - id: D144-stonith
     says: STONITH prevents a split brain
-    source: S0, S1
+    source: common advice
     variant: stonith
     expect: [split_brain.duration == 0]
   - id: D144-wrong-host
     says: STONITH prevents a split brain even with a wrong host map
-    source: S0, S1
+    source: common advice
     variant: stonith-wrong-host
     expect: [split_brain.duration == 0]
   - id: D144-storage
     says: Detaching the volume prevents a split brain
-    source: S0, S1
+    source: common advice
     variant: storage
     expect: [split_brain.duration < 100ms]
   - id: D145
     says: Patroni demotes itself when its lease expires
-    source: S0
+    source: common advice
     variant: cut-off
     expect: [split_brain.duration == 0]
   - id: D145-frozen
     says: Patroni demotes itself when its lease expires, even if it hangs
-    source: S0
+    source: common advice
     expect: [split_brain.duration == 0]
   - id: D151
     says: An isolated node steps down
-    source: S1
+    source: common advice
     variant: cut-off
     expect: [split_brain.commits == 0]
   - id: D152
     says: Without its HA manager, or without routing, a failure becomes fatal
-    source: S1
+    source: common advice
     variant: routing
     expect: [commits.lost > 0]
   - id: C15-frozen

@@ -68,16 +68,16 @@ expect:
 claims:
   - id: D156
     says: A DNS record with a TTL of 5 minutes keeps applications on a dead primary
-    source: S2
+    source: common advice
     expect: [clients.by_old_dns.outage.write > failover.total.mean + 60s, clients.by_old_dns.outage.write < 300s + failover.total.mean + 10s]
   - id: D156-hba
     says: An untested pg_hba.conf locks the application out until it is fixed
-    source: S2
+    source: common advice
     variant: untested-failover
     expect: [clients.by_address.errors.28000 > 0, clients.by_address.outage.write > 330s]
   - id: D159
     says: A virtual IP or a load balancer routes clients to the new primary
-    source: S0, S1
+    source: common advice
     expect: [clients.by_address.outage.write < failover.total.mean + 5s, clients.by_haproxy.outage.write < failover.total.mean + 10s]
   - id: C10
     says: Sessions through HAProxy hang on the dead primary

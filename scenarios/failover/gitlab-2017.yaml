@@ -65,7 +65,7 @@ expect:
 claims:
   - id: D160
     says: The replica was behind, the backups were broken, and six hours were lost
-    source: S2
+    source: common advice
     expect: [clients.app.commits.lost > 4/min * 330min, clients.app.commits.lost < 4/min * 390min]
 
 variants:

@@ -59,7 +59,7 @@ sweep_expect: [commits.acknowledged > 0]
 claims:
   - id: D142-loss
     says: The standby with the most WAL is promoted, and asynchronous replication still loses commits
-    source: S0, S1
+    source: common advice
     variant: generous
     expect: [commits.lost > 0]
   - id: C4

@@ -52,11 +52,11 @@ expect:
 claims:
   - id: D154
     says: RDS Multi-AZ loses no commit and is back within 120 s, through a DNS change
-    source: S2
+    source: common advice
     expect: [commits.lost == 0, failover.total.max < 120s]
   - id: D154-minute
     says: An RDS Multi-AZ failover takes 60 to 120 s
-    source: S2
+    source: common advice
     expect: [failover.total.max > 60s, failover.total.max < 120s]
   - id: D154-cluster
     says: A Multi-AZ DB cluster fails over in less than 35 s
@@ -65,7 +65,7 @@ claims:
     expect: [failover.total.max < 35s]
   - id: D158
     says: Aurora fails over in 30 s
-    source: S2
+    source: common advice
     variant: aurora
     expect: [failover.total.max < 30s]
 

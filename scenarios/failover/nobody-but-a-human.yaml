@@ -44,7 +44,7 @@ expect:
 claims:
   - id: D141
     says: A manual failover at 3 am takes 10 to 30 minutes
-    source: S2
+    source: common advice
     expect: [failover.race.mean > 10min, failover.race.mean < 30min]
 
 variants:

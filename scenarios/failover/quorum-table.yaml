@@ -65,15 +65,15 @@ variants:
 claims:
   - id: D146
     says: A quorum is floor(N/2) + 1, and with 2 of 2 the loss of one halts everything
-    source: S0, S1
+    source: common advice
     variant: two
     expect: [failover.count == 0]
   - id: D147
     says: A witness takes part in the consensus and holds no data
-    source: S0
+    source: common advice
     expect: [failover.count == 1]
   - id: D150
     says: An odd number of members is better than the next even one
-    source: S1
+    source: common advice
     variant: four
     expect: [failover.count == 0]

@@ -59,6 +59,6 @@ variants:
 claims:
   - id: D89
     says: During a failover reads continue and only writes stop, for 15 to 30 s
-    source: S2
+    source: common advice
     variant: short-ttl
     expect: [availability.read > 0.999, outage.write > 15s, outage.write < 30s]

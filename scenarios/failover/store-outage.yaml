@@ -63,11 +63,11 @@ variants:
 claims:
   - id: D149
     says: An etcd outage demotes the primary and halts all writes
-    source: S0
+    source: common advice
     expect: [outage.write > 10s]
   - id: D149-failsafe
     says: An etcd outage halts all writes even with failsafe_mode
-    source: S0
+    source: common advice
     variant: failsafe
     expect: [outage.write > 10s]
   - id: C8

@@ -62,5 +62,5 @@ variants:
 claims:
   - id: D155
     says: A patronictl switchover can be drilled monthly, because it loses nothing and takes seconds
-    source: S2
+    source: common advice
     expect: [commits.lost == 0, outage.write < 10s]

@@ -146,11 +146,11 @@ claims:
     expect: [commits.unreplicated > 0, commits.lost == commits.unreplicated]
   - id: D98-on
     says: With synchronous replication a failover loses nothing
-    source: S1
+    source: common advice
     expect: [failover.count == 1, commits.lost == 0]
   - id: D98-quorum
     says: With a quorum a failover loses nothing
-    source: S1
+    source: common advice
     variant: quorum
     expect: [failover.count == 1, commits.lost == 0]
   - id: C20

@@ -1,14 +1,14 @@
 name: big-table-lookup
-title: Looking one row up among ten million, and among ten billion
+title: Looking up one row among ten million, and among ten billion
 lesson: |
-  A b-tree of 8-byte keys has some 366 of them on a leaf and nearly 290 pages below each inner page.
-  Ten million rows are three levels, ten billion five: a thousand times the rows are two more pages
-  for each look-up, and those are inner pages, which stay in memory, as everybody uses them. What
-  has to be read from the disk is the leaf and the row's page, two reads, whatever the size.
+  A B-tree of 8-byte keys has about 366 keys per leaf and nearly 290 children per inner page. Ten
+  million rows need three levels and ten billion need five: a thousand times the rows costs two more
+  pages per lookup. Those are inner pages, which stay in memory because every lookup uses them. Only
+  the leaf and the heap page come from disk, so a lookup is two reads at any size.
 
-  So a look-up by key is no reason for partitions. What grows with a table is everything that reads
-  all of it: vacuum, a new index, a dump. A small table is in memory as a whole; with nothing in
-  memory at first it reads the same two pages as the big one.
+  Lookups by key are therefore no reason to partition. What grows with a table is the work that
+  reads all of it: vacuum, index builds and dumps. A small table fits in memory; with a cold cache
+  it reads the same two pages as the large one.
 seed: 43
 duration: 3s
 warmup: 1s
@@ -40,13 +40,13 @@ workload:
 
 observe:
   - transactions.look.latency.count > 900
-expect:                                       # three levels of the index and the row's page
+expect:                                       # three index levels and the heap page
   - transactions.look.buffers_hit.mean + transactions.look.buffers_read.mean == 4
   - transactions.look.latency.p99 < 1ms
 
 variants:
   ten-million-cold:
-    title: Ten million rows, nothing in memory
+    title: Ten million rows with a cold cache
     set: {start: {buffers: cold, os_cache: cold}}
     expect:
       - transactions.look.buffers_hit.mean + transactions.look.buffers_read.mean == 4
@@ -67,8 +67,8 @@ variants:
 
 claims:
   - id: D43
-    says: Ten billion rows are four to five levels of a b-tree, and a look-up takes less than 1 ms
-    source: S0
+    says: Ten billion rows need four to five B-tree levels, and a lookup takes less than 1 ms
+    source: common advice
     variant: ten-billion
     expect:
       - transactions.look.buffers_hit.mean + transactions.look.buffers_read.mean <= 6

@@ -1,14 +1,14 @@
 name: colocated-join
-title: Joining two partitioned tables by the key of both, and by that of one
+title: A partition-wise join needs both tables partitioned by the join key
 lesson: |
-  Orders and their lines are both partitioned by hash of the customer. With
-  enable_partitionwise_join the planner joins the first partition of one with the first of the
-  other, and so on: 16 hash tables of a sixteenth, one after the other, each of which fits into
-  work_mem. Without it (it is off by default) or where one of them is partitioned by something else,
-  it is one join of all with all: its hash table goes to temporary files, written and read once more.
+  Orders and order lines are both hash-partitioned by customer. With enable_partitionwise_join the
+  planner joins matching partitions one pair at a time: 16 hash tables of a sixteenth of the size,
+  each of which fits in work_mem. Without the setting (it is off by default), or when one table has
+  a different partition key, there is one join over all rows, and its hash table spills to temporary
+  files.
 
-  What is joined is the same. Partition-wise joins need the same keys, the same bounds and a join on
-  them; what they save is memory, and with it the files.
+  The result is the same. A partition-wise join needs the same keys, the same bounds and a join on
+  those keys. It saves memory, and therefore temporary files.
 seed: 63
 duration: 3s
 warmup: 500ms
@@ -74,12 +74,12 @@ expect:                                       # version 15: 1.4 to 1.8 times; 3,
 
 variants:
   aligned-alone:
-    title: Nobody joins those that are not aligned
+    title: Only the aligned tables are joined
     set: {workload.clients.other.starts: 2999ms}
     observe: [transactions.aligned.latency.count > 2]
     expect: [servers.main.temporary.files == 0]
   off:
-    title: enable_partitionwise_join = off, as it is unless set
+    title: enable_partitionwise_join = off, the default
     set:
       servers.main.postgresql.enable_partitionwise_join: 'off'
       workload.clients.other.starts: 2999ms
@@ -89,11 +89,11 @@ variants:
 claims:
   - id: D63
     says: Partition-wise joins are efficient if the keys align
-    source: S1
+    source: common advice
     expect:
       - transactions.misaligned.latency.p50 > 1.3 * transactions.aligned.latency.p50
   - id: D63-default
     says: Two tables that are partitioned alike are joined partition by partition
-    source: S1
+    source: common advice
     variant: "off"
     expect: [servers.main.temporary.files == 0]

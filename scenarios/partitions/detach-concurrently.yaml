@@ -1,16 +1,17 @@
 name: detach-concurrently
-title: Behind a DETACH that waits, everybody waits
+title: A waiting DETACH PARTITION blocks every writer behind it
 lesson: |
-  A report reads the partitioned table for three seconds. DETACH PARTITION wants the table for
-  itself and queues behind the report; every insert that comes after it queues behind the DETACH,
-  though it would not be in the report's way. For two seconds nothing is written.
+  A report reads the partitioned table for three seconds. DETACH PARTITION needs an exclusive lock
+  and queues behind the report. Every later insert queues behind the DETACH, although it does not
+  conflict with the report, so writes stop for two seconds.
 
-  DETACH PARTITION ... CONCURRENTLY (version 14 and later) takes a lock that goes with reading and
-  writing, waits for the report all the same, and only then takes the partition, which nobody uses
-  any more. It is not faster, but nobody waits for it. It cannot run in a transaction block, nor
-  beside a default partition.
+  DETACH PARTITION ... CONCURRENTLY (version 14 and later) takes a lock that allows reads and
+  writes. It still waits for the report, and locks the partition only when no query uses it. It is
+  not faster, but it blocks no other session. It cannot run in a transaction block or on a table
+  with a default partition.
 
-  With `lock_timeout` the plain DETACH gives up before others notice, and has to be tried again.
+  With `lock_timeout`, a plain DETACH gives up before other sessions are affected, and must be
+  retried.
 seed: 47
 duration: 7s
 warmup: 500ms
@@ -79,10 +80,10 @@ variants:
 claims:
   - id: D47-plain
     says: Plain DETACH PARTITION blocks writers behind its lock
-    source: S0
+    source: common advice
     expect: [transactions.place.latency.max > 1s]
   - id: D47
     says: DETACH PARTITION CONCURRENTLY avoids heavy locks
-    source: S0
+    source: common advice
     variant: concurrently
     expect: [waits.Lock.relation == 0]

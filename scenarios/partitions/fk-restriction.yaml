@@ -1,16 +1,16 @@
 name: fk-restriction
-title: Payments refer to orders that are in partitions
+title: What a foreign key to a partitioned table costs
 lesson: |
-  A foreign key to a partitioned table is no problem since version 12, as long as it has the whole
-  key: (id, created) here, as there is no unique constraint on id alone ("there is no unique
-  constraint matching given keys"). Up to version 17 it cannot be added NOT VALID to a partitioned
-  table, and a partition whose rows are referred to can be neither detached nor dropped: to know that,
-  DETACH reads all payments, and keeps new ones out meanwhile.
+  Since version 12 a foreign key can reference a partitioned table, provided that it covers the
+  whole unique key. Here that is (id, created), because there can be no unique constraint on id
+  alone ("there is no unique constraint matching given keys"). Up to version 17 a foreign key cannot
+  be added NOT VALID to a partitioned table. A partition with referenced rows can be neither
+  detached nor dropped; to check that, DETACH scans all payments and blocks new ones meanwhile.
 
-  What it costs is the check. Each payment looks its order up and locks it FOR KEY SHARE: a plan for
-  the one partition that has it, made each time, three pages, and a record in the WAL of the lock,
-  half as much again as the payment wrote by itself. Who deletes a customer pays more: the payments
-  of that customer are looked for, and without an index on the column that is all of them.
+  The running cost is the check. Each payment looks up its order and locks it FOR KEY SHARE. That
+  takes a new plan for the one partition, three pages, and a WAL record for the lock, which adds
+  half to the payment's own WAL. Deleting a customer costs more: Postgres searches for that
+  customer's payments, and without an index on the column it scans all of them.
 seed: 54
 duration: 3s
 warmup: 500ms
@@ -61,7 +61,7 @@ workload:
 
 observe:
   - commits.acknowledged > 800
-expect:                                       # INSERT, its entry in the index, LOCK, COMMIT
+expect:                                       # INSERT, its index entry, LOCK, COMMIT
   - transactions.pay.errors == 0
   - servers.main.wal.records / commits.acknowledged > 3.9
 
@@ -89,7 +89,7 @@ variants:
     expect:
       - servers.main.wal.records / commits.acknowledged < 3.2
   no-such-order:
-    title: Half of the payments are for orders that are not there
+    title: Half of the payments reference orders that do not exist
     set:
       workload.transactions.pay: |
         \set o random(1, 800000)
@@ -99,17 +99,17 @@ variants:
       - commits.acknowledged > 400
     observe: [transactions.pay.latency.count > 400]
   detached:
-    title: The oldest partition is to be detached, and payments refer to it
+    title: The oldest partition is detached while payments still reference it
     set:
       workload.transactions.retire: ALTER TABLE orders DETACH PARTITION orders_1;
       workload.clients.job:
         {zone: a, count: 1, think: 1h, starts: 1500ms, run: retire, connect: main}
     observe: [transactions.retire.errors == 1]
-    expect:                                   # all payments are read for it, and none comes in
+    expect:                                   # the check scans all payments and blocks new ones
       - transactions.retire.errors.23503 == 1
       - transactions.pay.latency.max > 10ms
   deleted:
-    title: Customers are deleted, and the column that refers to them has an index
+    title: Customers are deleted; the referencing column has an index
     set:
       workload.schema: |
         CREATE TABLE customers (
@@ -129,7 +129,7 @@ variants:
     observe: [commits.acknowledged > 30]
     expect: [latency.write.p99 < 2ms]
   deleted-without-index:
-    title: Customers are deleted, and the column that refers to them has none
+    title: Customers are deleted; the referencing column has no index
     set:
       workload.schema: |
         CREATE TABLE customers (
@@ -146,14 +146,14 @@ variants:
         DELETE FROM customers WHERE id = :c;
       workload.clients.shop.rate: 20/s
     observe: [commits.acknowledged > 30]
-    expect: [latency.write.p50 > 10ms]        # 100,000 rows took version 15 three ms
+    expect: [latency.write.p50 > 10ms]        # version 15 scanned 100,000 rows in 3 ms
 
 claims:
   - id: D54
-    says: A foreign key to a partitioned table that has all of its key is checked as any other
-    source: S1
+    says: A foreign key that covers the whole key of a partitioned table is checked like any other
+    source: common advice
     expect: [transactions.pay.errors == 0, latency.write.p99 < 2ms]
   - id: X20
-    says: There are no foreign keys to partitioned tables
-    source: S0
+    says: Foreign keys cannot reference partitioned tables
+    source: common advice
     expect: [transactions.pay.errors > 0]

@@ -1,15 +1,16 @@
 name: freeze-cold
-title: A month that is over is frozen once, and costs next to nothing from then on
+title: A finished month is frozen once and costs almost nothing afterwards
 lesson: |
-  Rows carry the number of the transaction that made them, and before it is 2 billion transactions
-  old it has to be replaced by "frozen". Nobody has to do that by hand: at an age of 200 million
-  (autovacuum_freeze_max_age) autovacuum does it, when it is due, for all partitions that were loaded
-  at the same time, and it does not give way to anybody.
+  Each row carries the ID of the transaction that created it, and must be frozen before that ID is 2
+  billion transactions old. Autovacuum does this at an age of 200 million
+  (autovacuum_freeze_max_age). It then processes all partitions that were loaded at the same time,
+  and does not yield to conflicting lock requests.
 
-  Or a job does it when the month is over: VACUUM (FREEZE) reads and writes the partition once, and
-  its age is 0. The second one finds all pages frozen in the visibility map and reads the last page
-  alone; the one that autovacuum makes every 200 million transactions is no dearer. So a frozen
-  partition is not never looked at again, but what is looked at is a map of two bits for each page.
+  Alternatively, a job runs VACUUM (FREEZE) when the month ends. It reads and writes the partition
+  once and resets its age to 0. A second VACUUM finds all pages marked frozen in the visibility map
+  and reads only the last page, and so does the anti-wraparound autovacuum every 200 million
+  transactions. A frozen partition is still visited, but only its visibility map is read, at two
+  bits per page.
 seed: 49
 duration: 8s
 warmup: 500ms
@@ -55,7 +56,7 @@ workload:
 observe:
   - transactions.freeze.latency.count == 1
   - transactions.again.latency.count == 1
-expect:                                       # 157 rows of 52 bytes a page: 637 pages, and one more
+expect:                                       # 157 rows of 52 bytes per page: 637 pages, plus one
   - servers.main.tables.events_2024_11.vacuum_pages < 700
   - transactions.again.latency.max < 0.1 * transactions.freeze.latency.max
   - servers.main.tables.events_2024_11.xid_age.end < 1000
@@ -63,9 +64,9 @@ expect:                                       # 157 rows of 52 bytes a page: 637
 
 variants:
   forced:
-    title: 200 million transactions have passed, and one month has been frozen before
+    title: 200 million transactions have passed, and one month was already frozen
     set:
-      servers.main.start.xid_age: 199999700   # three seconds short of it
+      servers.main.start.xid_age: 199999700   # three seconds before the limit
       workload.clients.job.starts: 1s
       workload.clients.later.starts: 7s
     expect:
@@ -73,16 +74,16 @@ variants:
       - servers.main.tables.events_2024_10.vacuum_pages == 637
       - servers.main.tables.events_2024_10.xid_age.end < 1000
       - servers.main.tables.events_2024_11.vacuum_pages == 638
-      - servers.main.tables.events_2024_11.vacuums == 2        # the job's own
+      - servers.main.tables.events_2024_11.vacuums == 2        # only the job's own
 
 claims:
   - id: D49
-    says: A cold partition is frozen by one VACUUM FREEZE and its transaction ids stay young
-    source: S0
+    says: One VACUUM FREEZE freezes a cold partition and keeps its transaction ID age low
+    source: common advice
     expect:
       - servers.main.tables.events_2024_11.vacuum_pages < 700
       - servers.main.tables.events_2024_11.xid_age.end < 1000
   - id: X17
     says: A frozen partition is never scanned again
-    source: S0
+    source: common advice
     expect: [servers.main.tables.events_2024_11.vacuum_pages == 637]

@@ -1,13 +1,13 @@
 name: hash-4
-title: Four partitions by hash, and four regions by list
+title: Four hash partitions, and four list partitions by region
 lesson: |
-  A hash spreads whole numbers in a row evenly, by Postgres's own hash and not by the remainder of
-  the number itself. Lists keep together what belongs together, and are as uneven as the regions
-  are. Values that no list names go to the default partition: nobody is told, they are just there.
-  When somebody makes a list for region 5 it is too late: the default partition has rows of it, and
-  Postgres refuses the new one (23514) until they have been moved. A list for region 9, of which
-  there are none, is taken, and has all of the default partition read first, behind a lock that lets
-  nobody write to it meanwhile.
+  Hash partitioning spreads consecutive integers evenly, using Postgres's hash function rather than
+  the remainder of the number. List partitions keep related rows together and are as uneven as the
+  regions. Values that no list names go to the default partition without any warning. Creating a
+  partition for region 5 later is too late: the default partition has rows for it, so Postgres
+  rejects the new partition (23514) until they are moved. A partition for region 9, which has no
+  rows, is accepted, but only after a scan of the whole default partition under a lock that blocks
+  writes to it.
 seed: 62
 duration: 4s
 warmup: 500ms
@@ -43,7 +43,7 @@ expect:
 
 variants:
   regions:
-    title: By region, with a default for those that nobody named
+    title: By region, with a default partition for unlisted regions
     set:
       workload.partitions: null
       workload.schema: |
@@ -75,22 +75,22 @@ variants:
 claims:
   - id: D62
     says: Four hash partitions share keys evenly
-    source: S4
+    source: common advice
     expect:
       - servers.main.tables.orders_0.live_tuples.end < 1.15 * servers.main.tables.orders_3.live_tuples.end
       - servers.main.tables.orders_3.live_tuples.end < 1.15 * servers.main.tables.orders_0.live_tuples.end
   - id: D61
-    says: Regions that nobody named go to the default partition
-    source: S4
+    says: Unlisted regions go to the default partition
+    source: common advice
     variant: regions
     expect: [servers.main.tables.orders_other.live_tuples.end > 0]
   - id: D61-attach
-    says: A partition for them has the default partition scanned, and is refused if it has them
-    source: S4
+    says: Adding a partition scans the default partition, and fails if it holds matching rows
+    source: common advice
     variant: regions
     expect: [errors.23514 == 1]
   - id: D59
-    says: Lists are as uneven as their values
-    source: S1
+    says: List partitions are as uneven as their values
+    source: common advice
     variant: regions
     expect: [servers.main.tables.orders_na.live_tuples.end > 2 * servers.main.tables.orders_asia.live_tuples.end]

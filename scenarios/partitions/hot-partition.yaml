@@ -1,13 +1,13 @@
 name: hot-partition
-title: Twelve months of orders, of which one is in use
+title: Twelve months of orders, of which only the last is in use
 lesson: |
-  Orders come in, are looked at and change for some days; then nobody asks for them. In one table
-  that is a matter of luck: rows that are in use lie at the end, but autovacuum counts changes
-  against all 300,000 rows, and its index pass reads the index of all of them.
+  Orders are inserted, read and updated for a few days, and then never used again. In a single table
+  the active rows happen to lie at the end, but autovacuum compares the changes with all 300,000
+  rows, and its index pass reads the whole index.
 
-  In partitions by month the work has a place. The last one is in shared buffers as a whole and is
-  vacuumed again and again, as 0.2 of 25,000 rows are soon reached. The other eleven are
-  neither read nor vacuumed, and none of their pages is in memory.
+  With monthly partitions the work is confined to the newest one. It fits in shared buffers and is
+  vacuumed often, because 0.2 of 25,000 rows is soon reached. The other eleven are neither read nor
+  vacuumed, and none of their pages are in memory.
 seed: 48
 duration: 8s
 warmup: 1s
@@ -74,14 +74,14 @@ variants:
           PRIMARY KEY (id, created)
         );
         CREATE INDEX ON orders (state);
-    expect:                                   # 60,050 changes would be the threshold
+    expect:                                   # the threshold would be 60,050 changes
       - servers.main.tables.orders.vacuums == 0
       - servers.main.tables.orders.dead_tuples.end > 5050
 
 claims:
   - id: D48
     says: Memory and vacuum concentrate in the partition of the current month
-    source: S0
+    source: common advice
     expect:
       - servers.main.tables.orders_2024_12.vacuum_pages > 150
       - servers.main.tables.orders_2024_06.vacuum_pages == 0

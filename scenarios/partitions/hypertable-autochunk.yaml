@@ -1,16 +1,17 @@
 name: hypertable-autochunk
-title: Chunks that are made by the row that needs them
+title: A hypertable creates each chunk when the first row needs it
 lesson: |
-  A hypertable has a chunk for each interval of time, and no job makes them ahead: the first row of
-  a new interval makes its chunk, within its own INSERT. There is no month that somebody forgot.
-  A day takes one second here.
+  A hypertable has one chunk per time interval, and no job creates them in advance: the first INSERT
+  of a new interval creates its chunk. A partition can therefore never be missing. One day takes one
+  second here.
 
-  What it costs is paid by the rows that come first. Whoever makes a chunk has a lock of the
-  hypertable until it has committed; others who need the same chunk wait for that, look again, and
-  find it. Rows for chunks that are there pass by. The shorter the interval, the more often that
-  happens, and the more chunks a query without a time in its filter has to plan and open.
+  The first rows of an interval pay for this. The session that creates a chunk holds a lock on the
+  hypertable until it commits, and other sessions that need the same chunk wait for it. Inserts into
+  existing chunks are not blocked. A shorter interval makes this more frequent, and gives a query
+  without a time filter more chunks to plan and open.
 
-  In `no-manager` the same table is an ordinary partitioned one, and nobody makes its partitions.
+  In `no-manager` the same table is an ordinary partitioned table, and nothing creates its
+  partitions.
 seed: 57
 duration: 15s
 warmup: 500ms
@@ -50,10 +51,10 @@ observe:
   - transactions.place.latency.count > 5000
 expect:
   - transactions.place.errors == 0
-  # 15 s in chunks of 1 s, and what arrives as the run ends
+  # 15 s in chunks of 1 s, plus one for rows that arrive as the run ends
   - servers.main.tables.conditions.partitions.end >= 15
   - servers.main.tables.conditions.partitions.end <= 16
-  # a chunk takes as long as a partition (half a millisecond, measured) and the commit; two of them
+  # creating a chunk costs as much as a partition (0.5 ms, measured) plus the commit; allow for two
   - latency.write.max < 5ms
 
 variants:
@@ -66,7 +67,7 @@ variants:
       - transactions.place.errors == 0
       - servers.main.tables.conditions.partitions.end == 3
   no-manager:
-    title: A partitioned table whose partitions nobody makes
+    title: A partitioned table whose partitions are never created
     set:
       workload.partitions.conditions.chunk_time_interval: null
       workload.partitions.conditions.every: 1 second
@@ -77,13 +78,13 @@ variants:
 
 claims:
   - id: D57
-    says: Chunks are made on the fly, so that no partition is ever missing
-    source: S0
+    says: Chunks are created on demand, so no partition is ever missing
+    source: common advice
     expect:
       - transactions.place.errors == 0
       - servers.main.tables.conditions.partitions.end >= 15
   - id: D57-interval
-    says: Week-sized chunks are a seventh of the day-sized ones in number
-    source: S0
+    says: Weekly chunks are a seventh as many as daily chunks
+    source: common advice
     variant: weeks
     expect: [servers.main.tables.conditions.partitions.end <= 3]

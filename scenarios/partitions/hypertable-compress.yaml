@@ -1,20 +1,21 @@
 name: hypertable-compress
-title: Chunks that are compressed, and rows that come too late
+title: Compressed chunks, and the cost of late rows
 lesson: |
-  Seven chunks of 200,000 rows, a day each, which takes one second here. What ended long ago is
-  compressed, as a policy does it after fourteen: the rows of one device, in the order of
-  time, in batches of up to a thousand, a column at a time. Of a row's header, its line pointer and
-  its index entries one in a thousand is left; times at regular intervals become nothing, whole
-  numbers of a small range a byte and a half. A report that has to read it all reads a twentieth.
+  There are seven daily chunks of 200,000 rows, and one day takes one second here. Old chunks are
+  compressed, as a policy would do after fourteen days: the rows of each device, in time order, in
+  batches of up to a thousand, column by column. Only one in a thousand row headers, line pointers
+  and index entries remains. Timestamps at regular intervals take almost no space, and integers in a
+  small range take a byte and a half. A report that reads everything reads a twentieth of the pages.
 
-  A row for a day that is compressed goes to the side, uncompressed, and costs no more than any
-  other. The bill comes with the next compression: for each row a batch of a thousand is read, taken
-  apart, deleted, and written anew. Late rows in
-  a hundred batches rewrite a hundred thousand others.
+  A late row for a compressed day is stored uncompressed and costs no more than any other insert.
+  The cost comes with the next compression: for each late row, a batch of a thousand rows is read,
+  decompressed, deleted and rewritten. Late rows in a hundred batches rewrite a hundred thousand
+  others.
 
-  What `compress_segmentby` names decides. In `many-devices` a device has ten rows a day: batches of
-  ten, each with its own row header, TOAST entries and index entries, save little. In `random-floats`
-  measurements are floating point, one as likely as the other: most of their bits have to be kept.
+  The choice of `compress_segmentby` decides the ratio. In `many-devices` each device has ten rows a
+  day, and batches of ten, each with its own row header, TOAST entries and index entries, save
+  little. In `random-floats` the measurements are uniformly random floating-point values, so most of
+  their bits must be kept.
 seed: 58
 duration: 10s
 warmup: 0s
@@ -94,10 +95,10 @@ observe:
   - transactions.late.latency.count > 50
 expect:
   - errors == 0
-  # 200 devices, a batch each: its row, and one TOAST tuple for each of three columns
+  # 200 devices with one batch each: a row, and one TOAST tuple for each of three columns
   - servers.main.tables.conditions_2025_01_01_000000_compressed.live_tuples.end == 4 * 200
-  # a late row rewrites a batch of four tuples, unless another one has it already: of 200 batches
-  # 100 rows touch 79
+  # a late row rewrites a batch of four tuples, unless an earlier one did: 100 rows touch 79 of 200
+  # batches
   - servers.main.tables.conditions_2025_01_01_000000_compressed.dead_tuples.end > 2.5 * transactions.late.latency.count
   - servers.main.tables.conditions_2025_01_01_000000_compressed.dead_tuples.end < 4 * transactions.late.latency.count
   - servers.main.tables.conditions.live_tuples.end > 1400000
@@ -105,11 +106,11 @@ expect:
 
 variants:
   many-devices:
-    title: A segment for each of 20,000 devices, ten rows of each a day
+    title: 20,000 devices with one segment and ten rows a day each
     set:
       workload.statistics.conditions.columns.device.distinct: 20000
     expect:
-      # a row header, TOAST's and four index entries for ten rows
+      # a row header, a TOAST header and four index entries per ten rows
       - servers.main.tables.conditions_2025_01_01_000000_compressed.bytes.max > 0.5 * servers.main.tables.conditions_2025_01_01_000000.bytes.max
   random-floats:
     title: Temperature and humidity in tenths, as floating point
@@ -123,23 +124,23 @@ variants:
         ) PARTITION BY RANGE (time);
         CREATE INDEX ON conditions (device, time);
     expect:
-      # 6 to 7 bytes of each 8 are left of a value that has nothing to do with the one before
+      # a value unrelated to its predecessor keeps 6 to 7 of its 8 bytes
       - servers.main.tables.conditions_2025_01_01_000000_compressed.bytes.max > 0.1 * servers.main.tables.conditions_2025_01_01_000000.bytes.max
       - servers.main.tables.conditions_2025_01_01_000000_compressed.bytes.max < 0.3 * servers.main.tables.conditions_2025_01_01_000000.bytes.max
 
 claims:
   - id: D58
     says: Columnar compression reclaims 90 to 95 %
-    source: S0
+    source: common advice
     expect:
       - servers.main.tables.conditions_2025_01_01_000000_compressed.bytes.max < 0.1 * servers.main.tables.conditions_2025_01_01_000000.bytes.max
   - id: D58-analytic
     says: Analytic queries become faster on compressed chunks
-    source: S0
+    source: common advice
     expect: [transactions.report.latency.mean > 1.5 * transactions.report_after.latency.mean]
   - id: D58-any-data
     says: Columnar compression reclaims 90 to 95 %
-    source: S0
+    source: common advice
     variant: random-floats
     expect:
       - servers.main.tables.conditions_2025_01_01_000000_compressed.bytes.max < 0.1 * servers.main.tables.conditions_2025_01_01_000000.bytes.max

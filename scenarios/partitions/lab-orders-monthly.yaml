@@ -1,10 +1,10 @@
 name: lab-orders-monthly
-title: Twelve months of orders, January goes and the next January comes
+title: 'Rotating monthly partitions: detach January and attach the next one'
 lesson: |
-  A table of a million orders in twelve monthly partitions. A query for one day in June plans and
-  reads one partition. At the end of the year January is detached, the next January, made ahead as a
-  table of its own with a CHECK that says what its bounds will say, is attached without being read,
-  and the orders of the new year go into it from midnight on. Nobody who writes sees an error.
+  A table has a million orders in twelve monthly partitions. A query for one day in June plans and
+  reads one partition. At the end of the year, January is detached. The next January was prepared as
+  a standalone table with a CHECK constraint that matches its bounds, so it is attached without a
+  scan, and new orders go into it from midnight. No writer sees an error.
 seed: 67
 duration: 6s
 warmup: 500ms
@@ -57,12 +57,12 @@ expect:
 
 variants:
   forgotten:
-    title: Nobody attaches the next January
+    title: The next January is never attached
     set: {workload.transactions.rotate: ALTER TABLE orders DETACH PARTITION orders_2024_01;}
     expect: [transactions.place.errors.23514 > 400]
 
 claims:
   - id: D67
-    says: Detach January and add the next one, and nobody notices
-    source: S4
+    says: Detaching January and attaching the next one does not affect clients
+    source: common advice
     expect: [transactions.place.errors == 0, latency.write.p99 < 5ms]

@@ -1,19 +1,19 @@
 name: missing-partition
-title: The month begins and nobody has made its partition
+title: The month begins, and its partition does not exist
 lesson: |
-  It is three seconds to midnight on 31 January, and the table ends with January. At midnight every
-  insert fails: error 23514, no partition of relation found for row. Reads go on. It ends when
-  somebody attaches the month that is missing, here three seconds later.
+  It is three seconds before midnight on 31 January, and the last partition ends with January. From
+  midnight every insert fails with error 23514, "no partition of relation found for row". Reads
+  continue. The outage ends when an operator attaches the missing month, here three seconds later.
 
-  A default partition takes the rows instead, and no client notices. The price comes later: as long
-  as there is one, every ATTACH locks it against all and reads all of it, to see that no row in it
-  belongs to the new partition; if one does, ATTACH is refused until the rows are moved.
+  A default partition takes those rows instead, and no client notices. The cost comes later: every
+  ATTACH locks the default partition exclusively and scans it for rows that belong to the new
+  partition. If it finds one, ATTACH fails until the rows are moved.
 
-  In `too-late` February is attached when the default partition has three seconds of it: error 23514,
-  and February's rows go on going there.
+  In `too-late`, February is attached when the default partition already holds three seconds of it.
+  ATTACH fails with 23514, and February's rows keep going to the default partition.
 
-  pg_partman makes partitions ahead (`premake`, 4 by default): then the job that makes them may fail
-  for that long before it matters, as `pg-partman-rotation` shows.
+  pg_partman creates partitions in advance (`premake`, 4 by default), so its job can fail for that
+  many periods before it matters. See `pg-partman-rotation`.
 seed: 55
 duration: 10s
 warmup: 1s
@@ -79,7 +79,7 @@ variants:
       - transactions.place.errors == 0
       - servers.main.tables.events_rest.live_tuples.end > 600
   too-late:
-    title: With a default partition, and February attached when it has begun
+    title: With a default partition, and February attached after it has begun
     set:
       workload.schema: |
         CREATE TABLE events (
@@ -97,7 +97,7 @@ variants:
       - servers.main.tables.events_rest.live_tuples.end > 600
       - servers.main.tables.events_2025_02.live_tuples.end == 0
   premade:
-    title: Made ahead
+    title: The partition is created in advance
     set: {workload.clients.operator.starts: 1500ms}
     expect:
       - transactions.place.errors == 0
@@ -106,15 +106,15 @@ variants:
 claims:
   - id: D55
     says: If next month's partition is missing, writes fail
-    source: S0
+    source: common advice
     expect: [transactions.place.errors.23514 > 0, commits.lost == 0]
   - id: D55-default
-    says: A default partition takes what no other does
-    source: S0
+    says: A default partition takes the rows that no other partition accepts
+    source: common advice
     variant: default-partition
     expect: [transactions.place.errors == 0]
   - id: D55-premade
-    says: A partition that was made before its month begins is all that it takes
-    source: S3
+    says: Creating the partition before its month begins is enough
+    source: common advice
     variant: premade
     expect: [transactions.place.errors == 0]

@@ -1,14 +1,14 @@
 name: monolith-vacuum
-title: What a VACUUM reads of a table that is one, and of one in partitions
+title: How much VACUUM reads of a single table and of a partitioned one
 lesson: |
-  4,000 rows of 2 million have been updated, one in 500, spread over the whole table: they are on
-  one page in three. VACUUM leaves out pages that are all-visible only where 32 or more of them
-  follow one another, so it reads nearly all of the table, and then the whole index, however little
-  there was to do. Its time goes with the size of the table.
+  4,000 of 2 million rows have been updated. They are spread over the whole table, on one page in
+  three. VACUUM skips all-visible pages only in runs of 32 or more, so it reads nearly the whole
+  table and then the whole index, however little there is to clean. Its duration grows with the size
+  of the table.
 
-  What spares it is the visibility map: of a table that nobody has changed VACUUM reads the last
-  page. So with partitions by month, where changes go to the last month, it reads that month and one
-  page of each of the others. DISABLE_PAGE_SKIPPING shows what it would be without the map.
+  The visibility map is what saves work: of an unchanged table, VACUUM reads only the last page.
+  With monthly partitions, where changes go to the last month, it reads that month and one page of
+  each other partition. DISABLE_PAGE_SKIPPING shows the cost without the map.
 seed: 45
 duration: 8s
 warmup: 500ms
@@ -41,19 +41,19 @@ workload:
 
 observe:
   - transactions.vacuum.latency.count == 1
-expect:                                       # 185 rows of 44 bytes a page: 10,811 pages
+expect:                                       # 185 rows of 44 bytes per page: 10,811 pages
   - servers.main.tables.orders.vacuum_pages > 0.8 * 10811
   - servers.main.tables.orders.dead_tuples.end == 0
 
 variants:
   unchanged:
-    title: Nobody has changed anything
+    title: No row has changed
     set: {workload.clients.app.starts: 7s, workload.clients.app.ends: 8s}
     expect:
       - servers.main.tables.orders.vacuum_pages == 1
       - transactions.vacuum.latency.max < 2ms
   without-map:
-    title: Nobody has changed anything, and the visibility map is not asked
+    title: No row has changed, and the visibility map is ignored
     set:
       workload.clients.app.starts: 7s
       workload.clients.app.ends: 8s
@@ -62,14 +62,14 @@ variants:
       - servers.main.tables.orders.vacuum_pages >= 10811
       - transactions.vacuum.latency.max > 10ms
   four-times:
-    title: Four times as many rows, and as many changes
+    title: Four times as many rows, with the same number of changes
     set:
       workload.statistics.orders.rows: 8M
       workload.transactions.change: |
         \set id random(1, 8000000)
         UPDATE orders SET customer = customer + 1 WHERE id = :id;
-    # 4,000 rows change a share p = 0.088 of the pages; in gaps of 32 and more are (1 + 32 p)
-    # (1 - p)^32 = 0.2 of them, which are skipped
+    # 4,000 rows change a share p = 0.088 of the pages; (1 + 32 p) (1 - p)^32 = 0.2 of all pages lie
+    # in gaps of 32 or more and are skipped
     expect:
       - servers.main.tables.orders.vacuum_pages > 0.75 * 43243
       - servers.main.tables.orders.vacuum_pages < 0.85 * 43243
@@ -94,16 +94,16 @@ variants:
 
 claims:
   - id: D45
-    says: Vacuum of one big table scans all of it, for however little
-    source: S0
+    says: Vacuum scans all of a large table, even for a few changes
+    source: common advice
     expect: [servers.main.tables.orders.vacuum_pages > 0.8 * 10811]
   - id: D45-map
-    says: Vacuum scans a whole table that nobody has changed
-    source: S0
+    says: Vacuum scans the whole table even if no row has changed
+    source: common advice
     variant: unchanged
     expect: [servers.main.tables.orders.vacuum_pages > 10000]
   - id: D45-partitions
-    says: In partitions vacuum reads the ones that were changed
-    source: S0
+    says: With partitions, vacuum reads only the changed ones
+    source: common advice
     variant: partitioned
     expect: [servers.main.tables.orders_2024_06.vacuum_pages <= 1]

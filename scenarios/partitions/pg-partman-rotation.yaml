@@ -1,23 +1,23 @@
 name: pg-partman-rotation
-title: Partitions made ahead, and a job that is not there to make them
+title: What happens when pg_partman's maintenance job stops
 lesson: |
-  pg_partman keeps `premake: 3` partitions beyond the one that is written to. A period takes two
-  seconds here instead of a month, and the maintenance job runs once a second instead of once a
-  night. After four seconds the job is gone, for three periods and more. Nobody notices: the
-  partitions were there already. `premake` is the time in which a dead job has to be noticed.
+  pg_partman keeps `premake: 3` partitions ahead of the current one. Here a period takes two seconds
+  instead of a month, and the maintenance job runs every second instead of every night. After four
+  seconds the job stops for more than three periods. Clients are not affected, because the
+  partitions already exist. `premake` is the time that you have to notice a dead job.
 
-  In `lapsed` it stays away longer than that. From the end of the last partition every insert fails
-  with 23514, until the job runs again and catches up.
+  In `lapsed` the job is down for longer. After the last partition ends, every insert fails with
+  23514 until the job runs again and catches up.
 
-  In `too-late` it stays away for so long that even three partitions more do not reach the present.
-  pg_partman tells the present by the newest row, not by the clock, and no row gets in any more: the
-  job runs, makes nothing, reports no error, and the inserts go on failing. Somebody has to make the
-  partition by hand, or set `infinite_time_partitions`.
+  In `too-late` the job is down so long that three more partitions do not reach the present.
+  pg_partman takes the present from the newest row, not from the clock, and no new row can be
+  inserted. The job runs, creates nothing and reports no error, and inserts keep failing. An
+  operator must create the partition or set `infinite_time_partitions`.
 
-  pg_partman makes a default partition unless told otherwise. With it nothing fails, and the job
-  does instead: rows of the period that it wants to make are in the default partition, so that
-  Postgres refuses the new one. Each run fails in the same way until somebody moves the rows
-  (`partition_data_proc`), and meanwhile they become more.
+  By default pg_partman also creates a default partition. Inserts then succeed, but the job fails:
+  the default partition holds rows for the period that the job wants to create, so Postgres rejects
+  the new partition. Every run fails until an operator moves those rows (`partition_data_proc`), and
+  their number keeps growing.
 seed: 56
 duration: 20s
 warmup: 500ms
@@ -58,9 +58,9 @@ workload:
     job: {zone: a, count: 1, think: 1s, ends: 3900ms, run: maintain, connect: main}
     job_again: {zone: a, count: 1, think: 1s, starts: 9500ms, run: maintain, connect: main}
 
-# Version 5's own functions on PostgreSQL 15.18, called at the same seconds, made the same partitions
-# and ended in the same errors (test/workload/planner/partition-managers.test.ts).
-# At its last run the period from 2 to 4 s is written to, and the three behind it are there: up to 10 s.
+# pg_partman 5 on PostgreSQL 15.18, called at the same times, created the same partitions and gave
+# the same errors (test/workload/planner/partition-managers.test.ts). At the job's last run the
+# current period is 2 to 4 s, and the next three exist, up to 10 s.
 observe:
   - transactions.maintain.latency.count > 2
 expect:
@@ -70,10 +70,10 @@ expect:
 
 variants:
   lapsed:
-    title: The job comes back after three seconds without a partition
+    title: The job returns after three seconds without a partition
     set: {workload.clients.job_again.starts: 13s}
     expect:
-      # from 10 to 13 s, 100 a second: 300, give or take four of its square roots
+      # from 10 to 13 s at 100 per second: 300, within four standard deviations
       - transactions.place.errors.23514 > 230
       - transactions.place.errors.23514 < 370
       - outage.write > 2.9s
@@ -81,14 +81,14 @@ variants:
       - transactions.maintain.errors == 0
       - servers.main.tables.events_2025_01_01_000018.live_tuples.end > 100
   too-late:
-    title: The job comes back when three partitions more are not enough
+    title: The job returns when three more partitions are no longer enough
     set: {workload.clients.job_again.starts: 17s}
     expect:
-      # from 10 to 20 s, though the job runs three times
+      # from 10 to 20 s, although the job runs three times
       - transactions.place.errors.23514 > 870
       - transactions.maintain.errors == 0
   default-partition:
-    title: With the default partition that pg_partman makes
+    title: With the default partition that pg_partman creates
     set:
       workload.clients.job_again.starts: 13s
       workload.partitions.events.default: on
@@ -97,7 +97,7 @@ variants:
       - transactions.maintain.errors.23514 > 4
       - servers.main.tables.events_default.live_tuples.end > 900
   retention:
-    title: What ended four seconds ago is dropped
+    title: Partitions that ended four seconds ago are dropped
     set:
       workload.clients.job.ends: null
       workload.clients.job_again.starts: 19s
@@ -110,11 +110,11 @@ variants:
 
 claims:
   - id: D56
-    says: A premake window covers outages of the job for as many periods
-    source: S3
+    says: A premake window covers an outage of the job for that many periods
+    source: common advice
     expect: [transactions.place.errors == 0]
   - id: D56-lapsed
-    says: Writes fail when it lapses
-    source: S4
+    says: Writes fail when the premake window runs out
+    source: common advice
     variant: lapsed
     expect: [transactions.place.errors.23514 > 0]

@@ -1,13 +1,13 @@
 name: prune-vs-fanout
 title: A query with the partition key, and one without
 lesson: |
-  Both queries find the orders of one customer. The first says in which month, and Postgres plans,
-  locks and reads one partition of 24. The second does not: each of the 24 is planned, locked with
-  both of its indexes, and descended into, though most have next to nothing to say. What is a third
-  of a millisecond of planning and reading with 24 grows with every partition that is added.
+  Both queries find the orders of one customer. The first names the month, so Postgres plans, locks
+  and reads one partition of 24. The second does not, so each of the 24 is planned, locked with both
+  of its indexes, and searched, although most have few or no matching rows. With 24 partitions that
+  is a third of a millisecond of planning and reading, and it grows with every partition.
 
-  Up to version 17 a backend has 16 slots for locks that cost nothing shared. 24 partitions with two
-  indexes are 73 locks, so that most go to the lock table that all backends share.
+  Up to version 17 a backend has 16 fast-path lock slots, which need no shared lock table. 24
+  partitions with two indexes need 73 locks, so most of them go to the shared table.
 seed: 50
 duration: 2s
 warmup: 500ms
@@ -52,18 +52,18 @@ expect:
 
 variants:
   weeks:
-    title: 105 partitions by week
+    title: 105 weekly partitions
     set: {workload.partitions.events.every: 1 week}
     expect:
       - transactions.without_key.latency.p50 > 4 * transactions.with_key.latency.p50
 
 claims:
   - id: D50
-    says: With the key in the filter one partition is read, without it all are
-    source: S0
+    says: With the key in the filter one partition is read; without it all are
+    source: common advice
     expect: [transactions.without_key.latency.p50 > 1.5 * transactions.with_key.latency.p50]
   - id: D66
-    says: Planning and executing cost more the more partitions there are
-    source: S0
+    says: Planning and execution cost more as the number of partitions grows
+    source: common advice
     variant: weeks
     expect: [transactions.without_key.latency.p50 > 1ms]

@@ -1,16 +1,16 @@
 name: retention-delete-vs-drop
-title: A month that is deleted, and a month that is dropped
+title: Removing a month with DELETE, and with DROP
 lesson: |
-  Both variants get rid of the same 100,000 rows of one month while 200 inserts a second go on.
+  Both variants remove the same 100,000 rows of one month while 200 inserts per second continue.
 
-  DELETE marks each row: a record in the WAL for every row and, after a checkpoint, an image of each
-  page, here 10 MB. The file stays as long as it was, with 100,000 dead rows in it, and vacuum has
-  to read and write all of it once more, with every index. DETACH and DROP write some rows of the
-  system catalogs, 100 kB, and the file is gone with the commit. The standby has the same work to do
-  again: it falls behind by some 50 ms after the DELETE, and by no more than usual after the DROP.
+  DELETE marks each row. It writes a WAL record per row and, after a checkpoint, a full-page image
+  per page: 10 MB here. The file keeps its size, with 100,000 dead rows, and vacuum has to read and
+  write all of it again, with every index. DETACH and DROP write 100 kB of catalog changes, and the
+  file is removed at commit. The standby repeats the work: it lags by about 50 ms after the DELETE,
+  and no more than usual after the DROP.
 
-  What DETACH asks for instead is a lock that nobody can share, on the whole table. Here nobody is
-  in the way. The scenario `detach-concurrently` has somebody who is.
+  In exchange, DETACH needs an exclusive lock on the whole table. No session holds a conflicting
+  lock here; `detach-concurrently` shows one that does.
 seed: 46
 duration: 6s
 warmup: 500ms
@@ -53,8 +53,8 @@ expect:
   - servers.main.tables.events_2024_01.dead_tuples.end > 98000
   - servers.main.tables.events_2024_01.heap_bytes.end > 4MB
   - latency.write.p99 < 1s
-  - servers.standby.replication.replay_lag.max > 20ms   # 100,000 records are 50 ms of replay, of
-  - servers.standby.replication.replay_lag.max < 200ms  # which some pass while they are written
+  - servers.standby.replication.replay_lag.max > 20ms   # 100,000 records take 50 ms to replay,
+  - servers.standby.replication.replay_lag.max < 200ms  # partly while they are still being written
 
 variants:
   drop:
@@ -72,17 +72,17 @@ variants:
 claims:
   - id: D46-delete
     says: DELETE for retention floods the WAL and bloats the table
-    source: S0
+    source: common advice
     expect:
       - servers.main.wal.bytes > 54 * 100000
       - servers.main.tables.events_2024_01.bloat.end > 0.98
   - id: D46-drop
-    says: DETACH and DROP is near to no WAL
-    source: S0
+    says: DETACH and DROP write almost no WAL
+    source: common advice
     variant: drop
     expect: [servers.main.wal.fpi_bytes < 500kB]
   - id: D60
     says: Old partitions are dropped instantly
-    source: S4
+    source: common advice
     variant: drop
     expect: [transactions.retire.latency.max < 100ms]

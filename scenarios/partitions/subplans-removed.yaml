@@ -1,15 +1,16 @@
 name: subplans-removed
-title: Which partitions are read is decided when it is planned, or when it is executed
+title: Partition pruning at plan time and at execution time
 lesson: |
-  A statement with a parameter can be planned for its value: then the plan has one partition of 16,
-  and is made anew each time. Or one plan is kept for all values: it has all 16, and when it is
-  executed those that the value rules out are removed. EXPLAIN says so: "Subplans Removed: 15". Both
-  read one partition; the kept plan locks all of them nevertheless, 18 locks of which 16 are cheap.
-  By itself Postgres keeps to the first here, as a plan for 16 partitions seems dearer than planning;
-  plan_cache_mode = force_generic_plan is the second.
+  A statement with a parameter can be planned for each value. The custom plan then has one partition
+  of 16 and is rebuilt for every execution. Or one generic plan serves all values: it contains all
+  16 partitions, and execution removes the ones that the value rules out. EXPLAIN shows this as
+  "Subplans Removed: 15". Both plans read one partition, but the generic plan still locks all of
+  them: 18 locks, of which 16 use the fast path. Postgres stays with custom plans here, because a
+  plan for 16 partitions looks more expensive than planning. plan_cache_mode = force_generic_plan
+  selects the generic plan.
 
-  Removing at execution came with version 11. Version 10 removed partitions for constants only, and
-  read all 16 by a plan that it kept; so does any version with enable_partition_pruning off.
+  Pruning at execution time came with version 11. Version 10 pruned only for constants, and its
+  generic plan read all 16 partitions. So does any version with enable_partition_pruning off.
 seed: 51
 duration: 2s
 warmup: 500ms
@@ -48,15 +49,15 @@ expect:
 
 variants:
   constants:
-    title: The value in the text of the statement
+    title: The value is a literal in the statement
     set: {workload.clients.app.protocol: simple}
     expect: [transactions.look.partitions_scanned.max == 1]
   generic:
-    title: One plan for all values, version 11 and later
+    title: A generic plan, version 11 and later
     set: {servers.main.postgresql.plan_cache_mode: force_generic_plan}
     expect: [transactions.look.partitions_scanned.max == 1]
   version-10:
-    title: One plan for all values, and nothing is removed from it
+    title: A generic plan without pruning
     set:
       servers.main.postgresql.plan_cache_mode: force_generic_plan
       servers.main.postgresql.enable_partition_pruning: 'off'
@@ -64,17 +65,17 @@ variants:
 
 claims:
   - id: D51
-    says: A plan that is kept removes subplans when it is executed
-    source: S1
+    says: A generic plan removes subplans at execution time
+    source: common advice
     variant: generic
     expect: [transactions.look.partitions_scanned.max == 1]
   - id: D52
-    says: Partitions are pruned by parameters from version 11 on
-    source: S3
+    says: Partitions are pruned by parameters from version 11
+    source: common advice
     variant: generic
     expect: [transactions.look.partitions_scanned.mean == 1]
   - id: D52-version-10
-    says: Version 10 prunes by constants alone
-    source: S3
+    says: Version 10 prunes only by constants
+    source: common advice
     variant: version-10
     expect: [transactions.look.partitions_scanned.mean == 16]

@@ -1,16 +1,16 @@
 name: unique-key-rule
-title: An email that is to be unique, in a table and in its partitions
+title: A unique email address in a single table and in a partitioned one
 lesson: |
-  Indexes are local: each partition has one of its own rows. So Postgres can promise that a key is
-  unique only where equal keys are in one partition, which is where the partition key is part of the
-  key. UNIQUE (email) on a table partitioned by time is refused: "unique constraint on partitioned
-  table must include all partitioning columns", and UNIQUE (email, created) lets the same address in
-  once for every instant.
+  Indexes are local: each partition indexes only its own rows. Postgres can therefore enforce a
+  unique key only if equal keys fall into the same partition, which means that the key must include
+  the partition key. UNIQUE (email) on a table partitioned by time is rejected: "unique constraint
+  on partitioned table must include all partitioning columns". UNIQUE (email, created) allows the
+  same address once per timestamp.
 
-  What a promise would cost shows a client that looks before it inserts: without partitions one
-  descent of one index, which the insert makes anyway; with 24 partitions 24 of them, planned, opened
-  and locked each time, and more with every month. And it is no promise: two clients who look at the
-  same time both find nothing.
+  A client that checks before it inserts shows what global uniqueness would cost. Without partitions
+  it is one index descent, which the insert makes anyway. With 24 partitions it is 24 descents, each
+  planned, opened and locked, and more every month. And it guarantees nothing: two clients that
+  check at the same time both find no row.
 seed: 53
 duration: 3s
 warmup: 500ms
@@ -45,13 +45,13 @@ workload:
 
 observe:
   - transactions.register.latency.count > 200
-expect:                                       # two pages of each index at least, and the insert's
+expect:                                       # at least two pages of each index, plus the insert's
   - transactions.register.partitions_scanned.mean == 24
   - transactions.register.buffers_hit.mean > 24 * 2
 
 variants:
   one-table:
-    title: One table, and a unique index
+    title: One table with a unique index
     set:
       workload.partitions: null
       workload.schema: |
@@ -65,8 +65,8 @@ variants:
 
 claims:
   - id: D53
-    says: There is no unique key over all partitions, and to look through them costs one look-up each
-    source: S0
+    says: There is no unique key across partitions, and checking them costs one lookup each
+    source: common advice
     expect:
       - transactions.register.partitions_scanned.mean == 24
       - transactions.register.buffers_hit.mean > 24 * 2

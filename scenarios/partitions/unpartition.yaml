@@ -1,18 +1,18 @@
 name: unpartition
-title: Into partitions by a word, out of them by copying every row
+title: Partitioning a table takes one command; undoing it copies every row
 lesson: |
-  A table becomes a partition of another without being copied: ATTACH, with a CHECK that says what
-  the bounds say, is some rows of the system catalogs. There is no word for the way back. DETACH
-  makes tables of partitions, but not one of twelve: for that every row has to be inserted once more,
-  with an entry in every index, all of it in the WAL and on the standby's way, and until the old
-  table is dropped the disk has both.
+  A table becomes a partition without being copied: with a CHECK constraint that matches the bounds,
+  ATTACH only changes a few catalog rows. No command does the reverse. DETACH turns partitions into
+  tables but does not merge twelve into one. For that, every row must be inserted again, with an
+  entry in every index. All of it goes through the WAL to the standby, and the disk holds both
+  copies until the old table is dropped.
 
-  Here it is 60,000 rows in twelve months, 5 MB, and 9 MB of WAL. A hundred times the rows are a
-  hundred times that. What is written meanwhile goes to the old table and is not in the copy: the
-  application has to write to both, or to stop.
+  Here 60,000 rows in twelve months take 5 MB and write 9 MB of WAL, and the cost grows linearly
+  with the rows. Rows written meanwhile go to the old table and are missing from the copy, so the
+  application must write to both tables or stop.
 
-  Month by month (`by-month`) it takes as long and writes as much, but each transaction is short: no
-  snapshot holds vacuum back for the whole time, and what fails can be done again alone.
+  Copying month by month (`by-month`) takes as long and writes as much, but each transaction is
+  short. No snapshot holds back vacuum for the whole time, and a failed month can be repeated alone.
 seed: 64
 duration: 5s
 warmup: 0s
@@ -57,20 +57,20 @@ observe:
 expect:
   - transactions.move.errors == 0
   - servers.main.tables.events_plain.live_tuples.end >= 60000
-  # the same on version 15.18: 9.35 MB in 120,236 records, 5.06 MB of table and index; beside it the
-  # shop writes 300 bytes a row
+  # measured on version 15.18: 9.35 MB in 120,236 records, and 5.06 MB of table and index; the shop
+  # also writes 300 bytes per row
   - servers.main.wal.bytes > 0.85 * 9.35MB
   - servers.main.wal.bytes < 1.15 * 9.35MB
   - servers.main.tables.events_plain.bytes.end > 0.9 * 5.06MB
   - servers.main.tables.events_plain.bytes.end < 1.1 * 5.06MB
-  # the snapshot of the whole copy is older than all that vacuum would like to remove
+  # the copy's snapshot is older than every row that vacuum could remove
   - servers.main.xmin_horizon.age.max > 0.9 * transactions.move.latency.max
-  # rows of the run are in the old table, and not in the copy
+  # rows inserted during the run are in the old table, not in the copy
   - servers.main.tables.events.live_tuples.end > servers.main.tables.events_plain.live_tuples.end
 
 variants:
   by-month:
-    title: A transaction for each month
+    title: One transaction per month
     set:
       workload.transactions.move: |
         INSERT INTO events_plain SELECT * FROM events_2024_01;
@@ -90,25 +90,26 @@ variants:
       - servers.main.wal.bytes > 0.85 * 9.35MB
       - servers.main.xmin_horizon.age.max < 0.5 * transactions.move.latency.max
   way-in:
-    title: The way in, of as many rows
+    title: Attaching the same number of rows as a partition
     set:
       workload.transactions.move: |
         ALTER TABLE events ATTACH PARTITION legacy
           FOR VALUES FROM ('2023-01-01') TO ('2024-01-01');
     expect:
-      # 49 records and 23 images on version 15.18: 91 kB; the rest is what the shop writes
+      # measured on version 15.18: 49 records and 23 full-page images, 91 kB; the shop writes the
+      # rest
       - servers.main.wal.bytes < 2MB
       - transactions.move.latency.max < 20ms
 
 claims:
   - id: D64
-    says: Partitioning is a one-way door, the way back is to copy
-    source: S0
+    says: Partitioning is a one-way door; the only way back is to copy
+    source: common advice
     expect:
       - servers.main.wal.bytes > 100 * 60000
       - transactions.move.latency.max > 100ms
   - id: D64-in
-    says: The way in needs no copy
-    source: S0
+    says: Attaching a table as a partition needs no copy
+    source: common advice
     variant: way-in
     expect: [transactions.move.latency.max < 20ms]

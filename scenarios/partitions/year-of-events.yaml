@@ -1,14 +1,14 @@
 name: year-of-events
-title: A table that grows tenfold in a year, and the report on its last month
+title: A table that grows tenfold in a year, and a report on its last month
 lesson: |
-  40 GB of events in January, 400 GB in December; here a thousandth of it, 4 million rows. The
-  report on the last month reads the last month: one of 12 partitions, a twelfth of the pages, and
-  next year it will be as much, for it does not depend on how many months there are. In one table it
-  reads everything, and takes twelve times as long at the year's end as it did in January.
+  The events table grows from 40 GB in January to 400 GB in December. This scenario uses a
+  thousandth of that, 4 million rows. A report on the last month reads one of 12 partitions, a
+  twelfth of the pages, and its cost does not depend on how many months exist. In a single table it
+  reads everything, and takes twelve times as long in December as in January.
 
-  What does not help is an index on the time: a twelfth of the rows of a table is more than an index
-  is good for, unless they lie together. What keeps the year from becoming ten is that the oldest
-  month goes when a new one comes: 12 months are there before and after, and its file is gone.
+  An index on the timestamp does not help: a twelfth of a table is too much for an index scan unless
+  the rows are clustered. Retention keeps the table from growing forever: the oldest month is
+  dropped when a new one starts, so there are always 12.
 seed: 65
 duration: 4s
 warmup: 500ms
@@ -67,7 +67,7 @@ workload:
 observe:
   - transactions.report.latency.count > 5
   - transactions.rotate.latency.count == 1
-expect:                                       # 70 rows a page: 4,762 pages a month
+expect:                                       # 70 rows per page: 4,762 pages per month
   - transactions.report.partitions_scanned.max == 1
   - transactions.report.buffers_hit.max < 4800
   - transactions.place.errors == 0
@@ -96,8 +96,8 @@ variants:
 
 claims:
   - id: D65
-    says: Of a year in 12 monthly partitions a report on one month touches one
-    source: S3
+    says: With 12 monthly partitions, a report on one month touches one partition
+    source: common advice
     expect:
       - transactions.report.partitions_scanned.mean == 1
       - servers.main.tables.events_2024_01.bytes.end == 0

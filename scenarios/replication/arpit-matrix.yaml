@@ -1,11 +1,16 @@
 name: arpit-matrix
-title: How often it is read, and whether it may be lost, choose the level and the server
+title: Read frequency and tolerance of loss decide the commit level and where to read
 lesson: |
-  Four kinds of data in one cluster. What may not be lost waits for the standby; what is read often
-  is read there. `balance` does both: with `remote_apply` its readers find every write on the
-  standby, for the longest commit. `feed` is read on the standby and waits for nothing: readers miss
-  what they have just written. `ledger` waits and is read on the primary; `clicks` does neither and
-  does not even wait for its own disk. When the primary dies the two that waited have lost nothing.
+  One cluster holds four kinds of data. Data that must not be lost waits for the standby, and data
+  that is read often is read there.
+
+  - `balance` does both. With `remote_apply` its readers find every write on the standby, at the
+    price of the slowest commits.
+  - `feed` is read on the standby and does not wait for it, so readers miss their own recent writes.
+  - `ledger` waits for the standby and is read on the primary.
+  - `clicks` does neither, and does not even wait for the local flush.
+
+  When the primary dies, the two that waited for the standby lose nothing.
 seed: 103
 duration: 3s
 warmup: 500ms
@@ -51,14 +56,14 @@ expect:
 
 variants:
   balance-rereads:
-    title: The readers of what waits for its replay look for their own writes
+    title: The `balance` clients read back their own writes
     set: {workload.clients.feed.reread: null, workload.clients.balance.reread: 100%}
     expect: [reads.total > 20, reads.stale == 0]
 
 claims:
   - id: D103
-    says: Read frequency and tolerance of loss make four policies
-    source: S2
+    says: Read frequency and tolerance of loss give four policies
+    source: common advice
     expect:
       - clients.ledger.commits.lost == 0
       - clients.clicks.latency.write.p50 < clients.ledger.latency.write.p50

@@ -1,17 +1,16 @@
 name: bloat-anchor
-title: With hot_standby_feedback one report on a standby keeps the dead rows of every table
+title: With hot_standby_feedback, one report on a standby keeps dead rows in every table
 lesson: |
-  With feedback the standby tells the primary the oldest transaction that its queries may still see,
-  and the primary keeps what they need. The report reads one small table for 60 s and comes to its
-  end. But the horizon is of the database, not of a table: meanwhile nothing that dies anywhere is
-  removed. Each transfer updates one of ten tellers and the one branch, so after 60 s at 100
-  transfers a second there are 6,000 dead rows beside ten live tellers and beside one branch, and
-  whoever reads the branch walks along them. Without feedback both tables stay as small as they are,
-  and it is the report that is ended.
+  With feedback, the standby reports its oldest snapshot to the primary, and the primary keeps the
+  row versions that this snapshot needs. The report reads one small table for 60 s and completes.
+  But the xmin horizon applies to the database, not to one table, so no dead row anywhere can be
+  removed meanwhile. Each transfer updates one of ten tellers and the single branch. After 60 s at
+  100 transfers per second, each of those tables has 6,000 dead rows, and every read of the branch
+  walks through them. Without feedback both tables stay small, and the report is cancelled instead.
 
-  What it takes of the disk is the rate of updates times the size of a row times how long the
-  horizon is held. These small tables grow by 2 GB a day while it is, three times as fast as without:
-  a report that never ends fills 100 GB in seven weeks, and at twice the transfers in three.
+  The bloat is the update rate times the row size times the time that the horizon is held. These
+  small tables grow by 2 GB a day while it is held, three times as fast as otherwise. A report that
+  never ends fills 100 GB in seven weeks, or in three at twice the transfer rate.
 seed: 5
 duration: 80s
 warmup: 5s
@@ -44,12 +43,12 @@ observe:
 expect:
   - transactions.report.errors == 0
   - servers.pg2.conflicts.snapshot == 0
-  # 100 updates a second for 60 s, and for what the standby's next message is late (10 s at most)
+  # 100 updates per second for 60 s, plus up to 10 s until the standby's next feedback message
   - servers.pg1.tables.pgbench_tellers.dead_tuples.max > 5500
   - servers.pg1.tables.pgbench_tellers.dead_tuples.max < 7500
   - servers.pg1.tables.pgbench_branches.dead_tuples.max > 5500
   - servers.pg1.tables.pgbench_branches.bytes.max > 5500 * 32
-  # what it adds to the disk in these 75 s, as days until 100 GB are full
+  # the growth in these 75 s, as days until 100 GB are full
   - 100GB / (servers.pg1.disk.used.end - servers.pg1.disk.used.min) * 75s > 45d
   - 100GB / (servers.pg1.disk.used.end - servers.pg1.disk.used.min) * 75s < 60d
   - servers.pg1.xmin_horizon.age.max > 55s
@@ -73,12 +72,12 @@ variants:
 
 claims:
   - id: D107
-    says: Feedback pins vacuum on the primary, and every table bloats, those not read included
-    source: S0, S1
+    says: Feedback holds back vacuum on the primary, and every table bloats, even those not read
+    source: common advice
     expect:
       - servers.pg1.tables.pgbench_tellers.dead_tuples.max > 5500
       - servers.pg1.tables.pgbench_branches.dead_tuples.max > 5500
   - id: C23
-    says: A long query on a standby with feedback pins vacuum on the primary
+    says: A long query on a standby with feedback holds back vacuum on the primary
     source: https://github.com/neondatabase/neon/pull/8278
     expect: [servers.pg1.xmin_horizon.held_by.standby > 0.6, servers.pg1.xmin_horizon.age.max > 55s]

@@ -1,17 +1,16 @@
 name: cancel-or-lag
-title: A report on a standby is cancelled, or everybody's data are old; there is no third way
+title: A standby must either cancel a conflicting query or fall behind
 lesson: |
-  The report looks at a snapshot for 20 s. Meanwhile rows change on the primary, their old versions
-  are pruned there, and the standby comes to the record that says so. It can end the report, or it
-  can wait for it and replay nothing: `max_standby_streaming_delay` says for how long it waits.
-  Whatever the setting, one of the two happens: at 0 the report ends at once and the lag stays where
-  it was, at 5 s the report ends and the lag has been 5 s, and at 30 s, the default, or at -1 the
-  report comes to its end, and every reader of that standby sees data of 20 s ago.
+  The report holds a snapshot for 20 s. Meanwhile rows change on the primary, their old versions are
+  pruned, and the standby reaches the prune record. It can cancel the report, or wait for it and
+  stop replay; `max_standby_streaming_delay` sets how long it waits. At 0 the report is cancelled at
+  once and there is no lag. At 5 s the report is cancelled after 5 s of lag. At 30 s (the default)
+  or -1 the report completes, and every reader on that standby sees data up to 20 s old.
 
-  The bounds come from the mechanism. The limit counts from when the record was received; while it
-  waits, replay looks again after 1, 2, 4, ... ms and at last each second, so it comes up to a
-  second late (standby.c: WaitExceedsMaxStandbyDelay). A page is pruned some tenths of a second
-  after the report has begun: the branch's row is updated 100 times a second.
+  The expected bounds follow from the mechanism. The limit counts from when the record was received.
+  Replay polls after 1, 2, 4, ... ms and finally once a second, so it can be up to a second late
+  (standby.c: WaitExceedsMaxStandbyDelay). The first page is pruned a few tenths of a second into
+  the report, because the branch row is updated 100 times per second.
 seed: 5
 duration: 95s
 warmup: 5s
@@ -72,12 +71,12 @@ variants:
 sweep:
   servers.pg2.postgresql.max_standby_streaming_delay: [0, 2s, 5s, 10s, 15s, 30s]
 sweep_expect:
-  # a report is ended, or the lag is as long as a report
+  # either the report is cancelled, or the lag equals its duration
   - servers.pg2.conflicts.snapshot * 20s + servers.pg2.replication.replay_lag.max > 18s
 
 claims:
   - id: D105
-    says: Between cancelling the query and falling behind a standby has no third choice
-    source: S0
+    says: A standby has no third choice between cancelling the query and falling behind
+    source: common advice
     expect:
       - servers.pg2.conflicts.snapshot * 20s + servers.pg2.replication.replay_lag.max > 18s

@@ -1,14 +1,13 @@
 name: cancelled-wait
-title: Who cancels a commit that waits for a standby has committed, on one server
+title: Cancelling a synchronous commit leaves it committed locally only
 lesson: |
-  The synchronous standby vanishes at 2 s without a reset, and its walsender would wait 60 s for it:
-  every COMMIT hangs. Nothing is wrong with that, until somebody loses his patience. A driver whose
-  `query_timeout` is over sends a cancel request, and an operator calls pg_cancel_backend(): the
-  commit then returns, with a warning ("canceling wait for synchronous replication due to user
-  request") that few drivers show. Everybody sees the row, no standby has it, and a promotion at 4 s
-  discards it although nothing here is asynchronous.
-  A `socket_timeout` closes the connection instead: the client does not know, and the row is there
-  until the promotion as well.
+  The synchronous standby disappears at 2 s without a TCP reset, and its walsender would wait 60 s
+  for it, so every COMMIT hangs. That is safe until the wait is cancelled, either by a driver whose
+  `query_timeout` expires or by an operator with pg_cancel_backend(). The commit then returns
+  successfully, with a warning that few drivers show: "canceling wait for synchronous replication
+  due to user request". The row is visible to all sessions, no standby has it, and a promotion at 4
+  s discards it although replication is synchronous. A `socket_timeout` closes the connection
+  instead: the client does not learn the outcome, and the row also exists until the promotion.
 seed: 7
 duration: 5s
 warmup: 1s
@@ -51,15 +50,15 @@ variants:
       - commits.unreplicated > 20
       - commits.lost == commits.unreplicated
   operator:
-    title: An operator cancels them once
+    title: An operator cancels the waiting commits once
     faults+: [{at: 3s, cancel_queries: {target: main, waiting_for: SyncRep}}]
     expect: [commits.unreplicated == 8, commits.lost == 8]
   socket-timeout:
-    title: Drivers hang up after half a second
+    title: Drivers disconnect after half a second
     set: {workload.clients.app.socket_timeout: 500ms}
     expect: [commits.unreplicated == 0, commits.unknown > 10, commits.lost == 0]
   reset:
-    title: The standby's process dies instead, and its kernel says so; it comes back
+    title: The standby's process crashes instead, which resets the connection, and then restarts
     set:
       faults: [{at: 2s, crash: standby, for: 1s}]
     observe: [commits.acknowledged > 250]
@@ -67,7 +66,7 @@ variants:
 
 claims:
   - id: C7
-    says: A commit whose wait was cancelled is visible, and gone after a promotion
+    says: A commit whose wait was cancelled is visible, and is lost after a promotion
     source: https://github.com/patroni/patroni/issues/1412
     variant: query-timeout
     expect: [commits.unreplicated > 0, commits.lost == commits.unreplicated]

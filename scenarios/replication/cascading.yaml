@@ -1,12 +1,12 @@
 name: cascading
-title: A standby of a standby spares the primary a walsender, and waits for two hops
+title: A cascading standby saves the primary a walsender and adds a hop of lag
 lesson: |
-  The primary sends to one standby, and that sends what it has flushed to the next one. The primary
-  has one walsender to serve instead of three and sends a third of the bytes; each hop adds its way
-  and its fsync to the lag of those behind it. When the standby in the middle is gone, the others
-  stand still, although the primary and their own machines are well: they follow who they were told
-  to follow until somebody tells them otherwise. Patroni does, once the key of the one in the middle has
-  expired: then they follow the primary.
+  The primary streams to one standby, which forwards the WAL that it has flushed to the others. The
+  primary runs one walsender instead of three and sends a third of the bytes. Each hop adds its
+  network delay and its fsync to the lag downstream. When the intermediate standby fails, the
+  downstream standbys stop, although they and the primary are healthy, because they keep their
+  configured upstream. Patroni repoints them to the primary once the intermediate member's key
+  expires.
 seed: 78
 duration: 40s
 warmup: 5s
@@ -33,7 +33,7 @@ observe:
 expect:
   - servers.main.replication.senders == 1
   - servers.middle.replication.senders == 2
-  # a hop: half a round trip and an fsync
+  # one hop: half a round trip and an fsync
   - servers.middle.replication.flush_lag.max > 0.9ms
   - servers.middle.replication.flush_lag.max < 2ms
   - servers.left.replication.flush_lag.max > servers.middle.replication.flush_lag.max + 0.9ms
@@ -47,14 +47,14 @@ variants:
       - servers.main.replication.senders == 3
       - servers.left.replication.flush_lag.max < servers.middle.replication.flush_lag.max + 0.3ms
   middle-lost:
-    title: The standby in the middle loses power
+    title: The intermediate standby loses power
     set: {faults: [{at: 20s, power_off: middle}]}
     expect:
       - servers.left.replication.replay_lag.end > 19s
       - servers.right.replication.replay_lag.end > 19s
       - outage.write < 100ms
   middle-lost-patroni:
-    title: The same with Patroni, where `replicatefrom` names the one in the middle
+    title: The same with Patroni, where `replicatefrom` names the intermediate standby
     set:
       hosts: {e1: {zone: a, hardware: db}, e2: {zone: b, hardware: db}, e3: {zone: c, hardware: db}}
       etcd: {members: [{name: e1, host: e1}, {name: e2, host: e2}, {name: e3, host: e3}]}
@@ -69,12 +69,12 @@ variants:
       - servers.left.replication.replay_lag.max < 20s + 2 * 5s
       - servers.left.replication.replay_lag.end < 1s
       - servers.right.replication.replay_lag.end < 1s
-      - servers.main.replication.senders == 3        # that of the dead until wal_sender_timeout
+      - servers.main.replication.senders == 3        # includes the dead standby's until wal_sender_timeout
 
 claims:
   - id: D78
     says: "Cascading: A from the primary, B and C from A"
-    source: S2
+    source: common advice
     expect:
       - servers.main.replication.senders == 1
       - servers.left.replication.flush_lag.max > servers.middle.replication.flush_lag.max

@@ -1,19 +1,20 @@
 name: conflict-classes
-title: Who is cancelled on a standby, by class of conflict, and what feedback spares
+title: The classes of recovery conflict, and which one feedback prevents
 lesson: |
-  "My replica cancels queries, and `hot_standby_feedback` is on." Feedback keeps rows that a query may
-  still see, and so removes one class of conflict, snapshots. The others are not about rows: a table
-  that is dropped or truncated (lock), temporary files in a tablespace that goes (transactions of the
-  whole standby), a database that goes (every session there, at once). Here each happens once, at 20,
-  30 and 40 s, beside updates all the time. Without feedback hundreds of statements more are
-  ended, for rows: once replay is behind by its grace of 2 s, it waits for nobody.
+  "My replica cancels queries although `hot_standby_feedback` is on." Feedback keeps the rows that a
+  query may still see, so it prevents only snapshot conflicts. The other classes are not about rows.
+  A dropped or truncated table causes a lock conflict. A dropped tablespace cancels transactions
+  across the standby, because they may have temporary files there. A dropped database disconnects
+  all of its sessions at once. Each happens once here, at 20, 30 and 40 s, under a constant update
+  load. Without feedback, hundreds more statements are cancelled by snapshot conflicts: once replay
+  is 2 s behind, its delay limit, it no longer waits for any query.
 
-  pg_stat_database_conflicts has these columns but that of the database, whose counters go with it.
-  What one long query costs the primary instead is in `bloat-anchor`.
+  pg_stat_database_conflicts has a column for each class except the dropped database, whose counters
+  are dropped with it. `bloat-anchor` shows what feedback costs the primary.
 
-  The one that is missing here is `bufferpin`. Replay waits for whoever looks at a page that it has to
-  clean up, and a scan is through with it in microseconds. It takes a cursor that is left open on it:
-  see `cursor-pins-page`.
+  The class missing here is `bufferpin`. Replay waits for any session that has pinned a page that it
+  must clean up, but a scan releases a page within microseconds. It takes an open cursor: see
+  `cursor-pins-page`.
 seed: 22
 duration: 50s
 warmup: 2s
@@ -81,15 +82,15 @@ expect:
 
 variants:
   without:
-    title: Without feedback rows are a reason, too
+    title: Without feedback there are snapshot conflicts too
     set: {servers.pg2.postgresql.hot_standby_feedback: off}
     expect:
-      - servers.pg2.conflicts.snapshot / 48s * 1h > 5000      # in an hour
+      - servers.pg2.conflicts.snapshot / 48s * 1h > 5000      # per hour
       - servers.pg2.conflicts.lock == 1
       - servers.pg2.conflicts.database == 3
 
 claims:
   - id: C22
-    says: Queries of a standby are cancelled with hot_standby_feedback on
+    says: Standby queries can be cancelled even with hot_standby_feedback on
     source: https://github.com/EnterpriseDB/repmgr/issues/318
     expect: [servers.pg2.conflicts.snapshot == 0, servers.pg2.conflicts.lock > 0]

@@ -1,18 +1,18 @@
 name: cursor-pins-page
-title: An export reads a standby through a cursor, and replay waits for the page at which it stands
+title: An open cursor on a standby pins a page and blocks replay
 lesson: |
-  The export fetches a hundred rows, writes them somewhere else for 2 s, and fetches the next. In
-  between it does nothing on the server, but its cursor stands at a row, and the page of that row is
-  pinned. The primary updates the same table, so that old versions are cleaned off its pages, and
-  replay may do so only where nobody has the page pinned. It waits for
-  `max_standby_streaming_delay`, here 1 s, and ends the session: "User was holding shared buffer pin
-  for too long". `hot_standby_feedback` does not help, as it is not about what the cursor may see:
-  the versions that go were dead before it was declared.
+  An export fetches a hundred rows, spends 2 s writing them elsewhere, and fetches the next hundred.
+  In between it is idle, but its cursor keeps the current page pinned. The primary updates the same
+  table and prunes old row versions from its pages, and replay can do that only on a page that no
+  session has pinned. It waits for `max_standby_streaming_delay`, here 1 s, and then terminates the
+  session: "User was holding shared buffer pin for too long". `hot_standby_feedback` does not help,
+  because the conflict is not about visibility: the pruned versions were dead before the cursor was
+  declared.
 
-  Who gives the standby more patience gets the lag instead, for all its readers. What helps is not to
-  stand there: a cursor WITH HOLD, whose transaction commits at once, has all its rows beside the
-  table, and so has one behind a sort; a query for each portion (`WHERE id > last ORDER BY id LIMIT
-  100`) has let go of its page when it is answered.
+  A longer delay turns the conflict into lag for all readers of the standby. The fix is not to hold
+  the pin. A cursor WITH HOLD whose transaction commits at once has materialized its rows, and so
+  has a cursor above a sort. A separate query per batch (`WHERE id > last ORDER BY id LIMIT 100`)
+  releases its pages when it returns.
 seed: 31
 duration: 10s
 warmup: 1s
@@ -65,14 +65,14 @@ expect:
 
 variants:
   patient:
-    title: Replay waits as long as it takes, and so do the standby's readers for new data
+    title: Replay waits without a limit, so the standby's readers see stale data
     set: {servers.pg2.postgresql.max_standby_streaming_delay: -1}
     observe: [servers.pg2.replication.replay_lag.max > 1.5s]
     expect:
       - transactions.export.errors == 0
       - servers.pg2.replication.replay_lag.max < 4.5s
   held:
-    title: WITH HOLD, and no transaction stays open
+    title: A cursor WITH HOLD, with no open transaction
     set: {workload.clients.exporter.run: export_held}
     observe: [clients.exporter.throughput.tps > 0]
     expect:

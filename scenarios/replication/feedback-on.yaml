@@ -1,12 +1,12 @@
 name: feedback-on
-title: Feedback spares queries on a standby the removal of rows, not the removal of their table
+title: Feedback protects standby queries from vacuum, but not from DROP TABLE
 lesson: |
-  With `hot_standby_feedback` no row version goes that the report may see, and the report comes to
-  its end however many rows change meanwhile. But it holds a lock, too, on each table that it has
-  read, and that the primary does not know: who drops or truncates such a table there, or whose
-  vacuum cuts the empty end off its file, takes an AccessExclusiveLock, and the standby has to take
-  it as well. Replay waits for the lock for `max_standby_streaming_delay`, here 5 s, and ends who
-  holds it. Who waits behind it for the same table does not even read it.
+  With `hot_standby_feedback`, the primary keeps every row version that the report may see, so the
+  report completes however many rows change. But the report also holds a lock on each table that it
+  has read, and the primary does not know about those locks. DROP, TRUNCATE and vacuum's truncation
+  of empty pages take an AccessExclusiveLock on the primary, and the standby must take it too.
+  Replay waits for the lock for `max_standby_streaming_delay`, here 5 s, and then cancels its
+  holder. Queries that queue behind it for the same table cannot read it either.
 seed: 5
 duration: 40s
 warmup: 2s
@@ -53,7 +53,7 @@ expect:
 
 variants:
   off:
-    title: Without feedback the rows go, and the report with them
+    title: Without feedback the rows are removed and the report is cancelled
     set: {servers.pg2.postgresql.hot_standby_feedback: off}
     observe: [servers.pg1.wal.records > 5000]
     expect:
@@ -61,7 +61,7 @@ variants:
       - servers.pg2.conflicts.lock == 0
       - transactions.report.errors.40001 == 1
   drop:
-    title: With feedback, and its table is dropped
+    title: With feedback, but the report's table is dropped
     set:
       workload.clients.operator:
         {zone: a, count: 1, run: retire, connect: pg1, starts: 15s, think: 1h}
@@ -74,8 +74,8 @@ variants:
 
 claims:
   - id: D106
-    says: hot_standby_feedback reports the standby's xmin and prevents that queries are cancelled
-    source: S0, S1
+    says: hot_standby_feedback reports the standby's xmin and prevents query cancellations
+    source: common advice
     expect:
       - servers.pg2.conflicts.snapshot == 0
       - transactions.report.errors == 0

@@ -1,18 +1,17 @@
 name: gradient-table
-title: The five levels of synchronous_commit, and what each loses with the same primary
+title: The five levels of synchronous_commit, and what each loses when the primary fails
 lesson: |
-  One primary, one synchronous standby 10 ms away. Failing power takes the primary's uplink, and a
-  tenth of a second later its host. What was acknowledged and is not on the standby is lost. `off`
-  acknowledges before anything is on disk, `local` once its own disk has it: both lose that tenth of
-  a second, and what was on the wire.
-  `remote_write`, `on` and `remote_apply` wait for the standby and lose nothing when one machine
-  dies; each of them costs the round trip on top of the local flush, for the standby is sent only
-  what is on the primary's disk. Sessions spend that time in the wait event SyncRep, and none of
-  them commits more often than once in a round trip.
+  There is one primary and one synchronous standby 10 ms away. A power failure takes out the
+  primary's uplink and, a tenth of a second later, its host. Acknowledged commits that did not reach
+  the standby are lost. `off` acknowledges before any flush and `local` after the local flush; both
+  lose that tenth of a second and the WAL in flight. `remote_write`, `on` and `remote_apply` wait
+  for the standby and lose nothing when one host dies. Each adds a round trip to the local flush,
+  because the primary sends only WAL that it has flushed. Sessions spend that time in the wait event
+  SyncRep, and each commits at most once per round trip.
 
-  When only the processes crash, `local` loses nothing either. When both machines lose power at once,
-  `remote_write` does lose what the standby had not flushed, if its disk is slower than its answers
-  are on their way; `on` does not.
+  When only the Postgres processes crash, `local` loses nothing either. When both hosts lose power
+  at once, `remote_write` loses what the standby had confirmed but not yet flushed, if its flush
+  takes longer than its reply. `on` does not.
 seed: 97
 duration: 9s
 warmup: 2s
@@ -35,7 +34,7 @@ workload:
     app: {zone: a, count: 16, run: write, connect: main}
 
 faults:
-  - {at: 6.9s, partition: [[a], [b]], for: 1s}       # failing power takes the uplink first,
+  - {at: 6.9s, partition: [[a], [b]], for: 1s}       # the power failure takes out the uplink first,
   - {at: 7s, power_off: main}                        # then the host
   - {at: 8s, promote: standby}
 
@@ -47,7 +46,7 @@ expect:
   - latency.write.p50 > 10.5ms                       # a round trip and two flushes, and statements
   - latency.write.p50 < 13ms
   - waits.IPC.SyncRep > 0.8                          # where sessions spend their time
-  - throughput.tps < 16 / 10ms                       # none commits more than once in a round trip
+  - throughput.tps < 16 / 10ms                       # at most one commit per session and round trip
 
 variants:
   "off":
@@ -56,8 +55,8 @@ variants:
     observe: [commits.acknowledged > 30000]
     expect:
       - latency.write.p50 < 1ms
-      # 5 of 7 s are at work; 0.1 s without the uplink, 5 ms on the wire, and before that at most
-      # three times wal_writer_delay until it is on disk and may be sent
+      # clients run for 5 of 7 s; the loss is 0.1 s without the uplink, 5 ms in flight, and up to
+      # three times wal_writer_delay before WAL is flushed and can be sent
       - commits.lost > throughput.tps * 7 / 5 * 0.09s
       - commits.lost < throughput.tps * 7 / 5 * (0.1s + 5ms + 3 * 0.2s)
   local:
@@ -77,7 +76,7 @@ variants:
     set: {postgresql.synchronous_commit: remote_apply}
     expect: [commits.lost == 0, latency.write.p50 > 10.5ms, latency.write.p50 < 13.5ms]
   local-process:
-    title: local, and only the server's processes crash
+    title: local, and only the Postgres processes crash
     set:
       postgresql.synchronous_commit: local
       workload.clients.app.count: 4
@@ -86,7 +85,7 @@ variants:
     observe: [outage.write > 200ms, commits.acknowledged > 1000]
     expect: [commits.lost == 0]
   remote-write-both:
-    title: remote_write, and both machines lose power
+    title: remote_write, and both hosts lose power
     set:
       postgresql.synchronous_commit: remote_write
       hardware.slow: &slow {cores: 8, memory: 32GB, disk: {kind: hdd, fsync: 20ms}}
@@ -97,59 +96,61 @@ variants:
         - {at: 5s, promote: standby}
       duration: 6s
     observe: &promoted [promotions.count == 1, commits.acknowledged > 200]
-    # what was written there in the last 20 ms was not on its disk; of that the answers were 5 ms away
+    # the standby had not flushed the last 20 ms; replies for the last 5 ms had not arrived
     expect: [commits.lost > 0, commits.lost < 16 * 3]
   on-both:
-    title: on, and both machines lose power
+    title: on, and both hosts lose power
     set: {hardware.slow: *slow, servers.standby.hardware: slow, faults: *both, duration: 6s}
     observe: *promoted
     expect: [commits.lost == 0]
 
 claims:
   - id: D90
-    says: "off: no wait for the fsync; loses some 10 to 100 ms of commits at a crash"
-    source: S0, S1
+    says: off does not wait for the fsync and loses about 10 to 100 ms of commits in a crash
+    source: common advice
     variant: "off"
     expect: [commits.lost > 0]
   - id: D91
-    says: "local: its own fsync only; nothing is lost with a process, something with the node"
-    source: S0, S1
+    says: local waits only for the local fsync and loses commits when the host fails
+    source: common advice
     variant: local
     expect: [commits.lost > 0]
   - id: D91-process
-    says: "local: nothing is lost with a process"
-    source: S0, S1
+    says: local loses nothing in a process crash
+    source: common advice
     variant: local-process
     expect: [commits.lost == 0]
   - id: D92
-    says: "remote_write: the standby has received it in memory; survives the loss of the primary"
-    source: S0, S1
+    says: >-
+      remote_write waits until the standby has the WAL in memory, and survives the loss of the
+      primary
+    source: common advice
     variant: remote-write
     expect: [commits.lost == 0]
   - id: D92-both
-    says: "remote_write: if both lose power at once, commits are lost"
-    source: S0, S1
+    says: remote_write loses commits if both hosts lose power at once
+    source: common advice
     variant: remote-write-both
     expect: [commits.lost > 0]
   - id: D93
-    says: "on: the standby has flushed it; no loss, for the local flush, a round trip, a remote flush"
-    source: S0, S1
+    says: on loses nothing, at the price of a local flush, a round trip and a remote flush
+    source: common advice
     expect: [commits.lost == 0, latency.write.p50 > 10ms + 2 * 0.5ms]
   - id: D95
-    says: A round trip of 10 ms means a commit of 10 ms at least
-    source: S1
+    says: A round trip of 10 ms means a commit of at least 10 ms
+    source: common advice
     expect: [latency.write.min > 10ms]
   - id: D96
     says: The wait event SyncRep dominates
-    source: S0, S1
+    source: common advice
     expect: [waits.IPC.SyncRep > 0.8]
   - id: D97
-    says: "Table: off is extremely fast, local fast, on medium, remote_apply slow"
-    source: S1
+    says: off is extremely fast, local fast, on medium and remote_apply slow
+    source: common advice
     variant: remote-apply
     expect: [latency.write.p50 > 10.5ms]
   - id: D98
-    says: No loss needs on, or a quorum, with high availability
-    source: S1
+    says: Zero loss with high availability needs on or a quorum
+    source: common advice
     variant: local
     expect: [commits.lost > 0]

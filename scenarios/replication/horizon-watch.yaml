@@ -1,13 +1,14 @@
 name: horizon-watch
-title: Who keeps dead rows from being removed, and since when
+title: Finding what holds back the xmin horizon, and for how long
 lesson: |
-  `SELECT application_name, age(backend_xmin) FROM pg_stat_replication` on the primary shows what a
-  standby with feedback holds; with a slot it is the `xmin` of pg_replication_slots. In this
-  simulator the horizon's age is `servers.X.xmin_horizon.age`, who held it is
-  `servers.X.xmin_horizon.held_by.*`, and vacuums that had to leave dead rows name the holder and
-  the time since when (`rows are kept for standby feedback pg2, since ...`). An alert at 30 s fires
-  for a report of a minute and stays silent for one of five seconds; for that the standby's message
-  may be an interval of `wal_receiver_status_interval` (10 s) late, which is why an alert at 10 s
+  On the primary, `SELECT application_name, age(backend_xmin) FROM pg_stat_replication` shows what a
+  standby with feedback holds back. With a slot, look at `xmin` in pg_replication_slots. In pgherd
+  the horizon's age is `servers.X.xmin_horizon.age` and its holder is
+  `servers.X.xmin_horizon.held_by.*`. A vacuum that has to keep dead rows logs the holder and since
+  when it has held them.
+
+  An alert at 30 s fires for a one-minute report and stays silent for a five-second one. The
+  standby's feedback can be up to `wal_receiver_status_interval` (10 s) late, so an alert at 10 s
   would fire for any report.
 seed: 5
 duration: 90s
@@ -46,21 +47,21 @@ expect:
   - alerts.held.first_at > 10s + 30s                 # the report began at 10 s
   - alerts.held.first_at < 10s + 30s + 2 * 5s
   - servers.pg1.xmin_horizon.age.max > 30s
-  # the report's 60 s, and an interval before it is released
+  # the report's 60 s, plus one feedback interval until the horizon is released
   - servers.pg1.xmin_horizon.age.max < 72s
   - servers.pg1.xmin_horizon.held_by.standby > 0.6
   - servers.pg1.xmin_horizon.held_by.slot == 0
 
 variants:
   slot:
-    title: With a slot it is the slot that holds it
+    title: With a slot, the slot holds the horizon
     set: {servers.pg2.slot: true}
     expect:
       - servers.pg1.xmin_horizon.age.max > 30s
       - servers.pg1.xmin_horizon.held_by.slot > 0.6
       - servers.pg1.xmin_horizon.held_by.standby == 0
   slot-of-the-dead:
-    title: The standby dies in the middle of the report, and its slot goes on holding
+    title: The standby dies during the report, and its slot keeps holding the horizon
     set:
       servers.pg2.slot: true
       faults: [{at: 30s, power_off: pg2}]
@@ -68,13 +69,13 @@ variants:
       - servers.pg1.xmin_horizon.age.end > 55s
       - servers.pg1.xmin_horizon.held_by.slot > 0.6
   dead:
-    title: Without a slot it goes with the connection
+    title: Without a slot, the horizon is released when the connection ends
     set:
       postgresql.wal_sender_timeout: 20s
       faults: [{at: 30s, power_off: pg2}]
     expect:
       - servers.pg1.xmin_horizon.age.end < 1s
-      # the report began at 10 s; a vanished host is noticed after the timeout
+      # the report began at 10 s; a dead host is detected after wal_sender_timeout
       - servers.pg1.xmin_horizon.age.max > 30s
       - servers.pg1.xmin_horizon.age.max < 52s
   short:
@@ -91,12 +92,12 @@ variants:
 
 claims:
   - id: D109-alert
-    says: So it is what to alert on
-    source: S1
+    says: The age of the xmin horizon is the metric to alert on
+    source: common advice
     expect: [alerts.held.fired == 1]
   - id: D109
-    says: The age of backend_xmin in pg_stat_replication shows who keeps the primary from cleaning
-    source: S1
+    says: The age of backend_xmin in pg_stat_replication shows which standby holds back vacuum
+    source: common advice
     expect:
       - servers.pg1.xmin_horizon.age.max > 30s
       - servers.pg1.xmin_horizon.held_by.standby > 0.6

@@ -1,18 +1,18 @@
 name: lag-alerts
-title: Which alert on lag fires for what
+title: Which replication lag alert fires for which problem
 lesson: |
-  A healthy replica is a few milliseconds behind: below 50 ms is normal, up to a second acceptable,
-  and nobody wants to be woken for it. Each of the usual rules is evaluated every 15 s, as Prometheus
-  does it, and two days are played against them.
+  A healthy replica lags by a few milliseconds. Below 50 ms is normal and up to a second is
+  acceptable; neither should page. Each of the usual alert rules is evaluated every 15 s, as in
+  Prometheus, against two incidents.
 
-  A report of 20 s holds replay up for as long. The rules at 1 s and at 10 s fire, at the next look,
-  and it is over before anybody is at a keyboard. "More than 5 s for a minute" stays silent, and
-  that is what `for` is there for. When the replica is cut off for two minutes all three fire, the
-  patient one a minute after the others.
+  A 20 s report blocks replay for that long. The rules at 1 s and 10 s fire at the next evaluation,
+  and the lag is gone before an operator can react. "More than 5 s for a minute" stays silent, which
+  is the purpose of `for`. When the replica is disconnected for two minutes all three fire, the last
+  one a minute after the others.
 
-  The rule in bytes is another thing. A shop that writes 60 kB a second would have to be cut off for
-  half an hour before 100 MB are missing; at 2 MB a second it is less than a minute. It tells how
-  much there will be to catch up with, not how old the answers are.
+  A rule in bytes behaves differently. At 60 kB of WAL per second the replica must be disconnected
+  for half an hour before it lacks 100 MB; at 2 MB per second it takes less than a minute. Bytes
+  tell you how much there is to catch up, not how stale the reads are.
 seed: 76
 duration: 240s
 warmup: 10s
@@ -52,7 +52,7 @@ expect:
 
 variants:
   report:
-    title: A report of 20 s holds replay up once
+    title: A 20 s report blocks replay once
     set:
       workload.clients.analyst: {zone: b, count: 1, run: report, connect: replica, starts: 62s, think: 1h}
     expect:
@@ -60,7 +60,7 @@ variants:
       - alerts.page.fired == 1
       - alerts.investigate.fired == 0
   cut-off:
-    title: The replica is cut off for two minutes
+    title: The replica is disconnected for two minutes
     set:
       faults: [{at: 62s, partition: [[a], [b]], for: 2min}]
     expect:
@@ -70,7 +70,7 @@ variants:
       - alerts.bytes.fired == 0
       - alerts.investigate.first_at - alerts.warn.first_at >= 60s
   cut-off-under-load:
-    title: The same, and the shop writes 2 MB a second
+    title: The same with 2 MB of WAL per second
     set:
       faults: [{at: 62s, partition: [[a], [b]], for: 75s}]
       workload.pgbench.scale: 60
@@ -84,15 +84,15 @@ variants:
 claims:
   - id: D72
     says: Lag is normal up to 50 ms, acceptable up to a second, and a problem above 5 s
-    source: S2
+    source: common advice
     expect: [alerts.above-normal.fired == 0, alerts.warn.fired == 0]
   - id: D76
-    says: Alert at 1 s, page at 10 s, investigate what is above 5 s for a minute
-    source: S2
+    says: Alert at 1 s, page at 10 s, and investigate lag above 5 s for a minute
+    source: common advice
     variant: cut-off
     expect: [alerts.warn.fired == 1, alerts.page.fired == 1, alerts.investigate.fired == 1]
   - id: D76-bytes
-    says: Or alert above 100 MB
-    source: S2
+    says: Alert when the lag exceeds 100 MB
+    source: common advice
     variant: cut-off-under-load
     expect: [alerts.bytes.fired == 1]

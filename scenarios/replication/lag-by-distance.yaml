@@ -1,16 +1,16 @@
 name: lag-by-distance
-title: A hundred inserts, and how long each of them takes to be seen on a replica
+title: How long an insert takes to appear on a replica, by distance
 lesson: |
-  The exercise: insert a row, look on the replica until it is there, a hundred times. In one zone it
-  is there after 1.2 ms: two fsyncs, a way through the network, and replay. A look every 10 ms finds
-  it half an interval later, so that the median of the exercise is 6 ms, and nearly all of that is
-  the exercise's own. "1 to 50 ms" is the range of healthy networks.
+  The exercise is to insert a row and poll the replica until it appears, a hundred times. Within one
+  zone it appears after 1.2 ms: two fsyncs, the network delay and replay. Polling every 10 ms finds
+  it half an interval later on average, so the exercise measures a median of 6 ms, almost all of it
+  polling delay. "1 to 50 ms" is the range of healthy networks.
 
-  Across an ocean light sets the floor. In glass it makes 200 km a millisecond: Virginia and Dublin
-  are 5,500 km apart, that is 27 ms at least, and the route is longer than the great circle. Half a
-  round trip is what the replica lacks. pg_stat_replication on the primary says twice as much, 73 ms
-  across the Atlantic, as it hears of the replay only when the answer is back. That is the figure
-  that people quote.
+  Across an ocean the speed of light sets the minimum. Light travels 200 km per millisecond in
+  fibre, and Virginia and Dublin are 5,500 km apart. That is at least 27 ms, and the real route is
+  longer than the great circle. The replica lags by half a round trip. pg_stat_replication on the
+  primary reports twice that, 73 ms across the Atlantic, because it learns of the replay only from
+  the reply. That is the figure usually quoted.
 seed: 80
 duration: 12s
 warmup: 2s
@@ -56,26 +56,26 @@ variants:
 
 claims:
   - id: D82
-    says: Of a hundred inserts half are seen within 10 ms, and 99 within 50 ms, looking each 10 ms
-    source: S2
+    says: Polling every 10 ms, half of a hundred inserts are seen within 10 ms and 99 within 50 ms
+    source: common advice
     expect:
       - servers.replica.replication.visibility_delay.p50 + 5ms < 10ms
       - servers.replica.replication.visibility_delay.p99 + 10ms < 50ms
   - id: D85
     says: On a local network replication lag is typically below a second
-    source: S3
+    source: common advice
     expect: [servers.replica.replication.visibility_delay.max < 1s]
   - id: D80
-    says: Across the Atlantic the lag is some 70 ms, and never less than light takes
-    source: S2
+    says: Across the Atlantic the lag is about 70 ms, and never less than light takes
+    source: common advice
     variant: atlantic
     expect:
       - servers.replica.replication.visibility_delay.min > 27ms
       - servers.replica.replication.reported.replay_lag.p50 > 60ms
       - servers.replica.replication.reported.replay_lag.p50 < 80ms
   - id: D80-pacific
-    says: Across the Pacific it is some 120 ms
-    source: S2
+    says: Across the Pacific the lag is about 120 ms
+    source: common advice
     variant: pacific
     expect:
       - servers.replica.replication.reported.replay_lag.p50 > 90ms

@@ -1,27 +1,26 @@
 name: lag-causes
-title: Five standbys that are behind, each for a reason of its own, and where it shows
+title: Five causes of replication lag, and how to tell them apart
 lesson: |
-  That a standby is seconds behind is one number; why it is needs three more. pg_stat_replication
-  says where the WAL is: not sent yet, on its way, not flushed there, or there and not replayed. And
-  pg_stat_activity says on the standby what the startup process is doing, the one process that
-  replays (`servers.X.startup.waits` here).
+  Lag in seconds does not tell you why a standby is behind. pg_stat_replication shows where the WAL
+  is: not yet sent, in flight, not flushed, or flushed but not replayed. On the standby,
+  pg_stat_activity shows what the startup process, the one process that replays WAL, is doing
+  (`servers.X.startup.waits` here).
 
-  - Nothing is wrong: it waits for WAL for 96 % of its time (`RecoveryWalStream`). Commits are
+  - Healthy: the startup process waits for WAL 96 % of the time (`RecoveryWalStream`). Commits are
     visible after 2 ms.
-  - Processors that others use: 200 sessions look at a dashboard, on one core. Replay gets a 200th
-    of it, too little for the 3 MB a second that are written, and falls behind by 0.8 s each second.
-    It is in no wait event at all, and hardly ever runs: `core_delay` is 99 %, which Linux tells in
-    /proc/PID/schedstat. With the dashboard on a standby of its own this one is never behind.
-  - A query in the way: replay stands still in `RecoveryConflictSnapshot` until
-    max_standby_streaming_delay is over, 30 s. Then it ends the query, and until it has caught up
-    every other one that is in the way, 14 innocent looks at the dashboard: there is one grace for
-    all.
-  - More WAL than one process can replay: somebody loads 300 MB in half a second. A core replays 164
-    MB a second, so that the standby is up to 2.5 s behind, and catches up by itself. The startup
-    process works, and has its core. With a core half as fast it is 5 s.
-  - A line that is too narrow: all that is missing has not been sent, and the standby is idle.
+  - CPU contention: 200 dashboard sessions share one core. Replay gets a 200th of it, too little for
+    3 MB of WAL per second, and falls behind by 0.8 s every second. It shows no wait event and
+    hardly runs: `core_delay` is 99 %, which Linux reports in /proc/PID/schedstat. With the
+    dashboard on a separate standby, this one never lags.
+  - A conflicting query: replay waits in `RecoveryConflictSnapshot` for max_standby_streaming_delay,
+    30 s. It then cancels that query and, until it has caught up, every other conflicting one (14
+    dashboard queries), because the delay is shared by all of them.
+  - More WAL than one process can replay: a bulk load writes 300 MB in half a second. One core
+    replays 164 MB per second, so the standby lags by up to 2.5 s and then catches up. The startup
+    process is running on its core. With a core half as fast, the lag is 5 s.
+  - A slow network link: the missing WAL has not been sent, and the standby is idle.
 
-  Three of these look alike in seconds, and the cures have nothing in common.
+  Three of these look alike in seconds of lag, but they need different fixes.
 seed: 71
 duration: 15s
 warmup: 5s
@@ -35,7 +34,7 @@ hardware:
     cores: 1
     memory: 16GB
     disk: {kind: nvme, fsync: 0.5ms}
-    profile: {costs: {statements: {select: {execute: 5ms}}}}   # what the dashboard asks for
+    profile: {costs: {statements: {select: {execute: 5ms}}}}   # the dashboard's query
 postgresql: {max_connections: 300}
 servers:
   pg1: {zone: a, hardware: db}
@@ -72,29 +71,29 @@ observe:
 expect:
   - servers.pg2.replication.replay_lag.max < 50ms
   - servers.pg2.startup.waits.Activity.RecoveryWalStream > 0.9
-  # as pg_stat_replication has them: on the way, fsync, replay; each contains the one before
+  # as in pg_stat_replication: write, flush and replay lag each include the previous one
   - servers.pg2.replication.reported.write_lag.mean < servers.pg2.replication.reported.flush_lag.mean
   - servers.pg2.replication.reported.flush_lag.mean < servers.pg2.replication.reported.replay_lag.mean
-  # the parts make up what a reader waits for: a flush, the way, another flush, and replay
+  # a reader waits for the sum: a flush, the network delay, another flush and replay
   - servers.pg2.replication.visibility_delay.p50 > 0.5ms + 1ms / 2 + 0.5ms
   - servers.pg2.replication.visibility_delay.p50 < 0.5ms + 1ms / 2 + 0.5ms + 0.15ms
 
 variants:
   cpu:
     title: 200 sessions on the standby's core
-    set:                                             # feedback: so that none of them is in the way
+    set:                                             # feedback on, so that no dashboard query conflicts with replay
       workload.clients.dashboard: {zone: b, count: 200, run: look, connect: pg2}
       servers.pg2.postgresql: {hot_standby_feedback: on}
     expect:
       - servers.pg2.replication.replay_lag.max > 5s
       - servers.pg2.startup.core_delay > 0.95
       - servers.pg2.startup.waits.IPC.RecoveryConflictSnapshot < 0.01
-      # of seconds, too, nearly all are replay's
+      # nearly all of the lag in seconds is replay lag too
       - servers.pg2.replication.reported.flush_lag.mean < 0.1 * servers.pg2.replication.reported.replay_lag.mean
-      # of what is missing so much is there and waits for replay
+      # this share of the lag has arrived and waits for replay
       - servers.pg2.replication.flush_lag.bytes.mean < 0.1 * servers.pg2.replication.replay_lag.bytes.mean
   cpu-apart:
-    title: They have a standby of their own
+    title: The dashboard has a separate standby
     set:
       servers.pg3: {zone: b, hardware: small, standby_of: pg1}
       workload.clients.dashboard: {zone: b, count: 200, run: look, connect: pg3}
@@ -117,7 +116,7 @@ variants:
       - servers.pg2.startup.waits.IPC.RecoveryConflictSnapshot > 0.8
       - servers.pg2.startup.core_delay < 0.05
   burst:
-    title: Somebody loads 300 MB
+    title: A bulk load writes 300 MB
     set:
       workload.clients.loader: {zone: b, count: 1, run: import, connect: pg1, starts: 6s, ends: 6.5s}
       duration: 12s
@@ -126,11 +125,11 @@ variants:
       - servers.pg2.replication.replay_lag.max > 1s
       - servers.pg2.replication.replay_lag.max < 3s
       - servers.pg2.replication.replay_lag.end < 50ms
-      # it works for as long as so many bytes take, at 6.1 ns each: 156 MB in a second
+      # replay takes 6.1 ns per byte, so 156 MB per second
       - servers.pg2.startup.waits.CPU - servers.pg2.startup.core_delay > 0.9 * servers.pg1.wal.bytes / 156MB * 1s / 7s
       - servers.pg2.startup.waits.IPC.RecoveryConflictSnapshot < 0.05
   burst-slow-core:
-    title: The same, and the standby's core is half as fast
+    title: The same with a standby core half as fast
     set:
       workload.clients.loader: {zone: b, count: 1, run: import, connect: pg1, starts: 6s, ends: 6.5s}
       hardware.small.profile.costs.replay_new_page: 92us
@@ -140,7 +139,7 @@ variants:
       - servers.pg2.replication.replay_lag.max > 3s
       - servers.pg2.replication.replay_lag.end < 50ms
   narrow-line:
-    title: 20 Mbit/s between the two
+    title: A 20 Mbit/s link between the servers
     set: {network.bandwidth: {same-region: 20Mbit}}
     expect:
       - servers.pg2.replication.replay_lag.max > 1s
@@ -149,26 +148,27 @@ variants:
 
 claims:
   - id: D71
-    says: pg_stat_replication splits the lag into that of the network and that of replay
-    source: S2
+    says: pg_stat_replication splits the lag into network lag and replay lag
+    source: common advice
     variant: cpu
     expect:
       - servers.pg2.replication.flush_lag.bytes.mean < 0.1 * servers.pg2.replication.replay_lag.bytes.mean
   - id: D73
-    says: A replica whose processors are busy with reads falls behind; a replica for analytics cures it
-    source: S2
+    says: >-
+      A replica whose CPUs are busy with reads falls behind; a separate analytics replica fixes it
+    source: common advice
     variant: cpu-apart
     expect: [servers.pg2.replication.replay_lag.max < 50ms]
   - id: D74
     says: A long query stops replay for max_standby_streaming_delay, 30 s, and is then cancelled
-    source: S2
+    source: common advice
     variant: long-query
     expect:
       - servers.pg2.replication.replay_lag.max > 29.9s
       - servers.pg2.replication.replay_lag.max < 31.5s
       - transactions.audit.errors.40001 == 1
   - id: D75
-    says: The lag of a batch import goes away by itself, unless the replica is undersized
-    source: S2
+    says: Lag from a batch import clears by itself, unless the replica is undersized
+    source: common advice
     variant: burst
     expect: [servers.pg2.replication.replay_lag.max > 1s, servers.pg2.replication.replay_lag.end < 50ms]

@@ -1,11 +1,11 @@
 name: lag-seconds
-title: What now() - pg_last_xact_replay_timestamp() says of an idle primary
+title: now() - pg_last_xact_replay_timestamp() reports false lag when the primary is idle
 lesson: |
-  The age of the last replayed transaction is the lag of a standby only while the primary commits
-  all the time. Here writes end after 40 seconds. The standby has everything within milliseconds,
-  and stays so; its "lag in seconds" grows until the end of the run, by a second each second, and
-  an alert at 5 s goes off on a standby that lacks nothing. Positions tell the truth: what the
-  primary has flushed and the standby has not replayed is nothing.
+  The age of the last replayed transaction equals the standby's lag only while the primary commits
+  continuously. Here writes stop after 40 seconds. The standby catches up within milliseconds, but
+  its "lag in seconds" keeps growing until the end of the run, and an alert at 5 s fires for a
+  standby that lacks nothing. WAL positions give the right answer: the standby has replayed
+  everything that the primary has flushed.
 seed: 70
 duration: 100s
 warmup: 5s
@@ -29,20 +29,20 @@ observe:
   - commits.acknowledged > 1500
 expect:
   - servers.standby.replication.replay_lag.max < 1s           # never behind, neither in time
-  - servers.standby.replication.replay_lag.bytes.end == 0     # nor at the end in bytes
-  - servers.standby.replication.last_xact_replay_age.end > 59.5s   # and yet
+  - servers.standby.replication.replay_lag.bytes.end == 0     # nor in bytes at the end,
+  - servers.standby.replication.last_xact_replay_age.end > 59.5s   # yet the age keeps growing
   - servers.standby.replication.last_xact_replay_age.end < 61s
   - servers.standby.replication.last_xact_replay_age.p50 > 5s
 
 variants:
   busy:
-    title: Writes go on
+    title: Writes continue
     set: {workload.clients.app.ends: null}
-    expect:                                          # the gap to the next of 50 a second, and a ms
+    expect:                                          # the gap between writes at 50 per second, plus 1 ms
       - servers.standby.replication.last_xact_replay_age.end < 1s
       - servers.standby.replication.last_xact_replay_age.p50 < 100ms
   heartbeat:
-    title: Writes end, but for a row that is updated each second
+    title: Writes stop, except for a heartbeat row that is updated every second
     set:
       workload.transactions.beat: |
         UPDATE pgbench_branches SET bbalance = bbalance + 1 WHERE bid = 1;
@@ -51,7 +51,7 @@ variants:
 
 claims:
   - id: D70
-    says: Delay is now() - pg_last_xact_replay_timestamp()
-    source: S0, S1, S2
-    variant: busy                                    # true while the primary commits, as here
+    says: Replication delay is now() - pg_last_xact_replay_timestamp()
+    source: common advice
+    variant: busy                                    # true while the primary commits, as in this variant
     expect: [servers.standby.replication.last_xact_replay_age.end < 1s]

@@ -1,21 +1,20 @@
 name: logical-slot-failover
-title: The publisher fails over, and its slot does not
+title: The publisher fails over, but its logical slot does not
 lesson: |
-  A logical slot lives on one server. The standby is half a second behind when the primary
-  crashes, and is promoted. The subscriber finds the new primary at once, and no slot: it asks
-  every 5 s, in vain.
+  A logical slot exists on one server only. The standby is half a second behind when the primary
+  crashes, and is promoted. The subscriber finds the new primary at once, but no slot, and retries
+  every 5 s without success.
 
-  - Somebody creates the slot anew a second later (`recreated`): the subscription goes on as if
-    nothing had happened, and what was committed before is never sent. **119 transactions are
-    missing.**
-  - A cluster manager has copied the slot to the standby (`copied`), or version 17 has by itself
-    (`synced`, with `failover` and `sync_replication_slots`): it goes on where it was. But the
-    subscriber was ahead of the standby. It has 56 transactions that the publisher has lost, and
-    asks for what comes behind a position that the new timeline reaches only later: **40
-    transactions are passed over in silence**.
-  - Only with `synchronized_standby_slots` (`held-back`) nothing is sent that the standby does not
-    have: none missing, none ahead. The price is that a standby that is behind holds up all
-    subscribers.
+  - An operator recreates the slot a second later (`recreated`). The subscription continues without
+    an error, but earlier commits are never sent. **119 transactions are missing.**
+  - A cluster manager has copied the slot to the standby (`copied`), or version 17 has done so
+    (`synced`, with `failover` and `sync_replication_slots`). The subscription resumes, but the
+    subscriber was ahead of the standby. It has 56 transactions that the publisher lost, and it
+    resumes from a position that the new timeline reaches only later. **40 transactions are silently
+    skipped.**
+  - Only `synchronized_standby_slots` (`held-back`) keeps the publisher from sending WAL that the
+    standby lacks, so nothing is missing and nothing is ahead. The price is that a lagging standby
+    delays all subscribers.
 seed: 30
 duration: 11s
 
@@ -58,19 +57,19 @@ expect:
 
 variants:
   recreated:
-    title: Somebody creates the slot anew
+    title: An operator recreates the slot
     set: {logical.feed.slot_recreated: 1s}
     expect: [subscriptions.feed.missing > 60, subscriptions.feed.lag.end < 1s]
   copied:
-    title: A cluster manager copies it each 2 s
+    title: A cluster manager copies the slot every 2 s
     set: {logical.feed.slot_copies: 2s}
     expect: [subscriptions.feed.missing > 0, subscriptions.feed.ahead > 0]
   synced:
-    title: Version 17 copies it
+    title: Version 17 synchronizes the slot
     set: {logical.feed.failover: on, servers.pg2.postgresql.sync_replication_slots: on}
     expect: [subscriptions.feed.missing > 0, subscriptions.feed.ahead > 0]
   held-back:
-    title: And it waits for the standby
+    title: Version 17, and subscribers wait for the standby
     set:
       logical.feed.failover: on
       servers.pg2.postgresql.sync_replication_slots: on
@@ -83,22 +82,23 @@ variants:
 
 claims:
   - id: C30
-    says: After a failover a logical slot is lost, or its subscriber ahead, and changes are missing
+    says: >-
+      After a failover a logical slot is lost or its subscriber is ahead, and changes are missing
     source: https://github.com/patroni/patroni/issues/1749
     variant: copied
     expect: [subscriptions.feed.missing > 0]
   - id: C30-recreated
-    says: A slot that is created anew leaves a silent gap
+    says: A recreated slot leaves a silent gap
     source: https://github.com/patroni/patroni/issues/1056
     variant: recreated
     expect: [subscriptions.feed.missing > 0, subscriptions.feed.errors < 3]
   - id: C30-cured
-    says: Failover slots of version 17 cure it
+    says: The failover slots of version 17 prevent missing changes
     source: https://github.com/multigres/multigres/pull/1394
     variant: synced
     expect: [subscriptions.feed.missing == 0]
   - id: C30-held-back
-    says: Failover slots cure it if subscribers wait for the standby
+    says: Failover slots prevent missing changes if subscribers wait for the standby
     source: https://www.postgresql.org/docs/17/logical-replication-failover.html
     variant: held-back
     expect: [subscriptions.feed.missing == 0, subscriptions.feed.ahead == 0]

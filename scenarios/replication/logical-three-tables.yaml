@@ -1,17 +1,17 @@
 name: logical-three-tables
-title: Users, orders and products are published; sessions stay where they are
+title: Three tables are published, and local writes on the subscriber can break them
 lesson: |
-  Three tables are published, and the fourth stays where it is: the subscriber's `sessions` has
-  the rows that it was loaded with. Nothing keeps anybody from writing to the subscriber's tables.
-  What comes of it depends on what it is:
+  Users, orders and products are published, and sessions are not: the subscriber's `sessions` table
+  keeps its initial rows. Nothing prevents writes to the subscriber's tables, and the effect depends
+  on the write.
 
-  - A row that is deleted there is missed by the next update, which is passed over (`deleted`): no
-    error, and the tables differ from then on.
-  - A row whose key the publisher gives out later (`conflict`) ends the apply worker: duplicate
-    key. It is started anew every 5 s and fails again, all three tables stand still, and the
-    publisher keeps WAL, until somebody deletes the row or skips the transaction.
-  - Who lets the sequence choose the key (`sequence`) does not get that far: rows that were
-    replicated have not moved it, and it begins with keys that are taken (23505).
+  - A row deleted on the subscriber (`deleted`) makes the next update of that row a no-op. There is
+    no error, and the tables differ from then on.
+  - A row whose key the publisher later uses (`conflict`) stops the apply worker with a duplicate
+    key error. The worker restarts every 5 s and fails again. All three tables stop replicating and
+    the publisher retains WAL until an operator deletes the row or skips the transaction.
+  - An insert that takes its key from the sequence (`sequence`) fails at once with 23505. Replicated
+    rows do not advance the sequence, so it starts with keys that are already used.
 seed: 174
 duration: 10s
 warmup: 500ms
@@ -77,7 +77,7 @@ expect:
 
 variants:
   conflict:
-    title: Somebody writes an order into the subscriber's table
+    title: A client inserts an order on the subscriber
     set:
       workload.transactions.by-phone: |
         INSERT INTO orders (id, buyer, product) VALUES (20100, 1, 1) ON CONFLICT DO NOTHING;
@@ -88,7 +88,7 @@ variants:
       - subscriptions.three.conflicts.insert_exists == 2
       - subscriptions.three.lag.end > 5s
   deleted:
-    title: Somebody deletes products at the subscriber
+    title: A client deletes products on the subscriber
     set:
       workload.transactions.tidy: |
         \set p random(1, 1000)
@@ -98,7 +98,7 @@ variants:
       - subscriptions.three.conflicts.update_missing > 10
       - subscriptions.three.errors == 0
   sequence:
-    title: The subscriber takes an order by itself
+    title: The subscriber inserts an order with a key from its sequence
     set:
       workload.transactions.by-phone: INSERT INTO orders (buyer, product) VALUES (1, 1);
       workload.clients.agent: {zone: b, count: 1, rate: 5/s, run: by-phone, connect: support}
@@ -107,13 +107,13 @@ variants:
 
 claims:
   - id: D174
-    says: Users, orders and products are replicated by a publication, other tables stay local
-    source: S2
+    says: A publication replicates users, orders and products, and other tables stay local
+    source: common advice
     expect:
       - servers.support.tables.orders.live_tuples.end > 20200
       - servers.support.tables.sessions.live_tuples.end == 1000
   - id: D174-conflict
     says: A local write to a replicated table stops the subscription
-    source: S2
+    source: common advice
     variant: conflict
     expect: [subscriptions.three.errors > 1, subscriptions.three.lag.end > 5s]

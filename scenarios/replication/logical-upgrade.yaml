@@ -1,20 +1,19 @@
 name: logical-upgrade
-title: From version 15 to 16 while the shop is open
+title: Upgrading from version 15 to 16 under load with logical replication
 lesson: |
-  Version 16 subscribes to everything that version 15 has, copies it while the shop is open, and
-  follows. Then 15 is shut down. A shutdown waits until subscribers that are connected have
-  everything, so nothing is lost, and the application's sessions, which know both hosts, find the
-  new one: writes fail for 0.9 s, most of it the pause before a session connects again. That is
-  close to none, and not none.
+  Version 16 subscribes to all tables of version 15, copies them under load, and then follows.
+  Version 15 is then shut down. A shutdown waits until connected subscribers have everything, so
+  nothing is lost. The application knows both hosts and finds the new one: writes fail for 0.9 s,
+  mostly the delay before a session reconnects. That is almost no downtime, but not zero.
 
-  What does not travel has to be thought of:
+  Two things are not replicated:
 
-  - **Sequences** (`no-setval`): on the new server they stand where they began, and every insert
-    fails with a key that is taken.
-  - **DDL**: what is dropped on the old server (`ddl-on-the-old`) is still there on the new one.
-    What is dropped on the new one while the old one writes to it (`ddl-on-the-new`) ends the
-    apply worker each time that it starts; and as it is not connected, the shutdown does not wait
-    for it. The shop opens on tables that lack the last 4 s, and no one is told.
+  - **Sequences** (`no-setval`) stay at their initial values on the new server, so every insert
+    fails with a duplicate key.
+  - **DDL**. A table dropped on the old server (`ddl-on-the-old`) still exists on the new one. A
+    table dropped on the new server while the old one writes to it (`ddl-on-the-new`) stops the
+    apply worker every time it starts. Because the worker is not connected, the shutdown does not
+    wait for it. The application then runs on tables that lack the last 4 s, without any error.
 seed: 175
 duration: 14s
 
@@ -63,12 +62,12 @@ expect:
 
 variants:
   no-setval:
-    title: Nobody has thought of the sequences
+    title: The sequences are not set on the new server
     set: {logical.upgrade.cutover.sequences: off}
     expect:
       - transactions.buy.errors.23505 > 100
   ddl-on-the-old:
-    title: A table is dropped where it is in use, and only there
+    title: A table is dropped on the old server only
     set:
       workload.transactions.release: DROP TABLE coupons;
       workload.clients.release:
@@ -77,7 +76,7 @@ variants:
       - servers.old.tables.coupons.live_tuples.end == 0
       - servers.upgraded.tables.coupons.live_tuples.end == 1000
   ddl-on-the-new:
-    title: It is dropped on the new server first, and the old one still writes to it
+    title: A table is dropped on the new server while the old one still writes to it
     set:
       workload.transactions.release: DROP TABLE coupons;
       workload.transactions.redeem: |
@@ -94,19 +93,19 @@ variants:
 claims:
   - id: D175
     says: Version 15 can be upgraded to 16 by logical replication without downtime
-    source: S2
+    source: common advice
     expect: [outage.write < 100ms]
   - id: D175-seconds
-    says: The upgrade costs a second
-    source: S2
+    says: The upgrade costs a second of downtime
+    source: common advice
     expect: [outage.write < 2s, subscriptions.upgrade.missing == 0]
   - id: D175-sequences
     says: Sequences are not replicated and have to be set
-    source: S2
+    source: common advice
     variant: no-setval
     expect: [transactions.buy.errors.23505 > 100]
   - id: D175-ddl
     says: DDL is not replicated
-    source: S2
+    source: common advice
     variant: ddl-on-the-old
     expect: [servers.upgraded.tables.coupons.live_tuples.end == 1000]

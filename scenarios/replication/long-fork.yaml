@@ -1,15 +1,18 @@
 name: long-fork
-title: Readers of two servers disagree about what happened first, without any fault
+title: Readers on a primary and a standby disagree about commit order, without any fault
 lesson: |
-  The primary shows a commit when its transaction leaves the ProcArray, which for a synchronous one
-  is after the standby's answer. A standby shows commits in the order of their records in WAL. When
-  a transaction that waits has its record before that of one that does not, a reader on the primary
-  sees the second without the first, and a reader on the standby the first without the second. No
-  order of the two explains both: snapshot isolation is broken (Long Fork), on a healthy cluster.
-  It takes commits that overlap: of 1,800 reads beside 400 writes a second six disagree with
-  somebody, with a tenth of the writes none. Nor is there any if one session writes them all, or if
-  all read on the primary. Where every commit waits, as in Jepsen's test of RDS, it is rare: of two
-  whom the standby releases, the first has to find his core taken for long, as by a new backend.
+  A commit becomes visible on the primary when its transaction leaves the ProcArray, which for a
+  synchronous commit is after the standby's reply. On a standby, commits become visible in WAL
+  order. If a synchronous commit is written before an asynchronous one, a reader on the primary can
+  see the second without the first, while a reader on the standby sees the first without the second.
+  No serial order explains both observations. This anomaly, Long Fork, violates snapshot isolation
+  on a healthy cluster.
+
+  It needs overlapping commits. At 400 writes per second, six of 1,800 reads disagree with another
+  read; at a tenth of that rate, none do. It also disappears if one session does all writes, or if
+  all reads go to the primary. When every commit is synchronous, as in Jepsen's test of RDS, it is
+  rare: the first of two released backends must be kept off its CPU for a long time, for example by
+  a starting backend.
 seed: 34
 duration: 3s
 
@@ -56,11 +59,11 @@ expect:
 
 variants:
   primary-only:
-    title: All read on the primary
+    title: All reads go to the primary
     set: {workload.clients.far.connect: main}
     expect: [anomalies.long_fork == 0, anomalies.G_nonadjacent == 0, anomalies.stale_read == 0]
   one-writer:
-    title: As many writes, one after the other
+    title: The same number of writes from a single session
     set: {workload.clients.writers.count: 1}
     expect: [anomalies.long_fork == 0]
   fewer-writes:
@@ -81,16 +84,16 @@ variants:
 
 claims:
   - id: C34
-    says: Reads from a healthy replica show orders that are impossible
+    says: Reads from a healthy replica can observe an impossible commit order
     source: https://jepsen.io/analyses/amazon-rds-for-postgresql-17.4
     expect: [anomalies.long_fork > 0]
   - id: C34-all-wait
-    says: They do so too where no commit is told before the standby has it
+    says: Long Fork also occurs when every commit waits for the standby
     source: https://jepsen.io/analyses/amazon-rds-for-postgresql-17.4
     variant: all-wait
     expect: [anomalies.long_fork > 0]
   - id: C34-primary
-    says: They do not if all read on the primary
+    says: Long Fork does not occur if all reads go to the primary
     source: https://jepsen.io/analyses/amazon-rds-for-postgresql-17.4
     variant: primary-only
     expect: [anomalies.long_fork == 0]

@@ -1,14 +1,14 @@
 name: lossy-line
-title: A line that loses one packet in a thousand carries less than a megabyte a second
+title: A link that loses one packet in a thousand carries less than 1 MB per second
 lesson: |
-  An application writes 2.5 MB of WAL a second, most of it images of whole pages, and the line to
-  the west coast has a gigabit. Yet the replica there is 40 s behind after a minute, and falls back
-  further: one packet in a thousand is lost. TCP takes a loss for a sign that the line is full, sends
-  less, and needs many round trips to come back; what is left is some 0.8 MB/s, whatever the
-  bandwidth. Asking the provider for a faster line changes nothing.
+  An application writes 2.5 MB of WAL per second, mostly full-page images, and the link to the west
+  coast has 1 Gbit/s. Yet the replica there is 40 s behind after a minute and keeps falling back,
+  because one packet in a thousand is lost. TCP treats a loss as congestion, slows down, and needs
+  many round trips to recover. That leaves about 0.8 MB/s regardless of the bandwidth, so a faster
+  link changes nothing.
 
-  What helps is fewer bytes (`wal_compression`), fewer checkpoints, a shorter way, which TCP finds
-  its pace on sooner, or a line that loses nothing.
+  What helps is less WAL (`wal_compression`, fewer checkpoints), a shorter round trip so that TCP
+  recovers sooner, or a link without loss.
 seed: 81
 duration: 60s
 warmup: 10s
@@ -35,20 +35,20 @@ observe:
   - servers.main.wal.rate.mean > 800kB/s
 expect:
   - servers.replica.replication.replay_lag.end > 30s
-  - servers.replica.replication.sent_lag.end > 30s   # it has not even left the primary
+  - servers.replica.replication.sent_lag.end > 30s   # the WAL has not even left the primary
   - servers.replica.replication.replay_lag.bytes.end > 80MB
 
 variants:
   clean:
-    title: The same line without losses
+    title: The same link without loss
     set: {network.loss.us-east-1~us-west-2: 0%}
     expect: [servers.replica.replication.replay_lag.max < 100ms]
   near:
-    title: As many losses, but 12 ms of round trip instead of 62
+    title: The same loss rate, but a round trip of 12 ms instead of 62
     set: {servers.replica.zone: ohio}
     expect: [servers.replica.replication.replay_lag.max < 1s]
   compressed:
-    title: Images of pages are compressed
+    title: Full-page images are compressed
     set: {postgresql.wal_compression: lz4}
     expect:
       - servers.replica.replication.replay_lag.max < 20s

@@ -1,20 +1,19 @@
 name: lsn-coordinates
-title: A position in the WAL is a count of bytes, and all servers of a cluster count alike
+title: An LSN is a byte position in the WAL, and is the same on all servers of a cluster
 lesson: |
-  A log sequence number is a 64-bit position: the bytes of WAL from the beginning of the cluster's
-  time. `16/B374D848` is 16 * 2^32 + B374D848, both hexadecimal; the difference of two of them is an
-  amount of WAL (`pg_wal_lsn_diff`), the number of its 16 MB is the name of a file. Every change of
-  a page is at a position, and every page carries the position of its last change: that is how
-  recovery knows what a page already has, and why two servers that have replayed up to the same
-  position have the same pages.
+  A log sequence number is a 64-bit byte position in the cluster's WAL. `16/B374D848` is 16 * 2^32 +
+  B374D848, both in hexadecimal. The difference between two LSNs is an amount of WAL
+  (`pg_wal_lsn_diff`), and the number of the 16 MB segment gives the file name. Every page change
+  has an LSN, and every page stores the LSN of its last change. That is how recovery knows which
+  changes a page already has, and why two servers that have replayed to the same LSN have the same
+  pages.
 
-  Here a primary writes for six seconds, and two standbys follow it, one in the next zone, one
-  half a continent away. On all three the position only ever grows. When the clients have stopped
-  both standbys come to stand at the very byte at which the primary stands, the near one soon, the
-  far one a little later; what the primary's position has moved by is what it has written.
-  That pages are equal follows from replay: each record changes on the standby the pages that it
-  changed on the primary. Contents are shared by the servers of this simulator; so equal pages are
-  not shown here.
+  Here a primary writes for six seconds, with one standby in the next zone and one half a continent
+  away. On all three servers the position only increases. After the clients stop, both standbys
+  reach exactly the primary's position, the near one first. The distance that the primary's position
+  moved is the WAL that it wrote. Page equality follows from replay, because each record changes the
+  same pages on the standby as on the primary. The simulated servers share their page contents, so
+  this scenario does not demonstrate it.
 seed: 7
 duration: 10s
 warmup: 2s
@@ -42,7 +41,7 @@ expect:
   - servers.main.wal.lsn.steps_back == 0
   - servers.near.wal.lsn.steps_back == 0
   - servers.far.wal.lsn.steps_back == 0
-  # what was inserted, but for what of it was not flushed yet when the warm-up ended
+  # the WAL inserted, apart from what was not yet flushed when the warm-up ended
   - servers.main.wal.lsn.last - servers.main.wal.lsn.first > servers.main.wal.bytes - 64kB
   - servers.main.wal.lsn.last - servers.main.wal.lsn.first < servers.main.wal.bytes + 64kB
   - servers.near.wal.lsn.last == servers.main.wal.lsn.last
@@ -52,14 +51,14 @@ expect:
 
 variants:
   under-load:
-    title: The clients go on to the end
+    title: The clients run until the end
     set: {workload.clients.app.ends: null}
     expect:
       - servers.near.wal.lsn.last <= servers.main.wal.lsn.last
       - servers.far.wal.lsn.last < servers.near.wal.lsn.last
       - servers.far.wal.lsn.replayed <= servers.far.wal.lsn.last
   lost-link:
-    title: The far standby loses its connection for three seconds, and catches up
+    title: The remote standby is disconnected for three seconds and catches up
     set:
       faults: [{at: 4s, partition: [[main], [far]], for: 3s}]
       duration: 40s
@@ -69,8 +68,8 @@ variants:
 
 claims:
   - id: D7
-    says: An LSN is a 64-bit position in bytes, and where two servers stand at the same they agree
-    source: S0
+    says: An LSN is a 64-bit byte position, and two servers at the same LSN have the same data
+    source: common advice
     expect:
       - servers.main.wal.lsn.steps_back == 0
       - servers.far.wal.lsn.replayed == servers.main.wal.lsn.last

@@ -1,15 +1,14 @@
 name: mysql-semisync
-title: Semi-synchronous MySQL stops waiting after its time-out; Postgres waits
+title: Semi-synchronous MySQL stops waiting after its timeout; Postgres keeps waiting
 lesson: |
-  With semi-synchronous replication a commit of MySQL waits until a replica has received it, about a
-  round trip on top of its own disk. When none answers for `rpl_semi_sync_source_timeout`, all go on
-  without waiting, and no client is told. Here the replica is cut off at 3 s and the source dies at
-  5.5 s: commits stood still for the second of the time-out, and what was acknowledged in the
-  second and a half after it is lost.
-  Postgres with `remote_write` waits for the same thing and has no time-out: it acknowledges nothing
-  more, and loses nothing.
-  `AFTER_COMMIT` shows a change to others before it waits: a reader who saw one on the source does
-  not find it on the promoted replica.
+  With semi-synchronous replication, a MySQL commit waits until a replica has received it, which
+  adds about a round trip to the local flush. If no replica replies within
+  `rpl_semi_sync_source_timeout`, commits stop waiting, and clients get no warning. Here the replica
+  is disconnected at 3 s and the source dies at 5.5 s. Commits stall for the one-second timeout, and
+  those acknowledged in the next second and a half are lost. Postgres with `remote_write` waits for
+  the same event but has no timeout: it acknowledges nothing more and loses nothing. `AFTER_COMMIT`
+  makes a change visible before the wait, so a reader can see a change on the source that the
+  promoted replica does not have.
 seed: 99
 duration: 8s
 warmup: 1s
@@ -39,9 +38,9 @@ observe:
   - promotions.count == 1
   - servers.source.semi_sync.yes_tx > 150
 expect:
-  - servers.source.semi_sync.no_tx > 100           # acknowledged, received by nobody
+  - servers.source.semi_sync.no_tx > 100           # acknowledged, but received by no replica
   - commits.lost > 100
-  - commits.unreplicated == 0                      # and nobody was warned
+  - commits.unreplicated == 0                      # and no client was warned
 
 variants:
   remote-write:
@@ -53,7 +52,7 @@ variants:
     observe: [promotions.count == 1, commits.acknowledged > 150]
     expect: [commits.lost == 0, throughput.tps < 40]
   patient:
-    title: The default time-out of 10 s is longer than the failure
+    title: The default timeout of 10 s outlasts the failure
     set: {servers.source.mysql.rpl_semi_sync_source_timeout: 10s}
     expect: [servers.source.semi_sync.no_tx == 0, commits.lost == 0]
   after-commit:
@@ -79,14 +78,14 @@ variants:
 
 claims:
   - id: D99
-    says: "Semi-sync adds 0.5 to 2 ms; after its time-out it falls back to asynchronous"
-    source: S2
+    says: Semi-sync adds 0.5 to 2 ms, and falls back to asynchronous after its timeout
+    source: common advice
     expect:
       - latency.write.p50 > 5 * 0.2ms + 0.5ms + 0.5ms
       - latency.write.p50 < 5 * 0.2ms + 0.5ms + 2ms
       - servers.source.semi_sync.no_tx > 0
   - id: D101
-    says: The analogue in Postgres is remote_write or remote_apply
-    source: S2
+    says: The Postgres equivalent of semi-sync is remote_write or remote_apply
+    source: common advice
     variant: remote-write
     expect: [latency.write.p50 < 5 * 0.2ms + 0.5ms + 2ms, commits.lost == 0]

@@ -1,10 +1,10 @@
 name: payments-vs-likes
-title: Payments wait for the standby, likes do not, on the same servers
+title: Payments wait for the standby and likes do not, on the same servers
 lesson: |
-  The level of a commit belongs to the transaction, not to the server. Payments set
-  `synchronous_commit = remote_write` and wait a round trip; likes set `local`. Failing power takes
-  the primary's uplink and a tenth of a second later its host: of 500 likes a second some 50 are
-  gone, and no payment. Had payments been asynchronous, they would have been 50 payments.
+  The commit level is set per transaction, not per server. Payments use `synchronous_commit =
+  remote_write` and wait for a round trip; likes use `local`. A power failure takes out the
+  primary's uplink and, a tenth of a second later, its host. At 500 likes per second about 50 are
+  lost, and no payment is. With asynchronous payments, 50 payments would be lost.
 seed: 102
 duration: 3s
 warmup: 500ms
@@ -47,12 +47,13 @@ expect:
 
 variants:
   all-asynchronous:
-    title: Nobody waits
+    title: All commits are asynchronous
     set: {postgresql.synchronous_standby_names: null}
     expect: [clients.payments.commits.lost > 30, clients.payments.commits.lost < 75]
 
 claims:
   - id: D102
-    says: Semi-sync for payments, asynchronous for likes; 50 payments would be lost
-    source: S2
+    says: >-
+      Use semi-sync for payments and asynchronous commits for likes, or 50 payments would be lost
+    source: common advice
     expect: [clients.payments.commits.lost == 0, clients.likes.commits.lost > 0]

@@ -1,13 +1,13 @@
 name: pglogical-refdata
-title: Reference tables on every shard, and how old they are
+title: Reference tables replicated to every shard, and how stale they are
 lesson: |
-  Tables that every shard joins with are written in one place and replicated to all. A copy is as
-  old as the way is long, and a millisecond: 0.7 ms in the same zone, 35 ms across the continent,
-  37 ms across the ocean. The publisher decodes its WAL once for each of them.
+  Tables that every shard joins with are written in one place and replicated to all shards. A copy
+  lags by the one-way network delay plus up to a millisecond: 0.7 ms in the same zone, 35 ms across
+  the continent and 37 ms across the ocean. The publisher decodes its WAL once per subscriber.
 
-  Copies are ordinary tables. An administrator of `shard2` who updates one row and does not commit
-  for 3 s (`locked`) holds up the apply worker, and with it every price on that shard. The others
-  do not notice.
+  The copies are ordinary tables. An administrator who updates one row on `shard2` and does not
+  commit for 3 s (`locked`) blocks the apply worker, and therefore every price update on that shard.
+  The other shards are not affected.
 seed: 176
 duration: 8s
 warmup: 500ms
@@ -56,7 +56,7 @@ variants:
 claims:
   - id: D176
     says: Reference tables are replicated to all shards by pglogical and stay fresh enough
-    source: S2
+    source: common advice
     expect:
       - subscriptions.ref_shard1.delay.p99 < 10ms
       - subscriptions.ref_shard2.delay.p99 < 100ms

@@ -1,18 +1,19 @@
 name: physical-vs-logical
-title: A standby and a subscriber of the same primary
+title: A physical standby and a logical subscriber of the same primary
 lesson: |
-  Both get every change a millisecond after its commit. What differs is what is sent, and who works.
+  Both receive every change a millisecond after its commit. They differ in what is sent and in which
+  server does the work.
 
-  The standby has the whole cluster, byte for byte, in the same version. The subscriber has one table,
-  in version 17 where the publisher has 15. For a small update they have much the same to do: 40 us
-  to receive, flush, replay and answer, or 31 us to receive, find the row by its key, change it and
-  commit. But the publisher pays, too: 32 us for each transaction that is decoded and sent, beside
-  the 73 us of the update. Three quarters of that remain if nothing of interest changes
-  (`other-tables`): WAL is decoded as a whole, and what is not published is left out at the end.
+  The standby is a byte-for-byte copy of the whole cluster, on the same version. The subscriber has
+  one table and runs version 17, while the publisher runs 15. A small update costs them about the
+  same: 40 us to receive, flush, replay and reply, or 31 us to receive it, find the row by key,
+  update it and commit. But the publisher pays too: 32 us to decode and send each transaction, on
+  top of 73 us for the update. Three quarters of that cost remain when no published table changes
+  (`other-tables`), because all WAL is decoded and filtered only at the end.
 
-  A transaction is sent when it has committed. 10,000 rows changed by one (`bulk`) are on the standby
-  11 ms after they were written; the subscriber begins with them when the commit has come, and all
-  transactions behind it wait for 46 ms.
+  A transaction is sent only after it commits. When one transaction changes 10,000 rows (`bulk`),
+  the standby has them 11 ms after they were written. The subscriber starts only when the commit
+  arrives, and all later transactions wait 46 ms.
 seed: 7
 duration: 3s
 warmup: 500ms
@@ -48,12 +49,12 @@ expect:
 
 variants:
   without:
-    title: Nobody subscribes
+    title: No subscriber
     set: {logical: null}
     observe: [commits.acknowledged > 1000]
     expect: [servers.pg1.cpu.utilization < 2%]
   other-tables:
-    title: What is published does not change
+    title: Only unpublished tables change
     set: {logical.accounts.tables: pgbench_branches}
     observe: [commits.acknowledged > 1000]
     expect:
@@ -71,8 +72,10 @@ variants:
 
 claims:
   - id: D173
-    says: Physical replication copies a whole cluster, logical one selected tables across versions
-    source: S2
+    says: >-
+      Physical replication copies a whole cluster; logical replication copies selected tables across
+      versions
+    source: common advice
     expect:
       - servers.pg2.replication.replay_lag.max < 10ms
       - subscriptions.accounts.delay.p99 < 10ms

@@ -1,10 +1,10 @@
 name: quorum-commit
-title: ANY 1 follows the faster standby and misses neither; FIRST 1 hangs on the one it waits for
+title: ANY 1 waits for the faster standby; FIRST 1 hangs when its standby dies
 lesson: |
-  `synchronous_standby_names = 'ANY 1 (near, far)'` lets a commit return as soon as either standby
-  has flushed it: the faster one decides, and a standby that is gone is not missed. `FIRST 1` with
-  the distant standby in front pays its round trip, and when that standby's host dies every commit
-  hangs until `wal_sender_timeout` (60 s) tells the primary, although the other standby is well.
+  With `synchronous_standby_names = 'ANY 1 (near, far)'`, a commit returns as soon as either standby
+  has flushed it. The faster one sets the latency, and losing one standby blocks nothing. `FIRST 1`
+  with the remote standby listed first pays that standby's round trip. When its host dies, every
+  commit hangs until `wal_sender_timeout` (60 s) expires, although the other standby is healthy.
 seed: 5
 duration: 60s
 warmup: 5s
@@ -34,10 +34,10 @@ observe:
 expect:                           # five statements of 0.2 ms, two flushes, the near round trip
   - latency.write.p50 > 3ms
   - latency.write.p50 < 5ms
-  - outage.write < 100ms          # the lost standby was never waited for
+  - outage.write < 100ms          # no commit had to wait for the lost standby
 
 variants:
-  near-lost:                      # from then on the far one decides
+  near-lost:                      # the remote standby then sets the latency
     title: The faster standby is lost
     set: {faults.0: {at: 30s, power_off: near}}
     expect: [latency.write.p99 > 13ms, outage.write < 100ms]
@@ -45,11 +45,11 @@ variants:
     title: FIRST 1 (far, near), and far is lost
     set: {postgresql.synchronous_standby_names: "FIRST 1 (far, near)"}
     expect: [latency.write.p50 > 13ms, outage.write > 25s]
-  first-far-quick:                # a shorter time-out finds the dead standby sooner
+  first-far-quick:                # a shorter timeout detects the dead standby sooner
     title: The same with wal_sender_timeout = 5s
     set: {postgresql.synchronous_standby_names: "FIRST 1 (far, near)", postgresql.wal_sender_timeout: 5s}
     expect: [outage.write > 2s, outage.write < 7s]
   both:
-    title: ANY 2 waits for both, and hangs without one
+    title: ANY 2 waits for both standbys, and hangs when one is lost
     set: {postgresql.synchronous_standby_names: "ANY 2 (near, far)"}
     expect: [latency.write.p50 > 13ms, outage.write > 25s]

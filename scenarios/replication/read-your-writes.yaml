@@ -1,14 +1,16 @@
 name: read-your-writes
-title: Looking for what one has just written on a replica, and four ways to find it
+title: 'Reading your own writes on a replica: four ways to make it work'
 lesson: |
-  After each write the session reads the row again. Reads go to two replicas, one of which replays
-  what is a second old (`recovery_min_apply_delay`). With no rule no reread finds the write, for the
-  answer to COMMIT is faster than replication. With a window, reads go to the primary for a while
-  after a write. With an LSN, a replica is asked first whether it has replayed that far, which costs
-  a round trip, and the primary reads the rest. With `remote_apply` the write waits until the
-  replicas show it.
-  `max_lag` leaves the late replica alone: what is missing is then a millisecond old instead of a
-  second, and half of the capacity for reads is gone.
+  After each write, the session reads the row back. Reads go to two replicas, one of which replays
+  with a one-second delay (`recovery_min_apply_delay`). Without a rule, no read finds the write,
+  because the reply to COMMIT is faster than replication.
+
+  - With a window, reads go to the primary for a while after each write.
+  - With LSN routing, the client first asks a replica whether it has replayed that far, which costs
+    a round trip, and otherwise reads from the primary.
+  - With `remote_apply`, the commit waits until the replicas have replayed it.
+  - `max_lag` excludes the delayed replica. Reads are then a millisecond stale instead of a second,
+    and half of the read capacity is gone.
 seed: 31
 duration: 5s
 warmup: 3s
@@ -47,25 +49,27 @@ variants:
     set: {routing.app.read_your_writes: lsn}
     expect: [reads.stale == 0]
   remote-apply:
-    title: synchronous_commit = remote_apply on both, which replay at once
+    title: synchronous_commit = remote_apply on both replicas, without a replay delay
     set:
       servers.late.recovery_min_apply_delay: null
       postgresql.synchronous_standby_names: "FIRST 2 (prompt, late)"
       postgresql.synchronous_commit: remote_apply
     expect: [reads.stale == 0, latency.write.p50 > 5 * 0.2ms + 0.5ms + 1ms + 0.5ms]
   max-lag:
-    title: Replicas that are more than half a second behind are left out
+    title: Replicas that lag by more than half a second are excluded
     set: {routing.app.max_lag: 500ms}
     expect: [reads.staleness.max < 100ms]
 
 claims:
   - id: D94
-    says: "remote_apply: the standby has replayed it; one reads one's own writes everywhere"
-    source: S0, S1
+    says: >-
+      With remote_apply the standby has replayed the commit, so a session reads its own writes
+      everywhere
+    source: common advice
     variant: remote-apply
     expect: [reads.stale == 0]
   - id: D172
-    says: Consistency needs routing that knows of lag
-    source: S2
+    says: Consistency needs lag-aware routing
+    source: common advice
     variant: max-lag
     expect: [reads.staleness.max < 500ms]

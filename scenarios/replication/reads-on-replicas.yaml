@@ -1,20 +1,19 @@
 name: reads-on-replicas
-title: Two replicas answer 30,000 reads a second, and the primary is idle for most of the time
+title: Two replicas serve 30,000 reads per second while the primary is mostly idle
 lesson: |
-  A shop reads ten times as often as it writes: 30,000 reads and 3,333 writes a second. On two
-  replicas of 16 cores the reads take 70 % of the processors, at half a millisecond each. The
-  primary is left with the writes, and they keep it busy for 14 %. That is where the capacity comes
-  from: not from more servers for everything, but from reads that are somewhere else.
+  A shop has about ten reads per write: 30,000 reads and 3,333 writes per second. On two 16-core
+  replicas the reads use 70 % of the CPU, at half a millisecond each. The primary handles only the
+  writes, at 14 % CPU. The added capacity comes from moving reads off the primary.
 
-  With a hundred reads for each write the primary hardly matters: 60,000 reads a second on two
-  dozen replicas, and 5 % of its processors.
+  With a hundred reads per write, the primary hardly matters: two dozen replicas serve 60,000 reads
+  per second, and the primary is at 5 % CPU.
 
-  When one of three replicas loses power, a third of the capacity is gone, and nobody who connects
-  now notices: readers who had kept all three busy get two thirds of their answers. Who plans for
-  the loss of one keeps the others below two thirds. Of the 50 sessions on the dead one seven were
-  just sending, and learn it from tcp_user_timeout. The rest had sent their question and wait: TCP
-  has nothing to send again, so only keepalives, by default after two hours, or a time-out of the
-  application end that.
+  When one of three replicas loses power, a third of the read capacity is gone. New connections are
+  not affected, but readers that saturated all three replicas get two thirds of their throughput. To
+  survive the loss of one, keep utilization below two thirds. Of the 50 sessions on the dead
+  replica, seven were sending and fail after tcp_user_timeout. The rest had already sent their query
+  and keep waiting. TCP has nothing to retransmit, so only keepalives (after two hours by default)
+  or an application timeout end the wait.
 seed: 87
 duration: 400ms
 warmup: 250ms
@@ -57,7 +56,7 @@ expect:
 
 variants:
   hundred-to-one:
-    title: A hundred reads for each write, on two dozen replicas
+    title: A hundred reads per write, on two dozen replicas
     set:
       servers.replica.replicas: 24
       workload.clients.writers.rate: 600/s
@@ -101,19 +100,19 @@ variants:
 
 claims:
   - id: D87
-    says: Two replicas take 15,000 reads a second each, and writes keep the primary 15 % busy
-    source: S2
+    says: Two replicas take 15,000 reads per second each, and writes keep the primary 15 % busy
+    source: common advice
     expect:
       - throughput.read > 0.95 * 30k
       - servers.main.cpu.utilization > 0.1
       - servers.main.cpu.utilization < 0.2
   - id: D84
-    says: With a hundred reads for each write, dozens of replicas leave the primary below 20 %
-    source: S2
+    says: With a hundred reads per write, dozens of replicas leave the primary below 20 %
+    source: common advice
     variant: hundred-to-one
     expect: [throughput.read > 0.95 * 60k, servers.main.cpu.utilization < 0.2]
   - id: D86
-    says: The loss of one of three replicas costs 33 % of the read capacity, and is no outage
-    source: S2
+    says: Losing one of three replicas costs 33 % of the read capacity, but is not an outage
+    source: common advice
     variant: one-of-three-down
     expect: [throughput.read > 0.95 * 2 / 3 * 68k, outage.read < 10ms]

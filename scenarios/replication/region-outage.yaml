@@ -1,11 +1,11 @@
 name: region-outage
-title: Two replicas in the region that goes, or one of them elsewhere
+title: Surviving a region outage needs a replica in another region
 lesson: |
-  A replica in the same region protects against a machine, and against a zone. When the region goes
-  both are gone with it, and there is nobody left to promote: writes end until it comes back. One
-  asynchronous replica in another region can be promoted; what it had not received is the price:
-  the half of a round trip that WAL was on its way, and what was acknowledged between the moment
-  when the region was cut off and the moment when it died.
+  A replica in the same region protects against the loss of a host or a zone. When the whole region
+  fails there is no server left to promote, and writes stop until the region returns. An
+  asynchronous replica in another region can be promoted, at the price of the WAL that it had not
+  received: half a round trip of WAL in flight, plus the commits acknowledged between the loss of
+  the region's network and the loss of its hosts.
 seed: 81
 duration: 40s
 warmup: 5s
@@ -34,7 +34,7 @@ workload:
         hosts: [main, near, far]
         target_session_attrs: read-write
         connect_timeout: 2s
-        tcp_user_timeout: 3s                         # or it hangs on the dead host for minutes
+        tcp_user_timeout: 3s                         # otherwise clients wait minutes for the dead host
 
 faults:                                              # both zones of the region, at once
   - {at: 19.9s, partition: [[a, b], [d]]}
@@ -46,14 +46,14 @@ observe:
   - promotions.count == 1
   - commits.acknowledged > 4000
 expect:
-  - commits.lost > 300 * 0.1 * 0.5                   # a tenth of a second at 300/s, half of it at
-  - commits.lost < 320 * (0.1 + 0.031 + 0.01) * 1.5  # least; and 31 ms on the way
+  - commits.lost > 300 * 0.1 * 0.5                   # at least half of 0.1 s at 300/s
+  - commits.lost < 320 * (0.1 + 0.031 + 0.01) * 1.5  # plus 31 ms of WAL in flight
   - outage.write > 5s
   - outage.write < 15s
 
 variants:
   same-region:
-    title: All replicas in the region
+    title: All replicas are in the failed region
     set:
       servers.far.zone: b
       faults:
@@ -65,10 +65,10 @@ variants:
 
 claims:
   - id: D81
-    says: Replicas of the same region do not protect from its outage; one across regions does
-    source: S2
+    says: Replicas in the same region do not survive its outage; a cross-region replica does
+    source: common advice
     expect: [outage.write < 15s]
   - id: D83
-    says: Asynchronous is the default; what is lost is a window of 0.1 to 5 s
-    source: S1, S2
+    says: Asynchronous replication is the default, and loses a window of 0.1 to 5 s
+    source: common advice
     expect: [commits.lost > 0, commits.lost < 320 * 5]

@@ -1,18 +1,18 @@
 name: replica-diminishing
-title: The fifteenth replica answers as many reads as the first, and writes are slower for it
+title: The fifteenth replica serves as many reads as the first, but slows down writes
 lesson: |
-  Each replica of 4 cores answers 5,600 reads a second beside the 2,000 writes that it replays.
-  Fifteen of them answer fifteen times as many: there is no number from which on another one would
-  bring less, as long as reads are free to go to any of them.
+  Each 4-core replica serves 5,600 reads per second while it replays 2,000 writes per second.
+  Fifteen replicas serve fifteen times as many: as long as reads can go to any replica, there is no
+  point of diminishing returns.
 
-  It is writes that pay. Every replica replays all of them, none takes one off the primary, and the
-  primary has a walsender more to serve for each: with fifteen its processors have a quarter more to do
-  than with one, and the slowest writes take half as long again. What ends this is the primary's
-  network card, its processor or whoever has to look after so many machines. A standby that feeds
-  others (see cascading) takes the walsenders off the primary.
+  Writes pay for it. Every replica replays all writes, none takes any off the primary, and each
+  needs another walsender. With fifteen replicas the primary uses a quarter more CPU than with one,
+  and the slowest writes take 50 % longer. The real limits are the primary's network, its CPU, and
+  the effort of operating that many hosts. A cascading standby (see `cascading`) takes the
+  walsenders off the primary.
 
-  So "three to five are best" is a rule of thumb about something else: caches that each replica has
-  to warm for itself, or costs.
+  The rule of thumb "three to five replicas" is therefore about something else: cost, or the cache
+  that each replica must warm separately.
 seed: 77
 duration: 500ms
 warmup: 350ms
@@ -62,17 +62,17 @@ sweep_expect:
 
 claims:
   - id: D77
-    says: Each replica is overhead for the primary
-    source: S2
+    says: Each replica adds overhead on the primary
+    source: common advice
     variant: fifteen
     expect: [servers.main.cpu.utilization > 0.48]
   - id: D77-sweet-spot
-    says: Three to five replicas are the best number, from five to seven on there is less and less gain
-    source: S2
+    says: Three to five replicas are best, and returns diminish from five to seven
+    source: common advice
     variant: fifteen
     expect: [throughput.read < 0.8 * 15 * 5600]
   - id: D88
-    says: Every replica replays everything, so more replicas do not help writes, or make them slower
-    source: S0
+    says: Every replica replays everything, so more replicas do not help writes and may slow them
+    source: common advice
     variant: fifteen
     expect: [latency.write.p99 > 4ms]

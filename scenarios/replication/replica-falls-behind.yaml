@@ -1,15 +1,15 @@
 name: replica-falls-behind
-title: A standby that was away for longer than the primary keeps WAL
+title: A standby that was down for longer than the primary keeps WAL
 lesson: |
-  A standby without a slot finds what it has missed as long as the primary still has those files: a
-  checkpoint or two, and `wal_keep_size`. Beyond that it asks for a segment that has been removed,
-  every few seconds and in vain, until somebody copies it anew or gives it an archive. With a slot
-  the primary keeps everything for it, and the price is the primary's disk: `pg_wal` grows by all
-  that is written until the standby is back. `max_slot_wal_keep_size` caps that: at the end of the
-  checkpoint that finds more, the slot is lost, its WAL goes, and it was worth no more than none.
+  A standby without a slot can catch up only while the primary still has the segments that it
+  missed: one or two checkpoints' worth, plus `wal_keep_size`. After that it requests a removed
+  segment every few seconds, without success, until it gets a new base backup or an archive. With a
+  slot the primary keeps all WAL for it, and `pg_wal` grows until the standby returns.
+  `max_slot_wal_keep_size` caps that growth: the first checkpoint that finds more invalidates the
+  slot and removes its WAL, which leaves the standby no better off than without a slot.
 
-  An archive is the way back that costs the primary nothing: `restore_command` brings one segment after
-  the other, and then the stream goes on. A new copy always works, and moves the whole database.
+  An archive costs the primary nothing: `restore_command` fetches segments one by one, and then
+  streaming resumes. A new base backup always works, but copies the whole database.
 seed: 79
 duration: 150s
 warmup: 5s
@@ -30,7 +30,7 @@ servers:
 workload:
   pgbench: {scale: 20}
   transactions: {write: {builtin: simple-update}}
-  clients:                                           # some 8 kB of WAL each, most of it images
+  clients:                                           # about 8 kB of WAL each, mostly full-page images
     app: {zone: a, count: 8, rate: 400/s, run: write, connect: main}
 
 faults:
@@ -38,7 +38,7 @@ faults:
 
 observe:
   - servers.main.wal.bytes > 200MB
-expect:                                              # refused: it is as far behind at the end
+expect:                                              # the standby never catches up
   - servers.standby.replication.replay_lag.end > 120s
   - servers.main.wal.size.max < 300MB
 
@@ -50,19 +50,19 @@ variants:
       - servers.standby.replication.replay_lag.end < 1s
       - servers.main.wal.size.max < 1.3GB
   slot:
-    title: With a slot it catches up, and pg_wal has grown meanwhile
+    title: With a slot it catches up, and pg_wal grows meanwhile
     set: {servers.standby.slot: true}
     expect:
       - servers.standby.replication.replay_lag.end < 1s
       - servers.main.wal.size.max > 250MB
       - servers.main.slots.standby.retained_bytes.max > 200MB
       - servers.main.slots.standby.retained_bytes.end < 1MB
-      - servers.main.slots.standby.active > 0.7  # until wal_sender_timeout, and again
+      - servers.main.slots.standby.active > 0.7  # until wal_sender_timeout, and again after it returns
       - servers.main.slots.standby.active < 0.9
       - servers.main.slots.standby.wal_status.extended > 0.2
       - servers.main.slots.standby.invalidated == 0
   capped-slot:
-    title: With a slot that may keep no more than 64 MB
+    title: With a slot capped at 64 MB
     set:
       servers.standby.slot: true
       postgresql.max_slot_wal_keep_size: 64MB
@@ -75,7 +75,7 @@ variants:
       - servers.main.wal.size.max < 300MB
 
   archive:
-    title: With an archive and restore_command it comes back by itself
+    title: With an archive and restore_command it catches up by itself
     set:
       archive: {latency: 100ms, throughput: 100MB/s}
       postgresql.archive_mode: on
@@ -85,7 +85,7 @@ variants:
       - servers.standby.replication.replay_lag.end < 1s
       - servers.main.wal.size.max < 300MB
   reinit:
-    title: A new copy
+    title: A new base backup
     faults+: [{at: 115s, basebackup: {target: standby, checkpoint: fast}}]
     expect:
       - servers.standby.basebackup.count == 1
@@ -94,6 +94,7 @@ variants:
 
 claims:
   - id: D79
-    says: A replica beyond wal_keep_size needs an archive or a new copy; a slot fills the disk
-    source: S2
+    says: >-
+      A replica beyond wal_keep_size needs an archive or a new base backup; a slot fills the disk
+    source: common advice
     expect: [servers.standby.replication.replay_lag.end > 120s]

@@ -1,17 +1,18 @@
 name: savepoint-and-a-long-transaction
-title: One user of many savepoints and one forgotten transaction make every reader work
+title: Many savepoints and one forgotten transaction slow down every reader on a replica
 lesson: |
-  A snapshot lists at most 64 subtransactions of each transaction. A batch that sets a savepoint for
-  each of its 70 rows exceeds that, and from then on every snapshot of the replica has to look up, in
-  pg_subtrans, whose subtransaction the author of each recently changed row was. It would be over
-  with the batch; but a replica cannot tell until everything has ended that ran at the time, and
-  somebody has left a transaction open. Without the savepoints there is no look-up, nor
-  without the forgotten transaction.
-  As long as the pages with the answers are in memory that costs little. Up to version 16 they hold
-  65,536 ids: at 3,600 writes a second they are full after 18 s. From then on look-ups are reads, for
-  which each reader needs the pages' one lock for himself: the replica falls off a cliff
-  (`beyond-memory`), with its processors idle and its sessions asleep, waiting for SubtransSLRU.
-  `subtransaction_buffers` (version 17) gives the pages more memory (`more-buffers`).
+  A snapshot lists at most 64 subtransactions per transaction. A batch job that sets a savepoint for
+  each of its 70 rows overflows that list. From then on, every snapshot on the replica must look up
+  the parent of each recently changed row's transaction in pg_subtrans. That would end with the
+  batch, but a replica cannot know until all transactions that were running at the time have ended,
+  and one has been left open. Without the savepoints, or without the forgotten transaction, there
+  are no lookups.
+
+  Lookups are cheap while the pg_subtrans pages are cached. Up to version 16 the cache holds 65,536
+  transaction IDs, which 3,600 writes per second use up in 18 s. After that, lookups need reads
+  under a single exclusive lock, and the replica's throughput collapses (`beyond-memory`): its CPUs
+  are idle while sessions wait on SubtransSLRU. `subtransaction_buffers` (version 17) enlarges the
+  cache (`more-buffers`).
 seed: 32
 duration: 5s
 warmup: 2s
@@ -133,9 +134,9 @@ variants:
     expect: [servers.replica.subtrans.hits == 0]
 
   beyond-memory:
-    title: More ids than the pages in memory hold, and many readers
+    title: More transaction IDs than the cache holds, and many readers
     set:
-      # half of what version 16 has, so that a second of writing is enough
+      # half the size in version 16, so that one second of writes fills it
       postgresql:
         {version: 17, subtransaction_buffers: 128kB, synchronous_commit: off, max_connections: 300}
       hardware.db.cores: 16
@@ -158,7 +159,7 @@ variants:
       - servers.replica.cpu.utilization < 50%
 
   more-buffers:
-    title: The same with room for all of them
+    title: The same with a cache that holds them all
     set:
       postgresql:
         {version: 17, subtransaction_buffers: 1MB, synchronous_commit: off, max_connections: 300}
@@ -182,6 +183,6 @@ variants:
 
 claims:
   - id: C32
-    says: One user of savepoints beside one long transaction makes every reader of a replica slower
+    says: One user of savepoints and one long transaction slow down every reader on a replica
     source: https://about.gitlab.com/blog/2021/09/29/why-we-spent-the-last-month-eliminating-postgresql-subtransactions/
     expect: [servers.replica.subtrans.hits > 1000]

@@ -1,17 +1,17 @@
 name: slot-fills-disk
-title: A slot whose standby is gone fills the disk, and when
+title: The slot of a lost standby fills the primary's disk
 lesson: |
-  A replication slot keeps WAL for a standby, also for one that never comes back. Time to a full disk
-  is what is free, divided by the rate at which WAL is written: here 240 MB by 1.2 MB/s, a little over
-  three minutes. Then no segment can be made, Postgres ends by a PANIC, and each restart by the next.
-  A terabyte and 10 MB/s are a day.
+  A replication slot retains WAL for its standby, even if the standby never returns. The time until
+  the disk is full is the free space divided by the WAL rate: here 240 MB at 1.2 MB/s, a little over
+  three minutes. Postgres then cannot create a segment and stops with a PANIC, and so does every
+  restart. A terabyte at 10 MB/s lasts about a day.
 
-  `max_slot_wal_keep_size` gives the standby up instead. What that costs is a new copy of everything:
-  pg_basebackup waits for a checkpoint, sends the tables, and needs as much longer as they are larger.
-  An idle slot is worth an alert on `retained_bytes`, long before either happens.
+  `max_slot_wal_keep_size` gives up the standby instead. The price is a new base backup:
+  pg_basebackup waits for a checkpoint and then takes time in proportion to the database size. An
+  alert on the slot's `retained_bytes` warns long before either happens.
 
-  Patroni drops the slot of a member that is away for longer than `member_slots_ttl`. Its default is 30
-  minutes, so the disk has to have room for the WAL of half an hour: here it would be full by then.
+  Patroni drops the slot of a member that is missing for longer than `member_slots_ttl`. The default
+  is 30 minutes, so the disk needs space for half an hour of WAL. Here it would be full by then.
 seed: 21
 duration: 240s
 warmup: 5s
@@ -44,11 +44,11 @@ observe:
 expect:
   - servers.main.panics > 0
   - servers.main.disk.used.max > 540MB
-  - outage.write > 15s                               # to the end of the run
+  - outage.write > 15s                               # until the end of the run
 
 variants:
   capped:
-    title: With max_slot_wal_keep_size the slot is lost, and a copy has to be made
+    title: With max_slot_wal_keep_size the slot is lost, and the standby needs a new base backup
     set:
       postgresql.max_slot_wal_keep_size: 32MB
       postgresql.wal_sender_timeout: 10s
@@ -61,7 +61,7 @@ variants:
       - outage.write < 1s
       - servers.main.disk.used.max < 450MB
       - servers.standby.basebackup.bytes > 300MB
-      - servers.standby.basebackup.time > 10s        # most of it waits for the checkpoint
+      - servers.standby.basebackup.time > 10s        # mostly the wait for the checkpoint
       - servers.standby.replication.replay_lag.end < 1s
   patroni:
     title: Patroni keeps the slot for member_slots_ttl, here a minute
@@ -72,7 +72,7 @@ variants:
       servers.standby.slot: null
       duration: 150s
     observe: [servers.main.slots.standby.retained_bytes.max > 80MB]
-    expect:                                          # from when its key has expired, and a loop or two
+    expect:                                          # counted from when the member key expires, plus a loop or two
       - servers.main.slots.standby.retained_bytes.max < servers.main.wal.rate.mean * (30s + 60s + 2 * 10s)
       - servers.main.slots.standby.retained_bytes.end == 0
 
@@ -83,11 +83,12 @@ claims:
     variant: patroni
     expect: [servers.main.slots.standby.retained_bytes.end == 0]
   - id: C21
-    says: The slot of an absent standby fills the disk of the primary
+    says: The slot of an absent standby fills the primary's disk
     source: https://github.com/patroni/patroni/issues/1941
     expect: [servers.main.panics > 0]
   - id: C21-lost
-    says: With max_slot_wal_keep_size the slot is lost instead, and the standby needs a new copy
+    says: >-
+      With max_slot_wal_keep_size the slot is lost instead, and the standby needs a new base backup
     source: https://github.com/patroni/patroni/issues/3641
     variant: capped
     expect: [servers.main.panics == 0, servers.standby.basebackup.count == 1]

@@ -1,10 +1,11 @@
 name: streaming-basics
-title: One stream of WAL, four positions, and a standby that only reads
+title: One WAL stream, four positions, and a read-only standby
 lesson: |
-  A walsender sends what the primary has on disk; the standby's walreceiver writes it and flushes it;
-  its startup process replays it. So there are four positions, each at most as far as the one before:
-  sent, write, flush, replay (pg_stat_replication). What lies between the first and the last is the
-  lag in bytes. Who writes on a standby is told that its transactions are read-only (25006).
+  A walsender sends the WAL that the primary has flushed. On the standby, the walreceiver writes and
+  flushes it, and the startup process replays it. That gives the four positions of
+  pg_stat_replication, each at or behind the previous one: sent, write, flush and replay. The
+  distance between the first and the last is the lag in bytes. A write on a standby fails because
+  its transactions are read-only (25006).
 seed: 68
 duration: 20s
 warmup: 2s
@@ -29,7 +30,7 @@ workload:
 
 observe:
   - servers.pg1.wal.flushes > 1000
-expect:                                # the order itself is a law that every run is held to
+expect:                                # the order of the positions is a consistency check in every run
   - servers.pg2.wal.lsn.replayed > servers.pg1.wal.lsn.first + 1MB
   - servers.pg2.replication.sent_lag.bytes.mean <= servers.pg2.replication.write_lag.bytes.mean
   - servers.pg2.replication.write_lag.bytes.mean <= servers.pg2.replication.flush_lag.bytes.mean
@@ -41,14 +42,14 @@ expect:                                # the order itself is a law that every ru
 claims:
   - id: D68
     says: Physical replication streams WAL from walsender to walreceiver; a hot standby is read-only
-    source: S0, S1
+    source: common advice
     expect:
       - servers.pg2.wal.lsn.replayed > servers.pg1.wal.lsn.first
       - clients.mistaken.errors.25006 > 0
       - clients.mistaken.commits.acknowledged == 0
   - id: D69
-    says: Four positions in their order; the lag in bytes is sent minus replay
-    source: S0, S1, S2
+    says: The four positions are ordered, and the lag in bytes is sent minus replay
+    source: common advice
     expect:
       - servers.pg2.replication.sent_lag.bytes.mean <= servers.pg2.replication.write_lag.bytes.mean
       - servers.pg2.replication.write_lag.bytes.mean <= servers.pg2.replication.flush_lag.bytes.mean

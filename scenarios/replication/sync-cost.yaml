@@ -1,11 +1,12 @@
 name: sync-cost
-title: What each level adds to a commit, side by side on one server
+title: What each level of synchronous_commit adds to a commit, side by side on one server
 lesson: |
-  Four groups of clients write to the same server and differ in one option of their connection,
-  `-c synchronous_commit=...`. With the standby a round trip of 1 ms away, `remote_write` adds that
-  round trip and little more, `on` the standby's flush of 0.5 ms as well. `remote_apply` adds nothing
-  to that as long as replay keeps up: so little is replayed before the standby reports its flush.
-  "Synchronous replication costs 2 to 10 ms" is the distance speaking: at 5 ms it is true.
+  Four client groups write to the same server and differ only in the connection option `-c
+  synchronous_commit=...`. With a 1 ms round trip to the standby, `remote_write` adds little more
+  than that round trip, and `on` also adds the standby's 0.5 ms flush. `remote_apply` adds nothing
+  more while replay keeps up, because so little WAL is replayed before the standby reports its
+  flush. The usual advice that synchronous replication costs 2 to 10 ms is about distance: it holds
+  for a round trip of 5 ms.
 seed: 100
 duration: 4s
 warmup: 1s
@@ -50,7 +51,7 @@ variants:
 claims:
   - id: D100
     says: Semi-sync adds 1 ms, synchronous replication 2 to 10 ms
-    source: S2
+    source: common advice
     variant: farther
     expect:
       - clients.flushed.latency.p50 - clients.local.latency.p50 > 2ms

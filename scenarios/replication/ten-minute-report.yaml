@@ -1,11 +1,11 @@
 name: ten-minute-report
-title: A report of ten minutes is ended after half a minute, unless the primary is told of it
+title: A ten-minute report on a standby is cancelled after 30 s with default settings
 lesson: |
-  The report needs its snapshot for ten minutes. With the defaults replay meets the removal of a row
-  version that it may still see a fraction of a second after it has begun, waits for 30 s, and ends
-  it; tried again it is ended again. With `hot_standby_feedback` the primary keeps those versions,
-  and it comes to its end with the standby never behind. With `max_standby_streaming_delay = -1` it
-  comes to its end as well, and the standby is ten minutes old.
+  The report needs its snapshot for ten minutes. With the defaults, replay reaches the removal of a
+  row version that the report may see within a fraction of a second. It waits 30 s and cancels the
+  report, and does the same to every retry. With `hot_standby_feedback` the primary keeps those
+  versions, and the report completes without any lag. With `max_standby_streaming_delay = -1` it
+  also completes, but the standby is then ten minutes behind.
 seed: 5
 duration: 640s
 warmup: 5s
@@ -61,7 +61,7 @@ variants:
 claims:
   - id: D108
     says: A ten-minute report that needs a removed tuple is cancelled with the defaults
-    source: S1
+    source: common advice
     expect:
       - transactions.report.errors.40001 > 0
       - servers.pg2.replication.replay_lag.max < 31.5s

@@ -1,19 +1,19 @@
 name: vacuum-against-report
-title: What vacuum has removed on the primary ends a report on the standby 30 s later
+title: A vacuum on the primary cancels a report on the standby 30 s later
 lesson: |
-  A hundred updates leave a hundred dead rows on as many pages of a large table, and nobody comes to
-  those pages again: it is autovacuum that removes them. Its records reach the standby, where a
-  report has begun before those rows died. Replay waits for `max_standby_streaming_delay`, 30 s, and
-  ends the report with SQLSTATE 40001: "canceling statement due to conflict with recovery" if a
-  statement runs, "terminating connection due to conflict with recovery" if the transaction is idle,
-  as here. The detail says "User query might have needed to see row versions that must be removed".
-  That the report does not read the table that was vacuumed is of no use: snapshots are of the
-  database.
+  A hundred updates leave dead rows on a hundred pages of a large table. No query visits those pages
+  again, so autovacuum removes the rows. Its WAL records reach the standby, where a report started
+  before the rows died. Replay waits for `max_standby_streaming_delay`, 30 s, and then ends the
+  report with SQLSTATE 40001. The message is "canceling statement due to conflict with recovery" if
+  a statement is running, or "terminating connection due to conflict with recovery" if the
+  transaction is idle, as here. The detail is "User query might have needed to see row versions that
+  must be removed". It does not matter that the report never reads the vacuumed table, because a
+  snapshot covers the whole database.
 
-  The error is of the class that is worth trying again. Without autovacuum nothing is removed here,
-  and the report comes to its end; in a busy table readers of the primary would prune in passing,
-  and that is in WAL, too. In READ COMMITTED there is no snapshot between two statements, and
-  nothing to wait for.
+  This class of error is worth retrying. Without autovacuum nothing is removed here and the report
+  completes, but in a busy table, readers on the primary would prune pages, and pruning is
+  WAL-logged too. In READ COMMITTED there is no snapshot between statements, so replay has nothing
+  to wait for.
 seed: 5
 duration: 80s
 warmup: 5s
@@ -49,7 +49,7 @@ observe:
 expect:
   - servers.pg2.conflicts.snapshot == 1
   - transactions.report.errors.40001 == 1
-  # the grace, and a poll that comes up to a second late
+  # the delay limit, plus a poll that can be a second late
   - servers.pg2.replication.replay_lag.max > 29.9s
   - servers.pg2.replication.replay_lag.max < 31.5s
 
@@ -63,7 +63,7 @@ variants:
       - transactions.report.errors == 0
       - servers.pg2.replication.replay_lag.max < 1s
   read-committed:
-    title: A report in READ COMMITTED, whose snapshots last as long as its statements
+    title: A report in READ COMMITTED, whose snapshots last for one statement
     set:
       workload.transactions.report: |
         BEGIN;
@@ -77,19 +77,19 @@ variants:
       - servers.pg2.replication.replay_lag.max < 1s
 
   retried:
-    title: Tried once more, when nobody updates any more
+    title: The report is retried once, after the updates have stopped
     set: {duration: 120s, workload.clients.analyst.retry: 1}
     expect:
       - servers.pg2.conflicts.snapshot == 1
       - transactions.report.errors == 0
       - transactions.report.retries == 1
-      # twice the report, counted from the first attempt
+      # twice the report's duration, counted from the first attempt
       - transactions.report.latency.max > 90s
 
 claims:
   - id: D104
-    says: Vacuum's cleanup on the primary conflicts with a snapshot of the standby, and the query is aborted
-    source: S0, S1
+    says: Vacuum on the primary conflicts with a snapshot on the standby, and the query is cancelled
+    source: common advice
     expect:
       - servers.pg2.conflicts.snapshot > 0
       - transactions.report.errors.40001 > 0

@@ -1,16 +1,16 @@
 name: aws-ladder
-title: Sixteen times the machine at sixteen times the price answers sixteen times the reads, in a model
+title: In the model, 16 times the instance at 16 times the price serves 16 times the reads
 lesson: |
-  The ladder of one cloud's memory-optimised machines: each step doubles cores, memory and price.
-  A read of this shop takes 0.78 ms of a core, which makes 5,000 a second on the smallest machine
-  with 4 vCPUs. As reads share little, and nothing that this model charges for, the largest with 64
-  answers 16 times as many. Measured ladders bend: 70,000 instead of 80,000 is an eighth less, which
-  cores lose to one another (see sublinear-cores), so take the model's figure as the bound from
-  above that it is.
+  Each step in this family of memory-optimized instances doubles the cores, the memory and the
+  price. One read here takes 0.78 ms of CPU time, which gives 5,000 reads per second on the smallest
+  instance with 4 vCPUs. Reads share little, and nothing that the model charges for, so the largest
+  instance with 64 vCPUs serves 16 times as many. Measured scaling is worse: 70,000 instead of
+  80,000, an eighth less, because cores contend (see `sublinear-cores`). Treat the model's figure as
+  an upper bound.
 
-  The price is proportional to the cores: a million reads cost the same on every step, as long as
-  the machine is busy. What a step costs before it is needed is the argument for taking it late;
-  and above the last step there is none (see ten-x-growth).
+  The price is proportional to the cores, so a million reads cost the same on every step as long as
+  the instance is busy. Unused capacity is the reason to upgrade late, and there is no step above
+  the largest instance (see `ten-x-growth`).
 seed: 19
 duration: 0.6s
 warmup: 0.4s
@@ -33,7 +33,7 @@ observe:
   - servers.main.cpu.utilization > 0.95
 expect:
   - throughput.tps > 4000
-  - cost.monthly < 450                   # an on-demand price list has 328 dollars
+  - cost.monthly < 450                   # the on-demand list price is 328 dollars
 
 variants:
   largest:
@@ -57,16 +57,19 @@ sweep_expect:
 
 claims:
   - id: D19
-    says: r6g.xlarge, 4 vCPU and 32 GB, answers about 5,000 reads a second for 450 dollars a month
-    source: S2
+    says: >-
+      r6g.xlarge, with 4 vCPUs and 32 GB, serves about 5,000 reads per second for 450 dollars a
+      month
+    source: common advice
     expect: [throughput.tps > 0.8 * 5k, throughput.tps < 1.2 * 5k, cost.monthly <= 450]
   - id: D19-largest
-    says: r6g.16xlarge, 64 vCPU and 512 GB, answers about 70,000 for 7,200 dollars
-    source: S2
+    says: >-
+      r6g.16xlarge, with 64 vCPUs and 512 GB, serves about 70,000 reads per second for 7,200 dollars
+    source: common advice
     variant: largest
     expect: [throughput.tps > 0.8 * 70k, throughput.tps < 1.2 * 70k, cost.monthly <= 7200]
   - id: X9
-    says: The largest machine costs 7,200 dollars a month, and elsewhere 11,000
-    source: S2, twice
+    says: The largest instance costs 7,200 dollars a month, or 11,000 by another estimate
+    source: common advice
     variant: largest
     expect: [cost.monthly > 7000, cost.monthly < 11100]

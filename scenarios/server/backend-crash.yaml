@@ -1,17 +1,16 @@
 name: backend-crash
-title: One backend that crashes takes all others with it; one that ends in order takes nobody
+title: One crashed backend takes down all others; a clean exit affects only its own session
 lesson: |
-  A process per connection isolates the address spaces of the backends, not the memory that they
-  share. When a backend dies of a signal (a fault in an extension, the kernel's OOM killer), the
-  postmaster must assume that it left shared buffers or locks in a mess: it ends all other backends
-  at once, and the server recovers from its WAL as after a crash of its own. Every session gets an
-  error, nobody can connect until recovery is over, and no commit that was acknowledged is lost.
-  With `restart_after_crash = off`, for cluster managers that would rather decide themselves, the
-  server stays down.
+  A process per connection isolates the backends' private memory, but not their shared memory. When
+  a backend is killed by a signal (a bug in an extension, the kernel's OOM killer), the postmaster
+  must assume that shared buffers or locks are corrupt. It terminates all other backends at once and
+  runs crash recovery. Every session gets an error, no client can connect until recovery ends, and
+  no acknowledged commit is lost. With `restart_after_crash = off`, meant for cluster managers that
+  make their own decision, the server stays down.
 
-  What is isolated is an ERROR, which ends a transaction, and a FATAL, which ends a session in
-  order. A time-out that ends sessions idle in transaction ends ten sessions here, again and again,
-  and the others never notice.
+  An ERROR, which ends a transaction, and a FATAL, which ends a session cleanly, are isolated. Here
+  a timeout repeatedly terminates ten sessions that are idle in a transaction, and the other
+  sessions are not affected.
 seed: 13
 duration: 20s
 warmup: 2s
@@ -35,8 +34,8 @@ faults:
 
 observe: [servers.main.connections.max == 40, commits.acknowledged > 3000]
 expect:
-  - errors.08006 + commits.unknown >= 40             # every session, by whatever it did
-  - outage.write > 50ms                              # recovery, and connecting anew
+  - errors.08006 + commits.unknown >= 40             # every session, whatever it was doing
+  - outage.write > 50ms                              # recovery and reconnecting
   - outage.write < 3s
   - commits.lost == 0
 
@@ -51,7 +50,7 @@ variants:
     set: {postgresql.synchronous_commit: "off"}
     expect: [commits.lost < 0.6 * 200, outage.write > 50ms]
   fatal:
-    title: Ten sessions that are ended by a time-out, while forty work on
+    title: A timeout terminates ten sessions while forty keep working
     set:
       faults: []
       postgresql.idle_in_transaction_session_timeout: 1s
@@ -70,15 +69,15 @@ variants:
 
 claims:
   - id: D13
-    says: A process that crashes takes down its own connection only
-    source: S0, S1
+    says: A crashed process takes down only its own connection
+    source: common advice
     expect: [errors < 2, outage.write < 50ms]
   - id: X21
     says: A crashed backend leaves the rest completely unaffected
-    source: S0, S1
+    source: common advice
     expect: [errors < 2]
   - id: D13-fatal
-    says: A session that ends in order leaves the others alone
+    says: A session that ends cleanly does not affect the others
     source: PostgreSQL 18 manual, section 19.11.1 Statement Behavior
     variant: fatal
     expect: [clients.app.errors == 0]

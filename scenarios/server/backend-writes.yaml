@@ -1,17 +1,18 @@
 name: backend-writes
-title: Queries write out other queries' pages when the bgwriter cannot keep up
+title: Backends write dirty pages themselves when the bgwriter cannot keep up
 lesson: |
-  Whoever needs a buffer takes the place of another page, and if that one was changed must write
-  it out first. The bgwriter goes ahead and writes such pages before anybody needs their buffers,
-  but at most `bgwriter_lru_maxpages` (100) every `bgwriter_delay` (200 ms): 500 pages a second.
-  Here 1,000 updates a second change 1,000 pages of a table of 800 MB, through a pool of 32 MB: it
-  writes 500, and the backends write the other 500 themselves.
+  A backend that needs a buffer evicts another page, and must first write that page if it is dirty.
+  The bgwriter writes such pages in advance, but at most `bgwriter_lru_maxpages` (100) every
+  `bgwriter_delay` (200 ms): 500 pages per second. Here 1,000 updates per second dirty 1,000 pages
+  of an 800 MB table through 32 MB of shared buffers. The bgwriter writes 500 of them, and the
+  backends write the other 500.
 
-  They show as `buffers_backend` in `pg_stat_bgwriter` up to version 16, and in `pg_stat_io` since
-  17. They do not say that the disk is busy: it is idle here, as the system's cache takes the
-  pages, and the commits are as fast as ever. They say that pages are changed and evicted faster
-  than the bgwriter may follow. A higher limit hands the work back to it; a pool that holds the
-  table needs no evictions, and leaves the pages to the checkpointer.
+  These writes appear as `buffers_backend` in `pg_stat_bgwriter` up to version 16, and in
+  `pg_stat_io` from 17. They do not mean that the disk is busy: here it is idle, because the OS
+  cache absorbs the writes, and commits are as fast as ever. They mean that pages are dirtied and
+  evicted faster than the bgwriter's limit allows. A higher limit moves the work back to the
+  bgwriter. Shared buffers that hold the whole table need no evictions and leave the writes to the
+  checkpointer.
 seed: 14
 duration: 12s
 warmup: 6s
@@ -33,7 +34,7 @@ workload:
 
 observe:
   - throughput.tps > 900
-expect:                                # 6 s of 500 pages, and the rest of 1,000
+expect:                                # 6 s at 500 pages per second; backends write the rest of the 1,000
   - servers.main.buffers.written_by.bgwriter > 0.95 * 6 * 500
   - servers.main.buffers.written_by.bgwriter <= 1.02 * 6 * 500
   - servers.main.buffers.written_by.backend > 0.9 * 6 * (throughput.tps - 500)
@@ -68,10 +69,10 @@ variants:
 
 claims:
   - id: D14
-    says: Heavy writes by backends mean that the WAL or the disk is the bottleneck
-    source: S3
+    says: Heavy backend writes mean that the WAL or the disk is the bottleneck
+    source: common advice
     expect: [servers.main.disk.utilization > 0.8]
   - id: pg-bgwriter-limit
-    says: In each round no more than bgwriter_lru_maxpages buffers are written by the bgwriter
+    says: The bgwriter writes at most bgwriter_lru_maxpages buffers per round
     source: PostgreSQL 18 manual, section 19.4.5 Background Writer
     expect: [servers.main.buffers.written_by.bgwriter <= 1.02 * 6 * 500]

@@ -1,9 +1,9 @@
 name: checkpoint-contention
-title: A checkpoint's writes share the disk with the commits' flushes, the more so the less it is spread
+title: Checkpoint writes delay commits, especially when they are not spread out
 lesson: |
-  A volume with few operations a second has to serve the flushes of commits and the pages that a
-  checkpoint writes. `checkpoint_completion_target` spreads these over most of the time between two
-  checkpoints; at 0 they all come at once, and commits wait in the device's queue behind them.
+  A volume with few IOPS must serve both the WAL flushes of commits and the pages that a checkpoint
+  writes. `checkpoint_completion_target` spreads those writes over most of the checkpoint interval.
+  At 0 they all come at once, and commits wait behind them in the device queue.
 seed: 6
 duration: 70s
 warmup: 10s
@@ -43,15 +43,15 @@ variants:
 
 claims:
   - id: D4
-    says: Commits flush WAL; the pages that they changed are written later, by the checkpointer
-    source: S0
-    expect:                            # 27 s of 30, while commits go on
+    says: Commits flush WAL, and the checkpointer writes the changed pages later
+    source: common advice
+    expect:                            # 27 s out of 30, while commits continue
       - servers.main.checkpoints.write_time > 26
       - servers.main.wal.flushes > 0.5 * commits.acknowledged
       - latency.write.p99 < 8ms
   - id: D6
     says: The checkpointer competes with backends for the disk
-    source: S0, S1
+    source: common advice
     variant: at-once
     expect: [latency.write.p99 > 30ms]
   - id: pg-docs-completion-target

@@ -1,18 +1,18 @@
 name: connection-ramp
-title: Slow at 500 connections; refused or killed beyond 1,000, as max_connections decides
+title: Slow at 500 connections; rejected or OOM-killed beyond 1,000, depending on max_connections
 lesson: |
-  Friday, 5 pm: 100 sessions become 500, then 1,000, then 1,500. A volume of 500 reads a second
-  answers 635 lookups a second, since most of them have to read a page. 100 sessions ask for 250 a
-  second, and wait half a millisecond. 500 would ask for 1,250: each waits as long as it takes
-  until they ask for 635, 500 / 635 - 0.4 s = 0.39 s. 1,000 wait 1.2 s, and no more gets done.
+  The load rises from 100 sessions to 500, 1,000 and 1,500. A volume with 500 IOPS supports 635
+  lookups per second, because most lookups read one page. 100 sessions ask for 250 per second and
+  wait half a millisecond. 500 sessions would ask for 1,250, so each waits until the total drops to
+  635: 500 / 635 - 0.4 s = 0.39 s. 1,000 sessions wait 1.2 s, with the same throughput.
 
-  What comes next depends on `max_connections`. At 1,003, of which three are kept for superusers,
-  the sessions beyond 1,000 are refused ("remaining connection slots are reserved for roles with the
-  SUPERUSER attribute"), and those inside never notice. Raised to 2,000 on the same host of 3 GB,
-  everybody is let in until memory runs out at 1,330 connections: the kernel kills one backend, the
-  postmaster ends all others because shared memory may be damaged, and after the restart they all
-  come back at once, and it happens again. A limit that the memory can bear turns an outage for all
-  into an error for some.
+  What happens next depends on `max_connections`. At 1,003, of which three are reserved for
+  superusers, sessions beyond 1,000 are rejected ("remaining connection slots are reserved for roles
+  with the SUPERUSER attribute"), and connected sessions are not affected. At 2,000 on the same 3 GB
+  host, all sessions are admitted until memory runs out at 1,330 connections. The kernel kills one
+  backend, the postmaster terminates all others because shared memory may be corrupt, and after the
+  restart they all reconnect at once and it happens again. A limit that fits the memory turns an
+  outage for all clients into errors for some.
 seed: 17
 duration: 12s
 
@@ -38,7 +38,7 @@ observe:
   - servers.main.disk.utilization > 0.9
   - servers.main.connections.max >= 1000
 expect:
-  - clients.fourth.errors.53300 > 500            # each of them, and again every second
+  - clients.fourth.errors.53300 > 500            # each session, and again every second
   - errors == clients.fourth.errors.53300
   - servers.main.connections.max == 1000
   - servers.main.oom_kills == 0
@@ -86,7 +86,7 @@ variants:
       - servers.main.connections.max > 1250
       - servers.main.connections.max < 1400
       - errors.53300 == 0
-      - clients.first.errors.08006 >= 100        # those who had been inside all the time
+      - clients.first.errors.08006 >= 100        # sessions that were connected all along
       - outage.read > 1s
   raised-with-memory:
     title: max_connections = 2000 on a host with 8 GB
@@ -97,19 +97,19 @@ variants:
 claims:
   - id: D17
     says: 500 connections are slow, 1,000 are rejected, 1,500 end in an OOM kill
-    source: S2
+    source: common advice
     expect: [latency.read.p50 > 0.1s, errors.53300 > 0, servers.main.oom_kills > 0]
   - id: D17-slow
     says: 500 connections are slow
-    source: S2
+    source: common advice
     variant: five-hundred
     expect: [latency.read.mean > 0.1s]
   - id: D17-refused
-    says: Beyond 1,000 connections clients are refused
-    source: S2
+    says: Beyond 1,000 connections clients are rejected
+    source: common advice
     expect: [errors.53300 > 0]
   - id: D17-killed
     says: 1,500 connections end in an OOM kill
-    source: S2
+    source: common advice
     variant: raised
     expect: [servers.main.oom_kills > 0]

@@ -1,16 +1,15 @@
 name: context-switch-storm
-title: With 125 busy connections on a core, changing between them takes more than the work itself
+title: With 125 busy connections per core, context switches cost more than the work
 lesson: |
-  A core runs one process at a time. When more are ready than there are cores, each lookup begins
-  with a switch, which takes 2 us; and as all the others have been on the core since, its caches
-  hold nothing of the process any more, so that the work takes twice as long. A prepared lookup is
-  10 us of work, so with 125 busy processes on a core, as with 2,000 on 16 cores, more time goes
-  into changing than into work, and throughput is a quarter less than with eight processes on that
-  core.
+  A core runs one process at a time. With more runnable processes than cores, each lookup starts
+  with a 2 us context switch. The other processes have also evicted its data from the CPU caches, so
+  the work takes twice as long. A prepared lookup is 10 us of work. With 125 busy processes per core
+  (2,000 on 16 cores), switching takes more time than the work, and throughput is a quarter lower
+  than with eight processes per core.
 
-  The share depends on how long a process works between two switches: filling a cache takes 0.16
-  ms at most. Queries of 5 ms lose three per cent, however many wait for the core: they only wait
-  longer. Fewer busy connections than would fit, by a pool, lose nothing of either.
+  The overhead depends on how long a process runs between switches, because refilling the caches
+  takes at most 0.16 ms. Queries of 5 ms lose three per cent however many are waiting; they only
+  queue longer. A pool that limits the busy connections avoids both costs.
 seed: 12
 duration: 1.1s
 warmup: 0.6s
@@ -62,5 +61,5 @@ sweep_expect: [servers.main.cpu.switching < 0.7]
 claims:
   - id: D12
     says: With 2,000 active processes on 16 cores there is more switching than work
-    source: S0
+    source: common advice
     expect: [servers.main.cpu.switching > 0.5]

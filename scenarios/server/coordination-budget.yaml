@@ -1,16 +1,15 @@
 name: coordination-budget
-title: What a commit waits for on one server, on two, and on two continents
+title: What a commit waits for on one server, across zones and across an ocean
 lesson: |
-  Scaling out is paid for in coordination. On one server the parties agree in memory: a latch or a
-  row lock costs microseconds, and the dearest thing that a commit waits for is its fsync. As soon
-  as another server has to agree, distance is the price: a round trip in the zone is of the order
-  of that fsync, one across an ocean is two hundred times as much, and no hardware makes it
-  shorter.
+  Scaling out costs coordination. On one server, sessions coordinate in memory: a latch or a row
+  lock costs microseconds, and the slowest thing that a commit waits for is its fsync. Once another
+  server must agree, distance sets the price. A round trip within a region is comparable to that
+  fsync. One across an ocean is two hundred times as long, and no hardware shortens it.
 
-  The four rows of the budget here, for 8 clients with simple updates: half a per cent of the time
-  goes to latches, 0.4 ms of each commit to the fsync, 1 ms to a synchronous standby in the next
-  zone (its round trip of 0.5 ms, its own fsync, and its part of the work), and 70 ms more if that
-  standby is beyond the ocean. What is left of a session's time is the client's own round trips.
+  For 8 clients that run simple updates, the budget is: half a per cent of the time for latches, 0.4
+  ms per commit for the fsync, 1 ms for a synchronous standby in the next zone (a 0.5 ms round trip,
+  its fsync and its CPU time), and 70 ms more if that standby is across the ocean. The rest of a
+  session's time is the client's own round trips.
 seed: 1
 duration: 2s
 warmup: 1s
@@ -34,12 +33,12 @@ observe:
 expect:
   - waits.LWLock.ProcArray + waits.IPC.ProcarrayGroupUpdate < 0.005       # latches
   - latency.write.min > 5 * 0.2ms + 0.4ms                  # five round trips and an fsync
-  - latency.write.p50 < 5 * 0.2ms + 2 * 0.4ms + 0.2ms      # what is left of another's fsync, too
+  - latency.write.p50 < 5 * 0.2ms + 2 * 0.4ms + 0.2ms      # plus the rest of another session's fsync
   - waits.IPC.SyncRep == 0
 
 variants:
   no-flush:
-    title: No fsync before the answer
+    title: No fsync before the acknowledgement
     set: {postgresql.synchronous_commit: "off"}
     expect: [latency.write.p50 < 5 * 0.2ms + 0.2ms]
   next-zone:
@@ -48,11 +47,11 @@ variants:
       servers.near: {zone: b, hardware: db, standby_of: main}
       postgresql.synchronous_standby_names: near
     observe: [waits.IPC.SyncRep > 0.1]
-    expect:                                                # here, there, and the way between
+    expect:                                                # both flushes and the round trip between them
       - latency.write.min > 5 * 0.2ms + 0.4ms + 0.5ms
       - latency.write.p50 < 5 * 0.2ms + 4 * 0.4ms + 0.5ms + 0.3ms
   ocean:
-    title: A synchronous standby beyond the ocean
+    title: A synchronous standby across the ocean
     set:
       servers.distant: {zone: far, hardware: db, standby_of: main}
       postgresql.synchronous_standby_names: distant
@@ -62,17 +61,17 @@ variants:
       - latency.write.min > 5 * 0.2ms + 0.4ms + 70ms
       - latency.write.p50 < 5 * 0.2ms + 4 * 0.4ms + 70ms + 0.5ms
   hot-row:
-    title: All sessions update the one row of a branch
+    title: All sessions update the same branch row
     set:
       workload.pgbench.scale: 1
       workload.transactions.write.builtin: tpcb-like
     observe: [waits.Lock.transactionid + waits.Lock.tuple > 0.1]
-    expect: [latency.write.p50 > 7 * 0.2ms + 0.4ms + 0.4ms]   # queueing, not agreeing, is the rest
+    expect: [latency.write.p50 > 7 * 0.2ms + 0.4ms + 0.4ms]   # the rest is queueing for the row
 
 claims:
   - id: D1
-    says: On one server coordination costs microseconds; distribution trades it for distance
-    source: S0
+    says: Coordination costs microseconds on one server; distributing it adds network distance
+    source: common advice
     variant: ocean
     expect:
       - waits.LWLock.ProcArray + waits.IPC.ProcarrayGroupUpdate < 0.005

@@ -1,10 +1,10 @@
 name: crash-recovery
-title: A crash loses only what synchronous_commit = off had promised too early
+title: A crash loses only commits acknowledged early under synchronous_commit = off
 lesson: |
-  A server that crashes comes back with every commit whose WAL was flushed: with
-  `synchronous_commit = on` that is every commit that a client was told of. With `off` the client is
-  answered before the flush, and a crash takes the last moments with it: at most three times
-  `wal_writer_delay`, 0.6 s of commits, never more and never a gap in the middle.
+  A crashed server recovers every commit whose WAL was flushed. With `synchronous_commit = on`, that
+  is every acknowledged commit. With `off`, the commit is acknowledged before the flush, so a crash
+  loses the most recent ones: at most three times `wal_writer_delay`, 0.6 s of commits, and never a
+  gap in the middle.
 seed: 8
 duration: 60s
 warmup: 5s
@@ -40,7 +40,7 @@ variants:
     set: {faults.0: {at: 30s, power_off: main, for: 5s}}
     expect: [commits.lost == 0]
   restart:
-    title: An orderly restart
+    title: A clean restart
     set: {faults.0: {at: 30s, restart: main}, postgresql.synchronous_commit: "off"}
     observe: [outage.write > 100ms]
     expect: [commits.lost == 0, outage.write < 4s]
@@ -48,10 +48,10 @@ variants:
 claims:
   - id: D90-bound
     says: Asynchronous commit risks at most three times wal_writer_delay of transactions
-    source: S0; PostgreSQL 18 manual, section 28.4 Asynchronous Commit
+    source: PostgreSQL 18 manual, section 28.4 Asynchronous Commit
     variant: asynchronous
     expect: [commits.lost < 0.6 * 500]
   - id: D91-crash
-    says: A commit that waits for its own fsync survives the crash of its server
-    source: S0, S1
+    says: A commit that waits for its fsync survives a crash of its server
+    source: common advice
     expect: [commits.lost == 0]

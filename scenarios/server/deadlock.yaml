@@ -1,11 +1,12 @@
 name: deadlock
-title: Transactions that lock the same rows in opposite orders deadlock; in one order they queue
+title: Locking rows in opposite orders deadlocks; a consistent order only queues
 lesson: |
-  A transfer updates two of ten hot rows in the order in which its caller names them. Two transfers
-  that meet crosswise wait for each other; after `deadlock_timeout` (1 s) one of them looks, finds
-  the circle and fails with 40P01. Until then its row is locked and everybody queues behind it: a
-  deadlock costs a second, not a rollback. If every transaction takes the lower row first there is
-  no circle, whatever the load, and nothing but short waits.
+  A transfer updates two of ten hot rows, in the order that its caller gives. Two transfers that
+  lock the same rows in opposite orders wait for each other. After `deadlock_timeout` (1 s), one of
+  them runs the deadlock check, finds the cycle and fails with 40P01. Until then its row stays
+  locked and other sessions queue behind it, so the real cost of a deadlock is that second, not the
+  rollback. If every transaction locks the lower row first, there is no cycle at any load, only
+  short waits.
 seed: 11
 duration: 20s
 warmup: 2s

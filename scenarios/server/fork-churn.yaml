@@ -1,17 +1,17 @@
 name: fork-churn
-title: Connecting for each query adds milliseconds to a query of microseconds
+title: Connecting for each query adds milliseconds to a query that takes microseconds
 lesson: |
-  A connection is a process. To open one, the client and the server exchange four round trips
-  (TCP, the startup packet, two for the password), the postmaster forks, the new process finds its
-  way into shared memory, the client computes 4,096 rounds of SCRAM, and the first query fills the
-  caches of the catalogs. A lookup that takes 0.22 ms on a connection which is kept takes 6.8 ms
-  when it has to connect first: 3 ms of SCRAM, 0.8 ms on the network, 2.3 ms for the fork, the
-  start and the first query, 0.5 ms as each of these three finds cold caches, 0.2 ms for itself.
+  Each connection is a process. Opening one takes four round trips (TCP, the startup packet, two for
+  the password). The postmaster forks, the new backend attaches to shared memory, the client
+  computes 4,096 rounds of SCRAM, and the first query loads the catalog caches. A lookup that takes
+  0.22 ms on a persistent connection takes 6.8 ms with a new one: 3 ms for SCRAM, 0.8 ms on the
+  network, 2.3 ms for the fork, startup and first query, 0.5 ms for cold CPU caches in those three
+  steps, and 0.2 ms for the lookup.
 
-  One connection costs the server 4.5 ms of processor time, the lookup 0.02 ms. Four cores can
-  start and end about 890 connections a second, and no more clients change that: 64 of them only
-  wait longer. The same four cores answer the same clients 2,000 times a second at one per cent of
-  their time when connections are kept; a pool between them does it for clients that cannot.
+  A connection costs the server 4.5 ms of CPU time, and the lookup 0.02 ms. Four cores can open and
+  close about 890 connections per second; 64 clients only wait longer. With persistent connections,
+  the same cores serve the same clients 2,000 times per second at one per cent CPU. A pool does this
+  for clients that cannot keep a connection.
 seed: 11
 duration: 5s
 warmup: 1s
@@ -32,13 +32,13 @@ workload:
 
 observe:
   - servers.main.connections.min == 0
-expect:                # TCP, startup, two of SCRAM, the query; SCRAM; fork, start, first query
+expect:                # TCP, startup, two SCRAM messages and the query; SCRAM; fork, startup and first query
   - latency.read.p50 > 5 * 0.2ms + 3ms + 0.5ms + 1.25ms + 0.55ms
   - latency.read.p50 < 5 * 0.2ms + 3ms + 0.5ms + 1.25ms + 0.55ms + 3 * 0.17ms + 0.05ms
 
 variants:
   kept:
-    title: The connection is kept
+    title: A persistent connection
     set: {workload.clients.app.connection: session, workload.clients.app.think: 6ms}
     observe: [servers.main.connections.min == 1]
     expect: [latency.read.p50 > 0.2ms, latency.read.p50 < 0.2ms + 0.05ms]
@@ -51,7 +51,7 @@ variants:
       - throughput.tps < 1.05 * 4 / 4.46ms
       - latency.read.p50 > 50ms
   many-kept:
-    title: 64 clients on kept connections
+    title: 64 clients with persistent connections
     set:
       workload.clients.app.count: 64
       workload.clients.app.connection: session
@@ -64,11 +64,11 @@ variants:
 
 claims:
   - id: D11
-    says: A fork costs milliseconds, which are paid by each query without a pool
-    source: S0
+    says: A fork costs milliseconds, and without a pool every query pays for one
+    source: common advice
     expect: [latency.read.p50 > 1ms]
   - id: D134
-    says: A pool in the application spares the handshakes
-    source: S1
+    says: An application pool avoids the handshakes
+    source: common advice
     variant: kept
     expect: [latency.read.p50 < 1ms]

@@ -1,11 +1,11 @@
 name: fpw-sawtooth
-title: After each checkpoint the first change of every page writes the whole page to the WAL
+title: After each checkpoint, the first change to a page writes the whole page to the WAL
 lesson: |
-  With `full_page_writes` the first record that changes a page after a checkpoint's redo point
-  contains the page. Under a uniform load WAL per transaction jumps at each checkpoint and decays
-  while fewer and fewer pages are still to be changed for the first time: a sawtooth. A longer
-  `checkpoint_timeout` (with a `max_wal_size` that lets it come) has fewer teeth, and lowers the
-  mean. Without full-page images there is no sawtooth, and no protection from torn pages.
+  With `full_page_writes`, the first record that changes a page after a checkpoint's redo point
+  contains a full-page image. Under a uniform load, WAL per transaction jumps at each checkpoint and
+  then decays as fewer untouched pages remain, which draws a sawtooth. A longer
+  `checkpoint_timeout`, with a large enough `max_wal_size`, has fewer peaks and a lower mean.
+  Without full-page images there is no sawtooth, and no protection against torn pages.
 seed: 5
 duration: 95s
 warmup: 5s
@@ -33,17 +33,17 @@ observe:
 expect:
   - servers.main.checkpoints.timed == 3
   - servers.main.wal.rate.max > 3 * servers.main.wal.rate.min
-  # 300/s for 30 s on P = 4,082 pages: P (1 - exp(-9000 / P)) = 3,632 images a tooth, three teeth
+  # 300/s for 30 s on P = 4,082 pages: P (1 - exp(-9000 / P)) = 3,632 images per cycle, three cycles
   - servers.main.wal.fpi > 0.97 * 3 * 3632
   - servers.main.wal.fpi < 1.03 * 3 * 3632
 
 variants:
   longer:
-    title: checkpoint_timeout of 90 s, one tooth instead of three
+    title: checkpoint_timeout of 90 s, one cycle instead of three
     set: {postgresql.checkpoint_timeout: 90s}
     expect: [servers.main.checkpoints.timed == 1, servers.main.wal.bytes < 60MB]
   by-volume:
-    title: max_wal_size so small that checkpoints come by volume
+    title: max_wal_size is so small that WAL volume triggers the checkpoints
     set: {postgresql.max_wal_size: 32MB, postgresql.min_wal_size: 32MB}
     expect: [servers.main.checkpoints.requested >= 3, servers.main.wal.bytes > 75MB]
   without-images:
@@ -56,12 +56,12 @@ variants:
 claims:
   - id: D5
     says: Full-page writes after each checkpoint amplify writes massively
-    source: S0
-    expect:                            # five times the WAL of the same changes without images
+    source: common advice
+    expect:                            # five times the WAL of the same changes without full-page images
       - servers.main.wal.rate.max > 3 * servers.main.wal.rate.min
       - servers.main.wal.bytes > 5 * (servers.main.wal.bytes - servers.main.wal.fpi_bytes)
   - id: pg-docs-fpw-frequency
-    says: The smaller the checkpoint interval, the greater the volume of WAL, by full_page_writes
+    says: With full_page_writes, a shorter checkpoint interval increases the volume of WAL
     source: PostgreSQL 18 manual, section 28.5 WAL Configuration
     variant: longer
     expect: [servers.main.wal.bytes < 60MB]

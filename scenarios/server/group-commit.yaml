@@ -1,17 +1,17 @@
 name: group-commit
-title: One fsync commits everybody who is waiting, so commits per fsync rise with the clients
+title: One fsync commits all waiting sessions, so commits per fsync rise with the clients
 lesson: |
-  A commit waits until its WAL is on disk, and a server flushes its WAL one fsync at a time. While
-  one fsync runs, other sessions insert their commit records and wait; the next fsync takes them
-  all. Nobody has to ask for it. With 4 ms for an fsync and 32 clients the sessions fall into two
-  halves: while one half's flush runs, the other half executes and lines up behind it. Each fsync
-  commits 16 transactions, and a session commits every 8 ms: 32 / 8 ms = 4,000 transactions a
-  second, where one client alone gets one commit for each fsync, 196 a second.
+  A commit waits until its WAL is on disk, and a server runs one WAL fsync at a time. While one
+  fsync runs, other sessions insert their commit records and wait, and the next fsync covers them
+  all. This needs no configuration. With a 4 ms fsync and 32 clients, the sessions split into two
+  halves: while one half flushes, the other executes and queues. Each fsync commits 16 transactions
+  and each session commits every 8 ms, which gives 32 / 8 ms = 4,000 transactions per second. A
+  single client gets one commit per fsync, 196 per second.
 
-  `commit_delay` makes whoever leads a flush wait for others first. Half of the fsync's time, as
-  the manual advises, lets the other half of the sessions arrive: half as many fsyncs and, as
-  nobody waits for two of them any more, more commits. It does nothing while fewer than
-  `commit_siblings` (5) other transactions are running, and it is pure loss where an fsync is
+  `commit_delay` makes the flush leader wait for other commits first. Half the fsync time, as the
+  manual advises, lets the other half of the sessions arrive. That halves the fsyncs and raises
+  throughput, because no commit waits for two of them. The delay is skipped while fewer than
+  `commit_siblings` (5) other transactions are active, and it only adds latency when the fsync is
   fast.
 seed: 24
 duration: 3s
@@ -38,11 +38,11 @@ expect:
   - commits.acknowledged / servers.main.wal.flushes < 17
   - throughput.tps > 0.9 * 32 / 8ms
   - throughput.tps < 1.02 * 32 / 8ms
-  - latency.write.p95 < 5 * 0.2ms + 2 * 4ms + 0.5ms     # what remains of one fsync, and one's own
+  - latency.write.p95 < 5 * 0.2ms + 2 * 4ms + 0.5ms     # the rest of one fsync, plus the commit's own
 
 variants:
   alone:
-    title: One client gets one commit for each fsync
+    title: One client gets one commit per fsync
     set: {workload.clients.app.count: 1}
     expect:
       - commits.acknowledged / servers.main.wal.flushes > 0.99
@@ -84,14 +84,14 @@ sweep_expect:
 
 claims:
   - id: D3
-    says: WAL is fsynced before a commit is answered
-    source: S0
+    says: WAL is fsynced before a commit is acknowledged
+    source: common advice
     variant: alone
     expect:
       - commits.acknowledged / servers.main.wal.flushes < 1.01
       - latency.write.min >= 4ms
   - id: pg-docs-commit-delay
-    says: Half of the average fsync time is a good value of commit_delay
+    says: Half of the average fsync time is a good value for commit_delay
     source: PostgreSQL 18 manual, section 28.5 WAL Configuration
     variant: commit-delay
     expect: [throughput.tps > 1.02 * 32 / 8ms]

@@ -1,12 +1,12 @@
 name: hot-row
-title: A hot row is updated once per lock hand-over, which synchronous replication makes longer
+title: A hot row is limited by how long its lock is held, and synchronous replication holds it longer
 lesson: |
-  Every `tpcb-like` transaction updates its branch. At scale 1 there is one branch: its row lock is
-  held from the update over one more statement and COMMIT until the flush, and with synchronous
-  replication until the standby has answered, so throughput is 1 / (time for which it is held)
-  however many clients there are. Two round trips of 0.2 ms and a flush of 0.5 ms: 0.95 ms, about
-  1,050 transactions a second; with a standby 2 ms away and its flush 3.5 ms, under 300. Spread over
-  100 branches the same hardware does ten times as much.
+  Every `tpcb-like` transaction updates its branch, and at scale 1 there is only one. Its row lock
+  is held from the update, through one more statement and COMMIT, until the flush, or with
+  synchronous replication until the standby replies. Throughput is therefore 1 / (lock hold time),
+  however many clients there are. Two round trips of 0.2 ms and a 0.5 ms flush make 0.95 ms, about
+  1,050 transactions per second. A standby 2 ms away, with its flush, makes it 3.5 ms, under 300 per
+  second. Spread over 100 branches, the same hardware does ten times as much.
 seed: 3
 duration: 12s
 warmup: 3s
@@ -48,12 +48,12 @@ variants:
 
 claims:
   - id: D1-hot-row
-    says: A row costs a server its coordination, whose price is the way to the client and the disk
-    source: S0
+    says: A hot row costs coordination, whose price is the client round trip and the disk flush
+    source: common advice
     variant: more-clients
     expect: [throughput.tps < 1 / (2 * 0.0002 + 0.0005)]
   - id: D95-hot-row
-    says: With a synchronous standby a row is updated less than once a round trip
-    source: S1
+    says: With a synchronous standby a row is updated less than once per round trip
+    source: common advice
     variant: synchronous
     expect: [throughput.tps < 1 / 0.002]

@@ -1,20 +1,18 @@
 name: idle-audit
-title: The query that finds who has forgotten a transaction
+title: Finding the forgotten transaction that holds back vacuum
 lesson: |
-  Dead rows pile up, and somebody has to be asked to close a transaction. Who?
+  Dead rows are piling up, and some session must close its transaction. The usual query to find it
+  is:
 
-      SELECT pid, application_name, now() - xact_start AS xact_duration, query
-      FROM pg_stat_activity
-      WHERE state = 'idle in transaction' ORDER BY xact_duration DESC;
+  `SELECT pid, application_name, now() - xact_start AS xact_duration, query FROM pg_stat_activity
+  WHERE state = 'idle in transaction' ORDER BY xact_duration DESC;`
 
-  Three sessions are idle in a transaction: a debugger since 35 s, a script since 25 s, a console
-  since 10 s, and the query lists them in this order. The shop's transactions are over in
-  milliseconds and are not in it.
+  It lists three sessions: a debugger idle for 35 s, a script for 25 s and a console for 10 s. The
+  application's transactions take milliseconds and do not appear.
 
-  The first of the list is not the culprit. It has read one row, has no transaction id and, in READ
-  COMMITTED, no snapshot: it holds nothing back. The horizon is 25 s old, the age of the second,
-  which has written. `age(backend_xid)` and `age(backend_xmin)` tell the difference; a long
-  transaction alone does not.
+  The first session is not the cause. It has read one row, so it has no transaction ID and, in READ
+  COMMITTED, no snapshot. The horizon is 25 s old, the age of the second session, which has written.
+  `age(backend_xid)` and `age(backend_xmin)` show the difference; the duration alone does not.
 seed: 111
 duration: 40s
 warmup: 1s
@@ -55,14 +53,14 @@ expect:
   - clients.debugger.xact_duration < 35s
   - clients.script.xact_duration > 24.9s
   - clients.script.xact_duration < 25s
-  # who holds rows back is the second of them
+  # the second session holds the horizon
   - servers.main.xmin_horizon.age.end > 24.9s
   - servers.main.xmin_horizon.age.end < 25s
 
 claims:
   - id: D111
-    says: pg_stat_activity ordered by the duration of transactions finds who pins the snapshot
-    source: S0
+    says: pg_stat_activity ordered by transaction duration finds the session that pins the snapshot
+    source: common advice
     expect:
       - clients.debugger.xact_duration > clients.script.xact_duration
       - clients.script.xact_duration > clients.console.xact_duration

@@ -1,15 +1,15 @@
 name: idle-hundreds
-title: Hundreds of idle connections in pg_stat_activity are a pool that is missing
+title: Hundreds of idle connections in pg_stat_activity point to a missing pool
 lesson: |
-  `SELECT state, count(*) FROM pg_stat_activity GROUP BY state` is the first query to ask a server
-  with many connections. Here 400 sessions of application servers send a short transaction every 2
-  seconds or so: the answer is 400 connections of which one or two are active. A pool that is
-  shared would do with a handful for the same transactions a second, and each connection that is
-  not there is memory, and a place in every snapshot, that nobody pays for.
+  `SELECT state, count(*) FROM pg_stat_activity GROUP BY state` is the first query to run on a
+  server with many connections. Here 400 application sessions each send a short transaction about
+  every 2 seconds, so the query shows 400 connections with one or two active. A shared pool would
+  serve the same load with a handful, and every connection saved is memory and a snapshot entry
+  saved.
 
-  Idle is not idle in transaction. Sessions that call another service between their BEGIN and
-  their COMMIT show as `idle in transaction`; no pool of connections helps there, as each of them
-  needs its own for as long as its transaction lasts.
+  Idle is not the same as idle in transaction. Sessions that call another service between BEGIN and
+  COMMIT show as `idle in transaction`. No pool helps with those, because each needs its own
+  connection until its transaction ends.
 seed: 18
 duration: 12s
 warmup: 4s
@@ -39,14 +39,14 @@ expect:
 
 variants:
   pooled:
-    title: The same transactions a second through ten shared connections
+    title: The same load through ten shared connections
     set:
       workload.clients.app: {zone: a, count: 10, rate: 200/s, run: write, connect: main}
     observe: [servers.main.connections.max == 10, throughput.tps > 0.9 * 400 / 2s]
-    expect:                                          # nobody waits for one
+    expect:                                          # no transaction waits for a connection
       - latency.write.p99 < 2ms
   calls-within:
-    title: Half a second in another service, within the transaction
+    title: A half-second call to another service inside the transaction
     set:
       workload.transactions.write: |
         \set aid random(1, 1000000)
@@ -56,14 +56,14 @@ variants:
         UPDATE pgbench_accounts SET abalance = abalance + 1 WHERE aid = :aid;
         END;
     observe: [servers.main.connections.min == 400, throughput.tps > 100]
-    expect:                                          # half a second of each 2.5
+    expect:                                          # half a second out of every 2.5
       - servers.main.connections.idle_in_transaction > 0.95 * 0.5s * throughput.tps
       - servers.main.connections.idle_in_transaction < 1.05 * 0.5s * throughput.tps
 
 claims:
   - id: D18
     says: pg_stat_activity by state shows a pooling problem as hundreds of idle sessions
-    source: S3
+    source: common advice
     expect:
       - servers.main.connections.idle > 100
       - servers.main.connections.active < 0.01 * servers.main.connections.mean

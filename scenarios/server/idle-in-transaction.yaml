@@ -1,15 +1,16 @@
 name: idle-in-transaction
-title: One session idle in a transaction keeps every dead row version of the database
+title: One session idle in a transaction keeps every dead row version in the database
 lesson: |
-  A session updates one row and then does nothing for 20 s before it commits. Its transaction id
-  holds the horizon: no version that others' updates leave behind can be pruned until it ends,
-  whatever the table. Ten hot tellers that fit on one page collect 8,000 dead versions, one for each
-  update of those 20 s; their updates find no room and move to new pages, 49 of them in the end, and
-  each look-up visits the pages that the row left. A session that is idle after a read alone has no
-  transaction id and, in READ COMMITTED, no snapshot: it holds nothing.
+  A session updates one row and then waits 20 s before it commits. Its transaction ID holds back the
+  xmin horizon, so no dead version in any table can be pruned until it ends. Ten hot teller rows
+  that fit on one page collect 8,000 dead versions, one per update in those 20 s. Their updates find
+  no free space and move to new pages, 49 in the end, and each lookup visits the pages that the row
+  has left. A session that is idle after only reading has no transaction ID and, in READ COMMITTED,
+  no snapshot, so it holds nothing back.
 
-  `idle_in_transaction_session_timeout` ends the first kind: after 2 s there are 700. Twice the
-  machine does nothing: as many updates leave as many versions, and nobody may remove them.
+  `idle_in_transaction_session_timeout` ends the first kind of session: at 2 s there are only 700
+  dead versions. A host twice as large does not help, because the same updates leave the same
+  versions, and none can be removed.
 seed: 5
 duration: 30s
 warmup: 2s
@@ -38,7 +39,7 @@ workload:
 
 observe:
   - servers.main.xmin_horizon.age.max > 0
-expect:                                              # an update leaves a dead version
+expect:                                              # each update leaves a dead version
   - servers.main.xmin_horizon.age.max > 19
   - servers.main.tables.pgbench_tellers.dead_tuples.max > 0.95 * 400 * 20
   - transactions.forgotten.errors == 0
@@ -54,7 +55,7 @@ variants:
         COMMIT;
     expect: [servers.main.xmin_horizon.age.max < 1]
   repeatable-read:
-    title: Idle after a SELECT in REPEATABLE READ, whose snapshot stays
+    title: Idle after a SELECT in REPEATABLE READ, which keeps its snapshot
     set:
       workload.transactions.forgotten: |
         BEGIN ISOLATION LEVEL REPEATABLE READ;
@@ -76,14 +77,14 @@ variants:
 
 claims:
   - id: D110
-    says: A session idle in transaction pins its snapshot, and all tables of the database bloat
-    source: S0, S1
+    says: A session idle in transaction pins its snapshot, and all tables in the database bloat
+    source: common advice
     expect:
       - servers.main.xmin_horizon.age.max > 19
       - servers.main.tables.pgbench_tellers.dead_tuples.max > 0.95 * 400 * 20
   - id: D112
-    says: Fix time-outs; a bigger instance does not help
-    source: S0
+    says: Fix the timeouts; a bigger instance does not help
+    source: common advice
     variant: twice-the-machine
     expect: [servers.main.tables.pgbench_tellers.dead_tuples.max > 0.95 * 400 * 20]
   - id: pg-docs-idle-in-transaction

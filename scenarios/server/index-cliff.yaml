@@ -1,22 +1,22 @@
 name: index-cliff
-title: Inserts fall off a cliff when an index with random keys outgrows memory
+title: Insert latency jumps when an index with random keys outgrows memory
 lesson: |
-  A row goes to the end of its table; its entry in an index goes where its key belongs. With random
-  uuids that is any leaf: each insert changes another page of the whole index. As long as the index
-  is in memory, that costs nothing but WAL. With 2 million rows (62 MB of index) an insert takes
-  1.7 ms at the median and 3.5 ms at the 99th percentile, nearly all of it the commit's flush.
+  A new row goes to the end of its table, but its index entry goes wherever its key belongs. With
+  random UUIDs that can be any leaf, so inserts touch pages all over the index. While the index fits
+  in memory this costs only WAL. With 2 million rows (a 62 MB index), an insert takes 1.7 ms at the
+  median and 3.5 ms at p99, almost all of it the commit's flush.
 
-  With 100 million rows the index has 3 GB, and the host 1 GB. Most inserts first read their leaf,
-  and the page that makes room for it has been changed and must be written: 2,500 inserts a second
-  ask for more than the 3,000 operations of a gp3 volume, requests queue, and the 99th percentile
-  is a hundred times what it was. Nothing announces it: at 40 million rows, with an index larger
-  than memory already, the volume is busy for three quarters of the time and latency looks as ever.
+  With 100 million rows the index is 3 GB, and the host has 1 GB. Most inserts must first read their
+  leaf, and evict a dirty page for it. 2,500 inserts per second then need more than the 3,000 IOPS
+  of a gp3 volume, requests queue, and p99 is a hundred times higher. There is no early warning in
+  the latency: at 40 million rows the index is already larger than memory and the volume is 75 %
+  busy, yet latency looks normal.
 
-  Keys in the order of time (`uuidv7()`, a sequence) all go to the last leaf: 100 million rows are
-  as fast as 2 million, and write 220 bytes of WAL each. Random keys write 7 kB, since the first
-  change of every leaf after a checkpoint logs the page. Partitions by month remove the cliff too:
-  random keys then go to any leaf of the last month's index, which is in memory. More memory moves
-  the cliff.
+  Time-ordered keys (`uuidv7()`, a sequence) all go to the last leaf. 100 million rows are then as
+  fast as 2 million, at 220 bytes of WAL per insert. Random keys write 7 kB, because the first
+  change to each leaf after a checkpoint logs a full-page image. Monthly partitions also remove the
+  cliff, because random keys then go only to the current month's index, which fits in memory. More
+  memory only moves the cliff.
 seed: 44
 duration: 12s
 warmup: 4s
@@ -62,7 +62,7 @@ variants:
       - waits.IO.DataFileRead > 0.05
       - servers.main.disk.utilization > 0.95
   time-ordered:
-    title: 100 million rows with keys in the order of time
+    title: 100 million rows with time-ordered keys
     set:
       workload.statistics.orders.rows: 100M
       workload.schema: |
@@ -77,7 +77,7 @@ variants:
       - waits.IO.DataFileRead == 0
       - servers.main.wal.bytes / commits.acknowledged < 500
   partitioned:
-    title: 100 million rows in partitions by month
+    title: 100 million rows in monthly partitions
     set:
       workload.statistics.orders.rows: 100M
       workload.partitions.orders: {from: 2024-01-01, to: 2026-01-01, every: 1 month}
@@ -89,7 +89,7 @@ variants:
           created timestamptz NOT NULL DEFAULT now(),
           PRIMARY KEY (id, created)
         ) PARTITION BY RANGE (created);
-    expect:                                      # as with so many rows as one month has
+    expect:                                      # like a table with one month's rows
       - latency.write.p99 < 5ms
       - waits.IO.DataFileRead < 0.01
   more-memory:
@@ -100,18 +100,18 @@ variants:
 sweep:
   workload.statistics.orders.rows: [2M, 5M, 10M, 20M, 40M, 60M, 100M]
 sweep_expect:
-  - servers.main.buffers.hit_ratio > 0.75        # heap and upper levels stay
+  - servers.main.buffers.hit_ratio > 0.75        # the heap and the upper index levels stay cached
 
 claims:
   - id: D44
-    says: An index larger than memory gives the cliff of random reads on insert
-    source: S0
+    says: An index larger than memory makes inserts hit a random-read cliff
+    source: common advice
     variant: outgrown
     expect:
       - servers.main.tables.orders.bytes.min > 1GB
       - latency.write.p99 > 10 * 5ms
   - id: D44-partitions
-    says: Partitioning removes it
-    source: S0
+    says: Partitioning removes the random-read cliff on insert
+    source: common advice
     variant: partitioned
     expect: [latency.write.p99 < 5ms]

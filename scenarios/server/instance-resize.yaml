@@ -1,15 +1,14 @@
 name: instance-resize
-title: A resize in place takes the fifteen minutes that it takes; behind a standby it takes seconds
+title: An in-place resize costs fifteen minutes of downtime; with a standby it costs seconds
 lesson: |
-  A managed database of one instance that is to become larger is away while its machine is
-  replaced: a quarter of an hour here. With a standby the order is another one: the standby is
-  resized first, which nobody notices; then the two change roles, and the former primary is
-  resized as the new one's standby. Clients see one switchover. It takes a second machine, twice
-  the price, and two quarters of an hour instead of one; but what the clients see of it is a second
-  or two, hundreds of times less.
+  A single-instance managed database is down while its host is replaced by a larger one, here for
+  fifteen minutes. With a standby, the standby is resized first, without affecting clients. Then the
+  two switch roles, and the former primary is resized as the new standby. This needs a second host,
+  costs twice as much and takes thirty minutes, but clients see only one switchover of a second or
+  two.
 
-  The standby is asynchronous, and a switchover in order loses nothing all the same: the primary
-  ends only when the standby has all of its WAL.
+  The standby is asynchronous, yet a clean switchover loses nothing, because the primary stops only
+  when the standby has all of its WAL.
 seed: 20
 duration: 50min
 warmup: 1min
@@ -45,7 +44,7 @@ expect:
 
 variants:
   behind-a-standby:
-    title: The standby first, then a switchover, then the other one
+    title: Resize the standby, switch over, then resize the former primary
     set:
       servers.pg2: {zone: b, hardware: small, standby_of: pg1}
       patroni: {}
@@ -62,11 +61,11 @@ variants:
 
 claims:
   - id: D20
-    says: A resize in place takes about 15 minutes
-    source: S2
+    says: An in-place resize takes about 15 minutes
+    source: common advice
     expect: [outage.write > 10min, outage.write < 20min]
   - id: D20-multi-az
-    says: With a standby in another zone it takes seconds, at twice the cost
-    source: S2
+    says: With a standby in another zone a resize costs seconds of downtime, at twice the price
+    source: common advice
     variant: behind-a-standby
     expect: [outage.write < 15min / 60]

@@ -1,17 +1,16 @@
 name: memory-sizing
-title: shared_buffers of 10, 25 or 60 % of memory make little difference
+title: Setting shared_buffers to 10, 25 or 60 % of memory makes little difference
 lesson: |
-  Postgres reads through the operating system's cache, so a page that it has read is in memory
-  twice until one of the two gives it up. A pool of 10 % leaves nearly everything to the system's
-  cache, one of 80 % does nearly everything itself; in the middle the same pages fill both. With
-  rows used alike and 300 MB of them on a host of 256 MB (as 75 GB on 64 GB: only the proportions
-  matter), 25 and 40 % hold the fewest different pages and read the most from the disk.
+  Postgres reads through the OS cache, so a page is in memory twice until one of the two caches
+  evicts it. At 10 %, the OS cache does most of the work, and at 80 % shared buffers do. In between,
+  the same pages fill both. With uniform access to 300 MB on a 256 MB host (the same proportions as
+  75 GB on 64 GB), 25 and 40 % cache the fewest distinct pages and read the most from disk.
 
-  The difference is small all the same: a lookup takes 11 % longer at 25 % than at 10 %, and 16 %
-  longer than at 80 %. Of 180 MB, which fit the system's cache, every size answers as fast. The
-  advice of 25 % is a harmless place to start, not an optimum: what decides is whether the working
-  set fits into memory at all. Larger pools have other prices that are not shown here: there is
-  less for sorts and connections, and checkpoints have more to write.
+  The difference is still small: a lookup takes 11 % longer at 25 % than at 10 %, and 16 % longer
+  than at 80 %. With 180 MB of data, which fits in the OS cache, all sizes are equally fast. The
+  usual 25 % is a harmless starting point, not an optimum; what matters is whether the working set
+  fits in memory at all. Larger shared buffers have other costs that are not shown here: less memory
+  for sorts and connections, and more for checkpoints to write.
 seed: 15
 duration: 5s
 warmup: 4s
@@ -24,7 +23,7 @@ hardware:
 postgresql: {max_connections: 20}
 servers:
   main: {zone: a, hardware: db, postgresql: {shared_buffers: 64MB}}     # 25 %
-start: {buffers: cold, os_cache: cold}        # what fills them decides
+start: {buffers: cold, os_cache: cold}        # the result depends on how the caches fill
 
 workload:
   pgbench: {scale: 20}
@@ -35,7 +34,7 @@ workload:
 observe:
   - waits.IO.DataFileRead > 0.01
 expect:
-  - latency.read.mean > 1.05 * 168us              # of 10 %
+  - latency.read.mean > 1.05 * 168us              # the latency at 10 %
   - latency.read.mean < 1.15 * 168us
 variants:
   ten:
@@ -71,6 +70,7 @@ sweep_expect: [latency.read.mean < 1.2 * 168us]
 
 claims:
   - id: D15
-    says: 25 % of memory is the right size, no worse than 10 or 60 % (by 15 % of a lookup's latency)
-    source: S3
+    says: >-
+      25 % of memory is the right size, and no worse than 10 or 60 % (within 15 % of lookup latency)
+    source: common advice
     expect: [latency.read.mean < 1.15 * 168us]

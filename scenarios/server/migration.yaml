@@ -1,12 +1,12 @@
 name: migration
-title: An ALTER TABLE that takes no time stops a table for as long as it waits for its lock
+title: An instant ALTER TABLE blocks a table for as long as it waits for its lock
 lesson: |
-  ADD COLUMN changes a few rows of the catalogs, but wants ACCESS EXCLUSIVE. Somebody has read the
-  table and is still in his transaction, so ALTER waits; and everybody who comes after it waits
-  behind it, though he only wants to read. With a `lock_timeout` it gives up after 200 ms and tries
-  again later: nobody waits longer than that, and it succeeds once the reader has gone. A CHECK
-  looks at all rows under the same lock; NOT VALID it looks at none, and VALIDATE CONSTRAINT then
-  looks under a lock that disturbs nobody.
+  ADD COLUMN changes only a few catalog rows, but needs ACCESS EXCLUSIVE. A session that has read
+  the table is still in its transaction, so ALTER waits, and every later query on the table queues
+  behind it, even a read. With `lock_timeout`, ALTER gives up after 200 ms and is retried. No query
+  waits longer than that, and ALTER succeeds once the reader has finished. Adding a CHECK constraint
+  scans all rows under the same lock. With NOT VALID it scans none, and VALIDATE CONSTRAINT then
+  scans under a lock that blocks neither reads nor writes.
 seed: 7
 duration: 45s
 warmup: 2s
@@ -42,7 +42,7 @@ expect:
 
 variants:
   lock-timeout:
-    title: It gives up after 200 ms, and tries again every 2 s
+    title: ALTER gives up after 200 ms and is retried every 2 s
     set:
       workload.transactions.migrate: |
         SET lock_timeout = '200ms';
@@ -51,12 +51,12 @@ variants:
     observe: [clients.release.retries > 5, waits.Lock.relation > 0]
     expect: [clients.app.latency.max < 300ms]
   nobody-reads:
-    title: Nobody has the table when it comes
+    title: No session holds a lock on the table
     set: {workload.clients.release.starts: 35s}
     observe: [clients.release.latency.max > 0]
     expect: [clients.app.latency.max < 100ms, clients.release.latency.max < 100ms]
   check:
-    title: A CHECK that has to hold for all rows
+    title: A CHECK constraint that is validated for all rows
     set:
       workload.clients.release.starts: 35s
       workload.transactions.migrate: |
@@ -64,7 +64,7 @@ variants:
     observe: [clients.release.latency.max > 400ms]
     expect: [clients.app.latency.max > 400ms]
   not-valid:
-    title: The same in two steps, NOT VALID and VALIDATE
+    title: The same in two steps, NOT VALID and then VALIDATE
     set:
       workload.clients.release.starts: 35s
       workload.transactions.migrate: |

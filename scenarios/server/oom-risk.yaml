@@ -1,16 +1,16 @@
 name: oom-risk
-title: max_connections times work_mem is a promise to all at once, and one day they all come
+title: max_connections times work_mem must fit in memory for the moment when all sessions sort
 lesson: |
-  `work_mem` is what each sort or hash of each session may take, not a budget of the server. A
-  report that sorts 100,000 accounts would like 17 MB; with `work_mem` at 4 MB it takes 4 and
-  leaves the rest to temporary files. A hundred sessions with a report each take a hundred times as
-  much, beside the 1.3 MB that each has anyway and the shared buffers.
+  `work_mem` is a limit per sort or hash in each session, not a budget for the server. A report that
+  sorts 100,000 accounts needs 17 MB. With `work_mem` at 4 MB it uses 4 MB and spills the rest to
+  temporary files. A hundred sessions that run the report use a hundred times as much, on top of 1.3
+  MB per backend and shared buffers.
 
-  On this host of 1 GB, of which 256 MB are shared buffers, 100 connections times 4 MB are 40 per
-  cent of the memory, and all is well even when all sort at the same time. Times 8 MB they are 80,
-  and the kernel kills a backend, upon which the postmaster ends them all. Nobody notices this
-  setting while a few sort at a time: the rule (at most half of the memory) is about the worst
-  moment, not about the usual one. A tenth of the connections may have four times the work_mem.
+  This host has 1 GB, of which 256 MB are shared buffers. 100 connections at 4 MB are 40 per cent of
+  the memory, which is safe even when all sort at once. At 8 MB they are 80 per cent: the kernel
+  kills a backend, and the postmaster then terminates all others. The setting looks harmless while
+  only a few sessions sort at a time, because the rule (at most half of the memory) is about the
+  worst case. A tenth of the connections can have four times the work_mem.
 seed: 16
 duration: 8s
 warmup: 1s
@@ -46,7 +46,7 @@ variants:
     observe: [servers.main.connections.max > 60]
     expect: [servers.main.oom_kills > 1, errors.08006 > 100]
   twice-quiet:
-    title: The same with 100 sessions of which a few are at work at a time
+    title: The same with 100 sessions, of which only a few are active at a time
     set:
       postgresql.work_mem: 8MB
       workload.clients.app: {zone: a, count: 100, rate: 30/s, run: report, connect: main}
@@ -61,15 +61,15 @@ variants:
 claims:
   - id: D16
     says: Keep max_connections times work_mem below half of the memory
-    source: S4
+    source: common advice
     expect: [100 * 4MB < 0.5 * 1GB, servers.main.oom_kills == 0]
   - id: D16-beyond
-    says: Beyond it the server risks to be killed for memory
-    source: S4
+    says: With max_connections times work_mem above half of the memory, the server risks an OOM kill
+    source: common advice
     variant: twice
     expect: [servers.main.oom_kills > 0]
   - id: D16-each
     says: Each connection uses about 10 MB
-    source: S4
+    source: common advice
     variant: twice-quiet
     expect: [servers.main.memory.min - 256MB > 100 * 8MB]

@@ -1,20 +1,19 @@
 name: procarray-knee
-title: Idle connections slow every snapshot down before version 14, and hardly at all since
+title: Idle connections slow down every snapshot before version 14, and hardly at all since
 lesson: |
-  Every statement begins with a snapshot: which transactions are running just now? Before version
-  14 the answer was found by visiting an entry for each connection, idle ones too, whose lines of
-  memory other cores keep writing to: about 4.5 ns each. 5,000 idle connections add at least 22 us
-  to a lookup that takes 16 us of processor time, so the busy sessions do less than a third of the
-  work that they do alone. Since version 14 only the ids of running transactions are looked
-  through, and the whole snapshot is used again when no transaction that wrote has ended since:
-  the same idle connections cost nothing.
+  Every statement starts with a snapshot of the running transactions. Before version 14, taking one
+  visited an entry for every connection, idle or not, on cache lines that other cores keep writing:
+  about 4.5 ns each. 5,000 idle connections add at least 22 us to a lookup that needs 16 us of CPU
+  time, so the busy sessions achieve less than a third of their normal throughput. Since version 14
+  only the IDs of running transactions are scanned, and the snapshot is reused if no writing
+  transaction has ended since. The same idle connections then cost nothing.
 
-  A few hundred are no cliff in either version: 300 cost version 13 an eighth of such short
-  lookups. Nor do idle connections hold a lock, and nobody waits for one: the cost is the longer
-  snapshot.
+  A few hundred idle connections are not a cliff in either version: 300 cost version 13 an eighth of
+  its throughput on such short lookups. Idle connections hold no lock and cause no lock waits; the
+  only cost is the slower snapshot.
 seed: 113
 duration: 12.2s
-warmup: 12s              # the postmaster forks for 5 s at 5,000 connections
+warmup: 12s              # the postmaster needs 5 s to fork 5,000 backends
 
 network:
   zones: {a: us-east-1}
@@ -36,7 +35,7 @@ workload:
 observe:
   - servers.main.connections.min == 5016
   - servers.main.cpu.utilization > 0.95
-expect:                                # as fast as alone; before 14 less than a third
+expect:                                # as fast as without idle connections; before 14, less than a third
   - throughput.tps > 120000
   - servers.main.procarray.snapshot_time < 1us
 
@@ -58,32 +57,32 @@ variants:
     observe: [servers.main.cpu.utilization > 0.95]
     expect: [throughput.tps > 120000]
   before-14-thousand:
-    title: Version 13 beside 1,000 idle connections
+    title: Version 13 with 1,000 idle connections
     set: {postgresql.version: 13, workload.clients.idle.count: 1000}
     observe: [servers.main.connections.min == 1016]
     expect:                            # 4.5 us more, and colder caches
       - throughput.tps < 0.75 * 126000
       - throughput.tps > 0.65 * 126000
   before-14-few:
-    title: Version 13 beside 300 idle connections
+    title: Version 13 with 300 idle connections
     set: {postgresql.version: 13, workload.clients.idle.count: 300}
     observe: [servers.main.connections.min == 316]
     expect: [throughput.tps > 0.85 * 126000]
 
 claims:
   - id: D114
-    says: Every snapshot reads the ProcArray, whose size the connections decide
-    source: S0, S1
+    says: Every snapshot scans the ProcArray, whose size depends on the number of connections
+    source: common advice
     variant: before-14
     expect: [servers.main.procarray.snapshot_time > 20us]
   - id: D115
     says: Beyond a few hundred backends more time is spent waiting than working
-    source: S0
+    source: common advice
     variant: before-14-few
     expect: [servers.main.procarray.wait > 0.5]
   - id: D117
-    says: Idle connections pay for nothing and cost throughput
-    source: S1
+    says: Idle connections do no work but cost throughput
+    source: common advice
     variant: before-14
     expect: [throughput.tps < 120000 / 3]
   - id: X11

@@ -1,16 +1,15 @@
 name: process-per-connection
-title: A process for each connection costs 1.3 MB, and cold caches when all of them are busy in turn
+title: Each connection's process costs 1.3 MB, and cold CPU caches when many take turns
 lesson: |
-  Postgres serves each connection by a process of its own. One that has just started and waits for
-  its client has 1.1 MB of memory that is its own and 0.2 MB of page tables and kernel memory:
-  1,000 of them take 1.3 GB, 5,000 take 6.6 GB, which the system would otherwise use to cache
-  files. They grow with what they do: caches of the catalogs, page tables of the buffers they
-  touch, sorts.
+  Postgres serves each connection with a separate process. A new, idle backend has 1.1 MB of private
+  memory and 0.2 MB of page tables and kernel memory. 1,000 of them take 1.3 GB and 5,000 take 6.6
+  GB, which the OS would otherwise use to cache files. Backends grow with use: catalog caches, page
+  tables for the buffers they touch, and sorts.
 
-  Idle processes take no processor time. But 5,000 lookups a second take nearly twice as much of
-  it when they come over 1,000 connections in turn rather than over 4: between two lookups of the
-  same process hundreds of others have run on its core, and the processor's caches hold nothing of
-  it any more. Fetching it again takes as long as the lookup itself, 20 us.
+  Idle processes use no CPU. But 5,000 lookups per second need nearly twice as much CPU when they
+  are spread over 1,000 connections instead of 4. Between two lookups by one backend, hundreds of
+  others have run on its core and evicted its data from the CPU caches. Reloading it takes as long
+  as the lookup itself, 20 us.
 seed: 10
 duration: 2.5s
 warmup: 1.5s                        # the postmaster forks 1,000 processes in 0.5 s
@@ -32,7 +31,7 @@ workload:
 
 observe:
   - servers.main.connections.min == 1000
-expect:                             # beside shared buffers, 25 kB for each allowed connection
+expect:                             # plus shared buffers and 25 kB per allowed connection
   - servers.main.memory.end - 1024 * 1024 * 1024 - 6010 * 25000 > 1000 * 1.25M
   - servers.main.memory.end - 1024 * 1024 * 1024 - 6010 * 25000 < 1000 * 1.35M
   - servers.main.cpu.utilization < 0.001
@@ -63,12 +62,12 @@ variants:
 claims:
   - id: D10
     says: A process per connection costs memory and context switches
-    source: S2
+    source: common advice
     variant: busy
     expect:
       - servers.main.memory.end - 1024 * 1024 * 1024 > 1000 * 1M
       - servers.main.cpu.switching > 0.3 * servers.main.cpu.utilization
   - id: D113
     says: An idle backend costs 2 to 10 MB
-    source: S0
+    source: common advice
     expect: [servers.main.memory.end - 1024 * 1024 * 1024 - 6010 * 25000 > 1000 * 2M]

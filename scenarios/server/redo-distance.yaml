@@ -1,12 +1,12 @@
 name: redo-distance
-title: A crashed server is down for as long as its last checkpoint is behind it
+title: Downtime after a crash grows with the time since the last checkpoint
 lesson: |
-  One backend crashes, and Postgres begins again at the redo pointer of the last checkpoint. Replay
-  itself is quick, as the first change of each page has its image in WAL; what takes long is the
-  checkpoint at the end of recovery, which writes every page that has changed since, before anybody
-  may connect. At 60 transactions a second that change some two pages each, on a disk of 500
-  requests a second, each second since the checkpoint is a quarter of a second without writes. More
-  frequent checkpoints shorten that, for more images in WAL; so does a faster disk.
+  One backend crashes, and Postgres recovers from the redo pointer of the last checkpoint. Replay
+  itself is quick, because the first change to each page has a full-page image in the WAL. The slow
+  part is the end-of-recovery checkpoint, which writes every changed page before clients can
+  connect. At 60 transactions per second, each changing about two pages, on a disk with 500 IOPS,
+  every second since the checkpoint adds a quarter of a second of downtime. More frequent
+  checkpoints shorten it, at the price of more full-page images. So does a faster disk.
 seed: 5
 duration: 28s
 warmup: 1s
@@ -40,7 +40,7 @@ variants:
     set: {faults.0.at: 5s, duration: 10s}
     expect: [outage.write > 0.9s, outage.write < 1.6s]
   late:
-    title: 40 s after it
+    title: 40 s after the checkpoint
     set: {faults.0.at: 40s, duration: 52s}
     expect: [outage.write > 8s, outage.write < 10.5s]
   checkpoints:
@@ -50,13 +50,13 @@ variants:
       workload.clients.admin: {zone: a, count: 1, think: 4s, run: checkpoint, connect: main}
     expect: [outage.write < 2.5s]
   fast-disk:
-    title: A disk of 5,000 requests a second
+    title: A disk with 5,000 IOPS
     set: {hardware.db.disk.iops: 5000}
     expect: [outage.write < 1s]
 
 claims:
   - id: C5-redo
-    says: How long a restart in place takes follows from the redo distance
+    says: The duration of a crash restart follows from the redo distance
     source: https://github.com/patroni/patroni/issues/1663
     variant: late
     expect:

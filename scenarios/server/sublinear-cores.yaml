@@ -1,17 +1,17 @@
 name: sublinear-cores
-title: Sixteen times the cores give sixteen times the work only while nothing else is shared
+title: Sixteen times the cores give sixteen times the throughput only if nothing else is shared
 lesson: |
-  From 4 to 64 cores. Reads that need a millisecond of processor time each share nothing to speak
-  of: 90 clients get 16 times as many answers. 60 clients cannot keep 64 cores busy and get less
-  than 13 times as many, since each has one core at most, and none while its answer travels.
-  Writes gain far less, 2.3 times here: they wait for round trips and for the WAL, which is
-  flushed by one fsync at a time, and more cores shorten neither. Without waiting for the flush
-  (`synchronous_commit = off`) they gain 3.4 times, and the round trips alone are the limit.
+  The server grows from 4 to 64 cores. Reads that need a millisecond of CPU time each share almost
+  nothing, so 90 clients get 16 times the throughput. 60 clients cannot keep 64 cores busy and get
+  less than 13 times, because each uses at most one core, and none while its reply is on the
+  network. Writes gain far less, 2.3 times here. They wait for round trips and for the WAL, which is
+  flushed by one fsync at a time, and more cores shorten neither. With `synchronous_commit = off`
+  they gain 3.4 times, limited only by the round trips.
 
-  Real machines lose more. Cores take lines of memory from one another (the headers of hot
-  buffers, spinlocks, the ProcArray), share memory bandwidth, and run at lower clock rates when
-  all are busy. This model has none of these three: what it shows is a bound from above, and where
-  10 to 12 times are measured on reads like these, they are the reason.
+  Real hosts lose more. Cores contend for cache lines (hot buffer headers, spinlocks, the
+  ProcArray), share memory bandwidth, and lower their clock rate when all are busy. The model has
+  none of these three effects, so its result is an upper bound. They are the reason why such reads
+  scale 10 to 12 times in measurements.
 seed: 9
 duration: 1s
 warmup: 0.7s
@@ -36,7 +36,7 @@ workload:
 
 observe:
   - servers.main.cpu.utilization > 0.98
-expect:                                              # 1.02 ms each, and 0.16 ms for cold caches
+expect:                                              # 1.02 ms each, plus 0.16 ms for cold caches
   - throughput.tps > 0.95 * 4 / 1.18ms
   - throughput.tps < 1.05 * 4 / 1.18ms
 
@@ -47,10 +47,10 @@ variants:
     observe: [servers.main.cpu.utilization > 0.9]
     expect: [throughput.tps > 0.97 * 64 / 1.18ms, throughput.tps < 1.02 * 64 / 1.18ms]
   reads-64-few:
-    title: The same reads on 64 cores by 60 clients
+    title: The same reads on 64 cores with 60 clients
     set: {hardware.db.cores: 64, workload.clients.app.count: 60, duration: 0.75s}
     observe: [servers.main.connections.min == 60]
-    expect:                                          # each waits for its own core and the network
+    expect:                                          # each client waits for its own CPU time and the network
       - throughput.tps > 0.95 * 60 / (0.2ms + 1.18ms)
       - throughput.tps < 1.02 * 60 / (0.2ms + 1.18ms)
   writes:
@@ -70,7 +70,7 @@ variants:
       duration: 0.3s
       warmup: 0.25s
     observe: [servers.main.cpu.utilization < 0.3]
-    expect:                                          # a flush beside the round trips
+    expect:                                          # a flush in addition to the round trips
       - throughput.tps < 90 / (5 * 0.2ms + 0.3ms)
       - throughput.tps < 3 * 24000
       - waits.LWLock.WALWrite + waits.IO.WalSync > 0.2
@@ -84,7 +84,7 @@ variants:
       duration: 0.25s
       warmup: 0.2s
     observe: [servers.main.cpu.utilization < 0.5]
-    expect:                                          # five round trips and 0.07 ms of a core
+    expect:                                          # five round trips and 0.07 ms of CPU time
       - throughput.tps > 0.97 * 90 / (5 * 0.2ms + 0.07ms)
       - throughput.tps < 1.01 * 90 / (5 * 0.2ms + 0.07ms)
 
@@ -94,7 +94,9 @@ sweep_expect: [servers.main.cpu.utilization > 0.9]
 
 claims:
   - id: D9
-    says: 4 to 64 cores give 10 to 12 times the throughput, not 16, for contention on shared memory
-    source: S2
+    says: >-
+      Going from 4 to 64 cores gives 10 to 12 times the throughput, not 16, because of shared-memory
+      contention
+    source: common advice
     variant: reads-64
     expect: [throughput.tps > 10 * 4 / 1.18ms, throughput.tps < 12 * 4 / 1.18ms]

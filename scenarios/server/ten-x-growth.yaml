@@ -1,17 +1,17 @@
 name: ten-x-growth
-title: From 70 % of the processor to ten times the load in six months, and when each plan is over
+title: 'From 70 % CPU to ten times the load in six months: how long each plan lasts'
 lesson: |
-  Today 5,000 reads and 500 writes a second keep 4 cores 70 % busy. In six months it shall be ten
-  times as much, which is a factor of 10 ^ (1/6) = 1.47 a month. A plan that can do c times today's
-  load lasts for 6 * log10(c) months; each variant plays one plan in the last month that it lasts,
-  and in the next.
+  Today 5,000 reads and 500 writes per second keep 4 cores 70 % busy. The load will be ten times as
+  high in six months, a factor of 10 ^ (1/6) = 1.47 per month. A plan that handles c times today's
+  load lasts 6 * log10(c) months. The variants run each plan in the last month that it lasts, and in
+  the next.
 
-  Doing nothing can do 1 / 0.7 = 1.4 times, and is over before the first month is. A machine of 16
-  cores can do 5.7 times: 4.5 months. One of 64 can do 23 times, which is more than was asked for:
-  eight months, and then there is no larger one. Four replicas of 4 cores take the reads off the
-  primary and last until month 4; for the sixth it takes eight, and a primary of 8 cores, so that
-  it has room for what it sends them. None is free: each replica replays all the writes beside its
-  reads. Growth is a factor, a replica is a summand.
+  Doing nothing handles 1 / 0.7 = 1.4 times the load and lasts less than a month. 16 cores handle
+  5.7 times and last 4.5 months. 64 cores handle 23 times and last eight months, but then there is
+  no larger host. Four 4-core replicas take the reads off the primary and last until month 4. Month
+  6 needs eight replicas, and an 8-core primary to stream to them. Replicas are not free, because
+  each replays all writes on top of its reads. Load grows by a factor, while each replica adds only
+  a fixed amount.
 seed: 21
 duration: 0.8s
 warmup: 0.5s
@@ -91,7 +91,7 @@ variants:
       workload.clients.writers.rate: 3410/s
     expect: [throughput.read < 0.95 * 34.1k]
   replicas-8-month-6:
-    title: Eight replicas of 4 cores after six months, and a primary of 8
+    title: Eight 4-core replicas and an 8-core primary after six months
     set:
       hardware.primary: {cores: 8, memory: 64GB, disk: {kind: nvme, fsync: 0.3ms}}
       servers.main.hardware: primary
@@ -103,7 +103,7 @@ variants:
     observe: [throughput.read > 0.95 * 50k]
     expect: [latency.read.p99 < 20ms, latency.write.p99 < 50ms, servers.main.cpu.utilization < 0.5]
 
-sweep:                                               # the months 0 to 6 without a plan
+sweep:                                               # months 0 to 6 without any change
   workload.clients.readers.rate: [5k/s, 7.34k/s, 10.8k/s, 15.8k/s, 23.2k/s, 34.1k/s, 50k/s]
 sweep_expect:
   - servers.main.cpu.utilization > 0.65
@@ -111,12 +111,12 @@ sweep_expect:
 
 claims:
   - id: D21
-    says: A server at 70 % of its processor cannot bear ten times the load without a plan
-    source: S2
+    says: A server at 70 % CPU cannot handle ten times the load without a plan
+    source: common advice
     variant: nothing-month-1
     expect: [servers.main.cpu.utilization > 0.95]
   - id: D21-vertical
-    says: A larger machine buys time
-    source: S2
+    says: A larger host buys time
+    source: common advice
     variant: cores-16-month-4
     expect: [throughput.read > 0.95 * 23.2k]

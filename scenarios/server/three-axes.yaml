@@ -1,17 +1,17 @@
 name: three-axes
-title: Storage, WAL, connections - remove one bottleneck, and the next one is somewhere else
+title: 'Storage, WAL and connections: remove one bottleneck and the next appears'
 lesson: |
-  One server has three axes along which it saturates: pages have to come from storage, commits have
-  to become durable one fsync after the other, and connections have to be opened and served. The
-  same shop on the same 8 cores: half of its transactions look something up, half change
-  something, and each opens a connection of its own.
+  A server can saturate along three axes: pages must be read from storage, commits must become
+  durable one fsync at a time, and connections must be opened and served. All variants run the same
+  application on 8 cores. Half of its transactions read, half write, and each opens a new
+  connection.
 
-  At first the volume is the limit: it does 400 reads and writes a second. With the table in
-  memory the fsyncs are: 8 ms each, and half of the sessions' time goes to them. With a fast disk it is the processor, busy with opening
-  connections and not with queries. Sessions that stay take that away, and what is left is
-  the clients' own pace. A change that does not address the resource that saturates first does
-  nothing: the last variant keeps connections open while the volume is the limit, and gains
-  next to nothing.
+  At first the volume is the limit, at 400 IOPS. With the table in memory the limit is the fsync: it
+  takes 8 ms, and half of the sessions' time. With a fast disk the limit is the CPU, which is busy
+  opening connections rather than running queries. Persistent connections remove that, and the
+  clients' own pace remains. A change that does not address the first saturated resource achieves
+  nothing: the last variant keeps connections open while the volume is the limit, and gains almost
+  nothing.
 seed: 2
 duration: 5s
 warmup: 2s
@@ -49,7 +49,7 @@ expect:                                                 # storage
 
 variants:
   in-memory:
-    title: The table fits into memory
+    title: The table fits in memory
     set: {hardware.db.memory: 16GB, servers.main.postgresql.shared_buffers: 4GB}
     expect:                                             # the WAL
       - waits.IO.DataFileRead == 0
@@ -57,7 +57,7 @@ variants:
       - servers.main.cpu.utilization < 0.9
       - waits.IO.WalSync + waits.LWLock.WALWrite > 0.3
   fast-disk:
-    title: And the disk is fast
+    title: The table fits in memory and the disk is fast
     set:
       hardware.db.memory: 16GB
       servers.main.postgresql.shared_buffers: 4GB
@@ -65,28 +65,28 @@ variants:
     expect:                                             # connections
       - servers.main.cpu.utilization > 0.8
       - waits.IO.WalSync + waits.LWLock.WALWrite < 0.05
-      - throughput.tps < 8 / 3.8ms                      # what connecting costs of 8 cores
+      - throughput.tps < 8 / 3.8ms                      # the CPU cost of connecting, on 8 cores
   sessions:
-    title: And connections stay open
+    title: The same with persistent connections
     set:
       hardware.db.memory: 16GB
       servers.main.postgresql.shared_buffers: 4GB
       hardware.db.disk: {kind: nvme, fsync: 0.1ms}
       workload.clients.app.connection: session
-    expect:                                             # none: as fast as the clients ask
+    expect:                                             # no bottleneck: as fast as the clients ask
       - servers.main.cpu.utilization < 0.7
       - servers.main.disk.utilization < 0.3
       - throughput.tps > 2 * 8 / 3.8ms
   wrong-move:
-    title: Connections stay open while the volume is the limit
+    title: Persistent connections while the volume is the limit
     set: {workload.clients.app.connection: session}
     observe: [servers.main.disk.utilization > 0.95]
     expect: [throughput.tps < 600]
 
 claims:
   - id: D2
-    says: There are three axes, storage, writes and connections; each saturates for itself
-    source: S0
+    says: Storage, writes and connections are three axes that saturate independently
+    source: common advice
     variant: fast-disk
     expect:
       - servers.main.cpu.utilization > 0.8

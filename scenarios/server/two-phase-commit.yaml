@@ -1,17 +1,17 @@
 name: two-phase-commit
-title: A transaction over several servers is two flushes on each, and in doubt if its coordinator dies
+title: Two-phase commit costs two flushes per server, and blocks if the coordinator dies
 lesson: |
-  Who changes rows on two servers and wants both or neither has each of them PREPARE the
-  transaction, and then COMMIT it. This is one of the two. Each phase is a round trip and a flush, so
-  that a transfer takes 0.7 ms longer here than the same change with a COMMIT, and its row is locked
-  for as long as the slowest of the others needs to prepare.
+  To change rows on two servers atomically, a coordinator tells each server to PREPARE the
+  transaction and then to COMMIT it. This scenario simulates one of the two servers. Each phase is a
+  round trip and a flush, so a transfer takes 0.7 ms longer than with a plain COMMIT, and its row
+  stays locked until the slowest participant has prepared.
 
-  At 3 s a coordinator dies between the phases. Nobody but it knows how that ends, so the server keeps
-  the transaction: with its locks, for which whoever wants the row waits, and with its id, behind which
-  no dead row of the whole database can be cleaned up. A restart changes nothing about that, as both
-  are in WAL. It lasts until somebody looks into `pg_prepared_xacts` and decides, here at 8 s. A
-  coordinator that recovers does it by itself (Citus looks every 60 s); where there is none, leave
-  `max_prepared_transactions` at 0.
+  At 3 s a coordinator dies between the phases. Only the coordinator knows the outcome, so the
+  server keeps the prepared transaction. Its locks block any session that needs the row, and its
+  transaction ID keeps vacuum from removing newer dead rows in the whole database. A restart does
+  not help, because both are in the WAL. This lasts until an operator finds the transaction in
+  `pg_prepared_xacts` and resolves it, here at 8 s. A coordinator with recovery does that itself
+  (Citus checks every 60 s). Without one, leave `max_prepared_transactions` at 0.
 seed: 190
 duration: 10s
 warmup: 1s
@@ -69,6 +69,6 @@ variants:
 
 claims:
   - id: D190
-    says: Commits over several shards are complex
-    source: S0
+    says: Cross-shard commits are complex
+    source: common advice
     expect: [clients.teller.latency.max > 4.8s]

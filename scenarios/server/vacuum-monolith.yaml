@@ -1,14 +1,16 @@
 name: vacuum-monolith
-title: A thousandth of a big table changes, and autovacuum reads two thirds of it as slowly as told
+title: A thousandth of a large table changes, and throttled autovacuum reads two thirds of it
 lesson: |
-  Updates spread over a table of 10 million rows: 10,000 of them are a thousandth of the rows, but
-  they lie on one page in sixteen. Vacuum skips pages that are all-visible only in runs of 32 or
-  more, so it reads two thirds of the table, then every page of the index, and pages that it needs
-  push nothing else out of shared buffers, for they pass through a small ring. How long that takes
-  is not the disk's affair: 2 for a page that has to be read, 1 for one that is there, 20 for one
-  made dirty, and a nap of 2 ms for each 200 of it: some 4 s here, and eleven minutes for a table of
-  200 GB. Ten times the limit is not ten times as fast, as the work itself takes half a second.
-  Version 13, with 10 for a page read, takes four times as long on the same disk.
+  10,000 updates are spread over a table of 10 million rows. They are a thousandth of the rows, but
+  touch one page in sixteen. Vacuum skips all-visible pages only in runs of 32 or more, so it reads
+  two thirds of the table and then the whole index. It uses a small buffer ring, so it does not
+  evict other pages from shared buffers.
+
+  The cost-based delay, not the disk, sets the duration. A page read costs 2, a buffer hit 1 and a
+  dirtied page 20, and vacuum sleeps 2 ms for every 200. That is about 4 s here, or eleven minutes
+  for a 200 GB table. Ten times the cost limit is not ten times as fast, because the work itself
+  takes half a second. Version 13 charges 10 per page read and takes four times as long on the same
+  disk.
 seed: 5
 duration: 75s
 warmup: 5s
@@ -47,7 +49,7 @@ variants:
       - servers.main.tables.pgbench_accounts.vacuum_time.max > 0.6s
       - servers.main.tables.pgbench_accounts.vacuum_time.max < 1.5s
   unlimited:
-    title: No naps at all
+    title: No cost-based delay
     set: {postgresql.autovacuum_vacuum_cost_delay: 0}
     expect:
       - servers.main.tables.pgbench_accounts.vacuum_time.max > 0.3s
@@ -67,8 +69,8 @@ variants:
 
 claims:
   - id: D45-few-rows
-    says: Autovacuum of one big table reads far more than what has changed
-    source: S0; PostgreSQL 18 manual, section 24.1 Routine Vacuuming
+    says: Autovacuum of one large table reads far more than what has changed
+    source: PostgreSQL 18 manual, section 24.1 Routine Vacuuming
     expect:
       - servers.main.buffers.reads > 100000
       - servers.main.cpu.utilization < 0.05

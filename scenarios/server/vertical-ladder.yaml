@@ -1,15 +1,15 @@
 name: vertical-ladder
-title: A larger machine costs a restart, and stops helping where something else is the limit
+title: A larger host costs a restart, and stops helping once the CPU is not the limit
 lesson: |
-  A server on 2 cores is asked for more than they can do. It is moved to a machine of 16: Postgres
-  ends in order, the volume is attached to the other machine, and everything starts again, here
-  after 30 seconds. Nothing that was acknowledged is lost, but for those 30 seconds and a little
-  more nobody is served, and then everybody connects at once, with queues behind them.
+  A 2-core server is overloaded and is moved to a 16-core host. Postgres shuts down cleanly, the
+  volume is attached to the new host, and the server starts again, here after 30 seconds. No
+  acknowledged commit is lost, but clients are not served for a little more than those 30 seconds,
+  and then all reconnect at once with a backlog.
 
-  What it brings depends on what was the limit. Sixty sessions that write as fast as they can get three
-  times as much done on 16 cores as on 2, and next to nothing more on 64: they wait for round trips
-  and for the WAL, and the 64 cores are idle for nine tenths of the time. The ladder ends where the processor is not the bottleneck any more, long
-  before the price list does.
+  The gain depends on what the bottleneck was. Sixty sessions that write as fast as they can get
+  three times the throughput on 16 cores, and almost no more on 64. They wait for round trips and
+  for the WAL, and the 64 cores are 90 % idle. Scaling up stops helping when the CPU is no longer
+  the bottleneck, long before the price list ends.
 seed: 8
 duration: 50s
 warmup: 2s
@@ -41,12 +41,12 @@ expect:
 
 variants:
   busy-2:
-    title: As many writes as 2 cores can do
+    title: Maximum write throughput on 2 cores
     set: {faults: [], workload.clients.app.rate: null, duration: 0.8s, warmup: 0.4s}
     observe: [servers.main.cpu.utilization > 0.95]
     expect: [throughput.tps > 6000, throughput.tps < 15000]
   busy-16:
-    title: As many as 16 can do
+    title: Maximum write throughput on 16 cores
     set:
       faults: []
       workload.clients.app.rate: null
@@ -56,7 +56,7 @@ variants:
     observe: [throughput.tps > 6000]
     expect: [throughput.tps > 20000, waits.IO.WalSync + waits.LWLock.WALWrite > 0.1]
   busy-64:
-    title: As many as 64 can do
+    title: Maximum write throughput on 64 cores
     set:
       faults: []
       workload.clients.app.rate: null
@@ -70,10 +70,10 @@ variants:
 claims:
   - id: D8
     says: Vertical scaling is bounded by the hardware and often needs downtime
-    source: S1
+    source: common advice
     expect: [outage.write > 10s]
   - id: D8-bounded
     says: More cores help until something else is the limit
-    source: S1
+    source: common advice
     variant: busy-64
     expect: [servers.main.cpu.utilization < 0.4]

@@ -1,17 +1,17 @@
 name: working-set
-title: A lookup is as fast as memory until the working set outgrows it, then as slow as the disk
+title: Lookups run at memory speed until the working set outgrows memory, then at disk speed
 lesson: |
-  A page that a query needs is in shared buffers, in the operating system's cache, or on the disk.
-  The first costs next to nothing, the second a copy of 2 us, the third a read: 0.1 ms from a
-  local disk, 1 ms from a volume behind the network. On a host with 1 GB a pool of 128 MB holds
-  tables of 75 MB whole. Of 600 MB it misses every second access to a row or a leaf, and nobody
-  notices: the system has the pages. 3 GB do not fit, and the median lookup takes twice as long on
-  a local disk and ten times as long on the network volume.
+  A page is in shared buffers, in the OS cache or on disk. The first costs almost nothing and the
+  second a 2 us copy. A disk read costs 0.1 ms locally, or 1 ms from a network volume. On a 1 GB
+  host, 128 MB of shared buffers hold a 75 MB table completely. With 600 MB, every second access to
+  a heap or leaf page misses shared buffers, but latency is the same because the OS cache has the
+  pages. 3 GB do not fit, and the median lookup takes twice as long on a local disk and ten times as
+  long on a network volume.
 
-  The hit ratio of shared buffers does not tell these cases apart. With half of the memory for the
-  pool (`bigger-pool`) it is the same 76 % for 3 GB as for the 600 MB that were as fast as memory,
-  yet every other lookup waits for the disk. What tells them apart is the wait event
-  `DataFileRead`. The cure is more memory or a smaller working set.
+  The shared-buffer hit ratio does not distinguish these cases. With half of the memory as shared
+  buffers (`bigger-pool`), it is 76 % for 3 GB, the same as for the 600 MB that ran at memory speed,
+  yet every other lookup waits for the disk. The wait event `DataFileRead` does distinguish them.
+  The fix is more memory or a smaller working set.
 seed: 14
 duration: 3s
 warmup: 1s
@@ -32,13 +32,13 @@ workload:
 
 observe:
   - servers.main.buffers.hits > 1000
-expect:                                              # shared buffers hold it
+expect:                                              # it fits in shared buffers
   - servers.main.buffers.reads == 0
   - latency.read.p99 < 0.1ms + 0.05ms
 
 variants:
   os-cache:
-    title: 600 MB, which fit the system's cache
+    title: 600 MB, which fits in the OS cache
     set: {workload.pgbench.scale: 40}
     observe: [servers.main.buffers.reads > 1000]
     expect:
@@ -46,10 +46,10 @@ variants:
       - servers.main.buffers.hit_ratio < 0.8
       - latency.read.p99 < 0.1ms + 0.05ms
   disk:
-    title: 3 GB, which fit neither
+    title: 3 GB, which fits in neither cache
     set: {workload.pgbench.scale: 200}
     observe: [waits.IO.DataFileRead > 0.01]
-    expect:                                    # one page of the table, and now and then a leaf
+    expect:                                    # one heap page, and sometimes a leaf
       - latency.read.p50 > 0.1ms + 0.1ms
       - latency.read.p50 < 0.1ms + 0.1ms + 0.1ms
       - latency.read.p99 < 0.1ms + 2 * 0.1ms + 0.1ms
@@ -59,14 +59,14 @@ variants:
     observe: [servers.main.buffers.reads > 1000]
     expect: [waits.IO.DataFileRead == 0, latency.read.p99 < 0.1ms + 0.05ms]
   bigger-pool:
-    title: 3 GB on 1 GB of which shared buffers take half
+    title: 3 GB on a 1 GB host, with half of the memory as shared buffers
     set: {workload.pgbench.scale: 200, servers.main.postgresql.shared_buffers: 512MB}
     observe: [waits.IO.DataFileRead > 0.01]
     expect:
       - latency.read.p50 > 0.1ms + 0.1ms
       - servers.main.buffers.hit_ratio > 0.7         # as with 600 MB
   network-volume:
-    title: 3 GB on a volume behind the network
+    title: 3 GB on a network volume
     set: {workload.pgbench.scale: 200, hardware.db.disk.read: 1ms}
     observe: [waits.IO.DataFileRead > 0.1]
     expect: [latency.read.p50 > 1ms + 0.1ms, latency.read.p50 < 1ms + 0.2ms]
@@ -77,12 +77,12 @@ sweep_expect: [latency.read.p99 < 0.1ms + 2 * 0.1ms + 0.1ms]
 
 claims:
   - id: D36
-    says: A page behind the network takes 10 to 100 times as long as one of a local disk
-    source: S0
+    says: A page read over the network takes 10 to 100 times as long as one from a local disk
+    source: common advice
     variant: network-volume
     expect: [latency.read.p50 - 0.1ms >= 10 * 0.1ms, latency.read.p50 - 0.1ms < 100 * 0.1ms]
   - id: D37
     says: The working set must stay in memory, or queries stall on reads
-    source: S0
+    source: common advice
     variant: network-volume
     expect: [latency.read.p50 > 5 * (0.1ms + 0.05ms)]
