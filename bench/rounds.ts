@@ -29,8 +29,19 @@ const { simulate }: typeof import('../src/scenario/simulate.ts') =
   await built('scenario/simulate.js');
 const { loadScenario }: Scenarios = await built('scenario/index.js');
 
+/** Enough load that transactions, not idle daemons, dominate the run time. */
+const LOAD = [
+  'workload.pgbench.scale=100',
+  'workload.clients.app.rate=1000/s',
+  'workload.clients.app.count=256',
+  'postgresql.max_connections=400',
+];
+
 function base(): Run {
-  const loaded = loadScenario(readFileSync(FILE, 'utf8'), { file: 'async-failover.yaml' });
+  const loaded = loadScenario(readFileSync(FILE, 'utf8'), {
+    file: 'async-failover.yaml',
+    set: LOAD,
+  });
   if (!loaded.ok) throw new Error('async-failover.yaml does not load');
   return loaded.runs.find(({ variant }) => variant === 'base')!;
 }

@@ -34,7 +34,7 @@ describe('the README', () => {
     expect(pgherd('run', file!, ...light)).toContain('✓ sync');
     expect(test).toBe('npm cit');
     const { scripts } = JSON.parse(readFileSync(`${ROOT}package.json`, 'utf8'));
-    expect(scripts.test).toBe('vitest run');
+    expect(scripts.test).toBe('vitest run --project fast');
   });
 
   it('names every command that there is, and none that there is not', () => {

@@ -61,7 +61,7 @@ describe('the way in which a scenario is written', () => {
 
   it.each([
     ['failover-light', LIGHT, until.light, ['0.2ms as 200us', '45s as 45000ms']],
-    ['async-failover', ASYNC, until.async, ['8GB as 8192MB', '1000/s as 60000/min']],
+    ['async-failover', ASYNC, until.async, ['8GB as 8192MB', '100/s as 6000/min']],
   ])('%s in other units is the same run', (_, file, instant, some) => {
     const text = textOf(file);
     const { text: other, changes } = respelt(text);

@@ -1,8 +1,6 @@
 import { judgeFolder } from './bundled.ts';
 
 judgeFolder('failover', {
-  'async-failover base': 10,
-  'async-failover sync': 10,
   'github-2018 the-day': 90,
   'old-primary-returns base': 27,
   'old-primary-returns no-wal': 24,

@@ -1,7 +1,6 @@
 import { judgeFolder } from './bundled.ts';
 
 judgeFolder('partitions', {
-  'fan-out base': 0.05,
   'prune-vs-fanout base': 0.1,
   'prune-vs-fanout weeks': 0.1,
   'subplans-removed version-10': 0.1,
