@@ -16,6 +16,7 @@ const GUESSED_SECONDS = 60;
 const MAX_STATEMENTS_PER_RUN = 1_000_000;
 const MIN_TRANSACTIONS_PER_RUN = 200;
 const MIN_CLIENTS = 16;
+const PAGE_BYTES = 8192;
 
 export interface LoadInputs {
   readonly draft: Draft;
@@ -210,13 +211,30 @@ function setDuration(
   draft.set(['duration'], `${duration}s`);
   draft.comment(['duration'], isExplained ? why : '');
   draft.set(['warmup'], '0s');
-  if (isShort && seconds !== null) {
+  draft.delete(['start']);
+  if (seconds !== null && duration < interval && hasFewImages(draft, settings)) {
+    const text = 'the server logged few full-page images';
+    draft.set(['start'], { full_page_images: 'logged' }, `${text}; a checkpoint would add more`);
+    notes.guessed('', `${text}, so the run logs none; remove start.full_page_images to add them`);
+  } else if (isShort && seconds !== null) {
     const effect = 'so full-page images make the WAL volume too high';
     notes.guessed(
       '',
       `a short run of ${duration} s, ${effect}; set duration: ${Math.round(wanted)}s`,
     );
   }
+}
+
+/** Whether full-page images were under a tenth of the WAL, as long after a checkpoint. */
+function hasFewImages({ workload }: Draft, settings: LoadInputs['settings']): boolean {
+  let bytes = 0;
+  let images = 0;
+  for (const { walBytes, fullPageImages } of workload.activity?.statements ?? []) {
+    if (walBytes === null || fullPageImages === null) return false;
+    bytes += walBytes;
+    images += fullPageImages;
+  }
+  return settings.get('full_page_writes') !== false && images * PAGE_BYTES < 0.1 * bytes;
 }
 
 function noteStatements({ draft }: LoadInputs, groups: readonly Group<Statement>[], notes: Notes) {

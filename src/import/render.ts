@@ -12,6 +12,7 @@ const FIRST = [
   'hosts',
   'postgresql',
   'servers',
+  'start',
 ];
 /** A collection that is no longer than this as JSON is written on one line. */
 const FLOW_WIDTH = 84;

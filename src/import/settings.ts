@@ -9,6 +9,7 @@ import {
   type SettingFact,
   type SettingValue,
 } from '../postgres/settings.ts';
+import { isFormula } from '../postgres/settings-formula.ts';
 import { PLAN_CACHE_MODE, PLANNER_SETTINGS } from '../workload/planner/settings.ts';
 import type { Draft } from './draft.ts';
 import { counted, listOf } from './notes.ts';
@@ -34,7 +35,10 @@ export function completeSettings(draft: Draft): ReadonlyMap<string, SettingValue
       if (fact?.internal || (parsed?.ok && isDefault(draft, fact!, parsed.value, version)))
         continue;
       if (fact === undefined || !isUsed(fact.name)) unused.push(name);
-      else if (!parsed!.ok) draft.notes.warning(source, `${name} is left out: ${parsed!.why}`);
+      else if (isFormula(fact, given.value)) {
+        draft.set(['postgresql', name], given.value);
+        mapped.push(name);
+      } else if (!parsed!.ok) draft.notes.warning(source, `${name} is left out: ${parsed!.why}`);
       else {
         const { value } = parsed as { value: SettingValue };
         const isCommand = COMMANDS.includes(name);

@@ -170,6 +170,8 @@ export interface StartState {
   readonly osCache: 'warm' | 'cold';
   /** Transaction ids given out since the tables were last frozen; its primary's counts. */
   readonly xidAge: number;
+  /** Present if no page needs a full-page image until the first checkpoint. */
+  readonly areImagesLogged?: true;
 }
 
 export type Storage = NonNullable<ScenarioFile['servers'][string]['storage']>;

@@ -23,7 +23,7 @@ export function setHints(storage: Storage, table: Table, page: TablePage): void 
     hintsAreLogged: settings.wal_log_hints || settings.data_checksums,
     inRecovery,
     fullPageWrites: settings.full_page_writes,
-    redoLsn: wal.redoLsn,
+    redoLsn: wal.imageLsn,
   };
   if (storage.isOutside(page)) {
     hintOutside(storage, table, page, how);

@@ -43,6 +43,8 @@ export class Wal {
    * full-page image with its next change. The checkpointer moves it.
    */
   redoLsn: Lsn;
+  /** While `redoLsn` is this, every page counts as changed since it; -1 for never. */
+  imagedRedoLsn: Lsn = -1;
   records = 0;
   /** WAL inserted, images, alignment and page headers included. */
   bytes = 0;
@@ -95,6 +97,11 @@ export class Wal {
     this.walWriter = new WalWriter(context, settings, this, this.writing);
   }
 
+  /** A page whose LSN is not beyond this gets a full-page image with its next change. */
+  get imageLsn(): Lsn {
+    return this.redoLsn === this.imagedRedoLsn ? -1 : this.redoLsn;
+  }
+
   /** Starts what runs on primary and standby alike. */
   startArchiver(): void {
     const { host, group } = this.owner;
@@ -115,7 +122,7 @@ export class Wal {
    */
   insertRecord(record: WalRecord, pages: PageLsns): Lsn {
     const { assembler } = this;
-    const bytes = assembler.assemble(record, pages, this.redoLsn);
+    const bytes = assembler.assemble(record, pages, this.imageLsn);
     const count = this.counts.of(record.kind);
     count.records++;
     count.bytes += bytes - assembler.imageBytes;

@@ -54,6 +54,7 @@ export function buildInstances(
     const instance = new Instance(server, spec.applicationName);
     instance.data.bytes = databaseBytes;
     server.hba = spec.hba;
+    if (start.areImagesLogged) server.wal.imagedRedoLsn = server.wal.redoLsn;
     if (spec.semiSync !== null) commitAsMysql(instance, spec.semiSync);
     instances.set(name, instance);
   }

@@ -190,8 +190,12 @@ function settingsOf(
 }
 
 function startOf(context: Context, given: ServerFile): Server['start'] {
-  const { buffers, os_cache, xid_age } = { ...context.file.start, ...given.start };
-  return { buffers: buffers ?? 'warm', osCache: os_cache ?? 'warm', xidAge: xid_age ?? 0 };
+  const { buffers, os_cache, xid_age, full_page_images } = {
+    ...context.file.start,
+    ...given.start,
+  };
+  const start = { buffers: buffers ?? 'warm', osCache: os_cache ?? 'warm', xidAge: xid_age ?? 0 };
+  return full_page_images === 'logged' ? { areImagesLogged: true, ...start } : start;
 }
 
 function applyDelay(context: Context, path: Path, given: ServerFile): Record<string, SettingValue> {

@@ -116,6 +116,12 @@ export const archive = section('archive', {
 const start = section('start', {
   buffers: word('warm', 'cold').optional(),
   os_cache: word('warm', 'cold').optional(),
+  full_page_images: word('due', 'logged')
+    .optional()
+    .describe(
+      'due (default): the run starts at a checkpoint, so the first change of each page logs a ' +
+        'full-page image; logged: no page needs one until the next checkpoint',
+    ),
   xid_age: count(0, 2_147_000_000).optional(),
 });
 
