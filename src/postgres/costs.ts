@@ -253,6 +253,9 @@ export const FURTHER_ROWS = {
   foreignKey: 2_700,
   referenced: 4_200,
   foreignKeyPlanned: 16_600, // beside `partitionedPlanned`
+  /** A call of a function or trigger, and one of its steps without SQL (`routines.ts`). */
+  routineCall: 600,
+  routineStep: 40,
   /**
    * Logical decoding by a walsender: a byte of WAL, a record, the end of a transaction that has
    * changed rows; on top of it a row that is published, and a transaction that is sent. A row

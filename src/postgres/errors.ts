@@ -45,6 +45,7 @@ export const ERRORS = {
   ),
   uniqueViolation: errorOf('23505', 'duplicate key value violates unique constraint'),
   foreignKey: errorOf('23503', 'insert, update or delete violates foreign key constraint'),
+  raised: errorOf('P0001', 'a routine raised an exception'),
   dependents: errorOf('2BP01', 'cannot drop table because other objects depend on it'),
   serializableInRecovery: errorOf('0A000', 'cannot use serializable mode in a hot standby'),
   isolationTooLate: errorOf(

@@ -30,6 +30,7 @@ import { eachPart, routeRow } from './partitioning/parts.ts';
 import type { Routing } from './partitioning/routing.ts';
 import { type PlanBackend, PlannedStatements, type RowChanger } from './plan/planned-statements.ts';
 import type { ProcSession } from './procarray/session.ts';
+import { RoutineRunner } from './routines.ts';
 import { ChangeTerms, changeOf, makesNewVersion, withMultixact } from './row-changes.ts';
 import { tellChange, tellRead } from './row-events.ts';
 import { dependsTooMuch, scansTooMuch } from './serializable/dependencies.ts';
@@ -95,6 +96,7 @@ export class Executor implements RowChanger {
   readonly memory: BackendMemory;
   readonly proc: ProcSession;
   readonly relationCache = new RelationCache();
+  private readonly routines = new RoutineRunner(this);
 
   constructor(backend: PlanBackend) {
     const { server, owner, transaction, wait, memory, proc } = backend;
@@ -113,6 +115,7 @@ export class Executor implements RowChanger {
   begin(statement: Statement): boolean {
     const { relation, details } = statement;
     this.obstacle = 'relations';
+    if (details !== null && details.routines !== null) return false;
     if (relation === null) return !details?.advisory;
     this.owed = 0;
     if (details !== null && isCompound(details)) return false;
@@ -127,6 +130,7 @@ export class Executor implements RowChanger {
   *finish(statement: Statement): Finishing {
     const { server, transaction } = this;
     if (statement.verb === 'checkpoint') return yield* server.checkpointer.checkpointNow();
+    if (statement.details?.routines) return yield* this.routines.run(statement);
     if (this.obstacle === 'relations') return yield* executeCompound(this, statement);
     if (this.obstacle === 'relation lock') {
       const outcome = yield* this.locks.finish(this.owner, this.request);
@@ -171,6 +175,7 @@ export class Executor implements RowChanger {
 
   /** One row, whose table is locked. */
   *changeRow(statement: Statement): Finishing {
+    if (this.routines.intercepts(statement)) return yield* this.routines.changeRow(statement);
     this.owed = 0;
     this.isLeftOut = false;
     return this.operate(statement) ? null : yield* this.finishRow(statement);
@@ -225,7 +230,7 @@ export class Executor implements RowChanger {
     const { verb, details } = statement;
     this.error = null;
     const isWhole = details !== null && (details.rows ?? details.movesTo) !== null;
-    if (isWhole || isLookUpInBatches(this, statement)) {
+    if (isWhole || isLookUpInBatches(this, statement) || this.routines.intercepts(statement)) {
       this.obstacle = 'rows';
       return false;
     }

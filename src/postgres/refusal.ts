@@ -5,7 +5,12 @@ import { changes, takesSnapshot } from './statement-rows.ts';
 
 /** Why a backend does not even begin with a statement; null: it does. */
 export function refusalOf(
-  { transaction, proc, memory, server }: Backend,
+  {
+    transaction,
+    proc,
+    memory,
+    server,
+  }: Pick<Backend, 'transaction' | 'proc' | 'memory' | 'server'>,
   statement: Statement,
 ): ErrorResponse | null {
   const { verb, details, relation } = statement;

@@ -26,6 +26,7 @@ export const PLAIN: StatementDetails = {
   tableCommand: null,
   advisory: null,
   foreignKeys: [],
+  routines: null,
   job: null,
   routing: null,
   movesTo: null,

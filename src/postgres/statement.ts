@@ -15,6 +15,7 @@ import type { NodeUsage } from './plan/node-usage.ts';
 import type { QueryPlan } from './plan/plan-work.ts';
 import type { Isolation } from './procarray/entry.ts';
 import type { ResultRow } from './result-row.ts';
+import type { StatementRoutines } from './routines.ts';
 import type { SessionEffects } from './session-effects.ts';
 import type { SessionValues } from './session-settings.ts';
 import type { TableCommand } from './table-command.ts';
@@ -100,6 +101,8 @@ export interface StatementDetails {
   readonly advisory: AdvisoryCall | null;
   /** What foreign keys want to know, or to do, of each row that it changes. */
   readonly foreignKeys: readonly ForeignKeyCheck[];
+  /** The functions, triggers and rules that it runs. */
+  readonly routines: StatementRoutines | null;
   /** What of an extension is called: of pg_partman or TimescaleDB. */
   readonly job: PartitionJob | null;
   /** INSERT into a partitioned table: to which partition its rows go. */

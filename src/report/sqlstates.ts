@@ -40,6 +40,7 @@ const NAMES = new Map(
 57P04 database_dropped
 57P05 idle_session_timeout
 58P01 undefined_file
+P0001 raise_exception
 XX000 internal_error`
     .split('\n')
     .map((line) => line.split(' ') as [string, string]),

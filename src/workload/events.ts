@@ -108,6 +108,7 @@ export const FAILURES = [
   '42P03',
   '42704',
   '42710',
+  'P0001',
 ] as const;
 
 export type Failure = (typeof FAILURES)[number];

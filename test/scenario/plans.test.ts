@@ -280,14 +280,4 @@ describe('what is not built is refused when it is to be run', () => {
     const told = loaded.ok ? loaded.warnings.map(formatProblem) : ['refused'];
     expect(told.filter((each) => /refused|trigger/.test(each))).toEqual([]);
   });
-
-  test('a trigger, which would write, too, is told of', () => {
-    const trigger = 'CREATE TRIGGER audit AFTER UPDATE ON items EXECUTE FUNCTION log()';
-    const text = TEXT.replace('  statistics:', `    ${trigger};\n  statistics:`);
-    const plans = () => ({ ok: true as const, answer: both(scan) });
-    const loaded = loadScenario(text, { file: 's.yaml', plans });
-    expect(loaded.ok && loaded.warnings.map(formatProblem)).toContain(
-      's.yaml:8:5: the trigger audit: is not fired, so its run time and writes are not simulated',
-    );
-  });
 });

@@ -16,7 +16,9 @@ import { quoted } from '../../workload/planner/statistics.ts';
 import { fillStatistics } from './fill-statistics.ts';
 import { loadSchema } from './load-schema.ts';
 import type { PlanningServer } from './pglite.ts';
-import { planStatement } from './plan-statement.ts';
+import { readRoutineCatalog } from './routines/catalog.ts';
+import { RoutinePlanner } from './routines/planner.ts';
+import { planWithRoutines } from './routines/script-statement.ts';
 import { PlanningSession } from './session.ts';
 
 export async function ask(server: PlanningServer, request: PlanRequest): Promise<Planned> {
@@ -38,9 +40,11 @@ async function answer(session: PlanningSession, request: PlanRequest): Promise<P
   const catalog = catalogSchema.parse(row!['catalog']);
   const facts = await fillStatistics(session, catalog, request);
   await configure(session, request);
+  const contents = { catalog, facts, now: request.now };
+  const planner = new RoutinePlanner(session, request, contents, await readRoutineCatalog(session));
   const statements: PlanAnswer['statements'] = [];
   for (const index of request.statements.keys()) {
-    const plans = await planStatement(session, request, index, { catalog, facts });
+    const plans = await planWithRoutines(planner, index);
     if (plans !== null) statements.push({ ...plans, custom: [...plans.custom] });
   }
   if (errors.length > 0) return { ok: false, errors };
@@ -52,6 +56,7 @@ async function answer(session: PlanningSession, request: PlanRequest): Promise<P
       catalog: withoutFiles(catalog),
       facts,
       statements,
+      ...(planner.planned && { routines: planner.planned }),
       ...(warnings.length > 0 ? { warnings } : {}),
     },
   };

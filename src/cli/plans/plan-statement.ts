@@ -1,5 +1,5 @@
 /** Plans one statement with PREPARE and EXPLAIN: a generic plan, and a custom one per sample. */
-import { explainSchema, type PlanNode } from '../../workload/planner/plan.ts';
+import type { PlanNode } from '../../workload/planner/plan.ts';
 import { withClock } from '../../workload/planner/planning-clock.ts';
 import type {
   PlanError,
@@ -12,9 +12,13 @@ import { addLimits } from './limits.ts';
 import { type Bound, bind } from './parameters/bind.ts';
 import type { Contents } from './parameters/draws.ts';
 import { type Failure, prepare } from './parameters/infer-types.ts';
+import { ownPlan, plansIn } from './routines/explain.ts';
 import type { PlanningSession } from './session.ts';
 
 type At = Extract<PlanError['at'], { kind: 'statement' }>;
+
+/** `rewritten`: the generic plans of all statements that rules make of this one. */
+type RewrittenPlans = StatementPlans & { readonly rewritten: readonly PlanNode[] };
 
 /** Plans `request.statements[index]`. Returns null after recording an error in the session. */
 export async function planStatement(
@@ -22,7 +26,7 @@ export async function planStatement(
   request: PlanRequest,
   index: number,
   tables: Omit<Contents, 'now'>,
-): Promise<StatementPlans | null> {
+): Promise<RewrittenPlans | null> {
   const { now } = request;
   const given = request.statements[index]!;
   const statement = now === undefined ? given : { ...given, sql: withClock(given.sql) };
@@ -48,7 +52,7 @@ async function planBound(
   statement: StatementRequest,
   { text, types, samples, draws, statistics, guesses }: Bound,
   at: At,
-): Promise<StatementPlans | null> {
+): Promise<RewrittenPlans | null> {
   const failure = await prepare(session, text, types);
   if (failure !== null) {
     session.error(at, failure.offset, failure.error);
@@ -72,7 +76,7 @@ async function planPrepared(
   { sql, types, samples, isCursor }: StatementRequest,
   at: At,
   areGuessed: boolean,
-): Promise<StatementPlans | null> {
+): Promise<RewrittenPlans | null> {
   // DECLARE applies cursor_tuple_fraction.
   const declare = (value: (place: number) => string) => {
     const typed = (place: number) =>
@@ -84,9 +88,9 @@ async function planPrepared(
   await session.must('SET LOCAL plan_cache_mode = force_custom_plan');
   for (const values of samples) {
     const command = isCursor ? declare((place) => literal(values[place]!)) : execute(values);
-    const plan = await explain(session, command, areGuessed ? null : at);
-    if (plan === null) continue;
-    custom.push(plan);
+    const plans = await explain(session, command, areGuessed ? null : at);
+    if (plans === null) continue;
+    custom.push(ownPlan(sql, plans));
     accepted.push(values);
   }
   await session.must('SET LOCAL plan_cache_mode = force_generic_plan');
@@ -96,11 +100,12 @@ async function planPrepared(
     ? declare((place) => `$${place + 1}`)
     : execute(values ?? types.map(() => null));
   const options = isCursor || values === undefined ? 'GENERIC_PLAN, ' : '';
-  const generic = await explain(session, command, at, options);
+  const rewritten = await explain(session, command, at, options);
   await session.must('DEALLOCATE statement');
-  if (generic === null) return null;
+  if (rewritten === null) return null;
+  const generic = ownPlan(sql, rewritten);
   addLimits(sql, [generic, ...custom]);
-  return { generic, custom };
+  return { generic, custom, rewritten };
 }
 
 type Values = readonly (string | null)[];
@@ -111,13 +116,13 @@ async function explain(
   statement: string,
   at: At | null,
   options = '',
-): Promise<PlanNode | null> {
+): Promise<PlanNode[] | null> {
   const answer = await session.guarded(`EXPLAIN (${options}VERBOSE, FORMAT JSON) ${statement}`);
   if (!answer.ok) {
     if (at !== null) session.error(at, -1, answer.error);
     return null;
   }
-  return explainSchema.parse(answer.rows[0]!['QUERY PLAN'])[0]!.Plan;
+  return plansIn(answer.rows);
 }
 
 function execute(values: Values): string {

@@ -67,7 +67,6 @@ export function resolvePlans(context: Context, servers: Servers, parts: Parts): 
   const scripts = collectScripts(scriptsOf(parts.transactions), parts.scale);
   const statements = withoutComments(schema);
   if (!areRight(context, scripts) || !isPermanent(context, statements)) return null;
-  tellTriggers(context, statements);
   const primary = [...servers.servers.values()].find(({ standbyOf }) => standbyOf === null);
   if (primary === undefined) return null;
   const { settings, version } = primary;
@@ -99,15 +98,6 @@ function isPermanent(context: Context, schema: string): boolean {
   const why = `${found[1]!.toUpperCase()} tables are not implemented`;
   context.findings.problem(['workload', 'schema'], why, { offset: found.index });
   return false;
-}
-
-/** Functions are code, which nobody runs here; an audit trigger writes as much as the statement. */
-function tellTriggers(context: Context, schema: string): void {
-  const made = /\bCREATE\s+(?:OR\s+REPLACE\s+)?(?:CONSTRAINT\s+)?TRIGGER\s+("[^"]+"|[\w$]+)/gi;
-  for (const { 1: name, index: offset } of schema.matchAll(made)) {
-    const why = 'is not fired, so its run time and writes are not simulated';
-    context.findings.warning(['workload', 'schema'], why, { what: `the trigger ${name}`, offset });
-  }
 }
 
 function areRight(context: Context, scripts: ReadonlyMap<string, ReadScript>): boolean {

@@ -42,7 +42,18 @@ const NONE: Rows = { kind: 'none' };
 /** What a statement without a plan of its own reads counts as well. */
 const COUNTED: Rows = { kind: 'planned', simple: NONE, prepared: NONE };
 
-const PLANNABLE = ['select', 'insert', 'update', 'delete', 'with', 'values', 'merge', 'table'];
+const PLANNABLE = [
+  'select',
+  'insert',
+  'update',
+  'delete',
+  'with',
+  'values',
+  'merge',
+  'table',
+  'call',
+  'do',
+];
 
 /** Without `compile` the statements are only collected. */
 export function readScript(

@@ -7,6 +7,7 @@ import { catalogSchema } from './catalog.ts';
 import { type Facts, factsSchema } from './facts.ts';
 import { type ParameterDraw, parameterSchema } from './parameters.ts';
 import { type PlanNode, planSchema } from './plan.ts';
+import { type Effects, effectsSchema, routinesSchema } from './routines/model.ts';
 
 /** Grows when the answer to the same request would be another. */
 export const PLAN_FORMAT = 3;
@@ -52,6 +53,8 @@ const statement = z.object({
   custom: z.array(planSchema),
   /** How each parameter gets its value; absent if all are the script's numbers. */
   parameters: z.array(parameterSchema).optional(),
+  /** The functions, triggers and rules that it runs. */
+  effects: effectsSchema.optional(),
 });
 
 /** Something that the model ignores or guesses. It becomes a warning of the scenario. */
@@ -78,6 +81,7 @@ export const answerSchema = z.object({
   catalog: catalogSchema,
   facts: factsSchema,
   statements: z.array(statement),
+  routines: routinesSchema.optional(),
   warnings: z.array(warning).optional(),
 });
 
@@ -87,6 +91,7 @@ export interface StatementPlans {
   readonly generic: PlanNode;
   readonly custom: readonly PlanNode[];
   readonly parameters?: ParameterDraw[] | undefined;
+  readonly effects?: Effects | undefined;
 }
 
 /** What Postgres did not take, in its own words. */

@@ -14,6 +14,7 @@ import type { PlanCacheSettings } from './plan-cache.ts';
 import { type ReadScript, readScript, type UtilityText } from './reader.ts';
 import type { PlanAnswer } from './request.ts';
 import { plannedSource } from './results.ts';
+import { RoutineLibrary } from './routines/library.ts';
 import { vacuumTemplate } from './vacuum.ts';
 import { PlannedWorld } from './world.ts';
 
@@ -45,6 +46,7 @@ export function compileScripts(
 ): ReadonlyMap<string, Parsed> {
   const commands = scripts.flatMap(({ text }) => readScript(text, predefined).commands);
   const world = new PlannedWorld(answer, version, now, commands, managers);
+  const routines = new RoutineLibrary(answer.routines, world, settings);
   let first = 0;
   const compiled = new Map<string, Parsed>();
   for (const { name, text } of scripts) {
@@ -58,7 +60,10 @@ export function compileScripts(
         const at = { offset, text: tokens[0]!.text };
         if (plans === undefined) throw new Refusal(at, 'has no stored plan');
         const source = plannedSource(plans.custom[0] ?? plans.generic, world);
-        return { ...templateOf(statement, plans, world, settings), source };
+        return {
+          ...routines.attach(templateOf(statement, plans, world, settings), statement, plans),
+          source,
+        };
       },
       {
         command: (command) => utilityTemplate(command, world),

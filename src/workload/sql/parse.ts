@@ -148,7 +148,9 @@ class ScriptParser {
       unlessSimple: this.unlessSimple,
       writes:
         this.notifies ||
-        statements.some(({ template: { verb } }) => changes(verb) || verb === 'commit prepared'),
+        statements.some(
+          ({ template: { verb, writes } }) => writes || changes(verb) || verb === 'commit prepared',
+        ),
     };
   }
 

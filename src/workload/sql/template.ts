@@ -4,6 +4,7 @@ import type { ForeignKeyCheck } from '../../postgres/foreign-keys.ts';
 import type { Opens } from '../../postgres/partitioning/opening.ts';
 import type { RoutedPartition, Routing } from '../../postgres/partitioning/routing.ts';
 import type { PlanValues, QueryPlan } from '../../postgres/plan/plan-work.ts';
+import type { StatementRoutines } from '../../postgres/routines.ts';
 import type {
   Keys,
   Relation,
@@ -97,6 +98,10 @@ export interface Template {
   readonly moves?: RowRouting;
   /** Draws the values of `$1` ... for one execution, and returns the environment with them. */
   readonly draw?: (environment: Environment) => Environment;
+  /** The functions, triggers and rules that one execution runs. */
+  readonly routines?: (environment: Environment) => StatementRoutines;
+  /** Its routines change or lock rows, whatever its own verb is. */
+  readonly writes?: true;
   /** The name of a prepared transaction. */
   readonly gid?: (environment: Environment) => string;
   /** What the model ignores or guesses about the statement (`warningAt`). */
@@ -129,8 +134,12 @@ export function fillIn(
   prepared: boolean,
 ): Statement | undefined {
   const environment = template.draw === undefined ? given : template.draw(given);
-  const filled = withValues(template, environment, prepared);
-  const { checks } = template;
+  const { checks, routines } = template;
+  let filled = withValues(template, environment, prepared);
+  if (routines !== undefined && filled !== undefined) {
+    const details = { ...(filled.details ?? PLAIN), routines: routines(environment) };
+    filled = { ...filled, details };
+  }
   if (checks === undefined || filled === undefined) return filled;
   const { environment: own } = valuesOf(environment);
   const foreignKeys = checks.map((check) => check(own as Environment));
@@ -355,7 +364,8 @@ function rangeOf(first: number, last: number) {
 }
 
 /** Whether the answer may be that of a commit: COMMIT's, or that of a write outside of a block. */
-function mayCommit({ verb, details }: Template): boolean {
+function mayCommit({ verb, details, writes }: Template): boolean {
+  if (writes) return true;
   if (verb === 'select') return (details?.rowLock ?? null) !== null;
   return verb === 'commit' || verb === 'commit prepared' || changes(verb);
 }

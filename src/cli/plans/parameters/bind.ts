@@ -169,6 +169,11 @@ class Binder {
       return isList;
     }
     const guess = use === undefined || use.literal ? null : guessFor(use, found, contents);
+    if (guess === null && !isList && contents.routineArguments?.has(number)) {
+      this.parameters.push({ use, type, draw: { source: ONE, ...kind, isArgument: true } });
+      this.note('drawn inside the function, from the column met there', number);
+      return false;
+    }
     const { source, written, note } = guess ?? { source: isList ? ANY_NUMBER : ONE, note: null };
     this.parameters.push({ use, type, draw: { source, ...kind, ...(written && { written }) } });
     if (isList) this.note(note === null ? list : `${list}, each ${note}`, number);

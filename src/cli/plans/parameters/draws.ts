@@ -21,6 +21,8 @@ export interface Contents {
   readonly facts: Facts;
   /** What now() is, as in the request. */
   readonly now: string | undefined;
+  /** The numbers of the statement's parameters that it passes to user-defined functions. */
+  readonly routineArguments?: ReadonlySet<number>;
 }
 
 export interface Guess extends Pick<ParameterDraw, 'source' | 'written'> {
