@@ -76,7 +76,9 @@ class Load {
 function tableOf(tables: readonly Table[], name: string | null): number {
   const named = tables.findIndex(({ definition }) => definition.name === name);
   if (named >= 0) return named;
-  const largest = Math.max(...tables.map(({ pages }) => pages));
+  const largest = Math.max(
+    ...tables.map(({ pages, definition }) => (definition.isToast ? 0 : pages)),
+  );
   return tables.findIndex(({ pages }) => pages === largest);
 }
 

@@ -51,6 +51,7 @@ export interface ObservedTable {
     readonly isColumnar?: boolean;
     readonly relation: number;
     readonly indexes: readonly { readonly relation: number }[];
+    readonly gins?: readonly { readonly relation: number }[];
   };
   readonly heap: {
     readonly pages: number;
@@ -67,6 +68,8 @@ export interface ObservedTable {
     readonly rowsPerPage: number;
   };
   readonly indexes: readonly { readonly pages: number }[];
+  readonly gins?: readonly { readonly pages: number }[];
+  readonly toast?: { readonly table: { readonly pages: number } } | null;
 }
 
 /** A heavyweight lock with the modes of each holder as a mask, and who waits for it, in turn. */

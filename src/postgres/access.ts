@@ -33,8 +33,30 @@ export interface Access {
   readonly isWhole?: boolean;
   /** Without an index: how many values the rows are dealt to, one row to each in turn. */
   readonly values?: number;
+  /** The entries are not next to each other. */
+  readonly skip?: Skip;
   /** The same for further keys of a list, each with a descent of its own. */
   readonly further?: readonly Access[];
+}
+
+/**
+ * A scan with no equality on leading columns of its index. Before version 18 it reads all leaves of
+ * its range. Since then it descends again for each value of those columns, unless that value is on
+ * the next leaf (nbtutils.c: _bt_advance_array_keys).
+ */
+export interface Skip {
+  /** Positions from one matching entry to the next, and from the range's start to the first. */
+  readonly stride: number;
+  readonly offset: number;
+  /** Entries that have the same values in the skipped columns. */
+  readonly gap: number;
+  /** Descents for each value: 2 where the next value has to be looked up first. */
+  readonly descents: number;
+}
+
+/** The position in the index of a scan's entry. */
+function positionOf({ from, skip }: Access, entry: number): number {
+  return Math.floor(from) + (skip ? Math.floor(skip.offset + entry * skip.stride) : entry);
 }
 
 /** Who scans. */
@@ -58,6 +80,9 @@ export type EachRow = (row: number) => Generator<undefined, boolean>;
 /** Processor time is asked for when this much has come together, in nanoseconds. */
 const SLICE = 50_000;
 
+/** Entries that a skip scan compares for each value, in binary searches and on the leaf. */
+const CHECKS_FOR_VALUE = 30;
+
 /** Whether the entries of an index are in the order of the rows' numbers. */
 function isInOrder(table: Table, index: number): boolean {
   return table.definition.indexes[index]?.correlation === 'exact';
@@ -77,13 +102,11 @@ export function rowOfEntry(table: Table, index: number, position: number): numbe
 }
 
 /** The rows of a scan, in the order of the entries. */
-export function* rowsOf(
-  table: Table,
-  { index, from, entries, values, further = [] }: Access,
-): Generator<number> {
+export function* rowsOf(table: Table, access: Access): Generator<number> {
+  const { index, from, entries, values, further = [] } = access;
   if (index < 0) yield* spreadRows(table, entries, from, values);
-  const first = Math.floor(from);
-  for (let i = 0; i < entries && index >= 0; i++) yield rowOfEntry(table, index, first + i);
+  for (let i = 0; i < entries && index >= 0; i++)
+    yield rowOfEntry(table, index, positionOf(access, i));
   for (const each of further) yield* rowsOf(table, each);
 }
 
@@ -228,6 +251,7 @@ class IndexScan {
     const { table, access, account } = this;
     const { transaction, server } = this.scanner;
     const ofRow = server.costs.furtherRow('select');
+    if (access.skip) return this.skipping(access.skip);
     const tree = table.indexes[access.index]!;
     const scan = this;
     let leaf = -1;
@@ -250,6 +274,43 @@ class IndexScan {
         leaf = next;
         account.due += ofRow;
         return rowOfEntry(table, access.index, position);
+      },
+    };
+  }
+
+  /** Like `walk`, with the pages that are read between one matching entry and the next. */
+  private skipping({ stride, gap, descents }: Skip) {
+    const { table, access, account, cold } = this;
+    const { transaction, server } = this.scanner;
+    const { costs } = server;
+    const tree = table.indexes[access.index]!;
+    const ofLeaf = Math.max(1, tree.entries / Math.max(1, tree.pages - 1));
+    const canSkip = tree.definition.version >= 18;
+    const descends = canSkip && gap > ofLeaf;
+    const step = descends ? Math.max(ofLeaf, gap / descents) : ofLeaf;
+    const checked = canSkip ? Math.min(1, CHECKS_FOR_VALUE / gap) : 1;
+    const first = Math.floor(access.from);
+    const scan = this;
+    let reached = -1;
+    let i = 0;
+    return {
+      *next(): Generator<undefined, number> {
+        if (reached < 0) yield* scan.descend();
+        reached = Math.max(reached, first + step);
+        const isLast = i >= access.entries;
+        const position = isLast ? first + access.entries * stride - 1 : positionOf(access, i++);
+        for (; reached <= position; reached += step) {
+          const path = tree.descend(Math.floor(reached));
+          for (const block of descends ? path : path.slice(-1)) yield* scan.readIndex(block);
+          const compared = descends ? CHECKS_FOR_VALUE : step * checked;
+          account.due += cold + compared * costs.furtherRow('staleEntry');
+          if (account.due >= SLICE) yield scan.spend();
+          if (transaction.cancellation !== null) return -1;
+        }
+        if (isLast) return -1;
+        if (account.due >= SLICE) yield scan.spend();
+        account.due += costs.furtherRow('select');
+        return transaction.cancellation === null ? rowOfEntry(table, access.index, position) : -1;
       },
     };
   }

@@ -8,10 +8,11 @@
  */
 import { BufferRing, ringBuffers } from './buffers/rings.ts';
 import type { InsertTarget } from './heap/insert-page.ts';
-import { type Table, type TablePage, tablePage } from './heap/relation.ts';
+import { type Table, type TableChange, type TablePage, tablePage } from './heap/relation.ts';
 import type { WalRecord } from './heap/wal-record.ts';
 import type { Server } from './server.ts';
 import { ERRORS, type ErrorResponse } from './statement.ts';
+import { type ExtraWork, extraTime } from './toast/extra-work.ts';
 import type { Transaction } from './transaction.ts';
 import type { TransactionChanges } from './transaction-changes.ts';
 import type { WaitState } from './waits.ts';
@@ -93,13 +94,20 @@ class Copy {
       const { rows: placed, change } = table.copy(wanted, transaction.xid, this.target.page, first);
       if (this.next !== null) this.next = first + placed;
       const { heap, reads, records } = change;
+      const extras: ExtraWork[] = [];
       for (let i = 0; i < placed; i++) {
-        this.host.changes.add(change, table);
+        const own = table.hasExtras ? this.withExtras(change, heap.row + i) : change;
+        if (own.extra !== undefined) extras.push(own.extra);
+        this.host.changes.add(own, table);
         rows.push(heap.row + i);
       }
       const newPage = heap.extends ? tablePage(table.definition.relation, heap.newBlock) : -1;
       this.due += placed * server.costs.furtherRow('copied');
       yield* this.use(reads, records, newPage, this.ring);
+      for (const extra of extras) {
+        this.due += extraTime(extra, server.costs);
+        yield* this.use(extra.reads, extra.records, -1, null);
+      }
       if (transaction.cancellation !== null) return transaction.cancellation;
       if (!server.storage.files.follow(index)) return ERRORS.diskFull;
     }
@@ -111,6 +119,13 @@ class Copy {
       if (transaction.cancellation !== null) return transaction.cancellation;
     }
     return server.storage.files.follow(index) ? null : ERRORS.diskFull;
+  }
+
+  /** The change of one row of a page, with its out-of-line values and GIN keys. */
+  private withExtras({ heap }: TableChange, row: number): TableChange {
+    const horizon = this.host.server.procArray.array.oldestNonRemovableXid();
+    const extra = this.target.table.insertExtras(row, { xid: heap.xid, horizon });
+    return { heap: { ...heap, row }, reads: [], records: [], extra };
   }
 
   *pay(least = SLICE) {

@@ -171,6 +171,14 @@ export const FURTHER_ROWS = {
    */
   copied: 630,
   entered: 1_450,
+  /**
+   * Estimates: a key that is extracted for a GIN index; a row of the pending list that a search
+   * compares; a byte that pglz is tried on; a byte of an out-of-line value that is fetched.
+   */
+  ginKey: 300,
+  pendingRow: 100,
+  compressedByte: 15,
+  fetchedByte: 2,
   scanned: 45,
   /**
    * Planning on partitions (PostgreSQL 15.18 on a like machine, whose prepared SELECT took 10.8 us;

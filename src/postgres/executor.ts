@@ -18,7 +18,7 @@ import { copyRows, SLICE } from './copying.ts';
 import { executeCompound, isCompound } from './foreign-keys.ts';
 import { plannedAnew } from './grown-table.ts';
 import type { InsertTarget } from './heap/insert-page.ts';
-import type { Table, TableChange, TableRead } from './heap/relation.ts';
+import type { Table, TableChange, TablePage, TableRead } from './heap/relation.ts';
 import type { LockManager, LockRequest } from './locking/lock-manager.ts';
 import type { RowLockMode } from './locking/lock-modes.ts';
 import type { LockOwner } from './locking/lock-table.ts';
@@ -49,6 +49,7 @@ import {
 import { hintsBelow, setHints } from './storage/hint.ts';
 import { needsNewPage } from './storage/table-files.ts';
 import { scanTable } from './table-scan.ts';
+import { extraTime, fetchValues } from './toast/extra-work.ts';
 import type { Transaction } from './transaction.ts';
 import { TransactionChanges } from './transaction-changes.ts';
 import type { WaitState } from './waits.ts';
@@ -314,6 +315,7 @@ export class Executor implements RowChanger {
     this.used = 0;
     this.newPage = -1;
     this.setsHints = found.setsHints;
+    if (table.toast !== null) this.readFirst(this.detoast(statement, table));
     tellRead(this.server, this.transaction.session, table, statement);
     this.depends(statement, null);
   }
@@ -342,6 +344,7 @@ export class Executor implements RowChanger {
     const hasNewKey =
       makesNewVersion(statement, meets) && this.locks.updateRow(this.owner, rowIdOf(statement));
     const how = this.terms.of(statement, this.targets[index], this.transaction.xid, horizon);
+    const fetched = table.toast === null ? null : this.detoast(statement, table);
     const change = changeOf(statement, table, how, meets);
     this.table = table;
     this.work = change ?? NO_WORK;
@@ -351,11 +354,29 @@ export class Executor implements RowChanger {
     this.isLeftOut = change === null;
     if (change === null) return true;
     this.owed += timePast(change.heap.passed, this.server.costs);
+    if (fetched !== null) this.readFirst(fetched);
+    if (change.extra !== undefined) this.owed += extraTime(change.extra, this.server.costs);
     this.changes.add(change, table, this.transaction.lastSubxid, hasNewKey);
     tellChange(this.server, this.transaction.session, table, change.heap);
     if (statement.details !== null) notePartitioned(storage, statement, change.heap.row);
-    if (!change.heap.hot && !storage.files.follow(index)) this.error = ERRORS.diskFull;
+    const mayGrow = !change.heap.hot || change.extra !== undefined;
+    if (mayGrow && !storage.files.follow(index)) this.error = ERRORS.diskFull;
     return this.error === null && !this.depends(statement, change);
+  }
+
+  /** Charges the CPU time of the out-of-line values that a statement needs; returns their pages. */
+  private detoast({ key, details }: Statement, table: Table): readonly TablePage[] {
+    const columns = details?.fetchedValues;
+    const row = rowOf(key, table);
+    if (columns === undefined || table.heap.rows.blockOf(row) < 0) return [];
+    const { pages, time } = fetchValues(table.toast!, row, columns, this.server.costs);
+    this.owed += time;
+    return pages;
+  }
+
+  /** Adds pages before the others, so that the row's own page stays the last. */
+  private readFirst(pages: readonly TablePage[]): void {
+    this.work = { reads: pages.concat(this.work.reads), records: this.work.records };
   }
 
   /** SERIALIZABLE: what the statement has read and written is noted; true if that is too much. */

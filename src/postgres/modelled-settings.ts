@@ -34,6 +34,7 @@ export const MODELLED = {
   restore_command: 'string',
   temp_tablespaces: 'string',
   recovery_target_timeline: 'string',
+  gin_pending_list_limit: 'bytes',
   max_wal_size: 'bytes',
   min_wal_size: 'bytes',
   checkpoint_timeout: 'time',

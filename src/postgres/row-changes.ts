@@ -17,6 +17,7 @@ export class ChangeTerms {
     target: { block: -1 },
     through: 0,
     changedIndexes: [],
+    changedValues: [],
   };
 
   of(
@@ -32,6 +33,7 @@ export class ChangeTerms {
     how.changedBytes = details === null ? relation!.changedBytes : details.changedBytes;
     how.through = details?.access?.index ?? 0;
     how.changedIndexes = details?.changedIndexes ?? NO_INDEXES;
+    how.changedValues = details?.changedValues ?? NO_INDEXES;
     how.changesIndexedColumn = how.changedIndexes.length > 0;
     return how;
   }
@@ -94,5 +96,5 @@ function updateInstead(row: number, table: Table, how: TableUpdate): TableChange
   const change = table.update(row, how);
   if (locked === null || change === null) return null;
   const reads = [...locked.reads, ...change.reads];
-  return { heap: change.heap, reads, records: [...locked.records, ...change.records] };
+  return { ...change, reads, records: [...locked.records, ...change.records] };
 }

@@ -121,6 +121,10 @@ export interface StatementDetails {
   readonly changedBytes: number;
   /** UPDATE: the numbers of the indexes whose columns it sets. */
   readonly changedIndexes: readonly number[];
+  /** UPDATE: the numbers of the out-of-line columns that it sets. */
+  readonly changedValues?: readonly number[];
+  /** The numbers of the out-of-line columns that it needs of its one row. */
+  readonly fetchedValues?: readonly number[];
   /** INSERT: the key is the new row's own, where there may be such a row already. */
   readonly isKeyGiven: boolean;
   /** ON CONFLICT DO NOTHING, or DO UPDATE; an error without it. */

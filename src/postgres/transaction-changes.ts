@@ -159,7 +159,7 @@ export class TransactionChanges {
       const table = this.tables.pop()!;
       const hasNewKey = this.newKeys.pop()!;
       if (isWatched) this.note(change, table, hasNewKey);
-      this.server.autovacuum.transactionEnded(table, change.heap, true);
+      this.server.autovacuum.transactionEnded(table, change, true);
     }
   }
 
@@ -174,7 +174,7 @@ export class TransactionChanges {
       xid = change.heap.xid;
       table.abort(change);
       tellUndone(this.server, table, change.heap);
-      this.server.autovacuum.transactionEnded(table, change.heap, false);
+      this.server.autovacuum.transactionEnded(table, change, false);
     }
     if (this.told > kept) this.takeBack(kept, xid);
     for (const { undo } of this.definitions.splice(keptDefinitions)) undo();

@@ -1,72 +1,112 @@
-/** Tables' contents that nobody has told, and that plans depend on. */
+/** Warnings about statistics that are missing or guessed, and that results depend on. */
 import { type CatalogTable, tableName } from '../workload/planner/catalog.ts';
+import { ginColumns, ginIndexes } from '../workload/planner/gin-keys.ts';
+import { missesOf } from '../workload/planner/misses.ts';
+import { tableFinder } from '../workload/planner/names.ts';
+import { factsFor, leavesOf, rootOf } from '../workload/planner/partitions.ts';
+import { nodesOf } from '../workload/planner/plan.ts';
 import type { PlanAnswer } from '../workload/planner/request.ts';
-import { DEFAULT_DISTINCT, knownDistinct } from '../workload/planner/tables.ts';
-import { tupleBytes } from '../workload/planner/widths.ts';
+import { sampledValues } from '../workload/planner/samples.ts';
+import { collectScripts } from '../workload/planner/scripts.ts';
+import { toastingOf } from '../workload/planner/toasting.ts';
 import type { Scenario } from './model.ts';
 import type { Finding } from './problem.ts';
-import { explainedStatements } from './resolve/plans.ts';
+import { scriptsOf } from './resolve/scripts.ts';
 
-/**
- * A column that refers to another table has about as many values as that has rows, which ANALYZE
- * would find out. Without statistics the planner takes 200 (selfuncs.c: DEFAULT_NUM_DISTINCT): of
- * five million orders 25,000 for each customer, and it plans accordingly.
- */
-export function unknownReferences(scenario: Scenario): Finding[] {
-  const { plans } = scenario.workload;
+/** Runs of a script whose values are compared with the statistics. */
+const RUNS = 200;
+/** A statement that finds a row less often than this gets a warning. */
+const RARELY = 0.2;
+
+export function statisticsWarnings(scenario: Scenario): Finding[] {
+  const { plans, statistics } = scenario.workload;
   if (plans === null) return [];
-  const conditions = explainedStatements(scenario).map(({ sql }) => /\b(WHERE|ON)\b.*/is.exec(sql));
-  const isLookedFor = (column: string) =>
-    conditions.some((found) => found?.[0].match(/[\w$]+/g)?.includes(column));
-  return plans.catalog.tables.flatMap((table) => {
-    const facts = plans.facts[tableName(table)];
-    const unknown = referencesOf(table, plans).filter(({ column, rows }) => {
-      const isUnknown = facts !== undefined && knownDistinct(table, column, facts) === null;
-      return isUnknown && Math.min(rows, facts.rows) > DEFAULT_DISTINCT && isLookedFor(column.name);
+  const find = tableFinder(plans.catalog);
+  const keys = new Map([...statistics.keys()].map((key) => [find(key)[0], key]));
+  const ofTables = [...usedTables(plans)].flatMap((table) => {
+    const key = keys.get(table);
+    const hasNoRows = key !== undefined && statistics.get(key)!.rows === null;
+    const place =
+      key === undefined
+        ? { path: ['workload', 'schema'], what: `the table ${tableName(table)}` }
+        : { path: ['workload', 'statistics', key] };
+    const reasons = [...missingRows(plans, table, hasNoRows), ...guesses(plans, table)];
+    return reasons.map((why) => ({ ...place, why, atKey: true }));
+  });
+  return [...ofTables, ...missingStatements(scenario, plans)];
+}
+
+/** Tables that plans read or write, and those that new rows refer to; partitions as their root. */
+function usedTables({ catalog, statements }: PlanAnswer): Set<CatalogTable> {
+  const tables = new Map(catalog.tables.map((table) => [tableName(table), table]));
+  const nodes = statements.flatMap(({ generic }) => nodesOf(generic));
+  const used = nodes.flatMap(({ Schema: schema = 'public', 'Relation Name': name, Operation }) => {
+    const table = name === undefined ? undefined : tables.get(tableName({ schema, name }));
+    const references = Operation === 'Insert' ? (table?.references ?? []) : [];
+    return [table, ...references.map((key) => tables.get(tableName(key.table)))];
+  });
+  return new Set(used.flatMap((table) => (table === undefined ? [] : rootOf(catalog, table))));
+}
+
+/** `hasNoRows`: the scenario has statistics for the table, but without `rows`. */
+function missingRows(plans: PlanAnswer, table: CatalogTable, hasNoRows: boolean): string[] {
+  const { catalog, facts } = plans;
+  const known = [table, ...leavesOf(catalog, table)].flatMap((each) => {
+    const own = factsFor(catalog, facts, each);
+    return own === undefined || own.isAbsent ? [] : [own];
+  });
+  if (known.some(({ rows }) => rows > 0 || !hasNoRows)) return [];
+  return [
+    'has no row count and starts empty; give one under workload.statistics, such as ' +
+      `${tableName(table)}: {rows: 1M}, or rows: 0 if it is empty`,
+  ];
+}
+
+/** What the models of TOAST and GIN had to assume about a table's values. */
+function guesses({ catalog, facts }: PlanAnswer, table: CatalogTable): string[] {
+  const own = factsFor(catalog, facts, table);
+  const uncompressed = toastingOf(table, own).columns.filter(({ name, isCompressed }) => {
+    return isCompressed && !own?.toastBytes && own?.columns[name]?.storedWidth === undefined;
+  });
+  const indexed = ginIndexes(table).flatMap((index) =>
+    ginColumns(table, index, own).flatMap(({ isGiven, kind, source, elements, distinct }) => {
+      if (isGiven || kind === 'scalar' || source === undefined) return [];
+      const given = `elements: ${elements}, distinct_elements: ${Math.round(distinct)}`;
+      return [
+        `the size and WAL of the GIN index ${index.name} rest on a guess, ` +
+          `columns: {${source.name}: {${given}}}; give the real numbers`,
+      ];
+    }),
+  );
+  const wide = uncompressed.map(
+    ({ name }) =>
+      `${name} is stored out of line (TOAST) and assumed not to compress; give its ` +
+      `stored_width, which is avg(pg_column_size(${name}))`,
+  );
+  return [...wide, ...indexed];
+}
+
+/** Statements whose keys are drawn mostly outside the values that their table has. */
+function missingStatements({ workload }: Scenario, plans: PlanAnswer): Finding[] {
+  const scripts = collectScripts(scriptsOf(workload.transactions), workload.pgbench?.scale ?? 1);
+  let number = 0;
+  return [...scripts].flatMap(([name, { parsed, statements }]) => {
+    const samples = parsed.ok ? sampledValues(parsed.program, statements, name, RUNS, RUNS) : null;
+    const spec = workload.transactions.get(name);
+    const isNested = spec?.kind === 'script' && spec.isNested;
+    const path = ['workload', 'transactions', name, ...(isNested ? ['script'] : [])];
+    return [...statements].flatMap(([template, { offset }]) => {
+      const plan = plans.statements[number++]?.generic;
+      const misses = plan ? missesOf(plans, plan, samples?.get(template) ?? []) : [];
+      const worst = misses.find(({ found }) => found < RARELY);
+      if (worst === undefined) return [];
+      const { table, found, column, distinct, lowest, highest } = worst;
+      const often = found < 0.01 ? 'under 1%' : `about ${Math.round(100 * found)}%`;
+      const why =
+        `finds a row of ${table} in ${often} of its executions: ${column} has the values 1 to ` +
+        `${distinct}, and is compared with ${lowest === highest ? lowest : `${lowest} to ${highest}`}` +
+        `. Draw values in that range, or correct rows or columns.${column}.distinct in the statistics`;
+      return [{ path, why, offset }];
     });
-    return unknown.map(({ column, to, rows }) => ({
-      path: ['workload', 'statistics', tableName(table)],
-      why:
-        `gives no distinct count for ${column.name}, which references ${to}, so Postgres ` +
-        `assumes ${DEFAULT_DISTINCT}; add columns: {${column.name}: {distinct: ${rows}}}`,
-      atKey: true,
-    }));
-  });
-}
-
-/** heaptoast.h: TOAST_TUPLE_THRESHOLD. */
-const WIDEST_ROW = 2032;
-/** What is left in the row of a value that was moved out (TOAST_POINTER_SIZE). */
-const POINTER = 18;
-
-/**
- * Rows that Postgres would take apart stay whole here. PostgreSQL 15.18 wrote 230 bytes of WAL for
- * an UPDATE of a counter beside a text of 6 kB, and kept 135 such rows on a page.
- */
-export function wideRows({ workload: { plans } }: Scenario): Finding[] {
-  return (plans?.catalog.tables ?? []).flatMap((table) => {
-    const name = tableName(table);
-    const facts = plans?.facts[name];
-    const bytes = facts === undefined ? 0 : tupleBytes(table, facts);
-    const widths = table.columns.filter(({ length }) => length < 0).map((column) => column.name);
-    const widthOf = (column: string) => facts?.columns[column]?.width ?? 0;
-    const [widest] = widths.sort((a, b) => widthOf(b) - widthOf(a));
-    if (bytes <= WIDEST_ROW || widest === undefined) return [];
-    const why =
-      `has rows of ${bytes} bytes. Postgres moves values out of rows wider than ${WIDEST_ROW} ` +
-      '(TOAST), but the model keeps them inline and rewrites them on every UPDATE. If most ' +
-      `updates leave them unchanged, set columns: {${widest}: {width: ${POINTER}}}, as ` +
-      'pg_stats.avg_width would show';
-    return [{ path: ['workload', 'statistics', name], why, atKey: true }];
-  });
-}
-
-function referencesOf({ references, columns }: CatalogTable, { facts }: PlanAnswer) {
-  return references.flatMap(({ table, columns: own }) => {
-    const column = columns[own[0]! - 1];
-    const to = tableName(table);
-    return column === undefined || own.length > 1
-      ? []
-      : [{ column, to, rows: facts[to]?.rows ?? 0 }];
   });
 }

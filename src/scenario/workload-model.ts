@@ -35,6 +35,8 @@ export interface Pgbench {
 
 export interface TableStatistics {
   readonly rows: number | null;
+  /** The size of its TOAST table. */
+  readonly toastBytes?: number;
   readonly columns: ReadonlyMap<string, ColumnStatistics>;
 }
 
@@ -42,6 +44,11 @@ export interface ColumnStatistics {
   readonly distinct: number | null;
   /** Mean width in bytes. */
   readonly width: number | null;
+  /** Mean width after compression. */
+  readonly storedWidth?: number;
+  /** For GIN indexes: the elements of one value, and the distinct ones in the table. */
+  readonly elements?: number;
+  readonly distinctElements?: number;
   readonly nullFraction: number | null;
   readonly correlation: number | null;
   /** Bounds of parts of equal size. */

@@ -28,7 +28,12 @@ const DEFINITIONS: readonly MetricDefinition[] = [
       'after each vacuum, at commits and during replay, at most four times per second.',
   ),
   metric('tables.<table>.live_tuples', 'gauge', 'count', 'Live tuples in the table.'),
-  metric('tables.<table>.bytes', 'gauge', 'bytes', 'Size of the table including its indexes.'),
+  metric(
+    'tables.<table>.bytes',
+    'gauge',
+    'bytes',
+    'Size of the table including its indexes and its TOAST table.',
+  ),
   metric('tables.<table>.heap_bytes', 'gauge', 'bytes', 'Size of the table without its indexes.'),
   metric('tables.<table>.index_bytes', 'gauge', 'bytes', 'Total size of the table’s indexes.'),
   metric(
@@ -128,13 +133,13 @@ class TableMeter {
   }
 
   sample(): void {
-    const { heap, indexes } = this.table;
+    const { heap, indexes, gins = [], toast } = this.table;
     const { dead, live, bytes, heapBytes, indexBytes, bloat, xidAge } = this.gauges;
     const { nextXid, catalog } = this.server.storage.database;
-    const indexPages = indexes.reduce((sum, { pages }) => sum + pages, 0);
+    const indexPages = [...indexes, ...gins].reduce((sum, { pages }) => sum + pages, 0);
     dead.set(heap.deadInStatistics);
     live.set(heap.live);
-    bytes.set((heap.pages + indexPages) * PAGE_BYTES);
+    bytes.set((heap.pages + indexPages + (toast?.table.pages ?? 0)) * PAGE_BYTES);
     heapBytes.set(heap.pages * PAGE_BYTES);
     indexBytes.set(indexPages * PAGE_BYTES);
     xidAge.set(nextXid - catalog[this.index]!.relfrozenxid);
@@ -178,8 +183,8 @@ class TableMeter {
 
   private pagesOf(buffered: ReadonlyMap<number, number>): number {
     const { storage } = this.server;
-    const { relation, indexes } = this.table.definition;
-    const own = [relation, ...indexes.map((index) => index.relation)];
+    const { relation, indexes, gins = [] } = this.table.definition;
+    const own = [relation, ...[...indexes, ...gins].map((index) => index.relation)];
     const pages = own.reduce((sum, one) => sum + (buffered.get(storage.fileOf(one)) ?? 0), 0);
     return pages * storage.cache.oneOf;
   }
@@ -213,14 +218,15 @@ class PartitionedMeter {
     const { tables, database } = this.server.storage;
     let [partitions, live, pages] = [0, 0, 0];
     for (const index of this.indexes) {
-      const { definition, heap, indexes } = tables[index]!;
+      const { definition, heap, indexes, gins = [], toast } = tables[index]!;
       const isColumnar = definition.isColumnar === true;
       const isThere = isColumnar ? heap.pages > 0 : database.partitions.isAttached(index, true);
       if (!isThere) continue;
       if (!isColumnar) partitions++;
       const compressed = database.compressed.get(index)?.rows ?? 0;
       live += isColumnar ? 0 : heap.live + compressed;
-      pages += indexes.reduce((sum, each) => sum + each.pages, heap.pages);
+      pages += [...indexes, ...gins].reduce((sum, each) => sum + each.pages, heap.pages);
+      pages += toast?.table.pages ?? 0;
     }
     this.gauges.partitions.set(partitions);
     this.gauges.live.set(live);

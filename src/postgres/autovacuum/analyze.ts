@@ -13,7 +13,7 @@ import { type Table, tablePage } from '../heap/relation.ts';
 import { AdvisedReads } from '../storage/advised-reads.ts';
 import { prefetchIn } from '../storage/heap-reads.ts';
 import { estimatedRows } from './catalog.ts';
-import { HEAP_PAGE, SAMPLED_ROW } from './costs.ts';
+import { HEAP_PAGE, INDEX_PAGE, SAMPLED_ROW } from './costs.ts';
 import { contentOf } from './page-content.ts';
 import { PageWork } from './page-work.ts';
 import type { MaintenanceProcess } from './process.ts';
@@ -44,6 +44,14 @@ export function* analyzeTable(
     return false;
   }
   yield* process.work(Math.min(target, sample.live) * SAMPLED_ROW);
+  // Only autovacuum's analyze empties the pending lists (ginvacuum.c: ginvacuumcleanup).
+  for (const gin of process.isAutovacuum ? table.gins : []) {
+    const { relation } = gin.definition;
+    for (const { block, records } of gin.flush()) {
+      if (!(yield* work.page({ relation, block }, INDEX_PAGE, records))) break;
+    }
+    yield* work.settle();
+  }
   const { pages } = table.heap;
   entry.reltuples = estimatedRows(
     { reltuples: null, relpages: 0 },

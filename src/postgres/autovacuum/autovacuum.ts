@@ -11,8 +11,7 @@ import {
   SECOND,
   Signal,
 } from '../../kernel/index.ts';
-import type { HeapChange } from '../heap/heap-change.ts';
-import type { Table } from '../heap/relation.ts';
+import type { Table, TableChange } from '../heap/relation.ts';
 import type { LockOutcome } from '../locking/lock-manager.ts';
 import { SHARE_UPDATE_EXCLUSIVE } from '../locking/lock-modes.ts';
 import type { Server } from '../server.ts';
@@ -102,8 +101,10 @@ export class Autovacuum {
   }
 
   /** The transaction of a change of a table is over. */
-  transactionEnded(table: Table, change: HeapChange, committed: boolean): void {
-    this.byRelation[table.definition.relation]!.transactionEnded(change, committed);
+  transactionEnded(table: Table, { heap, extra }: TableChange, committed: boolean): void {
+    this.byRelation[table.definition.relation]!.transactionEnded(heap, committed);
+    if (extra === undefined) return;
+    for (const chunk of extra.chunks) this.transactionEnded(table.toast!.table, chunk, committed);
   }
 
   /** The error for a transaction that wants an id; null as long as there are some to give. */

@@ -24,8 +24,9 @@ export function* vacuumTables(
   const process = new MaintenanceProcess(server, false, backend);
   server.autovacuum.enter(process);
   try {
-    for (const index of tables) {
-      if (server.storage.database.partitions.isDropped(index)) continue;
+    const { database } = server.storage;
+    for (const index of tables.flatMap((table) => [table, database.toastOf(table)])) {
+      if (index < 0 || database.partitions.isDropped(index)) continue;
       const ended = yield* server.autovacuum.vacuumTable(process, index, options);
       server.locks.releaseAll(owner);
       if (ended !== 'granted') return lockError(ended, server, transaction);

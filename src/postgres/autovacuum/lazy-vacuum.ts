@@ -137,6 +137,7 @@ export class LazyVacuum {
       indexCleanup: command.indexCleanup ?? 'auto',
       hasChecksums: settings.data_checksums,
       isImaged,
+      gins: table.gins,
       now: {
         get nextXid() {
           return array.nextXid;

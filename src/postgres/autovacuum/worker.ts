@@ -85,7 +85,9 @@ export class AutovacuumWorker {
       multixactAge: 0,
       unfrozenShare: relpages > 0 ? 1 - Math.min(1, relallfrozen / relpages) : 1,
     };
-    return autovacuumNeeds(table, autovacuumSettings(settings, options), heap.definition.version);
+    const { version } = heap.definition;
+    const needs = autovacuumNeeds(table, autovacuumSettings(settings, options), version);
+    return definition.isToast ? { ...needs, analyze: false } : needs;
   }
 
   private *vacuum(index: number) {

@@ -88,7 +88,7 @@ function* compressOne(
   executor.changes.define(() => {
     const { definition } = server.storage.tables[index]!;
     files.remove();
-    server.storage.database.tables[index] = new Table({ ...definition, rows: 0 });
+    server.storage.database.replace(index, new Table({ ...definition, rows: 0 }));
     server.storage.files.follow(index);
   }, files.time);
   return null;

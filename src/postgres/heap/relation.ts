@@ -5,12 +5,15 @@
 
 import { BTree, type EntryInsert, type IndexDefinition } from '../btree/btree.ts';
 import type { ColumnarDefinition } from '../columnar/chunk.ts';
+import { Gin, type GinDefinition } from '../gin/gin.ts';
 import type { Lsn } from '../lsn.ts';
+import { type ExtraWork, noExtraWork } from '../toast/extra-work.ts';
+import { chunksOf, Toast, type ToastedColumn } from '../toast/toast.ts';
 import { ChangedColumns } from './changed-columns.ts';
 import { DeadFront } from './dead-front.ts';
 import { Heap } from './heap.ts';
 import type { Actor, Found, HeapChange, HeapDefinition, UpdateHow } from './heap-change.ts';
-import { confirmRecord } from './heap-records.ts';
+import { confirmRecord, lockRecord } from './heap-records.ts';
 import type { InsertTarget } from './insert-page.ts';
 import type { Passed } from './stale-versions.ts';
 import type { TableOptions } from './table-options.ts';
@@ -46,6 +49,17 @@ export interface TableDefinition extends Omit<HeapDefinition, 'isIndexed'> {
   readonly columnar?: ColumnarDefinition;
   /** The first one is the key by which rows are looked up. */
   readonly indexes: readonly TableIndexDefinition[];
+  readonly gins?: readonly GinDefinition[];
+  /** Its TOAST table, if any values are out of line. */
+  readonly toast?: { readonly table: TableDefinition; readonly columns: readonly ToastedColumn[] };
+  readonly isToast?: boolean;
+}
+
+/** The relation numbers of a table's files: its heap, its indexes and its TOAST table. */
+export function relationsOf(definition: TableDefinition): number[] {
+  const { relation, indexes, gins = [], toast } = definition;
+  const own = [relation, ...[...indexes, ...gins].map((index) => index.relation)];
+  return toast === undefined ? own : [...own, ...relationsOf(toast.table)];
 }
 
 /** An operation on one row: pages in the order in which they are read, and WAL in order. */
@@ -53,6 +67,8 @@ export interface TableChange {
   readonly heap: HeapChange;
   readonly reads: readonly TablePage[];
   readonly records: readonly WalRecord[];
+  /** The part of them that is for TOAST and GIN. */
+  readonly extra?: ExtraWork;
 }
 
 export interface TableRead {
@@ -72,6 +88,8 @@ export interface TableUpdate extends UpdateHow {
   readonly through?: number;
   /** Numbers of the indexes (0 is the first) whose column changes; their new keys are not near. */
   readonly changedIndexes?: readonly number[];
+  /** Numbers of the out-of-line columns that it sets. */
+  readonly changedValues?: readonly number[];
 }
 
 const KEY_SPACE = 0x1_0000_0000_0000;
@@ -80,6 +98,10 @@ export class Table {
   readonly definition: TableDefinition;
   readonly heap: Heap;
   readonly indexes: readonly BTree[];
+  readonly gins: readonly Gin[];
+  readonly toast: Toast | null;
+  /** Whether it has GIN indexes or out-of-line values. */
+  readonly hasExtras: boolean;
   readonly columns = new ChangedColumns();
   readonly front = new DeadFront();
   /**
@@ -91,14 +113,18 @@ export class Table {
   private readonly changedPositions: Map<number, number>[] = [];
 
   constructor(definition: TableDefinition) {
-    const { version, indexes, rows } = definition;
+    const { version, indexes, rows, gins = [], toast } = definition;
     this.definition = definition;
-    this.heap = new Heap({ isIndexed: indexes.length > 0, ...definition });
+    this.heap = new Heap({ isIndexed: indexes.length + gins.length > 0, ...definition });
     const { rowsPerPage: heapRowsPerPage } = this.heap;
     this.indexes = indexes.map((index) => {
       const keysAreRandom = index.correlation === 'none';
       return new BTree({ keysAreRandom, version, heapRowsPerPage, ...index }, rows);
     });
+    this.gins = gins.map((gin) => new Gin(gin, rows, heapRowsPerPage));
+    const chunks = toast && new Table({ ...toast.table, rows: chunksOf(toast.columns, rows) });
+    this.toast = chunks ? new Toast(chunks, toast.columns, rows) : null;
+    this.hasExtras = gins.length > 0 || this.toast !== null;
   }
 
   /** Looks a row up by the key of an index. */
@@ -124,13 +150,14 @@ export class Table {
     const reads: TablePage[] = [];
     this.readHeap(reads, heap.tried);
     reads.push(tablePage(this.definition.relation, heap.newBlock));
-    if (this.indexes.length === 0) return { heap, reads, records: heap.records };
+    if (this.indexes.length === 0 && !this.hasExtras) return { heap, reads, records: heap.records };
     const records = [...heap.records];
     const how = { horizon, isNewVersion: false };
     for (let number = 0; number < this.indexes.length; number++) {
       this.addEntry(number, this.position(number, heap.row), how, reads, records);
     }
-    return { heap, reads, records };
+    if (!this.hasExtras) return { heap, reads, records };
+    return withExtra({ heap, reads, records }, this.insertExtras(heap.row, { xid, horizon }));
   }
 
   /** Rows of a COPY on one page, as many as it takes, and the change that they are together. */
@@ -155,6 +182,14 @@ export class Table {
     return { reads, records };
   }
 
+  /** Stores the out-of-line values and the GIN keys of a new row. */
+  insertExtras(row: number, actor: Actor): ExtraWork {
+    const extra = noExtraWork();
+    this.toast?.insert(row, actor, extra);
+    this.addKeys(extra);
+    return extra;
+  }
+
   /** Null if the row does not live. */
   update(row: number, how: TableUpdate): TableChange | null {
     const reads = this.keyPath(row, how.through);
@@ -165,10 +200,34 @@ export class Table {
     this.arrive(reads, heap);
     this.readHeap(reads, heap.tried);
     if (heap.newBlock !== heap.block) reads.push(tablePage(relation, heap.newBlock));
-    if (heap.hot) return { heap, reads, records: heap.records };
+    if (heap.hot && !this.hasExtras) return { heap, reads, records: heap.records };
     const records = [...heap.records];
-    this.addEntries(row, how, heap, reads, records);
-    return { heap, reads, records };
+    if (!heap.hot) this.addEntries(row, how, heap, reads, records);
+    if (!this.hasExtras) return { heap, reads, records };
+    return withExtra({ heap, reads, records }, this.updateExtras(heap, how));
+  }
+
+  /** Values that the update leaves alone keep their chunks; GIN keys are added unless it is HOT. */
+  private updateExtras({ row, block, newBlock, hot }: HeapChange, how: TableUpdate): ExtraWork {
+    const extra = noExtraWork();
+    const { changedValues = [] } = how;
+    this.toast?.delete(row, how, extra, changedValues);
+    this.toast?.insert(row, how, extra, changedValues);
+    // heap_update marks the tuple as locked while it toasts, as it does while it seeks a new page.
+    if (extra.chunks.length > 0 && block === newBlock) {
+      extra.records.push(lockRecord(this.heap.image(block, false)));
+    }
+    if (hot) return extra;
+    for (const gin of this.gins) gin.countDead(1);
+    this.addKeys(extra);
+    return extra;
+  }
+
+  private addKeys(extra: ExtraWork): void {
+    for (const gin of this.gins) {
+      gin.insert(extra);
+      extra.keys += gin.keysPerRow;
+    }
   }
 
   /** Index entries stay until vacuum or an insert that needs their room removes them. */
@@ -181,7 +240,11 @@ export class Table {
       this.changedPositions[number]?.delete(row);
     });
     this.arrive(reads, heap);
-    return { heap, reads, records: heap.records };
+    if (!this.hasExtras) return { heap, reads, records: heap.records };
+    const extra = noExtraWork();
+    this.toast?.delete(row, actor, extra);
+    for (const gin of this.gins) gin.countDead(1);
+    return withExtra({ heap, reads, records: heap.records }, extra);
   }
 
   lock(row: number, actor: TableActor): TableChange | null {
@@ -197,12 +260,19 @@ export class Table {
     const { kind, row, hot, xid } = change.heap;
     this.heap.abort(change.heap);
     if (kind === 'delete') this.front.enter(row);
+    if (change.extra !== undefined) this.abortExtras(change.extra);
     if (kind === 'lock' || hot) return;
+    if (kind !== 'update') for (const gin of this.gins) gin.countDead(kind === 'insert' ? 1 : -1);
     this.indexes.forEach((index, number) => {
       const position = this.position(number, row);
       if (kind !== 'insert') index.unmarkDead(position, xid);
       if (kind !== 'delete') index.markDead(position, 0);
     });
+  }
+
+  private abortExtras({ chunks, undo }: ExtraWork): void {
+    for (let i = chunks.length - 1; i >= 0; i--) this.toast!.table.abort(chunks[i]!);
+    for (const each of undo) each();
   }
 
   /** What is logged of a heap page on which a reader sets hint bits (XLOG_FPI_FOR_HINT). */
@@ -220,6 +290,11 @@ export class Table {
   /** A block of the table's own file as a page. */
   pageAt(block: number): TablePage {
     return tablePage(this.definition.relation, block);
+  }
+
+  /** A block of one of its b-trees as a page. */
+  indexPage(index: number, block: number): TablePage {
+    return tablePage(this.indexes[index]!.definition.relation, block);
   }
 
   /** Where a row's entry is in an index. */
@@ -258,6 +333,7 @@ export class Table {
   /** Up to where a page's changes are logged (PageGetLSN). */
   lsnOf(block: RegisteredBlock): Lsn {
     if (block.relation === this.definition.relation) return this.heap.lsnOf(block);
+    if (this.toast?.table.hasFile(block.relation)) return this.toast.table.lsnOf(block);
     return this.indexOf(block.relation).lsnOf(block.block);
   }
 
@@ -265,10 +341,19 @@ export class Table {
   stamp(record: WalRecord, lsn: Lsn): void {
     this.heap.stamp(record, lsn);
     for (const index of this.indexes) index.stamp(record, lsn);
+    if (!this.hasExtras) return;
+    for (const gin of this.gins) gin.stamp(record, lsn);
+    this.toast?.table.stamp(record, lsn);
   }
 
-  private indexOf(relation: number): BTree {
-    const index = this.indexes.find(({ definition }) => definition.relation === relation);
+  private hasFile(relation: number): boolean {
+    const isIt = ({ definition }: Table | BTree) => definition.relation === relation;
+    return isIt(this) || this.indexes.some(isIt);
+  }
+
+  private indexOf(relation: number): BTree | Gin {
+    const isIt = ({ definition }: BTree | Gin) => definition.relation === relation;
+    const index = this.indexes.find(isIt) ?? this.gins.find(isIt);
     if (!index) throw new Error(`${this.definition.name} has no relation ${relation}`);
     return index;
   }
@@ -279,10 +364,11 @@ export class Table {
     return isHeap ? this.heap.pages : this.indexOf(relation).pages;
   }
 
-  /** Pages of the table's file and of its indexes'. */
+  /** Pages of the table's file and of its indexes'; its TOAST table counts as a table of its own. */
   get pages(): number {
     let pages = this.heap.pages;
     for (let i = 0; i < this.indexes.length; i++) pages += this.indexes[i]!.pages;
+    for (let i = 0; i < this.gins.length; i++) pages += this.gins[i]!.pages;
     return pages;
   }
 
@@ -355,6 +441,15 @@ export class Table {
     const { relation } = this.definition;
     for (let i = 0; i < blocks.length; i++) reads.push(tablePage(relation, blocks[i]!));
   }
+}
+
+function withExtra({ heap, reads, records }: TableChange, extra: ExtraWork): TableChange {
+  return {
+    heap,
+    reads: reads.concat(extra.reads),
+    records: records.concat(extra.records),
+    extra,
+  };
 }
 
 /** Rows that came after loading follow each other in a key's last unit. */

@@ -41,7 +41,7 @@ const NUMBERS: readonly string[] = [
 
 /** Whether something here, or the planner, reads a storage parameter of a table. */
 export function isUsedOption(name: string): boolean {
-  const elsewhere = ['fillfactor', 'parallel_workers'];
+  const elsewhere = ['fillfactor', 'parallel_workers', 'toast_tuple_target'];
   return [...elsewhere, ...FLAGS, ...NUMBERS].includes(name);
 }
 

@@ -12,6 +12,7 @@
 
 import type { BTree } from '../btree/btree.ts';
 import { leavesToVacuum, vacuumLeaf } from '../btree/btree-vacuum.ts';
+import type { Gin } from '../gin/gin.ts';
 import { isFull, rememberedBytes } from './dead-pointers.ts';
 import { type EagerScan, eagerScan } from './eager-scan.ts';
 import type { Heap } from './heap.ts';
@@ -55,6 +56,8 @@ export interface VacuumOptions {
   readonly isFailsafe?: boolean;
   readonly indexCleanup?: 'auto' | 'on' | 'off';
   readonly hasChecksums?: boolean;
+  /** The table's GIN indexes. */
+  readonly gins?: readonly Gin[];
   /** The next transaction id and the horizon of now; not given: nothing happens meanwhile. */
   readonly now?: { readonly nextXid: number; readonly horizon: number };
   /** Somebody else's pin keeps the cleanup lock from vacuum now. */
@@ -105,6 +108,8 @@ export class Vacuum {
   };
   private readonly heap: Heap;
   private readonly indexes: readonly BTree[];
+  private readonly gins: readonly Gin[];
+  private readonly hasIndexes: boolean;
   private readonly options: VacuumOptions;
   private readonly cutoffs: PageCutoffs;
   private readonly end: number;
@@ -120,6 +125,8 @@ export class Vacuum {
   constructor(heap: Heap, indexes: readonly BTree[], options: VacuumOptions) {
     this.heap = heap;
     this.indexes = indexes;
+    this.gins = options.gins ?? [];
+    this.hasIndexes = indexes.length + this.gins.length > 0;
     this.options = options;
     this.end = heap.pages;
     this.changed = new ChangedBlocks(heap.changed);
@@ -128,7 +135,7 @@ export class Vacuum {
       horizon: options.horizon,
       freezeLimit: options.freezeLimit,
       hasChecksums: options.hasChecksums ?? false,
-      hasIndexes: indexes.length > 0,
+      hasIndexes: this.hasIndexes,
       isImaged: options.isImaged ?? (() => false),
     };
     this.eager = eagerScan(heap, options.eagerFailureRate ?? 0);
@@ -159,6 +166,10 @@ export class Vacuum {
   private *steps(): Generator<VacuumStep> {
     yield* this.scan();
     yield* this.finishIndexes();
+    const isOff = this.options.isFailsafe === true || this.options.indexCleanup === 'off';
+    if (this.summary.indexPasses === 0 && !isOff) {
+      for (const gin of this.gins) yield* this.ginPass(gin, 0);
+    }
     this.summary.relfrozenxid = this.newFrozenXid();
     const first = this.firstEmptyPage();
     if (this.isWorthCutting(first)) {
@@ -236,7 +247,7 @@ export class Vacuum {
     this.leave(pages.oldestXid(entry));
     summary.tuplesRemoved += visit.removed;
     summary.tuplesFrozen += visit.frozen;
-    if (visit.stubs > 0 && this.indexes.length === 0) list.push(...this.reclaim(entry).records);
+    if (visit.stubs > 0 && !this.hasIndexes) list.push(...this.reclaim(entry).records);
     else if (visit.stubs > 0) {
       this.deadPages.push(block);
       this.deadPointers += visit.stubs;
@@ -265,9 +276,9 @@ export class Vacuum {
   }
 
   private *finishIndexes(): Generator<VacuumStep> {
-    const { indexes, heap, options, summary } = this;
+    const { heap, options, summary } = this;
     const isFirst = summary.indexPasses === 0;
-    if (indexes.length > 0 && this.deadPointers > 0) {
+    if (this.hasIndexes && this.deadPointers > 0) {
       const few = this.deadPages.length < this.end * BYPASS_PAGES;
       const small = this.deadPointersBytes < BYPASS_BYTES;
       const isAuto = (options.indexCleanup ?? 'auto') === 'auto' && heap.definition.version >= 14;
@@ -285,6 +296,7 @@ export class Vacuum {
     this.summary.indexPasses++;
     const most = isLast ? Number.POSITIVE_INFINITY : this.deadPointers;
     for (const index of this.indexes) yield* this.indexPass(index, most);
+    for (const gin of this.gins) yield* this.ginPass(gin, most);
     const { heap } = this;
     for (const block of this.deadPages) {
       const visit = this.reclaim(heap.changed.touch(block));
@@ -313,6 +325,21 @@ export class Vacuum {
     }
     yield* this.readIndex(relation, block, end);
     if (version >= 14) index.file.recycle(now.horizon);
+  }
+
+  /** Empties the pending list, then reads the whole index, with or without dead rows to remove. */
+  private *ginPass(gin: Gin, most: number): Generator<VacuumStep> {
+    const { relation } = gin.definition;
+    for (const { block, records } of gin.flush()) {
+      yield this.step('index pass', block, 1, { relation, records });
+    }
+    let next = 1;
+    for (const { block, records } of gin.removeDead(most)) {
+      yield* this.readIndex(relation, next, block);
+      yield this.step('index pass', block, 1, { relation, records });
+      next = block + 1;
+    }
+    yield* this.readIndex(relation, next, gin.pages);
   }
 
   private *readIndex(relation: number, from: number, to: number): Generator<VacuumStep> {

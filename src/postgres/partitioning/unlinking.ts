@@ -3,7 +3,7 @@
  * buffer pool (bufmgr.c: DropRelationsAllBuffers), and the kernel's time for giving the pages back.
  */
 import { MICROSECOND, MILLISECOND, type Nanoseconds } from '../../kernel/index.ts';
-import { tablePage } from '../heap/relation.ts';
+import { relationsOf, tablePage } from '../heap/relation.ts';
 import type { Server } from '../server.ts';
 import { TRUNCATED } from '../wal/contents.ts';
 
@@ -32,7 +32,7 @@ export function unlinkFiles(
   const time = storage.buffers * BUFFER_LOOKED_AT + ofFiles;
   const remove = () => {
     const { definition } = storage.tables[index]!;
-    for (const { relation } of [definition, ...definition.indexes]) {
+    for (const relation of relationsOf(definition)) {
       const file = storage.fileOf(relation);
       wal.note(TRUNCATED, tablePage(relation, 0));
       storage.pool.drop(file);

@@ -18,7 +18,17 @@ interface Node {
   readonly number: number;
 }
 
+/** The out-of-line values that a scan fetches, by their numbers among the table's. */
+export interface Detoasting {
+  /** For each row that it looks at: its own conditions use them. */
+  readonly tested: readonly number[];
+  /** For a `share` of the rows that pass its conditions. */
+  readonly kept: readonly number[];
+  readonly share: number;
+}
+
 export interface ScanNode extends Node {
+  readonly detoasting?: Detoasting | null;
   readonly relation: Relation;
   /** A partition, for which planning and opening cost time. */
   readonly isPartition: boolean;
@@ -71,6 +81,8 @@ export type BitmapNode =
       readonly kind: 'some rows';
       readonly expected: number;
       readonly place: (slots: Slots, values: PlanValues) => number;
+      /** A GIN index by its number, and the fraction of rows that has each key of the search. */
+      readonly gin?: { readonly number: number; readonly frequencies: readonly number[] };
     })
   | (Node & { readonly kind: 'bitmap index'; readonly reaches: Reaches })
   | (Node & {

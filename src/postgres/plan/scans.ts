@@ -1,7 +1,9 @@
 /** Scans as nodes of a plan: their pages (`../access.ts`, `../table-scan.ts`), their rows up. */
 import { type Access, collectBitmap, eachFound, readBitmapOf, rowsOf, upToNow } from '../access.ts';
-import { type Table, tablePage } from '../heap/relation.ts';
+import { hashOf } from '../buffers/page.ts';
+import { type Table, type TablePage, tablePage } from '../heap/relation.ts';
 import { eachPage, whilePinned } from '../table-scan.ts';
+import { fetchValues } from '../toast/extra-work.ts';
 import type { PlanRunner, Running, Sink } from './plan-runner.ts';
 import type {
   BitmapHeapNode,
@@ -27,9 +29,14 @@ export function* runSequential(run: PlanRunner, node: SequentialNode, sink: Sink
   return yield* eachPage(run, table, run.account, blocks ?? null, function* (block) {
     run.account.due += ofPage + filtered;
     yield* run.pay();
+    if (node.detoasting?.tested.length) {
+      const [first, end] = [nextRow(block, 0), nextRow(block, 1)];
+      for (let row = first; row < end; row++) yield* fetch(run, node, row, node.detoasting.tested);
+    }
     if (run.isOver) return false;
     if (only) {
       for (const row of only.get(block) ?? []) {
+        if (node.detoasting) yield* fetchKept(run, node, row);
         run.slots[node.slot] = node.first + row;
         setTable(run, node);
         if (!(yield* sink(1))) return false;
@@ -37,10 +44,12 @@ export function* runSequential(run: PlanRunner, node: SequentialNode, sink: Sink
       return true;
     }
     const rows = run.whole(node.number, mean * node.share);
-    if (!node.isNamed) return rows === 0 || (yield* sink(rows));
+    if (!node.isNamed && !node.detoasting) return rows === 0 || (yield* sink(rows));
     setTable(run, node);
     for (let i = 0; i < rows; i++) {
-      run.slots[node.slot] = node.first + nextRow(block, (i + 0.5) / rows);
+      const row = nextRow(block, (i + 0.5) / rows);
+      if (node.detoasting) yield* fetchKept(run, node, row);
+      run.slots[node.slot] = node.first + row;
       if (!(yield* sink(1))) return false;
     }
     return true;
@@ -82,14 +91,48 @@ function partOf(run: PlanRunner, access: Access, isParallel: boolean): Access {
   const { participant, participants } = shared;
   const cut = (place: number) => Math.floor((access.entries * place) / participants);
   const first = cut(participant);
-  return { ...access, from: access.from + first, entries: cut(participant + 1) - first };
+  return {
+    ...access,
+    from: access.from + first * (access.skip?.stride ?? 1),
+    entries: cut(participant + 1) - first,
+  };
+}
+
+/** Reads pages that are not the scanned table's own, such as those of its TOAST table. */
+function* readPages(run: PlanRunner, pages: readonly TablePage[]) {
+  const { server, transaction, wait, account } = run;
+  const { storage } = server;
+  wait.buffers.accesses += pages.length;
+  for (let at = storage.touch(pages); at < pages.length; at = storage.touch(pages, at + 1)) {
+    transaction.critical = true;
+    account.due += yield* storage.read(pages[at]!, wait);
+    transaction.endCritical();
+  }
+  yield* run.pay();
+}
+
+/** Fetches out-of-line values of a row. */
+function* fetch(run: PlanRunner, node: ScanNode, row: number, columns: readonly number[]) {
+  const { toast } = run.table(node.relation);
+  if (toast === null || columns.length === 0) return;
+  const { pages, time } = fetchValues(toast, row, columns, run.server.costs);
+  run.account.due += time;
+  yield* readPages(run, pages);
+}
+
+/** Fetches the values that the nodes above need, for the share of rows that gets there. */
+function* fetchKept(run: PlanRunner, node: ScanNode, row: number) {
+  const { kept, share } = node.detoasting!;
+  if (hashOf(node.number, row) >>> 0 < share * 2 ** 32) yield* fetch(run, node, row, kept);
 }
 
 function rowsTo(run: PlanRunner, node: ScanNode, share: number, sink: Sink) {
   return function* (row: number): Running {
+    if (node.detoasting) yield* fetch(run, node, row, node.detoasting.tested);
     if (share < 1) run.owe('filtered');
     const rows = share < 1 ? run.whole(node.number, share) : 1;
     if (rows === 0) return true;
+    if (node.detoasting) yield* fetchKept(run, node, row);
     run.slots[node.slot] = node.first + row;
     setTable(run, node);
     if (!run.isCursor || !run.server.inRecovery) return yield* sink(rows);
@@ -168,7 +211,16 @@ function* collectOf(
   if (node.kind === 'some rows') {
     const { definition } = table;
     const wanted = Math.min(definition.rows, Math.round(node.expected));
-    const first = Math.floor(node.place(run.slots, run.plan.values) * definition.rows);
+    const place = node.place(run.slots, run.plan.values);
+    const first = Math.floor(place * definition.rows);
+    const gin = node.gin && table.gins[node.gin.number];
+    if (gin) {
+      const pages = gin.search(node.gin!.frequencies, place);
+      run.account.due +=
+        pages.length * (run.server.costs.pageHit + run.server.costs.furtherRow('coldPage'));
+      run.owe('pendingRow', gin.pendingRows);
+      yield* readPages(run, pages);
+    }
     run.owe('select', wanted);
     yield* run.pay();
     return Array.from({ length: wanted }, (_, i) =>

@@ -22,7 +22,9 @@ export interface UnidentifiedRows {
 }
 
 export class Database {
+  /** TOAST tables come after all others. */
   readonly tables: Table[];
+  private readonly toastIndexes: readonly number[];
   /** What pg_class says of each of them. */
   readonly catalog: CatalogEntry[];
   /** Which tables are partitions by now, and which are gone. */
@@ -42,7 +44,10 @@ export class Database {
   nextXid = 3;
 
   constructor(definitions: readonly TableDefinition[]) {
-    this.tables = definitions.map((definition) => new Table(definition));
+    const tables = definitions.map((definition) => new Table(definition));
+    this.tables = [...tables, ...tables.flatMap(({ toast }) => toast?.table ?? [])];
+    let next = tables.length;
+    this.toastIndexes = tables.map(({ toast }) => (toast === null ? -1 : next++));
     this.catalog = this.tables.map(catalogEntry);
     definitions.forEach(({ isAbsent }, index) => {
       if (isAbsent) this.partitions.drop(index);
@@ -54,10 +59,23 @@ export class Database {
     return number >= 0 ? number : this.names.push(name) - 1;
   }
 
+  /** The index of a table's TOAST table; -1 if it has none. */
+  toastOf(index: number): number {
+    return this.toastIndexes[index] ?? -1;
+  }
+
+  /** Gives a table new contents, and its TOAST table with it. */
+  replace(index: number, table: Table): void {
+    this.tables[index] = table;
+    if (table.toast === null) return;
+    this.tables[this.toastOf(index)] = table.toast.table;
+    this.catalog[this.toastOf(index)] = catalogEntry(table.toast.table);
+  }
+
   /** The table and its files are gone: what is left in its place is empty. */
   drop(index: number): void {
     const empty = new Table({ ...this.tables[index]!.definition, rows: 0, indexes: [] });
-    this.tables[index] = empty;
+    this.replace(index, empty);
     this.catalog[index] = catalogEntry(empty);
     this.partitions.drop(index);
   }

@@ -59,8 +59,11 @@ function stretchesOf(table: Table, fileOf: (relation: number) => number): Stretc
       except: [...inner].sort((a, b) => a - b),
     });
   }
+  for (const { definition: gin, pages } of table.gins) {
+    found.push({ rowsPerPage: perPage(pages), file: fileOf(gin.relation), end: pages });
+  }
   const file = fileOf(definition.relation);
-  if (indexes.length > 0) {
+  if (indexes.length + table.gins.length > 0) {
     found.push({ rowsPerPage: perPage(heap.pages), file, end: heap.pages });
   } else if (heap.pages > 0) {
     found.push({ rowsPerPage: perPage(1), file, blocks: [heap.pages - 1] });

@@ -37,7 +37,8 @@ export class TableFiles {
 
   /** A table has changed. False: by a page for which there is no room. */
   follow(index: number): boolean {
-    const { pages } = this.tables[index]!;
+    const { pages, toast } = this.tables[index]!;
+    if (toast !== null && !this.follow(this.tables.lastIndexOf(toast.table))) return false;
     const more = pages - this.allocated[index]!;
     if (more === 0) return true;
     const grew = pages > this.seen[index]!;

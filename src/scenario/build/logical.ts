@@ -49,6 +49,7 @@ export function buildLogical(
 function publicationOf(spec: LogicalSpec, { server }: Instance): Publication {
   const { database } = server.storage;
   const tables = database.tables
+    .filter(({ definition }) => !definition.isToast)
     .map((table, i) => publishedTable(table, i, spec.identityFull.includes(table.definition.name)))
     .filter(({ name }) => spec.tables === null || spec.tables.includes(name));
   const publication = new Publication(spec.name, tables, spec.publish);

@@ -109,7 +109,8 @@ export function tablesOf(
   const { plans, pgbench } = workload;
   if (plans !== null) {
     const { catalog, facts } = plans;
-    const definitions = tableDefinitions(catalog, facts, { version, isLogical });
+    const pendingLimit = settings.gin_pending_list_limit;
+    const definitions = tableDefinitions(catalog, facts, { version, isLogical, pendingLimit });
     return withBatches(definitions, catalog, facts, managersOf(workload.partitions));
   }
   const { scale = 1, fillfactor = 100 } = pgbench ?? {};

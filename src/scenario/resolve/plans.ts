@@ -203,21 +203,21 @@ function factsOf(
   schema: string,
 ): Facts {
   return Object.fromEntries(
-    [...statistics].map(([table, { rows, columns }]) => {
+    [...statistics].map(([table, { rows, columns, ...more }]) => {
       const own = [...columns].map(([name, column]) => [name, columnFacts(column)] as const);
       const isTimed = now !== null && partitions.get(plainName(table, schema))?.kind === 'range';
       const until = isTimed ? { until: `${formatMoment(now)}+00` } : {};
-      return [table, { rows: rows ?? 0, columns: Object.fromEntries(own), ...until }];
+      return [table, { rows: rows ?? 0, columns: Object.fromEntries(own), ...more, ...until }];
     }),
   );
 }
 
 function columnFacts(column: ColumnStatistics) {
-  const { distinct, width, nullFraction, correlation, mostCommon, histogram } = column;
+  const { distinct, width, nullFraction, correlation, mostCommon, histogram, ...more } = column;
   const common = mostCommon.flatMap(({ value, share }) =>
     share === null ? [] : [{ value, share }],
   );
-  return { distinct, width, nullFraction, correlation, common, histogram: [...histogram] };
+  return { distinct, width, nullFraction, correlation, common, histogram: [...histogram], ...more };
 }
 
 /** What the scenario's version would not take, in its words. */

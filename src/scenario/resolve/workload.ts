@@ -138,10 +138,11 @@ function resolvePgbench(
 
 function resolveStatistics(given: WorkloadFile): Map<string, TableStatistics> {
   return new Map(
-    naturalEntries(given.statistics ?? {}).map(([table, { rows, columns }]) => [
+    naturalEntries(given.statistics ?? {}).map(([table, { rows, columns, toast_size }]) => [
       table,
       {
         rows: rows ?? null,
+        ...(toast_size !== undefined && { toastBytes: toast_size }),
         columns: new Map(
           naturalEntries(columns ?? {}).map(([name, column]) => [name, columnStatistics(column)]),
         ),
@@ -158,6 +159,9 @@ function columnStatistics(given: ColumnFile): ColumnStatistics {
   return {
     distinct: given.distinct ?? null,
     width: given.width ?? null,
+    ...(given.stored_width !== undefined && { storedWidth: given.stored_width }),
+    ...(given.elements !== undefined && { elements: given.elements }),
+    ...(given.distinct_elements !== undefined && { distinctElements: given.distinct_elements }),
     nullFraction: given.null_fraction ?? null,
     correlation: given.correlation ?? null,
     histogram: (given.histogram ?? []).map(String),

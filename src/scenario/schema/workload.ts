@@ -13,6 +13,7 @@ import {
   rate,
   refuse,
   section,
+  size,
   text,
   textOrFile,
   word,
@@ -35,7 +36,16 @@ const distinct = z
 
 const column = section('a column', {
   distinct: distinct.optional(),
-  width: count(0).optional(),
+  width: count(0).optional().describe('mean bytes of a value, before any compression'),
+  stored_width: count(1)
+    .optional()
+    .describe('mean bytes of a wide value after compression: avg(pg_column_size(column))'),
+  elements: amount
+    .optional()
+    .describe('for GIN indexes: JSON scalars, array elements, lexemes or trigrams in one value'),
+  distinct_elements: count(1)
+    .optional()
+    .describe('for GIN indexes: distinct elements in the whole table'),
   null_fraction: fraction.optional(),
   most_common: z.union([z.array(z.unknown()), z.record(z.string(), fraction)]).optional(),
   correlation: z.number().min(-1).max(1).optional(),
@@ -46,6 +56,9 @@ const statistics = z.record(
   tableName,
   section('statistics', {
     rows: count(0).optional(),
+    toast_size: size
+      .optional()
+      .describe('size of the TOAST table; for widths copied from pg_stats, which hide it'),
     columns: z.record(tableName, column).optional(),
   }),
 );

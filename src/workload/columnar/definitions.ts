@@ -1,6 +1,6 @@
 /** The tables of a hypertable's batches, one beside each chunk, from what the schema tells. */
 import type { ColumnarDefinition } from '../../postgres/columnar/chunk.ts';
-import type { TableDefinition } from '../../postgres/heap/relation.ts';
+import { relationsOf, type TableDefinition } from '../../postgres/heap/relation.ts';
 import { type Moment, parseMoment } from '../calendar.ts';
 import { type Catalog, type CatalogTable, tableName } from '../planner/catalog.ts';
 import type { Facts } from '../planner/facts.ts';
@@ -19,12 +19,7 @@ export function withBatches(
 ): TableDefinition[] {
   const stored = storedTables(catalog);
   const all = [...definitions];
-  let relation = Math.max(
-    0,
-    ...definitions.flatMap(({ relation: own, indexes }) => {
-      return [own, ...indexes.map((index) => index.relation)];
-    }),
-  );
+  let relation = Math.max(0, ...definitions.flatMap(relationsOf));
   stored.forEach((table, at) => {
     const root = parentOf(catalog, table);
     const manager = root === undefined ? undefined : managers.get(tableName(root));

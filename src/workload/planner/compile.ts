@@ -14,6 +14,7 @@ import { PLAIN, type Rows, type Template } from '../sql/template.ts';
 import type { CatalogTable } from './catalog.ts';
 import { type Condition, conditionsOf } from './conditions.ts';
 import { conflictOf, givenKey, rowsOfConflict } from './conflict.ts';
+import { detoastingOf } from './detoasting.ts';
 import { dealtRows, filteredRows } from './filters.ts';
 import { foreignKeyChecks } from './foreign-keys.ts';
 import { generaliser } from './generalise.ts';
@@ -31,7 +32,7 @@ import { movesOf, routingOf } from './routing.ts';
 import { rowLocksOf } from './row-locks.ts';
 import type { PlannedStatement } from './statements.ts';
 import { changedColumns } from './words.ts';
-import type { PlannedTable, PlannedWorld } from './world.ts';
+import type { IndexColumn, PlannedTable, PlannedWorld } from './world.ts';
 
 export function templateOf(
   statement: PlannedStatement,
@@ -109,6 +110,8 @@ class Compiler implements QueryContext {
   private readonly settings: PlanCacheSettings;
   /** The key by whose bounds the partition was chosen that is being compiled. */
   private bounded: string | null = null;
+  /** The plan that is being compiled. */
+  private root: PlanNode;
 
   constructor(
     statement: PlannedStatement,
@@ -118,7 +121,7 @@ class Compiler implements QueryContext {
   ) {
     this.settings = settings;
     this.statement = statement;
-    this.generic = generic;
+    this.generic = this.root = generic;
     this.world = world;
   }
 
@@ -134,6 +137,7 @@ class Compiler implements QueryContext {
     if (nodes.some((node) => node['Subplan Name'] !== undefined)) return null;
     if (this.settings.asTrees || this.statement.isCursor) return null;
     if (this.locksUpToLimit(nodes)) return null;
+    this.root = plan;
     try {
       if (plan['Node Type'] === 'ModifyTable') return this.change(plan);
       return this.found(plan, 'select', () => ({}));
@@ -316,6 +320,7 @@ class Compiler implements QueryContext {
     if (node['Parallel Aware']) return this.refuse(node);
     if (limit !== null) return this.refuse(node, 'LIMIT of a Seq Scan');
     const table = this.tableOf(node);
+    if (detoastingOf(this.root, node, table) !== null) return this.refuse(node);
     const count = node['Plan Rows'];
     const conditions = conditionsOf(node.Filter).map((each) => this.generalised(each));
     const about = { estimate: count, bounded: this.bounded };
@@ -338,7 +343,15 @@ class Compiler implements QueryContext {
     const kind = KINDS[node['Node Type'] as keyof typeof KINDS];
     if (reach === null) return this.refuse(node, 'an array of keys that is a parameter');
     const rows: Rows = { kind: 'reach', index: index.number, scan: kind, reach, limit };
-    return [{ table, rows, details: {} }];
+    const detoasting = detoastingOf(this.root, node, table);
+    if (detoasting === null) return [{ table, rows, details: {} }];
+    // The executor fetches out-of-line values for one row; for more it takes a tree.
+    const isEqual = ({ name }: IndexColumn) =>
+      conditions.some(({ column, operator }) => column === name && operator === '=');
+    if (kind !== 'index' || !index.unique || !index.columns.every(isEqual))
+      return this.refuse(node);
+    const fetchedValues = [...detoasting.tested, ...detoasting.kept];
+    return [{ table, rows, details: { fetchedValues } }];
   }
 
   /** The node of the generic plan that has the same table and does the same. */

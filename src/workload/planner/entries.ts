@@ -4,10 +4,13 @@
  * narrows it further. A column's values are numbered from 1 to as many as there are, in their
  * order, each as frequent as any other; a number is its own place, any other value has one of its
  * own. Where a bound of a range is no number, the planner's estimate says how many entries follow;
- * and so it does where columns are compared that the index has behind others that are not, and
- * where something else than a column is compared (`lower(name)`), or in another way (LIKE).
+ * and so it does where something other than a column is compared (`lower(name)`), or in another
+ * way (LIKE). Where the index has unconstrained columns before a compared one, the entries that
+ * match are spread over the whole range, and the scan has to skip between them.
  */
 
+import type { Skip } from '../../postgres/access.ts';
+import { hashOf } from '../../postgres/buffers/page.ts';
 import type { Expression } from '../sql/expression.ts';
 import type { Environment } from '../sql/functions.ts';
 import type { Value } from '../sql/values.ts';
@@ -29,6 +32,7 @@ export type Reach =
       readonly entries: number;
       /** Nothing is compared: it is the whole index. */
       readonly isWhole: boolean;
+      readonly skip?: Skip;
     };
 
 export type ReachOf = (environment: Environment) => Reach | undefined;
@@ -84,6 +88,7 @@ export function reachOf(
   const other = conditions.find(({ operator }) => operator === '?');
   const isChecked = other !== undefined || checksFurther(index, conditions, used);
   const unknown = other === undefined ? null : operandOf(other.text, parameters, columns);
+  const skipped = skippedBy(index, conditions, equal.length, parameters, columns);
   return (environment) => {
     let part: Part | undefined = { from: 0, share: 1 };
     for (const { operand, distinct, isBounded, runsOn } of equal) {
@@ -96,6 +101,7 @@ export function reachOf(
       part = { from: part.from + part.share * value.slot, share };
     }
     if (isPoint) return { kind: 'row', key: 1 + Math.floor(part.from * rows) };
+    const { share: ofPrefix } = part;
     if (next !== undefined && hasRange) {
       const first = next.runsOn ? before : 0;
       part = ranged(part, bounds, { distinct: next.distinct, first }, environment, expected);
@@ -104,11 +110,50 @@ export function reachOf(
     const first = part.from * rows;
     const found = Math.floor(first + part.share * rows + 1e-6) - Math.floor(first + 1e-6);
     const entries = isChecked ? Math.min(found, Math.max(1, Math.round(estimate))) : found;
+    if (skipped !== null && found > entries) {
+      const stride = found / entries;
+      const values = Math.min(found, Math.max(1, (skipped.values * part.share) / ofPrefix));
+      const skip = {
+        stride,
+        offset: stride * shareOf(skipped.operand, environment),
+        gap: found / values,
+        descents: next?.isDiscrete ? 1 : 2,
+      };
+      return { kind: 'entries', from: Math.floor(first + 1e-6), entries, isWhole: false, skip };
+    }
     const place = unknown?.kind === 'opaque' ? unknown.place(environment) : 0;
     const from = Math.floor(first + place * (found - entries) + 1e-6);
     const isWhole = used === 0 && !isChecked;
     return { kind: 'entries', from, entries: Math.max(0, entries), isWhole };
   };
+}
+
+/**
+ * A condition on a later column of the index, with no equality on some before it: the number of
+ * value combinations of those columns, and what the later one is compared with. Null if none.
+ */
+function skippedBy(
+  { columns: keys }: PlannedIndex,
+  conditions: readonly Condition[],
+  equal: number,
+  parameters: readonly Expression[],
+  columns: Columns,
+): { readonly values: number; readonly operand: Operand } | null {
+  // An expression or IS NULL may be what narrows the first columns.
+  if (conditions.some(({ operator }) => operator === '?')) return null;
+  let values = keys[equal]?.distinct ?? 1;
+  for (const { name, distinct } of keys.slice(equal + 1)) {
+    const condition = conditions.find(({ column }) => column === name);
+    if (condition) return { values, operand: operandOf(condition.text, parameters, columns) };
+    values *= distinct;
+  }
+  return null;
+}
+
+/** A number from 0 up to 1 that is the same for equal values. */
+function shareOf(operand: Operand, environment: Environment): number {
+  if (operand.kind === 'opaque') return operand.place(environment);
+  return (hashOf(0, numberOf(operand.expression.value(environment)) || 0) >>> 0) / 2 ** 32;
 }
 
 /** Whether there are conditions on columns of the index behind those that narrow it. */

@@ -13,11 +13,18 @@ const column = z.object({
   common: z.array(z.object({ value: z.string(), share: z.number() })),
   /** Values that divide the others into parts of equal size. */
   histogram: z.array(z.string()),
+  /** Mean bytes of a value after compression. */
+  storedWidth: z.number().optional(),
+  /** For GIN indexes: the elements of one value, and the distinct ones in the table. */
+  elements: z.number().optional(),
+  distinctElements: z.number().optional(),
 });
 
 const table = z.object({
   rows: z.number(),
   columns: z.record(z.string(), column),
+  /** The size of its TOAST table. */
+  toastBytes: z.number().optional(),
   /** It is not there until somebody creates it. */
   isAbsent: z.boolean().optional(),
   /** Of partitions by time: up to when rows have come. */

@@ -150,9 +150,11 @@ function inOrder(
 export function lockIdsOf(
   stored: readonly CatalogTable[],
   all: readonly CatalogTable[],
+  toastTables = 0,
 ): ReadonlyMap<object, number> {
   const ids = new Map<object, number>(stored.map((table, id) => [table, id]));
-  for (const table of all) if (!ids.has(table)) ids.set(table, ids.size);
-  for (const { indexes } of all) for (const index of indexes) ids.set(index, ids.size);
+  for (const table of all) if (!ids.has(table)) ids.set(table, ids.size + toastTables);
+  for (const { indexes } of all)
+    for (const index of indexes) ids.set(index, ids.size + toastTables);
   return ids;
 }

@@ -21,6 +21,12 @@ export function parentOf(catalog: Catalog, table: CatalogTable): CatalogTable | 
   return treeOf(catalog).parents.get(table);
 }
 
+/** The topmost partitioned table above a partition; any other table itself. */
+export function rootOf(catalog: Catalog, table: CatalogTable): CatalogTable {
+  const parent = parentOf(catalog, table);
+  return parent === undefined ? table : rootOf(catalog, parent);
+}
+
 /** The bound of a default partition. */
 const DEFAULT = 'DEFAULT';
 
@@ -91,7 +97,12 @@ export function factsFor(
     const column = columns[key] ?? NO_FACTS;
     if (column.common.length === 0) columns[key] = { ...column, histogram: upTo(until, range) };
   }
-  return { rows, columns };
+  const { toastBytes } = whole;
+  return {
+    rows,
+    columns,
+    ...(toastBytes && { toastBytes: (toastBytes * rows) / (whole.rows || 1) }),
+  };
 }
 
 /** Whether a partition begins after the last row. Times of one form are in order as texts are. */
@@ -132,9 +143,7 @@ export function rowsBefore(catalog: Catalog, facts: Facts): ReadonlyMap<CatalogT
   const before = new Map<CatalogTable, number>();
   for (const table of catalog.tables) {
     if (table.kind !== 'r') continue;
-    let root = table;
-    for (let up = parentOf(catalog, root); up !== undefined; up = parentOf(catalog, root))
-      root = up;
+    const root = rootOf(catalog, table);
     const total = totals.get(root) ?? 0;
     before.set(table, total);
     totals.set(root, total + (factsFor(catalog, facts, table)?.rows ?? 0));

@@ -10,7 +10,9 @@ import type {
 import type { Environment } from '../sql/functions.ts';
 import { distinctReaches, entriesOf, spreadFrom } from '../sql/template.ts';
 import { type Condition, columnsIn, conditionsOf, elementsOf, operandOf } from './conditions.ts';
+import { detoastingOf } from './detoasting.ts';
 import { dealtRows, EQUAL } from './filters.ts';
+import { ginQuery } from './gin-keys.ts';
 import { childrenOf, nodesOf, type PlanNode } from './plan.ts';
 import type { PlanColumns } from './plan-columns.ts';
 import type { QueryContext } from './query.ts';
@@ -49,6 +51,7 @@ export class ScanCompiler {
     const common = {
       ...{ number: this.number(node), relation, isPartition, slot, tableSlot, first },
       ...{ isNamed, isParallel },
+      ...(table.definition.toast && { detoasting: detoastingOf(this.root, node, table) }),
     };
     const rows = node['Plan Rows'] * (isParallel ? divisor : 1);
     const kept = node.Filter === undefined ? null : rows;
@@ -69,7 +72,7 @@ export class ScanCompiler {
         return { kind: 'bitmap heap', ...common, kept, bitmap: this.bitmap(table, below!) };
       default: {
         if (!hasTree(table, node)) {
-          const bitmap = this.someRows(node, rows);
+          const bitmap = this.someRows(table, node, rows);
           return { kind: 'bitmap heap', ...common, kept: null, bitmap };
         }
         const kind = KINDS[node['Node Type'] as keyof typeof KINDS];
@@ -134,13 +137,19 @@ export class ScanCompiler {
   }
 
   /** What an index finds that is no b-tree. */
-  private someRows(node: PlanNode, expected: number): BitmapNode {
+  private someRows(table: PlannedTable, node: PlanNode, expected: number): BitmapNode {
     const { parameters } = this.context.statement;
     const text = `${node['Index Name']} ${this.context.generalOf(node)['Index Cond'] ?? ''}`;
     const operand = operandOf(text, parameters, this.columns.columns);
     const place = (slots: Slots, { environment }: PlanValues) =>
       operand.kind === 'number' ? 0 : operand.place({ ...(environment as Environment), slots });
-    return { kind: 'some rows', number: this.number(node), expected, place };
+    const found = { kind: 'some rows', number: this.number(node), expected, place } as const;
+    const gin = table.gin(node['Index Name']);
+    if (gin === undefined) return found;
+    const share = expected / Math.max(1, table.rows);
+    const { frequencies, selectivity } = ginQuery(gin.columns, node['Index Cond'] ?? '', share);
+    const rows = selectivity === null ? expected : Math.max(1, selectivity * table.rows);
+    return { ...found, expected: rows, gin: { number: gin.number, frequencies } };
   }
 
   private bitmap(table: PlannedTable, node: PlanNode): BitmapNode {
@@ -149,7 +158,7 @@ export class ScanCompiler {
     const expected = node['Plan Rows'];
     if (node['Node Type'] === 'BitmapAnd') return { kind: 'and', number, expected, of: of() };
     if (node['Node Type'] === 'BitmapOr') return { kind: 'or', number, expected, of: of() };
-    if (!hasTree(table, node)) return this.someRows(node, expected);
+    if (!hasTree(table, node)) return this.someRows(table, node, expected);
     return { kind: 'bitmap index', number, reaches: this.reaches(table, node, 'bitmap', expected) };
   }
 

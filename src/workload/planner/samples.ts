@@ -21,9 +21,7 @@ export function statementRequests(
   statements: ReadonlyMap<Template, PlannedStatement>,
   name: string,
 ): StatementRequest[] {
-  const samples = new Map<Template, (readonly Value[])[]>();
-  const random = new Random(`plans/${name}`);
-  for (let run = 0; run < RUNS; run++) sampleRun(program, statements, random, samples);
+  const samples = sampledValues(program, statements, name, RUNS, SAMPLES);
   return [...statements].map(([template, { sql, parameters, isCursor, open }]) => {
     const seen = samples.get(template) ?? [];
     const types = parameters.map((_, i) => typeOf(seen.map((values) => values[i])));
@@ -32,11 +30,26 @@ export function statementRequests(
   });
 }
 
+/** For each statement, the values of its parameters in at most `limit` of `runs` runs. */
+export function sampledValues(
+  program: Program,
+  statements: ReadonlyMap<Template, PlannedStatement>,
+  name: string,
+  runs: number,
+  limit: number,
+): ReadonlyMap<Template, readonly (readonly Value[])[]> {
+  const samples = new Map<Template, (readonly Value[])[]>();
+  const random = new Random(`plans/${name}`);
+  for (let run = 0; run < runs; run++) sampleRun(program, statements, random, samples, limit);
+  return samples;
+}
+
 function sampleRun(
   program: Program,
   statements: ReadonlyMap<Template, PlannedStatement>,
   random: Random,
   samples: Map<Template, (readonly Value[])[]>,
+  limit: number,
 ): void {
   const variables: Value[] = [...program.variables];
   variables[program.clientId] = 0n;
@@ -53,7 +66,7 @@ function sampleRun(
       if (statement === undefined) continue;
       const values = statement.parameters.map((each) => each.value(environment));
       const seen = samples.get(command.template) ?? [];
-      const isWanted = seen.length < (values.length > 0 ? SAMPLES : 1);
+      const isWanted = seen.length < (values.length > 0 ? limit : 1);
       if (isWanted && !values.includes(undefined)) seen.push(values);
       samples.set(command.template, seen);
     }

@@ -9,8 +9,10 @@
 import { Table, type TableDefinition } from '../../postgres/heap/relation.ts';
 import { type Catalog, type CatalogColumn, type CatalogTable, tableName } from './catalog.ts';
 import { type ColumnFacts, type Facts, NO_FACTS, type TableFacts } from './facts.ts';
+import { ginIndexes } from './gin-keys.ts';
 import { factsFor, wholeFacts } from './partitions.ts';
 import { builtIndexes, knownDistinct, orderOf, storedTables } from './tables.ts';
+import { toastingOf } from './toasting.ts';
 import { averageWidth } from './widths.ts';
 
 /** A file that is to seem so large. */
@@ -32,13 +34,16 @@ export interface StatisticsCommand {
 /** The files of the tables and their indexes, as long as the simulator's own. */
 export function fileSizes(catalog: Catalog, definitions: readonly TableDefinition[]): FileSize[] {
   return storedTables(catalog).flatMap((table, at) => {
-    const { heap, indexes } = new Table(definitions[at]!);
+    const { heap, indexes, gins } = new Table(definitions[at]!);
     const own = { file: table.file ?? '', pages: heap.pages, height: null };
     const trees = builtIndexes(table).map(({ file }, number) => {
       const { pages, height, entries } = indexes[number]!;
       return { file: file ?? '', pages, height: entries > 0 ? height : null };
     });
-    return [own, ...trees];
+    const inverted = ginIndexes(table).map(({ file }, number) => {
+      return { file: file ?? '', pages: gins[number]!.pages, height: null };
+    });
+    return [own, ...trees, ...inverted];
   });
 }
 
@@ -50,7 +55,10 @@ export function statisticsCommands(
 ): StatisticsCommand[] {
   const stored = storedTables(catalog).flatMap((table, at) => {
     const name = tableName(table);
-    const own = factsFor(catalog, facts, table) ?? { rows: 0, columns: {} };
+    const own = toastingOf(table, factsFor(catalog, facts, table)).inline ?? {
+      rows: 0,
+      columns: {},
+    };
     const { heap, indexes } = new Table(definitions[at]!);
     const relation = (of: string, pages: number, isTable: boolean): StatisticsCommand => ({
       sql: relationCommand(table.schema, of, pages, own.rows, isTable),
@@ -122,6 +130,12 @@ function columnCommand(
 /** ANALYZE keeps so many common values, and bounds of so many parts (default_statistics_target). */
 const TARGET = 100;
 
+/**
+ * The planner tries a jsonb condition on the bounds of the histogram, and without one assumes that
+ * 1% of the rows match (selfuncs.c: generic_restriction_selectivity). These match no search.
+ */
+const UNMATCHED_DOCUMENTS = Array.from({ length: TARGET + 1 }, (_, i) => `{"": ${i}}`);
+
 function valuesOf(column: CatalogColumn, facts: ColumnFacts, count: number): Pair[] {
   const { common, histogram, nullFraction } = facts;
   const pairs: Pair[] = [];
@@ -139,7 +153,9 @@ function valuesOf(column: CatalogColumn, facts: ColumnFacts, count: number): Pai
     pairs.push(['most_common_vals', textOf(array(listedValues.map(({ value }) => value)))]);
     pairs.push(['most_common_freqs', `'{${shares}}'::real[]`]);
   }
-  const bounds = counts && !isFew ? evenBounds(count) : histogram;
+  const isRare = column.type === 'jsonb' && facts.distinctElements !== undefined;
+  const given = isRare && histogram.length === 0 ? UNMATCHED_DOCUMENTS : histogram;
+  const bounds = counts && !isFew ? evenBounds(count) : given;
   if (bounds.length > 1) pairs.push(['histogram_bounds', textOf(array(bounds))]);
   return pairs;
 }

@@ -5,7 +5,7 @@
  * hashes, references to other tables) is spread over the whole index.
  *
  * Left out: correlations between none and full, partial indexes' share of the rows, and access
- * methods other than b-trees.
+ * methods other than b-trees and GIN.
  */
 import type { TableDefinition, TableIndexDefinition } from '../../postgres/heap/relation.ts';
 import { tableOptions } from '../../postgres/heap/table-options.ts';
@@ -17,15 +17,20 @@ import {
   tableName,
 } from './catalog.ts';
 import type { Facts, TableFacts } from './facts.ts';
+import { ginDefinition, ginIndexes } from './gin-keys.ts';
 import { factsFor, keyColumnOf, parentOf, partitionsOf } from './partitions.ts';
+import { toastDefinition, toastingOf } from './toasting.ts';
 import { keyBytes, tupleBytes } from './widths.ts';
 
 /** What depends on the server. */
 export interface TableOptions {
   readonly version: number;
   readonly isLogical: boolean;
+  /** gin_pending_list_limit in bytes. */
+  readonly pendingLimit?: number;
 }
 
+const PENDING_LIMIT = 4 * 1024 * 1024;
 const HEAP_FILLFACTOR = 100;
 const INDEX_FILLFACTOR = 90;
 /** From here on values are taken to be in the order of the rows, below to be in none. */
@@ -54,8 +59,11 @@ export function tableDefinitions(
   facts: Facts,
   options: TableOptions,
 ): TableDefinition[] {
+  const { pendingLimit = PENDING_LIMIT, ...server } = options;
   let relation = 0;
-  return storedTables(catalog).map((table) => {
+  const stored = storedTables(catalog);
+  const toastings = stored.map((table) => toastingOf(table, factsFor(catalog, facts, table)));
+  const plain = stored.map((table, at) => {
     const own = factsFor(catalog, facts, table);
     const number = ++relation;
     const indexes = builtIndexes(table).map((index) => {
@@ -65,14 +73,24 @@ export function tableDefinitions(
       name: tableName(table),
       relation: number,
       rows: own?.rows ?? 0,
-      tupleBytes: tupleBytes(table, own),
+      tupleBytes: tupleBytes(table, toastings[at]!.inline),
       fillfactor: table.fillfactor ?? HEAP_FILLFACTOR,
       options: tableOptions(table.options ?? {}),
-      ...options,
+      ...server,
       indexes,
       heat: heatOf(catalog, facts, table),
       ...partitionFacts(catalog, facts, table),
     };
+  });
+  return plain.map((definition: TableDefinition, at) => {
+    const table = stored[at]!;
+    const gins = ginIndexes(table).map((index) => {
+      return ginDefinition(table, index, factsFor(catalog, facts, table), ++relation, pendingLimit);
+    });
+    const { columns } = toastings[at]!;
+    const toast = columns.length > 0 && toastDefinition(definition, columns, relation + 1);
+    if (toast) relation += 2;
+    return { ...definition, ...(gins.length > 0 && { gins }), ...(toast && { toast }) };
   });
 }
 

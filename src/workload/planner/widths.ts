@@ -3,8 +3,8 @@
  * get_typavgwidth; format_type.c: type_maximum_size). A value of a fixed length has it; of others
  * the mean is what the statistics say, else what Postgres assumes without any.
  *
- * Kept: alignment, the null bitmap, one byte of length for values up to 126 bytes. Left out: values
- * that are compressed or moved out (TOAST).
+ * Kept: alignment, the null bitmap, one byte of length for values up to 126 bytes. Values that are
+ * compressed or moved out of line get their widths in `toasting.ts`.
  */
 import type { CatalogColumn, CatalogIndex, CatalogTable } from './catalog.ts';
 import type { ColumnFacts, TableFacts } from './facts.ts';

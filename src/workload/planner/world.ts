@@ -15,12 +15,14 @@ import {
 import type { CommandText } from './commands.ts';
 import { Constants, NO_CONSTANTS } from './constants.ts';
 import type { Facts, TableFacts } from './facts.ts';
+import { type GinColumn, ginColumns, ginIndexes, namesIn } from './gin-keys.ts';
 import type { PartitionManagers } from './managers.ts';
 import { lockIdsOf } from './opens.ts';
 import { factsFor, parentOf, rowsBefore } from './partitions.ts';
 import type { PlanNode } from './plan.ts';
 import type { PlanAnswer } from './request.ts';
 import { builtIndexes, distinctValues, orderOf, storedTables, tableDefinitions } from './tables.ts';
+import { toastingOf } from './toasting.ts';
 import { columnPlaces } from './widths.ts';
 
 /** An index with what plans need to know of it. */
@@ -40,10 +42,17 @@ export interface IndexColumn {
   readonly distinct: number;
   /** Each row has its own: in the next partition they go on where they end in this one. */
   readonly runsOn: boolean;
+  /** Its type has skip support: a skip scan can compute the next value. */
+  readonly isDiscrete?: boolean;
 }
 
+const DISCRETE = /^(smallint|integer|bigint|oid|boolean|date|timestamp.*|uuid)$/;
+
 /** What is said of an UPDATE by the columns that it sets. */
-type UpdateDetails = Pick<StatementDetails, 'changedIndexes' | 'changedBytes' | 'rowLock'>;
+type UpdateDetails = Pick<
+  StatementDetails,
+  'changedIndexes' | 'changedBytes' | 'changedValues' | 'rowLock'
+>;
 
 /** Values of a hash. */
 const HASHES = 0x1_0000_0000;
@@ -92,7 +101,7 @@ export class PlannedTable {
 
   /** From the first to the last byte of a mean row that a change of these columns touches. */
   changedBytes(names: readonly string[]): number {
-    const places = columnPlaces(this.catalog, this.facts);
+    const places = columnPlaces(this.catalog, toastingOf(this.catalog, this.facts).inline);
     const changed = places.filter((_, at) => names.includes(this.catalog.columns[at]!.name));
     if (changed.length === 0) return 0;
     const start = changed.reduce((least, place) => Math.min(least, place.start), changed[0]!.start);
@@ -111,6 +120,27 @@ export class PlannedTable {
   }
 
   /**
+   * Indexes that are not b-trees, numbered after those, whose columns an UPDATE sets: it cannot be
+   * HOT then. Since version 16 a BRIN index does not prevent that.
+   */
+  private otherIndexesWith(names: readonly string[]): number[] {
+    const ignored = this.definition.version >= 16 ? ['btree', 'brin'] : ['btree'];
+    const others = this.catalog.indexes.filter(({ method }) => !ignored.includes(method));
+    return others.flatMap(({ definition }, at) => {
+      const used = namesIn(definition.replace(/^.*? USING \w+/, ''));
+      return names.some((name) => used.includes(name)) ? [this.indexes.length + at] : [];
+    });
+  }
+
+  /** A GIN index by its name, with its number among the table's; undefined if it is none. */
+  gin(name: string | undefined): { number: number; columns: readonly GinColumn[] } | undefined {
+    const all = ginIndexes(this.catalog);
+    const number = all.findIndex((index) => index.name === name);
+    if (number < 0) return undefined;
+    return { number, columns: ginColumns(this.catalog, all[number]!, this.facts) };
+  }
+
+  /**
    * What an UPDATE of these columns means for its rows: the lock is the strongest if a foreign key
    * could refer to one of them (relcache.c: INDEX_ATTR_BITMAP_KEY), so that rows that refer to
    * them have to wait.
@@ -121,8 +151,11 @@ export class PlannedTable {
       const isWhole = builtIndexes(this.catalog)[number]!.predicate === null;
       return unique && isPlain && isWhole && columns.some(({ name }) => names.includes(name!));
     });
+    const toasted = this.definition.toast?.columns ?? [];
+    const changedValues = toasted.flatMap(({ name }, at) => (names.includes(name) ? [at] : []));
     return {
-      changedIndexes: this.indexesWith(names),
+      changedIndexes: [...this.indexesWith(names), ...this.otherIndexesWith(names)],
+      ...(changedValues.length > 0 && { changedValues }),
       changedBytes: this.changedBytes(names),
       rowLock: isKey ? FOR_UPDATE : null,
     };
@@ -175,7 +208,11 @@ export class PlannedTable {
     const columns = index.columns.map((place) => {
       const column = this.catalog.columns[place - 1];
       if (column === undefined) return { name: null, distinct: 1, runsOn: false };
-      return { name: column.name, ...this.valuesOf(column) };
+      return {
+        name: column.name,
+        ...this.valuesOf(column),
+        isDiscrete: DISCRETE.test(column.type),
+      };
     });
     const definition = this.definition.indexes[number]!;
     return { number, definition, unique: index.unique, columns, constants: this.constants };
@@ -216,8 +253,9 @@ export class PlannedWorld {
     this.commands = commands;
     this.managers = managers;
     this.catalog = catalog;
-    this.lockIds = lockIdsOf(storedTables(catalog), catalog.tables);
     const definitions = tableDefinitions(catalog, facts, { version, isLogical: false });
+    const toasts = definitions.filter(({ toast }) => toast !== undefined).length;
+    this.lockIds = lockIdsOf(storedTables(catalog), catalog.tables, toasts);
     const before = rowsBefore(catalog, facts);
     const constants = new Constants(statements.map(({ generic }) => generic));
     this.tables = storedTables(catalog).map((table, index) => {

@@ -336,25 +336,25 @@ function reachedBy(
   }
   let left = limit ?? Number.POSITIVE_INFINITY;
   const all = distinctReaches(found).map((each): Access => {
-    const { from, entries } = entriesOf(each);
+    const { from, entries, skip } = entriesOf(each);
     const wanted = Math.min(entries, left);
     left -= wanted;
-    return { index, scan, from, entries: wanted };
+    return { index, scan, from, entries: wanted, ...(skip && { skip }) };
   });
   const access = { ...all[0]!, further: all.slice(1) };
   return [NO_KEY, { ...details, rows: 'entries', access }];
 }
 
 /** Entries of an index: the one of a key, none of a key that is no row's. */
-export function entriesOf(reach: Reach): { from: number; entries: number } {
+export function entriesOf(reach: Reach): Pick<Access, 'from' | 'entries' | 'skip'> {
   if (reach.kind === 'entries') return reach;
   return { from: Math.max(0, reach.key - 1), entries: reach.key >= 1 ? 1 : 0 };
 }
 
 /** Equal keys of a list are looked up once (nodeIndexscan.c: ExecIndexEvalArrayKeys). */
 export function distinctReaches(found: readonly Reach[]): readonly Reach[] {
-  const all = found.map(entriesOf);
-  return found.filter((_, i) => all.findIndex(({ from }) => from === all[i]!.from) === i);
+  const starts = found.map(entriesOf).map(({ from, skip }) => from + (skip?.offset ?? 0));
+  return found.filter((_, i) => starts.indexOf(starts[i]!) === i);
 }
 
 function rangeOf(first: number, last: number) {
