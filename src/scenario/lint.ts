@@ -39,7 +39,7 @@ export function unusedThroughout(base: Scenario, runs: readonly Scenario[]): Fin
   const connected = (section: string, names: Iterable<string>) => {
     const used = addresses.filter((each) => each.startsWith(`${section}.`));
     const own = new Set(used.map((each) => each.slice(section.length + 1)));
-    return unused([section], names, own, 'nobody connects to it');
+    return unused([section], names, own, 'no client connects to it');
   };
   const unused = (path: string[], names: Iterable<string>, used: Set<string>, why: string) =>
     [...names]
@@ -48,14 +48,14 @@ export function unusedThroughout(base: Scenario, runs: readonly Scenario[]): Fin
   const scripts = base.workload.transactions.keys();
   return [
     ...unused(['hardware'], base.hardware.keys(), machines, 'nothing runs on it'),
-    ...unused(['workload', 'transactions'], scripts, transactions, 'no group of clients runs it'),
+    ...unused(['workload', 'transactions'], scripts, transactions, 'no client group runs it'),
     ...connected('pgbouncer', base.pgbouncer.keys()),
     ...connected('routing', base.routing.keys()),
     ...connected('dns', base.dns.keys()),
     ...connected('vip', base.vip.keys()),
     ...(base.haproxy === null || addresses.some((each) => each.startsWith('haproxy.'))
       ? []
-      : [{ path: ['haproxy'], why: 'nobody connects to it', atKey: true }]),
+      : [{ path: ['haproxy'], why: 'no client connects to it', atKey: true }]),
   ];
 }
 
@@ -93,7 +93,7 @@ function syncNamesWithoutStandby(scenario: Scenario): Finding[] {
     if (meant.length >= names.count) return [];
     const setting = `synchronous_standby_names = '${settings.synchronous_standby_names}'`;
     const there = meant.length === 0 ? 'none' : `only ${meant.length}`;
-    const why = `has ${setting} and ${there} of these standbys, so that commits wait for ever`;
+    const why = `has ${setting} but ${there} of these standbys, so commits will wait forever`;
     return [{ path: ['servers', group ?? name], why, atKey: true }];
   });
 }
@@ -103,7 +103,8 @@ function disksFullOfWal({ servers, hosts }: Scenario): Finding[] {
   return [...servers.values()].flatMap(({ name, group, host, settings }) => {
     const { sizeBytes } = hosts.get(host)!.machine.disk;
     if (settings.max_wal_size < sizeBytes) return [];
-    const why = 'has a disk no larger than max_wal_size: WAL fills it, and tables cannot grow';
+    const why =
+      'has a disk no larger than max_wal_size, so WAL will fill it and tables cannot grow';
     return [{ path: ['servers', group ?? name], why, atKey: true }];
   });
 }
@@ -113,7 +114,7 @@ function faultsInWarmup(scenario: Scenario): Finding[] {
     .filter(({ start }) => start.kind === 'time' && start.at < scenario.warmup)
     .map(({ index }) => ({
       path: ['faults', index, 'at'],
-      why: 'begins within the warm-up, which the metrics leave out',
+      why: 'starts during the warm-up, which is excluded from the metrics',
     }));
 }
 
@@ -128,7 +129,7 @@ function nobodyLeft({ faults, workload, haproxy }: Scenario): Finding[] {
       ...(groups.every(({ zone }) => isDark(zone)) ? ['all clients'] : []),
       ...(haproxy !== null && isDark(haproxy.zone) ? ['HAProxy'] : []),
     ];
-    const why = `takes ${away.join(' and ')} with it, so that no failover ends the outage`;
+    const why = `also takes down ${away.join(' and ')}, so no failover can end the outage`;
     return away.length === 0 ? [] : [{ path: ['faults', fault.index], why }];
   });
 }
@@ -138,7 +139,7 @@ function fencingWithoutPatroni(scenario: Scenario, file: ScenarioFile): Finding[
   if (fencing.includes('none') || scenario.patroni !== null) return [];
   const idle = fencing.filter((layer) => !scenario.fencing.includes(layer as FencingLayer));
   if (idle.length === 0) return [];
-  const why = `${idle.join(' and ')}: has nobody to act on it: there is no Patroni`;
+  const why = `${idle.join(' and ')}: has no effect without a \`patroni\` section`;
   return [{ path: ['fencing'], why }];
 }
 
@@ -146,11 +147,15 @@ function fencingWithoutPatroni(scenario: Scenario, file: ScenarioFile): Finding[
 function unusedAvailability({ patroni, fencing, store }: Scenario, file: ScenarioFile): Finding[] {
   const findings: Finding[] = [];
   if (file.stonith && !fencing.includes('stonith')) {
-    const why = 'has no effect: fencing does not name stonith';
+    const why = 'has no effect unless `fencing` includes stonith';
     findings.push({ path: ['stonith'], why, atKey: true });
   }
   if (store && patroni === null) {
-    findings.push({ path: [store.name], why: 'has no user: there is no Patroni', atKey: true });
+    findings.push({
+      path: [store.name],
+      why: 'is unused without a `patroni` section',
+      atKey: true,
+    });
   }
   return findings;
 }
@@ -159,8 +164,8 @@ function unusedAvailability({ patroni, fencing, store }: Scenario, file: Scenari
 function auroraStorage({ brain }: Scenario): Finding[] {
   if (brain?.kind !== 'aurora') return [];
   const why =
-    'is simulated as far as it decides failovers: commits and reads take as long as on the disk ' +
-    'of the server, not as on its storage';
+    "is simulated only for failover behaviour: commit and read latency use the server's disk, " +
+    "not the service's storage";
   return [{ path: ['aurora'], why, atKey: true }];
 }
 
@@ -176,7 +181,7 @@ function crowdedServers(scenario: Scenario): Finding[] {
     const { settings, group } = scenario.servers.get(name)!;
     const free = connectionsForAll(settings);
     if (count <= free) return [];
-    const why = `is given ${count} sessions, and max_connections leaves room for ${free}`;
+    const why = `gets ${count} sessions, but max_connections allows only ${free}`;
     return [{ path: ['servers', group ?? name], why, atKey: true }];
   });
 }
@@ -189,7 +194,7 @@ function otherIndexes({ workload: { plans } }: Scenario): Finding[] {
   return others.map(({ name, method }) => ({
     path: ['workload', 'schema'],
     what: `the index ${name}`,
-    why: `is of the method ${method}: no pages and no WAL of its own are simulated`,
+    why: `uses the ${method} access method, whose pages and WAL are not simulated`,
     atKey: true,
   }));
 }
@@ -207,8 +212,9 @@ function rowsFoundAgain(scenario: Scenario): Finding[] {
     if (left === undefined) return [];
     const [column, value] = left;
     const why =
-      `finds rows by ${column} = ${wanted.get(column)} and sets ${value}, but values are not ` +
-      'kept: it finds them again, and a queue never runs empty. Rows that a DELETE takes are gone';
+      `selects rows by ${column} = ${wanted.get(column)} and sets ${value}, but column values ` +
+      'are not simulated: the same rows match again, so a queue never empties. DELETE does ' +
+      'remove rows';
     return [{ path: ['workload', 'transactions', transaction], why, atKey: true }];
   });
 }
@@ -226,7 +232,7 @@ function unusedOptions({ workload: { plans } }: Scenario): Finding[] {
   return unused.map((name) => ({
     path: ['workload', 'schema'],
     what: `the storage parameter ${name}`,
-    why: 'is known, but nothing in the model uses it yet',
+    why: 'is recognized but not modelled, so it has no effect',
     atKey: true,
   }));
 }

@@ -190,8 +190,7 @@ class Reader implements YamlSource {
       return null;
     }
     if (isAlias(node)) return this.aliased(node.source, node, key);
-    if (node.tag !== undefined && !this.isForeign)
-      return this.fail(node, 'YAML tags are not supported');
+    if (node.tag !== undefined && !this.isForeign) return this.fail(node, 'tags are not supported');
     if (node.anchor !== undefined) this.anchors.set(node.anchor, node);
     if (isScalar(node)) return scalarOf(node, key);
     this.open.add(node);

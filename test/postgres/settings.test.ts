@@ -85,6 +85,6 @@ test('commit_delay counts microseconds and takes no unit (17.10: invalid value: 
   expect(parseSetting(fact, '10')).toEqual({ ok: true, value: 10_000 });
   expect(parseSetting(fact, '10us')).toEqual({
     ok: false,
-    why: 'it is a plain number of us and takes no unit such as "us"',
+    why: 'expected a plain number of us, without a unit such as "us"',
   });
 });

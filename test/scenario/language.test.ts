@@ -121,20 +121,24 @@ workload:
 
   test.each([
     ['an unknown upstream', '{pg1: {}, pg2: {standby_of: pg3}}', 'did you mean pg1?'],
-    ['itself', '{pg1: {standby_of: pg1}}', 'pg1 follows pg1: standbys cannot follow'],
+    ['itself', '{pg1: {standby_of: pg1}}', 'pg1 follows pg1: replication cannot form a cycle'],
     [
       'a circle',
       '{pg1: {standby_of: pg3}, pg2: {standby_of: pg1}, pg3: {standby_of: pg2}}',
       'pg1 follows pg3 follows pg2 follows pg1',
     ],
-    ['a group', '{r: {replicas: 2}, s: {standby_of: r}}', 'follows one of them; did you mean r-1?'],
-    ['an unknown zone', '{pg1: {zone: b}}', 'is not a zone: network.zones names none'],
-    ['unknown hardware', '{pg1: {hardware: db}}', 'is not a hardware entry: hardware names none'],
-    ['an unknown host', '{pg1: {host: db}}', 'is not a host: hosts names none'],
-    ['a server that is empty', '{pg1: }', 'servers.pg1: is empty; {} stands for the defaults'],
+    ['a group', '{r: {replicas: 2}, s: {standby_of: r}}', 'name one of them; did you mean r-1?'],
+    ['an unknown zone', '{pg1: {zone: b}}', 'is not a zone: network.zones defines none'],
+    ['unknown hardware', '{pg1: {hardware: db}}', 'is not a hardware entry: hardware defines none'],
+    ['an unknown host', '{pg1: {host: db}}', 'is not a host: hosts defines none'],
+    ['a server that is empty', '{pg1: }', 'servers.pg1: is empty; write {} for the defaults'],
     ['an unknown key', '{pg1: {standby_off: x}}', 'did you mean standby_of?'],
-    ['a name with a dot', '{pg.1: {}}', 'a name is made of letters, digits'],
-    ['a taken name', '{r: {replicas: 2}, r-1: {}}', 'replicas of r already make it'],
+    ['a name with a dot', '{pg.1: {}}', 'a name may contain only letters, digits'],
+    [
+      'a taken name',
+      '{r: {replicas: 2}, r-1: {}}',
+      'has the same name as one of the replicas of r',
+    ],
   ])('%s is refused', (_, servers, why) => {
     const found = problems(minimal('', servers));
     expect(found.join()).toContain(why);

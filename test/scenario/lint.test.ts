@@ -5,19 +5,19 @@ describe('what is probably not meant is a warning', () => {
   test('a proxy that nobody uses', () => {
     const connect = (to: string) =>
       warnings(`servers: {pg1: {}}\nhaproxy: {}\nworkload: {clients: {app: {connect: ${to}}}}`);
-    expect(connect('pg1').join()).toContain('haproxy: nobody connects to it');
+    expect(connect('pg1').join()).toContain('haproxy: no client connects to it');
     expect(connect('{hosts: [haproxy.primary]}')).toEqual([]);
   });
 
   test.each([
     ['hardware nobody uses', 'hardware: {x: {}, y: {}}', 'nothing runs on it'],
     ['a pooler that nobody uses', 'pgbouncer: {p: {server: pg1}}', 'pgbouncer.p: nobody connects'],
-    ['a name that nobody uses', 'dns: {db: {}}', 'dns.db: nobody connects to it'],
+    ['a name that nobody uses', 'dns: {db: {}}', 'dns.db: no client connects to it'],
     ['fencing without Patroni', 'fencing: lease', 'there is no Patroni'],
     ['a watchdog with repmgr', 'repmgr: {}\nfencing: [stonith, watchdog]', 'watchdog: has nobody'],
     ['more WAL than disk', 'postgresql: {max_wal_size: 2TB}', 'WAL fills it'],
-    ['no fsync', 'postgresql: {fsync: off}', 'but not the pages'],
-    ['no images of pages', 'postgresql: {full_page_writes: off}', 'are whole here'],
+    ['no fsync', 'postgresql: {fsync: off}', 'but the page corruption'],
+    ['no images of pages', 'postgresql: {full_page_writes: off}', 'torn pages after a power loss'],
     [
       'latencies of Aurora',
       'network: {zones: {a: x, b: x, c: x}}\naurora: {}',

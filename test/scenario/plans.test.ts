@@ -101,7 +101,7 @@ describe('errors of Postgres stand where they were made', () => {
     const text = TEXT.replace(':id AND', ':idd AND');
     const loaded = loadScenario(text, { file: 's.yaml', plans });
     expect(loaded.ok ? '' : formatProblem(loaded.problems[0]!)).toMatch(
-      /^s\.yaml:14:19: workload\.transactions\.look: :idd: is not set before; .*did you mean :id\?/,
+      /^s\.yaml:14:19: workload\.transactions\.look: :idd: is not set; .*did you mean :id\?/,
     );
     expect(asked).toEqual([]);
   });

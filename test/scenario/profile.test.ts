@@ -105,6 +105,6 @@ describe('a profile in a file', () => {
     expect(problems('{profile: my.json}', reader('{'))[0]).toContain('my.json is not YAML or JSON');
     const missing = () => ({ ok: false, why: 'my.json: no such file' }) as const;
     expect(problems('{profile: my.json}', missing)[0]).toContain('no such file');
-    expect(problems('{profile: my.json}')[0]).toContain('nothing here reads files');
+    expect(problems('{profile: my.json}')[0]).toContain('files cannot be read here');
   });
 });

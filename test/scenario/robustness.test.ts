@@ -34,7 +34,7 @@ describe('hostile YAML', () => {
   };
 
   test('aliases that multiply are bounded', () => {
-    expect(problems(bomb(12)).join()).toContain('too many values, or its aliases do');
+    expect(problems(bomb(12)).join()).toContain('too many values once aliases are expanded');
   });
 
   test('an alias may be used, and points at where it stands', () => {
@@ -49,13 +49,13 @@ describe('hostile YAML', () => {
     ['an alias that contains itself', 'name: &a [*a]', 'contains itself'],
     ['an alias of nothing', 'name: *a', 'a'],
     ['a merge key without a map', 'x: {<<: 1}', '<< takes a map'],
-    ['a key that appears twice', 'seed: 1\nseed: 2', '"seed" stands here twice'],
+    ['a key that appears twice', 'seed: 1\nseed: 2', 'duplicate key "seed"'],
     ['__proto__', '__proto__: {seed: 1}', '"__proto__" cannot be a name'],
     ['__proto__ in a map of names', 'hardware: {__proto__: {}}', '"__proto__" cannot be a name'],
-    ['a tag', 'name: !!binary aGk=', 'tags have no meaning'],
-    ['a name that is a map', '? {a: b}\n: c', 'is not a plain word'],
-    ['another version of YAML', '%YAML 1.1\n---\nname: x', 'a scenario is YAML 1.2'],
-    ['two documents', 'name: a\n---\nname: b', 'a second one begins here'],
+    ['a tag', 'name: !!binary aGk=', 'tags are not supported'],
+    ['a name that is a map', '? {a: b}\n: c', 'is not a plain string'],
+    ['another version of YAML', '%YAML 1.1\n---\nname: x', 'a scenario is always YAML 1.2'],
+    ['two documents', 'name: a\n---\nname: b', 'a second one starts here'],
     ['nothing', '', 'a scenario is a map of sections'],
     ['a list', '- a', 'a scenario is a map of sections'],
     ['a tab for indentation', 'a:\n\tb: 1', 'Tabs are not allowed'],

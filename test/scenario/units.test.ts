@@ -58,10 +58,10 @@ describe('quantities', () => {
 
   test.each([
     ['a duration without a unit', 'duration: 60', 'a duration needs a unit, as in 30s'],
-    ['a unit of something else', 'duration: 60GB', '"GB" is no unit of a duration'],
+    ['a unit of something else', 'duration: 60GB', '"GB" is not a valid unit for a duration'],
     ['an ambiguous unit', 'duration: 3m', 'did you mean 3min?'],
     ['a negative duration', 'duration: -3s', 'a duration cannot be negative'],
-    ['more than the clock holds', 'duration: 105d', 'is longer than the 104 days of the clock'],
+    ['more than the clock holds', 'duration: 105d', 'limit of 104 days'],
     ['no number at all', 'duration: .inf', 'is not a duration'],
   ])('%s is refused', (_, line, why) => {
     expect(problems(minimal(line))).toEqual([expect.stringContaining(why)]);
@@ -97,10 +97,10 @@ describe('a time can be a distribution', () => {
   });
 
   test.each([
-    ['{median: 2ms, p99: 1ms}', 'the p99 lies below the median'],
-    ['{min: 2ms, max: 1ms}', 'the max lies below the min'],
-    ['{median: 2ms}', 'a distribution is {median, p99}'],
-    ['{median: 1ms, p99: 2ms, mean: 1ms}', 'and no mixture'],
+    ['{median: 2ms, p99: 1ms}', 'the p99 must not be below the median'],
+    ['{min: 2ms, max: 1ms}', 'the max must not be below the min'],
+    ['{median: 2ms}', 'must be exactly one of {median, p99}'],
+    ['{median: 1ms, p99: 2ms, mean: 1ms}', 'must be exactly one of'],
     ['{meen: 1ms}', 'did you mean mean?'],
     ['{mean: 1}', 'a duration needs a unit'],
     ['[1ms]', 'is not a duration'],

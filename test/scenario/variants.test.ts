@@ -64,7 +64,7 @@ sweep: {workload.clients.app.count: [1, 2], seed: [3]}
 
   test('none of them is called as the scenario without variants is', () => {
     expect(problems(minimal('variants: {base: {}}'))).toEqual([
-      'x.yaml:3:12: variants.base: is the name of the scenario without its variants',
+      'x.yaml:3:12: variants.base: is reserved for the scenario without variants; choose another name',
     ]);
   });
 
@@ -138,7 +138,7 @@ variants:
     ],
     ['a wrong path', 'v: {set: {servers.pg1.zoen: a}}', /zoen: .*\(in v\); did you mean zone\?/],
     ['a missing entry', 'v: {set: {faults.3.at: 1s}}', /^x\.yaml:5:26: faults: must be a list/],
-    ['a section of several runs', 'v: {set: {sweep: null}}', /cannot be changed for a single run/],
+    ['a section of several runs', 'v: {set: {sweep: null}}', /cannot be changed per variant/],
     [
       'a removal of nothing',
       'v: {set: {servers.pg9: null}}',
@@ -147,16 +147,16 @@ variants:
     [
       'a part of no server',
       'v: {set: {servers.pg9.zone: a}}',
-      /^x\.yaml:5:13: .*pg9 is not a server; expected one of pg1; did you mean servers\.pg1\.zone\?/,
+      /^x\.yaml:5:13: .*pg9 is not a server; .* pg1; did you mean servers\.pg1\.zone\?/,
     ],
     [
       'a part of no clients',
       'v: {set: {workload.clients.ap.rate: 9/s}}',
-      /ap is not a group of clients; expected one of app; did you mean workload\.clients\.app\.rate\?/,
+      /ap is not a client group; expected one of app; did you mean workload\.clients\.app\.rate\?/,
     ],
-    ['a part of a value', 'v: {set: {seed.x: 1}}', /seed is a single value without parts/],
-    ['__proto__', 'v: {set: {servers.__proto__.x: 1}}', /is no path of a scenario/],
-    ['an empty step', 'v: {set: {servers..x: 1}}', /a step of the path is empty/],
+    ['a part of a value', 'v: {set: {seed.x: 1}}', /seed is a single value and has no fields/],
+    ['__proto__', 'v: {set: {servers.__proto__.x: 1}}', /is not a valid scenario path/],
+    ['an empty step', 'v: {set: {servers..x: 1}}', /the path has an empty step/],
     ['a bad fault', 'v: {faults+: [{at: 1s, crash: x}]}', /^x\.yaml:5:\d+: faults\.0\.crash/],
     ['a bad expectation', 'v: {expect: [a = 1]}', /^x\.yaml:5:18: .*did you mean ==/],
     ['an unknown key', 'v: {sets: {}}', /did you mean set\?/],
@@ -213,9 +213,9 @@ describe('--set path=value', () => {
     ['duration=5', '--set:1:10: duration: a duration needs a unit, as in 30s'],
     [
       'servers.pg1.zone=zz',
-      '--set:1:18: servers.pg1.zone: is not a zone: network.zones names none',
+      '--set:1:18: servers.pg1.zone: is not a zone: network.zones defines none',
     ],
-    ['seed', '--set:1:1: seed: is not of the form path=value'],
+    ['seed', '--set:1:1: seed: must have the form path=value'],
     ['seed={', '--set:1:7'],
     ['postgresql.shared_bufers=1', 'did you mean shared_buffers?'],
     ['faults.1.at=1s', '--set:1:1'],

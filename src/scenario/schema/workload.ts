@@ -27,7 +27,12 @@ const tableName = z.string().regex(/^\P{Cc}+$/u, 'is not the name of a table or 
 const distinct = z
   .union([z.string(), z.number()], { error: 'is not a number such as 20k or -0.5' })
   .transform((given, context): number => {
-    if (Number(given) < -1) return refuse(context, given, 'a fraction of the rows is at least -1');
+    if (Number(given) < -1)
+      return refuse(
+        context,
+        given,
+        'a negative value is a fraction of the rows and must be at least -1',
+      );
     if (Number(given) < 0) return Number(given);
     const parsed = amount.safeParse(given);
     return parsed.success ? parsed.data : refuse(context, given, parsed.error.issues[0]!.message);
@@ -110,7 +115,7 @@ const builtin = z
 
 const transaction = z.union(
   [
-    z.string().min(1, 'a script is not empty'),
+    z.string().min(1, 'a script cannot be empty'),
     section('a transaction', {
       builtin: builtin.optional(),
       script: z.string().optional(),
@@ -139,7 +144,7 @@ const libpqTime = (perUnit: number) =>
 
 /** libpq knows 1 and 0. */
 const keepalives = z.union([flag, z.literal([0, 1]).transform((given) => given === 1)], {
-  error: 'is not on or off, 1 or 0',
+  error: 'must be on, off, 1 or 0',
 });
 
 const libpq = section('a libpq connection', {
@@ -175,7 +180,7 @@ const pool = section('a pool', {
   connectionTimeout: duration.optional(),
 });
 
-export const clients = section('a group of clients', {
+export const clients = section('a client group', {
   zone: name.optional(),
   host: name.optional(),
   cpu: law.optional(),
@@ -185,9 +190,7 @@ export const clients = section('a group of clients', {
   think: law.optional(),
   every: duration
     .optional()
-    .describe(
-      'each session runs a transaction at these intervals, from `starts` on if that is given',
-    ),
+    .describe('each session runs one transaction per interval, beginning at `starts` if given'),
   run: run.optional(),
   connect: z
     .union([z.string(), libpq], { error: 'is not the name of a server or {hosts: [...]}' })

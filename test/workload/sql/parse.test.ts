@@ -110,16 +110,16 @@ SELECT count(*) FROM pgbench_branches; COMMIT`);
 const REFUSED: readonly (readonly [string, string, RegExp])[] = [
   ['SELECT 1/0;', '/', /^division by zero$/],
   ["SELECT 'x'::int;", "'x'", /^invalid input syntax for type integer: "x"$/],
-  ['SELEC 1;', 'SELEC', /supported are SELECT/],
+  ['SELEC 1;', 'SELEC', /supported: SELECT/],
   ['SELECT * FROM pgbench_acounts WHERE aid = 1;', 'pgbench_acounts', /not a table/],
   ['SELECT abalanc FROM pgbench_accounts WHERE aid = 1;', 'abalanc', /not a column/],
   ['SELECT * FROM pgbench_accounts WHERE abalance = 1;', 'abalance', /not the primary key/],
   ['SELECT * FROM pgbench_accounts WHERE aid = :ad;', ':ad', /is not set/],
-  ['UPDATE pgbench_accounts SET aid = 3 WHERE aid = 1;', 'aid', /keeps its key/],
+  ['UPDATE pgbench_accounts SET aid = 3 WHERE aid = 1;', 'aid', /cannot be updated/],
   ['UPDATE pgbench_accounts SET bid = 3;', ';', /WHERE/],
   ['SAVEPOINT;', ';', /savepoint/],
   ['BEGIN; ROLLBACK TO a b; END;', 'b', /savepoint/],
-  ['BEGIN;\nSELECT 1;', 'BEGIN', /may not end/],
+  ['BEGIN;\nSELECT 1;', 'BEGIN', /may leave open/],
   ['DECLARE c CURSOR FOR DELETE FROM pgbench_accounts;', 'DELETE', /expected a query/],
   ['DECLARE c CURSOR FOR SELECT * FROM pgbench_accounts WHERE aid = 1;', ';', /a whole table/],
   ['FETCH BACKWARD 1 FROM c;', 'BACKWARD', /only move forward/],
@@ -136,9 +136,9 @@ const REFUSED: readonly (readonly [string, string, RegExp])[] = [
   ['SET work_mem = 64\nSELECT 1;', 'SELECT', /semicolon/],
   ['\\gset\nSELECT 1;', '\\gset', /must follow an SQL statement/],
   ['\\if 1\nSELECT 1;', '\\if', /no \\endif/],
-  ['\\endif\nSELECT 1;', '\\endif', /no \\if/],
+  ['\\endif\nSELECT 1;', '\\endif', /no matching \\if/],
   ['\\sleep 5 h\nSELECT 1;', 'h', /us, ms or s/],
-  ["SELECT 'x;", "'", /no end/],
+  ["SELECT 'x;", "'", /unterminated/],
   ['BEGIN ISOLATION LEVEL SNAPSHOT; END;', 'SNAPSHOT', /READ COMMITTED/],
   ['INSERT INTO pgbench_accounts (bid) VALUES (1);', '(', /primary key/],
   ['INSERT INTO pgbench_history (tid) VALUES (1, 2);', '(', /2 values for 1/],
@@ -177,7 +177,7 @@ workload:
       's.yaml:9:16: workload.transactions.one: randm: is not a function; did you mean random?',
       's.yaml:11:37: workload.transactions.one: abalnce: is not a column of pgbench_accounts; ' +
         'expected one of aid, bid, abalance, filler; did you mean abalance?',
-      's.yaml:14:20: workload.transactions.two: FRO: is no value: there are no columns here',
+      's.yaml:14:20: workload.transactions.two: FRO: is not a value; columns cannot be referenced here',
     ]);
   });
 
