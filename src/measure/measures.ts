@@ -111,7 +111,7 @@ export class Measures {
   finish(): Measured {
     const { clock, warmup } = this.run;
     if (!this.warm) {
-      if (clock.now > warmup) throw new Error('nobody told the measures that the warm-up was over');
+      if (clock.now > warmup) throw new Error('the end of the warm-up was never recorded');
       for (const meter of this.meters) meter.restart();
     }
     this.shared.failovers.conclude();

@@ -333,6 +333,6 @@ export class HaproxyBackend implements Listener<WireMessage> {
   }
 
   private tell(server: HaproxyServer, what: string): void {
-    this.sim.trace.note('haproxy', `${this.name}: ${server.name} ${what}`);
+    this.sim.trace.note('haproxy', `HAProxy ${this.name}: ${server.name} ${what}`);
   }
 }

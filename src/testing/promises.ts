@@ -72,7 +72,7 @@ function property(
   const known: readonly unknown[] = Object.values(invariants);
   if (promises.length === 0 || !promises.every((each) => known.includes(each))) {
     const names = Object.keys(invariants).map((name) => `invariants.${name}`);
-    throw new Error(`a property needs something that is promised: ${names.join(', ')}`);
+    throw new Error(`a property needs at least one invariant; choose from ${names.join(', ')}`);
   }
   const promised = promises.map(({ name, limit }) => {
     const own = scenario.invariants.find((each) => each.name === name);

@@ -165,7 +165,7 @@ describe('up', () => {
     ]);
     const told = made.sim.trace.notes.map(({ text }) => text);
     expect(told).toContain(
-      'primary: pg1 is DOWN (3 consecutive checks failed, last result: status 503)',
+      'HAProxy primary: pg1 is DOWN (3 consecutive checks failed, last result: status 503)',
     );
     expect(
       told.some((text) => /^replica: pg1 is UP \(2 consecutive checks passed/.test(text)),

@@ -11,24 +11,36 @@ describe('what is probably not meant is a warning', () => {
 
   test.each([
     ['hardware nobody uses', 'hardware: {x: {}, y: {}}', 'nothing runs on it'],
-    ['a pooler that nobody uses', 'pgbouncer: {p: {server: pg1}}', 'pgbouncer.p: nobody connects'],
+    [
+      'a pooler that nobody uses',
+      'pgbouncer: {p: {server: pg1}}',
+      'pgbouncer.p: no client connects',
+    ],
     ['a name that nobody uses', 'dns: {db: {}}', 'dns.db: no client connects to it'],
-    ['fencing without Patroni', 'fencing: lease', 'there is no Patroni'],
-    ['a watchdog with repmgr', 'repmgr: {}\nfencing: [stonith, watchdog]', 'watchdog: has nobody'],
-    ['more WAL than disk', 'postgresql: {max_wal_size: 2TB}', 'WAL fills it'],
+    ['fencing without Patroni', 'fencing: lease', 'without a `patroni` section'],
+    [
+      'a watchdog with repmgr',
+      'repmgr: {}\nfencing: [stonith, watchdog]',
+      'watchdog: has no effect',
+    ],
+    ['more WAL than disk', 'postgresql: {max_wal_size: 2TB}', 'WAL will fill it'],
     ['no fsync', 'postgresql: {fsync: off}', 'but the page corruption'],
     ['no images of pages', 'postgresql: {full_page_writes: off}', 'torn pages after a power loss'],
     [
       'latencies of Aurora',
       'network: {zones: {a: x, b: x, c: x}}\naurora: {}',
-      'as far as it decides failovers',
+      'only for failover behaviour',
     ],
-    ['a store without Patroni', 'etcd: {}', 'there is no Patroni'],
-    ['a fence agent without fencing', 'patroni: {}\nstonith: {power_wait: 3}', 'does not name'],
+    ['a store without Patroni', 'etcd: {}', 'without a `patroni` section'],
+    [
+      'a fence agent without fencing',
+      'patroni: {}\nstonith: {power_wait: 3}',
+      'unless `fencing` includes stonith',
+    ],
     ['tags for all', 'patroni: {tags: {nofailover: true}}', 'servers.NAME.tags'],
     ['a lag below zero', 'patroni: {maximum_lag_on_failover: -1}', 'does not disable the limit'],
     ['a release before 3.0', 'patroni: {version: 2.1}', 'treated as 3.0'],
-    ['a fault in the warm-up', 'warmup: 9s\nfaults: [{at: 1s, crash: pg1}]', 'within the warm-up'],
+    ['a fault in the warm-up', 'warmup: 9s\nfaults: [{at: 1s, crash: pg1}]', 'during the warm-up'],
     [
       'a quarter of what RDS gives',
       'hardware: {db: {instance: db.r6g.large, disk: {kind: gp3, size: 500GB}}}',
@@ -42,7 +54,7 @@ describe('what is probably not meant is a warning', () => {
     [
       'waiting for a standby that does not exist',
       'postgresql: {synchronous_standby_names: "*"}',
-      'commits wait for ever',
+      'commits will wait forever',
     ],
   ])('%s', (_, line, why) => {
     expect(warnings(minimal(line)).join()).toContain(why);
@@ -80,14 +92,14 @@ describe('what is probably not meant is a warning', () => {
   ])('synchronous_standby_names = %s where only pg2 follows', (names, there) => {
     const postgresql = `{synchronous_standby_names: '${names}'}`;
     const servers = `{pg1: {postgresql: ${postgresql}}, pg2: {standby_of: pg1}}`;
-    const expected = there === null ? '' : `${there} of these standbys, so that commits wait`;
+    const expected = there === null ? '' : `${there} of these standbys, so commits will wait`;
     expect(warnings(minimal('', servers)).join()).toContain(expected);
     expect(warnings(minimal('', servers)).length).toBe(there === null ? 0 : 1);
   });
 
   test('more sessions than connections', () => {
     const text = 'servers: {pg1: {}}\nworkload: {clients: {app: {count: 96}}}';
-    const told = 'is given 96 sessions, and max_connections leaves room for';
+    const told = 'gets 96 sessions, but max_connections allows only';
     expect(warnings(text)).toEqual([]); // 100 and 3 for superusers, but 97 for all
     const reserved = 'postgresql: {reserved_connections: 2}'; // no warning that nothing uses it
     expect(warnings(`${text}\n${reserved}`)).toEqual([`x.yaml:1:11: servers.pg1: ${told} 95`]);

@@ -209,10 +209,10 @@ describe('what is not built is refused when it is to be run', () => {
       return loaded.ok ? loaded.warnings.map(formatProblem).join() : 'not valid';
     };
     expect(told('SET state = 2 WHERE id = (SELECT id FROM items WHERE state = 1)')).toContain(
-      'workload.transactions.change: finds rows by state = 1 and sets 2, ',
+      'workload.transactions.change: selects rows by state = 1 and sets 2, ',
     );
-    expect(told('SET state = 1 WHERE state = 1')).not.toContain('finds rows by');
-    expect(told('SET state = 2 WHERE id = 1')).not.toContain('finds rows by');
+    expect(told('SET state = 1 WHERE state = 1')).not.toContain('selects rows by');
+    expect(told('SET state = 2 WHERE id = 1')).not.toContain('selects rows by');
   });
 
   test('a reference that is looked for, and whose values nobody has counted, is told of', () => {

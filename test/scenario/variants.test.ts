@@ -64,7 +64,8 @@ sweep: {workload.clients.app.count: [1, 2], seed: [3]}
 
   test('none of them is called as the scenario without variants is', () => {
     expect(problems(minimal('variants: {base: {}}'))).toEqual([
-      'x.yaml:3:12: variants.base: is reserved for the scenario without variants; choose another name',
+      'x.yaml:3:12: variants.base: is reserved for the scenario without variants; ' +
+        'choose another name',
     ]);
   });
 

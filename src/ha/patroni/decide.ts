@@ -319,11 +319,12 @@ function follow(input: HaInput, cluster: ClusterView, why: string): Decision {
     return {
       kind: 'follow',
       leader,
-      message: `${followReason(input, cluster)}: following ${leader ?? 'no server'}`,
+      message: `${followReason(input, cluster)}: ${leader ? `following ${leader}` : 'no leader yet'}`,
     };
   }
   const diverged = input.divergence === 'diverged' ? '; timeline has diverged, no rewind' : '';
-  return { kind: 'nothing', message: `a standby of ${leader ?? 'no server'}${diverged}` };
+  const upstream = leader === null ? 'with no leader' : `of ${leader}`;
+  return { kind: 'nothing', message: `running as a standby ${upstream}${diverged}` };
 }
 
 function followReason({ progress, tags, me }: HaInput, cluster: ClusterView): string {

@@ -264,7 +264,11 @@ function multisyncSteps(input: SyncInput, before: SyncState, state: ReplicationS
   const commitsWait = active.length < minimum;
   const wanted = formatStandbyNames(active, commitsWait ? minimum : null, false);
   steps.push(
-    ...setNames(input, wanted, active.length === 0 ? 'no standby is streaming' : 'picked'),
+    ...setNames(
+      input,
+      wanted,
+      active.length === 0 ? 'no standby is streaming' : 'standbys selected',
+    ),
   );
   if (active.length > 0 && !same(confirmed, active)) {
     const message = 'until the new synchronous_standby_names takes effect';

@@ -89,7 +89,7 @@ test('a second restart waits for the first, and one of a machine that is off doe
     {at: 12s, power_off: pg2, for: 5s}, {at: 14s, restart: pg2.patroni}`;
   const result = run({ faults, standbys: ['', ''], duration: '40s', rate: '2/s' });
   for (const name of ['pg1', 'pg2']) {
-    expect(saidAt(result, `${name}: a standby of pg3`)).toBeLessThan(35);
+    expect(saidAt(result, `${name}: running as a standby of pg3`)).toBeLessThan(35);
   }
   expect(result.metrics['promotions.count']).toBe(1);
 });

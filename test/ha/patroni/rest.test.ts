@@ -34,7 +34,7 @@ test('HAProxy sends nobody to a standby that is too far behind', () => {
       duration: '40s',
       rate: '50/s',
       sections: `haproxy: {zone: a, inter: 1s, httpchk: '${httpchk}'}`,
-    }).events.filter(({ text }) => text.startsWith('replica: pg2 is DOWN'));
+    }).events.filter(({ text }) => text.startsWith('HAProxy replica: pg2 is DOWN'));
   expect(routed('/replica')).toEqual([]);
   expect(routed('/replica?lag=1MB')).toHaveLength(1);
 });

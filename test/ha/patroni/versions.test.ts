@@ -103,7 +103,7 @@ const DIFFERENCES: Readonly<Record<keyof typeof CHANGES, Difference>> = {
         rate: '0.001/s',
       });
       const said = (text: string) => events.filter((event) => event.text.includes(text));
-      const before = said('pg2: a standby of pg1')[0]!.t;
+      const before = said('pg2: running as a standby of pg1')[0]!.t;
       return Number((said('pg2: starting as a standby')[1]!.t - before).toFixed(2));
     },
   },

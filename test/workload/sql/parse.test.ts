@@ -177,7 +177,8 @@ workload:
       's.yaml:9:16: workload.transactions.one: randm: is not a function; did you mean random?',
       's.yaml:11:37: workload.transactions.one: abalnce: is not a column of pgbench_accounts; ' +
         'expected one of aid, bid, abalance, filler; did you mean abalance?',
-      's.yaml:14:20: workload.transactions.two: FRO: is not a value; columns cannot be referenced here',
+      's.yaml:14:20: workload.transactions.two: FRO: is not a value; ' +
+        'columns cannot be referenced here',
     ]);
   });
 
