@@ -5,6 +5,7 @@
 import { constantOf, type Expression, type Names } from '../sql/expression.ts';
 import type { Token, Tokens } from '../sql/lexer.ts';
 import { Refusal } from '../sql/problem.ts';
+import { quotedVariables, type Replacement } from './quoted-variables.ts';
 
 /** A statement that Postgres plans. */
 export interface PlannedStatement {
@@ -39,16 +40,23 @@ export function plannedStatement(tokens: Tokens, text: string, names: Names): Pl
   const shifts: Shift[] = [{ from: 0, by: start }];
   let sql = '';
   let copied = start;
-  for (const token of taken) {
-    if (token.kind === 'text') checkQuoted(token, names);
-    if (token.kind !== 'variable') continue;
-    const expression = names.variable(token);
-    const number = numbers.get(token.value) ?? parameters.push(expression);
-    numbers.set(token.value, number);
-    sql += `${text.slice(copied, token.offset)}$${number}`;
+  taken.forEach((token, at) => {
+    const named = (value: string): Token => ({ ...token, kind: 'variable', value });
+    const parameterOf = (name: string) => {
+      const number = numbers.get(name) ?? parameters.push(names.variable(named(name)));
+      numbers.set(name, number);
+      return `$${number}`;
+    };
+    const replacement: Replacement | null =
+      token.kind === 'variable'
+        ? { offset: token.offset, sql: parameterOf(token.value) }
+        : quotedVariables(token, taken[at - 1], parameterOf, (name) => isKnown(names, named(name)));
+    if (replacement === null) return;
+    if (replacement.isConstant) tokens.warn(token, 'is planned and run with 1 for its variables');
+    sql += text.slice(copied, replacement.offset) + replacement.sql;
     copied = token.offset + token.text.length;
     shifts.push({ from: sql.length, by: copied - sql.length });
-  }
+  });
   sql += text.slice(copied, last.offset + last.text.length);
   return { sql, parameters, tokens: taken, offset: start, shifts, ...(open > 0 && { open }) };
 }
@@ -69,19 +77,6 @@ function highestParameter(tokens: readonly Token[]): number {
     highest = Math.max(highest, number);
   });
   return highest;
-}
-
-/** pgbench puts values into quotes too, but with the simple protocol alone. */
-function checkQuoted(token: Token, names: Names): void {
-  if (token.text.startsWith('$')) return;
-  for (const [text, name] of token.text.matchAll(/:([A-Za-z_]\w*)/g)) {
-    if (isKnown(names, { ...token, kind: 'variable', text, value: name! })) {
-      throw new Refusal(
-        token,
-        `has ${text} inside quotes, where it is not a parameter; remove the quotes`,
-      );
-    }
-  }
 }
 
 function isKnown(names: Names, token: Token): boolean {

@@ -111,7 +111,15 @@ function standAlone(all: readonly Token[], calls: readonly Call[]): boolean {
 
 function effectOf({ name, given }: Call, tokens: Tokens, names: Names): EffectsFor | null {
   if (name.value === 'pg_notify') return () => ({ notifies: true });
-  if (name.value === 'set_config') return configOf(name, given, tokens, names);
+  if (name.value === 'set_config') {
+    try {
+      return configOf(name, given, tokens, names);
+    } catch (thrown) {
+      if (!(thrown instanceof Refusal) || thrown.token.startsWith(':')) throw thrown;
+      tokens.warn(name, `is ignored: ${thrown.token} ${thrown.why}`);
+      return null;
+    }
+  }
   const [argument] = given;
   const seconds =
     name.value === 'pg_sleep' ? sqlValue(argument!, names) : intervalOf(argument!, names);

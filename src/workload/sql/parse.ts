@@ -179,9 +179,10 @@ class ScriptParser {
   /** pgbench replaces variables within quotes too: `':id'` is read as `:id`. */
   private unquoted(tokens: readonly Token[]): readonly Token[] {
     if (tokens.some(({ value }, at) => at < 2 && /^prepared?$/.test(value))) return tokens;
-    return tokens.map((token) => {
+    return tokens.map((token, at) => {
       const name = token.kind === 'text' ? /^':(\w+)'$/.exec(token.text)?.[1] : undefined;
-      const isVariable = name !== undefined && this.variables.has(name);
+      const isTyped = tokens[at - 1]?.value === 'interval' || tokens[at + 2]?.value === 'interval';
+      const isVariable = name !== undefined && this.variables.has(name) && !isTyped;
       return isVariable ? { ...token, kind: 'variable', value: name } : token;
     });
   }

@@ -46,6 +46,13 @@ describe('what Postgres gets of a script', () => {
     expect(only!.parameters).toHaveLength(2);
   });
 
+  test('variables within quotes become parameters', () => {
+    const [only] = statementsIn("\\set n 5\nSELECT ':n', 'user:n@a', interval ':n days', '[:n]';");
+    expect(only!.sql).toBe(
+      "SELECT $1, ('user' || $1 || '@a'), ('' || $1 || ' days')::interval, '[1]'",
+    );
+  });
+
   test('a place in it is a place in the script', () => {
     const script =
       '\\set account random(1, 10)\n  SELECT nme FROM t WHERE i = :account AND wrng = 1;';
@@ -65,9 +72,8 @@ describe('what Postgres gets of a script', () => {
 
   test.each([
     ['ANALYZE t;', 'ANALYZE', 'is not a statement that can be planned'],
-    ['SELECT * FROM t WHERE i = :k;', ':k', 'is not set before'],
+    ['SELECT * FROM t WHERE i = :k;', ':k', 'is not set'],
     ["SELECT 'open;", "'", 'the quote'],
-    ["\\set n 5\nSELECT now() - interval ':n days';", "':n days'", 'within quotes'],
   ])('%s', (script, token, why) => {
     const { parsed } = readScript(script, 1);
     expect(parsed.ok).toBe(false);
