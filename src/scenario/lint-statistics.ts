@@ -11,7 +11,7 @@ import { collectScripts } from '../workload/planner/scripts.ts';
 import { toastingOf } from '../workload/planner/toasting.ts';
 import type { Scenario } from './model.ts';
 import type { Finding } from './problem.ts';
-import { scriptsOf } from './resolve/scripts.ts';
+import { predefinedOf, scriptsOf } from './resolve/scripts.ts';
 
 /** Runs of a script whose values are compared with the statistics. */
 const RUNS = 200;
@@ -88,7 +88,7 @@ function guesses({ catalog, facts }: PlanAnswer, table: CatalogTable): string[] 
 
 /** Statements whose keys are drawn mostly outside the values that their table has. */
 function missingStatements({ workload }: Scenario, plans: PlanAnswer): Finding[] {
-  const scripts = collectScripts(scriptsOf(workload.transactions), workload.pgbench?.scale ?? 1);
+  const scripts = collectScripts(scriptsOf(workload.transactions), predefinedOf(workload));
   let number = 0;
   return [...scripts].flatMap(([name, { parsed, statements }]) => {
     const samples = parsed.ok ? sampledValues(parsed.program, statements, name, RUNS, RUNS) : null;

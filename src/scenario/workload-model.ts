@@ -14,6 +14,8 @@ export interface Workload {
   /** What Postgres made of the schema; null without one, or if it has not been asked. */
   readonly plans: PlanAnswer | null;
   readonly pgbench: Pgbench | null;
+  /** The variables that scripts start with (`pgbench -D`). */
+  readonly variables: Readonly<Record<string, number | boolean>>;
   readonly statistics: ReadonlyMap<string, TableStatistics>;
   readonly partitions: ReadonlyMap<string, Partitions>;
   /** What now() is when the run begins; null: in the newest partition, however long it takes. */

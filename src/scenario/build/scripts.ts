@@ -13,22 +13,22 @@ import { type Parsed, parseScript } from '../../workload/sql/parse.ts';
 import { sqlScript } from '../../workload/sql/script.ts';
 import type { Scenario, Server as ServerSpec } from '../model.ts';
 import type { Finding } from '../problem.ts';
-import { scriptFindings, scriptsOf } from '../resolve/scripts.ts';
+import { predefinedOf, scriptFindings, scriptsOf } from '../resolve/scripts.ts';
 
 /** Every script that clients run, read; on a schema of one's own by Postgres's plans. */
 export function readScripts(scenario: Scenario, asTrees = false): ReadonlyMap<string, Parsed> {
-  const { transactions, plans, pgbench, now, partitions } = scenario.workload;
-  const scale = pgbench?.scale ?? 1;
+  const { transactions, plans, now, partitions } = scenario.workload;
+  const predefined = predefinedOf(scenario.workload);
   const scripts = scriptsOf(transactions);
   if (plans === null)
-    return new Map(scripts.map(({ name, text }) => [name, parseScript(text, scale)]));
+    return new Map(scripts.map(({ name, text }) => [name, parseScript(text, predefined)]));
   const primary = [...scenario.servers.values()].find(({ standbyOf }) => standbyOf === null)!;
   const { [PLAN_CACHE_MODE]: mode, cpu_operator_cost: cost } = primary.settings;
   const prunes = primary.settings['enable_partition_pruning'] !== false;
   const settings = { mode: String(mode), cpuOperatorCost: Number(cost), asTrees, prunes };
   return compileScripts(
     scripts,
-    scale,
+    predefined,
     plans,
     primary.version,
     settings,

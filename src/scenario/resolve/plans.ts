@@ -32,7 +32,7 @@ import type {
   TransactionSpec,
 } from '../workload-model.ts';
 import type { Context } from './context.ts';
-import { scriptFindings, scriptsOf } from './scripts.ts';
+import { predefinedOf, scriptFindings, scriptsOf } from './scripts.ts';
 import type { Servers } from './servers.ts';
 import {
   checkStatisticsNames,
@@ -45,15 +45,14 @@ interface Parts {
   readonly transactions: ReadonlyMap<string, TransactionSpec>;
   readonly statistics: ReadonlyMap<string, TableStatistics>;
   readonly partitions: ReadonlyMap<string, Partitions>;
-  readonly scale: number;
   readonly now: Moment | null;
 }
 
 /** What Postgres has planned of a scenario, statement by statement. */
 export function explainedStatements({ workload }: Scenario) {
-  const { plans, transactions, pgbench } = workload;
+  const { plans, transactions } = workload;
   if (plans === null) return [];
-  const scripts = collectScripts(scriptsOf(transactions), pgbench?.scale ?? 1);
+  const scripts = collectScripts(scriptsOf(transactions), predefinedOf(workload));
   const all = [...scripts].flatMap(([transaction, { statements }]) =>
     [...statements.values()].map(({ sql }) => ({ transaction, sql })),
   );
@@ -64,7 +63,10 @@ export function explainedStatements({ workload }: Scenario) {
 export function resolvePlans(context: Context, servers: Servers, parts: Parts): PlanAnswer | null {
   const { schema } = context.file.workload;
   if (schema === undefined) return null;
-  const scripts = collectScripts(scriptsOf(parts.transactions), parts.scale);
+  const scripts = collectScripts(
+    scriptsOf(parts.transactions),
+    predefinedOf(context.file.workload),
+  );
   const statements = withoutComments(schema);
   if (!areRight(context, scripts) || !isPermanent(context, statements)) return null;
   const primary = [...servers.servers.values()].find(({ standbyOf }) => standbyOf === null);

@@ -1,4 +1,5 @@
 import type { ScriptProblem } from '../../workload/sql/problem.ts';
+import type { Predefined } from '../../workload/sql/variables.ts';
 import { type Finding, type Path, pathText } from '../problem.ts';
 import { nearest } from '../suggest.ts';
 import type { TransactionSpec } from '../workload-model.ts';
@@ -9,6 +10,17 @@ export function scriptFindings(path: Path, problems: readonly ScriptProblem[]): 
     const what = `${pathText(path)}: ${token}`;
     return { path, why, what, offset, nearest: nearest(token, candidates) };
   });
+}
+
+/** What scripts start with; from a resolved workload, or from the file's section. */
+export function predefinedOf(workload: {
+  readonly pgbench?: { readonly scale?: number | undefined } | null | undefined;
+  readonly variables?: Readonly<Record<string, number | boolean>> | undefined;
+}): Predefined {
+  const variables = Object.entries(workload.variables ?? {}).map(
+    ([name, value]) => [name, Number.isSafeInteger(value) ? BigInt(value) : value] as const,
+  );
+  return { scale: workload.pgbench?.scale ?? 1, variables: new Map(variables) };
 }
 
 /** The scripts of a workload in the order in which their statements are planned. */

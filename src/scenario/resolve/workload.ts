@@ -16,7 +16,7 @@ import type { Context } from './context.ts';
 import type { Hosts } from './hosts.ts';
 import { resolvePartitions } from './partitions.ts';
 import { resolvePlans } from './plans.ts';
-import { scriptFindings } from './scripts.ts';
+import { predefinedOf, scriptFindings } from './scripts.ts';
 import type { Servers } from './servers.ts';
 
 type WorkloadFile = ScenarioFile['workload'];
@@ -29,11 +29,12 @@ export function resolveWorkload(context: Context, servers: Servers, hosts: Hosts
   const now = resolveNow(context, given.now);
   const partitions = resolvePartitions(context, given, now);
   const pgbench = resolvePgbench(context, transactions);
-  const parts = { transactions, statistics, partitions, scale: pgbench?.scale ?? 1, now };
+  const parts = { transactions, statistics, partitions, now };
   return {
     schema: given.schema ?? null,
     plans: resolvePlans(context, servers, parts),
     pgbench,
+    variables: given.variables ?? {},
     statistics,
     partitions,
     now,
@@ -91,9 +92,8 @@ function resolveTransactions(context: Context): Map<string, TransactionSpec> {
 
 /** Scripts on pgbench's tables run without a planner; others are in `plans.ts`. */
 function checkScript({ file, findings }: Context, path: Path, script: string): void {
-  const { schema, pgbench } = file.workload;
-  if (schema !== undefined) return;
-  const parsed = parseScript(script, pgbench?.scale ?? 1);
+  if (file.workload.schema !== undefined) return;
+  const parsed = parseScript(script, predefinedOf(file.workload));
   if (!parsed.ok)
     for (const each of scriptFindings(path, parsed.problems)) findings.problems.push(each);
 }

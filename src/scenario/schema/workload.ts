@@ -217,6 +217,13 @@ export const workload = section('workload', {
   now: z.string().optional(),
   distribute: z.record(tableName, text).optional(),
   pgbench: pgbench.optional(),
+  variables: z
+    .record(
+      z.string().regex(/^[A-Za-z_]\w*$/, 'is not a variable name; use letters, digits and _'),
+      z.union([z.number(), z.boolean()], { error: 'must be a number, true or false' }),
+    )
+    .optional()
+    .describe('Variables that every script starts with, as `pgbench -D name=value` sets them.'),
   transactions: named(transaction).optional(),
   clients: named(clients).optional(),
 });

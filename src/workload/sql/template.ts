@@ -1,4 +1,3 @@
-import type { Nanoseconds } from '../../kernel/index.ts';
 import type { Access } from '../../postgres/access.ts';
 import type { ForeignKeyCheck } from '../../postgres/foreign-keys.ts';
 import type { Opens } from '../../postgres/partitioning/opening.ts';
@@ -368,25 +367,4 @@ function mayCommit({ verb, details, writes }: Template): boolean {
   if (writes) return true;
   if (verb === 'select') return (details?.rowLock ?? null) !== null;
   return verb === 'commit' || verb === 'commit prepared' || changes(verb);
-}
-
-/** One step of a script. */
-export type Command =
-  | { readonly kind: 'set'; readonly variable: number; readonly expression: Expression }
-  | { readonly kind: 'sleep'; readonly amount: Expression; readonly unit: Nanoseconds }
-  | { readonly kind: 'statement'; readonly template: Template }
-  | { readonly kind: 'jump'; to: number }
-  /** Goes on behind it if the condition is true. */
-  | { readonly kind: 'unless'; readonly condition: Expression; to: number };
-
-/** A script that has been read. */
-export interface Program {
-  readonly commands: readonly Command[];
-  /** Of each variable what it is at the beginning; undefined: not set yet. */
-  readonly variables: readonly Value[];
-  /** The variable that holds the client's number. */
-  readonly clientId: number;
-  readonly writes: boolean;
-  /** Warnings of all commands, in the order of the script. */
-  readonly warnings: readonly ScriptProblem[];
 }

@@ -71,9 +71,9 @@ describe('what Postgres gets of a script', () => {
   });
 
   test.each([
-    ['ANALYZE t;', 'ANALYZE', 'is not a statement that can be planned'],
+    ['ANALYZE t;', 'ANALYZE', 'is not a supported statement'],
     ['SELECT * FROM t WHERE i = :k;', ':k', 'is not set'],
-    ["SELECT 'open;", "'", 'the quote'],
+    ["SELECT 'open;", "'", 'unterminated'],
   ])('%s', (script, token, why) => {
     const { parsed } = readScript(script, 1);
     expect(parsed.ok).toBe(false);

@@ -89,6 +89,22 @@ describe('\\gset and \\aset', () => {
   });
 });
 
+describe('workload.variables', () => {
+  test('they are set before a script runs, and keep what the script gives them', () => {
+    const script =
+      '\\if :first\n\\set first false\nSELECT pg_sleep(:pause * :scale / :n);\n\\endif';
+    const workload = { variables: { first: true, pause: 0.05, n: 4, scale: 2 } };
+    const { server, outcomes } = runScript(script, { workload, clients: { think: '100ms' } });
+    expect(outcomes.length).toBeGreaterThan(1);
+    expect(server.waits.total[WAIT_EVENTS.indexOf('Timeout.PgSleep')]).toBe(25 * MILLISECOND);
+  });
+
+  test('a text is refused', () => {
+    const workload = { variables: { table: 'users' } };
+    expect(() => loadScript('SELECT 1;', { workload })).toThrow(/variables.table.*a number/);
+  });
+});
+
 describe('permute', () => {
   // Printed by debug(permute(...)) in pgbench 15.
   test.each([
