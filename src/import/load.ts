@@ -75,10 +75,7 @@ export function completeLoad(
     const fix = 'import pg_stat_statements too, or edit workload.transactions';
     notes.guessed('', `the transactions are placeholders on the largest tables; ${fix}`);
   }
-  const transactions = transactionsOf(
-    groups,
-    [...schema.tables.values()].map(({ name }) => name),
-  );
+  const transactions = transactionsOf(groups, schema, draft.workload);
   if (hasTables) setTables(inputs, transactions, notes);
   else setPgbench(inputs, notes);
   const isMeasured = imported.length > 0;
@@ -245,7 +242,10 @@ function noteStatements({ draft }: LoadInputs, groups: readonly Group<Statement>
   const grouped = counted(groups.length, 'transaction');
   notes.guessed(source, `their grouping into ${grouped}, from call and commit counts`);
   if (statements.some(({ sql }) => sql.includes('$1'))) {
-    notes.guessed(source, 'parameters are drawn uniformly; real keys may be skewed');
+    notes.guessed(
+      source,
+      'parameters are drawn uniformly, and a transaction reuses its keys; real ones may be skewed',
+    );
   }
   const limits = statements.filter(({ hasGuessedLimit }) => hasGuessedLimit).length;
   if (limits > 0) {

@@ -53,9 +53,14 @@ function layOut(draft: Draft, map: YAMLMap, path: DraftPath): boolean {
     const isCommented = isMap(value) && layOut(draft, value, here);
     if (isMap(value) || isSeq(value)) {
       const json = JSON.stringify(value.toJSON());
-      const isShort = json.replaceAll('"', '').length + 2 * here.length <= FLOW_WIDTH;
+
       const isBlock = here.length <= 2 && ALWAYS_BLOCK.includes(here.at(-1)!);
-      value.flow = isShort && !isBlock && !isCommented && !json.includes('\\n');
+      const room = draft.commentAt(here) ? draft.commentAt(here)!.length : 0;
+      value.flow =
+        json.replaceAll('"', '').length + 2 * here.length + room <= FLOW_WIDTH &&
+        !isBlock &&
+        !isCommented &&
+        !json.includes('\\n');
     }
     if (path.length === 0 && !isScalar(value)) key.spaceBefore = true;
     const comment = draft.commentAt(here);

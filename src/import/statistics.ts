@@ -53,7 +53,12 @@ export function statisticsOf(
       .map(([name, column]) => [name, columnEntry(table, name, column, words)] as const)
       .filter(([, entry]) => Object.keys(entry).length > 0);
     const more = columns.length > 0 ? { columns: Object.fromEntries(columns) } : {};
-    entries.push([key, { rows: figures.rows ?? GUESSED_ROWS, ...more }]);
+    const toast = [own, ...(partitions.get(table) ?? [])].reduce(
+      (sum, each) => sum + (each?.toastBytes ?? 0),
+      0,
+    );
+    const size = isUsed && toast > 0 ? { toast_size: `${toast / 1024}kB` } : {};
+    entries.push([key, { rows: figures.rows ?? GUESSED_ROWS, ...size, ...more }]);
   }
   return { section: Object.fromEntries(entries), guessed, partitioned };
 }

@@ -19,6 +19,8 @@ export interface TableOutline {
   primaryKey: readonly string[];
   /** The columns that occur in an index or a key. */
   readonly indexed: Set<string>;
+  /** The table whose primary key a column refers to, by column. */
+  readonly references: Map<string, TableOutline>;
   /** The partitioned table that this one is a partition of. */
   parent: TableOutline | null;
 }
@@ -87,10 +89,27 @@ class Outliner implements SchemaOutline {
       columns: new Map(inherited?.columns),
       primaryKey: [],
       indexed: new Set(),
+      references: new Map(),
       parent: (create?.partbound && inherited) ?? null,
     };
     this.tables.set(tableKey(table.schema, table.name), table);
-    for (const element of create?.tableElts ?? []) addElement(table, element);
+    for (const element of create?.tableElts ?? []) this.addElement(table, element);
+  }
+
+  private addElement(table: TableOutline, element: Node): void {
+    const column = nodeAs(element, 'ColumnDef');
+    if (column?.typeName !== undefined) table.columns.set(column.colname!, typeOf(column));
+    for (const constraint of findNodes(element, 'Constraint')) {
+      const keys = column === undefined ? keysOf(constraint) : [column.colname!];
+      if (constraint.contype === 'CONSTR_PRIMARY') table.primaryKey = keys;
+      const target = keys.length === 1 ? this.find(constraint.pktable) : undefined;
+      const referred = namesOf(constraint.pk_attrs).join();
+      if (target !== undefined && (referred === '' || referred === target.primaryKey.join())) {
+        table.references.set(keys[0]!, target);
+      }
+      if (!/PRIMARY|UNIQUE|FOREIGN/.test(constraint.contype ?? '')) continue;
+      for (const key of keys) table.indexed.add(key);
+    }
   }
 
   private alterTable(node: Node): void {
@@ -98,7 +117,8 @@ class Outliner implements SchemaOutline {
     const table = this.find(alter?.relation);
     if (table === undefined) return;
     for (const { subtype, def, name } of findNodes(alter!.cmds, 'AlterTableCmd')) {
-      if (subtype === 'AT_AddColumn' || subtype === 'AT_AddConstraint') addElement(table, def!);
+      if (subtype === 'AT_AddColumn' || subtype === 'AT_AddConstraint')
+        this.addElement(table, def!);
       if (subtype === 'AT_DropColumn') table.columns.delete(name!);
       const partition = this.find(nodeAs(def, 'PartitionCmd')?.name);
       if (partition !== undefined)
@@ -125,17 +145,6 @@ class Outliner implements SchemaOutline {
       table.columns.delete(subname!);
       table.primaryKey = table.primaryKey.map((name) => (name === subname ? newname! : name));
     }
-  }
-}
-
-function addElement(table: TableOutline, element: Node): void {
-  const column = nodeAs(element, 'ColumnDef');
-  if (column?.typeName !== undefined) table.columns.set(column.colname!, typeOf(column));
-  for (const constraint of findNodes(element, 'Constraint')) {
-    const keys = column === undefined ? keysOf(constraint) : [column.colname!];
-    if (constraint.contype === 'CONSTR_PRIMARY') table.primaryKey = keys;
-    if (!/PRIMARY|UNIQUE|FOREIGN/.test(constraint.contype ?? '')) continue;
-    for (const key of keys) table.indexed.add(key);
   }
 }
 

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { loadScenario, simulate } from '../../src/scenario/index.ts';
+import { loadScenario } from '../../src/scenario/load.ts';
+import { simulate } from '../../src/scenario/simulate.ts';
 
 function images(start: string, duration: string): number {
   const loaded = loadScenario(`

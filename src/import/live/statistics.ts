@@ -13,6 +13,7 @@ const TABLES = `
       WHEN reltuples > 0 THEN reltuples
       WHEN pg_relation_size(c.oid) = 0 THEN 0 END::float8 AS rows,
     pg_total_relation_size(c.oid)::float8 AS bytes,
+    pg_relation_size(nullif(reltoastrelid, 0))::float8 AS toast,
     has_schema_privilege(n.oid, 'USAGE') AND has_any_column_privilege(c.oid, 'SELECT')
       AS is_readable
   FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
@@ -24,12 +25,16 @@ const COLUMNS = `
   FROM pg_stats WHERE schemaname !~ '^pg_' AND schemaname <> 'information_schema'
   ORDER BY inherited DESC`;
 
+/** Missing statistics of a smaller table hardly matter. */
+const SMALL_TABLE_ROWS = 1000;
+
 interface TableRow {
   schema: string;
   name: string;
   is_partitioned: boolean;
   rows: number | null;
   bytes: number | null;
+  toast: number | null;
   is_readable: boolean;
 }
 
@@ -45,12 +50,15 @@ export async function readStatistics(server: Connection, draft: Draft): Promise<
   }
   const unreadable: string[] = [];
   const unanalyzed: string[] = [];
-  for (const { schema, name, rows, is_partitioned, is_readable } of tables) {
+  for (const { schema, name, rows, toast, is_partitioned, is_readable } of tables) {
     const key = tableKey(schema, name);
     const figures = figuresOf(workload, key);
     if (is_partitioned) continue;
+    if (toast) figures.toastBytes = toast;
     if (rows !== null) figures.rows = Math.round(rows);
-    if (rows !== 0 && figures.columns.size === 0) (is_readable ? unanalyzed : unreadable).push(key);
+    if (rows === 0 || figures.columns.size > 0) continue;
+    if (!is_readable) unreadable.push(key);
+    else if (rows === null || rows >= SMALL_TABLE_ROWS) unanalyzed.push(key);
   }
   const megabytes = tables.reduce((sum, { bytes }) => sum + (bytes ?? 0), 0) / 2 ** 20;
   const size = `${Math.ceil(megabytes).toLocaleString('en-US')} MB with indexes`;

@@ -1,7 +1,10 @@
 /** Writes groups of statements as pgbench scripts. */
 import { scenarioName } from '../draft.ts';
+import type { SchemaOutline } from '../table-outline.ts';
+import type { ImportedWorkload } from '../workload.ts';
 import type { Group } from './grouping.ts';
 import type { Statement } from './selection.ts';
+import { shareKeys } from './shared-keys.ts';
 
 export interface Transaction {
   readonly name: string;
@@ -17,11 +20,12 @@ export interface Transaction {
 /** The real order is unknown. One fixed order of tables keeps the guess from causing deadlocks. */
 const ORDER = ['select', 'call', 'update', 'merge', 'insert', 'delete'];
 
-/** `tables` gives the order of tables, with referenced ones first as far as it is known. */
 export function transactionsOf(
   groups: readonly Group<Statement>[],
-  tables: readonly string[],
+  schema: SchemaOutline,
+  workload: ImportedWorkload,
 ): Transaction[] {
+  const tables = [...schema.tables.values()].map(({ name }) => name);
   const names = new Set<string>();
   return groups.map((group) => {
     const members = [...group.members].sort(
@@ -29,7 +33,16 @@ export function transactionsOf(
         ORDER.indexOf(a.verb) - ORDER.indexOf(b.verb) ||
         tables.indexOf(a.subject) - tables.indexOf(b.subject),
     );
-    const lines = members.flatMap(({ statement, repeats }) => linesOf(statement, repeats));
+    const unbound = members.flatMap(({ statement, repeats }) => linesOf(statement, repeats));
+    const bound = shareKeys(
+      unbound.map(({ statement }) => statement?.sql ?? ''),
+      schema,
+      workload,
+    );
+    const lines = unbound.map(({ text, statement }, at) => ({
+      text: statement === null ? text : `${bound.statements[at]};`,
+      statement,
+    }));
     const mean = (counter: 'buffers' | 'walBytes') =>
       members.some(({ statement }) => statement[counter] === null)
         ? null
@@ -46,7 +59,9 @@ export function transactionsOf(
     return {
       name,
       count: group.count,
-      lines: group.isExplicit ? [plain('BEGIN;'), ...lines, plain('COMMIT;')] : lines,
+      lines: group.isExplicit
+        ? [...bound.variables.map(plain), plain('BEGIN;'), ...lines, plain('COMMIT;')]
+        : lines,
       buffers: mean('buffers'),
       walBytes: mean('walBytes'),
     };

@@ -95,7 +95,7 @@ export function prepareStatement(
   const changes = /^(?:Insert|Update|Delete|Merge|Call)Stmt$|^LockingClause$/;
   return {
     kind: 'work',
-    sql: renumber(joinTokens(text, tokensOf(text), edits)),
+    sql: replaceParameters(joinTokens(text, tokensOf(text), edits), new Map()),
     verb,
     subject: String(relations[0]?.['relname'] ?? functions[0] ?? ''),
     writes: objects.some((each) => changes.test(Object.keys(each)[0] ?? '')),
@@ -166,7 +166,7 @@ function maskLiterals(text: string, node: Node, edits: Map<number, string>): voi
   }
 }
 
-/** Above Postgres's limit of 65,535 parameters; `renumber` closes the gap. */
+/** Above Postgres's limit of 65,535 parameters; the gap is closed afterwards. */
 const FIRST_SPARE_PARAMETER = 100_000;
 
 function fillLimits(
@@ -210,15 +210,15 @@ function qualifyTables(
   }
 }
 
-/** Numbers the parameters from $1 without gaps, in order of appearance. */
-function renumber(sql: string): string {
+/** Replaces the given parameters, and numbers the others from $1 in order of appearance. */
+export function replaceParameters(sql: string, replacements: ReadonlyMap<string, string>): string {
   const numbers = new Map<string, string>();
   const tokens = tokensOf(sql);
   const edits = new Map<number, string>();
   for (const { kind, text, start } of tokens) {
     if (kind !== 'PARAM') continue;
-    if (!numbers.has(text)) numbers.set(text, `$${numbers.size + 1}`);
-    edits.set(start, numbers.get(text)!);
+    if (!numbers.has(text) && !replacements.has(text)) numbers.set(text, `$${numbers.size + 1}`);
+    edits.set(start, replacements.get(text) ?? numbers.get(text)!);
   }
   return joinTokens(sql, tokens, edits);
 }

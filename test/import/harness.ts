@@ -1,0 +1,92 @@
+/** Runs `pgherd` in this process, in a temporary directory. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll } from 'vitest';
+import type { Model } from '../../src/cli/model.ts';
+import { modelWith } from '../../src/cli/pgherd.ts';
+import { usualSources } from '../../src/cli/plans/plans.ts';
+import { runProgram } from '../../src/cli/program.ts';
+import {
+  type CheckResult,
+  type Imported,
+  type ImportRequest,
+  importScenario,
+} from '../../src/import/import.ts';
+import { formatProblem } from '../../src/scenario/problem.ts';
+
+export function fixture(name: string): string {
+  return readFileSync(new URL(`fixtures/${name}`, import.meta.url), 'utf8');
+}
+
+/** Imports texts by file name with a check that accepts everything, so nothing is planned. */
+export function importTexts(
+  files: Readonly<Record<string, string>>,
+  more: Partial<ImportRequest> = {},
+): Promise<Imported> {
+  return importScenario({
+    files: Object.entries(files).map(([name, text]) => ({ name, text })),
+    url: null,
+    name: 'test',
+    schemaFile: 'test.schema.sql',
+    top: 50,
+    periodSeconds: null,
+    sampleSeconds: null,
+    interrupted: new AbortController().signal,
+    check: async (): Promise<CheckResult> => ({ problems: [], warnings: [] }),
+    ...more,
+  });
+}
+
+/** Create it at the top level of a test file; the directory is removed after the file's tests. */
+export class Workspace {
+  readonly folder = mkdtempSync(join(tmpdir(), 'pgherd-import-'));
+  private readonly model: Model;
+
+  constructor() {
+    const plans = this.path('plans');
+    this.model = modelWith({ ...usualSources(), folders: [plans], keep: plans });
+    afterAll(() => rmSync(this.folder, { recursive: true, force: true }));
+  }
+
+  path(name: string): string {
+    return join(this.folder, name);
+  }
+
+  write(name: string, content: string | Uint8Array): string {
+    writeFileSync(this.path(name), content);
+    return this.path(name);
+  }
+
+  read(name: string): string {
+    return readFileSync(this.path(name), 'utf8');
+  }
+
+  /** Runs a command that simulates nothing in threads, such as `import` or `check`. */
+  async pgherd(...words: string[]) {
+    const written = { stdout: '', stderr: '' };
+    const status = await runProgram(words, {
+      stdout: { write: (text) => (written.stdout += text) },
+      stderr: { write: (text) => (written.stderr += text) },
+      env: { NO_COLOR: '1', TERM: undefined },
+      version: '0',
+      model: this.model,
+      execute: () => {
+        throw new Error('this command needs threads');
+      },
+      interrupted: new AbortController().signal,
+      scenarios: this.folder,
+    });
+    return { status, ...written };
+  }
+
+  /** Runs a scenario's base and returns its metrics. */
+  async metrics(name: string, set: readonly string[] = []) {
+    const loaded = await this.model.load({ file: this.path(name), text: this.read(name) }, set);
+    if (!loaded.ok) throw new Error(loaded.problems.map(formatProblem).join('\n'));
+    const [base] = loaded.scenario.runs;
+    const result = await base!.simulate(base!.seed, () => {});
+    if ('refused' in result) throw new Error(result.refused.map(formatProblem).join('\n'));
+    return result.metrics;
+  }
+}
