@@ -166,7 +166,7 @@ export function* runLimit(run: PlanRunner, given: LimitNode, sink: Sink): Runnin
 export function runPass(run: PlanRunner, node: PassNode, sink: Sink): Running {
   return run.run(node.below, function* (rows) {
     run.owe('joined', rows);
-    const passing = node.share < 1 ? run.whole(node.number, rows * node.share) : rows;
+    const passing = node.share === 1 ? rows : run.whole(node.number, rows * node.share);
     yield* run.pay();
     return passing === 0 || (yield* sink(passing));
   });

@@ -47,7 +47,8 @@ export function takesText(bound: string, value: string): boolean {
 
 const EPOCH: Moment = { days: 0, seconds: 0 };
 
-function listTexts(bound: string): string[] {
+/** The values of a list partition. */
+export function listTexts(bound: string): string[] {
   const list = /^FOR VALUES IN \((.*)\)$/.exec(bound)?.[1];
   if (list === undefined) return [];
   return list.split(/,\s*/).map((each) => each.replace(/^'|'$/g, '').replaceAll("''", "'"));

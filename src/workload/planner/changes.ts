@@ -8,10 +8,11 @@ import type { Relation, StatementDetails } from '../../postgres/statement.ts';
 import type { Environment } from '../sql/functions.ts';
 import { Refusal } from '../sql/problem.ts';
 import { PLAIN, routedDetails } from '../sql/template.ts';
+import type { CatalogIndex, CatalogTable } from './catalog.ts';
 import { type Condition, conditionsOf } from './conditions.ts';
 import { conflictOf } from './conflict.ts';
 import { reachOf } from './entries.ts';
-import { keyColumnOf } from './partitions.ts';
+import { keyColumnOf, leavesOf } from './partitions.ts';
 import { childrenOf, nodesOf, type PlanNode } from './plan.ts';
 import { type PlanColumns, SCANS } from './plan-columns.ts';
 import type { QueryContext } from './query.ts';
@@ -172,7 +173,6 @@ function inserting(node: PlanNode, context: QueryContext, columns: PlanColumns):
   const values = sourceOutput(node, context);
   const hasConflict = node['Conflict Resolution'] !== undefined;
   if (root.kind === 'p') {
-    if (hasConflict) return context.refuse(node, 'ON CONFLICT on a partitioned table');
     const at = root.columns.findIndex(({ name }) => name === keyColumnOf(root));
     const { parameters } = context.statement;
     const routing = routingOf(context.world, root, values[at] ?? null, parameters, columns.columns);
@@ -180,10 +180,30 @@ function inserting(node: PlanNode, context: QueryContext, columns: PlanColumns):
     if (relation === undefined) {
       return context.refuse(node, 'INSERT into a partitioned table that has no partitions');
     }
+    const conflicts = new Map(
+      (hasConflict ? leavesOf(context.world.catalog, root) : []).map((leaf) => {
+        const table = context.world.plannedOf(leaf)!;
+        const own = arbitersIn(leaf, root, node);
+        const conflict = conflictOf(
+          context.statement,
+          own,
+          values,
+          table,
+          columns.columns,
+          keyColumnOf(root),
+        );
+        return [table.relation, conflict ?? context.refuse(node, 'ON CONFLICT without a b-tree')];
+      }),
+    );
     return (slots, { environment }) => {
       const at: Environment = { ...(environment as Environment), slots };
       const details = routedDetails({ routing, count: 1 }, at, PLAIN);
-      return [{ verb: 'insert', relation, key: 0, details }];
+      // A row that is routed by the current time has a key that no row has yet.
+      const [given] = details.routing?.given ?? [];
+      const conflict = given && conflicts.get(given);
+      if (conflict === undefined) return [{ verb: 'insert', relation, key: 0, details }];
+      const key = conflict.key(at) ?? 0;
+      return [{ verb: 'insert', relation, key, details: { ...details, ...conflict.details } }];
     };
   }
   const table = context.tableOf(node);
@@ -199,6 +219,17 @@ function inserting(node: PlanNode, context: QueryContext, columns: PlanColumns):
     const key = conflict.key({ ...(environment as Environment), slots }) ?? 0;
     return [{ verb: 'insert', relation, key, details }];
   };
+}
+
+/** A ModifyTable with a partition's own indexes in place of the partitioned table's arbiters. */
+function arbitersIn(leaf: CatalogTable, root: CatalogTable, node: PlanNode): PlanNode {
+  const keyOf = (table: CatalogTable, { columns }: CatalogIndex) =>
+    columns.map((place) => table.columns[place - 1]?.name).join();
+  const keys = root.indexes
+    .filter(({ name }) => node['Conflict Arbiter Indexes']?.includes(name))
+    .map((index) => keyOf(root, index));
+  const own = leaf.indexes.filter((index) => index.unique && keys.includes(keyOf(leaf, index)));
+  return { ...node, 'Conflict Arbiter Indexes': own.map(({ name }) => name) };
 }
 
 const MERGE_SINCE = 15;

@@ -15,7 +15,7 @@ import type { CatalogTable } from './catalog.ts';
 import { type Condition, conditionsOf } from './conditions.ts';
 import { conflictOf, givenKey, rowsOfConflict } from './conflict.ts';
 import { detoastingOf } from './detoasting.ts';
-import { dealtRows, filteredRows } from './filters.ts';
+import { dealtRows, EQUAL, filteredRows } from './filters.ts';
 import { foreignKeyChecks } from './foreign-keys.ts';
 import { generaliser } from './generalise.ts';
 import { limitOf } from './limits.ts';
@@ -31,6 +31,7 @@ import type { StatementPlans } from './request.ts';
 import { movesOf, routingOf } from './routing.ts';
 import { rowLocksOf } from './row-locks.ts';
 import type { PlannedStatement } from './statements.ts';
+import { withoutSystemCatalogs } from './system-catalogs.ts';
 import { changedColumns } from './words.ts';
 import type { IndexColumn, PlannedTable, PlannedWorld } from './world.ts';
 
@@ -40,9 +41,15 @@ export function templateOf(
   world: PlannedWorld,
   settings: PlanCacheSettings,
 ): Template {
-  if (plans.parameters === undefined) return compiled(statement, plans, world, settings);
-  const { parameters, draw } = bindParameters(statement.parameters, plans.parameters);
-  return { ...compiled({ ...statement, parameters }, plans, world, settings), draw };
+  const bound = plans.parameters && bindParameters(statement.parameters, plans.parameters);
+  const own = bound === undefined ? statement : { ...statement, parameters: bound.parameters };
+  const { plans: simulated, warnings } = withoutSystemCatalogs(plans, statement);
+  const template = compiled(own, simulated, world, settings);
+  return {
+    ...template,
+    ...(bound && { draw: bound.draw }),
+    ...(warnings.length > 0 && { warnings: [...(template.warnings ?? []), ...warnings] }),
+  };
 }
 
 function compiled(
@@ -136,7 +143,7 @@ class Compiler implements QueryContext {
     const nodes = nodesOf(plan);
     if (nodes.some((node) => node['Subplan Name'] !== undefined)) return null;
     if (this.settings.asTrees || this.statement.isCursor) return null;
-    if (this.locksUpToLimit(nodes)) return null;
+    if (this.locksUpToLimit(nodes) || this.dependsOnFilter(nodes)) return null;
     this.root = plan;
     try {
       if (plan['Node Type'] === 'ModifyTable') return this.change(plan);
@@ -152,6 +159,24 @@ class Compiler implements QueryContext {
     const has = (kind: string) => nodes.some((node) => node['Node Type'] === kind);
     if (!has('LockRows') || !has('Limit')) return false;
     return rowLocksOf(this.statement)?.details.lockedRows === 'skip';
+  }
+
+  /**
+   * Whether the filter of an index scan decides how far a LIMIT reads, or which rows are changed or
+   * locked. Only a tree applies filters; partitions keep their pruning by value instead.
+   */
+  private dependsOnFilter(nodes: readonly PlanNode[]): boolean {
+    const scan = nodes.find((node) => node['Node Type'] in KINDS && node.Filter !== undefined);
+    const table = scan && this.world.tableOf(scan);
+    if (scan === undefined || table === undefined || table.relation.isPartition) return false;
+    const byIndex = nodesOf(scan).find((node) => node['Index Name'] !== undefined);
+    const index = table.indexes.find((each) => each.definition.name === byIndex?.['Index Name']);
+    const equal = conditionsOf(byIndex?.['Index Cond']).filter((each) =>
+      EQUAL.includes(each.operator),
+    );
+    const isCompared = (name: string | null) => equal.some(({ column }) => column === name);
+    if (index?.unique && index.columns.every(({ name }) => isCompared(name))) return false;
+    return nodes.some((node) => ['Limit', 'LockRows', 'ModifyTable'].includes(node['Node Type']));
   }
 
   /** A plan of many nodes. */

@@ -32,13 +32,17 @@ function isUnique({ catalog }: PlannedTable): boolean {
   return catalog.indexes.some(({ unique }) => unique);
 }
 
-/** `values`: what the new row has in each column. Null: the arbiter is no b-tree. */
+/**
+ * `values`: what the new row has in each column. `bounded`: the partition key that has led to this
+ * table. Returns null if the arbiter is not a b-tree.
+ */
 export function conflictOf(
   statement: PlannedStatement,
   plan: PlanNode,
   values: readonly string[],
   table: PlannedTable,
   columns?: Columns,
+  bounded: string | null = null,
 ): Conflict | null {
   const [name] = plan['Conflict Arbiter Indexes'] ?? [];
   const index = table.indexes.find(({ definition, unique }) =>
@@ -50,7 +54,7 @@ export function conflictOf(
     return { column: column ?? '', operator: '=', text: values[place] ?? 'NULL' };
   });
   const isFresh = conditions.some(({ text }) => FRESH.test(text) || isNew(text, statement));
-  const about = { rows: table.rows, before: table.before, estimate: 1 };
+  const about = { rows: table.rows, before: table.before, estimate: 1, bounded };
   const scanned = columns === undefined ? about : { ...about, columns };
   const reach = reachOf(index, conditions, statement.parameters, scanned);
   const isTaken = taken(index, conditions, statement, about.rows, columns);

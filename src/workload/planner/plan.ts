@@ -62,7 +62,7 @@ export function nodesOf(plan: PlanNode): PlanNode[] {
 /** The nodes whose rows a node takes, subplans left out. */
 export function childrenOf({ Plans: plans = [] }: PlanNode): readonly PlanNode[] {
   return plans.filter(
-    (each) => !['InitPlan', 'SubPlan'].includes(each['Parent Relationship'] ?? ''),
+    (each) => !['InitPlan', 'SubPlan', 'Unused'].includes(each['Parent Relationship'] ?? ''),
   );
 }
 

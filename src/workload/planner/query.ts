@@ -240,7 +240,19 @@ class QueryCompiler {
   /** A node below a LIMIT, by the rows wanted: a sort keeps no more than those. */
   private sorted(node: PlanNode): (wanted: number) => PlanWork {
     const own = this.of(node);
-    return (bound) => (own.kind === 'sort' && Number.isFinite(bound) ? { ...own, bound } : own);
+    return (bound) => {
+      if (own.kind !== 'sort' || !Number.isFinite(bound)) return own;
+      if (node['Node Type'] !== 'Incremental Sort') return { ...own, bound };
+      // It reads to the end of the last group that is wanted, and one row to see that end.
+      const group = groupRows(node);
+      const rows = Math.ceil(bound / group) * group + 1;
+      const { below, named } = own;
+      return {
+        ...own,
+        bound,
+        below: { kind: 'limit', number: own.number, named, below, offset: 0, rows },
+      };
+    };
   }
 
   /** A Merge Append below a LIMIT asks each child for its share of the rows, and one more. */
@@ -329,6 +341,14 @@ class QueryCompiler {
       named: this.namedUnder(inner),
     };
   }
+}
+
+/** Rows with equal presorted keys, from the cost of the first group (cost_incremental_sort). */
+function groupRows(sort: PlanNode): number {
+  const below = childrenOf(sort)[0]!;
+  const first = sort['Startup Cost'] - below['Startup Cost'];
+  const all = sort['Total Cost'] - below['Startup Cost'];
+  return Math.max(1, Math.round((below['Plan Rows'] * first) / Math.max(first, all, 0.01)));
 }
 
 const JOINS = new Map<string, JoinType>([

@@ -4,28 +4,30 @@
  */
 import { findNodes, type Node, objectsIn, parseSql } from '../../../import/sql/parser.ts';
 import { Random } from '../../../kernel/index.ts';
+import { listTexts } from '../../../workload/planner/bounds.ts';
 import type { ParameterDraw } from '../../../workload/planner/parameters.ts';
+import { keyColumnOf, partitionsOf } from '../../../workload/planner/partitions.ts';
 import type { StatementRequest } from '../../../workload/planner/request.ts';
 import { quoted } from '../../../workload/planner/statistics.ts';
 import type { PlanningSession } from '../session.ts';
-import { type Contents, clockOf, countOf, factsOf, guessFor, mainUse } from './draws.ts';
+import { type Contents, clockOf, factsOf, guessFor, mainUse } from './draws.ts';
 import { type Failure, inferTypes } from './infer-types.ts';
+import { isGuessedNull, NULL_SHARE, statisticsFor } from './statistics.ts';
 import { isSquashed, type Rewritten, rewrite } from './text.ts';
-import { type Use, type Uses, usesIn } from './uses.ts';
+import { type Met, type Use, type Uses, usesIn } from './uses.ts';
 import { describeType, nthValue, type SqlType } from './values.ts';
 import { columnsInPlan } from './views.ts';
 
 /** The number of elements in an array parameter or a shortened IN list. */
 const LIST_LENGTH = 10;
 const SAMPLES = 3;
-const HISTOGRAM_PARTS = 100;
 
 export interface Bound {
   readonly text: Rewritten;
   readonly types: readonly string[];
   readonly samples: StatementRequest['samples'];
   readonly draws: readonly ParameterDraw[];
-  /** Commands that give the planner a histogram that fits the samples. */
+  /** Commands that give the planner statistics that fit the samples. */
   readonly statistics: readonly string[];
   /** What was guessed, for a warning; empty if nothing that matters. */
   readonly guesses: string;
@@ -66,8 +68,11 @@ export async function bind(
     found = usesIn(node, contents.catalog, fallback);
   }
   const types = new Map<string, SqlType>();
-  for (const name of new Set(names)) types.set(name, await describeType(session, name));
-  const binder = new Binder(statement, contents, found);
+  const met = [...found.comparisons, ...found.uses.flatMap((use) => use.met ?? [])];
+  for (const name of new Set([...names, ...met.map(({ column }) => column.type)])) {
+    types.set(name, await describeType(session, name));
+  }
+  const binder = new Binder(statement, contents, found, types);
   binder.decide(names.map((name) => types.get(name)!));
   return binder.result((use) => {
     const number = twins.get(use.number) ?? use.number;
@@ -124,8 +129,16 @@ class Binder {
   private readonly statement: StatementRequest;
   private readonly contents: Contents;
   private readonly found: Uses;
+  /** The types of the parameters and of the columns that they meet, by name. */
+  private readonly types: ReadonlyMap<string, SqlType>;
 
-  constructor(statement: StatementRequest, contents: Contents, found: Uses) {
+  constructor(
+    statement: StatementRequest,
+    contents: Contents,
+    found: Uses,
+    types: ReadonlyMap<string, SqlType>,
+  ) {
+    this.types = types;
     this.statement = statement;
     this.contents = contents;
     this.found = found;
@@ -181,7 +194,8 @@ class Binder {
     else if (guess === null && use !== undefined) {
       const value = constantOf(type, nthValue(type, 1, clock));
       this.texts.set(number, `CAST(${value} AS ${type.name})`);
-      this.note(use.literal ?? value, number);
+      const matters = /^'1( hour)?'$|^10$/.test(use.literal ?? '') || type.name === 'interval';
+      this.note(matters ? (use.literal ?? value) : 'constant', number);
     }
     return isList;
   }
@@ -197,6 +211,10 @@ class Binder {
       const shown = names.length > 4 ? [...names.slice(0, 2), '...', names.at(-1)] : names;
       return `${shown.join(', ')} ${numbers.length > 1 ? 'are' : 'is'} ${text}`;
     });
+    for (const each of this.found.comparisons) {
+      const note = `${each.column.name} is taken to be null in ${NULL_SHARE * 100}% of the rows`;
+      if (isGuessedNull(each, this.contents) && !guesses.includes(note)) guesses.push(note);
+    }
     const random = new Random(`parameters/${statement.sql}`);
     const given = statement.samples;
     const samples = Array.from({ length: given.length > 0 ? SAMPLES : 0 }, (_, i) =>
@@ -207,7 +225,7 @@ class Binder {
       types: parameters.map(({ type }) => type.name),
       samples,
       draws: parameters.map(({ draw }) => draw),
-      statistics: [...new Set(parameters.flatMap((each) => this.histogram(each)))],
+      statistics: statisticsFor(this.found.comparisons, this.contents, this.types),
       guesses: guesses.join('; '),
     };
   }
@@ -228,45 +246,30 @@ class Binder {
 
   private valueOf({ use, type, draw }: Parameter, n: number): string | null {
     const { met, role, isIndirect } = use ?? {};
-    const known = met && !isIndirect && draw.type ? this.knownValues(met) : [];
-    if (role === 'equal' && known[n - 1] !== undefined) return known[n - 1]!;
+    const own = met && this.types.get(met.column.type);
+    // Text that is cast to the column's type, as in CAST($1::text AS state).
+    if (type.category === 'S' && own?.category === 'E')
+      return nthValue(own, n, draw.clock ?? NO_CLOCK);
+    const known =
+      met && draw.type && own?.category === type.category ? this.knownValue(met, n) : undefined;
+    if (known !== undefined && (role === 'equal' || draw.written)) return known;
     // A short value, which fits any length or precision that the column is limited to.
-    if (draw.written && type.category === 'S') return known[0] ?? '1';
-    const value = nthValue(type, n, draw.clock ?? clockOf(this.contents, undefined));
+    if (draw.written && type.category === 'S') return '1';
+    const value = nthValue(type, n, draw.clock ?? NO_CLOCK);
     return role === 'like' && !isIndirect && value !== null ? `${value}%` : value;
   }
 
-  /** Values that a column is known to have: its most common ones, or its partitions'. */
-  private knownValues({ source: { table }, column }: NonNullable<Use['met']>): string[] {
-    const common = factsOf(this.contents, table)?.columns[column.name]?.common ?? [];
-    return common.map(({ value }) => value);
-  }
-
-  /** Without a histogram the planner takes any range for a third of the table. */
-  private histogram({ use, type, draw }: Parameter): string[] {
-    const { met, role, isIndirect } = use ?? {};
-    if (met === undefined || (role !== 'lower' && role !== 'upper')) return [];
-    const { table } = met.source;
-    const count = countOf(this.contents, met);
-    const isOrdered = ['N', 'D', 'S'].includes(type.category) || type.name === 'uuid';
-    const isOwnType = !isIndirect || met.column.type.slice(0, 4) === type.name.slice(0, 4);
-    if (table.kind !== 'r' || !isOrdered || !isOwnType || count <= HISTOGRAM_PARTS) return [];
-    const clock = clockOf(this.contents, met);
-    const bounds = Array.from({ length: HISTOGRAM_PARTS + 1 }, (_, i) => {
-      const n = 1 + Math.floor(((count - 1) * i) / HISTOGRAM_PARTS);
-      return JSON.stringify(nthValue(type, n, draw.clock ?? clock));
-    });
-    const pairs = {
-      schemaname: table.schema,
-      relname: table.name,
-      attname: met.column.name,
-      histogram_bounds: `{${bounds.join(',')}}`,
-    };
-    const list = Object.entries(pairs).map(([name, text]) => `'${name}', ${quoted(text)}::text`);
-    return [`SELECT pg_restore_attribute_stats('inherited', false, ${list.join(', ')})`];
+  /** A value that the column is known to have: one of its partitions', or a most common one. */
+  private knownValue({ source: { table }, column }: Met, n: number): string | undefined {
+    const parts =
+      keyColumnOf(table) === column.name ? partitionsOf(this.contents.catalog, table) : [];
+    const listed = parts.flatMap(({ bound }) => listTexts(bound ?? ''));
+    if (listed.length > 0) return listed[Math.abs(n - 1) % listed.length];
+    return factsOf(this.contents, table)?.columns[column.name]?.common[n - 1]?.value;
   }
 }
 
+const NO_CLOCK = { first: 0, step: 0 };
 const OTHER = { type: 'other' } as const;
 const ONE = { kind: 'uniform', low: 1, high: 1 } as const;
 /** Elements of a list that meets no column only have to differ between executions. */

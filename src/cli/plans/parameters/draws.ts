@@ -63,10 +63,10 @@ export function mainUse(uses: readonly Use[]): Use | undefined {
 /** Returns null for a parameter that meets no column; it becomes a constant. */
 export function guessFor(use: Use, all: Uses, contents: Contents): Guess | null {
   const { role, met } = use;
-  if (role === 'offset') return { source: between(0, 0), note: 'OFFSET 0' };
+  if (role === 'offset') return { source: between(0, 0), note: '0 (OFFSET)' };
   if (role === 'limit') {
     const rows = use.wantsOne ? 1 : PAGE_ROWS;
-    return { source: between(rows, rows), note: `LIMIT ${rows}` };
+    return { source: between(rows, rows), note: `${rows} (LIMIT)` };
   }
   if (met === undefined) return null;
   if (role === 'inserted' || role === 'set') return written(use, met, contents);
@@ -138,7 +138,8 @@ function bound(use: Use, met: Met, { uses, comparisons }: Uses, contents: Conten
   }
   const isLower = use.role === 'lower';
   const value = isLower ? count - width : width + 1;
-  const note = `a bound that keeps the ${isLower ? 'highest' : 'lowest'} ${nameOf(met)}, ${size}`;
+  const end = `the ${isLower ? 'highest' : 'lowest'} values of ${nameOf(met)}, ${size}`;
+  const note = `a bound that keeps ${width < count ? end : `any ${nameOf(met)}`}`;
   return { source: between(value, value), note };
 }
 

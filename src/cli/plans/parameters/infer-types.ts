@@ -93,7 +93,8 @@ function candidates(
   const own = uses.filter(({ number }) => number === named);
   const all = Number.isNaN(named)
     ? [
-        ...['integer', 'interval', 'text', 'unknown'].flatMap((type) =>
+        changed(uses, (use) => (types[use.number - 1] === 'unknown' ? ofColumn(use) : undefined)),
+        ...['integer', 'interval', 'text', 'unknown', 'json', 'jsonb'].flatMap((type) =>
           near.map((use) => changed([use], () => type)),
         ),
         ...near.map((_, i) => changed(near.slice(0, i + 1), () => 'integer')),

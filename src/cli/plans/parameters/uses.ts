@@ -31,6 +31,8 @@ export type Role =
   /** Compared in another way: `<>`, `@>`, `@@`. */
   | 'match'
   | 'like'
+  /** Tested with IS NULL. */
+  | 'null'
   | 'inserted'
   | 'set'
   | 'limit'
@@ -70,6 +72,7 @@ export interface Use extends Context {
 /** A comparison of a column with anything, parameter or not. */
 export interface Comparison extends Met {
   readonly role: Role;
+  readonly hasParameter: boolean;
 }
 
 export interface Uses {
@@ -81,9 +84,15 @@ export interface Uses {
 export type Fallback = (parameter: number) => Met | undefined;
 
 export function usesIn(statement: Node, catalog: Catalog, fallback?: Fallback): Uses {
-  const finder = new UseFinder(catalog, fallback);
-  finder.visit(statement, { sources: [], outer: null, isPaged: false }, FREE);
-  return finder;
+  const links = new Map<string, Context>();
+  const pass = () => {
+    const finder = new UseFinder(catalog, fallback, links);
+    finder.visit(statement, { sources: [], outer: null, isPaged: false }, FREE);
+    return finder;
+  };
+  // The first pass learns what the columns of VALUES lists and subqueries are joined with.
+  pass();
+  return pass();
 }
 
 interface Scope {
@@ -116,6 +125,7 @@ const WORDS: Readonly<Record<string, readonly (string | undefined)[]>> = {
   decode: ["'00'", "'hex'"],
   convert_to: [undefined, "'UTF8'"],
   convert_from: [undefined, "'UTF8'"],
+  like_escape: [undefined, "'!'"],
   current_setting: ["'application_name'"],
   set_config: ["'application_name'"],
 };
@@ -128,7 +138,11 @@ class UseFinder {
   private readonly catalog: Catalog;
   private readonly fallback: Fallback | undefined;
 
-  constructor(catalog: Catalog, fallback: Fallback | undefined) {
+  /** The table column that each column of a subquery, VALUES list or function meets, by name. */
+  private readonly links: Map<string, Context>;
+
+  constructor(catalog: Catalog, fallback: Fallback | undefined, links: Map<string, Context>) {
+    this.links = links;
     this.catalog = catalog;
     this.fallback = fallback;
   }
@@ -141,6 +155,15 @@ class UseFinder {
     }
     const node = tree as Node;
     if ('ParamRef' in node) this.parameter(node.ParamRef, context);
+    else if ('ColumnRef' in node) this.link(node, scope, context);
+    else if ('RangeSubselect' in node) {
+      const { subquery, alias } = node.RangeSubselect;
+      this.derived(subquery, alias?.aliasname, alias?.colnames, scope);
+    } else if ('CommonTableExpr' in node) {
+      const { ctequery, ctename, aliascolnames } = node.CommonTableExpr;
+      this.derived(ctequery, ctename, aliascolnames, scope);
+    } else if ('RangeFunction' in node) this.functionScan(node.RangeFunction, scope);
+    else if ('NullTest' in node) this.nullTest(node.NullTest, scope);
     else if ('TypeCast' in node) this.cast(node.TypeCast, scope, context);
     else if ('A_Expr' in node) this.operator(node.A_Expr, scope, context);
     else if ('FuncCall' in node) this.call(node.FuncCall, scope, context);
@@ -168,8 +191,56 @@ class UseFinder {
   private parameter({ number = 0, location = 0 }: NodeOf<'ParamRef'>, context: Context): void {
     const isLost = context.met === undefined && COMPARED.includes(context.role);
     const met = isLost ? this.fallback?.(number) : context.met;
-    if (isLost && met !== undefined) this.comparisons.push({ ...met, role: context.role });
+    if (isLost && met !== undefined)
+      this.comparisons.push({ ...met, role: context.role, hasParameter: true });
     this.uses.push({ ...context, met, number, location });
+  }
+
+  private nullTest({ arg, nulltesttype }: NodeOf<'NullTest'>, scope: Scope): void {
+    const met = nulltesttype === 'IS_NULL' ? this.named(arg, scope) : undefined;
+    if (met !== undefined) this.comparisons.push({ ...met, role: 'null', hasParameter: false });
+    this.visit(arg, scope, FREE);
+  }
+
+  private link(node: Node, scope: Scope, context: Context): void {
+    if (context.met === undefined || this.named(node, scope) !== undefined) return;
+    const [name, alias] = namesOf(nodeAs(node, 'ColumnRef')!.fields).reverse();
+    const { role, met, isUpsert = false } = context;
+    for (const key of [`${alias}.${name}`, `${name}`]) {
+      const isFirst = role === 'equal' || !this.links.has(key);
+      if (isFirst) this.links.set(key, { role, met, isUpsert });
+    }
+  }
+
+  private linked(alias: string | undefined, name: string | undefined): Context {
+    return this.links.get(`${alias}.${name}`) ?? this.links.get(`${name}`) ?? FREE;
+  }
+
+  /** A subquery or WITH query, whose columns may meet those of tables further out. */
+  private derived(query: Node | undefined, alias = '', columns: Node[] = [], scope: Scope): void {
+    const select = nodeAs(query, 'SelectStmt');
+    if (select === undefined) {
+      this.visit(query, scope, FREE);
+      return;
+    }
+    const row = select.targetList ?? nodeAs(select.valuesLists?.[0], 'List')?.items ?? [];
+    const outputs = row.map((each, i) => {
+      const name = namesOf(columns)[i] ?? nodeAs(each, 'ResTarget')?.name ?? `column${i + 1}`;
+      return this.linked(alias, name);
+    });
+    this.select(select, scope, outputs, false);
+  }
+
+  private functionScan({ functions, alias }: NodeOf<'RangeFunction'>, scope: Scope): void {
+    const call = nodeAs(nodeAs(functions?.[0], 'List')?.items?.[0], 'FuncCall');
+    if (functions?.length !== 1 || namesOf(call?.funcname).at(-1) !== 'unnest') {
+      this.visit(functions, scope, FREE);
+      return;
+    }
+    call!.args?.forEach((argument, i) => {
+      const name = namesOf(alias?.colnames)[i] ?? alias?.aliasname;
+      this.visit(argument, scope, { ...this.linked(alias?.aliasname, name), isArray: true });
+    });
   }
 
   private cast({ arg, typeName }: NodeOf<'TypeCast'>, scope: Scope, context: Context): void {
@@ -253,7 +324,8 @@ class UseFinder {
     const met = this.named(first, scope);
     const isIndirect = how.isIndirect === true || nodeAs(other, 'ColumnRef') === undefined;
     if (met !== undefined && columnsOf(value).length === 0) {
-      this.comparisons.push({ ...met, role: how.role });
+      const hasParameter = findNodes(value, 'ParamRef').length > 0;
+      this.comparisons.push({ ...met, role: how.role, hasParameter });
     }
     this.visit(value, scope, { ...how, met, isIndirect, isPaged: scope.isPaged });
   }
@@ -274,6 +346,7 @@ class UseFinder {
       } else if (isNumeric) this.visit(argument, scope, NUMBER);
       else if (name === 'unnest') this.visit(argument, scope, { ...context, isArray: true });
       else if (name === 'concat') this.visit(argument, scope, textIn(context));
+      else if (name === 'like_escape') this.visit(argument, scope, context);
       else if (args.length === 1 || isSearch) {
         this.visit(argument, scope, { role: context.role, met: context.met, isIndirect: true });
       } else this.visit(argument, scope, FREE);
