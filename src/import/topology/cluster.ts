@@ -1,0 +1,169 @@
+/**
+ * The servers of a cluster. A patroni.yml describes one member and a haproxy.cfg lists addresses,
+ * so their readers only record hints, which `completeTopology` applies after all sources are read.
+ */
+import type { StoreName } from '../../ha/stores/catalog.ts';
+import { type Draft, type DraftMap, scenarioName } from '../draft.ts';
+import { counted, listOf } from '../notes.ts';
+
+/** A Patroni member, with the tags that differ from their defaults. */
+export interface Member {
+  readonly source: string;
+  readonly name: string;
+  readonly tags: DraftMap;
+}
+
+/** A `server` line of haproxy.cfg. */
+export interface ProxiedServer {
+  readonly name: string;
+  readonly host: string;
+  readonly weight: number | null;
+  readonly isBackup: boolean;
+}
+
+export interface Hints {
+  readonly members: Member[];
+  proxy?: {
+    readonly source: string;
+    readonly servers: readonly ProxiedServer[];
+    /** Whether the health checks go to Patroni's REST API. */
+    readonly checksPatroni: boolean;
+  };
+  /** Patroni's DCS. `containers` names its members, if a Compose file runs them. */
+  dcs?: {
+    readonly source: string;
+    readonly kind: StoreName;
+    readonly size: number | null;
+    readonly containers?: readonly string[];
+    readonly settings?: DraftMap;
+  };
+}
+
+const HINTS = new WeakMap<Draft, Hints>();
+
+export function hintsOf(draft: Draft): Hints {
+  const hints = HINTS.get(draft) ?? { members: [] };
+  HINTS.set(draft, hints);
+  return hints;
+}
+
+/** The section of the HA manager that the draft already has, if any. */
+export function managerOf(draft: Draft): string | undefined {
+  return ['patroni', 'cloudnative_pg', 'repmgr'].find((key) => draft.get([key]) !== undefined);
+}
+
+/** More servers than this in one file are a mistake. */
+export const MOST_SERVERS = 100;
+const USUAL_SIZE = 3;
+const MOST_DCS_MEMBERS = 15;
+const ZONES = ['a', 'b', 'c'];
+
+/** A valid name that is not among `taken`. */
+export function freeName(wanted: string, taken: readonly string[]): string {
+  const name = scenarioName(wanted, 'pg');
+  let free = name;
+  for (let number = 2; taken.includes(free); number++) free = `${name}-${number}`;
+  return free;
+}
+
+/** Adds the servers and the DCS that the hints imply, and matches tags and weights to servers. */
+export function completeTopology(draft: Draft): void {
+  const hints = hintsOf(draft);
+  if (hints.proxy?.checksPatroni && managerOf(draft) === undefined) {
+    draft.set(['patroni'], {}, 'guessed from the health checks of HAProxy');
+    const text = 'Patroni with its default settings; import patroni.yml to get the real ones';
+    draft.notes.guessed(hints.proxy.source, text);
+  }
+  if (draft.keys(['servers']).length === 0) addServers(draft, hints);
+  applyTags(draft, hints.members);
+  if (hints.proxy !== undefined) applyWeights(draft, hints.proxy);
+  if (hints.dcs !== undefined) addDcs(draft, hints.dcs);
+}
+
+function addServers(draft: Draft, { members, proxy }: Hints): void {
+  const names = [...new Set(members.map(({ name }) => name))];
+  const proxied = proxy?.servers ?? [];
+  const unnamed = proxied.filter((server) => !names.some((name) => isCalled(server, name)));
+  const missing = Math.max(0, proxied.length - names.length);
+  for (const { name } of unnamed.slice(unnamed.length - missing)) names.push(freeName(name, names));
+  const known = names.length;
+  if (managerOf(draft) === 'patroni' && known < 2 && proxied.length === 0) {
+    for (let number = known + 1; names.length < USUAL_SIZE; number++)
+      names.push(freeName(`pg${number}`, names));
+    const fix = "import each member's patroni.yml, or haproxy.cfg, to get the real ones";
+    draft.notes.guessed('', `${counted(USUAL_SIZE, 'server')}; ${fix}`);
+  }
+  const cannotLead = (name: string) =>
+    members.some(({ name: own, tags }) => own === name && hasStandbyTags(tags)) ||
+    proxied.some((server) => server.isBackup && isCalled(server, name));
+  const primary = names.find((name) => !cannotLead(name)) ?? names[0];
+  for (const [index, name] of names.entries()) {
+    const server = name === primary ? {} : { standby_of: primary };
+    draft.set(['servers', name], server, index < known ? undefined : 'guessed');
+  }
+  if (known < 2) return;
+  draft.notes.mapped('', `${counted(known, 'server')}: ${listOf(names)}`);
+  draft.notes.guessed('', `${primary} is the primary at the start`);
+}
+
+function hasStandbyTags(tags: DraftMap): boolean {
+  return tags['nofailover'] === true || tags['failover_priority'] === 0 || 'replicatefrom' in tags;
+}
+
+function isCalled(server: ProxiedServer, name: string): boolean {
+  const spellings = [server.name, server.host, server.host.split('.')[0]!];
+  return spellings.some((each) => scenarioName(each) === name);
+}
+
+function applyTags(draft: Draft, members: readonly Member[]): void {
+  const servers = draft.keys(['servers']);
+  for (const { source, name, tags } of members) {
+    const { replicatefrom, ...others } = tags;
+    const hasUpstream = replicatefrom === undefined || servers.includes(String(replicatefrom));
+    if (!hasUpstream) draft.notes.ignored(source, 'the tag replicatefrom, which names no server');
+    const kept = hasUpstream ? tags : others;
+    if (Object.keys(kept).length === 0) continue;
+    if (servers.includes(name)) draft.set(['servers', name, 'tags'], kept);
+    else draft.notes.ignored(source, `the tags of ${name}, as no server has that name`);
+  }
+}
+
+/** A `server` line stands for the server of its name, or else for the next one without a line. */
+function applyWeights(draft: Draft, { source, servers }: NonNullable<Hints['proxy']>): void {
+  const names = draft.keys(['servers']);
+  const free = names.filter((name) => !servers.some((server) => isCalled(server, name)));
+  const backups: string[] = [];
+  for (const server of servers) {
+    const name = names.find((each) => isCalled(server, each)) ?? free.shift();
+    if (name === undefined) continue;
+    if (server.isBackup) backups.push(name);
+    if (server.weight !== null) draft.set(['haproxy', 'weight', name], server.weight);
+  }
+  if (backups.length > 0) draft.set(['haproxy', 'backup'], backups);
+  if (servers.length > 0 && servers.length !== names.length) {
+    const has = `the scenario has ${names.length}, and HAProxy routes to all of them`;
+    draft.notes.warning(source, `lists ${counted(servers.length, 'server')}; ${has}`);
+  }
+}
+
+function addDcs(draft: Draft, dcs: NonNullable<Hints['dcs']>): void {
+  const { source, kind, size, containers, settings } = dcs;
+  if (managerOf(draft) !== 'patroni') {
+    draft.notes.ignored(source, `${kind}, as no Patroni uses it`);
+    return;
+  }
+  const count = Math.min(size ?? USUAL_SIZE, MOST_DCS_MEMBERS);
+  const members =
+    containers?.slice(0, count).map((container) => {
+      const name = freeName(container, [...draft.keys(['servers']), ...draft.keys(['hosts'])]);
+      draft.set(['hosts', name], { zone: ZONES[0] });
+      return { name, host: name };
+    }) ?? Array.from({ length: count }, (_, i) => ZONES[i % ZONES.length]);
+  draft.set([kind], { members, ...settings });
+  const text = `${kind} with ${counted(count, 'member')}`;
+  if (size !== null) draft.notes.mapped(source, text);
+  else {
+    draft.comment([kind], 'guessed: the number of members');
+    draft.notes.guessed(source, text);
+  }
+}

@@ -1,0 +1,57 @@
+/** The PostgreSQL settings of a Compose service: its `-c` options and its image's variables. */
+import { type Service, shellWords } from './compose-services.ts';
+
+/** Variables of the Bitnami images, without `POSTGRESQL_`, and the settings that they stand for. */
+const VARIABLES: Readonly<Record<string, string>> = {
+  MAX_CONNECTIONS: 'max_connections',
+  WAL_LEVEL: 'wal_level',
+  FSYNC: 'fsync',
+  STATEMENT_TIMEOUT: 'statement_timeout',
+  SYNCHRONOUS_COMMIT_MODE: 'synchronous_commit',
+  DEFAULT_TRANSACTION_ISOLATION: 'default_transaction_isolation',
+  TCP_KEEPALIVES_IDLE: 'tcp_keepalives_idle',
+  TCP_KEEPALIVES_INTERVAL: 'tcp_keepalives_interval',
+  TCP_KEEPALIVES_COUNT: 'tcp_keepalives_count',
+};
+
+/** Short options of `postgres` that set one setting each. */
+const SHORT_OPTIONS: ReadonlyMap<string, string> = new Map([
+  ['-N', 'max_connections'],
+  ['-B', 'shared_buffers'],
+  ['-S', 'work_mem'],
+]);
+
+/** The Bitnami images take each variable with either prefix. */
+export function variableOf({ environment }: Service, name: string): string {
+  return environment.get(`POSTGRESQL_${name}`) ?? environment.get(`POSTGRES_${name}`) ?? '';
+}
+
+export function settingsOf(service: Service): Map<string, string> {
+  const settings = new Map<string, string>();
+  if (service.image.includes('bitnami')) {
+    for (const [variable, name] of Object.entries(VARIABLES))
+      if (variableOf(service, variable) !== '') settings.set(name, variableOf(service, variable));
+    const count = Number(variableOf(service, 'NUM_SYNCHRONOUS_REPLICAS'));
+    const method = /any/i.test(variableOf(service, 'SYNCHRONOUS_REPLICAS_MODE')) ? 'ANY' : 'FIRST';
+    if (count > 0) settings.set('synchronous_standby_names', `${method} ${count} (*)`);
+  }
+  // Options before the program's name belong to a shell or to pg_basebackup.
+  const start = service.command.findLastIndex(
+    (word, i, all) => /(?:^|\/)postgres$/.test(word) && all[i + 1]?.startsWith('-'),
+  );
+  const isOptions = start >= 0 || service.command[0]?.startsWith('-');
+  const words = [
+    ...(isOptions ? service.command.slice(start + 1) : []),
+    ...shellWords(variableOf(service, 'EXTRA_FLAGS')),
+  ];
+  for (const [index, word] of words.entries()) {
+    const next = words[index + 1] ?? '';
+    const short = SHORT_OPTIONS.get(word);
+    if (short !== undefined) settings.set(short, next);
+    if (word === '-F') settings.set('fsync', 'off');
+    const option = word === '-c' ? `--${next}` : word;
+    const [, name, value] = /^(?:--|-c)([a-z][\w.-]*)=(.*)$/is.exec(option) ?? [];
+    if (name !== undefined) settings.set(name.toLowerCase().replaceAll('-', '_'), value!);
+  }
+  return settings;
+}

@@ -1,0 +1,70 @@
+/** Container images and resource limits, as Kubernetes and Docker write them. */
+import type { Draft, DraftMap } from '../draft.ts';
+
+/** The last part of an image's name, and its tag: `postgresql` and `16.4`. */
+export function imageParts(image: string): { readonly name: string; readonly tag: string } {
+  const [name = '', tag = ''] = image.split('@')[0]!.split('/').at(-1)!.split(':');
+  return { name: name.toLowerCase(), tag };
+}
+
+/** PostgreSQL's major version in an image; null if neither its name nor its tag gives it. */
+export function versionOfImage(image: string): number | null {
+  const { name, tag } = imageParts(image);
+  const match =
+    /(?:^|-)pg(\d\d)/.exec(tag) ??
+    /^(?:spilo|postgresql)-(?:cdp-)?(\d\d)/.exec(name) ??
+    (/postg/.test(name) ? /^(9|\d\d)(?!\d)/.exec(tag) : null);
+  return match === null ? null : Number(match[1]);
+}
+
+/** Null: not given. Sizes are in bytes. */
+export interface Resources {
+  readonly cpus: number | null;
+  readonly memory: number | null;
+  readonly disk?: number | null;
+}
+
+const PREFIXES = 'kmgtp';
+
+/** A Kubernetes quantity: `500m` is 0.5, `1G` is 10^9 and `1Gi` is 2^30. Null if it is none. */
+export function kubernetesQuantity(text: string): number | null {
+  const [, amount, prefix, binary] = /^([\d.]+(?:e\d+)?)(?:([mkKMGTP])(i)?)?$/.exec(text) ?? [];
+  const power = prefix === 'm' ? -1 : PREFIXES.indexOf(prefix?.toLowerCase() ?? '-') + 1;
+  return positive(Number(amount) * (binary ? 1024 : 1000) ** power);
+}
+
+/** A Docker size, in which `g`, `gb` and `GiB` all mean 2^30. Null if it is none. */
+export function dockerSize(text: string): number | null {
+  const [, amount, prefix] = /^([\d.]+) ?([kmgtp])?i?b?$/.exec(text.toLowerCase()) ?? [];
+  return positive(Number(amount) * 1024 ** (PREFIXES.indexOf(prefix ?? '-') + 1));
+}
+
+export function positive(value: number): number | null {
+  return value > 0 && Number.isFinite(value) ? value : null;
+}
+
+function sizeText(bytes: number): string {
+  const megabytes = Math.max(1, Math.round(bytes / 2 ** 20));
+  return megabytes % 1024 === 0 ? `${megabytes / 1024}GB` : `${megabytes}MB`;
+}
+
+/** Adds a machine with these resources under `hardware`. Returns false if none are given. */
+export function addHardware(draft: Draft, source: string, name: string, given: Resources): boolean {
+  const { cpus, memory, disk = null } = given;
+  if (cpus === null && memory === null && disk === null) return false;
+  const machine: DraftMap = {
+    cores: cpus === null ? 4 : Math.ceil(cpus),
+    memory: memory === null ? '16GB' : sizeText(memory),
+    disk: disk === null ? 'nvme' : { kind: 'nvme', size: sizeText(disk) },
+  };
+  const guessed = [
+    ...(cpus === null ? ['4 cores'] : []),
+    ...(cpus !== null && !Number.isInteger(cpus) ? [`${cpus} CPUs rounded up`] : []),
+    ...(memory === null ? ['16GB of memory'] : []),
+    'a local NVMe disk',
+  ].join(', ');
+  draft.set(['hardware', name], machine, `guessed: ${guessed}`);
+  draft.notes.mapped(source, `resources as the hardware ${name}`);
+  draft.notes.guessed(source, `hardware ${name}: ${guessed}`);
+  return true;
+}

@@ -1,0 +1,104 @@
+/** Helpers for the readers of YAML files. No message quotes a value, which may be a password. */
+import { parseSetting, type SettingFact } from '../../postgres/settings.ts';
+import { readYamlDocuments } from '../../scenario/yaml.ts';
+import { type Draft, type DraftMap, isMap } from '../draft.ts';
+import { listOf } from '../notes.ts';
+import { ImportError, positionAt, type SourceFile } from '../reader.ts';
+
+export type Scalar = string | number | boolean;
+
+/** No configuration file is longer, so longer files are not searched. */
+const LONGEST = 4 * 1024 * 1024;
+
+/** The first line that is not blank or a comment; empty if the file is too long. */
+export function firstLineOf({ text }: SourceFile): string {
+  return text.length > LONGEST ? '' : (/^[ \t]*([^\s#].*)/m.exec(text)?.[1] ?? '');
+}
+
+/** Whether a file begins as YAML or JSON does and matches `pattern`. */
+export function isYamlWith(file: SourceFile, pattern: RegExp): boolean {
+  const isYaml = /^(?:---(?:\s|$)|%YAML|\{|["']?[\w.-]+["']?:)/.test(firstLineOf(file));
+  return isYaml && pattern.test(file.text);
+}
+
+/** The documents of a file that are maps. Throws `ImportError` if the file is not valid YAML. */
+export function documentsOf(file: SourceFile): DraftMap[] {
+  const template = /^[^#\n]*?(\{\{|\{%)/m.exec(file.text);
+  return readYamlDocuments(file.text).flatMap((read) => {
+    if (read.ok) return isMap(read.source.value) ? [read.source.value] : [];
+    const why = template
+      ? 'is not valid YAML; if it is a template, import the rendered file'
+      : 'is not valid YAML here; check the indentation and quotes';
+    throw new ImportError(file.name, why, positionAt(file.text, read.errors[0]!.offset));
+  });
+}
+
+/** The value under a sequence of keys, or undefined. */
+export function at(node: unknown, ...keys: readonly string[]): unknown {
+  return keys.reduce(
+    (value, key) => (isMap(value) && Object.hasOwn(value, key) ? value[key] : undefined),
+    node,
+  );
+}
+
+/** The map under a sequence of keys; an empty one if there is none. */
+export function mapAt(node: unknown, ...keys: readonly string[]): DraftMap {
+  const value = at(node, ...keys);
+  return isMap(value) ? value : {};
+}
+
+export function isScalar(value: unknown): value is Scalar {
+  return ['string', 'number', 'boolean'].includes(typeof value);
+}
+
+/** The scalar under a sequence of keys as text; an empty one if there is none. */
+export function textAt(node: unknown, ...keys: readonly string[]): string {
+  const value = at(node, ...keys);
+  return isScalar(value) ? String(value) : '';
+}
+
+/** Copies a tool's settings into the draft and remembers which keys were and were not taken. */
+export class SettingsCopy {
+  readonly ignored: string[] = [];
+  readonly mapped: string[] = [];
+  private readonly draft: Draft;
+  private readonly source: string;
+
+  constructor(draft: Draft, source: string) {
+    this.draft = draft;
+    this.source = source;
+  }
+
+  /** Copies the keys that are `facts` to the section `to`. Keys in `handled` are the caller's. */
+  copy(
+    given: DraftMap,
+    facts: readonly SettingFact[],
+    to: readonly string[],
+    { prefix = '', handled = [] }: { prefix?: string; handled?: readonly string[] } = {},
+  ): void {
+    for (const [key, value] of Object.entries(given)) {
+      if (handled.includes(key) || value === null) continue;
+      const fact = facts.find(({ name }) => name === key);
+      if (fact === undefined) this.ignored.push(prefix + key);
+      else if (isScalar(value) && parseSetting(fact, value).ok) {
+        this.draft.set([...to, key], value);
+        this.mapped.push(key);
+      } else this.draft.notes.warning(this.source, `${prefix}${key} is left out: invalid value`);
+    }
+  }
+
+  /** Hands PostgreSQL parameters to the draft. */
+  parameters(given: DraftMap): void {
+    for (const [name, value] of Object.entries(given))
+      if (isScalar(value)) this.draft.setting(this.source, name, value);
+  }
+
+  /** Writes one note on what was mapped and one on what was ignored. */
+  report(tool: string): void {
+    const { notes } = this.draft;
+    const names = (all: readonly string[]) => listOf([...new Set(all)], 10);
+    const settings = this.mapped.length > 0 ? `: ${names(this.mapped)}` : ' with its defaults';
+    notes.mapped(this.source, tool + settings);
+    if (this.ignored.length > 0) notes.ignored(this.source, names(this.ignored));
+  }
+}
