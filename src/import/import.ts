@@ -14,6 +14,7 @@ import { completeSettings } from './settings.ts';
 import { loadParser } from './sql/parser.ts';
 import { percent, type Statement, selectStatements, weightOf } from './statements/selection.ts';
 import { outlineOf } from './table-outline.ts';
+import { completeTopology } from './topology/cluster.ts';
 import type { SchemaStatement } from './workload.ts';
 
 export interface ImportRequest extends Sampling {
@@ -63,6 +64,7 @@ export async function importScenario(request: ImportRequest): Promise<Imported> 
   if (selection?.all.length === 0) {
     draft.notes.warning(activity!.source, 'pg_stat_statements has no statements of this database');
   }
+  completeTopology(draft);
   const settings = completeSettings(draft);
   completeServers(draft, settings, busyCores(draft));
   draft.set(['name'], request.name);

@@ -55,7 +55,9 @@ function readManifest(file: SourceFile, draft: Draft): void {
     (each) => each['kind'] === 'Cluster' && API.test(textAt(each, 'apiVersion')),
   );
   if (cluster === undefined || managerOf(draft) !== undefined) {
-    const why = cluster ? 'only the first Cluster is imported' : 'it has no resource of kind Cluster';
+    const why = cluster
+      ? 'only the first Cluster is imported'
+      : 'it has no resource of kind Cluster';
     draft.notes.warning(source, `is left out: ${why}`);
     return;
   }

@@ -78,6 +78,10 @@ export function completeTopology(draft: Draft): void {
   applyTags(draft, hints.members);
   if (hints.proxy !== undefined) applyWeights(draft, hints.proxy);
   if (hints.dcs !== undefined) addDcs(draft, hints.dcs);
+  if (managerOf(draft) !== undefined && draft.connect === null) {
+    draft.connect = { hosts: 'all', target_session_attrs: 'read-write' };
+    draft.notes.guessed('', 'clients find the primary by trying each server');
+  }
 }
 
 function addServers(draft: Draft, { members, proxy }: Hints): void {

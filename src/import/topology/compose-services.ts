@@ -76,7 +76,8 @@ function configFilesOf(volumes: unknown): string[] {
   return (Array.isArray(volumes) ? volumes : []).flatMap((volume) => {
     const paths = isMap(volume) ? [textAt(volume, 'source')] : textAt(volume).split(':');
     const names = paths.map((path) => path.split('/').at(-1)!);
-    const isConfig = (name: string) => /^(?:postgres|patroni|haproxy).*\.(?:conf|ya?ml|cfg)$/.test(name);
+    const isConfig = (name: string) =>
+      /^(?:postgres|patroni|haproxy).*\.(?:conf|ya?ml|cfg)$/.test(name);
     return names.some(isConfig) ? [names[0]!] : [];
   });
 }

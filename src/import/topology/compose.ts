@@ -5,7 +5,7 @@ import { findSetting, MODELLED, POSTGRES_VERSIONS, parseSetting } from '../../po
 import type { Draft, DraftMap } from '../draft.ts';
 import { counted, listOf } from '../notes.ts';
 import { ImportError, type Reader, type SourceFile } from '../reader.ts';
-import { freeName, hintsOf, MOST_SERVERS, managerOf } from './cluster.ts';
+import { freeName, hintsOf, MOST_SERVERS } from './cluster.ts';
 import { optionOf, type Service, servicesOf } from './compose-services.ts';
 import { settingsOf, variableOf } from './compose-settings.ts';
 import { addHardware, imageParts, positive, versionOfImage } from './containers.ts';
@@ -153,7 +153,6 @@ function readPatroni({ environment }: Service, source: string, draft: Draft): vo
 
 /** The defaults are those of the Bitnami image. */
 function readRepmgr({ environment }: Service, source: string, draft: Draft): void {
-  if (managerOf(draft) !== undefined) return;
   const settings = new SettingsCopy(draft, source);
   const given = {
     failover: environment.get('REPMGR_FAILOVER') ?? 'automatic',
@@ -162,8 +161,6 @@ function readRepmgr({ environment }: Service, source: string, draft: Draft): voi
   };
   settings.copy(given, REPMGR_FACTS, ['repmgr']);
   settings.report('repmgr');
-  draft.connect = { hosts: draft.keys(['servers']), target_session_attrs: 'read-write' };
-  draft.notes.guessed(source, 'clients find the primary by trying each server');
 }
 
 /** Records the DCS as a hint, since Patroni may come from another file. Returns its services. */

@@ -12,7 +12,12 @@ import { listOf } from '../notes.ts';
 import { ImportError, type Reader, type SourceFile } from '../reader.ts';
 import { hintsOf, MOST_SERVERS, managerOf, type ProxiedServer } from './cluster.ts';
 import { firstLineOf } from './documents.ts';
-import { type ConfigLine, type ConfigSection, SECTION_KINDS, sectionsOf } from './haproxy-config.ts';
+import {
+  type ConfigLine,
+  type ConfigSection,
+  SECTION_KINDS,
+  sectionsOf,
+} from './haproxy-config.ts';
 
 export const haproxyReader: Reader = {
   kind: 'haproxy.cfg',
@@ -76,7 +81,11 @@ function readHaproxy(file: SourceFile, draft: Draft): void {
   );
   if (!checksPatroni && managerOf(draft) !== 'patroni')
     notes.guessed(file.name, 'HAProxy sends writes to the first primary, also after a failover');
-  hintsOf(draft).proxy = { source: file.name, servers: serversOf(primary, replicas), checksPatroni };
+  hintsOf(draft).proxy = {
+    source: file.name,
+    servers: serversOf(primary, replicas),
+    checksPatroni,
+  };
 }
 
 function isOfPatroni({ check }: Proxy): boolean {
@@ -124,7 +133,9 @@ function noteReplicas(replicas: Proxy, primary: Proxy, source: string, draft: Dr
     copySettings({ ...replicas, settings: new Map([['balance', balance]]) }, source, draft);
   draft.notes.mapped(source, `${replicas.name} as haproxy.replica`);
   const differing = [...replicas.settings]
-    .filter(([name, { value }]) => name !== 'balance' && primary.settings.get(name)?.value !== value)
+    .filter(
+      ([name, { value }]) => name !== 'balance' && primary.settings.get(name)?.value !== value,
+    )
     .map(([name]) => name);
   if (differing.length === 0) return;
   const why = `both ports use the values of ${primary.name}`;
@@ -146,7 +157,8 @@ function proxyOf(section: ConfigSection, sections: readonly ConfigSection[]): Pr
   for (const line of [...section.lines, ...ofClients]) {
     const [keyword, ...rest] = line.words;
     if (keyword === 'default-server') defaults = [...defaults, ...readServerOptions(rest)];
-    else if (keyword === 'server' || keyword === 'server-template') addServer(proxy, line, defaults);
+    else if (keyword === 'server' || keyword === 'server-template')
+      addServer(proxy, line, defaults);
     else if (keyword === 'mode') proxy.isHttp = rest[0] === 'http';
     else if (keyword !== 'bind') addLine(proxy, line);
   }

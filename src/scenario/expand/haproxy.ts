@@ -35,7 +35,7 @@ export function expandHaproxy(expansion: Expansion): void {
   }
   if (ignored.length === 0) return;
   const keywords = [...new Set(ignored.map(([, keyword]) => keyword))];
-  const why = `known, but not simulated: ${listed(keywords)}`;
+  const why = `recognized but not modelled: ${listed(keywords)}`;
   expansion.warning(ignored[0]![0], why, { what: 'haproxy', atKey: true });
 }
 

@@ -13,8 +13,10 @@ import { STONITH_FACTS, type StonithSettings } from '../../ha/stonith-settings.t
 import { STORE_NAMES } from '../../ha/stores/catalog.ts';
 import { parseSetting, type SettingFact, type SettingValue } from '../../postgres/settings.ts';
 import type { FencingLayer, Patroni, Server, StonithSpec } from '../model.ts';
+import { listed } from '../problem.ts';
 import { type Context, unknownName } from './context.ts';
 import { settingsOf } from './patroni-version.ts';
+import { warnOfEach } from './settings.ts';
 
 type Given = Readonly<Record<string, unknown>>;
 
@@ -47,11 +49,14 @@ export function warnUnused(
   unused: readonly string[],
   elsewhere: Readonly<Record<string, string>> = {},
 ): void {
-  for (const name of unused)
-    if (given[name] !== undefined) {
-      const why = elsewhere[name] ?? 'is recognized but not modelled, so it has no effect';
-      context.findings.warning([...path, name], why, { atKey: true });
-    }
+  const present = unused.filter((name) => given[name] !== undefined);
+  for (const name of present.filter((each) => elsewhere[each] !== undefined))
+    context.findings.warning([...path, name], elsewhere[name]!, { atKey: true });
+  const others = present.filter((name) => elsewhere[name] === undefined);
+  warnOfEach(context, path, others, {
+    one: 'is recognized but not modelled, so it has no effect',
+    many: `settings are recognized but not modelled: ${listed(others)}`,
+  });
 }
 
 const PATRONI_VERSION = '4.1.4';

@@ -83,7 +83,7 @@ export function readSettings(
   warnUnmodelled(context, path, unmodelled, settings, version);
   warnOfEach(context, path, ofExtensions, {
     one: "is an extension's setting and is not modelled, so it has no effect",
-    many: `settings of extensions are not simulated: ${listed(prefixesOf(ofExtensions))}`,
+    many: `settings of extensions are not modelled: ${listed(prefixesOf(ofExtensions))}`,
   });
   return settings;
 }
@@ -126,7 +126,7 @@ function warnUnmodelled(
   const which = changed.length === 0 ? 'all have their default' : `changed: ${listed(changed)}`;
   warnOfEach(context, path, names, {
     one: 'is recognized but not modelled, so it has no effect',
-    many: `settings are known but not simulated; ${which}`,
+    many: `settings are recognized but not modelled; ${which}`,
   });
 }
 
