@@ -172,13 +172,15 @@ export const FURTHER_ROWS = {
   copied: 630,
   entered: 1_450,
   /**
-   * Estimates: a key that is extracted for a GIN index; a row of the pending list that a search
-   * compares; a byte that pglz is tried on; a byte of an out-of-line value that is fetched.
+   * PostgreSQL 15.18, CPU time by log_statement_stats. A key that is extracted for a GIN index, or
+   * sorted when the pending list is cleaned up: 128,000 keys took 35 ms to insert. A row of the
+   * pending list that a search compares: 3 ms for 8,000. A byte that pglz compresses, and a byte of
+   * an out-of-line value that is fetched: 150 ms and 10 ms for 7.2 MB of text.
    */
-  ginKey: 300,
-  pendingRow: 100,
-  compressedByte: 15,
-  fetchedByte: 2,
+  ginKey: 270,
+  pendingRow: 350,
+  compressedByte: 19,
+  fetchedByte: 1.4,
   scanned: 45,
   /**
    * Planning on partitions (PostgreSQL 15.18 on a like machine, whose prepared SELECT took 10.8 us;

@@ -65,8 +65,9 @@ function missingRows(plans: PlanAnswer, table: CatalogTable, hasNoRows: boolean)
 /** What the models of TOAST and GIN had to assume about a table's values. */
 function guesses({ catalog, facts }: PlanAnswer, table: CatalogTable): string[] {
   const own = factsFor(catalog, facts, table);
-  const uncompressed = toastingOf(table, own).columns.filter(({ name, isCompressed }) => {
-    return isCompressed && !own?.toastBytes && own?.columns[name]?.storedWidth === undefined;
+  const uncompressed = toastingOf(table, own).columns.filter(({ name, isCompressed, rawBytes }) => {
+    const { width, storedWidth } = own?.columns[name] ?? {};
+    return isCompressed && width === rawBytes && storedWidth === undefined;
   });
   const indexed = ginIndexes(table).flatMap((index) =>
     ginColumns(table, index, own).flatMap(({ isGiven, kind, source, elements, distinct }) => {
@@ -102,10 +103,11 @@ function missingStatements({ workload }: Scenario, plans: PlanAnswer): Finding[]
       if (worst === undefined) return [];
       const { table, found, column, distinct, lowest, highest } = worst;
       const often = found < 0.01 ? 'under 1%' : `about ${Math.round(100 * found)}%`;
+      const drawn = lowest === highest ? lowest : `${lowest} to ${highest}`;
       const why =
         `finds a row of ${table} in ${often} of its executions: ${column} has the values 1 to ` +
-        `${distinct}, and is compared with ${lowest === highest ? lowest : `${lowest} to ${highest}`}` +
-        `. Draw values in that range, or correct rows or columns.${column}.distinct in the statistics`;
+        `${distinct} and is compared with ${drawn}. Use values in that range, or correct the ` +
+        `table's rows or the column's distinct under workload.statistics`;
       return [{ path, why, offset }];
     });
   });

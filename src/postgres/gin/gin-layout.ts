@@ -3,6 +3,7 @@
  * about equally frequent form a class. A key's row pointers are compressed into a list in its entry
  * or, beyond a third of a page, into a posting tree of its own.
  */
+import { pow } from '../../kernel/index.ts';
 import { align } from '../heap/page-layout.ts';
 
 /** Keys that are about equally frequent. */
@@ -62,9 +63,9 @@ export function classSize(keyClass: KeyClass, rows: number, rowsPerPage: number)
 /** The mean bytes of the difference between two pointers of a key, at seven bits a byte. */
 function deltaBytes(frequency: number, rowsPerPage: number): number {
   const share = Math.min(1, frequency);
-  const pagesWithKey = 1 - (1 - share) ** rowsPerPage;
-  const longer = (bytes: number) => (1 - pagesWithKey) ** (128 ** bytes / OFFSETS);
-  const toNextPage = 2 + longer(2) + longer(3) + longer(4);
+  const pagesWithKey = 1 - pow(1 - share, rowsPerPage);
+  const longer = (delta: number) => pow(1 - pagesWithKey, delta / OFFSETS);
+  const toNextPage = 2 + longer(1 << 14) + longer(1 << 21) + longer(1 << 28);
   const firstOnPage = Math.min(1, pagesWithKey / (share * rowsPerPage));
   return 1 + firstOnPage * (toNextPage - 1);
 }

@@ -1,10 +1,11 @@
 /**
- * A GIN index as counts of keys and pages (access/gin/README): a tree of entries, a posting tree for
- * each frequent key, and the pending list of `fastupdate` (ginfast.c). No key is stored. A key is a
- * number within its class, and its pages follow from that number.
+ * A GIN index as counts of keys and pages (access/gin/README): a tree of entries, a posting tree
+ * for each frequent key, and the pending list of `fastupdate` (ginfast.c). No key is stored. A key
+ * is a number within its class, and its pages follow from that number.
  *
  * Operations are synchronous, like those of the heap: they return pages to read and records to log.
  */
+import { exp, ln, pow } from '../../kernel/index.ts';
 import { PageLsns } from '../btree/page-lsns.ts';
 import { hashOf, PAGE_BYTES } from '../buffers/page.ts';
 import type { TablePage } from '../heap/relation.ts';
@@ -34,6 +35,8 @@ export interface GinDefinition {
 export interface GinWork {
   readonly reads: TablePage[];
   readonly records: WalRecord[];
+  /** Keys that were extracted or sorted, for CPU time. */
+  keys: number;
 }
 
 /** A page that vacuum visits, with the records of its change. */
@@ -83,6 +86,8 @@ export class Gin {
   private deadRows = 0;
   private readonly rowsPerPage: number;
   private sizes: readonly ClassSize[];
+  /** Inner pages of the entry tree, by level from the lowest. */
+  private levels: readonly number[];
   private readonly inner: Extent;
   private readonly entries: Extent;
   /** By class. The first pages are the last leaves of its keys' trees, one for each key. */
@@ -107,7 +112,8 @@ export class Gin {
       return new Extent(this.pages - pages, pages);
     };
     const leaves = Math.max(1, Math.ceil(this.entryBytes / (PAGE_SPACE * BUILT_FILL)));
-    this.inner = extent(sum(this.levelsAbove(leaves)));
+    this.levels = this.levelsAbove(leaves);
+    this.inner = extent(sum(this.levels));
     this.entries = extent(leaves);
     this.postings = this.sizes.map((size) => extent(postingPages(size)));
   }
@@ -129,6 +135,7 @@ export class Gin {
   /** Indexes a new row version. The insert that overfills the pending list also cleans it up. */
   insert(work: GinWork): void {
     const { pendingLimit } = this.definition;
+    work.keys += this.keysPerRow;
     if (pendingLimit === null) {
       this.merge(1, work);
       return;
@@ -145,7 +152,7 @@ export class Gin {
   /** Empties the pending list for vacuum or analyze. Returns each record with its first page. */
   flush(): GinVisit[] {
     const listed = this.pending.map((block) => ({ block, records: [] }));
-    const work: GinWork = { reads: [], records: [] };
+    const work: GinWork = { reads: [], records: [], keys: 0 };
     this.cleanUp(work);
     const changed = work.records.map((each) => ({ block: each.blocks[0]!.block, records: [each] }));
     return [...listed, ...changed];
@@ -157,6 +164,7 @@ export class Gin {
     if (pendingRows === 0) return;
     for (const block of pending) work.reads.push(this.pageAt(block));
     this.pendingRows = 0;
+    work.keys += pendingRows * this.keysPerRow;
     this.merge(pendingRows, work);
     while (pending.length > 0) {
       const blocks = pending.splice(0, DELETED_AT_ONCE);
@@ -295,7 +303,8 @@ export class Gin {
       }
     };
     split(this.entries, Math.ceil(this.entryBytes / (PAGE_SPACE * GROWN_FILL)), PAGE_BYTES / 2);
-    split(this.inner, sum(this.levelsAbove(this.entries.pages)), PAGE_BYTES / 2);
+    this.levels = this.levelsAbove(this.entries.pages);
+    split(this.inner, sum(this.levels), PAGE_BYTES / 2);
     this.sizes.forEach((size, at) => {
       split(this.postings[at]!, postingPages(size), PAGE_BYTES / 2);
     });
@@ -304,7 +313,7 @@ export class Gin {
   /** Adds the pages from the root of the entry tree to a key's leaf; returns the leaf's block. */
   private descend(number: number, key: number, reads: TablePage[]): number {
     const place = unit(number, key);
-    const levels = this.levelsAbove(this.entries.pages);
+    const { levels } = this;
     let first = 0;
     for (let level = levels.length - 1; level >= 0; level--) {
       const at = Math.min(this.inner.pages - 1, first + Math.floor(place * levels[level]!));
@@ -327,7 +336,7 @@ export class Gin {
   /** The class whose keys are nearest to a frequency, as a ratio. */
   private classOf(frequency: number): number {
     const wanted = Math.max(1, frequency * this.rows);
-    const distances = this.sizes.map(({ pointers }) => Math.abs(Math.log(pointers / wanted)));
+    const distances = this.sizes.map(({ pointers }) => Math.abs(ln(pointers / wanted)));
     return distances.indexOf(Math.min(...distances));
   }
 
@@ -362,12 +371,12 @@ function postingPages({ keys, leaves }: ClassSize): number {
 
 /** How many of a class's distinct keys occur in so many rows. */
 function keysIn(distinct: number, perRow: number, rows: number): number {
-  return distinct * (1 - (1 - Math.min(1, perRow / distinct)) ** rows);
+  return distinct * (1 - pow(1 - Math.min(1, perRow / distinct), rows));
 }
 
 /** How many of so many places are hit by so many random throws. */
 function hitAmong(places: number, throws: number): number {
-  return places === 0 ? 0 : places * (1 - Math.exp(-throws / places));
+  return places === 0 ? 0 : places * (1 - exp(-throws / places));
 }
 
 /** A number from 0 up to 1 that looks unrelated to its arguments. */

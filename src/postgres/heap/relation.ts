@@ -224,10 +224,7 @@ export class Table {
   }
 
   private addKeys(extra: ExtraWork): void {
-    for (const gin of this.gins) {
-      gin.insert(extra);
-      extra.keys += gin.keysPerRow;
-    }
+    for (const gin of this.gins) gin.insert(extra);
   }
 
   /** Index entries stay until vacuum or an insert that needs their room removes them. */
@@ -364,7 +361,7 @@ export class Table {
     return isHeap ? this.heap.pages : this.indexOf(relation).pages;
   }
 
-  /** Pages of the table's file and of its indexes'; its TOAST table counts as a table of its own. */
+  /** Pages of the table's file and of its indexes', without its TOAST table. */
   get pages(): number {
     let pages = this.heap.pages;
     for (let i = 0; i < this.indexes.length; i++) pages += this.indexes[i]!.pages;

@@ -123,7 +123,7 @@ function* fetch(run: PlanRunner, node: ScanNode, row: number, columns: readonly 
 /** Fetches the values that the nodes above need, for the share of rows that gets there. */
 function* fetchKept(run: PlanRunner, node: ScanNode, row: number) {
   const { kept, share } = node.detoasting!;
-  if (hashOf(node.number, row) >>> 0 < share * 2 ** 32) yield* fetch(run, node, row, kept);
+  if (hashOf(node.number, row) >>> 0 < share * 0x1_0000_0000) yield* fetch(run, node, row, kept);
 }
 
 function rowsTo(run: PlanRunner, node: ScanNode, share: number, sink: Sink) {

@@ -3,6 +3,7 @@
  * without `distinct` gets the count that its type, its CHECK, its foreign key or a composite unique
  * key implies. ANALYZE would have found these counts; without them the planner assumes 200.
  */
+import { pow } from '../../kernel/index.ts';
 import { type Catalog, type CatalogColumn, type CatalogTable, tableName } from './catalog.ts';
 import { type Facts, NO_FACTS, type TableFacts } from './facts.ts';
 import { columnFinder, tableFinder } from './names.ts';
@@ -137,7 +138,7 @@ class DistinctCounts {
       const counts = columns.map((each) => this.declared(table, table.columns[each - 1]!));
       const unknown = counts.filter((count) => count === null).length;
       const known = counts.reduce<number>((product, count) => product * (count ?? 1), 1);
-      const needed = Math.ceil((rows / known) ** (1 / unknown) - 1e-9);
+      const needed = Math.ceil(pow(rows / known, 1 / unknown) * (1 - 1e-12));
       const isCounter = unknown === 1 && /^(smallint|integer|bigint)$/.test(column.type);
       return needed > (isCounter ? 1 : DEFAULT_DISTINCT) ? [needed] : [];
     });

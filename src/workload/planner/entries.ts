@@ -153,7 +153,7 @@ function skippedBy(
 /** A number from 0 up to 1 that is the same for equal values. */
 function shareOf(operand: Operand, environment: Environment): number {
   if (operand.kind === 'opaque') return operand.place(environment);
-  return (hashOf(0, numberOf(operand.expression.value(environment)) || 0) >>> 0) / 2 ** 32;
+  return (hashOf(0, numberOf(operand.expression.value(environment)) || 0) >>> 0) / 0x1_0000_0000;
 }
 
 /** Whether there are conditions on columns of the index behind those that narrow it. */

@@ -5,11 +5,12 @@
  * Elements of arrays are equally frequent, like the values of any column. JSON values, lexemes and
  * trigrams follow Zipf's law: a few are in most rows, and most are in few.
  */
+import { exp, pow } from '../../kernel/index.ts';
 import type { GinDefinition } from '../../postgres/gin/gin.ts';
 import type { KeyClass } from '../../postgres/gin/gin-layout.ts';
 import type { CatalogColumn, CatalogIndex, CatalogTable } from './catalog.ts';
 import type { TableFacts } from './facts.ts';
-import { averageWidth } from './widths.ts';
+import { storedWidth } from './widths.ts';
 
 type Kind = 'jsonb' | 'jsonb paths' | 'array' | 'lexemes' | 'trigrams' | 'scalar';
 
@@ -77,7 +78,7 @@ export function ginColumns(
     const kind = kindOf(text, source);
     const own = source && facts?.columns[source.name];
     const guess = GUESSES[kind];
-    const width = source === undefined ? 0 : averageWidth(source, own);
+    const width = source === undefined ? 0 : storedWidth(source, own);
     const elements = Math.max(1, own?.elements ?? Math.round(width / guess.bytes));
     const usual = (kind === 'scalar' ? own?.distinct : null) ?? guess.distinct(rows * elements);
     const distinct = Math.max(elements, Math.min(own?.distinctElements ?? usual, rows * elements));
@@ -144,7 +145,7 @@ function zipf(elements: number, distinct: number, rows: number): Group[] {
     const groups: Group[] = [];
     for (let first = 1; first <= distinct; first *= 2) {
       const keys = Math.min(first, distinct - first + 1);
-      const frequency = Math.max(1 / rows, -Math.expm1(-scale / (first + (keys - 1) / 2)));
+      const frequency = Math.max(1 / rows, 1 - exp(-scale / (first + (keys - 1) / 2)));
       groups.push({ perRow: keys * frequency, distinct: keys });
     }
     return groups;
@@ -193,10 +194,10 @@ export function ginQuery(
   }
   const isByValue = isGiven && / (@>|&&|@@|=) /.test(condition);
   const isAny = / && |' \| '/.test(condition);
-  const share = isByValue ? frequency : isAny ? expected / values : expected ** (1 / values);
+  const share = isByValue ? frequency : isAny ? expected / values : pow(expected, 1 / values);
   const hasNames = kind === 'jsonb' && / @[>?@] /.test(condition);
   const frequencies = [...repeated(share), ...(hasNames ? repeated(1) : [])];
-  const selectivity = isAny ? Math.min(1, share * values) : share ** values;
+  const selectivity = isAny ? Math.min(1, share * values) : pow(share, values);
   return { frequencies, selectivity: isByValue ? selectivity : null };
 }
 

@@ -3,9 +3,9 @@ import { PAGE_BYTES } from '../../postgres/buffers/page.ts';
 import { Table, type TableDefinition } from '../../postgres/heap/relation.ts';
 import type { PlanError } from './request.ts';
 
-const TERABYTE = 1024 ** 4;
+const TERABYTE = 0x100_0000_0000;
 /** pg_class.relpages is a 32-bit integer. */
-const MOST_PAGES = 2 ** 31 - 1;
+const MOST_PAGES = 0x7fff_ffff;
 /** The planner's files are created segment by segment, one for each gigabyte. */
 const MOST_TERABYTES = 1024;
 

@@ -6,7 +6,7 @@ import type { TableDefinition } from '../../postgres/heap/relation.ts';
 import { chunksOf, type ToastedColumn } from '../../postgres/toast/toast.ts';
 import type { CatalogColumn, CatalogTable } from './catalog.ts';
 import { NO_FACTS, type TableFacts } from './facts.ts';
-import { averageWidth, tupleBytes } from './widths.ts';
+import { storedWidth, tupleBytes } from './widths.ts';
 
 /** TOAST_TUPLE_THRESHOLD, TOAST_TUPLE_TARGET_MAIN, TOAST_POINTER_SIZE, TOAST_MAX_CHUNK_SIZE. */
 const THRESHOLD = 2032;
@@ -29,12 +29,11 @@ export interface Toasting {
 
 export function toastingOf(table: CatalogTable, facts: TableFacts | undefined): Toasting {
   if (facts === undefined) return { inline: facts, columns: [] };
-  if (tupleBytes(table, facts) <= THRESHOLD)
-    return { inline: facts, columns: bySize(table, facts) };
+  if (fullWidth(table, facts) <= THRESHOLD) return { inline: facts, columns: bySize(table, facts) };
   const target = Number(table.options?.['toast_tuple_target'] ?? THRESHOLD);
   const inline = { ...facts, columns: { ...facts.columns } };
   const columns: OutOfLine[] = [];
-  const widthOf = (column: CatalogColumn) => averageWidth(column, inline.columns[column.name]);
+  const widthOf = (column: CatalogColumn) => storedWidth(column, inline.columns[column.name]);
   const setWidth = ({ name }: CatalogColumn, width: number) => {
     inline.columns[name] = { ...NO_FACTS, ...inline.columns[name], width };
   };
@@ -45,20 +44,14 @@ export function toastingOf(table: CatalogTable, facts: TableFacts | undefined): 
   const moveOut = (column: CatalogColumn) => {
     const own = facts.columns[column.name];
     const share = 1 - (own?.nullFraction ?? 0);
-    columns.push(outOfLine(column, widthOf(column), share, averageWidth(column, own)));
+    columns.push(outOfLine(column, widthOf(column), share, storedWidth(column, own)));
     setWidth(column, POINTER);
-  };
-  // Rows with nulls are narrower, but the decision is made for those that have the values.
-  const width = () => {
-    const full = Object.entries(inline.columns).map(([name, own]) => {
-      return [name, { ...own, nullFraction: 0 }] as const;
-    });
-    return tupleBytes(table, { ...inline, columns: Object.fromEntries(full) });
   };
   const pass = (storages: string, limit: number, act: (column: CatalogColumn) => void) => {
     const candidates = table.columns.filter((column) => storages.includes(storageOf(column)));
     for (const column of candidates.sort((a, b) => widthOf(b) - widthOf(a))) {
-      if (width() > limit && widthOf(column) > POINTER + 6) act(column);
+      const isWide = (inline.columns[column.name]?.width ?? 0) > POINTER + 6;
+      if (isWide && fullWidth(table, inline) > limit) act(column);
     }
   };
   pass('xe', target, (column) => {
@@ -69,6 +62,14 @@ export function toastingOf(table: CatalogTable, facts: TableFacts | undefined): 
   pass('m', target, compress);
   pass('m', MAIN_TARGET, moveOut);
   return { inline, columns };
+}
+
+/** The width of a row without nulls: the rows that have the values decide where they go. */
+function fullWidth(table: CatalogTable, facts: TableFacts): number {
+  const full = Object.entries(facts.columns).map(([name, own]) => {
+    return [name, { ...own, nullFraction: 0 }] as const;
+  });
+  return tupleBytes(table, { ...facts, columns: Object.fromEntries(full) });
 }
 
 function storageOf({ length, storage }: CatalogColumn): string {
@@ -89,7 +90,7 @@ function bySize(table: CatalogTable, facts: TableFacts): OutOfLine[] {
   const { toastBytes = 0, rows } = facts;
   if (toastBytes === 0 || rows === 0) return [];
   const rank = (column: CatalogColumn) => {
-    const width = averageWidth(column, facts.columns[column.name]);
+    const width = storedWidth(column, facts.columns[column.name]);
     return width === POINTER ? Number.MAX_SAFE_INTEGER : width;
   };
   const candidates = table.columns.filter((column) => 'xe'.includes(storageOf(column)));

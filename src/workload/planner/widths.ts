@@ -46,11 +46,15 @@ function numericSize(precision: number): number {
   return 8 + 2 * Math.floor((precision + 6) / 4);
 }
 
-/** What a value takes in a row: char(n) a byte a character, not the four that it may have. */
-function storedWidth(column: Stored, facts: ColumnFacts | undefined): number {
-  if (column.length > 0 || facts?.width != null || !column.type.startsWith('character(')) {
-    return averageWidth(column, facts);
-  }
+/**
+ * The bytes of a value in a row. Without a width, char(n) has one byte for each character, and
+ * varchar(n) is no longer than a text: the planner's own guess for varchar(255) is 516 bytes.
+ */
+export function storedWidth(column: Stored, facts: ColumnFacts | undefined): number {
+  const width = averageWidth(column, facts);
+  if (column.length > 0 || facts?.width != null) return width;
+  if (column.type.startsWith('character varying')) return Math.min(width, UNKNOWN_WIDTH);
+  if (!column.type.startsWith('character(')) return width;
   const characters = column.modifier - VARLENA_HEADER_BYTES;
   return characters + (characters < LONGEST_SHORT ? 1 : VARLENA_HEADER_BYTES);
 }

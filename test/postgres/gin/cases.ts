@@ -59,14 +59,14 @@ export const CASES: Record<string, WideCase> = {
     inserts: 500,
     statistics: { width: 6400 },
   },
-  // The cases below were run only after the model was finished.
+  // Without a search, a row is read by its id.
   tsvector: {
     column: 'tsvector',
     index: 'USING gin (v)',
     rows: 30_000,
     value: `to_tsvector('simple', ${words(30, 50_000)})`,
     inserts: 15_000,
-    statistics: {},
+    statistics: { width: 452, elements: 27.4, distinct_elements: 24_842 },
   },
   trigrams: {
     column: 'text',
@@ -74,14 +74,14 @@ export const CASES: Record<string, WideCase> = {
     rows: 50_000,
     value: words(4, 50_000),
     inserts: 15_000,
-    statistics: { width: 32 },
+    statistics: { width: 32, elements: 31.1, distinct_elements: 4624 },
   },
   'compressed toast': {
     column: 'text',
     rows: 1000,
     value: words(3000, 300),
     inserts: 300,
-    statistics: {},
+    statistics: { width: 24_000, stored_width: 8496 },
   },
 };
 

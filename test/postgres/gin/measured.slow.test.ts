@@ -13,6 +13,9 @@ const MEASURED: Record<string, Figures> = {
   'no fastupdate': { pages: 1169, read: 5, insert: 3173, update: 3364 },
   array: { pages: 386, read: 51.6, insert: 473, update: 612 },
   toast: { pages: 3000, read: 6, insert: 7115, update: 7422 },
+  tsvector: { pages: 591, read: 3, insert: 1910, update: 2120 },
+  trigrams: { pages: 560, read: 3, insert: 1186, update: 1324 },
+  'compressed toast': { pages: 1077, read: 7, insert: 9347, update: 9711 },
 };
 
 async function simulated(each: WideCase): Promise<Figures> {
