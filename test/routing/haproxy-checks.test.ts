@@ -168,7 +168,7 @@ describe('up', () => {
       'HAProxy primary: pg1 is DOWN (3 consecutive checks failed, last result: status 503)',
     );
     expect(
-      told.some((text) => /^replica: pg1 is UP \(2 consecutive checks passed/.test(text)),
+      told.some((text) => /^HAProxy replica: pg1 is UP \(2 consecutive checks passed/.test(text)),
     ).toBe(true);
   });
 });

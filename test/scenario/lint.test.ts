@@ -49,7 +49,7 @@ describe('what is probably not meant is a warning', () => {
     [
       'nobody left to see a failover',
       'network: {zones: {a: x, b: x}}\nhaproxy: {zone: a}\nfaults: [{at: 1s, zone_outage: a}]',
-      'takes all clients and HAProxy with it',
+      'also takes down all clients and HAProxy',
     ],
     [
       'waiting for a standby that does not exist',

@@ -183,7 +183,7 @@ describe('what is not built is refused when it is to be run', () => {
   test('a node that is not built, at its statement, if somebody runs it', () => {
     expect(refusals({ ok: true, answer: both(join, scan) })).toEqual([
       expect.stringMatching(
-        /^s\.yaml:13:7: workload\.transactions\.look: SELECT: Foreign Scan is not built yet; /,
+        /^s\.yaml:13:7: workload\.transactions\.look: SELECT: Foreign Scan is not implemented; /,
       ),
     ]);
     expect(refusals({ ok: true, answer: both(scan, join) })).toEqual([]);

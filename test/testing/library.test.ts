@@ -59,7 +59,7 @@ hunt: {faults: [crash]}
     expect(() => always(reader, invariants.noAcknowledgedLoss)([])).toThrow(idle);
     expect(() => always(reader, invariants.noSplitBrain)([])).not.toThrow();
     const wrong = 'noLoss' as unknown as typeof invariants.noSplitBrain;
-    expect(() => always(reader, wrong)).toThrow('something that is promised: invariants.noSplit');
+    expect(() => always(reader, wrong)).toThrow('choose from invariants.noSplit');
   });
 
   it('draws every store and everybody who can lead', () => {

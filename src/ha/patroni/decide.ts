@@ -316,10 +316,11 @@ function follow(input: HaInput, cluster: ClusterView, why: string): Decision {
   if (rewinding !== null) return rewinding;
   const leader = nodeToFollow(input, cluster);
   if (leader !== input.postgres.following) {
+    const next = leader === null ? 'no leader yet' : `following ${leader}`;
     return {
       kind: 'follow',
       leader,
-      message: `${followReason(input, cluster)}: ${leader ? `following ${leader}` : 'no leader yet'}`,
+      message: `${followReason(input, cluster)}: ${next}`,
     };
   }
   const diverged = input.divergence === 'diverged' ? '; timeline has diverged, no rewind' : '';

@@ -96,9 +96,9 @@ function withOpens(
 }
 
 const BUILT =
-  'is not built yet; statements may be planned by scans of tables, joins, Sort, Aggregate, ' +
-  'Limit, Append, Gather, WindowAgg, SetOp, Recursive Union, ModifyTable, LockRows and what ' +
-  'comes between';
+  'is not implemented; supported plan nodes are table scans, joins, Sort, Aggregate, Limit, ' +
+  'Append, Gather, WindowAgg, SetOp, Recursive Union, ModifyTable, LockRows and their helper ' +
+  'nodes';
 
 /** A scan of one table. */
 interface Found {
@@ -277,7 +277,7 @@ class Compiler implements QueryContext {
     const values = this.generic.Plans?.[0]?.Output ?? source.Output ?? [];
     if (plan['Conflict Resolution'] !== undefined) {
       if (root.kind === 'p' || !isOne) {
-        return this.refuse(plan, 'ON CONFLICT of several rows, or of partitions,');
+        return this.refuse(plan, 'ON CONFLICT with several rows, or on a partitioned table,');
       }
       const target = this.tableOf(plan);
       const conflict = conflictOf(this.statement, plan, values, target);
@@ -300,7 +300,8 @@ class Compiler implements QueryContext {
     const text = Array.isArray(texts) && at >= 0 ? String(texts[at]) : null;
     const routing = routingOf(this.world, root, text, this.statement.parameters);
     const [first] = [...routing.partitions, routing.fallback].filter((each) => each !== null);
-    if (first === undefined) return this.refuse(plan, 'INSERT into a table without partitions');
+    if (first === undefined)
+      return this.refuse(plan, 'INSERT into a partitioned table that has no partitions');
     const table = this.world.tables[first.relation.index]!;
     return this.of('insert', table, { kind: 'routed', routing, count }, {});
   }
@@ -358,7 +359,8 @@ class Compiler implements QueryContext {
     if (node['Parallel Aware']) return this.refuse(node);
     const table = this.tableOf(node);
     const index = table.indexes.find(({ definition }) => definition.name === scan['Index Name']);
-    if (index === undefined) return this.refuse(node, `${scan['Index Name']} is no b-tree, which`);
+    if (index === undefined)
+      return this.refuse(node, `a scan of the non-b-tree index ${scan['Index Name']}`);
     const conditions = conditionsOf(scan['Index Cond']).map((each) => this.generalised(each));
     const { parameters } = this.statement;
     const { rows: all, before } = table;
@@ -366,7 +368,7 @@ class Compiler implements QueryContext {
     const about = { rows: all, before, estimate: scan['Plan Rows'], bounded };
     const reach = reachesOf(index, conditions, parameters, about);
     const kind = KINDS[node['Node Type'] as keyof typeof KINDS];
-    if (reach === null) return this.refuse(node, 'an array of keys that is a parameter');
+    if (reach === null) return this.refuse(node, 'an array parameter as an index key');
     const rows: Rows = { kind: 'reach', index: index.number, scan: kind, reach, limit };
     const detoasting = detoastingOf(this.root, node, table);
     if (detoasting === null) return [{ table, rows, details: {} }];

@@ -166,7 +166,7 @@ describe('plans become statements', () => {
     if (parsed.ok) return;
     const [problem] = parsed.problems;
     expect(problem).toMatchObject({ offset: '\\set i 42\n'.length, token: 'SELECT' });
-    expect(problem!.why).toMatch(new RegExp(`^${name} is not built yet; .*ModifyTable`));
+    expect(problem!.why).toMatch(new RegExp(`^${name} is not implemented; .*ModifyTable`));
   });
 });
 
