@@ -9,7 +9,7 @@ import { changes } from './statement-rows.ts';
 export interface ResultRow {
   /** The statement certainly returned no row. */
   isEmpty: boolean;
-  /** The table and number of the first row returned; -1 where the model does not know it. */
+  /** The table's index and the number of the first row returned; -1 where the model does not know it. */
   relation: number;
   row: number;
 }
@@ -25,7 +25,8 @@ export function reportResult(
   if (relation === null) return;
   if (executor.changes.count > changesBefore) {
     const first = executor.changes.at(changesBefore);
-    result.relation = first.relation;
+    const { tables } = executor.server.storage;
+    result.relation = tables.findIndex(({ definition }) => definition.relation === first.relation);
     result.row = first.change.heap.row;
     return;
   }

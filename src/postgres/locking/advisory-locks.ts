@@ -3,7 +3,7 @@
  * entries of the lock table as any other, Exclusive or Share. Those of a transaction go with it,
  * those of a session stay until it unlocks them as often as it has locked them, or ends.
  *
- * Left out: keys of two numbers.
+ * A key of two numbers arrives here as one, their hash.
  */
 import type { LockManager, LockOutcome } from './lock-manager.ts';
 import { EXCLUSIVE, type LockMode, SHARE } from './lock-modes.ts';

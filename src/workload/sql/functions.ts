@@ -13,7 +13,7 @@ export interface Environment {
   readonly variables: readonly Value[];
   /** While a plan is run: of each of its tables the row at hand. */
   readonly slots?: Float64Array;
-  /** The last result that the script stores; `place`, in [0, 1), picks a row where none is known. */
+  /** The result that `\gset` reads; `place`, in [0, 1), picks a row where none is known. */
   readonly result?: (ResultRow & { readonly place: number }) | undefined;
 }
 

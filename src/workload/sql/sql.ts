@@ -17,7 +17,7 @@ import type { Token, Tokens } from './lexer.ts';
 import { maintenanceStatement } from './maintenance.ts';
 import { preparedStatement } from './prepared-transactions.ts';
 import { Refusal } from './problem.ts';
-import { SESSION_WORDS } from './session-statements.ts';
+import { SESSION_WORDS, sessionStatement } from './session-statements.ts';
 import { type SqlTable, tableOf } from './tables.ts';
 import { PLAIN, type Rows, type Template } from './template.ts';
 import {
@@ -60,6 +60,7 @@ const SUPPORTED = [...STATEMENTS.keys()].map((word) => word.toUpperCase()).conca
 /** Reads one statement; refuses what is not supported. */
 export function readStatement(tokens: Tokens, names: Names): Template {
   const own =
+    sessionStatement(tokens, names) ??
     advisoryStatement(tokens, names) ??
     cursorStatement(tokens) ??
     preparedStatement(tokens, names) ??

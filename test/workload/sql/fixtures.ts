@@ -3,16 +3,20 @@ import type { Instance } from '../../../src/replication/instance.ts';
 import { buildWorld } from '../../../src/scenario/build/world.ts';
 import { formatProblem, loadScenario } from '../../../src/scenario/index.ts';
 import { FAILURES } from '../../../src/workload/events.ts';
+import type { PlanAnswer } from '../../../src/workload/planner/request.ts';
 
 interface Options {
   /** Keys of the client group; by default one client runs the script once. */
   readonly clients?: object;
   readonly workload?: object;
   readonly scenario?: object;
+  /** Postgres's answer, for a workload with a schema. */
+  readonly answer?: PlanAnswer;
 }
 
 /** Loads a scenario in which clients run one script on pgbench's tables for a second. */
-export function loadScript(script: string, { clients, workload, scenario }: Options = {}) {
+export function loadScript(script: string, options: Options = {}) {
+  const { clients, workload, scenario, answer } = options;
   const app = { count: 1, think: '10s', connect: 'main', run: 'it', ...clients };
   const text = JSON.stringify({
     duration: '1s',
@@ -21,12 +25,12 @@ export function loadScript(script: string, { clients, workload, scenario }: Opti
     workload: { transactions: { it: script }, clients: { app }, ...workload },
     ...scenario,
   });
-  const loaded = loadScenario(text);
+  const loaded = loadScenario(text, { plans: () => answer && { ok: true, answer } });
   if (!loaded.ok) throw new Error(loaded.problems.map(formatProblem).join('\n'));
   return loaded;
 }
 
-/** Runs it: the outcome of each transaction (`ok` or its SQLSTATE), latencies and commit records. */
+/** Runs it; each transaction's outcome is `ok` or its SQLSTATE. */
 export function runScript(script: string, options: Options = {}) {
   const { sim, observed } = buildWorld(loadScript(script, options).scenario, 1);
   const { server } = observed.instances[0] as Instance;

@@ -3,6 +3,7 @@ import { MILLISECOND } from '../../../src/kernel/index.ts';
 import { WAIT_EVENTS } from '../../../src/postgres/waits.ts';
 import { simulate } from '../../../src/scenario/simulate.ts';
 import { permute } from '../../../src/workload/sql/permute.ts';
+import { answer, FACTS, node, onItems } from '../planner/fixtures.ts';
 import { loadScript, runScript, WRITE } from './fixtures.ts';
 
 const clients = { protocol: 'prepared' };
@@ -66,6 +67,7 @@ describe('\\gset and \\aset', () => {
     ['SELECT aid AS x FROM pgbench_accounts WHERE aid = 40 + 2 \\gset', 42],
     ['SELECT bid AS x FROM pgbench_accounts WHERE aid = 200001 \\gset', 3],
     ['UPDATE pgbench_tellers SET tbalance = 0 WHERE tid = 15 RETURNING bid * 10 AS x \\gset', 20],
+    ['SELECT tid AS x FROM pgbench_tellers WHERE tid = 20 + 7 FOR UPDATE \\gset', 27],
     ['SELECT * FROM pgbench_tellers WHERE tid = 21 \\gset t_\n\\set x :t_tid + :t_bid', 24],
     ['SELECT count(*) + max(tid) AS x FROM pgbench_tellers \\gset', 60],
     ['\\set x 4\nSELECT (:x * 1.9)::int AS y, 1 AS x \\gset\n\\set x :x + :y', 9],
@@ -74,6 +76,17 @@ describe('\\gset and \\aset', () => {
     ["\\set k 5\nSELECT tid AS x FROM pgbench_tellers WHERE tid = ':k' \\gset", 5],
   ])('%j gives %i', (script, value) => {
     expect(x(script)).toBe(value);
+  });
+
+  test('on a schema, RETURNING gives the key of the new row', () => {
+    const plan = node('ModifyTable', { ...onItems, Operation: 'Insert', Plans: [node('Result')] });
+    const script =
+      'INSERT INTO items (owner) VALUES (1) RETURNING id \\gset\nSELECT pg_sleep(:id / 1e9);';
+    const { server } = runScript(script, {
+      workload: { schema: 'CREATE TABLE items ()' },
+      answer: answer([{ generic: plan, custom: [plan] }]),
+    });
+    expect(server.waits.total[WAIT_EVENTS.indexOf('Timeout.PgSleep')]).toBe(FACTS.items.rows + 1);
   });
 
   test('\\gset without a row aborts the client', () => {

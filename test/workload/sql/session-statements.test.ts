@@ -57,8 +57,9 @@ describe('transaction modes and settings', () => {
 
   test('what has no effect in the model gets a warning, and nothing else does', () => {
     const { warnings } = loadScript(
-      "SET application_name = 'a'; SET lock_timeout = 1; SET app.user_id = $1; SET TIME ZONE 'UTC';" +
-        ' SET enable_seqscan = off; SET lock_timeout = $1; SHOW work_mem; SELECT pg_sleep($1);',
+      "SET application_name = 'a'; SET lock_timeout = 1; SET app.user_id = $1;" +
+        " SET TIME ZONE 'UTC'; SET enable_seqscan = off; SET lock_timeout = $1;" +
+        ' SHOW work_mem; SELECT pg_sleep($1);',
     );
     expect(warnings.map(({ what }) => what.split(': ')[1])).toEqual([
       ...['application_name', 'app.user_id', 'timezone', 'enable_seqscan'],
