@@ -30,6 +30,7 @@ import { eachPart, routeRow } from './partitioning/parts.ts';
 import type { Routing } from './partitioning/routing.ts';
 import { type PlanBackend, PlannedStatements, type RowChanger } from './plan/planned-statements.ts';
 import type { ProcSession } from './procarray/session.ts';
+import { repeatedPins } from './repeated-pins.ts';
 import { RoutineRunner } from './routines.ts';
 import { ChangeTerms, changeOf, makesNewVersion, withMultixact } from './row-changes.ts';
 import { tellChange, tellRead } from './row-events.ts';
@@ -356,6 +357,7 @@ export class Executor implements RowChanger {
     this.owed += timePast(change.heap.passed, this.server.costs);
     if (fetched !== null) this.readFirst(fetched);
     if (change.extra !== undefined) this.owed += extraTime(change.extra, this.server.costs);
+    this.wait.buffers.accesses += repeatedPins(statement, table, change);
     this.changes.add(change, table, this.transaction.lastSubxid, hasNewKey);
     tellChange(this.server, this.transaction.session, table, change.heap);
     if (statement.details !== null) notePartitioned(storage, statement, change.heap.row);

@@ -89,6 +89,7 @@ function* checkRow(
     if (check.kind !== kind || !check.relations.includes(relation)) continue;
     const statement = check.statementFor(relation, row);
     if (statement === null || isDropped(executor, statement)) continue;
+    executor.wait.buffers.accesses++; // AfterTriggerExecute fetches the changed row again
     const own = check.refuses === 'none' ? 'foreignKey' : 'referenced';
     const planning = check.isPlanned ? costs.furtherRow('foreignKeyPlanned') : 0;
     yield host.cpu.serve(Math.round(costs.furtherRow(own) + planning), group);
