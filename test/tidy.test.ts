@@ -152,7 +152,12 @@ describe('finish', () => {
 
   test('no orphans: every file can be reached from the API, a program or the bench', () => {
     const doors = ['src/index.ts', 'src/testing/index.ts', 'src/cli/plans/library.ts'];
-    const programs = ['src/cli/main.ts', 'src/cli/worker.ts', 'src/cli/write-schema.ts'];
+    const programs = [
+      'src/cli/main.ts',
+      'src/cli/worker.ts',
+      'src/cli/plans/pglite-worker.ts',
+      'src/cli/write-schema.ts',
+    ];
     const byPath = new Map(SOURCES.map((file) => [file.path, file]));
     const benches = BENCHES.map((file) => file.path);
     for (const file of BENCHES) byPath.set(file.path, file);

@@ -18,14 +18,15 @@ export async function runProcess(model: Model, worker: URL): Promise<void> {
     version: string;
   };
   const { NO_COLOR, TERM } = process.env;
+  const interrupted = interruptedBySignal();
   const io: Io = {
     stdout: process.stdout,
     stderr: process.stderr,
     env: { NO_COLOR, TERM },
     version,
-    model,
+    model: interruptible(model, interrupted),
     execute: threadExecutor(worker, process.argv[2] === 'run' ? threadAhead(worker) : null),
-    interrupted: interruptedBySignal(),
+    interrupted,
     scenarios: fileURLToPath(new URL('scenarios', root)),
   };
   try {
@@ -39,6 +40,20 @@ export async function runProcess(model: Model, worker: URL): Promise<void> {
         `${words}\n${story}\n`,
     );
   }
+}
+
+/** Loading may wait for Postgres to plan. It has no partial result, so an interrupt just exits. */
+function interruptible(model: Model, interrupted: AbortSignal): Model {
+  const load: Model['load'] = async (...args) => {
+    const exit = () => process.exit(EXIT.interrupted);
+    interrupted.addEventListener('abort', exit);
+    try {
+      return await model.load(...args);
+    } finally {
+      interrupted.removeEventListener('abort', exit);
+    }
+  };
+  return { ...model, load };
 }
 
 /** The first SIGINT requests a clean stop; the second exits immediately. */

@@ -1,10 +1,10 @@
 /**
  * Asks Postgres about one workload: loads its schema, makes the tables look full and plans each
- * statement. Everything runs in one transaction that is rolled back, so that the next workload
- * finds an empty database.
+ * statement. Afterwards the transaction is rolled back or the database is discarded, so that the
+ * next workload finds an empty one.
  */
 import { loadParser } from '../../import/sql/parser.ts';
-import { CATALOG_QUERY, catalogSchema, withoutFiles } from '../../workload/planner/catalog.ts';
+import { withoutFiles } from '../../workload/planner/catalog.ts';
 import { clockCommands } from '../../workload/planner/planning-clock.ts';
 import {
   PLAN_FORMAT,
@@ -14,40 +14,49 @@ import {
 } from '../../workload/planner/request.ts';
 import { quoted } from '../../workload/planner/statistics.ts';
 import { fillStatistics } from './fill-statistics.ts';
-import { loadSchema } from './load-schema.ts';
 import type { PlanningServer } from './pglite.ts';
 import { readRoutineCatalog } from './routines/catalog.ts';
 import { RoutinePlanner } from './routines/planner.ts';
 import { planWithRoutines } from './routines/script-statement.ts';
+import { type LoadedSchema, loadSchema } from './schema/load.ts';
+import { warnOfTables } from './schema/table-warnings.ts';
+import { ServerStopped } from './server-stopped.ts';
 import { PlanningSession } from './session.ts';
 
 export async function ask(server: PlanningServer, request: PlanRequest): Promise<Planned> {
   await loadParser();
   const session = new PlanningSession(server);
-  await session.must('BEGIN');
+  let isRunning = true;
   try {
     return await answer(session, request);
+  } catch (thrown) {
+    if (!(thrown instanceof ServerStopped)) throw thrown;
+    isRunning = false;
+    session.error(session.position.at, session.position.offset, thrown);
+    return failure(session);
   } finally {
-    await session.must('ROLLBACK');
+    if (session.hasCommitted) await server.discard?.();
+    else if (isRunning) await session.must('ROLLBACK');
   }
 }
 
 async function answer(session: PlanningSession, request: PlanRequest): Promise<Planned> {
   const { errors, warnings } = session;
-  await loadSchema(session, request);
-  if (errors.length > 0) return { ok: false, errors };
-  const [row] = await session.must(CATALOG_QUERY);
-  const catalog = catalogSchema.parse(row!['catalog']);
-  const facts = await fillStatistics(session, catalog, request);
+  const schema = await loadSchema(session, request);
+  if (schema === null) return failure(session);
+  const { catalog } = schema;
+  const facts = await fillStatistics(session, catalog, request, schema.dumped);
   await configure(session, request);
   const contents = { catalog, facts, now: request.now };
   const planner = new RoutinePlanner(session, request, contents, await readRoutineCatalog(session));
   const statements: PlanAnswer['statements'] = [];
   for (const index of request.statements.keys()) {
+    session.position = { at: { kind: 'statement', index }, offset: -1 };
     const plans = await planWithRoutines(planner, index);
     if (plans !== null) statements.push({ ...plans, custom: [...plans.custom] });
   }
-  if (errors.length > 0) return { ok: false, errors };
+  if (errors.length > 0) return failure(session, schema);
+  await warnOfTables(session, statements);
   return {
     ok: true,
     answer: {
@@ -60,6 +69,15 @@ async function answer(session: PlanningSession, request: PlanRequest): Promise<P
       ...(warnings.length > 0 ? { warnings } : {}),
     },
   };
+}
+
+/** The session's errors: those of the schema in its order, those of statements with hints. */
+function failure({ errors }: PlanningSession, schema?: LoadedSchema): Planned {
+  const ofSchema = errors.filter(({ at }) => at.kind === 'schema');
+  const others = errors
+    .filter(({ at }) => at.kind !== 'schema')
+    .map((error) => ({ ...error, hint: schema?.hintFor(error.message) ?? error.hint }));
+  return { ok: false, errors: [...ofSchema.sort((a, b) => a.offset - b.offset), ...others] };
 }
 
 /** Applies the planner's settings and the scenario's clock. */

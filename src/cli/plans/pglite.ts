@@ -2,9 +2,12 @@
  * PGlite as the Postgres that plans: version 18 in WebAssembly, with its data directory in memory.
  * A file there can be as long as one likes without having contents, so that the planner, which asks
  * the file system for the size of a table, sees the large one (plancat.c: estimate_rel_size).
+ * SQL that runs in it sees only that file system and cannot start programs.
  */
 import type { PGlite } from '@electric-sql/pglite';
 import { btreePages } from './btree-file.ts';
+import { contribExtensions } from './contrib.ts';
+import { ServerStopped } from './server-stopped.ts';
 
 /** What an error of Postgres says. */
 export interface ServerError {
@@ -13,6 +16,8 @@ export interface ServerError {
   readonly hint: string | null;
   /** Characters into the query, from 0; -1: nowhere in particular. */
   readonly position: number;
+  /** The SQLSTATE. */
+  readonly code?: string;
 }
 
 export type ServerAnswer =
@@ -23,10 +28,15 @@ export type ServerAnswer =
 export interface PlanningServer {
   /** `PostgreSQL 18.6 (PGlite 0.5.16)`. */
   readonly version: string;
-  /** Runs one command; the rows of its result, or the error. */
-  query(sql: string): Promise<ServerAnswer>;
+  /**
+   * Runs one command and returns its rows or its error. Throws `ServerStopped` if the server
+   * crashes or, where it runs in a thread, takes longer than `seconds`.
+   */
+  query(sql: string, seconds?: number): Promise<ServerAnswer>;
   /** `height`: of a b-tree above its leaves; null for other files. */
   resize(file: string, pages: number, height: number | null): void;
+  /** Drops the database, so that the next query finds a new one. */
+  discard?(): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -40,38 +50,73 @@ interface MemoryFiles {
   lookupPath(path: string): { readonly node: { usedBytes: number } };
 }
 
-/** Starts PGlite, which takes some seconds: nothing else in the program loads it. */
-export async function startPglite(): Promise<PlanningServer> {
-  const { PGlite } = await import('@electric-sql/pglite');
-  const database = await PGlite.create();
-  const files = database.Module.FS as unknown as MemoryFiles;
-  const [{ version, directory }] = (await rowsOf(
-    database,
-    "SELECT version(), current_setting('data_directory') AS directory",
-  )) as [{ version: string; directory: string }];
-  await database.exec('SET ignore_checksum_failure = on');
+const SETTINGS = [
+  'ignore_checksum_failure=on',
+  // One transaction locks every table and index of a schema.
+  'max_locks_per_transaction=1024',
+];
+
+/** Starts PGlite in this thread, which takes some seconds and has no time limit. */
+export async function startPglite(): Promise<Required<PlanningServer>> {
+  let current: Instance | null = await startInstance();
+  const { version } = current;
+  const discard = async () => {
+    const { database } = current ?? {};
+    current = null;
+    await database?.close();
+  };
   return {
-    version: /^PostgreSQL \S+ \([^)]*\)/.exec(version)?.[0] ?? version,
-    query: (sql) => answerOf(database, sql),
-    resize: (file, pages, height) => resize(files, `${directory}/${file}`, pages, height),
-    close: () => database.close(),
+    version,
+    async query(sql) {
+      current ??= await startInstance();
+      const answer = await answerOf(current.database, sql);
+      if (answer !== null) return answer;
+      current = null;
+      throw ServerStopped.crashed();
+    },
+    resize(file, pages, height) {
+      const { database, directory } = current!;
+      resize(database.Module.FS as unknown as MemoryFiles, `${directory}/${file}`, pages, height);
+    },
+    discard,
+    close: discard,
   };
 }
 
-async function rowsOf(database: PGlite, sql: string): Promise<Record<string, unknown>[]> {
-  const results = await database.exec(sql);
-  return (results.at(-1)?.rows ?? []) as Record<string, unknown>[];
+interface Instance {
+  readonly database: PGlite;
+  readonly version: string;
+  readonly directory: string;
 }
 
-async function answerOf(database: PGlite, sql: string): Promise<ServerAnswer> {
+async function startInstance(): Promise<Instance> {
+  const { PGlite } = await import('@electric-sql/pglite');
+  const database = await PGlite.create({
+    extensions: await contribExtensions(),
+    startParams: [...PGlite.defaultStartParams, ...SETTINGS.flatMap((each) => ['-c', each])],
+  });
+  const { rows } = await database.query<{ version: string; directory: string }>(
+    "SELECT version(), current_setting('data_directory') AS directory",
+  );
+  const { version, directory } = rows[0]!;
+  return {
+    database,
+    directory,
+    version: /^PostgreSQL \S+ \([^)]*\)/.exec(version)?.[0] ?? version,
+  };
+}
+
+/** Returns null after a crash, which PGlite shows only as a result without a command tag. */
+async function answerOf(database: PGlite, sql: string): Promise<ServerAnswer | null> {
   try {
-    return { ok: true, rows: await rowsOf(database, sql) };
+    const result = (await database.exec(sql)).at(-1);
+    return result?.command === undefined ? null : { ok: true, rows: result.rows };
   } catch (thrown) {
-    if (!(thrown instanceof Error) || !('severity' in thrown)) throw thrown;
-    const { message, detail, hint, position } = thrown as Error & Record<string, string>;
+    if (!(thrown instanceof Error) || !('severity' in thrown)) return null;
+    const { message, detail, hint, position, code } = thrown as Error & Record<string, string>;
     const at = position === undefined ? -1 : Number(position) - 1;
     const error = { message, detail: detail ?? null, hint: hint ?? null, position: at };
-    return { ok: false, error };
+    return { ok: false, error: { ...error, code: code ?? '' } };
   }
 }
 

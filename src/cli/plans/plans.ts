@@ -22,7 +22,7 @@ export function usualSources(): PlanSources {
   return {
     folders: [SHIPPED, own],
     keep: own,
-    start: async () => (await import('./pglite.ts')).startPglite(),
+    start: async () => (await import('./pglite-thread.ts')).startPgliteThread(),
   };
 }
 

@@ -6,6 +6,10 @@ export class PlanningSession {
   readonly server: PlanningServer;
   readonly errors: PlanError[] = [];
   readonly warnings: PlanWarning[] = [];
+  /** The input being worked on, where a crash or a timeout of the server is reported. */
+  position: Pick<PlanError, 'at' | 'offset'> = { at: { kind: 'schema' }, offset: -1 };
+  /** The schema was committed, so a rollback does not remove it. */
+  hasCommitted = false;
 
   constructor(server: PlanningServer) {
     this.server = server;

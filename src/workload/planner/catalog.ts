@@ -59,7 +59,7 @@ const foreignKey = z.object({
 const table = z.object({
   schema: z.string(),
   name: z.string(),
-  /** pg_class.relkind: r for a table, p for a partitioned one. */
+  /** pg_class.relkind: r for a table or a materialized view, p for a partitioned table. */
   kind: z.enum(['r', 'p']),
   /** The partitioned table that it is a part of, with its schema. */
   parent: z.object({ schema: z.string(), name: z.string() }).nullable(),
@@ -168,7 +168,8 @@ const PARENT = `(SELECT json_build_object('schema', pn.nspname, 'name', p.relnam
 
 /** Asks for the catalog: one row with one column, tables in the order in which they were made. */
 export const CATALOG_QUERY = `SELECT json_build_object('tables', coalesce(json_agg(
-    json_build_object('schema', n.nspname, 'name', c.relname, 'kind', c.relkind,
+    json_build_object('schema', n.nspname, 'name', c.relname,
+      'kind', CASE c.relkind WHEN 'p' THEN 'p' ELSE 'r' END,
       'parent', ${PARENT}, 'bound', pg_get_expr(c.relpartbound, c.oid),
       'partitionKey', pg_get_partkeydef(c.oid),
       'file', pg_relation_filepath(c.oid), 'fillfactor', ${FILLFACTOR},
@@ -177,5 +178,5 @@ export const CATALOG_QUERY = `SELECT json_build_object('tables', coalesce(json_a
       'references', ${REFERENCES}, 'checks', ${CHECKS})
     ORDER BY c.oid), '[]')) AS catalog
   FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
-  WHERE c.relkind IN ('r', 'p') AND c.relpersistence = 'p'
+  WHERE c.relkind IN ('r', 'p', 'm') AND c.relpersistence <> 't'
     AND n.nspname NOT IN ('pg_catalog', 'information_schema', 'pg_toast')`;

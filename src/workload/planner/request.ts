@@ -12,6 +12,10 @@ import { type Effects, effectsSchema, routinesSchema } from './routines/model.ts
 /** Grows when the answer to the same request would be another. */
 export const PLAN_FORMAT = 3;
 
+/** The longest schema, data included, and the most tables that it may create. */
+export const MOST_SCHEMA_CHARACTERS = 64 * 1024 * 1024;
+export const MOST_TABLES = 5000;
+
 /** One statement of a transaction. */
 export interface StatementRequest {
   /** With `$1`, `$2` ... where the script has variables. */

@@ -1,32 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { lexStatement, statementsOf } from '../../../src/workload/planner/lex.ts';
+import { lexStatement } from '../../../src/workload/planner/lex.ts';
 import { readScript } from '../../../src/workload/planner/reader.ts';
 import { placeInScript } from '../../../src/workload/planner/statements.ts';
-
-const pieces = (schema: string) => statementsOf(schema).map(({ text }) => text);
-
-describe('a schema is cut where psql would cut it', () => {
-  test.each([
-    ['CREATE TABLE a (x int); CREATE TABLE b (y int)', 2],
-    ["COMMENT ON TABLE a IS 'x; y'; SELECT 1;", 2],
-    ["SELECT E'it\\'s; one'; SELECT 2;", 2],
-    ['CREATE TABLE "a;b" (x int); -- one; more\nSELECT 2;', 2],
-    ['/* a; b */ SELECT 1; ; SELECT 2', 2],
-    ['CREATE FUNCTION f() RETURNS int LANGUAGE sql AS $$ SELECT 1; SELECT 2 $$; SELECT 3;', 2],
-    ['CREATE FUNCTION f() RETURNS int LANGUAGE sql AS $x$ SELECT $$;$$; $x$; SELECT 3;', 2],
-    ['CREATE FUNCTION f() RETURNS int BEGIN ATOMIC SELECT 1; SELECT 2; END; SELECT 3;', 2],
-    [
-      'CREATE FUNCTION f() RETURNS int BEGIN ATOMIC SELECT CASE WHEN x THEN 1 END; END; SELECT 3;',
-      2,
-    ],
-    ["SELECT 'no end; SELECT 2;", 1],
-    ['', 0],
-  ])('%s', (schema, count) => {
-    expect(pieces(schema)).toHaveLength(count);
-    const joined = statementsOf(schema).map(({ offset, text }) => schema.startsWith(text, offset));
-    expect(joined).not.toContain(false);
-  });
-});
 
 describe('what Postgres gets of a script', () => {
   const statementsIn = (text: string) => {

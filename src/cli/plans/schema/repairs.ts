@@ -1,0 +1,58 @@
+/**
+ * Supplies what a dump expects of the server it is restored to: roles, tablespaces, collations and
+ * compression methods. None of them changes a plan.
+ */
+import { nodeAs } from '../../../import/sql/parser.ts';
+import type { ServerError } from '../pglite.ts';
+import { identifier, withoutLz4, withoutTablespace } from './rewrite.ts';
+import type { Command } from './script.ts';
+
+/** How to try a failed statement again. */
+export interface Repair {
+  /** A command to run first. */
+  readonly before?: string;
+  /** The statement's new text. */
+  readonly text?: string;
+  readonly warning?: readonly [subject: string, message: string];
+}
+
+/** Returns a repair for the error that `text`, the current form of `command`, raised. */
+export function repairFor(command: Command, text: string, error: ServerError): Repair | null {
+  const [, kind, name = ''] =
+    /^(role|tablespace|collation|schema) "(.*?)" (?:for encoding \S+ )?does not exist$/s.exec(
+      error.message,
+    ) ?? [];
+  if (kind === 'role') return { before: `CREATE ROLE ${identifier(name)}` };
+  if (kind === 'collation') {
+    const own = identifier(name.replace(/^pg_catalog\./, ''));
+    const isLocale = /^(pg_catalog\.)?([a-z]{2,3}([-_.@].*)?|C\..*|\w+_[\w ]+\.\d+)$/.test(name);
+    return isLocale ? { before: `CREATE COLLATION pg_catalog.${own} FROM "und-x-icu"` } : null;
+  }
+  if (kind === 'schema' && nodeAs(command.node, 'CreateExtensionStmt') !== undefined) {
+    return { before: `CREATE SCHEMA ${identifier(name)}` };
+  }
+  if (kind === 'tablespace') {
+    const edited = withoutTablespace(text, name);
+    const warning = [
+      'tablespaces',
+      "are ignored: all tables are on the server's data disk",
+    ] as const;
+    return edited === null ? null : { text: edited, warning };
+  }
+  const edited = error.message.includes('lz4 not supported') ? withoutLz4(text) : null;
+  return edited === null ? null : { text: edited };
+}
+
+/** Errors that leave the database as the script wants it. `isEmpty`: nothing is created yet. */
+export function isHarmless({ node }: Command, error: ServerError, isEmpty: boolean): boolean {
+  const { code, message } = error;
+  // Parameters of other versions and of extensions.
+  if (nodeAs(node, 'VariableSetStmt') !== undefined) return code === '42704';
+  if (message === 'schema "public" already exists') return true;
+  // pg_dump --clean drops everything before it creates anything.
+  const drops = nodeAs(node, 'AlterTableStmt')?.cmds?.every((each) => {
+    const { subtype = '', def } = nodeAs(each, 'AlterTableCmd') ?? {};
+    return subtype.startsWith('AT_Drop') || (subtype === 'AT_ColumnDefault' && def === undefined);
+  });
+  return isEmpty && (drops === true || nodeAs(node, 'DropStmt') !== undefined);
+}
