@@ -13,6 +13,7 @@ import { type Parsed, parseScript } from '../../workload/sql/parse.ts';
 import { sqlScript } from '../../workload/sql/script.ts';
 import type { Scenario, Server as ServerSpec } from '../model.ts';
 import type { Finding } from '../problem.ts';
+import { plannedScripts } from '../resolve/pgbench-plans.ts';
 import { predefinedOf, scriptFindings, scriptsOf } from '../resolve/scripts.ts';
 
 /** Every script that clients run, read; on a schema of one's own by Postgres's plans. */
@@ -20,14 +21,17 @@ export function readScripts(scenario: Scenario, asTrees = false): ReadonlyMap<st
   const { transactions, plans, now, partitions } = scenario.workload;
   const predefined = predefinedOf(scenario.workload);
   const scripts = scriptsOf(transactions);
-  if (plans === null)
-    return new Map(scripts.map(({ name, text }) => [name, parseScript(text, predefined)]));
+  const hasSchema = scenario.workload.schema !== null;
+  const planned = plans === null ? [] : plannedScripts(scripts, hasSchema, predefined);
+  const direct = scripts.filter((script) => !planned.includes(script));
+  const read = new Map(direct.map(({ name, text }) => [name, parseScript(text, predefined)]));
+  if (plans === null) return read;
   const primary = [...scenario.servers.values()].find(({ standbyOf }) => standbyOf === null)!;
   const { [PLAN_CACHE_MODE]: mode, cpu_operator_cost: cost } = primary.settings;
   const prunes = primary.settings['enable_partition_pruning'] !== false;
   const settings = { mode: String(mode), cpuOperatorCost: Number(cost), asTrees, prunes };
-  return compileScripts(
-    scripts,
+  const compiled = compileScripts(
+    planned,
     predefined,
     plans,
     primary.version,
@@ -35,6 +39,7 @@ export function readScripts(scenario: Scenario, asTrees = false): ReadonlyMap<st
     now,
     managersOf(partitions),
   );
+  return new Map([...read, ...compiled]);
 }
 
 /** Who looks after the partitions of which table. */
@@ -107,7 +112,7 @@ export function tablesOf(
 ): TableDefinition[] {
   const isLogical = settings.wal_level === 'logical';
   const { plans, pgbench } = workload;
-  if (plans !== null) {
+  if (plans !== null && workload.schema !== null) {
     const { catalog, facts } = plans;
     const pendingLimit = settings.gin_pending_list_limit;
     const definitions = tableDefinitions(catalog, facts, { version, isLogical, pendingLimit });

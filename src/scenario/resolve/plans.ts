@@ -32,6 +32,7 @@ import type {
   TransactionSpec,
 } from '../workload-model.ts';
 import type { Context } from './context.ts';
+import { pgbenchSchema, pgbenchStatistics, plannedScripts } from './pgbench-plans.ts';
 import { predefinedOf, scriptFindings, scriptsOf } from './scripts.ts';
 import type { Servers } from './servers.ts';
 import {
@@ -52,7 +53,9 @@ interface Parts {
 export function explainedStatements({ workload }: Scenario) {
   const { plans, transactions } = workload;
   if (plans === null) return [];
-  const scripts = collectScripts(scriptsOf(transactions), predefinedOf(workload));
+  const predefined = predefinedOf(workload);
+  const planned = plannedScripts(scriptsOf(transactions), workload.schema !== null, predefined);
+  const scripts = collectScripts(planned, predefined);
   const all = [...scripts].flatMap(([transaction, { statements }]) =>
     [...statements.values()].map(({ sql }) => ({ transaction, sql })),
   );
@@ -62,7 +65,7 @@ export function explainedStatements({ workload }: Scenario) {
 /** Postgres's answer; null if there is nothing to ask, nobody to ask, or something is wrong. */
 export function resolvePlans(context: Context, servers: Servers, parts: Parts): PlanAnswer | null {
   const { schema } = context.file.workload;
-  if (schema === undefined) return null;
+  if (schema === undefined) return resolvePgbenchPlans(context, servers, parts);
   const scripts = collectScripts(
     scriptsOf(parts.transactions),
     predefinedOf(context.file.workload),
@@ -100,6 +103,29 @@ function isPermanent(context: Context, schema: string): boolean {
   const why = `${found[1]!.toUpperCase()} tables are not implemented`;
   context.findings.problem(['workload', 'schema'], why, { offset: found.index });
   return false;
+}
+
+/** The same for the scripts on pgbench's tables that the built-in compiler cannot read. */
+function resolvePgbenchPlans(context: Context, servers: Servers, given: Parts): PlanAnswer | null {
+  const { workload } = context.file;
+  const predefined = predefinedOf(workload);
+  const needed = plannedScripts(scriptsOf(given.transactions), false, predefined);
+  const primary = [...servers.servers.values()].find(({ standbyOf }) => standbyOf === null);
+  if (needed.length === 0 || !primary || context.findings.problems.length > 0) return null;
+  const scripts = collectScripts(needed, predefined);
+  const { scale = 1, fillfactor = 100 } = workload.pgbench ?? {};
+  const parts = { ...given, statistics: pgbenchStatistics(scale), partitions: new Map() };
+  const { settings, version } = primary;
+  const request = requestOf(pgbenchSchema(fillfactor), parts, scripts, settings, version);
+  const planned = context.options.plans?.(request);
+  if (planned?.ok !== true) {
+    for (const error of planned?.errors ?? []) tell(context, error, scripts);
+    return null;
+  }
+  for (const warning of planned.answer.warnings ?? []) {
+    if (warning.at.kind === 'statement') warn(context, warning, scripts);
+  }
+  return planned.answer;
 }
 
 function areRight(context: Context, scripts: ReadonlyMap<string, ReadScript>): boolean {

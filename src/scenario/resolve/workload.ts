@@ -1,5 +1,4 @@
 import { type Moment, parseMoment } from '../../workload/calendar.ts';
-import { parseScript } from '../../workload/sql/parse.ts';
 import { naturalEntries } from '../natural.ts';
 import type { Path } from '../problem.ts';
 import type { ScenarioFile } from '../schema/root.ts';
@@ -15,6 +14,7 @@ import { resolveClients, usualRun } from './clients.ts';
 import type { Context } from './context.ts';
 import type { Hosts } from './hosts.ts';
 import { resolvePartitions } from './partitions.ts';
+import { pgbenchScriptProblems } from './pgbench-plans.ts';
 import { resolvePlans } from './plans.ts';
 import { predefinedOf, scriptFindings } from './scripts.ts';
 import type { Servers } from './servers.ts';
@@ -91,11 +91,11 @@ function resolveTransactions(context: Context): Map<string, TransactionSpec> {
 }
 
 /** Scripts on pgbench's tables run without a planner; others are in `plans.ts`. */
-function checkScript({ file, findings }: Context, path: Path, script: string): void {
+function checkScript({ file, findings, options }: Context, path: Path, script: string): void {
   if (file.workload.schema !== undefined) return;
-  const parsed = parseScript(script, predefinedOf(file.workload));
-  if (!parsed.ok)
-    for (const each of scriptFindings(path, parsed.problems)) findings.problems.push(each);
+  const hasPlanner = options.plans !== undefined;
+  const problems = pgbenchScriptProblems(script, predefinedOf(file.workload), hasPlanner);
+  for (const each of scriptFindings(path, problems)) findings.problems.push(each);
 }
 
 /**

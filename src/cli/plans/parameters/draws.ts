@@ -102,7 +102,8 @@ function written({ role, isUpsert }: Use, met: Met, contents: Contents): Guess {
   const parent = parentOf(met, contents.catalog);
   const { source, note } = anyValue(parent ?? met, contents);
   const written = isNew ? 'new' : 'stored';
-  if (parent !== undefined || (isKey && isUpsert)) return { source, written, note };
+  const isInKey = table.indexes.some(({ unique, columns }) => unique && columns.includes(place));
+  if (parent !== undefined || (isInKey && isUpsert)) return { source, written, note };
   return { source, written, note: isNew ? `a new value of ${nameOf(met)}` : null };
 }
 
