@@ -85,7 +85,7 @@ export function parseFormula(text: string): ParsedFormula {
     const word = tokens[0]?.toLowerCase() ?? '';
     const variable = VARIABLES.find((name) => name.toLowerCase() === word);
     const apply = FUNCTIONS.get(word);
-    if (!/^[\d.]+$/.test(word) && variable === undefined && apply === undefined)
+    if (!/^\d+(?:\.\d+)?$/.test(word) && variable === undefined && apply === undefined)
       fail(`a number, ${VARIABLES.join(', ')}, LEAST, GREATEST, SUM or log`);
     tokens.shift();
     if (variable !== undefined) return (variables) => variables[variable];

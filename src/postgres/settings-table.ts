@@ -46,8 +46,9 @@ interface Cell {
 }
 
 const NAME = /^[A-Za-z_][\w$.]*$/;
-/** A line that begins with a name and a separator other than a tab, or a header with tabs. */
-const FIRST_ROW = /^[ |│]{0,200}"?[A-Za-z_][\w$.]*"? *([|│,])|^"?name"?(\t)/;
+/** A name and a separator. A tab counts only in a header, or if a description follows. */
+const FIRST_ROW =
+  /^[ |│]{0,200}"?[A-Za-z_][\w$.]*"? *([|│,])|^"?name"?(\t)|^\w+(\t)[^\t=#]*\t[A-Z]/;
 /** Prompts, rulers, comments and blank lines that may precede the table. */
 const PREAMBLE = /^\s*(?:$|[-+─┌#]|\S+[=-][#>] )/;
 
@@ -57,7 +58,7 @@ export function readSettingsTable(text: string): SettingEntry[] | null {
   const start = lines.findIndex((line) => !PREAMBLE.test(line.text));
   const first = FIRST_ROW.exec(lines[start]?.text ?? '');
   if (first === null) return null;
-  const separator = first[1] ?? first[2]!;
+  const separator = first[1] ?? '\t';
   const header = cellsOf(lines[start]!, separator, []).map((cell) => cell.text.toLowerCase());
   // An aligned table has its separators in fixed columns, so a value may contain one.
   const bars = [...lines[start]!.text.matchAll(/[|│]/g)].map((bar) => bar.index);

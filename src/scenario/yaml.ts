@@ -193,6 +193,8 @@ class Reader implements YamlSource {
     if (node.tag !== undefined && !this.isForeign) return this.fail(node, 'tags are not supported');
     if (node.anchor !== undefined) this.anchors.set(node.anchor, node);
     if (isScalar(node)) return scalarOf(node, key);
+    const formula = isMap(node) && node.flow ? formulaOf(node) : undefined;
+    if (formula !== undefined) return formula;
     this.open.add(node);
     const value = isMap(node) ? this.object(node) : isSeq(node) ? this.list(node.items, key) : null;
     this.open.delete(node);
@@ -319,6 +321,13 @@ function scalarOf({ value, source }: Scalar, key: string): unknown {
   if (typeof value !== 'number' && typeof value !== 'bigint') return value;
   const isAltered = source !== undefined && source !== String(value) && /^[\d.]+$/.test(source);
   return isAltered && AS_WRITTEN.test(key) ? source : Number(value);
+}
+
+/** YAML reads the RDS formula `{DBInstanceClassMemory/32768}` as a map; this returns its text. */
+function formulaOf({ items }: YAMLMap): string | undefined {
+  const [only] = items as Pair<Node | null, Node | null>[];
+  const text = items.length === 1 && only!.value === null ? keyText(only!) : undefined;
+  return /DBInstance|AllocatedStorage/.test(text ?? '') ? `{${text}}` : undefined;
 }
 
 /** YAML reads `{rate: 1,000/s}` as `rate: 1` and a key `000/s` with no value; this rejoins them. */

@@ -1,0 +1,53 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { devNull, tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { filesOf, findScenario, readBeside } from '../../src/cli/files.ts';
+import { rebased } from '../../src/cli/rebase.ts';
+import { readRegularFile } from '../../src/cli/text-file.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'pgherd-text-'));
+const scenario = join(folder, 'scenario.yaml');
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const TEXT = 'name: größe\n';
+const utf16 = (text: string) => Buffer.from(text, 'utf16le');
+
+test.each([
+  ['UTF-8 with a BOM', Buffer.from(`\uFEFF${TEXT}`)],
+  ['UTF-16LE', utf16(`\uFEFF${TEXT}`)],
+  ['UTF-16BE', utf16(`\uFEFF${TEXT}`).swap16()],
+  ['UTF-16 without a BOM', utf16(TEXT)],
+])('a scenario and the files that it names may be %s', (_, bytes) => {
+  writeFileSync(scenario, bytes);
+  expect(findScenario(scenario, folder)).toMatchObject({ source: { text: TEXT } });
+  expect(readBeside(scenario, 'scenario.yaml')).toMatchObject({ text: TEXT });
+});
+
+test('only regular text files within the limit are read', () => {
+  writeFileSync(join(folder, 'binary'), Buffer.from([80, 71, 68, 0, 1]));
+  const why = (name: string) => (readBeside(scenario, name) as { why: string }).why;
+  expect(why('.')).toContain('is a folder');
+  expect(why(devNull)).toContain('is not a regular file');
+  expect(why('binary')).toContain('is not a text file');
+  expect(() => readRegularFile(join(folder, 'binary'), 4)).toThrow('larger than the limit');
+});
+
+test('a worker thread sees the text that was read first', () => {
+  const source = { file: scenario };
+  writeFileSync(join(folder, 'a.conf'), 'first');
+  filesOf(source)('a.conf');
+  writeFileSync(join(folder, 'a.conf'), 'second');
+  expect(filesOf(structuredClone(source))('a.conf')).toMatchObject({ text: 'first' });
+});
+
+test('a copy in another folder names the same files', () => {
+  mkdirSync(join(folder, 'copy'));
+  writeFileSync(join(folder, 'b.conf'), '');
+  const text = (path: string) =>
+    `postgresql: {file: ${path}} # kept\nsweep: {postgresql.file: [${path}, gone.conf]}\n`;
+  expect(rebased(text('b.conf'), scenario, join(folder, 'copy', 'x.yaml'))).toBe(
+    text('"../b.conf"'),
+  );
+  expect(rebased(text('b.conf'), scenario, join(folder, 'x.yaml'))).toBe(text('b.conf'));
+});
