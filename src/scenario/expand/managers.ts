@@ -63,7 +63,8 @@ function dropUnusedFields(expansion: Expansion): void {
     .flatMap(([parent, keys]) => keys.map((key) => ['cloudnative_pg', ...parent.split('.'), key]))
     .filter((path) => expansion.get(path) !== undefined);
   if (paths.length === 0) return;
-  const why = `recognized but not modelled: ${listed(paths.map((path) => path.slice(1).join('.')))}`;
+  const names = paths.map((path) => path.slice(1).join('.'));
+  const why = `recognized but not modelled: ${listed(names)}`;
   expansion.warning(paths[0]!, why, { what: 'cloudnative_pg', atKey: true });
   for (const path of paths) expansion.set(path, undefined);
 }
