@@ -100,6 +100,7 @@ export class Backend implements LockClient {
     this.memory = new BackendMemory(server.memory, (bytes) => server.backendKilled(this, bytes));
     this.transaction = new Transaction(server, this.proc, this.owner, this.wait);
     this.executor = new Executor(this);
+    this.executor.routines.backend = this;
     this.cursors = new Cursors(this.executor);
     this.sort = new StatementSort(server, this.memory);
   }
@@ -438,7 +439,7 @@ export class Backend implements LockClient {
     return 'nothing';
   }
 
-  private undo(undo: Undo): void {
+  undo(undo: Undo): void {
     this.cursors.undo(undo.marks.cursors);
     this.executor.changes.undo(undo.marks.changes, undo.marks.defined);
     this.transaction.undo(undo);

@@ -98,7 +98,7 @@ export class Executor implements RowChanger {
   readonly memory: BackendMemory;
   readonly proc: ProcSession;
   readonly relationCache = new RelationCache();
-  private readonly routines = new RoutineRunner(this);
+  readonly routines = new RoutineRunner(this);
 
   constructor(backend: PlanBackend) {
     const { server, owner, transaction, wait, memory, proc } = backend;

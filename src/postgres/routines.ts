@@ -7,10 +7,12 @@
  * statement and its foreign keys are done. The workload supplies the programs
  * (`workload/planner/routines`).
  */
+import type { Backend } from './backend.ts';
 import { meetsRow } from './conflicts.ts';
 import { SLICE } from './copying.ts';
 import type { Executor } from './executor.ts';
 import { refusalOf } from './refusal.ts';
+import { applyEffects, type SessionEffects } from './session-effects.ts';
 import type { ErrorResponse, Statement, StatementDetails, Verb } from './statement.ts';
 import { changes, keysOf, rowLockOf, rowOf } from './statement-rows.ts';
 
@@ -40,7 +42,12 @@ export interface BeforeOutcome {
   readonly details: Partial<StatementDetails> | null;
 }
 
+/** The savepoint of a block with EXCEPTION; no script can write this name. */
+const BLOCK = '';
+
 export class RoutineRunner {
+  /** Set by a client's backend. Background workers run no routines. */
+  backend: Backend | null = null;
   /** The routines of the statement whose rows are being changed. */
   private active: StatementRoutines | null = null;
   /** CPU time that has not been served yet, in nanoseconds. */
@@ -89,6 +96,24 @@ export class RoutineRunner {
     return executor.begin(statement) ? null : yield* executor.finish(statement);
   }
 
+  /** Sleeps or notifies. */
+  *apply(effects: SessionEffects): Running {
+    return (yield* this.pay()) ?? (yield* applyEffects(this.backend!, effects));
+  }
+
+  /** Enters a block with EXCEPTION (pl_exec.c: exec_stmt_block). */
+  beginSubtransaction(): void {
+    const { changes: own, transaction } = this.executor;
+    const cursors = this.backend!.cursors.declared;
+    transaction.defineSavepoint(BLOCK, { changes: own.count, defined: own.defined, cursors });
+  }
+
+  endSubtransaction(hasFailed: boolean): void {
+    const { subtransactions } = this.executor.transaction;
+    if (hasFailed) this.backend!.undo(subtransactions.rollBackTo(BLOCK)!);
+    subtransactions.release(BLOCK);
+  }
+
   charge(work: 'routineCall' | 'routineStep'): void {
     this.owed += this.executor.server.costs.furtherRow(work);
   }
@@ -114,12 +139,15 @@ export class RoutineRunner {
   /** Lists up to `limit` rows that an executed statement on one table changed or found. */
   rowsOf(statement: Statement, since: number, limit: number): FoundRow[] {
     const { verb, relation, details, key } = statement;
+    const { tables } = this.executor.server.storage;
     const found: FoundRow[] = [];
     if (changes(verb)) {
       for (let number = since; number < this.mark && found.length < limit; number++) {
         const { change, relation: changed } = this.executor.changes.at(number);
         const { kind, row } = change.heap;
-        if (kind !== 'lock') found.push({ relation: changed, row });
+        if (kind === 'lock') continue;
+        const index = tables.findIndex(({ definition }) => definition.relation === changed);
+        found.push({ relation: index, row });
       }
       return found;
     }
@@ -127,7 +155,7 @@ export class RoutineRunner {
       return details.parts.flatMap((part) => this.rowsOf(part, since, limit)).slice(0, limit);
     }
     if (relation === null) return found;
-    const table = this.executor.server.storage.tables[relation.index]!;
+    const table = tables[relation.index]!;
     for (const each of details?.rows ? keysOf(statement, table) : [key]) {
       if (found.length >= limit) break;
       const isLive = each >= 1 && table.heap.rows.blockOf(each - 1) >= 0;
@@ -172,6 +200,7 @@ export class RoutineRunner {
 }
 
 export interface FoundRow {
+  /** The table's `Relation.index`. */
   readonly relation: number;
   readonly row: number;
 }

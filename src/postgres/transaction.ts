@@ -377,20 +377,26 @@ export class Transaction {
     this.serializable = null;
   }
 
+  /** Begins a subtransaction. */
+  defineSavepoint(name: string, made: Pick<Marks, 'changes' | 'defined' | 'cursors'>): void {
+    const { subtransactions, owner } = this;
+    const rowLocks = owner.rows.length;
+    const loggedLocks = this.loggedLocks.length;
+    const session = { settings: this.settings.mark(), notifies: this.notifies };
+    const marks = { ...made, ...session, rowLocks, loggedLocks, locks: heldLocks(owner) };
+    subtransactions.define(name, marks);
+  }
+
   /** SAVEPOINT, RELEASE, ROLLBACK TO: what has to be undone, or an error. */
   subtransaction(
     { verb, details }: Statement,
     made: Pick<Marks, 'changes' | 'defined' | 'cursors'>,
   ): Undo | ErrorResponse | null {
-    const { subtransactions, owner } = this;
+    const { subtransactions } = this;
     const name = details!.savepoint!;
     if (!this.inBlock) return ERRORS.notInBlock;
     if (verb === 'savepoint') {
-      const rowLocks = owner.rows.length;
-      const loggedLocks = this.loggedLocks.length;
-      const session = { settings: this.settings.mark(), notifies: this.notifies };
-      const marks = { ...made, ...session, rowLocks, loggedLocks, locks: heldLocks(owner) };
-      subtransactions.define(name, marks);
+      this.defineSavepoint(name, made);
       return null;
     }
     if (verb === 'release') return subtransactions.release(name) ? null : ERRORS.noSavepoint;

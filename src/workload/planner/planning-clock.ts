@@ -11,6 +11,7 @@ const FUNCTIONS = /\b(now|(transaction|statement|clock)_timestamp)\s*\(\s*\)/i;
 const WORDS = /\b(CURRENT_TIMESTAMP|CURRENT_DATE|LOCALTIMESTAMP)\b/gi;
 /** Rows that are only inserted are planned alike at all times. */
 const LOOKS = /\b(SELECT|WHERE|USING)\b/i;
+const ROUTINE_BODY = /(\$(?:[A-Za-z_]\w*)?\$)[\s\S]*?\1/g;
 const UPPER_BOUND = /\bTO\s*\(\s*'([^']+)'/gi;
 /** Without any partition of times: some moment, the same on all days. */
 const SOME_DAY: Moment = { days: 20_089, seconds: 0 }; // 2025-01-01
@@ -22,9 +23,10 @@ export function planningMoment(
   given: Moment | null,
   definitions: string,
 ): string | null {
-  const asks = ({ sql }: StatementRequest) =>
+  const bodies = [...definitions.matchAll(ROUTINE_BODY)].map(([sql]) => ({ sql }));
+  const asks = ({ sql }: Pick<StatementRequest, 'sql'>) =>
     LOOKS.test(sql) && (FUNCTIONS.test(sql) || sql.search(WORDS) >= 0);
-  if (!statements.some(asks)) return null;
+  if (![...statements, ...bodies].some(asks)) return null;
   return `${formatMoment(given ?? lastSecond(definitions) ?? SOME_DAY)} UTC`;
 }
 

@@ -68,7 +68,7 @@ export function compileScripts(
       {
         command: (command) => utilityTemplate(command, world),
         job: (job) => jobTemplate(job, world),
-        copy: (copy) => copyTemplate(copy, world),
+        copy: (copy) => routines.attachToCopy(copyTemplate(copy, world), copy),
       },
     );
     compiled.set(name, parsed);

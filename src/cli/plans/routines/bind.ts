@@ -14,6 +14,7 @@ import { operation, type Term } from '../../../workload/planner/routines/model.t
 import { quoted } from '../../../workload/planner/statistics.ts';
 import type { DataType } from './catalog.ts';
 import type { Reference, Scope } from './scope.ts';
+import { termOf } from './terms.ts';
 
 /** A stretch of the statement that names a variable. */
 interface Use {
@@ -34,15 +35,22 @@ export interface BoundText {
 /** `typed` casts each parameter to its variable's type; `sampled` also fills in sample values. */
 export type Spelling = 'plain' | 'typed' | 'sampled';
 
+export const GUESSED_LENGTH = 10;
+/** Longer arrays are cut off, to keep plans small. */
+const MOST_ELEMENTS = 1000;
+
 export function identifier(name: string): string {
   return `"${name.replaceAll('"', '""')}"`;
 }
 
 export class Binding {
+  /** Set once an array of unknown length has been written as `GUESSED_LENGTH` elements. */
+  hasGuessedLength = false;
   private readonly sql: string;
   private readonly scope: Scope;
   private readonly tokens: readonly SqlToken[];
-  private readonly uses: Use[];
+  /** In the order of the text; none lies inside another. */
+  private readonly uses: Use[] = [];
 
   /** `transitions` maps the names of a trigger's transition tables to `new` or `old`. */
   constructor(sql: string, node: Node, scope: Scope, transitions: ReadonlyMap<string, string>) {
@@ -50,8 +58,14 @@ export class Binding {
     this.scope = scope;
     const scanned = scanSql(sql);
     this.tokens = scanned.ok ? scanned.value : [];
-    this.uses = [...this.variablesIn(node), ...this.transitionsIn(node, transitions)];
-    this.uses.sort((a, b) => a.start - b.start);
+    const all = [
+      ...this.expressionsIn(node),
+      ...this.variablesIn(node),
+      ...this.transitionsIn(node, transitions),
+    ];
+    for (const use of all.sort((a, b) => a.start - b.start || b.end - a.end)) {
+      if (use.start >= (this.uses.at(-1)?.end ?? 0)) this.uses.push(use);
+    }
   }
 
   text(spelling: Spelling): BoundText {
@@ -106,6 +120,7 @@ export class Binding {
     const { scope } = this;
     const tables = objectsIn(node).flatMap(({ relname, aliasname }) => [relname, aliasname]);
     const listed = listedColumns(node);
+    const spread = spreadArrays(node);
     const named = findNodes(node, 'ColumnRef').flatMap((column): Use[] => {
       const names = namesOf(column.fields);
       const parts = column.fields!.length;
@@ -116,18 +131,74 @@ export class Binding {
       const write: Use['write'] =
         isStar && listed.has(column) && found.fields.size > 0
           ? (parameter) => fieldList(found, parameter).join(', ')
-          : (parameter) => parameter(found.term, found.type);
+          : this.writer(found, spread.has(column));
       return [
         { ...this.stretch(column.location, isStar ? parts : found.parts), write, isVariable },
       ];
     });
-    const numbered = findNodes(node, 'ParamRef').flatMap(({ number, location }): Use[] => {
+    const numbered = findNodes(node, 'ParamRef').flatMap((reference): Use[] => {
+      const { number, location } = reference;
       const found = scope.named(`$${number}`);
       if (found === undefined) return [];
-      const write: Use['write'] = (parameter) => parameter(found.term, found.type);
+      const write = this.writer(found, spread.has(reference));
       return [{ ...this.stretch(location, 1), write, isVariable: true }];
     });
     return [...named, ...numbered];
+  }
+
+  /** `isSpread`: the statement goes through an array's elements, so each becomes a parameter. */
+  private writer(
+    { term, type }: Pick<Reference, 'term' | 'type'>,
+    isSpread: boolean,
+  ): Use['write'] {
+    if (!isSpread || !type.name?.endsWith('[]')) return (parameter) => parameter(term, type);
+    return (parameter) => {
+      const { length } = this.scope.argumentOf(term);
+      const isKnown = length !== undefined && length > 0 && length <= MOST_ELEMENTS;
+      this.hasGuessedLength ||= !isKnown;
+      const elements = Array.from({ length: isKnown ? length : GUESSED_LENGTH }, (_, i) =>
+        parameter(operation('element', term, { value: i + 1 }), elementType(type)),
+      );
+      return `(ARRAY[${elements.join(', ')}])`;
+    };
+  }
+
+  /**
+   * COALESCE, CASE and subscripts that consist of variables alone become one parameter, because
+   * the simulator evaluates them in a routine but not in a plan.
+   */
+  private expressionsIn(node: Node): Use[] {
+    const { scope, tokens } = this;
+    const units = unitOffsets(this.sql);
+    return (objectsIn(node) as Node[]).flatMap((each): Use[] => {
+      const array = nodeAs(each, 'A_Indirection');
+      const head = nodeAs(array?.arg, 'ColumnRef') ?? nodeAs(array?.arg, 'ParamRef');
+      const isSubscript = array?.indirection?.length === 1 && 'A_Indices' in array.indirection[0]!;
+      const own = nodeAs(each, 'CoalesceExpr') ?? nodeAs(each, 'CaseExpr');
+      const { location } = own ?? (isSubscript ? head : undefined) ?? {};
+      if (location === undefined || (own !== undefined && scope.prefersColumns)) return [];
+      if (findNodes(each, 'FuncCall').length + findNodes(each, 'SubLink').length > 0) return [];
+      const variablesOf = (tree: unknown) =>
+        objectsIn(tree).flatMap((part) => {
+          const [column, number] = [
+            nodeAs(part as Node, 'ColumnRef'),
+            nodeAs(part as Node, 'ParamRef'),
+          ];
+          if (column) return [scope.resolve(namesOf(column.fields))];
+          return number ? [scope.named(`$${number.number}`)] : [];
+        });
+      if (variablesOf(each).includes(undefined)) return [];
+      const results = findNodes(each, 'CaseWhen').map(({ result }) => result);
+      const [first] =
+        'CaseExpr' in each ? results : (nodeAs(each, 'CoalesceExpr')?.args ?? [array!.arg]);
+      const isVariable = first !== undefined && ('ColumnRef' in first || 'ParamRef' in first);
+      const declared = isVariable ? variablesOf(first)[0]!.type : undefined;
+      const start = units(location);
+      const end = endOfGroup(tokens.filter((token) => token.start >= start));
+      if (declared === undefined || end === undefined) return [];
+      const type = own === undefined ? elementType(declared) : declared;
+      return [{ start, end, write: (write) => write(termOf(each, scope), type), isVariable: true }];
+    });
   }
 
   /** A transition table becomes a subquery with the one row that the trigger runs for. */
@@ -144,6 +215,33 @@ export class Binding {
       return [{ ...this.stretch(location, 1), write, isVariable: true }];
     });
   }
+}
+
+function elementType({ name }: DataType): DataType {
+  return { name: name?.replace(/\[\]$/, '') ?? null, isRecord: false };
+}
+
+/** The offset after the first complete `(...)`, `[...]` or CASE ... END. */
+function endOfGroup(tokens: readonly SqlToken[]): number | undefined {
+  let depth = 0;
+  for (const { text, end } of tokens) {
+    if (/^(\(|\[|case)$/i.test(text)) depth++;
+    else if (/^(\)|]|end)$/i.test(text) && --depth <= 0) return depth === 0 ? end : undefined;
+  }
+  return undefined;
+}
+
+/** The references that stand in `= ANY (...)` or `unnest(...)`. */
+function spreadArrays(node: Node): Set<object | undefined> {
+  const arrays = [
+    ...findNodes(node, 'A_Expr').map(({ kind, rexpr }) =>
+      kind === 'AEXPR_OP_ANY' ? rexpr : undefined,
+    ),
+    ...findNodes(node, 'FuncCall').flatMap(({ funcname, args = [] }) =>
+      namesOf(funcname).at(-1) === 'unnest' ? args : [],
+    ),
+  ];
+  return new Set(arrays.map((each) => nodeAs(each, 'ColumnRef') ?? nodeAs(each, 'ParamRef')));
 }
 
 function fieldList(

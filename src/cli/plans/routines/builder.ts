@@ -32,8 +32,11 @@ export interface Rows {
 }
 
 const PLANNED = ['SelectStmt', 'InsertStmt', 'UpdateStmt', 'DeleteStmt', 'MergeStmt'];
-const SIMULATED_BUILTINS = /^pg_((try_)?advisory_(xact_)?lock|advisory_unlock)(_shared)?$/;
-const IGNORED_BUILTINS = /^(pg_notify|pg_sleep\w*|dblink\w*|lo_\w+|pg_logical_emit_message)$/;
+const SIMULATED_BUILTINS =
+  /^pg_(notify|sleep|((try_)?advisory_(xact_)?lock|advisory_unlock)(_shared)?)$/;
+const IGNORED_BUILTINS = /^(pg_sleep_\w+|dblink\w*|lo_\w+|pg_logical_emit_message)$/;
+
+export const NOTIFY: Step = { kind: 'builtin', name: 'pg_notify', arguments: [] };
 
 export class BodyBuilder {
   readonly planner: RoutinePlanner;
@@ -42,6 +45,8 @@ export class BodyBuilder {
   origin: Origin;
   transitions: ReadonlyMap<string, string> = new Map();
   steps: Step[] = [];
+  /** A script's own calls of built-in functions are read with the script, not here. */
+  isScriptStatement = false;
   /** Warnings about control flow, which matter only if the body does any work. */
   private readonly guesses: { origin: Origin; message: string }[] = [];
   private loops = 0;
@@ -128,6 +133,10 @@ export class BodyBuilder {
       await this.procedure(node.CallStmt.funccall!);
       return UNKNOWN_ROWS;
     }
+    if ('NotifyStmt' in node) {
+      this.steps.push(NOTIFY);
+      return UNKNOWN_ROWS;
+    }
     if (!PLANNED.includes(kindOf(node))) return this.skipped(`runs ${excerpt(sql)}`);
     const expressions = this.bareExpressions(node);
     if (expressions === undefined) return await planInnerStatement(this, sql, node, wanted);
@@ -171,7 +180,12 @@ export class BodyBuilder {
     const name = namesOf(call.funcname).at(-1)!;
     if (IGNORED_BUILTINS.test(name)) this.warn(`calls ${name}(), which is not simulated there`);
     if (!SIMULATED_BUILTINS.test(name)) return undefined;
-    this.steps.push({ kind: 'builtin', name, arguments: (call.args ?? []).map(of) });
+    if (this.isScriptStatement) return undefined;
+    const values = name === 'pg_notify' ? [] : (call.args ?? []).map(of);
+    if (name === 'pg_sleep' && !values.every((each) => this.scope.isKnown(each))) {
+      this.warn('calls pg_sleep() with a duration that is unknown; it does not sleep');
+    }
+    this.steps.push({ kind: 'builtin', name, arguments: values });
     return UNKNOWN;
   }
 

@@ -1,6 +1,7 @@
 /** Finds what a planned statement runs besides its own plan: calls, triggers and rule actions. */
 import { type Node, namesOf } from '../../../import/sql/parser.ts';
-import { childrenOf, type PlanNode } from '../../../workload/planner/plan.ts';
+import { conditionsOfNode } from '../../../workload/planner/conditions.ts';
+import { childrenOf, nodesOf, type PlanNode } from '../../../workload/planner/plan.ts';
 import type { Effects, Origin } from '../../../workload/planner/routines/model.ts';
 import { BodyBuilder } from './builder.ts';
 import { EMPTY_PLAN } from './explain.ts';
@@ -20,6 +21,7 @@ export interface ExplainedStatement {
   readonly rewritten: readonly PlanNode[];
   /** Set for one of those plans, to which rules have been applied already. */
   readonly isRuleAction?: true;
+  readonly isScriptStatement?: true;
   readonly arguments: readonly Argument[];
   /** The value of pg_trigger_depth(). */
   readonly depth: number;
@@ -49,6 +51,7 @@ export async function effectsOf(
   statement: ExplainedStatement,
 ): Promise<FoundEffects> {
   const builder = statementBuilder(planner, statement);
+  builder.isScriptStatement = statement.isScriptStatement === true && !statement.isRuleAction;
   const rules = await ruleActions(planner, statement);
   const plan = rules.replacesStatement ? EMPTY_PLAN : statement.plan;
   const calls = await builder.collect(() => emitCalls(builder, plan, 1, Number.POSITIVE_INFINITY));
@@ -103,10 +106,32 @@ async function emitCalls(
       const passedOn = below.reduce((rest, each) => rest.replaceAll(`(${each})`, '(a.b)'), text);
       if (below.includes(text)) continue;
       own.push(text);
-      await emitRepeated(builder, passedOn, Math.round(scans * (PER_ROW.includes(key) ? rows : 1)));
+      await emitRepeated(
+        builder,
+        withEqualities(passedOn, node),
+        Math.round(scans * (PER_ROW.includes(key) ? rows : 1)),
+      );
     }
   }
   return [...below, ...own];
+}
+
+/** Replaces the columns that a scan compares with a value by that value. */
+function withEqualities(text: string, node: PlanNode): string {
+  const values = new Map<string, string>();
+  for (const scan of nodesOf(node)) {
+    for (const { column, operator, text: value } of conditionsOfNode(scan)) {
+      if (operator !== '=') continue;
+      // EXPLAIN qualifies an output column only if the query has several tables.
+      for (const name of [column, `${scan.Alias}.${column}`]) values.set(name, `(${value})`);
+    }
+  }
+  // A condition that has the call itself is left alone, or the call would be repeated.
+  const isPlain = (value: string) => !/\w\(/.test(value);
+  return text.replace(/'[^']*'|::\w+|[\w.$]+\(?/g, (name) => {
+    const value = values.get(name);
+    return value !== undefined && isPlain(value) ? value : name;
+  });
 }
 
 async function emitRepeated(builder: BodyBuilder, text: string, times: number): Promise<void> {

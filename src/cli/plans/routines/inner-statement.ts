@@ -5,7 +5,7 @@ import type { InnerStatement } from '../../../workload/planner/routines/model.ts
 import { addLimits } from '../limits.ts';
 import { guessFor, mainUse } from '../parameters/draws.ts';
 import { usesIn } from '../parameters/uses.ts';
-import { Binding } from './bind.ts';
+import { Binding, GUESSED_LENGTH } from './bind.ts';
 import { type BodyBuilder, excerpt, type Rows } from './builder.ts';
 import { resultTypesOf, UNTYPED } from './catalog.ts';
 import { type ExplainedStatement, effectsOf } from './effects.ts';
@@ -37,6 +37,9 @@ export async function planInnerStatement(
     return builder.skipped(`runs ${excerpt(written)}, which fails to plan (${explained.message})`);
   }
   const { sql, arguments: values } = binding.text('plain');
+  if (binding.hasGuessedLength) {
+    builder.warn(`uses an array of unknown length; ${GUESSED_LENGTH} elements are assumed`);
+  }
   const sampled = binding.text('sampled').sql;
   const custom = sampled === typed ? undefined : await planner.explain(sampled);
   const parsed = parseSql(sql);

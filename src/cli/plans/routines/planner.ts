@@ -30,7 +30,7 @@ import { BodyBuilder } from './builder.ts';
 import type { Routine, RoutineCatalog, Rule, Trigger } from './catalog.ts';
 import { plansIn } from './explain.ts';
 import { type Argument, Scope } from './scope.ts';
-import { type Firing, triggerScope } from './triggers.ts';
+import { type Firing, firesOn, triggerScope } from './triggers.ts';
 
 export type ParsedTrigger = Trigger & { readonly tree: CreateTrigStmt };
 export type ParsedRule = Rule & { readonly tree: RuleStmt };
@@ -67,11 +67,14 @@ export class RoutinePlanner {
     this.rules = withTrees(rules, 'RuleStmt');
   }
 
-  /** Everything that has been planned; undefined if no statement reaches a routine. */
+  /** Everything that has been planned; undefined if there is nothing to keep. */
   get planned(): Routines | undefined {
     const { bodies, statements } = this;
-    if (bodies.length + statements.length === 0) return undefined;
-    return { bodies: bodies.map(({ steps }) => steps), statements };
+    const insertTriggers = this.triggers
+      .filter((each) => firesOn(each, 'insert'))
+      .map(({ table, name }) => ({ table, name }));
+    if (bodies.length + statements.length + insertTriggers.length === 0) return undefined;
+    return { bodies: bodies.map(({ steps }) => steps), statements, insertTriggers };
   }
 
   warn({ at, offset, subject }: Origin, message: string): void {
@@ -113,8 +116,9 @@ export class RoutinePlanner {
     return { ok: false, message, position: position - head.length };
   }
 
-  /** Whether an expression's text may call a user-defined function: a quick test before parsing. */
+  /** Whether an expression's text may call a function that matters: a quick test. */
   mayCall(text: string): boolean {
+    if (/\b(pg_\w+|dblink\w*|lo_\w+)\(/.test(text)) return true;
     return this.routines.some(
       ({ name }) => text.includes(`${name}(`) || text.includes(`${name}"(`),
     );
@@ -211,7 +215,7 @@ export class RoutinePlanner {
     const set = (value: string) =>
       this.session.must(`SELECT pg_catalog.set_config('search_path', ${quoted(value)}, true)`);
     const [before] = await this.session.must('SHOW search_path');
-    await set(path);
+    await set(this.request.now === undefined ? path : `planning_clock, pg_catalog, ${path}`);
     const result = await plan();
     await set(String(before!['search_path']));
     return result;

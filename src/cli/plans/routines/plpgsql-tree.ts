@@ -29,7 +29,9 @@ export interface PlStatementFields {
   readonly lineno?: number;
   readonly label?: string;
   readonly body?: readonly PlStatement[];
-  readonly exceptions?: object;
+  readonly exceptions?: {
+    readonly PLpgSQL_exception_block: { readonly exc_list: readonly PlHandler[] };
+  };
   readonly varno?: number;
   readonly retvarno?: number;
   readonly curvar?: number;
@@ -56,6 +58,13 @@ export interface PlStatementFields {
   readonly is_exit?: boolean;
   readonly elog_level?: number;
   readonly diag_items?: readonly { readonly PLpgSQL_diag_item: { readonly target?: number } }[];
+}
+
+export interface PlHandler {
+  readonly PLpgSQL_exception: {
+    readonly conditions: readonly { readonly PLpgSQL_condition: { readonly condname: string } }[];
+    readonly action?: readonly PlStatement[];
+  };
 }
 
 /** One key, such as `PLpgSQL_stmt_if`. */

@@ -1,5 +1,7 @@
 /** Translates a PL/pgSQL body into steps (pl_exec.c has the meaning of each statement). */
 import { scanSql } from '../../../import/sql/parser.ts';
+import { conditionName } from '../../../report/sqlstates.ts';
+import { FAILURES } from '../../../workload/events.ts';
 import {
   allSteps,
   NULL,
@@ -16,6 +18,7 @@ import type {
   PlDatumFields,
   PlExpression,
   PlFunction,
+  PlHandler,
   PlStatement,
   PlStatementFields,
 } from './plpgsql-tree.ts';
@@ -239,20 +242,32 @@ class Translator {
   }
 
   private async block({ label, body, exceptions }: PlStatementFields): Promise<void> {
+    const list = exceptions?.PLpgSQL_exception_block.exc_list;
+    const build = () => (list === undefined ? this.list(body) : this.attempt(body, list));
+    if (label === undefined) return build();
+    const { id, steps } = await this.enclosed(label, false, build);
+    this.builder.steps.push({ kind: 'loop', id, limit: 1, steps });
+  }
+
+  /** A block with EXCEPTION. Handlers for errors that the simulator never raises are left out. */
+  private async attempt(
+    body: PlStatementFields['body'],
+    list: readonly PlHandler[],
+  ): Promise<void> {
     const { builder } = this;
-    const { origin } = builder;
-    const before = builder.work(builder.steps);
-    if (label === undefined) await this.list(body);
-    else {
-      const { id, steps } = await this.enclosed(label, false, () => this.list(body));
-      builder.steps.push({ kind: 'loop', id, limit: 1, steps });
+    const steps = await builder.collect(() => this.list(body));
+    const handlers: Extract<Step, { kind: 'try' }>['handlers'][number][] = [];
+    for (const { PLpgSQL_exception: handler } of list) {
+      const names = handler.conditions.map((each) => each.PLpgSQL_condition.condname);
+      const sqlstates = FAILURES.filter(
+        (code) => names.includes(code) || names.includes(conditionName(code)),
+      );
+      const isOthers = names.includes('others');
+      if (!isOthers && sqlstates.length === 0) continue;
+      const own = await builder.collect(() => this.list(handler.action));
+      handlers.push({ ...(!isOthers && { sqlstates }), steps: own });
     }
-    if (exceptions === undefined || builder.work(builder.steps) === before) return;
-    builder.planner.warn(
-      origin,
-      'has an EXCEPTION block; its subtransaction and its handlers are not simulated, so an ' +
-        'error in it fails the transaction',
-    );
+    builder.steps.push({ kind: 'try', steps, handlers });
   }
 
   /** IF with its ELSIFs, or CASE with its WHENs. */
@@ -314,13 +329,14 @@ class Translator {
     const isDecided = (condition: Term) =>
       builder.scope.isKnown(condition) &&
       (this.fetches > fetches || !JSON.stringify(condition).includes(found));
-    const isBounded = steps.some(
-      (each) =>
-        ends(each) ||
-        (each.kind === 'if' &&
+    const isBounded =
+      steps.some((each) => ends(each) || (each.kind === 'try' && each.steps.some(ends))) ||
+      allSteps(steps).some(
+        (each) =>
+          each.kind === 'if' &&
           isDecided(each.condition) &&
-          [...each.whenTrue, ...each.whenFalse].some(ends)),
-    );
+          [...each.whenTrue, ...each.whenFalse].some(ends),
+      );
     for (const step of allSteps(isBounded ? [] : steps)) {
       if (step.kind === 'assign') builder.scope.assigned(step.variable, { isKnown: false });
     }

@@ -9,6 +9,7 @@ import {
 import type { PlanNode } from '../../../workload/planner/plan.ts';
 import type { Step } from '../../../workload/planner/routines/model.ts';
 import { identifier } from './bind.ts';
+import { NOTIFY } from './builder.ts';
 import { type ExplainedStatement, effectsOf } from './effects.ts';
 import { drawsOf } from './inner-statement.ts';
 import type { RoutinePlanner } from './planner.ts';
@@ -44,15 +45,12 @@ export async function ruleActions(
       const effect = 'its actions run for as many rows as the planner expects, at least one';
       planner.warn(origin, `has a condition on data that is not simulated; ${effect}`);
     }
-    if (findNodes(tree, 'NotifyStmt').length > 0) {
-      planner.warn(origin, 'runs NOTIFY, which is not simulated there');
-    }
   }
   const replacesStatement = own.some(({ tree }) => tree.instead && !tree.whereClause);
   const isInsert = kind === 'InsertStmt';
   const others = isInsert ? rewritten.slice(1) : rewritten.slice(0, -1);
   const origin = own[0] ? planner.originOf('rule', own[0].name) : statement.origin;
-  const steps: Step[] = [];
+  const steps: Step[] = findNodes(own, 'NotifyStmt').map(() => NOTIFY);
   for (const plan of replacesStatement ? rewritten : others) {
     const sql = actionText(planner, plan);
     const parsed = parseSql(sql);

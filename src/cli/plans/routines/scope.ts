@@ -1,6 +1,8 @@
 /** The variables of a routine while it is translated, and what is known about their values. */
 import { operation, type Scalar, type Term } from '../../../workload/planner/routines/model.ts';
 import {
+  type Cell,
+  elementsOf,
   evaluate,
   type Frame,
   isEvaluated,
@@ -23,6 +25,8 @@ export interface Argument {
   readonly isKnown: boolean;
   /** A typical value, for the custom plan. */
   readonly sample?: number;
+  /** The typical length of an array. */
+  readonly length?: number;
 }
 
 /** A reference to a variable, with the number of name parts that it consumed. */
@@ -38,6 +42,11 @@ const NO_FIELDS: ReadonlyMap<string, DataType> = new Map();
 /** The slots of NEW and OLD in a trigger's frame. */
 export const NEW = { variable: 0 } as const;
 export const OLD = { variable: 1 } as const;
+
+function sampleOf({ sample, length }: Argument): Cell {
+  if (length !== undefined) return Array.from({ length }, () => new Unknown());
+  return sample ?? new Unknown();
+}
 
 export class Scope {
   /** The routine's name and block labels, which may qualify a variable. */
@@ -60,10 +69,10 @@ export class Scope {
   }
 
   /** Adds a slot without a name. */
-  allocate({ isKnown, sample }: Argument = { isKnown: true }): number {
-    const slot = this.samples.push(sample ?? new Unknown()) - 1;
+  allocate(given: Argument = { isKnown: true }): number {
+    const slot = this.samples.push(sampleOf(given)) - 1;
     this.certain.push(new Unknown());
-    if (!isKnown) this.unknown.add(slot);
+    if (!given.isKnown) this.unknown.add(slot);
     return slot;
   }
 
@@ -100,9 +109,9 @@ export class Scope {
   }
 
   /** Notes an assignment. */
-  assigned(slot: number, { isKnown, sample }: Argument): void {
-    if (!isKnown) this.unknown.add(slot);
-    this.samples[slot] = sample ?? new Unknown();
+  assigned(slot: number, given: Argument): void {
+    if (!given.isKnown) this.unknown.add(slot);
+    this.samples[slot] = sampleOf(given);
     this.certain[slot] = new Unknown();
   }
 
@@ -113,7 +122,12 @@ export class Scope {
 
   argumentOf(term: Term): Argument {
     const sample = evaluate(term, this.samples, null);
-    return { isKnown: this.isKnown(term), ...(typeof sample === 'number' && { sample }) };
+    const length = elementsOf(sample)?.length;
+    return {
+      isKnown: this.isKnown(term),
+      ...(typeof sample === 'number' && { sample }),
+      ...(length !== undefined && { length }),
+    };
   }
 
   /** The truth of a condition that is the same in every execution; otherwise undefined. */

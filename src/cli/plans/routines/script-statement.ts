@@ -48,6 +48,7 @@ export async function planWithRoutines(
     node,
     plan: plans.generic,
     rewritten,
+    isScriptStatement: true,
     arguments: argumentsOf(planner, index, plans.parameters),
     depth: 0,
     origin,

@@ -44,7 +44,11 @@ export interface FiredTriggers {
 
 /** Bits of pg_trigger.tgtype (pg_trigger.h). */
 const EVENT_BITS = { insert: 4, delete: 8, update: 16 } as const;
-export const TIMINGS = { 0: 'AFTER', 2: 'BEFORE', 64: 'INSTEAD OF' } as const;
+const TIMINGS = { 0: 'AFTER', 2: 'BEFORE', 64: 'INSTEAD OF' } as const;
+
+export function firesOn({ tree }: ParsedTrigger, verb: Verb): boolean {
+  return ((tree.events ?? 0) & EVENT_BITS[verb]) !== 0;
+}
 
 export function timingOf({ tree }: ParsedTrigger) {
   return TIMINGS[(tree.timing ?? 0) as keyof typeof TIMINGS];
@@ -93,8 +97,8 @@ function isSame(a: TableName, b: TableName): boolean {
 
 function triggersOn(planner: RoutinePlanner, { verb, columns }: Change, table: TableName) {
   return planner.triggers.filter((trigger) => {
-    const { events = 0, columns: watched } = trigger.tree;
-    if (!isSame(trigger.table, table) || (events & EVENT_BITS[verb]) === 0) return false;
+    const { columns: watched } = trigger.tree;
+    if (!isSame(trigger.table, table) || !firesOn(trigger, verb)) return false;
     if (verb !== 'update' || watched === undefined) return true;
     return namesOf(watched).some((each) => columns.includes(each));
   });

@@ -1,5 +1,5 @@
 /** Runs the steps of routines for one execution of a statement. */
-import type { Random } from '../../../kernel/index.ts';
+import { type Random, SECOND } from '../../../kernel/index.ts';
 import type {
   BeforeOutcome,
   RoutineRunner,
@@ -19,6 +19,9 @@ type Exit =
   | ErrorResponse
   | { readonly type: 'return'; readonly value: Cell }
   | { readonly type: 'leave'; readonly loop: number; readonly continues: boolean };
+
+/** The one error that WHEN OTHERS does not catch. */
+const QUERY_CANCELED = '57014';
 
 type Steps = Generator<undefined, Exit, undefined>;
 
@@ -80,11 +83,12 @@ export class StatementExecution implements StatementRoutines {
           if (step.result !== undefined) frame[step.result] = rows;
           break;
         }
-        case 'builtin': {
-          const statement = library.builtin(step.name, step.arguments.map(of), random);
-          if (statement !== undefined) exit = yield* runner.execute(statement);
+        case 'builtin':
+          exit = yield* this.builtin(step.name, step.arguments.map(of), runner);
           break;
-        }
+        case 'try':
+          exit = yield* this.attempt(step, frame, runner);
+          break;
         case 'call': {
           runner.charge('routineCall');
           const body = library.routines.bodies[step.body]!;
@@ -112,6 +116,33 @@ export class StatementExecution implements StatementRoutines {
       if (exit !== null) return exit;
     }
     return null;
+  }
+
+  private *builtin(name: string, cells: readonly Cell[], runner: RoutineRunner): Running {
+    if (name === 'pg_notify') return yield* runner.apply({ notifies: true });
+    if (name === 'pg_sleep') {
+      const seconds = typeof cells[0] === 'number' ? Math.max(0, cells[0]) : 0;
+      return yield* runner.apply({ sleep: Math.round(seconds * SECOND) });
+    }
+    const statement = this.library.advisoryCall(name, cells, this.random);
+    return statement === undefined ? null : yield* runner.execute(statement);
+  }
+
+  private *attempt(
+    step: Extract<Step, { kind: 'try' }>,
+    frame: Frame,
+    runner: RoutineRunner,
+  ): Steps {
+    runner.beginSubtransaction();
+    const exit = yield* this.run(step.steps, frame, runner);
+    runner.endSubtransaction(exit?.type === 'error');
+    if (exit?.type !== 'error' || exit.fatal) return exit;
+    const handler = step.handlers.find(
+      ({ sqlstates }) => sqlstates?.includes(exit.sqlstate) ?? exit.sqlstate !== QUERY_CANCELED,
+    );
+    if (handler === undefined) return exit;
+    const handled = yield* this.run(handler.steps, frame, runner);
+    return handled === ERRORS.raised ? exit : handled;
   }
 
   private *loop(step: Extract<Step, { kind: 'loop' }>, frame: Frame, runner: RoutineRunner): Steps {

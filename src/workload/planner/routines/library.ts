@@ -7,7 +7,9 @@ import type { Environment } from '../../sql/functions.ts';
 import { lex, Tokens } from '../../sql/lexer.ts';
 import { warningAt } from '../../sql/problem.ts';
 import { fillIn, type Template } from '../../sql/template.ts';
+import { tableName } from '../catalog.ts';
 import { fraction } from '../conditions.ts';
+import type { CopyText } from '../copy.ts';
 import { bindParameters, type Parameter } from '../parameters.ts';
 import type { PlanCacheSettings } from '../plan-cache.ts';
 import type { StatementPlans } from '../request.ts';
@@ -19,7 +21,7 @@ import { allSteps, type Effects, type Routines, type RowTriggerSet, type Step } 
 import { type Cell, Unknown } from './values.ts';
 
 /** Keys of advisory locks are drawn from this many values, so that they seldom meet. */
-const LOCK_KEYS = 2 ** 31;
+const LOCK_KEYS = 0x8000_0000;
 
 export class RoutineLibrary {
   readonly routines: Routines;
@@ -42,6 +44,10 @@ export class RoutineLibrary {
   attach(template: Template, statement: PlannedStatement, plans: StatementPlans): Template {
     const { effects, parameters: draws } = plans;
     if (effects === undefined) return template;
+    if (statement.isCursor) {
+      const why = 'is the query of a cursor; the functions that it calls are not simulated';
+      return { ...template, warnings: [warningAt(statement.tokens[0]!, why)] };
+    }
     const parameters: readonly Parameter[] =
       draws === undefined
         ? statement.parameters
@@ -69,6 +75,16 @@ export class RoutineLibrary {
     };
   }
 
+  /** Warns of the triggers that a COPY would fire. */
+  attachToCopy(template: Template, { table }: CopyText): Template {
+    const warnings = (this.routines.insertTriggers ?? [])
+      .filter((each) => tableName(each.table) === table.value)
+      .map(({ name }) =>
+        warningAt(table, `has the trigger ${name}, which COPY does not fire here`),
+      );
+    return { ...template, warnings: [...(template.warnings ?? []), ...warnings] };
+  }
+
   /** The numbers of the relations on which the triggers fire. */
   relationsOf(set: RowTriggerSet): ReadonlySet<number> {
     return remembered(this.relations, set, () => {
@@ -92,7 +108,7 @@ export class RoutineLibrary {
   }
 
   /** The statement for a call of an advisory lock function. */
-  builtin(name: string, cells: readonly Cell[], random: Random): Statement | undefined {
+  advisoryCall(name: string, cells: readonly Cell[], random: Random): Statement | undefined {
     const keys = cells.map((cell) => {
       if (!(cell instanceof Unknown)) return String(cell);
       cell.place ??= random.integer(1, LOCK_KEYS);

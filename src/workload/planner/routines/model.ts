@@ -31,7 +31,7 @@ export type Step =
       readonly arguments: readonly Term[];
       readonly result?: number;
     }
-  /** Calls a built-in function for advisory locks, such as `pg_advisory_xact_lock`. */
+  /** Calls a built-in function for advisory locks, `pg_notify` or `pg_sleep`. */
   | { readonly kind: 'builtin'; readonly name: string; readonly arguments: readonly Term[] }
   /** `guess` replaces a condition whose value is unknown. */
   | {
@@ -47,6 +47,15 @@ export type Step =
       readonly id: number;
       readonly limit?: number;
       readonly steps: readonly Step[];
+    }
+  /** A block with EXCEPTION: a subtransaction. A handler without `sqlstates` is WHEN OTHERS. */
+  | {
+      readonly kind: 'try';
+      readonly steps: readonly Step[];
+      readonly handlers: readonly {
+        readonly sqlstates?: readonly string[];
+        readonly steps: readonly Step[];
+      }[];
     }
   | { readonly kind: 'leave'; readonly loop: number; readonly continues: boolean }
   | { readonly kind: 'return'; readonly value: Term }
@@ -103,6 +112,8 @@ export interface InnerStatement {
 export interface Routines {
   readonly bodies: readonly (readonly Step[])[];
   readonly statements: readonly InnerStatement[];
+  /** All triggers on INSERT, to warn of those that COPY leaves out. */
+  readonly insertTriggers?: readonly { readonly table: TableName; readonly name: string }[];
 }
 
 export const UNKNOWN: Term = { operator: 'unknown', operands: [] };
@@ -116,6 +127,9 @@ export function operation(operator: string, ...operands: Term[]): Term {
 export function allSteps(steps: readonly Step[]): Step[] {
   return steps.flatMap((step) => {
     if (step.kind === 'if') return [step, ...allSteps(step.whenTrue), ...allSteps(step.whenFalse)];
+    if (step.kind === 'try') {
+      return [step, ...[step, ...step.handlers].flatMap((each) => allSteps(each.steps))];
+    }
     return step.kind === 'loop' ? [step, ...allSteps(step.steps)] : [step];
   });
 }
@@ -127,6 +141,8 @@ const term: z.ZodType<Term> = z.lazy(() =>
     z.object({ value: z.union([z.string(), z.number(), z.boolean(), z.null()]) }),
   ]),
 );
+
+const tableName = z.object({ schema: z.string(), name: z.string() });
 
 const invocation = { arguments: z.array(term), result: z.number().exactOptional() };
 
@@ -155,6 +171,11 @@ const steps: z.ZodType<readonly Step[]> = z.lazy(() =>
         limit: z.number().exactOptional(),
         steps,
       }),
+      z.object({
+        kind: z.literal('try'),
+        steps,
+        handlers: z.array(z.object({ sqlstates: z.array(z.string()).exactOptional(), steps })),
+      }),
       z.object({ kind: z.literal('leave'), loop: z.number(), continues: z.boolean() }),
       z.object({ kind: z.literal('return'), value: term }),
       z.object({ kind: z.literal('raise') }),
@@ -167,7 +188,7 @@ export const effectsSchema: z.ZodType<Effects> = z.object({
   after: steps,
   triggers: z.array(
     z.object({
-      tables: z.array(z.object({ schema: z.string(), name: z.string() })),
+      tables: z.array(tableName),
       verb: z.enum(['insert', 'update', 'delete']),
       columns: z.array(z.string()),
       newValues: z.record(z.string(), term),
@@ -180,6 +201,7 @@ export const effectsSchema: z.ZodType<Effects> = z.object({
 
 export const routinesSchema: z.ZodType<Routines> = z.object({
   bodies: z.array(steps),
+  insertTriggers: z.array(z.object({ table: tableName, name: z.string() })).exactOptional(),
   statements: z.array(
     z.object({
       sql: z.string(),

@@ -88,6 +88,13 @@ function arithmetic(compute: (...operands: number[]) => number): Operator {
   };
 }
 
+function toDigits(whole: (value: number) => number): Operator {
+  return arithmetic((value, digits = 0) => {
+    const scale = Number(`1e${digits}`);
+    return whole(value * scale) / scale;
+  });
+}
+
 /** Two different columns' values count as unequal, as NEW.x and OLD.x do where x is set. */
 function areEqual(a: Cell, b: Cell): boolean | Unknown {
   if (a === b) return true;
@@ -135,7 +142,7 @@ function changed(a: Cell, b: Cell): Cell {
 }
 
 /** The elements of an array, or of a literal such as `'{1,2}'`. */
-function elementsOf(cell: Cell): readonly Cell[] | undefined {
+export function elementsOf(cell: Cell): readonly Cell[] | undefined {
   if (Array.isArray(cell)) return cell;
   const inner = typeof cell === 'string' ? /^\{([^{}"]*)\}$/.exec(cell)?.[1] : undefined;
   if (inner === undefined) return undefined;
@@ -171,8 +178,8 @@ const OPERATORS = new Map<string, Operator>(
     floor: arithmetic(Math.floor),
     ceil: arithmetic(Math.ceil),
     ceiling: arithmetic(Math.ceil),
-    round: arithmetic((a, digits = 0) => Math.round(a * 10 ** digits) / 10 ** digits),
-    trunc: arithmetic((a, digits = 0) => Math.trunc(a * 10 ** digits) / 10 ** digits),
+    round: toDigits(Math.round),
+    trunc: toDigits(Math.trunc),
     least: arithmetic(Math.min),
     greatest: arithmetic(Math.max),
     integer: (a) => (typeof a === 'object' ? a : arithmetic(Math.round)(a)),
