@@ -224,16 +224,24 @@ function insteadOf(builder: BodyBuilder, change: Change, steps: Step[], modify: 
 function withCascades({ contents: { catalog } }: RoutinePlanner, first: Change): Change[] {
   const changes = [first];
   const nameOf = ({ schema, name }: CatalogTable) => ({ schema, name });
-  for (const { table, verb } of changes) {
+  for (const { table, verb, oldValues } of changes) {
     for (const child of verb === 'delete' ? catalog.tables : []) {
-      for (const { table: parent, onDelete, columns } of child.parent ? [] : child.references) {
+      for (const { table: parent, onDelete, columns, referenced } of child.parent
+        ? []
+        : child.references) {
         if (!isSame(parent, table) || onDelete === 'a' || onDelete === 'r') continue;
+        const names = columns.map((place) => child.columns[place - 1]!.name);
+        const keys = catalog.tables.find((each) => isSame(each, table))!.columns;
+        const inherited = referenced.flatMap((place, i) => {
+          const value = oldValues[keys[place - 1]!.name];
+          return value === undefined ? [] : [[names[i]!, value] as const];
+        });
         const own: Change = {
           table: nameOf(child),
           verb: onDelete === 'c' ? 'delete' : 'update',
-          columns: onDelete === 'c' ? [] : columns.map((place) => child.columns[place - 1]!.name),
+          columns: onDelete === 'c' ? [] : names,
           newValues: {},
-          oldValues: {},
+          oldValues: Object.fromEntries(inherited),
         };
         const isListed = changes.some(
           (each) => isSame(each.table, own.table) && each.verb === own.verb,

@@ -137,6 +137,7 @@ function distinct(a: Cell, b: Cell): Cell {
 
 /** Compares a field of NEW with the same field of OLD; a column that is set counts as changed. */
 function changed(a: Cell, b: Cell): Cell {
+  if ([a, b].every((each) => each instanceof Unknown && !each.isColumn)) return new Unknown();
   const answer = distinct(a, b);
   return answer instanceof Unknown ? true : answer;
 }

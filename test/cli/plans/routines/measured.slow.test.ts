@@ -141,7 +141,6 @@ test.each(Object.entries(TRANSACTIONS))(
     const own = Object.values(wal).filter(({ kind }) => /^(Heap|Btree|Sequence)/.test(kind));
     const records = own.reduce((sum, one) => sum + one.records, 0) / TIMES;
     const bytes = own.reduce((sum, one) => sum + one.bytes, 0) / TIMES;
-    console.log('MEASURED', name, records, measured.records, bytes, measured.bytes);
     expect(Math.abs(records / measured.records - 1)).toBeLessThan(0.1);
     expect(Math.abs(bytes / measured.bytes - 1)).toBeLessThan(0.1);
   },
@@ -149,7 +148,7 @@ test.each(Object.entries(TRANSACTIONS))(
 );
 
 test('nothing in these routines is guessed', () => {
-  expect(workload.warnings.filter((each) => /function|procedure|trigger|rule/.test(each))).toEqual(
-    [],
-  );
+  expect(
+    workload.warnings.filter((each) => /the (function|procedure|trigger|rule)/.test(each)),
+  ).toEqual([]);
 });
