@@ -174,11 +174,11 @@ export const FURTHER_ROWS = {
   /**
    * PostgreSQL 15.18, CPU time by log_statement_stats. A key that is extracted for a GIN index, or
    * sorted when the pending list is cleaned up: 128,000 keys took 35 ms to insert. A row of the
-   * pending list that a search compares: 3 ms for 8,000. A byte that pglz compresses, and a byte of
-   * an out-of-line value that is fetched: 150 ms and 10 ms for 7.2 MB of text.
+   * pending list, for each key of a search: 3 ms for 8,000 rows and two keys. A byte that pglz
+   * compresses, and a fetched byte of an out-of-line value: 150 ms and 10 ms for 7.2 MB of text.
    */
   ginKey: 270,
-  pendingRow: 350,
+  pendingRow: 175,
   compressedByte: 19,
   fetchedByte: 1.4,
   scanned: 45,

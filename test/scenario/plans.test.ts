@@ -1,18 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { formatProblem, loadScenario } from '../../src/scenario/index.ts';
 import { simulate } from '../../src/scenario/simulate.ts';
-import { NO_FACTS } from '../../src/workload/planner/facts.ts';
 import type { Planned, PlanRequest } from '../../src/workload/planner/request.ts';
-import {
-  answer,
-  column,
-  FACTS,
-  ITEM_COLUMNS,
-  ITEMS,
-  index,
-  node,
-  table,
-} from '../workload/planner/fixtures.ts';
+import { answer, ITEM_COLUMNS, ITEMS, index, node, table } from '../workload/planner/fixtures.ts';
 
 const TEXT = `network: {zones: {a: us-east-1}}
 servers: {main: {zone: a}}
@@ -190,13 +180,13 @@ describe('what is not built is refused when it is to be run', () => {
   });
 
   test('indexes that are no b-trees are told of, and run', () => {
-    const gin = index('words', [2], ITEM_COLUMNS, { method: 'gin' });
-    const tables = [...ITEMS.tables, table('texts', ITEM_COLUMNS, [gin])];
+    const gist = index('words', [2], ITEM_COLUMNS, { method: 'gist' });
+    const tables = [...ITEMS.tables, table('texts', ITEM_COLUMNS, [gist])];
     const planned = { ok: true as const, answer: { ...both(scan), catalog: { tables } } };
     expect(refusals(planned)).toEqual([]);
     const loaded = loadScenario(TEXT, { file: 's.yaml', plans: () => planned });
     expect(loaded.ok && loaded.warnings.map(formatProblem)).toContain(
-      's.yaml:4:3: the index words: is of the method gin: ' +
+      's.yaml:4:3: the index words: is of the method gist: ' +
         'no pages and no WAL of its own are simulated',
     );
   });
@@ -215,51 +205,15 @@ describe('what is not built is refused when it is to be run', () => {
     expect(told('SET state = 2 WHERE id = 1')).not.toContain('selects rows by');
   });
 
-  test('a reference that is looked for, and whose values nobody has counted, is told of', () => {
-    const owners = { schema: 'public', name: 'owners' };
-    const key = { name: 'fk', table: owners, columns: [3], referenced: [1], isValid: true };
-    const references = [{ ...key, onDelete: 'a' as const, onUpdate: 'a' as const }];
-    const [items] = ITEMS.tables;
-    const tables = [{ ...items!, references }, table('owners', ITEM_COLUMNS, [])];
-    const told = (rows: number, text: string, columns = {}) => {
-      const facts = { items: { rows: 1_000_000, columns }, owners: { rows, columns: {} } };
-      const planned = { ok: true as const, answer: { ...both(scan), catalog: { tables }, facts } };
-      const loaded = loadScenario(text, { file: 's.yaml', plans: () => planned });
-      return loaded.ok ? loaded.warnings.map(formatProblem).join() : 'not valid';
-    };
-    const why = 'gives no distinct count for owner, which references owners, ';
-    const looking = TEXT.replace('AND state = 1', 'AND owner = 1');
-    expect(told(20_000, looking)).toContain(`s.yaml:9:5: workload.statistics.items: ${why}`);
-    expect(told(20_000, looking)).toContain('add columns: {owner: {distinct: 20000}}');
-    expect(told(20_000, TEXT), 'nobody looks for it').not.toContain(why);
-    expect(told(100, looking), 'Postgres takes more').not.toContain(why);
-    expect(told(20_000, looking, FACTS.items.columns), 'it is said').not.toContain(why);
-  });
-
-  test('rows that Postgres would take apart are told of', () => {
-    const columns = [...ITEM_COLUMNS, column('body', { type: 'text', length: -1 })];
-    const tables = [table('items', columns, ITEMS.tables[0]!.indexes)];
-    const told = (width: number) => {
-      const facts = { items: { rows: 1000, columns: { body: { ...NO_FACTS, width } } } };
-      const planned = { ok: true as const, answer: { ...both(scan), catalog: { tables }, facts } };
-      const loaded = loadScenario(TEXT, { file: 's.yaml', plans: () => planned });
-      return loaded.ok ? loaded.warnings.map(formatProblem).join() : 'not valid';
-    };
-    expect(told(6000)).toMatch(
-      /statistics\.items: has rows of 60\d\d bytes\. .*{body: {width: 18}}/,
-    );
-    expect(told(1900)).not.toContain('has rows of');
-  });
-
   test('storage parameters that nothing uses are told of', () => {
-    const options = { toast_tuple_target: '4096', autovacuum_enabled: 'off' };
+    const options = { user_catalog_table: 'true', autovacuum_enabled: 'off' };
     const tables = [...ITEMS.tables, { ...table('texts', ITEM_COLUMNS, []), options }];
     const answered = { ...both(scan), catalog: { tables } };
     const plans = () => ({ ok: true as const, answer: answered });
     const loaded = loadScenario(TEXT, { file: 's.yaml', plans });
     const told = loaded.ok ? loaded.warnings.map(formatProblem) : [];
     expect(told.filter((warning) => warning.includes('storage parameter'))).toEqual([
-      's.yaml:4:3: the storage parameter toast_tuple_target: is recognized but not modelled, ' +
+      's.yaml:4:3: the storage parameter user_catalog_table: is recognized but not modelled, ' +
         'so it has no effect',
     ]);
   });

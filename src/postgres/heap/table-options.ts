@@ -1,6 +1,6 @@
 /**
  * Storage parameters of a table (CREATE TABLE ... WITH, ALTER TABLE ... SET) by their names, beside
- * its fillfactor; what is not given is the server's setting. Left out: those of TOAST tables,
+ * its fillfactor; what is not given is the server's setting. Left out: `toast.*` parameters,
  * parallel workers, index cleanup, multixacts, the logging of autovacuum.
  */
 export interface TableOptions {

@@ -218,7 +218,7 @@ function* collectOf(
       const pages = gin.search(node.gin!.frequencies, place);
       run.account.due +=
         pages.length * (run.server.costs.pageHit + run.server.costs.furtherRow('coldPage'));
-      run.owe('pendingRow', gin.pendingRows);
+      run.owe('pendingRow', gin.pendingRows * node.gin!.frequencies.length);
       yield* readPages(run, pages);
     }
     run.owe('select', wanted);

@@ -57,10 +57,13 @@ const column = section('a column', {
   histogram: z.array(z.unknown()).optional(),
 });
 
+/** No more rows of any width fit into the 1,024 TB that can be planned. */
+const MOST_ROWS = 40e12;
+
 const statistics = z.record(
   tableName,
   section('statistics', {
-    rows: count(0).optional(),
+    rows: count(0, MOST_ROWS).optional().describe('rows at the start of the run'),
     toast_size: size
       .optional()
       .describe('size of the TOAST table; for widths copied from pg_stats, which hide it'),

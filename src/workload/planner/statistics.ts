@@ -7,7 +7,13 @@
  * the scenario gives common values or a histogram.
  */
 import { Table, type TableDefinition } from '../../postgres/heap/relation.ts';
-import { type Catalog, type CatalogColumn, type CatalogTable, tableName } from './catalog.ts';
+import {
+  type Catalog,
+  type CatalogColumn,
+  type CatalogIndex,
+  type CatalogTable,
+  tableName,
+} from './catalog.ts';
 import { type ColumnFacts, type Facts, NO_FACTS, type TableFacts } from './facts.ts';
 import { ginIndexes } from './gin-keys.ts';
 import { factsFor, wholeFacts } from './partitions.ts';
@@ -69,6 +75,7 @@ export function statisticsCommands(
       relation(table.name, heap.pages, true),
       ...builtIndexes(table).map((index, i) => relation(index.name, indexes[i]!.pages, false)),
       ...table.columns.flatMap((column) => columnCommand(table, column, own, false)),
+      ...builtIndexes(table).flatMap((index) => caselessCommand(table, index, own)),
     ];
   });
   const partitioned = catalog.tables.filter(({ kind }) => kind === 'p');
@@ -77,6 +84,27 @@ export function statisticsCommands(
     return table.columns.flatMap((column) => columnCommand(table, column, whole, true));
   });
   return [...stored, ...wholes];
+}
+
+/** An index on `lower(column)` or `upper(column)` has as many values as the column. */
+function caselessCommand(
+  table: CatalogTable,
+  index: CatalogIndex,
+  facts: TableFacts,
+): StatisticsCommand[] {
+  const name = / USING btree \((?:lower|upper)\(\(?"?([^"()]+)/.exec(index.definition)?.[1];
+  const column = table.columns.find((each) => each.name === name);
+  const distinct = column === undefined ? null : knownDistinct(table, column, facts);
+  if (distinct === null || facts.rows === 0) return [];
+  const pairs: Pair[] = [
+    ['schemaname', textOf(table.schema)],
+    ['relname', textOf(index.name)],
+    ['attnum', '1::smallint'],
+    ['inherited', 'false'],
+    ['n_distinct', `${distinct >= facts.rows ? -1 : distinct}::real`],
+  ];
+  const sql = `SELECT pg_restore_attribute_stats(${listed(pairs)}) AS done`;
+  return [{ sql, table: tableName(table), column: name! }];
 }
 
 function relationCommand(

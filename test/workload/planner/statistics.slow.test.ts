@@ -84,6 +84,13 @@ describe('derived counts', () => {
     expect(of('shops', 'mood', 'kind', 'tier')).toEqual([3, 2, 3]);
   });
 
+  test('reach an index on lower(column)', async () => {
+    const schema = 'CREATE TABLE u (email text UNIQUE, n int); CREATE INDEX ON u (lower(email));';
+    const query = "SELECT n FROM u WHERE lower(email) = 'a';";
+    const ran = await play(postgres(), once(schema, { u: { rows: 100_000 } }, query));
+    expect(ran.server.storage.pool.accesses).toBe(ran.table('u').indexes[1]!.height + 2);
+  });
+
   test('give way to those of the scenario', async () => {
     const tills = { rows: 3000, columns: { shop: { distinct: 100 } } };
     const { distinct } = await load(once(SHOP, { ...SIZES, tills }));
@@ -116,7 +123,7 @@ describe('warnings', () => {
   });
 
   test('a table that is too large is refused', async () => {
-    const { problems } = await load(once(SHOP, { shops: { rows: 1e15 } }));
+    const { problems } = await load(once(SHOP, { shops: { rows: 1e12 } }));
     expect(problems).toMatch(/workload\.statistics\.shops: .*the limit is 16 TB/);
   });
 });

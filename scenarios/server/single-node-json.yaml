@@ -1,0 +1,70 @@
+name: single-node-json
+title: One server with a warm cache serves tens of thousands of JSON operations per second
+lesson: |
+  An application reads and updates jsonb documents of 800 bytes by primary key, nine reads to one
+  write, with prepared statements. All documents are in shared buffers. 20,000 operations per
+  second use 5 % of eight cores, and p99 is under 0.4 ms for reads and writes. At this size one
+  server has ample headroom.
+
+  Document size matters more than the rate. A document of 20 kB is compressed and stored in chunks
+  in the TOAST table. Every read decompresses all of it, and an update of one field compresses and
+  logs all of it again. The same load then takes seven times the CPU, and a write takes four times
+  as long.
+seed: 226
+duration: 1500ms
+warmup: 500ms
+
+network:
+  zones: {a: us-east-1}
+  rtt: {same-zone: 0.1ms}
+hardware:
+  db: {cores: 8, memory: 16GB, disk: {kind: nvme}}
+servers:
+  main: {zone: a, hardware: db, postgresql: {shared_buffers: 4GB}}
+
+workload:
+  schema: |
+    CREATE TABLE documents (id bigserial PRIMARY KEY, doc jsonb NOT NULL) WITH (fillfactor = 85);
+  statistics:
+    documents:
+      rows: 200k
+      columns:
+        doc: {width: 800}
+  transactions:
+    get: |
+      \set id random(1, 200000)
+      SELECT doc FROM documents WHERE id = :id;
+    set: |
+      \set id random(1, 200000)
+      UPDATE documents SET doc = jsonb_set(doc, '{seen}', to_jsonb(:id)) WHERE id = :id;
+  clients:
+    app: {zone: a, count: 64, rate: 20k/s, run: {get: 9, set: 1}, protocol: prepared, connect: main}
+
+expect:
+  - servers.main.cpu.utilization < 0.1
+  - latency.write.p50 < 0.3ms
+
+variants:
+  large-documents:
+    title: documents of 20 kB, stored out of line
+    set:
+      workload.statistics.documents.columns.doc: {width: 20000, stored_width: 7000}
+    expect:
+      - servers.main.cpu.utilization > 0.25
+      - latency.write.p50 > 0.6ms
+
+claims:
+  - id: D226
+    says: One server with a warm cache handles tens of thousands of operations per second
+    source: common advice
+    expect:
+      - throughput.tps > 19000
+      - latency.read.p99 < 1ms
+      - latency.write.p99 < 1ms
+  - id: D226-toast
+    says: Values in rows wider than about 2 kB are compressed and moved out of line
+    source: PostgreSQL 15 manual, section 73.2 TOAST
+    variant: large-documents
+    expect:
+      - servers.main.tables.documents.heap_bytes.min < 20MB
+      - servers.main.tables.pg_toast_documents.heap_bytes.min > 1GB
