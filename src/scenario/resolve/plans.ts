@@ -11,6 +11,7 @@ import { planningMoment } from '../../workload/planner/planning-clock.ts';
 import type { ReadScript } from '../../workload/planner/reader.ts';
 import {
   errorText,
+  MOST_SCHEMA_CHARACTERS,
   PLAN_FORMAT,
   type PlanAnswer,
   type PlanError,
@@ -22,7 +23,6 @@ import { collectScripts } from '../../workload/planner/scripts.ts';
 import { plannerSettings } from '../../workload/planner/settings.ts';
 import { type PlannedStatement, placeInScript } from '../../workload/planner/statements.ts';
 import { quoted } from '../../workload/planner/statistics.ts';
-import { newerThan, refusedByVersion } from '../../workload/planner/version-rules.ts';
 import type { Scenario } from '../model.ts';
 import type { Path } from '../problem.ts';
 import type {
@@ -70,8 +70,7 @@ export function resolvePlans(context: Context, servers: Servers, parts: Parts): 
     scriptsOf(parts.transactions),
     predefinedOf(context.file.workload),
   );
-  const statements = withoutComments(schema);
-  if (!areRight(context, scripts) || !isPermanent(context, statements)) return null;
+  if (!areRight(context, scripts) || isTooLong(context, schema)) return null;
   const primary = [...servers.servers.values()].find(({ standbyOf }) => standbyOf === null);
   if (primary === undefined) return null;
   const { settings, version } = primary;
@@ -79,8 +78,6 @@ export function resolvePlans(context: Context, servers: Servers, parts: Parts): 
   const planned = context.options.plans?.(request);
   if (planned === undefined) return null;
   if (planned.ok) {
-    const refused = refusedByVersion(planned.answer.catalog, version);
-    tellVersion(context, statements, [...refused, ...newerThan(statements, version)]);
     for (const warning of planned.answer.warnings ?? []) warn(context, warning, scripts);
     checkStatisticsNames(context, parts.statistics, planned.answer.catalog);
     return planned.answer;
@@ -89,20 +86,13 @@ export function resolvePlans(context: Context, servers: Servers, parts: Parts): 
   return null;
 }
 
-/** All else stays where it is. */
-function withoutComments(schema: string): string {
-  return schema.replace(/--.*|\/\*[\s\S]*?\*\//g, (comment) => ' '.repeat(comment.length));
-}
-
-/** All tables of the model are permanent ones (pg_class.relpersistence). */
-function isPermanent(context: Context, schema: string): boolean {
-  const found = /\bCREATE\s+(UNLOGGED|(?:(?:GLOBAL|LOCAL)\s+)?TEMP(?:ORARY)?)\s+TABLE\b/i.exec(
-    schema,
-  );
-  if (found === null) return true;
-  const why = `${found[1]!.toUpperCase()} tables are not implemented`;
-  context.findings.problem(['workload', 'schema'], why, { offset: found.index });
-  return false;
+function isTooLong(context: Context, schema: string): boolean {
+  if (schema.length <= MOST_SCHEMA_CHARACTERS) return false;
+  const why =
+    `is larger than ${MOST_SCHEMA_CHARACTERS / 1024 / 1024} MB; ` +
+    'dump it with pg_dump --schema-only and give row counts in workload.statistics';
+  context.findings.problem(['workload', 'schema'], why, { atKey: true });
+  return true;
 }
 
 /** The same for the scripts on pgbench's tables that the built-in compiler cannot read. */
@@ -248,25 +238,17 @@ function columnFacts(column: ColumnStatistics) {
   return { distinct, width, nullFraction, correlation, common, histogram: [...histogram], ...more };
 }
 
-/** What the scenario's version would not take, in its words. */
-function tellVersion(
-  context: Context,
-  schema: string,
-  refused: ReturnType<typeof refusedByVersion>,
-): void {
-  for (const { message, at } of refused) {
-    const offset = Math.max(0, schema.search(at));
-    context.findings.problem(['workload', 'schema'], message, { offset });
-  }
-}
-
 /** An error of Postgres, in its own words, where it belongs. */
 function tell(context: Context, error: PlanError, scripts: ReadonlyMap<string, ReadScript>): void {
   const why = errorText(error);
   const { at, offset } = error;
   switch (at.kind) {
     case 'schema':
-      context.findings.problem(['workload', 'schema'], why, { offset });
+      context.findings.problem(
+        ['workload', 'schema'],
+        why,
+        offset < 0 ? { atKey: true } : { offset },
+      );
       return;
     case 'statement': {
       const [name, statement] = statementAt(scripts, at.index);
