@@ -11,6 +11,7 @@ import { collectScripts } from '../workload/planner/scripts.ts';
 import { toastingOf } from '../workload/planner/toasting.ts';
 import type { Scenario } from './model.ts';
 import type { Finding } from './problem.ts';
+import { plannedScripts } from './resolve/pgbench-plans.ts';
 import { predefinedOf, scriptsOf } from './resolve/scripts.ts';
 
 /** Runs of a script whose values are compared with the statistics. */
@@ -89,7 +90,10 @@ function guesses({ catalog, facts }: PlanAnswer, table: CatalogTable): string[] 
 
 /** Statements whose keys are drawn mostly outside the values that their table has. */
 function missingStatements({ workload }: Scenario, plans: PlanAnswer): Finding[] {
-  const scripts = collectScripts(scriptsOf(workload.transactions), predefinedOf(workload));
+  const predefined = predefinedOf(workload);
+  const all = scriptsOf(workload.transactions);
+  const planned = plannedScripts(all, workload.schema !== null, predefined);
+  const scripts = collectScripts(planned, predefined);
   let number = 0;
   return [...scripts].flatMap(([name, { parsed, statements }]) => {
     const samples = parsed.ok ? sampledValues(parsed.program, statements, name, RUNS, RUNS) : null;

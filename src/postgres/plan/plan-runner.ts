@@ -238,7 +238,7 @@ export class PlanRunner implements Scanner {
       case 'subplans':
         return this.subplans(node, sink);
       case 'append':
-        return this.append(node.of, sink);
+        return this.append(node.choose?.(this.plan.values) ?? node.of, sink);
       case 'rows':
         return runRows(this, node, sink);
       case 'change':

@@ -206,6 +206,8 @@ export interface SubplanNode extends Above {
 export interface AppendNode extends Node {
   readonly kind: 'append';
   readonly of: readonly PlanWork[];
+  /** Partition pruning: the children that the values of one execution lead to. */
+  readonly choose?: (values: PlanValues) => readonly PlanWork[];
 }
 
 /** Rows out of nothing: VALUES, a Result, a function. */

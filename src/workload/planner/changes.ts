@@ -120,6 +120,12 @@ function rowAt(alias: string, node: PlanNode, context: QueryContext, columns: Pl
   for (const scan of scans) {
     const table = context.tableOf(scan);
     tables.set(table.relation.index, table);
+    // Other values lead to other partitions than the plan's.
+    const parent = context.world.parentOf(table.catalog);
+    for (const leaf of parent === undefined ? [] : leavesOf(context.world.catalog, parent)) {
+      const sibling = context.world.plannedOf(leaf)!;
+      tables.set(sibling.relation.index, sibling);
+    }
   }
   const [first] = tables.values();
   if (slot < 0 || first === undefined) return context.refuse(node);
@@ -180,18 +186,14 @@ function inserting(node: PlanNode, context: QueryContext, columns: PlanColumns):
     if (relation === undefined) {
       return context.refuse(node, 'INSERT into a partitioned table that has no partitions');
     }
+    const leaves = leavesOf(context.world.catalog, root);
+    const rows = leaves.reduce((sum, leaf) => sum + context.world.plannedOf(leaf)!.rows, 0);
+    const whole = { key: keyColumnOf(root), rows };
     const conflicts = new Map(
-      (hasConflict ? leavesOf(context.world.catalog, root) : []).map((leaf) => {
+      (hasConflict ? leaves : []).map((leaf) => {
         const table = context.world.plannedOf(leaf)!;
         const own = arbitersIn(leaf, root, node);
-        const conflict = conflictOf(
-          context.statement,
-          own,
-          values,
-          table,
-          columns.columns,
-          keyColumnOf(root),
-        );
+        const conflict = conflictOf(context.statement, own, values, table, columns.columns, whole);
         return [table.relation, conflict ?? context.refuse(node, 'ON CONFLICT without a b-tree')];
       }),
     );

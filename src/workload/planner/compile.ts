@@ -132,6 +132,10 @@ class Compiler implements QueryContext {
     this.world = world;
   }
 
+  get prunes(): boolean {
+    return this.settings.prunes !== false;
+  }
+
   template(plan: PlanNode): Template {
     this.generalised = generaliser(this.generic, plan);
     if (plan['Node Type'] === 'Result' && !plan.Plans) return NO_TABLE;
@@ -204,7 +208,7 @@ class Compiler implements QueryContext {
   ): Template {
     const all = this.each(this.read(plan, null), verb, more, moves);
     const { parameters } = this.statement;
-    if (this.settings.prunes === false) return all;
+    if (!this.prunes) return all;
     const pruning = pruningOf(this.world, plan, parameters, (each) => this.generalised(each));
     if (pruning === null) return all;
     const { leaves, plans, choose, key } = pruning;

@@ -4,7 +4,7 @@
  * something whose value only Postgres knows: of that it is known that equal parameters give equal
  * values, and no more.
  */
-import { type Expression, ExpressionParser, type Names } from '../sql/expression.ts';
+import { constantOf, type Expression, ExpressionParser, type Names } from '../sql/expression.ts';
 import type { Environment } from '../sql/functions.ts';
 import { lex, type Token, Tokens } from '../sql/lexer.ts';
 import { Refusal } from '../sql/problem.ts';
@@ -194,7 +194,7 @@ function numberOf(text: string, parameters: readonly Expression[]): Expression |
     .replace(/'(-?\d+(?:\.\d+)?)'/g, '($1)')
     .replace(/\$(\d+)/g, ':p$1');
   const names: Names = {
-    variable: (token) => parameters[Number(token.value.slice(1)) - 1]!,
+    variable: (token) => parameters[Number(token.value.slice(1)) - 1] ?? constantOf(null),
   };
   try {
     const tokens = new Tokens(lex(simple, 0, 'sql').tokens);

@@ -33,8 +33,8 @@ function isUnique({ catalog }: PlannedTable): boolean {
 }
 
 /**
- * `values`: what the new row has in each column. `bounded`: the partition key that has led to this
- * table. Returns null if the arbiter is not a b-tree.
+ * `values`: what the new row has in each column. `whole`: for a partition, the key and the rows of
+ * the partitioned table. Returns null if the arbiter is not a b-tree.
  */
 export function conflictOf(
   statement: PlannedStatement,
@@ -42,7 +42,7 @@ export function conflictOf(
   values: readonly string[],
   table: PlannedTable,
   columns?: Columns,
-  bounded: string | null = null,
+  whole?: { readonly key: string | null; readonly rows: number },
 ): Conflict | null {
   const [name] = plan['Conflict Arbiter Indexes'] ?? [];
   const index = table.indexes.find(({ definition, unique }) =>
@@ -54,10 +54,11 @@ export function conflictOf(
     return { column: column ?? '', operator: '=', text: values[place] ?? 'NULL' };
   });
   const isFresh = conditions.some(({ text }) => FRESH.test(text) || isNew(text, statement));
+  const bounded = whole?.key ?? null;
   const about = { rows: table.rows, before: table.before, estimate: 1, bounded };
   const scanned = columns === undefined ? about : { ...about, columns };
   const reach = reachOf(index, conditions, statement.parameters, scanned);
-  const isTaken = taken(index, conditions, statement, about.rows, columns);
+  const isTaken = taken(index, conditions, statement, whole?.rows ?? table.rows, columns);
   const changed = changedColumns(statement);
   const isUpdate = plan['Conflict Resolution'] === 'UPDATE';
   const details: Partial<StatementDetails> = {

@@ -22,6 +22,8 @@ import type { PlannedTable } from './world.ts';
 const KINDS = { 'Index Only Scan': 'index only', 'Index Scan': 'index' } as const;
 
 export class ScanCompiler {
+  /** The partition key whose bounds have led to the scan that is being compiled. */
+  bounded: string | null = null;
   private readonly root: PlanNode;
   private readonly context: QueryContext;
   private readonly columns: PlanColumns;
@@ -179,7 +181,13 @@ export class ScanCompiler {
       slot >= 0 && each === list ? { ...each, operator: '=', text: listElement(each.text) } : each;
     const conditions = stated.map(one);
     const { rows, before } = table;
-    const scanned = { rows, before, estimate, columns: this.columns.columns };
+    const scanned = {
+      rows,
+      before,
+      estimate,
+      bounded: this.bounded,
+      columns: this.columns.columns,
+    };
     const all = reachesOf(index, conditions, context.statement.parameters, scanned);
     if (all === null) return context.refuse(node, 'an array parameter as an index key');
     return (slots, { environment, lists }) => {

@@ -19,6 +19,7 @@ import { rowCountOf } from './leaves.ts';
 import { type Bounds, limitOf } from './limits.ts';
 import { childrenOf, nodesOf, type PlanNode } from './plan.ts';
 import { PlanColumns, SCANS } from './plan-columns.ts';
+import { pruningOf } from './pruning.ts';
 import { ScanCompiler } from './query-scans.ts';
 import { recursiveNode, workTableNode } from './recursive.ts';
 import type { PlannedStatement } from './statements.ts';
@@ -28,6 +29,8 @@ import type { PlannedTable, PlannedWorld } from './world.ts';
 export interface QueryContext {
   readonly statement: PlannedStatement;
   readonly world: PlannedWorld;
+  /** enable_partition_pruning. */
+  readonly prunes: boolean;
   tableOf(node: PlanNode): PlannedTable;
   /** The table of a node, which may have partitions. */
   rootOf(node: PlanNode): CatalogTable | undefined;
@@ -63,11 +66,16 @@ class QueryCompiler {
   private readonly context: QueryContext;
   /** Processes that a parallel scan's rows are estimated for. */
   private divisor = 1;
+  /** Node numbers that are in use. */
+  private count: number;
+  /** The scans being compiled are already below a node that prunes them. */
+  private isPruned = false;
 
   constructor(root: PlanNode, context: QueryContext) {
     this.root = root;
     this.context = context;
     for (const node of nodesOf(root)) this.numbers.set(node, this.numbers.size);
+    this.count = this.numbers.size;
     this.columns = new PlanColumns(root, context);
     this.scans = new ScanCompiler(root, context, this.columns, (node) => this.number(node));
   }
@@ -79,7 +87,7 @@ class QueryCompiler {
     const root: PlanWork =
       once.length === 0 ? below : { kind: 'subplans', number, named: [], once, each: [], below };
     const locks = locksOf(this.root, this.context);
-    return { root, slots: this.columns.count, nodes: this.numbers.size, locks };
+    return { root, slots: this.columns.count, nodes: this.count, locks };
   }
 
   /** Changes in a WITH that nobody reads are made as well (execMain.c: ExecPostprocessPlan). */
@@ -126,6 +134,8 @@ class QueryCompiler {
     const number = this.number(node);
     const [first, second] = childrenOf(node);
     const kind = node['Node Type'];
+    const pruned = this.pruned(node);
+    if (pruned !== null) return pruned;
     if (SCANS.includes(kind)) return this.scans.scan(node, this.divisor);
     if (kind === 'Append' || kind === 'Merge Append') {
       return { kind: 'append', number, of: childrenOf(node).map((each) => this.of(each)) };
@@ -163,6 +173,40 @@ class QueryCompiler {
       default:
         return this.pass(node, first);
     }
+  }
+
+  /** Scans of the partitions that each execution's values lead to; null if the plan's stay. */
+  private pruned(node: PlanNode): PlanWork | null {
+    const { context, scans } = this;
+    const all = node['Node Type'] === 'Append' ? childrenOf(node) : [node];
+    const [first] = all;
+    const isPlain = (each: PlanNode) =>
+      SCANS.includes(each['Node Type']) &&
+      context.baseOf(each) === context.baseOf(first!) &&
+      nodesOf(each).every((part) => !part['Parallel Aware'] && !part['Subplan Name']);
+    if (first === undefined || !context.prunes || this.isPruned || !all.every(isPlain)) return null;
+    const { world, statement, generalised } = context;
+    const pruning = pruningOf(world, node, statement.parameters, generalised);
+    if (pruning === null) return null;
+    [scans.bounded, this.isPruned] = [pruning.key, true];
+    const of = pruning.plans.map((plan) => {
+      const scan = plan['Node Type'] === 'Append' ? plan.Plans![0]! : plan;
+      const originals = nodesOf(first);
+      nodesOf(scan).forEach((each, i) => {
+        if (!this.numbers.has(each)) this.numbers.set(each, this.number(originals[i] ?? first));
+      });
+      return this.of(scan);
+    });
+    [scans.bounded, this.isPruned] = [null, false];
+    const choose = ({ environment }: PlanValues) =>
+      (pruning.choose(environment as Environment) ?? []).map((place) => of[place]!);
+    // A scan that stood alone keeps its number, so the Append needs one of its own.
+    return {
+      kind: 'append',
+      number: node === first ? this.count++ : this.number(node),
+      of,
+      choose,
+    };
   }
 
   /** Rows without a table. */

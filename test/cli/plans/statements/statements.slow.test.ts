@@ -138,6 +138,24 @@ describe('plans', () => {
     expect(rowsOf('counters_eu') + rowsOf('counters_us')).toBe(10_000);
   });
 
+  test('a join reads the partition that the key of each execution leads to', async () => {
+    const part = (n: number) =>
+      `CREATE TABLE t${n} PARTITION OF t FOR VALUES WITH (MODULUS 2, REMAINDER ${n});`;
+    const { metric, rowsOf } = await run(
+      'DELETE FROM t USING u WHERE t.id = $1 AND u.id = t.u',
+      'simple',
+      {
+        schema: `CREATE TABLE u (id int PRIMARY KEY);
+          CREATE TABLE t (id int PRIMARY KEY, u int REFERENCES u) PARTITION BY HASH (id);
+          ${part(0)} ${part(1)}`,
+        statistics: { t: { rows: 100_000 }, u: { rows: 10_000 } },
+      },
+    );
+    const deleted = [50_000 - rowsOf('t0'), 50_000 - rowsOf('t1')];
+    expect(Math.min(...deleted)).toBeGreaterThan(0);
+    expect(deleted[0]! + deleted[1]!).toBe(metric('transactions.work.latency.count'));
+  });
+
   test('a query on a system catalog runs, with a warning', async () => {
     const { warnings } = await run('SELECT oid FROM pg_type WHERE typname = $1');
     expect(warnings).toContain('reads system catalogs (pg_type)');
