@@ -53,7 +53,7 @@ describe('latency and throughput', () => {
     const measures = new Measures(stage.observed);
     stage.at(11);
     expect(() => measures.atWarmup()).toThrow('the warm-up ends at 10000000000 ns');
-    expect(() => measures.finish()).toThrow('nobody told the measures');
+    expect(() => measures.finish()).toThrow('warm-up was never recorded');
   });
 
   it('a run that ends in its warm-up has no observations', () => {

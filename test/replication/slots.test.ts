@@ -82,7 +82,7 @@ describe('a slot that is lost (2.7)', () => {
       text.replace(/\b[0-9A-F]{24}\b|\b0\/[0-9A-F]+\b/, 'X'),
     );
     expect(told.filter((text) => text.includes('pg2'))).toEqual([
-      expect.stringMatching(/^pg1: terminating process \d+ to release .* the checkpoint waits$/),
+      expect.stringMatching(/^pg1: terminating process \d+ to release .*; the checkpoint waits/),
       'pg1: invalidating obsolete replication slot "pg2": the slot\'s restart_lsn X exceeds the ' +
         'limit by 28311552 bytes',
       'pg2: terminating connection due to administrator command',
