@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { defaultOf, findSetting, settingNames } from '../../src/postgres/settings.ts';
 import { formatProblem, type LoadOptions } from '../../src/scenario/index.ts';
 import * as units from '../../src/scenario/units.ts';
+import { plannerSettings } from '../../src/workload/planner/settings.ts';
 import { load, minimal, problems, warnings } from './support.ts';
 
 const [S, MB, GB] = [1e9, 2 ** 20, 2 ** 30];
@@ -129,6 +130,14 @@ postgresql: {shared_buffers: '{DBInstanceClassMemory/32768}'}`,
   test('an RDS formula needs no quotes', () => {
     const text = minimal('postgresql:\n  shared_buffers: {DBInstanceClassMemory/32768}');
     expect(settingsOf(text).shared_buffers).toBe(4 * GB);
+  });
+});
+
+test('the 32-bit planner gets the largest work_mem that it takes', () => {
+  const settings = settingsOf(minimal('postgresql: {work_mem: 8GB, effective_cache_size: 8GB}'));
+  expect(settings.work_mem).toBe(8 * GB);
+  expect(Object.fromEntries(plannerSettings(settings))).toMatchObject({
+    ...{ work_mem: '2097151kB', effective_cache_size: '8388608kB' },
   });
 });
 

@@ -13,7 +13,11 @@ import {
 } from '../../postgres/settings.ts';
 import { isFormula, parseFormula } from '../../postgres/settings-formula.ts';
 import { INCLUDES } from '../../postgres/settings-text.ts';
-import { PLAN_CACHE_MODE, PLANNER_SETTINGS } from '../../workload/planner/settings.ts';
+import {
+  PLAN_CACHE_MODE,
+  PLANNER_SETTINGS,
+  PLANNER_WORK_MEM_LIMIT,
+} from '../../workload/planner/settings.ts';
 import type { Machine } from '../model.ts';
 import { type Finding, listed, type Path } from '../problem.ts';
 import { nearest } from '../suggest.ts';
@@ -77,6 +81,9 @@ export function readSettings(
     const parsed = readValue(context, at, fact, value);
     if (parsed === undefined) continue;
     settings[fact.name] = parsed;
+    const isPlanned = context.file.workload.schema !== undefined;
+    if (isPlanned && fact.name === 'work_mem' && Number(parsed) > PLANNER_WORK_MEM_LIMIT)
+      context.findings.warning(at, 'plans are chosen as for 2GB, the most that the planner takes');
     const price = parsed === false ? NOT_LOST[fact.name] : undefined;
     if (price !== undefined) context.findings.warning(at, price, { atKey: true });
   }

@@ -57,6 +57,9 @@ export const PLAN_CACHE_MODE = 'plan_cache_mode';
 const VERSION_THAT_PLANS = 18;
 const KILOBYTE = 1024;
 
+/** PGlite is a 32-bit server, whose `work_mem` ends 1kB short of this many bytes. */
+export const PLANNER_WORK_MEM_LIMIT = 2 * 1024 * 1024 * KILOBYTE;
+
 /**
  * Each with its value. What a version cannot switch (`enable_memoize` before 14) it cannot do
  * either, so it is off; others keep their defaults. Left out: what has no switch in version 18, as
@@ -69,6 +72,7 @@ export function plannerSettings(settings: PostgresSettings): (readonly [string, 
     if (value === undefined || fact === undefined) return [];
     if (typeof value === 'boolean') return [[name, value ? 'on' : 'off'] as const];
     if (measureOf(fact) !== 'bytes') return [[name, String(value)] as const];
-    return [[name, `${Math.round(Number(value) / KILOBYTE)}kB`] as const];
+    const most = name === 'work_mem' ? PLANNER_WORK_MEM_LIMIT - KILOBYTE : Number.POSITIVE_INFINITY;
+    return [[name, `${Math.round(Math.min(Number(value), most) / KILOBYTE)}kB`] as const];
   });
 }
