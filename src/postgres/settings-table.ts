@@ -45,12 +45,11 @@ interface Cell {
   readonly at: number;
 }
 
-const NAME = /^[A-Za-z_][\w$.]*$/;
 /** A name and a separator. A tab counts only in a header, or if a description follows. */
 const FIRST_ROW =
-  /^[ |│]{0,200}"?[A-Za-z_][\w$.]*"? *([|│,])|^"?name"?(\t)|^\w+(\t)[^\t=#]*\t[A-Z]/;
+  /^[ |│]{0,200}"?[A-Za-z_][\w$.]*"? *([|│,;])|^"?name"?(\t)|^\w+(\t)[^\t=#]*\t[A-Z]/;
 /** Prompts, rulers, comments and blank lines that may precede the table. */
-const PREAMBLE = /^\s*(?:$|[-+─┌#]|\S+[=-][#>] )/;
+const PREAMBLE = /^\s*(?:$|[-+─┌#`]|sep=|\S+[=-][#>] )/;
 
 /** The settings of a table in its order; null if the text is not a table. */
 export function readSettingsTable(text: string): SettingEntry[] | null {
@@ -66,7 +65,9 @@ export function readSettingsTable(text: string): SettingEntry[] | null {
   const hasHeader = header.includes('name') && header.some(isValueColumn);
   if (hasHeader) return entriesOf(rows.slice(1), header);
   if (header[0] === 'name') return expandedEntries(rows);
-  return separator === ',' ? null : entriesOf(rows, ['name', 'setting', 'unit']);
+  return separator === ',' || separator === ';'
+    ? null
+    : entriesOf(rows, ['name', 'setting', 'unit']);
 }
 
 function isValueColumn(name: string): boolean {
@@ -77,9 +78,11 @@ function entriesOf(rows: readonly (readonly Cell[])[], header: readonly string[]
   const columns = [header.indexOf('name'), header.findIndex(isValueColumn), header.indexOf('unit')];
   return rows.flatMap((row) => {
     const [name, setting, unit] = columns.map((column) => row[column]);
-    if (name === undefined || setting === undefined || !NAME.test(name.text)) return [];
+    if (name === undefined || setting === undefined || /^[-:]*$/.test(name.text)) return [];
     const value = valueOfRow({ setting: setting.text, unit: unit?.text });
-    return [{ name: name.text.toLowerCase(), value, nameAt: name.at, valueAt: setting.at }];
+    return [
+      { name: name.text.slice(0, 128).toLowerCase(), value, nameAt: name.at, valueAt: setting.at },
+    ];
   });
 }
 
@@ -96,7 +99,7 @@ function expandedEntries(lines: readonly (readonly Cell[])[]): SettingEntry[] {
 }
 
 function cellsOf(line: Cell, separator: string, bars: readonly number[]): Cell[] {
-  if (separator === ',' || separator === '\t') return csvCells(line, separator);
+  if (Object.hasOwn(CELLS, separator)) return csvCells(line, separator);
   const isAligned = bars.length > 0 && bars.every((at) => line.text[at] === separator);
   const ends = isAligned ? bars : [...line.text.matchAll(/[|│]/g)].map((bar) => bar.index);
   const cells = [...ends, line.text.length].map((end, i) => {
@@ -107,11 +110,16 @@ function cellsOf(line: Cell, separator: string, bars: readonly number[]): Cell[]
   return line.text.trimStart().startsWith(separator) ? cells.slice(1) : cells;
 }
 
-const CSV_CELL = /(?<=^|,)(?:"((?:[^"]|""){0,100000})"|[^,]*)/g;
-const TSV_CELL = /(?<=^|\t)(?:"((?:[^"]|""){0,100000})"(?=\t|$)|[^\t]*)/g;
+/** The pattern of a cell, quoted or not, by its separator. */
+const CELLS: Readonly<Record<string, RegExp>> = Object.fromEntries(
+  [',', ';', '\t'].map((mark) => [
+    mark,
+    new RegExp(`(?<=^|${mark})(?: ?"((?:[^"]|""){0,100000})"(?= *(?:${mark}|$))|[^${mark}]*)`, 'g'),
+  ]),
+);
 
 function csvCells(line: Cell, separator: string): Cell[] {
-  return [...line.text.matchAll(separator === ',' ? CSV_CELL : TSV_CELL)].map((cell) => ({
+  return [...line.text.matchAll(CELLS[separator]!)].map((cell) => ({
     text: cell[1]?.replaceAll('""', '"') ?? cell[0].trim(),
     at: line.at + cell.index,
   }));

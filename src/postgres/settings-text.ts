@@ -32,12 +32,24 @@ export interface SettingsText {
 export const INCLUDES: readonly string[] = ['include', 'include_if_exists', 'include_dir'];
 
 /** Reads any of the supported forms. Never throws. */
-export function readSettingsText(text: string): SettingsText {
+export function readSettingsText(given: string): SettingsText {
+  // Text copied from a web page has no-break spaces. Both replacements keep the offsets.
+  const text = given.replaceAll('\u00a0', ' ').replaceAll(/\r(?!\n)/g, '\n');
   const table = readSettingsTable(text);
-  const { entries: all, errors } = table === null ? readConf(text) : { entries: table, errors: [] };
+  const { entries: all, errors } = table === null ? readConf(text) : checked(table);
   const entries = [...new Map(all.map((entry) => [entry.name, entry])).values()];
   const format = table === null ? 'conf' : 'table';
   return { format, entries, errors, version: versionIn(text, entries) };
+}
+
+function checked(rows: readonly SettingEntry[]): Pick<SettingsText, 'entries' | 'errors'> {
+  const isNamed = ({ name }: SettingEntry) => /^[a-z_][\w$.]*$/.test(name);
+  const errors = rows
+    .filter((row) => !isNamed(row))
+    .slice(0, MOST_ERRORS)
+    .map(({ nameAt }) => ({ offset: nameAt, why: 'expected the name of a setting' }));
+  if (rows.length === 0) errors.push({ offset: 0, why: 'the table has no rows of settings' });
+  return { entries: rows.filter(isNamed), errors };
 }
 
 const BLANK = /(?:\s+|#.*|--.*)/y;
@@ -49,6 +61,7 @@ const QUOTED = /'((?:[^'\\\n]|\\.|''){0,100000})'/y;
 const UNQUOTED = /(?:\$?\{|[A-Za-z]+\()[^#;\r\n]{0,1000}[})]|[^\s#;'=]+/y;
 const LINE_END = /[ \t]*;?[ \t]*(?:(?:#|--).*)?\r?(?:\n|$)/y;
 const MOST_ERRORS = 20;
+const OR_TABLE = ', or the header of a table with the columns name and setting';
 
 function readConf(text: string): Pick<SettingsText, 'entries' | 'errors'> {
   const entries: SettingEntry[] = [];
@@ -65,7 +78,9 @@ function readConf(text: string): Pick<SettingsText, 'entries' | 'errors'> {
     take(ALTER_SYSTEM);
     const nameAt = at;
     const name = take(NAME)?.[0].toLowerCase();
-    if (name === undefined || !take(EQUALS)) return 'expected a line of the form name = value';
+    if (name === undefined || !take(EQUALS))
+      return `expected name = value${nameAt === 0 ? OR_TABLE : ''}`;
+    if (text[at] === '"') return `the value of ${name} needs single quotes, not double quotes`;
     const isQuoted = text[at] === "'";
     const valueAt = isQuoted ? at + 1 : at;
     const match = take(isQuoted ? QUOTED : UNQUOTED);

@@ -44,6 +44,14 @@ auto_explain.log_analyze = on`;
     expect(JSON.stringify(errors)).not.toContain('hunter2');
   });
 
+  test.each([
+    ['port = "5432"', 'single quotes'],
+    ['name,setting\n', 'no rows'],
+    ['name,setting\nwork mem,1MB', 'name of a setting'],
+  ])('%j is refused', (text, why) => {
+    expect(readSettingsText(text).errors).toMatchObject([{ why: expect.stringContaining(why) }]);
+  });
+
   test('octal numbers and former names of values are read as the server reads them', () => {
     expect(parseSetting(findSetting('log_file_mode', 18)!, '0640')).toMatchObject({ value: 0o640 });
     expect(parseSetting(findSetting('wal_level', 18)!, 'hot_standby')).toMatchObject({
@@ -65,6 +73,7 @@ describe('tables of settings', () => {
     ],
     ['unaligned', 'log_line_prefix|a,b|Sets it\nshared_buffers|1GB|Sets it'],
     ['CSV', 'unit,name,setting\n,log_line_prefix,"a,b"\n8kB,shared_buffers,131072'],
+    ['semicolons', 'name;setting\rlog_line_prefix;a,b\rshared_buffers;"1GB"'],
     ['tab-separated', 'name\tsetting\nlog_line_prefix\ta,b\nshared_buffers\t1GB'],
     ['tab-separated, no header', 'log_line_prefix\ta,b\tSets it.\nshared_buffers\t1GB\tSets it.'],
     [
