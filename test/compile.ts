@@ -6,10 +6,11 @@ import { PGHERD } from './helpers/program.ts';
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 
 /**
- * Before the tests: compiles the sources again if one of them is younger than the program, since
- * tests that start processes of their own start that. Types are looked at elsewhere.
+ * Rebuilds `dist/` if a source file is newer, because some tests start the built program. It does
+ * not check types. `SKIP_BUILD=1` skips the build, for tests that only import the source.
  */
 export function compile(): void {
+  if (process.env['SKIP_BUILD']) return;
   const compiled = statSync(PGHERD, { throwIfNoEntry: false })?.mtimeMs ?? 0;
   const sources = readdirSync(`${ROOT}src`, { recursive: true, encoding: 'utf8' });
   if (sources.every((name) => statSync(`${ROOT}src/${name}`).mtimeMs < compiled)) return;
