@@ -43,11 +43,16 @@ export function repairFor(command: Command, text: string, error: ServerError): R
   return edited === null ? null : { text: edited };
 }
 
+/** Migration tools create their own bookkeeping tables, which some migrations mention. */
+const BOOKKEEPING =
+  /^relation "(\w+\.)?_*(\w*schema_migrations|(sqlx|prisma)_migrations|flyway_\w+|alembic_version)"/;
+
 /** Errors that leave the database as the script wants it. `isEmpty`: nothing is created yet. */
 export function isHarmless({ node }: Command, error: ServerError, isEmpty: boolean): boolean {
   const { code, message } = error;
   // Parameters of other versions and of extensions.
   if (nodeAs(node, 'VariableSetStmt') !== undefined) return code === '42704';
+  if (code === '42P01' && BOOKKEEPING.test(message)) return true;
   if (message === 'schema "public" already exists') return true;
   // pg_dump --clean drops everything before it creates anything.
   const drops = nodeAs(node, 'AlterTableStmt')?.cmds?.every((each) => {
