@@ -4,9 +4,16 @@ import { completeFacts } from '../../workload/planner/derived-facts.ts';
 import type { Facts } from '../../workload/planner/facts.ts';
 import type { PlanRequest } from '../../workload/planner/request.ts';
 import { sizeErrors } from '../../workload/planner/size-limits.ts';
-import { fileSizes, statisticsCommands } from '../../workload/planner/statistics.ts';
+import {
+  fileSizes,
+  type StatisticsCommand,
+  statisticsCommands,
+} from '../../workload/planner/statistics.ts';
 import { tableDefinitions } from '../../workload/planner/tables.ts';
 import type { PlanningSession } from './session.ts';
+
+/** Statistics commands in one query. A large dump has thousands. */
+const BATCH = 100;
 
 const NOT_TAKEN = {
   message: 'these statistics were not taken: the values do not fit the type of the column',
@@ -35,11 +42,25 @@ export async function fillStatistics(
   for (const { file, pages, height } of fileSizes(catalog, definitions)) {
     session.server.resize(file, pages, height);
   }
-  for (const { sql, table, column } of statisticsCommands(catalog, facts, definitions)) {
+  const commands = statisticsCommands(catalog, facts, definitions);
+  for (let from = 0; from < commands.length; from += BATCH) {
+    await runBatch(session, commands.slice(from, from + BATCH));
+  }
+  return facts;
+}
+
+/** Runs the commands as one query, and one by one only to find out which of them fail. */
+async function runBatch(
+  session: PlanningSession,
+  commands: readonly StatisticsCommand[],
+): Promise<void> {
+  const all = commands.map(({ sql }) => `(${sql})`).join(' AND ');
+  const batch = await session.guarded(`SELECT ${all} AS done`);
+  if (batch.ok && batch.rows[0]!['done'] === true) return;
+  for (const { sql, table, column } of commands) {
     const answer = await session.guarded(sql);
     const at = { kind: 'statistics', table, column } as const;
     if (!answer.ok) session.error(at, -1, answer.error);
     else if (answer.rows[0]!['done'] !== true) session.error(at, -1, NOT_TAKEN);
   }
-  return facts;
 }

@@ -83,12 +83,16 @@ ALTER TABLE orders ADD FOREIGN KEY (customer) REFERENCES customers NOT VALID;`;
 
   // 13.23, 14.23, 15.18, 16.14 and 17.10 on the left, and the next one takes it
   test.each([
-    [13, 'a text COMPRESSION pglz', 'syntax error at or near "COMPRESSION"'],
-    [14, 'a int UNIQUE NULLS NOT DISTINCT', 'syntax error at or near "NULLS"'],
-    [15, 'a text STORAGE EXTERNAL', 'syntax error at or near "STORAGE"'],
-    [17, 'a int, b int GENERATED ALWAYS AS (a * (2)) VIRTUAL', 'syntax error at or near "VIRTUAL"'],
-    [17, 'a int, b int GENERATED ALWAYS AS (a * 2)', 'syntax error at or near ")"'],
-    [17, 'a int CHECK (a > 0) NOT ENFORCED', 'syntax error at or near "ENFORCED"'],
+    [13, 'a text COMPRESSION pglz', 'version 13 does not support COMPRESSION'],
+    [14, 'a int UNIQUE NULLS NOT DISTINCT', 'version 14 does not support NULLS NOT DISTINCT'],
+    [15, 'a text STORAGE EXTERNAL', 'version 15 does not support STORAGE'],
+    [
+      17,
+      'a int, b int GENERATED ALWAYS AS (a * (2)) VIRTUAL',
+      'version 17 does not support a virtual',
+    ],
+    [17, 'a int, b int GENERATED ALWAYS AS (a * 2)', 'version 17 does not support a virtual'],
+    [17, 'a int CHECK (a > 0) NOT ENFORCED', 'version 17 does not support NOT ENFORCED'],
     [17, 'a uuid DEFAULT uuidv7()', 'function uuidv7() does not exist'],
   ])('version %i does not take %s', async (version, columns, message) => {
     const schema = `CREATE TABLE t (id int PRIMARY KEY, ${columns});`;

@@ -266,7 +266,7 @@ describe('errors', () => {
   });
 
   test('version 13 takes what only looks new', async () => {
-    const schema = `CREATE FUNCTION public.uuidv7() RETURNS uuid LANGUAGE sql AS 'SELECT NULL::uuid';
+    const schema = `CREATE FUNCTION public.uuidv7() RETURNS uuid RETURN NULL::uuid;
       CREATE TABLE t (a uuid PRIMARY KEY DEFAULT public.uuidv7(), b uuid REFERENCES t,
         c text DEFAULT 'NOT ENFORCED' CHECK (c <> ''), d int GENERATED ALWAYS AS (1) STORED,
         CHECK (d > 0), FOREIGN KEY (b) REFERENCES t);

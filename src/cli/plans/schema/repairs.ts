@@ -45,7 +45,7 @@ export function repairFor(command: Command, text: string, error: ServerError): R
 
 /** Migration tools create their own bookkeeping tables, which some migrations mention. */
 const BOOKKEEPING =
-  /^relation "(\w+\.)?_*(\w*schema_migrations|(sqlx|prisma)_migrations|flyway_\w+|alembic_version)"/;
+  /^relation "(\w+\.)?_*(\w*(schema|sqlx|prisma)_migrations|flyway_\w+|alembic_version)"/;
 
 /** Errors that leave the database as the script wants it. `isEmpty`: nothing is created yet. */
 export function isHarmless({ node }: Command, error: ServerError, isEmpty: boolean): boolean {

@@ -89,7 +89,7 @@ function newFunctions(all: readonly Command[], tables: readonly Command[]): Vers
   return [];
 }
 
-/** Before 18, a partitioned table takes no NOT VALID key (tablecmds.c: ATAddForeignKeyConstraint). */
+/** Before 18, partitioned tables take no NOT VALID key (ATAddForeignKeyConstraint). */
 function invalidKeys(commands: readonly Command[], { tables }: Catalog): VersionError[] {
   return tables.flatMap(({ kind, name, references }) =>
     references
