@@ -263,9 +263,15 @@ export const FURTHER_ROWS = {
   foreignKey: 2_700,
   referenced: 4_200,
   foreignKeyPlanned: 16_600, // beside `partitionedPlanned`
-  /** A call of a function or trigger, and one of its steps without SQL (`routines.ts`). */
-  routineCall: 600,
-  routineStep: 40,
+  /**
+   * Inside PL/pgSQL (`routines.ts`): a step without SQL, a call, and a query or a change of one row
+   * by its key. Backend CPU time of loops on PostgreSQL 15, least of four runs, per iteration: 53 ns
+   * with one assignment (six steps here), 298 with a call, 2,500 with a SELECT, 5,300 with an UPDATE.
+   */
+  routineStep: 9,
+  routineCall: 225,
+  routineQuery: 2_400,
+  routineChange: 5_250,
   /**
    * Logical decoding by a walsender: a byte of WAL, a record, the end of a transaction that has
    * changed rows; on top of it a row that is published, and a transaction that is sent. A row

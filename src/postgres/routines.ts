@@ -89,7 +89,7 @@ export class RoutineRunner {
   *execute(statement: Statement): Running {
     const { executor } = this;
     const { costs } = executor.server;
-    if (statement.relation !== null) this.owed += costs.executor(statement.verb);
+    this.owed += costs.furtherRow(changes(statement.verb) ? 'routineChange' : 'routineQuery');
     const error = (yield* this.pay()) ?? refusalOf(executor, statement);
     if (error !== null) return error;
     statement.session = executor.transaction.session;

@@ -38,9 +38,11 @@ export function statisticsWarnings(scenario: Scenario): Finding[] {
 }
 
 /** Tables that plans read or write, and those that new rows refer to; partitions as their root. */
-function usedTables({ catalog, statements }: PlanAnswer): Set<CatalogTable> {
+function usedTables({ catalog, statements, routines }: PlanAnswer): Set<CatalogTable> {
   const tables = new Map(catalog.tables.map((table) => [tableName(table), table]));
-  const nodes = statements.flatMap(({ generic }) => nodesOf(generic));
+  const nodes = [...statements, ...(routines?.statements ?? [])].flatMap(({ generic }) =>
+    nodesOf(generic),
+  );
   const used = nodes.flatMap(({ Schema: schema = 'public', 'Relation Name': name, Operation }) => {
     const table = name === undefined ? undefined : tables.get(tableName({ schema, name }));
     const references = Operation === 'Insert' ? (table?.references ?? []) : [];

@@ -241,7 +241,7 @@ export class PlannedWorld {
   private readonly planned: ReadonlyMap<CatalogTable, PlannedTable>;
 
   constructor(
-    { catalog, facts, statements }: PlanAnswer,
+    { catalog, facts, statements, routines }: PlanAnswer,
     version: number,
     now: Moment | null = null,
     commands: readonly CommandText[] = [],
@@ -257,7 +257,8 @@ export class PlannedWorld {
     const toasts = definitions.filter(({ toast }) => toast !== undefined).length;
     this.lockIds = lockIdsOf(storedTables(catalog), catalog.tables, toasts);
     const before = rowsBefore(catalog, facts);
-    const constants = new Constants(statements.map(({ generic }) => generic));
+    const planned = [...statements, ...(routines?.statements ?? [])];
+    const constants = new Constants(planned.map(({ generic }) => generic));
     this.tables = storedTables(catalog).map((table, index) => {
       const own = factsFor(catalog, facts, table);
       const first = before.get(table) ?? 0;

@@ -67,7 +67,8 @@ export class BodyBuilder {
 
   /** Returns the body's steps and reports its guesses. */
   finish(): Step[] {
-    const matters = this.work(this.steps) > 0 || this.scope.knownFields !== null;
+    const matters =
+      this.work(this.steps) > 0 || raises(allSteps(this.steps)) || this.scope.knownFields !== null;
     for (const { origin, message } of matters ? this.guesses : []) {
       this.planner.warn(origin, message);
     }

@@ -106,11 +106,9 @@ async function emitCalls(
       const passedOn = below.reduce((rest, each) => rest.replaceAll(`(${each})`, '(a.b)'), text);
       if (below.includes(text)) continue;
       own.push(text);
-      await emitRepeated(
-        builder,
-        withEqualities(passedOn, node),
-        Math.round(scans * (PER_ROW.includes(key) ? rows : 1)),
-      );
+      const times = Math.round(scans * (PER_ROW.includes(key) ? rows : 1));
+      const isEstimate = times > 1 || key === 'Filter' || key === 'Join Filter';
+      await emitRepeated(builder, withEqualities(passedOn, node), isEstimate ? times : null);
     }
   }
   return [...below, ...own];
@@ -134,20 +132,24 @@ function withEqualities(text: string, node: PlanNode): string {
   });
 }
 
-async function emitRepeated(builder: BodyBuilder, text: string, times: number): Promise<void> {
+/** `times` is the estimated number of evaluations, or null for exactly one. */
+async function emitRepeated(
+  builder: BodyBuilder,
+  text: string,
+  times: number | null,
+): Promise<void> {
   const node = parsePlanExpression(text);
   const steps = await builder.collect(() => builder.term(node));
-  if (builder.work(steps) === 0) return;
-  if (times === 1) {
+  if (times === null) {
     builder.steps.push(...steps);
     return;
   }
-  const names = callsIn(node)
-    .filter((call) => builder.planner.resolve(call, false, builder.origin) !== undefined)
-    .map(({ funcname }) => `${namesOf(funcname).at(-1)}()`);
+  if (builder.work(steps) === 0) return;
+  const names = callsIn(node).map(({ funcname }) => `${namesOf(funcname).at(-1)}(`);
+  const called = [...new Set(names)].filter((each) => builder.planner.mayCall(each));
   builder.warn(
-    `calls ${[...new Set(names)].join(', ')} for each row; the planner's estimate of ${times} ` +
-      'calls is simulated, with arguments drawn in place of column values',
+    `calls ${called.map((each) => `${each})`).join(', ')} for each row; the number of calls is ` +
+      `the planner's estimate (${times}), and arguments that are columns are drawn`,
   );
   builder.steps.push({ kind: 'loop', id: builder.newLoop(), limit: times, steps });
 }

@@ -231,8 +231,18 @@ class Translator {
     const tokens = scanned.ok ? scanned.value : [];
     const at = tokens.findIndex((each) => each.text === ':=' || each.text === '=');
     const value = await this.builder.expression(text.slice(tokens[at]?.end));
-    const isElement = tokens.slice(0, at).some((each) => each.text === '[');
-    this.store(this.datums[varno]!, isElement ? UNKNOWN : value);
+    const datum = this.datums[varno]!;
+    const hasSubscript = tokens.slice(0, at).some((each) => each.text === '[');
+    if (!hasSubscript) return this.store(datum, value);
+    const target = await this.builder.expression(text.slice(0, tokens[at]!.start));
+    const isElement = 'operator' in target && target.operator === 'element';
+    const [array, index] = isElement ? target.operands : [];
+    if (array === undefined || !('variable' in array)) return this.store(datum, UNKNOWN);
+    const { scope } = this.builder;
+    const whole = operation('with element', array, index!, value);
+    this.store(datum, whole);
+    // A loop may add more elements, so the sample's length means nothing.
+    scope.assigned(array.variable, { isKnown: scope.isKnown(whole) });
   }
 
   private async query(sql: PlExpression | undefined, target?: PlDatum): Promise<void> {

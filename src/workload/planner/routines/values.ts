@@ -68,6 +68,9 @@ export function truthOf(cell: Cell): boolean | undefined {
   return typeof cell === 'boolean' ? cell : undefined;
 }
 
+/** An array that is built element by element becomes unknown beyond this length. */
+const LONGEST_ARRAY = 1000;
+
 type Operator = (...operands: Cell[]) => Cell;
 
 function numberOf(cell: Cell | undefined): number | undefined {
@@ -217,6 +220,13 @@ const OPERATORS = new Map<string, Operator>(
       const elements = elementsOf(array);
       if (elements === undefined || typeof index !== 'number') return new Unknown();
       return elements[index - 1] ?? null;
+    },
+    'with element': (array, index, value) => {
+      const elements = array === null ? [] : elementsOf(array);
+      if (elements === undefined || typeof index !== 'number') return new Unknown();
+      if (index < 1 || index > LONGEST_ARRAY) return new Unknown();
+      const length = Math.max(elements.length, index);
+      return Array.from({ length }, (_, i) => (i === index - 1 ? value : (elements[i] ?? null)));
     },
     record,
     field: (row, name) => {

@@ -81,6 +81,10 @@ const SCHEMA = [
     `BEGIN FOR i IN 1..array_length(keys, 1) LOOP ${bump('keys[i]')} END LOOP;
     UPDATE kept SET n = 1 WHERE id = ANY (keys); END`,
   ),
+  plpgsql(
+    'PROCEDURE filled()',
+    `DECLARE keys int[]; BEGIN FOR i IN 1..2 LOOP keys[i] := 7 * i; END LOOP; ${bump('keys[2]')} END`,
+  ),
   trigger('follow', `${bump('coalesce(NEW.id, OLD.id)')} RETURN NEW;`),
   trigger('follow_parent', `${bump('OLD.parent')} RETURN NULL;`),
   trigger('follow_a', `${bump('NEW.a')} RETURN NULL;`),
@@ -122,6 +126,7 @@ const CASES: Record<string, readonly [string, Record<string, number[]>]> = {
   uuid_argument: ['\\set k 5\nSELECT by_uuid(:k);', { keyed: [5] }],
   loops: ['CALL loops(ARRAY[3, 1]);', { a: [3, 1, 30, 20, 41, 42, 53, 64] }],
   arrays: ['CALL arrays(ARRAY[3, 9]);', { a: [3, 9], kept: [3, 9] }],
+  array_elements: ['CALL filled();', { a: [14] }],
   loops_over_rows: ['CALL over_rows(11);', { a: [11, 12, 13, 70, 71] }],
   do_block: [`DO $$ BEGIN FOR i IN 1..2 LOOP ${bump('i')} END LOOP; END $$;`, { a: [1, 2] }],
   update_of: ['UPDATE watched SET m = 1 WHERE id = 4;', { watched: [4], a: [4] }],
@@ -165,6 +170,7 @@ const OTHERS = {
   cascade: 'DELETE FROM kept WHERE id = 4;',
   hot_parent: '\\set id random(1, 10000)\nINSERT INTO parts VALUES (:id, 1);',
   spread: '\\set id random(1, 10000)\nINSERT INTO parts VALUES (:id, :id);',
+  per_row: 'SELECT bump(id) FROM kept WHERE id IN (1, 2, 3);',
   copy: 'COPY parts FROM STDIN ROWS 10;',
 };
 
@@ -253,7 +259,12 @@ describe('warnings', () => {
     ]);
   });
 
-  test('so are recursion, transition tables and COPY, and nothing else', () => {
+  test('a function that is called for each row is called as often as the planner expects', () => {
+    expect(about('for each row')).toEqual([expect.stringContaining('calls bump() for each row')]);
+    expect(workload.run('per_row').rows).toEqual({ a: 3 });
+  });
+
+  test('recursion, transition tables and COPY are named, and nothing else', () => {
     const named = workload.warnings.flatMap(
       (each) =>
         /the (?:trigger function|function|procedure|trigger|rule|DO) (\w+)/.exec(each)?.[1] ?? [],
