@@ -220,6 +220,18 @@ describe('docker-compose.yml', () => {
     expect(settings).toMatchObject({ work_mem: 8 * MB, max_connections: 50 });
   });
 
+  test('pg_basebackup names the upstream, and a shared image takes its role from the name', () => {
+    const plain = imported(`services:
+  x-common: &common {image: 'postgres:17'}
+  second:
+    <<: *common
+    command: bash -c "until pg_basebackup -R --host=first; do sleep 1; done; postgres"
+  first: {<<: *common}`);
+    expect(plain.upstreams).toEqual({ first: null, second: 'first' });
+    const shared = imported('services:\n  etcd: {image: patroni}\n  node: {image: patroni}');
+    expect(shared.upstreams).toEqual({ node: null });
+  });
+
   test('Spilo, etcd and HAProxy give a managed cluster', () => {
     const { scenario, upstreams } = imported(SPILO);
     expect(upstreams).toEqual({ 'node-1': null, 'node-2': 'node-1' });

@@ -22,7 +22,7 @@ export interface Service {
 
 export function servicesOf(compose: DraftMap): Service[] {
   return Object.entries(mapAt(compose, 'services')).flatMap(([name, given]) =>
-    isMap(given) ? [serviceOf(name, given)] : [],
+    isMap(given) && !name.startsWith('x-') ? [serviceOf(name, given)] : [],
   );
 }
 
@@ -90,7 +90,9 @@ function roleOf(service: Omit<Service, 'role'>, isBuilt: boolean): Role {
   const { name, command, environment, configFiles } = service;
   const image = imageParts(service.image).name;
   const programs = command.map((word) => word.split('/').at(-1)!);
-  const label = isBuilt || /^(?:\$|$)/.test(image) ? `${image} ${name.toLowerCase()}` : image;
+  // Patroni's image also runs etcd and HAProxy, so there the service's name decides.
+  const label =
+    isBuilt || /^(?:\$|$)|patroni/.test(image) ? `${image} ${name.toLowerCase()}` : image;
   if (/exporter|admin|backup|bouncer|pgpool/.test(label)) return 'other';
   for (const role of ['etcd', 'consul', 'zookeeper', 'haproxy'] as const)
     if (programs[0] === role || label.includes(role)) return role;
