@@ -33,7 +33,9 @@ export type Loaded =
  * Reads a scenario and checks all of it, its variants and the points of its sweep included. Never
  * throws, whatever the text; problems are in the order of the text.
  */
-export function loadScenario(text: string, options: LoadOptions = {}): Loaded {
+export function loadScenario(given: string, options: LoadOptions = {}): Loaded {
+  // The YAML parser does not take a lone CR for a line end.
+  const text = given.includes('\n') ? given : given.replaceAll('\r', '\n');
   const file = options.file ?? 'scenario.yaml';
   const yaml = readYaml(text);
   if (!yaml.ok) {

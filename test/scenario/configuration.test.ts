@@ -232,6 +232,11 @@ describe('spellings', () => {
     expect(parse(text)).toMatchObject({ ok: false, why: expect.stringContaining(cause) });
   });
 
+  test('lines may end in CR alone', () => {
+    const text = minimal('# a comment\nduration: 5s').replaceAll('\n', '\r');
+    expect(load(text).scenario.duration).toBe(5 * S);
+  });
+
   test('thousands survive in a flow map', () => {
     const text =
       'servers: {pg1: {}}\nworkload: {clients: {app: {rate: 1,000,000/s, count: 1,024}}}';
