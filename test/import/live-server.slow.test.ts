@@ -185,8 +185,8 @@ describe.each([LIBRARY, HELPDESK])('the application $database', (application) =>
         .run('pg_dump', ['--schema-only', '--no-privileges', server.url(name)])
         .split(/^--\n-- Name/m)
         .slice(1)
-        .map((entry) => entry.replace(/^(?:--|\\unrestrict).*/gm, '').trim())
-        .filter((entry) => !/pg_stat_statements|SEQUENCE OWNED BY/.test(entry))
+        .map((entry) => entry.replace(/^(?:--|SET default_|\\unrestrict).*/gm, '').trim())
+        .filter((entry) => !/pg_stat_statements/.test(entry))
         .sort();
     expect(dump(`${database}_copy`)).toEqual(dump(database));
   });

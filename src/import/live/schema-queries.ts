@@ -143,6 +143,14 @@ const RULES = `
   WHERE rulename <> '_RETURN' AND ev_enabled IN ('O', 'A') AND ${USER_RELATION}
   ORDER BY c.oid::regclass::text, rulename`;
 
+const SEQUENCE_OWNERS = `
+  SELECT 'owner:' || c.oid AS id,
+    format('ALTER SEQUENCE %s OWNED BY %s.%I', c.oid::regclass, attrelid::regclass, attname) AS sql
+  FROM pg_class c
+    JOIN pg_depend ON classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'a'
+    JOIN pg_attribute ON refclassid = classid AND attrelid = refobjid AND attnum = refobjsubid
+  WHERE relkind = 'S' AND ${USER_RELATION} ORDER BY 2`;
+
 const REPLICA_IDENTITIES = `
   SELECT 'identity:' || c.oid AS id,
     format('ALTER TABLE %s REPLICA IDENTITY FULL', c.oid::regclass) AS sql
@@ -157,6 +165,7 @@ export const DEFINITION_QUERIES: Readonly<Record<string, string>> = {
   sequences: SEQUENCES,
   functions: FUNCTIONS,
   tables: TABLES,
+  'serial columns': SEQUENCE_OWNERS,
   constraints: constraints("'p', 'u', 'x', 'c'"),
   views: VIEWS,
   indexes: INDEXES,
