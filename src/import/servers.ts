@@ -9,7 +9,7 @@ export const PRIMARY = 'pg1';
 
 const GB = 2 ** 30;
 const ZONES = ['a', 'b', 'c'];
-const MANAGERS = ['patroni', 'cloudnative_pg', 'repmgr', 'pg_auto_failover'];
+const MANAGERS = ['patroni', 'cloudnative_pg', 'pg_auto_failover'];
 
 /** `busyCores` is the mean number of statements that were executing on the real server. */
 export function completeServers(

@@ -123,6 +123,7 @@ function drive({ database, schema, protocol, checkpoint, scripts }: Application)
     )
     .split('|')
     .map(Number);
+  server.sql(database, 'ANALYZE'); // as autovacuum would have
   return { walPerCommit, buffersPerCall: buffers! / calls! };
 }
 
