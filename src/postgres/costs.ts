@@ -265,8 +265,9 @@ export const FURTHER_ROWS = {
   foreignKeyPlanned: 16_600, // beside `partitionedPlanned`
   /**
    * Inside PL/pgSQL (`routines.ts`): a step without SQL, a call, and a query or a change of one row
-   * by its key. Backend CPU time of loops on PostgreSQL 15, least of four runs, per iteration: 53 ns
-   * with one assignment (six steps here), 298 with a call, 2,500 with a SELECT, 5,300 with an UPDATE.
+   * by its key. Backend CPU time of loops on PostgreSQL 15, least of four runs, per iteration:
+   * 53 ns with one assignment (six steps here), 298 with a call, 2,500 with a SELECT and 5,300 with
+   * an UPDATE.
    */
   routineStep: 9,
   routineCall: 225,

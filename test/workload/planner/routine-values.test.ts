@@ -12,7 +12,7 @@ function apply(operator: string, ...cells: Cell[]): Cell {
   return evaluate(operation(operator, ...operands), cells, null);
 }
 
-test("AND and OR follow SQL's truth tables, and an unknown operand matters only if it decides", () => {
+test("AND and OR follow SQL's truth tables, also with unknown operands", () => {
   const unknown = new Unknown();
   expect([apply('and', true, null), apply('and', false, null)]).toEqual([null, false]);
   expect([apply('or', true, null), apply('or', false, null)]).toEqual([true, null]);

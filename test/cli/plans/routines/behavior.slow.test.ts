@@ -30,7 +30,8 @@ const SCHEMA = [
     BEGIN ATOMIC UPDATE a SET n = n + by WHERE id = k; END;`,
   'CREATE FUNCTION shadowed(n int, id int) RETURNS void LANGUAGE sql AS $$ ' +
     'INSERT INTO history (id, n) VALUES (id, n); UPDATE a SET n = n + 1 WHERE id = $2 $$;',
-  'CREATE FUNCTION by_uuid(k uuid) RETURNS void LANGUAGE sql AS $$ UPDATE keyed SET n = 1 WHERE id = k $$;',
+  'CREATE FUNCTION by_uuid(k uuid) RETURNS void LANGUAGE sql ' +
+    'AS $$ UPDATE keyed SET n = 1 WHERE id = k $$;',
   plpgsql('FUNCTION twice(k bigint) RETURNS bigint', 'BEGIN RETURN 2 * k; END'),
   plpgsql(
     'FUNCTION nested(k bigint) RETURNS void',
@@ -64,7 +65,8 @@ const SCHEMA = [
   plpgsql(
     'PROCEDURE over_rows(low int)',
     `DECLARE r record; k bigint; c CURSOR (x int) FOR SELECT id FROM kept WHERE id IN (x, x + 1);
-    BEGIN FOR r IN SELECT * FROM kept WHERE id BETWEEN low AND low + 2 LOOP ${bump('r.id')} END LOOP;
+    BEGIN FOR r IN SELECT * FROM kept WHERE id BETWEEN low AND low + 2
+    LOOP ${bump('r.id')} END LOOP;
     OPEN c(70); LOOP FETCH c INTO k; EXIT WHEN NOT FOUND; ${bump('k')} END LOOP; CLOSE c; END`,
   ),
   plpgsql(
@@ -83,7 +85,8 @@ const SCHEMA = [
   ),
   plpgsql(
     'PROCEDURE filled()',
-    `DECLARE keys int[]; BEGIN FOR i IN 1..2 LOOP keys[i] := 7 * i; END LOOP; ${bump('keys[2]')} END`,
+    `DECLARE keys int[]; BEGIN FOR i IN 1..2 LOOP keys[i] := 7 * i; END LOOP;
+    ${bump('keys[2]')} END`,
   ),
   trigger('follow', `${bump('coalesce(NEW.id, OLD.id)')} RETURN NEW;`),
   trigger('follow_parent', `${bump('OLD.parent')} RETURN NULL;`),
@@ -106,7 +109,8 @@ const SCHEMA = [
   'CREATE TRIGGER chain AFTER UPDATE ON chained FOR EACH ROW EXECUTE FUNCTION passes_on();',
   'CREATE TRIGGER gone AFTER DELETE ON child FOR EACH ROW EXECUTE FUNCTION follow_parent();',
   'CREATE TRIGGER part AFTER INSERT ON parts FOR EACH ROW EXECUTE FUNCTION follow_a();',
-  'CREATE TRIGGER instead INSTEAD OF INSERT OR UPDATE ON shown FOR EACH ROW EXECUTE FUNCTION follow();',
+  'CREATE TRIGGER instead INSTEAD OF INSERT OR UPDATE ON shown ' +
+    'FOR EACH ROW EXECUTE FUNCTION follow();',
   `CREATE TRIGGER loop AFTER UPDATE ON looped FOR EACH ROW
     WHEN (pg_trigger_depth() = 0) EXECUTE FUNCTION itself();`,
   `CREATE TRIGGER many AFTER UPDATE ON batch REFERENCING NEW TABLE AS fresh
@@ -247,7 +251,8 @@ describe('warnings', () => {
 
   test('EXECUTE is located at its line in the schema', () => {
     expect(about('EXECUTE')).toEqual([
-      's:7:7: the function dynamic: builds SQL at run time with EXECUTE; that statement is not simulated',
+      's:7:7: the function dynamic: builds SQL at run time with EXECUTE; ' +
+        'that statement is not simulated',
     ]);
   });
 
