@@ -372,7 +372,6 @@ class Compiler implements QueryContext {
     const about = { rows: all, before, estimate: scan['Plan Rows'], bounded };
     const reach = reachesOf(index, conditions, parameters, about);
     const kind = KINDS[node['Node Type'] as keyof typeof KINDS];
-    if (reach === null) return this.refuse(node, 'an array parameter as an index key');
     const rows: Rows = { kind: 'reach', index: index.number, scan: kind, reach, limit };
     const detoasting = detoastingOf(this.root, node, table);
     if (detoasting === null) return [{ table, rows, details: {} }];

@@ -33,7 +33,6 @@ export function filteredRows(
   const own = conditions.filter(isOwn);
   const { rows, before } = table;
   const reach = reachesOf(index, own, parameters, { rows, before, ...scanned });
-  if (reach === null) return null;
   const most = Math.max(1, Math.round(scanned.estimate));
   const limit = own.length === conditions.length ? null : most;
   return { index: index.number, scan: 'index', reach, limit };

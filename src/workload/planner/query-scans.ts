@@ -189,7 +189,6 @@ export class ScanCompiler {
       columns: this.columns.columns,
     };
     const all = reachesOf(index, conditions, context.statement.parameters, scanned);
-    if (all === null) return context.refuse(node, 'an array parameter as an index key');
     return (slots, { environment, lists }) => {
       const at: Environment = { ...(environment as Environment), slots };
       const each = () => all.flatMap((reach) => reach(at) ?? []);

@@ -4,18 +4,25 @@ import { type Condition, elementsOf } from './conditions.ts';
 import { type ReachOf, reachOf, type Scanned } from './entries.ts';
 import type { PlannedIndex } from './world.ts';
 
-/** One for each key of a list, or combination of several; null: a list is not written out. */
+/** The length that the planner assumes of an unknown array (selfuncs.c: estimate_array_length). */
+const UNKNOWN_LENGTH = 10;
+
+/** The elements of an array; for a computed one, values that vary with what it is computed from. */
+function keysIn(array: string): string[] {
+  return elementsOf(array) ?? Array.from({ length: UNKNOWN_LENGTH }, (_, i) => `${array}[${i}]`);
+}
+
+/** One for each key of a list, or combination of several. */
 export function reachesOf(
   index: PlannedIndex,
   conditions: readonly Condition[],
   parameters: readonly Expression[],
   scanned: Scanned,
-): ReachOf[] | null {
+): ReachOf[] {
   let combinations: Condition[][] = [[]];
   for (const condition of conditions) {
     const isList = condition.operator === '= ANY';
-    const texts = isList ? elementsOf(condition.text) : [condition.text];
-    if (texts === null) return null;
+    const texts = isList ? keysIn(condition.text) : [condition.text];
     const operator = isList ? '=' : condition.operator;
     combinations = combinations.flatMap((before) =>
       texts.map((text) => [...before, { ...condition, operator, text }]),

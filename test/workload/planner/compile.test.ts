@@ -159,7 +159,6 @@ describe('plans become statements', () => {
   test.each([
     ['Sample Scan on items', node('Sample Scan', onItems)],
     ['Foreign Scan', node('Foreign Scan', { Plans: [node('Seq Scan', onItems)] })],
-    ['an array parameter as an index key', byKey('(items.id = ANY ($1))')],
   ])('%s is refused at the statement', (name, plan) => {
     const parsed = compile('SELECT 1', same(plan));
     expect(parsed.ok).toBe(false);

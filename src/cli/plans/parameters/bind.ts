@@ -50,14 +50,24 @@ export async function bind(
   const node = parsed.ok ? parsed.value[0]?.node : undefined;
   if (node === undefined) return null;
   const twins = twinsIn(node, open);
-  let found = usesIn(node, contents.catalog);
+  const written = usesIn(node, contents.catalog);
+  const copies = copiesIn(written.uses, statement);
+  const renumbered = ({ uses, comparisons }: Uses): Uses => ({
+    comparisons,
+    uses: uses.map((use) => {
+      const place = copies.findIndex(({ location }) => location === use.location);
+      return place < 0 ? use : { ...use, number: statement.types.length + place + 1 };
+    }),
+  });
+  let found = renumbered(written);
   const fixed = ({ number, literal }: Use) => {
     if (number > open) return undefined;
     return literal ?? (twins.has(number) ? `$${twins.get(number)}` : undefined);
   };
   const first = rewrite(sql, found.uses, fixed);
   const kept = found.uses.filter((use) => fixed(use) === undefined);
-  const declared = statement.types.map((type, place) => {
+  const given = [...statement.types, ...copies.map(({ number }) => statement.types[number - 1]!)];
+  const declared = given.map((type, place) => {
     const own = kept.filter(({ number }) => number === place + 1);
     return own.length === 0 ? 'text' : declaredType(own, type);
   });
@@ -65,7 +75,7 @@ export async function bind(
   if (!Array.isArray(names)) return names;
   if (found.uses.some(({ role, met }) => met === undefined && role !== 'free')) {
     const fallback = await columnsInPlan(session, first, names, contents.catalog);
-    found = usesIn(node, contents.catalog, fallback);
+    found = renumbered(usesIn(node, contents.catalog, fallback));
   }
   const types = new Map<string, SqlType>();
   const met = [...found.comparisons, ...found.uses.flatMap((use) => use.met ?? [])];
@@ -73,11 +83,23 @@ export async function bind(
     types.set(name, await describeType(session, name));
   }
   const binder = new Binder(statement, contents, found, types);
-  binder.decide(names.map((name) => types.get(name)!));
+  binder.decide(
+    names.map((name) => types.get(name)!),
+    copies,
+  );
   return binder.result((use) => {
     const number = twins.get(use.number) ?? use.number;
     return (number <= open ? use.literal : undefined) ?? binder.textOf(number);
   });
+}
+
+/** Uses of a variable that need a parameter of their own, as they meet a column of another type. */
+function copiesIn(uses: readonly Use[], { open = 0 }: StatementRequest): Use[] {
+  const typeOf = (use: Use | undefined) => `${use?.met?.column.type} ${use?.isArray === true}`;
+  return uses.filter(
+    (use) =>
+      use.number > open && typeOf(use) !== typeOf(uses.find(({ number }) => number === use.number)),
+  );
 }
 
 const NUMBERS = /^(smallint|integer|bigint|numeric|real|double)/;
@@ -88,7 +110,7 @@ function declaredType(uses: readonly Use[], given: string): string {
   if (isElement && !isIndirect && met !== undefined) return met.column.type;
   if (given === 'unknown') return met ? given : (uses.find(({ type }) => type)?.type ?? given);
   const isOther = met !== undefined && !NUMBERS.test(met.column.type);
-  return isArray || (isOther && !isIndirect) ? 'unknown' : given;
+  return isArray || isOther ? 'unknown' : given;
 }
 
 /**
@@ -148,14 +170,18 @@ class Binder {
     return this.texts.get(number) ?? `$${number}`;
   }
 
-  decide(types: readonly SqlType[]): void {
-    const lists = types.flatMap((type, place) => (this.add(place + 1, type) ? [place + 1] : []));
+  /** `copies`: the uses of variables that the last parameters stand for. */
+  decide(types: readonly SqlType[], copies: readonly Use[]): void {
+    const lists = types.flatMap((type, place) => {
+      const original = copies[place - this.statement.types.length]?.number;
+      return this.add(place + 1, type, original) ? [place + 1] : [];
+    });
     for (const number of lists) {
       const first = this.parameters[number - 1]!;
       const numbers = [number];
       for (let by = 1; by < LIST_LENGTH; by++) {
         const { source } = first.draw;
-        const next = source.kind === 'script' ? { kind: 'after', parameter: number, by } : source;
+        const next = source.kind === 'uniform' ? source : { kind: 'after', parameter: number, by };
         const draw = { ...first.draw, source: { ...next } as typeof source };
         numbers.push(this.parameters.push({ ...first, draw }));
       }
@@ -165,7 +191,7 @@ class Binder {
   }
 
   /** Adds a parameter. Returns true if it stands for a list. */
-  private add(number: number, declared: SqlType): boolean {
+  private add(number: number, declared: SqlType, original: number | undefined): boolean {
     const { statement, contents, found } = this;
     const uses = found.uses.filter((each) => each.number === number);
     const use = mainUse(uses);
@@ -177,7 +203,9 @@ class Binder {
       type.category === 'N' ? {} : type.category === 'D' ? { type: 'time', clock } : OTHER;
     const list = `a list of ${LIST_LENGTH}`;
     if (number > (statement.open ?? 0)) {
-      this.parameters.push({ use, type, draw: { source: { kind: 'script' }, ...kind } });
+      const source: ParameterDraw['source'] =
+        original === undefined ? { kind: 'script' } : { kind: 'after', parameter: original, by: 0 };
+      this.parameters.push({ use, type, draw: { source, ...kind } });
       if (isList) this.note(`${list} consecutive values`, number);
       return isList;
     }
@@ -207,7 +235,9 @@ class Binder {
   result(replace: (use: Use) => string): Bound {
     const { parameters, statement } = this;
     const guesses = [...this.notes].map(([text, numbers]) => {
-      const names = numbers.map((each) => `$${each}`);
+      const names = numbers.map((each) =>
+        each > (statement.open ?? 0) ? 'a variable' : `$${each}`,
+      );
       const shown = names.length > 4 ? [...names.slice(0, 2), '...', names.at(-1)] : names;
       return `${shown.join(', ')} ${numbers.length > 1 ? 'are' : 'is'} ${text}`;
     });
@@ -236,9 +266,13 @@ class Binder {
       if (source.kind === 'uniform') return random.integer(source.low, source.high);
       return Number(given[place] ?? Number.NaN);
     });
+    const numberOf = (place: number): number => {
+      const { source } = this.parameters[place]!.draw;
+      return source.kind === 'after' ? numberOf(source.parameter - 1) + source.by : own[place]!;
+    };
     return this.parameters.map((parameter, place) => {
       const { source } = parameter.draw;
-      const n = source.kind === 'after' ? own[source.parameter - 1]! + source.by : own[place]!;
+      const n = numberOf(place);
       const isAsGiven = Number.isNaN(n) || (source.kind === 'script' && !parameter.draw.type);
       return isAsGiven ? (given[place] ?? null) : this.valueOf(parameter, n);
     });
@@ -256,7 +290,8 @@ class Binder {
     // A short value, which fits any length or precision that the column is limited to.
     if (draw.written && type.category === 'S') return '1';
     const value = nthValue(type, n, draw.clock ?? NO_CLOCK);
-    return role === 'like' && !isIndirect && value !== null ? `${value}%` : value;
+    if (role !== 'like' || value === null) return value;
+    return isIndirect ? `%${value}%` : `${value}%`;
   }
 
   /** A value that the column is known to have: one of its partitions', or a most common one. */

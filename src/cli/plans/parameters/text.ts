@@ -34,7 +34,7 @@ export function rewrite(
   };
 }
 
-const SQUASHED = /^\$\d+\s*\/\*, \.\.\. \*\//;
+const SQUASHED = /^\$\d+(?:::[\w ]+)?\s*\/\*, \.\.\. \*\//;
 
 /** Whether pg_stat_statements of version 18 has shortened a list to this parameter. */
 export function isSquashed(text: string, { location }: Use): boolean {

@@ -126,6 +126,7 @@ const WORDS: Readonly<Record<string, readonly (string | undefined)[]>> = {
   convert_to: [undefined, "'UTF8'"],
   convert_from: [undefined, "'UTF8'"],
   like_escape: [undefined, "'!'"],
+  string_to_array: [undefined, "','"],
   current_setting: ["'application_name'"],
   set_config: ["'application_name'"],
 };
@@ -262,7 +263,9 @@ class UseFinder {
       this.compare(left, items[0], 'lower', scope);
       this.against(left, items[1], { role: 'upper' }, scope);
     } else if (kind === 'AEXPR_LIKE' || kind === 'AEXPR_ILIKE' || name.startsWith('~~')) {
-      this.compare(left, right, 'like', scope);
+      // ILIKE is taken to search anywhere in the text, like a pattern that is put together.
+      this.against(left, right, { role: 'like', isIndirect: name.endsWith('*') }, scope);
+      this.visit(left, scope, FREE);
     } else if (kind === 'AEXPR_OP_ANY' || kind === 'AEXPR_OP_ALL') {
       const role = name === '=' ? 'equal' : 'match';
       this.against(left, right, { role, isArray: true }, scope);
@@ -347,7 +350,7 @@ class UseFinder {
       else if (name === 'unnest') this.visit(argument, scope, { ...context, isArray: true });
       else if (name === 'concat') this.visit(argument, scope, textIn(context));
       else if (name === 'like_escape') this.visit(argument, scope, context);
-      else if (args.length === 1 || isSearch) {
+      else if (args.length === 1 || isSearch || name === 'string_to_array') {
         this.visit(argument, scope, { role: context.role, met: context.met, isIndirect: true });
       } else this.visit(argument, scope, FREE);
     });

@@ -74,6 +74,7 @@ describe('parameters', () => {
     ['SELECT * FROM orders WHERE user_id = $1', 5],
     ['SELECT * FROM orders WHERE id BETWEEN $1 AND $2', 100],
     ['SELECT * FROM orders WHERE placed_at > $1', 100],
+    ['SELECT * FROM orders WHERE id = ANY(string_to_array($1, $2)::bigint[])', 10],
     ['SELECT * FROM customers WHERE customer = $1', 1],
     ['SELECT * FROM users WHERE lower(email) = lower($1)', 1],
     ['SELECT * FROM users ORDER BY id LIMIT $1 OFFSET $2', 20],
@@ -81,6 +82,13 @@ describe('parameters', () => {
     ['SELECT * FROM counters WHERE region = $1 AND name = $2', 1],
   ])('%s returns %i rows', async (sql, rows) => {
     expect((await run(sql)).rows()[0]![0]).toBe(rows);
+  });
+
+  test('one variable stands for values of several types', async () => {
+    const script = '\\set n random(1, 10000)\nINSERT INTO items VALUES (:n, 9, :n, 1)';
+    const { metric, rowsOf } = await run(script);
+    expect(metric('errors')).toBe(0);
+    expect(rowsOf('items')).toBe(300_000 + metric('transactions.work.latency.count'));
   });
 
   test('an error is reported where the script has it', async () => {
