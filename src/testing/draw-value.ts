@@ -4,11 +4,12 @@
  * sides that must differ, a setting that needs another one) whoever draws finds out by trying.
  */
 import { MILLISECOND } from '../kernel/time.ts';
+import type { ValueKind } from '../scenario/schema/values.ts';
 import { type Choices, durationText, onceIn, oneOf, scaled, shuffled } from './choices.ts';
 
 /** The part of JSON Schema that zod writes for the language. */
 export interface ValueSchema {
-  readonly description?: string;
+  readonly valueKind?: ValueKind;
   readonly type?: string | readonly string[];
   readonly enum?: readonly unknown[];
   readonly const?: unknown;
@@ -46,23 +47,26 @@ export class Names {
 
 type Draw = (choices: Choices, names: Names) => unknown;
 
-/** Quantities by how the schema describes them. */
-const QUANTITIES: readonly (readonly [beginning: string, draw: Draw])[] = [
-  ['a server', (_, names) => names.take()],
-  ['a duration', (choices) => durationText(scaled(choices, 1, 10_000) * MILLISECOND)],
-  ['a number', (choices) => scaled(choices, 2, 200)],
-  ['a share', (choices) => `${scaled(choices, 1, 60)}%`],
-  ['a size', (choices) => `${scaled(choices, 1, 1024)}MB`],
-  ['a throughput', (choices) => `${scaled(choices, 1, 500)}MB/s`],
-  ['a jump', (choices) => `${oneOf(choices, ['', '-'])}${scaled(choices, 1, 3600)}s`],
-  ['a drift', (choices) => oneOf(choices, [1, -1]) * scaled(choices, 1, 100_000)],
-  ['a bandwidth', (choices) => `${scaled(choices, 1, 10_000)}Mbit`],
-];
+const drawDuration: Draw = (choices) => durationText(scaled(choices, 1, 10_000) * MILLISECOND);
+
+/** How each kind of value is drawn. Other kinds are drawn by their structure. */
+const DRAWS: Readonly<Partial<Record<ValueKind, Draw>>> = {
+  target: (_, names) => names.take(),
+  duration: drawDuration,
+  distribution: drawDuration,
+  number: (choices) => scaled(choices, 2, 200),
+  share: (choices) => `${scaled(choices, 1, 60)}%`,
+  size: (choices) => `${scaled(choices, 1, 1024)}MB`,
+  throughput: (choices) => `${scaled(choices, 1, 500)}MB/s`,
+  jump: (choices) => `${oneOf(choices, ['', '-'])}${scaled(choices, 1, 3600)}s`,
+  drift: (choices) => oneOf(choices, [1, -1]) * scaled(choices, 1, 100_000),
+  bandwidth: (choices) => `${scaled(choices, 1, 10_000)}Mbit`,
+};
 
 export function drawValue(schema: ValueSchema, choices: Choices, names: Names): unknown {
-  const { description = '', anyOf, enum: words, items, properties, type } = schema;
-  const quantity = QUANTITIES.find(([beginning]) => description.startsWith(beginning));
-  if (quantity) return quantity[1](choices, names);
+  const { valueKind, anyOf, enum: words, items, properties, type } = schema;
+  const draw = valueKind && DRAWS[valueKind];
+  if (draw) return draw(choices, names);
   if (anyOf) {
     const form = onceIn(choices, 3) ? oneOf(choices, anyOf) : anyOf[0]!; // the plainest comes first
     return drawValue(form, choices, names);

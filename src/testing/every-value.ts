@@ -2,24 +2,26 @@
  * The plain values of a part of the scenario language, for a search that leaves nothing out: every
  * name where a name stands, one usual size where a quantity does.
  */
+import type { ValueKind } from '../scenario/schema/values.ts';
 import type { ValueSchema } from './draw-value.ts';
 
-/** What a quantity is, by how the schema describes it. */
-const USUAL: readonly (readonly [beginning: string, value: string | number])[] = [
-  ['a duration', '500ms'],
-  ['a number', 20],
-  ['a share', '30%'],
-  ['a size', '100MB'],
-  ['a throughput', '10MB/s'],
-  ['a jump', '-1min'],
-  ['a drift', 10_000],
-  ['a bandwidth', '10Mbit'],
-];
+/** One typical value for each kind of quantity. */
+const USUAL: Readonly<Partial<Record<ValueKind, string | number>>> = {
+  duration: '500ms',
+  distribution: '500ms',
+  number: 20,
+  share: '30%',
+  size: '100MB',
+  throughput: '10MB/s',
+  jump: '-1min',
+  drift: 10_000,
+  bandwidth: '10Mbit',
+};
 
 export function everyValue(schema: ValueSchema, names: readonly string[]): unknown[] {
-  const { description = '', anyOf, enum: words, items, properties, type } = schema;
-  const usual = USUAL.find(([beginning]) => description.startsWith(beginning));
-  if (usual) return [usual[1]];
+  const { valueKind, anyOf, enum: words, items, properties, type } = schema;
+  const usual = valueKind && USUAL[valueKind];
+  if (usual !== undefined) return [usual];
   if (anyOf) return everyValue(anyOf[0]!, names);
   if (words) return [...words];
   if (items) return everyList(schema, items, names);

@@ -26,6 +26,11 @@ import type { Context } from './context.ts';
 
 const FOR_PLANS: ReadonlySet<string> = new Set([...PLANNER_SETTINGS, PLAN_CACHE_MODE]);
 
+/** Whether the simulation or the query planner reads a setting. */
+export function isModelledSetting(name: string): boolean {
+  return Object.hasOwn(MODELLED, name) || FOR_PLANS.has(name);
+}
+
 /** What is bought with safety: the price is not simulated, and whoever switches it off is told. */
 const NOT_LOST: Readonly<Record<string, string>> = {
   fsync:
@@ -77,7 +82,7 @@ export function readSettings(
     }
     const fact = factOf(context, at, name, version);
     if (fact === undefined) continue;
-    if (!Object.hasOwn(MODELLED, fact.name) && !FOR_PLANS.has(fact.name)) unmodelled.push(name);
+    if (!isModelledSetting(fact.name)) unmodelled.push(name);
     const parsed = readValue(context, at, fact, value);
     if (parsed === undefined) continue;
     settings[fact.name] = parsed;

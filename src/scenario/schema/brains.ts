@@ -1,4 +1,3 @@
-import { z } from 'zod';
 import { HEALTH_CHECK_FACTS } from '../../ha/aws/settings.ts';
 import {
   CLOUDNATIVE_PG_FACTS,
@@ -13,6 +12,7 @@ import {
 } from '../../ha/cloudnative-pg/settings.ts';
 import { AUTO_FAILOVER_FACTS, AUTO_FAILOVER_UNUSED } from '../../ha/pg-auto-failover/settings.ts';
 import { REPMGR_FACTS, REPMGR_UNUSED } from '../../ha/repmgr/settings.ts';
+import { AUTO_FAILOVER, AWS, CLOUDNATIVE_PG, HA_SLOTS, REPMGR } from './ha-descriptions.ts';
 import {
   count,
   duration,
@@ -20,6 +20,7 @@ import {
   law,
   name,
   named,
+  optional,
   section,
   settingsShape,
   text,
@@ -27,88 +28,152 @@ import {
   word,
 } from './values.ts';
 
-/** Sections about who leads where it is not Patroni. */
+/** The sections for HA managers other than Patroni. */
 
 export const onCall = section('on_call', {
-  zone: name.optional(),
-  interval: duration.optional(),
-  for: duration.optional(),
-  response: law.optional(),
-}).describe(
-  'manual failover by an on-call engineer: the monitoring interval, the delay before paging, ' +
-    'and the response time until the first command',
-);
+  zone: optional(
+    name,
+    'the zone of the monitoring system and the engineer; default the first zone',
+  ),
+  interval: optional(duration, 'how often the monitoring system checks the primary; default 15s'),
+  for: optional(duration, 'how long checks must fail before the engineer is paged; default 1min'),
+  response: optional(
+    law,
+    "the time from the page to the engineer's first command; default {min: 10min, max: " + '30min}',
+  ),
+});
 
-const place = { zone: name.optional(), hardware: name.optional(), host: name.optional() };
+const place = {
+  zone: optional(name, 'the zone that it runs in; default the first zone'),
+  hardware: optional(name, 'an entry of `hardware` for its host; default as for a server'),
+  host: optional(name, 'an entry of `hosts` to run on; default a host of its own'),
+};
 
 export const autoFailover = section('pg_auto_failover', {
-  monitor: section('the monitor', place).optional(),
-  ...settingsShape(AUTO_FAILOVER_FACTS),
+  monitor: optional(section('the monitor', place), 'where the monitor runs'),
+  ...settingsShape(AUTO_FAILOVER_FACTS, AUTO_FAILOVER),
   ...unused(AUTO_FAILOVER_UNUSED),
-  nodes: named(
-    section('a node', {
-      candidate_priority: count(0, 100).optional(),
-      replication_quorum: flag.optional(),
-    }),
-  ).optional(),
-}).describe(
-  'pg_auto_failover: settings of the monitor (pgautofailover.*), the keepers and the nodes',
-);
-
-const isolationCheck = section('isolationCheck', settingsShape(ISOLATION_CHECK_FACTS));
-const probe = settingsShape(PROBE_FACTS);
-const probes = section('probes', {
-  readiness: section('readiness', probe).optional(),
-  liveness: section('liveness', { ...probe, isolationCheck: isolationCheck.optional() }).optional(),
+  nodes: optional(
+    named(
+      section('a node', {
+        candidate_priority: optional(
+          count(0, 100),
+          'preference for promotion, from 0 (never) to 100; default 50',
+        ),
+        replication_quorum: optional(
+          flag,
+          'whether the node takes part in synchronous replication; default on',
+        ),
+      }),
+    ),
+    'settings of single servers, by name',
+  ),
 });
-/** What stands under `postgresql` in a Cluster's spec. */
+
+const isolationCheck = section(
+  'isolationCheck',
+  settingsShape(ISOLATION_CHECK_FACTS, CLOUDNATIVE_PG),
+);
+const probe = settingsShape(PROBE_FACTS, CLOUDNATIVE_PG);
+const probes = section('probes', {
+  readiness: optional(section('readiness', probe), "the kubelet's readiness probe"),
+  liveness: optional(
+    section('liveness', {
+      ...probe,
+      isolationCheck: optional(
+        isolationCheck,
+        'makes the probe fail on a primary that can reach neither the API server nor its ' +
+          'peers',
+      ),
+    }),
+    "the kubelet's liveness probe",
+  ),
+});
+/** The keys under `postgresql` in a Cluster's spec. */
 const clusterPostgresql = section("the Cluster's postgresql", {
-  synchronous: section('synchronous', settingsShape(SYNCHRONOUS_FACTS)).optional(),
+  synchronous: optional(
+    section('synchronous', settingsShape(SYNCHRONOUS_FACTS, CLOUDNATIVE_PG)),
+    'synchronous replication; default none',
+  ),
   ...unused(CLUSTER_POSTGRESQL_UNUSED),
 });
 
 const replicationSlots = section('replicationSlots', {
-  ...settingsShape(REPLICATION_SLOTS_FACTS),
-  highAvailability: section('highAvailability', settingsShape(HA_SLOTS_FACTS)).optional(),
-  synchronizeReplicas: z.unknown().optional(),
+  ...settingsShape(REPLICATION_SLOTS_FACTS, CLOUDNATIVE_PG),
+  highAvailability: optional(
+    section('highAvailability', settingsShape(HA_SLOTS_FACTS, HA_SLOTS)),
+    'the replication slots that the operator keeps for standbys',
+  ),
+  ...unused(['synchronizeReplicas']),
 });
 
 export const cloudNativePg = section('cloudnative_pg', {
-  version: text.optional(),
+  version: optional(text, 'the CloudNativePG release whose behaviour is simulated; default 1.30'),
   ...place,
-  ...settingsShape(CLOUDNATIVE_PG_FACTS),
-  probes: probes.optional(),
-  primaryLease: section('primaryLease', settingsShape(PRIMARY_LEASE_FACTS)).optional(),
-  postgresql: clusterPostgresql.optional(),
-  replicationSlots: replicationSlots.optional(),
+  ...settingsShape(CLOUDNATIVE_PG_FACTS, CLOUDNATIVE_PG),
+  probes: optional(probes, "the kubelet's probes of each pod"),
+  primaryLease: optional(
+    section('primaryLease', settingsShape(PRIMARY_LEASE_FACTS, CLOUDNATIVE_PG)),
+    'the lease that an instance must hold before it promotes (1.30 and later)',
+  ),
+  postgresql: optional(clusterPostgresql, 'the `postgresql` section of the Cluster `spec`'),
+  replicationSlots: optional(replicationSlots, 'replication slots that survive a failover'),
   ...unused(CLOUDNATIVE_PG_UNUSED),
-}).describe(
-  'CloudNativePG: the failover-related parts of the Cluster `spec`, and where the API server ' +
-    'and the operator run; clients connect to cloudnative_pg.rw, .ro or .r',
-);
+});
 export const repmgr = section('repmgr', {
-  witness: section('the witness', place).optional(),
-  ...settingsShape(REPMGR_FACTS),
+  witness: optional(
+    section('the witness', place),
+    'adds a witness node and says where it runs; default no witness',
+  ),
+  ...settingsShape(REPMGR_FACTS, REPMGR),
   ...unused(REPMGR_UNUSED),
-  nodes: named(
-    section('a node', { priority: count(0).optional(), location: name.optional() }),
-  ).optional(),
-}).describe("repmgr: repmgrd's settings, and each node's priority and location");
+  nodes: optional(
+    named(
+      section('a node', {
+        priority: optional(
+          count(0),
+          'preference for promotion among equally advanced standbys, where 0 means never; ' +
+            'default 100',
+        ),
+        location: optional(
+          name,
+          "the node's data centre; a standby promotes only if it sees a node in the primary's " +
+            'location; default `default`',
+        ),
+      }),
+    ),
+    'settings of single servers, or of `witness`, by name',
+  ),
+});
 
-const aws = settingsShape(HEALTH_CHECK_FACTS);
+const aws = settingsShape(HEALTH_CHECK_FACTS, AWS);
 
 export const rds = section('rds', {
-  deployment: word('instance', 'cluster').optional(),
+  deployment: optional(
+    word('instance', 'cluster'),
+    '`instance`: one unreadable standby on a replicated volume. `cluster`: two readers, ' +
+      'one of which must confirm each commit; default instance',
+  ),
   ...aws,
-  attachment: law.optional(),
-}).describe(
-  'RDS Multi-AZ: either an instance with an unreadable standby on a replicated volume, or a ' +
-    'cluster with two readers, one of which must confirm each commit',
-);
+  attachment: optional(
+    law,
+    'for `instance`: the time from the start of a failover until Postgres starts on the ' +
+      "standby's volume; default {min: 14s, max: 30s}",
+  ),
+});
 
 export const aurora = section('aurora', {
   ...aws,
-  tiers: named(count(0, 15)).optional(),
-  restart: law.optional(),
-  host_replacement: law.optional(),
-}).describe("Aurora's failover behaviour: readers on a shared volume, with promotion tiers");
+  tiers: optional(
+    named(count(0, 15)),
+    'the promotion tier of each server, from 0 (first) to 15; default 1',
+  ),
+  restart: optional(
+    law,
+    'the time that a reader takes to restart as the writer; default {min: 7s, max: 12s}',
+  ),
+  host_replacement: optional(
+    law,
+    'the time to replace a failed host; default {min: 5min, max: 10min}',
+  ),
+});

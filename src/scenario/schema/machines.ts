@@ -10,6 +10,7 @@ import {
   law,
   name,
   named,
+  optional,
   section,
   size,
   text,
@@ -17,154 +18,276 @@ import {
   word,
 } from './values.ts';
 
-/** Sections about where things run: network, hardware, hosts, servers and their settings. */
+/** The sections for the network, hardware, hosts, servers and PostgreSQL settings. */
 
 const byPair = <T extends z.ZodType>(value: T) => z.record(z.string(), value);
 
 export const network = section('network', {
-  zones: named(text.describe('the region of the zone')).optional(),
-  rtt: byPair(law).optional(),
-  bandwidth: byPair(bandwidth).optional(),
-  loss: byPair(fraction).optional(),
-}).describe('zones, and the round-trip times, bandwidth and packet loss between them');
+  zones: optional(named(text), 'the region of each zone, by zone name; default {a: us-east-1}'),
+  rtt: optional(
+    byPair(law),
+    'round-trip times, keyed by same-zone, same-region or a pair of zones or regions such ' +
+      'as a~b. The most specific key applies; default 200us within a zone, 1ms within a ' +
+      'region, and published figures between cloud regions',
+  ),
+  bandwidth: optional(
+    byPair(bandwidth),
+    "bandwidth limits, with the same keys as `rtt`; default only the limits of the hosts' " +
+      'interfaces',
+  ),
+  loss: optional(byPair(fraction), 'packet loss, with the same keys as `rtt`; default 0%'),
+});
 
 export const disk = section('disk', {
-  kind: text.optional(),
-  read: law.optional(),
-  write: law.optional(),
-  fsync: law.optional(),
-  iops: count(1).optional(),
-  throughput: throughput.optional(),
-  size: size.optional(),
+  kind: optional(
+    text,
+    "a disk type, as listed by `pgherd instances`; default the instance's usual disk, " +
+      'else nvme',
+  ),
+  read: optional(
+    law,
+    'the latency of an 8 kB read on an idle disk; default from the profile or the disk ' + 'type',
+  ),
+  write: optional(
+    law,
+    'the latency of an 8 kB write on an idle disk; default from the profile or the disk ' + 'type',
+  ),
+  fsync: optional(
+    law,
+    'the latency of an fsync on an idle disk; default from the profile or the disk type',
+  ),
+  iops: optional(count(1), 'the limit on requests per second; default from the disk type'),
+  throughput: optional(throughput, 'the throughput limit; default from the disk type'),
+  size: optional(size, 'the capacity; default from the disk type'),
 });
 
 export const machine = section('hardware', {
-  instance: text.optional(),
-  profile: z.union([profile, text]).optional(),
-  cores: count(1, 4096).optional(),
-  memory: size.optional(),
-  network: bandwidth.optional(),
-  disk: z.union([disk, text]).optional(),
-  price: amount.optional().describe('US dollars per month'),
-}).describe("a host's hardware: a cloud instance type, explicit figures, or both");
+  instance: optional(text, 'a cloud instance type, as listed by `pgherd instances`'),
+  profile: optional(
+    z.union([profile, text]),
+    'measured latencies and CPU times, inline or as the path of a file',
+  ),
+  cores: optional(count(1, 4096), "the number of CPU cores; default the instance's vCPUs, else 4"),
+  memory: optional(size, "the amount of RAM; default the instance's, else 16GB"),
+  network: optional(
+    bandwidth,
+    "the bandwidth of the network interface; default the instance's, else 10Gbit",
+  ),
+  disk: optional(
+    z.union([disk, text]),
+    "the disk: the name of a type, or a map; default the instance's usual disk, else nvme",
+  ),
+  price: optional(
+    amount,
+    "the cost of one host with its disk, in US dollars per month; default the instance's " +
+      'list price',
+  ),
+});
 
 export const hardware = named(machine);
 
-/** Settings as they stand in the file; what they mean depends on the version. */
+/** Unparsed settings: their types and ranges depend on the version, so the resolver checks them. */
 const rawSettings = z.record(
   z.string(),
   z.union([z.string(), z.number(), z.boolean()], { error: 'must be a single value' }),
   { error: 'must be a map of settings, {file: PATH} or the text of a postgresql.conf' },
 );
-export const postgresql = rawSettings.describe(
-  "PostgreSQL's settings and its version, 13 to 18: a map, {file: PATH}, or the text of a " +
-    'postgresql.conf or of SHOW ALL',
-);
+export const postgresql = rawSettings.meta({ valueKind: 'settings' });
 
 export const hosts = named(
   section('hosts', {
-    zone: name.optional(),
-    hardware: name.optional(),
-    host: name
-      .optional()
-      .describe('run as a container on this host, sharing its cores, memory and disk'),
+    zone: optional(
+      name,
+      "the host's zone; default the first zone, or for a container that of its host",
+    ),
+    hardware: optional(
+      name,
+      'an entry of `hardware`; default the only entry if there is just one, else the ' +
+        'default hardware',
+    ),
+    host: optional(name, 'run as a container on this host, sharing its cores, memory and disk'),
   }),
 );
 
 export const tags = section('tags', {
-  nofailover: flag.optional(),
-  noloadbalance: flag.optional(),
-  nosync: flag.optional(),
-  nostream: flag.optional(),
-  clonefrom: flag.optional(),
-  failover_priority: count().optional(),
-  sync_priority: count().optional(),
-  replicatefrom: text.optional(),
+  nofailover: optional(
+    flag,
+    'never promote this server; default off, or on if failover_priority is 0',
+  ),
+  noloadbalance: optional(
+    flag,
+    'fail the /replica health check, so that HAProxy sends it no reads; default off',
+  ),
+  nosync: optional(flag, 'never choose this server as a synchronous standby; default off'),
+  nostream: optional(flag, 'take WAL from the archive instead of streaming; default off'),
+  clonefrom: optional(
+    flag,
+    'offer this server as the source for rebuilding other members; default off',
+  ),
+  failover_priority: optional(
+    count(),
+    'preference for promotion among equally advanced standbys, where 0 means never; ' + 'default 1',
+  ),
+  sync_priority: optional(
+    count(),
+    'preference as a synchronous standby, where 0 means never; default 1',
+  ),
+  replicatefrom: optional(text, 'the member to stream from; default the leader'),
 });
 
+const STORAGE_KIND = '`local` is a disk on the host; a run with any other kind is refused';
+const STORAGE_ZONES = 'aurora and alloydb, not simulated yet: the zones of the storage nodes';
+
 const storage = z.union([
-  section('storage', { kind: z.literal('local') }),
+  section('storage', { kind: z.literal('local').describe(STORAGE_KIND) }),
   section('storage', {
-    kind: z.literal('aurora'),
-    segment_size: size.optional(),
-    copies: count(1, 15).optional(),
-    write_quorum: count(1, 15).optional(),
-    read_quorum: count(1, 15).optional(),
-    zones: z.array(name).min(1).optional(),
+    kind: z.literal('aurora').describe(STORAGE_KIND),
+    segment_size: optional(size, 'aurora, not simulated yet: the size of a storage segment'),
+    copies: optional(count(1, 15), 'aurora, not simulated yet: the copies of each segment'),
+    write_quorum: optional(
+      count(1, 15),
+      'aurora, not simulated yet: the copies that must confirm a write',
+    ),
+    read_quorum: optional(
+      count(1, 15),
+      'aurora, not simulated yet: the copies that must answer a read in recovery',
+    ),
+    zones: optional(z.array(name).min(1), STORAGE_ZONES),
   }),
   section('storage', {
-    kind: z.literal('neon'),
-    safekeepers: z.array(name).min(1).optional(),
-    pageservers: z.array(name).min(1).optional(),
-    local_file_cache: size.optional(),
-    max_replication_write_lag: size.optional(),
+    kind: z.literal('neon').describe(STORAGE_KIND),
+    safekeepers: optional(
+      z.array(name).min(1),
+      'neon, not simulated yet: the zone of each safekeeper',
+    ),
+    pageservers: optional(
+      z.array(name).min(1),
+      'neon, not simulated yet: the zone of each pageserver',
+    ),
+    local_file_cache: optional(size, 'neon, not simulated yet: the size of the local file cache'),
+    max_replication_write_lag: optional(
+      size,
+      'neon, not simulated yet: the pageserver lag at which writes are throttled',
+    ),
   }),
   section('storage', {
-    kind: z.literal('alloydb'),
-    zones: z.array(name).min(1).optional(),
-    columnar_cache: size.optional(),
-    ultra_fast_cache: size.optional(),
+    kind: z.literal('alloydb').describe(STORAGE_KIND),
+    zones: optional(z.array(name).min(1), STORAGE_ZONES),
+    columnar_cache: optional(size, 'alloydb, not simulated yet: the size of the columnar cache'),
+    ultra_fast_cache: optional(size, 'alloydb, not simulated yet: the size of the local SSD cache'),
   }),
 ]);
 
 export const archive = section('archive', {
-  throughput: throughput.optional(),
-  latency: duration.optional(),
-  fails: z.array(section('a failure', { at: duration, for: duration.optional() })).optional(),
-}).describe('the WAL archive: its location, the time per segment, and when archiving fails');
+  throughput: optional(throughput, 'the transfer rate of WAL segments; default 100MB/s'),
+  latency: optional(duration, 'the fixed time per segment; default 100ms'),
+  fails: optional(
+    z.array(
+      section('a failure', {
+        at: duration.describe('when the period starts'),
+        for: optional(duration, 'how long it lasts; default until the end of the run'),
+      }),
+    ),
+    'the periods in which the archive is unavailable',
+  ),
+});
 
 const start = section('start', {
-  buffers: word('warm', 'cold').optional(),
-  os_cache: word('warm', 'cold').optional(),
-  full_page_images: word('due', 'logged')
-    .optional()
-    .describe(
-      'due (default): the run starts at a checkpoint, so the first change of each page logs a ' +
-        'full-page image; logged: no page needs one until the next checkpoint',
-    ),
-  xid_age: count(0, 2_147_000_000).optional(),
+  buffers: optional(
+    word('warm', 'cold'),
+    'whether shared buffers start filled or empty; default warm',
+  ),
+  os_cache: optional(
+    word('warm', 'cold'),
+    "whether the operating system's page cache starts filled or empty; default warm",
+  ),
+  full_page_images: optional(
+    word('due', 'logged'),
+    '`due`: the run starts at a checkpoint, so the first change of each page logs a ' +
+      'full-page image. `logged`: no page needs one until the next checkpoint; default due',
+  ),
+  xid_age: optional(
+    count(0, 2_147_000_000),
+    'the age of the oldest unfrozen transaction ID; default 0',
+  ),
 });
 
 export { start };
 
-/** Enough for eight parts of 16 buffers each. */
+/** The minimum holds eight partitions of 16 buffers each. */
 const sampleSize = size.refine((bytes) => bytes >= 1024 * 1024, { error: 'must be at least 1MB' });
 
 export const simulation = section('the simulation', {
-  buffer_sample: z
-    .union([
+  buffer_sample: optional(
+    z.union([
       z.enum(['auto', 'off'], { error: 'is not auto, off or a size such as 1GB' }),
       sampleSize,
-    ])
-    .optional(),
-}).describe(
-  'simulation detail: buffer_sample is how much of shared_buffers is simulated page by page, ' +
-    'with the rest extrapolated; auto simulates all of it up to 16GB, and 1GB above that',
-);
+    ]),
+    'how much of shared_buffers is simulated page by page, with the rest extrapolated. ' +
+      '`auto` simulates all of it up to 16GB, and 1GB above that; `off` always simulates ' +
+      'all; default auto',
+  ),
+});
 
 const mysql = section('MySQL’s replication', {
-  rpl_semi_sync_source_timeout: z
-    .union([duration, count(0).transform((milliseconds) => milliseconds * 1e6)])
-    .optional(),
-  rpl_semi_sync_source_wait_for_replica_count: count(1, 65_535).optional(),
-  rpl_semi_sync_source_wait_point: word('AFTER_SYNC', 'AFTER_COMMIT').optional(),
-}).describe('use MySQL-style semi-synchronous commit; everything else behaves as in Postgres');
+  rpl_semi_sync_source_timeout: optional(
+    z.union([duration, count(0).transform((milliseconds) => milliseconds * 1e6)]),
+    'how long a commit waits for replicas before replication becomes asynchronous; a bare ' +
+      'number is in ms; default 10s',
+  ),
+  rpl_semi_sync_source_wait_for_replica_count: optional(
+    count(1, 65_535),
+    'the replicas that must acknowledge a commit; default 1',
+  ),
+  rpl_semi_sync_source_wait_point: optional(
+    word('AFTER_SYNC', 'AFTER_COMMIT'),
+    'whether a commit waits before (AFTER_SYNC) or after (AFTER_COMMIT) it becomes ' +
+      'visible; default AFTER_SYNC',
+  ),
+});
 
 export const server = section('a server', {
-  mysql: mysql.optional(),
-  zone: name.optional(),
-  hardware: name.optional(),
-  host: name.optional(),
-  standby_of: name.optional(),
-  replicas: count(1, 1000).optional(),
-  storage: storage.optional(),
-  recovery_min_apply_delay: z.union([z.string(), z.number()]).optional(),
-  slot: flag.optional(),
-  application_name: text.optional(),
-  tags: tags.optional(),
-  postgresql: postgresql.optional(),
-  pg_hba: text.optional(),
-  start: start.optional(),
+  mysql: optional(
+    mysql,
+    'use MySQL-style semi-synchronous commit; everything else behaves as in Postgres',
+  ),
+  zone: optional(name, "the server's zone; default that of its host, else the first zone"),
+  hardware: optional(
+    name,
+    'an entry of `hardware`; default the only entry if there is just one, else the ' +
+      'default hardware',
+  ),
+  host: optional(name, 'an entry of `hosts` to run on; default a host of its own'),
+  standby_of: optional(name, 'the server to stream from; a server without this key is a primary'),
+  replicas: optional(
+    count(1, 1000),
+    'make this entry a group of identical servers, named NAME-1, NAME-2 and so on',
+  ),
+  storage: optional(storage, 'the storage architecture; only `local` is simulated'),
+  recovery_min_apply_delay: optional(
+    z.union([z.string(), z.number()]),
+    'the replay delay of a standby, as the setting of the same name; default 0',
+  ),
+  slot: optional(
+    flag,
+    'stream through a physical replication slot on the upstream server; default off',
+  ),
+  application_name: optional(
+    text,
+    "the name that synchronous_standby_names matches; default the server's name",
+  ),
+  tags: optional(tags, "the server's Patroni tags"),
+  postgresql: optional(
+    postgresql,
+    "this server's version and settings, which override the top-level `postgresql` and " +
+      'take the same forms',
+  ),
+  pg_hba: optional(
+    text,
+    'the text of a pg_hba.conf whose addresses are zones, hosts or `all`; default every ' +
+      'client may connect',
+  ),
+  start: optional(start, "this server's initial state, which overrides the top-level `start`"),
 });
 
 export const servers = named(server).refine((given) => Object.keys(given).length > 0, {

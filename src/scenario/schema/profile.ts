@@ -1,11 +1,13 @@
-import type { z } from 'zod';
 import { SCHEDULERS } from '../../hardware/cores/cores.ts';
+import { LINUX_SWITCHING as SWITCHING } from '../../hardware/cores/switch-costs.ts';
+import { DEFAULT_COSTS as COSTS } from '../../postgres/costs.ts';
 import {
   amount,
   count,
   duration,
   flag,
   law,
+  optional,
   refuse,
   section,
   text,
@@ -14,110 +16,200 @@ import {
 } from './values.ts';
 
 /*
- * A hardware profile: what was measured of a machine. It stands in the scenario itself or in a file
- * of its own. What it leaves out keeps its default; what `disk` says beside it goes before it.
+ * A hardware profile: measurements of a host, inline or in a file. Omitted values keep their
+ * defaults, and the hardware entry's own `disk` overrides the profile's.
  */
 
 const VERBS = ['begin', 'select', 'update', 'insert', 'commit', 'rollback'] as const;
 
-const statement = section('a statement', {
-  plan: duration.optional(),
-  execute: duration.optional(),
-});
+/** Appends a default, given in nanoseconds, to the description of a cost. */
+const cost = (what: string, byDefault: number): string =>
+  `${what}; default ${Math.round(byDefault) / 1000}us`;
+
+function statement(verb: (typeof VERBS)[number]) {
+  const { plan, execute } = COSTS.statements[verb];
+  const costs = section('a statement', {
+    plan: optional(duration, cost('parsing and planning, unless prepared', plan)),
+    execute: optional(duration, cost('execution on cached pages', execute)),
+  });
+  return optional(costs, `CPU times of ${verb.toUpperCase()}`);
+}
 
 const statements = section(
   'statements',
-  Object.fromEntries(VERBS.map((verb) => [verb, statement.optional()])) as Record<
+  Object.fromEntries(VERBS.map((verb) => [verb, statement(verb)])) as Record<
     (typeof VERBS)[number],
-    z.ZodOptional<typeof statement>
+    ReturnType<typeof statement>
   >,
 );
 
-/** By the byte in nanoseconds, or a share that may exceed 1. */
+/** Nanoseconds per byte, or a ratio that may exceed 1. */
 const notNegative = amount.transform((value, context): number =>
   value >= 0 ? value : refuse(context, value, 'must not be negative'),
 );
 
 const costs = section('costs', {
-  message: duration.optional(),
-  statements: statements.optional(),
-  commit: duration.optional(),
-  recheck: duration.optional(),
-  fork: duration.optional(),
-  backend_start: duration.optional(),
-  first_query: duration.optional(),
-  backend_exit: duration.optional(),
-  flush: duration.optional(),
-  flush_in_kernel: duration.optional(),
-  wake: duration.optional(),
-  sleep: duration.optional(),
-  latch: duration.optional(),
-  wal_write: duration.optional(),
-  wal_page_write: duration.optional(),
-  wal_sender: duration.optional(),
-  wal_sender_reply: duration.optional(),
-  wal_receiver: duration.optional(),
-  wal_receiver_reply: duration.optional(),
-  redo_wake: duration.optional(),
-  replay_record: duration.optional(),
-  replay_per_byte: notNegative.optional().describe('nanoseconds'),
-  replay_new_page: duration.optional(),
-  redo_per_byte: notNegative.optional().describe('crash recovery cost, in nanoseconds'),
-  full_page_image: duration.optional(),
-  page_fault: duration
-    .optional()
-    .describe("cost of a backend's first access to 64 kB of shared buffers, without huge pages"),
-  page_hit: duration.optional(),
-  page_read: duration.optional(),
-  disk_read: duration.optional(),
-  page_write: duration.optional(),
-}).describe("CPU times of Postgres's processes");
+  message: optional(duration, cost('receiving and answering a client message', COSTS.message)),
+  statements: optional(statements, 'CPU times of single-row statements, by command'),
+  commit: optional(duration, cost('committing a transaction that wrote', COSTS.commit)),
+  recheck: optional(duration, cost('rechecking a row after waiting for its lock', COSTS.recheck)),
+  fork: optional(duration, cost("the postmaster's fork of a backend", COSTS.fork)),
+  backend_start: optional(duration, cost('starting a backend', COSTS.backendStart)),
+  first_query: optional(duration, cost("filling a new backend's catalog caches", COSTS.firstQuery)),
+  backend_exit: optional(duration, cost('ending a backend', COSTS.backendExit)),
+  flush: optional(duration, cost('the system calls of a WAL flush', COSTS.flush)),
+  flush_in_kernel: optional(
+    duration,
+    cost('the work of kernel threads for a WAL flush', COSTS.flushInKernel),
+  ),
+  wake: optional(duration, cost('waking a process that waits for a lock', COSTS.wake)),
+  sleep: optional(duration, cost('going to sleep and resuming', COSTS.sleep)),
+  latch: optional(duration, cost('waking a process that waits on its latch', COSTS.latch)),
+  wal_write: optional(duration, cost('one write call for WAL', COSTS.walWrite)),
+  wal_page_write: optional(duration, cost('each 8 kB page of a WAL write', COSTS.walPageWrite)),
+  wal_sender: optional(
+    duration,
+    cost('a walsender waking, reading WAL and sending it', COSTS.walSender),
+  ),
+  wal_sender_reply: optional(
+    duration,
+    cost("a walsender processing a standby's replies", COSTS.walSenderReply),
+  ),
+  wal_receiver: optional(
+    duration,
+    cost('a walreceiver receiving and writing WAL', COSTS.walReceiver),
+  ),
+  wal_receiver_reply: optional(
+    duration,
+    cost('a walreceiver reporting its position', COSTS.walReceiverReply),
+  ),
+  redo_wake: optional(
+    duration,
+    cost('the startup process waking for a batch of records', COSTS.redoWake),
+  ),
+  replay_record: optional(
+    duration,
+    cost('replaying a record on a cached page', COSTS.replayRecord),
+  ),
+  replay_per_byte: optional(
+    notNegative,
+    `replaying a byte of WAL, in nanoseconds; default ${COSTS.replayPerByte}`,
+  ),
+  replay_new_page: optional(
+    duration,
+    cost('replaying a page that is not yet in shared buffers', COSTS.replayNewPage),
+  ),
+  redo_per_byte: optional(
+    notNegative,
+    `crash recovery of a byte of WAL, in nanoseconds; default ${COSTS.redoPerByte}`,
+  ),
+  full_page_image: optional(duration, cost('logging a full-page image', COSTS.fullPageImage)),
+  page_fault: optional(
+    duration,
+    cost(
+      "a backend's first access to 64 kB of shared buffers, without huge pages",
+      COSTS.pageFault,
+    ),
+  ),
+  page_hit: optional(duration, cost('finding and pinning a cached page in a scan', COSTS.pageHit)),
+  page_read: optional(
+    duration,
+    cost("reading a page from the operating system's cache", COSTS.pageRead),
+  ),
+  disk_read: optional(
+    duration,
+    cost('the additional work when a read goes to the disk', COSTS.diskRead),
+  ),
+  page_write: optional(
+    duration,
+    cost("writing a page to the operating system's cache", COSTS.pageWrite),
+  ),
+});
 
 export const profile = section('a profile', {
-  measured_on: text.optional(),
-  disk: section('disk', {
-    read: law.optional(),
-    write: law.optional(),
-    fsync: law.optional(),
-    queue_depth: count(1).optional(),
-    flush_share: amount
-      .transform((value, context): number =>
-        value >= 0 && value <= 1 ? value : refuse(context, value, 'must be from 0 to 1'),
-      )
-      .optional()
-      .describe(
-        "the part of an fsync that flushes the drive's cache; these flushes are serialized",
+  measured_on: optional(
+    text,
+    'a note on where and when the profile was measured; it has no effect',
+  ),
+  disk: optional(
+    section('disk', {
+      read: optional(law, 'the latency of an 8 kB read; default from the disk type'),
+      write: optional(law, 'the latency of an 8 kB write; default from the disk type'),
+      fsync: optional(law, 'the latency of an fsync; default from the disk type'),
+      queue_depth: optional(
+        count(1),
+        'the requests that the disk serves at once; default from the disk type',
       ),
-    stream: throughput.optional(),
-    write_stream: throughput.optional().describe('throughput of a large write; default `stream`'),
-  }).optional(),
-  loopback: duration.optional().describe('one-way latency between two processes on the host'),
-  processor: section('processor', {
-    scheduler: word(...SCHEDULERS)
-      .optional()
-      .describe(
+      flush_share: optional(
+        amount.transform((value, context): number =>
+          value >= 0 && value <= 1 ? value : refuse(context, value, 'must be from 0 to 1'),
+        ),
+        "the part of an fsync, from 0 to 1, that flushes the drive's cache; these flushes are " +
+          'serialized; default 0',
+      ),
+      stream: optional(throughput, 'the throughput of one large read; default from the disk type'),
+      write_stream: optional(throughput, 'the throughput of one large write; default `stream`'),
+    }),
+    'measurements of the disk, which override the disk type',
+  ),
+  loopback: optional(
+    duration,
+    'the one-way latency between two processes on the host; default 15us',
+  ),
+  processor: optional(
+    section('processor', {
+      scheduler: optional(
+        word(...SCHEDULERS),
         '`eevdf` is the Linux scheduler, with a run queue per core: it gives more accurate ' +
-          'tail latency on busy cores but is slower to simulate. The default is `fifo`, unless ' +
-          'clients have `threads` on this host',
+          'tail latency on busy cores but is slower to simulate. `fifo` has one queue; default ' +
+          'fifo, or eevdf if clients on this host have `threads`',
       ),
-    delay_zero: flag.optional().describe('for `eevdf`: the Linux DELAY_ZERO feature; default on'),
-    context_switch: duration.optional(),
-    cache_refill: notNegative.optional(),
-    private_refill: notNegative
-      .optional()
-      .describe('for `eevdf`: a multiplier for the CPU cache eviction between backends'),
-    core_wakeup: duration.optional(),
-    core_wakeup_work: duration.optional(),
-    crossing: duration.optional(),
-    idle_work: duration.optional(),
-    interrupted_every: duration.optional(),
-    interruption: duration.optional(),
-  }).optional(),
-  costs: costs.optional(),
-  agent_factor: notNegative
-    .optional()
-    .describe(
-      'multiplier for the CPU times of Patroni and etcd; 1 on a host where a prepared SELECT ' +
-        'takes 23 us of backend time',
-    ),
-}).describe('a measured hardware profile, inline or as a file name');
+      delay_zero: optional(flag, 'for `eevdf`: the Linux DELAY_ZERO feature; default on'),
+      context_switch: optional(
+        duration,
+        cost('switching a core to another process', SWITCHING.direct),
+      ),
+      cache_refill: optional(
+        notNegative,
+        `the share that cold CPU caches add to a CPU burst; default ${SWITCHING.refill}`,
+      ),
+      private_refill: optional(
+        notNegative,
+        'for `eevdf`: a multiplier for the CPU cache eviction between backends; ' +
+          `default ${SWITCHING.privateRefill}`,
+      ),
+      core_wakeup: optional(
+        duration,
+        cost('the delay of waking a process on an idle core', SWITCHING.wakeup),
+      ),
+      core_wakeup_work: optional(
+        duration,
+        'the part of `core_wakeup` that is CPU time; default all of it',
+      ),
+      crossing: optional(
+        duration,
+        cost('waking a process on another, busy core', SWITCHING.crossing),
+      ),
+      idle_work: optional(
+        duration,
+        cost(
+          'the work of other processes that cools CPU caches as much as idling does',
+          SWITCHING.idleWork,
+        ),
+      ),
+      interrupted_every: optional(
+        duration,
+        'the mean CPU time between interruptions by the kernel or the hypervisor; default ' +
+          'none',
+      ),
+      interruption: optional(duration, 'the mean length of such an interruption'),
+    }),
+    'the costs of CPU scheduling',
+  ),
+  costs: optional(costs, "the CPU times of Postgres's processes"),
+  agent_factor: optional(
+    notNegative,
+    'a multiplier for the CPU times of Patroni and etcd, which is 1 on a host where a ' +
+      'prepared SELECT takes 23us of backend time; default 1',
+  ),
+});

@@ -15,10 +15,10 @@ import {
 } from './machines.ts';
 import { cache, dns, haproxy, pgbouncer, proxysql, routing, vip } from './routes.ts';
 import { citus, multiPrimary, shards } from './scaling.ts';
-import { count, duration, name, named, section, text } from './values.ts';
+import { count, duration, name, named, optional, section, text } from './values.ts';
 import { workload } from './workload.ts';
 
-/** The whole language: one schema, from which everything else about it is derived. */
+/** The schema of a scenario file. The JSON Schema and docs/reference are generated from it. */
 
 const comparison = z
   .string({ error: 'is not a comparison such as latency.write.p99 < 20ms' })
@@ -26,37 +26,50 @@ const comparison = z
 const comparisons = z.array(comparison).max(1000);
 
 const claim = section('a claim', {
-  id: text,
-  says: z.string(),
-  source: z.string().optional(),
-  expect: z.union([comparison.transform((one) => [one]), comparisons]),
-  variant: text.optional(),
+  id: text.describe('an identifier, unique in the scenario'),
+  says: z.string().describe('the statement, in words'),
+  source: optional(
+    z.string(),
+    'where the statement comes from, such as a URL or a book and chapter',
+  ),
+  expect: z
+    .union([comparison.transform((one) => [one]), comparisons])
+    .describe('the comparisons that must all be true for the claim to hold'),
+  variant: optional(text, 'the variant whose run tests the claim; default base'),
 });
 
-/** `noSplitBrain`, or with a limit of one's own `{boundedLag: 5s}`. */
+/** `noSplitBrain`, or with a limit, `{boundedLag: 5s}`. */
 const invariant = z.union([name, z.record(name, z.union([z.string(), z.number()]))], {
   error: 'is not an invariant such as noSplitBrain or {boundedLag: 5s}',
 });
 
-/** As a rule of Prometheus: `{when: servers.pg2.replication.replay_lag > 5s, for: 1min}`. */
+/** A Prometheus-style rule: `{when: servers.pg2.replication.replay_lag > 5s, for: 1min}`. */
 const alert = section('an alert', {
-  when: comparison,
-  for: duration.optional(),
-  every: duration.optional(),
+  when: comparison.describe(
+    'a comparison on gauges without a suffix, such as servers.pg2.replication.replay_lag ' + '> 5s',
+  ),
+  for: optional(
+    duration,
+    'how long the comparison must stay true before the alert fires; default 0s',
+  ),
+  every: optional(duration, 'how often the comparison is evaluated; default 1min'),
 });
 
 const change = z.record(z.string(), z.unknown());
 
 const variant = section('a variant', {
-  title: z.string().optional(),
-  lesson: z.string().optional(),
-  set: change.optional(),
-  'faults+': z.array(z.unknown()).optional(),
-  observe: comparisons.optional(),
-  expect: comparisons.optional(),
+  title: optional(z.string(), 'a one-line description of the variant'),
+  lesson: optional(z.string(), 'what the variant shows'),
+  set: optional(
+    change,
+    'values to change, by dotted path, such as `postgresql.fsync: off`; null removes a ' + 'key',
+  ),
+  'faults+': optional(z.array(z.unknown()), 'faults to inject in addition to those of the base'),
+  observe: optional(comparisons, 'preconditions of this variant; default those of the base'),
+  expect: optional(comparisons, 'checks on this variant, which does not inherit those of the base'),
 });
 
-/** `base` is what the scenario is without its variants, in results and for `--variant`. */
+/** Results and `--variant` use the name `base` for the scenario without variants. */
 function refuseBase(variants: object, context: z.RefinementCtx): void {
   if (!('base' in variants)) return;
   const params = { atKey: true };
@@ -64,67 +77,174 @@ function refuseBase(variants: object, context: z.RefinementCtx): void {
   context.addIssue({ code: 'custom', message, path: ['base'], params });
 }
 
-const describes = {
-  name: text.optional(),
-  title: text.optional(),
-  lesson: text.optional(),
-  seed: count(0).optional(),
-  duration: duration.optional(),
-  warmup: duration.optional(),
+const general = {
+  name: optional(text, 'the name in results; default the file name without its extension'),
+  title: optional(
+    text,
+    'a one-line description, shown in results and by `pgherd list`; default the name',
+  ),
+  lesson: optional(
+    text,
+    'what the scenario shows, in Markdown; shown by `pgherd explain` and in the HTML ' + 'report',
+  ),
+  seed: optional(
+    count(0),
+    'the random seed; the same scenario, seed and pgherd version give the same results; ' +
+      'default 1',
+  ),
+  duration: optional(duration, 'the simulated time, including the warm-up; default 60s'),
+  warmup: optional(duration, 'the initial time that is excluded from the metrics; default 0s'),
 };
 
 const topology = {
-  network: network.optional(),
-  hardware: hardware.optional(),
-  hosts: hosts.optional(),
-  postgresql: postgresql.optional(),
-  servers,
-  start: start.optional(),
-  simulation: simulation.optional(),
-  archive: archive.optional(),
-  patroni: patroni.optional(),
-  on_call: onCall.optional(),
-  pg_auto_failover: autoFailover.optional(),
-  cloudnative_pg: cloudNativePg.optional(),
-  repmgr: repmgr.optional(),
-  rds: rds.optional(),
-  aurora: aurora.optional(),
+  network: optional(
+    network,
+    'zones, and the round-trip times, bandwidth and packet loss between them',
+  ),
+  hardware: optional(
+    hardware,
+    'named hardware types: a cloud instance type, explicit figures, or both; default 4 ' +
+      'cores, 16GB of memory and an NVMe disk',
+  ),
+  hosts: optional(
+    hosts,
+    'named hosts, for components that share one; a server that names no host gets its own',
+  ),
+  postgresql: optional(
+    postgresql,
+    "PostgreSQL's version and settings for all servers: a map, {file: PATH}, or the text " +
+      'of a postgresql.conf or of SHOW ALL',
+  ),
+  servers: servers.describe('the Postgres servers, by name'),
+  start: optional(start, 'the state of all servers when the run starts'),
+  simulation: optional(simulation, 'the level of detail of the simulation'),
+  archive: optional(
+    archive,
+    'the WAL archive that archive_command writes and restore_command reads',
+  ),
+  patroni: optional(
+    patroni,
+    'run the servers under Patroni, with these settings; the DCS is etcd unless another ' +
+      'has a section',
+  ),
+  on_call: optional(
+    onCall,
+    'manual failover by an on-call engineer, who is paged by a monitoring system',
+  ),
+  pg_auto_failover: optional(
+    autoFailover,
+    'run the servers under pg_auto_failover, with these settings of its monitor, keepers ' +
+      'and nodes',
+  ),
+  cloudnative_pg: optional(
+    cloudNativePg,
+    'run the servers under CloudNativePG, with these parts of the Cluster `spec`; clients ' +
+      'connect to cloudnative_pg.rw, .ro or .r',
+  ),
+  repmgr: optional(repmgr, 'run the servers under repmgrd, with these settings of repmgr.conf'),
+  rds: optional(rds, 'fail over as Amazon RDS Multi-AZ does'),
+  aurora: optional(
+    aurora,
+    'fail over as Amazon Aurora does: readers on a shared volume, with promotion tiers; ' +
+      'needs three zones',
+  ),
   ...stores,
-  fencing: fencing.optional(),
-  stonith: stonith.optional(),
-  haproxy: haproxy.optional(),
-  pgbouncer: pgbouncer.optional(),
-  proxysql: proxysql.optional(),
-  dns: dns.optional(),
-  vip: vip.optional(),
-  routing: routing.optional(),
-  cache: cache.optional(),
-  citus: citus.optional(),
-  shards: shards.optional(),
-  multi_primary: multiPrimary.optional(),
-  logical: logical.optional(),
+  fencing: optional(
+    fencing,
+    'how a former primary is stopped. `lease`: Patroni demotes it before its key expires, ' +
+      'unless `none` is listed. `watchdog`: its host resets if Patroni hangs. `stonith`: ' +
+      'its successor powers it off. `storage`: its successor revokes its disk access. ' +
+      'repmgr supports the last two; default lease under Patroni',
+  ),
+  stonith: optional(stonith, 'the IPMI fence agent of `fencing: stonith`'),
+  haproxy: optional(
+    haproxy,
+    'an HAProxy that routes by health checks; clients connect to haproxy.primary or ' +
+      'haproxy.replica',
+  ),
+  pgbouncer: optional(
+    pgbouncer,
+    'not simulated yet: named PgBouncer poolers; a run whose clients connect to one is ' +
+      'refused',
+  ),
+  proxysql: optional(
+    proxysql,
+    'not simulated yet: named ProxySQL proxies; a run with this section is refused',
+  ),
+  dns: optional(dns, 'named DNS records that follow the primary; clients connect to dns.NAME'),
+  vip: optional(
+    vip,
+    'named virtual IP addresses that follow the primary, as with vip-manager; clients ' +
+      'connect to vip.NAME',
+  ),
+  routing: optional(
+    routing,
+    'named read/write splits in the application; clients connect to routing.NAME',
+  ),
+  cache: optional(
+    cache,
+    'not simulated yet: named application caches; a run with this section is refused',
+  ),
+  citus: optional(citus, 'not simulated yet: a Citus cluster; a run with this section is refused'),
+  shards: optional(
+    shards,
+    'not simulated yet: sharding in the application; a run with this section is refused',
+  ),
+  multi_primary: optional(
+    multiPrimary,
+    'not simulated yet: multi-primary replication; a run with this section is refused',
+  ),
+  logical: optional(
+    logical,
+    'logical replication: named publications, each with its subscriptions',
+  ),
 };
 
-const judgement = {
-  observe: comparisons.optional(),
-  expect: comparisons.optional(),
-  claims: z.array(claim).optional(),
-  invariants: z.array(invariant).optional(),
-  alerts: named(alert).optional(),
-  hunt: hunt.optional(),
-  variants: named(variant).superRefine(refuseBase).optional(),
-  sweep: z.record(z.string(), z.array(z.unknown()).min(1)).optional(),
-  sweep_expect: comparisons.optional(),
+const checks = {
+  observe: optional(
+    comparisons,
+    'preconditions, as comparisons such as failover.count == 1; if one is false, the run ' +
+      'is inconclusive. Variants inherit them',
+  ),
+  expect: optional(
+    comparisons,
+    'checks on the base run, as comparisons such as latency.write.p99 < 20ms; if one is ' +
+      'false, the run fails',
+  ),
+  claims: optional(
+    z.array(claim),
+    'published statements to test; each is reported as holding, contradicted or not ' +
+      'observed, and never fails the run',
+  ),
+  invariants: optional(
+    z.array(invariant),
+    'properties that every run must keep, each a name such as noSplitBrain, or a name ' +
+      'with a limit such as {boundedLag: 5s}',
+  ),
+  alerts: optional(
+    named(alert),
+    'named alerting rules, evaluated as Prometheus does and reported as alerts.NAME ' + 'metrics',
+  ),
+  hunt: optional(hunt, 'the fault schedules that `pgherd hunt` may try'),
+  variants: optional(
+    named(variant).superRefine(refuseBase),
+    'named changes to the scenario, each run separately and compared with the base',
+  ),
+  sweep: optional(
+    z.record(z.string(), z.array(z.unknown()).min(1)),
+    'lists of values by dotted path; every combination is run, up to 5,000',
+  ),
+  sweep_expect: optional(comparisons, 'checks on every point of the sweep'),
 };
 
-/** A scenario as it stands in its file. */
+/** Validates a scenario file and parses its quantities. */
 export const scenarioSchema = section('a scenario', {
-  ...describes,
+  ...general,
   ...topology,
-  workload,
-  faults: faults.optional(),
-  ...judgement,
+  workload: workload.describe('the tables, the transactions and the clients that run them'),
+  faults: optional(faults, 'the faults to inject, each written as {at: 60s, crash: pg1}'),
+  ...checks,
 });
 
-/** What the schema makes of a file: quantities in base units, names not yet looked up. */
+/** A parsed scenario file: quantities are in base units, and names are not yet resolved. */
 export type ScenarioFile = z.output<typeof scenarioSchema>;

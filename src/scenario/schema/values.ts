@@ -1,5 +1,10 @@
 import { z } from 'zod';
-import { parseSetting, type SettingFact, type SettingValue } from '../../postgres/settings.ts';
+import {
+  measureOf,
+  parseSetting,
+  type SettingFact,
+  type SettingValue,
+} from '../../postgres/settings.ts';
 import type { DurationLaw } from '../law.ts';
 import {
   type Parsed,
@@ -12,13 +17,54 @@ import {
   parseThroughput,
 } from '../units.ts';
 
-/** The words of the language: quantities, names and sections, from which the schema is built. */
+/** The building blocks of the schema: quantities, names and sections. */
 
-/** What a custom issue tells beside its message; see `issues.ts`. */
+/** The kinds of value, each with the description of its syntax. */
+export const VALUE_KINDS = {
+  duration: 'a duration, such as 30s',
+  distribution: 'a duration, or a distribution: {median, p99}, {mean}, {min, max} or {samples}',
+  size: 'a size, such as 8GB',
+  bandwidth: 'a bandwidth, such as 10Gbit',
+  throughput: 'a throughput, such as 500MB/s',
+  rate: 'a rate, such as 1500/s',
+  factor: 'a factor, such as 10',
+  number: 'a number, such as 1.5k',
+  share: 'a share, such as 20%',
+  flag: 'on or off',
+  name: 'a name of at most 63 letters, digits, "_" and "-"',
+  text: 'any text',
+  target: 'a server, group, host or zone, or a process such as pg1.patroni, etcd.a or haproxy',
+  jump: 'a duration that may be negative, such as -30s',
+  drift: 'a number of microseconds per second, from -100000 to 100000',
+  settings: 'a map of PostgreSQL settings, {file: PATH}, or the text of a postgresql.conf',
+  ignored: 'accepted, but has no effect on the simulation',
+} as const;
+
+export type ValueKind = keyof typeof VALUE_KINDS;
+
+/**
+ * Marks a schema with its kind of value, which `z.toJSONSchema` reports as `valueKind`. Hunts draw
+ * values by it, and the reference shows it.
+ */
+export function ofKind<T extends z.ZodType>(valueKind: ValueKind, schema: T): T {
+  return schema.meta({ valueKind, description: VALUE_KINDS[valueKind] });
+}
+
+/**
+ * An optional key with its description. End the description with `; default X` to give its default.
+ * Unlike `.optional().describe()`, this does not copy the schema, which saves start-up time.
+ */
+export function optional<T extends z.ZodType>(value: T, description: string): z.ZodOptional<T> {
+  const schema = value.optional();
+  z.globalRegistry.add(schema, { description });
+  return schema;
+}
+
+/** Details of a custom issue in addition to its message; see `issues.ts`. */
 export interface IssueHints {
   readonly nearest?: string | undefined;
   readonly candidates?: readonly string[] | undefined;
-  /** Characters into the text of the value. */
+  /** The position of the error within the value's text, in characters. */
   readonly offset?: number | undefined;
   readonly atKey?: boolean | undefined;
 }
@@ -27,7 +73,7 @@ interface Refusing {
   readonly issues: unknown[];
 }
 
-/** Refuses a value while it is being transformed. */
+/** Rejects a value from within a zod transform. */
 export function refuse(
   context: Refusing,
   input: unknown,
@@ -39,13 +85,13 @@ export function refuse(
   return z.NEVER;
 }
 
-const UNUSED = z.unknown().optional();
+const UNUSED = ofKind('ignored', z.unknown().optional());
 
 const CANDIDATES = '\u0000';
 
 /**
- * A message that carries the names that can be told one by one, and those among which a suggestion
- * is looked for, if they are more.
+ * Packs candidate names into an error message. `told` may be listed to the user; `all` is searched
+ * for a suggestion.
  */
 export function withCandidates(why: string, told: readonly string[], all = told): string {
   return [why, told.length, ...told, ...all.filter((each) => !told.includes(each))].join(
@@ -53,13 +99,13 @@ export function withCandidates(why: string, told: readonly string[], all = told)
   );
 }
 
-/** Takes such a message apart. */
+/** Unpacks a message made by `withCandidates`. */
 export function splitCandidates(message: string) {
   const [why, told, ...candidates] = message.split(CANDIDATES);
   return { why: why!, told: candidates.slice(0, Number(told ?? 0)), candidates };
 }
 
-/** A map with fixed names; a name that is not among them is refused with the nearest one. */
+/** A map with fixed names; an unknown key is rejected with the nearest known one. */
 export function section<Shape extends z.ZodRawShape>(what: string, shape: Shape) {
   const all = Object.keys(shape);
   const names = all.filter((each) => shape[each] !== UNUSED);
@@ -80,10 +126,13 @@ function someOf(names: readonly string[]): string {
 }
 
 /** The name of a component: it becomes part of metric names and paths, so it has no dot. */
-export const name = z
-  .string()
-  .max(63, 'a name has at most 63 characters, as in Postgres')
-  .regex(/^[A-Za-z0-9_][A-Za-z0-9_-]*$/, 'a name may contain only letters, digits, "_" and "-"');
+export const name = ofKind(
+  'name',
+  z
+    .string()
+    .max(63, 'a name has at most 63 characters, as in Postgres')
+    .regex(/^[A-Za-z0-9_][A-Za-z0-9_-]*$/, 'a name may contain only letters, digits, "_" and "-"'),
+);
 
 /** A map from names chosen by the author. */
 export function named<T extends z.ZodType>(value: T) {
@@ -93,7 +142,7 @@ export function named<T extends z.ZodType>(value: T) {
   });
 }
 
-/** A value or a list of them; always a list afterwards. */
+/** Accepts a value or a list of values, and returns a list. */
 export function oneOrMore<T extends z.ZodType>(value: T) {
   return z.union([value, z.array(value).min(1)]).transform((given): z.output<T>[] => {
     return Array.isArray(given) ? given : [given as z.output<T>];
@@ -104,45 +153,42 @@ const scalar = (why: string) => z.union([z.string(), z.number()], { error: why }
 
 type Parser = (raw: string | number) => Parsed<number>;
 
-/** The least and the most that a quantity may be, written as the quantity is. */
+/** The minimum and maximum of a quantity, with units. */
 type Range = readonly [least: string, most: string];
 
 /** A number with its unit, read by one of the parsers of `units.ts`. */
-function quantity(parse: Parser, kind: string, example: string, range?: Range) {
+function quantity(parse: Parser, valueKind: ValueKind, example: string, range?: Range) {
+  const kind = `a ${valueKind}`;
   const [least = 0, most = Number.POSITIVE_INFINITY] = (range ?? []).map((bound) => {
     const parsed = parse(bound);
     return parsed.ok ? parsed.value : Number.NaN;
   });
-  return scalar(`is not ${kind} such as ${example}`)
-    .transform((raw, context): number => {
-      const parsed = parse(raw);
-      if (!parsed.ok) return refuse(context, raw, parsed.why, { nearest: parsed.nearest });
-      const { value } = parsed;
-      if (value >= least && value <= most) return value;
-      return refuse(context, raw, `${kind} must be between ${range![0]} and ${range![1]}`);
-    })
-    .describe(`${kind}, such as ${example}`);
+  const schema = scalar(`is not ${kind} such as ${example}`).transform((raw, context): number => {
+    const parsed = parse(raw);
+    if (!parsed.ok) return refuse(context, raw, parsed.why, { nearest: parsed.nearest });
+    const { value } = parsed;
+    if (value >= least && value <= most) return value;
+    return refuse(context, raw, `${kind} must be between ${range![0]} and ${range![1]}`);
+  });
+  return ofKind(valueKind, schema);
 }
 
 /** Whole nanoseconds. */
-export const duration = quantity(parseDuration, 'a duration', '30s');
+export const duration = quantity(parseDuration, 'duration', '30s');
 /** Bytes. */
-export const size = quantity(parseSize, 'a size', '8GB');
-/** Bits per second. What lets nothing through is a fault, `cut`, and no bandwidth. */
-export const bandwidth = quantity(parseBandwidth, 'a bandwidth', '10Gbit', ['1bit', '1000Tbit']);
+export const size = quantity(parseSize, 'size', '8GB');
+/** Bits per second. Zero is not allowed; the `cut` fault blocks a link. */
+export const bandwidth = quantity(parseBandwidth, 'bandwidth', '10Gbit', ['1bit', '1000Tbit']);
 /** Bytes per second. */
-export const throughput = quantity(parseThroughput, 'a throughput', '500MB/s', [
-  '1B/s',
-  '1000TB/s',
-]);
-/** Per second; once in the 104 days of the clock at least. */
-export const rate = quantity(parseRate, 'a rate', '1500/s', ['0.01/d', '10M/s']);
-/** How many times as long something takes. */
-export const factor = quantity(parseCount, 'a factor', '10', ['0.001', '1M']);
+export const throughput = quantity(parseThroughput, 'throughput', '500MB/s', ['1B/s', '1000TB/s']);
+/** Per second; at least once in the simulated clock's range of 104 days. */
+export const rate = quantity(parseRate, 'rate', '1500/s', ['0.01/d', '10M/s']);
+/** A multiplier for a duration. */
+export const factor = quantity(parseCount, 'factor', '10', ['0.001', '1M']);
 /** A number that need not be whole, with k, M or B. */
-export const amount = quantity(parseCount, 'a number', '1.5k');
+export const amount = quantity(parseCount, 'number', '1.5k');
 /** Between 0 and 1. */
-export const fraction = quantity(parseFraction, 'a share', '20%');
+export const fraction = quantity(parseFraction, 'share', '20%');
 
 /** A whole number of things, with k, M or B. */
 export function count(least = 0, most = Number.MAX_SAFE_INTEGER) {
@@ -156,12 +202,15 @@ export function count(least = 0, most = Number.MAX_SAFE_INTEGER) {
 
 const shapeOfLaw = z.strictObject(
   {
-    median: duration.optional(),
-    p99: duration.optional(),
-    mean: duration.optional(),
-    min: duration.optional(),
-    max: duration.optional(),
-    samples: z.array(duration).min(1).max(100_000).optional(),
+    median: optional(duration, 'with `p99`: the median of a log-normal distribution'),
+    p99: optional(duration, 'with `median`: the 99th percentile of a log-normal distribution'),
+    mean: optional(duration, 'the mean of an exponential distribution'),
+    min: optional(duration, 'with `max`: the lower bound of a uniform distribution'),
+    max: optional(duration, 'with `min`: the upper bound of a uniform distribution'),
+    samples: optional(
+      z.array(duration).min(1).max(100_000),
+      'measured durations, which define an empirical distribution',
+    ),
   },
   {
     error: (issue) =>
@@ -181,7 +230,7 @@ export const law = z
     const found = lawOf(given);
     return typeof found === 'string' ? refuse(context, given, found) : found;
   })
-  .describe('a duration, or a distribution: {median, p99}, {mean}, {min, max} or {samples}');
+  .meta({ valueKind: 'distribution', description: VALUE_KINDS.distribution });
 
 function lawOf(given: z.output<typeof shapeOfLaw>): DurationLaw | string {
   const { median, p99, mean, min, max, samples } = given;
@@ -199,7 +248,7 @@ function lawOf(given: z.output<typeof shapeOfLaw>): DurationLaw | string {
   return 'a distribution must be exactly one of {median, p99}, {mean}, {min, max} or {samples}';
 }
 
-/** One of a few words. */
+/** An enumeration. */
 export function word<const Words extends readonly [string, ...string[]]>(...words: Words) {
   return z.enum(words, {
     error: (issue) =>
@@ -209,8 +258,11 @@ export function word<const Words extends readonly [string, ...string[]]>(...word
   });
 }
 
-/** Text, in whatever form YAML read it. */
-export const text = z.union([z.string(), z.number(), z.boolean()]).transform(String);
+/** Text. A number or Boolean from YAML is converted to a string. */
+export const text = ofKind(
+  'text',
+  z.union([z.string(), z.number(), z.boolean()]).transform(String),
+);
 
 export const fileName = z.string().describe('the path of a file, relative to the scenario');
 
@@ -230,11 +282,12 @@ export const flag = z
   .union([z.boolean(), z.enum(['on', 'off', 'yes', 'no', 'true', 'false'])], {
     error: 'must be on or off',
   })
-  .transform((given) => given === true || given === 'on' || given === 'yes' || given === 'true');
+  .transform((given) => given === true || given === 'on' || given === 'yes' || given === 'true')
+  .meta({ valueKind: 'flag', description: VALUE_KINDS.flag });
 
 type Raw = string | number | boolean;
 
-/** A setting of a tool, read by Postgres's rules once it is written as Postgres would. */
+/** A tool's setting, parsed by Postgres's rules after `asPostgres` converts its syntax. */
 export function setting(fact: SettingFact, asPostgres = (raw: Raw): Raw => raw) {
   return z
     .union([z.string(), z.number(), z.boolean()], { error: 'must be a single value' })
@@ -245,32 +298,76 @@ export function setting(fact: SettingFact, asPostgres = (raw: Raw): Raw => raw) 
       if (isWhole(fact, raw, parsed.value)) return parsed.value;
       return refuse(context, raw, `takes a whole number${fact.unit && ` of ${fact.unit}`}`);
     })
-    .describe(settingDescription(fact));
+    .register(z.globalRegistry, { valueKind: settingKind(fact) });
 }
 
-/** Postgres rounds what it takes as a whole number, the other tools do not. */
+/** Postgres rounds a fraction given for an integer setting; the other tools reject it. */
 function isWhole(fact: SettingFact, raw: Raw, value: SettingValue): boolean {
   if (fact.type !== 'integer') return true;
   const exact = parseSetting({ ...fact, type: 'real' }, raw);
   return exact.ok && exact.value === value;
 }
 
-/** A setting in a line: type, words, unit, default. */
-export function settingDescription(fact: SettingFact): string {
-  const unit = fact.unit === '' ? '' : `, in ${fact.unit}`;
-  const values = fact.values.length === 0 ? '' : `: ${fact.values.join(', ')}`;
-  const byDefault = fact.default === '' ? '' : `; default ${fact.default}`;
-  return `${fact.type}${values}${unit}${byDefault}`;
+const MEASURED_KINDS = {
+  time: 'duration',
+  bytes: 'size',
+  number: 'number',
+  boolean: 'flag',
+  string: 'text',
+} as const;
+
+/** The kind of value that a setting takes. */
+export function settingKind(fact: SettingFact): ValueKind {
+  return MEASURED_KINDS[measureOf(fact)];
 }
 
-/** What a tool's file may say, and nothing here goes by. */
+/** Adds a setting's allowed values, its unit and, unless `what` gives one, its default. */
+export function settingDescription(
+  what: string,
+  fact: SettingFact,
+  byDefault: string = defaultText(fact, fact.default),
+): string {
+  const [purpose, ownDefault = byDefault] = what.split('; default ');
+  return [
+    purpose,
+    ...(fact.values.length === 0 ? [] : [`one of ${fact.values.join(', ')}`]),
+    ...(fact.unit === '' ? [] : [`a bare number is in ${fact.unit}`]),
+    ...(ownDefault === '' ? [] : [`default ${ownDefault}`]),
+  ].join('; ');
+}
+
+const SIZE_UNITS = ['B', 'kB', 'MB', 'GB', 'TB'];
+
+/** Writes a setting's value, given in the setting's own unit, as a user would: `128MB`, `on`. */
+export function defaultText(fact: SettingFact, value: string): string {
+  if (fact.type === 'bool') return value === '1' ? 'on' : value === '0' ? 'off' : value;
+  if (fact.unit === '' || !(Number(value) > 0)) return value;
+  let [amount, unit] = fact.unit === '8kB' ? [8 * Number(value), 'kB'] : [Number(value), fact.unit];
+  if (unit === 'ms' && amount % 1000 === 0) return `${amount / 1000}s`;
+  while (SIZE_UNITS.slice(0, -1).includes(unit) && amount % 1024 === 0) {
+    [amount, unit] = [amount / 1024, SIZE_UNITS[SIZE_UNITS.indexOf(unit) + 1]!];
+  }
+  return `${amount}${unit}`;
+}
+
+/** Keys of a tool's own file that are accepted, with any value, and have no effect. */
 export const unused = (names: readonly string[]) =>
   Object.fromEntries(names.map((each) => [each, UNUSED]));
 
-/** The shape of a section that consists of a tool's settings. */
+/** What each setting of a tool does, by name. */
+export type Descriptions = Readonly<Record<string, string>>;
+
+/** The keys of a section that consists of a tool's settings. */
 export function settingsShape(
   facts: readonly SettingFact[],
+  descriptions: Descriptions,
   asPostgres?: (raw: Raw) => Raw,
 ): Record<string, z.ZodOptional<ReturnType<typeof setting>>> {
-  return Object.fromEntries(facts.map((fact) => [fact.name, setting(fact, asPostgres).optional()]));
+  return Object.fromEntries(
+    facts.map((fact) => {
+      const value = setting(fact, asPostgres);
+      const what = descriptions[fact.name];
+      return [fact.name, what ? optional(value, settingDescription(what, fact)) : value.optional()];
+    }),
+  );
 }

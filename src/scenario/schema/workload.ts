@@ -10,6 +10,7 @@ import {
   name,
   named,
   oneOrMore,
+  optional,
   rate,
   refuse,
   section,
@@ -19,7 +20,7 @@ import {
   word,
 } from './values.ts';
 
-/** The section about what clients do: tables, transactions and groups of clients. */
+/** The `workload` section: tables, transactions and client groups. */
 
 const tableName = z.string().regex(/^\P{Cc}+$/u, 'is not the name of a table or column');
 
@@ -36,25 +37,37 @@ const distinct = z
     if (Number(given) < 0) return Number(given);
     const parsed = amount.safeParse(given);
     return parsed.success ? parsed.data : refuse(context, given, parsed.error.issues[0]!.message);
-  })
-  .describe('distinct values, such as 20k; from -1 to 0, a fraction of the rows as in pg_stats');
+  });
 
 const column = section('a column', {
-  distinct: distinct.optional(),
-  width: count(0).optional().describe('mean bytes of a value, before any compression'),
-  stored_width: count(1)
-    .optional()
-    .describe('mean bytes of a wide value after compression: avg(pg_column_size(column))'),
-  elements: amount
-    .optional()
-    .describe('for GIN indexes: JSON scalars, array elements, lexemes or trigrams in one value'),
-  distinct_elements: count(1)
-    .optional()
-    .describe('for GIN indexes: distinct elements in the whole table'),
-  null_fraction: fraction.optional(),
-  most_common: z.union([z.array(z.unknown()), z.record(z.string(), fraction)]).optional(),
-  correlation: z.number().min(-1).max(1).optional(),
-  histogram: z.array(z.unknown()).optional(),
+  distinct: optional(
+    distinct,
+    'the number of distinct values, such as 20k; from -1 to 0, a fraction of the rows as ' +
+      'in pg_stats',
+  ),
+  width: optional(count(0), 'mean bytes of a value, before any compression'),
+  stored_width: optional(
+    count(1),
+    'mean bytes of a wide value after compression: avg(pg_column_size(column))',
+  ),
+  elements: optional(
+    amount,
+    'for GIN indexes: JSON scalars, array elements, lexemes or trigrams in one value',
+  ),
+  distinct_elements: optional(count(1), 'for GIN indexes: distinct elements in the whole table'),
+  null_fraction: optional(fraction, 'the share of rows that are null'),
+  most_common: optional(
+    z.union([z.array(z.unknown()), z.record(z.string(), fraction)]),
+    'the most common values: a list, or a map from each value to its share of the rows',
+  ),
+  correlation: optional(
+    z.number().min(-1).max(1),
+    'the correlation between the values and the physical row order, from -1 to 1',
+  ),
+  histogram: optional(
+    z.array(z.unknown()),
+    'bounds that divide the values into groups of equal size, as histogram_bounds in ' + 'pg_stats',
+  ),
 });
 
 /** No more rows of any width fit into the 1,024 TB that can be planned. */
@@ -63,50 +76,92 @@ const MOST_ROWS = 40e12;
 const statistics = z.record(
   tableName,
   section('statistics', {
-    rows: count(0, MOST_ROWS).optional().describe('rows at the start of the run'),
-    toast_size: size
-      .optional()
-      .describe('size of the TOAST table; for widths copied from pg_stats, which hide it'),
-    columns: z.record(tableName, column).optional(),
+    rows: optional(count(0, MOST_ROWS), 'the number of rows when the run starts'),
+    toast_size: optional(
+      size,
+      'size of the TOAST table; for widths copied from pg_stats, which hide it',
+    ),
+    columns: optional(z.record(tableName, column), 'statistics of single columns, by name'),
   }),
 );
+
+const FROM = 'range partitions and hypertables: the lower bound of the first, a number or a date';
+const TO = 'range partitions and hypertables: the end of those that exist when the run starts';
 
 const bound = z.union([z.string(), z.number()]);
 const partitions = z.record(
   tableName,
   z.union([
     section('partitions', {
-      from: bound,
-      to: bound,
-      every: bound,
-      default: flag.optional(),
-      premake: count(0, 1_000).optional(),
-      retention: text.optional(),
-      retention_keep_table: flag.optional(),
+      from: bound.describe(FROM),
+      to: bound.describe(TO),
+      every: bound.describe(
+        'range partitions: the width of each, a number or an interval such as `1 month`',
+      ),
+      default: optional(
+        flag,
+        'range partitions: add a default partition; default off, or on with `premake`',
+      ),
+      premake: optional(
+        count(0, 1_000),
+        'create partitions over time as pg_partman does, this many ahead; needs workload.now',
+      ),
+      retention: optional(
+        text,
+        'with `premake`: the age at which a partition is removed, such as `3 months`; default ' +
+          'never',
+      ),
+      retention_keep_table: optional(
+        flag,
+        'with `retention`: detach old partitions instead of dropping them; default on',
+      ),
     }),
     section('a hypertable', {
-      from: bound,
-      to: bound,
-      chunk_time_interval: text,
-      compress_segmentby: text.optional(),
-      compress_orderby: text.optional(),
+      from: bound.describe(FROM),
+      to: bound.describe(TO),
+      chunk_time_interval: text.describe(
+        'make the table a TimescaleDB hypertable with chunks of this interval; needs ' +
+          'workload.now',
+      ),
+      compress_segmentby: optional(
+        text,
+        'hypertables: the columns that compressed batches are grouped by, separated by commas',
+      ),
+      compress_orderby: optional(
+        text,
+        'hypertables: the column that compressed batches are ordered by',
+      ),
     }),
-    section('partitions', { list: named(z.array(bound).min(1)) }),
-    section('partitions', { hash: count(1, 100_000) }),
+    section('partitions', {
+      list: named(z.array(bound).min(1)).describe(
+        'list partitions: the values of each, by name; a partition is called TABLE_NAME',
+      ),
+    }),
+    section('partitions', { hash: count(1, 100_000).describe('hash partitions: their number') }),
   ]),
 );
 
 const pgbench = section('pgbench', {
-  scale: count(1, 1_000_000).optional(),
-  partitions: count(0, 100_000).optional(),
-  partition_method: word('range', 'hash').optional(),
-  fillfactor: count(10, 100).optional(),
-  foreign_keys: flag.optional(),
+  scale: optional(
+    count(1, 1_000_000),
+    'the scale factor, with 100,000 accounts per unit; default 1',
+  ),
+  partitions: optional(
+    count(0, 100_000),
+    'not simulated yet: partitions of pgbench_accounts; a run with more than 0 is ' +
+      'refused; default 0',
+  ),
+  partition_method: optional(
+    word('range', 'hash'),
+    'not simulated yet: how pgbench_accounts is partitioned; default range',
+  ),
+  fillfactor: optional(count(10, 100), 'the fillfactor of the tables, from 10 to 100; default 100'),
+  foreign_keys: optional(flag, 'create the foreign keys between the tables; default off'),
 });
 
 export const BUILTINS = ['tpcb-like', 'simple-update', 'select-only'] as const;
 
-/** `builtin: tpcb` names the only one that begins so, as pgbench takes it. */
+/** Accepts any unique prefix of a builtin script's name, as pgbench does. */
 const builtin = z
   .string({ error: 'is not the name of a builtin script' })
   .transform((given, context) => {
@@ -120,10 +175,17 @@ const transaction = z.union(
   [
     z.string().min(1, 'a script cannot be empty'),
     section('a transaction', {
-      builtin: builtin.optional(),
-      script: z.string().optional(),
-      file: fileName.optional(),
-      read_only: flag.optional(),
+      builtin: optional(
+        builtin,
+        "one of pgbench's scripts: tpcb-like, simple-update or select-only",
+      ),
+      script: optional(z.string(), 'the text of a pgbench script'),
+      file: optional(fileName, 'the path of a pgbench script, relative to the scenario'),
+      read_only: optional(
+        flag,
+        'whether the script counts as a read, for routing and metrics; default decided by its ' +
+          'statements',
+      ),
     }),
   ],
   { error: 'is not a pgbench script, {file: PATH} or {builtin: NAME}' },
@@ -133,7 +195,7 @@ const run = z.union([name, z.record(name, amount)]);
 
 const TARGETS = ['any', 'read-write', 'read-only', 'primary', 'standby', 'prefer-standby'] as const;
 
-/** libpq's connection settings; times without a unit count as libpq counts them. */
+/** A libpq timeout. A bare number is in libpq's unit, which is `perUnit` nanoseconds. */
 const libpqTime = (perUnit: number) =>
   z.union([z.string(), z.number()]).transform((given, context): number => {
     if (typeof given === 'number') {
@@ -145,88 +207,196 @@ const libpqTime = (perUnit: number) =>
     return refuse(context, given, parsed.error.issues[0]!.message);
   });
 
-/** libpq knows 1 and 0. */
+/** Also accepts libpq's 1 and 0. */
 const keepalives = z.union([flag, z.literal([0, 1]).transform((given) => given === 1)], {
   error: 'must be on, off, 1 or 0',
 });
 
 const libpq = section('a libpq connection', {
-  hosts: oneOrMore(text),
-  target_session_attrs: word(...TARGETS).optional(),
-  load_balance_hosts: word('disable', 'random').optional(),
-  one_host_per_attempt: flag.optional(),
-  connect_timeout: libpqTime(1e9).optional(),
-  tcp_user_timeout: libpqTime(1e6).optional(),
-  keepalives: keepalives.optional(),
-  keepalives_idle: libpqTime(1e9).optional(),
-  keepalives_interval: libpqTime(1e9).optional(),
-  keepalives_count: count(0).optional(),
-  sslmode: word('disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full').optional(),
-  sslnegotiation: word('postgres', 'direct').optional(),
+  hosts: oneOrMore(text).describe(
+    'the servers or addresses to try, as in a libpq connection string; `all` lists every ' +
+      'server',
+  ),
+  target_session_attrs: optional(word(...TARGETS), 'the kind of server to accept; default any'),
+  load_balance_hosts: optional(
+    word('disable', 'random'),
+    '`random` tries the hosts in random order; default disable',
+  ),
+  one_host_per_attempt: optional(
+    flag,
+    'try one host per connection attempt, and the next host after a failure; default off',
+  ),
+  connect_timeout: optional(
+    libpqTime(1e9),
+    'the timeout for connecting to each host; a bare number is in s; default the TCP ' + 'timeout',
+  ),
+  tcp_user_timeout: optional(
+    libpqTime(1e6),
+    'how long sent data may stay unacknowledged; a bare number is in ms; default the TCP ' +
+      'timeout',
+  ),
+  keepalives: optional(keepalives, 'whether TCP keepalives are sent; default on'),
+  keepalives_idle: optional(
+    libpqTime(1e9),
+    'the idle time before the first keepalive; a bare number is in s; default as in Linux',
+  ),
+  keepalives_interval: optional(
+    libpqTime(1e9),
+    'the time between unanswered keepalives; a bare number is in s; default as in Linux',
+  ),
+  keepalives_count: optional(
+    count(0),
+    'the unanswered keepalives after which the connection is closed; default as in Linux',
+  ),
+  sslmode: optional(
+    word('disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'),
+    'whether to use TLS, which adds round trips to connecting; default prefer',
+  ),
+  sslnegotiation: optional(
+    word('postgres', 'direct'),
+    '`direct` starts TLS without asking first, which saves a round trip; default postgres',
+  ),
 });
 
 const retry = z.union([
   count(0, 1000),
   section('retry', {
-    attempts: count(0, 1000),
-    wait: law.optional(),
-    on: oneOrMore(text).optional(),
+    attempts: count(0, 1000).describe('the number of attempts after the first'),
+    wait: optional(law, 'the pause before each retry; default 0s'),
+    on: optional(
+      oneOrMore(text),
+      'the SQLSTATEs to retry; default serialization failures and deadlocks',
+    ),
   }),
 ]);
 
-/** HikariCP's properties, by its names. */
+/** HikariCP's properties. */
 const pool = section('a pool', {
-  maxLifetime: duration.optional(),
-  lifeTimeVarianceFactor: count(2, 40).optional(),
-  keepaliveTime: duration.optional(),
-  validationTimeout: duration.optional(),
-  connectionTimeout: duration.optional(),
+  maxLifetime: optional(
+    duration,
+    'the age at which a connection is replaced, where 0 means never; default 30min',
+  ),
+  lifeTimeVarianceFactor: optional(
+    count(2, 40),
+    'each lifetime is shortened at random by up to maxLifetime divided by this; default 4',
+  ),
+  keepaliveTime: optional(
+    duration,
+    'how often an idle connection is tested, where 0 means never; default 2min',
+  ),
+  validationTimeout: optional(duration, 'how long the test of a connection may take; default 5s'),
+  connectionTimeout: optional(
+    duration,
+    'how long a transaction waits for a connection; default 30s',
+  ),
 });
 
 export const clients = section('a client group', {
-  zone: name.optional(),
-  host: name.optional(),
-  cpu: law.optional(),
-  threads: count(1, 10_000).optional(),
-  count: count(1, 1_000_000).optional(),
-  rate: rate.optional(),
-  think: law.optional(),
-  every: duration
-    .optional()
-    .describe('each session runs one transaction per interval, beginning at `starts` if given'),
-  run: run.optional(),
-  connect: z
-    .union([z.string(), libpq], { error: 'is not the name of a server or {hosts: [...]}' })
-    .optional(),
-  connection: word('session', 'per-transaction').optional(),
-  pool: pool.optional(),
-  protocol: word('simple', 'extended', 'prepared').optional(),
-  options: text.optional(),
-  database: name.optional(),
-  login_timeout: duration.optional(),
-  query_timeout: duration.optional(),
-  socket_timeout: duration.optional(),
-  starts: duration.optional(),
-  ends: duration.optional(),
-  reread: fraction.optional(),
-  reconnect: law.optional(),
-  retry: retry.optional(),
+  zone: optional(name, "the clients' zone; default that of their host, else the first zone"),
+  host: optional(name, 'an entry of `hosts` whose CPU the clients use; without it they use no CPU'),
+  cpu: optional(law, "with `host`: the client's CPU time per transaction"),
+  threads: optional(
+    count(1, 10_000),
+    'with `host`: the threads that serve all sessions, as pgbench -j; default one per ' + 'session',
+  ),
+  count: optional(count(1, 1_000_000), 'the number of sessions; default 1'),
+  rate: optional(
+    rate,
+    'open loop: transactions arrive at this total rate, however slow the server is. ' +
+      'Without it, each session starts its next transaction when the last one ends',
+  ),
+  think: optional(law, 'closed loop: the pause between the transactions of a session; default 0s'),
+  every: optional(
+    duration,
+    'each session runs one transaction per interval, beginning at `starts` if given',
+  ),
+  run: optional(
+    run,
+    'the transaction to run, or a map from transactions to weights; default the only ' +
+      'transaction, or tpcb-like if none is defined',
+  ),
+  connect: optional(
+    z.union([z.string(), libpq], { error: 'is not the name of a server or {hosts: [...]}' }),
+    'a server, a group, haproxy.primary, haproxy.replica, dns.NAME, vip.NAME, ' +
+      'routing.NAME, a service such as cloudnative_pg.rw, or a map of libpq settings; ' +
+      'default haproxy.primary if there is an HAProxy, else the first primary',
+  ),
+  connection: optional(
+    word('session', 'per-transaction'),
+    'whether a session keeps its connection or opens one for each transaction; default ' +
+      'session',
+  ),
+  pool: optional(pool, 'manage the connections as HikariCP does, with these properties'),
+  protocol: optional(
+    word('simple', 'extended', 'prepared'),
+    'the query protocol, as pgbench -M; default simple',
+  ),
+  options: optional(text, 'session settings as in PGOPTIONS, such as `-c statement_timeout=5s`'),
+  database: optional(
+    name,
+    'the database to connect to, for pg_hba and the `drop` fault; default that of the ' + 'tables',
+  ),
+  login_timeout: optional(
+    duration,
+    'how long the driver waits for a connection, over all hosts; default no limit',
+  ),
+  query_timeout: optional(
+    duration,
+    'how long the driver waits for a reply before it cancels the statement; default no ' + 'limit',
+  ),
+  socket_timeout: optional(
+    duration,
+    'how long the driver waits for a reply before it closes the connection; default no ' + 'limit',
+  ),
+  starts: optional(duration, 'when the group starts; default 0s'),
+  ends: optional(duration, 'when the group stops; default the end of the run'),
+  reread: optional(
+    fraction,
+    'the probability that a session immediately reads what it has just written; default ' + '0%',
+  ),
+  reconnect: optional(
+    law,
+    'the pause after a failed or broken connection; a plain duration varies by ±50%; ' +
+      'default 1s',
+  ),
+  retry: optional(retry, 'retry failed transactions: a number of retries, or a map; default 0'),
 });
 
 export const workload = section('workload', {
-  schema: textOrFile.optional(),
-  statistics: statistics.optional(),
-  partitions: partitions.optional(),
-  now: z.string().optional(),
-  distribute: z.record(tableName, text).optional(),
-  pgbench: pgbench.optional(),
-  variables: z
-    .record(
+  schema: optional(
+    textOrFile,
+    'the SQL that creates the tables, such as the output of pg_dump --schema-only, as ' +
+      "text or {file: PATH}; default pgbench's tables",
+  ),
+  statistics: optional(
+    statistics,
+    'the size and value distribution of the tables in `schema`, by table name',
+  ),
+  partitions: optional(
+    partitions,
+    'partitions to generate for the partitioned tables in `schema`, by table name',
+  ),
+  now: optional(
+    z.string(),
+    'the value of now() when the run starts, such as 2025-06-01; default a time in the ' +
+      'newest partition',
+  ),
+  distribute: optional(
+    z.record(tableName, text),
+    'not simulated yet: the Citus distribution column of each table, or `reference`',
+  ),
+  pgbench: optional(pgbench, "the options of pgbench -i, for pgbench's tables"),
+  variables: optional(
+    z.record(
       z.string().regex(/^[A-Za-z_]\w*$/, 'is not a variable name; use letters, digits and _'),
       z.union([z.number(), z.boolean()], { error: 'must be a number, true or false' }),
-    )
-    .optional()
-    .describe('Variables that every script starts with, as `pgbench -D name=value` sets them.'),
-  transactions: named(transaction).optional(),
-  clients: named(clients).optional(),
+    ),
+    'variables that every script starts with, as `pgbench -D name=value` sets them',
+  ),
+  transactions: optional(
+    named(transaction),
+    "named transactions, each the text of a pgbench script or a map; default pgbench's " +
+      'builtin scripts',
+  ),
+  clients: optional(named(clients), 'named groups of identical clients; at least one is needed'),
 });
