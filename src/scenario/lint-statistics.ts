@@ -31,7 +31,11 @@ export function statisticsWarnings(scenario: Scenario): Finding[] {
       key === undefined
         ? { path: ['workload', 'schema'], what: `the table ${tableName(table)}` }
         : { path: ['workload', 'statistics', key] };
-    const reasons = [...missingRows(plans, table, hasNoRows), ...guesses(plans, table)];
+    const reasons = [
+      ...missingRows(plans, table, hasNoRows),
+      ...guesses(plans, table),
+      ...unsentValues(scenario, plans, table),
+    ];
     return reasons.map((why) => ({ ...place, why, atKey: true }));
   });
   return [...ofTables, ...missingStatements(scenario, plans)];
@@ -88,6 +92,22 @@ function guesses({ catalog, facts }: PlanAnswer, table: CatalogTable): string[] 
       `stored_width, which is avg(pg_column_size(${name}))`,
   );
   return [...wide, ...indexed];
+}
+
+/** Logical replication has rows of their width in the heap, without out-of-line values. */
+function unsentValues({ logical }: Scenario, plans: PlanAnswer, table: CatalogTable): string[] {
+  const { catalog, facts } = plans;
+  const names = [table, ...leavesOf(catalog, table)].map(tableName);
+  const isPublished = [...logical.values()].some(({ tables }) => {
+    return tables === null || tables.some((name) => names.includes(name));
+  });
+  if (!isPublished || toastingOf(table, factsFor(catalog, facts, table)).columns.length === 0) {
+    return [];
+  }
+  return [
+    'has out-of-line (TOAST) values, which logical replication does not carry here: ' +
+      "its traffic and the subscriber's cost of updates are too low",
+  ];
 }
 
 /** Statements whose keys are drawn mostly outside the values that their table has. */

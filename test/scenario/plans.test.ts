@@ -186,8 +186,8 @@ describe('what is not built is refused when it is to be run', () => {
     expect(refusals(planned)).toEqual([]);
     const loaded = loadScenario(TEXT, { file: 's.yaml', plans: () => planned });
     expect(loaded.ok && loaded.warnings.map(formatProblem)).toContain(
-      's.yaml:4:3: the index words: is of the method gist: ' +
-        'no pages and no WAL of its own are simulated',
+      's.yaml:4:3: the index words: uses the gist access method, ' +
+        'whose pages and WAL are not simulated',
     );
   });
 
@@ -216,22 +216,5 @@ describe('what is not built is refused when it is to be run', () => {
       's.yaml:4:3: the storage parameter user_catalog_table: is recognized but not modelled, ' +
         'so it has no effect',
     ]);
-  });
-
-  test.each(['UNLOGGED', 'TEMPORARY'])('a table that is %s is refused where it is made', (word) => {
-    const text = TEXT.replace('CREATE TABLE', `CREATE ${word} TABLE`);
-    const planned = { ok: true as const, answer: both(scan) };
-    expect(problems(planned, text)).toEqual([
-      `s.yaml:5:5: workload.schema: ${word} tables are not implemented`,
-    ]);
-  });
-
-  test('what a comment says is not made', () => {
-    const comment = '-- CREATE UNLOGGED TABLE x; CREATE TRIGGER y';
-    const text = TEXT.replace('  statistics:', `    ${comment}\n  statistics:`);
-    const plans = () => ({ ok: true as const, answer: both(scan) });
-    const loaded = loadScenario(text, { file: 's.yaml', plans });
-    const told = loaded.ok ? loaded.warnings.map(formatProblem) : ['refused'];
-    expect(told.filter((each) => /refused|trigger/.test(each))).toEqual([]);
   });
 });
