@@ -1,131 +1,149 @@
 /**
- * `npm run scenarios`: every bundled scenario in full, variants and sweeps included, on all cores.
- * The tables go to the terminal and to reports/scenarios.md, which depends on the scenarios and on
- * this version of pgherd alone: what differs after a change is what the change did.
+ * `npm run scenarios`: runs every bundled scenario with all its variants and sweep points, on all
+ * cores. It writes one row per scenario to reports/scenarios.md, and the run times that
+ * `pgherd list` shows. Both files are rewritten after each scenario, so it can be interrupted.
  *
- * `npm run scenarios -- NAME ...` plays these only, and leaves the others' chapters as they are.
- * The report is written after each scenario, so that one that is stopped has not been in vain.
+ * `npm run scenarios -- NAME ...` runs only these, and `npm run scenarios -- --from NAME` resumes
+ * at that one. The rows of the other scenarios are kept.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
+import { availableParallelism, cpus } from 'node:os';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { formatRunTime, RUN_TIMES_FILE, runTimes } from '../src/cli/bundled.ts';
 import { EXIT, statusOf } from '../src/cli/exit.ts';
 import { bundledScenarios } from '../src/cli/files.ts';
 import { model } from '../src/cli/pgherd.ts';
-import type { TaskOutcome } from '../src/cli/tasks.ts';
 import { threadExecutor } from '../src/cli/threads.ts';
-import type { ComparisonResult, RunResult } from '../src/measure/result.ts';
-import { cell, figuresAsked, figuresFor, KEY_FIGURES } from '../src/report/figures.ts';
+import type { RunResult } from '../src/measure/result.ts';
 import { formatProblem } from '../src/scenario/problem.ts';
 
 const ROOT = new URL('../', import.meta.url);
-const WORKER = new URL('src/cli/worker.ts', ROOT);
+const FOLDER = fileURLToPath(new URL('scenarios', ROOT));
 const REPORT = new URL('reports/scenarios.md', ROOT);
+
+const HOST = `${cpus()[0]?.model.trim()}, Node ${process.versions.node}`;
 
 const HEAD = `# The bundled scenarios
 
-Written by \`npm run scenarios\`: every bundled scenario in full, each with the seed of its file.
-Figures leave out the warm-up.
-`;
+Written by \`npm run scenarios\`, which runs each scenario's base, variants and sweep points with
+the seed in its file. Checks are the \`observe\` and \`expect\` comparisons and the invariants. The
+run time is the sum over all runs, each on one core (${HOST}).
+\`pgherd run NAME\` prints a scenario's figures.
 
-/** One for all scenarios: its threads wait for the next. */
-const execute = threadExecutor(WORKER);
+| Scenario | Runs | Checks passed | Claims | Run time |
+| --- | ---: | ---: | --- | ---: |`;
 
-interface Played {
-  readonly name: string;
-  readonly title: string;
-  readonly seed: number;
+/** Shared by all scenarios, so that its threads are reused. */
+const execute = threadExecutor(new URL('src/cli/worker.ts', ROOT));
+
+interface Outcome {
   readonly runs: readonly RunResult[];
-  /** Runs that need what is not built yet: \`file:line:column: what, why\`. */
-  readonly refusals: readonly string[];
-  /** Whatever was thrown. */
-  readonly faults: readonly string[];
+  /** Why runs were refused: they need a feature that is not implemented. */
+  readonly refusals: readonly (readonly string[])[];
+  readonly internalErrors: readonly string[];
 }
 
-async function play(name: string, path: string): Promise<Played> {
+async function runScenario(path: string): Promise<Outcome> {
   const file = path.slice(fileURLToPath(ROOT).length);
   const source = { file, text: readFileSync(path, 'utf8') };
   const loaded = await model.load(source, []);
   if (!loaded.ok) throw new Error(loaded.problems.map(formatProblem).join('\n'));
-  const { title = '', seed, runs } = loaded.scenario;
-  const tasks = runs.map((run, i) => ({ run: i, seed: run.seed }));
+  const tasks = loaded.scenario.runs.map((run, i) => ({ run: i, seed: run.seed }));
   const outcomes = await execute(
     { source, set: [], tasks, jobs: availableParallelism() },
     { onProgress: () => {}, onDone: () => {}, signal: new AbortController().signal },
   );
-  return { name, title, seed, ...sorted(outcomes) };
-}
-
-function sorted(outcomes: readonly TaskOutcome[]): Pick<Played, 'runs' | 'refusals' | 'faults'> {
   return {
     runs: outcomes.flatMap((each) => ('result' in each ? [each.result] : [])),
     refusals: outcomes.flatMap((each) =>
-      'refused' in each ? each.refused.map(formatProblem) : [],
+      'refused' in each ? [each.refused.map(formatProblem)] : [],
     ),
-    faults: outcomes.flatMap((each) => ('fault' in each ? [each.fault.message] : [])),
+    internalErrors: outcomes.flatMap((each) => ('fault' in each ? [each.fault.message] : [])),
   };
 }
 
-function chapter({ name, title, seed, runs, refusals, faults }: Played): string {
-  const lines = [`## ${name}`, '', `${title}. Seed ${seed}.`, ''];
-  const key = figuresFor(KEY_FIGURES, runs);
-  const figures = [...key, ...figuresAsked(key, runs)];
-  const heads = ['run', 'verdict', 'digest', ...figures.map(({ label }) => label.trim())];
-  lines.push(row(heads), row(heads.map((_, i) => (i < 3 ? '---' : '---:'))));
-  for (const run of runs) {
-    const verdict = run.lawsBroken.length > 0 ? 'LAW BROKEN' : run.verdict;
-    const cells = figures.map(({ metric }) => cell(run, metric));
-    lines.push(row([run.variant, verdict, `\`${run.digest}\``, ...cells]));
-  }
-  const judged = runs.flatMap((run) => judgements(run));
-  if (judged.length > 0) lines.push('', ...judged);
-  const rest = [
-    ...runs.flatMap(({ variant, lawsBroken }) => lawsBroken.map((law) => `${variant}: ${law}`)),
-    ...faults,
-    ...refusals.map((each) => `not run: ${each}`),
+/** The comparisons and invariants of a run. */
+function checksOf({ variant, observe, expect, invariants }: RunResult) {
+  return [
+    ...[...observe, ...expect].map(({ text, left, holds }) => ({
+      passed: holds,
+      text: `${variant}: ${text} is false, with ${left ?? 'no value'}`,
+    })),
+    ...invariants.map(({ name, verdict }) => ({
+      passed: verdict === 'held',
+      text: `${variant}: ${name} was ${verdict}`,
+    })),
   ];
-  if (rest.length > 0) lines.push('', ...rest.map((each) => `- ${each}`));
-  return `${lines.join('\n')}\n`;
 }
 
-/** Every comparison of a run, with its left side as it came out. */
-function judgements({ variant, observe, expect }: RunResult): string[] {
-  const line = ({ text, left, holds }: ComparisonResult) =>
-    `- ${variant}: \`${text}\` ${holds ? 'holds' : 'DOES NOT HOLD'}, with ${left ?? 'nothing'}`;
-  return [...observe, ...expect].map(line);
+function rowOf(name: string, { runs, refusals, internalErrors }: Outcome, seconds: number): string {
+  const checks = runs.flatMap(checksOf);
+  const passed = checks.filter((check) => check.passed).length;
+  const errors = internalErrors.length + runs.filter((run) => run.lawsBroken.length > 0).length;
+  const verdicts = runs.flatMap((run) => run.claims.map((claim) => claim.verdict));
+  const count = (verdict: string) => verdicts.filter((each) => each === verdict).length;
+  const counts = (...parts: [number, string][]) =>
+    parts.flatMap(([n, what]) => (n === 0 ? [] : [`${n} ${what}`]));
+  const cells = [
+    name,
+    [runs.length, ...counts([refusals.length, 'refused'], [errors, 'with internal errors'])],
+    passed === checks.length ? `${passed} of ${passed}` : `**${passed} of ${checks.length}**`,
+    counts(
+      [count('holds'), 'confirmed'],
+      [count('contradicted'), 'contradicted'],
+      [count('not observed'), 'not observed'],
+    ),
+    formatRunTime(seconds),
+  ];
+  return `| ${cells.map((cell) => [cell].flat().join(', ')).join(' | ')} |`;
 }
 
-function row(cells: readonly string[]): string {
-  return `| ${cells.join(' | ')} |`;
+/** Everything that went wrong, for the terminal. */
+function problemsOf({ runs, refusals, internalErrors }: Outcome): string[] {
+  return [
+    ...runs.flatMap(checksOf).flatMap(({ passed, text }) => (passed ? [] : [text])),
+    ...runs.flatMap(({ variant, lawsBroken }) => lawsBroken.map((each) => `${variant}: ${each}`)),
+    ...internalErrors,
+    ...refusals.flat().map((each) => `not run: ${each}`),
+  ];
 }
 
-/** The chapters of the report as it is, by scenario. */
-function writtenChapters(): Map<string, string> {
-  if (!existsSync(REPORT)) return new Map();
-  const [, ...chapters] = readFileSync(REPORT, 'utf8').split(/^(?=## )/m);
-  return new Map(
-    chapters.map((text) => [text.slice(3, text.indexOf('\n')), `${text.trimEnd()}\n`]),
-  );
+/** The rows of the existing report, by scenario. */
+function writtenRows(): Map<string, string> {
+  const text = existsSync(REPORT) ? readFileSync(REPORT, 'utf8') : '';
+  const [, body = ''] = text.split(HEAD.slice(HEAD.indexOf('| Scenario')));
+  return new Map([...body.matchAll(/^\| (\S+) .*$/gm)].map(([row, name]) => [name!, row]));
 }
 
-const bundled = bundledScenarios(fileURLToPath(new URL('scenarios', ROOT)));
-const asked = process.argv.slice(2);
+const bundled = bundledScenarios(FOLDER);
+const all = [...bundled.keys()];
+const words = process.argv.slice(2);
+const resumes = words[0] === '--from' && words.length === 2;
+const asked = resumes ? words.slice(1) : words;
 const unknown = asked.filter((name) => !bundled.has(name));
 if (unknown.length > 0) {
   process.stderr.write(`no such scenario: ${unknown.join(', ')}; \`pgherd list\` names them all\n`);
   process.exit(EXIT.badInput);
 }
-const written = writtenChapters();
+const selected = resumes ? all.slice(all.indexOf(asked[0]!)) : asked.length > 0 ? asked : all;
+
+const rows = writtenRows();
+const times = runTimes(FOLDER);
 let worst: number = EXIT.held;
 mkdirSync(new URL('.', REPORT), { recursive: true });
-for (const [name, path] of bundled) {
-  if (asked.length > 0 && !asked.includes(name)) continue;
-  const played = await play(name, path);
-  const text = chapter(played);
-  process.stdout.write(`${text}\n`);
-  written.set(name, text);
-  const chapters = [...bundled.keys()].flatMap((each) => written.get(each) ?? []);
-  writeFileSync(REPORT, [HEAD, ...chapters].join('\n'));
-  worst = Math.max(worst, played.faults.length > 0 ? EXIT.programFault : statusOf(played.runs));
+for (const name of selected) {
+  const outcome = await runScenario(bundled.get(name)!);
+  const seconds = outcome.runs.reduce((sum, run) => sum + run.cost.machineSeconds, 0);
+  rows.set(name, rowOf(name, outcome, seconds));
+  times.set(name, Number(seconds.toFixed(1)));
+  const problems = problemsOf(outcome).map((problem) => `    ${problem}\n`);
+  process.stdout.write(`${rows.get(name)}\n${problems.join('')}`);
+  writeFileSync(REPORT, `${[HEAD, ...all.flatMap((each) => rows.get(each) ?? [])].join('\n')}\n`);
+  const known = all.filter((each) => times.has(each)).map((each) => [each, times.get(each)]);
+  const json = JSON.stringify(Object.fromEntries(known), null, 2);
+  writeFileSync(join(FOLDER, RUN_TIMES_FILE), `${json}\n`);
+  const hasErrors = outcome.internalErrors.length > 0;
+  worst = Math.max(worst, hasErrors ? EXIT.programFault : statusOf(outcome.runs));
 }
 process.exitCode = worst;

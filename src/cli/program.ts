@@ -7,7 +7,7 @@ import { type ExplainOptions, explainCommand } from './commands/explain.ts';
 import { explainPlans } from './commands/explain-plans.ts';
 import { type HuntOptions, huntCommand } from './commands/hunt.ts';
 import { addImport } from './commands/import.ts';
-import { listCommand } from './commands/list.ts';
+import { addLookUps } from './commands/look-up.ts';
 import { type NewOptions, newCommand } from './commands/new.ts';
 import { type RunOptions, runCommand } from './commands/run.ts';
 import { EXIT, type ExitStatus } from './exit.ts';
@@ -105,7 +105,8 @@ export async function runProgram(words: readonly string[], io: Io): Promise<Exit
   return status;
 }
 
-function programFor(io: Io, finish: (status: ExitStatus) => void): Command {
+/** Defines the commands. `finish` receives the exit status of the one that runs. */
+export function programFor(io: Io, finish: (status: ExitStatus) => void): Command {
   const program = new Command('pgherd')
     .description(DESCRIPTION)
     .version(io.version, '-V, --version', 'print the version')
@@ -126,6 +127,7 @@ function programFor(io: Io, finish: (status: ExitStatus) => void): Command {
   addInsights(program, io, finish);
   addImport(program, io, finish);
   addOthers(program, io, finish);
+  addLookUps(program, io, finish);
   for (const name of NOT_BUILT) addNotBuilt(program, name, io, finish);
   return program;
 }
@@ -279,11 +281,6 @@ function addOthers(program: Command, io: Io, finish: (status: ExitStatus) => voi
     .action(() => {
       io.stdout.write(`${JSON.stringify(io.model.schema(), null, 2)}\n`);
     });
-  program
-    .command('list')
-    .summary('list the bundled scenarios')
-    .description('Lists the bundled scenarios with their titles.')
-    .action(async () => finish(await listCommand(io)));
   program
     .command('new')
     .summary('create a starter scenario')

@@ -1,0 +1,189 @@
+/** The pages about the keys of a scenario file. */
+import { faultListing } from '../../src/report/reference/faults.ts';
+import { sentence, splitDefault } from '../../src/report/reference/listing.ts';
+import {
+  KEY_COLUMNS,
+  keyEntry,
+  keysBelow,
+  type ScenarioKey,
+  scenarioKeys,
+} from '../../src/report/reference/scenario-keys.ts';
+import { FAULT_NAMES } from '../../src/scenario/schema/faults.ts';
+import { VALUE_KINDS } from '../../src/scenario/schema/values.ts';
+import { code, entryTable, type Page, prose, table } from './markdown.ts';
+
+const OVERVIEW = 'scenario.md';
+const NOT_SIMULATED = 'not-simulated.md';
+
+/** The top-level keys on each page. Any other key is described on the overview page. */
+const TOPICS = [
+  {
+    file: 'topology.md',
+    title: 'Topology',
+    summary: 'Network, hardware, hosts, servers, the WAL archive and logical replication',
+    sections: 'network hardware hosts servers start simulation archive logical',
+  },
+  {
+    file: 'high-availability.md',
+    title: 'High availability',
+    summary: 'Patroni and its DCS, fencing, the other HA managers, RDS and Aurora',
+    sections:
+      'patroni etcd consul zookeeper kubernetes stonith on_call pg_auto_failover cloudnative_pg ' +
+      'repmgr rds aurora',
+  },
+  {
+    file: 'routing.md',
+    title: 'Routing',
+    summary: 'Proxies, DNS, virtual IP addresses and read/write splitting',
+    sections: 'haproxy pgbouncer proxysql dns vip routing',
+  },
+  {
+    file: 'workload.md',
+    title: 'Workload',
+    summary: 'Schema, statistics, partitions, transactions and clients',
+    sections: 'workload',
+  },
+  {
+    file: 'checks.md',
+    title: 'Checks and variants',
+    summary: 'Claims, alerts, hunts and variants',
+    sections: 'claims alerts hunt variants',
+  },
+  {
+    file: NOT_SIMULATED,
+    title: 'Sections that are not simulated yet',
+    summary: 'Sections that are validated, but cannot be run',
+    sections: '',
+  },
+];
+
+/** Keys that are described on pages of their own. */
+const ELSEWHERE: Readonly<Record<string, string>> = {
+  faults: 'faults.md',
+  postgresql: 'settings.md',
+  invariants: 'invariants.md',
+  observe: 'metrics.md',
+  expect: 'metrics.md',
+};
+
+/** Parts of a large section that get a table of their own. */
+const SUBSECTIONS = [
+  'hardware.NAME.profile',
+  'servers.NAME.storage',
+  'workload.statistics',
+  'workload.partitions',
+  'workload.clients',
+];
+
+function fileOf({ path, description }: ScenarioKey): string {
+  if (description.startsWith('not simulated')) return NOT_SIMULATED;
+  const topic = TOPICS.find(({ sections }) => sections.split(' ').includes(path));
+  return ELSEWHERE[path] ?? topic?.file ?? OVERVIEW;
+}
+
+const LEGEND =
+  '`NAME` stands for a name that you choose, and `[]` for an entry of a list. ' +
+  '[Scenario files](scenario.md#values) explains the kinds of value.';
+
+export function keyPages(): Page[] {
+  const keys = scenarioKeys();
+  const top = keys.filter(({ path }) => !/[.[]/.test(path));
+  const sectionsOn = (file: string) =>
+    top.filter((key) => fileOf(key) === file).flatMap((key) => section(keys, key, '##'));
+  const topics = TOPICS.map(({ file, title, summary }) => {
+    return { file, title, summary, blocks: [LEGEND, ...sectionsOn(file)] };
+  });
+  return [overview(top, sectionsOn(OVERVIEW)), ...topics, faultPage(keys)];
+}
+
+function overview(top: readonly ScenarioKey[], sections: readonly string[]): Page {
+  const rows = top.map((key) => {
+    const { name, values, description } = keyEntry(key);
+    const file = fileOf(key);
+    const link = name in ELSEWHERE ? file : `${file}#${name}`;
+    return [file === OVERVIEW ? code(name) : `[${code(name)}](${link})`, ...values, description];
+  });
+  const kinds = Object.entries(VALUE_KINDS).filter(([kind]) => kind !== 'ignored');
+  return {
+    file: OVERVIEW,
+    title: 'Scenario files',
+    summary: 'The top-level keys and the kinds of value',
+    blocks: [
+      'A scenario is a YAML file. `pgherd check FILE` validates one, and `pgherd schema` prints a ' +
+        'JSON Schema with the same descriptions for editors.',
+      '## Top-level keys',
+      table(['Key', ...KEY_COLUMNS, 'Description'], rows),
+      ...sections,
+      '## Values',
+      table(
+        ['Kind', 'Syntax'],
+        kinds.map(([kind, syntax]) => [kind, sentence(syntax)]),
+      ),
+      'The distribution `{median: 1ms, p99: 3ms}` is log-normal, `{mean: 1ms}` is exponential, ' +
+        '`{min: 1ms, max: 2ms}` is uniform, and `{samples: [1ms, 4ms]}` is empirical.',
+    ],
+  };
+}
+
+/** The heading, description and key table of a section; nothing if it has no keys. */
+function section(all: readonly ScenarioKey[], key: ScenarioKey, level: string): string[] {
+  const parts = all.filter(
+    ({ path }) => SUBSECTIONS.includes(path) && path.startsWith(`${key.path}.`),
+  );
+  const own = all.filter(({ path }) => !parts.some((part) => path.startsWith(`${part.path}.`)));
+  const below = keysBelow(own, key.path);
+  if (below.length === 0) return [];
+  const used = withoutRepeats(below.filter((each) => !each.isIgnored));
+  const ignored = below.filter((each) => each.isIgnored).map((each) => code(each.path));
+  return [
+    `${level} ${code(key.path)}`,
+    prose(splitDefault(key.description)[0]),
+    entryTable('Key', KEY_COLUMNS, used.map(keyEntry)),
+    ...(ignored.length === 0 ? [] : [`Accepted, but without effect: ${ignored.join(', ')}.`]),
+    ...parts.flatMap((part) => section(all, part, `${level}#`)),
+  ];
+}
+
+/** Replaces nested copies of a section's own keys, as in `haproxy.defaults`, with their names. */
+function withoutRepeats(keys: readonly ScenarioKey[]): ScenarioKey[] {
+  const nameOf = ({ path }: ScenarioKey) => path.slice(path.indexOf('.') + 1);
+  const repeats = keys.filter((key) =>
+    keys.some(
+      (other) =>
+        other !== key && other.path === nameOf(key) && other.description === key.description,
+    ),
+  );
+  return keys
+    .filter((key) => !repeats.includes(key))
+    .map((key) => {
+      const names = repeats.filter(({ path }) => path.startsWith(`${key.path}.`)).map(nameOf);
+      if (names.length === 0) return key;
+      const [text, byDefault] = splitDefault(key.description);
+      const takes = `${text} Takes ${names.map(code).join(', ')}, as above`;
+      return { ...key, description: byDefault === '' ? takes : `${takes}; default ${byDefault}` };
+    });
+}
+
+function faultPage(keys: readonly ScenarioKey[]): Page {
+  const { notes, groups } = faultListing();
+  const timing = keysBelow(keys, 'faults').filter(
+    ({ path }) => !FAULT_NAMES.some((kind) => path.split(/[.[]/)[0] === kind),
+  );
+  const faults = groups.flatMap((group) => group.entries);
+  return {
+    file: 'faults.md',
+    title: 'Faults',
+    summary: 'Every kind of fault with its keys (`pgherd faults`)',
+    blocks: [
+      ...notes,
+      entryTable('Key', KEY_COLUMNS, timing.map(keyEntry)),
+      `Kinds: ${faults.map(({ name }) => `[${code(name)}](#${name})`).join(', ')}.`,
+      ...faults.flatMap(({ name, values, description, keys: own = [] }) => [
+        `## ${code(name)}`,
+        prose(description),
+        `Value: ${values[0]}.`,
+        ...(own.length === 0 ? [] : [entryTable('Key', KEY_COLUMNS, own)]),
+      ]),
+    ],
+  };
+}

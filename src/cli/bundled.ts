@@ -1,0 +1,74 @@
+/** The bundled scenarios by topic, for `pgherd list` and the reference. */
+import { readFileSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { parse } from 'yaml';
+import { type Entry, type Listing, sentence } from '../report/reference/listing.ts';
+import { bundledScenarios } from './files.ts';
+
+/** The scenarios that a new user should run first. */
+export const FIRST_SCENARIOS: readonly string[] = [
+  'async-failover',
+  'recovery-conflict',
+  'split-brain',
+  'fan-out',
+];
+
+/** In the scenarios' folder: seconds on one core by name, as `npm run scenarios` measured them. */
+export const RUN_TIMES_FILE = 'run-times.json';
+
+/** The titles of the folders, in the order in which they are listed. */
+const TOPICS: Readonly<Record<string, string>> = {
+  failover: 'Failover and high availability',
+  replication: 'Replication',
+  server: 'A single server',
+  partitions: 'Partitioning',
+};
+
+/** One group for each folder. Scenarios that are in no subfolder have an empty group title. */
+export function scenarioListing(folder: string): Listing {
+  const topics = new Map<string, Entry[]>(Object.keys(TOPICS).map((topic) => [topic, []]));
+  for (const [name, file] of bundledScenarios(folder)) {
+    const text = readFileSync(file, 'utf8');
+    const topic = relative(folder, dirname(file));
+    const entry = { name, values: [], description: valueIn(text, 'title') };
+    topics.set(topic, [
+      ...(topics.get(topic) ?? []),
+      { ...entry, keywords: blockIn(text, 'lesson') },
+    ]);
+  }
+  const isFirst = ({ name }: Entry) => FIRST_SCENARIOS.includes(name);
+  const groups = [...topics].map(([topic, entries]) => ({
+    title: TOPICS[topic] ?? sentence(topic).slice(0, -1),
+    entries: [...entries.filter(isFirst), ...entries.filter((entry) => !isFirst(entry))],
+  }));
+  return {
+    noun: 'bundled scenario',
+    columns: [],
+    groups: groups.filter((group) => group.entries.length > 0),
+    notes: [],
+  };
+}
+
+/** Returns no times if the file is missing or damaged, because they are only a hint. */
+export function runTimes(folder: string): Map<string, number> {
+  try {
+    const times = Object.entries(JSON.parse(readFileSync(join(folder, RUN_TIMES_FILE), 'utf8')));
+    return new Map(times.filter((each): each is [string, number] => typeof each[1] === 'number'));
+  } catch {
+    return new Map();
+  }
+}
+
+/** Rounds up to whole seconds, or to whole minutes from 100 s. */
+export function formatRunTime(seconds: number): string {
+  return seconds < 100 ? `${Math.max(1, Math.ceil(seconds))} s` : `${Math.round(seconds / 60)} min`;
+}
+
+/** The text of a top-level key with its value. Loading every scenario would take seconds. */
+function blockIn(text: string, key: string): string {
+  return new RegExp(`^${key}:.*(\\n+[ \\t]+.*)*`, 'm').exec(text)?.[0] ?? '';
+}
+
+function valueIn(text: string, key: string): string {
+  return String(parse(blockIn(text, key))?.[key] ?? '').trim();
+}

@@ -1,0 +1,83 @@
+/** The commands that list and search. Their data is imported on use, to keep start-up fast. */
+import type { Command } from 'commander';
+import type { Listing } from '../../report/reference/listing.ts';
+import { EXIT, type ExitStatus } from '../exit.ts';
+import type { Io } from '../io.ts';
+import { styleFor } from '../terminal.ts';
+
+interface LookUp {
+  readonly name: string;
+  readonly summary: string;
+  readonly description: string;
+  /** Search terms for the help's examples. */
+  readonly examples: readonly string[];
+  /** `list` has no listing here, because it has its own layout. */
+  readonly listing?: () => Promise<Listing>;
+}
+
+const LOOK_UPS: readonly LookUp[] = [
+  {
+    name: 'list',
+    summary: 'list or search the bundled scenarios',
+    description:
+      'Lists the bundled scenarios by topic, with their titles and run times, and marks where ' +
+      'to start. A search also looks at their lessons.',
+    examples: ['vacuum', 'patroni etcd'],
+  },
+  {
+    name: 'metrics',
+    summary: 'list or search the metrics',
+    description: 'Lists the metrics that results contain and checks can use, with their units.',
+    examples: ['lag', 'latency.write.p99'],
+    listing: async () => (await import('../../report/reference/metrics.ts')).metricListing(),
+  },
+  {
+    name: 'faults',
+    summary: 'list or search the kinds of fault',
+    description: 'Lists the faults that a scenario can inject, with the keys that each takes.',
+    examples: ['disk', 'slow_network'],
+    listing: async () => (await import('../../report/reference/faults.ts')).faultListing(),
+  },
+  {
+    name: 'instances',
+    summary: 'list or search the instance and disk types',
+    description: 'Lists the cloud instance types and disk types, with their prices and sources.',
+    examples: ['r6g', 'rds 64GB'],
+    listing: async () => (await import('../../report/reference/hardware.ts')).hardwareListing(),
+  },
+  {
+    name: 'settings',
+    summary: 'list or search the modelled PostgreSQL settings',
+    description:
+      'Lists the PostgreSQL settings that affect a simulation, with their defaults. A search ' +
+      'also finds the settings that are accepted but not modelled.',
+    examples: ['checkpoint', 'jit'],
+    listing: async () => (await import('../../report/reference/settings.ts')).settingListing(),
+  },
+];
+
+export function addLookUps(program: Command, io: Io, finish: (status: ExitStatus) => void): void {
+  for (const lookUp of LOOK_UPS) {
+    const { name, summary, description, examples } = lookUp;
+    const lines = examples.map((term) => `  $ pgherd ${name} ${term}`);
+    program
+      .command(name)
+      .summary(summary)
+      .description(description)
+      .argument('[term...]', 'show only the entries that match all of these words')
+      .addHelpText('after', `\nExamples:\n${lines.join('\n')}`)
+      .action(async (words: string[]) => finish(await show(lookUp, words.join(' ').trim(), io)));
+  }
+}
+
+async function show({ name, listing }: LookUp, term: string, io: Io): Promise<ExitStatus> {
+  if (listing === undefined) return (await import('./list.ts')).listCommand(term, io);
+  const { search } = await import('../../report/reference/listing.ts');
+  const { listingLines } = await import('../../report/reference/terminal.ts');
+  const all = await listing();
+  const found = search(all, term);
+  if (found.groups.length === 0)
+    return (await import('./no-match.ts')).noMatch(all, term, name, io);
+  io.stdout.write(`${listingLines(found, styleFor(io.stdout, io.env)).join('\n')}\n`);
+  return EXIT.held;
+}

@@ -1,0 +1,42 @@
+import { type DescribedSetting, describedSettings } from '../../scenario/json-schema.ts';
+import { PLANNER_SETTINGS } from '../../workload/planner/settings.ts';
+import { byTopic, type Entry, type Listing, splitDefault } from './listing.ts';
+
+const TOPICS: readonly (readonly [string, RegExp])[] = [
+  ['Connections', /connection|^tcp_|^authentication|^password/],
+  [
+    'Replication',
+    /standby|replication|slot_|^wal_(sender|receiver|retrieve|keep)|senders|^logical|subscription/,
+  ],
+  ['Recovery and archiving', /^(recovery|archive|restore|restart)_|^wal_decode/],
+  ['WAL and checkpoints', /wal_|commit$|^commit_|^fsync|^full_page|^checkpoint|^data_checksums/],
+  ['Vacuum', /vacuum|statistics_target/],
+  ['Transactions, locks and timeouts', /transaction(?!_buffers)|locks|timeout/],
+  ['Query planning', new RegExp(`^(?!work_mem)(plan_cache_mode|${PLANNER_SETTINGS.join('|')})$`)],
+];
+
+/** The PostgreSQL settings. Those that are not modelled appear only in search results. */
+export function settingListing(): Listing {
+  const settings = describedSettings();
+  const modelled = settings.filter((each) => each.isModelled).map(entryOf);
+  const others = settings.filter((each) => !each.isModelled).map(entryOf);
+  return {
+    noun: 'setting',
+    columns: ['Default'],
+    groups: [
+      ...byTopic(modelled, TOPICS, 'Memory, I/O and processes'),
+      { title: 'Settings without effect', entries: others, isHidden: true },
+    ],
+    notes: [
+      'Give settings under `postgresql` or `servers.NAME.postgresql`, with the names, units and ' +
+        'ranges of postgresql.conf. A setting that is not modelled is accepted with a warning.',
+      'The defaults are those of PostgreSQL. Patroni, pg_auto_failover and CloudNativePG change ' +
+        'some of them, such as wal_keep_size and wal_log_hints, as the real tools do.',
+    ],
+  };
+}
+
+function entryOf({ fact, description }: DescribedSetting): Entry {
+  const [text, byDefault] = splitDefault(description);
+  return { name: fact.name, values: [byDefault], description: text };
+}
