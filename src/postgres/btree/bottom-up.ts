@@ -1,14 +1,14 @@
 /**
- * Bottom-up deletion, since version 14: a leaf that is full, and gets a new version of a row whose
- * key is the same, asks the heap which of its entries nobody needs any more
- * (nbtdedup.c:_bt_bottomupdel_pass, heapam.c:heap_index_delete_tuples). To keep that cheap the heap
- * looks at few of its pages: those with most of the leaf's rows, in the order of the file, until a
- * sixteenth of a page is free or one of them has had nothing to remove. An index in the order of
- * the table therefore keeps its size, as a leaf's rows are on a few pages. One in another order
- * grows until its leaves have room for a second version of each row.
+ * Bottom-up index deletion (version 14 and later). When a full leaf receives a new version of a row
+ * whose key is unchanged, it checks the heap for entries that can be removed
+ * (nbtdedup.c:_bt_bottomupdel_pass, heapam.c:heap_index_delete_tuples). To keep this cheap, only a
+ * few heap pages are read: those with the most rows of the leaf, in block order, until a sixteenth
+ * of a page is free or a heap page yields nothing. An index correlated with the table therefore
+ * keeps its size, because a leaf's rows are on a few pages. An uncorrelated index grows until its
+ * leaves have space for a second version of each row.
  *
- * Which rows the dead entries belong to is drawn, from the transaction that ended them. Left out:
- * that entries of keys with several of them count first, and that rows move to other pages.
+ * Dead entries are assigned to rows by hashing the xid that ended them. Left out: the priority
+ * given to keys with duplicates, and rows moving to other pages.
  */
 
 import type { DeadVersions } from '../heap/dead-versions.ts';
@@ -18,14 +18,14 @@ const BLOCK_BYTES = 8192;
 const MOST_PAGES = 6;
 const TOLERANCE = 3;
 
-/** The heap under an index: its pages, and whether the index follows their order. */
+/** The size of an index's heap, and whether the index order matches the heap order. */
 export interface HeapOrder {
   readonly pages: number;
   readonly rowsPerPage: number;
   readonly isFollowed: boolean;
 }
 
-/** A leaf with its live entries, from a position on, and its dead ones. */
+/** A full leaf: `live` entries starting at position `lower`, plus `dead` entries. */
 export class FullLeaf {
   private readonly first: number;
   private readonly live: number;
@@ -39,12 +39,12 @@ export class FullLeaf {
     this.heap = heap;
   }
 
-  /** The heap page of one of the versions that a transaction ended. */
+  /** The heap page that holds the `version`-th tuple version ended by `xid`. */
   pageOf(xid: number, version: number): number {
     return this.pageOfRow(mix(xid, version) % Math.max(1, this.live));
   }
 
-  /** The heap pages that are looked at, so that their dead versions' entries can go. */
+  /** The heap pages that the pass reads. Only entries that point to these can be removed. */
   visited(dead: DeadVersions, head: number, horizon: number, entryBytes: number): number[] {
     const order = this.count(dead, head, horizon).favourites();
     let near = contiguous(order);
@@ -76,15 +76,15 @@ export class FullLeaf {
 
 interface HeapPage {
   readonly block: number;
-  /** Powers of two: more entries come first. */
+  /** The entry count in power-of-two buckets; a lower rank means more entries. */
   readonly rank: number;
   readonly removable: number;
 }
 
-/** Numbers of a heap page: its block, entries that lead to it, removable ones of these. */
+/** Fields per heap page: block, entries that point to it, and how many of those are removable. */
 const STRIDE = 3;
 
-/** How many of a leaf's entries lead to each heap page: open addressing by the block. */
+/** Counts a leaf's entries per heap page, in an open-addressing table keyed by block. */
 class HeapPages {
   private readonly mask: number;
   private readonly counts: Int32Array;
@@ -107,7 +107,7 @@ class HeapPages {
     counts[at + 2] = counts[at + 2]! + removable;
   }
 
-  /** The pages that are worth a visit (bottomup_sort_and_shrink), best first. */
+  /** The most promising heap pages, best first (bottomup_sort_and_shrink). */
   favourites(): readonly HeapPage[] {
     const { counts } = this;
     const best: HeapPage[] = [];
@@ -129,7 +129,7 @@ function isBefore(rank: number, block: number, other: HeapPage): boolean {
   return rank === other.rank ? block < other.block : rank < other.rank;
 }
 
-/** How many of the first pages are neighbours (bottomup_nblocksfavorable). */
+/** Counts the leading pages that are physically close together (bottomup_nblocksfavorable). */
 function contiguous(order: readonly HeapPage[]): number {
   let last = order[0]?.block ?? 0;
   const end = order.findIndex(({ block }) => {
@@ -140,7 +140,7 @@ function contiguous(order: readonly HeapPage[]): number {
   return end < 0 ? order.length : end;
 }
 
-/** Two numbers scattered over 32 bits. */
+/** Hashes two integers to 32 bits. */
 function mix(a: number, b: number): number {
   let x = Math.imul(a ^ 0x9e3779b9, 0x85ebca6b) ^ Math.imul(b + 1, 0xc2b2ae35);
   x = Math.imul(x ^ (x >>> 15), 0x2c1b3c6d);

@@ -1,6 +1,6 @@
 /**
- * The lower bounds of pages that splits made, sorted, each with the page's entry: in chunks of at
- * most 512, so that inserting a bound moves a few kilobytes however many there are.
+ * A sorted map from the lower bound of each page created by a split to that page's entry. It is
+ * stored in chunks of at most 512, so an insert moves a few kilobytes whatever the map's size.
  */
 
 const CHUNK = 512;
@@ -15,14 +15,14 @@ export class Boundaries {
   size = 0;
   private readonly chunks: Chunk[] = [];
 
-  /** The entry at the greatest bound that is not above this one; -1 if there is none. */
+  /** The entry with the greatest bound at or below `position`; -1 if there is none. */
   floor(position: number): number {
     const chunk = this.chunks[this.chunkOf(position)];
     const at = chunk ? lastNotAbove(chunk, position) : -1;
     return at < 0 ? -1 : chunk!.entries[at]!;
   }
 
-  /** The least bound above this one; infinity if there is none. */
+  /** The least bound above `position`; infinity if there is none. */
   above(position: number): number {
     const number = this.chunkOf(position);
     const chunk = this.chunks[number];
@@ -58,7 +58,9 @@ export class Boundaries {
     return low - 1;
   }
 
-  /** Ascending bounds leave full chunks behind, others half-full ones. */
+  /**
+   * Splits a full chunk. Ascending inserts leave chunks full; other inserts leave them half full.
+   */
   private divide(number: number): void {
     const chunk = this.chunks[number]!;
     const isLast = number === this.chunks.length - 1;

@@ -26,7 +26,7 @@ export function tupleBytes(keyBytes: number): number {
   return align(TUPLE_HEADER_BYTES + keyBytes);
 }
 
-/** What an entry takes on its page. */
+/** The bytes that an entry occupies on its page, including the line pointer. */
 export function entryBytes(keyBytes: number): number {
   return LINE_POINTER_BYTES + tupleBytes(keyBytes);
 }
@@ -37,7 +37,7 @@ export function longestPostingList(keyBytes: number): number {
   return Math.max(1, Math.floor(room / TID_BYTES));
 }
 
-/** What a key with so many rows takes once it is deduplicated (nbtree.h: posting list tuples). */
+/** The bytes of one key with `rows` rows after deduplication (nbtree.h: posting list tuples). */
 export function deduplicatedBytes(keyBytes: number, rows: number): number {
   const longest = longestPostingList(keyBytes);
   const whole = Math.floor(rows / longest);
@@ -50,14 +50,15 @@ function postingBytes(keyBytes: number, rows: number): number {
   return LINE_POINTER_BYTES + align(tupleBytes(keyBytes) + rows * TID_BYTES);
 }
 
-/** Room for one more tuple (bufpage.c:PageGetFreeSpace). */
+/** Free bytes available for one more tuple (bufpage.c:PageGetFreeSpace). */
 export function freeBytes(usedBytes: number, highKeyBytes: number): number {
   return Math.max(0, USABLE_BYTES - usedBytes - highKeyBytes - LINE_POINTER_BYTES);
 }
 
 /**
- * Entries that CREATE INDEX leaves on a page (nbtsort.c:_bt_buildadd): it ends when less than the
- * fillfactor's reserve would stay free, and its last entry becomes the next page's first.
+ * The number of entries that CREATE INDEX puts on a page (nbtsort.c:_bt_buildadd). A page is
+ * finished when its free space would fall below the fillfactor's reserve; its last entry then
+ * becomes the first of the next page.
  */
 function builtEntries(entry: number, fillfactor: number): number {
   const reserve = Math.floor((8192 * (100 - fillfactor)) / 100);
@@ -65,7 +66,7 @@ function builtEntries(entry: number, fillfactor: number): number {
   return Math.max(2, Math.floor((least - LINE_POINTER_BYTES) / entry));
 }
 
-/** Rows on a leaf that CREATE INDEX filled, with so many rows for each distinct key. */
+/** Rows per leaf after CREATE INDEX, given `rowsPerKey` rows for each distinct key. */
 export function builtRowsPerLeaf(keyBytes: number, fillfactor: number, rowsPerKey: number): number {
   const together = Math.min(rowsPerKey, longestPostingList(keyBytes));
   return builtEntries(deduplicatedBytes(keyBytes, together), fillfactor) * together;
@@ -79,7 +80,7 @@ export function builtFanOut(keyBytes: number): number {
   return Math.floor((free - reserve) / entry);
 }
 
-/** Blocks of so many inner pages of a level are kept: each look-up needs them. */
+/** Inner levels of at most this many pages cache their block numbers, which every lookup needs. */
 const KEPT_BLOCKS = 4096;
 
 /** The pages of a tree that CREATE INDEX made, level by level from the leaves. */
@@ -88,7 +89,7 @@ export class BuiltTree {
   readonly fanOut: number;
   /** Pages of each level, leaves first; the last is 1, the root. */
   readonly counts: readonly number[];
-  /** By level the block of each page, where they are few: above the leaves. */
+  /** Cached block numbers by level and page; empty for the leaves and for large inner levels. */
   private readonly innerBlocks: readonly Float64Array[];
 
   constructor(rows: number, keyBytes: number, fillfactor: number, rowsPerKey: number) {
@@ -108,7 +109,7 @@ export class BuiltTree {
     return 1 + this.counts.reduce((sum, n) => sum + n, 0);
   }
 
-  /** Bytes of entries on a leaf with so many rows. */
+  /** The bytes of the entries on a leaf that holds `rows` rows. */
   leafBytes(rows: number, keyBytes: number, rowsPerKey: number): number {
     const together = Math.min(rowsPerKey, longestPostingList(keyBytes));
     const lists = Math.floor(rows / together);
@@ -142,7 +143,7 @@ export class BuiltTree {
     return entries <= this.fanOut + 1 ? 1 : 1 + Math.floor((entries - 2) / this.fanOut);
   }
 
-  /** Parent pages that exist when so many of their children are allocated. */
+  /** The number of parent pages that exist once `children` child pages are allocated. */
   private begunParents(children: number): number {
     if (children < 3) return children === 2 ? 1 : 0;
     return 1 + Math.floor((children - 3) / this.fanOut);

@@ -1,42 +1,41 @@
 /**
- * One level of a b-tree: its pages from left to right, each responsible for a range of key
- * positions.
+ * One level of a b-tree: its pages from left to right, each covering a range of key positions.
  *
- * Positions are numbers: row r of an index that was built in key order is at position r. A page
- * that CREATE INDEX left and nobody changed is arithmetic; a changed page is an entry in typed
- * arrays with its range, entries and bytes; the lower bounds of pages that splits made are kept
- * sorted. Entries of a page are taken to be spread evenly over its range.
+ * Positions are numbers: row r of an index built in key order is at position r. A page unchanged
+ * since CREATE INDEX is computed on demand. A changed page is an entry in typed arrays that holds
+ * its range, item count and bytes. The lower bounds of pages created by splits are kept sorted. A
+ * page's items are assumed to be spread evenly over its range.
  */
 
 import { Boundaries } from './boundaries.ts';
 import { type BuiltTree, entryBytes } from './btree-layout.ts';
 
 const FIRST_CAPACITY = 4;
-/** Numbers in an entry: ten fields, in two lines of the cache. */
+/** Numbers per entry: ten fields, padded to two CPU cache lines. */
 const STRIDE = 16;
 
 export class BTreeLevel {
   /** Pages of this level. */
   pages: number;
-  /** Changed pages. */
+  /** The number of changed pages. */
   count = 0;
-  // An entry is its place in the memory, of which each field is a view.
+  // An entry is an offset into one array; each field below is a shifted view of that array.
   block!: Float64Array;
-  /** Entries (live and dead), distinct keys, and what they take without the high key. */
+  /** Items (live and dead), distinct keys, and their bytes excluding the high key. */
   items!: Float64Array;
   keys!: Float64Array;
   usedBytes!: Float64Array;
   lower!: Float64Array;
   upper!: Float64Array;
-  /** Leaves only: dead entries, and how many of them a scan has marked. */
+  /** Leaves only: the head of the list of dead items, and how many scans have marked LP_DEAD. */
   deadHead!: Float64Array;
   known!: Float64Array;
   /** Leaves only: vacuum unlinked the page. */
   unlinked!: Float64Array;
-  /** Which page of CREATE INDEX it was; -1 for one that a split added. */
+  /** The page's number within the level as built by CREATE INDEX; -1 if a split added it. */
   private number!: Float64Array;
   private capacity = 0;
-  /** Entries of changed pages of CREATE INDEX, open addressing by their number. */
+  /** Open-addressing table from the number of a changed CREATE INDEX page to its entry. */
   private index = new Int32Array(2 * FIRST_CAPACITY).fill(-1);
   private readonly level: number;
   private readonly built: BuiltTree | null;
@@ -68,21 +67,21 @@ export class BTreeLevel {
     this.lay(FIRST_CAPACITY, null);
   }
 
-  /** The changed page that covers a position; -1 if CREATE INDEX's page does, unchanged. */
+  /** The entry of the page that covers `position`; -1 if it is unchanged since CREATE INDEX. */
   find(position: number): number {
     const number = this.numberOf(position);
     const added = this.added(position, number);
     return added >= 0 ? added : this.changed(number);
   }
 
-  /** The block of the page that covers a position; those of CREATE INDEX never leave theirs. */
+  /** The block of the page that covers `position`. Pages from CREATE INDEX keep their block. */
   blockOf(position: number): number {
     const number = this.numberOf(position);
     const added = this.added(position, number);
     return added >= 0 ? this.block[added]! : this.built!.blockOf(this.level, number);
   }
 
-  /** The page that covers a position if a split has made it; -1 if CREATE INDEX has. */
+  /** The entry of the page that covers `position` if a split created it; otherwise -1. */
   private added(position: number, number: number): number {
     if (this.splits.size === 0) return -1;
     const last = this.splits.floor(position);
@@ -99,7 +98,7 @@ export class BTreeLevel {
     return [...blocks];
   }
 
-  /** The page that covers a position, as a changed page. */
+  /** Returns the entry of the page that covers `position`, creating it on the first change. */
   touch(position: number): number {
     const found = this.find(position);
     if (found >= 0) return found;
@@ -115,7 +114,7 @@ export class BTreeLevel {
     return entry;
   }
 
-  /** A page that a split, or a new root, adds; its range and contents are the caller's to set. */
+  /** Adds a page for a split or a new root. The caller sets its upper bound and contents. */
   add(block: number, lower: number): number {
     const entry = this.take(block, lower);
     this.splits.insert(lower, entry);
@@ -124,8 +123,8 @@ export class BTreeLevel {
   }
 
   /**
-   * A page splits, of which so many entries stay; `keys` and `bytes` are of both halves. A key can
-   * be on both.
+   * Distributes a split page's contents, leaving `kept` items on the left. `keys` and `bytes` are
+   * totals for both halves. One key may appear on both.
    */
   divide(left: number, right: number, kept: number, keys: number, bytes: number): void {
     const total = this.items[left]! + 1;
@@ -179,7 +178,7 @@ export class BTreeLevel {
     for (let i = 0; i < this.count; i++) yield i * STRIDE;
   }
 
-  /** The changed page with this number; -1 if it is as CREATE INDEX left it. */
+  /** The entry of the CREATE INDEX page with this number; -1 if it is unchanged. */
   private changed(number: number): number {
     const mask = this.index.length - 1;
     for (let at = hash(number) & mask; ; at = (at + 1) & mask) {

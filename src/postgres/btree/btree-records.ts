@@ -33,7 +33,7 @@ export function leafInsertRecord(page: IndexPage, tupleBytes: number): WalRecord
   return { kind: 'Btree/INSERT_LEAF', mainBytes: XL_BTREE_INSERT, blocks };
 }
 
-/** The downlink of a new page; its child's flag "split not finished" goes with it. */
+/** Inserts a new page's downlink and clears the child's incomplete-split flag. */
 export function upperInsertRecord(
   page: IndexPage,
   child: IndexPage,
@@ -44,8 +44,8 @@ export function upperInsertRecord(
 }
 
 /**
- * A split logs the whole new right page, its high key included, and of the left page the new high
- * key and the new entry if it went there.
+ * A split logs the whole new right page, including its high key. For the left page it logs the new
+ * high key, and the new entry if it went there.
  */
 export function splitRecord(split: {
   readonly left: IndexPage;
@@ -80,7 +80,7 @@ export function newRootRecord(
   return { kind: 'Btree/NEWROOT', mainBytes: XL_BTREE_NEWROOT, blocks };
 }
 
-/** Dead entries removed by an insert that needs room; version 16 and later note one byte more. */
+/** An insert removes dead entries to free space. The record is one byte longer since version 16. */
 export function deleteRecord(
   page: IndexPage,
   entries: number,
@@ -97,15 +97,15 @@ export function vacuumRecord(page: IndexPage, entries: number): WalRecord {
   return { kind: 'Btree/VACUUM', mainBytes: XL_BTREE_VACUUM, blocks, needsCleanupLock: true };
 }
 
-/** Duplicates merged: 4 bytes for each posting list made. */
+/** A deduplication pass: 4 bytes for each posting list created. */
 export function deduplicateRecord(page: IndexPage, postingLists: number): WalRecord {
   const blocks = [block(page, 4 * postingLists)];
   return { kind: 'Btree/DEDUP', mainBytes: XL_BTREE_DEDUP, blocks };
 }
 
 /**
- * Vacuum takes an empty leaf out of the tree: out of its parent, then out of its level. Since
- * version 14 the second record has the page's level and an id of 64 bits.
+ * Vacuum deletes an empty leaf: first from its parent, then from its level. Since version 14 the
+ * second record includes the page's level and a 64-bit xid.
  */
 export function unlinkRecords(
   leaf: IndexPage,

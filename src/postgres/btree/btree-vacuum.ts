@@ -1,7 +1,7 @@
 /**
- * What vacuum does to a b-tree (nbtree.c:btvacuumscan): it reads every page of the file in physical
- * order and takes out the entries of the row pointers that it collected; a leaf that is empty then
- * is unlinked from its parent and its level. The file does not shrink.
+ * B-tree vacuuming (nbtree.c:btvacuumscan). Vacuum reads every page of the file in physical order
+ * and removes the entries for the dead TIDs that it collected. A leaf that becomes empty is
+ * unlinked from its parent and its level. The file does not shrink.
  */
 
 import type { WalRecord } from '../heap/wal-record.ts';
@@ -20,8 +20,9 @@ export function leavesToVacuum(tree: BTree, horizon: number): number[] {
 }
 
 /**
- * Visits a leaf: entries whose versions ended before the horizon go, at most so many. The leaf is
- * unlinked if that empties it, unless it is the rightmost or the root; `nextXid` tells when.
+ * Removes at most `limit` entries whose versions ended before `horizon` from a leaf. A leaf that
+ * becomes empty is unlinked, unless it is the rightmost leaf or the root. `nextXid` is recorded
+ * with it to decide when it can be reused.
  */
 export function vacuumLeaf(
   tree: BTree,

@@ -1,16 +1,16 @@
 /**
- * A b-tree index as a population of entries on pages. A look-up reads one page of each level; an
- * insert adds an entry to a leaf, and if the leaf is full makes room first: it removes entries that
- * are known to be dead, then (since version 14, for new versions of a row whose key is the same)
- * looks up old versions in the heap and removes what nobody can see, then merges duplicates, and
- * only then splits the page (nbtinsert.c:_bt_findinsertloc, _bt_delete_or_dedup_one_page).
+ * A b-tree index, modelled as counts of entries on pages. A lookup reads one page per level. An
+ * insert adds an entry to a leaf. If the leaf is full, the insert first removes entries known to be
+ * dead, then tries bottom-up deletion (since version 14, for new versions of a row whose key is
+ * unchanged), then deduplicates, and only then splits the page (nbtinsert.c:_bt_findinsertloc,
+ * _bt_delete_or_dedup_one_page).
  *
- * Splits: the rightmost leaf keeps the fillfactor's share, so that ascending keys leave leaves 90 %
- * full; others are halved, so that random keys leave them at ln 2 = 69 % in the mean.
+ * A split leaves the rightmost leaf filled to the fillfactor, so ascending keys leave leaves 90 %
+ * full. Other leaves are halved, so random keys leave them ln 2 = 69 % full on average.
  *
- * Kept: blocks, bytes, splits up to a new root, dead entries by the transaction that ended them,
- * full scans of vacuum, unlinked pages and their reuse. Left out: splits tuned to ascending runs in
- * the middle, suffix truncation, and the fast root.
+ * The model tracks blocks, bytes, splits up to a new root, dead entries by the xid that ended them,
+ * vacuum's full scans, and unlinked pages and their reuse. Left out: splits tuned to ascending runs
+ * in the middle, suffix truncation, and the fast root.
  */
 
 import { DeadVersions, LEAF_ENTRY } from '../heap/dead-versions.ts';
@@ -25,7 +25,7 @@ import { deduplicate, removeBottomUp, removeEntries } from './make-room.ts';
 import { PageLsns } from './page-lsns.ts';
 import { endsKey, keptEntries, medianDeviation, SINGLE_VALUE_FILLFACTOR } from './split-point.ts';
 
-/** What bottom-up deletion has to free so that no duplicates are merged (_bt_bottomupdel_pass). */
+/** If bottom-up deletion frees this much, deduplication is skipped (_bt_bottomupdel_pass). */
 const ENOUGH_BYTES = Math.floor(8192 / 24);
 
 export interface IndexDefinition {
@@ -34,11 +34,11 @@ export interface IndexDefinition {
   readonly keyBytes: number;
   readonly unique: boolean;
   readonly fillfactor: number;
-  /** Keys arrive in no order (UUIDs, hashes): a page's median is not quite its middle. */
+  /** Keys arrive in random order (UUIDs, hashes), so a page's median is not exactly its middle. */
   readonly keysAreRandom?: boolean;
   /** Rows for each distinct key when the index was built. */
   readonly rowsPerKey: number;
-  /** Rows that loading put on a page of the table. */
+  /** Rows per heap page after the initial load. */
   readonly heapRowsPerPage: number;
   readonly version: number;
   readonly loadedLsn?: Lsn;
@@ -51,7 +51,7 @@ export interface EntryInsert {
 }
 
 export interface IndexChange {
-  /** Blocks read on the way, root first. */
+  /** Blocks read during the descent, root first. */
   readonly path: readonly number[];
   readonly records: readonly WalRecord[];
 }
@@ -61,14 +61,14 @@ export class BTree {
   readonly levels: BTreeLevel[] = [];
   readonly dead = new DeadVersions();
   readonly file: IndexFile;
-  /** Entries: in the tree, of these dead, removed since the run began. */
+  /** Entry counts: in the tree, dead among those, and removed since the run began. */
   entries: number;
   deadEntries = 0;
   removed = 0;
   private readonly lsns = new PageLsns();
   private readonly tupleBytes: number;
   private readonly entryBytes: number;
-  /** Beyond all positions seen so far. */
+  /** An upper bound on all positions seen so far. */
   private end: number;
 
   constructor(definition: IndexDefinition, rows: number) {
@@ -93,7 +93,7 @@ export class BTree {
     return this.file.pages;
   }
 
-  /** Levels above the leaves, as bt_metap shows it; the pages of a look-up are one more. */
+  /** Levels above the leaves, as bt_metap shows it. A lookup reads one page more than this. */
   get height(): number {
     return Math.max(0, this.levels.length - 1);
   }
@@ -116,7 +116,7 @@ export class BTree {
     return this.levels.slice(1).flatMap((level) => level.blocks());
   }
 
-  /** A new entry at a position. */
+  /** Inserts an entry at `position`. Returns the blocks read and the WAL records to write. */
   insert(position: number, how: EntryInsert): IndexChange {
     const list: WalRecord[] = [];
     if (this.levels.length === 0) this.plant(list);
@@ -137,7 +137,7 @@ export class BTree {
     return { path, records: list };
   }
 
-  /** The version that an entry at this position leads to was ended by a transaction. */
+  /** Records that `xid` deleted or updated the version that an entry at `position` points to. */
   markDead(position: number, xid: number): void {
     const leaves = this.levels[0]!;
     const entry = leaves.touch(position);
@@ -145,7 +145,7 @@ export class BTree {
     this.deadEntries++;
   }
 
-  /** That transaction aborted. */
+  /** Undoes `markDead` after the transaction aborts. */
   unmarkDead(position: number, xid: number): void {
     const leaves = this.levels[0]!;
     const entry = leafOfEnded(leaves, this.dead, position, xid);
@@ -153,7 +153,7 @@ export class BTree {
     this.deadEntries--;
   }
 
-  /** A scan followed entries to versions that nobody can see, and marked them (LP_DEAD). */
+  /** Records that a scan marked `entries` entries LP_DEAD, as no snapshot sees their versions. */
   hintDead(position: number, entries: number): void {
     const leaf = this.levels[0]?.find(position) ?? -1;
     if (leaf >= 0) this.levels[0]!.known[leaf] = this.levels[0]!.known[leaf]! + entries;
@@ -164,7 +164,7 @@ export class BTree {
     return this.lsns.get(block, loadedLsn);
   }
 
-  /** The record was inserted and ends here: its pages get this LSN. */
+  /** Sets the LSN of this index's pages in `record` to `lsn`, the end of the record. */
   stamp(record: WalRecord, lsn: Lsn): void {
     for (const block of record.blocks) {
       if (this.owns(block)) this.lsns.set(block.block, lsn);
@@ -207,7 +207,7 @@ export class BTree {
     level.usedBytes[entry] = level.usedBytes[entry]! + this.entryBytes;
   }
 
-  /** The first entry of an empty index makes its root, a leaf. */
+  /** Creates the root, a leaf, for the first entry of an empty index. */
   private plant(list: WalRecord[]): void {
     const { keyBytes } = this.definition;
     const leaves = new BTreeLevel(0, null, 0, keyBytes, 1);
@@ -237,7 +237,7 @@ export class BTree {
     if (lists > 0) list.push(records.deduplicateRecord(this.pageOf(leaves, entry), lists));
   }
 
-  /** An insert took so many entries off a leaf. */
+  /** Appends the WAL record for an insert that removed `removed` entries from a leaf. */
   private logDeleted(leaf: number, removed: number, list: WalRecord[]): void {
     if (removed === 0) return;
     const { version } = this.definition;
@@ -245,7 +245,7 @@ export class BTree {
     list.push(records.deleteRecord(page, removed, version, this.dead.newestRemovedXid));
   }
 
-  /** Takes dead entries off a leaf, at most so many; returns how many there were. */
+  /** Removes at most `limit` dead entries from a leaf. Returns the number removed. */
   remove(leaf: number, horizon: number, limit: number): number {
     return this.forget(removeEntries(this.levels[0]!, this.dead, leaf, horizon, limit));
   }
@@ -316,7 +316,7 @@ export class BTree {
     return lower + (end - lower) * share;
   }
 
-  /** On an inner level the last page's children thin out: its newest child begins the new page. */
+  /** The split bound for the rightmost inner page, whose range ends at its newest child. */
   private childBound(at: number, left: number, kept: number, position: number): number {
     const lower = Math.max(0, this.levels[at]!.lower[left]!);
     const total = this.levels[at]!.items[left]! + 1;
@@ -370,14 +370,14 @@ export class BTree {
     return this.pageOf(level, level.touch(level.upper[entry]!));
   }
 
-  /** Tuples of a page with its high key, without line pointers. */
+  /** The bytes of a page's tuples and high key, excluding line pointers. */
   private tuplesBytes(level: BTreeLevel, entry: number): number {
     const tuples = level.items[entry]! + (level.isRightmost(entry) ? 0 : 1);
     const { usedBytes } = this.pageOf(level, entry);
     return usedBytes - tuples * layout.LINE_POINTER_BYTES;
   }
 
-  /** An insert into the range of an unlinked leaf. */
+  /** Puts an unlinked leaf back into the tree when an insert falls in its range. */
   private revive(entry: number): void {
     const leaves = this.levels[0]!;
     if (leaves.unlinked[entry] === 0) return;

@@ -1,10 +1,10 @@
 /**
- * Deduplication, since version 13 (nbtdedup.c): when a leaf is full, entries of equal keys are
- * merged into posting lists, which spell the key once. It frees much if keys have many rows, and
- * little for two versions of one row: with a key of 8 bytes 40 bytes become 36.
+ * Deduplication (version 13 and later, nbtdedup.c). When a leaf is full, entries with equal keys
+ * are merged into posting lists, which store the key once. This frees a lot if keys have many rows,
+ * and little for two versions of one row: with an 8-byte key, 40 bytes become 36.
  *
- * Which keys have how many entries is not kept; extra entries are taken to have fallen on the keys
- * at random, so that their number on a key is Poisson's.
+ * The number of entries per key is not tracked. Extra entries are assumed to fall on keys at
+ * random, so their number per key is Poisson distributed.
  */
 
 import { exp } from '../../kernel/arithmetic.ts';
@@ -15,7 +15,7 @@ export interface Deduplicated {
   readonly postingLists: number;
 }
 
-/** What so many entries of so many keys take once merged, and how many lists that makes. */
+/** The bytes and posting lists that `items` entries over `keys` keys have after deduplication. */
 export function deduplicated(keys: number, items: number, keyBytes: number): Deduplicated {
   const mean = (items - keys) / keys;
   if (mean <= 0) return { bytes: keys * deduplicatedBytes(keyBytes, 1), postingLists: 0 };

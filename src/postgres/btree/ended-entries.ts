@@ -1,12 +1,13 @@
 /**
- * Where the entry is whose version a transaction ended: on the leaf of its key, unless that has
- * been split since, as a split deals a leaf's dead entries out to both halves by their number.
+ * Locates the index entry for a version that a transaction deleted or updated. It is normally on
+ * its key's leaf, but a later split may have moved it: splits divide dead entries by count, not by
+ * key.
  */
 
 import { type DeadVersions, LEAF_ENTRY } from '../heap/dead-versions.ts';
 import type { BTreeLevel } from './btree-level.ts';
 
-/** The leaf, as an entry of its level, that has one which this transaction ended. */
+/** Returns a leaf (an entry of `leaves`) with a dead entry for `xid`. Throws if there is none. */
 export function leafOfEnded(
   leaves: BTreeLevel,
   dead: DeadVersions,

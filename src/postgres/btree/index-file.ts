@@ -1,14 +1,14 @@
 /**
- * The pages of an index's file. Leaves that vacuum has emptied and taken out of the tree are used
- * again for new ones, but not before no scan can still be on its way to them
- * (nbtpage.c:BTPageIsRecyclable); so an index of a queue keeps its size. A later vacuum finds that
- * out, and since version 14 the same one at the end of its pass (_bt_pendingfsm_finalize), if
- * others have begun and ended transactions meanwhile.
+ * Page allocation in an index file. Leaves that vacuum has emptied and unlinked are reused once no
+ * scan can still reach them (nbtpage.c:BTPageIsRecyclable), so the index of a queue table keeps its
+ * size. A later vacuum detects this. Since version 14 the same vacuum also checks at the end of its
+ * pass (_bt_pendingfsm_finalize), which succeeds if other transactions have started and finished in
+ * the meantime.
  */
 export class IndexFile {
   pages: number;
   private free: number[] = [];
-  /** Taken out of the tree, in this order, and which transaction id came next then. */
+  /** Unlinked blocks, oldest first, and the next xid at the time each was unlinked. */
   private unlinked: number[] = [];
   private unlinkedAt: number[] = [];
 
@@ -16,18 +16,18 @@ export class IndexFile {
     this.pages = pages;
   }
 
-  /** The block of a new page. */
+  /** Allocates a block, reusing a free one before extending the file. */
   take(): number {
     return this.free.pop() ?? this.pages++;
   }
 
-  /** A vacuum has taken a page out of the tree; the next transaction gets this id. */
+  /** Records that vacuum unlinked `block` when the next xid was `nextXid`. */
   unlink(block: number, nextXid: number): void {
     this.unlinked.push(block);
     this.unlinkedAt.push(nextXid);
   }
 
-  /** The range of a page that was taken out gets an entry; returns the block that has it now. */
+  /** Reclaims an unlinked page for an insert. Returns its block, or a new one if it was reused. */
   revive(block: number): number {
     const unlinked = this.unlinked.indexOf(block);
     const free = this.free.indexOf(block);
@@ -39,7 +39,7 @@ export class IndexFile {
     return block;
   }
 
-  /** A vacuum looks for pages that no transaction from before this horizon can reach. */
+  /** Frees the unlinked pages that no transaction can reach, given the xmin `horizon`. */
   recycle(horizon: number): void {
     const kept = this.unlinkedAt.findIndex((nextXid) => nextXid >= horizon);
     const free = kept < 0 ? this.unlinked.length : kept;

@@ -1,12 +1,12 @@
 /**
- * What an insert does on a full leaf before it splits it
- * (nbtinsert.c:_bt_delete_or_dedup_one_page): it removes entries that scans have marked dead; since
- * version 14, for a new version of a row whose key did not change, it looks up old versions in the
- * heap and removes the entries of those that nobody can see (bottom-up deletion,
- * nbtdedup.c:_bt_bottomupdel_pass); then it merges duplicates.
+ * The steps an insert takes on a full leaf to avoid a split
+ * (nbtinsert.c:_bt_delete_or_dedup_one_page). It removes entries that scans have marked dead. Since
+ * version 14, for a new version of a row whose key is unchanged, it then checks old versions in the
+ * heap and removes the entries of those that no snapshot can see (bottom-up deletion,
+ * nbtdedup.c:_bt_bottomupdel_pass). Finally it deduplicates.
  *
- * Counts are exact; which entries are which row's is not kept. Left out: that since 14 the deletion
- * of marked entries takes others along that lead to the same pages of the heap.
+ * Counts are exact, but entries are not tied to rows. Left out: since version 14, deleting marked
+ * entries also removes other dead entries that point to the same heap pages.
  */
 
 import { type DeadVersions, LEAF_ENTRY } from '../heap/dead-versions.ts';
@@ -14,7 +14,7 @@ import { FullLeaf, type HeapOrder } from './bottom-up.ts';
 import type { BTreeLevel } from './btree-level.ts';
 import { deduplicated } from './deduplication.ts';
 
-/** Takes removable entries off a leaf, at most so many; duplicates go before keys do. */
+/** Removes at most `limit` dead entries, duplicates before distinct keys. Returns the number. */
 export function removeEntries(
   leaves: BTreeLevel,
   dead: DeadVersions,
@@ -28,8 +28,8 @@ export function removeEntries(
 }
 
 /**
- * Bottom-up deletion: takes entries off a leaf that lead to dead versions on a few pages of the
- * heap.
+ * Bottom-up deletion: removes a leaf's entries that point to dead versions on a few heap pages.
+ * Returns the number removed.
  */
 export function removeBottomUp(
   leaves: BTreeLevel,

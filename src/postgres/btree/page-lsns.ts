@@ -1,14 +1,14 @@
 import type { Lsn } from '../lsn.ts';
 
 /**
- * Up to where the changes of an index's pages are logged: by block, in pairs that lie together,
- * open addressing at a load of at most one half.
+ * The page LSNs of an index: an open-addressing table of adjacent (block, LSN) pairs, with a load
+ * factor of at most one half.
  */
 export class PageLsns {
   size = 0;
   private pairs = new Float64Array(2 * FIRST_SLOTS);
 
-  /** The LSN of a block, or the given one if it was not changed. */
+  /** The LSN of a block, or `otherwise` if it has not been changed. */
   get(block: number, otherwise: Lsn): Lsn {
     const at = this.placeOf(block);
     return this.pairs[at] === 0 ? otherwise : this.pairs[at + 1]!;

@@ -6,21 +6,21 @@ import { normalQuantile } from '../../kernel/arithmetic.ts';
 import { USABLE_BYTES } from './btree-layout.ts';
 
 const GOLDEN_RATIO = 0.6180339887498949;
-/** nbtree.h: BTREE_SINGLEVAL_FILLFACTOR, of a leaf that is full of one key. */
+/** nbtree.h: BTREE_SINGLEVAL_FILLFACTOR, used when a leaf holds a single key value. */
 export const SINGLE_VALUE_FILLFACTOR = 96;
 
 /**
- * Whether a new entry is behind all others of its key: entries of a key are in the order of the
- * table, and rows that came after loading are in the last unit of the key's range.
+ * Whether a new entry sorts after all others with its key. Entries with equal keys are in heap
+ * order, and rows added after the load fall in the last unit of the key's range.
  */
 export function endsKey(rowsPerKey: number, position: number): boolean {
   return rowsPerKey > 1 && position % rowsPerKey >= rowsPerKey - 1;
 }
 
 /**
- * How many of `total` entries stay on the left page. A page that is not its level's rightmost is
- * halved. The rightmost is split so that the left page's free space is to the right page's as
- * 100 - percent is to percent: if keys ascend, it stays filled to that percentage for ever.
+ * The number of the `total` entries that stay on the left page. Any page but the rightmost of its
+ * level is halved. The rightmost is split so that the ratio of left to right free space is (100 -
+ * percent) : percent; with ascending keys the left page stays that full.
  */
 export function keptEntries(
   isRightmost: boolean,
@@ -37,9 +37,10 @@ export function keptEntries(
 }
 
 /**
- * How far the median of so many random keys is from the middle of their range, as a share of it:
- * normal, with a standard deviation of 1 / (2 sqrt(n)), taken for the n-th split from a sequence
- * that fills the unit interval evenly. Without it all pages would split at the same time for ever.
+ * The distance between the median of `entries` random keys and the middle of their range, as a
+ * fraction of the range. It is normal with standard deviation 1 / (2 sqrt(entries)), sampled from a
+ * low-discrepancy sequence indexed by `split`. Without it, all pages would keep splitting at the
+ * same time.
  */
 export function medianDeviation(entries: number, split: number): number {
   const u = Math.max((split * GOLDEN_RATIO) % 1, 1e-6);
