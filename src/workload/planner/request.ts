@@ -9,8 +9,8 @@ import { type ParameterDraw, parameterSchema } from './parameters.ts';
 import { type PlanNode, planSchema } from './plan.ts';
 import { type Effects, effectsSchema, routinesSchema } from './routines/model.ts';
 
-/** Grows when the answer to the same request would be another. */
-export const PLAN_FORMAT = 3;
+/** Raise this whenever the same request would get a different answer. */
+export const PLAN_FORMAT = 4;
 
 /** The longest schema, data included, and the most tables that it may create. */
 export const MOST_SCHEMA_CHARACTERS = 64 * 1024 * 1024;
