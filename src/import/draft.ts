@@ -1,4 +1,4 @@
-/** The scenario under construction. Each source adds to it; `complete.ts` fills in the rest. */
+/** The scenario under construction. Each source adds to it; `import.ts` fills in the rest. */
 import { Notes } from './notes.ts';
 import type { ImportedWorkload } from './workload.ts';
 

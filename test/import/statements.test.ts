@@ -30,7 +30,8 @@ describe('the text of a statement', () => {
     ],
     [
       'SELECT extract($1 FROM at) FROM accounts WHERE at > now() - interval $2 LIMIT $3 OFFSET $4',
-      'SELECT extract(epoch FROM at) FROM accounts WHERE at > now() - $1::interval LIMIT 7 OFFSET 0',
+      'SELECT extract(epoch FROM at) FROM accounts ' +
+        'WHERE at > now() - $1::interval LIMIT 7 OFFSET 0',
     ],
     [`PREPARE one (int) AS ${READ}`, READ],
     ['INSERT INTO log VALUES ($1)', 'INSERT INTO "audit"."log" VALUES ($1)'],
@@ -57,7 +58,8 @@ describe('an export of pg_stat_statements', () => {
     ],
     [
       'a spreadsheet',
-      `Top queries\n\nQuery;Calls;Total time\n${READ};3.000;750,5\n;;\n${WRITE};1.000;250\n`,
+      `Top queries\n\nQuery;Calls;Total time\n${READ};3.000;750,5\n;;\n` +
+        `${WRITE};1.000;250\nTotal;4.000;1\n`,
     ],
     ['tabs', `calls\tquery\n3,000\t${READ}\n1,000\t${WRITE}\n(2 rows)\n`],
     ['JSON lines', `{"query": "${READ}", "calls": "3000"}\n{"query": "${WRITE}", "calls": 1000}\n`],
@@ -66,7 +68,8 @@ describe('an export of pg_stat_statements', () => {
       `dbid,query,calls\n5,${READ},3000\n5,${WRITE},1000\n6,DELETE FROM other,70\n`,
     ],
   ])('from %s gives rates and weights', async (_, text) => {
-    const { app } = await imported(text);
+    const { app, coverage } = await imported(text);
+    expect(coverage).toContain('100% of the calls');
     expect(app).toMatchObject({ rate: '400/s', run: { select_accounts: 75, update_accounts: 25 } });
   });
 

@@ -19,7 +19,8 @@ export const statementsReader: Reader = {
     }
     const { rows, delimiter } = readResultSet(file, REQUIRED);
     const read = rows
-      .filter(({ values }) => values.get('query') !== '' || values.get('dbid'))
+      // A spreadsheet may have a row of totals.
+      .filter(({ values }) => !/^(?:(?:grand )?total|sum):?$/i.test([...values.values()][0]!))
       .map((row) => ({
         database: row.values.get('datname') ?? row.values.get('dbid') ?? '',
         isNested: /^(?:f|false|0|no)$/i.test(row.values.get('toplevel') ?? ''),

@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { Workspace } from './harness.ts';
+
+const work = new Workspace();
+
+test('what cannot be simulated is left out with a warning, and the rest runs', async () => {
+  const schema = `CREATE TABLE notes (id int PRIMARY KEY, body text);
+    CREATE VIEW broken AS SELECT missing FROM notes;`;
+  const statements = [
+    { query: 'SELECT body FROM notes WHERE id = $1', calls: 700, total_exec_time: 70 },
+    { query: 'SELECT body FROM dropped WHERE id = $1', calls: 190, total_exec_time: 20 },
+    { query: 'SELECT * FROM broken', calls: 110, total_exec_time: 10 },
+  ];
+  const { status, stdout } = await work.pgherd(
+    'import',
+    work.write('notes.sql', schema),
+    work.write('top.json', JSON.stringify(statements)),
+    ...['--period', '10s', '-o', work.path('notes.yaml')],
+  );
+  expect(status).toBe(0);
+  expect(stdout).toContain('left out of the schema: "CREATE VIEW broken');
+  expect(stdout).toMatch(/cannot simulate "SELECT body FROM dropped.*20% of the load/);
+  expect(stdout).toContain('cover 70% of the execution time');
+  expect(Object.keys(parse(work.read('notes.yaml')).workload.transactions)).toHaveLength(1);
+  expect((await work.metrics('notes.yaml'))['throughput.tps']! / 70).toBeCloseTo(1, 0);
+}, 300_000);
