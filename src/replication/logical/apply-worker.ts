@@ -1,13 +1,12 @@
 /**
- * The apply worker of a subscription (worker.c: ApplyWorkerMain, LogicalRepApplyLoop): it connects
- * to the publisher, and applies one transaction after the other, in the order in which they have
- * committed there.
+ * The apply worker of a subscription (worker.c: ApplyWorkerMain, LogicalRepApplyLoop). It connects
+ * to the publisher and applies transactions one at a time, in commit order.
  *
- * Kept: a commit there is a commit here, asynchronous unless the subscription says otherwise; what
- * is reported as flushed is what local WAL has on disk, looked at each wal_writer_delay while some
- * of it has not; replies, pings and time-outs; an error ends the worker, and the launcher starts it
- * anew; SKIP; tables whose copy is under way are left to their own workers. A transaction that came
- * in a stream is kept in files until it commits. Left out: two-phase commits.
+ * Each remote commit becomes a local commit, asynchronous unless the subscription says otherwise. A
+ * position is reported as flushed once its local commit is on disk, checked every wal_writer_delay
+ * while any is pending. An error ends the worker and the launcher restarts it. Tables still being
+ * copied are left to their sync workers. A streamed transaction is spooled until it commits.
+ * Replies, pings, timeouts and SKIP are modelled; two-phase commit is not.
  */
 import { Interrupt, type Nanoseconds, type Process } from '../../kernel/index.ts';
 import { BackgroundSession } from '../../postgres/background-session.ts';
@@ -36,23 +35,21 @@ interface Unflushed {
   readonly localEnd: Lsn;
 }
 
-/** What a worker is there for: a whole subscription, or the copy of one table. */
+/** The job of a worker: applying a whole subscription, or synchronizing one table. */
 export interface ApplyRole {
-  /** The slot through which it streams, and by which name synchronous_standby_names knows it. */
+  /** The replication slot, which is also the worker's name in synchronous_standby_names. */
   readonly slot: string;
-  /** The table that it copies; null: it is the subscription's. */
+  /** The table being synchronized; null for the subscription's main worker. */
   readonly table: SubscribedTable | null;
-  /** What has to be done before it streams: from where, or an error; null: nothing is left. */
+  /** Runs before streaming. Returns the start LSN, an error, or null if no work is left. */
   prepare(worker: ApplyWorker): Working<Lsn | string | null>;
-  /** Whether it applies changes of a table in a transaction that ends there. */
+  /** Whether this worker applies changes to `table` from the transaction that ends at `end`. */
   concerns(table: SubscribedTable, end: Lsn): boolean;
-  /**
-   * Between transactions: workers of tables and of the subscription hand over. True: it is done.
-   */
+  /** Hands tables over between transactions. Returns true when the worker should exit. */
   synchronize(worker: ApplyWorker): Working<boolean>;
 }
 
-/** Where a transaction ends at the publisher, and when it committed there. */
+/** A transaction's end LSN and commit time on the publisher. */
 type RemoteCommit = Pick<TransactionPart, 'end' | 'committedAt'>;
 
 export class ApplyWorker {
@@ -62,13 +59,13 @@ export class ApplyWorker {
   readonly launcher: LogicalLauncher;
   readonly connection: PublisherConnection;
   session!: BackgroundSession;
-  /** Up to where it has heard of the publisher's WAL. */
+  /** The latest publisher LSN received. */
   received: Lsn = 0;
   private readonly watch: PeerWatch;
   private applier!: Applier;
   private readonly unflushed: Unflushed[] = [];
   private reported = { write: 0, flush: 0, at: 0 };
-  /** The transaction that is being applied is left out. */
+  /** The current transaction is being skipped (ALTER SUBSCRIPTION ... SKIP). */
   private isSkipping = false;
   private readonly spooled = new Map<number, RowChange[]>();
   /** The publisher has sent something since START_REPLICATION. */
@@ -84,7 +81,7 @@ export class ApplyWorker {
     this.watch = new PeerWatch(server.settings.wal_receiver_timeout, server.context.sim.now);
   }
 
-  /** Something other than the publisher wants its attention. */
+  /** Wakes the worker without a message from the publisher. */
   nudge(): void {
     this.connection.inbox.nudge();
   }
@@ -106,12 +103,12 @@ export class ApplyWorker {
     launcher.ended(this);
   }
 
-  /** The server has crashed: its kernel closes the connection. */
+  /** Closes the connection, as the kernel does after a server crash. */
   disconnect(): void {
     this.connection.close();
   }
 
-  /** Null: it has done what it was there for; else the error that ends it. */
+  /** Runs the apply loop. Returns the error that ends it, or null on a normal exit. */
   private *work(): Working<string | null> {
     const { connection, server, role } = this;
     const { sim } = server.context;
@@ -159,7 +156,7 @@ export class ApplyWorker {
     return Math.min(status > now ? status : now + NAP, look, tables, this.watch.deadline);
   }
 
-  /** Null, or the error that ends the worker. */
+  /** Handles one message. Returns the error that ends the worker, or null. */
   private *handle(message: LogicalMessage): Working<string | null> {
     this.watch.hears(this.server.context.sim.now);
     const { isStreaming } = this;
@@ -182,7 +179,7 @@ export class ApplyWorker {
     }
   }
 
-  /** A position that no transaction for it ends at. */
+  /** Advances the received position from a keepalive. */
   private hearOf(end: Lsn): void {
     if (end <= this.received) return;
     this.received = end;
@@ -244,9 +241,7 @@ export class ApplyWorker {
     launcher.events.applied.emit(subscription.index, end, committedAt);
   }
 
-  /**
-   * Changes of a transaction that has not ended are kept; once it has committed they are applied.
-   */
+  /** Spools the changes of an in-progress transaction and applies them when it commits. */
   private *streamed({ xid, changes, kept, commit }: StreamPart): Working<string | null> {
     const { spooled, server } = this;
     const all = spooled.get(xid) ?? [];
@@ -266,7 +261,7 @@ export class ApplyWorker {
     return error;
   }
 
-  /** send_feedback: what is written is what it has heard of, unless a commit is not on disk yet. */
+  /** Reports positions (send_feedback): all that was received, unless a commit is unflushed. */
   private reply(isForced: boolean, asks = false): void {
     const { server, unflushed, reported, received } = this;
     const { wal, settings, context } = server;
@@ -288,7 +283,7 @@ export class ApplyWorker {
   }
 }
 
-/** Whether it can take a row as it is sent (relation.c: logicalrep_report_missing_attrs). */
+/** The error for missing columns, or null (relation.c: logicalrep_report_missing_attrs). */
 function missing({ published, table }: SubscribedTable, end: Lsn): string | null {
   const names = table.columns.lacks(published.columns, end).map((name) => `"${name}"`);
   if (names.length === 0) return null;
@@ -296,7 +291,7 @@ function missing({ published, table }: SubscribedTable, end: Lsn): string | null
   return `logical replication target relation "public.${published.name}" is ${what}`;
 }
 
-/** How it ends when the publisher has been shut down: it cannot say goodbye any more. */
+/** The error logged when the publisher has shut down and closed the connection. */
 const CLOSED =
   'could not send end-of-streaming message to primary: server closed the connection unexpectedly';
 

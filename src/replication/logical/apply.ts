@@ -1,11 +1,11 @@
 /**
- * Applies changes to the subscriber's own tables (worker.c: apply_handle_insert, _update, _delete;
- * execReplication.c): each is a change like a client's, with its locks, pages, entries in indexes
- * and WAL, but without a planner, and without triggers that are not made for it.
+ * Applies changes to the subscriber's tables (worker.c: apply_handle_insert, _update, _delete;
+ * execReplication.c). Each change takes locks, touches pages and indexes and writes WAL like a
+ * client's statement, but skips the planner and ordinary triggers.
  *
- * Kept: rows are found by the primary key; without one by a scan of the table up to the row (from
- * 16 on by any index); a row that is not there is passed over; one that is there already stops the
- * worker. Left out: columns that only the subscriber has, other unique constraints than the key's.
+ * Rows are found by primary key, or else by a table scan up to the row (from version 16, by any
+ * index). A missing row is skipped; a duplicate key stops the worker. Left out: subscriber-only
+ * columns, and unique constraints other than the key.
  */
 import { type Access, scanIndex } from '../../postgres/access.ts';
 import type { BackgroundSession } from '../../postgres/background-session.ts';
@@ -18,15 +18,15 @@ import type { SubscribedTable, Subscription } from './subscription.ts';
 
 type Working<Result> = Generator<undefined, Result, undefined>;
 
-/** Rows that have been found are changed where they are. */
+/** The access path for a row that has already been located. */
 const FOUND: Access = { index: -1, scan: 'index', from: 0, entries: 0 };
-/** Processor time is asked for when this much has come together, in nanoseconds. */
+/** CPU time is charged in batches of this many nanoseconds. */
 const SLICE = 50_000;
 
 export class Applier {
-  /** Processor time that is due. */
+  /** CPU time accumulated but not yet charged, in nanoseconds. */
   private due = 0;
-  /** Of the last change: most are like the one before. */
+  /** Cached details of the last change, since consecutive changes are usually alike. */
   private details = { of: '', value: PLAIN };
   private readonly session: BackgroundSession;
   private readonly subscription: Subscription;
@@ -37,8 +37,8 @@ export class Applier {
   }
 
   /**
-   * Null, or Postgres's words for why it cannot be applied. `isRepeated`: it was applied before,
-   * and lost with the server's last commits.
+   * Applies one change. Returns Postgres's error message, or null on success. `isRepeated` means
+   * that the change was applied before and then lost in a crash or failover.
    */
   *apply(change: RowChange, target: SubscribedTable, isRepeated: boolean): Working<string | null> {
     const { session, subscription } = this;
@@ -99,7 +99,7 @@ export class Applier {
     return { ...about, prepared: true, commit: null, usage: null };
   }
 
-  /** FindReplTupleInLocalRel: by the key; by another index; or by all that stands before it. */
+  /** Locates a row by key, another index or a sequential scan (FindReplTupleInLocalRel). */
   private *find(row: number, table: Table): Working<Access | null> {
     const { session } = this;
     const [first] = table.definition.indexes;
@@ -130,19 +130,19 @@ export class Applier {
   }
 }
 
-/** A row's number here. */
+/** The subscriber's row number for an existing row. */
 function localRow({ row }: RowChange, { renumbered }: SubscribedTable): number {
   return renumbered.size === 0 ? row : (renumbered.get(row) ?? row);
 }
 
-/** A new row's number here: another one if the subscriber has given it to a row of its own. */
+/** The subscriber's row number for an inserted row; renumbers it if a local row has that number. */
 function newRow({ row }: RowChange, { table, renumbered }: SubscribedTable): number {
   if (hasNumbersAsKeys(table) || table.heap.rows.blockOf(row) < 0) return row;
   renumbered.set(row, table.heap.nextRow);
   return table.heap.nextRow;
 }
 
-/** Whether two rows of the same number have the same key. */
+/** Whether equal row numbers imply equal keys. */
 export function hasNumbersAsKeys({ definition }: Table): boolean {
   const [first] = definition.indexes;
   return first?.unique === true && first.correlation === 'exact';

@@ -1,7 +1,7 @@
 /**
- * CREATE SUBSCRIPTION (subscriptioncmds.c): the tables of the publication are looked up here, a
- * slot is created at the publisher, and the launcher is told. A run may also begin with one that
- * has been in service for long.
+ * CREATE SUBSCRIPTION (subscriptioncmds.c): looks up the published tables on the subscriber,
+ * creates a slot on the publisher and wakes the launcher. A run can also start with a subscription
+ * that is already established.
  */
 import type { Process } from '../../kernel/index.ts';
 import type { Server } from '../../postgres/server.ts';
@@ -11,7 +11,7 @@ import type { Publication } from './publication.ts';
 import { type ConnectionString, PublisherConnection } from './publisher-connection.ts';
 import { type SubscribedTable, Subscription, type SubscriptionOptions } from './subscription.ts';
 
-/** The subscriber's tables of the same names; one that it does not have is an error there. */
+/** Builds a subscription by matching tables by name. Tables the subscriber lacks are omitted. */
 export function subscriptionTo(
   publication: Publication,
   options: SubscriptionOptions,
@@ -29,7 +29,7 @@ export function subscriptionTo(
   return new Subscription(options, publication, tables, index);
 }
 
-/** It has been there for long, and has everything that the publisher has. */
+/** Starts the run with the subscription established and fully caught up. */
 export function beginSubscribed(
   subscription: Subscription,
   launcher: LogicalLauncher,
@@ -43,7 +43,7 @@ export function beginSubscribed(
   launcher.add(subscription, to);
 }
 
-/** Somebody types it now. */
+/** Runs CREATE SUBSCRIPTION during the simulation. */
 export function* createSubscription(
   subscription: Subscription,
   launcher: LogicalLauncher,

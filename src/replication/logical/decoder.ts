@@ -1,11 +1,10 @@
 /**
- * Logical decoding (decode.c, snapbuild.c): reads what WAL says of rows, from the position where
- * the slot wants it begun, and hands transactions on in the order of their commits.
+ * Logical decoding (decode.c, snapbuild.c): reads row changes from WAL, starting at the slot's
+ * restart_lsn, and returns transactions in commit order.
  *
- * Kept: all WAL is read, whatever is published, and paid for by the record and the byte; what has
- * been confirmed is read again after a restart and not sent again; at each record of running
- * transactions the slot learns from where it could begin anew. Left out: the catalogs, of which
- * decoding has snapshots of its own.
+ * All WAL is read, published or not, at a CPU cost per record and per byte. After a restart,
+ * confirmed transactions are read again but not resent. Each running-transactions record gives the
+ * slot a candidate restart_lsn. Left out: historic catalog snapshots.
  */
 import type { Nanoseconds } from '../../kernel/index.ts';
 import type { Costs } from '../../postgres/costs.ts';
@@ -17,12 +16,12 @@ import * as rows from '../../postgres/wal/decodable.ts';
 import type { DecodedTransaction, ReorderBuffer, RowChange } from './reorder-buffer.ts';
 import type { SlotProgress } from './slot-progress.ts';
 
-/** What is to be done next, once what was read for it is paid. */
+/** The walsender's next action, taken after it has charged the CPU time for decoding. */
 export type Decoded =
   | DecodedCommit
-  /** There is too much in memory. */
+  /** The reorder buffer is over its memory limit; spill or stream this transaction. */
   | { readonly kind: 'excess'; readonly transaction: DecodedTransaction }
-  /** One of which the subscriber has a part has rolled back, or kept only so many changes. */
+  /** A streamed transaction rolled back to its first `kept` changes (0 for a full abort). */
   | { readonly kind: 'streamed abort'; readonly xid: Xid; readonly kept: number };
 
 export interface DecodedCommit {
@@ -30,30 +29,30 @@ export interface DecodedCommit {
   readonly lsn: Lsn;
   readonly committedAt: Nanoseconds;
   readonly transaction: DecodedTransaction;
-  /** Of a transaction that another server's changes came with, that server's number; else 0. */
+  /** The replication origin of the transaction; 0 if it originated locally. */
   readonly origin: number;
 }
 
-/** Processor time is asked for when this much has come together, in nanoseconds. */
+/** CPU time is charged in batches of this many nanoseconds. */
 const SLICE = 500_000;
 
 export class LogicalDecoder {
-  /** Up to where WAL has been read. */
+  /** The LSN up to which WAL has been read. */
   position: Lsn;
-  /** Processor time that is due for what has been read. */
+  /** CPU time accumulated but not yet charged, in nanoseconds. */
   due = 0;
   readonly buffer: ReorderBuffer;
   private readonly reader: wal.WalContentsReader;
   private readonly slot: SlotProgress;
   private readonly costs: Costs;
-  /** Who has committed up to here has been sent before. */
+  /** Transactions that committed at or before this LSN have already been sent. */
   private readonly startsAt: Lsn;
   private xid: Xid = 0;
   private changedBytes = 0;
   private changesIndexedColumn = false;
   private origin = 0;
   private committedAt: Nanoseconds = 0;
-  /** The last record of running transactions: who begins later can be read from there. */
+  /** The last running-transactions record: the restart point for transactions that begin later. */
   private snapshotLsn: Lsn;
   private records = -1;
 
@@ -72,7 +71,7 @@ export class LogicalDecoder {
     this.position = this.snapshotLsn = slot.restartLsn;
   }
 
-  /** Reads on; null: up to here there is nothing more to do, or processor time is due first. */
+  /** Decodes up to `upTo`. Returns null on reaching it, or when CPU time must be charged first. */
   next(branch: Branch, upTo: Lsn): Decoded | null {
     const { reader, buffer } = this;
     reader.follow(branch);
@@ -149,7 +148,7 @@ export class LogicalDecoder {
     return isStreamed ? { kind: 'streamed abort', xid, kept: changes } : null;
   }
 
-  /** Each record takes time, those of indexes and of vacuums as well. */
+  /** Charges for every WAL record, including index and vacuum records. */
   private count(records: number): void {
     const more = this.records < 0 ? 0 : Math.max(0, records - this.records);
     this.due += more * this.costs.furtherRow('decodedRecord');

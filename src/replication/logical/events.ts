@@ -1,17 +1,17 @@
 import type { Topic, Trace } from '../../kernel/index.ts';
 
-/** What subscriptions let the world observe; each by its number. */
+/** Trace topics for subscriptions, which are identified by index. */
 export class LogicalEvents {
   /**
-   * Everything that has committed at the publisher up to `end`, an instant ago, is applied. The
-   * transaction that ends there committed at `committedAt`.
+   * All publisher commits up to `end` have just been applied. The transaction that ends there
+   * committed at `committedAt`.
    */
   readonly applied: Topic<[subscription: number, end: number, committedAt: number]>;
-  /** Nothing else of the publisher's history up to here concerns it. */
+  /** The publisher has no further changes for this subscription up to `lsn`. */
   readonly heard: Topic<[subscription: number, lsn: number]>;
-  /** A worker has ended with an error: 0 while applying, 1 while copying a table. */
+  /** A worker exited with an error. `kind` is 0 while applying, 1 while copying a table. */
   readonly failed: Topic<[subscription: number, kind: number]>;
-  /** Its copies are complete, or it is under way anew. */
+  /** A table finished its initial synchronization and is now ready. */
   readonly synchronized: Topic<[subscription: number, table: number]>;
 
   constructor(trace: Trace) {

@@ -1,10 +1,10 @@
 /**
- * The logical replication launcher of a server (launcher.c): it sees to it that every enabled
- * subscription has an apply worker.
+ * A server's logical replication launcher (launcher.c), which keeps an apply worker running for
+ * every enabled subscription.
  *
- * Kept: a worker that has ended is started anew at once, but not within wal_retrieve_retry_interval
- * of the last start (of any subscription's up to 15, of its own from 16 on); limits of workers;
- * disable_on_error.
+ * A worker that exits is restarted at once, but not within wal_retrieve_retry_interval of the last
+ * start (of any subscription up to version 15, of the same one from 16). Worker limits and
+ * disable_on_error are modelled.
  */
 import { type Nanoseconds, type Process, Signal } from '../../kernel/index.ts';
 import type { Server } from '../../postgres/server.ts';
@@ -20,7 +20,7 @@ const NAP: Nanoseconds = 180_000_000_000;
 export class LogicalLauncher {
   readonly server: Server;
   readonly events: LogicalEvents;
-  /** Those of its cluster, and where each finds its publisher. */
+  /** The cluster's subscriptions and their connection strings. */
   private readonly subscriptions = new Map<Subscription, ConnectionString>();
   private readonly workers = new Set<ApplyWorker>();
   private readonly startedAt = new Map<Subscription | null, Nanoseconds>();
@@ -33,7 +33,7 @@ export class LogicalLauncher {
     this.woken = new Signal(server.context.sim);
   }
 
-  /** CREATE SUBSCRIPTION, or it is in the catalogs that the server starts with. */
+  /** Registers a subscription, whether just created or present at startup. */
   add(subscription: Subscription, publisher: ConnectionString): void {
     this.subscriptions.set(subscription, publisher);
     this.start();
@@ -50,7 +50,7 @@ export class LogicalLauncher {
     this.woken.fire();
   }
 
-  /** On a primary with subscriptions; its workers come and go with the server. */
+  /** Starts the launcher if the server is a primary with subscriptions. */
   start(): void {
     const { host, group, state } = this.server;
     if (this.isRunning || this.subscriptions.size === 0 || state !== 'primary') return;
@@ -58,7 +58,7 @@ export class LogicalLauncher {
     host.spawn(this.run(), group);
   }
 
-  /** The server has crashed, or was stopped: none of its processes is left. */
+  /** Resets the launcher after the server has crashed or stopped. */
   crash(): void {
     for (const worker of this.workers) worker.disconnect();
     this.workers.clear();
@@ -96,7 +96,7 @@ export class LogicalLauncher {
     return 0;
   }
 
-  /** False: there is no slot for another worker. */
+  /** Starts a worker. Returns false if max_logical_replication_workers is reached. */
   private launch(subscription: Subscription, role: ApplyRole): boolean {
     const { server, workers } = this;
     const { max_logical_replication_workers: most } = server.settings;
@@ -110,7 +110,7 @@ export class LogicalLauncher {
     return true;
   }
 
-  /** A table's own worker, or the subscription's. */
+  /** The running sync worker for `table`, or the main worker if `table` is null. */
   workerOf(subscription: Subscription, table: SubscribedTable | null): ApplyWorker | null {
     for (const worker of this.workers) {
       if (worker.subscription === subscription && worker.role.table === table) return worker;
@@ -118,7 +118,7 @@ export class LogicalLauncher {
     return null;
   }
 
-  /** A table waits for its copy: a worker for it, if there may be another one. */
+  /** Starts a sync worker for a table if the worker limit and retry interval allow it. */
   copy(subscription: Subscription, table: SubscribedTable): void {
     const { settings, context } = this.server;
     const { max_sync_workers_per_subscription: most } = settings;

@@ -1,6 +1,6 @@
 /**
- * What one server does for logical replication: as a publisher its slots and walsenders, as a
- * subscriber its launcher. Servers without either have none of this.
+ * A server's logical replication state: slots and walsenders as a publisher, the launcher as a
+ * subscriber. Only servers that take part in logical replication have one.
  */
 import { Endpoint, type Listener, type Packet } from '../../hardware/tcp.ts';
 import { Mailbox } from '../../kernel/index.ts';
@@ -16,13 +16,13 @@ import { COMMAND_BYTES, type LogicalMessage } from './messages.ts';
 import type { Publisher } from './publisher-connection.ts';
 import { type DecodingServer, LogicalWalSender } from './walsender.ts';
 
-/** The server as a member of its cluster. */
+/** The parts of a cluster member that logical replication needs. */
 export interface LogicalHost {
   readonly server: Server;
   readonly syncRep: SyncRep;
   readonly replay: Replay;
   refusal(count: number): string | null;
-  /** All walsenders, physical ones among them. */
+  /** All walsenders, physical and logical. */
   readonly senders: { push(sender: LogicalWalSender): unknown };
   senderEnded(sender: LogicalWalSender): void;
 }
@@ -50,7 +50,10 @@ export class LogicalReplication implements DecodingServer, Publisher {
     return this.host.syncRep.names !== null;
   }
 
-  /** StandbySlotsHaveCaughtup; a slot that is not there, or has no standby yet, holds up all. */
+  /**
+   * The lowest LSN confirmed by synchronized_standby_slots (StandbySlotsHaveCaughtup). A missing or
+   * unused slot blocks decoding entirely.
+   */
   get heldByStandbys(): Lsn {
     const { settings, slots } = this.server;
     const names = String(settings.synchronized_standby_slots ?? '').split(/[\s,]+/);
@@ -62,7 +65,7 @@ export class LogicalReplication implements DecodingServer, Publisher {
     this.host.syncRep.release(sender);
   }
 
-  /** A standby has confirmed more through its slot, which decoding may have waited for. */
+  /** Wakes walsenders that may be waiting for synchronized_standby_slots. */
   standbyReplied(): void {
     if (this.server.settings.synchronized_standby_slots) this.nudge();
   }
@@ -72,12 +75,12 @@ export class LogicalReplication implements DecodingServer, Publisher {
     this.host.senderEnded(sender);
   }
 
-  /** There may be more to decode. */
+  /** Wakes all logical walsenders to check for more WAL. */
   nudge(): void {
     for (const sender of this.senders) sender.nudge();
   }
 
-  /** A shutdown: they end once their subscribers have everything. True: there are some left. */
+  /** Asks walsenders to exit once their subscribers have caught up. Returns true if any remain. */
   stopSenders(): boolean {
     const { wal } = this.server;
     wal.requestFlush(wal.insertLsn);
@@ -85,7 +88,7 @@ export class LogicalReplication implements DecodingServer, Publisher {
     return this.senders.size > 0;
   }
 
-  /** Nothing of the server's processes is left. */
+  /** Drops all walsenders and workers after a crash. */
   crash(): void {
     for (const sender of this.senders) sender.endpoint.close();
     this.senders.clear();

@@ -1,10 +1,9 @@
 /**
- * What a logical slot has beyond a physical one (slot.h: ReplicationSlotPersistentData): how far it
- * is confirmed, which catalogs it needs, and where decoding would begin anew.
+ * The state that a logical slot adds to a physical one (slot.h: ReplicationSlotPersistentData):
+ * confirmed_flush_lsn, catalog_xmin and the point where decoding restarts.
  *
- * Its place in WAL is kept as two readers of what WAL says of rows (`postgres/wal/decodable.ts`):
- * one stands at restart_lsn, the other is where the present walsender reads. As long as the first
- * stands there, what comes behind it is not forgotten.
+ * The slot has two readers of decodable WAL (`postgres/wal/decodable.ts`). One follows the current
+ * walsender. The other stays at restart_lsn and keeps all later entries from being freed.
  */
 import type { Lsn } from '../../postgres/lsn.ts';
 import type { Xid } from '../../postgres/procarray/ordered-xids.ts';
@@ -18,7 +17,7 @@ import { SlotProgress } from './slot-progress.ts';
 export class LogicalSlot {
   readonly slot: ReplicationSlot;
   readonly progress: SlotProgress;
-  /** FAILOVER: standbys have a copy of it (17 and later). */
+  /** The FAILOVER option: standbys keep a copy of the slot (17 and later). */
   readonly isFailover: boolean;
   /** pg_stat_replication_slots */
   readonly statistics = noStatistics();
@@ -26,7 +25,7 @@ export class LogicalSlot {
   readonly reading: WalContentsReader;
   private readonly server: Server;
 
-  /** It decodes from here on. */
+  /** Creates a slot that decodes from `lsn`. */
   constructor(server: Server, slot: ReplicationSlot, lsn: Lsn, isFailover: boolean) {
     const { branch } = server.wal;
     this.server = server;
@@ -40,13 +39,13 @@ export class LogicalSlot {
     this.skipTo(lsn);
   }
 
-  /** The subscriber has all up to here. */
+  /** Records that the subscriber has flushed everything up to `lsn`. */
   confirm(lsn: Lsn): void {
     this.progress.confirm(lsn);
     this.settle();
   }
 
-  /** Its progress may have moved: WAL and catalogs that it no longer needs are free. */
+  /** Applies the slot's progress, releasing WAL and catalog rows that it no longer needs. */
   settle(): void {
     const { slot, server, progress } = this;
     const { restartLsn, catalogXmin } = progress;
@@ -58,7 +57,7 @@ export class LogicalSlot {
     this.skipTo(restartLsn);
   }
 
-  /** It is a copy of another server's slot, and goes to where that one is. Whether it has moved. */
+  /** Advances this copy to the position of the original slot. Returns whether it moved. */
   follow({ progress, restart }: LogicalSlot): boolean {
     const moves = this.progress.take(progress);
     if (moves) {
@@ -68,7 +67,7 @@ export class LogicalSlot {
     return moves;
   }
 
-  /** It is dropped, or lost. */
+  /** Releases the WAL readers when the slot is dropped or lost. */
   end(): void {
     const { readers } = this.server.context.history;
     for (const reader of [this.restart, this.reading]) {
@@ -87,7 +86,7 @@ export class LogicalSlot {
   }
 }
 
-/** Why a server cannot decode, in its words. */
+/** Postgres's error message for a wal_level below logical. */
 export function requiresLogical(settings: PostgresSettings): string {
   const level = named(settings, 'logical');
   return `logical decoding requires ${named(settings, 'wal_level')} >= ${level}`;
@@ -107,7 +106,7 @@ export class LogicalSlots {
     return slot && this.bySlot.get(slot);
   }
 
-  /** A string: Postgres's error. */
+  /** Creates a slot. Returns it, or Postgres's error message. */
   create(name: string, lsn: Lsn, isFailover = false): LogicalSlot | string {
     const { server } = this;
     if (server.settings.wal_level !== 'logical') {
@@ -121,16 +120,16 @@ export class LogicalSlots {
     return logical;
   }
 
-  /** A copy of another server's slot (slotsync.c: synchronize_one_slot); whether it has moved. */
+  /** Syncs another server's slot (slotsync.c: synchronize_one_slot). Returns whether it moved. */
   copy(slot: LogicalSlot): boolean {
     const { name } = slot.slot;
     const { confirmedFlushLsn, restartLsn } = slot.progress;
-    if (confirmedFlushLsn > this.server.wal.flushed.value) return false; // that WAL has not come
+    if (confirmedFlushLsn > this.server.wal.flushed.value) return false; // not received yet
     const own = this.find(name) ?? this.create(name, restartLsn, slot.isFailover);
     return typeof own !== 'string' && own.follow(slot);
   }
 
-  /** A string: Postgres's error. */
+  /** Drops a slot. Returns Postgres's error message, or null on success. */
   drop(name: string): string | null {
     const found = this.find(name);
     const error = this.server.slots.drop(name);

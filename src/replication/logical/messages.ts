@@ -4,7 +4,7 @@ import type { Xid } from '../../postgres/procarray/ordered-xids.ts';
 import type { Publication } from './publication.ts';
 import type { RowChange } from './reorder-buffer.ts';
 
-/** What subscriber and publisher say to each other (protocol-replication, logicalrep). */
+/** Messages between subscriber and publisher (protocol-replication, logicalrep). */
 export type LogicalMessage =
   | { readonly type: 'start replication'; readonly options: StreamOptions }
   | CreateSlot
@@ -13,36 +13,36 @@ export type LogicalMessage =
   | { readonly type: 'drop slot'; readonly slot: string }
   | LogicalReply
   | { readonly type: 'greeting'; readonly inRecovery: boolean }
-  /** From here on changes come through the slot; all before is in its snapshot. */
+  /** Changes after `lsn` come through the slot; earlier ones are in its snapshot. */
   | { readonly type: 'slot created'; readonly lsn: Lsn }
   | { readonly type: 'slot dropped' }
-  /** Rows of a table that follow each other, from one number up to another. */
+  /** A batch of copied rows, as ranges of row numbers. */
   | { readonly type: 'rows'; readonly ranges: readonly RowRange[]; readonly isLast: boolean }
   | TransactionPart
   | StreamPart
   | { readonly type: 'keepalive'; readonly end: Lsn; readonly replyRequested: boolean }
   | { readonly type: 'error'; readonly message: string };
 
-/** CREATE_REPLICATION_SLOT; of the snapshot that it comes with one table can be copied. */
+/** CREATE_REPLICATION_SLOT. The slot's snapshot can be used to copy one table. */
 export interface CreateSlot {
   readonly type: 'create slot';
   readonly slot: string;
   readonly isFailover: boolean;
-  /** Its relation; null: none. */
+  /** The relation to copy, or null for none. */
   readonly copies: number | null;
 }
 
-/** From the first row up to the last, both included. */
+/** An inclusive range of row numbers. */
 export type RowRange = readonly [first: number, last: number];
 
 /** START_REPLICATION SLOT ... LOGICAL ... (options). */
 export interface StreamOptions {
   readonly slot: string;
-  /** What has committed up to here the subscriber has. */
+  /** The subscriber already has every transaction committed up to this LSN. */
   readonly from: Lsn;
   readonly publication: Publication;
   readonly streaming: boolean;
-  /** `none`: only what was changed on the publisher itself. */
+  /** `none` sends only changes that originated on the publisher. */
   readonly origin: 'any' | 'none';
 }
 
@@ -50,7 +50,7 @@ export interface StreamOptions {
 export interface TransactionPart {
   readonly type: 'transaction';
   readonly xid: Xid;
-  /** Its end in the publisher's WAL, and when it committed. */
+  /** The transaction's end LSN on the publisher. */
   readonly end: Lsn;
   readonly committedAt: Nanoseconds;
   readonly changes: readonly RowChange[];
@@ -58,12 +58,12 @@ export interface TransactionPart {
   readonly isLast: boolean;
 }
 
-/** Of a transaction that has not ended: more of its changes, or what becomes of it. */
+/** More changes of an in-progress transaction, or its commit or rollback. */
 export interface StreamPart {
   readonly type: 'stream';
   readonly xid: Xid;
   readonly changes: readonly RowChange[];
-  /** Only so many of its changes count: it has rolled back, or a part of it. */
+  /** After a full or partial rollback, the number of changes that remain; otherwise null. */
   readonly kept: number | null;
   readonly commit: { readonly end: Lsn; readonly committedAt: Nanoseconds } | null;
 }
@@ -77,12 +77,12 @@ export interface LogicalReply {
   readonly replyRequested: boolean;
 }
 
-/** Headers of TCP and IP, and of a small message. */
+/** The size of a small message, including TCP and IP headers. */
 export const COMMAND_BYTES = 150;
 export const REPLY_BYTES = 34 + 60;
 export const KEEPALIVE_BYTES = 18 + 60;
-/** Of a transaction BEGIN and COMMIT; of a row its message without the values. */
+/** Protocol overhead: BEGIN and COMMIT per transaction, and the message header per row. */
 export const TRANSACTION_BYTES = 60 + 2 * 31 + 21 + 26;
 export const ROW_BYTES = 31 + 8;
-/** So much is given to the network at a time. */
+/** The most bytes passed to the network in one send. */
 export const MOST_BYTES = 128 * 1024;

@@ -1,7 +1,7 @@
 /**
- * What each end of a replication connection does about silence (walsender.c: WalSndCheckTimeOut,
- * WalSndKeepaliveIfNecessary; walreceiver.c, worker.c): after half of its time-out it asks for a
- * sign of life, after the whole of it the connection is over.
+ * The timeout at either end of a replication connection (walsender.c: WalSndCheckTimeOut,
+ * WalSndKeepaliveIfNecessary; walreceiver.c, worker.c). A silent peer is pinged after half the
+ * timeout and disconnected after all of it.
  */
 import type { Nanoseconds } from '../../kernel/index.ts';
 
@@ -10,7 +10,7 @@ export class PeerWatch {
   private hasAsked = false;
   private readonly timeout: Nanoseconds;
 
-  /** `timeout`: wal_sender_timeout or wal_receiver_timeout; 0: it waits for ever. */
+  /** `timeout` is wal_sender_timeout or wal_receiver_timeout; 0 disables it. */
   constructor(timeout: Nanoseconds, now: Nanoseconds) {
     this.timeout = timeout;
     this.heardAt = now;
@@ -21,13 +21,13 @@ export class PeerWatch {
     this.hasAsked = false;
   }
 
-  /** When there is something to be done about it. */
+  /** The time of the next ping, or of the timeout if a ping has been sent. */
   get deadline(): Nanoseconds {
     if (this.timeout <= 0) return Number.POSITIVE_INFINITY;
     return this.heardAt + (this.hasAsked ? this.timeout : this.timeout / 2);
   }
 
-  /** The deadline has come. True: ask the peer; false: it has been asked, and that was it. */
+  /** Call at the deadline. Returns true to send a ping, false if the connection has timed out. */
   asks(): boolean {
     if (this.hasAsked) return false;
     this.hasAsked = true;

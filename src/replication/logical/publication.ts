@@ -1,6 +1,6 @@
 /**
- * CREATE PUBLICATION: which changes of which tables are sent (pgoutput.c). All others are decoded
- * as well, and left out at the end.
+ * CREATE PUBLICATION: which changes to which tables are sent (pgoutput.c). Other changes are still
+ * decoded, then filtered out.
  */
 import type { ChangedColumns } from '../../postgres/heap/changed-columns.ts';
 import type { Table } from '../../postgres/heap/relation.ts';
@@ -10,21 +10,21 @@ import type { RowChangeKind } from '../../postgres/wal/decodable.ts';
 import type { RowChange } from './reorder-buffer.ts';
 
 export interface PublishedTable {
-  /** Its place among the database's tables. */
+  /** The table's index in the database's table list. */
   readonly index: number;
   readonly name: string;
   readonly relation: number;
-  /** What of a row goes over the network. */
+  /** Bytes sent over the network per row. */
   readonly rowBytes: number;
   /** REPLICA IDENTITY: how the subscriber finds the row of an update or a delete. */
   readonly identity: ReplicaIdentity;
   readonly columns: ChangedColumns;
 }
 
-/** By its primary key, or by all values of the old row; without any neither is possible. */
+/** The primary key, the whole old row, or nothing, which rules out updates and deletes. */
 export type ReplicaIdentity = 'key' | 'full' | 'nothing';
 
-/** Tuple header, and the alignment behind it. */
+/** The tuple header, including alignment padding. */
 const TUPLE_HEADER_BYTES = 24;
 
 export class Publication {
@@ -48,14 +48,14 @@ export class Publication {
     return this.operations.has(kind) && this.byRelation.has(relation);
   }
 
-  /** What a change takes on its way; with all values of the old row, if that is its identity. */
+  /** Network bytes for one change, including the old row under REPLICA IDENTITY FULL. */
   bytesOf({ kind, relation }: RowChange): number {
     const { rowBytes, identity } = this.byRelation.get(relation)!;
     if (identity === 'full') return kind === 'update' ? 2 * rowBytes : rowBytes;
     return kind === 'delete' ? KEY_BYTES : rowBytes;
   }
 
-  /** CREATE PUBLICATION: what cannot be published cannot be done any more (execReplication.c). */
+  /** Makes published updates and deletes fail without a replica identity (execReplication.c). */
   enterInto({ unidentified }: Database): void {
     for (const table of this.tables) {
       if (table.identity !== 'nothing') continue;
@@ -75,7 +75,7 @@ export class Publication {
 
 const KEY_BYTES = 16;
 
-/** A table as it is published; `isFull`: ALTER TABLE ... REPLICA IDENTITY FULL. */
+/** Describes a table for publication. `isFull` means REPLICA IDENTITY FULL. */
 export function publishedTable(table: Table, index: number, isFull: boolean): PublishedTable {
   const { name, relation, tupleBytes, indexes } = table.definition;
   const hasKey = indexes[0]?.unique === true;

@@ -1,6 +1,6 @@
 /**
- * A subscriber's connection to its publisher (libpqwalreceiver.c: libpqrcv_connect): the hosts of
- * the connection string in order, each with a connection, an authentication and a new walsender.
+ * A subscriber's connection to its publisher (libpqwalreceiver.c: libpqrcv_connect). Hosts are
+ * tried in order; each attempt connects, authenticates and starts a walsender.
  */
 import { connect, Endpoint, type Listener, type Packet } from '../../hardware/tcp.ts';
 import { Mailbox, type Nanoseconds } from '../../kernel/index.ts';
@@ -8,19 +8,19 @@ import { SCRAM_CLIENT_TIME } from '../../postgres/costs.ts';
 import type { Server } from '../../postgres/server.ts';
 import { COMMAND_BYTES, type LogicalMessage } from './messages.ts';
 
-/** A server that can be asked for changes. */
+/** A server that accepts logical replication connections. */
 export interface Publisher {
   readonly server: Server;
-  /** Where walsenders are asked for; undefined: nobody listens. */
+  /** The listener for replication connections; undefined if the server is down. */
   logicalListener(applicationName: string): Listener<LogicalMessage> | undefined;
 }
 
 /** CREATE SUBSCRIPTION ... CONNECTION '...'. */
 export interface ConnectionString {
   readonly hosts: readonly Publisher[];
-  /** target_session_attrs=read-write: standbys are passed over. */
+  /** target_session_attrs=read-write: standbys are skipped. */
   readonly wantsPrimary: boolean;
-  /** connect_timeout, of each attempt; `NEVER`: as long as TCP tries. */
+  /** connect_timeout for each attempt; `NEVER` waits until TCP gives up. */
   readonly connectTimeout: Nanoseconds;
 }
 
@@ -38,7 +38,7 @@ export class PublisherConnection {
     this.inbox = new Mailbox(server.context.sim);
   }
 
-  /** Null once it is open; else what libpq says. */
+  /** Connects. Returns libpq's error message, or null on success. */
   *open(applicationName: string): Working<string | null> {
     let error = 'no host';
     for (const host of this.to.hosts) {
@@ -53,7 +53,7 @@ export class PublisherConnection {
     this.endpoint?.send(message, bytes);
   }
 
-  /** The next message; null: there is none yet. */
+  /** Takes the next message, or returns null if none has arrived. */
   take(): LogicalMessage | 'ended' | null {
     for (let packet = this.inbox.take(); packet !== undefined; packet = this.inbox.take()) {
       if (packet.endpoint !== this.endpoint) continue;
@@ -62,7 +62,7 @@ export class PublisherConnection {
     return null;
   }
 
-  /** Waits for an answer; a string: the publisher's error, or that it is gone. */
+  /** Waits for a response. Returns a string if the publisher sent an error or disconnected. */
   *answer(): Working<LogicalMessage | string> {
     for (;;) {
       const message = this.take();

@@ -1,38 +1,38 @@
 /**
- * Decoded changes until their transactions end (reorderbuffer.c). WAL has the changes of all
- * transactions in the order in which they were made; here each has its own list, which is handed
- * on when its commit record comes.
+ * Holds decoded changes until their transactions end (reorderbuffer.c). WAL interleaves the changes
+ * of all transactions; this buffer keeps one list per transaction and hands it over at the commit
+ * record.
  *
- * Kept: what a change takes of memory; beyond logical_decoding_work_mem the largest transaction
- * goes to disk, or to the subscriber if it takes streams; ROLLBACK TO; what
- * pg_stat_replication_slots counts. Left out: subtransactions as lists of their own, of which each
- * could be evicted by itself; reading back in portions of 4,096 changes.
+ * Above logical_decoding_work_mem the largest transaction is spilled to disk, or streamed if the
+ * subscriber allows it. Memory per change, ROLLBACK TO and the pg_stat_replication_slots counters
+ * are modelled. Left out: evicting subtransactions separately, and reading spilled changes back in
+ * batches of 4,096.
  */
 import type { Lsn } from '../../postgres/lsn.ts';
 import type { Xid } from '../../postgres/procarray/ordered-xids.ts';
 import type { RowChangeKind } from '../../postgres/wal/decodable.ts';
 
-/** A row of the publisher's, by its table's relation there. */
+/** A change to one row, identified by the publisher's relation and row number. */
 export interface RowChange {
   readonly kind: RowChangeKind;
   readonly relation: number;
   readonly row: number;
-  /** Of an update: the bytes that it changes, and whether indexes have some of them. */
+  /** For an update, the number of bytes changed. */
   readonly changedBytes: number;
   readonly changesIndexedColumn: boolean;
 }
 
-/** sizeof(ReorderBufferChange), and of the HeapTupleData in front of each tuple. */
+/** sizeof(ReorderBufferChange), and the HeapTupleData that precedes each tuple. */
 const CHANGE_BYTES = 80;
 const TUPLE_BYTES = 24;
 
-/** A transaction that has not ended, as far as it has been read. */
+/** The part of an in-progress transaction decoded so far. */
 export interface DecodedTransaction {
   readonly xid: Xid;
-  /** Who begins to read here reads all of it. */
+  /** Decoding from this LSN sees all of the transaction's changes. */
   readonly restartLsn: Lsn;
   readonly changes: RowChange[];
-  /** What of it is in memory, from this change on. */
+  /** Memory used by the changes from index `inMemoryFrom` onwards. */
   bytes: number;
   inMemoryFrom: number;
   isSpilled: boolean;
@@ -65,14 +65,14 @@ export function noStatistics(): DecodingStatistics {
 }
 
 export class ReorderBuffer {
-  /** Memory that all changes take (rb->size). */
+  /** Memory used by all buffered changes (rb->size). */
   bytes = 0;
   private readonly transactions = new Map<Xid, DecodedTransaction>();
   private readonly limit: number;
   private readonly tupleBytes: (relation: number) => number;
   private readonly statistics: DecodingStatistics;
 
-  /** `limit`: logical_decoding_work_mem. `tupleBytes`: of a relation's rows, headers included. */
+  /** `limit` is logical_decoding_work_mem. `tupleBytes` gives a row's size with its header. */
   constructor(
     limit: number,
     tupleBytes: (relation: number) => number,
@@ -83,13 +83,13 @@ export class ReorderBuffer {
     this.statistics = statistics;
   }
 
-  /** The one that began first of those that have not ended. */
+  /** The oldest in-progress transaction, or null if there is none. */
   get oldest(): DecodedTransaction | null {
     for (const transaction of this.transactions.values()) return transaction;
     return null;
   }
 
-  /** Those that have not ended, in the order of their first change. */
+  /** In-progress transactions, in the order of their first change. */
   get running(): Iterable<DecodedTransaction> {
     return this.transactions.values();
   }
@@ -98,7 +98,7 @@ export class ReorderBuffer {
     return this.transactions.get(xid);
   }
 
-  /** A change; `restartLsn`: from where a transaction that begins now can be read again. */
+  /** Buffers a change. `restartLsn` becomes the restart point if this is a new transaction. */
   add(xid: Xid, restartLsn: Lsn, change: RowChange): void {
     const transaction = this.transactions.get(xid) ?? this.begin(xid, restartLsn);
     const bytes = this.bytesOf(change);
@@ -107,7 +107,7 @@ export class ReorderBuffer {
     this.bytes += bytes;
   }
 
-  /** ROLLBACK TO: the changes behind so many have not been made. */
+  /** ROLLBACK TO: discards all but the first `changes` changes. */
   keep(xid: Xid, changes: number): void {
     const transaction = this.transactions.get(xid);
     if (transaction === undefined) return;
@@ -118,7 +118,7 @@ export class ReorderBuffer {
     }
   }
 
-  /** Whom there is too much memory for (ReorderBufferCheckMemoryLimit): the largest; or null. */
+  /** The largest transaction if over the limit, else null (ReorderBufferCheckMemoryLimit). */
   get excess(): DecodedTransaction | null {
     if (this.bytes < this.limit) return null;
     let largest: DecodedTransaction | null = null;
@@ -128,7 +128,7 @@ export class ReorderBuffer {
     return largest;
   }
 
-  /** What is in memory goes to a file; how many bytes that are. */
+  /** Spills a transaction's in-memory changes to disk. Returns the bytes written. */
   spill(transaction: DecodedTransaction): number {
     const { bytes, isSpilled } = transaction;
     const { statistics } = this;
@@ -140,7 +140,7 @@ export class ReorderBuffer {
     return bytes;
   }
 
-  /** What is in memory goes to the subscriber. */
+  /** Evicts a transaction's in-memory changes and returns them for streaming. */
   stream(transaction: DecodedTransaction): readonly RowChange[] {
     const { statistics } = this;
     const changes = transaction.changes.slice(transaction.inMemoryFrom);
@@ -157,8 +157,8 @@ export class ReorderBuffer {
   }
 
   /**
-   * Its commit or abort record has come; undefined: it has changed no row. Of one that is on disk
-   * in part the rest goes there, too, before all is read back (ReorderBufferIterTXNInit).
+   * Removes a transaction at its commit or abort record. Returns undefined if it changed no rows. A
+   * partly spilled transaction spills the rest before it is read back (ReorderBufferIterTXNInit).
    */
   end(xid: Xid, isCommitted: boolean): DecodedTransaction | undefined {
     const transaction = this.transactions.get(xid);
@@ -194,7 +194,7 @@ export class ReorderBuffer {
     this.bytes -= bytes;
   }
 
-  /** ReorderBufferChangeSize: a deleted row is there by its key, whose tuple is a header. */
+  /** ReorderBufferChangeSize. A delete carries only the row's key. */
   private bytesOf({ kind, relation }: RowChange): number {
     const tuple = kind === 'delete' ? KEY_TUPLE_BYTES : this.tupleBytes(relation);
     return CHANGE_BYTES + TUPLE_BYTES + tuple;

@@ -1,18 +1,17 @@
 /**
- * How far a logical slot is (logical.c: LogicalIncreaseXminForSlot, LogicalIncreaseRestartDecoding-
- * ForSlot, LogicalConfirmReceivedLocation): three positions that move by rules of their own.
+ * The three positions of a logical slot (logical.c: LogicalIncreaseXminForSlot,
+ * LogicalIncreaseRestartDecodingForSlot, LogicalConfirmReceivedLocation).
  *
- * `confirmedFlushLsn` is what the subscriber has on disk, and moves with its replies. `restartLsn`,
- * from where WAL is kept, and `catalogXmin` can only move when decoding meets a record of running
- * transactions, each 15 s and at checkpoints: up to there nothing that began before is under way.
- * What they may become is a candidate, until the subscriber has confirmed that record's position;
- * as long as there is one, no other takes its place.
+ * `confirmedFlushLsn` follows the subscriber's flush reports. `restartLsn`, from which WAL is
+ * retained, and `catalogXmin` advance only when decoding reaches a running-transactions record,
+ * written every 15 s and at checkpoints. The new value is a candidate until the subscriber confirms
+ * that record's LSN, and a pending candidate is not replaced.
  */
 import type { Lsn } from '../../postgres/lsn.ts';
 import { NO_XID, type Xid } from '../../postgres/procarray/ordered-xids.ts';
 
 interface Candidate {
-  /** Valid once so much is confirmed. */
+  /** The candidate takes effect once this LSN is confirmed. */
   readonly from: Lsn;
   readonly value: number;
 }
@@ -30,21 +29,21 @@ export class SlotProgress {
     this.catalogXmin = catalogXmin;
   }
 
-  /** A record of running transactions ends here: catalogs are needed from this id on. */
+  /** Proposes `value` as catalog_xmin, from a running-transactions record that ends at `from`. */
   offerXmin(from: Lsn, value: Xid): void {
     if (value <= this.catalogXmin) return;
     if (from <= this.confirmedFlushLsn || this.xmin === null) this.xmin = { from, value };
     if (from <= this.confirmedFlushLsn) this.confirm(this.confirmedFlushLsn);
   }
 
-  /** It ends here: all that has not ended can be read from this position on. */
+  /** Proposes `value` as restart_lsn, from a running-transactions record that ends at `from`. */
   offerRestart(from: Lsn, value: Lsn): void {
     if (value <= this.restartLsn) return;
     if (from <= this.confirmedFlushLsn || this.restart === null) this.restart = { from, value };
     if (from <= this.confirmedFlushLsn) this.confirm(this.confirmedFlushLsn);
   }
 
-  /** A copy goes to where the original is; whether it was elsewhere. */
+  /** Copies the positions of another slot. Returns whether either LSN changed. */
   take({ restartLsn, confirmedFlushLsn, catalogXmin }: SlotProgress): boolean {
     const wasThere = this.restartLsn === restartLsn && this.confirmedFlushLsn === confirmedFlushLsn;
     this.restartLsn = restartLsn;
@@ -53,7 +52,7 @@ export class SlotProgress {
     return !wasThere;
   }
 
-  /** The subscriber has all up to here on its disk; it never goes back. */
+  /** Records the subscriber's flush position, which never moves backwards. */
   confirm(lsn: Lsn): void {
     if (lsn > this.confirmedFlushLsn) this.confirmedFlushLsn = lsn;
     if (this.xmin !== null && this.xmin.from <= lsn) {

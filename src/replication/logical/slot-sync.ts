@@ -1,11 +1,11 @@
 /**
- * Copies of logical slots on standbys, without which a subscription ends with its publisher.
+ * Copies logical slots to standbys so that a subscription survives a publisher failover.
  *
- * Kept: from 17 on a standby's slotsync worker (slotsync.c) copies slots with FAILOVER, each 200 ms
- * while they move and up to 30 s apart while they do not, but only up to what the standby has on
- * disk; before that a cluster manager may do the same at its own pace. A new primary goes on from
- * the copy. Left out: the worker's connection, whose query takes no time here, and the first
- * synchronisation of a slot, which waits until the standby has the WAL that it needs.
+ * From version 17, a standby's slotsync worker (slotsync.c) copies FAILOVER slots every 200 ms
+ * while they advance, backing off to 30 s when idle, and never beyond the WAL the standby has
+ * flushed. An HA manager can do the same at its own interval. A new primary resumes from the copy.
+ * Left out: the time the worker's query takes, and the wait for required WAL when a slot is first
+ * synchronized.
  */
 import { MILLISECOND, type Nanoseconds, type Process, SECOND } from '../../kernel/index.ts';
 import type { Server } from '../../postgres/server.ts';
@@ -16,14 +16,14 @@ import type { LogicalReplication } from './logical-replication.ts';
 const SHORTEST_NAP = 200 * MILLISECOND;
 const LONGEST_NAP = 30 * SECOND;
 
-/** A standby, and whom it follows. */
+/** A standby and its upstream server. */
 interface Follower {
   readonly server: Server;
   readonly logical: LogicalReplication | null;
   readonly upstream: Follower | null;
 }
 
-/** Why a standby's slotsync worker does not start, in its words; null: it does. */
+/** Postgres's message for why the slotsync worker cannot start, or null if it can. */
 export function syncObstacle(settings: PostgresSettings, hasSlot: boolean): string | null {
   const requires = 'replication slot synchronization requires';
   if (!hasSlot) return `${requires} "primary_slot_name" to be set`;
@@ -36,7 +36,7 @@ export class SlotSync {
   private readonly slot: string;
   private readonly interval: Nanoseconds | null;
 
-  /** `interval`: a cluster manager's; null: Postgres's own worker, with its naps. */
+  /** `interval` is the HA manager's sync interval; null uses the slotsync worker's backoff. */
   constructor(standby: Follower, slot: string, interval: Nanoseconds | null) {
     this.standby = standby;
     this.slot = slot;
@@ -52,7 +52,7 @@ export class SlotSync {
     }
   }
 
-  /** Whether the copy has moved. */
+  /** Synchronizes the slot once. Returns whether the copy advanced. */
   synchronize(): boolean {
     const { server, logical, upstream } = this.standby;
     if (server.state !== 'hot standby' || upstream?.server.state !== 'primary') return false;
@@ -61,7 +61,7 @@ export class SlotSync {
   }
 }
 
-/** Somebody finds that a new primary has no such slot, and creates it where its WAL ends now. */
+/** Acts as an operator who, `after` a promotion, recreates a missing slot at the end of WAL. */
 export function* recreateSlot(
   { server, logical }: Follower,
   slot: string,

@@ -1,7 +1,6 @@
 /**
- * A subscription as its server's catalogs have it (pg_subscription, pg_subscription_rel, and the
- * replication origin that tells how far it is): shared by all servers of the subscriber's cluster,
- * whichever of them is the primary.
+ * A subscription's catalog state: pg_subscription, pg_subscription_rel and the replication origin
+ * that tracks its progress. All servers of the subscriber's cluster share this object.
  */
 import type { Nanoseconds } from '../../kernel/index.ts';
 import type { Table } from '../../postgres/heap/relation.ts';
@@ -20,7 +19,7 @@ export interface SubscriptionOptions {
   readonly copiesData: boolean;
 }
 
-/** srsubstate: the copy waits, is under way, is done; it has caught up; the main worker has it. */
+/** A table's synchronization state (pg_subscription_rel.srsubstate). */
 export type TableState =
   | 'init'
   | 'copying'
@@ -30,20 +29,20 @@ export type TableState =
   | 'done'
   | 'ready';
 
-/** A table of the publisher's, and its own of the same name. */
+/** A published table and the subscriber's table of the same name. */
 export interface SubscribedTable {
   readonly published: PublishedTable;
   readonly table: Table;
   readonly index: number;
   state: TableState;
-  /** Of which position its copy is, and up to where it has caught up. */
+  /** The LSN of the copy's snapshot; `lsn` is the position the table has caught up to. */
   copiedLsn: Lsn;
   lsn: Lsn;
-  /** When a worker for it was started last. */
+  /** When a sync worker was last started for the table. */
   startedAt: Nanoseconds;
   /**
-   * Rows that have another number here, as the subscriber had given theirs to a row of its own.
-   * Only where numbers are no keys: of others that is a conflict.
+   * Maps publisher row numbers to local ones where a local row already had the number. Used only
+   * when row numbers are not keys; otherwise the collision is a conflict.
    */
   readonly renumbered: Map<number, number>;
 }
@@ -57,7 +56,7 @@ export interface SubscriptionStatistics {
   deleteMissing: number;
 }
 
-/** A local commit, and up to where the publisher's history is applied with it. */
+/** A local commit and the publisher LSN that it applies. */
 interface Applied {
   readonly branch: Branch;
   readonly localEnd: Lsn;
@@ -68,12 +67,12 @@ export class Subscription {
   readonly options: SubscriptionOptions;
   readonly publication: Publication;
   readonly tables: readonly SubscribedTable[];
-  /** Its place among all of the run, for events; its replication origin has the next number. */
+  /** The subscription's index in trace events. Its replication origin is `index + 1`. */
   readonly index: number;
   isEnabled = true;
-  /** ALTER SUBSCRIPTION ... SKIP: the transaction that ends here is left out. */
+  /** ALTER SUBSCRIPTION ... SKIP: the end LSN of the transaction to skip. */
   skipLsn: Lsn = 0;
-  /** Where the transaction ends that could not be applied last, as the log tells. */
+  /** The end LSN of the last transaction that failed to apply, as shown in the log. */
   failedLsn: Lsn = 0;
   readonly statistics: SubscriptionStatistics = {
     applyErrors: 0,
@@ -83,11 +82,11 @@ export class Subscription {
     deleteMissing: 0,
   };
   /**
-   * What has been applied up to here was lost with a crash or a failover, and comes again. The
-   * cluster's tables still have its rows (`postgres/storage/database.ts`).
+   * Changes up to this LSN were applied, lost in a crash or failover, and will be resent. The
+   * cluster's shared tables still hold their rows (`postgres/storage/database.ts`).
    */
   repeatedLsn: Lsn = 0;
-  /** Commits that a crash or a failover may still take back, oldest first. */
+  /** Commits that a crash or failover could still lose, oldest first. */
   private readonly applied: Applied[] = [];
 
   constructor(
@@ -114,13 +113,13 @@ export class Subscription {
     return this.tables.every(({ state }) => state === 'ready');
   }
 
-  /** Its last commit has taken it to here in the publisher's WAL. */
+  /** Records a local commit and the publisher position that it reached. */
   advance(applied: Applied): void {
     this.applied.push(applied);
     if (this.applied.length > MOST_APPLIED) this.applied.splice(0, MOST_APPLIED / 2);
   }
 
-  /** pg_replication_origin_progress(), as a server has it whose WAL ends here. */
+  /** pg_replication_origin_progress() on a server whose WAL ends at `end` on `branch`. */
   progressAt(branch: Branch, end: Lsn): Lsn {
     const { applied } = this;
     while (applied.length > 1) {
@@ -132,5 +131,5 @@ export class Subscription {
   }
 }
 
-/** More than a standby of the subscriber's can lack. */
+/** The number of commits remembered; more than a subscriber's standby can lag by. */
 const MOST_APPLIED = 100_000;

@@ -1,11 +1,11 @@
 /**
- * CREATE_REPLICATION_SLOT, and the copy of a table as it was at that point (snapbuild.c:
+ * CREATE_REPLICATION_SLOT, and copying a table from the slot's snapshot (snapbuild.c:
  * SnapBuildFindSnapshot; tablesync.c: LogicalRepSyncTableStart).
  *
- * A slot begins where nothing of which it has no beginning is under way: at once, if no transaction
- * runs; else those that run have to end, and then those that began meanwhile. So one transaction
- * that stays open holds up every new subscription. The snapshot lives as long as the copy takes,
- * and keeps dead rows of all tables.
+ * A slot needs a consistent point. That is immediate if no transaction is running; otherwise it
+ * waits for the running transactions, then for those that began meanwhile. One open transaction
+ * therefore blocks every new subscription. The snapshot lasts for the whole copy and holds back
+ * dead row cleanup in all tables.
  */
 import type { Endpoint } from '../../hardware/tcp.ts';
 import { MILLISECOND } from '../../kernel/index.ts';
@@ -22,9 +22,9 @@ import { ReorderBuffer } from './reorder-buffer.ts';
 
 type Working<Result = void> = Generator<undefined, Result, undefined>;
 
-/** Who waits for a transaction sleeps on its lock; here it looks this often. */
+/** Postgres waits on a transaction's lock; the model polls at this interval instead. */
 const POLL = 10 * MILLISECOND;
-/** Processor time is asked for when this much has come together, in nanoseconds. */
+/** CPU time is charged in batches of this many nanoseconds. */
 const SLICE = 500_000;
 
 export class TableSnapshot {
@@ -39,7 +39,7 @@ export class TableSnapshot {
     this.slots = slots;
   }
 
-  /** The position from which on the slot has all changes; a string: Postgres's error. */
+  /** Creates the slot. Returns its consistent point, or Postgres's error message. */
   *createSlot({ slot: name, isFailover, copies }: CreateSlot): Working<Lsn | string> {
     const { server } = this;
     const created = this.slots.create(name, server.wal.insertLsn, isFailover);
@@ -56,7 +56,7 @@ export class TableSnapshot {
     return lsn;
   }
 
-  /** COPY ... TO STDOUT: rows go as the scan comes to them. */
+  /** COPY ... TO STDOUT: sends rows as the scan reaches them. */
   *copy(endpoint: Endpoint<LogicalMessage>): Working {
     const { server, ranges } = this;
     const { host, group, costs, context } = server;
@@ -95,14 +95,14 @@ export class TableSnapshot {
     }
   }
 
-  /** Nobody looks at the snapshot any more. */
+  /** Releases the snapshot. */
   end(): void {
     this.session?.exit();
     this.session = null;
   }
 }
 
-/** Up to three records of running transactions, with waits between them for those that run. */
+/** Logs up to three running-transactions records, waiting for open transactions in between. */
 function* consistentPoint(server: Server): Working<Lsn> {
   const { wal, context, procArray } = server;
   const { array } = procArray;
@@ -116,7 +116,7 @@ function* consistentPoint(server: Server): Working<Lsn> {
   }
 }
 
-/** Rows that transactions under way at a position have inserted, and deleted. */
+/** Rows inserted and deleted by transactions still in progress at a given LSN. */
 interface Undecided {
   readonly inserted: ReadonlySet<number>;
   readonly deleted: ReadonlySet<number>;
@@ -161,7 +161,7 @@ function rangesOf(rows: Iterable<number>): RowRange[] {
 class RangeParts {
   taken = 0;
   private at = 0;
-  /** How many of the range at hand are gone. */
+  /** Rows already taken from the current range. */
   private gone = 0;
   private readonly ranges: readonly RowRange[];
 

@@ -1,9 +1,9 @@
 /**
- * The initial copy of tables, and how it is handed over (tablesync.c). Each table has a worker of
- * its own, some at a time: it creates a slot, copies the table as it was at that point, and waits.
- * The subscription's worker, which has gone on meanwhile and left this table out, tells it up to
- * where it has come; the table's worker applies what is missing up to there and ends; the other one
- * has the table from then on. Whoever of the two is behind catches up.
+ * Initial table synchronization (tablesync.c). Each table gets a sync worker, a limited number at a
+ * time, which creates a slot, copies the table from its snapshot and waits. The main apply worker,
+ * which has been skipping that table, then reports its own position. The sync worker applies
+ * changes up to that position and exits, and the main worker takes the table over. Whichever worker
+ * is behind catches up first.
  */
 
 import { copyRows } from '../../postgres/copying.ts';
@@ -13,10 +13,10 @@ import type { SubscribedTable, Subscription } from './subscription.ts';
 
 type Working<Result = void> = Generator<undefined, Result, undefined>;
 
-/** Both look again after so long at the latest, in nanoseconds. */
+/** The longest either worker waits before rechecking the table's state, in nanoseconds. */
 const POLL = 1_000_000_000;
 
-/** The worker of a whole subscription. */
+/** The role of a subscription's main apply worker. */
 export class StreamRole implements ApplyRole {
   readonly slot: string;
   readonly table = null;
@@ -51,7 +51,7 @@ export class StreamRole implements ApplyRole {
     return false;
   }
 
-  /** The worker does nothing else until the table's has caught up with it. */
+  /** Blocks the main worker until the table's sync worker has caught up with it. */
   private *letCatchUp(worker: ApplyWorker, table: SubscribedTable, own: ApplyWorker): Working {
     const { launcher, subscription, server, connection } = worker;
     const { sim } = server.context;
@@ -119,7 +119,7 @@ export class TableRole implements ApplyRole {
     const { table, slot } = this;
     const { connection, session } = worker;
     if (table.state === 'copying') {
-      connection.send({ type: 'drop slot', slot }); // of an attempt that has failed
+      connection.send({ type: 'drop slot', slot }); // left by a failed attempt
       yield* connection.answer();
     }
     table.state = 'copying';
@@ -151,6 +151,6 @@ export class TableRole implements ApplyRole {
     return null;
   }
 
-  /** The page into which it inserts. */
+  /** The page that the copy is currently filling. */
   private readonly page = { block: -1 };
 }

@@ -1,13 +1,12 @@
 /**
- * A walsender that decodes: the process on the publisher that serves one subscription, or the
- * initial copy of one table (walsender.c: exec_replication_command, XLogSendLogical,
- * WalSndWaitForWal; pgoutput.c).
+ * A logical walsender: the publisher process that serves one subscription or the initial copy of
+ * one table (walsender.c: exec_replication_command, XLogSendLogical, WalSndWaitForWal; pgoutput.c).
  *
- * Kept: it reads all that is flushed (on a standby: replayed), pays for it by the byte and the
- * record, and sends what has committed, in the order of commits; a large transaction is spilled, or
- * streamed; before it sleeps it tells the subscriber how far it is, so that what changes nothing
- * published is confirmed as well; time-outs as in physical replication; at a shutdown it stays
- * until all is sent and confirmed. Left out: descriptions of relations and types, sent once each.
+ * It decodes all flushed WAL (replayed WAL on a standby) at a CPU cost per byte and per record, and
+ * sends transactions in commit order. Large transactions are spilled or streamed. Before sleeping
+ * it sends a keepalive, so that WAL without published changes is confirmed too. Timeouts work as in
+ * physical replication. At shutdown it stays until everything is sent and confirmed. Left out:
+ * relation and type messages, which are sent once each.
  */
 import type { Endpoint, Packet } from '../../hardware/tcp.ts';
 import { Interrupt, type Mailbox, type Process } from '../../kernel/index.ts';
@@ -25,27 +24,27 @@ import { PeerWatch } from './peer-watch.ts';
 import { ReorderBuffer, type RowChange } from './reorder-buffer.ts';
 import { TableSnapshot } from './table-snapshot.ts';
 
-/** The server of a logical walsender, as far as it is more than the server. */
+/** The publisher state that a logical walsender needs. */
 export interface DecodingServer {
   readonly server: Server;
   readonly logicalSlots: LogicalSlots;
-  /** Up to where WAL may be decoded: what is flushed, on a standby what is replayed. */
+  /** The limit for decoding: the flush position, or the replay position on a standby. */
   readonly decodableLsn: Lsn;
-  /** synchronized_standby_slots: what all of them have confirmed. */
+  /** The LSN confirmed by all synchronized_standby_slots. */
   readonly heldByStandbys: Lsn;
   readonly hasSynchronousStandbys: boolean;
   replied(sender: LogicalWalSender): void;
   senderEnded(sender: LogicalWalSender): void;
 }
 
-/** Lag is noted at most this often (WALSND_LOGICAL_LAG_TRACK_INTERVAL_MS), in nanoseconds. */
+/** The minimum time between lag samples (WALSND_LOGICAL_LAG_TRACK_INTERVAL_MS), in nanoseconds. */
 const LAG_INTERVAL = 1_000_000_000;
 
 type Working<Result = void> = Generator<undefined, Result, undefined>;
 
 export class LogicalWalSender implements Candidate, SlotOwner {
   readonly applicationName: string;
-  /** No standby's, for events. */
+  /** The standby index for trace events; -1 because a subscriber is not a standby. */
   readonly standby = -1;
   streaming = false;
   write: Lsn = 0;
@@ -64,9 +63,9 @@ export class LogicalWalSender implements Candidate, SlotOwner {
   private snapshot: TableSnapshot | null = null;
   private isTerminated = false;
   private isStopping = false;
-  /** The subscriber is gone, or has been silent for too long. */
+  /** The subscriber has disconnected or timed out. */
   private isOver = false;
-  /** It has slept, and pays for having been woken. */
+  /** The walsender has slept, so its next CPU burst includes the wake-up cost. */
   private hasSlept = true;
 
   constructor(owner: DecodingServer, endpoint: Endpoint<LogicalMessage>, applicationName: string) {
@@ -78,7 +77,7 @@ export class LogicalWalSender implements Candidate, SlotOwner {
     this.watch = new PeerWatch(settings.wal_sender_timeout, context.sim.now);
   }
 
-  /** Up to where WAL has been read and sent. */
+  /** The LSN up to which WAL has been decoded and sent. */
   get sent(): Lsn {
     return this.decoder?.position ?? 0;
   }
@@ -92,7 +91,7 @@ export class LogicalWalSender implements Candidate, SlotOwner {
     this.nudge();
   }
 
-  /** The server shuts down: it ends once the subscriber has everything. */
+  /** Asks the walsender to exit once the subscriber has everything, for a server shutdown. */
   stop(): void {
     this.isStopping = true;
     this.nudge();
@@ -134,13 +133,13 @@ export class LogicalWalSender implements Candidate, SlotOwner {
     }
   }
 
-  /** Up to where it may read now. */
+  /** The LSN up to which this walsender may currently decode. */
   private get end(): Lsn {
     const { decodableLsn, heldByStandbys } = this.owner;
     return this.slot!.isFailover ? Math.min(decodableLsn, heldByStandbys) : decodableLsn;
   }
 
-  /** WalSndDone; who streams nothing is not waited for. */
+  /** WalSndDone. A walsender that is not streaming has nothing to wait for. */
   private get isDone(): boolean {
     return this.decoder === null || this.flush >= this.sent;
   }
@@ -166,14 +165,14 @@ export class LogicalWalSender implements Candidate, SlotOwner {
     this.owner.senderEnded(this);
   }
 
-  /** An error ends the conversation. */
+  /** Sends an error, which ends the connection. */
   private refuse(why: string, severity = 'ERROR'): false {
     const message = `${severity}:  ${why}`;
     this.endpoint.send({ type: 'error', message }, messages.COMMAND_BYTES);
     return false;
   }
 
-  /** False if the conversation is over. */
+  /** Handles one message. Returns false if the connection should close. */
   private *hear(message: LogicalMessage): Working<boolean> {
     const { server, logicalSlots } = this.owner;
     this.watch.hears(server.context.sim.now);
@@ -247,7 +246,7 @@ export class LogicalWalSender implements Candidate, SlotOwner {
     this.endpoint.send(message, messages.KEEPALIVE_BYTES);
   }
 
-  /** Reads WAL up to where something has to be done about it, and does it. */
+  /** Decodes WAL up to the next commit, abort or memory overflow, and handles it. */
   private *sendMore(): Working {
     const { server } = this.owner;
     const decoder = this.decoder!;
@@ -314,7 +313,7 @@ export class LogicalWalSender implements Candidate, SlotOwner {
     });
   }
 
-  /** Rows as they fit into the network: at least one part, if only to say that there are none. */
+  /** Sends changes in network-sized parts. Always sends at least one part, even if empty. */
   private *inParts(
     changes: readonly RowChange[],
     send: (part: readonly RowChange[], bytes: number, isLast: boolean) => void,
@@ -336,7 +335,7 @@ export class LogicalWalSender implements Candidate, SlotOwner {
     } while (from < changes.length);
   }
 
-  /** WalSndWriteData: while the network takes nothing it hears replies and looks at the time. */
+  /** Waits for send buffer space while handling replies and the timeout (WalSndWriteData). */
   private *waitForRoom(): Working {
     const { sim } = this.owner.server.context;
     while (!this.isOver && this.endpoint.roomAt > sim.now) {
@@ -363,5 +362,5 @@ export class LogicalWalSender implements Candidate, SlotOwner {
   }
 }
 
-/** Processor time of a byte that is written to a file: a copy into the system's cache. */
+/** Nanoseconds of CPU time per spilled byte, for the copy into the OS page cache. */
 const SPILLED_BYTE = 0.5;
