@@ -1,15 +1,14 @@
 /**
- * By which index a statement finds its rows, as the planner has chosen, and what reading so means
- * for pages (nodeIndexscan.c, nodeIndexonlyscan.c, nodeBitmapHeapscan.c).
+ * The pages that an index access path reads (nodeIndexscan.c, nodeIndexonlyscan.c,
+ * nodeBitmapHeapscan.c).
  *
- * An index scan descends once, walks along the leaves, and looks at the row of each entry, on its
- * page, before it takes the next; an index-only scan leaves out pages that the visibility map has
- * as all-visible; a bitmap scan walks first and then reads each page once, in the order of blocks.
- * Entries of an index whose order is that of the rows lead to neighbours; those of others to rows
- * all over the table, the same for the same entry.
+ * An index scan descends once, walks the leaves and fetches each entry's heap page before it takes
+ * the next entry. An index-only scan skips heap pages that are all-visible in the visibility map. A
+ * bitmap scan walks the index first, then reads each heap page once in block order. Adjacent
+ * entries of a correlated index point to adjacent rows; those of other indexes point to scattered
+ * rows, always the same row for a given entry.
  *
- * Left out: bitmaps that are too large for work_mem and
- * become lossy, entries of dead rows on the way.
+ * Left out: bitmaps that exceed work_mem and become lossy, and entries of dead rows in the range.
  */
 import { type Table, tablePage } from './heap/relation.ts';
 import type { Server } from './server.ts';
@@ -20,22 +19,22 @@ import type { WaitState } from './waits.ts';
 
 /** How a statement finds its rows. */
 export interface Access {
-  /** The number of the table's index; -1: none tells, and its rows are all over the table. */
+  /** Position among the table's indexes; -1 if no index applies and the rows are scattered. */
   readonly index: number;
   readonly scan: 'index' | 'index only' | 'bitmap';
   /**
-   * The first entry, as a position in the index, and how many there are from there on. Without an
-   * index the first row, as a share of the way to the next one.
+   * Position of the first index entry; `entries` is the length of the range. Without an index, the
+   * offset of the first row as a fraction of the distance between matching rows.
    */
   readonly from: number;
   readonly entries: number;
-  /** It is the whole index, with what has come since the statement was planned. */
+  /** The scan covers the whole index, including entries added since planning. */
   readonly isWhole?: boolean;
-  /** Without an index: how many values the rows are dealt to, one row to each in turn. */
+  /** Without an index: the number of distinct values, assigned to rows round-robin. */
   readonly values?: number;
-  /** The entries are not next to each other. */
+  /** Present if the matching entries are not adjacent. */
   readonly skip?: Skip;
-  /** The same for further keys of a list, each with a descent of its own. */
+  /** Accesses for the other keys of an IN list, each with its own descent. */
   readonly further?: readonly Access[];
 }
 
@@ -59,7 +58,7 @@ function positionOf({ from, skip }: Access, entry: number): number {
   return Math.floor(from) + (skip ? Math.floor(skip.offset + entry * skip.stride) : entry);
 }
 
-/** Who scans. */
+/** The session that runs a scan. */
 export interface Scanner {
   readonly server: Server;
   readonly wait: WaitState;
@@ -69,32 +68,32 @@ export interface Scanner {
   >;
 }
 
-/** Processor time that is owed and has not been asked for yet. */
+/** CPU time accrued but not yet charged, in nanoseconds. */
 export interface Account {
   due: number;
 }
 
-/** What becomes of a row that was found; false: no more are wanted. */
+/** Called for each row found; returns false to stop the scan. */
 export type EachRow = (row: number) => Generator<undefined, boolean>;
 
-/** Processor time is asked for when this much has come together, in nanoseconds. */
+/** Accrued CPU time is charged once it reaches this many nanoseconds. */
 const SLICE = 50_000;
 
 /** Entries that a skip scan compares for each value, in binary searches and on the leaf. */
 const CHECKS_FOR_VALUE = 30;
 
-/** Whether the entries of an index are in the order of the rows' numbers. */
+/** Whether the index order matches the order of row numbers. */
 function isInOrder(table: Table, index: number): boolean {
   return table.definition.indexes[index]?.correlation === 'exact';
 }
 
-/** A scan of a whole index comes to the rows that there are now. */
+/** Extends a full scan of a correlated index to the rows that exist now. */
 export function upToNow(table: Table, access: Access): Access {
   if (!access.isWhole || !isInOrder(table, access.index)) return access;
   return { ...access, entries: Math.max(access.entries, table.heap.nextRow) };
 }
 
-/** The row that an entry leads to. */
+/** The row number that an index entry points to. */
 export function rowOfEntry(table: Table, index: number, position: number): number {
   const { rows } = table.definition;
   if (isInOrder(table, index)) return position;
@@ -110,25 +109,25 @@ export function* rowsOf(table: Table, access: Access): Generator<number> {
   for (const each of further) yield* rowsOf(table, each);
 }
 
-/** So many rows, evenly over those of a value, which are evenly over the table. */
+/** Yields `wanted` rows spread evenly over one value's rows, which are spread over the table. */
 function* spreadRows({ heap }: Table, wanted: number, from: number, values = heap.nextRow) {
   const count = Math.min(heap.nextRow, Math.round(wanted));
   const ofValue = Math.max(count, Math.floor(heap.nextRow / values));
   for (let i = 0; i < count; i++) {
     const place = Math.floor((i * ofValue) / count) + from;
-    yield Math.floor((place * heap.nextRow) / ofValue + 1e-6); // a third of three is less than one
+    yield Math.floor((place * heap.nextRow) / ofValue + 1e-6); // guards against rounding down
   }
 }
 
-/** How many rows a scan finds, by all keys of its list. */
+/** The number of rows a scan finds over all keys of its list. */
 export function entriesIn({ entries, further = [] }: Access): number {
   return further.reduce((sum, each) => sum + each.entries, entries);
 }
 
-/** Pages that the processor time of a statement or of a part includes: a leaf and a row's. */
+/** Pages included in the base CPU cost of a statement or part: one leaf and one heap page. */
 export const INCLUDED_PAGES = 2;
 
-/** Reads what a scan of an index reads, until it is cancelled; rows are not changed. */
+/** Runs a read-only index scan until it ends or is cancelled. */
 export function* scanIndex(scanner: Scanner, table: Table, access: Access) {
   const cold = scanner.server.costs.furtherRow('coldPage');
   const account = { due: -INCLUDED_PAGES * cold };
@@ -140,7 +139,7 @@ export function* scanIndex(scanner: Scanner, table: Table, access: Access) {
   if (account.due >= 1) yield scan.spend();
 }
 
-/** The same with something done about each row; what is owed at the end stays so. */
+/** Runs an index scan and calls `each` per row. Remaining CPU time stays in `account`. */
 export function* eachFound(
   scanner: Scanner,
   table: Table,
@@ -151,7 +150,7 @@ export function* eachFound(
   return yield* new IndexScan(scanner, table, access, account, each).run();
 }
 
-/** The pages that bitmaps of several indexes have led to, each once, with their rows. */
+/** Reads the heap pages of a combined bitmap once each and calls `each` per row. */
 export function* readBitmapOf(
   scanner: Scanner,
   table: Table,
@@ -163,7 +162,7 @@ export function* readBitmapOf(
   return yield* new IndexScan(scanner, table, nothing, account, each).readBitmap(rows);
 }
 
-/** Walks along entries without a look at their rows (nodeBitmapIndexscan.c); the rows. */
+/** Returns the rows in an index range without fetching them (nodeBitmapIndexscan.c). */
 export function* collectBitmap(scanner: Scanner, table: Table, access: Access, account: Account) {
   return yield* new IndexScan(scanner, table, access, account, null).collect();
 }
@@ -175,8 +174,8 @@ class IndexScan {
   private readonly account: Account;
   private readonly each: EachRow | null;
   /**
-   * What a leaf or a page of the table costs more than one in the processor's caches. Nodes of
-   * trees are charged what was measured of them, where most was in the caches.
+   * Extra CPU time of a leaf or heap page that is not in the CPU caches. Zero for plan nodes, whose
+   * costs were measured with mostly warm caches.
    */
   private readonly cold: number;
 
@@ -196,7 +195,7 @@ class IndexScan {
     this.each = each;
   }
 
-  /** False if `each` wants no more, or the statement has been cancelled. */
+  /** Runs the scan. Returns false if `each` stopped it or the statement was cancelled. */
   *run(): Generator<undefined, boolean> {
     const { table, access, each } = this;
     if (access.scan === 'bitmap') return yield* this.readBitmap(yield* this.collect());
@@ -219,7 +218,7 @@ class IndexScan {
     return true;
   }
 
-  /** Past the deleted rows at the index's front; the first entry behind them. */
+  /** Charges for deleted rows at the start of the index; returns the first entry after them. */
   private skipFront(): number {
     const { below, end } = this.table.front;
     const { costs } = this.scanner.server;
@@ -244,8 +243,8 @@ class IndexScan {
   }
 
   /**
-   * Goes down the index and along its leaves; the row of each entry, -1 behind the last. Entries
-   * before the first one are left out.
+   * Descends the index and walks its leaves, skipping entries before position `first`. `next`
+   * returns each entry's row, or -1 at the end.
    */
   private walk(first = 0) {
     const { table, access, account } = this;
@@ -315,7 +314,7 @@ class IndexScan {
     };
   }
 
-  /** Each page once, in the order of blocks, with others on order meanwhile. */
+  /** Reads each heap page once in block order, with prefetching. */
   *readBitmap(found: readonly number[]): Generator<undefined, boolean> {
     const { table, scanner, account, each } = this;
     const { server, transaction, wait } = scanner;
@@ -363,7 +362,7 @@ class IndexScan {
     yield* this.read(tablePage(relation, block));
   }
 
-  /** A page of the table, on which a reader may prune and set hint bits. */
+  /** Reads a heap page, which may prune it and set hint bits. */
   private *readHeap(block: number) {
     yield* this.read(tablePage(this.table.definition.relation, block));
     this.account.due += this.cold;

@@ -1,6 +1,6 @@
 /**
- * How a connection begins: the startup packet, then what pg_hba.conf asks for. That is nothing, a
- * password, or SCRAM-SHA-256's two exchanges: one to three round trips in all (postmaster.c:
+ * Connection startup: the startup packet, then the method that pg_hba.conf selects. Trust, a
+ * password or SCRAM-SHA-256 take one, two or three round trips in all (postmaster.c:
  * ProcessStartupPacket, auth.c: ClientAuthentication).
  */
 import type { Packet } from '../hardware/tcp.ts';
@@ -21,8 +21,8 @@ const SCRAM: WireMessage = { type: 'authentication request', isScram: true };
 const REQUESTS = { none: [], password: [PASSWORD], scram: [SCRAM, SCRAM] } as const;
 
 /**
- * True: the session is ready. The packet, then all exchanges together, have authentication_timeout;
- * who sends no packet is left without a word.
+ * Returns true once the session is ready. authentication_timeout applies to the startup packet,
+ * then again to all exchanges together. A client that sends no packet gets no error message.
  */
 export function* authenticate(backend: Backend) {
   const { server, endpoint } = backend;
@@ -43,7 +43,7 @@ export function* authenticate(backend: Backend) {
     if (answer === null || answer.ending) return false;
   }
   if (backend.database !== null && server.storage.droppedDatabases.has(backend.database)) {
-    endpoint.send(ERRORS.noDatabase, RESULT_BYTES); // postinit.c: InitPostgres looks only now
+    endpoint.send(ERRORS.noDatabase, RESULT_BYTES); // postinit.c: InitPostgres checks only now
     return false;
   }
   const { inRecovery: inHotStandby } = server;
@@ -53,7 +53,7 @@ export function* authenticate(backend: Backend) {
   return true;
 }
 
-/** Null if none has come in time. */
+/** Waits for the client's next packet; null on timeout. */
 function* nextPacket(
   { server, endpoint: { inbox }, wait }: Backend,
   giveUpAt: Nanoseconds,
@@ -68,7 +68,7 @@ function* nextPacket(
   return packet;
 }
 
-/** Takes in what the startup packet says: what the client has to prove, or why he may not come. */
+/** Applies the startup packet. Returns the authentication method, or the rejection. */
 function admit(backend: Backend, { settings, database = null }: Startup): Proof | ErrorResponse {
   const { server, endpoint, transaction } = backend;
   if (server.wal.segments.areUnlinked) return ERRORS.noFiles;

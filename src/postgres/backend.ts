@@ -1,11 +1,12 @@
 /**
- * A backend: the process that serves one client connection, from its fork to its exit. It reads a
- * statement, takes the processor for it, has it executed (`executor.ts`), answers, and commits in
- * Postgres's order (`transaction.ts`).
+ * The process that serves one client connection, from fork to exit. It reads a statement, charges
+ * its CPU time, executes it (`executor.ts`), commits in Postgres's order (`transaction.ts`) and
+ * replies.
  *
- * Kept: authentication's round trips, errors and aborted transactions, read-only standbys, what
- * termination does at each point, wait events, time-outs, statements outside of a block, each a
- * transaction of its own, cancelling. Left out: a cancel request takes no place among connections.
+ * Models authentication round trips, errors and aborted transactions, read-only standbys,
+ * termination at each point, wait events, timeouts, autocommit and cancellation.
+ *
+ * Left out: the connection slot that a cancel request uses.
  */
 import { BACKEND } from '../hardware/cores/cores.ts';
 import type { Endpoint, Packet } from '../hardware/tcp.ts';
@@ -54,7 +55,7 @@ import {
 
 const COMPLETE: WireMessage = { type: 'complete' };
 
-/** What a statement that is executed has left to do. */
+/** The work that remains after the synchronous part of a statement. */
 type Rest = 'nothing' | 'the rest' | 'commit';
 
 function involvesSession({ effects, result, cursor }: StatementDetails): boolean {
@@ -68,15 +69,15 @@ export class Backend implements LockClient {
   process: ProcessId = -1;
   /** The answer to the statement that is being executed. */
   private answer: WireMessage = COMPLETE;
-  /** The one that its client has named; null: that of the tables. */
+  /** The database that the client asked for; null means the one that holds the tables. */
   database: string | null = null;
   private started = false;
-  /** The kernel's ticket for waking it from pg_sleep. */
+  /** The ticket that wakes the backend from pg_sleep. */
   sleepTicket = -1;
   /** The pipeline or compound command that is being executed, and its first error. */
   private batch: BatchReader | null = null;
   private batchAnswer: WireMessage = COMPLETE;
-  /** Queries so far, and at how many of them its page tables are looked at next. */
+  /** Queries served so far. Page table size is next updated when the count reaches `mapsAt`. */
   private queries = 0;
   private mapsAt = 1;
   private readonly sort: StatementSort;
@@ -145,7 +146,7 @@ export class Backend implements LockClient {
           if (rest === 'commit') {
             if (transaction.flushes(record)) {
               yield;
-              if (!this.wait.is(WAL_SYNC)) yield this.goOn(); // who led the flush has not slept
+              if (!this.wait.is(WAL_SYNC)) yield this.goOn(); // a flush leader has not slept
             }
             if (this.server.synchronousReplication.isAfterCommit) yield* this.show();
             if (transaction.replicates()) {
@@ -221,7 +222,10 @@ export class Backend implements LockClient {
     if (!succeeded && this.batchAnswer === COMPLETE) this.batchAnswer = this.answer;
   }
 
-  /** Of a commit that may not be replicated nobody hears (syncrep.c: whereToSendOutput). */
+  /**
+   * Reports termination to the client. Sends nothing if the commit is local but not yet replicated
+   * (syncrep.c: whereToSendOutput).
+   */
   private dismiss(): void {
     const { hasCommitted, isReplicated } = this.transaction;
     if (hasCommitted && (!isReplicated || this.batch !== null)) return;
@@ -229,26 +233,26 @@ export class Backend implements LockClient {
     this.endpoint.send(ERRORS.adminShutdown, RESULT_BYTES);
   }
 
-  /** Out of the running set, locks released: others see what it has committed. */
+  /** Makes the commit visible: leaves the ProcArray and releases locks. */
   private *show() {
     if (this.proc.endsLater()) yield* this.transaction.leaveRunning();
     this.endTransaction();
   }
 
-  /** It was woken: it needs a core again, and pays for having slept. */
+  /** Queues for a CPU after a wake-up and charges `costs.sleep`. */
   private goOn(): undefined {
     const { host, costs, group } = this.server;
     this.wait.now(CPU);
     return host.cpu.serve(costs.sleep, group);
   }
 
-  /** Files of tables that are gone, behind the commit (storage.c: smgrDoPendingDeletes). */
+  /** Unlinks dropped relations after the commit (storage.c: smgrDoPendingDeletes). */
   private unlinkFiles(): undefined {
     const { host, group } = this.server;
     return host.cpu.serve(this.executor.changes.takeDue(), group);
   }
 
-  /** There is no process for it: the client is told why. */
+  /** Rejects the connection with `error` when no process could be started for it. */
   refuse(error: ErrorResponse): void {
     this.endpoint.send(error, RESULT_BYTES);
     this.exit();
@@ -264,14 +268,14 @@ export class Backend implements LockClient {
     } else if (!this.transaction.critical) sim.interrupt(this.process, new Interrupt('shutdown'));
   }
 
-  /** pg_cancel_backend(): one that reads its next command ignores it. */
+  /** pg_cancel_backend(). An idle backend ignores it. */
   cancel(): void {
     if (this.client.isIdle) return;
     this.transaction.cancel();
     this.server.context.sim.wake(this.process, this.sleepTicket);
   }
 
-  /** The postmaster forks a child for a cancel request, which then signals. */
+  /** Handles a cancel request: the postmaster forks a child, which signals the backend. */
   requestCancel(): void {
     const { host, costs, group } = this.server;
     const child = function* (backend: Backend): Process {
@@ -281,7 +285,7 @@ export class Backend implements LockClient {
     if (this.server.backends.has(this)) host.spawn(child(this), group);
   }
 
-  /** The startup process wants it out of its way. */
+  /** Handles a recovery conflict signalled by the startup process. */
   giveWay(reason: ConflictReason): void {
     const { conflict, subtransactions } = this.transaction;
     conflict.request(reason, this, subtransactions.isOpen);
@@ -292,13 +296,13 @@ export class Backend implements LockClient {
     this.server.context.sim.wake(this.process, this.sleepTicket);
   }
 
-  /** The server has crashed: without a commit record in what is left of WAL all is undone. */
+  /** Handles a crash: rolls back unless the commit record is in the surviving WAL. */
   lose(): void {
     this.wait.settle();
     this.executor.changes.end(this.transaction.isCommittedIn(this.server.wal.insertLsn));
   }
 
-  /** Whether the client has closed the connection; while a statement runs only who looks knows. */
+  /** Polls whether the client has closed the connection, which a busy backend does not notice. */
   isGone(): boolean {
     const packet = this.inbox.take();
     if (packet === undefined) return false;
@@ -306,7 +310,10 @@ export class Backend implements LockClient {
     return packet.ending !== null || packet.message?.type === 'terminate';
   }
 
-  /** commit_siblings does not count who waits for a lock (procarray.c:MinimumActiveBackends). */
+  /**
+   * Records the start (or, with null, the end) of a lock wait. commit_siblings does not count
+   * waiting backends (procarray.c: MinimumActiveBackends).
+   */
   lockWait(kind: LockKind | null): void {
     const { server } = this;
     if (kind !== null) server.lockWaits++;
@@ -314,7 +321,7 @@ export class Backend implements LockClient {
     this.wait.now(kind === null ? CPU : LOCK_WAITS[kind]);
   }
 
-  /** Processor time of a statement, up to where it first has to wait for something else. */
+  /** CPU time of a statement up to its first wait. */
   private costOf(statement: Statement): Nanoseconds {
     const { verb, prepared } = statement;
     const { costs } = this.server;
@@ -328,7 +335,7 @@ export class Backend implements LockClient {
     return cost + this.beginQuery() + commit + this.parents.begin(statement);
   }
 
-  /** What a query costs before it does anything: its snapshot, and the first one its caches. */
+  /** Takes the query's snapshot. Returns its CPU time, plus cache loading for the first query. */
   private beginQuery(): Nanoseconds {
     const isNew = !this.proc.entry.hasTransactionSnapshot;
     const snapshot = this.proc.beginStatement();
@@ -340,7 +347,7 @@ export class Backend implements LockClient {
     return this.queries > 1 ? snapshot : snapshot + this.server.costs.firstQuery;
   }
 
-  /** Does what takes no time beyond the processor's, and says what there is left to do. */
+  /** Runs the part of a statement that needs no waiting and returns the remaining work. */
   private execute(statement: Statement): Rest {
     const { transaction } = this;
     if (statement.usage !== null) this.executor.planned.parsed(statement, this.queries === 1);
@@ -390,7 +397,7 @@ export class Backend implements LockClient {
     return 'nothing';
   }
 
-  /** Outside of a block a statement is a transaction of its own; an error ends any. */
+  /** Completes a statement: aborts on error, and autocommits outside a transaction block. */
   private executed(error: ErrorResponse | null, verb: Verb): Rest {
     const { inBlock, hasXid, serializable, notifies } = this.transaction;
     if (error) this.fail(error);
@@ -400,7 +407,7 @@ export class Backend implements LockClient {
     return 'nothing';
   }
 
-  /** Whether there is anything to commit, and nothing that forbids it. */
+  /** Starts COMMIT. Returns 'commit' if there is something to commit and nothing prevents it. */
   private commit(): Rest {
     const { transaction } = this;
     if (!transaction.isAborted && this.cursors.areHeld) return 'the rest';
@@ -414,7 +421,7 @@ export class Backend implements LockClient {
     return 'nothing';
   }
 
-  /** A PREPARE TRANSACTION that fails is a ROLLBACK, and so is that of one that has failed. */
+  /** Runs a two-phase command. A PREPARE that fails, or follows an error, rolls back. */
   private twoPhase(statement: Statement): Rest {
     const { inBlock, isAborted } = this.transaction;
     const isPrepare = statement.verb === 'prepare transaction';
@@ -449,7 +456,7 @@ export class Backend implements LockClient {
     const { inBlock, began, isAborted, subtransactions } = this.transaction;
     this.answer = error;
     this.transaction.reported(error);
-    if (isAborted && subtransactions.isOpen) return; // the next one that fails undoes no more
+    if (isAborted && subtransactions.isOpen) return; // already rolled back
     if (subtransactions.isOpen) {
       this.undo(subtransactions.fail());
       this.transaction.isAborted = true;

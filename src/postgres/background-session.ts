@@ -1,10 +1,9 @@
 /**
- * A session without a client: what a background worker that reads and changes tables has of a
- * backend (bgworker.c: BackgroundWorkerInitializeConnection). It executes the same statements by
- * the same executor, and ends its transactions in the same order.
+ * The session of a background worker that reads and changes tables (bgworker.c:
+ * BackgroundWorkerInitializeConnection). It uses the same executor and commit order as a client
+ * backend, and does not count towards max_connections.
  *
- * Left out: its processor time beyond that of waiting and committing, which is its owner's to ask
- * for; its place among max_connections, as workers have slots of their own.
+ * Only the CPU time of waiting and committing is charged here; the caller charges the rest.
  */
 import { Interrupt, type ProcessId } from '../kernel/index.ts';
 import { Executor } from './executor.ts';
@@ -22,7 +21,7 @@ type Working<Result> = Generator<undefined, Result, undefined>;
 export class BackgroundSession implements LockClient, PlanBackend {
   readonly server: Server;
   readonly owner: LockOwner;
-  /** Of its own: shares of waits are those of client backends. */
+  /** Separate from the server's wait statistics, which cover client backends only. */
   readonly wait: WaitState;
   readonly proc: ProcSession;
   readonly memory: BackendMemory;
@@ -30,7 +29,7 @@ export class BackgroundSession implements LockClient, PlanBackend {
   readonly executor: Executor;
   readonly process: ProcessId;
 
-  /** For the running process. */
+  /** Creates the session for the currently running process. */
   constructor(server: Server) {
     const { sim } = server.context;
     this.server = server;
@@ -55,7 +54,7 @@ export class BackgroundSession implements LockClient, PlanBackend {
     this.transaction.set(settings);
   }
 
-  /** Executes a statement with a snapshot of its own; the error if it comes to one. */
+  /** Executes a statement with its own snapshot. Returns the error, or null on success. */
   *execute(statement: Statement): Working<ErrorResponse | null> {
     const { proc, executor, transaction } = this;
     proc.beginStatement();
@@ -66,7 +65,7 @@ export class BackgroundSession implements LockClient, PlanBackend {
     return error;
   }
 
-  /** Commits in Postgres's order; the record's place is filled in, unless nothing was written. */
+  /** Commits in Postgres's order and fills in the record's LSN, unless nothing was written. */
   *commit(record: CommitRecord): Working<void> {
     const { transaction, proc, server } = this;
     const { host, costs, group } = server;
@@ -83,13 +82,13 @@ export class BackgroundSession implements LockClient, PlanBackend {
     this.end();
   }
 
-  /** The transaction is over; what has not committed by now is undone. */
+  /** Ends the transaction, rolling it back unless it has committed. */
   end(): void {
     this.executor.changes.end(this.transaction.hasCommitted);
     this.transaction.end();
   }
 
-  /** SIGTERM: at the next point where Postgres checks for interrupts. */
+  /** SIGTERM: the worker ends at the next point where Postgres checks for interrupts. */
   terminate(): void {
     this.transaction.terminating = true;
     if (!this.transaction.critical) {
@@ -97,12 +96,12 @@ export class BackgroundSession implements LockClient, PlanBackend {
     }
   }
 
-  /** The server has crashed: without a commit record in what is left of WAL all is undone. */
+  /** Handles a crash: rolls back unless the commit record is in the surviving WAL. */
   lose(): void {
     this.executor.changes.end(this.transaction.isCommittedIn(this.server.wal.insertLsn));
   }
 
-  /** The process ends. */
+  /** Releases the session's resources at process exit. */
   exit(): void {
     this.end();
     this.proc.disconnect();

@@ -1,6 +1,6 @@
 /**
- * Why the postmaster takes no connection, in the words of its version (backend_startup.c,
- * postinit.c). The codes, by which clients decide, are the same in all of them.
+ * The errors with which the postmaster rejects connections (backend_startup.c, postinit.c).
+ * Messages depend on the version; the SQLSTATE codes that clients act on do not.
  */
 import { ERRORS, fatal } from './errors.ts';
 import type { ErrorResponse } from './messages.ts';
@@ -8,7 +8,7 @@ import { connectionsForAll } from './modelled-settings.ts';
 import type { Server } from './server.ts';
 import { isSince, type PostgresSettings } from './settings.ts';
 
-/** Null: it forks a backend. */
+/** The error for a new connection, or null if the server accepts it. */
 export function refusalAtTheDoor(server: Server): ErrorResponse | null {
   const { state, settings, takesSessions, backends } = server;
   if (state === 'starting') return ERRORS.startingUp;
@@ -17,7 +17,7 @@ export function refusalAtTheDoor(server: Server): ErrorResponse | null {
   return backends.size >= connectionsForAll(settings) ? allTaken(settings) : null;
 }
 
-/** Only slots are left that are reserved, if any are. */
+/** The error when all unreserved connection slots are in use. */
 function allTaken(settings: PostgresSettings): ErrorResponse {
   const { superuser_reserved_connections: superusers, reserved_connections: others } = settings;
   if ((others ?? 0) > 0)
@@ -31,7 +31,7 @@ function reserved(whom: string): ErrorResponse {
   return fatal('53300', `remaining connection slots are reserved for ${whom}`);
 }
 
-/** A standby with hot_standby = off. */
+/** The error from a standby with hot_standby = off. */
 function takesNoReaders(settings: PostgresSettings): ErrorResponse {
   const what = isSince(settings, 14) ? 'not accepting connections' : 'starting up';
   return fatal('57P03', `the database system is ${what}`);

@@ -1,4 +1,4 @@
-/** What stands in the way of a change: a row of the same key, or changes that a snapshot misses. */
+/** Write conflicts: duplicate keys, and concurrent changes that the snapshot does not see. */
 import type { Table } from './heap/relation.ts';
 import { rowId } from './locking/row-locks.ts';
 import type { Server } from './server.ts';
@@ -6,23 +6,23 @@ import { ERRORS, type ErrorResponse, type Statement } from './statement.ts';
 import { rowLockOf, rowOf } from './statement-rows.ts';
 import type { Transaction } from './transaction.ts';
 
-/** Whether there is a row of the statement's key. */
+/** Whether a row with the statement's key exists. */
 export function isThere({ key }: Statement, table: Table): boolean {
   return table.heap.rows.blockOf(rowOf(key, table)) >= 0;
 }
 
-/** An INSERT of a key that a row has already. */
+/** Whether an INSERT supplies a key that already exists. */
 export function meetsRow(statement: Statement, table: Table): boolean {
   return statement.details?.isKeyGiven === true && isThere(statement, table);
 }
 
-/** Who wants to change it. */
+/** The session that makes the change. */
 interface Changer {
   readonly server: Pick<Server, 'recentUpdates'>;
   readonly transaction: Pick<Transaction, 'isRepeatable' | 'sees'>;
 }
 
-/** What forbids the change: another row of the key, or a change that the snapshot misses. */
+/** The unique violation or serialization failure that a change causes; null if none. */
 export function conflictOf(
   statement: Statement,
   table: Table,

@@ -3,7 +3,7 @@ import type { Simulation } from '../kernel/index.ts';
 import type { PostgresEvents } from './events.ts';
 import type { History } from './timeline.ts';
 
-/** What all servers of a run share. */
+/** State shared by all servers of a run. */
 export interface ServerContext {
   readonly sim: Simulation;
   readonly network: Network;

@@ -1,10 +1,9 @@
 /**
- * COPY ... FROM (copyfrom.c, heapam.c:heap_multi_insert): rows are collected until there are 1000
- * or 64 kB of them, then put into the table page by page with one record each; their entries go
- * into the indexes when all of them are there.
+ * COPY ... FROM (copyfrom.c, heapam.c:heap_multi_insert). Rows are buffered up to 1000 rows or 64
+ * kB, then inserted page by page with one WAL record per page. Index entries follow after each
+ * batch. Heap pages use a buffer ring (BAS_BULKWRITE); index pages do not.
  *
- * Kept: the ring through which the table's pages pass (BAS_BULKWRITE), not those of its indexes.
- * Left out: the data's way over the network.
+ * Left out: sending the data over the network.
  */
 import { BufferRing, ringBuffers } from './buffers/rings.ts';
 import type { InsertTarget } from './heap/insert-page.ts';
@@ -20,10 +19,10 @@ import type { WaitState } from './waits.ts';
 /** MAX_BUFFERED_TUPLES and MAX_BUFFERED_BYTES. */
 const MOST_TUPLES = 1000;
 const MOST_BYTES = 65_535;
-/** Processor time is asked for when this much has come together, in nanoseconds. */
+/** Accrued CPU time is charged once it reaches this many nanoseconds. */
 export const SLICE = 50_000;
 
-/** What the size of other rings depends on. */
+/** Placeholder settings that affect only the size of other kinds of ring. */
 const RING = {
   version: 0,
   vacuumBufferUsageLimitBytes: 0,
@@ -32,7 +31,7 @@ const RING = {
   processes: 1,
 };
 
-/** Who copies. */
+/** The session that runs the COPY. */
 export interface CopyHost {
   readonly server: Server;
   readonly transaction: Transaction;
@@ -40,7 +39,7 @@ export interface CopyHost {
   readonly changes: TransactionChanges;
 }
 
-/** Into which table, and the page into which the backend inserts. */
+/** The destination table and the backend's insertion target page. */
 export interface CopyTarget {
   readonly table: Table;
   readonly index: number;
@@ -49,7 +48,7 @@ export interface CopyTarget {
 
 type Copying = Generator<undefined, ErrorResponse | null>;
 
-/** So many rows, from a number on or behind all others; the error if it comes to one. */
+/** Copies `count` rows numbered from `first`, or appended if null. Returns any error. */
 export function* copyRows(
   host: CopyHost,
   target: CopyTarget,
@@ -73,7 +72,7 @@ class Copy {
   private readonly target: CopyTarget;
   private readonly ring: BufferRing | null;
 
-  /** The number of the next row; null: it is behind all others. */
+  /** The number of the next row; null appends. */
   private next: number | null;
 
   constructor(host: CopyHost, target: CopyTarget, first: number | null) {
@@ -136,7 +135,7 @@ class Copy {
     yield host.cpu.serve(time, group);
   }
 
-  /** Pages come in, and what has become of them goes to WAL. */
+  /** Reads the pages and writes the WAL records of one change. */
   private *use(
     reads: readonly TablePage[],
     records: readonly WalRecord[],
@@ -167,7 +166,7 @@ function ringOf(sharedBuffersBytes: number): BufferRing | null {
   return buffers > 0 ? new BufferRing('bulk write', buffers) : null;
 }
 
-/** Whether there is a row already with the number of one that comes. */
+/** Whether any of the `count` row numbers from `first` is already in use. */
 function isTaken({ heap }: Table, first: number, count: number): boolean {
   const end = Math.min(first + count, heap.nextRow);
   for (let row = first; row < end; row++) if (heap.rows.blockOf(row) >= 0) return true;

@@ -1,16 +1,16 @@
 /**
- * What server processes cost in CPU time, as plain data: a `CostProfile` of each machine, which a
- * scenario sets by `hardware.X.profile`, and the tables that a running server looks them up in.
+ * CPU costs of server processes as plain data: a `CostProfile` per host, which a scenario sets with
+ * `hardware.X.profile`, and the lookup tables that a running server uses.
  *
  * The defaults were measured on PostgreSQL 15.18, one core of a 2.6 GHz AMD EPYC, pgbench scale 10
- * with fillfactor 80, everything cached, one client on the same core, as the CPU time of the
- * backend by the kernel's own accounting: per transaction with the prepared protocol select-only
- * 10.3 us, simple-update 44.8, tpcb-like 66.7, BEGIN and END alone 10.7; with the simple protocol
- * 21.5, 69.4, 89.1 and 9.9. The statements' shares are the differences. Other processors differ by
- * tens of per cent: `bench/fidelity/calibrate.ts` finds a machine's own values.
+ * with fillfactor 80, everything cached and one client on the same core, using the kernel's
+ * accounting of backend CPU time. Per transaction with the prepared protocol: select-only 10.3 us,
+ * simple-update 44.8, tpcb-like 66.7, BEGIN and END alone 10.7. With the simple protocol: 21.5,
+ * 69.4, 89.1 and 9.9. Statement costs are the differences. Other CPUs differ by tens of percent;
+ * `bench/fidelity/calibrate.ts` measures a host's own values.
  *
- * Kept: one value for each step that a process takes. Left out: what the processor's caches still
- * hold when it comes back to a process, and the lines that cores take from one another.
+ * Each step of a process has one fixed cost. Left out: CPU cache warmth after a context switch, and
+ * cache-line contention between cores.
  */
 import { MICROSECOND, MILLISECOND, type Nanoseconds } from '../kernel/index.ts';
 import type { MeasuredVerb, Verb } from './statement.ts';
@@ -19,49 +19,49 @@ import type { MeasuredVerb, Verb } from './statement.ts';
 export interface StatementCost {
   /** Parsing, analysing and planning: paid again for each execution in the simple protocol. */
   readonly plan: Nanoseconds;
-  /** Its accesses to cached pages and the insertion of its WAL included. */
+  /** Execution, including cached page accesses and WAL insertion. */
   readonly execute: Nanoseconds;
 }
 
-/** CPU times of a machine, in nanoseconds; those by the byte need not be whole. */
+/** A host's CPU costs in nanoseconds. Per-byte costs may be fractional. */
 export interface CostProfile {
   /** Receiving a message, answering it, and the dispatch between. */
   readonly message: Nanoseconds;
   readonly statements: Readonly<Record<MeasuredVerb, StatementCost>>;
   /** Ending a transaction that wrote: commit record, commit log, ProcArray, locks. */
   readonly commit: Nanoseconds;
-  /** Taking up a row again after waiting for its lock. */
+  /** Rechecking a row after waiting for its lock. */
   readonly recheck: Nanoseconds;
   /** The postmaster's fork, one at a time. */
   readonly fork: Nanoseconds;
-  /** What a new backend does until it can serve; the client waits for it. */
+  /** Backend initialization, which the client waits for. */
   readonly backendStart: Nanoseconds;
-  /** What its first query costs beyond others: it fills the caches of the catalogs. */
+  /** Extra cost of a backend's first query, which fills the catalog caches. */
   readonly firstQuery: Nanoseconds;
-  /** The end of a backend, for which nobody waits. */
+  /** Backend exit, which no client waits for. */
   readonly backendExit: Nanoseconds;
   /** The system calls of a WAL flush, before the device's time. */
   readonly flush: Nanoseconds;
-  /** What the kernel's own threads do for it meanwhile, on any core. */
+  /** Work of kernel threads during a flush, on any core. */
   readonly flushInKernel: Nanoseconds;
-  /** Waking a process that sleeps on its semaphore, paid by who releases the lock. */
+  /** Waking a process that sleeps on its semaphore; charged to the lock's releaser. */
   readonly wake: Nanoseconds;
-  /** Falling asleep and going on: a system call and two switches, paid by who was woken. */
+  /** Sleeping and resuming (a system call and two context switches); charged to the sleeper. */
   readonly sleep: Nanoseconds;
-  /** Waking a process that sleeps on its latch: a signal, paid by who sets it. */
+  /** Waking a process that sleeps on its latch (a signal); charged to the setter. */
   readonly latch: Nanoseconds;
-  /** A write of WAL to the system's cache: the call, and each page of 8 KiB that it copies. */
+  /** Writing WAL to the OS cache: the call, and each 8 KiB page that it copies. */
   readonly walWrite: Nanoseconds;
   readonly walPageWrite: Nanoseconds;
-  /** A walsender's turn: waking, reading WAL from the cache, sending. */
+  /** One walsender iteration: waking, reading WAL from the cache, sending. */
   readonly walSender: Nanoseconds;
-  /** A walsender's turn in which it takes in the replies that have come. */
+  /** One walsender iteration that processes pending replies. */
   readonly walSenderReply: Nanoseconds;
-  /** A walreceiver's turn: waking, receiving, writing to the file, the first reply. */
+  /** One walreceiver iteration: waking, receiving, writing to the file, the first reply. */
   readonly walReceiver: Nanoseconds;
-  /** It goes on after the fsync, or is woken, and reports. */
+  /** A walreceiver's status report after an fsync or a wake-up. */
   readonly walReceiverReply: Nanoseconds;
-  /** The startup process wakes and takes up a batch of records. */
+  /** Waking the startup process for a batch of records. */
   readonly redoWake: Nanoseconds;
   /** Replay of a record on a page that shared buffers hold, and of each byte of it. */
   readonly replayRecord: Nanoseconds;
@@ -135,20 +135,20 @@ export const DEFAULT_COSTS: CostProfile = {
   ...REPLICATION,
   redoPerByte: 6.1, // 96 MB took 0.59 s on one core (PostgreSQL 15, image-rich WAL)
   fullPageImage: 12 * MICROSECOND, // after a checkpoint 10 us more for 0.72 images (PostgreSQL 15)
-  pageFault: 0, // virtual machines took 4 to 11 us; none until it is measured
+  pageFault: 0, // virtual machines took 4 to 11 us; zero unless calibrated
   pageHit: 100,
   pageRead: 1.5 * MICROSECOND, // pread of 8 kB from the cache: 1.47 us in the mean
-  diskRead: 0, // part of the device's time until it is measured
-  // CHECKPOINT of 40,817 pages took the checkpointer 62.7 ms twice; 113 if the cache had none.
+  diskRead: 0, // included in the device's time unless calibrated
+  // CHECKPOINT of 40,817 pages took the checkpointer 62.7 ms twice; 113 with a cold OS cache.
   pageWrite: 1.5 * MICROSECOND,
 };
 
 /**
- * What each row beyond the first costs a statement, in nanoseconds, and each row that a sequential
- * scan looks at. Measured on PostgreSQL 15 (one core of an EPYC, 1,000,000 cached accounts, EXPLAIN
- * ANALYZE without timing, the least of twelve), as the slope from 1 to 1,001 rows: of neighbours by
- * BETWEEN 80 ns read, 410 locked, 2,770 updated, 320 deleted; scattered by IN 4,500 read; count(*)
- * 45 ms. Other machines scale as a prepared SELECT of one row does, its message included.
+ * Marginal CPU costs in nanoseconds, mostly per row after a statement's first. Measured on
+ * PostgreSQL 15 (one EPYC core, 1,000,000 cached accounts, EXPLAIN ANALYZE without timing, minimum
+ * of twelve) as the slope from 1 to 1,001 rows. Adjacent rows (BETWEEN): 80 ns read, 410 locked,
+ * 2,770 updated, 320 deleted. Scattered rows (IN): 4,500 read. count(*): 45 ms. Other hosts are
+ * scaled by their cost of a prepared single-row SELECT, including its message.
  */
 export const FURTHER_ROWS = {
   select: 80,
@@ -157,17 +157,17 @@ export const FURTHER_ROWS = {
   insert: 2_770,
   delete: 320,
   /**
-   * A row's key leads to versions that it has left behind: an entry, and each version of the chain
-   * behind it (PostgreSQL 15.18: SELECT by EXPLAIN behind 12,000 updates under a held snapshot, 1
-   * to 180 versions a page: 448 to 651 us, 118 to 190 where chains were long; and `pageHit`).
+   * Passing over a row's old versions: one index entry, and each version in its chain, in addition
+   * to `pageHit`. PostgreSQL 15.18, EXPLAIN of a SELECT after 12,000 updates under a held snapshot,
+   * 1 to 180 versions per page: 448 to 651 us, or 118 to 190 with long chains.
    */
   staleEntry: 30,
   staleVersion: 12,
-  /** On top of it, for a descent of its own through the index to a page of its own. */
+  /** Extra cost of a row that needs its own index descent and heap page. */
   scattered: 4_400,
   /**
-   * A row of a COPY, and an entry of it in an index: 600,000 rows of three integers in 356 and 403
-   * ms, 200,000 with a primary key in 406 and 428 (PostgreSQL 15.18, on a machine in use).
+   * A COPY row, and one of its index entries: 600,000 rows of three integers took 356 and 403 ms,
+   * 200,000 with a primary key 406 and 428 (PostgreSQL 15.18 on a busy host).
    */
   copied: 630,
   entered: 1_450,
@@ -183,11 +183,11 @@ export const FURTHER_ROWS = {
   fetchedByte: 1.4,
   scanned: 45,
   /**
-   * Planning on partitions (PostgreSQL 15.18 on a like machine, whose prepared SELECT took 10.8 us;
-   * least of 20 to 40 planning times of EXPLAIN, 1 to 200 partitions with 0, 1, 2 and 4 indexes; a
-   * plain SELECT took 4 us): the partitioned table itself; each partition beyond the first, each
-   * of its indexes, each index that fits a condition. Comparisons with < or > are looked up in
-   * histograms, and their ends in the index.
+   * Planning with partitions: the partitioned table, each partition after the first, each of its
+   * indexes, and each index that matches a condition. Inequalities cost a histogram lookup, and an
+   * index probe at the histogram's ends. PostgreSQL 15.18 on a similar host (prepared SELECT: 10.8
+   * us; planning a plain SELECT: 4 us), minimum of 20 to 40 EXPLAIN planning times, 1 to 200
+   * partitions with 0, 1, 2 and 4 indexes.
    */
   partitionedPlanned: 4_000,
   partitionPlanned: 2_100,
@@ -196,73 +196,71 @@ export const FURTHER_ROWS = {
   rangePlanned: 2_400,
   extremePlanned: 2_800,
   /**
-   * A file opened again whose size is asked for: 1,000 to 2,500 files took 3.1 to 4.3 us each
-   * longer with max_files_per_process 1,000 than with 19,000.
+   * Reopening a file to get its size: 1,000 to 2,500 files each took 3.1 to 4.3 us longer with
+   * max_files_per_process 1,000 than with 19,000.
    */
   fileOpened: 4_000,
   /**
-   * Another partition in a plan: its state, its scan begun and ended (the same server; 10 to 100
-   * partitions, always the same key). In the extended protocol what the scans had of memory goes
-   * back to the kernel with each execution: 1.75 page faults of 1.9 us each for a partition.
+   * Initializing and ending the scan of one more partition (same server, 10 to 100 partitions, a
+   * fixed key). In the extended protocol each execution returns the scans' memory to the kernel,
+   * which costs 1.75 page faults of 1.9 us per partition.
    */
   partition: 1_900,
   partitionMemory: 3_300,
   /**
-   * A page that the processor's caches do not hold: 100 rows of as many pages of a table of 270 MB
-   * took pgbench 182 us with keys drawn at random, 42 with always the same; by EXPLAIN, with pauses
-   * between, 170 to 260 and 30.
+   * A page missing from the CPU caches: 100 rows on 100 pages of a 270 MB table took 182 us in
+   * pgbench with random keys and 42 with fixed keys; 170 to 260 and 30 in EXPLAIN with pauses.
    */
   coldPage: 1_400,
   /**
-   * Nodes above scans, by differences of queries on tables of 1,000,000 and 100,000 rows of 96
-   * bytes (PostgreSQL 15, two runs on a machine that others used as well): a row that a filter
-   * looks at, that an aggregate takes in, that finds its group in a hash table or makes one, that
-   * ends a group in order.
+   * Nodes above scans, per row: filtering, aggregating, finding a hash group, creating one, and
+   * ending a sorted group. From differences between queries on 1,000,000 and 100,000 rows of 96
+   * bytes (PostgreSQL 15, two runs on a shared host).
    */
   filtered: 40,
   aggregated: 10,
   hashed: 20,
   newGroup: 550,
   sortedGroup: 90,
-  /** A row into the hash table of a join, one looked up in it, one merged, a pair made. */
+  /** Joins, per row: hash build, hash probe, merge, and output. */
   hashBuilt: 95,
   hashProbed: 65,
   merged: 25,
   joined: 10,
-  /** An inner side begun anew, and a key found in a Memoize. */
+  /** A rescan of the inner side, and a Memoize hit. */
   rescan: 170,
   memoized: 95,
-  /** A comparison of keys that are numbers, and a row copied for a sort; one given from memory. */
+  /** A numeric key comparison, copying a row into a sort, and returning a row from memory. */
   compared: 11,
   collected: 40,
   given: 15,
-  /** A tuple written to a temporary file and read, beyond its pages. */
+  /** Writing a tuple to a temporary file and reading it back, excluding page I/O. */
   spilled: 100,
   /** A tuple that a worker sends to its leader. */
   sent: 100,
   /**
-   * A value of a column into a compressed batch, and out of one: Simple-8b of differences takes 1
-   * to 8 ns and 1 to 1.3, XOR of floating point 2.5 and 1.7 (both written in C after their papers,
-   * -O2, 1,000 values, the machine of the rest); TimescaleDB's own code was not measured.
+   * Compressing and decompressing one column value. Delta Simple-8b takes 1 to 8 ns and 1 to 1.3;
+   * floating-point XOR takes 2.5 and 1.7 (C implementations of the papers, -O2, 1,000 values, same
+   * host). TimescaleDB's own code was not measured.
    */
   compressed: 5,
   decompressed: 1.5,
-  /** A worker: forked, told of the leader's state, ended. One with nothing to do took 6.6 ms. */
+  /** Forking, initializing and ending a parallel worker. One with no work took 6.6 ms. */
   worker: 6_600_000,
-  /** A table or an index of a plan that was kept: locked anew, and released. */
+  /** Locking and releasing one table or index of a cached plan. */
   relationLocked: 90,
   /**
-   * A table that a backend has not opened before, and an index: by the difference between the first
-   * and the next EXPLAIN of a session, 100 partitions with 0, 1, 2 and 4 indexes.
+   * A backend's first opening of a table, and of an index: the difference between a session's first
+   * and second EXPLAIN, 100 partitions with 0, 1, 2 and 4 indexes.
    */
   tableOpened: 38_000,
   indexOpened: 16_000,
-  /** Of ATTACH, DETACH and DROP for each other partition: 0.61 ms with 500, 0.16 with 10. */
+  /** ATTACH, DETACH and DROP, per sibling partition: 0.61 ms with 500, 0.16 with 10. */
   siblingRead: 900,
-  /** A foreign key's query for one row (`foreign-keys.ts`); one on partitions is planned. */
+  /** A foreign key's query for one row (`foreign-keys.ts`); with partitions it is also planned. */
   foreignKey: 2_700,
   referenced: 4_200,
-  foreignKeyPlanned: 16_600, // beside `partitionedPlanned`
+  foreignKeyPlanned: 16_600, // in addition to `partitionedPlanned`
   /**
    * Inside PL/pgSQL (`routines.ts`): a step without SQL, a call, and a query or a change of one row
    * by its key. Backend CPU time of loops on PostgreSQL 15, least of four runs, per iteration:
@@ -274,11 +272,10 @@ export const FURTHER_ROWS = {
   routineQuery: 2_400,
   routineChange: 5_250,
   /**
-   * Logical decoding by a walsender: a byte of WAL, a record, the end of a transaction that has
-   * changed rows; on top of it a row that is published, and a transaction that is sent. A row
-   * that an apply worker inserts (without its entries in indexes), updates, deletes. Pairs of
-   * 15.18, least of five runs of 2,000 to 8,000 rows, in units of a scan's 45 ns a row at the same
-   * time: rows of 30 to 1,500 bytes with and without an index, by themselves and together.
+   * Logical decoding, per WAL byte, record and writing transaction, plus per published row and sent
+   * transaction. Then the apply worker's insert (excluding index entries), update and delete.
+   * Measured on 15.18 pairs, minimum of five runs of 2,000 to 8,000 rows, normalized to a scan's 45
+   * ns per row: rows of 30 to 1,500 bytes, with and without an index, singly and batched.
    */
   decodedByte: 1.2,
   decodedRecord: 900,
@@ -297,19 +294,19 @@ export const SCRAM_CLIENT_TIME = 3 * MILLISECOND;
 
 type ByVerb = Readonly<Record<Verb, Nanoseconds>>;
 
-/** A machine's costs as a running server uses them: whole statements by verb and protocol. */
+/** A host's costs as a running server uses them: whole statements by command and protocol. */
 export interface Costs extends CostProfile {
   /** CPU time of one statement on an open connection, without that of a commit which writes. */
   statement(verb: Verb, prepared: boolean): Nanoseconds;
-  /** What of it is the planner's in the simple protocol. */
+  /** The planner's part of `statement` in the simple protocol. */
   planner(verb: Verb): Nanoseconds;
-  /** What of it is the executor's. */
+  /** The executor's part of `statement`. */
   executor(verb: Verb): Nanoseconds;
   /** CPU time of one of `FURTHER_ROWS`. */
   furtherRow(kind: keyof typeof FURTHER_ROWS): number;
   /** CPU time of redo after a crash. */
   redo(bytes: number): Nanoseconds;
-  /** CPU time of replaying so many records on a standby. */
+  /** CPU time of replaying `records` WAL records on a standby. */
   replay(records: number, bytes: number): Nanoseconds;
 }
 
@@ -330,37 +327,36 @@ export function costsOf(profile: CostProfile): Costs {
 }
 
 /**
- * Of parsing, analysing, rewriting and planning the planner's share: EXPLAIN told 3.5 to 4 us of a
- * SELECT of one row whose simple protocol took 8 to 10 us more than the prepared one.
+ * The planner's share of parsing, analysis, rewriting and planning. EXPLAIN reported 3.5 to 4 us
+ * for a single-row SELECT that took 8 to 10 us longer in the simple protocol than prepared.
  */
 const PLANNER_SHARE = 0.4;
 
-/** A prepared SELECT of one row, by which machines are compared: one measured whole. */
+/** CPU time of a prepared single-row SELECT, the directly measured figure that scales hosts. */
 function oneSelect({ message, statements }: CostProfile): Nanoseconds {
   return message + statements.select.execute;
 }
 
 /**
- * A DELETE of one row by its key, of what planning and executing an UPDATE takes. PostgreSQL 15,
- * 1,000,000 rows in shared buffers, 60,000 statements of one session by themselves, asynchronous
- * commits, processor time of the backend, the middle of three runs: 25.8 us an UPDATE and 22.6 a
- * DELETE, prepared 19.9 and 18.2, of which messages and commit are 9.
+ * Cost of a DELETE by key relative to an UPDATE. PostgreSQL 15, 1,000,000 rows in shared buffers,
+ * 60,000 asynchronous autocommit statements in one session, backend CPU time, median of three runs:
+ * UPDATE 25.8 us and DELETE 22.6; prepared 19.9 and 18.2, of which messages and commit are 9.
  */
 const DELETE_OF_UPDATE = 0.82;
 
 /**
- * FETCH of one row and CLOSE beyond their messages, of what BEGIN takes so. PostgreSQL 15.18,
- * processor time of a backend in 4,000 transactions, least of six runs: BEGIN 9.5 us, a SELECT of
- * one row 49, DECLARE of the same 44, FETCH 17, CLOSE 17.
+ * Cost of a single-row FETCH or a CLOSE relative to BEGIN, excluding messages. PostgreSQL 15.18,
+ * backend CPU time over 4,000 transactions, minimum of six runs: BEGIN 9.5 us, a single-row SELECT
+ * 49, its DECLARE 44, FETCH 17, CLOSE 17.
  */
 const OF_CURSOR = 4;
 
 /*
- * The three of two-phase commit take what a COMMIT with its record takes. The same server: 95 us
- * for an UPDATE with its COMMIT, 143 with PREPARE TRANSACTION and COMMIT PREPARED, 140 undone.
+ * Each two-phase command costs as much as a writing COMMIT. On the same server an UPDATE took 95 us
+ * with COMMIT, 143 with PREPARE TRANSACTION and COMMIT PREPARED, and 140 rolled back.
  */
 
-/** Every verb in the same order, so that all tables have one shape. */
+/** Builds a cost table. Commands are always in the same order, so all tables share one shape. */
 function table({ message, statements, commit }: CostProfile, plans: boolean): ByVerb {
   const of = (verb: MeasuredVerb, share = 1) => {
     const { plan, execute } = statements[verb];
@@ -379,12 +375,12 @@ function table({ message, statements, commit }: CostProfile, plans: boolean): By
     release: of('begin'),
     'rollback to': of('rollback'),
     'replay position': of('select'),
-    alter: of('begin'), // and what `table-command.ts` and `partitioning/definition.ts` say
+    alter: of('begin'), // plus costs in `table-command.ts`, `partitioning/definition.ts`
     lock: of('begin'),
-    vacuum: of('begin'), // and what its pages cost
+    vacuum: of('begin'), // plus the cost of its pages
     checkpoint: of('begin'), // it waits for the checkpointer
     declare: of('select'),
-    fetch: of('begin', OF_CURSOR), // and what its plan does
+    fetch: of('begin', OF_CURSOR), // plus the cost of its plan
     close: of('begin', OF_CURSOR),
     'prepare transaction': of('commit') + commit,
     'commit prepared': of('commit') + commit,

@@ -1,16 +1,14 @@
 /**
- * Cursors: queries that a session reads in portions (portalcmds.c, pquery.c). DECLARE plans the
- * query, takes its snapshot and locks its table; FETCH runs the plan until it has so many rows more
- * and leaves it where it is. Until CLOSE or the end of the transaction the snapshot keeps row
- * versions from being removed, and the pin on the page at which the scan stands keeps a standby's
- * replay from cleaning that page. WITH HOLD reads the rest when its transaction commits, keeps it,
- * and needs neither from then on.
+ * Cursors (portalcmds.c, pquery.c). DECLARE plans the query, takes its snapshot and locks its
+ * table. FETCH runs the plan for the requested rows and suspends it. Until CLOSE or transaction
+ * end, the snapshot holds back cleanup, and on a standby the pin on the scan's current page blocks
+ * replay from cleaning that page. WITH HOLD materializes the remaining rows at commit and then
+ * needs neither.
  *
- * Left out: SCROLL and moves backwards, WHERE CURRENT OF; the temporary file of a held cursor whose
- * rows exceed work_mem; that the memory of a cursor's sort outlives the next statement; pins on a
- * primary, where vacuum passes over the page that a cursor is at; the pin of an index-only scan on
- * its leaf, in whose place the row's page has one. Rows are those that there are at the FETCH, not
- * those of the snapshot.
+ * Left out: SCROLL and backward moves; WHERE CURRENT OF; the temporary file of a held cursor that
+ * exceeds work_mem; sort memory after the next statement; pins on a primary, where vacuum skips the
+ * pinned page; an index-only scan's leaf pin (the heap page is pinned instead). FETCH returns the
+ * rows that exist at that time, not those of the snapshot.
  */
 import { ACCESS_SHARE } from './locking/lock-modes.ts';
 import { type ErrorResponse, errorOf } from './messages.ts';
@@ -20,15 +18,15 @@ import type { PlanHost } from './plan/plan-host.ts';
 import { PlanRunner, type Running } from './plan/plan-runner.ts';
 import type { Statement } from './statement.ts';
 
-/** What is said of a cursor beyond its query. */
+/** The cursor options of a DECLARE, FETCH or CLOSE. */
 export interface CursorCommand {
-  /** CLOSE ALL has none. */
+  /** Null for CLOSE ALL. */
   readonly name: string | null;
-  /** FETCH: how many rows. */
+  /** The row count of a FETCH. */
   readonly rows: number;
   /** WITH HOLD. */
   readonly isHeld: boolean;
-  /** NO SCROLL: what has been fetched is not wanted again. */
+  /** NO SCROLL: fetched rows are never needed again. */
   readonly isForwardOnly: boolean;
 }
 
@@ -38,17 +36,17 @@ const NOT_IN_BLOCK = errorOf('25P01', 'DECLARE CURSOR can only be used in transa
 const DUPLICATE = errorOf('42P03', 'cursor already exists');
 const UNKNOWN = errorOf('34000', 'cursor does not exist');
 
-/** One query that stands still between two FETCHes. */
+/** A query that is suspended between FETCHes. */
 class Cursor {
   readonly command: CursorCommand;
-  /** Which one of its session's it is, by the order of their declarations. */
+  /** Sequence number among the session's declarations. */
   readonly number: number;
   private readonly host: PlanHost;
   private readonly statement: Statement;
   private plan: PlanRunner;
   private running: Finishing;
   private fetched = 0;
-  /** Rows that the present FETCH still waits for. */
+  /** Rows that the current FETCH still needs. */
   private wanted = 0;
   private stands = false;
   private isAtEnd = false;
@@ -68,7 +66,7 @@ class Cursor {
     return new PlanRunner(this.host, details!.plan!, prepared, false);
   }
 
-  /** Goes on from where it stands until it has so many rows more, or there are none. */
+  /** Resumes the plan until it has produced `rows` more rows or ends. */
   *fetch(rows: number): Finishing {
     this.wanted = rows;
     while (!this.isAtEnd) {
@@ -82,7 +80,7 @@ class Cursor {
     return null;
   }
 
-  /** Rows have come; at the last one that is wanted it stands still, with the page pinned. */
+  /** Consumes rows from the plan. Suspends after the last wanted row, with its page pinned. */
   private *take(rows: number): Running {
     for (let left = rows; ; ) {
       const given = Math.min(left, this.wanted);
@@ -98,7 +96,7 @@ class Cursor {
     }
   }
 
-  /** Reads what FETCH may still ask for; of one that could go back all of it, from the start. */
+  /** Materializes the remaining rows, or all rows if scrollable. Returns the unfetched count. */
   *store(): Generator<undefined, ErrorResponse | number> {
     const before = this.fetched;
     if (!this.command.isForwardOnly) {
@@ -112,29 +110,29 @@ class Cursor {
     return (yield* this.fetch(Number.POSITIVE_INFINITY)) ?? this.fetched - before;
   }
 
-  /** Its scans let go of their pages. */
+  /** Ends the plan, releasing its pins. */
   close(): void {
     this.running.return(null);
   }
 }
 
-/** DECLARE, FETCH, CLOSE, and a COMMIT that has cursors WITH HOLD to read first. */
+/** Whether `Cursors` handles the statement: DECLARE, FETCH, CLOSE, or COMMIT (for WITH HOLD). */
 export function isOfCursors({ verb, details }: Statement): boolean {
   return verb === 'commit' || (details !== null && details.cursor !== null);
 }
 
-/** Who executes the statements of a session. */
+/** The executor of a session. */
 interface Session extends PartsExecutor {
   readonly planned: PlanHost;
 }
 
-/** Those of one session. */
+/** The cursors of one session. */
 export class Cursors {
-  /** How many were declared: a mark for subtransactions. */
+  /** Number of cursors declared so far; savepoints record it. */
   declared = 0;
   /** In the order in which their snapshots were taken. */
   private readonly open: Cursor[] = [];
-  /** Rows that are left of those that have outlived their transaction. */
+  /** Remaining row counts of the held cursors that have outlived their transaction. */
   private readonly stored = new Map<string, number>();
   private readonly session: Session;
 
@@ -142,12 +140,12 @@ export class Cursors {
     this.session = session;
   }
 
-  /** Whether a COMMIT has to read some to their ends first. */
+  /** Whether COMMIT must first materialize a WITH HOLD cursor. */
   get areHeld(): boolean {
     return this.open.some(({ command }) => command.isHeld);
   }
 
-  /** Does such a statement; the error if it comes to one. */
+  /** Executes a cursor statement. Returns the error, or null on success. */
   *finish(statement: Statement): Finishing {
     if (statement.verb === 'commit') return yield* this.store();
     const { name, rows } = statement.details!.cursor!;
@@ -202,7 +200,7 @@ export class Cursors {
     return null;
   }
 
-  /** A subtransaction is undone: those that were declared in it go. */
+  /** On subtransaction rollback, closes the cursors declared after the first `declared`. */
   undo(declared: number): void {
     while ((this.open.at(-1)?.number ?? 0) > declared) this.drop(this.open.length - 1);
   }
@@ -213,7 +211,7 @@ export class Cursors {
     server.procArray.array.closeCursor(proc.entry, at);
   }
 
-  /** The transaction is over, and its snapshots with it. */
+  /** Closes all open cursors at transaction end. */
   end(): void {
     while (this.open.length > 0) this.open.pop()!.close();
   }

@@ -1,9 +1,9 @@
 /**
- * What happens in such detail that a run keeps no account of it: it is no part of the trace nor of
- * its digest, and costs next to nothing while nobody listens. Who listens cannot change the run.
+ * An event source too fine-grained for the trace and its digest. It costs almost nothing without
+ * observers, and observers cannot change the run.
  */
 export class Detail<Fields extends number[]> {
-  /** Whether it is worth finding out what there is to tell. */
+  /** Lets emitters skip computing the fields when there are no observers. */
   isObserved = false;
   private readonly observers: ((...fields: Fields) => void)[] = [];
 

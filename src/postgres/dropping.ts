@@ -1,17 +1,18 @@
 /**
- * DROP DATABASE and DROP TABLESPACE, as far as other servers and sessions notice them
- * (dbcommands.c: dropdb, tablespace.c: DropTableSpace).
+ * The effects of DROP DATABASE and DROP TABLESPACE on other servers and sessions (dbcommands.c:
+ * dropdb, tablespace.c: DropTableSpace).
  *
- * Kept: nobody else may be connected to the database, which is waited for up to 5 s; an immediate
- * checkpoint; the record that makes standbys end their sessions there; new connections are refused.
- * Left out: what is in it. Tables of a run are those of one database; clients of another one have a
- * connection of their own and find the same tables.
+ * DROP DATABASE waits up to 5 s for other sessions to leave, requests an immediate checkpoint and
+ * writes the record that makes standbys end their sessions. New connections are then rejected.
+ *
+ * Left out: the contents. All tables of a run belong to one database; clients of another database
+ * connect separately but find the same tables.
  */
 import { MILLISECOND } from '../kernel/index.ts';
 import type { Server } from './server.ts';
 import { DATABASE_DROPPED, TABLESPACE_DROPPED } from './wal/contents.ts';
 
-/** CountOtherDBBackends: so many looks, and the time between. */
+/** CountOtherDBBackends: the number of polls and their interval. */
 const TRIES = 50;
 const PAUSE = 100 * MILLISECOND;
 /** xl_dbase_drop_rec with one tablespace, and xl_tblspc_drop_rec, with their headers. */
@@ -20,7 +21,7 @@ const TABLESPACE_BYTES = 30;
 
 type Working<T> = Generator<undefined, T, undefined>;
 
-/** Null, or Postgres's error. */
+/** Drops the database. Returns Postgres's error message, or null on success. */
 export function* dropDatabase(server: Server, name: string): Working<string | null> {
   const { context, checkpointer, wal, storage } = server;
   if (server.inRecovery) return 'cannot execute DROP DATABASE in a read-only transaction';

@@ -5,7 +5,7 @@ export function fatal(sqlstate: string, message: string): ErrorResponse {
   return { type: 'error', sqlstate, message, fatal: true };
 }
 
-/** The errors of this model, with Postgres's codes and words (errcodes.txt). */
+/** The modelled errors, with Postgres's codes and messages (errcodes.txt). */
 export const ERRORS = {
   readOnly: errorOf('25006', 'cannot execute in a read-only transaction'),
   inRecovery: errorOf('25006', 'cannot execute LISTEN or NOTIFY during recovery'),
@@ -84,7 +84,7 @@ export const ERRORS = {
   adminShutdown: fatal('57P01', 'terminating connection due to administrator command'),
 } as const satisfies Record<string, ErrorResponse>;
 
-/** What a wait for a lock may end in. */
+/** The error for each way in which a lock wait can fail. */
 export const LOCK_ERRORS = {
   deadlock: ERRORS.deadlock,
   'lock timeout': ERRORS.lockTimeout,

@@ -1,69 +1,69 @@
 import type { Topic, Trace } from '../kernel/index.ts';
 import { RowEvents } from './row-events.ts';
 
-/** What servers let the world observe. `server` is a server's index, `branch` a branch's. */
+/** The trace topics that servers emit. `server` is a server's index, `branch` a timeline's. */
 export class PostgresEvents {
-  /** The server has come into a state (an index of SERVER_STATES). */
+  /** The server entered a state (an index into SERVER_STATES). */
   readonly state: Topic<[server: number, state: number]>;
-  /** Its default_transaction_read_only was set (1) or unset (0). */
+  /** default_transaction_read_only was set (1) or unset (0). */
   readonly readOnly: Topic<[server: number, isReadOnly: number]>;
-  /** A client backend started or ended; so many there are now. */
+  /** A client backend started or ended; `count` is the new total. */
   readonly connections: Topic<[server: number, count: number]>;
-  /** Memory of its host that the server has: shared buffers and all backends. In bytes. */
+  /** Host memory used by shared buffers and all backends, in bytes. */
   readonly memory: Topic<[server: number, bytes: number]>;
-  /** A commit record has been inserted: from here on the transaction survives if its WAL does. */
+  /** A commit record was inserted. The transaction now survives if its WAL does. */
   readonly committed: Topic<[server: number, branch: number, lsn: number]>;
-  /** The WAL is on the server's disk up to here. */
+  /** WAL is flushed to the server's disk up to `lsn`. */
   readonly flushed: Topic<[server: number, lsn: number]>;
-  /** A server has begun a timeline of its own. */
+  /** A server was promoted and started a new timeline. */
   readonly promoted: Topic<[server: number, branch: number, forkLsn: number]>;
-  /** A standby's positions: handed to its network card, written, flushed there, replayed. */
+  /** A standby's positions: sent to it, then written, flushed and replayed there. */
   readonly sent: Topic<[standby: number, lsn: number]>;
   readonly standbyWritten: Topic<[standby: number, lsn: number]>;
   readonly standbyFlushed: Topic<[standby: number, lsn: number]>;
   readonly replayed: Topic<[standby: number, lsn: number]>;
-  /** A server's data directory was brought up to another's: by a copy (0), by pg_rewind (1). */
+  /** A data directory was rebuilt from another server by a base backup (0) or pg_rewind (1). */
   readonly rebuilt: Topic<[server: number, how: number, bytes: number, duration: number]>;
-  /** pg_rewind has taken so much of a server's own WAL away, in bytes. */
+  /** pg_rewind discarded `bytes` of the server's diverged WAL. */
   readonly diverged: Topic<[server: number, bytes: number]>;
-  /** A standby's walreceiver streams from now on (1), or does not any more (0). */
+  /** A standby's walreceiver started (1) or stopped (0) streaming. */
   readonly streaming: Topic<[standby: number, isStreaming: number]>;
-  /** restore_command has brought a segment from the archive, which ends here. */
+  /** restore_command restored the segment that ends at `lsn`. */
   readonly restored: Topic<[standby: number, lsn: number]>;
   /** Lags as the primary computes them, in nanoseconds. */
   readonly lag: Topic<[standby: number, write: number, flush: number, replay: number]>;
-  /** A checkpoint has moved the redo pointer; `requested` is 0 for one by time. */
+  /** A checkpoint moved the redo pointer; `requested` is 0 for a timed checkpoint. */
   readonly checkpoint: Topic<[server: number, redoLsn: number, requested: number]>;
-  /** It has written so many pages out of shared buffers, and begins with its fsyncs. */
+  /** A checkpoint finished writing `buffers` pages and starts its sync phase. */
   readonly checkpointWritten: Topic<[server: number, buffers: number]>;
-  /** It is over; times in nanoseconds, those of both phases. A restartpoint is one too. */
+  /** A checkpoint or restartpoint completed. Phase durations are in nanoseconds. */
   readonly checkpointCompleted: Topic<
     [server: number, buffers: number, writeTime: number, syncTime: number]
   >;
-  /** What pg_wal takes on the disk, and how much of it waits to be archived, in bytes. */
+  /** The size of pg_wal and the part that awaits archiving, in bytes. */
   readonly walFiles: Topic<[server: number, bytes: number, backlog: number]>;
-  /** A replication slot was made, dropped, taken (`active` 1) or left; slots by their number. */
+  /** A replication slot was created, dropped, acquired (`active` 1) or released. */
   readonly slot: Topic<[server: number, slot: number, active: number]>;
-  /** A checkpoint has given a slot up (an index of INVALIDATION_CAUSES). */
+  /** A checkpoint invalidated a slot (`cause` indexes INVALIDATION_CAUSES). */
   readonly slotInvalidated: Topic<[server: number, slot: number, cause: number]>;
-  /** A query of a standby was ended for replay's sake (an index of CONFLICT_REASONS). */
+  /** A recovery conflict ended a standby query (`reason` indexes CONFLICT_REASONS). */
   readonly recoveryConflict: Topic<[server: number, reason: number]>;
-  /** A process has met what it cannot go on from, and the server crashes. */
+  /** A process raised PANIC, which crashes the server. */
   readonly panic: Topic<[server: number]>;
-  /** The kernel has killed a backend that had so many bytes, and so the server crashes. */
+  /** The OOM killer killed a backend that used `bytes`, which crashes the server. */
   readonly oomKill: Topic<[server: number, bytes: number]>;
 
-  /** A vacuum of a table begins; `forced` is 1 for one against wraparound. */
+  /** A vacuum started; `forced` is 1 for an anti-wraparound vacuum. */
   readonly vacuumBegan: Topic<[server: number, table: number, forced: number]>;
-  /** A vacuum is over; `done` is 0 if it was cancelled. */
+  /** A vacuum ended; `done` is 0 if it was cancelled. */
   readonly vacuumEnded: Topic<[server: number, table: number, done: number, removed: number]>;
-  /** A worker of autovacuum started or ended; so many there are now. */
+  /** An autovacuum worker started or ended; `count` is the new total. */
   readonly autovacuumWorkers: Topic<[server: number, count: number]>;
 
-  /** A commit by MySQL's rule is answered; 1: enough replicas had received it. */
+  /** A MySQL-style semi-synchronous commit was acknowledged; 1 if enough replicas received it. */
   readonly semiSync: Topic<[server: number, received: number]>;
 
-  /** What sessions read and write: a history can be made of it. */
+  /** Row reads and writes per session, from which a history can be built. */
   readonly rows = new RowEvents();
 
   constructor(trace: Trace) {

@@ -1,15 +1,15 @@
 /**
- * Executes one backend's statements on the tables: locks, pages, WAL. What takes no simulated time
- * is done at once, in `begin`; whatever has to be waited for, in `finish`: a lock, a page that is
- * not in shared buffers, processor time for copies and images.
+ * Executes one backend's statements on tables: locks, pages and WAL. `begin` does everything that
+ * takes no simulated time. `finish` does whatever must wait: for a lock, a page outside shared
+ * buffers, or CPU time for page copies and full-page images.
  *
- * Kept: the table's lock and the row's before the change, pages in the order in which an index scan
- * reads them, the change's WAL records with their images, hint bits and pruning by readers, undoing
- * on abort (the versions stay, dead), several rows one after the other, sequential scans through a
- * ring and with their reads ahead, error 40001. Left out: a change is made before the pages that it
- * needs have come in, so another backend that has them can see it some milliseconds early; an
- * inserted row that is not committed is a row that others wait for, where in Postgres an UPDATE
- * does not see it; the dead tuple of an INSERT that fails with 23505.
+ * Models table and row locks before a change, page accesses in index-scan order, WAL records with
+ * full-page images, hint bits and pruning by readers, dead versions left by aborts, multi-row
+ * statements, sequential scans with a ring and read-ahead, and error 40001.
+ *
+ * Left out: a change is applied before its pages are read, so another backend can see it a few
+ * milliseconds early. An UPDATE waits for an uncommitted inserted row, which in Postgres it would
+ * not see. An INSERT that fails with 23505 leaves no dead tuple.
  */
 import { scanIndex } from './access.ts';
 import { isAboutBatches, isLookUpInBatches, useBatches } from './columnar/statements.ts';
@@ -55,7 +55,7 @@ import type { Transaction } from './transaction.ts';
 import { TransactionChanges } from './transaction-changes.ts';
 import type { WaitState } from './waits.ts';
 
-/** What a statement that could not be done at once stopped at. */
+/** The reason a statement could not complete in `begin`. */
 type Obstacle =
   | 'relations'
   | 'relation lock'
@@ -65,7 +65,7 @@ type Obstacle =
   | 'processor'
   | 'error';
 
-/** What a statement does to a table's pages. */
+/** The pages that a statement reads and the WAL records that it writes. */
 type Work = Pick<TableRead, 'reads' | 'records'>;
 
 type Finishing = Generator<undefined, ErrorResponse | null, undefined>;
@@ -76,16 +76,16 @@ export class Executor implements RowChanger {
   private request: LockRequest = 'granted';
   private table: Table | null = null;
   private work: Work = NO_WORK;
-  /** How many of its pages have been used, and which one is new to its file; -1: none. */
+  /** Pages of `work.reads` accessed so far. `newPage` extends the file, or is -1. */
   private used = 0;
   private newPage = -1;
   private setsHints = false;
   private error: ErrorResponse | null = null;
   isLeftOut = false;
-  /** Processor time owed for copies of pages, images and page faults. */
+  /** Accrued CPU time for page copies, full-page images and page faults. */
   private owed = 0;
   readonly planned: PlannedStatements;
-  /** What the transaction has changed. */
+  /** The current transaction's changes. */
   readonly changes: TransactionChanges;
   /** Per table the page into which the backend inserts (rd_smgr's target block). */
   private readonly targets: InsertTarget[] = [];
@@ -113,7 +113,7 @@ export class Executor implements RowChanger {
     this.changes = new TransactionChanges(server);
   }
 
-  /** Begins a query or a change. True: it is done; false: `yield* finish()`. */
+  /** Starts a query or change. Returns true if done; otherwise the caller runs `finish`. */
   begin(statement: Statement): boolean {
     const { relation, details } = statement;
     this.obstacle = 'relations';
@@ -128,7 +128,7 @@ export class Executor implements RowChanger {
     return this.request === 'granted' && this.operate(statement);
   }
 
-  /** Does the rest of a statement; the error if it comes to one. */
+  /** Completes a statement. Returns the error, or null on success. */
   *finish(statement: Statement): Finishing {
     const { server, transaction } = this;
     if (statement.verb === 'checkpoint') return yield* server.checkpointer.checkpointNow();
@@ -142,7 +142,7 @@ export class Executor implements RowChanger {
     return yield* this.rest(statement);
   }
 
-  /** What there is to do once the table is locked. */
+  /** Runs the remainder of a statement whose table is locked. */
   *rest(statement: Statement): Finishing {
     const { server, transaction } = this;
     if (this.obstacle !== 'rows') return yield* this.finishRow(statement);
@@ -175,7 +175,7 @@ export class Executor implements RowChanger {
     return rowLockOf(statement) === null ? null : yield* this.eachRow(statement);
   }
 
-  /** One row, whose table is locked. */
+  /** Runs a single-row statement whose table is locked. */
   *changeRow(statement: Statement): Finishing {
     if (this.routines.intercepts(statement)) return yield* this.routines.changeRow(statement);
     this.owed = 0;
@@ -187,7 +187,7 @@ export class Executor implements RowChanger {
     return routeRow(this, routing);
   }
 
-  /** What one row has to wait for. */
+  /** Completes a single-row statement, waiting for its row lock, pages and CPU time. */
   private *finishRow(statement: Statement): Finishing {
     const { locks, owner, server } = this;
     if (this.obstacle === 'row lock') {
@@ -209,7 +209,7 @@ export class Executor implements RowChanger {
     return null;
   }
 
-  /** Rows one after the other, each with its lock. */
+  /** Locks and processes the statement's rows one at a time. */
   private *eachRow(statement: Statement): Finishing {
     const { host, group, storage } = this.server;
     const further = furtherRow(statement, this.server.costs);
@@ -227,7 +227,7 @@ export class Executor implements RowChanger {
     return this.transaction.cancellation;
   }
 
-  /** The table is locked: the row, then the pages. True if that was all. */
+  /** With the table locked, handles the row and then its pages. Returns true if done. */
   private operate(statement: Statement): boolean {
     const { verb, details } = statement;
     this.error = null;
@@ -262,14 +262,14 @@ export class Executor implements RowChanger {
     return this.owed === 0 && !this.server.wal.mustWait();
   }
 
-  /** The row's lock, then the change; null: there is nothing in the way. */
+  /** Locks the row and changes it. Returns the obstacle, or null on success. */
   private takeAndChange(statement: Statement, mode: RowLockMode | null): Obstacle | null {
     const { locks, owner } = this;
     const row = rowIdOf(statement);
     const lockedRows = statement.details?.lockedRows ?? 'wait';
     if (mode !== null && lockedRows !== 'wait' && locks.rows.isTaken(row, mode, owner)) {
       if (lockedRows === 'error') this.error = ERRORS.rowLocked;
-      else this.read(statement); // SKIP LOCKED finds the row, and leaves it out
+      else this.read(statement); // SKIP LOCKED finds the row and skips it
       this.isLeftOut = true;
       return this.error === null ? null : 'error';
     }
@@ -285,7 +285,7 @@ export class Executor implements RowChanger {
     return null;
   }
 
-  /** A row that was deleted since the snapshot was taken is a conflict as well. */
+  /** Whether the row was deleted after the snapshot, which is also a conflict. */
   private conflicts(statement: Statement): boolean {
     const table = this.server.storage.tables[statement.relation!.index]!;
     this.error = conflictOf(statement, table, this);
@@ -293,7 +293,7 @@ export class Executor implements RowChanger {
     return this.error !== null;
   }
 
-  /** Whether there is no such row to change or lock, and none that somebody is about to delete. */
+  /** Whether the target row is missing, and not merely being deleted by another transaction. */
   private findsNothing(statement: Statement): boolean {
     const { verb, details, key } = statement;
     if (verb === 'insert' || (verb === 'update' && details === null)) return false;
@@ -321,7 +321,7 @@ export class Executor implements RowChanger {
     this.depends(statement, null);
   }
 
-  /** The row is the transaction's: it is changed, or it is new. False: that is an error. */
+  /** Inserts the row, or changes the locked row. Returns false and sets `error` on failure. */
   private change(statement: Statement): boolean {
     const { storage } = this.server;
     const { index } = statement.relation!;
@@ -381,7 +381,7 @@ export class Executor implements RowChanger {
     this.work = { reads: pages.concat(this.work.reads), records: this.work.records };
   }
 
-  /** SERIALIZABLE: what the statement has read and written is noted; true if that is too much. */
+  /** Records reads and writes for SERIALIZABLE. Returns true on a serialization failure. */
   private depends(statement: Statement, change: TableChange | null): boolean {
     const own = this.transaction.serializable;
     if (own === null) return false;
@@ -391,7 +391,7 @@ export class Executor implements RowChanger {
     return fails;
   }
 
-  /** Pages that are not in shared buffers come in; nothing interrupts a read. */
+  /** Reads the pages that are not in shared buffers. Reads cannot be interrupted. */
   private *bringPages(): Finishing {
     const { storage } = this.server;
     const { reads } = this.work;
@@ -407,7 +407,7 @@ export class Executor implements RowChanger {
     return this.transaction.cancellation;
   }
 
-  /** The change is made known to WAL; a reader may have pruned, or set hint bits. */
+  /** Writes the WAL records of a change, or of a reader's pruning and hint bits. */
   private log(): void {
     const { storage, wal, costs } = this.server;
     const { reads, records } = this.work;
@@ -418,7 +418,7 @@ export class Executor implements RowChanger {
     if (wal.images > before) this.owed += (wal.images - before) * costs.fullPageImage;
   }
 
-  /** Nothing interrupts an insertion either. */
+  /** Waits for free WAL buffers. The wait cannot be interrupted. */
   private *makeRoom() {
     this.transaction.critical = true;
     yield* this.server.wal.makeRoom(this.wait);
