@@ -1,10 +1,10 @@
 /**
- * When autovacuum takes up a table (autovacuum.c:relation_needs_vacanalyze), and when its launcher
- * starts workers. The counters are statistics: they arrive about once a second, and crash recovery
- * discards them, which sets all triggers back.
+ * Decides when a table needs autovacuum (autovacuum.c:relation_needs_vacanalyze) and when the
+ * launcher starts workers. The counters are cumulative statistics: they are reported about once a
+ * second, and crash recovery discards them, which resets all triggers.
  */
 
-/** What statistics and the catalog know about a table. */
+/** A table's cumulative statistics and catalog values. */
 export interface TableStatistics {
   /** pg_class.reltuples; null before the first VACUUM or ANALYZE, and then counts as 0. */
   readonly reltuples: number | null;
@@ -13,9 +13,9 @@ export interface TableStatistics {
   readonly modifiedSinceAnalyze: number;
   readonly frozenXidAge: number;
   readonly multixactAge: number;
-  /** The share of pages that are not all-frozen, which version 18 looks at. */
+  /** The fraction of pages that are not all-frozen. Used since version 18. */
   readonly unfrozenShare?: number;
-  /** A partitioned table has no rows of its own and is never analysed automatically. */
+  /** A partitioned table stores no rows and is never analysed automatically. */
   readonly isPartitionedParent?: boolean;
 }
 
@@ -40,7 +40,7 @@ export interface Thresholds {
   readonly modified: number;
 }
 
-/** Which counts must be exceeded. */
+/** The tuple counts above which a table is vacuumed or analysed. */
 export function thresholds(
   table: TableStatistics,
   settings: AutovacuumSettings,
@@ -64,11 +64,11 @@ export function thresholds(
 export interface AutovacuumNeeds {
   readonly vacuum: boolean;
   readonly analyze: boolean;
-  /** Forced against wraparound: happens with autovacuum off too, and yields to nobody. */
+  /** An anti-wraparound vacuum: it runs even with autovacuum off and never yields its lock. */
   readonly wraparound: boolean;
 }
 
-/** What a worker would do with a table. */
+/** Decides whether a worker should vacuum or analyse a table. */
 export function autovacuumNeeds(
   table: TableStatistics,
   settings: AutovacuumSettings,
@@ -87,7 +87,7 @@ export function autovacuumNeeds(
 
 const LEAST_PAUSE_MILLISECONDS = 100;
 
-/** Between two starts of workers: each database has its turn once in autovacuum_naptime. */
+/** The interval between worker starts, so that each database gets one per autovacuum_naptime. */
 export function launcherPauseMilliseconds(naptimeMilliseconds: number, databases: number): number {
   return Math.max(LEAST_PAUSE_MILLISECONDS, naptimeMilliseconds / Math.max(1, databases));
 }
@@ -100,9 +100,9 @@ export interface DatabaseState {
 }
 
 /**
- * The database that the next worker goes to (autovacuum.c:do_start_worker): the one nearest to
- * wraparound if any is beyond the limit, else the one whose turn is the longest ago, of those that
- * had none within the naptime. Null if all had.
+ * Picks the database for the next worker (autovacuum.c:do_start_worker): the one closest to
+ * wraparound if any is past the limit, otherwise the least recently processed. Returns null if all
+ * were processed within the naptime.
  */
 export function chooseDatabase(
   databases: readonly DatabaseState[],

@@ -1,10 +1,11 @@
 /**
- * Which columns a table has got and lost by ALTER TABLE, and from where in WAL on. Rows stay as
- * they are; only a subscription asks, whose tables need all columns that are sent.
+ * Tracks the columns that ALTER TABLE added to or dropped from a table, and the LSN of each change.
+ * Rows are unaffected. Only logical replication uses this: a subscriber's table needs every column
+ * that the publisher sends.
  */
 import type { Lsn } from '../lsn.ts';
 
-/** By their names; RENAME COLUMN does both. */
+/** Column names. RENAME COLUMN sets both. */
 export interface ColumnChange {
   readonly adds: string | null;
   readonly drops: string | null;
@@ -19,7 +20,7 @@ export class ChangedColumns {
     if (adds !== null && !this.dropped.delete(adds)) this.added.set(adds, from);
   }
 
-  /** What another table, which was like this one, had at a position, and this one has not. */
+  /** The columns that another copy of this table had at LSN `at` and that this one lacks. */
   lacks({ added, dropped }: ChangedColumns, at: Lsn): readonly string[] {
     if (added.size + this.dropped.size === 0) return NONE;
     const had = (name: string) => (dropped.get(name) ?? Number.POSITIVE_INFINITY) > at;

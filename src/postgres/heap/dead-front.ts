@@ -1,23 +1,22 @@
 /**
- * The front of an index whose order is that of the rows, where all entries are dead: that of a
- * queue from whose beginning rows are taken. A scan visits a deleted row's page until no snapshot
- * can see it any more, then marks the entry, and later scans pass it over (nbtutils.c:
- * _bt_killitems). So a long transaction makes everybody who takes from the queue walk past all that
- * was taken since.
+ * The run of dead entries at the start of an index in row order, as in a queue table consumed from
+ * the front. Scans visit a deleted row's heap page until no snapshot can see the row; a scan then
+ * marks the entry dead and later scans skip it (nbtutils.c:_bt_killitems). A long transaction
+ * therefore makes every consumer walk past all rows consumed since it began.
  *
- * Left out: the little time that marked entries still take until vacuum removes them; that the
- * pages on the way count as used; deleted rows elsewhere, which are visited again each time.
+ * Left out: the small cost of marked entries until vacuum removes them; the usage counts of the
+ * pages passed; and the marking of deleted rows elsewhere, which are visited every time.
  */
 export class DeadFront {
-  /** No row before this one is visited any more. */
+  /** Scans no longer visit rows before this one. */
   below = 0;
   /** All rows before this one are deleted. */
   end = 0;
-  /** Rows before `seen` were found deleted when `seenAt` was the next transaction. */
+  /** Rows before `seen` were found deleted when the next xid was `seenAt`. */
   private seen = 0;
   private seenAt = 0;
 
-  /** A scan from the front has found nothing before `row`. */
+  /** Records that a scan from the front found no live row before `row`. */
   pass(row: number, horizon: number, nextXid: number): void {
     this.end = Math.max(this.end, row);
     if (this.seen > this.below && this.seenAt <= horizon) this.below = this.seen;
@@ -26,7 +25,7 @@ export class DeadFront {
     this.seenAt = nextXid;
   }
 
-  /** A row is inserted, whose key may have been another's before, or its DELETE has failed. */
+  /** Records that `row` is live: it was inserted, possibly reusing a key, or its DELETE aborted. */
   enter(row: number): void {
     this.end = Math.min(this.end, row);
     this.below = Math.min(this.below, row);

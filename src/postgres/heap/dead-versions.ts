@@ -1,10 +1,10 @@
 /**
- * Which versions on a page are dead, and since when: for every page a short list of (transaction
- * that ended them, what they leave behind, how many). Lists of all pages share one pool of
- * memory, 16 bytes an entry; a transaction that ends many versions on one page is one entry.
+ * The dead tuple versions on each page, as a short list of (xid that ended them, kind, count). The
+ * lists of all pages share one pool, at 16 bytes per entry. A transaction that ends many versions
+ * on one page needs only one entry.
  *
- * The transaction matters because pruning removes a version only when everybody's snapshot is newer
- * (mechanisms 6.1). What a version leaves depends on its place in the chain of versions of its row.
+ * The xid matters because pruning removes a version only when all snapshots are newer. The kind, a
+ * version's position in its HOT chain, decides what happens to its line pointer.
  */
 
 import { lengthened } from '../../kernel/index.ts';
@@ -13,23 +13,23 @@ import { lengthened } from '../../kernel/index.ts';
 export const ROOT = 0;
 /** A later version, reached over the chain only. */
 export const HEAP_ONLY = 1;
-/** Flag: nothing follows on this page (the row was deleted, moved away, or never existed). */
+/** Flag: the chain ends here (the row was deleted, moved to another page, or never committed). */
 export const CHAIN_END = 2;
 
-/** In an index there is one kind. */
+/** The only kind used in an index. */
 export const LEAF_ENTRY = 0;
 
-/** An entry is its place in memory, in numbers of 32 bits: two for the id, and these. */
+/** An entry is an offset in 32-bit words: two for the xid, then NEXT and VERSIONS. */
 const STRIDE = 4;
 const NEXT = 2;
-/** How many, above the two bits of their kind. */
+/** The count, shifted above the two bits of the kind. */
 const VERSIONS = 3;
 const ONE = 4;
 
 export class DeadVersions {
   /** Entries in use. */
   entries = 0;
-  /** What `removeBelow` has removed last: how many of each kind, and the newest transaction. */
+  /** The result of the last `removeBelow`: counts by kind, and the newest xid removed. */
   readonly removed = [0, 0, 0, 0];
   newestRemovedXid = 0;
   /** Two views of the same memory. */
@@ -60,7 +60,7 @@ export class DeadVersions {
     return false;
   }
 
-  /** Takes one version of that transaction and kind off the list: it lives again. */
+  /** Revives one version with this xid and kind by taking it off the list. Returns the new head. */
   withdraw(head: number, xid: number, kind: number): number {
     let before = -1;
     for (let at = head; at >= 0; at = this.next(at)) {
@@ -74,15 +74,16 @@ export class DeadVersions {
   }
 
   /**
-   * Removes what ended before the horizon, at most `limit` versions of it; returns the new head.
-   * `removed` and `newestRemovedXid` tell what it was.
+   * Removes at most `limit` versions that ended before `horizon`, and returns the new head. Sets
+   * `removed` and `newestRemovedXid`.
    */
   removeBelow(head: number, horizon: number, limit = Number.POSITIVE_INFINITY): number {
     const { removed } = this;
     let before = -1;
     let first = head;
     let left = limit;
-    for (let kind = 0; kind < removed.length; kind++) removed[kind] = 0; // `fill` calls C++
+    // avoids `fill`, a C++ call
+    for (let kind = 0; kind < removed.length; kind++) removed[kind] = 0;
     this.newestRemovedXid = 0;
     for (let at = head; at >= 0 && left > 0; ) {
       const following = this.next(at);
@@ -100,14 +101,14 @@ export class DeadVersions {
     return first;
   }
 
-  /** Tells of each version its transaction, and its number among those that this one ended. */
+  /** Calls back for each version with its xid and its index among the versions that xid ended. */
   visit(head: number, tell: (xid: number, version: number) => void): void {
     for (let at = head; at >= 0; at = this.next(at)) {
       for (let i = 0; i < this.count(at); i++) tell(this.xid(at), i);
     }
   }
 
-  /** As `removeBelow`, but only versions that are chosen. */
+  /** Like `removeBelow`, but removes only versions for which `isChosen` is true. */
   removeChosen(
     head: number,
     horizon: number,

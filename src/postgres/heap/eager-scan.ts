@@ -1,10 +1,10 @@
 /**
- * Eager scans, since version 18 (vacuumlazy.c:heap_vacuum_eager_scan_setup): a vacuum that is not
- * aggressive also reads pages that are all-visible but not all-frozen, to freeze a fifth of them,
- * so that less is left for the aggressive one. It does so in large tables with a transaction older
- * than the freeze limit, and where too many pages cannot be frozen it waits for the next region.
+ * Eager scanning (version 18 and later, vacuumlazy.c:heap_vacuum_eager_scan_setup). A normal vacuum
+ * also reads pages that are all-visible but not all-frozen and freezes up to a fifth of them,
+ * leaving less for the next aggressive vacuum. This applies to large tables with an xid older than
+ * the freeze limit. After too many pages fail to freeze, it pauses until the next region.
  *
- * Left out: regions begin at the table's first page, not somewhere in the first region.
+ * Left out: the random size of the first region.
  */
 
 import type { Heap } from './heap.ts';
@@ -14,7 +14,7 @@ import { ALL_FROZEN, ALL_VISIBLE } from './page-population.ts';
 const REGION_PAGES = 4096;
 const MOST_FROZEN = 0.2;
 
-/** What a vacuum may read eagerly of a table; null for nothing. */
+/** The eager scan state for one vacuum of a table; null if the table is not scanned eagerly. */
 export function eagerScan({ pages, visibility }: Heap, failureRate: number): EagerScan | null {
   if (failureRate === 0 || pages < 2 * REGION_PAGES) return null;
   const visible = visibility.pagesWith(ALL_VISIBLE, pages);
@@ -43,7 +43,7 @@ export class EagerScan {
     return this.failuresLeft === 0 ? 0 : Math.min(this.left, this.nextRegion - block);
   }
 
-  /** So many pages were read for this reason. */
+  /** Records that `pages` pages were scanned eagerly, and whether they could be frozen. */
   note(pages: number, isFrozen: boolean): void {
     if (isFrozen) this.left = Math.max(0, this.left - pages);
     else this.failuresLeft = Math.max(0, this.failuresLeft - pages);

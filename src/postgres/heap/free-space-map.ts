@@ -1,13 +1,12 @@
 /**
- * The free space map: for each page one byte, its free space in steps of 32 bytes rounded down
- * (freespace.c). Vacuum fills it in, an insert corrects the entry of a page that turned out to be
- * too full, and whoever wants room takes the next page that fits, going round the table from where
- * the last search ended, so that backends spread (fsmpage.c:fp_next_slot).
+ * The free space map: one byte per page, holding its free space rounded down to steps of 32 bytes
+ * (freespace.c). Vacuum fills it in, and an insert corrects the entry of a page that turns out to
+ * be too full. A search returns the next page with enough space, starting where the last search
+ * ended and wrapping around, which spreads backends over the table (fsmpage.c:fp_next_slot).
  *
- * Kept: the categories, staleness, who writes entries and when, the round. Left out: the upper
- * levels of its tree, which real searches see only after vacuum has refreshed them, and its own
- * pages' reads. Chunks of entries exist only where one was ever set: loading leaves all at 0, as
- * COPY does.
+ * Entries are stored in chunks that exist only where an entry was set; loading leaves all at 0, as
+ * COPY does. Left out: reads of the map's own pages, and the upper levels of its tree, which real
+ * searches see only after vacuum has refreshed them.
  */
 
 const STEP_BYTES = 32;
@@ -15,13 +14,13 @@ const CHUNK = 4096;
 /** freespace.c:MaxFSMRequestSize, which alone has category 255. */
 const LARGEST_REQUEST_BYTES = 8160;
 
-/** The category of a page with so much free space. */
+/** The category of a page with `freeBytes` free. */
 export function categoryOf(freeBytes: number): number {
   if (freeBytes >= LARGEST_REQUEST_BYTES) return 255;
   return Math.min(254, Math.floor(freeBytes / STEP_BYTES));
 }
 
-/** The least category that is sure to have that much room. */
+/** The lowest category that guarantees `wantedBytes` of free space. */
 export function categoryFor(wantedBytes: number): number {
   if (wantedBytes >= LARGEST_REQUEST_BYTES) return 255;
   return Math.max(1, Math.ceil(wantedBytes / STEP_BYTES));
@@ -31,7 +30,7 @@ export class FreeSpaceMap {
   /** Numbers of the chunks that exist, ascending, and their entries. */
   private readonly numbers: number[] = [];
   private readonly chunks: Uint8Array[] = [];
-  /** No entry of the chunk is above this. */
+  /** For each chunk, an upper bound on its entries. */
   private readonly ceilings: number[] = [];
   private nextBlock = 0;
 
@@ -56,7 +55,7 @@ export class FreeSpaceMap {
     return this.numbers[at] === number ? this.chunks[at]![block % CHUNK]! : 0;
   }
 
-  /** A page that is recorded with room for so much; -1 if there is none. */
+  /** A block recorded as having `wantedBytes` free; -1 if there is none. */
   find(wantedBytes: number): number {
     const category = categoryFor(wantedBytes);
     const start = this.firstChunkFrom(Math.floor(this.nextBlock / CHUNK));
@@ -80,7 +79,7 @@ export class FreeSpaceMap {
     return this.find(wantedBytes);
   }
 
-  /** The table ends here now. */
+  /** Clears the entries beyond the table's new length of `pages`. */
   truncate(pages: number): void {
     for (let at = 0; at < this.numbers.length; at++) {
       const base = this.numbers[at]! * CHUNK;
@@ -99,7 +98,7 @@ export class FreeSpaceMap {
     return -1;
   }
 
-  /** The place of the first chunk whose number is at least this. */
+  /** The index of the first chunk whose number is at least `number`. */
   private firstChunkFrom(number: number): number {
     let low = 0;
     let high = this.numbers.length;

@@ -1,9 +1,9 @@
 /**
- * Freezing and wraparound. Transaction ids are 32 bits on a circle: a version whose xid is 2^31 old
- * would appear to be in the future, so vacuum marks old versions frozen in time, and the server
- * defends itself step by step as a table's oldest unfrozen xid ages (vacuum.c:vacuum_set_xid_limits
- * and vacuum_xid_failsafe_check, varsup.c:SetTransactionIdLimit). Here xids have 53 bits and ages
- * are plain differences.
+ * Freezing and wraparound. Postgres xids are 32 bits and wrap around, so a version 2^31
+ * transactions old would appear to be in the future. Vacuum therefore freezes old versions, and the
+ * server takes stronger measures as a table's oldest unfrozen xid ages
+ * (vacuum.c:vacuum_set_xid_limits and vacuum_xid_failsafe_check, varsup.c:SetTransactionIdLimit).
+ * Simulated xids have 53 bits, so ages are plain differences.
  */
 
 export interface FreezeSettings {
@@ -15,7 +15,7 @@ export interface FreezeSettings {
 }
 
 export interface FreezeCutoffs {
-  /** Versions made before this are frozen where vacuum meets them. */
+  /** Versions created before this xid are frozen on the pages that vacuum scans. */
   readonly freezeLimit: number;
   /** All pages that are not all-frozen are visited, and cleanup locks waited for. */
   readonly isAggressive: boolean;
@@ -25,8 +25,8 @@ const FIRST_NORMAL_XID = 3;
 const HALF_CIRCLE = 2147483648;
 
 /**
- * What one vacuum of a table freezes, given the table's relfrozenxid. The age of versions to freeze
- * counts back from the horizon up to version 15, from the next transaction since 16.
+ * The freeze cutoffs for one vacuum of a table. The minimum age counts back from the horizon up to
+ * version 15, and from the next xid since 16.
  */
 export function freezeCutoffs(
   settings: FreezeSettings,
@@ -52,7 +52,7 @@ export type FreezeEvent =
   | 'warnings'
   | 'no new transaction ids';
 
-/** At which age of a table's relfrozenxid (in the cluster: datfrozenxid) what begins. */
+/** The ages of relfrozenxid (for the cluster, datfrozenxid) at which each measure starts. */
 export function freezeEvents(
   settings: FreezeSettings,
   version: number,
@@ -79,7 +79,7 @@ export function freezeEvents(
   return events.sort((a, b) => a.age - b.age);
 }
 
-/** Whether a vacuum drops everything but freezing (checked as it goes, since version 14). */
+/** Whether the failsafe makes vacuum skip all but freezing (since 14; rechecked while it runs). */
 export function isFailsafe(settings: FreezeSettings, age: number): boolean {
   const { vacuum_failsafe_age: failsafe, autovacuum_freeze_max_age: maxAge } = settings;
   return failsafe !== undefined && age > Math.max(failsafe, Math.floor(maxAge * 1.05));
@@ -87,16 +87,16 @@ export function isFailsafe(settings: FreezeSettings, age: number): boolean {
 
 export interface PageVersions {
   readonly live: number;
-  /** Of them those that were never frozen. */
+  /** Live versions that were never frozen. */
   readonly unfrozen: number;
-  /** Of live versions that are not frozen; 0 for none. */
+  /** The xid range of the unfrozen live versions; 0 if there are none. */
   readonly oldestXid: number;
   readonly newestXid: number;
 }
 
 /**
- * How many versions of a page are older than the limit. If some are and some are not, their
- * transactions are taken to be spread evenly between the oldest and the newest.
+ * The number of a page's versions that are older than the limit. If only some are, their xids are
+ * assumed to be spread evenly between the oldest and the newest.
  */
 export function versionsToFreeze(page: PageVersions, freezeLimit: number): number {
   const { oldestXid, newestXid } = page;

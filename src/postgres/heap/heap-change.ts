@@ -1,6 +1,4 @@
-/**
- * What a heap is made of, what its operations are told, and what they tell their caller to do.
- */
+/** The definition of a heap, and the arguments and results of its operations. */
 
 import type { Lsn } from '../lsn.ts';
 import type { FoundPage, InsertTarget } from './insert-page.ts';
@@ -10,13 +8,13 @@ import type { WalRecord } from './wal-record.ts';
 export interface HeapDefinition {
   /** The relation's number in WAL records. */
   readonly relation: number;
-  /** Rows that loading puts into it. */
+  /** The number of rows loaded before the run. */
   readonly rows: number;
   /** One tuple with its header, not aligned (t_len). */
   readonly tupleBytes: number;
   readonly fillfactor: number;
   readonly version: number;
-  /** Without an index nobody looks a row up: inserted rows' places are not remembered. */
+  /** Without an index rows are never looked up, so locations of inserted rows are not stored. */
   readonly isIndexed: boolean;
   readonly isLogical?: boolean;
   readonly loadedXid?: number;
@@ -26,7 +24,7 @@ export interface HeapDefinition {
   readonly isFrozen?: boolean;
 }
 
-/** Who acts: its xid, and the horizon below which versions can be removed. */
+/** The acting transaction's xid, and the horizon below which versions can be removed. */
 export interface Actor {
   readonly xid: number;
   readonly horizon: number;
@@ -39,47 +37,47 @@ export interface UpdateHow extends Actor {
   readonly target: InsertTarget;
 }
 
-/** What one operation did, and what its caller has to do. */
+/** The result of one heap operation: pages for the caller to read and WAL for it to insert. */
 export interface HeapChange {
   readonly kind: 'insert' | 'update' | 'delete' | 'lock';
   readonly row: number;
   readonly xid: number;
-  /** The page of the version that was there; of the new one for an insert. */
+  /** The block of the old version; for an insert, of the new one. */
   readonly block: number;
   /** The page of the new version; the same for a delete or a lock. */
   readonly newBlock: number;
   readonly hot: boolean;
   readonly extends: boolean;
-  /** Pages that an index scan of the key visited before, for versions left behind. */
+  /** Pages with old versions of the row, which the index scan visited first. */
   readonly visited: readonly number[];
   /** Index entries that the scan marked dead (LP_DEAD). */
   readonly marked: number;
   readonly passed: Passed;
-  /** Pages read in the search for room. */
+  /** Pages read while searching for free space. */
   readonly tried: readonly number[];
   readonly records: readonly WalRecord[];
   /** For undoing: the old version was heap-only. */
   readonly wasHeapOnly: boolean;
-  /** Of an update: from the first to the last byte that changes, and whether an index has it. */
+  /** For an update: the span of the changed bytes, and whether an indexed column changed. */
   readonly changedBytes: number;
   readonly changesIndexedColumn: boolean;
 }
 
-/** A row found, on its page; -1 if it does not live. */
+/** The result of a row lookup. `block` is -1 if the row does not exist. */
 export interface Found {
   readonly block: number;
-  /** Pages that an index scan of the key visited before, for versions left behind. */
+  /** Pages with old versions of the row, which the index scan visited first. */
   readonly visited: readonly number[];
   /** Index entries that the scan marked dead (LP_DEAD). */
   readonly marked: number;
   readonly passed: Passed;
-  /** Records of pruning. */
+  /** WAL records written by pruning. */
   readonly records: readonly WalRecord[];
   /** The reader sets hint bits on the row's page, which becomes dirty. */
   readonly setsHints: boolean;
 }
 
-/** What reading one page led to. */
+/** The side effects of reading one page. */
 export interface Fetch {
   readonly record: WalRecord | null;
   /** The reader sets hint bits, and the page becomes dirty. */
@@ -88,7 +86,7 @@ export interface Fetch {
 
 export const NOTHING: readonly number[] = [];
 
-/** What an insert did. */
+/** Builds the result of an insert. */
 export function inserted(
   row: number,
   xid: number,
@@ -115,7 +113,7 @@ export function inserted(
   };
 }
 
-/** What an update did; `moved`: where room was found for the new version, if not on its page. */
+/** Builds the result of an update. `moved` is the new version's page; null if it is the old one. */
 export function updated(
   row: number,
   { xid, changedBytes, changesIndexedColumn }: UpdateHow,
@@ -144,7 +142,7 @@ export function updated(
   };
 }
 
-/** What a change did that leaves the row where it is. */
+/** Builds the result of a delete or row lock, which leaves the row on its page. */
 export function inPlace(
   kind: 'delete' | 'lock',
   row: number,

@@ -21,7 +21,7 @@ const XL_HEAP_MULTI_INSERT = 4;
 const XL_HEAP_CONFIRM = 2;
 const XL_HEAP_VISIBLE = 5;
 const FREEZE_TUPLE = 12;
-/** Up to 13 this was its name; xl_heap_prune up to 15 is the same. */
+/** xl_heap_clean in version 13; xl_heap_prune has the same size up to 15. */
 const XL_HEAP_CLEAN = 8;
 
 /** A heap page as a record registers it. */
@@ -59,9 +59,9 @@ export function multiInsertRecord(page: PageImage, tupleBytes: number, rows: num
 }
 
 /**
- * An update whose new version is on the same page. At `wal_level` below logical what both versions
- * begin and end with is left out, and two lengths of 2 bytes tell how much; `changedBytes` is the
- * span from the first to the last byte that differs, without the tuple's header.
+ * An update whose new version is on the same page. Below `wal_level = logical`, the prefix and
+ * suffix common to both versions are replaced by two 2-byte lengths. `changedBytes` is the span
+ * from the first to the last byte that differs, excluding the tuple header.
  */
 export function samePageUpdateRecord(
   page: PageImage,
@@ -85,7 +85,7 @@ export function movingUpdateRecord(
   return { kind, mainBytes: XL_HEAP_UPDATE, blocks };
 }
 
-/** What ends a speculative insertion (INSERT ... ON CONFLICT): the offset of the tuple. */
+/** Confirms a speculative insertion (INSERT ... ON CONFLICT). Logs the tuple's offset. */
 export function confirmRecord(page: PageImage): WalRecord {
   return { kind: 'Heap/HEAP_CONFIRM', mainBytes: XL_HEAP_CONFIRM, blocks: [block(page, 0)] };
 }
@@ -94,24 +94,24 @@ export function deleteRecord(page: PageImage): WalRecord {
   return { kind: 'Heap/DELETE', mainBytes: XL_HEAP_DELETE, blocks: [block(page, 0)] };
 }
 
-/** SELECT FOR UPDATE, and what an update logs before it leaves the page to find room elsewhere. */
+/** A row lock: SELECT FOR UPDATE, or an update before it searches another page for space. */
 export function lockRecord(page: PageImage): WalRecord {
   return { kind: 'Heap/LOCK', mainBytes: XL_HEAP_LOCK, blocks: [block(page, 0)] };
 }
 
-/** What pruning did to a page's line pointers. */
+/** The line pointer changes made by pruning a page. */
 export interface PrunedPointers {
   readonly redirected: number;
   readonly dead: number;
   readonly unused: number;
-  /** The newest transaction whose versions go; 0 if none do. */
+  /** The newest xid whose versions are removed; 0 if none are. */
   readonly conflictXid?: number;
 }
 
-/** What vacuum freezes while it prunes a page. */
+/** The tuples that vacuum freezes while it prunes a page. */
 export interface Freezing {
   readonly tuples: number;
-  /** The newest snapshot that could still tell. */
+  /** Standby snapshots with an xmin up to this xid conflict with the freezing. */
   readonly conflictXid: number;
 }
 
@@ -121,9 +121,9 @@ export const NOTHING_FROZEN: Freezing = { tuples: 0, conflictXid: 0 };
 const sublist = (items: number, itemBytes: number) => (items > 0 ? 2 + items * itemBytes : 0);
 
 /**
- * Pruning of one page, by vacuum if it is said what that freezes, else by a query. Up to 15 the
- * main data is 8 bytes, in 16 it is 9; since 17 it is 2, and 4 for the conflict horizon, each list
- * has its length, and what is frozen is part of it.
+ * The pruning of one page: by vacuum if `freezing` is given, otherwise by a query. The main data is
+ * 8 bytes up to version 15 and 9 in 16. Since 17 it is 2, plus 4 for the conflict horizon; each
+ * list carries its length, and the same record covers freezing.
  */
 export function pruneRecord(
   page: PageImage,
@@ -150,8 +150,8 @@ export function pruneRecord(
 }
 
 /**
- * The second pass over a page: its dead line pointers become unused. Version 13 has the record of
- * pruning for it, version 17 and later have it again.
+ * Vacuum's second pass over a page, which marks dead line pointers unused. Version 13, and 17 and
+ * later, log this with the pruning record.
  */
 export function vacuumRecord(page: PageImage, unused: number, version: number): WalRecord {
   const items = 2 * unused;
@@ -172,8 +172,8 @@ export function freezeRecord(page: PageImage, freezing: Freezing, version: numbe
 }
 
 /**
- * Bits set in the visibility map; the heap page gets no image of its own unless checksums are on,
- * as its only change is a hint.
+ * Sets bits in the visibility map. The heap page's only change is a hint, so it gets a full-page
+ * image only if checksums are on.
  */
 export function visibleRecord(
   page: PageImage,
@@ -189,7 +189,7 @@ export function visibleRecord(
   return { kind: 'Heap2/VISIBLE', mainBytes: XL_HEAP_VISIBLE, blocks, snapshotConflictHorizon };
 }
 
-/** The end of the file after vacuum cut it (catalog/storage_xlog.h:xl_smgr_truncate). */
+/** Vacuum's truncation of the file (catalog/storage_xlog.h:xl_smgr_truncate). */
 export function truncateRecord(): WalRecord {
   return { kind: 'Storage/TRUNCATE', mainBytes: 20, blocks: [] };
 }

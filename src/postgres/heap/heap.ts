@@ -1,13 +1,13 @@
 /**
- * A table as a population of rows on pages. Real heaps store every version of every row; here a
- * page that the run has not changed is arithmetic (rows are on blocks in the order of loading), and
- * a changed page is a few counters (page-population.ts). Counts are exact: versions, line pointers,
- * free bytes, hence HOT or not, pruning, growth and the size of images.
+ * A table, modelled as counts of rows on pages. A real heap stores every version of every row. Here
+ * an unchanged page is computed on demand (rows fill blocks in load order), and a changed page is a
+ * few counters (page-population.ts). Counts of versions, line pointers and free bytes are exact,
+ * and so are HOT decisions, pruning, growth and full-page image sizes.
  *
- * Rows are numbered from 0 in the order in which they were loaded or inserted. Each operation is
- * synchronous: it changes the counts and returns pages to read and WAL records to insert; its
- * caller spends the time and calls `stamp`. Left out: tuples of different widths in one table,
- * multixacts and what a page's order of line pointers would tell.
+ * Rows are numbered from 0 in the order of loading or insertion. Each operation is synchronous: it
+ * changes the counts and returns the pages to read and the WAL records to insert. The caller spends
+ * the simulated time and calls `stamp`. Left out: tuples of different widths in one table,
+ * multixacts, and the order of line pointers on a page.
  */
 
 import type { Lsn } from '../lsn.ts';
@@ -56,9 +56,9 @@ export class Heap {
   live: number;
   dead = 0;
   removed = 0;
-  /** The newest transaction that had ended a version which is removed by now. */
+  /** The newest xid that ended a version which has since been removed. */
   newestRemovedXid = 0;
-  /** Of these by queries, less the stubs that they left. */
+  /** Versions removed by on-access pruning, less the dead line pointers that it left. */
   prunedByQueries = 0;
   /** Dead line pointers that wait for vacuum. */
   stubs = 0;
@@ -86,7 +86,7 @@ export class Heap {
     this.rows = new RowPlacement(this.changed, this.versions, definition.isIndexed);
   }
 
-  /** Room for a new tuple on any page (bufpage.c:PageGetHeapFreeSpace). */
+  /** Free bytes for a new tuple on a block (bufpage.c:PageGetHeapFreeSpace). */
   freeBytesOf(block: number): number {
     const { tupleBytes } = this.definition;
     const entry = this.changed.find(block);
@@ -95,7 +95,7 @@ export class Heap {
     return layout.freeBytes(rows, 0, rows, tupleBytes);
   }
 
-  /** Bytes of a page that an image of it has. */
+  /** The size of a block's full-page image in bytes. */
   usedBytesOf(block: number): number {
     const { tupleBytes } = this.definition;
     const entry = this.changed.find(block);
@@ -109,7 +109,7 @@ export class Heap {
     return this.changed.lsnOf(block.block);
   }
 
-  /** The record was inserted and ends here: its pages get this LSN. */
+  /** Sets the LSN of this heap's pages in `record` to `lsn`, the end of the record. */
   stamp(record: WalRecord, lsn: Lsn): void {
     const { blocks } = record;
     for (let i = 0; i < blocks.length; i++) {
@@ -129,7 +129,7 @@ export class Heap {
     return { block, visited: NOTHING, marked: 0, passed: NOTHING_PASSED, records, setsHints };
   }
 
-  /** Index entries of a row that moved may lead to pages that it has left. */
+  /** Follows a row's stale index entries to the pages it has left, then fetches the row. */
   private follow(row: number, block: number, horizon: number, hintsBelow: number): Found {
     const records: WalRecord[] = [];
     const visited: number[] = [];
@@ -145,9 +145,9 @@ export class Heap {
   }
 
   /**
-   * A query reads a page, and prunes it if it is worth while. Hint bits are set by the first reader
-   * after the transaction that last changed the page has ended for good (`hintsBelow`). On a
-   * standby nobody prunes: the horizon to pass there is 0.
+   * Reads a page for a query and prunes it if that is worthwhile. The first reader sets hint bits
+   * once the page's last writer has durably finished (its xid is below `hintsBelow`). Standbys do
+   * not prune: pass a horizon of 0 there.
    */
   fetch(block: number, horizon: number, hintsBelow = horizon): Fetch {
     const entry = this.changed.find(block);
@@ -168,7 +168,7 @@ export class Heap {
     return record || setsHints ? { record, setsHints } : AS_LOADED;
   }
 
-  /** Removes what the horizon allows from a changed page, whatever its free space. */
+  /** Prunes a changed page up to `horizon`, regardless of its free space. */
   prune(entry: number, horizon: number): Pruning | null {
     const pruning = prunePage(this.changed, this.versions, entry, horizon);
     if (pruning) {
@@ -180,12 +180,12 @@ export class Heap {
     return pruning;
   }
 
-  /** `freezing`: of vacuum. */
+  /** The WAL record for a pruning. Only vacuum passes `freezing`. */
   pruneRecord(block: number, pruning: Pruning, freezing?: records.Freezing): WalRecord {
     return records.pruneRecord(this.image(block), pruning, this.definition.version, freezing);
   }
 
-  /** `row`: the number of a row that does not live; the next one if it is not given. */
+  /** Inserts a row. `row` must not be live; it defaults to the next row number. */
   insert(xid: number, target: InsertTarget, row = this.nextRow): HeapChange {
     const { tupleBytes } = this.definition;
     this.nextRow = Math.max(this.nextRow, row + 1);
@@ -216,7 +216,7 @@ export class Heap {
     return { rows: placed, change: inserted(first, xid, found, record) };
   }
 
-  /** Null if the row does not live. */
+  /** Updates a row. Returns null if the row does not exist. */
   update(row: number, how: UpdateHow): HeapChange | null {
     const found = this.find(row, how.horizon);
     const { block, records: pruned } = found;
@@ -260,8 +260,9 @@ export class Heap {
   }
 
   /**
-   * The transaction of a change aborted. Nothing is written: the version it made is dead to all at
-   * once, the one it ended lives again. Changes of a transaction are undone in reverse order.
+   * Undoes a change whose transaction aborted, without writing WAL. The new version is dead to all
+   * snapshots at once, and the old one is live again. Undo a transaction's changes in reverse
+   * order.
    */
   abort(change: HeapChange): void {
     const { kind, row, block, newBlock, hot, wasHeapOnly } = change;
@@ -287,12 +288,12 @@ export class Heap {
     this.rows.place(row, block, wasHeapOnly);
   }
 
-  /** Dead versions, and the stubs that pruning left of others. */
+  /** Dead tuples as the statistics count them: dead versions plus dead line pointers. */
   get deadInStatistics(): number {
     return this.dead + this.stubs;
   }
 
-  /** Memory in bytes: what the run has changed, whatever the table's size. */
+  /** Simulator memory in bytes. It depends on the pages changed, not on the table's size. */
   get bytes(): number {
     const { changed, versions, freeSpace, rows } = this;
     return changed.bytes + versions.bytes + freeSpace.bytes + rows.bytes;
@@ -323,7 +324,7 @@ export class Heap {
     return records.samePageUpdateRecord(image, { hot, tupleBytes, changedBytes, logical });
   }
 
-  /** The old page is locked for the update, and flagged full, before room is sought elsewhere. */
+  /** Moves a row to another page. The old tuple is locked first, and its page is flagged full. */
   private move(row: number, how: UpdateHow, found: Found, wasHeapOnly: boolean): HeapChange {
     const { block } = found;
     const pages = this.changed;
@@ -349,7 +350,7 @@ export class Heap {
     return found;
   }
 
-  /** The newest version of a row on this page ends. */
+  /** Marks a row's newest version on `block` as ended by `xid`. */
   private kill(block: number, xid: number, isHeapOnly: boolean, isEnd: boolean): void {
     const pages = this.changed;
     const entry = pages.touch(block);
@@ -359,14 +360,14 @@ export class Heap {
     this.countDeaths(1);
   }
 
-  /** So many live versions are dead from now on. */
+  /** Moves `died` versions from the live count to the dead count. */
   private countDeaths(died: number): void {
     this.live -= died;
     this.dead += died;
   }
 }
 
-/** The two usual cases are spelled out: a spread makes room for seventeen, by a call to V8. */
+/** Appends a record. The two common cases avoid a spread, for which V8 allocates 17 slots. */
 function followedBy(list: readonly WalRecord[], record: WalRecord): readonly WalRecord[] {
   if (list.length === 0) return [record];
   return list.length === 1 ? [list[0]!, record] : [...list, record];

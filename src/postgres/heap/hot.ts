@@ -1,7 +1,7 @@
 /**
- * HOT, heap-only tuples: an update that changes no indexed column and finds room on the page of the
- * old version needs no index entries; the chain of versions is followed within the page (heapam.c:
- * heap_update, access/heap/README.HOT).
+ * Heap-only tuples (HOT). An update that changes no indexed column and fits on the page of the old
+ * version needs no index entries; readers follow the version chain within the page
+ * (heapam.c:heap_update, access/heap/README.HOT).
  */
 
 export type Placement =
@@ -13,9 +13,9 @@ export type Placement =
   | 'other page';
 
 /**
- * Where an update's new version, of so many aligned bytes, goes. The fillfactor's reserve on the
- * page of the old version counts as room: it is there for this. Since version 16 columns that only
- * summarising indexes (BRIN) have do not count as indexed.
+ * Decides where an update's new version goes; `tupleBytes` is aligned. The fillfactor's reserve on
+ * the old page counts as free space, since it exists for updates. Since version 16, columns used
+ * only by summarising indexes (BRIN) do not count as indexed.
  */
 export function placementOf(
   tupleBytes: number,

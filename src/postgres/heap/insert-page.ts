@@ -1,15 +1,15 @@
 /**
- * Which page a new tuple goes to (hio.c:RelationGetBufferForTuple): where this backend inserted
- * last, else what the free space map offers, else the last page, else a new one. A page that turns
- * out to be too full gets its entry in the map corrected, and the map is asked again.
+ * Chooses the page for a new tuple (hio.c:RelationGetBufferForTuple): the page this backend last
+ * inserted into, else one from the free space map, else the last page, else a new one. If a page
+ * turns out to be too full, its map entry is corrected and the map is searched again.
  *
- * Left out: several pages at once when backends queue to extend the file (before 16 by
- * RelationAddExtraBlocks, since 16 always in bulk).
+ * Left out: extending the file by several pages at once when backends queue for it
+ * (RelationAddExtraBlocks before version 16, always in bulk since).
  */
 
 import type { FreeSpaceMap } from './free-space-map.ts';
 
-/** What one backend remembers of a table; -1 before its first insert and after a truncation. */
+/** A backend's cached target block for a table; -1 before its first insert and after truncation. */
 export interface InsertTarget {
   block: number;
 }

@@ -1,13 +1,13 @@
 /**
- * What is stored of the changed pages of one table: for each an entry of 56 bytes and two bits a
- * row, found by its block over an open-addressing index. An entry is its place in memory, counted
- * in numbers of 16 bits; all its fields lie together, each as narrow as Postgres has it or as it
- * can be. Ids are wider than Postgres's, since they do not wrap around here.
+ * Storage for the changed pages of one table. Each has an entry of 56 bytes plus two bits per row,
+ * found by block through an open-addressing index. An entry is an offset in 16-bit words. Its
+ * fields are adjacent and as narrow as in Postgres or narrower, except for xids, which do not wrap
+ * around here.
  */
 
 import type { Lsn } from '../lsn.ts';
 
-/** Fields of 16 bits, */
+/** Offsets of the 16-bit fields. */
 const FLAGS = 0;
 const POINTERS = 1;
 const UNUSED = 2;
@@ -16,37 +16,37 @@ const STUBS = 4;
 const LIVE = 5;
 const DEAD = 6;
 const UNFROZEN = 7;
-/** behind them those of 32, counted in their own width, */
+/** Offsets of the 32-bit fields, in 32-bit words. */
 const DEAD_HEAD = 4;
 const BLOCK = 5;
-/** those of 64, */
+/** Offsets of the 64-bit fields, in 64-bit words. */
 const PRUNE_XID = 3;
 const NEWEST_XID = 4;
 const OLDEST_XID = 5;
 const LSN = 6;
-/** and the bits of the rows, in words of 16. */
+/** Offset of the per-row bits, in 16-bit words. */
 const ROW_BITS = 28;
 const ROWS_IN_WORD = 8;
 
-/** Of a row that was loaded on a page: it is not there any more; its version is heap-only. */
+/** Bits for a loaded row: it has left its original page; its newest version is heap-only. */
 export const GONE = 1;
 export const IS_HEAP_ONLY = 2;
 
 const FIRST_BITS = 6;
 
 export class PageEntries {
-  /** How many there are. */
+  /** The number of entries. */
   count = 0;
   /** Three views of the same memory. */
   private narrow = new Int16Array(0);
   private middle = new Int32Array(0);
   private wide = new Float64Array(0);
-  /** From one entry to the next. */
+  /** The size of an entry in 16-bit words. */
   private readonly stride: number;
-  /** Entries by the upper bits of their blocks' hashes, -1 where there is none; half are free. */
+  /** Entries by the upper bits of their block's hash; -1 marks a free slot. At most half full. */
   private index = new Int32Array(1 << FIRST_BITS).fill(-1);
   private shift = 32 - FIRST_BITS;
-  /** The one that was found last: one change asks for its page many times. */
+  /** Caches the last lookup, because one change accesses its page many times. */
   private lastBlock = -1;
   private lastEntry = -1;
 
@@ -54,12 +54,12 @@ export class PageEntries {
     this.stride = (ROW_BITS + Math.ceil(rowsPerPage / ROWS_IN_WORD) + 3) & ~3;
   }
 
-  /** The entry of a changed page; -1 if it is as loaded (or as new). */
+  /** The entry of a changed page; -1 if the page is unchanged. */
   find(block: number): number {
     return block === this.lastBlock ? this.lastEntry : this.lookUp(block);
   }
 
-  /** The entry of the page that was the first, the second, ... to be changed; from 0 on. */
+  /** The entry of the `number`-th page to be changed, counting from 0. */
   entryAt(number: number): number {
     return number * this.stride;
   }
@@ -82,27 +82,27 @@ export class PageEntries {
     this.narrow[entry + FLAGS] = (this.narrow[entry + FLAGS]! & ~cleared) | set;
   }
 
-  /** Line pointers: all, */
+  /** The total number of line pointers. */
   pointers(entry: number): number {
     return this.narrow[entry + POINTERS]!;
   }
 
-  /** those that are free, */
+  /** The number of LP_UNUSED line pointers. */
   unused(entry: number): number {
     return this.narrow[entry + UNUSED]!;
   }
 
-  /** those that lead to another, */
+  /** The number of LP_REDIRECT line pointers. */
   redirects(entry: number): number {
     return this.narrow[entry + REDIRECTS]!;
   }
 
-  /** and dead ones, which wait for vacuum. */
+  /** The number of LP_DEAD line pointers, which only vacuum can reclaim. */
   stubs(entry: number): number {
     return this.narrow[entry + STUBS]!;
   }
 
-  /** There are so many more of each, or fewer. */
+  /** Adds to the line pointer counts. The amounts may be negative. */
   addPointers(entry: number, all: number, unused: number, redirects: number, stubs: number): void {
     const { narrow } = this;
     narrow[entry + POINTERS]! += all;
@@ -111,22 +111,22 @@ export class PageEntries {
     narrow[entry + STUBS]! += stubs;
   }
 
-  /** Versions of rows: live ones, */
+  /** The number of live versions. */
   live(entry: number): number {
     return this.narrow[entry + LIVE]!;
   }
 
-  /** dead ones that are not removed yet, */
+  /** The number of dead versions not yet removed. */
   dead(entry: number): number {
     return this.narrow[entry + DEAD]!;
   }
 
-  /** and live ones that came after loading or the last freezing. */
+  /** The number of live versions created since loading or the last freeze. */
   unfrozen(entry: number): number {
     return this.narrow[entry + UNFROZEN]!;
   }
 
-  /** There are so many more of each, or fewer. */
+  /** Adds to the version counts. The amounts may be negative. */
   addVersions(entry: number, live: number, dead: number, unfrozen: number): void {
     const { narrow } = this;
     narrow[entry + LIVE]! += live;
@@ -134,7 +134,7 @@ export class PageEntries {
     narrow[entry + UNFROZEN]! += unfrozen;
   }
 
-  /** The list of the dead ones (`dead-versions.ts`). */
+  /** The head of the page's list of dead versions (`dead-versions.ts`). */
   deadHead(entry: number): number {
     return this.middle[(entry >> 1) + DEAD_HEAD]!;
   }
@@ -143,7 +143,7 @@ export class PageEntries {
     this.middle[(entry >> 1) + DEAD_HEAD] = head;
   }
 
-  /** pd_prune_xid: the oldest transaction that may have left something; 0 for none. */
+  /** pd_prune_xid: the oldest xid that may have left a prunable version; 0 for none. */
   pruneXid(entry: number): number {
     return this.wide[(entry >> 2) + PRUNE_XID]!;
   }
@@ -161,7 +161,7 @@ export class PageEntries {
     this.wide[(entry >> 2) + NEWEST_XID] = xid;
   }
 
-  /** The oldest that made a version which is not frozen; 0 for none. */
+  /** The oldest xid that created an unfrozen version; 0 for none. */
   oldestXid(entry: number): number {
     return this.wide[(entry >> 2) + OLDEST_XID]!;
   }
@@ -178,7 +178,7 @@ export class PageEntries {
     this.wide[(entry >> 2) + LSN] = lsn;
   }
 
-  /** `GONE` and `IS_HEAP_ONLY` of a row, by its place among those that were loaded on the page. */
+  /** The `GONE` and `IS_HEAP_ONLY` bits of the `slot`-th row loaded on the page. */
   row(entry: number, slot: number): number {
     return (this.narrow[entry + ROW_BITS + (slot >> 3)]! >> (2 * (slot & 7))) & 3;
   }
@@ -189,7 +189,7 @@ export class PageEntries {
     this.narrow[at] = (this.narrow[at]! & ~(3 << shift)) | (bits << shift);
   }
 
-  /** An entry for a block that has none; all else in it is 0. */
+  /** Creates a zeroed entry for a block that has none. */
   protected add(block: number): number {
     const entry = this.entryAt(this.count++);
     if (entry === this.narrow.length) this.makeRoom();
@@ -203,7 +203,7 @@ export class PageEntries {
     return entry;
   }
 
-  /** No flags, no line pointers and no versions. */
+  /** Clears an entry's flags, line pointers and versions. */
   protected empty(entry: number): void {
     for (let field = FLAGS; field <= UNFROZEN; field++) this.narrow[entry + field] = 0;
   }
@@ -232,7 +232,7 @@ export class PageEntries {
     return Math.imul(block, 0x9e3779b1) >>> this.shift;
   }
 
-  /** For a quarter more. */
+  /** Grows the storage by a quarter. */
   private makeRoom(): void {
     const narrow = new Int16Array(this.entryAt(this.count + (this.count >> 2) + 16));
     narrow.set(this.narrow);

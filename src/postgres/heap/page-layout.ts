@@ -13,27 +13,27 @@ export const LINE_POINTER_BYTES = 4;
 export const TUPLE_HEADER_BYTES = 23;
 /** bufpage.h:MaxHeapTuplesPerPage. */
 export const MAX_LINE_POINTERS = 291;
-/** htup_details.h:MaxHeapTupleSize: what one tuple can have on an otherwise empty page. */
+/** htup_details.h:MaxHeapTupleSize: the largest tuple that fits on an empty page. */
 const MAX_TUPLE_BYTES = 8160;
 
-/** Rounds up to the machine's alignment of 8 bytes (c.h:MAXALIGN). */
+/** Rounds up to a multiple of 8 bytes (c.h:MAXALIGN). */
 export function align(bytes: number): number {
   return (bytes + 7) & ~7;
 }
 
-/** Bytes that inserts leave free on a page so that updates find room, by the fillfactor in %. */
+/** Bytes that inserts leave free on a page for updates. `fillfactor` is a percentage. */
 export function reservedBytes(fillfactor: number): number {
   return Math.floor((PAGE_BYTES * (100 - fillfactor)) / 100);
 }
 
-/** What is in use on a page, header included: 8192 without the hole. */
+/** The bytes in use on a page, including the header: 8192 less the hole. */
 export function usedBytes(pointers: number, tuples: number, tupleBytes: number): number {
   return PAGE_HEADER_BYTES + pointers * LINE_POINTER_BYTES + tuples * align(tupleBytes);
 }
 
 /**
- * Bytes that a new tuple may have (bufpage.c:PageGetHeapFreeSpace): the hole less one line pointer,
- * which is set aside even if an unused one could be taken again, and nothing if all are taken.
+ * Free bytes for a new tuple (bufpage.c:PageGetHeapFreeSpace): the hole less one line pointer,
+ * which is set aside even if an unused one exists. Returns 0 if no line pointer is available.
  */
 export function freeBytes(
   pointers: number,
@@ -58,8 +58,8 @@ export function loadedRowsPerPage(tupleBytes: number, fillfactor: number): numbe
 }
 
 /**
- * The free space that an insert looks for (hio.c:RelationGetBufferForTuple): the tuple and the
- * reserve; a tuple too large for both wants a page that is empty but for some line pointers.
+ * The free space that an insert requires (hio.c:RelationGetBufferForTuple): the tuple plus the
+ * fillfactor's reserve. If both do not fit on a page, a nearly empty page is enough.
  */
 export function wantedFreeBytes(tupleBytes: number, fillfactor: number): number {
   const nearlyEmpty = MAX_TUPLE_BYTES - Math.floor(MAX_LINE_POINTERS / 8) * LINE_POINTER_BYTES;

@@ -1,8 +1,8 @@
 /**
- * The pages of one table. A page that the run has not changed is what loading left: nothing is
- * stored for it, however many rows the table has. A changed page is an entry (`page-entries.ts`):
- * line pointers, live and dead versions, the prune hint, the oldest and newest transaction that
- * made a live version, its LSN, flags, and two bits for each row that was loaded there.
+ * The pages of one table. Nothing is stored for a page that is unchanged since loading, however
+ * large the table is. A changed page has an entry (`page-entries.ts`) with its line pointers, live
+ * and dead versions, prune hint, oldest and newest xid, LSN, flags, and two bits for each row that
+ * was loaded there.
  */
 
 import type { Lsn } from '../lsn.ts';
@@ -14,12 +14,12 @@ export const ALL_VISIBLE = 1;
 export const ALL_FROZEN = 2;
 /** PD_PAGE_FULL: an update had to leave the page. */
 export const PAGE_FULL = 4;
-/** Versions whose hint bits nobody has set yet. */
+/** The page has versions whose hint bits are not set yet. */
 export const HINTS_MISSING = 8;
 /** A loaded row that is on the page may have index entries that lead to old versions too. */
 export const HAS_STALE_ENTRIES = 16;
 
-/** What loading left on every page. */
+/** The state of a table's pages after the initial load. */
 export interface LoadedPages {
   readonly pages: number;
   readonly rows: number;
@@ -30,7 +30,9 @@ export interface LoadedPages {
 
 export class PagePopulation extends PageEntries {
   readonly loaded: LoadedPages;
-  /** Loaded pages below these have the bit set, unless changed since. */
+  /**
+   * Loaded pages below these blocks are all-visible and all-frozen respectively, unless changed.
+   */
   visibleBelow = 0;
   frozenBelow = 0;
 
@@ -41,7 +43,7 @@ export class PagePopulation extends PageEntries {
     if (isVacuumed && isFrozen) this.frozenBelow = loaded.pages;
   }
 
-  /** The entry of a page, made now if the page was not changed before. */
+  /** Returns the entry of a page, creating it on the first change. */
   touch(block: number): number {
     const found = this.find(block);
     return found >= 0 ? found : this.load(this.add(block), this.loadedRows(block));
@@ -79,13 +81,13 @@ export class PagePopulation extends PageEntries {
     return block < this.loaded.pages ? this.loaded.lsn : 0;
   }
 
-  /** Room for a new tuple of so many bytes on a changed page. */
+  /** Free bytes for a new tuple on a changed page whose tuples have `tupleBytes` each. */
   freeBytes(entry: number, tupleBytes: number): number {
     const tuples = this.live(entry) + this.dead(entry);
     return freeBytes(this.pointers(entry), this.unused(entry), tuples, tupleBytes);
   }
 
-  /** What an image of a changed page has. */
+  /** The size of a changed page's full-page image in bytes. */
   usedBytes(entry: number, tupleBytes: number): number {
     return usedBytes(this.pointers(entry), this.live(entry) + this.dead(entry), tupleBytes);
   }
@@ -114,7 +116,7 @@ export class PagePopulation extends PageEntries {
     if (hint === 0 || xid < hint) this.setPruneXid(entry, xid);
   }
 
-  /** Notes outcomes that no reader has noted, if all are from before an id; true if it did. */
+  /** Sets missing hint bits if all xids on the page are before `below`. Returns true if it did. */
   setHints(entry: number, below: number): boolean {
     if ((this.flags(entry) & HINTS_MISSING) === 0 || this.newestXid(entry) >= below) return false;
     this.flag(entry, 0, HINTS_MISSING);
@@ -128,24 +130,24 @@ export class PagePopulation extends PageEntries {
     return blocks.sort();
   }
 
-  /** Changed pages have bits of their own, so that `frozenBelow` may pass them. */
+  /** Advances `frozenBelow` past changed pages, which carry their own bits. */
   passFrozen(): void {
     while (this.find(this.frozenBelow) >= 0) this.frozenBelow++;
   }
 
-  /** A page behind the end of the file is empty again: truncation took it. */
+  /** Resets the entry of a page that truncation removed. */
   forget(entry: number): void {
     this.empty(entry);
     this.load(entry, 0);
   }
 
-  /** Nobody has noted what becomes of the transaction, and not all see what it has done. */
+  /** Records a write by `xid`: hint bits are missing, and the visibility map bits are cleared. */
   private written(entry: number, xid: number): void {
     if (xid > this.newestXid(entry)) this.setNewestXid(entry, xid);
     this.flag(entry, HINTS_MISSING, ALL_VISIBLE | ALL_FROZEN);
   }
 
-  /** An empty entry becomes that of a page on which loading has put so many rows. */
+  /** Initialises an empty entry as a freshly loaded page with `rows` rows. */
   private load(entry: number, rows: number): number {
     const { xid, lsn } = this.loaded;
     const flags = rows > 0 ? this.loadedFlags(this.block(entry)) : 0;

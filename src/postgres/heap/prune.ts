@@ -1,10 +1,11 @@
 /**
- * Pruning: removing the versions of a page that nobody can see any more (pruneheap.c). It happens
- * when a query reads a page that is short of space, and when vacuum visits it.
+ * Pruning removes the versions on a page that no snapshot can see (pruneheap.c). It happens when a
+ * query reads a page that is short of space, and when vacuum scans it.
  *
- * A version in the middle of a chain goes with its tuple and, if it was heap-only, with its line
- * pointer; the root's pointer becomes a redirect to what is left. At the end of a chain the root's
- * pointer must stay as a dead stub of 4 bytes, as index entries point to it; vacuum takes it later.
+ * A version in the middle of a chain loses its tuple and, if it was heap-only, its line pointer;
+ * the root's pointer is redirected to the rest of the chain. When a whole chain is dead, the root's
+ * pointer stays as a 4-byte dead stub (LP_DEAD), because index entries point to it. Vacuum reclaims
+ * it later.
  */
 
 import { CHAIN_END, type DeadVersions, HEAP_ONLY, ROOT } from './dead-versions.ts';
@@ -14,19 +15,19 @@ import { PAGE_FULL, type PagePopulation } from './page-population.ts';
 export interface Pruning {
   /** Versions removed. */
   readonly removed: number;
-  /** What happened to line pointers, as the WAL record lists it. */
+  /** Line pointer changes, as the WAL record lists them. */
   readonly redirected: number;
   readonly dead: number;
   readonly unused: number;
-  /** The newest transaction whose end this made invisible: standbys' snapshots must be newer. */
+  /** The newest xid that ended a removed version. Standby snapshots must be newer. */
   readonly conflictXid: number;
 }
 
 /**
- * Whether a query that reads the page prunes it (pruneheap.c:heap_page_prune_opt): its hint (0 for
- * none) is older than the horizon, and an update found it full or it has less room than the
- * fillfactor's reserve or a tenth of the page. The cleanup lock that it also needs is the caller's
- * matter.
+ * Whether a query that reads the page prunes it (pruneheap.c:heap_page_prune_opt). The prune hint
+ * (0 for none) must be older than the horizon, and the page must be flagged full or have less free
+ * space than the fillfactor's reserve or a tenth of the page. The caller is responsible for the
+ * cleanup lock.
  */
 export function prunesOnAccess(
   pruneXid: number,
@@ -39,7 +40,7 @@ export function prunesOnAccess(
   return isFull || freeBytes < Math.max(reservedBytes(fillfactor), Math.floor(PAGE_BYTES / 10));
 }
 
-/** Prunes a changed page; null if there was nothing to remove, which still renews its hint. */
+/** Prunes a changed page and updates its prune hint. Returns null if nothing was removed. */
 export function prunePage(
   pages: PagePopulation,
   versions: DeadVersions,
@@ -66,10 +67,10 @@ export function prunePage(
 }
 
 /**
- * The second pass of vacuum over a page: its stubs become unused pointers. Since version 14 those
- * at the end of the array are given back, all but one (bufpage.c:PageTruncateLinePointerArray); as
- * the order of pointers is not kept, their number is the mean run at the end of a random order.
- * Returns how many stubs there were.
+ * Vacuum's second pass over a page: marks dead line pointers unused and returns their number. Since
+ * version 14, unused pointers at the end of the array are released, except the page's first
+ * (bufpage.c:PageTruncateLinePointerArray). Pointer order is not tracked, so this releases the mean
+ * trailing run of a random order.
  */
 export function reclaimStubs(pages: PagePopulation, entry: number, version: number): number {
   const stubs = pages.stubs(entry);

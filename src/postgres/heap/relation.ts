@@ -1,6 +1,6 @@
 /**
- * A table with its indexes: what a query or a change of one row touches, in order. The heap decides
- * whether an update is HOT; if it is not, every index gets an entry.
+ * A table with its indexes. Each operation on one row returns the pages it touches, in order. The
+ * heap decides whether an update is HOT; if it is not, every index gets an entry.
  */
 
 import { BTree, type EntryInsert, type IndexDefinition } from '../btree/btree.ts';
@@ -37,15 +37,15 @@ export interface TableIndexDefinition extends Omit<IndexDefinition, 'version' | 
 export interface TableDefinition extends Omit<HeapDefinition, 'isIndexed'> {
   readonly name: string;
   readonly options?: TableOptions;
-  /** How much its pages were used before the run, beside those of other tables; 1 if not given. */
+  /** Use of its pages before the run, relative to other tables. Defaults to 1. */
   readonly heat?: number;
-  /** A script creates it; until then there is none. */
+  /** The table does not exist until a script creates it. */
   readonly isAbsent?: boolean;
-  /** Of a partition: the partitioned table's name. */
+  /** For a partition, the name of the partitioned table. */
   readonly parent?: string;
-  /** What is compressed of a chunk. */
+  /** The table holds the compressed part of a chunk. */
   readonly isColumnar?: boolean;
-  /** A chunk of which parts may be compressed. */
+  /** Set for a chunk that may be partly compressed. */
   readonly columnar?: ColumnarDefinition;
   /** The first one is the key by which rows are looked up. */
   readonly indexes: readonly TableIndexDefinition[];
@@ -67,7 +67,7 @@ export interface TableChange {
   readonly heap: HeapChange;
   readonly reads: readonly TablePage[];
   readonly records: readonly WalRecord[];
-  /** The part of them that is for TOAST and GIN. */
+  /** The part of `reads` and `records` that is for TOAST and GIN. */
   readonly extra?: ExtraWork;
 }
 
@@ -79,14 +79,14 @@ export interface TableRead {
   readonly setsHints: boolean;
 }
 
-/** Who changes a row, and the number of the index that led to it; -1: a scan that is over. */
+/** An actor, plus the index used to find the row; -1 if an earlier scan already found it. */
 export interface TableActor extends Actor {
   readonly through?: number;
 }
 
 export interface TableUpdate extends UpdateHow {
   readonly through?: number;
-  /** Numbers of the indexes (0 is the first) whose column changes; their new keys are not near. */
+  /** The indexes (numbered from 0) whose column changes. New keys are unrelated to the old ones. */
   readonly changedIndexes?: readonly number[];
   /** Numbers of the out-of-line columns that it sets. */
   readonly changedValues?: readonly number[];
@@ -105,11 +105,11 @@ export class Table {
   readonly columns = new ChangedColumns();
   readonly front = new DeadFront();
   /**
-   * What its key's sequence has given out last; null: it is ahead of all rows, as all came by it.
-   * Those that a subscription brings do not, nor do they move it.
+   * The position of the key's sequence. Null means that it is ahead of all rows, because it
+   * generated all their keys. Rows applied by a subscription neither use nor advance it.
    */
   sequence: number | null = null;
-  /** By index: where the entries of rows are whose column has changed. */
+  /** For each index, the entry positions of rows whose indexed column has changed. */
   private readonly changedPositions: Map<number, number>[] = [];
 
   constructor(definition: TableDefinition) {
@@ -137,13 +137,15 @@ export class Table {
     return { reads, records, isFound: block >= 0, passed, setsHints };
   }
 
-  /** nextval() for a new row's key, where that is not a matter of course; true: a row has it. */
+  /**
+   * Calls nextval() for a new row's key if the sequence may lag. True if the key already exists.
+   */
   drawsTakenKey(): boolean {
     if (this.sequence === null) return false;
     return this.heap.rows.blockOf(this.sequence++) >= 0;
   }
 
-  /** `row`: its number where its key is given, which no row has that lives. */
+  /** Inserts a row. Pass `row` if the statement gives the key; that row must not be live. */
   insert(xid: number, horizon: number, target: InsertTarget, row?: number): TableChange {
     const heap = this.heap.insert(xid, target, row);
     this.front.enter(heap.row);
@@ -160,7 +162,7 @@ export class Table {
     return withExtra({ heap, reads, records }, this.insertExtras(heap.row, { xid, horizon }));
   }
 
-  /** Rows of a COPY on one page, as many as it takes, and the change that they are together. */
+  /** Copies as many of `rows` as fit on one page. Returns their number and the combined change. */
   copy(rows: number, xid: number, target: InsertTarget, first?: number) {
     const { rows: placed, change: heap } = this.heap.copy(rows, xid, target, first);
     this.front.enter(heap.row);
@@ -171,7 +173,7 @@ export class Table {
     return { rows: placed, change };
   }
 
-  /** The entries of a row that is in the table already. */
+  /** Adds the index entries for a row that is already in the heap. */
   enter(row: number, horizon: number): Pick<TableChange, 'reads' | 'records'> {
     const reads: TablePage[] = [];
     const records: WalRecord[] = [];
@@ -190,7 +192,7 @@ export class Table {
     return extra;
   }
 
-  /** Null if the row does not live. */
+  /** Updates a row. Returns null if the row does not exist. */
   update(row: number, how: TableUpdate): TableChange | null {
     const reads = this.keyPath(row, how.through);
     const heap = this.heap.update(row, how);
@@ -227,7 +229,9 @@ export class Table {
     for (const gin of this.gins) gin.insert(extra);
   }
 
-  /** Index entries stay until vacuum or an insert that needs their room removes them. */
+  /**
+   * Deletes a row. Its index entries stay until vacuum, or an insert on a full leaf, removes them.
+   */
   delete(row: number, actor: TableActor): TableChange | null {
     const reads = this.keyPath(row, actor.through);
     const heap = this.heap.delete(row, actor);
@@ -272,14 +276,14 @@ export class Table {
     for (const each of undo) each();
   }
 
-  /** What is logged of a heap page on which a reader sets hint bits (XLOG_FPI_FOR_HINT). */
+  /** The record logged when a reader sets hint bits on a heap page (XLOG_FPI_FOR_HINT). */
   hintRecord(page: TablePage): WalRecord {
     const image = this.heap.image(page % BLOCKS, false);
     const blocks = [new RegisteredBlock(image, 0, image.pageBytes)];
     return { kind: 'XLOG/FPI_FOR_HINT', mainBytes: 0, blocks };
   }
 
-  /** The tuple that was inserted last on a heap page stays. */
+  /** The record that confirms a speculative insertion on a heap page. */
   confirmRecord(block: number): WalRecord {
     return confirmRecord(this.heap.image(block, false));
   }
@@ -294,12 +298,12 @@ export class Table {
     return tablePage(this.indexes[index]!.definition.relation, block);
   }
 
-  /** Where a row's entry is in an index. */
+  /** The position of a row's entry in an index. */
   position(index: number, row: number): number {
     return this.changedPositions[index]?.get(row) ?? this.positionOf(index, row, row);
   }
 
-  /** A row gets a new value, behind all others if the column ascends, as times of changes do. */
+  /** Gives a row a new key in an index. In an ascending column (a timestamp) it sorts last. */
   private moveEntry(index: number, row: number, xid: number, place: number): number {
     const isAscending = this.definition.indexes[index]!.correlation === 'exact';
     const position = isAscending
@@ -310,7 +314,7 @@ export class Table {
     return position;
   }
 
-  /** Entries of one key are in the order of the table; `place` is a row beside this one there. */
+  /** Entries with equal keys are in heap order; `place` is a row next to this one in the heap. */
   private positionOf(index: number, row: number, place: number): number {
     const { correlation, rowsPerKey } = this.definition.indexes[index]!;
     if (correlation === 'exact') return row;
@@ -322,19 +326,19 @@ export class Table {
     return key * rowsPerKey + placeInKey(place, rows, rowsPerKey);
   }
 
-  /** A row of those that were loaded, for an entry of an index in another order than theirs. */
+  /** Maps a position in an uncorrelated index to one of the loaded rows. */
   scatteredRow(position: number): number {
     return Math.floor((scatter(position) / KEY_SPACE) * this.definition.rows);
   }
 
-  /** Up to where a page's changes are logged (PageGetLSN). */
+  /** The LSN of a page's last logged change (PageGetLSN). */
   lsnOf(block: RegisteredBlock): Lsn {
     if (block.relation === this.definition.relation) return this.heap.lsnOf(block);
     if (this.toast?.table.hasFile(block.relation)) return this.toast.table.lsnOf(block);
     return this.indexOf(block.relation).lsnOf(block.block);
   }
 
-  /** The record was inserted and ends here: its pages get this LSN. */
+  /** Sets the LSN of the pages in `record` to `lsn`, the end of the record. */
   stamp(record: WalRecord, lsn: Lsn): void {
     this.heap.stamp(record, lsn);
     for (const index of this.indexes) index.stamp(record, lsn);
@@ -405,12 +409,12 @@ export class Table {
     for (let i = 0; i < more.length; i++) records.push(more[i]!);
   }
 
-  /** The scan that found the row marked dead entries of its key. */
+  /** Records that the scan which found `row` marked `marked` entries of its key dead. */
   private hint(row: number, marked: number, through = 0): void {
     this.indexes[through]?.hintDead(this.position(through, row), marked);
   }
 
-  /** The pages of an index from its root to a row's entry, and a place for the row's own page. */
+  /** The index pages from the root to a row's entry, plus an empty slot for the row's heap page. */
   private keyPath(row: number, through = 0): TablePage[] {
     const key = this.indexes[through];
     if (!key) return [0];
@@ -423,7 +427,7 @@ export class Table {
     return path;
   }
 
-  /** The path goes on to the pages of old versions, and ends at that of the row if there is one. */
+  /** Completes `path` with the pages of old versions and then the row's page, if the row exists. */
   private arrive(path: TablePage[], { visited, block }: Pick<Found, 'visited' | 'block'>): void {
     const page = tablePage(this.definition.relation, block);
     if (visited.length === 0 && block >= 0) path[path.length - 1] = page;
@@ -449,13 +453,13 @@ function withExtra({ heap, reads, records }: TableChange, extra: ExtraWork): Tab
   };
 }
 
-/** Rows that came after loading follow each other in a key's last unit. */
+/** A row's offset within its key's range. Rows added after loading go in order in the last unit. */
 function placeInKey(row: number, rows: number, rowsPerKey: number): number {
   const last = rowsPerKey - 1;
   return row < rows ? (row / rows) * last : last + Math.min((row - rows) / 0x4000_0000, 0.999);
 }
 
-/** A number of 48 bits that looks unrelated to its argument (two rounds of multiply and shift). */
+/** Hashes a number to 48 bits, with two rounds of multiply and shift. */
 function scatter(value: number): number {
   const high = Math.floor(value / 0x1_0000_0000) >>> 0;
   let a = Math.imul((value >>> 0) ^ (high * 0x27d4eb2f), 0x85ebca6b);

@@ -1,14 +1,14 @@
 /**
- * Where rows are that are not where loading put them: inserted rows, and rows whose update found no
- * room on their page. An open-addressing map from the row to its block and to the list of versions
- * it left behind (stale-versions.ts), 16 bytes a slot; rows that never moved need nothing.
+ * The locations of displaced rows: inserted rows, and rows that an update moved off the page they
+ * were loaded on. This is an open-addressing map, at 16 bytes per slot, from a row to its block and
+ * its list of old versions (stale-versions.ts). Rows that never moved need no slot.
  */
 
 const EMPTY = 0;
 const NO_HEAD = -1;
 const FIRST_BITS = 6;
 
-/** What is known about a displaced row. */
+/** State flags of a displaced row. */
 export const ROW_LIVES = 1;
 export const ROW_DELETED = 2;
 /** With ROW_LIVES: its version is heap-only. */
@@ -18,7 +18,7 @@ const ONE_HEAD = 8;
 
 export class RowLocations {
   count = 0;
-  // A slot is 16 bytes: the row plus 1, its block, and its list of versions above its state.
+  // A slot is 16 bytes: the row plus 1, its block, and its list head shifted above its state.
   private rows!: Float64Array; // at 2 x slot
   private blocks!: Uint32Array; // at 4 x slot + 2
   private rest!: Int32Array; // at 4 x slot + 3
@@ -29,7 +29,7 @@ export class RowLocations {
     this.lay(FIRST_BITS);
   }
 
-  /** The block of a displaced row that lives; -1 for one that is deleted or unknown. */
+  /** The block of a live displaced row; -1 if the row is deleted or unknown. */
   blockOf(row: number): number {
     const at = this.slotOf(row);
     if (this.rows[2 * at] === EMPTY) return -1;
@@ -55,13 +55,13 @@ export class RowLocations {
     this.rest[4 * at + 3] = (this.rest[4 * at + 3]! & ~STATE) | state;
   }
 
-  /** The list of what the row left behind; -1 for none. */
+  /** The head of the row's list of old versions; -1 for none. */
   staleOf(row: number): number {
     const at = this.slotOf(row);
     return this.rows[2 * at] === EMPTY ? NO_HEAD : this.rest[4 * at + 3]! >> 3;
   }
 
-  /** For rows that are in the map. */
+  /** Sets the head of the list of old versions. The row must be in the map. */
   setStale(row: number, head: number): void {
     const at = 4 * this.slotOf(row) + 3;
     this.rest[at] = head * ONE_HEAD + (this.rest[at]! & STATE);
@@ -71,7 +71,7 @@ export class RowLocations {
     return this.rows.byteLength;
   }
 
-  /** Where the row is, or where it would be: there the slot is empty. */
+  /** The row's slot, or the empty slot where it would be inserted. */
   private slotOf(row: number): number {
     const { rows, mask } = this;
     let slot = hash(row) >>> this.shift;
@@ -79,7 +79,7 @@ export class RowLocations {
     return slot;
   }
 
-  /** Slots keep their order, so both memories are passed through from front to back. */
+  /** Doubles the table. Slots keep their order, so both arrays are accessed sequentially. */
   private grow(): void {
     const { rows, blocks, rest, mask } = this;
     this.lay(33 - this.shift);
@@ -103,7 +103,7 @@ export class RowLocations {
 
 const IN_HIGH_WORD = 1 / 0x1_0000_0000;
 
-/** 32 bits, of which the upper ones count; rows go beyond 2^32, so both halves are mixed. */
+/** A 32-bit hash whose upper bits are used. Row numbers can exceed 2^32, so both halves count. */
 function hash(row: number): number {
   const high = Math.floor(row * IN_HIGH_WORD);
   return Math.imul(row | 0, 0x9e3779b1) ^ Math.imul(high, 0x85ebca6b);

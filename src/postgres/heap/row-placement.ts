@@ -1,7 +1,7 @@
 /**
- * Which page a row's newest version is on. A row that was loaded is at home, on the block that the
- * order of loading gives it, until an update moves it or a delete ends it; one bit of its page says
- * so. Other rows are in the map of displaced rows (row-locations.ts).
+ * Tracks the page of each row's newest version. A loaded row is on its home block, which follows
+ * from the load order, until an update moves it or it is deleted; one bit in the page's entry
+ * records that. All other rows are in the map of displaced rows (row-locations.ts).
  */
 
 import type { DeadVersions } from './dead-versions.ts';
@@ -24,7 +24,7 @@ export class RowPlacement {
     this.remembersInserts = remembersInserts;
   }
 
-  /** The block of a row's newest version; -1 if the row is deleted or never was. */
+  /** The block of a row's newest version; -1 if the row is deleted or never existed. */
   blockOf(row: number): number {
     const home = this.homeOf(row);
     return (this.atHome(row, home) & GONE) === 0 ? home : this.locations.blockOf(row);
@@ -45,7 +45,7 @@ export class RowPlacement {
     return (bits & GONE) === 0 ? bits === IS_HEAP_ONLY : this.locations.isHeapOnly(row);
   }
 
-  /** Notes where a row's newest version is; block -1: nowhere, the row is deleted. */
+  /** Records the block of a row's newest version; -1 means that the row is deleted. */
   place(row: number, block: number, heapOnly: boolean): void {
     const home = this.homeOf(row);
     if (home < 0) {
@@ -64,9 +64,8 @@ export class RowPlacement {
   }
 
   /**
-   * The row got a new version, to which new index entries lead, on this block or elsewhere; the
-   * former ones still lead to this block. Its chain there is taken to be as long as the mean of the
-   * page.
+   * Records a non-HOT update: the row's old index entries still point to `block`. The chain there
+   * is assumed to have the page's mean length.
    */
   leave(row: number, block: number, xid: number): void {
     if (this.homeOf(row) === block && (this.atHome(row, block) & GONE) === 0) {
@@ -84,16 +83,16 @@ export class RowPlacement {
     return (pages.live(entry) + pages.dead(entry)) / Math.max(1, chains);
   }
 
-  /** Its last new version was undone. */
+  /** Undoes the row's last `leave` after an abort. */
   comeBack(row: number): void {
     const head = this.locations.staleOf(row);
     if (head >= 0) this.locations.setStale(row, this.stale.drop(head));
   }
 
   /**
-   * An index scan of the key of a row that is on this block: adds other pages that it visits for
-   * old versions to `visited`, dead ones for the last time. `marked`: how many entries it marked
-   * dead, or vacuum had taken.
+   * Scans the stale index entries of a row that is on `block`, and appends the other pages visited
+   * to `visited`. Entries of dead versions are not visited again. `marked` counts the entries that
+   * the scan marked dead or that vacuum had removed.
    */
   visitStale(
     row: number,
@@ -119,7 +118,7 @@ export class RowPlacement {
     this.locations.set(row, Math.max(0, block), state);
   }
 
-  /** The block on which loading has put a row; -1 if it came later. */
+  /** The block that a row was loaded on; -1 if it was inserted later. */
   private homeOf(row: number): number {
     const { rows, rowsPerPage } = this.pages.loaded;
     return row < rows ? Math.floor(row / rowsPerPage) : -1;
@@ -129,7 +128,7 @@ export class RowPlacement {
     return (row - home * this.pages.loaded.rowsPerPage) | 0;
   }
 
-  /** What its home says of a row; one without a home is `GONE`. */
+  /** A row's bits in its home page's entry; `GONE` if it has no home page. */
   private atHome(row: number, home: number): number {
     if (home < 0) return GONE;
     const entry = this.pages.find(home);

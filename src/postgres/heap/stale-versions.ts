@@ -1,21 +1,21 @@
 /**
- * Index entries of old versions. After an update that is not HOT every index has two entries for
- * the row's key; a scan visits the old version's page too, may prune it, and once nobody can see
- * that version any more marks the entry dead, so that no scan follows it again and an insert that
- * needs its room removes it (access/nbtree: kill_prior_tuple). While a snapshot holds the horizon
- * the visits repeat, and each walks along the versions that updates in place (HOT) have left there:
- * that is what makes reads and updates slow down under a long transaction.
+ * Index entries that point to old versions. After a non-HOT update, every index has two entries for
+ * the row's key. A scan also visits the old version's page and may prune it. Once no snapshot can
+ * see that version, the scan marks the entry dead, so later scans skip it and an insert on a full
+ * leaf can remove it (access/nbtree: kill_prior_tuple). While a snapshot holds back the horizon,
+ * these visits repeat, and each walks the HOT chain on that page. This is why reads and updates
+ * slow down under a long transaction.
  *
- * One list for each row that has such entries, 32 bytes an old version, in one pool of memory.
+ * Each row with such entries has one list in a shared pool, at 32 bytes per old version.
  */
 const STRIDE = 4;
 
-/** What an index scan of a row's key went past before it came to the row. */
+/** The work that an index scan did on old versions before it reached the row. */
 export interface Passed {
-  /** Other pages than the row's. */
+  /** Pages other than the row's own. */
   readonly pages: number;
   readonly entries: number;
-  /** Those that the entries lead to, each by a chain within its page. */
+  /** Versions in the HOT chains that those entries point to. */
   readonly versions: number;
 }
 
@@ -24,12 +24,12 @@ export const NOTHING_PASSED: Passed = { pages: 0, entries: 0, versions: 0 };
 export class StaleVersions {
   /** Entries in use. */
   entries = 0;
-  // An entry is its place in the memory, of which each field is a view.
+  // An entry is an offset into one array; each field below is a shifted view of that array.
   private blocks!: Float64Array;
   private xids!: Float64Array;
   private next!: Float64Array;
   private chains!: Float64Array;
-  /** Blocks that a scan has come to. */
+  /** Blocks that the current scan has visited. */
   private readonly seen = new Set<number>();
   private used = 0;
   private free = -1;
@@ -38,10 +38,7 @@ export class StaleVersions {
     this.lay(new Float64Array(64 * STRIDE));
   }
 
-  /**
-   * The chain of so many versions that transaction `xid` ended on this block; returns the new head
-   * of the list.
-   */
+  /** Adds a chain of `versions` versions that `xid` ended on `block`. Returns the new head. */
   add(head: number, block: number, xid: number, versions: number): number {
     let at = this.free;
     if (at >= 0) this.free = this.next[at]!;
@@ -58,7 +55,7 @@ export class StaleVersions {
     return at;
   }
 
-  /** Drops the newest one, whose transaction aborted. */
+  /** Drops the newest entry, whose transaction aborted. Returns the new head. */
   drop(head: number): number {
     const following = this.next[head]!;
     this.next[head] = this.free;
@@ -68,9 +65,9 @@ export class StaleVersions {
   }
 
   /**
-   * A scan of the key of a row on block `home`: other blocks that it visits go to `visited`, those
-   * below `goneBelow` have lost their entries to vacuum, those below the horizon are marked.
-   * Returns the new head, and what the scan went past.
+   * Scans the entries of a row on block `home` and appends the other blocks visited to `visited`.
+   * Entries with an xid below `goneBelow` were already vacuumed; those below `horizon` are marked
+   * dead. Returns the new head and the work done.
    */
   scan(head: number, home: number, horizon: number, goneBelow: number, visited: number[]) {
     const { seen } = this;

@@ -1,20 +1,20 @@
 /**
- * Storage parameters of a table (CREATE TABLE ... WITH, ALTER TABLE ... SET) by their names, beside
- * its fillfactor; what is not given is the server's setting. Left out: `toast.*` parameters,
- * parallel workers, index cleanup, multixacts, the logging of autovacuum.
+ * A table's storage parameters other than fillfactor (CREATE TABLE ... WITH, ALTER TABLE ... SET).
+ * An absent parameter falls back to the server's setting. Left out: `toast.*` parameters, parallel
+ * workers, index cleanup, multixacts and autovacuum logging.
  */
 export interface TableOptions {
   readonly autovacuum_enabled?: boolean;
   readonly autovacuum_vacuum_threshold?: number;
   readonly autovacuum_vacuum_scale_factor?: number;
-  /** 18; -1 for none. */
+  /** Since version 18; -1 for none. */
   readonly autovacuum_vacuum_max_threshold?: number;
   /** -1 for none. */
   readonly autovacuum_vacuum_insert_threshold?: number;
   readonly autovacuum_vacuum_insert_scale_factor?: number;
   readonly autovacuum_analyze_threshold?: number;
   readonly autovacuum_analyze_scale_factor?: number;
-  /** In milliseconds, as it is written. */
+  /** In milliseconds, as in SQL. */
   readonly autovacuum_vacuum_cost_delay?: number;
   readonly autovacuum_vacuum_cost_limit?: number;
   readonly autovacuum_freeze_min_age?: number;
@@ -39,13 +39,13 @@ const NUMBERS: readonly string[] = [
   'autovacuum_freeze_table_age',
 ] satisfies readonly (keyof TableOptions)[];
 
-/** Whether something here, or the planner, reads a storage parameter of a table. */
+/** Whether the simulation or the planner uses this storage parameter. */
 export function isUsedOption(name: string): boolean {
   const elsewhere = ['fillfactor', 'parallel_workers', 'toast_tuple_target'];
   return [...elsewhere, ...FLAGS, ...NUMBERS].includes(name);
 }
 
-/** As pg_class.reloptions has them: words that Postgres has checked; those left out are dropped. */
+/** Parses pg_class.reloptions values, which Postgres has validated. Unmodelled ones are dropped. */
 export function tableOptions(words: Readonly<Record<string, string>>): TableOptions {
   const options: Record<string, number | boolean> = {};
   for (const [name, word] of Object.entries(words)) {

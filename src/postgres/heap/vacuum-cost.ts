@@ -1,7 +1,7 @@
 /**
- * The cost throttle of vacuum (vacuum.c:vacuum_delay_point): each page costs by what it took to get
- * it and whether it was made dirty; when the balance reaches the limit, the process naps. The naps
- * bound a vacuum's rate, whatever the hardware.
+ * Cost-based vacuum delay (vacuum.c:vacuum_delay_point). Each page is charged by whether it was a
+ * hit or a miss and whether vacuum dirtied it. When the balance reaches the limit, the process
+ * sleeps. This caps vacuum's rate on any hardware.
  */
 
 export interface CostSettings {
@@ -9,11 +9,11 @@ export interface CostSettings {
   readonly vacuum_cost_page_miss: number;
   readonly vacuum_cost_page_dirty: number;
   readonly vacuum_cost_limit: number;
-  /** -1: that of vacuum_cost_limit. */
+  /** -1 means use vacuum_cost_limit. */
   readonly autovacuum_vacuum_cost_limit: number;
 }
 
-/** Pages got from the pool, read, and made dirty since the last nap. */
+/** Buffer hits, misses and pages dirtied since the last sleep. */
 export interface PagesDone {
   readonly hits: number;
   readonly misses: number;
@@ -28,7 +28,7 @@ export function costOf(pages: PagesDone, settings: CostSettings): number {
   );
 }
 
-/** A nap of more than this many delays is cut. */
+/** A sleep is capped at this multiple of the delay. */
 const MOST_DELAYS = 4;
 
 /**
@@ -41,8 +41,8 @@ export function napFor(balance: number, limit: number, delay: number): number {
 }
 
 /**
- * The limit of one autovacuum worker: all workers share one budget, except those whose table has a
- * limit or delay of its own (autovacuum.c:AutoVacuumUpdateCostLimit).
+ * The cost limit of one autovacuum worker. Workers share one budget, except those whose table sets
+ * a limit or delay (autovacuum.c:AutoVacuumUpdateCostLimit).
  */
 export function workerLimit(
   settings: CostSettings,
@@ -55,7 +55,7 @@ export function workerLimit(
   return Math.max(1, Math.floor(limit / Math.max(1, sharingWorkers)));
 }
 
-/** The most pages a second that a throttle lets through, of pages with this cost. */
+/** The maximum pages per second that the throttle allows when each page costs `cost`. */
 export function ceilingPerSecond(cost: number, limit: number, delayMilliseconds: number): number {
   return (limit / cost / delayMilliseconds) * 1000;
 }

@@ -1,7 +1,7 @@
 /**
- * What vacuum does to one heap page: the first pass prunes it, freezes old versions and sets its
- * bits in the visibility map (vacuumlazy.c:lazy_scan_prune); the second, after the indexes, frees
- * its dead line pointers (lazy_vacuum_heap_page).
+ * Vacuuming of one heap page. The first pass prunes it, freezes old versions and sets its
+ * visibility map bits (vacuumlazy.c:lazy_scan_prune). The second pass, after the indexes, frees its
+ * dead line pointers (lazy_vacuum_heap_page).
  */
 
 import { versionsToFreeze } from './freezing.ts';
@@ -16,9 +16,9 @@ export interface PageCutoffs {
   readonly horizon: number;
   readonly freezeLimit: number;
   readonly hasChecksums: boolean;
-  /** Without indexes nobody needs dead line pointers. */
+  /** Without indexes, dead line pointers can be freed at once. */
   readonly hasIndexes: boolean;
-  /** Whether a record's change of this page is logged as an image now. */
+  /** Whether changing this page now would log a full-page image. */
   readonly isImaged: (block: RegisteredBlock) => boolean;
 }
 
@@ -80,14 +80,14 @@ export function reclaimPage(heap: Heap, entry: number, cutoffs: PageCutoffs): Pa
   return { removed: 0, frozen: 0, stubs, records: list };
 }
 
-/** Rows that were loaded before the run bear this id, which no snapshot has seen running. */
+/** The xid of rows loaded before the run. No snapshot has seen it running. */
 const LOADED_BEFORE = 3;
 const NO_POINTERS = { removed: 0, redirected: 0, dead: 0, unused: 0, conflictXid: 0 };
 
 /**
- * What snapshots conflict with the freezing of a page: up to 15 all older than FreezeLimit; then
- * those that do not see all of it, if it is frozen as a whole, else all older than the horizon
- * (vacuumlazy.c: lazy_scan_prune).
+ * The snapshot conflict horizon for freezing a page (vacuumlazy.c:lazy_scan_prune). Up to version
+ * 15 it is just before FreezeLimit. Since 16 it is the page's newest xid if the whole page is
+ * frozen, and otherwise just before the horizon.
  */
 function freezeHorizon(heap: Heap, entry: number, cutoffs: PageCutoffs): number {
   if (heap.definition.version < 16) return cutoffs.freezeLimit - 1;
@@ -97,9 +97,9 @@ function freezeHorizon(heap: Heap, entry: number, cutoffs: PageCutoffs): number 
 }
 
 /**
- * Up to 15 versions older than the limit are frozen. Since 16 a page is frozen as far as its
- * versions allow, or not at all: if one is older than the limit, or if pruning or hint bits have
- * logged an image and all of them can be frozen.
+ * Freezes a page's versions and returns their number. Up to version 15, those older than the limit
+ * are frozen. Since 16, all eligible versions are frozen or none: all if one is older than the
+ * limit, or if pruning or hint bits logged a full-page image and the whole page can be frozen.
  */
 function freezePage(heap: Heap, entry: number, cutoffs: PageCutoffs, wasImaged: boolean): number {
   const pages = heap.changed;
@@ -136,9 +136,7 @@ function markVisible(heap: Heap, entry: number, cutoffs: PageCutoffs, list: WalR
   list.push(records.visibleRecord(heap.image(block), mapBlockOf(block), hasChecksums, newest));
 }
 
-/**
- * What the first pass does to every page of a run that is as loading left it: the records of one.
- */
+/** The first pass over a run of pages unchanged since loading. Returns the result for one page. */
 export function scanLoaded(
   heap: Heap,
   block: number,

@@ -1,13 +1,13 @@
 /**
- * One lazy VACUUM of a table (vacuumlazy.c), as steps that a worker process carries out page by
- * page under its cost limit: the heap is scanned, its dead row pointers are collected; when memory
- * for them is full, or at the end, every index is read in full, and the pages that have them are
- * visited a second time; at last the empty tail of the file may be cut off.
+ * One lazy VACUUM of a table (vacuumlazy.c), as steps that a worker executes under its cost limit.
+ * The heap scan collects dead TIDs. When their memory is full, or at the end, every index is read
+ * in full and the pages with dead TIDs are visited again. Finally, empty pages at the end of the
+ * file may be truncated.
  *
- * `next()` returns one step and applies its changes: how many pages to read from where, whether
- * they become dirty, and the WAL of it. Runs of pages that are all alike are one step. Between two
- * steps the table may change. Left out: parallel index passes, and tables whose lock is lost
- * halfway (the worker just stops asking; what it did stays done).
+ * `next()` applies one step and returns it: which pages to read, whether they become dirty, and the
+ * WAL to insert. A run of identical pages is one step. The table may change between steps. A worker
+ * that loses its lock simply stops calling `next()`, and the finished steps stay applied. Left out:
+ * parallel index passes.
  */
 
 import type { BTree } from '../btree/btree.ts';
@@ -26,10 +26,10 @@ export type VacuumPhase = 'heap scan' | 'index pass' | 'heap second pass' | 'tru
 export interface VacuumStep {
   readonly phase: VacuumPhase;
   readonly relation: number;
-  /** The first page, and how many from there on are read in this order. */
+  /** The first block, and the number of consecutive pages read from there. */
   readonly block: number;
   readonly pages: number;
-  /** Pages that the visibility map spared right before. */
+  /** Pages skipped just before this step thanks to the visibility map. */
   readonly skipped: number;
   /** The pages become dirty. */
   readonly dirties: boolean;
@@ -37,12 +37,12 @@ export interface VacuumStep {
   readonly tuplesFrozen: number;
   /** Index entries, or dead line pointers in the second pass. */
   readonly entriesRemoved: number;
-  /** To be inserted for each of the pages; their blocks are those of the first. */
+  /** Records to insert once for each page. Their block numbers are those of the first page. */
   readonly records: readonly WalRecord[];
 }
 
 export interface VacuumOptions {
-  /** OldestXmin when it begins, and versions made before this are frozen. */
+  /** OldestXmin at the start, and the xid before which versions are frozen. */
   readonly horizon: number;
   readonly freezeLimit: number;
   readonly isAggressive: boolean;
@@ -58,13 +58,11 @@ export interface VacuumOptions {
   readonly hasChecksums?: boolean;
   /** The table's GIN indexes. */
   readonly gins?: readonly Gin[];
-  /** The next transaction id and the horizon of now; not given: nothing happens meanwhile. */
+  /** The current next xid and horizon. If absent, no transactions run during the vacuum. */
   readonly now?: { readonly nextXid: number; readonly horizon: number };
-  /** Somebody else's pin keeps the cleanup lock from vacuum now. */
+  /** Whether another backend's pin currently blocks the cleanup lock. */
   readonly isPinned?: (block: number) => boolean;
-  /**
-   * Whether a change of the block is logged as an image (needed since version 16, for freezing).
-   */
+  /** Whether changing the block logs a full-page image, which affects freezing since 16. */
   readonly isImaged?: (block: RegisteredBlock) => boolean;
 }
 
@@ -73,14 +71,14 @@ export interface VacuumSummary {
   skippedPages: number;
   tuplesRemoved: number;
   tuplesFrozen: number;
-  /** On the pages that were read: live versions, and dead ones that somebody may still need. */
+  /** On the scanned pages: live versions, and dead ones that a snapshot may still need. */
   liveTuples: number;
   recentlyDead: number;
   deadPointersRemoved: number;
   indexPasses: number;
   isIndexBypassed: boolean;
   pagesCut: number;
-  /** What relfrozenxid becomes; null if it stays. */
+  /** The new relfrozenxid; null if it is unchanged. */
   relfrozenxid: number | null;
 }
 
@@ -149,8 +147,8 @@ export class Vacuum {
   }
 
   /**
-   * The step of truncation has got its AccessExclusiveLock (polled every 50 ms for at most 5 s,
-   * given up if somebody waits): the file ends here now.
+   * Truncates the file as a truncation step describes. Call it once the AccessExclusiveLock is held
+   * (polled every 50 ms for at most 5 s, and released if another backend waits).
    */
   truncate(step: VacuumStep): void {
     const { heap } = this;
@@ -290,7 +288,7 @@ export class Vacuum {
     if (!options.isPinned) heap.indexesCleanBelow = options.horizon;
   }
 
-  /** All indexes, then the pages with dead pointers. */
+  /** Vacuums all indexes, then the heap pages with dead line pointers. */
   private *clean(isLast: boolean): Generator<VacuumStep> {
     if (this.options.isFailsafe || this.options.indexCleanup === 'off') return;
     this.summary.indexPasses++;
@@ -349,14 +347,14 @@ export class Vacuum {
     }
   }
 
-  /** A version that stays unfrozen keeps relfrozenxid back. */
+  /** Records an xid that stays unfrozen and therefore holds back relfrozenxid. */
   private leave(oldestXid: number): void {
     if (oldestXid > 0 && oldestXid < this.oldestLeft) this.oldestLeft = oldestXid;
   }
 
   /**
-   * Since version 15 the oldest xid left, if no page was skipped that is not all-frozen; before,
-   * the freeze limit, if every page was read or is all-frozen.
+   * The new relfrozenxid: the oldest remaining xid since version 15, and the freeze limit before.
+   * Null if a page that is not all-frozen was skipped.
    */
   private newFrozenXid(): number | null {
     if (this.hasSkippedUnfrozen) return null;

@@ -1,8 +1,8 @@
 /**
- * Which pages a vacuum's heap scan reads (vacuumlazy.c:lazy_scan_skip): all-visible pages are
- * skipped, in an aggressive scan only all-frozen ones; but only in runs of at least 32, as shorter
- * gaps would spoil the read-ahead; and the last page is always read, in case the tail can be cut
- * off.
+ * Decides which pages vacuum's heap scan reads (vacuumlazy.c:lazy_scan_skip). It skips all-visible
+ * pages, or only all-frozen ones if it is aggressive. Only runs of at least 32 pages are skipped,
+ * because shorter gaps would defeat read-ahead. The last page is always read, to see whether the
+ * table can be truncated.
  */
 
 import { ALL_FROZEN, ALL_VISIBLE, type PagePopulation } from './page-population.ts';
@@ -10,7 +10,7 @@ import { ALL_FROZEN, ALL_VISIBLE, type PagePopulation } from './page-population.
 /** vacuumlazy.c: SKIP_PAGES_THRESHOLD. */
 export const SKIP_PAGES_THRESHOLD = 32;
 
-/** The changed pages of a table, by block; what changes later is not in it. */
+/** A sorted snapshot of a table's changed blocks. Pages changed later are not included. */
 export class ChangedBlocks {
   private readonly pages: PagePopulation;
   private readonly blocks: Float64Array;
@@ -21,7 +21,7 @@ export class ChangedBlocks {
     this.blocks = pages.blocks();
   }
 
-  /** The first changed block that is not before this one; infinity if there is none. Ascending. */
+  /** The first changed block at or after `block`, or infinity. Call it with ascending blocks. */
   nextFrom(block: number): number {
     while (this.at < this.blocks.length && this.blocks[this.at]! < block) this.at++;
     return this.blocks[this.at] ?? Number.POSITIVE_INFINITY;

@@ -1,11 +1,10 @@
 /**
- * The visibility map: two bits for each heap page, "every version here is visible to everybody" and
- * "every version here is frozen" (visibilitymap.c). Index-only scans need the first, vacuum skips
- * by either. A change to a page clears both without WAL of its own; vacuum sets them, with a record
- * that registers the map's page.
+ * The visibility map: two bits per heap page, all-visible and all-frozen (visibilitymap.c).
+ * Index-only scans need the first; vacuum skips pages by either. A change to a page clears both
+ * without extra WAL. Vacuum sets them with a record that registers the map's page.
  *
- * The bits of changed pages live in the page population; here is which page of the map a block
- * belongs to, and the LSNs of those.
+ * The bits of changed pages are stored in the page population. This file maps heap blocks to map
+ * pages and holds the LSNs of those pages.
  */
 
 import type { Lsn } from '../lsn.ts';
@@ -34,7 +33,7 @@ export class VisibilityMap {
     return (this.pages.flagsOf(block) & ALL_FROZEN) !== 0;
   }
 
-  /** How many of a table's first pages have a bit (visibilitymap_count). */
+  /** Counts the table's first `pages` pages that have `bit` set (visibilitymap_count). */
   pagesWith(bit: typeof ALL_VISIBLE | typeof ALL_FROZEN, pages: number): number {
     const { visibleBelow, frozenBelow, count } = this.pages;
     const below = Math.min(pages, bit === ALL_FROZEN ? frozenBelow : visibleBelow);

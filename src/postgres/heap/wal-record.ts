@@ -1,10 +1,11 @@
 /**
- * A WAL record before it is inserted: which blocks it registers, and how large it will be.
+ * A WAL record before insertion: the blocks it registers and its size.
  *
- * Size (access/xlogrecord.h): a header of 24, for each block 4, its relation of 12 unless it is the
- * one of the block before, its number of 4; then the main data with its header of 2 (5 above 255
- * bytes), and the blocks' own data. A block that gets a full-page image has 5 bytes more of header
- * and the page without its hole instead of its data. Compression of images is left out.
+ * Size in bytes (access/xlogrecord.h): a header of 24; for each block a header of 4, the relation
+ * (12, unless it is the same as the previous block's) and the block number (4); the main data with
+ * a header of 2 (5 above 255 bytes); and each block's data. A block with a full-page image has 5
+ * more bytes of header, and the page without its hole replaces its data. Image compression is
+ * applied elsewhere (`../wal/compression.ts`).
  */
 
 import type { Lsn } from '../lsn.ts';
@@ -16,11 +17,11 @@ export class RegisteredBlock {
   readonly relation: number;
   readonly fork: Fork;
   readonly block: number;
-  /** What the record says about this block, if no image of it is taken. */
+  /** The bytes logged for this block if it gets no full-page image. */
   readonly dataBytes: number;
-  /** The page after the change, without its hole: what an image of it has. */
+  /** The size of a full-page image: the page after the change, without its hole. */
   readonly pageBytes: number;
-  /** The record makes the page anew, or forbids an image: it never gets one. */
+  /** The record initialises the page or forbids a full-page image, so it never gets one. */
   readonly neverImaged: boolean;
 
   constructor(
@@ -44,9 +45,9 @@ export interface WalRecord {
   readonly kind: string;
   readonly mainBytes: number;
   readonly blocks: readonly RegisteredBlock[];
-  /** It removes row versions that snapshots with an xmin up to this id may see; none: 0. */
+  /** The record removes row versions visible to snapshots with an xmin up to this; 0 for none. */
   readonly snapshotConflictHorizon?: number;
-  /** Whoever replays it waits until nobody has a pin on its page. */
+  /** Replay waits until no backend has the page pinned. */
   readonly needsCleanupLock?: boolean;
 }
 
@@ -75,8 +76,8 @@ export function recordBytes(
 }
 
 /**
- * Whether a page's first change since the redo point is this one, so that its image is logged
- * (xloginsert.c:XLogRecordAssemble): its LSN is not beyond the redo point.
+ * Whether a change logs a full-page image because it is the page's first since the redo point, that
+ * is, the page LSN is not after it (xloginsert.c:XLogRecordAssemble).
  */
 export function needsImage(pageLsn: Lsn, redo: Lsn, fullPageWrites: boolean): boolean {
   return fullPageWrites && pageLsn <= redo;
