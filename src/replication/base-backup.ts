@@ -1,13 +1,14 @@
 /**
- * pg_basebackup: the data directory of a stopped server is replaced by a copy of a running one's
+ * pg_basebackup: replaces a stopped server's data directory with a copy of a running server's
  * (backup_manifest and basebackup.c: perform_base_backup, xlog.c: do_pg_backup_start).
  *
- * Kept: the old directory goes first, so that a copy that fails leaves none; a new segment and a
- * checkpoint before anything is read, spread over minutes unless `checkpoint` is fast; all files
- * but pg_wal through one connection; the WAL from the checkpoint's redo pointer on through another
- * one, with a slot that keeps it until the end; both count for max_wal_senders. The copy begins
- * with redo from that pointer. Left out: that each message goes with the WAL of its time, on the
- * first connection; several tablespaces, the manifest's own size, incremental backups (17).
+ * The old directory is removed first, so a failed backup leaves none. The source switches WAL
+ * segment and runs a checkpoint, spread over minutes unless `checkpoint` is fast. One connection
+ * copies every file outside pg_wal. A second streams WAL from the checkpoint's redo pointer through
+ * a slot; both count against max_wal_senders. The copy starts with redo from that pointer.
+ *
+ * Left out: the second connection's own traffic (its WAL travels with the files), multiple
+ * tablespaces, the size of the manifest, and incremental backups (17).
  */
 import { PAGE_BYTES } from '../postgres/buffers/page.ts';
 import type { Lsn } from '../postgres/lsn.ts';
@@ -18,21 +19,21 @@ import type { Instance } from './instance.ts';
 export interface BaseBackupOptions {
   /** `--checkpoint`: spread, the default, takes as long as any other checkpoint. */
   readonly checkpoint?: 'spread' | 'fast';
-  /** `--max-rate`, in bytes a second; as fast as it goes if not given. */
+  /** `--max-rate`, in bytes per second; unlimited by default. */
   readonly maxRate?: number;
-  /** `--slot`: one that is there, and goes on to keep WAL; a temporary one if not given. */
+  /** `--slot`: an existing slot, which keeps retaining WAL; by default a temporary one. */
   readonly slot?: string | null;
 }
 
-/** Its two connections to the source: for files, and for the WAL meanwhile. */
+/** One connection for files and one for the WAL written meanwhile. */
 const CONNECTIONS = 2;
-/** Somebody else has made a copy meanwhile, or started the server. */
+/** The error when the server is running or another backup finished first. */
 const IN_USE = 'directory exists but is not empty';
 const BROKEN = 'could not read COPY data: server closed the connection unexpectedly';
 
 type Working<T> = Generator<undefined, T, undefined>;
 
-/** Null, or why it failed, in the words of pg_basebackup. */
+/** Takes a base backup. Returns pg_basebackup's error message, or null on success. */
 export function* baseBackup(
   instance: Instance,
   source: Instance,
@@ -128,7 +129,7 @@ class WalMeanwhile implements SlotOwner {
     return null;
   }
 
-  /** What has been flushed since the last time: it is received now. */
+  /** Receives the WAL flushed since the last call and returns its size in bytes. */
   next(): number {
     const { wal } = this.source.server;
     const bytes = wal.flushed.value - this.streamed;

@@ -1,15 +1,15 @@
 /**
- * The data directory of a member of a cluster, as far as it can be removed and made anew: by
- * pg_basebackup (`base-backup.ts`), or brought up to another's by pg_rewind (`rewind.ts`).
+ * A cluster member's data directory, which can be removed, recreated by pg_basebackup
+ * (`base-backup.ts`) or resynchronized by pg_rewind (`rewind.ts`).
  *
- * Left out: replication slots, which neither of them copies; this server keeps those that it had.
+ * Left out: replication slots. Neither tool copies them, and the server keeps the ones it had.
  */
 import { PAGE_BYTES } from '../postgres/buffers/page.ts';
 import type { Lsn } from '../postgres/lsn.ts';
 import type { Branch } from '../postgres/timeline.ts';
 import type { Instance } from './instance.ts';
 
-/** What a volume has in one instant: the files of a server that seems to have crashed there. */
+/** A crash-consistent snapshot of a server's volume. */
 export interface Snapshot {
   readonly redoLsn: Lsn;
   readonly end: Lsn;
@@ -18,14 +18,14 @@ export interface Snapshot {
 }
 
 export class DataDirectory {
-  /** What its tables take. */
+  /** Disk space used by tables, in bytes. */
   bytes = 0;
-  /** It was removed: the server does not start until there is a copy. */
+  /** The directory was removed; the server cannot start until it is restored. */
   isEmpty = false;
-  /** Files on their way to others, and the walsenders that are busy with it. */
+  /** Outgoing file transfers. `senders` counts the walsenders that base backups occupy. */
   readonly transfers = new Set<{ close(): void }>();
   senders = 0;
-  /** The last one that was taken of its volume; null: none. */
+  /** The volume's most recent snapshot, or null if none was taken. */
   lastSnapshot: Snapshot | null = null;
   private readonly instance: Instance;
 
@@ -33,7 +33,7 @@ export class DataDirectory {
     this.instance = instance;
   }
 
-  /** Its server must be stopped. */
+  /** Removes the directory. The server must be stopped. */
   remove(): void {
     const { server } = this.instance;
     if (server.isRunning) throw new Error(`${server.name} runs: its data are in use`);
@@ -42,8 +42,8 @@ export class DataDirectory {
   }
 
   /**
-   * Somebody removes the files under their server, if it runs. What its processes have open they
-   * can use: it goes on until it wants a new segment of WAL, or looks for its lock file.
+   * Deletes the files, even under a running server. Open files stay usable, so the server keeps
+   * running until it needs a new WAL segment or checks its lock file.
    */
   unlink(): void {
     const { wal, host } = this.instance.server;
@@ -53,7 +53,7 @@ export class DataDirectory {
     this.isEmpty = true;
   }
 
-  /** It is as a running server's from now on; redo begins at a checkpoint's pointer. */
+  /** Becomes a copy of `source`, with redo starting at `redoLsn`. */
   adopt(source: Instance, redoLsn: Lsn, bytes: number): void {
     const { branch, flushed } = source.server.wal;
     this.place({ redoLsn, end: flushed.value, branch, bytes });
@@ -61,7 +61,7 @@ export class DataDirectory {
     for (const [relation, xid] of source.loggedLocks) conflicts.locked.set(relation, xid);
   }
 
-  /** A snapshot of the volume, as a file system or a cloud takes it of a server that runs. */
+  /** Takes a file system or cloud snapshot of the volume while the server runs. */
   takeSnapshot(): void {
     const { wal, storage } = this.instance.server;
     const { redoLsn, flushed, branch } = wal;
@@ -69,7 +69,7 @@ export class DataDirectory {
     if (!this.isEmpty) this.lastSnapshot = { redoLsn, end: flushed.value, branch, bytes };
   }
 
-  /** The files are these from now on. */
+  /** Replaces the directory's contents with a snapshot. */
   place({ redoLsn, end, branch, bytes }: Snapshot): void {
     const { server, replay, source } = this.instance;
     this.isEmpty = false;
@@ -82,7 +82,7 @@ export class DataDirectory {
     server.checkpointer.follow(redoLsn);
   }
 
-  /** Single-user mode after a crash: redo, a checkpoint, and a clean end. */
+  /** Recovers from a crash in single-user mode: redo, a checkpoint and a clean shutdown. */
   *recover(): Generator<undefined, void, undefined> {
     const { server } = this.instance;
     yield* server.redo();

@@ -1,12 +1,12 @@
 /**
- * A fast shutdown (postmaster.c: PostmasterStateMachine; xlog.c: ShutdownXLOG): first sessions end,
- * then walsenders learn that nothing but the shutdown checkpoint will follow, then that is written,
- * and the postmaster ends when each standby that streams has received it.
+ * Fast shutdown (postmaster.c: PostmasterStateMachine; xlog.c: ShutdownXLOG). Sessions end,
+ * walsenders enter the stopping state, and the shutdown checkpoint is written. The postmaster exits
+ * once every streaming standby has received that checkpoint.
  */
 import { MILLISECOND, type Process } from '../kernel/index.ts';
 import type { Instance } from './instance.ts';
 
-/** How often the checkpointer looks whether walsenders stop (walsender.c: WalSndWaitStopping). */
+/** The checkpointer's polling interval for walsenders (walsender.c: WalSndWaitStopping). */
 const STOPPING_POLL = 10 * MILLISECOND;
 const POLL = 100 * MILLISECOND;
 

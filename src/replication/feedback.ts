@@ -1,14 +1,13 @@
 /**
- * hot_standby_feedback: a standby tells its upstream the oldest id that its queries may still see,
- * and the upstream keeps what they need (walreceiver.c: XLogWalRcvSendHSFeedback, walsender.c:
+ * hot_standby_feedback: a standby reports the oldest xmin of its queries, and the upstream keeps
+ * the row versions they need (walreceiver.c: XLogWalRcvSendHSFeedback, walsender.c:
  * ProcessStandbyHSFeedbackMessage).
  *
- * Kept: at the beginning of a connection, and with what is sent anyway at most each
- * wal_receiver_status_interval, if that is 0 all the time, and from 16 on never again; one last
- * message that takes it back when it is off; with a slot the xmin is the slot's and stays while the
- * standby is away, without one it goes with the connection; a standby in the middle passes on the
- * oldest of what it has heard and has itself. Left out: the catalogs' xmin of logical slots on a
- * standby.
+ * Feedback is sent on connecting and then at most every wal_receiver_status_interval. An interval
+ * of 0 sends it continually up to version 15 and never again from 16. When feedback is off, one
+ * last message clears the xmin. A slot keeps the xmin while the standby is disconnected; without
+ * one it ends with the connection. A cascading standby forwards the oldest of its own and its
+ * standbys' values. Left out: catalog_xmin of logical slots on a standby.
  */
 import { MILLISECOND, type Nanoseconds, NEVER } from '../kernel/index.ts';
 import { type HeldXid, NO_XID, type Xid } from '../postgres/procarray/ordered-xids.ts';
@@ -16,36 +15,36 @@ import type { ProcArray } from '../postgres/procarray/procarray.ts';
 import type { Server } from '../postgres/server.ts';
 import { isSince } from '../postgres/settings.ts';
 
-/** NAPTIME_PER_CYCLE, after which the walreceiver looks at everything again (up to 15). */
+/** NAPTIME_PER_CYCLE: the walreceiver's polling interval up to version 15. */
 const NAP = 100 * MILLISECOND;
 
-/** On a standby: when to report what. */
+/** Decides when a standby sends feedback, and which xmin. */
 export class FeedbackReports {
   private readonly server: Server;
   private sentAt: Nanoseconds = Number.NEGATIVE_INFINITY;
-  /** At first it is taken to have one, so that it is always told once. */
+  /** Starts as true so that the upstream always receives at least one message. */
   private upstreamHasXmin = true;
 
   constructor(server: Server) {
     this.server = server;
   }
 
-  /** A new connection. */
+  /** Resets the state for a new connection. */
   restart(): void {
     this.sentAt = Number.NEGATIVE_INFINITY;
     this.upstreamHasXmin = true;
   }
 
-  /** When the next one is due by the wall clock, if something is sent then. */
+  /** The wall-clock time from which the next message may be sent. */
   get dueAt(): Nanoseconds {
     const { hot_standby_feedback, wal_receiver_status_interval: interval } = this.server.settings;
     const isOn = hot_standby_feedback && interval > 0;
     if (!isOn && !this.upstreamHasXmin) return NEVER;
     if (interval > 0 || this.sentAt < 0) return this.sentAt + interval;
-    return isSince(this.server.settings, 16) ? NEVER : this.sentAt + NAP; // before, it stayed on
+    return isSince(this.server.settings, 16) ? NEVER : this.sentAt + NAP; // stayed on before 16
   }
 
-  /** What to tell the upstream now; null: nothing. */
+  /** The xmin to send now, or null if no message is due. */
   next(): Xid | null {
     const { host, settings, procArray } = this.server;
     if (host.clock.now < this.dueAt) return null;
@@ -58,8 +57,8 @@ export class FeedbackReports {
 }
 
 /**
- * On an upstream: what a standby's queries need, held in the name of its slot, or else of the
- * connection. A slot's xmin never goes back (PhysicalReplicationSlotNewXmin).
+ * Holds a standby's xmin on the upstream, in its slot or else in its connection. A slot's xmin
+ * never moves backwards (PhysicalReplicationSlotNewXmin).
  */
 export function holdFor(array: ProcArray, holder: HeldXid, xmin: Xid): void {
   if (xmin > array.nextXid && !array.isLearning) return; // in the future

@@ -1,35 +1,34 @@
 /**
- * Files that a running server sends to another machine, for a base backup or for pg_rewind: one
- * process reads and sends them, one receives and writes them. The slowest of disk, network, these
- * two processors and the receiver's disk decides how long it takes.
+ * Copies files from a running server to another host, for a base backup or pg_rewind. One process
+ * reads and sends, another receives and writes. The slowest of the two disks, the two CPUs and the
+ * network sets the pace.
  *
- * Kept: the kernel reads ahead, so that the disk works while the network does; what is in the page
- * cache is not read; a connection that breaks ends it. Left out: compression, TLS, several
- * processes (tools like pgBackRest have them), and that the transfer pushes other pages out of the
- * page cache.
+ * Kernel read-ahead overlaps disk and network time, cached pages are not read from disk, and a
+ * broken connection ends the transfer. Left out: compression, TLS, parallel processes (as in
+ * pgBackRest), and the eviction of other pages from the page cache.
  */
 import { connect, Endpoint, LINUX_SOCKET, type Packet } from '../hardware/tcp.ts';
 import { Mailbox, MILLISECOND, type Process, SECOND } from '../kernel/index.ts';
 import type { Instance } from './instance.ts';
 
-/** What goes in one message: a millisecond of a 10 Gbit network. */
+/** Bytes per message: about a millisecond on a 10 Gbit network. */
 const PIECE_BYTES = 1 << 20;
 /**
- * Processor time a byte, in nanoseconds: pg_basebackup of 493 MB took the walsender 0.41 s and the
- * client 0.56 s (PostgreSQL 15.18, one socket, manifest with CRC-32C).
+ * CPU time per byte, in nanoseconds. A pg_basebackup of 493 MB took 0.41 s in the walsender and
+ * 0.56 s in the client (PostgreSQL 15.18, one socket, manifest with CRC-32C).
  */
 const SEND_COST = 0.83;
 const RECEIVE_COST = 1.1;
-/** Who sends looks so often whether the network takes more. */
+/** How often a blocked sender checks for send buffer space. */
 const POLL = 100 * MILLISECOND;
 
 export interface Transfer {
   readonly bytes: number;
-  /** What of it the source's disk has to be asked for. */
+  /** The part of `bytes` that must be read from the source's disk. */
   readonly uncachedBytes: number;
-  /** `--max-rate`; infinity: as fast as it goes. */
+  /** `--max-rate`; Infinity for no limit. */
   readonly bytesPerSecond: number;
-  /** What has come up since the last call and has to go along, in bytes: the WAL meanwhile. */
+  /** Returns extra bytes to send: the WAL written since the last call. */
   readonly more: () => number;
 }
 
@@ -40,7 +39,7 @@ interface Piece {
 
 type Working<T> = Generator<undefined, T, undefined>;
 
-/** Returns how many bytes have come, or null if the source has gone. */
+/** Runs a transfer. Returns the bytes received, or null if the connection failed. */
 export function* transfer(source: Instance, to: Instance, what: Transfer): Working<number | null> {
   const { host, context } = to.server;
   const { sim } = context;

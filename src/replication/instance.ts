@@ -1,9 +1,7 @@
 /**
  * One member of a replicated cluster: a Postgres server that can be primary or standby, with its
- * walsenders, its walreceiver and its startup process; and what an operator or an agent does to it:
- * start, stop, follow another upstream, promote, rewind.
- *
- * Kept: the steps of each in their order and what they wait for.
+ * walsenders, walreceiver and startup process. Operators and agents can start, stop, repoint,
+ * promote and rewind it; each operation follows Postgres's steps and waits in order.
  */
 import { Endpoint, join, type Listener, type Packet } from '../hardware/tcp.ts';
 import {
@@ -35,7 +33,7 @@ import { WalSource } from './wal-source.ts';
 import { WalReceiver } from './walreceiver.ts';
 import { WalSender } from './walsender.ts';
 
-/** Starting a postmaster up to the point where it looks at its WAL. */
+/** The time from starting a postmaster until it begins reading WAL. */
 const POSTMASTER_START_TIME = 50 * MILLISECOND;
 
 export class Instance {
@@ -44,32 +42,32 @@ export class Instance {
   readonly replay: Replay;
   readonly source: WalSource;
   readonly received: ReceivedWal;
-  /** Fired after each change of the server's state, and of what a shutdown waits for. */
+  /** Fires on every server state change, and on progress that a shutdown waits for. */
   readonly changed: Signal;
   senders: (WalSender | LogicalWalSender)[] = [];
   receiver: WalReceiver | null = null;
-  /** Null: nobody in its cluster publishes or subscribes. */
+  /** Null if the cluster neither publishes nor subscribes. */
   logical: LogicalReplication | null = null;
   /** The upstream in primary_conninfo. */
   upstream: Instance | null = null;
-  /** primary_slot_name: through which slot of its upstream it streams. */
+  /** primary_slot_name: the upstream slot that this server streams through. */
   primarySlotName: string | null;
   readonly data: DataDirectory;
   readonly parameters: RequiredParameters;
-  /** A promotion has been asked for and has not ended. */
+  /** A promotion has been requested and has not finished. */
   promoting = false;
-  /** The checkpoint after the last promotion is over: others may rewind from here. */
+  /** The first checkpoint after promotion has finished, so this server can be a rewind source. */
   checkpointedSincePromotion = true;
-  /** Where the shutdown checkpoint ends, from when it is written until the next start. */
+  /** The end LSN of the shutdown checkpoint; null again after the next start. */
   shutdownLsn: Lsn | null = null;
-  /** How often a postmaster has been started. */
+  /** The number of postmaster starts. */
   starts = 0;
-  /** What the log says about replication, but for the same again. */
+  /** The last log line, used to suppress repeats. */
   private lastLog = '';
   private receiverProcess: ProcessId = -1;
   private replayProcess: ProcessId = -1;
 
-  /** What upstreams know it by. */
+  /** The application_name that upstream servers see. */
   readonly applicationName: string;
 
   constructor(server: Server, applicationName = server.name) {
@@ -102,8 +100,8 @@ export class Instance {
   }
 
   /**
-   * A run begins: the primary in service, each standby streaming from its upstream, or without a
-   * primary_conninfo and as far as that.
+   * Starts the run in steady state: as the primary if `upstream` is null, otherwise as a caught-up
+   * standby. If `streams` is false, the standby has no primary_conninfo.
    */
   beginInService(upstream: Instance | null, streams = true): void {
     this.server.beginInService(upstream ? 'hot standby' : 'primary');
@@ -136,14 +134,14 @@ export class Instance {
     this.startReplay();
   }
 
-  /** A line in the server's log. */
+  /** Writes a line to the server log, unless it repeats the previous one. */
   log(text: string): void {
     const { context, name } = this.server;
     if (text !== this.lastLog) context.sim.trace.note('replication', `${name}: ${text}`);
     this.lastLog = text;
   }
 
-  /** Where standbys connect, while the server can serve them. */
+  /** The listener for replication connections; undefined if the server cannot accept them. */
   replicationListener(standby: Instance): Listener<ReplicationMessage> | undefined {
     const { state, takesSessions } = this.server;
     if (!takesSessions || (state !== 'primary' && state !== 'hot standby')) return undefined;
@@ -158,8 +156,8 @@ export class Instance {
   }
 
   /**
-   * Starts the server as a primary or as a standby of the given upstream (or of none yet). Nothing
-   * happens on a machine that is off, or without data.
+   * Starts the server as a primary, or as a standby of `upstream` (null for none yet). Does nothing
+   * if the host is off or the data directory is empty.
    */
   start(role: 'primary' | 'standby', upstream: Instance | null): void {
     const { server } = this;
@@ -185,14 +183,14 @@ export class Instance {
     else server.host.spawn(shutDown(this), server.group);
   }
 
-  /** primary_conninfo changes: the startup process has the walreceiver start anew. */
+  /** Changes primary_conninfo, which restarts the walreceiver. */
   follow(upstream: Instance | null): void {
     if (this.upstream === upstream) return;
     this.upstream = upstream;
     this.source.restart();
   }
 
-  /** pg_promote(): nothing happens on a server that is not a standby, and a primary says so. */
+  /** pg_promote(). Does nothing unless the server is a standby; a primary logs an error. */
   promote(): void {
     if (this.server.state === 'primary') this.log('ERROR: recovery is not in progress');
     if (this.server.state !== 'hot standby' || this.promoting) return;
@@ -200,13 +198,13 @@ export class Instance {
     this.server.host.spawn(this.promotion(), this.server.group);
   }
 
-  /** AccessExclusiveLocks, as its standbys know them; by relation, whose. */
+  /** The AccessExclusiveLocks recorded in WAL, as a map from relation to xid. */
   get loggedLocks(): ReadonlyMap<number, number> {
     const { inRecovery, locks } = this.server;
     return inRecovery ? this.replay.prepare().conflicts.locked : locks.table.logged;
   }
 
-  /** replay_lag as its upstream shows it; infinite: it does not stream; 0 on a primary. */
+  /** replay_lag as the upstream shows it: Infinity if not streaming, 0 on a primary. */
   get reportedLag(): Nanoseconds {
     if (this.server.state === 'primary') return 0;
     const isOwn = (sender: object): sender is WalSender =>
@@ -215,24 +213,24 @@ export class Instance {
     return sender?.replayLag ?? Number.POSITIVE_INFINITY;
   }
 
-  /** Whether this server's WAL has something that the other's history does not contain. */
+  /** Whether this server has WAL that is not in the history of `other`. */
   divergedFrom(other: Instance): boolean {
     const { wal } = this.server;
     const { wal: theirs } = other.server;
     return !contains(theirs.branch, theirs.insertLsn, wal.branch, wal.insertLsn);
   }
 
-  /** pg_rewind of a stopped server: null, or why it failed. */
+  /** Runs pg_rewind on a stopped server. Returns an error message, or null on success. */
   rewind(source: Instance): Generator<undefined, string | null, undefined> {
     return rewind(this, source);
   }
 
-  /** pg_basebackup in place of a stopped server's data: null, or why it failed. */
+  /** Rebuilds a stopped server with pg_basebackup. Returns an error message, or null. */
   copyFrom(source: Instance, options?: BaseBackupOptions) {
     return baseBackup(this, source, options);
   }
 
-  /** Why there are not so many more walsenders; null: there are. */
+  /** The error if `count` more walsenders would exceed max_wal_senders; otherwise null. */
   refusal(count: number): string | null {
     const { max_wal_senders: most } = this.server.settings;
     if (this.senders.length + this.data.senders + count <= most) return null;
@@ -278,7 +276,7 @@ export class Instance {
     yield server.context.sim.hold(POSTMASTER_START_TIME);
     const isForbidden = role === 'standby' && this.parameters.forbidsStart;
     if (isForbidden || server.host.disk.isDetached) {
-      server.crash(); // or it cannot read its own files
+      server.crash(); // also when its files are unreadable
       yield;
     }
     if (role === 'standby') yield* this.source.restoreAgain();
@@ -322,12 +320,12 @@ export class Instance {
     this.parameters.report();
     events.promoted.emit(server.index, branch.index, end);
     server.enter('primary');
-    server.onWalFlush(); // walsenders go on with the new timeline
+    server.onWalFlush(); // walsenders continue on the new timeline
     yield* server.checkpointer.finished(server.checkpointer.request('spread'));
     this.checkpointedSincePromotion = true;
   }
 
-  /** The startup process wants WAL to be streamed, if there is an upstream. */
+  /** Starts or resumes the walreceiver for the startup process, if there is an upstream. */
   startReceiver(): void {
     const { server, upstream, receiver } = this;
     if (receiver?.isWaiting) receiver.resume();
@@ -356,7 +354,7 @@ export class Instance {
     this.data.transfers.clear();
   }
 
-  /** After a crash or a stop nothing of the old incarnation is left. */
+  /** Clears replication state after a crash or stop, and starts the launcher on a primary. */
   private stateChanged(): void {
     if (!this.server.isRunning) {
       if (this.server.host.state !== 'off') {

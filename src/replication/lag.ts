@@ -1,40 +1,40 @@
 /**
- * Replication lag as the primary shows it in pg_stat_replication (walsender.c:LagTrackerWrite,
- * LagTrackerRead): at each send the flush position is noted with the time; a reply that reaches a
- * noted position took as long as has passed since. Between two notes the time is interpolated. The
- * lag includes the way back.
+ * Replication lag as shown in pg_stat_replication (walsender.c: LagTrackerWrite, LagTrackerRead).
+ * Each send records the flush position and the time. When a reply reaches a recorded position, the
+ * lag is the time since that sample, interpolated between samples. It includes the reply's network
+ * delay.
  */
 import type { Nanoseconds } from '../kernel/index.ts';
 import type { Lsn } from '../postgres/lsn.ts';
 
 const SAMPLES = 8192; // LAG_TRACKER_BUFFER_SIZE
-/** Most trackers never have more on their mind, and stay in the processor's cache. */
+/** The initial capacity. Most trackers never need more, and so stay in the CPU cache. */
 const FIRST_SAMPLES = 32;
 
 export type LagKind = 0 | 1 | 2; // write, flush, apply
 
-/** How far the replies have come with one of the three positions. */
+/** Progress through the samples for one of the three reported positions. */
 class ReadHead {
-  /** The first sample that it has not reached. */
+  /** The first sample not yet reached. */
   next = 0;
-  /** The last one that it has; at -1: everything noted has been reached. */
+  /** The last sample reached. `at` is -1 when all samples have been reached. */
   lsn: Lsn = 0;
   at: Nanoseconds = -1;
 }
 
 export class LagTracker {
-  /** Positions and instants in turns; a sample's place is its number modulo their count. */
+  /** A ring buffer of (LSN, time) pairs, indexed by sample number modulo the capacity. */
   private samples = new Float64Array(2 * FIRST_SAMPLES);
   private mask = FIRST_SAMPLES - 1;
   private head = 0; // counts up
   private readonly heads = [new ReadHead(), new ReadHead(), new ReadHead()] as const;
 
-  /** WAL up to here was sent, or stood ready to be, at this instant. */
+  /** Records that WAL up to `lsn` was ready to send at `now`. */
   note(lsn: Lsn, now: Nanoseconds): void {
     if (this.head > 0 && this.lsnOf(this.head - 1) === lsn) return;
     if (this.head - this.oldest >= this.mask) {
       if (this.mask < SAMPLES - 1) this.grow();
-      else this.head--; // full: over the last one
+      else this.head--; // full: overwrite the last sample
     }
     const place = 2 * (this.head++ & this.mask);
     this.samples[place] = lsn;
@@ -65,7 +65,7 @@ export class LagTracker {
     return Math.min(heads[0].next, heads[1].next, heads[2].next);
   }
 
-  /** The lag of a reported position; null if nothing is known that the standby has not reached. */
+  /** The lag of a reported position; null if the standby has already passed every sample. */
   lagOf(kind: LagKind, lsn: Lsn, now: Nanoseconds): Nanoseconds | null {
     const read = this.heads[kind];
     let { next } = read;
@@ -78,7 +78,7 @@ export class LagTracker {
     return now - at;
   }
 
-  /** No sample was passed: interpolated between the last one and the next. */
+  /** Interpolates between the last sample reached and the next one. */
   private between(read: ReadHead, lsn: Lsn, now: Nanoseconds): Nanoseconds | null {
     const { next, lsn: last, at: since } = read;
     if (since < 0) return now - this.instantOf(next); // as if the next one were reached now

@@ -2,7 +2,7 @@ import type { Lsn } from '../postgres/lsn.ts';
 import type { Xid } from '../postgres/procarray/ordered-xids.ts';
 import type { Branch } from '../postgres/timeline.ts';
 
-/** What standby and upstream say to each other (protocol-replication). */
+/** Messages between a standby and its upstream (protocol-replication). */
 export type ReplicationMessage =
   | StartReplication
   | WalData
@@ -12,7 +12,7 @@ export type ReplicationMessage =
   | { readonly type: 'end of timeline'; readonly history: Branch }
   | { readonly type: 'refused'; readonly reason: string; readonly history?: Branch };
 
-/** START_REPLICATION: from where on, on which timeline, through which slot. */
+/** START_REPLICATION: the start LSN, timeline and slot. */
 export interface StartReplication {
   readonly type: 'start replication';
   readonly from: Lsn;
@@ -25,7 +25,7 @@ export interface WalData {
   readonly type: 'wal';
   readonly end: Lsn;
   readonly branch: Branch;
-  /** The last commit up to here whose replay is waited for. */
+  /** The last commit up to `end` that is waiting for replay (remote_apply). */
   readonly applyFeedbackLsn: Lsn;
 }
 
@@ -35,7 +35,7 @@ export interface Reply {
   readonly write: Lsn;
   readonly flush: Lsn;
   readonly apply: Lsn;
-  /** The standby has long heard nothing and asks for a sign of life. */
+  /** Asks for an immediate keepalive because the upstream has been silent. */
   readonly replyRequested: boolean;
 }
 

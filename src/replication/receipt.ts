@@ -1,15 +1,13 @@
 /**
- * How long replay still waits for queries that are in its way (standby.c: GetStandbyLimitTime,
- * xlogrecovery.c: WaitForWALToBecomeAvailable, GetXLogReceiptTime).
+ * How long replay waits for conflicting queries (standby.c: GetStandbyLimitTime, xlogrecovery.c:
+ * WaitForWALToBecomeAvailable, GetXLogReceiptTime).
  *
- * The time of receipt is set when the startup process looks for new WAL and finds a chunk of which
- * it has everything before: while it is behind, the clock does not move. So
- * max_standby_streaming_delay is one grace for all that comes while it is behind, and full again
- * once it has caught up. From version 15 on it looks up to 512 kB ahead of what it replays
- * (recovery_prefetch, wal_decode_buffer_size). What it reads from files, when nothing streams, has
- * max_standby_archive_delay from the opening of each segment on.
- *
- * Kept: all of that; a chunk is what the walreceiver has flushed at once.
+ * The receipt time advances only when the startup process reaches the latest chunk, that is, the
+ * WAL of the walreceiver's last flush. It stands still while replay is behind, so
+ * max_standby_streaming_delay is one budget for the whole backlog, renewed when replay catches up.
+ * From version 15 the process reads up to 512 kB ahead of replay (recovery_prefetch,
+ * wal_decode_buffer_size). WAL read from files gets max_standby_archive_delay from the opening of
+ * each segment.
  */
 import type { WallClock } from '../hardware/clock.ts';
 import { type Nanoseconds, NEVER } from '../kernel/index.ts';
@@ -17,23 +15,23 @@ import type { Lsn } from '../postgres/lsn.ts';
 import type { PostgresSettings } from '../postgres/settings.ts';
 import { segmentOf } from '../postgres/wal/retention.ts';
 
-/** What of a standby it asks. */
+/** The standby state that `Receipt` reads. */
 export interface ReceivingStandby {
   readonly clock: Pick<WallClock, 'now' | 'instantOf'>;
   readonly settings: PostgresSettings;
-  /** WAL that may be replayed, and whether more of it streams in. */
+  /** The end of the WAL available for replay. */
   readonly flushed: Lsn;
   readonly isStreaming: boolean;
 }
 
 export class Receipt {
-  /** When what is being replayed was received by the wall clock, and whether by streaming. */
+  /** The wall-clock receipt time of the WAL being replayed. */
   at: Nanoseconds;
   fromStream = true;
   private readonly standby: ReceivingStandby;
-  /** Where the last chunk that was flushed begins. */
+  /** The start of the last chunk flushed. */
   private chunkStart: Lsn = 0;
-  /** Up to where the startup process knows of WAL. */
+  /** The end of the WAL that the startup process knows about. */
   private seen: Lsn;
   private segment = -1;
   private readonly aheadBytes: number;
@@ -47,7 +45,7 @@ export class Receipt {
     this.aheadBytes = prefetches ? settings.wal_decode_buffer_size : 0;
   }
 
-  /** The server starts, with everything replayed up to here. */
+  /** Resets for a server start with WAL replayed up to `position`. */
   restart(position: Lsn): void {
     this.seen = this.chunkStart = position;
     this.segment = -1;
@@ -55,12 +53,12 @@ export class Receipt {
     this.at = this.standby.clock.now;
   }
 
-  /** The walreceiver has flushed what comes after this position. */
+  /** Records that the walreceiver flushed a chunk starting at `from`. */
   flushes(from: Lsn): void {
     this.chunkStart = from;
   }
 
-  /** The startup process is about to replay what comes after this position. */
+  /** Updates the receipt time before replaying the WAL after `position`. */
   look(position: Lsn): void {
     const read = Math.min(this.seen, position + this.aheadBytes);
     if (this.segment >= 0) this.open(segmentOf(read)); // the next file
@@ -84,7 +82,7 @@ export class Receipt {
     this.fromStream = false;
   }
 
-  /** Until when replay waits for those in its way; `NEVER`: as long as it takes. */
+  /** The time at which replay cancels conflicting queries; `NEVER` if it waits indefinitely. */
   get limit(): Nanoseconds {
     const { max_standby_streaming_delay, max_standby_archive_delay } = this.standby.settings;
     const delay = this.fromStream ? max_standby_streaming_delay : max_standby_archive_delay;

@@ -1,7 +1,7 @@
 /**
- * WAL that a standby's walreceiver has written and makes durable (walreceiver.c:XLogWalRcvFlush):
- * from then on it may be replayed, and sent on to standbys of its own. Left out: the flush of its
- * own that the end of each segment has, one more in 16 MB.
+ * Flushes the WAL that a walreceiver has written (walreceiver.c: XLogWalRcvFlush), after which it
+ * can be replayed and sent to cascading standbys. Left out: the extra flush at the end of each 16
+ * MB segment.
  */
 import { type Lsn, WAL_PAGE_BYTES } from '../postgres/lsn.ts';
 import { submitSync, wholePages } from '../postgres/wal/writing.ts';
@@ -9,14 +9,14 @@ import type { Instance } from './instance.ts';
 
 export class ReceivedWal {
   private readonly instance: Instance;
-  /** Up to where a flush is under way; 0: none is. */
+  /** The target LSN of the flush in progress, or 0 if there is none. */
   private flushing: Lsn = 0;
 
   constructor(instance: Instance) {
     this.instance = instance;
   }
 
-  /** All that is written becomes durable. */
+  /** Flushes all written WAL. */
   *flush(): Generator<undefined, void, undefined> {
     if (this.beginsFlush()) yield;
     this.endFlush();

@@ -1,13 +1,12 @@
 /**
- * The startup process meets queries of its standby: it waits for them, up to a limit, and then ends
- * them (standby.c). Meanwhile nothing is replayed.
+ * Recovery conflicts (standby.c): the startup process waits for conflicting queries up to a limit,
+ * then cancels them. Replay stops meanwhile.
  *
- * Kept: who is in the way of a removal of row versions (procarray.c: GetConflictingVirtualXIDs),
- * of an AccessExclusiveLock, of a cleanup lock on a page; snapshots are waited for one after the
- * other by polls of 1 ms doubling to 1 s, up to the end of their transactions, and after each kill
- * 5 ms; locks and pins until they are released, with a request to look for deadlocks after
- * deadlock_timeout, for pins after each. Left out: the log of long waits
- * (log_recovery_conflict_waits).
+ * Queries conflict with row removal (procarray.c: GetConflictingVirtualXIDs), with an
+ * AccessExclusiveLock or with a cleanup lock on a page. Snapshot conflicts are awaited one
+ * transaction at a time, polling from 1 ms and doubling up to 1 s, with 5 ms after each
+ * cancellation. Locks and pins are awaited until released. A deadlock check is requested after
+ * deadlock_timeout: once for locks, repeatedly for pins. Left out: log_recovery_conflict_waits.
  */
 import { MILLISECOND, type Nanoseconds, NEVER, SECOND } from '../kernel/index.ts';
 import type { Backend } from '../postgres/backend.ts';
@@ -21,12 +20,12 @@ import type { Receipt } from './receipt.ts';
 /** STANDBY_INITIAL_WAIT_US, and the longest of these sleeps. */
 const FIRST_SLEEP = MILLISECOND;
 const LONGEST_SLEEP = SECOND;
-/** What a victim gets to die in before it is asked again. */
+/** The time a cancelled backend gets before it is signalled again. */
 const AFTER_KILL = 5 * MILLISECOND;
-/** Sessions of a database that goes are looked at again after so long. */
+/** The polling interval while sessions of a dropped database exit. */
 const AFTER_DATABASE = 10 * MILLISECOND;
 
-/** A transaction of a backend: it is over when the backend has gone on to another. */
+/** A virtual transaction ID. It has ended once the backend's transaction counter changes. */
 interface Transaction {
   readonly backend: Backend;
   readonly number: number;
@@ -39,7 +38,7 @@ export class RecoveryConflicts {
   private readonly receipt: Receipt;
   private locks: LockManager | null = null;
   private owner: LockOwner | null = null;
-  /** Relations that are locked on the primary, as far as WAL is replayed, and by which ids. */
+  /** Relations locked on the primary as of the replay position, mapped to the locking xid. */
   readonly locked = new Map<number, number>();
 
   constructor(server: Server, receipt: Receipt) {
@@ -47,13 +46,13 @@ export class RecoveryConflicts {
     this.receipt = receipt;
   }
 
-  /** Whether a snapshot may see what is removed up to this id. */
+  /** Whether any snapshot may still see row versions removed up to xid `horizon`. */
   conflictsWith(horizon: number): boolean {
     if (this.server.procArray.array.oldestXmin() > horizon) return false;
     return this.seeing(horizon).length > 0;
   }
 
-  /** Transactions of the tables' database whose snapshots may see it. */
+  /** Transactions in the workload's database whose xmin is at or before `horizon`. */
   private seeing(horizon: number): Transaction[] {
     const found: Transaction[] = [];
     for (const backend of this.server.backends) {
@@ -69,13 +68,13 @@ export class RecoveryConflicts {
     yield* this.transactions(this.seeing(horizon), 'snapshot', true);
   }
 
-  /** Whether somebody is connected to a database. */
+  /** Whether any backend is connected to the database. */
   uses(database: string): boolean {
     for (const backend of this.server.backends) if (backend.database === database) return true;
     return false;
   }
 
-  /** All its sessions end, and nobody waits for them (ResolveRecoveryConflictWithDatabase). */
+  /** Terminates a database's sessions without delay (ResolveRecoveryConflictWithDatabase). */
   *database(name: string): Waiting {
     while (this.uses(name)) {
       for (const backend of this.server.backends) {
@@ -85,14 +84,14 @@ export class RecoveryConflicts {
     }
   }
 
-  /** Whether there are temporary files in a tablespace that is gone on the primary. */
+  /** Whether a tablespace dropped on the primary holds temporary files here. */
   hasFilesIn(tablespace: string): boolean {
     const { settings, temporary } = this.server;
     const names = settings.temp_tablespaces.split(',');
     return temporary.open > 0 && names.some((name) => name.trim() === tablespace);
   }
 
-  /** Whose they are nobody asks: all transactions (ResolveRecoveryConflictWithTablespace). */
+  /** Conflicts with every open transaction (ResolveRecoveryConflictWithTablespace). */
   *tablespace(): Waiting {
     const inTheWay: Transaction[] = [];
     for (const backend of this.server.backends) {
@@ -102,9 +101,9 @@ export class RecoveryConflicts {
     yield* this.transactions(inTheWay, 'tablespace', true);
   }
 
-  /** The lock is taken at once, unless somebody holds the relation; then it stands in the queue. */
+  /** Tries to lock a relation. Returns false if the request had to queue. */
   locksAtOnce(relation: number, xid = 0): boolean {
-    if (this.locked.get(relation) === xid) return true; // a copy has it from its source
+    if (this.locked.get(relation) === xid) return true; // inherited from a backup's source
     const { locks } = this.server;
     const owner = this.ownerOf(locks);
     if (owner.waitLock !== null) return false;
@@ -113,7 +112,7 @@ export class RecoveryConflicts {
     return true;
   }
 
-  /** The standby has started: what was locked still is. */
+  /** Reacquires the locks that were held before the standby restarted. */
   lockAgain(): void {
     const { locks } = this.server;
     const owner = this.ownerOf(locks);
@@ -122,7 +121,7 @@ export class RecoveryConflicts {
     }
   }
 
-  /** Older transactions are over, with a record or without (StandbyReleaseOldLocks). */
+  /** Releases locks of transactions older than `oldestRunning` (StandbyReleaseOldLocks). */
   unlockBefore(oldestRunning: number): void {
     for (const [relation, xid] of [...this.locked]) {
       if (xid < oldestRunning) this.unlock(relation);
@@ -135,14 +134,14 @@ export class RecoveryConflicts {
     locks.unlockRelation(this.ownerOf(locks), relation, ACCESS_EXCLUSIVE);
   }
 
-  /** Recovery is over: StandbyReleaseAllLocks. */
+  /** Releases all locks at the end of recovery (StandbyReleaseAllLocks). */
   releaseAll(): void {
     this.locked.clear();
     if (this.owner !== null && this.locks === this.server.locks) this.locks.leave(this.owner);
     this.owner = null;
   }
 
-  /** It stands in the lock's queue already (ResolveRecoveryConflictWithLock). */
+  /** Waits for a lock request that is already queued (ResolveRecoveryConflictWithLock). */
   *lock(relation: number): Waiting {
     const { locks, context, settings } = this.server;
     const { sim } = context;
@@ -166,8 +165,8 @@ export class RecoveryConflicts {
   }
 
   /**
-   * Nobody but the startup process may have a pin (ResolveRecoveryConflictWithBufferPin): the last
-   * one who lets go of the page wakes it.
+   * Waits until no backend pins the buffer (ResolveRecoveryConflictWithBufferPin). The last backend
+   * to unpin it wakes the startup process.
    */
   *pins(buffer: number): Waiting {
     const { storage, context, settings } = this.server;

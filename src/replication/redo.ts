@@ -1,13 +1,13 @@
 /**
- * What replay does with the pages, snapshots and locks of its standby, record by record
- * (xlogrecovery.c: PerformWalRecovery; the redo routines of each resource manager).
+ * Applies WAL records to a standby's pages, snapshots and locks (xlogrecovery.c:
+ * PerformWalRecovery; the redo routines of each resource manager).
  *
- * Kept: pages of which WAL has no image are read into the standby's shared buffers, all are dirty
- * there afterwards; from version 15 on (recovery_prefetch) those that come next are asked for
- * beforehand, as many at a time as maintenance_io_concurrency says, within wal_decode_buffer_size
- * (xlogprefetcher.c); removals of row versions, locks and cleaned pages wait for queries;
- * recovery_min_apply_delay holds commits up; ends of transactions make the standby's snapshots.
- * Left out: reading the WAL itself, whose pages have just been written; which bytes change.
+ * A page without a full-page image is read into shared buffers, and every replayed page becomes
+ * dirty. From version 15 (recovery_prefetch), up to maintenance_io_concurrency upcoming pages
+ * within wal_decode_buffer_size are prefetched (xlogprefetcher.c). Row removal, locks and page
+ * cleanup wait for queries, and recovery_min_apply_delay holds back commits. Transaction ends
+ * update the standby's snapshots. Left out: reading the WAL itself, which has just been written,
+ * and page contents.
  */
 import { type Nanoseconds, Signal } from '../kernel/index.ts';
 import { PAGE_BYTES } from '../postgres/buffers/page.ts';
@@ -28,7 +28,7 @@ import {
   StartupTime,
 } from './startup-time.ts';
 
-/** xlogprefetcher.c: it looks ahead for so many pages for each read that may be on order. */
+/** Pages of look-ahead per permitted concurrent read (xlogprefetcher.c). */
 const PREFETCH_DISTANCE = 4;
 const BLOCKS = 0x1_0000_0000;
 
@@ -38,7 +38,7 @@ export class Redo {
   readonly conflicts: RecoveryConflicts;
   readonly reader: wal.WalContentsReader;
   readonly time: StartupTime;
-  /** Pages that were read for replay, and those of them that had been asked for beforehand. */
+  /** Pages read for replay; `prefetched` counts those requested in advance. */
   reads = 0;
   prefetched = 0;
   /** A promotion does not wait for recovery_min_apply_delay. */
@@ -46,15 +46,15 @@ export class Redo {
   private hurries = false;
   private readonly server: Server;
   private readonly parameters: RequiredParameters;
-  /** The removal of a tablespace whose users have been ended. */
+  /** The LSN of the tablespace drop whose conflicts have been resolved. */
   private emptied: Lsn = -1;
-  /** Reads on order, and when each page is in the system's cache. */
+  /** Prefetched pages, mapped to the time each arrives in the OS page cache. */
   private readonly ordered = new Map<TablePage, Nanoseconds>();
   private readonly concurrency: number;
   private commitTime: Nanoseconds = 0;
-  /** Processor time for pages that came whole from WAL and were not in shared buffers. */
+  /** CPU time not yet charged for full-page images of pages that were not in shared buffers. */
   owed: Nanoseconds = 0;
-  /** A page that has just been read and has no buffer, outside of a sample or as all are pinned. */
+  /** A page just read without a buffer, because it is outside the sample or all are pinned. */
   private brought: TablePage = -1;
 
   constructor(server: Server, receipt: Receipt, parameters: RequiredParameters) {
@@ -71,7 +71,7 @@ export class Redo {
     this.concurrency = prefetches ? settings.maintenance_io_concurrency : 0;
   }
 
-  /** A start: what has been replayed up to here is known, and needs no pages any more. */
+  /** Restores snapshot and lock state up to `position` at startup, without touching pages. */
   beginAt(position: Lsn): void {
     const { reader, server } = this;
     this.hurries = true;
@@ -84,20 +84,20 @@ export class Redo {
     this.hurries = false;
   }
 
-  /** Recovery ends: delays do not count any more. */
+  /** Disables the apply delay because recovery is ending. */
   hurry(): void {
     this.hurries = true;
     this.hurried.fire();
   }
 
-  /** The server is a primary from now on. */
+  /** Ends recovery when the server becomes a primary. */
   end(): void {
     this.time.end();
     this.reader.rest();
     this.conflicts.releaseAll();
   }
 
-  /** Replays up to a position, as long as nothing has to be waited for; true: all of it. */
+  /** Replays up to `to` without blocking. Returns false if a record has to wait first. */
   apply(to: Lsn): boolean {
     const { reader, server } = this;
     reader.follow(server.wal.branch);
@@ -110,7 +110,7 @@ export class Redo {
     return true;
   }
 
-  /** What stands before `apply`: a page, a query, a delay. Ends when it is out of the way. */
+  /** Waits for whatever blocked `apply`: a page read, a conflicting query or a delay. */
   *clear(to: Lsn): Waiting {
     if (this.owed > 0) return yield* this.pay();
     const { kind, value } = this.reader;
@@ -131,7 +131,7 @@ export class Redo {
       yield* this.conflicts.database(this.nameOf(value));
     } else if (kind === wal.TABLESPACE_DROPPED) {
       yield* this.conflicts.tablespace();
-      this.emptied = this.reader.lsn; // what is there still stays for an administrator
+      this.emptied = this.reader.lsn; // remaining files are left behind
     } else {
       if (kind >= wal.CLEANED) yield* this.unpinned(value);
       yield* this.bring(value, to);
@@ -147,13 +147,13 @@ export class Redo {
     this.time.wait.now(CPU);
   }
 
-  /** How many changes there are up to a position. */
+  /** The number of changes left to replay up to `to`. */
   changesUpTo(to: Lsn): number {
     this.reader.follow(this.server.wal.branch);
     return this.reader.countUpTo(to);
   }
 
-  /** Takes the time for new pages. */
+  /** Charges the CPU time accumulated in `owed`. */
   *pay(): Waiting {
     const { host, group } = this.server;
     const { owed } = this;
@@ -163,7 +163,7 @@ export class Redo {
     this.time.served();
   }
 
-  /** Up to where all is replayed, when the entry at hand is not. */
+  /** The replay position while the current entry is blocked. */
   get before(): Lsn {
     return this.reader.lsn - 1;
   }
@@ -172,7 +172,7 @@ export class Redo {
     return this.server.storage.database.names[number]!;
   }
 
-  /** A page; false: it is not there, or somebody has it pinned. */
+  /** Replays a page change. Returns false if the page must be read first or is pinned. */
   private change(): boolean {
     const { kind, value, lsn } = this.reader;
     const { storage, host, costs } = this.server;
@@ -191,7 +191,7 @@ export class Redo {
     return replayed !== 'absent';
   }
 
-  /** Everything else; false: it has to wait. */
+  /** Replays a record that changes no page. Returns false if it has to wait. */
   private learn(): boolean {
     const { kind, value, lsn } = this.reader;
     const { array } = this.server.procArray;
@@ -238,7 +238,7 @@ export class Redo {
     return this.conflicts.locksAtOnce(relation, (value - relation) / wal.MAP_RELATIONS);
   }
 
-  /** When a commit may be replayed: the primary's clock has set its time (recoveryApplyDelay). */
+  /** When the commit may be replayed, based on the primary's timestamp (recoveryApplyDelay). */
   private appliesAt(): Nanoseconds {
     const { recovery_min_apply_delay: delay } = this.server.settings;
     if (delay <= 0 || this.hurries) return 0;
@@ -261,7 +261,7 @@ export class Redo {
     return storage.isOutside(page) ? -1 : storage.pool.find(storage.pageOf(page));
   }
 
-  /** The page comes into shared buffers, and those that will be needed next are on order. */
+  /** Reads a page into shared buffers and prefetches the next ones. */
   private *bring(page: TablePage, to: Lsn): Waiting {
     const { storage, host, group, context } = this.server;
     const { sim } = context;
@@ -286,7 +286,7 @@ export class Redo {
     if (owed > 0) yield host.cpu.serve(Math.round(owed), group);
   }
 
-  /** Asks the kernel for pages that come next, as long as some more may be on order. */
+  /** Requests upcoming pages from the kernel, up to the concurrency limit. */
   private prefetch(to: Lsn): void {
     const { reader, concurrency, ordered, server } = this;
     const { storage, host, context, settings } = server;

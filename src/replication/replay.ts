@@ -1,10 +1,9 @@
 /**
- * The startup process of a standby: it replays WAL in order, one record after the other, on one
- * core (xlogrecovery.c). It reads only what the walreceiver has flushed.
+ * A standby's startup process, which replays flushed WAL in order on one core (xlogrecovery.c).
  *
- * Kept: replay costs CPU time by the record and the byte; pages, conflicts with queries and delays
- * (`redo.ts`); a commit whose replay is waited for is reported at once; once everything is replayed
- * the upstream is told (`wal-source.ts`); the checkpointer learns how far it is, for its
+ * Replay costs CPU time per record and per byte; `redo.ts` handles pages, conflicts and delays. A
+ * remote_apply commit is reported as soon as it is replayed, and the upstream also gets a reply
+ * when replay catches up (`wal-source.ts`). The checkpointer receives the replay position for
  * restartpoints.
  */
 import { type Nanoseconds, type Process, Watermark } from '../kernel/index.ts';
@@ -18,7 +17,7 @@ export class Replay {
   /** pg_last_wal_replay_lsn() */
   position: Watermark;
   readonly receipt: Receipt;
-  /** Null on a server that has never been a standby, nor had one. */
+  /** Null on a server that has never been a standby and never had one. */
   redo: Redo | null = null;
   private readonly instance: Instance;
   private feedbackReported: Lsn = 0;
@@ -29,13 +28,13 @@ export class Replay {
     this.receipt = new Receipt(new Receiving(instance), position);
   }
 
-  /** It is a standby or may become one: it follows what its history's WAL does from now on. */
+  /** Returns the redo state, creating it so that the server tracks WAL contents from now on. */
   prepare(): Redo {
     this.redo ??= new Redo(this.instance.server, this.receipt, this.instance.parameters);
     return this.redo;
   }
 
-  /** A start of the server: redo has reached this position. */
+  /** Resets replay at server start, after redo has reached `position`. */
   beginAt(position: Lsn): void {
     this.position = new Watermark(this.instance.server.context.sim, position);
     this.receipt.restart(position);
@@ -74,7 +73,7 @@ export class Replay {
     }
   }
 
-  /** What it replays before others get its core: as much as a slice of the scheduler's lets it. */
+  /** The end LSN of the next batch: as much WAL as fits in one scheduler time slice. */
   private pieceEnd(redo: Redo, flushed: Lsn): Lsn {
     const { costs, host } = this.instance.server;
     const { value: from } = this.position;
@@ -106,7 +105,7 @@ export class Replay {
   }
 }
 
-/** A standby, as the time of receipt asks about it. */
+/** Adapts an instance to the interface that `Receipt` needs. */
 class Receiving implements ReceivingStandby {
   readonly clock: ReceivingStandby['clock'];
   readonly settings: ReceivingStandby['settings'];

@@ -1,9 +1,9 @@
 /**
- * Settings that a standby needs at least as high as its primary has them, for it holds as many
- * transactions and locks (xlog.c: CheckRequiredParameterValues, XLogReportParameters). A primary
- * that starts with others tells so by WAL. A standby that cannot follow pauses replay for good (14
- * and later; before, it ends), can then not be promoted, and does not start again until its own
- * setting is raised: standbys come first when they grow, and last when they shrink.
+ * Settings that must be at least as high on a standby as on its primary, because the standby tracks
+ * as many transactions and locks (xlog.c: CheckRequiredParameterValues, XLogReportParameters). A
+ * primary that starts with new values logs them in WAL. A standby with a lower value pauses replay
+ * (14 and later; earlier versions exit), cannot be promoted, and will not restart until its setting
+ * is raised. So raise these on standbys first, and lower them on standbys last.
  */
 import { Signal } from '../kernel/index.ts';
 import type { Server } from '../postgres/server.ts';
@@ -23,7 +23,7 @@ type Parameters = Pick<PostgresSettings, (typeof REQUIRED_PARAMETERS)[number]>;
 /** XLOG_PARAMETER_CHANGE with its header. */
 const RECORD_BYTES = 54;
 
-/** The first that is too low, in Postgres's words; null: all are high enough. */
+/** Postgres's message for the first setting that is too low, or null if none is. */
 export function insufficient(own: Parameters, primary: Parameters): string | null {
   const name = REQUIRED_PARAMETERS.find((each) => own[each] < primary[each]);
   if (name === undefined) return null;
@@ -33,15 +33,15 @@ export function insufficient(own: Parameters, primary: Parameters): string | nul
   return `${name} = ${own[name]} is a lower setting than ${where}`;
 }
 
-/** It waits for a restart with higher ones; up to version 13 it ends. */
+/** Whether a standby with too low a setting pauses; up to version 13 it exits. */
 function isPausing(settings: Partial<PostgresSettings>): boolean {
   return isSince(settings, 14);
 }
 
 export class RequiredParameters {
-  /** The primary's, as this server's control file has them. */
+  /** The primary's values, as recorded in this server's control file. */
   primary: Parameters;
-  /** Settings that it will have from its next start on. */
+  /** Settings that take effect at the next start. */
   pending: Readonly<Record<string, SettingValue>> | null = null;
   private readonly server: Server;
 
@@ -50,7 +50,7 @@ export class RequiredParameters {
     this.primary = server.settings;
   }
 
-  /** A start: it reads its configuration. */
+  /** Applies the pending settings at server start. */
   read(): void {
     const { server, pending } = this;
     if (pending === null) return;
@@ -58,7 +58,7 @@ export class RequiredParameters {
     this.pending = null;
   }
 
-  /** It has become a primary, and says so if its settings are not those of the last one. */
+  /** Logs the settings in WAL if this new primary's values differ from the previous primary's. */
   report(): void {
     const { wal, settings, context } = this.server;
     if (REQUIRED_PARAMETERS.every((name) => settings[name] === this.primary[name])) return;
@@ -68,20 +68,20 @@ export class RequiredParameters {
     wal.requestFlush(end);
   }
 
-  /** Replays such a record; false: it cannot follow. */
+  /** Replays a parameter change record. Returns false if a local setting is too low. */
   learn(place: number): boolean {
     this.primary = this.server.context.history.parameters[place]!;
     return insufficient(this.server.settings, this.primary) === null;
   }
 
-  /** Whether a standby must not start; the log says why. */
+  /** Whether a setting is too low for the standby to start. Logs the reason if so. */
   get forbidsStart(): boolean {
     const why = insufficient(this.server.settings, this.primary);
     if (why !== null) this.tell('recovery aborted', why);
     return why !== null;
   }
 
-  /** Replay goes no further. */
+  /** Stops replay indefinitely, or stops the server before version 14. */
   *pause(): Generator<undefined, void, undefined> {
     const { server } = this;
     this.tell('hot standby is not possible', insufficient(server.settings, this.primary)!);

@@ -1,17 +1,17 @@
 /**
- * pg_rewind: a stopped server whose history has left that of a running one is brought back to where
- * they parted, and gets what has changed there since (pg_rewind.c, filemap.c).
+ * pg_rewind: returns a stopped server to the point where it diverged from a running source, then
+ * copies what has changed since (pg_rewind.c, filemap.c).
  *
- * Kept: what it demands (checksums or wal_log_hints; full_page_writes on the source; its own WAL
- * from the last common checkpoint on, from the archive if there is restore_command); up to
- * version 15 a source that has not made its first checkpoint since its promotion seems to be on
- * the same timeline, and nothing is done. It reads its own WAL since that checkpoint, and copies
- * the pages that this has changed, **and all files that are not tables or indexes**: the
- * source's whole pg_wal, recycled segments included, maps of free space and visibility. Then the
- * server redoes the source's WAL from that checkpoint on.
+ * It requires checksums or wal_log_hints, full_page_writes on the source, and the target's WAL
+ * since the last common checkpoint (from the archive if restore_command is set). Up to version 15,
+ * a source that has not checkpointed since its promotion appears to be on the same timeline, and
+ * nothing is rewound. It reads the target's WAL from that checkpoint and copies the pages changed
+ * there, **plus every file that is not a table or index**: free space maps, visibility maps and the
+ * source's whole pg_wal, including recycled segments. The server then replays the source's WAL from
+ * that checkpoint.
  *
- * Left out: a page that changed in more than one checkpoint's time counts each time; ends of tables
- * that have grown on the source since; configuration and log files.
+ * Left out: deduplicating pages changed in several checkpoint cycles, table growth on the source
+ * since the divergence, and configuration and log files.
  */
 import { PAGE_BYTES } from '../postgres/buffers/page.ts';
 import { formatLsn, type Lsn, WAL_SEGMENT_BYTES } from '../postgres/lsn.ts';
@@ -26,15 +26,15 @@ import { segmentOf } from '../postgres/wal/retention.ts';
 import { transfer } from './file-transfer.ts';
 import type { Instance } from './instance.ts';
 
-/** Decoding a byte of WAL, in nanoseconds: 240 MB took 0.35 s, printing included (15.18). */
+/** Nanoseconds to decode a byte of WAL: 240 MB took 0.35 s, including output (15.18). */
 const DECODE_COST = 1.4;
-/** Pages that one page of a free space map and of a visibility map stand for. */
+/** Heap pages covered by one free space map page and by one visibility map page. */
 const FREE_SPACE_PAGES = 4_000;
 const VISIBILITY_PAGES = 32_672;
 
 type Working<T> = Generator<undefined, T, undefined>;
 
-/** Null: done, or nothing to be done; else why it failed, in the words of pg_rewind. */
+/** Returns pg_rewind's error message, or null if it succeeded or had nothing to do. */
 export function* rewind(instance: Instance, source: Instance): Working<string | null> {
   const { server } = instance;
   const { wal, settings, host, context } = server;
@@ -69,7 +69,7 @@ export function* rewind(instance: Instance, source: Instance): Working<string | 
     bytesPerSecond: Number.POSITIVE_INFINITY,
     more: () => 0,
   });
-  if (received === null) return 'server closed the connection unexpectedly'; // and may be repeated
+  if (received === null) return 'server closed the connection unexpectedly'; // can be retried
   const diverged = wal.insertLsn - common;
   instance.data.adopt(source, checkpoint.redoLsn, instance.data.bytes);
   context.events.rebuilt.emit(server.index, 1, received, context.sim.now - began);
@@ -85,7 +85,7 @@ function nothing(instance: Instance): null {
   return null;
 }
 
-/** Its own WAL must go back to the last common checkpoint (--restore-target-wal). */
+/** Restores WAL back to the common checkpoint (--restore-target-wal). Returns an error or null. */
 function* fetchMissing(instance: Instance, { lsn }: CheckpointRecord): Working<string | null> {
   const { wal, archive, settings, context } = instance.server;
   for (let segment = wal.segments.first - 1; segment >= segmentOf(lsn); segment--) {

@@ -1,14 +1,13 @@
 /**
- * MySQL's semi-synchronous replication, to compare with (semisync_source.cc; MySQL manual,
- * "Semisynchronous Replication"). A server of the model that has it commits by MySQL's rule; all
- * else about it stays Postgres's, so that a difference is the rule's.
+ * MySQL's semi-synchronous replication, for comparison (semisync_source.cc; MySQL manual,
+ * "Semisynchronous Replication"). Only the commit rule changes and the rest of the server stays
+ * Postgres, so any difference in results comes from the rule.
  *
- * Kept: a commit waits until enough replicas have received it, which they say when it is in their
- * relay log and not yet on disk (sync_relay_log). Who has waited for
- * rpl_semi_sync_source_timeout switches the waiting off, for all and without a word to anybody,
- * until the replicas have caught up with the last commit. AFTER_SYNC waits before others see the
- * change, AFTER_COMMIT behind that, when only its own client still waits.
- * Left out: plugins that are not loaded on a replica; rpl_semi_sync_source_wait_no_replica is ON.
+ * A commit waits until enough replicas have written it to their relay log, without flushing it
+ * (sync_relay_log). After one commit has waited for rpl_semi_sync_source_timeout, replication
+ * silently becomes asynchronous for all sessions until the replicas catch up. AFTER_SYNC waits
+ * before the change is visible; with AFTER_COMMIT it is already visible and only its client waits.
+ * Left out: replicas without the plugin. rpl_semi_sync_source_wait_no_replica is always ON.
  */
 import { type Nanoseconds, type Process, type Simulation, Watermark } from '../kernel/index.ts';
 import type { Lsn } from '../postgres/lsn.ts';
@@ -58,14 +57,14 @@ export class SemiSync implements SynchronousReplication {
     return true;
   }
 
-  /** There is no warning; what was received in time is Rpl_semi_sync_source_yes_tx. */
+  /** Always true, as MySQL gives no warning. Counts Rpl_semi_sync_source_yes_tx. */
   reached(_: string, lsn: Lsn): boolean {
     const { context, index } = this.server;
     context.events.semiSync.emit(index, lsn <= this.received.value ? 1 : 0);
     return true;
   }
 
-  /** A replica has replied. */
+  /** Releases commits after a replica's reply. */
   release(): void {
     const received = this.replicas()
       .map(({ write }) => write)
@@ -82,7 +81,7 @@ export class SemiSync implements SynchronousReplication {
     this.isOn = true;
   }
 
-  /** The time-out of whoever has waited longest. */
+  /** Enforces the timeout for the oldest waiting commit. */
   private *watch(): Process {
     const { waiting, sim } = this;
     for (let first = waiting[0]; first !== undefined; first = waiting[0]) {

@@ -9,7 +9,7 @@ export interface StandbyNames {
   readonly names: readonly string[];
 }
 
-/** Null: the setting is empty and nothing is synchronous. The offset counts characters. */
+/** A null value means the setting is empty. `offset` is the error's position in characters. */
 export type ParsedStandbyNames =
   | { readonly ok: true; readonly value: StandbyNames | null }
   | { readonly ok: false; readonly why: string; readonly offset: number };
@@ -23,7 +23,7 @@ interface Token {
 
 const TOKEN = /"((?:[^"]|"")*)"|([A-Za-z_\u0080-\uffff][\w$\u0080-\uffff]*)|(\d+)|(\S)/g;
 
-/** Reads the value of the setting, and refuses what Postgres refuses. */
+/** Parses the setting, rejecting the values that Postgres rejects. */
 export function parseStandbyNames(text: string): ParsedStandbyNames {
   const tokens = [...text.matchAll(TOKEN)].map(tokenOf);
   if (tokens.length === 0) return { ok: true, value: null };
@@ -51,7 +51,7 @@ export function parseStandbyNames(text: string): ParsedStandbyNames {
   return syntaxError(tokens[at], text);
 }
 
-/** The place of a standby in the list, the first being 1; 0 if it is not a candidate. */
+/** A standby's 1-based position in the list; 0 if it is not a candidate. */
 export function priorityOf(names: StandbyNames, applicationName: string): number {
   const wanted = applicationName.toLowerCase();
   return 1 + names.names.findIndex((name) => name === '*' || name.toLowerCase() === wanted);

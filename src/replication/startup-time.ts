@@ -1,9 +1,9 @@
 /**
- * What the startup process does with its time: the wait events that pg_stat_activity shows for it
- * (monitoring-stats, "Wait Events"), and how long it could have gone on and had no core (the second
- * field of /proc/PID/schedstat). Each cause of replay lag has its own: processors that others use
- * show as the delay, queries in the way as a recovery conflict, and more WAL than one process can
- * replay as work and reads without either.
+ * Accounts for the startup process's time: its wait events as shown in pg_stat_activity
+ * (monitoring-stats, "Wait Events"), and its run queue delay (the second field of
+ * /proc/PID/schedstat). This separates the causes of replay lag: CPU contention shows as run queue
+ * delay, blocking queries as recovery conflicts, and too much WAL for one process as CPU time and
+ * reads.
  */
 import type { Nanoseconds, Simulation } from '../kernel/index.ts';
 import {
@@ -27,10 +27,10 @@ export const RECOVERY_APPLY_DELAY = FIRST + 3;
 export const RECOVERY_RETRIEVE_RETRY_INTERVAL = FIRST + 4;
 export const RESTORE_COMMAND = FIRST + 5;
 export const RECOVERY_PAUSE = FIRST + 6;
-/** There is no such process. */
+/** The startup process is not running. */
 const ENDED = FIRST + 7;
 
-/** Every event that it can be in, with the place of its account. */
+/** The startup process's wait events, mapped to their indexes in `total`. */
 export const STARTUP_WAITS = {
   CPU,
   'Activity.RecoveryWalStream': RECOVERY_WAL_STREAM,
@@ -51,7 +51,7 @@ export const STARTUP_WAITS = {
 export class StartupTime {
   readonly wait: WaitState;
   private delayBefore: Nanoseconds = 0;
-  /** What it has asked of a core, and when; since -1: nothing. */
+  /** The CPU time of the pending request; `askedAt` is -1 when there is none. */
   private work: Nanoseconds = 0;
   private askedAt: Nanoseconds = -1;
   private readonly sim: Simulation;
@@ -63,30 +63,30 @@ export class StartupTime {
     this.wait = this.times.enter(ENDED);
   }
 
-  /** By the places of `STARTUP_WAITS`. */
+  /** Time per wait event, indexed by the values of `STARTUP_WAITS`. */
   get total(): ArrayLike<Nanoseconds> {
     return this.times.total;
   }
 
-  /** Time that it was ready to run beyond what its work takes on a core of its own. */
+  /** Total time spent runnable but waiting for a core. */
   get coreDelay(): Nanoseconds {
     if (this.askedAt < 0) return this.delayBefore;
     return this.delayBefore + Math.max(0, this.sim.now - this.askedAt - this.work);
   }
 
-  /** It asks for so much of a core now. */
+  /** Records the start of a request for `work` nanoseconds of CPU time. */
   asks(work: Nanoseconds): void {
     this.work = work;
     this.askedAt = this.sim.now;
   }
 
-  /** And has had it. */
+  /** Records that the pending CPU request has completed. */
   served(): void {
     this.delayBefore = this.coreDelay;
     this.askedAt = -1;
   }
 
-  /** The process is gone. */
+  /** Records that the process has exited. */
   end(): void {
     this.served();
     this.wait.now(ENDED);

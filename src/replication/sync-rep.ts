@@ -1,12 +1,12 @@
 /**
- * Synchronous replication (syncrep.c): commits wait, per level, until the standbys that
- * `synchronous_standby_names` asks for have written, flushed or replayed their record.
+ * Synchronous replication (syncrep.c): a commit waits until the standbys required by
+ * `synchronous_standby_names` have written, flushed or replayed its record.
  *
- * A commit joins the queue of its level, ordered by position, after its own local flush. Each reply
- * of a standby moves the released positions: FIRST n, the least position of the n connected
- * candidates with the highest priority; ANY n, the n-th largest of all connected candidates, for
- * each level by itself. Only replies of those standbys release anything, and none does with fewer
- * than n candidates. There is no time-out.
+ * After its local flush, a commit joins the LSN-ordered queue for its level. Each standby reply
+ * advances the released positions, separately per level. FIRST n uses the lowest position of the n
+ * highest-priority connected candidates; ANY n uses the n-th largest of all connected candidates.
+ * Only replies from those standbys release commits, and none does with fewer than n candidates.
+ * There is no timeout.
  */
 import { type Nanoseconds, type Simulation, Watermark } from '../kernel/index.ts';
 import { Detail } from '../postgres/detail.ts';
@@ -14,7 +14,7 @@ import type { Lsn } from '../postgres/lsn.ts';
 import type { SynchronousReplication } from '../postgres/server.ts';
 import { parseStandbyNames, priorityOf, type StandbyNames } from './standby-names.ts';
 
-/** What the rule needs to know of a connected standby. */
+/** The state of a connected standby that the release rule reads. */
 export interface Candidate {
   readonly applicationName: string;
   /** Standbys that are still catching up do not count. */
@@ -74,7 +74,7 @@ function prioritiesBy(names: StandbyNames): (standby: Candidate) => number {
   };
 }
 
-/** Brings the n largest to the front, one after the other: n is small, and each reply asks. */
+/** Finds the n-th largest by partial selection sort: n is small and this runs on every reply. */
 function nthLargest(n: number, positions: Lsn[]): Lsn {
   for (let front = 0; front < n; front++) {
     for (let i = front + 1; i < positions.length; i++) {
@@ -89,16 +89,16 @@ function nthLargest(n: number, positions: Lsn[]): Lsn {
 
 /** The three queues of one primary. */
 export class SyncRep implements SynchronousReplication {
-  /** Another rule by which the server commits instead. */
+  /** An alternative commit rule that replaces this one, such as semi-sync. */
   instead: { release(): void; forget(): void } | null = null;
   names: StandbyNames | null = null;
-  /** The setting as it stands, for `SHOW synchronous_standby_names`. */
+  /** The current value, for `SHOW synchronous_standby_names`. */
   setting = '';
-  /** Commits go on, of which none had for so long; who listens cannot change the run. */
+  /** Reports each interval in which commits waited and none was released. For observers only. */
   readonly released = new Detail<[since: Nanoseconds, until: Nanoseconds]>();
-  /** Since when commits have waited and none has gone on; null: none waits. */
+  /** When the current interval without a release began; null if no commit is waiting. */
   waitingSince: Nanoseconds | null = null;
-  /** Since when the setting has been what it is. */
+  /** When the setting was last loaded. */
   configuredAt: Nanoseconds = 0;
   private priority: (standby: Candidate) => number = () => 0;
   private write: Watermark;
@@ -116,8 +116,8 @@ export class SyncRep implements SynchronousReplication {
   }
 
   /**
-   * The server's shared memory is gone, and with it what was released: after a rewind its WAL goes
-   * on from a lower position, and commits there must wait anew.
+   * Resets the released positions when shared memory is lost. After a rewind the server reuses
+   * lower LSNs, and commits at those positions must wait again.
    */
   forget(): void {
     this.instead?.forget();
@@ -128,8 +128,8 @@ export class SyncRep implements SynchronousReplication {
   }
 
   /**
-   * A reload with a new setting; emptied, it releases all who wait. Whom a new list would release
-   * waits for the next reply: measured, up to wal_receiver_status_interval (16.14, 18.6).
+   * Reloads the setting. An empty value releases all waiters. A new list releases none until the
+   * next reply, measured at up to wal_receiver_status_interval later (16.14, 18.6).
    */
   configure(setting: string): void {
     const parsed = parseStandbyNames(setting);
@@ -171,9 +171,9 @@ export class SyncRep implements SynchronousReplication {
   }
 
   /**
-   * A standby has replied: those who have waited long enough go on. Nobody calls this when a
-   * standby goes: whom its successor could release waits for the successor's next reply. How many
-   * it were: each is woken by a system call.
+   * Releases commits after a standby's reply. Returns the number of backends woken, each of which
+   * costs a system call. This is not called when a standby disconnects, so commits wait for the
+   * next reply from its replacement.
    */
   release(replied: Candidate): number {
     this.instead?.release();
@@ -189,7 +189,7 @@ export class SyncRep implements SynchronousReplication {
     return before - after;
   }
 
-  /** Some or all of those who waited do not any more. */
+  /** Ends the current wait interval, and starts another if `waiters` commits remain. */
   private goneOn(waiters: number): void {
     const { now } = this.sim;
     if (this.waitingSince !== null) this.released.emit(this.waitingSince, now);

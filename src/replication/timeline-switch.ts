@@ -1,31 +1,30 @@
 /**
- * What the startup process does between the last record that it replays and the first write of the
- * server that was promoted (xlog.c:StartupXLOG). WAL of the new timeline goes to files of its own:
- * the segment in which it begins is copied, 16 MiB whatever of them is used, and made durable
- * (XLogFileCopy). Then come the timeline's history file, an end-of-recovery record instead of a
- * checkpoint, and the control file, each with the fsyncs that durable names take in its directory.
- * So it depends on the disk: 16 MiB take 40 ms at 430 MB/s, and 0.13 s on a volume with 125 MB/s.
+ * The startup process's work between the last replayed record and the first write on a promoted
+ * server (xlog.c: StartupXLOG). The new timeline gets its own WAL files, so the current segment is
+ * copied and flushed, all 16 MiB however little is used (XLogFileCopy). The history file, an
+ * end-of-recovery record and the control file follow, each with its fsyncs. The duration therefore
+ * depends on the disk: 16 MiB take 40 ms at 430 MB/s and 0.13 s at 125 MB/s.
  *
- * Kept: the fsyncs in their number and order, as system calls of PostgreSQL 15.18 show them; the
- * processor's time for the copy and for all the rest, as measured on an idle machine: 24 ms in all
- * with the files in memory, 68 ms with a disk of 430 MB/s. Left out: the room that the copy takes.
+ * The number and order of fsyncs follow the system calls of PostgreSQL 15.18. CPU time was measured
+ * on an idle host: 24 ms in total with the files in memory, 68 ms with a 430 MB/s disk. Left out:
+ * the disk space used by the copy.
  */
 import { MICROSECOND, MILLISECOND } from '../kernel/index.ts';
 import { WAL_PAGE_BYTES, WAL_SEGMENT_BYTES } from '../postgres/lsn.ts';
 import type { Server } from '../postgres/server.ts';
 
-/** What a page costs the kernel that is new in its cache, beside reading and writing it, */
+/** Kernel CPU time to add a page to the page cache, excluding the read and the write. */
 const NEW_PAGE = 4 * MICROSECOND;
-/** and what it costs to write it back. */
+/** Kernel CPU time to write a page back. */
 const PAGE_WRITTEN_BACK = 2 * MICROSECOND;
 const PAGES = WAL_SEGMENT_BYTES / WAL_PAGE_BYTES;
-/** The walreceiver ends, files of unlogged tables are looked for, the postmaster is told. */
+/** CPU time to stop the walreceiver, scan for unlogged tables and signal the postmaster. */
 const STATE_CHANGES = 10 * MILLISECOND;
 
-/** Those of template0, template1 and postgres: no unlogged table is left of the old primary's. */
+/** Fsyncs of template0, template1 and postgres, after unlogged tables are reset. */
 const DATABASE_DIRECTORIES = 3;
 const CONTROL_FILE = 1;
-/** fd.c:durable_rename: the file by its old name, by its new one, and the directory. */
+/** Fsyncs in durable_rename (fd.c): the old name, the new name and the directory. */
 const DURABLE_RENAME = 3;
 const DURABLE_UNLINK = 1;
 const HISTORY_FILE = 1;
@@ -38,9 +37,9 @@ const AFTER_COPY =
   HISTORY_FILE +
   DURABLE_RENAME +
   END_OF_RECOVERY_RECORD +
-  2 * CONTROL_FILE; // with that record, and as a server in production
+  2 * CONTROL_FILE; // for that record, and on entering production
 
-/** Ends when the server may take writes. */
+/** Runs the timeline switch. Returns when the server can accept writes. */
 export function* switchTimeline({ host, group, settings, costs }: Server) {
   yield host.cpu.serve(STATE_CHANGES, group);
   if (settings.fsync) for (let i = 0; i < BEFORE_COPY; i++) yield host.disk.fsync();
@@ -52,8 +51,9 @@ export function* switchTimeline({ host, group, settings, costs }: Server) {
 }
 
 /**
- * A primary that has lost WAL which it had called flushed (fsync = off) writes that stretch of its
- * timeline a second time. Standbys may have the first: they cannot follow, and nothing tells them.
+ * Forks the history when a primary has lost WAL that it reported as flushed (fsync = off) and
+ * rewrites that range on the same timeline. Standbys that received the original cannot follow, and
+ * are not notified.
  */
 export function writeAgain({ wal, context, name }: Server): void {
   if (wal.lostUpTo <= wal.insertLsn) return;

@@ -1,21 +1,21 @@
 /**
- * Where the startup process of a standby gets its WAL (xlogrecovery.c:
- * WaitForWALToBecomeAvailable, XLogFileReadAnyTLI, rescanLatestTimeLine; xlogarchive.c:
- * RestoreArchivedFile).
+ * Where a standby's startup process gets its WAL (xlogrecovery.c: WaitForWALToBecomeAvailable,
+ * XLogFileReadAnyTLI, rescanLatestTimeLine; xlogarchive.c: RestoreArchivedFile).
  *
- * It has two sources. **Files**: the next segment from the archive, by restore_command, or else
- * from pg_wal; the archive's is preferred, also to one that pg_wal has. **The stream** of a
- * walreceiver. When one of them has nothing, it turns to the other; after the stream it first looks
- * for newer timelines, and lets wal_retrieve_retry_interval pass since the last time. So a stream
- * that has broken is taken up again only when all is replayed that is there, and a standby that
- * lacks WAL which its upstream has removed finds it in the archive, one segment after the other.
+ * There are two sources. **Files**: the next segment from the archive (restore_command), or else
+ * from pg_wal. **The stream** from a walreceiver. When one source is exhausted, the process
+ * switches to the other. After the stream it first checks for newer timelines, and waits until
+ * wal_retrieve_retry_interval has passed since the last failure. A broken stream therefore resumes
+ * only after all available WAL is replayed, and a standby can fetch segments that its upstream has
+ * removed from the archive. Every call of restore_command takes time, including the five at a
+ * promotion (PostgreSQL 15.18).
  *
- * Kept: all of that, and what restore_command costs each time it is called, which is five times at
- * a promotion (PostgreSQL 15.18). Left out: a stream begins anew where it has ended, not at the
- * beginning of that segment; what was received of a timeline beyond the point where its successor
- * left it is never given up, though it may not be replayed yet; a promotion that is asked for in
- * the few milliseconds in which a walreceiver is being started: recovery then sleeps for
- * wal_retrieve_retry_interval first (once in 145 failovers, on busy cores).
+ * Left out:
+ * - A stream restarts where it ended, not at the start of that segment.
+ * - WAL received beyond the point where the next timeline forked is never discarded, even if it has
+ *   not been replayed.
+ * - In Postgres, a promotion requested in the few milliseconds while a walreceiver starts first
+ *   sleeps for wal_retrieve_retry_interval (once in 145 failovers, on busy cores).
  */
 import { type Nanoseconds, Signal } from '../kernel/index.ts';
 import { formatLsn, type Lsn, WAL_SEGMENT_BYTES } from '../postgres/lsn.ts';
@@ -32,11 +32,11 @@ import {
 type Working<T = void> = Generator<undefined, T, undefined>;
 
 export class WalSource {
-  /** Segments that have come from the archive. */
+  /** The number of segments restored from the archive. */
   restored = 0;
-  /** The timeline that recovery follows, as far as it is known here. */
+  /** The recovery target timeline, as far as this server knows it. */
   target: Branch;
-  /** The newest history file in pg_wal: what an upstream has told. */
+  /** The newest history file in pg_wal, as received from an upstream. */
   private heard: Branch;
   private current: 'files' | 'stream' = 'stream';
   /** The segment whose file is open. */
@@ -47,7 +47,7 @@ export class WalSource {
   private isEnding = false;
   private hasEnded = false;
   private readonly instance: Instance;
-  /** There is more WAL, the walreceiver has ended, or somebody wants something. */
+  /** Fires when WAL arrives, the walreceiver exits, or a restart or promotion is requested. */
   private readonly news: Signal;
   private readonly ended: Signal;
 
@@ -59,7 +59,7 @@ export class WalSource {
     this.ended = new Signal(context.sim);
   }
 
-  /** The server starts: first it looks for files. */
+  /** Resets for a server start, which tries files first. */
   begin(): void {
     this.current = 'files';
     this.segment = -1;
@@ -68,17 +68,17 @@ export class WalSource {
     this.target = this.instance.server.wal.branch;
   }
 
-  /** The data directory is another's, its history files included. */
+  /** Takes over the timeline history of a copied data directory. */
   adopt(branch: Branch): void {
     this.heard = this.target = branch;
   }
 
-  /** Something has changed that the startup process may wait for. */
+  /** Wakes the startup process. */
   notify(): void {
     this.news.fire();
   }
 
-  /** An upstream's history file is in pg_wal now. */
+  /** Stores an upstream's history file in pg_wal. */
   learn(history: Branch): void {
     if (history.timeline >= this.heard.timeline) this.heard = history;
   }
@@ -89,7 +89,7 @@ export class WalSource {
     this.news.fire();
   }
 
-  /** Whether there is WAL after a position that may be replayed now. */
+  /** Whether WAL after `from` is ready to replay. */
   has(from: Lsn): boolean {
     if (this.instance.server.wal.flushed.value <= from) return false;
     const segment = segmentOf(from);
@@ -99,7 +99,7 @@ export class WalSource {
     return true;
   }
 
-  /** All that has come is replayed. True: the process has to yield until more streams in. */
+  /** Call when replay has caught up. Returns true if the caller must yield for streamed WAL. */
   waitsForStream(): boolean {
     if (this.current === 'files' || this.restarts) return false;
     if (!this.isStreaming || this.isEnding) return false;
@@ -109,14 +109,14 @@ export class WalSource {
     return true;
   }
 
-  /** Does what comes next for more WAL after a position, if there is no stream to wait for. */
+  /** Takes the next step to obtain WAL after `from` when there is no stream to wait for. */
   *look(from: Lsn): Working {
     if (this.current === 'files') yield* this.lookIntoFiles(from);
     else if (this.restarts) yield* this.changeUpstream();
     else yield* this.leaveStream();
   }
 
-  /** A promotion: ends when all is replayed that there is, in the archive too. */
+  /** Waits, for a promotion, until all available WAL is replayed, including the archive's. */
   *finish(): Working {
     this.isEnding = true;
     this.news.fire();
@@ -124,10 +124,10 @@ export class WalSource {
     const { branch, insertLsn } = this.instance.server.wal;
     yield* this.restoreSegment(segmentOf(insertLsn)); // the last record is read once more
     yield* this.restoreHistory(branch.timeline + 1);
-    yield* this.restoreHistory(branch.timeline); // to be copied into the new one's
+    yield* this.restoreHistory(branch.timeline); // copied into the new history file
   }
 
-  /** A start: what pg_wal has since the last restartpoint is fetched again, if it is archived. */
+  /** Refetches archived segments since the last restartpoint, as Postgres does at startup. */
   *restoreAgain(): Working {
     const { wal } = this.instance.server;
     this.target = wal.branch;
@@ -138,7 +138,7 @@ export class WalSource {
     }
   }
 
-  /** What the startup process is seen to do. */
+  /** The startup process's wait event state. */
   private get wait() {
     return this.instance.replay.prepare().time.wait;
   }
@@ -156,7 +156,7 @@ export class WalSource {
     } else if (this.isEnding) {
       this.hasEnded = true;
       this.ended.fire();
-      yield this.ended.wait(); // for its own end
+      yield this.ended.wait(); // until the promotion kills this process
     } else {
       this.current = 'stream';
       this.instance.startReceiver();
@@ -185,7 +185,7 @@ export class WalSource {
     this.current = 'files';
   }
 
-  /** Whether there is a newer timeline than the one that it follows, which it can go on with. */
+  /** Looks for a newer timeline that recovery can follow. Returns whether it switched. */
   private *rescan(replayed: Lsn): Working<boolean> {
     if (this.instance.server.settings.recovery_target_timeline !== 'latest') return false;
     let newest = this.target;
@@ -223,7 +223,7 @@ export class WalSource {
     return isReachable ? archive.historyOf(timeline) : null;
   }
 
-  /** restore_command for a segment, of the newest timeline of which there is one. */
+  /** Runs restore_command for a segment, newest timeline first. Returns whether it succeeded. */
   private *restoreSegment(segment: number): Working<boolean> {
     const { archive, settings, context, wal } = this.instance.server;
     if (settings.restore_command === '' || archive === null) return false;
@@ -239,7 +239,7 @@ export class WalSource {
     return false;
   }
 
-  /** The file takes the place of what pg_wal has (KeepFileRestoredFromArchive). */
+  /** Installs a restored segment in pg_wal (KeepFileRestoredFromArchive). */
   private *install(branch: Branch, segment: number): Working<boolean> {
     const { server } = this.instance;
     const { wal, settings, host, context, index } = server;
@@ -258,7 +258,7 @@ export class WalSource {
   }
 }
 
-/** The branch with this number in a history. */
+/** The branch with this timeline ID in the history of `branch`, or null. */
 function ancestor(branch: Branch, timeline: number): Branch | null {
   let b: Branch | null = branch;
   while (b !== null && b.timeline > timeline) b = b.parent;

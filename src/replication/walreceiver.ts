@@ -1,15 +1,14 @@
 /**
- * The walreceiver of a standby (walreceiver.c): it takes WAL from the upstream, writes and flushes
- * it, and reports.
+ * A standby's walreceiver (walreceiver.c): receives WAL from the upstream, writes and flushes it,
+ * and reports its positions.
  *
- * Kept: all messages that have come are written before the first reply; that reply (the write
- * acknowledgement) leaves before the fsync starts; one fsync covers the batch; then the startup
- * process and cascaded walsenders are woken and the second reply goes; replies when asked, when a
- * commit that waits for replay has been replayed, once when everything is replayed, and each
- * wal_receiver_status_interval (if that is 0, replies only when asked); a ping after half of
- * wal_receiver_timeout in silence, the end after the whole; what is written is flushed before the
- * process ends; the startup process starts it, again when it has ended, and on the next timeline
- * when one is over (`wal-source.ts`); hot_standby_feedback (`feedback.ts`).
+ * It writes all pending messages, acknowledges the write, runs one fsync for the batch, wakes the
+ * startup process and cascading walsenders, and acknowledges the flush. It also replies on request,
+ * after a remote_apply commit is replayed, when replay catches up, and every
+ * wal_receiver_status_interval (if that is 0, only on request). It pings a silent upstream after
+ * half of wal_receiver_timeout and exits after all of it, flushing written WAL first. The startup
+ * process starts and restarts it and moves it to the next timeline (`wal-source.ts`). See
+ * `feedback.ts` for hot_standby_feedback.
  */
 import type { WallClock } from '../hardware/clock.ts';
 import { connect, Endpoint, type Packet } from '../hardware/tcp.ts';
@@ -22,11 +21,11 @@ import { FEEDBACK_BYTES, REPLY_BYTES, type ReplicationMessage, type WalData } fr
 export class WalReceiver {
   /** Streaming from the upstream at the moment. */
   connected = false;
-  /** There is a process, be it that it connects, streams or waits. */
+  /** The process exists, whether it is connecting, streaming or waiting. */
   isRunning = false;
-  /** The timeline is over, and the startup process says what comes next. */
+  /** The timeline has ended and the process is waiting for the startup process. */
   isWaiting = false;
-  /** Why the last attempt failed, in the upstream's words. */
+  /** The error message of the last failed attempt. */
   lastError: string | null = null;
   private readonly instance: Instance;
   private readonly server: Server;
@@ -34,9 +33,9 @@ export class WalReceiver {
   readonly upstream: Instance;
   private readonly inbox: Mailbox<Packet<ReplicationMessage>>;
   private endpoint: Endpoint<ReplicationMessage> | null = null;
-  /** The startup process wants a reply; any that goes tells how far it is. */
+  /** The startup process has requested a reply. Any reply satisfies the request. */
   private replyForced = false;
-  /** Its timeline ends here; what has come of that is flushed before it waits. */
+  /** The end of the timeline has arrived; the process flushes and then waits. */
   private isAtEnd = false;
   private repliedAt: Nanoseconds = 0;
   private heardAt: Nanoseconds = 0;
@@ -54,19 +53,19 @@ export class WalReceiver {
     this.orders = new Signal(instance.server.context.sim);
   }
 
-  /** The startup process wants the upstream to know how far it has replayed (WalRcvForceReply). */
+  /** Requests a reply with the current replay position (WalRcvForceReply). */
   forceReply(): void {
     this.replyForced = true;
     this.inbox.nudge();
   }
 
-  /** The startup process wants it to go on, maybe on another timeline (RequestXLogStreaming). */
+  /** Resumes streaming, possibly on another timeline (RequestXLogStreaming). */
   resume(): void {
     this.isWaiting = false;
     this.orders.fire();
   }
 
-  /** The connection ends with the process. */
+  /** Closes the connection when the process exits. */
   disconnect(): void {
     this.ended();
     this.isRunning = this.isWaiting = this.isAtEnd = false;
@@ -111,13 +110,13 @@ export class WalReceiver {
     this.instance.source.notify();
   }
 
-  /** It has slept if it had to wait for the disk. */
+  /** The CPU cost of waking up, which applies only if the process waited for an fsync. */
   private get wakeCost(): Nanoseconds {
     const { settings, costs } = this.server;
     return settings.fsync ? costs.sleep : 0;
   }
 
-  /** Begins as if it had been streaming for long: at the start of a run. */
+  /** Uses an already established connection, at the start of a run. */
   beginConnected(endpoint: Endpoint<ReplicationMessage>): void {
     this.endpoint = endpoint;
   }
@@ -140,7 +139,7 @@ export class WalReceiver {
     return endpoint;
   }
 
-  /** Asks for what comes next, on the timeline that it belongs to. */
+  /** Sends START_REPLICATION for the next LSN, on the timeline that contains it. */
   private request(endpoint: Endpoint<ReplicationMessage>): void {
     const { server, source, primarySlotName: slot } = this.instance;
     const { insertLsn: from } = server.wal;
@@ -160,7 +159,7 @@ export class WalReceiver {
     this.report(endpoint);
   }
 
-  /** Nothing streams any more. */
+  /** Records that streaming has stopped. */
   ended(): void {
     if (this.connected) this.announce(0);
     this.connected = false;
@@ -171,7 +170,7 @@ export class WalReceiver {
     context.events.streaming.emit(index, isStreaming);
   }
 
-  /** Replies that are due; false if the upstream has been silent for too long. */
+  /** Sends any replies that are due. Returns false if the upstream has timed out. */
   private attendTimers(endpoint: Endpoint<ReplicationMessage>): boolean {
     const { now } = this.clock;
     if (now >= this.repliedAt + this.statusInterval) this.reply(endpoint, false);
@@ -186,18 +185,18 @@ export class WalReceiver {
     return true;
   }
 
-  /** Waits until there is something to do, or the next of its timers. */
+  /** Waits for a message or the next timer. */
   private rest(): undefined {
     this.inbox.receive(this.clock.instantOf(this.nextTimer()));
   }
 
-  /** By the wall clock, as all that it compares. */
+  /** The wall-clock time of the next timer. */
   private nextTimer(): Nanoseconds {
     const replyAt = this.repliedAt + this.statusInterval;
     return Math.min(this.deadline(), replyAt, this.feedback.dueAt);
   }
 
-  /** An error ends the process. */
+  /** Logs the error that ends the process. */
   private fail(reason: string): void {
     this.lastError = reason;
     this.instance.log(reason);
@@ -226,7 +225,7 @@ export class WalReceiver {
     return 'read';
   }
 
-  /** False if there is no room on the disk for another segment: the process ends (ERROR). */
+  /** Writes received WAL. Returns false if the disk is full, which ends the process (ERROR). */
   private write(message: WalData): boolean {
     const { wal } = this.server;
     if (!wal.receive(message.end)) {
@@ -240,13 +239,13 @@ export class WalReceiver {
     return true;
   }
 
-  /** What queries here may still see, if it is time to say so. */
+  /** Sends hot standby feedback if it is due. */
   private report(endpoint: Endpoint<ReplicationMessage>): void {
     const xmin = this.feedback.next();
     if (xmin !== null) endpoint.send({ type: 'feedback', xmin }, FEEDBACK_BYTES);
   }
 
-  /** XLogWalRcvSendReply: without a status interval only what is asked for is answered. */
+  /** XLogWalRcvSendReply. With a status interval of 0, only forced replies are sent. */
   private reply(endpoint: Endpoint<ReplicationMessage>, forced: boolean, ping = false): void {
     const { server, replay } = this.instance;
     if (!forced && server.settings.wal_receiver_status_interval <= 0) return;

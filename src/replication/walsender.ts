@@ -1,17 +1,15 @@
 /**
- * A walsender: the process on the upstream that streams WAL to one standby (walsender.c).
+ * A walsender: the upstream process that streams WAL to one standby (walsender.c).
  *
- * Kept: only flushed WAL is sent; the flusher wakes it; pieces of at most 128 kB; the state
- * `catchup` until it has once sent everything; a keepalive that asks for a reply after half of
- * wal_sender_timeout in silence, the end after the whole; lag as pg_stat_replication shows it; at
- * shutdown it stays until the standby has flushed everything (WalSndDone); the error for WAL that
- * a checkpoint has removed, after which the standby asks again and again, in vain; one timeline at
- * a time, up to where this server's history leaves it; the slot that it streams through. Told to
- * end (SIGTERM) it says so to its standby, and hangs in that as long as the connection takes
- * nothing: measured, with a checkpoint that waited for it.
- * Left out: reading old segments from disk, which costs what sending from the cache does; the
- * socket's buffer, so what stands in it counts as not sent; lag times stay shown
- * until new ones come.
+ * Woken by each flush, it sends flushed WAL in messages of at most 128 kB, one timeline at a time,
+ * optionally through a slot. Its state is `catchup` until it has sent everything once. It pings a
+ * silent standby after half of wal_sender_timeout and exits after all of it. At shutdown it stays
+ * until the standby has flushed everything (WalSndDone). A request for removed WAL fails, and the
+ * standby retries forever. On SIGTERM it sends an error to the standby and hangs while the
+ * connection is blocked, as measured with a checkpoint waiting for it.
+ *
+ * Left out: disk reads of old segments, which cost the same as cached ones; the socket buffer,
+ * whose contents count as unsent; and clearing lag values on an idle connection.
  */
 import type { WallClock } from '../hardware/clock.ts';
 import type { Endpoint, Packet } from '../hardware/tcp.ts';
@@ -39,10 +37,10 @@ import {
 } from './messages.ts';
 import type { Candidate } from './sync-rep.ts';
 
-/** What the walsender tells its server about. */
+/** The callbacks from a walsender to its server. */
 export interface WalSenderOwner {
   readonly server: Server;
-  /** How many commits that releases. */
+  /** Handles a standby's reply. Returns the number of commits released. */
   replied(sender: WalSender): number;
   senderEnded(sender: WalSender): void;
 }
@@ -56,7 +54,7 @@ export class WalSender implements Candidate, SlotOwner {
   write: Lsn = 0;
   flush: Lsn = 0;
   apply: Lsn = 0;
-  /** replay_lag, as the last reply had it. */
+  /** replay_lag as of the last reply. */
   replayLag: Nanoseconds = 0;
   readonly endpoint: Endpoint<ReplicationMessage>;
   private readonly owner: WalSenderOwner;
@@ -66,12 +64,12 @@ export class WalSender implements Candidate, SlotOwner {
   private readonly lag = new LagTracker();
   private lastReplyAt: Nanoseconds;
   private keepaliveSent = false;
-  /** What its standby's queries may still see, if there is no slot to hold it. */
+  /** Holds the standby's feedback xmin when there is no slot. */
   private readonly xmin: HeldXid;
   private slot: ReplicationSlot | null = null;
   /** The timeline that the standby has asked for. */
   private branch: Branch;
-  /** Its process, once it runs. */
+  /** The process ID, set once the walsender runs. */
   pid = 0;
   private isTerminated = false;
 
@@ -93,7 +91,7 @@ export class WalSender implements Candidate, SlotOwner {
     this.xmin = new HeldXid('standby feedback', applicationName);
   }
 
-  /** There is new WAL, or something else to look at; false if it was awake. */
+  /** Wakes the walsender. Returns false if it was already awake. */
   nudge(): boolean {
     return this.inbox.nudge();
   }
@@ -135,12 +133,12 @@ export class WalSender implements Candidate, SlotOwner {
     this.owner.senderEnded(this);
   }
 
-  /** Waits until there is something to do, or the standby has been silent for too long. */
+  /** Waits for a message, the timeout deadline or `until`. */
   private rest(until = NEVER): undefined {
     this.inbox.receive(Math.min(until, this.clock.instantOf(this.deadline())));
   }
 
-  /** True: the socket takes no more WAL for now, and the process has to yield. */
+  /** Returns true if the socket is full, in which case the caller must yield. */
   private waitsForRoom(): boolean {
     const { roomAt } = this.endpoint;
     if (roomAt <= this.server.context.sim.now) return false;
@@ -152,14 +150,14 @@ export class WalSender implements Candidate, SlotOwner {
     return this.sent > 0 && this.sent < this.end;
   }
 
-  /** Up to where there is something to send. */
+  /** The end of the WAL available to send on the requested timeline. */
   private get end(): Lsn {
     const { wal } = this.server;
     if (this.branch === wal.branch) return wal.flushed.value;
     return switchPoint(wal.branch, this.branch) ?? 0;
   }
 
-  /** All of an older timeline is sent: the standby will ask for the next one. */
+  /** Signals the end of an older timeline, so that the standby requests the next one. */
   private endTimeline(): void {
     const { branch: history } = this.server.wal;
     this.endpoint.send({ type: 'end of timeline', history }, WAL_HEADER_BYTES);
@@ -173,14 +171,14 @@ export class WalSender implements Candidate, SlotOwner {
     this.slot = null;
   }
 
-  /** An error ends the conversation. */
+  /** Sends an error, which ends the connection. */
   private refuse(reason: string): false {
     const { branch: history } = this.server.wal;
     this.endpoint.send({ type: 'refused', reason, history }, WAL_HEADER_BYTES);
     return false;
   }
 
-  /** This message and what has come behind it; false if the conversation is over. */
+  /** Handles `first` and all queued messages. Returns false if the connection should close. */
   private hearAll(first: Packet<ReplicationMessage>): boolean {
     let packet: Packet<ReplicationMessage> | undefined = first;
     for (; packet !== undefined; packet = this.inbox.take()) {
@@ -189,7 +187,7 @@ export class WalSender implements Candidate, SlotOwner {
     return true;
   }
 
-  /** False if the conversation is over. */
+  /** Handles one message. Returns false if the connection should close. */
   private hear(message: ReplicationMessage): boolean {
     const { server } = this;
     this.lastReplyAt = this.clock.now;
@@ -218,7 +216,7 @@ export class WalSender implements Candidate, SlotOwner {
     return true;
   }
 
-  /** StartReplication's errors; a standby asks from the beginning of its last segment on. */
+  /** StartReplication's error, or null. A standby requests from the start of its last segment. */
   private refusal(from: Lsn, branch: Branch): string | null {
     const { wal } = this.server;
     const { timeline } = branch;
@@ -233,7 +231,7 @@ export class WalSender implements Candidate, SlotOwner {
     if (end === null) return `requested timeline ${timeline} is not in this server's history`;
     if (timeline === wal.branch.timeline && from > end) {
       if (start > wal.flushed.value) return `${point} is ahead of ${position}`;
-      return `record with incorrect prev-link at ${formatLsn(from)}`; // the standby finds it
+      return `record with incorrect prev-link at ${formatLsn(from)}`; // standby's error
     }
     if (end < start) return `${point} on timeline ${timeline} is not in this server's history`;
     if (branch !== wal.branch || from <= wal.flushed.value) return null;
@@ -260,8 +258,8 @@ export class WalSender implements Candidate, SlotOwner {
   }
 
   /**
-   * One message (XLogSendPhysical): all that is flushed, or as much as fits, at a page's end. False
-   * if a checkpoint has removed the file in which it begins (xlog.c:CheckXLogRemoved).
+   * Sends one message (XLogSendPhysical): all flushed WAL, or as much as fits, cut at a page
+   * boundary. Returns false if a checkpoint has removed the segment (xlog.c: CheckXLogRemoved).
    */
   private send(): boolean {
     const { wal, context } = this.server;
@@ -293,14 +291,14 @@ export class WalSender implements Candidate, SlotOwner {
     return this.clock.now >= this.deadline();
   }
 
-  /** By the wall clock. */
+  /** The wall-clock time of the next ping or the timeout. */
   private deadline(): Nanoseconds {
     const timeout = this.server.settings.wal_sender_timeout;
     if (timeout <= 0) return Number.POSITIVE_INFINITY;
     return this.lastReplyAt + (this.keepaliveSent ? timeout : timeout / 2);
   }
 
-  /** Asks the standby for a sign of life; false if it has been asked and has not answered. */
+  /** Pings the standby. Returns false if an earlier ping is still unanswered. */
   private keepAlive(): boolean {
     if (this.keepaliveSent) return false;
     this.keepaliveSent = true;
@@ -313,7 +311,7 @@ export class WalSender implements Candidate, SlotOwner {
   }
 }
 
-/** What the log says when somebody has been silent for wal_sender_timeout (WalSndCheckTimeOut). */
+/** Logs that a peer has exceeded wal_sender_timeout (WalSndCheckTimeOut). */
 export function noteTimeout({ name, context }: Server, peer: string): void {
   const text = `${name}: terminating walsender process due to replication timeout (${peer})`;
   context.sim.trace.note('replication', text);
