@@ -134,14 +134,30 @@ function section(all: readonly ScenarioKey[], key: ScenarioKey, level: string): 
   const below = keysBelow(own, key.path);
   if (below.length === 0) return [];
   const used = withoutRepeats(below.filter((each) => !each.isIgnored));
-  const ignored = below.filter((each) => each.isIgnored).map((each) => code(each.path));
   return [
     `${level} ${code(key.path)}`,
     prose(splitDefault(key.description)[0]),
     entryTable('Key', KEY_COLUMNS, used.map(keyEntry)),
-    ...(ignored.length === 0 ? [] : [`Accepted, but without effect: ${ignored.join(', ')}.`]),
+    ...ignoredKeys(key.path, below),
     ...parts.flatMap((part) => section(all, part, `${level}#`)),
   ];
+}
+
+/** Lists the keys without effect. Maps that ignore the same keys share a paragraph. */
+function ignoredKeys(path: string, below: readonly ScenarioKey[]): string[] {
+  const ignored = below.filter((key) => key.isIgnored).map((key) => key.path);
+  const maps = below.filter((key) => !key.isIgnored).map((key) => key.path);
+  const parentOf = (key: string) => maps.findLast((map) => key.startsWith(`${map}.`)) ?? '';
+  const places = new Map<string, string[]>();
+  for (const parent of ['', ...maps]) {
+    const names = ignored
+      .filter((key) => parentOf(key) === parent)
+      .map((key) => code(parent === '' ? key : key.slice(parent.length + 1)))
+      .join(', ');
+    const place = code(parent === '' ? path : `${path}.${parent}`);
+    if (names !== '') places.set(names, [...(places.get(names) ?? []), place]);
+  }
+  return [...places].map(([names, at]) => `Accepted but ignored in ${at.join(', ')}: ${names}.`);
 }
 
 /** Replaces nested copies of a section's own keys, as in `haproxy.defaults`, with their names. */

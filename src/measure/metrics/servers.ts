@@ -36,7 +36,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
   number('wal.records', 'count', 'WAL records inserted.'),
   number('wal.flushes', 'count', 'WAL flushes performed by the server.'),
   number('wal.fpi', 'count', 'Full-page images in the WAL.'),
-  number('wal.fpi_bytes', 'bytes', 'Full-page images as a share of WAL volume.'),
+  number('wal.fpi_bytes', 'bytes', 'Bytes of full-page images in the WAL.'),
   number(
     'wal.buffers_full',
     'count',

@@ -95,7 +95,7 @@ export function byTopic(
 /** Turns a description into one line that starts with a capital and ends with a full stop. */
 export function sentence(text: string): string {
   const line = text.trim().replaceAll(/\s+/g, ' ');
-  const isIdentifier = /^(\w*[_.]\w|pgbench|etcd|repmgr|libpq)/.test(line);
+  const isIdentifier = /^(\w*[_.]\w|\w+\(|pgbench|etcd|repmgr|libpq)/.test(line);
   const head = isIdentifier ? line : line.charAt(0).toUpperCase() + line.slice(1);
   return head === '' || head.endsWith('.') ? head : `${head}.`;
 }

@@ -140,7 +140,10 @@ export const FAULT_KINDS = {
       target,
       section('restore', {
         target: target.describe('the server to restore'),
-        rate: optional(throughput, 'how fast the files are copied; default 100MB/s'),
+        rate: optional(
+          throughput,
+          'how fast the files are copied; default 100 million bytes per second',
+        ),
       }),
     ])
     .describe('restores a server from its last snapshot'),
@@ -225,7 +228,10 @@ export const fault = z
         }),
         'start the fault at an event, instead of `at`',
       ),
-      for: optional(duration, 'how long the fault lasts; default until the end of the run'),
+      for: optional(
+        duration,
+        'how long the fault lasts, if it can be undone; default until the end of the run',
+      ),
       ...optionalKinds,
     },
     {

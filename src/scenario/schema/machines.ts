@@ -179,7 +179,10 @@ const storage = z.union([
 ]);
 
 export const archive = section('archive', {
-  throughput: optional(throughput, 'the transfer rate of WAL segments; default 100MB/s'),
+  throughput: optional(
+    throughput,
+    'the transfer rate of WAL segments; default 100 million bytes per second',
+  ),
   latency: optional(duration, 'the fixed time per segment; default 100ms'),
   fails: optional(
     z.array(

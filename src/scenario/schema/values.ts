@@ -321,6 +321,8 @@ export function settingKind(fact: SettingFact): ValueKind {
   return MEASURED_KINDS[measureOf(fact)];
 }
 
+const UNIT_NAMES: Readonly<Record<string, string>> = { B: 'bytes', '8kB': 'pages of 8kB' };
+
 /** Adds a setting's allowed values, its unit and, unless `what` gives one, its default. */
 export function settingDescription(
   what: string,
@@ -331,7 +333,7 @@ export function settingDescription(
   return [
     purpose,
     ...(fact.values.length === 0 ? [] : [`one of ${fact.values.join(', ')}`]),
-    ...(fact.unit === '' ? [] : [`a bare number is in ${fact.unit}`]),
+    ...(fact.unit === '' ? [] : [`a bare number is in ${UNIT_NAMES[fact.unit] ?? fact.unit}`]),
     ...(ownDefault === '' ? [] : [`default ${ownDefault}`]),
   ].join('; ');
 }

@@ -156,7 +156,7 @@ const pgbench = section('pgbench', {
     'not simulated yet: how pgbench_accounts is partitioned; default range',
   ),
   fillfactor: optional(count(10, 100), 'the fillfactor of the tables, from 10 to 100; default 100'),
-  foreign_keys: optional(flag, 'create the foreign keys between the tables; default off'),
+  foreign_keys: optional(flag, 'accepted, but the foreign keys are not simulated; default off'),
 });
 
 export const BUILTINS = ['tpcb-like', 'simple-update', 'select-only'] as const;

@@ -1,0 +1,74 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { prose, table } from '../../bench/reference/markdown.ts';
+import { REFERENCE_FOLDER, referencePages } from '../../bench/reference/pages.ts';
+import { SETTING_DESCRIPTIONS } from '../../src/postgres/setting-descriptions.ts';
+import { scenarioKeys } from '../../src/report/reference/scenario-keys.ts';
+import { describedSettings, scenarioJsonSchema } from '../../src/scenario/json-schema.ts';
+import { duration, flag, named, optional, section } from '../../src/scenario/schema/values.ts';
+
+const undescribed = (schema?) =>
+  scenarioKeys(schema)
+    .filter((key) => key.description === '')
+    .map((key) => key.path);
+
+describe('descriptions', () => {
+  test('every scenario key has one', () => {
+    expect(undescribed()).toEqual([]);
+  });
+
+  test("the description of a value's syntax does not count", () => {
+    const entry = section('x', { a: duration.optional(), b: flag, c: optional(duration, 'why') });
+    const schema = section('x', { all: named(entry) });
+    expect(undescribed(schema)).toEqual(['all', 'all.NAME.a', 'all.NAME.b']);
+  });
+
+  test('exactly the modelled settings have one', () => {
+    const modelled = describedSettings().filter((each) => each.isModelled);
+    expect(Object.keys(SETTING_DESCRIPTIONS).sort()).toEqual(
+      modelled.map(({ fact }) => fact.name).sort(),
+    );
+  });
+
+  test('the JSON Schema carries them, with standard keywords only', () => {
+    const text = JSON.stringify(scenarioJsonSchema());
+    const descriptions = [...scenarioKeys(), ...describedSettings()].map((key) => key.description);
+    const missing = [...new Set(descriptions)].filter(
+      (each) => !text.includes(JSON.stringify(each)),
+    );
+    expect(missing).toEqual([]);
+    expect(text).not.toContain('valueKind');
+  });
+});
+
+describe('docs/reference', () => {
+  const pages = referencePages();
+
+  test('is up to date; if not, run `npm run docs`', () => {
+    expect(readdirSync(REFERENCE_FOLDER).sort()).toEqual([...pages.keys()].sort());
+    const stale = [...pages].filter(
+      ([file, text]) => readFileSync(join(REFERENCE_FOLDER, file), 'utf8') !== text,
+    );
+    expect(stale.map(([file]) => file)).toEqual([]);
+  });
+
+  test('links only to pages and headings that exist', () => {
+    const anchors = (text) =>
+      [...text.matchAll(/^#+ (.*)$/gm)].map(([, title]) =>
+        title.toLowerCase().replaceAll(/[`.]/g, '').replaceAll(' ', '-'),
+      );
+    const broken = [...pages].flatMap(([file, text]) =>
+      [...text.matchAll(/\]\(([\w.-]*)(?:#([^)]*))?\)/g)].flatMap(([link, to, anchor]) => {
+        const target = pages.get(to || file);
+        return target && (!anchor || anchors(target).includes(anchor)) ? [] : `${file}: ${link}`;
+      }),
+    );
+    expect(broken).toEqual([]);
+  });
+
+  test('keeps text from being read as markup', () => {
+    expect(prose('<server> a~b `<x>` 1 < 2')).toBe('\\<server> a\\~b `<x>` 1 < 2');
+    expect(table(['A', 'B'], [['x|y', '']])).toBe('| A |\n| --- |\n| x\\|y |');
+  });
+});

@@ -1,0 +1,57 @@
+/** The resolver is the oracle: writing out a key's documented default must change nothing. */
+import { expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { splitDefault } from '../../src/report/reference/listing.ts';
+import { scenarioKeys } from '../../src/report/reference/scenario-keys.ts';
+import { load } from './support.ts';
+
+const SAMPLE = parse(`
+network: {zones: {a: r, b: r, c: r}}
+servers: {x: {mysql: {}}, y: {standby_of: x}}
+workload: {clients: {x: {connect: {hosts: x}, pool: {}, retry: {attempts: 1}}}}
+hardware: {x: {}}
+archive: {}
+haproxy: {}
+dns: {x: {}}
+vip: {x: {}}
+routing: {x: {}}
+pgbouncer: {x: {server: x}}
+logical: {x: {publisher: x, subscribers: y, starts: 1s, cutover: {at: 2s}}}
+alerts: {x: {when: servers.x.connections > 1}}
+hunt: {}
+`);
+
+/** A value that can be written as it stands, as opposed to a default given in words. */
+const isLiteral = ({ forms }, value) =>
+  /^(-?[\d.]+\w*(%|\/s)?|\{.*\})$/.test(value) ||
+  (forms.includes('flag') && /^(on|off)$/.test(value)) ||
+  (forms.length === 1 && forms[0] === 'text' && /^[\w/-]+$/.test(value)) ||
+  forms.includes(`\`${value}\``);
+
+/** Keys that the resolver leaves null, because their defaults are applied when a run is built. */
+const APPLIED_LATER = /\.profile\.(loopback|processor\.)|\.think$/;
+
+const cases = scenarioKeys()
+  .map((key) => ({ ...key, value: splitDefault(key.description)[1] }))
+  .filter((key) => isLiteral(key, key.value) && !key.path.includes('[]'))
+  .filter(({ path }) => !APPLIED_LATER.test(path))
+  .filter(({ forms }) => forms.join() !== 'map')
+  .filter(({ path }) => !/^workload\.(partitions|statistics)/.test(path));
+
+/** Resolves the sample with the maps on `path`, and with `value` at its end unless undefined. */
+function resolved(path, value) {
+  const file = structuredClone(SAMPLE);
+  const steps = path.replaceAll('NAME', 'x').split('.');
+  let map = file;
+  for (const step of steps.slice(0, -1)) map = map[step] ??= {};
+  if (value !== undefined) map[steps.at(-1)] = '@';
+  return load(JSON.stringify(file).replace('"@"', ` ${value} `)).scenario;
+}
+
+test('most keys with a default are checked', () => {
+  expect(cases.length).toBeGreaterThan(250);
+});
+
+test.each(cases.map(({ path, value }) => [path, value]))('%s defaults to %s', (path, value) => {
+  expect(resolved(path, value)).toEqual(resolved(path, undefined));
+});
