@@ -109,8 +109,8 @@ function overview(top: readonly ScenarioKey[], sections: readonly string[]): Pag
     title: 'Scenario files',
     summary: 'The top-level keys and the kinds of value',
     blocks: [
-      'A scenario is a YAML file. `pgherd check FILE` validates one, and `pgherd schema` prints a ' +
-        'JSON Schema with the same descriptions for editors.',
+      'A scenario is a YAML file. `pgherd check FILE` validates one, and `pgherd schema` prints ' +
+        'a JSON Schema with the same descriptions for editors.',
       '## Top-level keys',
       table(['Key', ...KEY_COLUMNS, 'Description'], rows),
       ...sections,

@@ -98,8 +98,9 @@ function invariantsPage(): Page {
 function scenariosPage(): Page {
   const listing = scenarioListing(fileURLToPath(new URL('scenarios', ROOT)));
   const note =
-    'Run one with `pgherd run NAME`, or copy it with `pgherd new my.yaml --from NAME`. Start with ' +
-    `${FIRST_SCENARIOS.map(code).join(', ')}. \`pgherd list\` also shows the run times.`;
+    'Run one with `pgherd run NAME`, or copy it with `pgherd new my.yaml --from NAME`. ' +
+    `Start with ${FIRST_SCENARIOS.map(code).join(', ')}. ` +
+    '`pgherd list` also shows the run times.';
   return {
     file: 'bundled-scenarios.md',
     title: 'Bundled scenarios',

@@ -302,7 +302,7 @@ describe('the small commands', () => {
 
   it('list shows the bundled scenarios with their titles', async () => {
     expect((await pgherd(['list'])).out).toBe(
-      'alpha  Three variants that all hold\nbeta   One that fails\n',
+      'alpha  Three variants that all hold\n\n# Deep\nbeta   One that fails\n',
     );
   });
 

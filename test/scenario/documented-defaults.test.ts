@@ -44,7 +44,7 @@ function resolved(path, value) {
   const steps = path.replaceAll('NAME', 'x').split('.');
   let map = file;
   for (const step of steps.slice(0, -1)) map = map[step] ??= {};
-  if (value !== undefined) map[steps.at(-1)] = '@';
+  map[steps.at(-1)] = value === undefined ? undefined : '@';
   return load(JSON.stringify(file).replace('"@"', ` ${value} `)).scenario;
 }
 
