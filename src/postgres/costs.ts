@@ -63,38 +63,40 @@ export interface CostProfile {
   readonly walReceiverReply: Nanoseconds;
   /** Waking the startup process for a batch of records. */
   readonly redoWake: Nanoseconds;
-  /** Replay of a record on a page that shared buffers hold, and of each byte of it. */
+  /** Replaying a record whose page is in shared buffers: per record, and per byte. */
   readonly replayRecord: Nanoseconds;
   readonly replayPerByte: number;
-  /** Of a page beside that which comes whole from WAL and is not in shared buffers: it is new. */
+  /** Extra replay cost of a new page that comes whole from WAL and is not in shared buffers. */
   readonly replayNewPage: Nanoseconds;
-  /** Redo after a crash, whose shared memory is new: no page of it has been touched yet. */
+  /** Crash recovery per WAL byte, including first touches of the new shared memory. */
   readonly redoPerByte: number;
   /** A full-page image: finding its hole, its checksum and its copy. */
   readonly fullPageImage: Nanoseconds;
-  /** A backend's first touch of 64 kB of shared buffers, unless they are huge pages. */
+  /** A backend's first touch of 64 kB of shared buffers; not charged with huge pages. */
   readonly pageFault: Nanoseconds;
-  /** Finding and pinning a cached page beyond what statements include: scans. */
+  /** Finding and pinning a cached page in a scan, beyond the statement's base cost. */
   readonly pageHit: Nanoseconds;
-  /** A page that the operating system's cache has: system call, copy, the victim's eviction. */
+  /** Reading a page from the OS cache: system call, copy and eviction of the victim buffer. */
   readonly pageRead: Nanoseconds;
-  /** What a read costs on top of that if the disk is asked: block layer, interrupt, sleep. */
+  /** Extra cost of a read that reaches the disk: block layer, interrupt, sleep. */
   readonly diskRead: Nanoseconds;
-  /** A page that the checkpointer or the bgwriter gives to the operating system's cache. */
+  /** Writing a page to the OS cache in the checkpointer or bgwriter. */
   readonly pageWrite: Nanoseconds;
 }
 
 /**
- * PostgreSQL 15.18, primary and standby on one core that nobody else uses and that never idles, one
- * client with simple-update, scheduler's accounting by process and by switch: walsender 16.5 us to
- * send, 5.7 to hear a reply, 5.6 more for a backend that it wakes; walreceiver 17 to receive, write
- * and report, 18.5 after the fsync and 15 when replay has it report, without the fsync's own calls;
- * startup process 16.5. What they lose by cold caches (1.15 to 1.75 times, by the law of
- * `hardware/cores/`) is taken off. An asynchronous simple-update took 52 us there, 44.8 here.
- * Replay of a backlog, everything cached: 0.9 us a record of simple-update, 0.5 of an INSERT, 4 to
- * 10 an image, on a machine that took twice as long for a simple-update.
- * Pages of a bulk load took 6.4 ns a byte, more than half of it the kernel's: the file grows, and
- * memory is touched for the first time, as after a crash (`redoPerByte`).
+ * Measured on PostgreSQL 15.18 with primary and standby on one dedicated core that never idles, one
+ * simple-update client, and scheduler accounting per process and context switch. The walsender
+ * takes 16.5 us to send, 5.7 to process a reply and 5.6 more per backend it wakes. The walreceiver
+ * takes 17 to receive, write and report, 18.5 after the fsync (excluding its system calls) and 15
+ * to report replay. The startup process takes 16.5. The cold-cache slowdown (1.15 to 1.75 times,
+ * from the model in `hardware/cores/`) is divided out. An asynchronous simple-update took 52 us on
+ * that host and 44.8 on the reference host.
+ *
+ * Replaying a cached backlog took 0.9 us per simple-update record, 0.5 per INSERT and 4 to 10 per
+ * full-page image, on a host half as fast at simple-update. Bulk-load pages took 6.4 ns per byte,
+ * over half of it in the kernel, because the file grows and memory is touched for the first time,
+ * as after a crash (`redoPerByte`).
  */
 const REPLICATION = {
   latch: 4 * MICROSECOND,
@@ -121,14 +123,14 @@ export const DEFAULT_COSTS: CostProfile = {
   commit: 5 * MICROSECOND,
   recheck: 3 * MICROSECOND,
   fork: 500 * MICROSECOND,
-  // Connecting anew for each select (local trust, one client) took 1.78 to 1.87 ms until connected,
-  // 0.56 to 0.58 ms for the first select, and 3.76 to 3.85 ms of processor time in all.
+  // Reconnecting for each select (local trust, one client) took 1.78 to 1.87 ms to connect, 0.56 to
+  // 0.58 ms for the first select, and 3.76 to 3.85 ms of CPU time in all.
   backendStart: 1.25 * MILLISECOND,
   firstQuery: 0.55 * MILLISECOND,
   backendExit: 1.5 * MILLISECOND,
   flush: 10 * MICROSECOND,
-  flushInKernel: 0, // part of the device's time until it is measured
-  wake: 2 * MICROSECOND, // half of a message's 4 us, which are a wake-up, a sleep, and the dispatch
+  flushInKernel: 0, // included in the device's time unless calibrated
+  wake: 2 * MICROSECOND, // half of a message's 4 us (a wake-up, a sleep and the dispatch)
   sleep: 2 * MICROSECOND,
   walWrite: 2 * MICROSECOND,
   walPageWrite: 1 * MICROSECOND, // pg_test_fsync: 1 us for a write of 8 kB

@@ -1,18 +1,17 @@
 /**
- * Foreign keys, as ri_triggers.c sees to them: when a statement has done its work, each row that it
- * has changed is followed by the queries of its constraints. A row that refers to another looks it
- * up by its key and locks it FOR KEY SHARE, so that nobody deletes it meanwhile; a row that is gone
- * looks for those that refer to it, through an index if there is one, and is refused, or deletes or
- * changes them. Each of these is a statement of its own, with its locks, pages and WAL; those of
- * plain tables are planned once, those of partitioned ones each time, as a plan for all partitions
- * is never the cheaper one (plancache.c).
+ * Foreign key checks (ri_triggers.c). After a statement, each changed row runs the queries of its
+ * constraints. A referencing row looks up the referenced row by key and locks it FOR KEY SHARE. A
+ * deleted row searches for referencing rows, by index if there is one, and then fails or cascades.
+ * Each query is a separate statement with its own locks, pages and WAL. Queries on plain tables are
+ * planned once; those on partitioned tables every time, because a generic plan over all partitions
+ * is never cheaper (plancache.c).
  *
- * Processor time by EXPLAIN (ANALYZE) of version 15.18, least of six times 1,000 or 2,000 rows:
- * 2.7 us for each row that refers to a plain table, 23 to one of 12 partitions, 4.2 for one deleted
- * that another table may refer to.
+ * CPU time from EXPLAIN (ANALYZE) on 15.18, minimum of six runs of 1,000 or 2,000 rows: 2.7 us per
+ * row that references a plain table, 23 with 12 partitions, and 4.2 per deleted row that another
+ * table may reference.
  *
- * Left out: deferred constraints, MATCH PARTIAL and MATCH FULL; the snapshot of a check under
- * REPEATABLE READ; keys that only Postgres knows refer to some row that is there.
+ * Left out: deferred constraints, MATCH PARTIAL and MATCH FULL, and the check's snapshot under
+ * REPEATABLE READ. Keys whose values the model does not know are assumed to reference a live row.
  */
 import { vacuumTables } from './autovacuum/command.ts';
 import { callAdvisory } from './locking/advisory-locks.ts';
@@ -22,29 +21,29 @@ import { ERRORS, type ErrorResponse, type Statement, type StatementDetails } fro
 import { keysOf } from './statement-rows.ts';
 import { executeTableCommand } from './table-command.ts';
 
-/** What one constraint wants of the rows that a statement has changed. */
+/** The check or action that one constraint runs on a statement's changed rows. */
 export interface ForeignKeyCheck {
-  /** Of rows that were changed so. */
+  /** The kind of change that triggers the check. */
   readonly kind: 'insert' | 'update' | 'delete';
-  /** In these tables, by the numbers of their relations. */
+  /** Relation numbers of the tables that it applies to. */
   readonly relations: readonly number[];
-  /** An error if it finds no row, or if it finds one. */
+  /** Fails if the query finds no row ('none') or any row ('any'); null never fails. */
   readonly refuses: 'none' | 'any' | null;
-  /** The plan is made anew each time. */
+  /** Whether the query is planned on every execution. */
   readonly isPlanned: boolean;
-  /** What is executed for a row, by its number in its table; null: nothing, of a null key. */
+  /** The query for a changed row, given its row number; null if its key is null. */
   readonly statementFor: (relation: number, row: number) => Statement | null;
 }
 
 type Finishing = Generator<undefined, ErrorResponse | null, undefined>;
 
-/** Whether a statement is more than its verb on its table. */
+/** Whether a statement needs more than one plain operation on one table. */
 export function isCompound(details: StatementDetails): boolean {
   const { opens, command, tableCommand, vacuum, job, foreignKeys } = details;
   return (opens ?? command ?? tableCommand ?? vacuum ?? job) !== null || foreignKeys.length > 0;
 }
 
-/** Executes such a statement. */
+/** Executes a compound statement. Returns the error, or null on success. */
 export function* executeCompound(executor: PartsExecutor, statement: Statement): Finishing {
   const { vacuum, advisory, tableCommand, foreignKeys } = statement.details!;
   if (advisory !== null) {
@@ -75,7 +74,7 @@ function* execute(executor: PartsExecutor, statement: Statement): Finishing {
   return executor.begin(statement) ? null : yield* executor.finish(statement);
 }
 
-/** One row that was changed. */
+/** Runs the foreign key checks for the transaction's change with this number. */
 function* checkRow(
   executor: PartsExecutor,
   checks: readonly ForeignKeyCheck[],
@@ -102,13 +101,13 @@ function* checkRow(
   return null;
 }
 
-/** Constraints go with their table. */
+/** Whether the check's table was dropped, which drops its constraints too. */
 function isDropped({ server }: PartsExecutor, { relation, details }: Statement): boolean {
   if (relation === null || details?.rows === 'parts') return false;
   return server.storage.database.partitions.isDropped(relation.index);
 }
 
-/** Whether there is a row of those that a statement is about. */
+/** Whether any of the statement's target rows exists. */
 function finds(executor: PartsExecutor, statement: Statement): boolean {
   const { details, key, relation } = statement;
   if (relation === null) return false;

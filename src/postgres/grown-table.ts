@@ -1,12 +1,11 @@
 /**
- * A table that has grown since its statements were planned. Postgres's planner asks how many pages
- * there are now (plancat.c: estimate_rel_size): a table of a few pages is read whole whatever
- * indexes it has, and the same statement goes by an index once there are more of them. Here plans
- * are made once, for the sizes at the beginning of the run; where a sequential scan filters by
- * columns that an index has, what costs less now is worked out anew, as costsize.c does.
+ * Switches a sequential scan to an index once its table has grown. Postgres's planner uses the
+ * current page count (plancat.c: estimate_rel_size), so it scans a tiny table sequentially and uses
+ * an index later. Here plans are made once, for the initial sizes. When a sequential scan filters
+ * on indexed columns, both costs are recomputed as in costsize.c.
  *
- * Left out: plans of many nodes, which stay as they are; generic plans of prepared statements, that
- * Postgres keeps until the next ANALYZE of the table.
+ * Left out: replanning of multi-node plans, and generic plans of prepared statements, which
+ * Postgres keeps until the table's next ANALYZE.
  */
 import { type Access, entriesIn } from './access.ts';
 import type { Table } from './heap/relation.ts';
@@ -16,14 +15,14 @@ import type { Statement } from './statement.ts';
 /** selfuncs.h: DEFAULT_PAGE_CPU_MULTIPLIER: operators for each page of a descent. */
 const OPERATORS_OF_PAGE = 50;
 
-/** The planner's, as the server has them set. */
+/** The server's planner cost settings. */
 interface PlannerCosts {
   readonly sequentialPage: number;
   readonly randomPage: number;
-  /** A row with the operator that compares it, and an entry of an index with its own. */
+  /** The cost of a heap row and of an index entry, each including one operator. */
   readonly row: number;
   readonly entry: number;
-  /** A page of a descent. */
+  /** The cost per level of an index descent. */
   readonly level: number;
 }
 
@@ -38,7 +37,7 @@ function plannerCosts(settings: PostgresSettings): PlannerCosts {
   };
 }
 
-/** The statement by an index; null: its plan is a sequential scan, and still the best. */
+/** The statement rewritten to use an index; null if the sequential scan is still cheapest. */
 export function plannedAnew(
   statement: Statement,
   table: Table,
@@ -55,7 +54,7 @@ export function plannedAnew(
   return { ...statement, details: { ...details, rows: key === 0 ? 'entries' : null } };
 }
 
-/** A bitmap scan where there are several rows (costsize.c: cost_bitmap_heap_scan). */
+/** Planner cost of the index path, a bitmap scan for several rows (cost_bitmap_heap_scan). */
 function costByIndex({ heap, indexes }: Table, access: Access, costs: PlannerCosts): number {
   const { sequentialPage, randomPage, row, entry, level } = costs;
   const tree = indexes[access.index]!;

@@ -1,18 +1,18 @@
 /**
- * pg_hba.conf: who may connect from where, and how he proves who he is (hba.c: check_hba; auth.c:
- * ClientAuthentication). The first line that fits decides; if none does, nobody comes in. Addresses
- * are machines and zones here.
+ * pg_hba.conf: which clients may connect and how they authenticate (hba.c: check_hba; auth.c:
+ * ClientAuthentication). The first matching line decides; with no match the client is rejected.
+ * Addresses are host or zone names.
  *
- * Left out: users, as clients have none, and wrong passwords; the time that others take whom the
- * server asks (ident, LDAP, RADIUS, PAM, Kerberos); TLS; standbys are always let in.
+ * Left out: user names, wrong passwords, the latency of external services (ident, LDAP, RADIUS,
+ * PAM, Kerberos) and TLS. Standbys are always admitted.
  */
 import type { PostgresSettings } from './settings.ts';
 import { type ErrorResponse, fatal } from './statement.ts';
 
-/** What the client is asked for: nothing, one answer, or the two of SCRAM, for which he hashes. */
+/** The exchange required of the client: none, one password message, or SCRAM's two. */
 export type Proof = 'none' | 'password' | 'scram';
 
-/** By method (manual, "Authentication Methods"). */
+/** The exchange for each method (manual, "Authentication Methods"). */
 const PROOFS = {
   trust: 'none',
   ident: 'none',
@@ -33,9 +33,9 @@ export type HbaMethod = keyof typeof PROOFS | 'reject';
 export const HBA_METHODS = [...Object.keys(PROOFS), 'reject'] as readonly HbaMethod[];
 
 export interface HbaLine {
-  /** Null: all. */
+  /** Null matches all databases. */
   readonly database: string | null;
-  /** The name of a machine or a zone; null: all. */
+  /** A host or zone name; null matches all. */
   readonly from: string | null;
   readonly method: HbaMethod;
 }
@@ -44,8 +44,8 @@ const NO_ENTRY = fatal('28000', 'no pg_hba.conf entry for host');
 const REJECTED = fatal('28000', 'pg_hba.conf rejects connection for host');
 
 /**
- * What a client is asked for, or told if he may not connect. Without a file all may, by SCRAM. So
- * do those of an md5 line whose passwords are stored for it (auth.c: CheckPWChallengeAuth).
+ * The exchange required of a client, or its rejection. Without a file, all clients use SCRAM. An
+ * md5 line also uses SCRAM if passwords are stored that way (auth.c: CheckPWChallengeAuth).
  */
 export function proofFor(
   lines: readonly HbaLine[] | null,

@@ -2,23 +2,23 @@ import type { Nanoseconds } from '../kernel/index.ts';
 import type { Backend } from './backend.ts';
 import { RESULT_BYTES } from './statement.ts';
 
-/** How long the client of one backend has said nothing, and how long it may. */
+/** Tracks how long a backend's client has been idle and enforces the idle timeouts. */
 export class IdleClient {
-  /** Until when the session waits for it. */
+  /** The time at which the idle session times out. */
   until: Nanoseconds = -1;
-  /** When its last statement ended; -1: it is not idle. */
+  /** The time at which the last statement ended; -1 while a statement runs. */
   private since: Nanoseconds = -1;
 
   get isIdle(): boolean {
     return this.since >= 0;
   }
 
-  /** A statement has come. */
+  /** Marks the client active when a statement arrives. */
   speaks(): void {
     this.since = -1;
   }
 
-  /** Whether it has kept the session waiting for too long: it is told, and that is it. */
+  /** Sends the fatal error and returns true on an idle timeout or a pending recovery conflict. */
   outstays(backend: Backend): boolean {
     const { server, endpoint, transaction } = backend;
     const { began, conflict, timeouts } = transaction;

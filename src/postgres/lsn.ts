@@ -6,11 +6,11 @@ export type Lsn = number;
 
 export const WAL_PAGE_BYTES = 8192;
 export const WAL_SEGMENT_BYTES = 16 * 1024 * 1024;
-/** First page of a segment (access/xlog_internal.h). */
+/** Header size of a segment's first page (access/xlog_internal.h). */
 export const LONG_HEADER_BYTES = 40;
 const SHORT_HEADER_BYTES = 24;
 
-/** Where a fresh cluster's WAL begins to be written: initdb leaves a little over one segment. */
+/** The first insert position of a new cluster: initdb leaves a little over one segment. */
 export const FIRST_LSN: Lsn = 0x1500000;
 
 export function formatLsn(lsn: Lsn): string {
@@ -25,8 +25,8 @@ export function walFileName(timeline: number, segment: number): string {
 }
 
 /**
- * The position after a record of so many bytes: records are aligned to 8, and each page that one
- * runs into begins with a header (xlog.c:XLogBytePosToEndRecPtr).
+ * The position after a record of `bytes` bytes. Records are aligned to 8 bytes, and each new page
+ * starts with a header (xlog.c:XLogBytePosToEndRecPtr).
  */
 export function advance(from: Lsn, bytes: number): Lsn {
   let left = (bytes + 7) & ~7;

@@ -1,19 +1,19 @@
 /**
- * What a server uses of its host's memory: shared buffers and the other shared structures once, and
- * for each backend its own memory, its page tables, and what its sorts and hashes ask for.
+ * A server's use of host memory: shared memory once, plus each backend's private memory, page
+ * tables and work memory for sorts and hashes.
  *
- * Measured on PostgreSQL 15.18, 500 idle connections after one another: 1.06 MB of anonymous memory
- * each, 0.18 MB of page tables, 0.08 MB of the kernel's (slab, stacks); 0.16 MB more when it had
- * read a few rows. Page tables map the shared buffers that the backend has touched, 8 bytes for
- * 4 KiB, unless they are huge pages. Caches of the catalogs grow with the relations that it has
- * touched and are never trimmed: 29 MB for 1,000 partitions, 106 MB for 3,000 (mechanisms 7.4).
+ * Measured on PostgreSQL 15.18 with 500 idle connections: 1.06 MB of anonymous memory each, 0.18 MB
+ * of page tables and 0.08 MB of kernel memory (slab, stacks); 0.16 MB more after reading a few
+ * rows. Without huge pages, page tables take 8 bytes per 4 KiB of shared buffers that the backend
+ * has touched. Catalog caches grow with the relations touched and are never trimmed: 29 MB for
+ * 1,000 partitions, 106 MB for 3,000.
  *
- * A fork does not copy the page tables of shared memory: a backend takes a page fault for each 64
- * kB of it that it first touches (mm/memory.c: do_fault_around), unless they are huge pages.
- * Measured: 715, 1,670, 4,620 and 5,660 of them after 482, 1,300, 7,800 and 38,000 selects by key.
+ * A fork does not copy the page tables of shared memory. Without huge pages, a backend takes a page
+ * fault on its first touch of each 64 kB (mm/memory.c: do_fault_around). Measured: 715, 1,670,
+ * 4,620 and 5,660 faults after 482, 1,300, 7,800 and 38,000 selects by key.
  *
- * Left out: parallel workers, maintenance_work_mem, memory contexts' fragments; faults of scans, of
- * the buffers' headers, and in a pool that is sampled.
+ * Left out: parallel workers, maintenance_work_mem and memory context fragmentation; page faults of
+ * scans, of buffer headers and in a sampled buffer pool.
  */
 import type { Memory, MemoryAnswer, MemoryUser } from '../hardware/memory.ts';
 import { exp } from '../kernel/index.ts';
@@ -29,11 +29,11 @@ const PAGE_TABLE_SHARE = 1 / 512;
 const MAPPED_BY_TABLE = 2 << 20;
 /** Buffers that one fault maps. */
 const FAULT_AROUND = 8;
-/** Pages of a query that are not those of every other: the index's leaf, and the row's page. */
+/** Pages per query that other queries do not share: the index leaf and the heap page. */
 const OWN_PAGES = 2;
-/** Beyond some hundred relations the catalog caches grow by this for each one touched. */
+/** Catalog cache growth per relation touched, beyond the first few hundred. */
 const CATALOG_BYTES_PER_RELATION = 32_000;
-/** Lock table, semaphores, PGPROC: per allowed connection (mechanisms 7.4). */
+/** Lock table, semaphores and PGPROC per connection slot. */
 const SHARED_BYTES_PER_SLOT = 25_000;
 
 /** The memory of one backend. */
@@ -42,18 +42,18 @@ export class BackendMemory implements MemoryUser {
   private readonly server: ServerMemory;
   private readonly killed: (bytes: number) => void;
   private mapped = 0;
-  /** A bit for each 64 kB of shared buffers: it has touched them. */
+  /** One bit per 64 kB of shared buffers that the backend has touched. */
   private faulted: Uint8Array | null = null;
   private queried = false;
   private working = 0;
 
-  /** `killed`: the kernel has chosen this backend, which had so many bytes. */
+  /** `killed` is called with the backend's size when the OOM killer chooses it. */
   constructor(server: ServerMemory, killed: (bytes: number) => void) {
     this.server = server;
     this.killed = killed;
   }
 
-  /** The fork: `refused` if the kernel does not promise as much (error 53200). */
+  /** Allocates a new backend's memory; `refused` if it cannot be committed (error 53200). */
   start(): MemoryAnswer {
     return this.grow(FRESH_BYTES + FRESH_PAGE_TABLE_BYTES);
   }
@@ -65,7 +65,7 @@ export class BackendMemory implements MemoryUser {
     return this.grow(FIRST_QUERY_BYTES);
   }
 
-  /** It has touched so many bytes of shared buffers since its start, each counted once. */
+  /** Grows the page tables to map `bytes`, the total of distinct shared buffers touched. */
   touched(bytes: number): MemoryAnswer {
     const { sharedBuffersBytes, hugePages } = this.server;
     const mapped = Math.min(bytes, sharedBuffersBytes);
@@ -76,9 +76,8 @@ export class BackendMemory implements MemoryUser {
   }
 
   /**
-   * It has had so many queries since its start, each with its own pages, anywhere in shared
-   * buffers, which Postgres fills in no order. A page table is 4 KiB and maps 2 MiB, whatever of it
-   * is used.
+   * Grows the page tables to their expected size after `count` queries, each touching random places
+   * in shared buffers. A page table takes 4 KiB and maps 2 MiB, however little is used.
    */
   queriesServed(count: number): MemoryAnswer {
     const { sharedBuffersBytes } = this.server;
@@ -86,7 +85,7 @@ export class BackendMemory implements MemoryUser {
     return this.touched(Math.round(share * sharedBuffersBytes));
   }
 
-  /** It uses these pages, which are in shared buffers: how many page faults that takes. */
+  /** Marks these cached pages as touched and returns the number of page faults. */
   faultsFor(pages: readonly TablePage[], storage: Storage): number {
     if (this.server.hugePages || storage.sampled !== null) return 0;
     this.faulted ??= new Uint8Array(Math.ceil(storage.buffers / FAULT_AROUND / 8));
@@ -101,7 +100,7 @@ export class BackendMemory implements MemoryUser {
     return faults;
   }
 
-  /** It has opened so many relations (partitions, indexes) for the first time. */
+  /** Grows the catalog caches for `count` relations (partitions, indexes) newly opened. */
   openedRelations(count: number): MemoryAnswer {
     return this.grow(count * CATALOG_BYTES_PER_RELATION);
   }
@@ -113,7 +112,7 @@ export class BackendMemory implements MemoryUser {
     return answer;
   }
 
-  /** The statement has ended. */
+  /** Frees work memory at the end of a statement. */
   freeWorkMemory(): void {
     if (this.working === 0) return;
     this.server.release(this.working);
@@ -121,7 +120,7 @@ export class BackendMemory implements MemoryUser {
     this.working = 0;
   }
 
-  /** Its process is gone. */
+  /** Frees all of the backend's memory at exit. */
   end(): void {
     this.server.release(this.bytes);
     this.bytes = this.working = 0;
@@ -143,14 +142,14 @@ export class ServerMemory {
   readonly hugePages: boolean;
   /** Shared memory and all backends. */
   used = 0;
-  /** Called when it has changed. */
+  /** Called with the new total whenever `used` changes. */
   onChange: (bytes: number) => void = () => {};
   private readonly memory: Memory;
   private readonly sharedBytes: number;
   private readonly users: () => Iterable<MemoryUser>;
   private running = false;
 
-  /** `users`: the backends, who may be killed for memory, in the order of their start. */
+  /** `users` lists the backends, in start order, as candidates for the OOM killer. */
   constructor(memory: Memory, settings: PostgresSettings, users: () => Iterable<MemoryUser>) {
     this.memory = memory;
     this.users = users;
@@ -160,12 +159,12 @@ export class ServerMemory {
     this.sharedBytes = settings.shared_buffers + slots * SHARED_BYTES_PER_SLOT;
   }
 
-  /** What is left on the host for copies of files. */
+  /** Host memory left for the page cache. */
   get cacheBytes(): number {
     return this.memory.cacheBytes;
   }
 
-  /** The postmaster makes shared memory; false: the kernel refuses, the server cannot start. */
+  /** Allocates shared memory. Returns false if the kernel refuses, so the server cannot start. */
   start(): boolean {
     if (this.running) return true;
     if (this.memory.take(this.sharedBytes, []) === 'refused') return false;
@@ -174,7 +173,7 @@ export class ServerMemory {
     return true;
   }
 
-  /** All processes are gone, the postmaster too. */
+  /** Frees all memory once the postmaster and its children have exited. */
   stop(): void {
     this.memory.free(this.used);
     this.running = false;

@@ -1,17 +1,17 @@
-/** What clients and servers say to each other beside statements. */
+/** The startup packet. This file holds the protocol messages other than statements. */
 import type { Batch } from './batch.ts';
 import type { Lsn } from './lsn.ts';
 import type { Statement, TransactionSettings } from './statement.ts';
 
 export interface Startup {
   readonly type: 'startup';
-  /** What `options` sets for the session (PGOPTIONS, `-c name=value`). */
+  /** Session settings from `options` (PGOPTIONS, `-c name=value`). */
   readonly settings?: TransactionSettings | null | undefined;
-  /** Null: the one that has the tables. */
+  /** Null means the database that holds the tables. */
   readonly database?: string | null | undefined;
 }
 
-/** The client's password, or one of his two messages of SCRAM. */
+/** The client's password, or one of its two SCRAM messages. */
 export interface Authentication {
   readonly type: 'authentication';
   readonly last: boolean;
@@ -24,17 +24,17 @@ export interface Terminate {
 /** The server asks for the next authentication message. */
 export interface AuthenticationRequest {
   readonly type: 'authentication request';
-  /** The client has to hash for it; otherwise he sends what he has. */
+  /** Whether the client must compute a SCRAM proof instead of sending a password. */
   readonly isScram: boolean;
 }
 
-/** The connection can be used; the server has reported what libpq chooses by (version 14 on). */
+/** ReadyForQuery, with the parameters that libpq selects hosts by (version 14 and later). */
 export interface Ready {
   readonly type: 'ready';
   readonly inHotStandby: boolean;
   /** `default_transaction_read_only`. */
   readonly isReadOnly: boolean;
-  /** What a cancel request has to name (BackendKeyData). */
+  /** The key that a cancel request must present (BackendKeyData). */
   readonly key: BackendKey;
 }
 
@@ -45,7 +45,7 @@ export interface BackendKey {
 
 export interface Complete {
   readonly type: 'complete';
-  /** Up to where the server has replayed, if that was the question; a primary has all. */
+  /** The answer to a replay position query; a primary reports its insert position. */
   readonly replayed?: Lsn;
 }
 
@@ -57,12 +57,12 @@ export interface ErrorResponse {
   readonly fatal: boolean;
 }
 
-/** An error after which the session goes on. */
+/** A non-fatal error: the session continues. */
 export function errorOf(sqlstate: string, message: string): ErrorResponse {
   return { type: 'error', sqlstate, message, fatal: false };
 }
 
-/** Everything that client and server say to each other. */
+/** Any message between a client and a server. */
 export type WireMessage =
   | Startup
   | Authentication

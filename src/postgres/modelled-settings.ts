@@ -1,9 +1,9 @@
-/** What a value of a setting measures, which fixes how it is resolved. */
+/** The dimension of a setting's value, which determines how it is resolved. */
 export type SettingMeasure = 'time' | 'bytes' | 'number' | 'boolean' | 'string';
 
 /**
- * The settings that the model uses, each with what it measures. A setting that is known but not
- * here draws a warning, so adding a line here is what says that a mechanism reads it.
+ * The settings that the model uses, with their dimensions. Any other known setting draws a warning,
+ * so list a setting here only if a mechanism reads it.
  */
 export const MODELLED = {
   shared_buffers: 'bytes',
@@ -140,7 +140,7 @@ export type ModelledSettings = {
   readonly [Name in keyof typeof MODELLED]: Measured[(typeof MODELLED)[Name]];
 };
 
-/** Connections for everybody; the last ones are for the privileged (postinit.c: InitPostgres). */
+/** The number of connection slots open to unprivileged users (postinit.c: InitPostgres). */
 export function connectionsForAll(settings: ModelledSettings): number {
   const { max_connections, superuser_reserved_connections, reserved_connections } = settings;
   return max_connections - superuser_reserved_connections - (reserved_connections ?? 0);

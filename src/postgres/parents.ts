@@ -1,10 +1,10 @@
 /**
- * How a backend finds out whose subtransaction a row's author is, when its snapshot has overflowed
+ * pg_subtrans lookups, which find the parent of a row's writer when the snapshot has overflowed
  * (subtrans.c: SubTransGetTopmostTransaction; slru.c: SimpleLruReadPage_ReadOnly).
  *
- * Kept: each look-up under the shared lock; if the page is not in memory, the exclusive lock twice,
- * to take a buffer and when the page has come, and in between the read, for which others who want
- * the page wait. Nothing interrupts that. A page comes from the system's cache.
+ * Each lookup takes the SLRU lock in shared mode. On a miss the backend takes it exclusively twice,
+ * to choose a buffer and after the read, and other backends that need the page wait for the read.
+ * None of this can be interrupted. Pages always come from the OS cache.
  */
 import type { Nanoseconds } from '../kernel/index.ts';
 import type { Backend } from './backend.ts';
@@ -13,21 +13,21 @@ import { type Author, needsParents, type SubtransBank } from './procarray/subtra
 import type { Statement } from './statement.ts';
 import { CPU, SLRU_READ, SUBTRANS_BUFFER, SUBTRANS_SLRU } from './waits.ts';
 
-/** Who looks. */
+/** The backend that does the lookup. */
 export type Asker = Pick<Backend, 'server' | 'wait' | 'transaction' | 'proc'>;
 
-/** Processor time of a look-up in memory, and of a read (measured: `procarray/subtrans.ts`). */
+/** CPU time of a cached lookup, and of a read (measured: `procarray/subtrans.ts`). */
 const HIT: Nanoseconds = 18;
 const MISS: Nanoseconds = 8_000;
 /**
- * How long the lock is held to choose a buffer: the numbers, states and uses of 32 are on five
- * lines of the processor's caches that other cores have written, 100 ns each. An estimate.
+ * Estimated lock hold time for choosing a buffer: the numbers, states and usage counts of 32
+ * buffers span five cache lines that other cores have written, at 100 ns each.
  */
 const CHOICE: Nanoseconds = 1000;
 
-/** What one backend has to look up. */
+/** The pending pg_subtrans lookups of one backend. */
 export class ParentSearch {
-  /** Who has changed the statement's row, if his parents tell whether it sees what he did. */
+  /** The row's last writer, when visibility needs a pg_subtrans lookup; otherwise null. */
   private author: Author | null = null;
   private readonly asker: Asker;
 
@@ -35,7 +35,7 @@ export class ParentSearch {
     this.asker = asker;
   }
 
-  /** Processor time of what a statement has to look up, as long as the pages are in memory. */
+  /** Starts the lookups for a statement's row. Returns their CPU time, assuming cached pages. */
   begin(statement: Statement): Nanoseconds {
     const { storage } = this.asker.server;
     const { relation, key } = statement;
@@ -45,7 +45,7 @@ export class ParentSearch {
     return this.ask(authors.of(row));
   }
 
-  /** The same for a row of this author's. */
+  /** Like `begin`, for a row written by `author`. */
   ask(author: Author | undefined): Nanoseconds {
     if (!author || !needsParents(this.asker.proc.entry.snapshot, author)) return 0;
     this.author = author;
@@ -56,7 +56,7 @@ export class ParentSearch {
     return this.author !== null;
   }
 
-  /** They take no more time if the page is there and nobody changes buffers. */
+  /** Runs the lookups. They take no further time if the page is cached and its lock is free. */
   *finish() {
     const { server, wait, transaction } = this.asker;
     const { parents } = server.procArray;
@@ -76,8 +76,8 @@ export class ParentSearch {
 }
 
 /**
- * A row's author has ended its old version and made its new one: each time his id is looked up, and
- * that of his transaction if he is a subtransaction.
+ * Lookups per row. The writer ended the old version and created the new one; each needs a lookup of
+ * its ID and, for a subtransaction, of its parent's.
  */
 function lookUpsOf({ isSubtransaction }: Author): number {
   return isSubtransaction ? 4 : 2;
@@ -89,7 +89,7 @@ function* readPage(asker: Asker, bank: SubtransBank, page: number) {
   for (;;) {
     yield* take(asker, bank, 'exclusive', CHOICE);
     if (bank.use(page)) {
-      procArray.parents.hits++; // somebody was faster
+      procArray.parents.hits++; // another backend read it first
       return;
     }
     if (bank.beginRead(page)) break;

@@ -1,14 +1,13 @@
 /**
- * Two-phase commit (twophase.c). PREPARE TRANSACTION writes down all that it takes to commit later,
- * flushes it, and leaves the session free: the transaction goes on without it, with its id, which
- * holds the horizon, and its locks, through the end of the session, crashes and restarts, and on a
- * standby that is promoted, until somebody says COMMIT PREPARED or ROLLBACK PREPARED, from whatever
- * session. Each of the three is on disk before it is answered, whatever synchronous_commit says,
- * and waits for synchronous standbys: COMMIT PREPARED as a commit does, the others for a flush.
+ * Two-phase commit (twophase.c). PREPARE TRANSACTION flushes the state needed to commit later and
+ * frees the session. The transaction keeps its locks and its ID, which holds back the horizon,
+ * across disconnects, crashes, restarts and promotion, until any session runs COMMIT PREPARED or
+ * ROLLBACK PREPARED. All three commands flush before replying, regardless of synchronous_commit,
+ * and wait for synchronous standbys: COMMIT PREPARED like a commit, the others at most for a flush.
  *
- * Left out: files of state at checkpoints; a server that starts as a standby does not know what was
- * prepared before; where a COMMIT PREPARED is lost in a failover the transaction is over all the
- * same, and Postgres has it prepared again; NOTIFY and temporary tables, which forbid it.
+ * Left out: state files at checkpoints, and temporary tables, which forbid PREPARE. A server that
+ * starts as a standby does not know of earlier prepared transactions. If a failover loses a COMMIT
+ * PREPARED, the transaction stays finished here, whereas Postgres has it prepared again.
  */
 import type { Executor } from './executor.ts';
 import { handOver, takeAgain } from './locking/hand-over.ts';
@@ -26,30 +25,30 @@ import { TransactionChanges } from './transaction-changes.ts';
 import { noteEnd } from './transaction-notes.ts';
 import { ABORTED, COMMITTED } from './wal/contents.ts';
 
-/** A record in the history of its cluster. */
+/** The location of a WAL record in the cluster's history. */
 interface Recorded {
   readonly branch: Branch;
   readonly lsn: Lsn;
 }
 
-/** One that is in nobody's hands. */
+/** A prepared transaction, which belongs to no session. */
 export interface PreparedTransaction extends Recorded {
   readonly gid: string;
   readonly xid: number;
-  /** Ids of subtransactions that go with it. */
+  /** The number of subtransaction IDs that it includes. */
   readonly subtransactions: number;
-  /** Null after a start, which nobody's reads outlive here. */
+  /** Null after a restart: predicate locks are not recovered. */
   serializable: SerializableTransaction | null;
-  /** Relations whose locks standbys have taken, too. */
+  /** Relations whose locks were logged for standbys. */
   readonly loggedLocks: number[];
-  /** Of the server that has it. */
+  /** The changes and locks, bound to the server that currently holds the transaction. */
   changes: TransactionChanges;
   owner: LockOwner;
-  /** The record of its end, on the way to the disk. */
+  /** The commit or abort record, while its flush is pending. */
   end: (Recorded & { readonly commits: boolean }) | null;
 }
 
-/** The session that says it. */
+/** The session that issues a two-phase command. */
 interface Session {
   readonly cursors: { readonly areHeld: boolean };
   readonly owner: LockOwner;
@@ -70,7 +69,7 @@ const UNKNOWN = errorOf('42704', 'prepared transaction with identifier does not 
 const BUSY = errorOf('55000', 'prepared transaction with identifier is busy');
 const IN_BLOCK = errorOf('25001', 'COMMIT PREPARED cannot run inside a transaction block');
 
-/** Those that one server has. */
+/** The prepared transactions of one server. */
 export class PreparedTransactions {
   private readonly server: Server;
 
@@ -78,12 +77,12 @@ export class PreparedTransactions {
     this.server = server;
   }
 
-  /** Those of the cluster, by their names. */
+  /** The cluster's prepared transactions by GID. */
   private get all(): Map<string, PreparedTransaction> {
     return this.server.storage.database.prepared;
   }
 
-  /** Does such a statement up to its record in WAL; or says why not. */
+  /** Executes a two-phase command up to inserting its WAL record. Returns any error. */
   execute(session: Session, executor: Executor, statement: Statement): ErrorResponse | null {
     if (this.server.inRecovery) return ERRORS.readOnly;
     if (statement.verb !== 'prepare transaction')
@@ -106,7 +105,7 @@ export class PreparedTransactions {
   private prepare(session: Session, { changes: made }: Executor, gid: string): void {
     const { server, all } = this;
     const { transaction, owner, proc } = session;
-    transaction.assignXid(); // one that has only read gets an id now
+    transaction.assignXid(); // even a read-only transaction gets an ID
     const changes = new TransactionChanges(server);
     made.moveTo(changes);
     const { xid, serializable } = transaction;
@@ -155,7 +154,7 @@ export class PreparedTransactions {
     return lsn;
   }
 
-  /** It is over for everybody else. */
+  /** Makes the outcome visible and releases the transaction's locks. */
   private settle(prepared: PreparedTransaction, committed: boolean): void {
     const { server, all } = this;
     const { gid, changes, owner, serializable } = prepared;
@@ -168,7 +167,7 @@ export class PreparedTransactions {
     server.locks.leave(owner);
   }
 
-  /** A primary begins: what its history has prepared and not ended is there again, and locked. */
+  /** When a primary starts, restores the transactions still prepared in its WAL, with locks. */
   recover(): void {
     const { locks, procArray, wal } = this.server;
     const has = ({ branch, lsn }: Recorded) => contains(wal.branch, wal.insertLsn, branch, lsn);

@@ -1,8 +1,8 @@
 import type { Server } from './server.ts';
 
 /**
- * ALTER SYSTEM SET default_transaction_read_only, and a reload: from now on whoever writes is told
- * that its transaction is read-only (25006). A session can override it for itself.
+ * ALTER SYSTEM SET default_transaction_read_only followed by a reload. Writes then fail with 25006
+ * unless the session overrides the setting.
  */
 export function setReadOnly(server: Server, isReadOnly: boolean): void {
   if (server.settings.default_transaction_read_only === isReadOnly) return;

@@ -1,15 +1,15 @@
 /**
- * Which rows were changed by whom while transactions of REPEATABLE READ run. Postgres finds this in
- * the row's versions: an UPDATE follows the chain of them, and if the version that its snapshot
- * sees was ended by a transaction that the snapshot does not see, it is error 40001 (heapam.c,
- * nodeModifyTable.c: TM_Updated under IsolationUsesXactSnapshot). Rows here have no versions one by
- * one, so the last change of each is kept while somebody could ask for it. FOR KEY SHARE, which is
- * what a foreign key's check takes, passes updates that leave the key alone (heap_lock_tuple).
+ * Records which transaction last changed each row while REPEATABLE READ transactions run. Postgres
+ * finds this in the version chain: if the version that a snapshot sees was ended by a transaction
+ * that it does not see, the update fails with 40001 (heapam.c, nodeModifyTable.c: TM_Updated under
+ * IsolationUsesXactSnapshot). The model has no individual row versions, so it keeps the last change
+ * for as long as a snapshot could miss it. FOR KEY SHARE, which foreign key checks use, ignores
+ * updates that keep the key (heap_lock_tuple).
  */
 import { FOR_KEY_SHARE, type RowLockMode } from './locking/lock-modes.ts';
 import type { RowId } from './locking/row-locks.ts';
 
-/** A committed change, and whether the row has another key by it, or is gone. */
+/** A committed change; `hasNewKey` if it changed the key or deleted the row. */
 interface Update {
   readonly xid: number;
   readonly hasNewKey: boolean;
@@ -18,9 +18,9 @@ interface Update {
 const FIRST_SWEEP = 1024;
 
 export class RecentUpdates {
-  /** By row the transaction that committed the last change. Looked up; order does not matter. */
+  /** The ID of the last committed writer of each row. Iteration order does not matter. */
   private readonly last = new Map<RowId, number>();
-  /** The same of changes of keys and of deletions. */
+  /** Like `last`, for key changes and deletions only. */
   private readonly lastOfKeys = new Map<RowId, number>();
   private sweepAt = FIRST_SWEEP;
 
@@ -28,7 +28,7 @@ export class RecentUpdates {
     return this.last.size;
   }
 
-  /** A transaction that changed the row has committed; changes before `horizon` are seen by all. */
+  /** Records a committed change. Entries older than `horizon` are visible to all and get swept. */
   note(row: RowId, { xid, hasNewKey }: Update, horizon: number): void {
     this.last.set(row, xid);
     if (hasNewKey) this.lastOfKeys.set(row, xid);
@@ -40,14 +40,14 @@ export class RecentUpdates {
   }
 
   /**
-   * Who committed the row's last change that is in the way of such a lock, as far as anybody could
-   * still miss it; 0: nobody.
+   * The ID of the row's last committed writer that conflicts with `lock`; 0 if there is none that a
+   * snapshot could still miss.
    */
   lastOf(row: RowId, lock: RowLockMode | null = null): number {
     return (lock === FOR_KEY_SHARE ? this.lastOfKeys : this.last).get(row) ?? 0;
   }
 
-  /** Nobody runs who could ask. */
+  /** Drops all entries once no transaction snapshot exists. */
   clear(): void {
     if (this.last.size > 0) this.last.clear();
     if (this.lastOfKeys.size > 0) this.lastOfKeys.clear();

@@ -11,10 +11,10 @@ const MAIN_HEADER = 2;
 const LONG_MAIN_HEADER = 5;
 
 /**
- * A commit record (xact.c:XactLogCommitRecord): a timestamp of 8 bytes. What it says beyond that
- * costs 4 bytes of flags: that the replay is waited for, at wal_level = logical its database (two
- * numbers of 4 bytes), and the ids of its subtransactions: their number and each of them (46 bytes
- * for one, 50 for two in PostgreSQL 15).
+ * Size of a commit record (xact.c:XactLogCommitRecord): an 8-byte timestamp, plus 4 bytes of flags
+ * if it has any optional part. These are the request for apply feedback, the database at wal_level
+ * = logical (two 4-byte OIDs), and the count and IDs of subtransactions (46 bytes for one and 50
+ * for two in PostgreSQL 15).
  */
 export function commitBytes(settings: PostgresSettings, subtransactions = 0): number {
   const names = settings.wal_level === 'logical' ? 8 : 0;
@@ -23,7 +23,7 @@ export function commitBytes(settings: PostgresSettings, subtransactions = 0): nu
   return recordOf(8 + flags + names + ids);
 }
 
-/** An abort record (XactLogAbortRecord), with the ids that were released into what is aborted. */
+/** Size of an abort record (XactLogAbortRecord), including released subtransactions' IDs. */
 export function abortBytes(subtransactions = 0): number {
   const ids = idsBytes(subtransactions);
   return recordOf(8 + ids + (ids > 0 ? 4 : 0));
@@ -32,10 +32,10 @@ export function abortBytes(subtransactions = 0): number {
 const aligned = (bytes: number) => 8 * Math.ceil(bytes / 8);
 
 /**
- * PREPARE (twophase.c: StartPrepare, EndPrepare): 112 bytes, the name, ids of subtransactions, and
- * where something has changed 16 for multixacts, 64 of statistics for each table and 32 for each
- * lock: of the table, and of each of its indexes. PostgreSQL 15: 146 bytes for nothing, 293 for a
- * table with one index, 485 with another that has three. Left out: tables that were only read.
+ * Size of a PREPARE record (twophase.c: StartPrepare, EndPrepare): 112 bytes, the GID and
+ * subtransaction IDs. A writing transaction adds 16 for multixacts, 64 of statistics per table and
+ * 32 per table or index lock. PostgreSQL 15: 146 bytes when empty, 293 for a table with one index,
+ * 485 with a second table that has three. Left out: tables that were only read.
  */
 export function prepareBytes(
   gid: string,
@@ -47,7 +47,7 @@ export function prepareBytes(
   return recordOf(112 + aligned(gid.length + 1) + aligned(4 * subtransactions) + changed);
 }
 
-/** COMMIT_PREPARED and ABORT_PREPARED: a commit record with the id; for decoding the name, too. */
+/** Size of COMMIT_PREPARED or ABORT_PREPARED: a commit record, the XID and, if logical, the GID. */
 export function endPreparedBytes(
   settings: PostgresSettings,
   gid: string,
@@ -57,7 +57,7 @@ export function endPreparedBytes(
   return recordOf(8 + 4 + 4 + names + idsBytes(subtransactions));
 }
 
-/** XLOG_XACT_ASSIGNMENT tells standbys 64 ids of one transaction: 293 bytes in PostgreSQL 15. */
+/** XLOG_XACT_ASSIGNMENT reports 64 subtransaction IDs to standbys: 293 bytes in PostgreSQL 15. */
 export const ASSIGNMENT_BYTES = recordOf(8 + 64 * 4);
 
 function idsBytes(subtransactions: number): number {
@@ -68,7 +68,7 @@ function recordOf(mainBytes: number): number {
   return RECORD + (mainBytes > 255 ? LONG_MAIN_HEADER : MAIN_HEADER) + mainBytes;
 }
 
-/** Records of running transactions (standbydefs.h): 24 bytes and 4 for each. */
+/** Size of a running-transactions record (standbydefs.h): 24 bytes plus 4 per transaction. */
 export function runningTransactionsBytes(transactions: number): number {
   return recordOf(24 + 4 * transactions);
 }

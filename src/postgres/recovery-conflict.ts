@@ -1,19 +1,21 @@
 /**
- * What the startup process of a standby and its queries get in each other's way over, and what
- * happens to the one who has to give way (postgres.c: ProcessRecoveryConflictInterrupt). When is
- * decided in `../replication/recovery-conflicts.ts`.
+ * A standby backend's reaction to a recovery conflict (postgres.c:
+ * ProcessRecoveryConflictInterrupt). `../replication/recovery-conflicts.ts` decides when one
+ * occurs.
  *
- * Kept: a running statement fails with 40001, one that waits for a lock at once; a session that is
- * idle in its transaction, or in a subtransaction, is ended with the same code; nothing happens to
- * one that is in no transaction, or in an aborted one, unless its database goes: that ends all
- * sessions with 57P04. Left out: conflicts about a logical slot.
+ * A running statement fails with 40001, immediately if it waits for a lock. A session that is idle
+ * in a transaction, or is in a subtransaction, is terminated with the same code. A session outside
+ * a transaction or in an aborted one is unaffected, except that dropping its database terminates it
+ * with 57P04.
+ *
+ * Left out: logical slot conflicts.
  */
 import type { Backend } from './backend.ts';
 import type { LockOwner } from './locking/lock-table.ts';
 import type { Server } from './server.ts';
 import { ERRORS, type ErrorResponse, RESULT_BYTES } from './statement.ts';
 
-/** The columns of pg_stat_database_conflicts, and `database`, which goes with its counters. */
+/** The columns of pg_stat_database_conflicts, plus `database`, which has no counter there. */
 export const CONFLICT_REASONS = [
   'tablespace',
   'database',
@@ -35,7 +37,7 @@ const DETAILS: Readonly<Record<ConflictReason, string>> = {
   deadlock: 'User transaction caused buffer deadlock with recovery.',
 };
 
-/** A backend that may be in the way. */
+/** A backend that may block replay. */
 export interface Victim {
   readonly owner: LockOwner;
   readonly server: Server;
@@ -47,15 +49,15 @@ export interface Victim {
   readonly proc: {
     readonly entry: { readonly executing: boolean; readonly transactions: number };
   };
-  /** It looks whether anything has happened, if it is idle. */
+  /** Wakes the backend if it is idle, so that it notices the conflict. */
   wake(): void;
 }
 
-/** Whether one backend has been told to give way, and hasn't yet. */
+/** The recovery conflict that has been signalled to one backend and not yet handled. */
 export class RecoveryConflict {
   private reason: ConflictReason | null = null;
 
-  /** Its transaction is over. */
+  /** Drops the pending conflict at transaction end. */
   clear(): void {
     this.reason = null;
   }
@@ -64,7 +66,7 @@ export class RecoveryConflict {
     return this.reason !== null;
   }
 
-  /** The startup process wants the backend out of its way. */
+  /** Signals a conflict from the startup process to the backend. */
   request(reason: ConflictReason, victim: Victim, inSubtransaction: boolean): void {
     const { transaction, owner, server, proc } = victim;
     const isSpared = !transaction.inBlock && !proc.entry.executing;
@@ -77,13 +79,13 @@ export class RecoveryConflict {
     else victim.wake();
   }
 
-  /** The error of a statement that it ends; null: there is no conflict. */
+  /** The error for the running statement; null if no conflict is pending. */
   error(inSubtransaction: boolean): ErrorResponse | null {
     if (this.reason === null) return null;
     return inSubtransaction || this.reason === 'database' ? this.ending : ERRORS.recoveryConflict;
   }
 
-  /** An idle session ends, and its client will find why. */
+  /** Sends the fatal error to an idle session's client and counts the conflict. */
   end({ server, endpoint }: Pick<Backend, 'server' | 'endpoint'>): void {
     endpoint.send(this.ending, RESULT_BYTES);
     this.report(server, this.ending);
@@ -94,7 +96,7 @@ export class RecoveryConflict {
     return this.reason === 'database' ? ERRORS.databaseDropped : ERRORS.recoveryConflictEnds;
   }
 
-  /** The error is on its way to the client: now it counts (pgstat_report_recovery_conflict). */
+  /** Counts the conflict when its error is sent (pgstat_report_recovery_conflict). */
   report({ context, index, name }: Server, error: ErrorResponse): void {
     const { reason } = this;
     if (reason === null) return;

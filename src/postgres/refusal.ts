@@ -3,7 +3,7 @@ import type { ProcSession } from './procarray/index.ts';
 import { ERRORS, type ErrorResponse, type Statement } from './statement.ts';
 import { changes, takesSnapshot } from './statement-rows.ts';
 
-/** Why a backend does not even begin with a statement; null: it does. */
+/** The error that rejects a statement before it starts; null if it may run. */
 export function refusalOf(
   {
     transaction,
@@ -29,7 +29,7 @@ export function refusalOf(
   return transaction.hasXid || verb === 'vacuum' ? null : server.autovacuum.refusal();
 }
 
-/** SET says so at once; where it is the default, the first query finds out. */
+/** Whether the statement sets SERIALIZABLE, or is a query under a SERIALIZABLE default. */
 function wantsSerializable({ isSerializable }: ProcSession, statement: Statement): boolean {
   const asked = statement.details?.settings?.isolation;
   return asked === 'serializable' || (isSerializable && takesSnapshot(statement));

@@ -1,4 +1,4 @@
-/** What a statement does to one row that is its transaction's, as pages to read and WAL to log. */
+/** Turns a statement on one locked row into pages to read and WAL records to write. */
 import type { InsertTarget } from './heap/insert-page.ts';
 import type { Table, TableChange, TableUpdate } from './heap/relation.ts';
 import type { WalRecord } from './heap/wal-record.ts';
@@ -7,7 +7,7 @@ import { rowOf } from './statement-rows.ts';
 
 const NO_INDEXES: readonly number[] = [];
 
-/** How a backend's present statement changes its row; the same object for one after the other. */
+/** The parameters of the current row change. One object is reused, to avoid allocation. */
 export class ChangeTerms {
   private readonly how: { -readonly [Field in keyof TableUpdate]: TableUpdate[Field] } = {
     xid: 0,
@@ -39,12 +39,12 @@ export class ChangeTerms {
   }
 }
 
-/** Whether it ends a version that is there: who waits for the row has to follow it then. */
+/** Whether the statement ends an existing row version, which waiters must then follow. */
 export function makesNewVersion({ verb }: Statement, isThere: boolean): boolean {
   return verb === 'update' || verb === 'delete' || (verb === 'insert' && isThere);
 }
 
-/** Null if there is no such row. `isThere`: an INSERT meets a row with its key. */
+/** Applies the change; null if the row is missing. `isThere`: an INSERT's key already exists. */
 export function changeOf(
   statement: Statement,
   table: Table,
@@ -68,7 +68,7 @@ export function changeOf(
 const MULTIXACT_BYTES = 12;
 const MEMBER_BYTES = 8;
 
-/** Several have the row: its xmax becomes the number of all of them together (multixact.c). */
+/** Adds the record that creates a multixact for a row with several lockers (multixact.c). */
 export function withMultixact<Work extends { readonly records: readonly WalRecord[] }>(
   work: Work,
   members: number,

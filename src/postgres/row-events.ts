@@ -1,7 +1,7 @@
 /**
- * What sessions read and write, row by row, for who wants to make a history of it. Told of are rows
- * that a statement names by their key, and all that are changed; not those that scans and plans
- * come across, nor COPY's. A row is a number: its table's relation and its key together.
+ * Per-row read and write events, from which a history can be built. They cover rows that a
+ * statement reads by key and all changed rows, but not rows read by scans and plans or loaded by
+ * COPY. A `RowId` combines the table's relation number and the key.
  */
 import { Detail } from './detail.ts';
 import type { HeapChange } from './heap/heap-change.ts';
@@ -11,23 +11,23 @@ import type { Server } from './server.ts';
 import type { Statement } from './statement.ts';
 
 export class RowEvents {
-  /** A statement of the session looks at the database as it is at this instant. */
+  /** A statement of the session took a snapshot. */
   readonly snapshot = new Detail<[server: number, session: number]>();
-  /** It has looked for a row; `latest` is 1 if at the newest version, to lock it. */
+  /** The session read a row; `latest` is 1 if it read the newest version in order to lock it. */
   readonly read = new Detail<[server: number, session: number, row: RowId, latest: number]>();
-  /** It has inserted, updated or deleted a row. */
+  /** The session inserted, updated or deleted a row. */
   readonly changed = new Detail<[server: number, session: number, row: RowId, xid: number]>();
-  /** The transaction's last change of the row is undone. */
+  /** The transaction's last change of the row was rolled back. */
   readonly undone = new Detail<[server: number, row: RowId, xid: number]>();
   /** The commit record of a transaction is in WAL. */
   readonly recorded = new Detail<[server: number, xid: number, branch: number, lsn: number]>();
-  /** It has left the ProcArray: from now on others see on this server what it has changed. */
+  /** The transaction left the ProcArray, so its changes are now visible on this server. */
   readonly shown = new Detail<[server: number, xid: number]>();
 }
 
 const idOf = (table: Table, row: number): RowId => rowId(table.definition.relation, row + 1);
 
-/** Of a SELECT that locks its row its lock is told of. */
+/** Emits the read event of a plain SELECT. A locking SELECT is reported with its lock. */
 export function tellRead(
   { context, index }: Server,
   session: number,

@@ -1,10 +1,10 @@
 /**
- * One Postgres server: a data directory on a host, and the postmaster with all its children while
- * it runs. What a standby does beyond this is in `replication/instance.ts`.
+ * One Postgres server: a data directory on a host and, while it runs, the postmaster and its
+ * children. Standby behaviour is in `replication/instance.ts`.
  *
- * Kept: states and what each answers to a connection attempt, serial forks, max_connections with
- * the reserved slots, fast and immediate shutdown, crash and crash recovery from the last
- * checkpoint's redo pointer.
+ * Models the server states and their responses to connection attempts, serial forks,
+ * max_connections with reserved slots, fast and immediate shutdown, crashes, and recovery from the
+ * last checkpoint's redo pointer.
  */
 import type { Host } from '../hardware/host.ts';
 import { Endpoint, type Listener, type Packet, type SocketOptions } from '../hardware/tcp.ts';
@@ -42,13 +42,13 @@ import type { WalArchive } from './wal/archive.ts';
 import { notWrittenBack } from './wal/kernel-write-back.ts';
 import { Wal } from './wal/wal.ts';
 
-/** What a commit waits for beyond its own disk; without standbys it is nothing. */
+/** The wait for synchronous standbys after a commit's local flush. */
 export interface SynchronousReplication {
-  /** True: the running process has to yield until the standbys have confirmed. */
+  /** Returns true if the running process must yield until the standbys have confirmed `lsn`. */
   below(level: string, lsn: Lsn): boolean;
-  /** Whether there is nothing to wait for, or no more: else a wait that ended was cancelled. */
+  /** Whether `lsn` needs no further confirmation. False after a wait means it was cancelled. */
   reached(level: string, lsn: Lsn): boolean;
-  /** Others see a commit before it waits: MySQL's AFTER_COMMIT. */
+  /** Commits become visible before the wait, as with MySQL's AFTER_COMMIT. */
   readonly isAfterCommit?: boolean;
 }
 
@@ -62,13 +62,13 @@ export interface ServerOptions {
   readonly branch: Branch;
   /** Where archive_command puts finished segments, and restore_command finds them. */
   readonly archive?: WalArchive | null;
-  /** What its processes cost on this machine; the documented defaults if not given. */
+  /** CPU costs on this host; `DEFAULT_COSTS` if absent. */
   readonly costs?: CostProfile;
   /** The tables of its cluster; none if not given. */
   readonly database?: Database;
   /** Its host's page cache, if other servers share it. */
   readonly pageCache?: PageCache;
-  /** What is in memory at the beginning of the run; warm if not given. */
+  /** The initial state of the caches; warm by default. */
   readonly start?: StorageStart;
 }
 
@@ -95,32 +95,32 @@ export class Server implements Listener<WireMessage> {
   readonly parallel: ParallelWorkers;
   readonly slots: ReplicationSlots;
   readonly prepared = new PreparedTransactions(this);
-  /** Files that sorts and hashes have made, and their pages; those that are there. */
+  /** Temporary files of sorts and hashes: total files and pages, and files now open. */
   readonly temporary = { files: 0, pages: 0, open: 0 };
   locks: LockManager;
-  /** What serializable transactions have read. */
+  /** The read sets of serializable transactions. */
   predicateLocks: PredicateLocks;
   synchronousReplication: SynchronousReplication = NO_STANDBYS;
-  /** pg_hba.conf; null: everybody may connect. */
+  /** pg_hba.conf; null admits all clients. */
   hba: readonly HbaLine[] | null = null;
   state: ServerState = 'shut down';
   stateSince = 0;
-  /** It replays WAL and takes no writes: `pg_is_in_recovery()`. */
+  /** `pg_is_in_recovery()`: the server replays WAL and rejects writes. */
   inRecovery = false;
-  /** Not during a smart shutdown, which waits for the sessions that are there. */
+  /** False during a smart shutdown, which waits for existing sessions. */
   takesSessions = true;
   /** Transactions that have written and not ended. */
   activeTransactions = 0;
   /** Waits for heavyweight locks, and deadlocks found, since the beginning of the run. */
   lockWaits = 0;
   deadlocks = 0;
-  /** Called after each flush: walsenders go on from here. */
+  /** Called after each WAL flush to wake the walsenders. */
   onWalFlush: () => void = () => {};
-  /** Up to where its history has reached those who query it. */
+  /** The WAL position that queries on this server can see. */
   replayPosition: () => Lsn = () => this.wal.insertLsn;
-  /** One child has crashed, and the postmaster has ended all others: it starts them anew. */
+  /** Called to restart the server after a child crashed and the postmaster ended the others. */
   onChildCrash: (role: 'primary' | 'standby') => void = () => {};
-  /** Why it ended by a PANIC; null since the last start. */
+  /** The message of the PANIC that ended the server; null if none since the last start. */
   panicReason: string | null = null;
   /** Called after each change of state. */
   onStateChange: () => void = () => {};
@@ -170,7 +170,7 @@ export class Server implements Listener<WireMessage> {
     return this.state !== 'shut down' && this.state !== 'crashed';
   }
 
-  /** Who listens on the server's port, if anybody. */
+  /** The listener on the server's port; undefined while the server is down. */
   get listener(): Listener<WireMessage> | undefined {
     return this.isRunning ? this : undefined;
   }
@@ -182,7 +182,7 @@ export class Server implements Listener<WireMessage> {
     this.onStateChange();
   }
 
-  /** Begins in service, without a start: at the beginning of a run. */
+  /** Puts the server in service at the beginning of a run, skipping startup. */
   beginInService(role: 'primary' | 'hot standby'): void {
     this.inRecovery = role === 'hot standby';
     this.startPostmaster();
@@ -191,7 +191,7 @@ export class Server implements Listener<WireMessage> {
     else this.checkpointer.start();
   }
 
-  /** The postmaster listens from now on; what it answers depends on the state. */
+  /** Starts the postmaster, whose response to connections depends on `state`. */
   startPostmaster(): void {
     this.panicReason = null;
     this.takesSessions = true;
@@ -201,7 +201,7 @@ export class Server implements Listener<WireMessage> {
     this.wal.startArchiver();
   }
 
-  /** What only a server with a WAL of its own runs. */
+  /** Starts the processes that only a primary runs. */
   startPrimaryProcesses(hasRunForLong = false): void {
     this.procArray.array.goOnFrom(this.storage.database.nextXid);
     this.prepared.recover();
@@ -223,7 +223,7 @@ export class Server implements Listener<WireMessage> {
     for (const session of [...this.backends, ...this.workers]) session.terminate();
   }
 
-  /** The postmaster is gone and all its children with it; the kernel closes their connections. */
+  /** Kills the postmaster and all its children; the kernel closes their connections. */
   crash(): void {
     if (!this.isRunning) return;
     this.group.kill();
@@ -231,7 +231,7 @@ export class Server implements Listener<WireMessage> {
     this.lost('written');
   }
 
-  /** A process meets what it cannot go on from and aborts. */
+  /** Raises PANIC in a server process, which crashes the server. */
   panic(reason: string): void {
     this.panicReason = reason;
     this.context.events.panic.emit(this.index);
@@ -240,8 +240,8 @@ export class Server implements Listener<WireMessage> {
   }
 
   /**
-   * The postmaster ends all other processes and starts them anew (restart_after_crash); if that was
-   * the startup process, a checkpoint of the start, or during a shutdown, it gives up and ends.
+   * Ends all other processes and restarts if restart_after_crash is on. After a crash during
+   * startup (including its checkpoint) or shutdown, the postmaster exits instead.
    */
   private childCrashed(): void {
     if (!this.isRunning) return;
@@ -251,7 +251,7 @@ export class Server implements Listener<WireMessage> {
     if (settings.restart_after_crash) this.onChildCrash(inRecovery ? 'standby' : 'primary');
   }
 
-  /** The processes have ended in order: the next start finds nothing to redo. */
+  /** Completes a clean shutdown, after which the next start needs no redo. */
   shutDownCleanly(): void {
     this.group.kill();
     for (const endpoint of [...this.endpoints]) endpoint.close();
@@ -279,12 +279,12 @@ export class Server implements Listener<WireMessage> {
     const { wal } = this;
     if (!this.isRunning && this.state !== 'crashed') return;
     wal.crash(survives);
-    const known = Math.max(wal.insertLsn, wal.lostUpTo); // to standbys too
+    const known = Math.max(wal.insertLsn, wal.lostUpTo); // standbys may have more
     if (wal.branch.server === this.name) cutBranch(wal.branch, known);
     if (known > wal.insertLsn) this.note(notWrittenBack(known - wal.insertLsn));
     if (!this.isRunning) {
       this.checkpointer.crash();
-      return; // its cache went with the power
+      return; // a power failure also loses the OS cache
     }
     this.forget();
     this.autovacuum.crash();
@@ -324,7 +324,7 @@ export class Server implements Listener<WireMessage> {
     }
   }
 
-  /** A backend for the connection, or a word why there is none; a stop may have come meanwhile. */
+  /** Forks a backend or rejects the connection. The server may have stopped during the fork. */
   private admit(endpoint: Endpoint<WireMessage>): void {
     const refusal = refusalAtTheDoor(this);
     if (!refusal) this.fork(endpoint);
@@ -339,7 +339,7 @@ export class Server implements Listener<WireMessage> {
     for (const { memory } of this.backends) yield memory;
   }
 
-  /** The kernel has killed one of the backends; the postmaster hears of it at once (SIGCHLD). */
+  /** Handles an OOM kill of a backend, which the postmaster notices at once (SIGCHLD). */
   backendKilled(backend: Backend, bytes: number): void {
     this.context.events.oomKill.emit(this.index, bytes);
     const megabytes = (bytes / 1e6).toFixed(1);
@@ -376,7 +376,7 @@ export class Server implements Listener<WireMessage> {
 
 const WARM: StorageStart = { buffers: 'warm', osCache: 'warm' };
 
-/** Its pages, over the page cache that is its host's. */
+/** Creates the server's storage on top of its host's page cache. */
 function storageOf(server: Server, options: ServerOptions): Storage {
   const { sim } = server.context;
   const { shared_buffers: bytes, max_connections: connections } = server.settings;
@@ -387,8 +387,8 @@ function storageOf(server: Server, options: ServerOptions): Storage {
 }
 
 /**
- * The same settings behind a prototype. An object of 400 keys is a hash table to V8, one that it
- * meets as a prototype is not, and some settings are read several times a transaction.
+ * Wraps the settings in an object that has them as its prototype. V8 stores an object with 400 keys
+ * as a hash table unless it is a prototype, and some settings are read on hot paths.
  */
 function quickly(settings: PostgresSettings): PostgresSettings {
   return Object.freeze(Object.create(settings));

@@ -91,12 +91,12 @@ export class SessionSettings {
     [this.now, this.committed] = mark;
   }
 
-  /** The transaction will not roll back any more. */
+  /** Keeps the transaction's SET values, because it will commit. */
   commits(): void {
     this.atStart = this.committed;
   }
 
-  /** The transaction is over. */
+  /** Drops SET LOCAL and uncommitted values at transaction end. */
   end(): void {
     this.now = this.committed = this.atStart;
   }

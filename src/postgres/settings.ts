@@ -6,41 +6,41 @@ import { SETTINGS_L_TO_Z } from './settings-l-to-z.ts';
 export { MODELLED };
 
 /**
- * PostgreSQL's settings (GUCs): every name with its type, unit, default and range, and the way in
- * which `postgresql.conf` reads a value (guc.c:parse_int, parse_real, convert_to_base_unit).
+ * PostgreSQL's settings (GUCs): every name with its type, unit, default, range or enumeration for
+ * versions 13 to 18, and how `postgresql.conf` values are parsed (guc.c:parse_int, parse_real,
+ * convert_to_base_unit).
  *
- * Kept: names, units, ranges, enumerations and what changed between versions 13 and 18. Left out:
- * contexts (every setting is read once, when the server starts), and hooks that check one setting
- * against another. Settings of extensions (`citus.shard_count`) are known by their dot alone.
+ * Times resolve to nanoseconds and sizes to bytes, whatever the setting's unit. Negative values are
+ * special (-1: disabled, or derived from another setting) and are not scaled.
  *
- * A time is resolved to nanoseconds and a size to bytes, whatever the setting's unit. Negative
- * values are special in all of them (-1: disabled, or derived from another setting) and stay so.
+ * Left out: contexts (every setting is read once, at server start), and hooks that check one
+ * setting against another. Extension settings (`citus.shard_count`) are recognized only by the dot.
  */
 export type SettingValue = number | string | boolean;
 
-/** One setting of one of the tools: what `pg_settings` or the tool's manual says about it. */
+/** The definition of one setting, from `pg_settings` or the manual of its tool. */
 export interface SettingFact {
   readonly name: string;
   readonly type: 'bool' | 'integer' | 'real' | 'enum' | 'string';
-  /** What a bare number counts: `ms`, `8kB`; empty for plain numbers. */
+  /** The unit of a bare number, such as `ms` or `8kB`; empty for plain numbers. */
   readonly unit: string;
   /** As the tool would print it, in the setting's unit. */
   readonly default: string;
   readonly min: number;
   readonly max: number;
-  /** The words of an enumeration. */
+  /** The allowed values of an enumeration. */
   readonly values: readonly string[];
   /** First and last major version that has the setting, where that is known to matter. */
   readonly since: number;
   readonly until: number;
-  /** The server reports it; nobody can set it. */
+  /** Read-only: the server reports it, and it cannot be set. */
   readonly internal: boolean;
 }
 
-/** Every setting of a server by its own name; one that the version lacks is absent. */
+/** A server's settings by name. Settings that its version lacks are absent. */
 export type PostgresSettings = ModelledSettings & { readonly [name: string]: SettingValue };
 
-/** From one major version's `server_version_num` to the next one's. */
+/** The difference in `server_version_num` between major versions. */
 const VERSION_STEP = 10_000;
 
 /** The versions whose behaviour is known. */
@@ -85,7 +85,7 @@ const LATER_DEFAULTS: Readonly<Record<string, string>> = {
   data_checksums: 'on', // initdb
 };
 
-/** Spellings that an enumeration accepts beside its words (guc_tables.c, hidden entries). */
+/** Alternative spellings that enumerations accept (guc_tables.c, hidden entries). */
 const HIDDEN_WORDS: Readonly<Record<string, string>> = {
   true: 'on',
   yes: 'on',
@@ -120,7 +120,7 @@ export function settingNames(version: number): readonly string[] {
   return FACTS.filter((fact) => isIn(fact, version)).map((fact) => fact.name);
 }
 
-/** A setting of a version, if it has it. Upper and lower case are the same, as to Postgres. */
+/** Looks up a setting case-insensitively; undefined if the version lacks it. */
 export function findSetting(name: string, version: number): SettingFact | undefined {
   return BY_NAME.get(name.toLowerCase())?.find((fact) => isIn(fact, version));
 }
@@ -135,7 +135,7 @@ export function defaultSettings(version: number): PostgresSettings {
     const parsed = parseSetting(fact, defaultOf(fact, version));
     settings[fact.name] = parsed.ok ? parsed.value : fact.default;
   }
-  // A timeout that the version does not have is one that never fires.
+  // A timeout that the version lacks never fires.
   for (const [name, measure] of Object.entries(MODELLED)) {
     if (measure === 'time') settings[name] ??= 0;
   }
@@ -145,7 +145,7 @@ export function defaultSettings(version: number): PostgresSettings {
   return resolved;
 }
 
-/** Whether a server with these settings has a major version or a later one. */
+/** Whether the server's major version is at least `version`. */
 export function isSince(settings: Partial<PostgresSettings>, version: number): boolean {
   return Number(settings['server_version_num']) >= version * VERSION_STEP;
 }
@@ -166,12 +166,12 @@ function isIn(fact: SettingFact, version: number): boolean {
   return fact.since <= version && version <= fact.until;
 }
 
-/** A value, or why it is none and what may have been meant. */
+/** A parsed value, or the reason it is invalid with suggested alternatives. */
 export type ParsedSetting =
   | { readonly ok: true; readonly value: SettingValue }
   | { readonly ok: false; readonly why: string; readonly candidates?: readonly string[] };
 
-/** Reads a value as `postgresql.conf` does; the result is in nanoseconds, bytes or as it is. */
+/** Parses a value as `postgresql.conf` does. Times become nanoseconds and sizes bytes. */
 export function parseSetting(fact: SettingFact, raw: string | number | boolean): ParsedSetting {
   switch (fact.type) {
     case 'bool':
@@ -187,7 +187,7 @@ export function parseSetting(fact: SettingFact, raw: string | number | boolean):
   }
 }
 
-/** What a setting measures once resolved. */
+/** The dimension of a setting's resolved value. */
 export function measureOf(fact: SettingFact): SettingMeasure {
   if (fact.type === 'bool') return 'boolean';
   if (fact.type === 'enum' || fact.type === 'string') return 'string';
@@ -275,7 +275,7 @@ function roundHalfEven(value: number): number {
 
 function unitsOf(fact: SettingFact): Readonly<Record<string, number>> {
   const measure = measureOf(fact);
-  if (fact.unit === 'us') return {}; // commit_delay counts them, but no unit can be named
+  if (fact.unit === 'us') return {}; // commit_delay is in us but accepts no unit
   return measure === 'time' ? TIME_UNITS : measure === 'bytes' ? MEMORY_UNITS : {};
 }
 
@@ -299,7 +299,7 @@ function outside(fact: SettingFact, value: number): ParsedSetting {
   return { ok: false, why };
 }
 
-/** Reads a table of facts; see the table's own head for the columns. */
+/** Parses a table of setting definitions; its file's head comment describes the columns. */
 export function readFacts(table: string): readonly SettingFact[] {
   const rows = table.replaceAll('\n  ', '').trim().split('\n');
   return rows.map(readFact);

@@ -1,13 +1,13 @@
 /**
- * Replication slots of one server, physical and logical (slot.c): each keeps WAL from its
- * restart_lsn on, and rows as its xmin says, also while nobody streams through it.
+ * The physical and logical replication slots of one server (slot.c). A slot retains WAL from its
+ * restart_lsn and row versions from its xmin, even while inactive.
  *
- * Kept: the registry with Postgres's refusals; the position on disk, which checkpoints bring up to
- * date and a crash goes back to; WAL is removed by what stood on disk at the checkpoint's start;
- * at its end slots are invalidated that need WAL beyond max_slot_wal_keep_size, or that nobody has
- * used for idle_replication_slot_timeout (18): whoever streams through one is terminated first, and
- * the checkpoint waits until he is gone, however long that takes. Left out: the fields that logical
- * decoding adds (`../replication/logical/`).
+ * Checkpoints save slot positions to disk, and a crash reverts to them. WAL removal uses the
+ * positions saved at the checkpoint's start. At its end, a checkpoint invalidates slots that exceed
+ * max_slot_wal_keep_size or idle_replication_slot_timeout (18). It first terminates an active
+ * slot's owner and waits without limit for it to exit.
+ *
+ * The fields for logical decoding are in `../replication/logical/`.
  */
 import { type Nanoseconds, SECOND, Signal } from '../kernel/index.ts';
 import { formatLsn, type Lsn, WAL_SEGMENT_BYTES } from './lsn.ts';
@@ -28,10 +28,10 @@ export type InvalidationCause = (typeof INVALIDATION_CAUSES)[number];
 
 export type SlotKind = 'physical' | 'logical';
 
-/** Who streams through a slot. */
+/** The process that streams through a slot. */
 export interface SlotOwner {
   readonly pid: number;
-  /** SIGTERM: he ends as soon as he can, and releases the slot. */
+  /** SIGTERM: the process exits as soon as it can and releases the slot. */
   terminate(): void;
 }
 
@@ -41,21 +41,21 @@ const FSYNCS_PER_SAVE = 4;
 export class ReplicationSlot {
   readonly name: string;
   readonly kind: SlotKind;
-  /** Goes with the session that made it. */
+  /** A temporary slot is dropped with the session that created it. */
   readonly isTemporary: boolean;
-  /** Its place among all that this server has ever had, for events. */
+  /** Index among all slots that the server has ever had; events use it. */
   readonly index: number;
-  /** WAL from here on is kept; 0: none, it has not reserved any yet. */
+  /** WAL is retained from here; 0 if none is reserved yet. */
   restartLsn: Lsn = 0;
-  /** What of that is on disk. */
+  /** The restart_lsn last saved to disk. */
   savedLsn: Lsn = 0;
   invalidation: InvalidationCause | null = null;
   owner: SlotOwner | null = null;
-  /** Since when nobody streams through it. */
+  /** The time at which the slot last became inactive. */
   inactiveSince: Nanoseconds;
-  /** Rows that its standby's queries may still see. */
+  /** Retains the row versions that its standby's queries may still see. */
   readonly xmin: HeldXid;
-  /** Rows of catalogs that decoding may still look at. */
+  /** Retains the catalog rows that decoding may still need. */
   readonly catalogXmin: HeldXid;
 
   constructor(name: string, kind: SlotKind, isTemporary: boolean, index: number, at: Nanoseconds) {
@@ -69,7 +69,7 @@ export class ReplicationSlot {
   }
 }
 
-/** Names are those of directories: lower case letters, digits, underscores. */
+/** The error for an invalid slot name, or null. Names allow a-z, digits and underscores. */
 export function slotNameError(name: string): string | null {
   if (name === '') return `replication slot name "${name}" is too short`;
   if (name.length >= 64) return `replication slot name "${name}" is too long`;
@@ -78,7 +78,7 @@ export function slotNameError(name: string): string | null {
 }
 
 export class ReplicationSlots implements Iterable<ReplicationSlot> {
-  /** Every one that there has been since the run began, by index. */
+  /** Every slot created during the run, by index. */
   readonly all: ReplicationSlot[] = [];
   private readonly slots = new Map<string, ReplicationSlot>();
   private released: Signal;
@@ -98,7 +98,7 @@ export class ReplicationSlots implements Iterable<ReplicationSlot> {
     return this.slots.get(name);
   }
 
-  /** pg_create_physical_replication_slot() and its like; a string: Postgres's error. */
+  /** Creates a slot (pg_create_physical_replication_slot() etc.), or returns Postgres's error. */
   create(name: string, kind: SlotKind = 'physical', isTemporary = false): ReplicationSlot | string {
     const { max_replication_slots: most } = this.server.settings;
     const error = slotNameError(name);
@@ -119,7 +119,7 @@ export class ReplicationSlots implements Iterable<ReplicationSlot> {
     this.computeRequired();
   }
 
-  /** pg_drop_replication_slot(); a string: Postgres's error. */
+  /** pg_drop_replication_slot(). Returns Postgres's error, or null on success. */
   drop(name: string): string | null {
     const slot = this.acquirable(name);
     if (typeof slot === 'string') return slot;
@@ -127,7 +127,7 @@ export class ReplicationSlots implements Iterable<ReplicationSlot> {
     return null;
   }
 
-  /** START_REPLICATION SLOT: from now on the slot is its owner's; a string: Postgres's error. */
+  /** START_REPLICATION SLOT: assigns the slot to `owner`, or returns Postgres's error. */
   acquire(name: string, owner: SlotOwner): ReplicationSlot | string {
     const slot = this.acquirable(name);
     if (typeof slot === 'string') return slot;
@@ -144,7 +144,7 @@ export class ReplicationSlots implements Iterable<ReplicationSlot> {
     return slot;
   }
 
-  /** The owner is gone. */
+  /** Releases the slot when its owner exits, and drops it if it is temporary. */
   release(slot: ReplicationSlot): void {
     slot.owner = null;
     slot.inactiveSince = this.server.context.sim.now;
@@ -153,7 +153,7 @@ export class ReplicationSlots implements Iterable<ReplicationSlot> {
     this.released.fire();
   }
 
-  /** Whoever streams through the slot needs WAL from here on (PhysicalConfirmReceivedLocation). */
+  /** Sets restart_lsn to the position its consumer confirmed (PhysicalConfirmReceivedLocation). */
   confirm(slot: ReplicationSlot, lsn: Lsn): void {
     if (slot.restartLsn === lsn) return;
     slot.restartLsn = lsn;
@@ -162,8 +162,8 @@ export class ReplicationSlots implements Iterable<ReplicationSlot> {
   }
 
   /**
-   * pg_replication_slot_advance(): forward only, and no further than what is flushed, or replayed.
-   * Returns the position that was reached; a string: Postgres's error.
+   * pg_replication_slot_advance(): moves forward only, and at most to the flushed or replayed
+   * position `end`. Returns the position reached, or Postgres's error.
    */
   advance(name: string, to: Lsn, end = this.server.wal.flushed.value): Lsn | string {
     const slot = this.acquirable(name);
@@ -178,7 +178,7 @@ export class ReplicationSlots implements Iterable<ReplicationSlot> {
     return lsn;
   }
 
-  /** CheckPointReplicationSlots: positions that have changed go to the disk. */
+  /** CheckPointReplicationSlots: writes changed positions to disk. */
   *save(): Generator<undefined, void, undefined> {
     const { host, settings } = this.server;
     for (const slot of [...this.slots.values()]) {
@@ -189,10 +189,9 @@ export class ReplicationSlots implements Iterable<ReplicationSlot> {
   }
 
   /**
-   * The end of a checkpoint (InvalidateObsoleteReplicationSlots): slots that need WAL from before
-   * the first segment that is left are lost, and those that nobody has used for too long.
-   *
-   * @param required the least restart_lsn at the checkpoint's start; returned as it is now.
+   * At the end of a checkpoint, invalidates slots that need removed segments or have been idle too
+   * long (InvalidateObsoleteReplicationSlots). `required` is the minimum restart_lsn at the
+   * checkpoint's start; returns its value after the invalidations.
    */
   *invalidate(redo: Lsn, required: Lsn): Generator<undefined, Lsn, undefined> {
     const { wal, settings } = this.server;
@@ -217,7 +216,7 @@ export class ReplicationSlots implements Iterable<ReplicationSlot> {
     return wal.slotsLsn;
   }
 
-  /** Shared memory is gone: what was saved last counts. */
+  /** Reverts all slots to their saved state after a crash. */
   crash(): void {
     for (const slot of [...this.slots.values()]) {
       if (slot.isTemporary) this.slots.delete(slot.name);
@@ -241,7 +240,7 @@ export class ReplicationSlots implements Iterable<ReplicationSlot> {
     return isLost && owner !== null ? 'unreserved' : status;
   }
 
-  /** pg_replication_slots.safe_wal_size; null where it is null. */
+  /** pg_replication_slots.safe_wal_size; null if the slot is lost or there is no limit. */
   safeBytesOf(slot: ReplicationSlot): number | null {
     const { wal, settings } = this.server;
     if (this.statusOf(slot) === 'lost') return null;
@@ -249,7 +248,7 @@ export class ReplicationSlots implements Iterable<ReplicationSlot> {
     return Number.isFinite(bytes) ? bytes : null;
   }
 
-  /** The slot, unless it is not there or somebody else's. */
+  /** The slot, or Postgres's error if it does not exist or is active. */
   private acquirable(name: string): ReplicationSlot | string {
     const slot = this.slots.get(name);
     if (slot === undefined) return `replication slot "${name}" does not exist`;
@@ -266,7 +265,7 @@ export class ReplicationSlots implements Iterable<ReplicationSlot> {
     return timeout > 0 && isIdle ? 'idle_timeout' : null;
   }
 
-  /** A walsender whose standby takes nothing hangs with its last words, and the checkpoint too. */
+  /** Logs the termination. A walsender blocked on an unresponsive standby stalls the checkpoint. */
   private tellOfOwner(slot: ReplicationSlot, pid: number): void {
     const { context, name } = this.server;
     const what = `terminating process ${pid} to release replication slot "${slot.name}"`;
@@ -284,7 +283,7 @@ export class ReplicationSlots implements Iterable<ReplicationSlot> {
     this.announce(slot);
   }
 
-  /** What the log says (ReportSlotInvalidation; until 15 one sentence). */
+  /** The log message (ReportSlotInvalidation; a single sentence up to version 15). */
   private reportOf(slot: ReplicationSlot, cause: InvalidationCause, first: number): string {
     const { settings, context } = this.server;
     const position = `restart_lsn ${formatLsn(slot.restartLsn)}`;

@@ -1,11 +1,13 @@
 /**
- * What a sort takes (tuplesort.c): memory up to work_mem, and processor time.
+ * The memory and CPU time of a sort (tuplesort.c).
  *
- * A row in memory is a minimal tuple (a header of 16 bytes and the sorted columns' data) in a chunk
- * of a power of two with a header of 16 (up to version 15), and 24 bytes in an array that doubles
- * as it fills. PostgreSQL 15.18 tells of 100,000 rows of pgbench_accounts 17,135 kB, of 10,000
- * 1,791 kB, and of two of its columns 7,760 kB. Beyond work_mem a sort goes to temporary files and
- * keeps work_mem. Left out: what those files cost, the sort's pass over them, and parallel workers.
+ * A row in memory is a minimal tuple (a 16-byte header plus the sorted columns) in a power-of-two
+ * chunk with a 16-byte header (up to version 15), plus 24 bytes in an array that doubles as it
+ * fills. PostgreSQL 15.18 reports 17,135 kB for 100,000 rows of pgbench_accounts, 1,791 kB for
+ * 10,000, and 7,760 kB for two of its columns. A sort that exceeds work_mem spills and keeps
+ * work_mem.
+ *
+ * Left out: the cost of writing and merging temporary files, and parallel workers.
  */
 import { ln, type Nanoseconds } from '../kernel/index.ts';
 import type { BackendMemory } from './memory.ts';
@@ -18,10 +20,10 @@ const CHUNK_HEADER_BYTES = 16;
 const SORT_TUPLE_BYTES = 24;
 /** Entries that the array of a sort begins with (tuplesort.c: INITIAL_MEMTUPSIZE). */
 const FIRST_ENTRIES = 1024;
-/** Some 90 ms for 100,000 accounts on that machine: n log2 n comparisons. */
+/** CPU time per comparison, of n log2 n: about 90 ms for 100,000 accounts on the reference host. */
 const COMPARISON: Nanoseconds = 55;
 
-/** Memory that sorting so many rows takes, if it may take what it needs. */
+/** The memory needed to sort `rows` rows without spilling. */
 export function sortBytes(rows: number, dataBytes: number): number {
   const chunk = powerOfTwo(TUPLE_HEADER_BYTES + dataBytes) + CHUNK_HEADER_BYTES;
   let entries = FIRST_ENTRIES;
@@ -29,12 +31,12 @@ export function sortBytes(rows: number, dataBytes: number): number {
   return rows * chunk + entries * SORT_TUPLE_BYTES;
 }
 
-/** Processor time of the comparisons. */
+/** CPU time of the comparisons. */
 export function sortTime(rows: number): Nanoseconds {
   return rows < 2 ? 0 : Math.round((COMPARISON * rows * ln(rows)) / Math.LN2);
 }
 
-/** How many rows a statement on a table of so many rows sorts. */
+/** The number of rows that a statement sorts, on a table of `tableRows` rows. */
 export function sortedRows({ details }: Statement, tableRows: number): number {
   const rows = details?.rows ?? null;
   if (rows === 'all') return tableRows;
@@ -69,7 +71,7 @@ export class StatementSort {
     return this.time > 0;
   }
 
-  /** It takes its memory as its rows come, here at once; false if there is none. */
+  /** Allocates the sort's memory up front. Returns false if the allocation is refused. */
   begin(statement: Statement, workMemory: number): boolean {
     const { sortedBytes = 0 } = statement.details ?? {};
     if (sortedBytes <= 0) return true;
@@ -81,7 +83,7 @@ export class StatementSort {
     return this.memory.takeWorkMemory(bytes) !== 'refused';
   }
 
-  /** All rows have come and are put in order; then their memory is free. */
+  /** Charges the sort's CPU time, then frees its memory. */
   *finish(): Generator<undefined, void, undefined> {
     const { host, group } = this.server;
     const { time } = this;

@@ -1,4 +1,4 @@
-/** Which rows a statement is about and which locks it takes, as pure functions of the statement. */
+/** The rows that a statement affects and the locks it takes, as pure functions of the statement. */
 import { type Access, rowsOf } from './access.ts';
 import type { Costs } from './costs.ts';
 import type { Table } from './heap/relation.ts';
@@ -15,7 +15,7 @@ import {
 import { type RowId, rowId } from './locking/row-locks.ts';
 import type { Keys, Statement, StatementDetails, Verb } from './statement.ts';
 
-/** Details of a statement about which there is nothing special. */
+/** The default details: a plain statement on one row. */
 export const PLAIN: StatementDetails = {
   rows: null,
   plan: null,
@@ -54,18 +54,18 @@ export function changes(verb: Verb): boolean {
   return changesRows || verb === 'alter' || verb === 'vacuum';
 }
 
-/** Whether a session is in no transaction block behind it. */
+/** Whether the command ends a transaction block. */
 export function endsBlock(verb: Verb): boolean {
   return verb === 'commit' || verb === 'rollback' || verb === 'prepare transaction';
 }
 
-/** The lock of the table (manual, table 13.2). */
+/** The table lock mode (manual, table 13.2). */
 export function tableLockOf({ verb, details }: Statement): LockMode {
   if (verb !== 'select') return ROW_EXCLUSIVE;
   return details !== null && details.rowLock !== null ? ROW_SHARE : ACCESS_SHARE;
 }
 
-/** The lock of each row; null: it takes none. An INSERT has the key that it was given, if any. */
+/** The row lock mode, or null for none. An INSERT locks its explicit key, if it has one. */
 export function rowLockOf({ verb, details, key }: Statement): RowLockMode | null {
   switch (verb) {
     case 'update':
@@ -80,7 +80,7 @@ export function rowLockOf({ verb, details, key }: Statement): RowLockMode | null
   }
 }
 
-/** Several rows in the order in which they are found: by key, each once; of VALUES as given. */
+/** The keys of a multi-row statement in processing order: sorted and distinct, or as in VALUES. */
 export function keysOf({ verb, key, details }: Statement, table: Table): readonly number[] {
   const { rows, access } = details!;
   if (rows === 'all' && key !== 0) return [key];
@@ -100,7 +100,7 @@ export function keysOf({ verb, key, details }: Statement, table: Table): readonl
   return [...new Set(keys.list)].sort((a, b) => a - b);
 }
 
-/** Processor time of each row beyond the first. */
+/** CPU time of each row after the first. */
 export function furtherRow({ verb, details }: Statement, costs: Costs): number {
   const { rows, rowLock } = details!;
   const kind = verb === 'select' && rowLock !== null ? 'lock' : verb;
@@ -108,27 +108,27 @@ export function furtherRow({ verb, details }: Statement, costs: Costs): number {
   return costs.furtherRow(kind as 'select') + (isList ? costs.furtherRow('scattered') : 0);
 }
 
-/** Processor time of what a row's key led to before it led to the row. */
+/** CPU time of passing over stale index entries and versions on the way to a row. */
 export function timePast({ pages, entries, versions }: Passed, costs: Costs): number {
   if (entries === 0) return 0;
   const ofEntries = entries * costs.furtherRow('staleEntry');
   return pages * costs.pageHit + ofEntries + versions * costs.furtherRow('staleVersion');
 }
 
-/** The row of a key: of one that no row can have it is the next one, which does not live. */
+/** The row number for a key. An invalid key maps to the next unused row, which does not exist. */
 export function rowOf(key: number, table: Table): number {
   return key >= 1 && Number.isSafeInteger(key) ? key - 1 : table.heap.nextRow;
 }
 
-/** The row of a statement's key, as locks know it. */
+/** The lock ID of the statement's row. */
 export function rowIdOf({ relation, key }: Statement): RowId {
   return rowId(relation!.index, key);
 }
 
-/** Rows that a scan has found are changed where they are. */
+/** The access for rows that a scan has already found, which need no index descent. */
 const FOUND: Access = { index: -1, scan: 'index', from: 0, entries: 0 };
 
-/** A statement about one of several rows. */
+/** Narrows a multi-row statement to the row with `key`. */
 export function aboutRow(statement: Statement, key: number): Statement {
   const { rows, access } = statement.details!;
   const isFound = rows === 'all' || rows === 'entries';
@@ -136,13 +136,13 @@ export function aboutRow(statement: Statement, key: number): Statement {
   return { ...statement, key, details };
 }
 
-/** Whether it looks at tables (postgres.c: analyze_requires_snapshot, PortalStart). */
+/** Whether the statement needs a snapshot (postgres.c: analyze_requires_snapshot, PortalStart). */
 export function takesSnapshot({ verb }: Statement): boolean {
   if (verb === 'select' || verb === 'declare') return true;
   return verb === 'update' || verb === 'insert' || verb === 'delete';
 }
 
-/** Statements by what they touch of a core's caches. */
+/** The kind of CPU burst of each command, which determines its CPU cache footprint. */
 export const VISITS = {
   begin: 1,
   select: 2,

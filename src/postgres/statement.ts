@@ -21,10 +21,10 @@ import type { SessionValues } from './session-settings.ts';
 import type { TableCommand } from './table-command.ts';
 import type { Branch } from './timeline.ts';
 
-/** The statements whose processor time a machine's profile tells. */
+/** The commands whose CPU time is given in a hardware profile. */
 export type MeasuredVerb = 'begin' | 'select' | 'update' | 'insert' | 'commit' | 'rollback';
 
-/** What a statement does. Issue by issue the planner takes this over; the messages stay. */
+/** The kind of a statement, like Postgres's command tag. */
 export type Verb =
   | MeasuredVerb
   | 'delete'
@@ -38,7 +38,7 @@ export type Verb =
   | 'lock'
   | 'vacuum'
   | 'checkpoint'
-  /** Of cursors. */
+  /** Cursor commands. */
   | 'declare'
   | 'fetch'
   | 'close'
@@ -46,78 +46,78 @@ export type Verb =
   | 'commit prepared'
   | 'rollback prepared';
 
-/** A table as statements name it: its place among the database's, and what updates change. */
+/** A table as statements refer to it; `index` is its position among the database's tables. */
 export interface Relation {
   readonly index: number;
   readonly name: string;
-  /** From the first to the last byte of the row that an update changes. */
+  /** Bytes from the first to the last byte of the row that an update changes. */
   readonly changedBytes: number;
   readonly isPartition?: boolean;
 }
 
-/** The fate of one transaction's commit, filled in by the server: the simulator's own knowledge. */
+/** The outcome of a commit, filled in by the server for measurement. Clients cannot see it. */
 export class CommitRecord {
   branch: Branch | null = null;
   lsn: Lsn = 0;
-  /** The wait for synchronous standbys ended without them: committed here, perhaps nowhere else. */
+  /** The wait for synchronous standbys ended unconfirmed, so the commit may be local only. */
   unreplicated = false;
 }
 
-/** Keys of several rows: from one to another, both included, one by one, or of no number yet. */
+/** The keys of a multi-row statement: an inclusive range, a list, or a count of new rows. */
 export type Keys =
   | { readonly kind: 'range'; readonly first: number; readonly last: number }
   | { readonly kind: 'list'; readonly list: readonly number[] }
-  /** New ones, by COPY. */
+  /** New rows loaded by COPY. */
   | { readonly kind: 'copy'; readonly count: number };
 
-/** What SET, SET LOCAL, SET TRANSACTION and BEGIN's options set. */
+/** The values set by SET, SET LOCAL, SET TRANSACTION or BEGIN's options. */
 export interface TransactionSettings extends Partial<SessionValues> {
   readonly isolation?: Isolation;
-  /** RESET, or SET ... TO DEFAULT: the settings that get their value of the session's start. */
+  /** RESET or SET ... TO DEFAULT: the settings restored to their values at session start. */
   readonly resets?: readonly (keyof SessionValues)[];
-  /** SET without LOCAL: it goes on holding if the transaction commits. */
+  /** SET without LOCAL: the values persist if the transaction commits. */
   readonly isForSession?: boolean;
 }
 
-/** What a statement is beyond its verb, its table and one key. */
+/** The parts of a statement beyond its command, table and key. */
 export interface StatementDetails {
   /**
-   * Its rows, if it does not stop at the one of its key: several, all in a sequential scan, those
-   * of the entries that its access names, those of several partitions, or what a plan finds.
+   * The rows affected, or null for the single row of `key`: explicit keys, a sequential scan
+   * ('all'), the index range of `access` ('entries'), several partitions ('parts'), or a plan tree.
    */
   readonly rows: Keys | 'all' | 'entries' | 'parts' | 'plan' | null;
   readonly plan: QueryPlan | null;
-  /** The same for each of several partitions, in the order of the plan. */
+  /** One statement per partition, in plan order. */
   readonly parts: readonly Statement[];
-  /** On partitions: all that its plan opens before it begins; null: its table alone. */
+  /** The relations that a plan on partitions opens first; null if only the statement's table. */
   readonly opens: Opens | null;
-  /** ALTER TABLE ... ATTACH or DETACH PARTITION, DROP TABLE: of the statement's table. */
+  /** ATTACH PARTITION, DETACH PARTITION or DROP TABLE on the statement's table. */
   readonly command: PartitionCommand | null;
-  /** VACUUM: of which tables, and how. */
+  /** VACUUM: its tables and options. */
   readonly vacuum: VacuumStatement | null;
-  /** LOCK TABLE, or ALTER TABLE where it leaves the rows as they are: of the statement's table. */
+  /** LOCK TABLE, or an ALTER TABLE that does not rewrite rows, on the statement's table. */
   readonly tableCommand: TableCommand | null;
-  /** SELECT pg_advisory_lock(key) and its like; the statement has no table. */
+  /** SELECT pg_advisory_lock(key) or a related function; the statement has no table. */
   readonly advisory: AdvisoryCall | null;
-  /** What foreign keys want to know, or to do, of each row that it changes. */
+  /** The foreign key checks and actions to run for each changed row. */
   readonly foreignKeys: readonly ForeignKeyCheck[];
   /** The functions, triggers and rules that it runs. */
   readonly routines: StatementRoutines | null;
-  /** What of an extension is called: of pg_partman or TimescaleDB. */
+  /** The pg_partman or TimescaleDB function that the statement calls. */
   readonly job: PartitionJob | null;
-  /** INSERT into a partitioned table: to which partition its rows go. */
+  /** INSERT into a partitioned table: the routing of its rows. */
   readonly routing: Routing | null;
-  /** UPDATE of the partition key: to which partition its rows go. */
+  /** UPDATE of the partition key: the routing of the moved rows. */
   readonly movesTo: Routing | null;
-  /** DELETE: the rows go to another partition. */
+  /** DELETE: the rows are moving to another partition. */
   readonly isMove: boolean;
   /** INSERT into a default partition: the row's key. */
   readonly strayKey: RowKey;
-  /** By which index it finds them; null: by the first one, that of the key. */
+  /** The index access path; null means the first index, on the key. */
   readonly access: Access | null;
-  /** SELECT ... FOR: the lock that it takes of its rows; UPDATE: if it is not the usual one. */
+  /** The row lock mode of SELECT ... FOR, or of an UPDATE that needs a stronger one than usual. */
   readonly rowLock: RowLockMode | null;
-  /** UPDATE: from the first to the last byte of the row that changes. */
+  /** UPDATE: bytes from the first to the last byte of the row that changes. */
   readonly changedBytes: number;
   /** UPDATE: the numbers of the indexes whose columns it sets. */
   readonly changedIndexes: readonly number[];
@@ -125,20 +125,20 @@ export interface StatementDetails {
   readonly changedValues?: readonly number[];
   /** The numbers of the out-of-line columns that it needs of its one row. */
   readonly fetchedValues?: readonly number[];
-  /** INSERT: the key is the new row's own, where there may be such a row already. */
+  /** INSERT: the statement supplies the key, which may already exist. */
   readonly isKeyGiven: boolean;
   /** ON CONFLICT DO NOTHING, or DO UPDATE; an error without it. */
   readonly onConflict: 'error' | 'nothing' | 'update';
-  /** What SELECT ... FOR does about a row that somebody else has: also NOWAIT, SKIP LOCKED. */
+  /** How SELECT ... FOR treats a locked row: wait, NOWAIT or SKIP LOCKED. */
   readonly lockedRows: 'wait' | 'error' | 'skip';
-  /** ORDER BY without an index: the sorted columns' bytes of each row; 0: nothing is sorted. */
+  /** ORDER BY without an index: bytes sorted per row; 0 if there is no sort. */
   readonly sortedBytes: number;
   readonly settings: TransactionSettings | null;
   /** pg_sleep, set_config, NOTIFY and the like. */
   readonly effects: SessionEffects | null;
   /** Where the server reports the row that it returned; null: the client does not read it. */
   readonly result: ResultRow | null;
-  /** SAVEPOINT, RELEASE, ROLLBACK TO: of which name. */
+  /** The savepoint name of SAVEPOINT, RELEASE or ROLLBACK TO. */
   readonly savepoint: string | null;
   /** DECLARE, whose query is the plan, FETCH and CLOSE. */
   readonly cursor: CursorCommand | null;
@@ -146,16 +146,16 @@ export interface StatementDetails {
   readonly gid: string | null;
 }
 
-/** What a statement has used, filled in by the server: the simulator's own knowledge. */
+/** A statement's resource usage, filled in by the server for measurement. */
 export interface StatementUsage {
   /** Accesses to pages that were in shared buffers, and pages read into them. */
   hits: number;
   reads: number;
-  /** Partitions that it has looked into. */
+  /** The number of partitions scanned. */
   partitions: number;
-  /** From the first lock of the planner to its plan, with what it read of the catalogs. */
+  /** Time from the planner's first lock to the finished plan, including catalog reads. */
   planning: Nanoseconds;
-  /** From there to the answer, without the receiving and sending of messages. */
+  /** Time from the end of planning to the reply, excluding message handling. */
   execution: Nanoseconds;
   /** EXPLAIN (ANALYZE): each node of its plan, and the time from its first step to its last. */
   analyzed?: AnalyzedUsage;
@@ -173,13 +173,13 @@ export interface Statement {
   readonly relation: Relation | null;
   readonly key: number;
   readonly prepared: boolean;
-  /** With what may end in a commit: COMMIT, and outside of a block what may write. */
+  /** Present if the statement may commit: COMMIT, or a possible write outside a block. */
   readonly commit: CommitRecord | null;
-  /** Null for one row with nothing special about it. */
+  /** Null for a plain single-row statement. */
   readonly details: StatementDetails | null;
-  /** Null where nobody asks. */
+  /** Null if usage is not collected. */
   readonly usage: StatementUsage | null;
-  /** The session that says it, by its number over all groups; the simulator's own knowledge. */
+  /** The sending session's number across all client groups; used only for measurement. */
   session: number;
 }
 

@@ -1,12 +1,11 @@
 /**
  * The subtransactions of one transaction: SAVEPOINT, RELEASE and ROLLBACK TO (xact.c:
- * DefineSavepoint, ReleaseSavepoint, RollbackToSavepoint). Each gets an id of its own with its
- * first change, and with it all those around it that have none yet; every 64th is made known to
- * standbys by a record. What is released goes with the commit record of the whole; what is rolled
- * back has an abort record of its own.
+ * DefineSavepoint, ReleaseSavepoint, RollbackToSavepoint). A subtransaction gets an ID on its first
+ * write, as do its ancestors that lack one. Every 64 IDs are reported to standbys in a WAL record.
+ * Released subtransactions are listed in the commit record; each rolled-back one writes its own
+ * abort record. Of savepoints with the same name, the innermost applies.
  *
- * Kept: names (the innermost of equal ones counts), the marks up to which changes and locks are
- * undone, ids used up, and the records; looking parents up (`procarray/subtrans.ts`).
+ * Parent lookups are in `parents.ts` and `procarray/subtrans.ts`.
  */
 import type { HeldLocks } from './locking/savepoint-locks.ts';
 import type { SettingsMark } from './session-settings.ts';
@@ -14,9 +13,9 @@ import type { SettingsMark } from './session-settings.ts';
 /** Ids of subtransactions in one record for standbys (proc.h: PGPROC_MAX_CACHED_SUBXIDS). */
 const IDS_IN_RECORD = 64;
 
-/** What a transaction had when a subtransaction began. */
+/** The transaction's state when a subtransaction began. */
 export interface Marks {
-  /** How many changes, of definitions too, locks of rows, locks in WAL, and cursors. */
+  /** Counts of row changes, DDL changes, row locks, logged locks and cursors. */
   readonly changes: number;
   readonly defined: number;
   readonly rowLocks: number;
@@ -31,11 +30,11 @@ interface Subtransaction {
   readonly name: string;
   readonly marks: Marks;
   hasXid: boolean;
-  /** Ids of subtransactions that were released into it. */
+  /** The number of subtransaction IDs released into this one. */
   released: number;
 }
 
-/** What a rollback has to undo: everything beyond these marks, with abort records to write. */
+/** The work of a rollback: undoing everything after `marks` and writing abort records. */
 export interface Undo {
   readonly marks: Marks;
   /** For each subtransaction with an id, innermost first, how many ids were released into it. */
@@ -44,22 +43,22 @@ export interface Undo {
 
 export class Subtransactions {
   private readonly open: Subtransaction[] = [];
-  /** Of those that are open, the innermost so many have no id yet. */
+  /** The number of innermost open subtransactions that have no ID yet. */
   private withoutXid = 0;
   private released = 0;
   private unreported = 0;
 
-  /** Whether any is open: an error ends only the innermost then. */
+  /** Whether a subtransaction is open. An error then aborts only the innermost one. */
   get isOpen(): boolean {
     return this.open.length > 0;
   }
 
-  /** Whether a change now takes ids beyond that of the whole transaction. */
+  /** Whether the next write must assign subtransaction IDs. */
   get wantsXid(): boolean {
     return this.withoutXid > 0;
   }
 
-  /** Ids that the commit record lists beside the transaction's own. */
+  /** The number of subtransaction IDs in the commit record. */
   get committedIds(): number {
     return this.open.reduce((sum, one) => sum + ownIds(one), this.released);
   }
@@ -69,7 +68,7 @@ export class Subtransactions {
     this.withoutXid++;
   }
 
-  /** The first change since: how many ids are given out, and how many records tell standbys. */
+  /** Assigns the missing IDs. Returns their count and the number of assignment records due. */
   assignXids(): { readonly ids: number; readonly records: number } {
     const ids = this.withoutXid;
     for (let i = this.open.length - ids; i < this.open.length; i++) this.open[i]!.hasXid = true;
@@ -79,7 +78,7 @@ export class Subtransactions {
     return { ids, records: Math.floor(unreported / IDS_IN_RECORD) };
   }
 
-  /** False: there is none of that name. */
+  /** Releases a savepoint. Returns false if there is none with that name. */
   release(name: string): boolean {
     const at = this.find(name);
     if (at < 0) return false;
@@ -91,7 +90,7 @@ export class Subtransactions {
     return true;
   }
 
-  /** Back to where it began; it goes on from there. Null: there is none of that name. */
+  /** Rolls back to a savepoint, which stays defined. Null if there is none with that name. */
   rollBackTo(name: string): Undo | null {
     const at = this.find(name);
     if (at < 0) return null;
@@ -101,26 +100,26 @@ export class Subtransactions {
     return undo;
   }
 
-  /** An error: the innermost has changed nothing from now on, and waits to be rolled back to. */
+  /** Aborts the innermost subtransaction after an error; it stays open until ROLLBACK TO. */
   fail(): Undo {
     const undo = this.abort(this.open.length - 1);
     this.withoutXid++;
     return undo;
   }
 
-  /** ROLLBACK of the whole: one abort record for each that has an id, and the transaction's own. */
+  /** Aborts everything. Returns the released-ID count of each abort record, the top level last. */
   rollBack(): readonly number[] {
     const { released } = this;
     return this.isOpen ? [...this.abort(0).aborted, released] : [released];
   }
 
-  /** The transaction is over. */
+  /** Resets the state at transaction end. */
   clear(): void {
     if (this.open.length > 0) this.open.length = 0;
     this.withoutXid = this.released = this.unreported = 0;
   }
 
-  /** Those from one on lose their ids, innermost first. */
+  /** Aborts the subtransactions from depth `from` inwards, innermost first. */
   private abort(from: number): Undo {
     const aborted: number[] = [];
     for (let i = this.open.length - 1; i >= from; i--) {

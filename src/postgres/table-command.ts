@@ -1,14 +1,14 @@
 /**
- * LOCK TABLE, and those forms of ALTER TABLE that leave the rows as they are (lockcmds.c;
- * tablecmds.c: AlterTableGetLockLevel, ATRewriteTables). By itself each takes a moment, but it has
- * to get its lock first: it waits for whoever holds the table in a mode that conflicts, and
- * whoever comes later waits behind it, readers too where it wants ACCESS EXCLUSIVE.
+ * LOCK TABLE, and the forms of ALTER TABLE that do not rewrite rows (lockcmds.c; tablecmds.c:
+ * AlterTableGetLockLevel, ATRewriteTables). Each is quick, but first waits for conflicting lock
+ * holders. Later requests queue behind it, including readers if it wants ACCESS EXCLUSIVE.
  *
- * Kept: the mode of each form; the look at all rows under that lock where a constraint has to hold
- * for them; the catalogs' records and images; standbys hear of an ACCESS EXCLUSIVE lock. Left out:
- * what a new column or constraint means to other statements, and that their plans are made anew;
- * what a CHECK takes for each row (a fifth of the look); the rows that VALIDATE looks up in another
- * table; what rewrites the table or builds an index.
+ * Models each form's lock mode, the table scan under that lock to validate a constraint, catalog
+ * WAL records and full-page images, and logging ACCESS EXCLUSIVE for standbys.
+ *
+ * Left out: the effect of a new column or constraint on other statements, and their replanning;
+ * evaluating a CHECK per row (a fifth of the scan); VALIDATE's lookups in another table; table
+ * rewrites and index builds.
  */
 import { MICROSECOND, SECOND } from '../kernel/index.ts';
 import type { ColumnChange } from './heap/changed-columns.ts';
@@ -25,23 +25,23 @@ import type { Server } from './server.ts';
 import { ERRORS, type ErrorResponse } from './statement.ts';
 import { scanTable } from './table-scan.ts';
 
-/** A command about the table of its statement. */
+/** A LOCK TABLE or ALTER TABLE on the statement's table. */
 export interface TableCommand {
   readonly lock: LockMode;
-  /** False: NOWAIT. */
+  /** False for NOWAIT. */
   readonly waits: boolean;
-  /** What ALTER TABLE writes in the catalogs; null: LOCK TABLE. */
+  /** The catalog change of an ALTER TABLE; null for LOCK TABLE. */
   readonly change: CatalogChange | null;
-  /** Whether it looks at all rows. */
+  /** Whether the command scans the whole table. */
   readonly scans: boolean;
-  /** Null: the columns stay. */
+  /** Null if the columns do not change. */
   readonly columns: ColumnChange | null;
 }
 
-/** Of an ALTER within a block (psql's \timing, least of several; version 15.18). */
+/** CPU time of an ALTER in a transaction block (psql's \timing, minimum of several runs, 15.18). */
 const ALTER_TIME = 110 * MICROSECOND;
 
-/** Does what is commanded about a table, up to its commit. */
+/** Executes the command, excluding its commit. Returns the error, or null on success. */
 export function* executeTableCommand(
   definer: Definer,
   { lock, waits, change, scans, columns }: TableCommand,
@@ -69,7 +69,7 @@ export function* executeTableCommand(
   return null;
 }
 
-/** Gets the lock, and tells of a wait as long as those that log_lock_waits tells of. */
+/** Acquires the table lock and logs waits of at least deadlock_timeout, like log_lock_waits. */
 function* waitForTable({ server, owner, transaction }: Definer, lock: LockMode, index: number) {
   const { locks, context, settings, storage, name } = server;
   const began = context.sim.now;
@@ -86,7 +86,7 @@ function* waitForTable({ server, owner, transaction }: Definer, lock: LockMode, 
   return outcome === 'granted' ? null : lockError(outcome, server, transaction);
 }
 
-/** Who has the table, of several the one whose transaction began first. */
+/** Describes the lock holder with the oldest transaction; empty if no backend holds the lock. */
 function holderOf({ locks, backends }: Server, index: number): string {
   const owners = locks.holdersOf(index);
   const [oldest] = [...backends]

@@ -1,7 +1,6 @@
 /**
- * A sequential scan: all pages of a table in order, read ahead as the version does, those of a big
- * table through a ring (`storage/heap-reads.ts`). On the way the reader prunes and sets hint
- * bits as any other does.
+ * Sequential scans: all pages in order, with the version's read-ahead and a buffer ring for large
+ * tables (`storage/heap-reads.ts`). Like any reader, a scan prunes and sets hint bits.
  */
 import type { Account, Scanner } from './access.ts';
 import { MISS } from './buffers/buffer-pool.ts';
@@ -10,13 +9,13 @@ import type { Server } from './server.ts';
 import { HeapReads } from './storage/heap-reads.ts';
 import { hintsBelow, setHints } from './storage/hint.ts';
 
-/** Processor time is asked for when this much has come together, in nanoseconds. */
+/** Accrued CPU time is charged once it reaches this many nanoseconds. */
 const SLICE = 50_000;
 
-/** The next blocks to scan, from one up to another; null: there are none. */
+/** Returns the next block range to scan as [start, end), or null when none is left. */
 export type Chunks = () => readonly [number, number] | null;
 
-/** `pages`: how many of them, from the first on; all if it is not given. */
+/** Scans the table's first `pages` pages, by default all of them. */
 export function* scanTable(scanner: Scanner, table: Table, pages = Number.POSITIVE_INFINITY) {
   const { costs, host, group } = scanner.server;
   const { heap } = table;
@@ -36,7 +35,7 @@ export function* scanTable(scanner: Scanner, table: Table, pages = Number.POSITI
   if (account.due >= 1) yield host.cpu.serve(Math.round(account.due), group);
 }
 
-/** On a standby replay waits for those who look at a page; on a primary nobody here does. */
+/** Pins a page so that standby replay waits for the reader. Returns the buffer, or MISS. */
 function pin({ storage }: Server, transaction: Scanner['transaction'], page: TablePage): number {
   if (storage.isOutside(page)) return MISS;
   const buffer = storage.pool.find(storage.pageOf(page));
@@ -46,13 +45,13 @@ function pin({ storage }: Server, transaction: Scanner['transaction'], page: Tab
   return buffer;
 }
 
-/** A crash has made the pool anew, and nothing is pinned any more. */
+/** Releases a pin, unless a crash has already reset the pool. */
 function unpin({ storage }: Server, transaction: Scanner['transaction'], buffer: number): void {
   if (storage.pool.pinCount(buffer) > 0) storage.pool.unpin(buffer);
   transaction.pins.splice(transaction.pins.lastIndexOf(buffer), 1);
 }
 
-/** As long as somebody looks at a row its page is pinned. */
+/** Runs `looking` with the page pinned. */
 export function* whilePinned<T>(
   { server, transaction }: Scanner,
   page: TablePage,
@@ -66,7 +65,7 @@ export function* whilePinned<T>(
   }
 }
 
-/** Pages one after the other, or in chunks; false if `each` wants no more of them. */
+/** Calls `each` for every page, in order or by chunks. Returns false if `each` stopped the scan. */
 export function* eachPage(
   { server, wait, transaction }: Scanner,
   table: Table,

@@ -2,9 +2,9 @@ import { FIRST_LSN, type Lsn } from './lsn.ts';
 import type { PostgresSettings } from './settings.ts';
 import { WalContents, type WalContentsReader } from './wal/contents.ts';
 
-/** What a checkpoint record tells those who replay it. */
+/** A checkpoint record, as replay sees it. */
 export interface CheckpointRecord {
-  /** Its end. */
+  /** The end of the record. */
   readonly lsn: Lsn;
   readonly redoLsn: Lsn;
   /** `Branch.changedPages` at that time. */
@@ -12,13 +12,13 @@ export interface CheckpointRecord {
 }
 
 /**
- * A stretch of history: the WAL that one server wrote after one promotion (or since initdb). It
- * follows its parent up to the position where it forks off, as a timeline history file says.
+ * A timeline: the WAL that one server wrote after one promotion, or since initdb. It shares its
+ * parent's WAL up to the fork position, as in a timeline history file.
  *
- * Postgres names a timeline by a number that is one more than the highest which the promoted
- * server knew; two servers that cannot see each other may choose the same. `index` tells such
- * branches apart: it is the simulator's own and grows with each promotion. So it does for a server
- * that has lost flushed WAL with the power (fsync = off), and writes a stretch of a timeline again.
+ * Postgres numbers a new timeline one above the highest that the promoted server knows, so two
+ * partitioned servers may choose the same number. The simulator's own `index` distinguishes them. A
+ * new branch also starts when a server loses flushed WAL in a power failure (fsync = off) and
+ * rewrites part of its timeline.
  */
 export interface Branch {
   readonly index: number;
@@ -26,17 +26,17 @@ export interface Branch {
   /** The server that wrote it first. */
   readonly server: string;
   readonly parent: Branch | null;
-  /** Where it leaves its parent; all before belongs to the parent. */
+  /** The fork position; all earlier WAL belongs to the parent. */
   readonly forkLsn: Lsn;
-  /** What its WAL does to those who replay it. */
+  /** The contents of its WAL that replay acts on. */
   readonly contents: WalContents;
-  /** The checkpoint records in it, in their order. */
+  /** Its checkpoint records in LSN order. */
   readonly checkpoints: CheckpointRecord[];
-  /** What it says of rows to those who decode it. */
+  /** The row changes in its WAL, for logical decoding. */
   readonly decodable: WalContents;
   /**
-   * Pages changed by its WAL so far, each once from one checkpoint record to the next; and what
-   * that was on its parent when it left it.
+   * Pages changed by its WAL so far, each counted once per checkpoint interval. `changedBefore` is
+   * the parent's count at the fork.
    */
   changedPages: number;
   readonly changedBefore: number;
@@ -45,12 +45,12 @@ export interface Branch {
 /** All branches of one run. */
 export class History {
   readonly branches: Branch[] = [];
-  /** Settings that primaries have told their standbys of (XLOG_PARAMETER_CHANGE). */
+  /** Settings that primaries have logged for their standbys (XLOG_PARAMETER_CHANGE). */
   readonly parameters: PostgresSettings[] = [];
-  /** Who reads WAL, or may come to: they have to know of every new branch. */
+  /** Current and potential WAL readers, which are notified of every new branch. */
   readonly readers: WalContentsReader[] = [];
 
-  /** A cluster that has just had a checkpoint. */
+  /** Creates the first timeline of a cluster that has just completed a checkpoint. */
   begin(server: string): Branch {
     const branch = this.add({ timeline: 1, server, parent: null, forkLsn: 0 });
     branch.checkpoints.push({ lsn: FIRST_LSN, redoLsn: FIRST_LSN, changedPages: 0 });
@@ -79,8 +79,8 @@ export class History {
 }
 
 /**
- * Whether the WAL up to `end` on one branch contains all of the WAL up to `lsn` on another. What a
- * branch has up to its fork is its parent's.
+ * Whether `branch` up to `end` contains all WAL of `of` up to `lsn`. WAL before a branch's fork
+ * belongs to its parent.
  */
 export function contains(branch: Branch, end: Lsn, of: Branch, lsn: Lsn): boolean {
   let writer = of;
@@ -93,7 +93,7 @@ export function contains(branch: Branch, end: Lsn, of: Branch, lsn: Lsn): boolea
   return false;
 }
 
-/** Whose WAL lies before a position of a branch: its own, or that of an ancestor. */
+/** The branch that wrote the WAL just before `lsn`: `branch` itself or an ancestor. */
 export function writerOf(branch: Branch, lsn: Lsn): Branch {
   let writer = branch;
   while (writer.parent && lsn <= writer.forkLsn) writer = writer.parent;
@@ -101,8 +101,8 @@ export function writerOf(branch: Branch, lsn: Lsn): Branch {
 }
 
 /**
- * Where a branch's history leaves another one (timeline.c: tliSwitchPoint): infinity if it is that
- * branch; null if that is not in its history.
+ * The position at which the history of `branch` leaves `of` (timeline.c: tliSwitchPoint). Infinity
+ * if they are the same branch; null if `of` is not an ancestor.
  */
 export function switchPoint(branch: Branch, of: Branch): Lsn | null {
   let end = Number.POSITIVE_INFINITY;
@@ -113,7 +113,7 @@ export function switchPoint(branch: Branch, of: Branch): Lsn | null {
   return null;
 }
 
-/** The last checkpoint record of a history that ends at this position or before. */
+/** The last checkpoint record in the branch's history that ends at or before `lsn`. */
 export function lastCheckpoint(branch: Branch, lsn: Lsn): CheckpointRecord | null {
   let limit = lsn;
   for (let b: Branch | null = branch; b; b = b.parent) {
@@ -134,7 +134,7 @@ export function changedSince(branch: Branch, checkpoint: CheckpointRecord): numb
   return changed - checkpoint.changedPages;
 }
 
-/** The writer of a branch has crashed: what comes behind this position never was. */
+/** Discards the branch's contents after `lsn` when its writer crashes. */
 export function cutBranch(branch: Branch, lsn: Lsn): void {
   const { checkpoints, contents, decodable } = branch;
   while (checkpoints.length > 0 && checkpoints.at(-1)!.lsn > lsn) checkpoints.pop();

@@ -1,17 +1,18 @@
 /**
- * How long a session may be idle, and a statement take (mechanisms 7.5):
- * idle_in_transaction_session_timeout between the statements of a transaction, aborted ones
- * included, idle_session_timeout (14) outside of one, statement_timeout from a statement's arrival
- * up to its commit, and transaction_timeout (17) from the beginning of a transaction to its commit,
- * which ends the session as well. All are off at 0.
+ * Session timeouts; 0 disables each.
+ * - idle_in_transaction_session_timeout: between statements of a transaction, even an aborted one.
+ * - idle_session_timeout (14): outside a transaction.
+ * - statement_timeout: from a statement's arrival until its commit.
+ * - transaction_timeout (17): from a transaction's start until its commit; it ends the session.
  *
- * Kept: when each fires and with which error; of two the earlier, transaction_timeout last among
- * equals (postgres.c: ProcessInterrupts); that a statement_timeout which is not shorter than
- * transaction_timeout counts for nothing (postgres.c: enable_statement_timeout). A client that is
- * gone without a word keeps its locks and the horizon until one of them fires. A statement that
- * waits for a lock is cancelled at the instant; one that reads or computes at the end of the read,
- * or of its turn of the processor. client_connection_check_interval (14) is kept in waits for
- * locks (`locking/lock-manager.ts`); left out: a statement that computes does not look.
+ * The earliest timeout fires, with transaction_timeout last on a tie (postgres.c:
+ * ProcessInterrupts). A statement_timeout that is not shorter than transaction_timeout is ignored
+ * (postgres.c: enable_statement_timeout). A client that vanishes silently holds its locks and the
+ * horizon until a timeout fires. A lock wait is cancelled immediately, a read or CPU burst when it
+ * ends. client_connection_check_interval (14) applies during lock waits
+ * (`locking/lock-manager.ts`).
+ *
+ * Left out: that check while a statement computes.
  */
 import type { SocketOptions } from '../hardware/tcp.ts';
 import { type Nanoseconds, NEVER } from '../kernel/index.ts';
@@ -28,7 +29,7 @@ export class SessionTimeouts {
   private readonly inTransaction: Nanoseconds;
   private readonly idle: Nanoseconds;
   private readonly transaction: Nanoseconds;
-  /** statement_timeout of the server; 0 is none. */
+  /** statement_timeout; 0 disables it. */
   readonly statement: Nanoseconds;
 
   constructor(settings: Pick<PostgresSettings, TimeoutSetting>) {
@@ -40,8 +41,8 @@ export class SessionTimeouts {
   }
 
   /**
-   * Until when a session that is idle since `since` may be; `began`: when its transaction did, -1
-   * outside of one.
+   * The time at which a session idle since `since` times out. `began` is the start of its
+   * transaction, or -1 outside one.
    */
   deadline(since: Nanoseconds, began: Nanoseconds): Nanoseconds {
     if (began < 0) return since + this.idle;
@@ -49,8 +50,8 @@ export class SessionTimeouts {
   }
 
   /**
-   * Until when a statement may take that arrives now; `statement`: the statement_timeout that holds
-   * for it, `began`: when its transaction did, -1 if it is one of its own.
+   * The time at which a statement arriving `now` is cancelled. `statement` is its
+   * statement_timeout; `began` is the start of its transaction, or -1 in autocommit.
    */
   cancelAt(now: Nanoseconds, statement: Nanoseconds, began: Nanoseconds): Nanoseconds {
     const ofTransaction = (began < 0 ? now : began) + this.transaction;
@@ -58,7 +59,7 @@ export class SessionTimeouts {
     return Math.min(now + statement, ofTransaction);
   }
 
-  /** With which error it is cancelled at that instant: before its time, if its client is gone. */
+  /** The error for a cancellation at `cancelAt`. One before any timeout means a lost client. */
   cancellation(
     cancelAt: Nanoseconds,
     at: Nanoseconds,
@@ -70,14 +71,14 @@ export class SessionTimeouts {
     return cancelAt < ofTransaction ? ERRORS.statementTimeout : ERRORS.transactionTimeout;
   }
 
-  /** Which of them has fired by `now`. */
+  /** The error for the timeout that has expired by `now` in an idle session. */
   expired(now: Nanoseconds, since: Nanoseconds, began: Nanoseconds): ErrorResponse {
     if (began < 0) return ERRORS.idleSession;
     return now >= since + this.inTransaction ? ERRORS.idleInTransaction : ERRORS.transactionTimeout;
   }
 }
 
-/** How its connections find out that nobody is there any more. */
+/** The keepalive and user timeout options with which the server detects dead peers. */
 export function socketOptions(settings: PostgresSettings): SocketOptions {
   const { tcp_keepalives_idle, tcp_keepalives_interval, tcp_keepalives_count } = settings;
   return {

@@ -1,8 +1,8 @@
 /**
- * What one transaction has changed, in order, until it ends: then its changes stay, or its versions
- * are dead and the old ones live. A ROLLBACK TO undoes the last of them.
+ * The ordered changes of one open transaction. Commit keeps them; abort makes the new versions dead
+ * and restores the old ones. ROLLBACK TO undoes the most recent ones.
  *
- * The rows that a COPY puts on one page are as many places of one change: there may be millions.
+ * The rows that a COPY puts on one page share one change object, since there may be millions.
  */
 import type { Nanoseconds } from '../kernel/index.ts';
 import type { Table, TableChange } from './heap/relation.ts';
@@ -25,13 +25,13 @@ const NOTHING = () => {};
 export class TransactionChanges {
   private readonly changes: TableChange[] = [];
   private readonly tables: Table[] = [];
-  /** Which of them nobody may pass who wants the row's key to stay. */
+  /** Per change, whether it changed the key or deleted the row, and so blocks FOR KEY SHARE. */
   private readonly newKeys: boolean[] = [];
-  /** What becomes of definitions with its commit. */
+  /** DDL changes, applied at commit or undone on rollback. */
   private definitions: { readonly apply: () => void; readonly undo: () => void }[] = [];
-  /** Processor time that is due behind the commit, when its locks are free already. */
+  /** CPU time to charge after the commit, once its locks are released. */
   due = 0;
-  /** How many of the changes logical decoding has been told of. */
+  /** The number of changes already recorded for logical decoding. */
   private told = 0;
   private readonly server: Server;
 
@@ -39,29 +39,29 @@ export class TransactionChanges {
     this.server = server;
   }
 
-  /** What is due, for who spends it now. */
+  /** Returns and clears `due`. */
   takeDue(): Nanoseconds {
     const time = Math.round(this.due);
     this.due = 0;
     return time;
   }
 
-  /** How many there are: a mark to undo others back to. */
+  /** The number of row changes; savepoints record it. */
   get count(): number {
     return this.changes.length;
   }
 
-  /** How many changes of definitions there are, likewise. */
+  /** The number of DDL changes; savepoints record it. */
   get defined(): number {
     return this.definitions.length;
   }
 
-  /** Whether it has changed definitions. */
+  /** Whether the transaction has run DDL. */
   get hasDefined(): boolean {
     return this.definitions.length > 0;
   }
 
-  /** All of it is another one's from now on. */
+  /** Transfers all changes to `other`. */
   moveTo(other: TransactionChanges): void {
     moveAll(this.changes, other.changes);
     moveAll(this.tables, other.tables);
@@ -71,7 +71,7 @@ export class TransactionChanges {
     this.told = 0;
   }
 
-  /** For each table that it has changed, how many indexes that has. */
+  /** The index count of each changed table. */
   get indexesByTable(): readonly number[] {
     return [...new Set(this.tables)].map(({ indexes }) => indexes.length);
   }
@@ -84,7 +84,7 @@ export class TransactionChanges {
     };
   }
 
-  /** Of a COPY the change of one row. */
+  /** The change with this number; for a COPY, narrowed to the one row. */
   private changeAt(number: number): TableChange {
     const change = this.changes[number]!;
     let first = number;
@@ -94,7 +94,7 @@ export class TransactionChanges {
     return { heap: { ...change.heap, row, records: [], extends: false }, reads: [], records: [] };
   }
 
-  /** `subxid`: of the subtransaction that it belongs to, if it does to any. */
+  /** Records a row change. `subxid` is its subtransaction's ID, or 0. */
   add(change: TableChange, table: Table, subxid = 0, hasNewKey = false): void {
     this.changes.push(change);
     this.tables.push(table);
@@ -107,7 +107,7 @@ export class TransactionChanges {
     storage.database.authors.note(id, author, procArray.array.oldestRunningXid);
   }
 
-  /** Records of the last change go to WAL, or of what a reader does to a page. */
+  /** Writes the WAL records of the last change, or of a reader's pruning. */
   log(table: Table, records: readonly WalRecord[]): void {
     const { storage, wal } = this.server;
     storage.log(table, records);
@@ -127,7 +127,7 @@ export class TransactionChanges {
     }
   }
 
-  /** ROLLBACK TO: the rows behind so many changes have not changed. */
+  /** Tells logical decoding that ROLLBACK TO undid all changes after the first `kept`. */
   private takeBack(kept: number, xid: number): void {
     const { wal } = this.server;
     const rows = this.changes.filter(({ heap }) => rowChangeKind(heap.kind) !== null);
@@ -136,7 +136,7 @@ export class TransactionChanges {
     this.told = kept;
   }
 
-  /** A change of definitions, which others see once it has committed. */
+  /** Registers a DDL change, which becomes visible at commit. */
   define(apply: () => void, due = 0, undo: () => void = NOTHING): void {
     const committed = () => {
       apply();
@@ -163,7 +163,7 @@ export class TransactionChanges {
     }
   }
 
-  /** All beyond the first so many, the last one first. */
+  /** Undoes the row changes after the first `kept`, newest first, and later DDL changes. */
   undo(kept: number, keptDefinitions: number): void {
     let xid = 0;
     while (this.changes.length > kept) {
@@ -180,7 +180,7 @@ export class TransactionChanges {
     for (const { undo } of this.definitions.splice(keptDefinitions)) undo();
   }
 
-  /** Whether transactions run that must not change what others have changed meanwhile. */
+  /** Whether any running transaction uses REPEATABLE READ or SERIALIZABLE. */
   private isWatched(): boolean {
     const { procArray, recentUpdates } = this.server;
     if (procArray.array.transactionSnapshots > 0) return true;
@@ -196,7 +196,7 @@ export class TransactionChanges {
   }
 }
 
-/** One by one: there may be more than a call can have arguments. */
+/** Moves items singly, since a spread could exceed the argument limit. */
 function moveAll<Item>(from: Item[], to: Item[]): void {
   for (const item of from) to.push(item);
   from.length = 0;

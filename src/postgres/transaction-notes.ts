@@ -1,4 +1,4 @@
-/** What a standby's replay learns from a transaction's end, beside its changes. */
+/** Records transaction outcomes and locks in the WAL contents that standbys replay. */
 import { STANDBY_LOCK_BYTES } from './record-sizes.ts';
 import type { Server } from './server.ts';
 import {
@@ -10,7 +10,7 @@ import {
   UNLOCKED,
 } from './wal/contents.ts';
 
-/** What a commit or abort record means to a standby. */
+/** Records a commit or abort, and the release of its logged locks, for standbys. */
 export function noteEnd(
   server: Server,
   kind: typeof ABORTED | typeof COMMITTED,
@@ -32,7 +32,7 @@ export function noteLocked({ wal, locks }: Server, xid: number, relation: number
   wal.note(LOCKED, lockedBy(xid, relation));
 }
 
-/** AccessExclusiveLocks that are in WAL have ended, all but the first so many. */
+/** Records the release of all logged AccessExclusiveLocks after the first `kept`. */
 export function noteUnlocked({ wal, locks }: Server, loggedLocks: number[], kept = 0): void {
   while (loggedLocks.length > kept) {
     const relation = loggedLocks.pop()!;

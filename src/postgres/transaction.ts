@@ -1,10 +1,10 @@
 /**
- * The transaction of one backend: whether it has an id, and how it ends (xact.c:
- * AssignTransactionId, CommitTransaction, AbortTransaction).
+ * The transaction of one backend: ID assignment, commit and abort (xact.c: AssignTransactionId,
+ * CommitTransaction, AbortTransaction).
  *
- * COMMIT has three parts, between which the process may have to yield: the commit record and its
- * flush, the wait for synchronous standbys, and only then the end for everybody else: out of the
- * running set, locks released.
+ * COMMIT has three steps, and the process may yield between them: inserting and flushing the commit
+ * record, waiting for synchronous standbys, and finally leaving the ProcArray and releasing locks,
+ * which makes it visible.
  */
 import { Interrupt, type Nanoseconds } from '../kernel/index.ts';
 import type { LockManager } from './locking/lock-manager.ts';
@@ -32,46 +32,46 @@ import { CPU, SYNC_REP, WAL_SYNC, WAL_WRITE_LOCK, type WaitState } from './waits
 import { ABORTED, COMMITTED, SUBXIDS } from './wal/contents.ts';
 
 export class Transaction {
-  /** It has changed something, so its end is a commit record and a place in the running set. */
+  /** The transaction has written, so it has an ID and needs a commit record. */
   hasXid = false;
-  /** Whose it is, by the session's number over all groups; -1: nobody's who is recorded. */
+  /** The session's number across all client groups; -1 if it is not recorded. */
   session = -1;
   /** Between BEGIN and its end. */
   inBlock = false;
-  /** Its commit record is in the log: whatever happens to its process now, it has committed. */
+  /** The commit record is in WAL, so ending the process no longer aborts the transaction. */
   hasCommitted = false;
-  /** What is known of it beyond its snapshot under SERIALIZABLE, once it has one. */
+  /** SSI state under SERIALIZABLE, from the first snapshot on; otherwise null. */
   serializable: SerializableTransaction | null = null;
-  /** An error has ended it; what follows in its block is refused. */
+  /** An error has aborted the transaction; further statements in its block are rejected. */
   isAborted = false;
-  /** When its block began; -1 outside of one. */
+  /** The start time of the block; -1 outside one. */
   began: Nanoseconds = -1;
-  /** What may not be interrupted: page reads, insertions, what follows a commit record. */
+  /** Interrupts are held off: during page reads, WAL insertion and the commit's flush. */
   critical = false;
-  /** The server wants the process to end. */
+  /** The process has received SIGTERM. */
   terminating = false;
   readonly settings: SessionSettings;
   /** The server's timeouts, or the session's own once it has SET one. */
   timeouts: SessionTimeouts;
   /** The values that `timeouts` and the lock timeout were last derived from. */
   private applied: SessionValues;
-  /** It has executed NOTIFY, which takes effect at commit. */
+  /** The transaction has executed NOTIFY, which takes effect at commit. */
   notifies = false;
   /** A query has run since BEGIN, so its isolation level and READ ONLY are fixed. */
   private hasQueried = false;
-  /** When the statement came that is being executed. */
+  /** The arrival time of the current statement. */
   private statementAt: Nanoseconds = 0;
   readonly subtransactions = new Subtransactions();
-  /** On a standby: whether replay wants it to end. */
+  /** On a standby: the pending recovery conflict, if any. */
   readonly conflict = new RecoveryConflict();
-  /** On a standby: the buffers at which its scans stand, those of cursors among them. */
+  /** On a standby: the buffers pinned by its scans and cursors. */
   readonly pins: number[] = [];
   private commitLsn: Lsn = 0;
-  /** It waits for a record of two-phase commit, and not for its own. */
+  /** Set while waiting for a two-phase record instead of the transaction's own commit record. */
   private twoPhase: { readonly isCommit: boolean; readonly over: () => void } | null = null;
-  /** Somebody wants its statement to end. */
+  /** A cancel request has arrived for the current statement. */
   private isCancelled = false;
-  /** Where it waits for standbys, as the kernel knows it. */
+  /** The process and ticket that wake it from the wait for standbys. */
   private waiting = { process: -1, ticket: 0 };
   /** Relations whose locks are in WAL. */
   private readonly loggedLocks: number[] = [];
@@ -99,12 +99,12 @@ export class Transaction {
     return own ?? this.server.settings.default_transaction_read_only;
   }
 
-  /** What now() is. */
+  /** The value of now(). */
   get startedAt(): Nanoseconds {
     return this.began >= 0 ? this.began : this.statementAt;
   }
 
-  /** A statement of a session has come: from now on its time counts. */
+  /** Starts a statement and its timeouts. */
   statementComes(session: number): void {
     const { context } = this.server;
     const { timeouts } = this;
@@ -117,14 +117,14 @@ export class Transaction {
     if (this.conflict.isPending) this.owner.cancelAt = this.statementAt;
   }
 
-  /** The client will be told. */
+  /** Counts a recovery conflict if `error`, about to be sent, was caused by one. */
   reported(error: ErrorResponse): void {
     if (error === this.conflict.error(this.subtransactions.isOpen)) {
       this.conflict.report(this.server, error);
     }
   }
 
-  /** Why the statement is not to go on at this instant; null: it is not. */
+  /** The error that cancels the statement at this instant; null if it may continue. */
   get cancellation(): ErrorResponse | null {
     if (this.wait.buffers.areExhausted) return ERRORS.noUnpinnedBuffers;
     const { context } = this.server;
@@ -138,8 +138,8 @@ export class Transaction {
   }
 
   /**
-   * SIGINT: the statement ends where Postgres next checks for interrupts. A commit that waits for
-   * standbys stands and waits no longer, nor does one that has yet to come to that.
+   * SIGINT: the statement ends where Postgres next checks for interrupts. A commit stays committed,
+   * but stops or skips its wait for standbys.
    */
   cancel(): void {
     const { owner, waiting } = this;
@@ -159,7 +159,7 @@ export class Transaction {
     this.serializable = this.server.predicateLocks.begin();
   }
 
-  /** Before its commit record. True: others depend on it so that it has to fail. */
+  /** Runs the SSI pre-commit check. Returns true on a serialization failure. */
   failsToCommit(): boolean {
     return (
       this.serializable !== null && this.server.predicateLocks.failsToCommit(this.serializable)
@@ -180,12 +180,12 @@ export class Transaction {
     return this.proc.entry.xid;
   }
 
-  /** The newest id of its subtransactions; 0: none has one. */
+  /** The newest subtransaction ID; 0 if there is none. */
   get lastSubxid(): number {
     return this.proc.entry.lastSubxid;
   }
 
-  /** BEGIN; within a block it is a warning. */
+  /** BEGIN. Does nothing inside a block, where Postgres only warns. */
   begin(): void {
     if (this.inBlock) return;
     this.inBlock = true;
@@ -193,7 +193,7 @@ export class Transaction {
     this.began = this.server.context.sim.now;
   }
 
-  /** SET; LOCAL and TRANSACTION up to the end of the block, without one they are a warning. */
+  /** SET. LOCAL and TRANSACTION last until the block ends and are ignored outside one. */
   set(settings: TransactionSettings): ErrorResponse | null {
     const { isolation, isForSession } = settings;
     if (!this.inBlock && !isForSession) return null;
@@ -229,14 +229,17 @@ export class Transaction {
       this.settings.now.defaultIsolation ?? this.server.procArray.isolation;
   }
 
-  /** What is no commit waits for a flush at most (syncrep.c: SyncRepWaitForLSN). */
+  /**
+   * The effective synchronous_commit. Non-commit records wait at most for a flush (syncrep.c:
+   * SyncRepWaitForLSN).
+   */
   private get level(): string {
     const { synchronousCommit } = this.settings.now;
     const isCapped = synchronousCommit === 'remote_apply' && this.twoPhase?.isCommit === false;
     return isCapped ? 'on' : synchronousCommit;
   }
 
-  /** The first change of a transaction, and of a subtransaction, gives it an id. */
+  /** Assigns IDs to the transaction and its open subtransactions on their first write. */
   assignXid(): void {
     if (!this.hasXid) this.assignTopXid();
     if (this.subtransactions.wantsXid) this.assignSubxids();
@@ -258,7 +261,7 @@ export class Transaction {
     const { database } = server.storage;
     database.nextXid = proc.entry.lastSubxid + 1;
     database.authors ??= new Authors();
-    if (server.settings.wal_level === 'minimal') return; // there are no standbys to be told
+    if (server.settings.wal_level === 'minimal') return; // there can be no standbys
     for (let xid = server.procArray.array.nextXid - ids; xid <= proc.entry.lastSubxid; xid++) {
       server.wal.note(ABORTED, xid);
     }
@@ -268,13 +271,13 @@ export class Transaction {
     }
   }
 
-  /** After something that nothing may interrupt. */
+  /** Ends an uninterruptible section and acts on a pending SIGTERM. */
   endCritical(): void {
     this.critical = false;
     if (this.terminating) throw new Interrupt('shutdown');
   }
 
-  /** PREPARE TRANSACTION: it goes on without its session, which waits for the record. */
+  /** Detaches the transaction for PREPARE TRANSACTION. Returns its logged locks. */
   handOver(lsn: Lsn): number[] {
     this.hasXid = false;
     this.serializable = null;
@@ -284,13 +287,13 @@ export class Transaction {
     return this.loggedLocks.splice(0);
   }
 
-  /** A record of two-phase commit is in WAL, to be flushed and replicated; `over` comes then. */
+  /** Makes the commit steps wait for a two-phase record at `lsn`; `over` runs at the end. */
   awaits(lsn: Lsn, isCommit: boolean, over: () => void = () => {}): void {
     this.twoPhase = { isCommit, over };
     this.commitLsn = lsn;
   }
 
-  /** COMMIT, part one: the record. True: the process has to yield until it is flushed. */
+  /** COMMIT step one: inserts the record. Returns true if the caller must yield for the flush. */
   flushes(commit: CommitRecord | null): boolean {
     const { server, level } = this;
     if (this.twoPhase !== null) return this.flushesTo(this.commitLsn);
@@ -322,7 +325,7 @@ export class Transaction {
     return wal.flushed.below(lsn);
   }
 
-  /** Part two: standbys that have to confirm. True: the process has to yield. */
+  /** COMMIT step two. Returns true if the caller must yield for synchronous standbys. */
   replicates(): boolean {
     const { synchronousReplication: standbys, context } = this.server;
     this.endCritical();
@@ -332,25 +335,25 @@ export class Transaction {
     return true;
   }
 
-  /** Whether as many standbys have the commit as its level asks for. */
+  /** Whether enough standbys have confirmed the commit at its synchronous_commit level. */
   get isReplicated(): boolean {
     return this.server.synchronousReplication.reached(this.level, this.commitLsn);
   }
 
-  /** Who was cancelled before the standbys had confirmed is told so with a warning. */
+  /** Ends the wait for standbys, and marks the commit unreplicated if it was cancelled. */
   confirmed(commit: CommitRecord | null): void {
     if (commit) commit.unreplicated = !this.isReplicated;
     this.wait.now(CPU);
   }
 
-  /** ProcArrayLock is taken: the wait for it is not interrupted. */
+  /** Waits, uninterruptibly, for ProcArrayLock in order to leave the ProcArray. */
   *leaveRunning() {
     this.critical = true;
     yield* this.proc.waitToEnd();
     this.endCritical();
   }
 
-  /** It is over: what has not been committed by now rolls back. */
+  /** Ends the transaction, rolling it back unless it has committed. */
   end(): void {
     if (this.hasXid && !this.hasCommitted) {
       this.logAborts(this.subtransactions.rollBack());
@@ -387,7 +390,7 @@ export class Transaction {
     subtransactions.define(name, marks);
   }
 
-  /** SAVEPOINT, RELEASE, ROLLBACK TO: what has to be undone, or an error. */
+  /** Runs SAVEPOINT, RELEASE or ROLLBACK TO. Returns what to undo, an error, or null. */
   subtransaction(
     { verb, details }: Statement,
     made: Pick<Marks, 'changes' | 'defined' | 'cursors'>,
@@ -406,7 +409,10 @@ export class Transaction {
     return undo;
   }
 
-  /** Its locks and its records say that a part of it is undone; its changes are others' concern. */
+  /**
+   * Rolls back a subtransaction's locks and settings and logs its abort. The caller undoes its row
+   * changes.
+   */
   undo({ marks, aborted }: Undo): void {
     this.logAborts(aborted, false);
     if (marks.settings) this.settings.rollBackTo(marks.settings);
@@ -417,7 +423,7 @@ export class Transaction {
     noteUnlocked(this.server, this.loggedLocks, marks.loggedLocks);
   }
 
-  /** It has an AccessExclusiveLock; who had it before tells standbys nothing (LockAcquire). */
+  /** Logs an AccessExclusiveLock for standbys, unless it was already held (LockAcquire). */
   logLock(relation: number): void {
     const { server, loggedLocks } = this;
     if (server.settings.wal_level === 'minimal' || loggedLocks.includes(relation)) return;
@@ -430,12 +436,12 @@ export class Transaction {
     for (const released of subtransactions) this.server.wal.insertAbort(released, isOver);
   }
 
-  /** Whether its commit record is in so much of the log. */
+  /** Whether the commit record ends at or before `lsn`. */
   isCommittedIn(lsn: Lsn): boolean {
     return this.hasCommitted && this.commitLsn <= lsn;
   }
 
-  /** An error has ended it; its block goes on to its own end. */
+  /** Keeps the block open in the aborted state after an error. */
   remainAborted(began: Nanoseconds): void {
     this.inBlock = this.isAborted = true;
     this.began = began;

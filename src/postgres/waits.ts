@@ -1,11 +1,11 @@
 /**
- * What backends do with their time, by Postgres's wait events (monitoring-stats, "Wait Events";
- * wait_event_names.txt). Each client backend is in exactly one state from its fork to its exit, so
- * the shares add up to one.
+ * Accounts backend time by Postgres's wait events (monitoring-stats, "Wait Events";
+ * wait_event_names.txt). Each client backend is in exactly one state from fork to exit, so the
+ * shares add up to one.
  */
 import type { Nanoseconds } from '../kernel/index.ts';
 
-/** As pg_wait_events of version 18 has them; before, some were spelled otherwise (metrics). */
+/** Names from version 18's pg_wait_events. Some metrics use the older spellings. */
 export const WAIT_EVENTS = [
   'CPU',
   'Client.ClientRead',
@@ -55,15 +55,17 @@ export const BUFFER_IO = 11;
 export const BUF_FILE_READ = 15;
 export const BUF_FILE_WRITE = 16;
 export const EXECUTE_GATHER = 17;
-/** Waiting for the end of whatever another backend does, with an id or without. */
+/** Waiting for another backend's transaction to end, whether or not it has an ID. */
 export const VIRTUAL_TRANSACTION = 18;
-/** A VACUUM of a client naps (autovacuum's workers are no client backends). */
+/** Cost-based delay in a client's VACUUM (autovacuum workers are not client backends). */
 export const VACUUM_DELAY = 19;
-/** Parents of subtransactions (`parents.ts`): the lock of their pages, another's read, a read. */
+/**
+ * pg_subtrans (`parents.ts`): the SLRU lock, another backend's read, and the backend's own read.
+ */
 export const SUBTRANS_SLRU = 20;
 export const SUBTRANS_BUFFER = 21;
 export const SLRU_READ = 22;
-/** A standby's pages move minRecoveryPoint (`storage/wal-before-pages.ts`). */
+/** A standby advances minRecoveryPoint to write a page (`storage/wal-before-pages.ts`). */
 export const CONTROL_FILE = 23;
 export const CONTROL_FILE_SYNC = 24;
 /** Version 18: a read that a worker does (io_method = worker), or the kernel (io_uring). */
@@ -74,7 +76,7 @@ export const PG_SLEEP = 28;
 /** ClientRead within a transaction, kept apart: pg_stat_activity calls it idle in transaction. */
 export const CLIENT_READ_IN_TRANSACTION = WAIT_EVENTS.length;
 
-/** Heavyweight locks, by what they are on. */
+/** The wait event for each kind of heavyweight lock. */
 export const LOCK_WAITS = {
   transactionid: 5,
   tuple: 12,
@@ -89,7 +91,7 @@ export class WaitTimes {
   readonly total: Float64Array;
   private readonly clock: { readonly now: Nanoseconds };
 
-  /** `events`: how many accounts there are. */
+  /** `events` is the number of states to account for. */
   constructor(clock: { readonly now: Nanoseconds }, events: number = WAIT_EVENTS.length + 1) {
     this.clock = clock;
     this.total = new Float64Array(events);
@@ -100,23 +102,23 @@ export class WaitTimes {
     return new WaitState(this.clock, this.total, event);
   }
 
-  /** Forgets what was before: the warm-up of a run is over. */
+  /** Clears the totals at the end of the warm-up. */
   reset(): void {
     this.total.fill(0);
   }
 }
 
-/** What one process has used of shared buffers so far (instrument.c: pgBufferUsage). */
+/** One process's cumulative use of shared buffers (instrument.c: pgBufferUsage). */
 export class BufferUsage {
-  /** Pages that it has looked at, found or not. */
+  /** Page accesses, both hits and misses. */
   accesses = 0;
-  /** Those of them that it has read in. */
+  /** Accesses that had to read the page. */
   reads = 0;
-  /** It wanted a buffer, and all of them were pinned: its statement fails. */
+  /** The process needed a buffer while all were pinned, which fails its statement. */
   areExhausted = false;
 }
 
-/** What one backend does at the moment. */
+/** The current wait event of one backend. */
 export class WaitState {
   readonly buffers = new BufferUsage();
   private readonly clock: { readonly now: Nanoseconds };
@@ -131,7 +133,7 @@ export class WaitState {
     this.since = clock.now;
   }
 
-  /** As pg_stat_activity has it, its type before it. */
+  /** The event as `type.name`, in pg_stat_activity's terms. */
   get name(): WaitEvent {
     return WAIT_EVENTS[this.event] ?? 'Client.ClientRead';
   }
@@ -140,7 +142,7 @@ export class WaitState {
     return this.event === event;
   }
 
-  /** It does something else from now on. Called with the same event, it settles the account. */
+  /** Switches to `event` and adds the elapsed time to the previous one, which may be the same. */
   now(event: number): void {
     this.total[this.event]! += this.clock.now - this.since;
     this.event = event;
