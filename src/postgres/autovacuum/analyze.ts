@@ -1,13 +1,11 @@
 /**
- * ANALYZE of a table (analyze.c:do_analyze_rel): it reads 300 times default_statistics_target
- * pages, or all if there are fewer, through the vacuum ring, estimates rows and dead rows from
- * them, and writes its statistics. It is a transaction with a snapshot, which holds the horizon as
- * long as it lasts. Left out: the WAL of pg_statistic's rows, and what a plan makes of better
- * statistics.
+ * ANALYZE of a table (analyze.c:do_analyze_rel). It reads up to 300 times default_statistics_target
+ * pages through the vacuum ring, estimates live and dead rows from them, and stores the statistics.
+ * It runs in a transaction whose snapshot holds back the horizon. Left out: the WAL for
+ * pg_statistic rows, and the effect of better statistics on plans.
  *
- * A page is drawn out of each of as many equal stretches of the table, where real ones are drawn
- * freely (BlockSampler): the same number, as widely spread. From version 14 on the kernel is told
- * of those that come next, maintenance_io_concurrency of them.
+ * The sampled pages are evenly spaced. Postgres picks them at random (BlockSampler), with the same
+ * count and spread. Since version 14 the next maintenance_io_concurrency pages are prefetched.
  */
 import { type Table, tablePage } from '../heap/relation.ts';
 import { AdvisedReads } from '../storage/advised-reads.ts';
@@ -20,10 +18,10 @@ import type { MaintenanceProcess } from './process.ts';
 import { CostThrottle, type ThrottleSource } from './throttle.ts';
 import { costSettings, vacuumRing } from './vacuum-settings.ts';
 
-/** Rows of the sample for each step of the statistics target (std_typanalyze). */
+/** Sample rows per unit of the statistics target (std_typanalyze). */
 const ROWS_PER_TARGET = 300;
 
-/** True if it came to its end; the table's lock is held. */
+/** Analyses a table whose lock the caller holds. Returns false if it was interrupted. */
 export function* analyzeTable(
   process: MaintenanceProcess,
   index: number,
@@ -69,7 +67,7 @@ export function* analyzeTable(
   return true;
 }
 
-/** What is on the pages of a sample; null if the process has to stop. */
+/** Counts live and dead tuples on the sampled pages. Returns null if the process must stop. */
 function* samplePages(process: MaintenanceProcess, table: Table, target: number, work: PageWork) {
   const { heap } = table;
   const { relation, version } = table.definition;

@@ -1,7 +1,8 @@
 /**
- * Autovacuum of one server: the launcher, which starts a worker every autovacuum_naptime as long
- * as there are fewer than autovacuum_max_workers, the workers, and what they know of the tables
- * (autovacuum.c:AutoVacLauncherMain). All tables are in one database, whose turn it always is.
+ * One server's autovacuum: the launcher, the workers and the table statistics they use
+ * (autovacuum.c:AutoVacLauncherMain). The launcher starts a worker every autovacuum_naptime while
+ * fewer than autovacuum_max_workers are running. All tables are in one database, so every worker
+ * goes there.
  */
 import {
   type Nanoseconds,
@@ -25,20 +26,20 @@ import { costDelay, mostWorkers } from './vacuum-settings.ts';
 import { AutovacuumWorker } from './worker.ts';
 import { XidLimits } from './xid-limits.ts';
 
-/** What VACUUM is asked to do with a table. */
+/** The options of a VACUUM command. */
 export type VacuumOptions = VacuumCommand & { readonly analyze?: boolean };
 
 const NO_PROCESS: ProcessId = -1;
 
 export class Autovacuum {
   readonly server: Server;
-  /** By the tables' places in the database. */
+  /** Counters by table index. */
   readonly statistics: readonly TableCounters[];
   readonly limits: XidLimits;
   private readonly byRelation: TableCounters[] = [];
-  /** The workers that run, in the order of their starts. */
+  /** Running workers, in start order. */
   workers: AutovacuumWorker[] = [];
-  /** Manual vacuums that run. */
+  /** Running manual vacuums. */
   private readonly manual = new Set<MaintenanceProcess>();
   private launcher: ProcessId = NO_PROCESS;
   private workerLeft: Signal;
@@ -55,7 +56,7 @@ export class Autovacuum {
     this.workerLeft = new Signal(server.context.sim);
   }
 
-  /** Workers that have a table without a throttle of its own: they share the cost limit. */
+  /** The number of workers that share the cost limit: those on a table without cost settings. */
   get sharingWorkers(): number {
     let sharing = 0;
     for (const { table, hasOwnThrottle } of this.workers) {
@@ -65,8 +66,9 @@ export class Autovacuum {
   }
 
   /**
-   * The server takes writes from now on. The first worker comes a naptime after a start; where the
-   * run begins the launcher has run for long, and its next turn may be at any time.
+   * Starts the launcher when the server begins to accept writes. After a server start, the first
+   * worker comes one naptime later. At the start of a run (`hasRunForLong`), it comes at a random
+   * point within the naptime.
    */
   start(hasRunForLong: boolean): void {
     const { context, settings, host, group, name } = this.server;
@@ -78,7 +80,7 @@ export class Autovacuum {
     this.launcher = host.spawn(this.launch(first), group);
   }
 
-  /** The server shuts down: nobody begins anything, and who works stops at his next page. */
+  /** On shutdown, stops the launcher and makes running vacuums stop at their next page. */
   stop(): void {
     this.server.context.sim.kill(this.launcher);
     this.launcher = NO_PROCESS;
@@ -86,7 +88,7 @@ export class Autovacuum {
     for (const process of this.manual) process.stop('terminated');
   }
 
-  /** All processes are gone. */
+  /** Resets the state after all server processes have ended. */
   forget(): void {
     this.launcher = NO_PROCESS;
     this.workers = [];
@@ -95,24 +97,24 @@ export class Autovacuum {
     this.announce();
   }
 
-  /** Crash recovery begins: it discards all statistics. */
+  /** Discards all cumulative statistics, as crash recovery does. */
   crash(): void {
     for (const counters of this.statistics) counters.discard();
   }
 
-  /** The transaction of a change of a table is over. */
+  /** Counts a table change in the statistics when its transaction ends. */
   transactionEnded(table: Table, { heap, extra }: TableChange, committed: boolean): void {
     this.byRelation[table.definition.relation]!.transactionEnded(heap, committed);
     if (extra === undefined) return;
     for (const chunk of extra.chunks) this.transactionEnded(table.toast!.table, chunk, committed);
   }
 
-  /** The error for a transaction that wants an id; null as long as there are some to give. */
+  /** The wraparound error for a transaction that needs an xid; null while xids are available. */
   refusal(): ErrorResponse | null {
     return this.limits.refuses(this.server.procArray.array.nextXid) ? this.limits.error : null;
   }
 
-  /** An id was given out; beyond autovacuum_freeze_max_age a worker comes even if it is off. */
+  /** Past autovacuum_freeze_max_age, assigning an xid starts a worker even with autovacuum off. */
   xidAssigned(xid: number): void {
     if (!this.limits.passed(xid)) return;
     if (!this.server.settings.autovacuum && this.workers.length === 0) this.startWorker();
@@ -128,7 +130,7 @@ export class Autovacuum {
     this.limits.set(oldest);
   }
 
-  /** VACUUM or VACUUM ANALYZE as a process of its own: null if it gave up its wait for the lock. */
+  /** Runs VACUUM [ANALYZE] in a separate process. Returns null if it did not get the lock. */
   *vacuum(
     index: number,
     options: VacuumOptions = {},
@@ -145,7 +147,7 @@ export class Autovacuum {
     return report;
   }
 
-  /** Who vacuums is told when the server shuts down. */
+  /** Registers a manual vacuum, so that a shutdown can stop it. */
   enter(process: MaintenanceProcess): void {
     this.manual.add(process);
   }
@@ -154,7 +156,7 @@ export class Autovacuum {
     this.manual.delete(process);
   }
 
-  /** One table, as VACUUM does it: how its wait for the table's lock ended. */
+  /** Vacuums one table as the VACUUM command does. Returns the outcome of the lock request. */
   *vacuumTable(
     process: MaintenanceProcess,
     index: number,
@@ -197,7 +199,7 @@ export class Autovacuum {
     context.sim.trace.note('vacuum', `${name}: ${text}`);
   }
 
-  /** Who has held the horizon for longer than this, and since when. */
+  /** Describes the holder of the xmin horizon if it has held it for `duration`; otherwise null. */
   private holderBefore(duration: Nanoseconds): string | null {
     const { context, procArray } = this.server;
     const { now } = context.sim;

@@ -1,7 +1,6 @@
 /**
- * What the catalog says of each table (pg_class): the estimates that vacuum and analyze write, and
- * the age of the oldest transaction id that may be in it. It belongs to the cluster's history: WAL
- * carries it to standbys.
+ * A table's pg_class entry: the estimates that vacuum and analyze write, and relfrozenxid. It is
+ * shared by the whole cluster, because WAL replicates it to standbys.
  */
 import type { Table } from '../heap/relation.ts';
 
@@ -9,13 +8,13 @@ export interface CatalogEntry {
   /** Estimated rows, null before the first vacuum or analyze (up to version 13: 0; then -1). */
   reltuples: number | null;
   relpages: number;
-  /** Pages that the visibility map had as all-frozen at the last vacuum. */
+  /** The number of all-frozen pages in the visibility map at the last vacuum. */
   relallfrozen: number;
-  /** No older transaction id is in the table that is not frozen. */
+  /** All xids in the table that are older than this are frozen. */
   relfrozenxid: number;
 }
 
-/** As loading left it: `pgbench -i` vacuums, COPY alone does not. */
+/** The entry after the initial load: `pgbench -i` vacuums, COPY alone does not. */
 export function catalogEntry({ definition, heap }: Table): CatalogEntry {
   const { rows, isVacuumed = true, isFrozen = true, loadedXid = 3 } = definition;
   return {
@@ -27,9 +26,9 @@ export function catalogEntry({ definition, heap }: Table): CatalogEntry {
 }
 
 /**
- * Rows of a table of which some pages were read (vacuum.c:vac_estimate_reltuples): those pages as
- * they are, the others at the density known before. Since version 15 a vacuum that read one page,
- * or under 2 % of a table that has not grown, leaves the estimate alone.
+ * Estimates a table's rows from a partial scan (vacuum.c:vac_estimate_reltuples): scanned pages
+ * count as found, the rest at the previous density. Since version 15, a vacuum that read one page,
+ * or under 2 % of a table that has not grown, keeps the old estimate.
  */
 export function estimatedRows(
   before: Pick<CatalogEntry, 'reltuples' | 'relpages'>,

@@ -1,15 +1,15 @@
 /**
- * VACUUM as a client's statement (vacuum.c:ExecVacuum, vacuum): one table after the other, each in
- * a transaction of its own, a partitioned table as all of its partitions. The backend does the work
- * itself, under vacuum_cost_delay, which is 0 unless set. A table that has been dropped meanwhile
- * is passed over. Left out: FULL, parallel workers, the partitioned table's own statistics.
+ * The VACUUM statement (vacuum.c:ExecVacuum, vacuum). Tables are processed in turn, each in a
+ * separate transaction; a partitioned table stands for all its partitions. The client's backend
+ * does the work, under vacuum_cost_delay (0 by default). Tables dropped in the meantime are
+ * skipped. Left out: FULL, parallel workers, and statistics for the partitioned table itself.
  */
 import { lockError } from '../partitioning/opening.ts';
 import { ERRORS, type ErrorResponse } from '../statement.ts';
 import type { VacuumOptions } from './autovacuum.ts';
 import { MaintenanceProcess, type VacuumingBackend } from './process.ts';
 
-/** What VACUUM was asked for: of which tables, by their places in the database. */
+/** A VACUUM statement: the indexes of its tables in the database, and its options. */
 export interface VacuumStatement {
   readonly tables: readonly number[];
   readonly options: VacuumOptions;

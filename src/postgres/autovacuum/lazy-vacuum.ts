@@ -1,8 +1,7 @@
 /**
- * One VACUUM of a table as a running process (vacuumlazy.c:heap_vacuum_rel): the steps of
- * `../heap/vacuum-plan.ts` with their pages, naps, locks and WAL, and what it leaves in the
- * catalog and the statistics when it comes to its end. One that is cancelled leaves what its pages
- * have become, and counts as never done.
+ * Runs one VACUUM of a table (vacuumlazy.c:heap_vacuum_rel). It executes the steps of
+ * `../heap/vacuum-plan.ts` with their page reads, sleeps, locks and WAL, then updates the catalog
+ * and the statistics. A cancelled vacuum keeps its page changes but is not counted as done.
  */
 import type { Nanoseconds } from '../../kernel/index.ts';
 import { failsafeDropsRing } from '../buffers/rings.ts';
@@ -20,18 +19,18 @@ import { CostThrottle, type ThrottleSource } from './throttle.ts';
 import { truncateTail } from './truncation.ts';
 import { costSettings, freezeSettings, vacuumMemory, vacuumRing } from './vacuum-settings.ts';
 
-/** What VACUUM's own options change. */
+/** Options of the VACUUM command. */
 export interface VacuumCommand {
   /** FREEZE. */
   readonly freeze?: boolean;
   /** TRUNCATE, on if not given. */
   readonly truncate?: boolean;
   readonly indexCleanup?: 'auto' | 'on' | 'off';
-  /** DISABLE_PAGE_SKIPPING: aggressive, and the visibility map spares nothing. */
+  /** DISABLE_PAGE_SKIPPING: an aggressive vacuum that ignores the visibility map. */
   readonly readsAll?: boolean;
 }
 
-/** What became of a vacuum: VERBOSE's figures. */
+/** The outcome of a vacuum, with the figures that VERBOSE reports. */
 export interface VacuumReport {
   readonly outcome: 'done' | 'cancelled' | 'terminated';
   readonly duration: Nanoseconds;
@@ -46,7 +45,7 @@ export interface VacuumReport {
 
 /** vacuumlazy.c:FAILSAFE_EVERY_PAGES, 4 GB of heap. */
 const FAILSAFE_EVERY_PAGES = 524_288;
-/** The record of pg_class's row, changed in place. */
+/** The WAL record for an in-place update of a pg_class row. */
 const CATALOG_ROW_BYTES = 200;
 
 export class LazyVacuum {
@@ -90,7 +89,7 @@ export class LazyVacuum {
     this.plan = this.makePlan(horizon, cutoffs);
   }
 
-  /** Runs it, with the table's lock held. */
+  /** Runs the vacuum. The caller holds the table's lock. */
   *run(): Generator<undefined, VacuumReport, undefined> {
     this.began = this.server.context.sim.now;
     this.checkFailsafe();
@@ -108,8 +107,8 @@ export class LazyVacuum {
   }
 
   /**
-   * Each table has a transaction of its own (vacuum.c: vacuum_rel). Only the lock of a truncation
-   * gives it an id; without one it waits for no flush (xact.c: RecordTransactionCommit).
+   * Ends the table's transaction (vacuum.c:vacuum_rel). It has an xid only if it took the
+   * truncation lock; without one, it does not wait for a flush (xact.c:RecordTransactionCommit).
    */
   private *endTransaction(isDone: boolean): Generator<undefined, void, undefined> {
     const { process, server } = this;
@@ -152,14 +151,16 @@ export class LazyVacuum {
     });
   }
 
-  /** Since 18, where something old enough to be frozen may be on pages that are skipped. */
+  /**
+   * The eager scan's failure rate (since 18); 0 unless skipped pages may be old enough to freeze.
+   */
   private eagerFailureRate(freezeLimit: number): number {
     const { relfrozenxid } = this.server.storage.database.catalog[this.index]!;
     if (this.isAggressive || relfrozenxid > freezeLimit) return 0;
     return this.server.settings.vacuum_max_eager_freeze_failure_rate ?? 0;
   }
 
-  /** One step; false if the process has to stop. */
+  /** Executes one step. Returns false if the process must stop. */
   private *take(step: VacuumStep) {
     const { phase, relation, block, pages, records } = step;
     if (phase === 'truncation') {
@@ -186,14 +187,14 @@ export class LazyVacuum {
     return this.command.truncate ?? this.table.definition.options?.vacuum_truncate ?? setting;
   }
 
-  /** The free space map is updated, a page of its own, as soon as no dead pointers are left. */
+  /** Whether a page has dead line pointers. If not, updating the free space map costs a hit. */
   private hasStubs(block: number): boolean {
     const { changed } = this.table.heap;
     const entry = changed.find(block);
     return entry >= 0 && changed.stubs(entry) > 0;
   }
 
-  /** vacuumlazy.c:lazy_check_wraparound_failsafe: everything but freezing is dropped. */
+  /** vacuumlazy.c:lazy_check_wraparound_failsafe: once triggered, only freezing continues. */
   private checkFailsafe(): void {
     this.nextFailsafeCheck = this.plan.summary.scannedPages + FAILSAFE_EVERY_PAGES;
     const { procArray, storage } = this.server;

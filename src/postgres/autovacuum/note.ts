@@ -1,16 +1,16 @@
-/** What a vacuum's end says to people: the gist of the log line of log_autovacuum_min_duration. */
+/** The trace note for a finished vacuum: a summary of the log_autovacuum_min_duration log line. */
 import { MILLISECOND, SECOND } from '../../kernel/index.ts';
 import type { Table } from '../heap/relation.ts';
 import type { VacuumReport } from './lazy-vacuum.ts';
 
-/** Of those that find nothing to remove, and soon, insert-only tables have one a minute. */
+/** Filters out short vacuums that removed nothing, which insert-only tables get every minute. */
 export function isWorthTelling(report: VacuumReport): boolean {
   const { tuplesRemoved, recentlyDead, pagesCut } = report.summary;
   if (tuplesRemoved + recentlyDead + pagesCut > 0 || report.duration >= SECOND) return true;
   return report.outcome !== 'done' || report.isAggressive || report.isFailsafe;
 }
 
-/** `holder`: who has kept rows from being removed since before it began, if anybody. */
+/** `holder` describes what has held back the horizon since before the vacuum began, if anything. */
 export function vacuumNote(
   table: Table,
   report: VacuumReport,

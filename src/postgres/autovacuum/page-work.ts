@@ -1,9 +1,8 @@
 /**
- * The pages of a vacuum or an analyze, one after the other: each is got from the pool or read
- * through the ring, its WAL is inserted, its cost is counted, and between two of them the process
- * may nap or be told to stop. In a file that is read in order the kernel reads ahead. What is done
- * between two naps is one turn of the processor, beside the reads that miss: a million pages are
- * not a million steps of the simulation.
+ * Page-by-page work for vacuum and analyze. Each page is found in shared buffers or read through
+ * the ring, its WAL is inserted, and its cost is counted. Between pages the process may sleep or
+ * stop. The kernel reads ahead in files that are read sequentially. CPU time is charged in batches,
+ * so a million cached pages do not need a million simulation events.
  */
 import { ReadAhead } from '../buffers/read-ahead.ts';
 import type { BufferRing } from '../buffers/rings.ts';
@@ -17,16 +16,16 @@ import { RECORD, TURN } from './costs.ts';
 import type { MaintenanceProcess } from './process.ts';
 import type { CostThrottle } from './throttle.ts';
 
-/** Where a page is. */
+/** The location of a page. */
 export interface PagePlace {
   readonly relation: number;
   readonly block: number;
 }
 
-/** How one file is read. */
+/** The read state of one file. */
 interface FileReads {
   readonly readAhead: ReadAhead;
-  /** Version 18: what comes next is on order, as long as no page is passed over. */
+  /** In version 18, prefetches the following pages as long as none is skipped. */
   readonly stream: AdvisedReads | null;
   /** The last block that was not in shared buffers. */
   last: number;
@@ -37,11 +36,11 @@ export class PageWork {
   readonly throttle: CostThrottle;
   private readonly process: MaintenanceProcess;
   private readonly table: Table;
-  /** It reads files from their first pages to their last, not a few pages of them. */
+  /** Whether files are read sequentially rather than sampled. */
   private readonly isInOrder: boolean;
   /** By relation. */
   private readonly files = new Map<number, FileReads>();
-  /** Processor time not yet spent. */
+  /** CPU time accumulated but not yet spent. */
   private owed = 0;
 
   constructor(
@@ -59,8 +58,8 @@ export class PageWork {
   }
 
   /**
-   * Reads a page and inserts the records of its change; `cost` is the processor time beside. True:
-   * it is done; false: the process has been told to stop.
+   * Reads a page and inserts the WAL records of its change. `cost` is the additional CPU time.
+   * Returns false if the process must stop.
    */
   *page({ relation, block }: PagePlace, cost: number, records: readonly WalRecord[]) {
     const { process, throttle } = this;
@@ -105,7 +104,7 @@ export class PageWork {
     return file;
   }
 
-  /** What is owed goes to the processor. */
+  /** Spends the accumulated CPU time. */
   *settle() {
     const { owed } = this;
     this.owed = 0;
@@ -121,7 +120,7 @@ export class PageWork {
     if (wal.mustWait()) yield* wal.makeRoom(this.process.wait);
   }
 
-  /** Only a page that was clean costs (bufmgr.c:MarkBufferDirty). */
+  /** Charges the dirty cost for pages that were clean (bufmgr.c:MarkBufferDirty). */
   private countDirty(blocks: readonly RegisteredBlock[]): void {
     const { storage } = this.process.server;
     const counted = new Set<string>(); // a page that several records change becomes dirty once
@@ -134,7 +133,7 @@ export class PageWork {
   }
 }
 
-/** The records of a run's first page, for the page that is so many behind it. */
+/** Copies the records of a run's first page for the page `by` blocks after it. */
 export function shifted(records: readonly WalRecord[], first: number, by: number): WalRecord[] {
   return records.map((record) => ({
     ...record,

@@ -1,7 +1,6 @@
 /**
- * A process that vacuums or analyzes: what it is to the locks, to the ProcArray and to whoever
- * wants it to end. It is told to stop at the points where Postgres checks for interrupts: before
- * each page and in its naps.
+ * A process that vacuums or analyzes, with its lock owner, ProcArray entry and stop requests. It
+ * stops where Postgres checks for interrupts: before each page and during sleeps.
  */
 import { type Nanoseconds, Signal } from '../../kernel/index.ts';
 import type { LockKind, LockOwner } from '../locking/lock-table.ts';
@@ -12,10 +11,10 @@ import { noteLocked, noteUnlocked } from '../transaction-notes.ts';
 import { CPU, VACUUM_DELAY, type WaitState, WaitTimes } from '../waits.ts';
 import { ABORTED, COMMITTED } from '../wal/contents.ts';
 
-/** Why it does not go on: cancelled, it only leaves its present table. */
+/** Why the process stops. A cancelled process abandons only its current table. */
 export type StopReason = 'cancelled' | 'terminated';
 
-/** A backend that vacuums because its client said so. */
+/** A client backend that runs a VACUUM statement. */
 export interface VacuumingBackend {
   readonly server: Server;
   readonly owner: LockOwner;
@@ -27,11 +26,11 @@ export interface VacuumingBackend {
 export class MaintenanceProcess {
   readonly server: Server;
   readonly owner: LockOwner;
-  /** Of its own: shares of waits are those of client backends. */
+  /** Separate for workers, because the reported wait shares cover client backends only. */
   readonly wait: WaitState;
   readonly proc: ProcSession;
   readonly isAutovacuum: boolean;
-  /** Works against wraparound, and yields to nobody. */
+  /** An anti-wraparound vacuum, which lock waiters cannot cancel. */
   isForced = false;
   private told: StopReason | null = null;
   private readonly backend: VacuumingBackend | null;
@@ -39,7 +38,7 @@ export class MaintenanceProcess {
   /** Relations whose locks are in WAL. */
   private readonly loggedLocks: number[] = [];
 
-  /** `backend`: it does the work itself, and is what it was to locks and ProcArray. */
+  /** If `backend` is given, it does the work with its existing lock owner and ProcArray entry. */
   constructor(server: Server, isAutovacuum: boolean, backend: VacuumingBackend | null = null) {
     const { sim } = server.context;
     this.server = server;
@@ -51,14 +50,14 @@ export class MaintenanceProcess {
     this.woken = new Signal(sim);
   }
 
-  /** Why it does not go on; null: it does. Backends are told by their time-outs. */
+  /** Why the process must stop; null if it may continue. Timeouts cancel a client backend. */
   get stopped(): StopReason | null {
     const { backend, wait } = this;
     const isCancelled = backend ? backend.transaction.cancellation : wait.buffers.areExhausted;
     return this.told ?? (isCancelled ? 'cancelled' : null);
   }
 
-  /** The next table: what it was told about the last one holds no more. */
+  /** Clears the stop request before the next table. */
   goOn(): void {
     this.told = null;
     this.wait.buffers.areExhausted = false;
@@ -68,7 +67,7 @@ export class MaintenanceProcess {
     if (kind !== null) this.server.lockWaits++;
   }
 
-  /** Somebody has waited for its lock for deadlock_timeout (proc.c:ProcSleep). */
+  /** Called when a backend has waited deadlock_timeout for this lock (proc.c:ProcSleep). */
   readonly cancelAutovacuum = (): void => {
     if (this.isAutovacuum && !this.isForced) this.stop('cancelled');
   };
@@ -78,7 +77,7 @@ export class MaintenanceProcess {
     this.woken.fire();
   }
 
-  /** Sleeps, but not beyond the word to stop. */
+  /** Sleeps for `duration`, or until a stop request. */
   *sleep(duration: Nanoseconds): Generator<undefined, void, undefined> {
     if (this.stopped !== null) return;
     if (this.backend !== null) this.wait.now(VACUUM_DELAY);
@@ -86,25 +85,25 @@ export class MaintenanceProcess {
     if (this.backend !== null) this.wait.now(CPU);
   }
 
-  /** Spends processor time. */
+  /** Spends CPU time. */
   *work(duration: Nanoseconds): Generator<undefined, void, undefined> {
     const { host, group } = this.server;
     if (duration > 0) yield host.cpu.serve(Math.round(duration), group);
   }
 
-  /** It has an AccessExclusiveLock, which standbys have to take, too, up to its commit. */
+  /** Logs an AccessExclusiveLock, which standbys must also hold until the commit. */
   logLock(relation: number): void {
     if (!this.proc.entry.hasXid) this.assignXid();
     noteLocked(this.server, this.proc.entry.xid, relation);
     this.loggedLocks.push(relation);
   }
 
-  /** Its transaction has ended, with a record of that or without. */
+  /** Releases the logged locks at the end of the transaction, with or without a WAL record. */
   releaseLogged(): void {
     noteUnlocked(this.server, this.loggedLocks);
   }
 
-  /** Commits: the record is on disk when it goes on. */
+  /** Commits and waits until the commit record is flushed. */
   *commit(): Generator<undefined, void, undefined> {
     const { wal, procArray } = this.server;
     const lsn = wal.insert(COMMIT_BYTES, 'Transaction/COMMIT');
@@ -115,21 +114,21 @@ export class MaintenanceProcess {
     procArray.array.endTransaction(this.proc.entry, true);
   }
 
-  /** A transaction's id, as the first write of any backend gets one. */
+  /** Assigns an xid, as a backend's first write does. */
   assignXid(): void {
     const { procArray, storage } = this.server;
     this.proc.assignXid();
     storage.database.nextXid = procArray.array.nextXid;
   }
 
-  /** Its transaction is undone; what it has done to pages stays. */
+  /** Aborts the transaction. Its page changes remain. */
   rollBack(): void {
     if (this.proc.entry.hasXid) this.server.wal.note(ABORTED, this.proc.entry.xid);
     this.releaseLogged();
     this.proc.abort();
   }
 
-  /** A process of its own ends; a backend goes on. */
+  /** Ends a standalone process. Not called for a client backend. */
   end(): void {
     this.rollBack();
     this.proc.disconnect();
@@ -137,5 +136,5 @@ export class MaintenanceProcess {
   }
 }
 
-/** A commit record without anything beside it (xact.c:XactLogCommitRecord). */
+/** The size of a bare commit record (xact.c:XactLogCommitRecord). */
 const COMMIT_BYTES = 34;

@@ -1,17 +1,16 @@
 /**
- * What pg_stat_user_tables counts of one table on one server: the numbers by which autovacuum
- * decides (pgstat_relation.c). A transaction adds what it did when it ends, pruning by queries
- * takes away what it removed, vacuum and analyze set what they found.
+ * The pg_stat_user_tables counters of one table on one server, which drive autovacuum
+ * (pgstat_relation.c). A transaction adds its changes when it ends, on-access pruning subtracts
+ * what it removed, and vacuum and analyze overwrite the counts with what they found.
  *
- * Kept: what each kind of end adds, that inserts count for the insert trigger even if they were
- * rolled back, that a crash discards everything and a standby has counted nothing. Left out: the
- * delay of up to a second after which a backend hands its counts in, small beside any naptime but
- * the shortest.
+ * Rolled-back inserts count towards the insert trigger. A crash discards all counters, and a
+ * standby counts nothing. Left out: the delay of up to a second before a backend reports its
+ * counts, which matters only with the shortest naptimes.
  */
 import type { Nanoseconds } from '../../kernel/index.ts';
 import type { HeapChange } from '../heap/heap-change.ts';
 
-/** Where pruning outside of vacuum counts what it removed. */
+/** A heap's count of versions removed by on-access pruning. */
 export interface PrunedHeap {
   readonly prunedByQueries: number;
 }
@@ -26,7 +25,7 @@ export class TableCounters {
   autoanalyzes = 0;
   /** Pages of the table, without its indexes, that vacuums have read. */
   vacuumedPages = 0;
-  /** Since the beginning of the run; -1: never. */
+  /** The time since the start of the run; -1 for never. */
   lastVacuum: Nanoseconds = -1;
   lastAnalyze: Nanoseconds = -1;
   private readonly heap: PrunedHeap;
@@ -44,7 +43,7 @@ export class TableCounters {
     return Math.max(0, this.ended - (this.heap.prunedByQueries - this.prunedBefore));
   }
 
-  /** The transaction of one change is over (AtEOXact_PgStat_Relations). */
+  /** Counts one change when its transaction ends (AtEOXact_PgStat_Relations). */
   transactionEnded({ kind }: HeapChange, committed: boolean): void {
     if (kind === 'lock') return;
     if (kind === 'insert') this.insertedSinceVacuum++;
@@ -56,7 +55,7 @@ export class TableCounters {
     } else if (kind !== 'delete') this.ended++;
   }
 
-  /** A vacuum has ended: dead is what it could not remove (pgstat_report_vacuum). */
+  /** Records a finished vacuum; `dead` counts what it could not remove (pgstat_report_vacuum). */
   vacuumed(now: Nanoseconds, live: number, dead: number, isAutovacuum: boolean): void {
     this.set(live, dead);
     this.insertedSinceVacuum = 0;
@@ -74,7 +73,7 @@ export class TableCounters {
     else this.analyzes++;
   }
 
-  /** Crash recovery: the statistics are gone, those of vacuums too. */
+  /** Resets the statistics, including the vacuum counts, as crash recovery does. */
   discard(): void {
     this.set(0, 0);
     this.modifiedSinceAnalyze = this.insertedSinceVacuum = 0;

@@ -1,27 +1,27 @@
 /**
- * The cost balance of one process that vacuums (vacuum.c:vacuum_delay_point): what its pages have
- * cost since the last nap, and how long the next one is. The rule itself stands in
+ * The cost balance of one vacuuming process (vacuum.c:vacuum_delay_point): the cost of its pages
+ * since the last sleep, and the length of the next sleep. The formula is in
  * `../heap/vacuum-cost.ts`.
  */
 import type { Nanoseconds } from '../../kernel/index.ts';
 import { type CostSettings, napFor } from '../heap/vacuum-cost.ts';
 import { TIMER_SLACK } from './costs.ts';
 
-/** Where limit and delay come from: a worker shares them with the others, and they may change. */
+/** Supplies the cost limit and delay. The limit changes as workers come and go. */
 export interface ThrottleSource {
   readonly limit: () => number;
-  /** 0: no naps. */
+  /** 0 disables the throttle. */
   readonly delay: Nanoseconds;
 }
 
 export class CostThrottle {
-  /** Pages got from the pool, read, and made dirty since the process began with this table. */
+  /** Buffer hits, misses and pages dirtied on the current table. */
   hits = 0;
   misses = 0;
   dirtied = 0;
-  /** Time that was slept away. */
+  /** The total time slept. */
   napped: Nanoseconds = 0;
-  /** The failsafe has switched it off. */
+  /** The failsafe has disabled the throttle. */
   isOff = false;
   private balance = 0;
   private readonly costs: CostSettings;
@@ -47,7 +47,7 @@ export class CostThrottle {
     this.balance += this.costs.vacuum_cost_page_dirty;
   }
 
-  /** How long to sleep now, 0 for not yet; the balance begins anew after it. */
+  /** Returns how long to sleep now and resets the balance; 0 if no sleep is due. */
   nap(): Nanoseconds {
     const { limit, delay } = this.source;
     if (this.isOff || delay <= 0 || this.balance === 0) return 0;

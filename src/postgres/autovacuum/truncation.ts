@@ -1,9 +1,9 @@
 /**
- * The end of a vacuum: the empty tail of the file goes back to the file system, for which nobody
- * may use the table (vacuumlazy.c:lazy_truncate_heap). The lock is asked for every 50 ms for 5 s,
- * never waited for in the queue; with it the tail is read backwards to see that it is still empty,
- * and every 20 ms the process looks whether somebody waits: then it cuts what it has seen and lets
- * go.
+ * Vacuum's last phase, which returns empty pages at the end of the file to the file system
+ * (vacuumlazy.c:lazy_truncate_heap). It needs an AccessExclusiveLock, which it tries every 50 ms
+ * for 5 s without queueing. With the lock held, it scans backwards to confirm that the pages are
+ * still empty. Every 20 ms it checks for waiters; if there are any, it truncates what it has
+ * confirmed and releases the lock.
  */
 
 import { tablePage } from '../heap/relation.ts';
@@ -16,7 +16,7 @@ import type { PageWork } from './page-work.ts';
 import type { MaintenanceProcess } from './process.ts';
 import { TRUNCATE_CHECK, TRUNCATE_POLL, TRUNCATE_TIMEOUT } from './vacuum-settings.ts';
 
-/** vacuumlazy.c: the clock is looked at once in so many blocks. */
+/** vacuumlazy.c: the clock is checked once per this many blocks. */
 const BLOCKS_PER_LOOK = 32;
 
 export function* truncateTail(
@@ -58,7 +58,7 @@ function* lockTable(process: MaintenanceProcess, index: number) {
   return true;
 }
 
-/** Reads backwards as long as pages are empty and nobody waits (count_nondeletable_pages). */
+/** Scans backwards while pages are empty and no backend waits (count_nondeletable_pages). */
 function* firstEmpty(
   process: MaintenanceProcess,
   index: number,

@@ -1,6 +1,6 @@
 /**
- * What one vacuum goes by: its throttle, its memory, its ring, what it freezes. The settings of a
- * server, and the storage parameters of a table, as the rules of `../heap/` want them.
+ * Derives a vacuum's throttle, memory, ring and freeze parameters from the server's settings and
+ * the table's storage parameters, in the form that `../heap/` expects.
  */
 import { MILLISECOND, type Nanoseconds } from '../../kernel/index.ts';
 import { BufferRing, ringBuffers } from '../buffers/rings.ts';
@@ -20,7 +20,7 @@ export function costSettings(settings: PostgresSettings): CostSettings {
   };
 }
 
-/** Between two naps of the throttle: -1 for autovacuum means vacuum_cost_delay. */
+/** The cost delay. For autovacuum, -1 means use vacuum_cost_delay. */
 export function costDelay(
   settings: PostgresSettings,
   isAutovacuum: boolean,
@@ -31,7 +31,7 @@ export function costDelay(
   return isAutovacuum && own >= 0 ? own : common;
 }
 
-/** Whether autovacuum of a table has a throttle of its own, in which no other worker shares. */
+/** Whether a table sets its own cost limit or delay, so its worker does not share the budget. */
 export function hasOwnThrottle(options: TableOptions = {}): boolean {
   const { autovacuum_vacuum_cost_limit: limit = 0, autovacuum_vacuum_cost_delay: delay = -1 } =
     options;
@@ -44,7 +44,7 @@ export function vacuumMemory(settings: PostgresSettings, isAutovacuum: boolean):
   return isAutovacuum && own >= 0 ? own : common;
 }
 
-/** The ring of buffers through which vacuum and analyze read; null: the pool as everybody. */
+/** The buffer ring for vacuum and analyze; null if they use the whole pool. */
 export function vacuumRing(settings: PostgresSettings, version: number): BufferRing | null {
   const buffers = ringBuffers('vacuum', {
     version,
@@ -57,7 +57,7 @@ export function vacuumRing(settings: PostgresSettings, version: number): BufferR
   return buffers > 0 ? new BufferRing('vacuum', buffers) : null;
 }
 
-/** FREEZE is a minimum age and a table age of 0; parameters of a table are for autovacuum. */
+/** FREEZE sets the minimum age and table age to 0. Table parameters apply to autovacuum only. */
 export function freezeSettings(
   settings: PostgresSettings,
   freezesAll = false,
@@ -72,7 +72,7 @@ export function freezeSettings(
   };
 }
 
-/** Of a table with storage parameters of its own; the forced vacuum's age can only be less. */
+/** The server's settings with a table's overrides. A table can only lower the freeze max age. */
 export function autovacuumSettings(
   settings: PostgresSettings,
   options: TableOptions = {},
@@ -103,13 +103,13 @@ function commonSettings(settings: PostgresSettings): AutovacuumSettings {
   };
 }
 
-/** How many workers there can be at once: since version 18 bounded by their slots. */
+/** The maximum number of concurrent workers, capped by the worker slots since version 18. */
 export function mostWorkers(settings: PostgresSettings): number {
   const { autovacuum_max_workers: workers, autovacuum_worker_slots: slots = workers } = settings;
   return Math.min(workers, slots);
 }
 
-/** VACUUM's truncation lock: asked for every 50 ms for 5 s; waiters are looked for every 20 ms. */
+/** The truncation lock is tried every 50 ms for 5 s; waiters are checked for every 20 ms. */
 export const TRUNCATE_POLL: Nanoseconds = 50 * MILLISECOND;
 export const TRUNCATE_TIMEOUT: Nanoseconds = 5_000 * MILLISECOND;
 export const TRUNCATE_CHECK: Nanoseconds = 20 * MILLISECOND;

@@ -1,11 +1,10 @@
 /**
- * An autovacuum worker (autovacuum.c:do_autovacuum): it lists the tables that need something once,
- * takes them in the order of the catalog, passes over those that another worker has, looks again
- * whether they still need it, and vacuums and analyzes them; then the database's oldest
- * transaction id is known anew.
+ * An autovacuum worker (autovacuum.c:do_autovacuum). It lists the tables that need work once and
+ * takes them in catalog order. It skips those that another worker has, rechecks the rest, and
+ * vacuums and analyzes them. Finally it recomputes datfrozenxid.
  *
- * Left out: TOAST tables, orphaned temporary tables, work items of BRIN indexes, and the ordering
- * by urgency of later versions.
+ * Left out: orphaned temporary tables, BRIN work items, and the ordering by urgency in later
+ * versions.
  */
 import type { Process } from '../../kernel/index.ts';
 import { type AutovacuumNeeds, autovacuumNeeds } from '../heap/autovacuum-triggers.ts';
@@ -20,10 +19,10 @@ import { autovacuumSettings, costDelay, costSettings, hasOwnThrottle } from './v
 
 export class AutovacuumWorker {
   readonly process: MaintenanceProcess;
-  /** The table that it has taken, by its place in the database; -1: none. */
+  /** The index of the table being processed; -1 for none. */
   table = -1;
   private readonly autovacuum: Autovacuum;
-  /** The table's own throttle, or that which all workers share. */
+  /** Whether the current table has its own cost settings instead of the shared budget. */
   hasOwnThrottle = false;
 
   constructor(autovacuum: Autovacuum) {
@@ -109,7 +108,7 @@ export class AutovacuumWorker {
     this.unlock();
   }
 
-  /** Only against wraparound does it wait for the lock; else the table is left for later. */
+  /** Takes the table's lock. Only an anti-wraparound vacuum waits; others skip a locked table. */
   private *lock(index: number) {
     const { process } = this;
     const { locks } = process.server;

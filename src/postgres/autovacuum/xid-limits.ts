@@ -1,11 +1,10 @@
 /**
- * How far transaction ids may go (varsup.c:SetTransactionIdLimit, GetNewTransactionId): beyond
- * autovacuum_freeze_max_age the launcher is called even if autovacuum is off, then come warnings,
- * and 3 million ids before the wrap (1 million up to version 13) nobody gets an id any more, until
- * a vacuum has moved the oldest relfrozenxid on.
+ * The xid wraparound limits of the one database (varsup.c:SetTransactionIdLimit,
+ * GetNewTransactionId). Past autovacuum_freeze_max_age, autovacuum is started even if it is off.
+ * Warnings follow. At 3 million xids before wraparound (1 million up to version 13), no more xids
+ * are assigned until a vacuum advances the oldest relfrozenxid.
  *
- * Kept: the limits of the one database and what each does. Left out: multixacts, and the standby's
- * own view of them.
+ * Left out: multixacts, and a standby's own view of the limits.
  */
 import { type ErrorResponse, errorOf } from '../messages.ts';
 
@@ -14,7 +13,7 @@ const HALF_CIRCLE = 2147483647;
 const CALL_EVERY = 65_536;
 
 export class XidLimits {
-  /** From these ids on: autovacuum is called, warnings, refusals. */
+  /** The xids at which forced autovacuum, warnings and errors begin. */
   vacuum = Number.POSITIVE_INFINITY;
   warn = Number.POSITIVE_INFINITY;
   stop = Number.POSITIVE_INFINITY;
@@ -29,7 +28,7 @@ export class XidLimits {
     this.version = version;
   }
 
-  /** The oldest relfrozenxid of all tables has become known: datfrozenxid. */
+  /** Recomputes the limits from datfrozenxid, the oldest relfrozenxid of all tables. */
   set(oldestXid: number): void {
     const wrap = oldestXid + HALF_CIRCLE;
     const isFormer = this.version <= 13;
@@ -38,7 +37,7 @@ export class XidLimits {
     this.vacuum = oldestXid + this.freezeMaxAge;
   }
 
-  /** An id was given out that is beyond the first limit. True: autovacuum is asked to come. */
+  /** Counts a warning for an assigned xid if one is due. Returns true to request autovacuum. */
   passed(xid: number): boolean {
     if (xid >= this.warn) this.warnings++;
     return xid >= this.vacuum && xid % CALL_EVERY === 0;
@@ -51,7 +50,7 @@ export class XidLimits {
     return true;
   }
 
-  /** Class 54: program_limit_exceeded. Version 17 has put it more exactly. */
+  /** SQLSTATE 54000, program_limit_exceeded. Version 17 made the message more precise. */
   get error(): ErrorResponse {
     const what = this.version >= 17 ? 'commands that assign new transaction IDs' : 'commands';
     const message = `database is not accepting ${what} to avoid wraparound data loss`;

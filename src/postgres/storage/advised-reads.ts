@@ -5,18 +5,18 @@ import type { TablePage } from '../heap/relation.ts';
 import { CPU, DATA_FILE_READ, type WaitState } from '../waits.ts';
 import type { Storage } from './storage.ts';
 
-/** Neighbours that are read together. */
+/** One read of adjacent pages, from index `from` up to but excluding `to`. */
 interface Order {
   readonly from: number;
   readonly to: number;
-  /** When they are in the kernel's cache. */
+  /** The time at which the pages are in the page cache. */
   readonly readyAt: Nanoseconds;
 }
 
 /**
- * Reads of pages that are known beforehand: those that come next are on order, so many beyond the
- * one at hand, and come while the reader works, or waits for that one. Up to version 17 the kernel
- * is advised of them (posix_fadvise), page by page; from 18 on neighbours are one read.
+ * Prefetches pages whose numbers are known in advance. Reads for the next few pages are in flight
+ * while the reader processes or waits for the current one. Up to version 17 the kernel is advised
+ * page by page (posix_fadvise); since 18 adjacent pages are combined into one read.
  */
 export class AdvisedReads {
   private readonly storage: Storage;
@@ -24,10 +24,10 @@ export class AdvisedReads {
   private readonly how: Pick<Prefetch, 'concurrency' | 'combine'>;
   private readonly pageAt: (place: number) => TablePage;
   private readonly orders: Order[] = [];
-  /** The first place that has not been asked for. */
+  /** The index of the first page not yet requested. */
   private next = 0;
 
-  /** `how.concurrency`: how many reads there may be at a time, the one at hand included. */
+  /** `how.concurrency` is the maximum number of reads in flight, including the current one. */
   constructor(
     storage: Storage,
     wait: WaitState,
@@ -40,7 +40,7 @@ export class AdvisedReads {
     this.pageAt = pageAt;
   }
 
-  /** Goes on when the page at a place is in a cache; there are `end` of them. */
+  /** Prefetches ahead, then waits for any prefetch of page `place` of the `end` pages to read. */
   *arrive(place: number, end: number) {
     const { orders, wait } = this;
     const { sim } = this.storage;
@@ -56,7 +56,7 @@ export class AdvisedReads {
     wait.now(CPU);
   }
 
-  /** Asks for the next page, and those behind it that are its neighbours. */
+  /** Requests the next page together with the adjacent pages that follow it. */
   private order(last: number): void {
     const { storage, next: from } = this;
     const { cache, owner } = storage;

@@ -1,10 +1,10 @@
 /**
- * What a cluster's servers have in common: tables and indexes along the history of its primaries,
- * and the transaction ids that were given out. Each server sees them through buffers of its own.
+ * State shared by a cluster's servers: the tables and indexes as successive primaries changed them,
+ * and the xids assigned. Each server accesses them through its own buffers.
  *
- * Left out: that a server which is behind, or whose history was discarded, has other contents. A
- * new primary takes the tables over with the row versions of transactions that were lost; they
- * count as live where the real ones are gone, which is few among a table's rows.
+ * Left out: different contents on a server that lags or whose timeline was discarded. A new primary
+ * inherits the row versions of lost transactions. They count as live although the real ones are
+ * gone, but they are a small fraction of a table's rows.
  */
 import { type CatalogEntry, catalogEntry } from '../autovacuum/catalog.ts';
 import type { CompressedChunk } from '../columnar/chunk.ts';
@@ -15,7 +15,7 @@ import type { PreparedTransaction } from '../prepared-transactions.ts';
 import type { Authors } from '../procarray/subtrans.ts';
 import type { ErrorResponse, Relation, Verb } from '../statement.ts';
 
-/** The errors of changes that a publication would have to send (CheckCmdReplicaIdentity). */
+/** Errors for changes to a published table without a replica identity (CheckCmdReplicaIdentity). */
 export interface UnidentifiedRows {
   readonly update: ErrorResponse | null;
   readonly delete: ErrorResponse | null;
@@ -25,22 +25,22 @@ export class Database {
   /** TOAST tables come after all others. */
   readonly tables: Table[];
   private readonly toastIndexes: readonly number[];
-  /** What pg_class says of each of them. */
+  /** The pg_class entry of each table. */
   readonly catalog: CatalogEntry[];
-  /** Which tables are partitions by now, and which are gone. */
+  /** The tables that are currently partitions, and those that were dropped. */
   readonly partitions = new PartitionStates();
-  /** Chunks of which a part is compressed, by the number of their table. */
+  /** Partly compressed chunks, by table index. */
   readonly compressed = new Map<number, CompressedChunk>();
   readonly catalogPages = new CatalogPages();
-  /** Publications want rows identified: why those of a table (by its place) cannot be changed. */
+  /** Published tables whose rows cannot be changed for lack of a replica identity, by index. */
   readonly unidentified = new Map<number, UnidentifiedRows>();
-  /** Who changed which row, once there are subtransactions. */
+  /** The transaction that last changed each row; null until a subtransaction is used. */
   authors: Authors | null = null;
-  /** Names of databases and tablespaces that WAL speaks of. */
+  /** Names of the databases and tablespaces that WAL records refer to. */
   readonly names: string[] = [];
-  /** Transactions that are prepared, by their names. */
+  /** Prepared transactions by GID. */
   readonly prepared = new Map<string, PreparedTransaction>();
-  /** Beyond all ids in its pages: what a new primary goes on from. */
+  /** An xid above all those in the pages. A new primary continues from here. */
   nextXid = 3;
 
   constructor(definitions: readonly TableDefinition[]) {
@@ -72,7 +72,7 @@ export class Database {
     this.catalog[this.toastOf(index)] = catalogEntry(table.toast.table);
   }
 
-  /** The table and its files are gone: what is left in its place is empty. */
+  /** Drops a table and its files. An empty table keeps its index. */
   drop(index: number): void {
     const empty = new Table({ ...this.tables[index]!.definition, rows: 0, indexes: [] });
     this.replace(index, empty);
@@ -80,7 +80,7 @@ export class Database {
     this.partitions.drop(index);
   }
 
-  /** Why rows of a table cannot be changed so by anybody; null: they can. */
+  /** The replica identity error for this statement on the table; null if there is none. */
   refusal(verb: Verb, relation: Relation | null): ErrorResponse | null {
     if (this.unidentified.size === 0 || (verb !== 'update' && verb !== 'delete')) return null;
     return this.unidentified.get(relation!.index)?.[verb] ?? null;

@@ -1,21 +1,21 @@
 /**
- * How a scan gets the pages of a heap (heapam.c, nodeBitmapHeapscan.c, read_stream.c), by
- * `../buffers/prefetch.ts`.
+ * Reads heap pages for a scan (heapam.c, nodeBitmapHeapscan.c, read_stream.c), following the rules
+ * in `../buffers/prefetch.ts`.
  *
- * Up to version 16 a sequential scan asks for one page after the other, and the kernel recognises
- * the sequence and reads ahead, up to 128 KiB. From 17 on a read stream asks for io_combine_limit
- * of neighbours at once, those of them that are not in shared buffers. In 18 such reads are on
- * order while the scan works: io workers do them, copies included, or the kernel does (io_uring);
- * the scan waits for the one that it needs next.
+ * Up to version 16, a sequential scan requests one page at a time; the kernel detects the pattern
+ * and reads ahead by up to 128 KiB. Since 17, a read stream requests up to io_combine_limit
+ * adjacent pages that are not in shared buffers. In 18 these reads are asynchronous: I/O workers
+ * perform them, including the copy, or the kernel does (io_uring), and the scan waits only for the
+ * read it needs next.
  *
- * A bitmap scan knows its blocks beforehand. Up to 17 it advises the kernel of those that come next
- * (posix_fadvise), effective_io_concurrency of them beyond the one at hand, and then reads one
- * after the other; in 18 it has a read stream, in which neighbours are one read.
+ * A bitmap scan knows its blocks in advance. Up to 17 it advises the kernel of the next
+ * effective_io_concurrency blocks (posix_fadvise) and then reads them one at a time. In 18 it uses
+ * a read stream, which combines adjacent blocks.
  *
- * A page that is being read is pinned, up to the scan's share of the pool and to the buffers of its
- * ring; somebody else who wants it waits for that read. Left out: how a stream's distance grows
- * with misses and falls with hits (it is that of its steady state); pins between the end of a read
- * and the scan's look at the page; that all scans share the io workers.
+ * Pages are pinned while they are read, limited by the scan's share of the pool and by its ring
+ * size. Another backend that needs such a page waits for that read. Left out: the stream's distance
+ * growing with misses and shrinking with hits (the steady state is used); pins between the end of a
+ * read and the use of the page; and contention between scans for I/O workers.
  */
 import type { Nanoseconds, Process } from '../../kernel/index.ts';
 import { MISS } from '../buffers/buffer-pool.ts';
@@ -34,20 +34,20 @@ import {
 import { AdvisedReads } from './advised-reads.ts';
 import type { Storage } from './storage.ts';
 
-/** NUM_AUXILIARY_PROCS (proc.h): of 18, six and MAX_IO_WORKERS. */
+/** NUM_AUXILIARY_PROCS (proc.h) in version 18: 6 plus MAX_IO_WORKERS. */
 const AUXILIARY_PROCESSES = 38;
-/** What the kernel reads ahead at most, in pages: `../buffers/read-ahead.ts`. */
+/** The kernel's maximum read-ahead in pages (`../buffers/read-ahead.ts`). */
 const KERNEL_WINDOW = 16;
 
-/** Neighbouring blocks that are read together. */
+/** One read of adjacent blocks. */
 interface Order {
   readonly from: number;
   readonly to: number;
-  /** They are in shared buffers. */
+  /** The blocks have arrived in shared buffers. */
   isDone: boolean;
 }
 
-/** A table's heap, as far as a scan of its pages goes. */
+/** The properties of a heap that a scan needs. */
 interface Scanned {
   readonly definition: { readonly relation: number; readonly version: number };
   readonly pages: number;
@@ -57,23 +57,23 @@ export class HeapReads {
   private readonly storage: Storage;
   private readonly wait: WaitState;
   private readonly relation: number;
-  /** The blocks to look at, where those are not all. */
+  /** The blocks of a bitmap scan; null for a sequential scan. */
   private readonly bitmap: readonly number[] | null;
   private end: number;
   private readonly advised: AdvisedReads | null;
   private readonly how: Prefetch;
   private readonly ring: BufferRing | null;
-  /** Pages that it may have pinned at a time, for reads on order. */
+  /** The maximum number of pages that the scan may pin for reads in flight. */
   private readonly mostPinned: number;
   private readonly readAhead: ReadAhead | null;
-  /** Whether io workers copy the pages, and the scan need not. */
+  /** Whether I/O workers copy the pages instead of the scan. */
   private readonly isCopiedByOthers: boolean;
-  /** The first block that has not been asked for; what is on order before it; how many reads. */
+  /** The first block not yet requested, the reads issued before it, and the number in flight. */
   private next = 0;
   private readonly orders: Order[] = [];
   private onOrder = 0;
 
-  /** Of a heap that has so many pages now: all of them, or the blocks of a bitmap in order. */
+  /** Scans all pages that `heap` has now, or only the blocks of `bitmap`, in order. */
   constructor(storage: Storage, heap: Scanned, wait: WaitState, bitmap?: readonly number[]) {
     const { settings } = storage.owner;
     const { relation, version } = heap.definition;
@@ -96,13 +96,13 @@ export class HeapReads {
     this.advised = method === 'advice' ? new AdvisedReads(storage, wait, this.how, pageAt) : null;
   }
 
-  /** Goes on with other blocks, when it has looked at all that it had on order. */
+  /** Switches to another range of blocks. Call it only after all requested pages were consumed. */
   moveTo(from: number, end: number): void {
     this.next = from;
     this.end = end;
   }
 
-  /** Pages in one read at most. */
+  /** The maximum number of pages in one read. */
   private get most(): number {
     return Math.min(this.how.combine, this.mostPinned);
   }
@@ -112,8 +112,8 @@ export class HeapReads {
   }
 
   /**
-   * The scan looks at the next block, or the next of its bitmap. Returns the processor time that it
-   * owes for copies.
+   * Gets the scan's next page; for a bitmap scan, `block` is an index into the bitmap. Returns the
+   * CPU time for copies, which the caller must spend.
    */
   *page(block: number) {
     const { storage, wait, how, readAhead } = this;
@@ -140,7 +140,7 @@ export class HeapReads {
     return owed;
   }
 
-  /** Asks for what comes next: a page that is in shared buffers, or a read of neighbours. */
+  /** Requests the next page: either a buffer hit, or one read of adjacent pages. */
   private *order() {
     const { storage, wait } = this;
     const from = this.next;
@@ -161,13 +161,13 @@ export class HeapReads {
       buffers.push(buffer);
     }
     if (buffers.length === 0) {
-      this.next++; // somebody else reads it at this moment
+      this.next++; // another process is reading it
       return owed + (yield* storage.read(first, wait, this.ring));
     }
     return owed + (yield* this.read(from, buffers.length, storage.startRead(buffers), buffers));
   }
 
-  /** Neighbours of a stretch that is not in the sample fare alike. */
+  /** Requests adjacent pages outside the sample. They all hit or all miss. */
   private *orderOutside(from: number) {
     const { storage } = this;
     const first = this.pageAt(from);
@@ -184,7 +184,7 @@ export class HeapReads {
     return yield* this.read(from, run.pages, run.readyAt, []);
   }
 
-  /** A read that will be over at an instant: waited for, or left on order. */
+  /** Waits for a read that completes at `readyAt`, or leaves it in flight if it is asynchronous. */
   private *read(from: number, pages: number, readyAt: Nanoseconds, buffers: readonly number[]) {
     const { storage, wait } = this;
     const { sim, owner } = storage;
@@ -233,7 +233,7 @@ export function prefetchIn(scan: ScanKind, settings: PostgresSettings, version: 
   return { ...how, concurrency: Math.min(how.concurrency, Number(settings['io_workers'])) };
 }
 
-/** Of a sampled relation the kernel's window is read as a stretch at a time, from the first on. */
+/** The prefetch rule for a scan. With sampling, kernel read-ahead becomes full-window reads. */
 function howIn(
   scan: ScanKind,
   settings: PostgresSettings,

@@ -5,7 +5,7 @@ import type { Xid } from '../procarray/ordered-xids.ts';
 import type { Server } from '../server.ts';
 import type { Storage } from './storage.ts';
 
-/** Transactions before this one have ended for good: a reader may note on pages how they did. */
+/** The xid below which all transactions have durably finished, so hint bits may be set. */
 export function hintsBelow({ inRecovery, procArray, storage, wal }: Server): Xid {
   if (inRecovery) return 0;
   const unflushed = storage.unflushedCommits.oldest(wal.flushed.value);
@@ -13,8 +13,8 @@ export function hintsBelow({ inRecovery, procArray, storage, wal }: Server): Xid
 }
 
 /**
- * A reader sets hint bits on a row's page (MarkBufferDirtyHint): a clean page becomes dirty, and
- * where hints are logged its first change since the redo point is logged with an image.
+ * Sets hint bits on a row's page (MarkBufferDirtyHint). A clean page becomes dirty. If hints are
+ * WAL-logged, the page's first change since the redo point logs a full-page image.
  */
 export function setHints(storage: Storage, table: Table, page: TablePage): void {
   const { pool } = storage;

@@ -1,8 +1,8 @@
 /**
- * Which pages a server that has been in service for long has in memory: those used most. With keys
- * drawn alike, a page is used the more often the more rows are found through it: the upper levels
- * of indexes, then leaves, then the pages of tables. A table without an index is read by nobody; it
- * is written to at its end.
+ * Estimates which pages a long-running server has in memory: the most used ones. With uniformly
+ * distributed keys, a page's use is proportional to the number of rows reached through it, so upper
+ * index levels come first, then leaves, then heap pages. A table without an index is assumed to be
+ * append-only, so only its last page counts.
  */
 import { type Page, pageOf } from '../buffers/page.ts';
 import type { Table } from '../heap/relation.ts';
@@ -10,14 +10,14 @@ import type { Table } from '../heap/relation.ts';
 interface Stretch {
   readonly rowsPerPage: number;
   readonly file: number;
-  /** Blocks in this order ... */
+  /** An explicit list of blocks. */
   readonly blocks?: readonly number[];
-  /** ... or all from the first to this one, but for some, in order. */
+  /** Alternatively, all blocks below `end` apart from those in the sorted list `except`. */
   readonly end?: number;
   readonly except?: readonly number[];
 }
 
-/** The hottest pages first, at most so many; only those that are followed, if not all are. */
+/** Returns at most `limit` pages, hottest first. With sampling, only pages in the sample. */
 export function hottestPages(
   tables: readonly Table[],
   limit: number,

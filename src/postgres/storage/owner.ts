@@ -5,10 +5,10 @@ import type { Lsn } from '../lsn.ts';
 import type { PostgresSettings } from '../settings.ts';
 import type { Wal } from '../wal/wal.ts';
 
-/** Who wrote pages out of shared buffers. */
+/** The kind of process that wrote a page out of shared buffers. */
 export type PageWriter = 'checkpointer' | 'bgwriter' | 'backend';
 
-/** Whose pages they are. */
+/** The server that a `Storage` belongs to. */
 export interface StorageOwner {
   readonly name: string;
   readonly index: number;
@@ -18,11 +18,11 @@ export interface StorageOwner {
   readonly settings: PostgresSettings;
   readonly inRecovery: boolean;
   readonly replayPosition: () => Lsn;
-  /** Processor time of a page that the system's cache has, of one that it reads, of one given. */
+  /** CPU time to copy a page from the page cache, to read it from disk, and to write it. */
   readonly costs: Pick<CostProfile, 'pageRead' | 'diskRead' | 'pageWrite'>;
 }
 
-/** How memory is at the beginning of a run. */
+/** The state of the caches at the start of a run. */
 export interface StorageStart {
   readonly buffers: 'warm' | 'cold';
   readonly osCache: 'warm' | 'cold';

@@ -1,13 +1,13 @@
 /**
- * A host's page cache with the process that writes it back: all servers of the host share it.
+ * A host's page cache and its write-back process, shared by all servers on the host.
  *
- * What Postgres writes waits here for its file's fsync or for the kernel's flusher, which wakes
- * every 5 s, or at once when a tenth of the cache is dirty; beyond 15 % those who write wait for it
- * (`../buffers/dirty-pages.ts`). A stretch of neighbouring pages is one request. As many requests
- * as the device works on at a time are under way, so that reads pass between them.
+ * Pages that Postgres writes stay here until their file is fsynced or the kernel's flusher writes
+ * them. The flusher wakes every 5 s, or at once when a tenth of the cache is dirty; above 15 %,
+ * writers are throttled (`../buffers/dirty-pages.ts`). A run of adjacent pages is one request. At
+ * most the device's queue depth of requests is in flight, so reads can interleave.
  *
- * On a host whose memory is sampled (`../buffers/sampling.ts`) it is as much smaller as the sample,
- * and each page in it stands for as many: what is written back are that many requests.
+ * If the host's memory is sampled (`../buffers/sampling.ts`), the cache is `oneOf` times smaller
+ * and each write-back request is issued `oneOf` times.
  */
 import type { Host } from '../../hardware/host.ts';
 import { type Nanoseconds, type Process, Signal, type Simulation } from '../../kernel/index.ts';
@@ -19,39 +19,39 @@ import {
 import { OperatingSystemCache, pageCacheBytes } from '../buffers/operating-system-cache.ts';
 import { fileOf, PAGE_BYTES, type Page } from '../buffers/page.ts';
 
-/** Files of sorts and hashes have numbers beyond those of all relations. */
+/** Temporary files for sorts and hashes are numbered above all relation files. */
 const FIRST_TEMPORARY = 1 << 20;
-/** Pages in one request at most: max_sectors_kb of a common block device, 1,280 kB. */
+/** The maximum pages per request: max_sectors_kb of a common block device, 1,280 kB. */
 const REQUEST_PAGES = 160;
 
-/** What the disk is asked to write at once. */
+/** One write request to the disk. */
 interface Request {
   readonly file: number;
   readonly pages: number;
 }
 
 export interface PageCacheOptions {
-  /** Of all servers of the host together. */
+  /** The total for all servers on the host. */
   readonly sharedBuffersBytes: number;
   readonly connections: number;
-  /** One of so many pages is followed on this host; 1: all. */
+  /** One page in `oneOf` is simulated on this host; 1 means all. */
   readonly oneOf?: number;
 }
 
 export class PageCache {
-  /** In pages that are followed. */
+  /** In sampled pages. */
   capacity: number;
-  /** One of so many pages is followed, in shared buffers too. */
+  /** One page in `oneOf` is simulated, here and in shared buffers. */
   readonly oneOf: number;
   private made: OperatingSystemCache | null = null;
-  /** What is in the cache at the beginning, as each server says when somebody looks. */
+  /** Each server's initially cached pages, computed on first use of the cache. */
   private warm: (() => Float64Array)[] = [];
   private readonly sim: Simulation;
   private readonly host: Host;
   private temporaryFiles = 0;
-  /** By file, when the last of its pages that the disk was given will be written. */
+  /** For each file, the time at which its last submitted write completes. */
   private readonly underWay = new Map<number, Nanoseconds>();
-  /** The flusher is wanted before its time; and it has made room. */
+  /** Signals that wake the flusher early, and that wake throttled writers after a flush. */
   private wanted: Signal;
   private room: Signal;
 
@@ -75,7 +75,7 @@ export class PageCache {
       this.made?.powerOff();
     });
     host.onPowerOn(() => {
-      if (this.capacity !== capacity()) this.made = null; // the machine has another size
+      if (this.capacity !== capacity()) this.made = null; // the host was resized
       this.capacity = capacity();
       this.wanted = new Signal(sim);
       this.room = new Signal(sim);
@@ -89,7 +89,7 @@ export class PageCache {
     return this.made;
   }
 
-  /** Pages of one more server of this host, that are here at the beginning: hottest first. */
+  /** Registers a server's initially cached pages, hottest first. */
   add(hottest: () => Float64Array): void {
     this.warm.push(hottest);
   }
@@ -109,19 +109,19 @@ export class PageCache {
     cache.warm(all);
   }
 
-  /** The number of a file that nobody else has. */
+  /** Allocates a file number for a temporary file. */
   newTemporaryFile(): number {
     return FIRST_TEMPORARY + (this.temporaryFiles++ % FIRST_TEMPORARY);
   }
 
-  /** pwrite of a page: it is dirty here from now on. */
+  /** Writes a page (pwrite), which makes it dirty in the page cache. */
   write(page: Page): void {
     const { pages } = this;
     pages.write(page, this.sim.now);
     if (pages.dirty.count > DIRTY_BACKGROUND_RATIO * pages.capacity) this.wanted.fire();
   }
 
-  /** Whether a writer is held up: `while (cache.holdsUp) yield cache.waitForRoom();` */
+  /** Whether writers are throttled: `while (cache.holdsUp) yield cache.waitForRoom();` */
   get holdsUp(): boolean {
     return this.made?.throttlesWriters ?? false;
   }
@@ -132,8 +132,8 @@ export class PageCache {
   }
 
   /**
-   * fsync of a relation's file: what is dirty of it is written, what is being written waited for
-   * (filemap_write_and_wait_range), and the device made to keep it.
+   * Fsyncs a relation's file: writes its dirty pages, waits for writes in flight
+   * (filemap_write_and_wait_range), then flushes the device.
    */
   *fsync(file: number) {
     const { pages } = this.pages.fsync(file);
@@ -143,7 +143,7 @@ export class PageCache {
     yield this.host.disk.fsync();
   }
 
-  /** sync_file_range: these begin to be written. Returns the instant at which the last will be. */
+  /** Starts writing back `pages` (sync_file_range). Returns the time the last write completes. */
   startWriteBack(pages: readonly Page[]): Nanoseconds {
     let done = this.sim.now;
     for (const request of this.requestsOf(this.pages.startWriteBack(pages).pages)) {
@@ -184,7 +184,7 @@ export class PageCache {
     }
   }
 
-  /** Stretches of neighbours, cut where they are too long. */
+  /** Groups adjacent pages into requests of at most `REQUEST_PAGES`. */
   private requestsOf(pages: readonly Page[]): Request[] {
     const requests: Request[] = [];
     for (let i = 0, length = 0; i < pages.length; i++) {

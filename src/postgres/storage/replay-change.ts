@@ -3,13 +3,13 @@ import type { TablePage } from '../heap/relation.ts';
 import type { Lsn } from '../lsn.ts';
 import type { Storage } from './storage.ts';
 
-/** The page was in shared buffers; it has come there whole, from WAL; it has to be read first. */
+/** The page was already in shared buffers, was restored whole from WAL, or must be read first. */
 export type Replayed = 'changed' | 'brought in' | 'absent';
 
 /**
- * Replays a change of a page (xlogutils.c: XLogReadBufferForRedoExtended): it is in shared buffers
- * then, and dirty; `isWhole`: WAL has all of it, so that nothing is read. A page outside a sample
- * is drawn to be there or not, as for any reader.
+ * Replays a change to a page, leaving it dirty in shared buffers
+ * (xlogutils.c:XLogReadBufferForRedoExtended). `isWhole` means that WAL holds the whole page, so no
+ * read is needed. For a page outside the sample, hit or miss is drawn as for any reader.
  */
 export function replayChange(
   storage: Storage,

@@ -1,13 +1,13 @@
 /**
- * The pages of a server whose memory is sampled (`../buffers/sampling.ts`): those in the sample go
- * the real way, through a pool and a page cache that are as much smaller; of the others it is drawn
- * where they are found, and whoever needs one spends the same time on it.
+ * Page access on a server whose memory is sampled (`../buffers/sampling.ts`). Pages in the sample
+ * go through a proportionally smaller buffer pool and page cache. For other pages, the level that
+ * holds them is drawn at random, and the access costs the same as for a sampled page.
  *
- * Kept for pages outside the sample: a hit takes no time, a copy its time, a read of the disk its
- * wait and its load on the disk; a victim is as often dirty as those of the sample, is written by
- * whoever needs its buffer, and waits while too much of the page cache is dirty. Left out: that two
- * who want the same such page wait for one read; that its victim may wait for WAL. Who dirties such
- * a page leaves no trace of it: those in the sample are written for it as well.
+ * Outside the sample, a hit is free, a copy costs CPU time, and a disk read costs its wait and its
+ * load on the disk. A victim is dirty as often as in the sample; the backend that needs the buffer
+ * writes it, and is throttled if too much of the page cache is dirty. Dirtying such a page is not
+ * recorded, because the writes of sampled pages are scaled up to cover it. Left out: two backends
+ * sharing one read of such a page, and its victim waiting for a WAL flush.
  */
 
 import type { Nanoseconds, Random } from '../../kernel/index.ts';
@@ -19,17 +19,17 @@ import { CPU, DATA_FILE_READ, DATA_FILE_WRITE, type WaitState } from '../waits.t
 import type { StorageOwner, StorageStart } from './owner.ts';
 import type { PageCache } from './page-cache.ts';
 
-/** Where an access finds its page. */
+/** The levels at which an access can find its page. */
 export const IN_BUFFERS = 0;
 export const IN_PAGE_CACHE = 1;
 export const ON_DISK = 2;
 
-/** What a read asks for at once: a sample has all of so many neighbouring blocks or none. */
+/** The sampling unit, one read's worth: this many adjacent blocks are all in or all out. */
 export const STRETCH = 16;
-/** Victims after which older ones count half. */
+/** The victim counts are halved when they reach this number, so recent ones weigh more. */
 const VICTIMS = 1024;
 
-/** Neighbours outside the sample: whether they are in shared buffers, or when they will be. */
+/** A run of adjacent pages outside the sample: a buffer hit, or a read that ends at `readyAt`. */
 export interface OutsideRun {
   readonly pages: number;
   readonly isHit: boolean;
@@ -45,7 +45,7 @@ export class SampledPages {
   /** A page outside the sample that was not found in shared buffers, and is about to be read. */
   private missed: Page = NO_PAGE;
   private missedLevel = IN_BUFFERS;
-  /** Of the sample: buffers that were needed for other pages, and how many of them were dirty. */
+  /** Evictions within the sample, and how many of them were dirty. */
   private victims = 0;
   private dirtyVictims = 0;
 
@@ -66,12 +66,12 @@ export class SampledPages {
     return this.sample.partOf(page) === NOT_SAMPLED;
   }
 
-  /** Share of accesses that found their page in shared buffers, and how well that is known. */
+  /** The buffer hit ratio and its sampling error. */
   hitRatio(since: Float64Array): Estimate {
     return this.sample.estimate(IN_BUFFERS, since);
   }
 
-  /** A short look at any page, if it is in shared buffers. */
+  /** Accesses a page briefly. Returns true if it is in shared buffers. */
   touch(page: Page): boolean {
     if (this.isOutside(page)) return this.isHit(page);
     const isIn = this.pool.touch(page);
@@ -79,7 +79,7 @@ export class SampledPages {
     return isIn;
   }
 
-  /** The same for a scan that has a ring, and counts no more than one use. */
+  /** Like `touch`, for a scan with a ring, which raises the usage count to at most 1. */
   use(page: Page, ring: BufferRing | null): boolean {
     if (this.isOutside(page)) return this.isHit(page);
     const { pool } = this;
@@ -90,7 +90,7 @@ export class SampledPages {
     return true;
   }
 
-  /** Asked twice about a miss before the page is read, the answer is the same. */
+  /** Draws hit or miss. A miss is remembered, so asking again before the read repeats it. */
   private isHit(page: Page): boolean {
     if (page === this.missed) return false;
     const level = this.sample.draw(page, this.random.uniform());
@@ -104,9 +104,9 @@ export class SampledPages {
   }
 
   /**
-   * ReadBuffer of a page outside the sample. Returns the processor time that the caller owes for
-   * copies. For who reads in order the kernel reads a stretch at a time: as many requests for as
-   * many pages as in the sample, where all but the first of a stretch are found in the page cache.
+   * ReadBuffer for a page outside the sample. Returns the CPU time for copies, which the caller
+   * must spend. For a sequential reader the kernel reads `STRETCH` pages at a time. This matches
+   * the sample, where all pages of a run but the first are found in the page cache.
    */
   *read(page: Page, wait: WaitState, isInOrder = false) {
     if (this.isHit(page)) return 0;
@@ -125,8 +125,8 @@ export class SampledPages {
   }
 
   /**
-   * A scan reads up to so many neighbours from a page outside the sample on: those of its stretch,
-   * all found where the first is.
+   * Starts reading at most `most` adjacent pages outside the sample, within one sampling unit. All
+   * are found at the same level as the first.
    */
   startRun(page: Page, most: number): OutsideRun {
     const { host } = this.owner;
@@ -142,13 +142,13 @@ export class SampledPages {
     return { pages, isHit: false, readyAt };
   }
 
-  /** A page outside the sample that is new to its file. */
+  /** Extends a file by a page outside the sample. Returns the CPU time owed for an eviction. */
   *extend(wait: WaitState) {
     this.pool.extensions++;
     return yield* this.evict(wait);
   }
 
-  /** A buffer of the sample is needed for another page. */
+  /** Records an eviction within the sample. */
   noteVictim(isDirty: boolean): void {
     this.victims++;
     if (isDirty) this.dirtyVictims++;

@@ -1,14 +1,13 @@
 /**
- * The pages of one server: its tables and indexes, the shared buffers in which backends see them,
- * and what lies below, the operating system's cache and the disk (bufmgr.c: ReadBuffer,
- * GetVictimBuffer, FlushBuffer).
+ * One server's access to pages: its tables and indexes, its shared buffers, and below them the page
+ * cache and the disk (bufmgr.c: ReadBuffer, GetVictimBuffer, FlushBuffer).
  *
- * A page that is in shared buffers costs no simulated event. One that is not takes the real path:
- * a victim, whose change goes to the system's cache once its WAL is on disk, then a copy from the
- * system's cache or a read from the disk; who wants the same page meanwhile waits for that read.
+ * A buffer hit creates no simulation event. A miss follows the real path: choose a victim, write it
+ * to the page cache if it is dirty (after flushing its WAL), then copy the page from the page cache
+ * or read it from disk. Other backends that need the page meanwhile wait for that read.
  *
- * The contents are those of the cluster's history, shared by its servers; buffers are each
- * server's own. Left out: see README.
+ * Table contents are shared by the cluster's servers; buffers are per server. The README lists what
+ * is left out.
  */
 import { type Nanoseconds, Signal, type Simulation } from '../../kernel/index.ts';
 import { BufferPool, MISS, NO_UNPINNED_BUFFERS, VICTIM_TAKEN } from '../buffers/buffer-pool.ts';
@@ -31,21 +30,21 @@ import { WalBeforePages } from './wal-before-pages.ts';
 
 /** Relation files of one server, forks included. */
 const FILES_PER_SERVER = 16_384;
-/** Servers whose files have numbers of their own; only those on one machine need that. */
+/** This many servers get distinct file numbers. Only servers on one host need to differ. */
 const NUMBERED_SERVERS = 64;
 const RELATIONS = MAP_RELATIONS;
 
 export class Storage {
   readonly database: Database;
   readonly tables: readonly Table[];
-  /** shared_buffers in pages, and those of them that are followed. */
+  /** shared_buffers in pages. With sampling, `pool` is smaller. */
   readonly buffers: number;
   readonly pool: BufferPool;
   readonly cache: PageCache;
   readonly files: TableFiles;
-  /** Databases that were there, and that nobody can connect to any more. */
+  /** Databases that have been dropped and no longer accept connections. */
   readonly droppedDatabases = new Set<string>();
-  /** Which pages are followed, where not all are. */
+  /** The page sample; null if all pages are simulated. */
   readonly sampled: SampledPages | null;
   /** Pages written out of shared buffers since the beginning of the run. */
   readonly written: Record<PageWriter, number> = { checkpointer: 0, bgwriter: 0, backend: 0 };
@@ -55,13 +54,13 @@ export class Storage {
   readonly unflushedCommits = new UnflushedCommits();
   readonly sim: Simulation;
   readonly owner: StorageOwner;
-  /** What the last `claim` owes. */
+  /** The CPU time owed for the last `claim`. */
   claimCost = 0;
-  /** A page's read, or the write of a victim, is over. */
+  /** Fires when a page read or a victim's write completes. */
   private done: Signal;
   private start: StorageStart | null;
   private readonly firstFile: number;
-  /** What turns a table's page into this server's. */
+  /** The offset from a `TablePage` to this server's `Page`. */
   private readonly firstPage: Page;
 
   constructor(
@@ -97,19 +96,19 @@ export class Storage {
     return this.firstFile + own;
   }
 
-  /** Whether a page is of a relation's main fork, and of no map. */
+  /** Whether a page belongs to a relation's main fork rather than its visibility map. */
   isMainFork(page: Page): boolean {
     return fileOf(page) % FILES_PER_SERVER < RELATIONS;
   }
 
-  /** A table's page as this server's. */
+  /** Converts a table's page to this server's page number. */
   pageOf(page: TablePage): Page {
     return this.firstPage + page;
   }
 
   /**
-   * At the beginning of a run the pages used most are in memory. It is done when the first process
-   * looks: a standby that nobody reads from needs no buffers.
+   * Warms the caches with the most used pages. This runs on first access, so a standby that serves
+   * no reads needs no buffers.
    */
   begin(): void {
     if (this.start === null) return;
@@ -124,7 +123,7 @@ export class Storage {
     const inPool = buffers === 'warm' ? pool.size : 0;
     cache.add(() => {
       const all = hottest(inPool + cache.capacity);
-      const beyondPool = all.subarray(inPool); // what is in the pool is not read here
+      const beyondPool = all.subarray(inPool); // pool hits never reach the page cache
       const pages = new Float64Array(all.length);
       pages.set(beyondPool);
       pages.set(all.subarray(0, inPool), beyondPool.length);
@@ -132,7 +131,7 @@ export class Storage {
     });
   }
 
-  /** Shared memory is gone. Which pages redo will have to change is not: WAL tells. */
+  /** Discards shared memory. Page LSNs are kept, to tell which pages redo must change. */
   crash(): void {
     this.begin();
     this.pool.evictedLsns.rememberAll(this.pool);
@@ -143,8 +142,9 @@ export class Storage {
   }
 
   /**
-   * Uses pages in their order as long as they are in shared buffers. Returns how many there were;
-   * fewer than all: `yield* read(...)` the next one, and go on behind it.
+   * Accesses `pages` in order, starting at `from`, until one is not in shared buffers. Returns the
+   * index of that page, or `pages.length`. After a miss, `yield* read(...)` the page and continue
+   * after it.
    */
   touch(pages: readonly TablePage[], from = 0): number {
     const pool = this.sampled ?? this.pool;
@@ -154,7 +154,7 @@ export class Storage {
     return used;
   }
 
-  /** Uses one page as a scan through a ring does, if it is in shared buffers. */
+  /** Accesses one page, optionally through a ring. Returns false if it is not in shared buffers. */
   use(wanted: TablePage, ring: BufferRing | null): boolean {
     const { pool, sampled } = this;
     const page = this.pageOf(wanted);
@@ -167,8 +167,8 @@ export class Storage {
   }
 
   /**
-   * ReadBuffer for a page that is not in shared buffers, or is being read. Returns the processor
-   * time that the caller owes for copies; a victim of another's change is written out first.
+   * ReadBuffer for a page that is absent from shared buffers or still being read. A dirty victim is
+   * written out first. Returns the CPU time for copies, which the caller must spend.
    */
   *read(wanted: TablePage, wait: WaitState, ring: BufferRing | null = null, readAhead?: ReadAhead) {
     const { pool, sampled } = this;
@@ -190,9 +190,9 @@ export class Storage {
   }
 
   /**
-   * A buffer for a page that is about to be read, pinned and marked so; MISS if somebody else has
-   * brought it in or is about to, which is a hit, or if all are pinned, which `wait` is told.
-   * `claimCost` is the processor time owed for the copy of a victim that had to be written out.
+   * Claims a buffer for a page about to be read, pinned and marked as I/O in progress. Returns MISS
+   * if another process has read or is reading the page (a hit), or if all buffers are pinned
+   * (flagged in `wait`). Sets `claimCost` to the CPU time for writing out a victim.
    */
   *claim(wanted: TablePage, wait: WaitState, ring: BufferRing | null) {
     const { pool, sampled } = this;
@@ -221,7 +221,7 @@ export class Storage {
     }
   }
 
-  /** Neighbours that were claimed are read in one request; the instant at which they are here. */
+  /** Reads claimed adjacent pages in one request. Returns the time at which it completes. */
   startRead(buffers: readonly number[]): Nanoseconds {
     const { pool, cache, owner } = this;
     let missing = 0;
@@ -243,12 +243,12 @@ export class Storage {
     this.done.fire();
   }
 
-  /** Until some page has been read or written. */
+  /** Waits until any page read or write completes. */
   waitForRead(): undefined {
     this.done.wait();
   }
 
-  /** Whether a page has a buffer, be it read or being read, or is not in the sample. */
+  /** Whether a page has a buffer (even if it is still being read) or is outside the sample. */
   isKnown(wanted: TablePage): boolean {
     return this.isOutside(wanted) || this.pool.find(this.pageOf(wanted)) !== MISS;
   }
@@ -257,7 +257,7 @@ export class Storage {
     return this.sampled?.isOutside(this.pageOf(wanted)) ?? false;
   }
 
-  /** The page is new to its file: nothing is read for it. */
+  /** Gets a buffer for a page that extends its file, without a read. Returns the CPU time owed. */
   *extend(added: TablePage, wait: WaitState, ring: BufferRing | null = null) {
     const { pool, sampled } = this;
     const page = this.pageOf(added);
@@ -280,8 +280,8 @@ export class Storage {
   }
 
   /**
-   * FlushBuffer: WAL up to the page's LSN first, then the page goes to the system's cache. Returns
-   * the processor time of the copy.
+   * FlushBuffer: flushes WAL up to the page's LSN, then writes the page to the page cache. Returns
+   * the CPU time of the copy.
    */
   *writeOut(buffer: number, writer: PageWriter, wait: WaitState | null) {
     const { pool, cache } = this;
@@ -299,8 +299,8 @@ export class Storage {
   }
 
   /**
-   * A page as the checkpointer or the bgwriter writes it, whose WAL was flushed a moment ago; one
-   * that was changed in that moment goes as it was, and is dirty still. Returns the page.
+   * Writes a page for the checkpointer or background writer, which has just flushed its WAL. A page
+   * that was changed since that flush stays dirty. Returns the page.
    */
   handOver(buffer: number, writer: PageWriter): Page {
     const { pool } = this;
@@ -317,8 +317,8 @@ export class Storage {
   }
 
   /**
-   * Inserts the records of a change of a table; their pages bear its LSN and are dirty. All of them
-   * are in shared buffers: whoever changes them has used them, or made them.
+   * Inserts the WAL records of a table change, then sets their pages' LSNs and marks them dirty.
+   * Pages that are not in shared buffers are brought in without a read.
    */
   log(table: Table, records: readonly WalRecord[]): void {
     const { wal } = this.owner;
@@ -330,7 +330,7 @@ export class Storage {
     }
   }
 
-  /** Whether a change of a table's page would find it dirty already (bufmgr.c:MarkBufferDirty). */
+  /** Whether a table's page is already dirty (bufmgr.c:MarkBufferDirty). */
   isDirty(table: Table, block: RegisteredBlock): boolean {
     const page = pageOf(this.fileOf(block.relation, block.fork), block.block);
     if (this.sampled?.isOutside(page)) return table.lsnOf(block) > this.owner.wal.redoLsn;
@@ -351,9 +351,9 @@ export class Storage {
   }
 
   /**
-   * A page that a change reached without reading it by name: a new one at a file's end, the other
-   * half of a split, the visibility map. It comes in at once, dirty; where all buffers are pinned
-   * it goes past them to the system's cache.
+   * Puts a dirty page into shared buffers without a read. This is for pages that a change touches
+   * implicitly: a new page at the end of a file, the other half of a split, the visibility map. If
+   * all buffers are pinned, the page goes straight to the page cache.
    */
   bringIn(page: Page, lsn: Lsn): void {
     const { pool } = this;
@@ -374,7 +374,7 @@ export class Storage {
     return this.walBeforePages.needsFlush(this.pool.lsnOf(buffer));
   }
 
-  /** The page is copied from the system's cache, or read from the disk first. */
+  /** Copies a page from the page cache, reading it from disk first if needed. Returns CPU time. */
   private *fetch(page: Page, wait: WaitState, readAhead?: ReadAhead) {
     const { host, costs } = this.owner;
     const pages = this.cache.pages.read(page, readAhead);

@@ -1,11 +1,11 @@
 /**
- * The files of one server's tables on its disk: they take room as they are extended, one page at a
- * time (md.c:mdextend), and give it back when vacuum cuts off a table's end. A page for which there
- * is no room is error 53100 of the statement that wanted it; pages that are there can be changed.
+ * The disk space of one server's tables. Files grow one page at a time (md.c:mdextend) and shrink
+ * when vacuum truncates them. If the disk has no space for a new page, the statement that needs it
+ * fails with error 53100; existing pages can still be changed.
  *
- * Left out: forks other than the main one, extension by several pages at once; a split for which an
- * index has no page fails with its statement, but later ones find its leaf split. A standby's files
- * grow when it has been promoted.
+ * Left out: forks other than the main one, and extension by several pages at once. A statement
+ * whose index split finds no space fails, but later statements see the leaf as split. A standby's
+ * files grow only after its promotion.
  */
 import type { Disk } from '../../hardware/disk.ts';
 import { PAGE_BYTES } from '../buffers/page.ts';
@@ -18,11 +18,11 @@ import type { WalRecord } from '../heap/wal-record.ts';
 export class TableFiles {
   private readonly disk: Disk;
   private readonly tables: readonly Table[];
-  /** Pages of each table with its indexes: on the disk, and when it was last looked at. */
+  /** Pages of each table and its indexes: allocated on disk, and as of the last `follow`. */
   private readonly allocated: number[];
   private readonly seen: number[];
 
-  /** What the tables have at the beginning has its room on the disk already. */
+  /** The tables' initial size is already accounted for on the disk. */
   constructor(disk: Disk, tables: readonly Table[]) {
     this.disk = disk;
     this.tables = tables;
@@ -30,12 +30,12 @@ export class TableFiles {
     this.seen = [...this.allocated];
   }
 
-  /** No file can grow. */
+  /** Whether the disk is too full for any file to grow. */
   get areStuck(): boolean {
     return !this.disk.hasRoom(PAGE_BYTES);
   }
 
-  /** A table has changed. False: by a page for which there is no room. */
+  /** Updates a table's disk usage after a change. Returns false if it grew and the disk is full. */
   follow(index: number): boolean {
     const { pages, toast } = this.tables[index]!;
     if (toast !== null && !this.follow(this.tables.lastIndexOf(toast.table))) return false;
@@ -53,14 +53,14 @@ export class TableFiles {
 interface Change {
   readonly verb: string;
   readonly row: number;
-  /** Where the backend inserted last; -1: nowhere yet. */
+  /** The block the backend last inserted into; -1 if none. */
   readonly block: number;
   readonly horizon: number;
 }
 
 /**
- * Whether an insert, or an update of a row, finds no page with room. The page of the row is pruned
- * before, if that is worth while.
+ * Whether an insert or update would have to extend the table. An update first prunes the row's page
+ * if that is worthwhile.
  */
 export function needsNewPage(
   log: { log(table: Table, records: readonly WalRecord[]): void },

@@ -1,13 +1,13 @@
 /**
- * WAL before pages (xlog.c: XLogFlush): a page goes to the system's cache only when what has
- * changed it last is on disk. On a standby that is so already, as it replays only what is flushed.
- * There Postgres sees to something else: a page on disk must not be newer than what a start after a
- * crash will replay before it lets anybody in. That is minRecoveryPoint in the control file, and a
- * page from beyond moves it (UpdateMinRecoveryPoint), to the end of what has been replayed, so that
- * few pages have to.
+ * The WAL-before-data rule (xlog.c:XLogFlush): a page is written to the page cache only after the
+ * WAL of its last change is on disk. On a standby this already holds, because it replays only
+ * flushed WAL. There Postgres enforces a different rule: no page on disk may be newer than the
+ * point that crash recovery must reach before accepting connections. That point is minRecoveryPoint
+ * in the control file. Writing a newer page advances it to the end of replayed WAL
+ * (UpdateMinRecoveryPoint), so few writes need to.
  *
- * Kept: the fsync of the control file, and that one process at a time makes it. Left out: the start
- * that waits for the point, see the README of `../checkpoint`.
+ * The control file's fsync and its lock are modelled. Left out: startup waiting to reach
+ * minRecoveryPoint (see the README of `../checkpoint`).
  */
 import { Latch, type Simulation } from '../../kernel/index.ts';
 import type { Lsn } from '../lsn.ts';
@@ -25,7 +25,7 @@ import type { StorageOwner } from './owner.ts';
 const CONTROL_FILE_BYTES = 8192;
 
 export class WalBeforePages {
-  /** Kept through a crash, as the file is. */
+  /** Survives a crash, like the control file. */
   minRecoveryPoint: Lsn = 0;
   private readonly sim: Simulation;
   private readonly owner: StorageOwner;
@@ -38,7 +38,7 @@ export class WalBeforePages {
     this.controlFile = new Latch(sim);
   }
 
-  /** All processes have ended. */
+  /** Resets the lock after a crash has ended all processes. */
   crash(): void {
     this.controlFile = new Latch(this.sim);
   }
@@ -49,7 +49,7 @@ export class WalBeforePages {
     return lsn > (inRecovery ? this.minRecoveryPoint : wal.flushed.value);
   }
 
-  /** Pages up to this LSN may be written; `wait` is the state of who waits, if anybody asks. */
+  /** Waits until pages up to `lsn` may be written. Reports wait events to `wait` if it is given. */
   *flush(lsn: Lsn, wait: WaitState | null): Generator<undefined, void, undefined> {
     if (!this.needsFlush(lsn)) return;
     if (this.owner.inRecovery) yield* this.moveRecoveryPoint(lsn, wait);
@@ -68,7 +68,7 @@ export class WalBeforePages {
     wait?.now(CONTROL_FILE);
     if (controlFile.taken()) yield;
     try {
-      if (lsn <= this.minRecoveryPoint) return; // who had the lock has moved it far enough
+      if (lsn <= this.minRecoveryPoint) return; // the previous lock holder advanced it
       const replayed = Math.max(lsn, this.owner.replayPosition());
       wait?.now(CONTROL_FILE_SYNC);
       if (settings.fsync) yield host.disk.fsync(CONTROL_FILE_BYTES);
