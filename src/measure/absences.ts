@@ -4,52 +4,52 @@ import type { Observed } from './observed.ts';
 import { Routes } from './routes.ts';
 
 /**
- * A primary that stopped taking writes and that no agent replaced. It comes back as what it was, or
- * as a standby that leads once more, or not at all: then some of its instants are null.
+ * An outage of a primary that no HA agent replaced. The server restarts as primary, returns as a
+ * standby and is promoted again, or never returns, in which case the later times stay null.
  */
 export interface Absence {
   readonly server: number;
-  /** Whoever takes writes in the end: itself, unless somebody promoted another one by hand. */
+  /** The server that finally accepts writes: this one, unless another was promoted manually. */
   successor: number;
   readonly closedAt: Nanoseconds;
-  /** It was well, and its own agent stopped it. */
+  /** The server was healthy and its own agent stopped it. */
   readonly isDemotion: boolean;
-  /** It was shut down in order, and not lost. */
+  /** The server was shut down cleanly rather than lost. */
   readonly shutDown: boolean;
-  /** Its postmaster runs again. */
+  /** When its postmaster restarted. */
   startedAt: Nanoseconds | null;
-  /** It was a standby meanwhile, and had to be chosen. */
+  /** The server ran as a standby in between, so it had to win the leader race. */
   wasStandby: boolean;
   /** The last renewal of its leader key before the key was lost. */
   renewedAt: Nanoseconds;
   keyGoneAt: Nanoseconds | null;
-  /** The store behind the key elected a leader of its own before the lease was over. */
+  /** The DCS held its own leader election before the lease expired. */
   storeElected: boolean;
-  /** It was chosen once more. */
+  /** When the server reacquired the leader key. */
   acquiredAt: Nanoseconds | null;
-  /** It takes writes. */
+  /** When the successor began accepting writes. */
   openedAt: Nanoseconds | null;
   routedAt: Nanoseconds | null;
-  /** The first write from then on that a client was told of. */
+  /** When the first write after that was acknowledged. */
   firstWriteAt: Nanoseconds | null;
-  /** Whom a rule kept from leading meanwhile: the last one, of `ha/patroni/rules.ts`. */
+  /** Maps each server blocked from promotion to the last rule of `ha/patroni/rules.ts` it hit. */
   readonly refused: Map<number, number>;
 }
 
 const NOBODY = -1;
 
-/** Follows primaries through their states, and forgets those that are replaced. */
+/** Tracks outages of primaries, and discards those that end in a failover by an HA agent. */
 export class Absences {
   readonly list: Absence[] = [];
   private readonly run: Observed;
   private readonly routes: Routes;
-  /** Who was chosen last to lead; -1: nobody decides that. */
+  /** The last server to hold the leader key; -1 without an HA manager. */
   private leader: number;
-  /** Since when nobody has had its key; null: it has it. */
+  /** When the leader key disappeared; null while it is held. */
   private keyGoneAt: Nanoseconds | null = null;
-  /** The absence of each server that does not take writes yet. */
+  /** Each server's ongoing outage, or null. */
   private readonly open: (Absence | null)[];
-  /** Those that take writes and have had none yet. */
+  /** Outages whose server accepts writes again but has not yet acknowledged one. */
   private idle: Absence[] = [];
   private readonly isPrimary: boolean[];
   private readonly demoted: boolean[];
@@ -100,8 +100,8 @@ export class Absences {
   }
 
   /**
-   * A standby that has the key was chosen; a server that starts only keeps it, unless its lease had
-   * run out and nobody had ended that.
+   * Records a key renewal. It counts as a new acquisition if the server was a standby or its lease
+   * had already expired.
    */
   private renewed(at: Nanoseconds, server: number): void {
     this.renewedAt[server] = at;
@@ -111,12 +111,12 @@ export class Absences {
     else absence.renewedAt = at;
   }
 
-  /** When nobody is to hold the key any more, unless the store is late. */
+  /** When the lease expires. The DCS may delete the key later. */
   leaseEnd({ renewedAt }: Absence): Nanoseconds {
     return renewedAt + (this.run.leaderTtl ?? NEVER);
   }
 
-  /** Somebody leads: whoever else of its cluster was away is not missed any more. */
+  /** Discards the open outages of other servers in the cluster once `by` leads it. */
   private replace(by: number): void {
     for (const absence of this.missedBeside(by)) {
       this.open[absence.server] = null;
@@ -124,7 +124,7 @@ export class Absences {
     }
   }
 
-  /** Somebody was promoted where nobody decides who leads. */
+  /** Ends the cluster's open outages after a promotion without an HA manager. */
   private succeed(at: Nanoseconds, by: number): void {
     for (const absence of this.missedBeside(by)) {
       absence.successor = by;
@@ -153,7 +153,7 @@ export class Absences {
     else if (state === 'primary') this.complete(absence, at);
   }
 
-  /** Nobody else was chosen in its cluster. */
+  /** Whether no other server in this server's cluster is the leader. */
   private leads(server: number): boolean {
     const { clusterOf } = this.run;
     const { leader } = this;
@@ -183,7 +183,7 @@ export class Absences {
     this.list.push(absence);
   }
 
-  /** The run is over: of those without a write since, how far clients could have come. */
+  /** At the end of the run, sets the routing time of outages that saw no write afterwards. */
   conclude(): void {
     for (const absence of this.idle) {
       absence.routedAt = this.routes.openedSoFar(absence.successor, absence.openedAt!);
@@ -198,7 +198,7 @@ export class Absences {
     this.idle.push(absence);
   }
 
-  /** From the first return on: commits are many, and absences few. */
+  /** Observes commits only from the first recovery on, to keep other runs fast. */
   private awaitWrites({ workload, instances }: Observed): void {
     this.countsWrites = true;
     workload.commitAcknowledged.observe((at, _, branch) => {

@@ -1,8 +1,8 @@
 /**
- * Alerting rules as Prometheus evaluates them (prometheus.io, "Alerting rules"): at intervals, each
- * time by what gauges show at that instant. A rule that holds is pending; if it has held at every
- * evaluation for as long as it says, it fires, until it does not hold once. Whatever happens
- * between two evaluations nobody sees.
+ * Alerting rules, evaluated as in Prometheus (prometheus.io, "Alerting rules"): at fixed intervals,
+ * on the current gauge values. A rule whose condition is true is pending. It fires once the
+ * condition has been true at every evaluation for the `for` duration, and resolves when it is
+ * false. Changes between evaluations are not seen.
  */
 import { type Nanoseconds, NEVER, toSeconds } from '../kernel/time.ts';
 import type { MetricDefinition, MetricSheet } from './family.ts';
@@ -10,11 +10,11 @@ import type { RunEvent } from './result.ts';
 
 export interface AlertRule {
   readonly name: string;
-  /** What it looks at. */
+  /** The gauges that the condition reads. */
   readonly gauges: readonly string[];
-  /** Whether it holds, by what each gauge shows now. */
+  /** Evaluates the condition, given a lookup of current gauge values. */
   holds(shows: (gauge: string) => number | null | undefined): boolean;
-  /** How long it has to hold before it fires, and how often that is asked. */
+  /** How long the condition must hold before firing; `every` is the evaluation interval. */
   readonly for: Nanoseconds;
   readonly every: Nanoseconds;
 }
@@ -40,7 +40,7 @@ export const ALERT_METRICS: readonly MetricDefinition[] = [
   },
 ];
 
-/** One rule, and what has become of it since the warm-up. */
+/** The state of one rule, and its counters since the warm-up. */
 class Alert {
   readonly rule: AlertRule;
   dueAt: Nanoseconds;
@@ -96,7 +96,7 @@ class Alert {
   }
 }
 
-/** All rules of a run. Whoever plays it stands still at `dueAt` and has them look. */
+/** All alert rules of a run. The runner pauses the simulation at `dueAt` to evaluate them. */
 export class Alerts {
   private readonly alerts: readonly Alert[];
 
@@ -122,7 +122,7 @@ export class Alerts {
     for (const alert of this.alerts) alert.report(sheet, now);
   }
 
-  /** In the order in which they happened. */
+  /** Firing and resolution events, in time order. */
   get events(): RunEvent[] {
     return this.alerts.flatMap(({ events }) => events).sort((a, b) => a.t - b.t);
   }

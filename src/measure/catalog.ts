@@ -29,7 +29,7 @@ import { tableFamily } from './metrics/tables.ts';
 import { usageFamily } from './metrics/usage.ts';
 import { waitFamily } from './metrics/waits.ts';
 
-/** Everything that is measured. A new family is one file and one line here. */
+/** All metric families. A new family needs one file and one line here. */
 export const FAMILIES: readonly MetricFamily[] = [
   latencyFamily,
   usageFamily,
@@ -62,19 +62,18 @@ export const FAMILIES: readonly MetricFamily[] = [
 ];
 
 /**
- * All metrics. In a name `{a,b}` stands for each of the words and `<server>`, `<transaction>`,
- * `<clients>`, `<table>`, `<slot>`, `<alert>`, `<sqlstate>`, `<type>`, `<event>` for any name of
- * that kind.
+ * All metric definitions. In a name, `{a,b}` stands for each listed word, and placeholders such as
+ * `<server>`, `<transaction>` or `<sqlstate>` stand for any name of that kind.
  */
 export const METRICS: readonly MetricDefinition[] = [
   ...FAMILIES.flatMap(({ metrics }) => metrics),
   ...ALERT_METRICS,
 ];
 
-/** Each with the parts of its name. */
+/** Each definition with its name split into segments. */
 const PATTERNS = METRICS.map((metric) => ({ metric, segments: metric.name.split('.') }));
 
-/** What the scenario calls its components; a kind that is left out may have any name. */
+/** The names that a scenario defines. For an omitted kind, any name is accepted. */
 export interface MetricSubjects {
   readonly servers?: readonly string[];
   readonly transactions?: readonly string[];
@@ -87,20 +86,20 @@ export function knownMetric(name: string, subjects: MetricSubjects = {}): boolea
   return definitionOf(name, subjects) !== null;
 }
 
-/** The definition behind a metric's name; null if nothing measures it. */
+/** The definition that matches a metric name, or null if there is none. */
 export function definitionOf(name: string, subjects: MetricSubjects = {}): MetricDefinition | null {
   const parts = name.split('.');
   return PATTERNS.find((pattern) => matches(pattern, parts, subjects))?.metric ?? null;
 }
 
-/** Which of the families measures a gauge, by its name without a suffix; -1: none does. */
+/** The index of the family that measures a gauge, named without its suffix; -1 if none does. */
 export function familyOfGauge(name: string): number {
   const definition = definitionOf(`${name}.end`);
   if (definition?.kind !== 'gauge') return -1;
   return FAMILIES.findIndex(({ metrics }) => metrics.includes(definition));
 }
 
-/** All names of a scenario's metrics with their suffixes, in the order of the catalogue. */
+/** All of a scenario's metric names with their suffixes, in catalog order. */
 export function metricNames(subjects: Required<MetricSubjects>): string[] {
   return PATTERNS.flatMap(({ metric, segments }) => {
     const bases = expand(segments, subjects);
@@ -138,7 +137,7 @@ const FREE: { readonly [placeholder: string]: RegExp } = {
   '<event>': /^[A-Za-z]\w*$/,
 };
 
-/** The words that a segment may be; null where any name of its kind may stand. */
+/** The values that a segment can take; null if any name of its kind is allowed. */
 function wordsOf(segment: string, subjects: MetricSubjects): readonly string[] | null {
   if (segment === '<server>') return subjects.servers ?? null;
   if (segment === '<transaction>') return subjects.transactions ?? null;

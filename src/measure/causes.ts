@@ -4,7 +4,7 @@ import type { Chronicle, Promotion, Reign } from './chronicle.ts';
 import type { Crash } from './crash-losses.ts';
 import type { Kept } from './survivor.ts';
 
-/** Seconds as reports write instants: three decimals at most, no empty ones. */
+/** Formats a time for reports: seconds, with up to three decimals and no trailing zeros. */
 export function instant(at: Nanoseconds): string {
   return `${Number(toSeconds(at).toFixed(3))} s`;
 }
@@ -15,7 +15,7 @@ export function crashCause(crash: Crash): string {
   return `asynchronous commit, not flushed when ${name} ${how} at ${instant(crash.at)}`;
 }
 
-/** In words, why a history does not have a commit that was acknowledged at an instant. */
+/** Explains why the surviving history lacks a commit acknowledged at `acknowledgedAt`. */
 export function forkCause(
   chronicle: Chronicle,
   kept: Map<number, Kept>,
@@ -34,7 +34,7 @@ export function forkCause(
   return abandonedCause(chronicle, kept, branch, acknowledgedAt);
 }
 
-/** The server that took the commit goes on, or is left, without it. */
+/** Whether the surviving history continues, or ends, on the server that lost the commit. */
 function isOwnLoss({ leftFor, survivor }: Kept, { server }: Reign): boolean {
   return (leftFor?.server ?? survivor.name) === server.name;
 }
@@ -43,10 +43,7 @@ function unsyncedCause({ server, to }: Reign): string {
   return `fsync = off, still in the OS page cache when ${server.name} lost power at ${instant(to)}`;
 }
 
-/**
- * The history left the branch by a promotion before it came to the commit, which somebody took who
- * was primary on that branch then.
- */
+/** Explains a commit lost because a promotion forked the timeline before its LSN. */
 function promotionCause(
   promotion: Promotion,
   reign: Reign | null,
@@ -77,7 +74,7 @@ function isolated(reign: Reign, promotion: Promotion): string {
   return `written on ${reign.server.name}, ${why}, ${until}`;
 }
 
-/** No surviving history went along the branch at all. */
+/** Explains a commit on a timeline that is not part of any surviving history. */
 function abandonedCause(
   chronicle: Chronicle,
   kept: Map<number, Kept>,

@@ -4,40 +4,40 @@ import type { Lsn } from '../postgres/lsn.ts';
 import type { Branch } from '../postgres/timeline.ts';
 import type { Observed, ObservedServer } from './observed.ts';
 
-/** How a primary ceased to be one. */
+/** How a server stopped being primary. */
 export type Departure = 'lost power' | 'crashed' | 'was shut down';
 
-/** A server that was primary on a branch for a while. */
+/** A period in which one server was primary on one timeline. */
 export interface Reign {
   readonly server: ObservedServer;
   readonly branch: Branch;
   readonly from: Nanoseconds;
-  /** `NEVER` while it goes on; a shutdown ends it when it begins. */
+  /** The end time; `NEVER` while ongoing. A shutdown ends the period as soon as it begins. */
   to: Nanoseconds;
   departure: Departure | null;
-  /** The end of what WAL it had on disk, or took to be there; read when it ended. */
+  /** The end of the WAL that the server had on disk, or believed it had, when the period ended. */
   endLsn: Lsn;
 }
 
-/** A new timeline. */
+/** A promotion and the timeline that it started. */
 export interface Promotion {
   readonly at: Nanoseconds;
   readonly server: ObservedServer;
   readonly branch: Branch;
-  /** The last that was primary on the branch it came from, if there was one. */
+  /** The last primary on the parent timeline, if there was one. */
   readonly predecessor: Reign | null;
-  /** The WAL that the predecessor had at that instant, beyond the new branch's beginning. */
+  /** Bytes of WAL that the predecessor had beyond the fork point at that time. */
   readonly bytesNotReceived: number;
 }
 
 const PRIMARY = SERVER_STATES.indexOf('primary');
 
-/** Who was primary when and on which timeline: what the causes of losses are read from. */
+/** Records which server was primary when, and on which timeline, to explain lost commits. */
 export class Chronicle {
   readonly reigns: Reign[] = [];
-  /** By the index of the branch; none for the first branch of a cluster. */
+  /** Keyed by branch index. A cluster's first branch has no entry. */
   readonly promotions = new Map<number, Promotion>();
-  /** Who holds the leader key, -1: nobody. */
+  /** The index of the server that holds the leader key, or -1. */
   leaderKeyHolder: number;
   private readonly run: Observed;
   private readonly current: (Reign | null)[];
@@ -58,7 +58,7 @@ export class Chronicle {
     });
   }
 
-  /** The last that was primary on a branch at an instant or before it. */
+  /** The last primary on `branch` at or before `at`. */
   reignOn(branch: Branch, at: Nanoseconds): Reign | null {
     let found: Reign | null = null;
     for (const reign of this.reigns) if (reign.branch === branch && reign.from <= at) found = reign;
@@ -90,7 +90,7 @@ export class Chronicle {
     this.current[server.index] = null;
   }
 
-  /** A shutdown that ends, or that a crash cuts short: the WAL that is kept is known now. */
+  /** Records the final end of WAL when a shutdown completes or is cut short by a crash. */
   private settle(server: ObservedServer): void {
     if (server.state !== 'shut down' && server.state !== 'crashed') return;
     const last = this.reigns.findLast((reign) => reign.server === server);

@@ -1,8 +1,8 @@
-/** Rows in a piece. Pieces are added and never moved: a run may have a hundred million commits. */
+/** Rows per chunk. Chunks are appended and never copied: a run may have 100 million commits. */
 const ROW_BITS = 12;
 const ROWS = 1 << ROW_BITS;
 
-/** Of each row its position, its instant, and session, branch and flag as one number. */
+/** Numbers per row: the LSN, the time, and the session, branch and flag packed into one. */
 const WIDTH = 3;
 const SESSIONS = 0x1_0000_0000;
 
@@ -11,7 +11,7 @@ export class CommitColumns {
   length = 0;
   private readonly pieces: Float64Array[] = [];
 
-  /** `unreplicated` 1: acknowledged with the warning that the wait for standbys was cancelled. */
+  /** `unreplicated` is 1 if the client was warned that the wait for standbys was cancelled. */
   push(session: number, branch: number, lsn: number, at: number, unreplicated: number): void {
     const row = this.length++;
     const place = WIDTH * (row & (ROWS - 1));
@@ -34,7 +34,7 @@ export class CommitColumns {
     return this.field(row, 2) | 0;
   }
 
-  /** -1: the server never inserted the record. */
+  /** The branch index; -1 if the server never inserted the commit record. */
   branch(row: number): number {
     return Math.floor(this.field(row, 2) / SESSIONS) >> 1;
   }

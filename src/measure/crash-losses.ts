@@ -3,24 +3,21 @@ import { SERVER_STATES } from '../postgres/events.ts';
 import type { Lsn } from '../postgres/lsn.ts';
 import type { Observed, ObservedServer } from './observed.ts';
 
-/** A crash that took commit records with it. */
+/** A crash in which commit records were lost. */
 export interface Crash {
   readonly server: ObservedServer;
   readonly at: Nanoseconds;
-  /** The machine went off, and with it what only the operating system had. */
+  /** The host lost power, and with it the OS page cache. */
   readonly power: boolean;
 }
 
 interface LostRecord {
   readonly crash: Crash;
-  /** When another commit record was inserted at the same position; `NEVER`: none was. */
+  /** When a later commit record reused this LSN; `NEVER` if none did. */
   takenAt: Nanoseconds;
 }
 
-/**
- * The ends of the commit records that a server has inserted and not yet flushed, in order: a ring
- * that doubles.
- */
+/** A growable ring buffer of the end LSNs of a server's unflushed commit records, in order. */
 class Unflushed {
   private lsn = new Float64Array(256);
   private branch = new Int32Array(256);
@@ -40,7 +37,7 @@ class Unflushed {
     if (this.head === this.tail) this.head = this.tail = 0; // keeps the counters small
   }
 
-  /** Visits what is left, and forgets it. */
+  /** Calls `visit` for each remaining record and empties the buffer. */
   drain(visit: (branch: number, lsn: Lsn) => void): void {
     const mask = this.lsn.length - 1;
     for (let i = this.head; i < this.tail; i++) visit(this.branch[i & mask]!, this.lsn[i & mask]!);
@@ -64,14 +61,13 @@ class Unflushed {
 const CRASHED = SERVER_STATES.indexOf('crashed');
 
 /**
- * Commit records that a crash took away before they were on disk. A restarted server writes over
- * the positions it lost, on the same timeline, so that a position alone does not say whether a
- * record survived.
+ * Tracks commit records that a crash lost before they were flushed. A restarted server reuses the
+ * lost LSNs on the same timeline, so an LSN alone does not show whether a record survived.
  */
 export class CrashLosses {
   private readonly run: Observed;
   private readonly unflushed: readonly Unflushed[];
-  /** By branch, then by position. */
+  /** Keyed by branch index, then by LSN. */
   private readonly lost = new Map<number, Map<Lsn, LostRecord>>();
 
   constructor(run: Observed) {
@@ -88,7 +84,7 @@ export class CrashLosses {
     });
   }
 
-  /** The crash that took the record of a commit acknowledged at an instant, if one did. */
+  /** The crash that lost a commit acknowledged at `acknowledgedAt`, or null. */
   crashOf(branch: number, lsn: Lsn, acknowledgedAt: Nanoseconds): Crash | null {
     const record = this.lost.get(branch)?.get(lsn);
     return record && acknowledgedAt < record.takenAt ? record.crash : null;
@@ -103,7 +99,7 @@ export class CrashLosses {
     const { server } = this.run.instances[index]!;
     const crash = { server, at, power: server.host.state === 'off' };
     const list = this.unflushed[index]!;
-    list.flushed(server.wal.insertLsn); // what survived counts as if it had been flushed
+    list.flushed(server.wal.insertLsn); // surviving records count as flushed
     list.drain((branch, lsn) => this.lose(branch, lsn, crash));
   }
 

@@ -1,8 +1,8 @@
 import type { Nanoseconds } from '../kernel/time.ts';
 
 /**
- * The attempts of one kind (reads or writes), of one group of clients or of all. A single group is
- * all there is, and shares the demand of all.
+ * Tracks read or write attempts, for one client group or for all, to find the longest time without
+ * a success. With a single group, the group and the total share one instance.
  */
 export class Demand {
   pending = 0;
@@ -11,7 +11,7 @@ export class Demand {
   slowest: Nanoseconds = 0;
   private longest: Nanoseconds = -1;
   private longestFrom: Nanoseconds = 0;
-  /** Since when success has been missing while it was asked for; -1: nothing is missing. */
+  /** Since when clients have been waiting for a success; -1 if none is waiting. */
   private missingSince: Nanoseconds = -1;
 
   ask(at: Nanoseconds): void {
@@ -19,7 +19,7 @@ export class Demand {
     this.miss(at);
   }
 
-  /** Somebody was refused without having a transaction in flight. */
+  /** Records a rejection that happened outside a transaction, such as a failed connection. */
   miss(at: Nanoseconds): void {
     if (this.missingSince < 0) this.missingSince = at;
   }
@@ -49,7 +49,7 @@ export class Demand {
     if (this.missingSince >= 0) this.missingSince = at;
   }
 
-  /** The longest time without success up to now; null if none was ever asked for. */
+  /** The longest interval without a success so far; null if nothing was attempted. */
   longestOutage(now: Nanoseconds): { from: Nanoseconds; lasted: Nanoseconds } | null {
     const { missingSince, longest } = this;
     const open = missingSince < 0 ? -1 : now - missingSince;

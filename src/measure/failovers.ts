@@ -4,40 +4,40 @@ import type { Observed } from './observed.ts';
 import { Routes } from './routes.ts';
 
 /**
- * A change of leader as a chain of instants. The phases between them are those of a lost host under
- * Patroni (`PHASES`); each is 0 or more, and they add up to the total.
+ * The timestamps of a leader change. The phases between them (`PHASES`) follow the loss of a host
+ * under Patroni; none is negative, and they add up to the total.
  */
 export interface Failover {
   readonly from: number;
   readonly to: number;
   /**
-   * The last fault that struck the leader, or without one its last renewal of the key; of a change
-   * that was asked for, when the old leader stopped taking writes.
+   * The time of the last fault on the leader, or else of its last key renewal. For a switchover,
+   * the time at which the old leader stopped accepting writes.
    */
   readonly failedAt: Nanoseconds;
-  /** The lease's end, `ttl` after the last renewal; the key's end if that came first. */
+  /** When the lease expired (`ttl` after the last renewal), or the key vanished if earlier. */
   readonly detectedAt: Nanoseconds;
   readonly keyGoneAt: Nanoseconds;
   readonly acquiredAt: Nanoseconds;
-  /** The agent gave the key up; the lease had not run out. */
+  /** The agent released the key before the lease expired. */
   readonly released: boolean;
-  /** The old leader was shut down in order, and not lost. */
+  /** The old leader was shut down cleanly rather than lost. */
   readonly shutDown: boolean;
-  /** The rule that kept the new leader from leading until then, of `ha/patroni/rules.ts`. */
+  /** The rule of `ha/patroni/rules.ts` that blocked the new leader at first, or null. */
   readonly refusedBy: number | null;
   /** An etcd member became leader between the failure and the new key. */
   readonly etcdLeaderChanged: boolean;
-  /** Nobody took over: it lost the key before it was promoted, or nobody had replaced it. */
+  /** No takeover happened: the winner lost the key before promotion, or was already the primary. */
   isVoid: boolean;
   promotedAt: Nanoseconds | null;
   /** The new timeline; -1 before the promotion. */
   branch: number;
   routedAt: Nanoseconds | null;
-  /** The first write on the new timeline that a client was told of. */
+  /** When the first write on the new timeline was acknowledged. */
   firstWriteAt: Nanoseconds | null;
 }
 
-/** The end of the leader key, as long as nobody new holds it. */
+/** The loss of the leader key, kept until another server acquires it. */
 interface Loss {
   readonly from: number;
   readonly at: Nanoseconds;
@@ -45,40 +45,40 @@ interface Loss {
   readonly detectedAt: Nanoseconds;
   readonly released: boolean;
   readonly shutDown: boolean;
-  /** The last rule that kept each server from leading since. */
+  /** The last rule that has blocked each server from promotion since. */
   readonly refused: Map<number, number>;
 }
 
 const NOBODY = -1;
 
-/** Agents and stores differ by less about when a lease began. */
+/** An upper bound on how far an agent and the DCS disagree about when a lease began. */
 const LEASE_SLACK = SECOND;
 
-/** Whether a key that ended at an instant did so although it had been renewed recently. */
+/** Whether a key that vanished at `goneAt` was released rather than left to expire. */
 export function isReleased(run: Observed, renewedAt: Nanoseconds, goneAt: Nanoseconds): boolean {
   return run.leaderTtl !== null && goneAt < renewedAt + run.leaderTtl - LEASE_SLACK;
 }
 
-/** Follows the leader key and what comes after it has changed hands. */
+/** Tracks the leader key, and the promotion, routing and first write after each change. */
 export class Failovers {
-  /** Those that nobody asked for. */
+  /** Unplanned leader changes. */
   readonly list: Failover[] = [];
-  /** Those that somebody asked for. */
+  /** Requested leader changes (switchovers). */
   readonly asked: Failover[] = [];
   switchovers = 0;
   promotions = 0;
   private readonly run: Observed;
   private holder: number;
-  /** The last holder, and how it lost the key. */
+  /** The previous holder's loss of the key. */
   private loss: Loss | null = null;
   private switchoverAsked = false;
   private etcdLeaderSince: Nanoseconds = -1;
   private open: Failover | null = null;
-  /** The last leader that took writes as such. */
+  /** The last leader that ran as a primary. */
   private led: number;
   private readonly renewedAt: Nanoseconds[];
   private readonly struckAt: Nanoseconds[];
-  /** When a server stopped taking writes. */
+  /** When each server last stopped accepting writes. */
   private readonly closedAt: Nanoseconds[];
   private readonly shutDown: boolean[];
   private readonly routes: Routes;
@@ -153,7 +153,7 @@ export class Failovers {
     });
   }
 
-  /** From the first change of leader on: commits are many, and failovers few. */
+  /** Observes commits only from the first leader change on, to keep other runs fast. */
   private awaitWrites({ workload }: Observed): void {
     workload.commitAcknowledged.observe((at, _, branch) => {
       if (this.open === null || this.open.branch !== branch) return;
@@ -216,14 +216,14 @@ export class Failovers {
     return failover;
   }
 
-  /** The run is over: what no write has ended is known as far as it came. */
+  /** At the end of the run, sets the routing time of a failover that saw no write. */
   conclude(): void {
     const { open } = this;
     if (open === null || open.promotedAt === null) return;
     open.routedAt = this.routes.openedSoFar(open.to, open.promotedAt);
   }
 
-  /** The first write. */
+  /** Completes a failover at its first acknowledged write. */
   private complete(failover: Failover, at: Nanoseconds): void {
     failover.routedAt = this.routes.openedAt(failover.to, failover.promotedAt!);
     failover.firstWriteAt = at;
@@ -240,7 +240,7 @@ export type Phase =
   | 'reconnect'
   | 'total';
 
-/** What each phase is, and how long it took; null: it is not over. */
+/** Each phase's name, description and duration; the duration is null until the phase ends. */
 export const PHASES: readonly {
   readonly name: Phase;
   readonly doc: string;

@@ -6,7 +6,7 @@ import type { SharedMeters } from './shared-meters.ts';
 
 export type MetricKind = 'number' | 'distribution' | 'gauge';
 
-/** One metric, or one for each server, transaction, ...: `<server>` stands for any of them. */
+/** Defines a metric, or a set of them if the name has a placeholder such as `<server>`. */
 export interface MetricDefinition {
   readonly name: string;
   /** A distribution and a gauge have the suffixes of `SUFFIXES`. */
@@ -17,7 +17,7 @@ export interface MetricDefinition {
 
 const QUANTILES = ['p50', 'p90', 'p95', 'p99', 'p999'] as const;
 
-/** What stands behind the name of a metric, by its kind. */
+/** The name suffixes of each kind of metric. */
 export const SUFFIXES: { readonly [kind in MetricKind]: readonly string[] } = {
   number: [],
   distribution: ['mean', 'min', 'max', ...QUANTILES, 'count'],
@@ -26,11 +26,11 @@ export const SUFFIXES: { readonly [kind in MetricKind]: readonly string[] } = {
 
 /** Measures one run. */
 export interface Meter {
-  /** The warm-up is over: what was counted so far is forgotten, what is going on is not. */
+  /** Resets counters at the end of the warm-up. Ongoing state is kept. */
   restart(): void;
-  /** Looks at what no event tells of, some 200 times in a run. */
+  /** Samples state that has no event. Called about 200 times per run. */
   look?(): void;
-  /** The run is over. */
+  /** Writes the metrics. Also called during the run for gauges that alerts read. */
   report(sheet: MetricSheet): void;
 }
 
@@ -40,7 +40,7 @@ export interface MetricFamily {
   measure(run: Observed, shared: SharedMeters): Meter;
 }
 
-/** Where a run's metrics are written down, by dotted name; null: no observations. */
+/** Collects a run's metrics by dotted name. A null value means no observations. */
 export class MetricSheet {
   readonly values = new Map<string, number | null>();
   /** How long the run was observed after its warm-up. */
@@ -54,7 +54,7 @@ export class MetricSheet {
     this.values.set(name, value);
   }
 
-  /** `unit` 1e-9 turns nanoseconds into seconds. */
+  /** Writes a distribution, scaled by `unit` (1e-9 converts nanoseconds to seconds). */
   distribution(name: string, histogram: Histogram, unit: number): void {
     const summary = histogram.summary(unit);
     for (const suffix of SUFFIXES.distribution) {
@@ -69,11 +69,11 @@ export class MetricSheet {
   }
 }
 
-/** All transactions together, one of them, or one group of clients. */
+/** The scope of a metric: all transactions, one transaction type or one client group. */
 export interface Scope {
-  /** `` or `transactions.NAME.` or `clients.NAME.`. */
+  /** Empty, `transactions.NAME.` or `clients.NAME.`. */
   readonly prefix: string;
-  /** Null: every group, every transaction. */
+  /** The client group's index, or null for all. The same holds for `transaction`. */
   readonly group: number | null;
   readonly transaction: number | null;
 }
@@ -94,7 +94,7 @@ export function scopesOf(run: Observed): Scope[] {
   ];
 }
 
-/** The definitions once for all, once by transaction and once by group of clients. */
+/** Repeats definitions for each scope: overall, per transaction type and per client group. */
 export function underScopes(metrics: readonly MetricDefinition[]): MetricDefinition[] {
   const scopes = [
     { prefix: '', of: '' },

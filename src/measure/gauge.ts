@@ -1,12 +1,12 @@
 import { type Nanoseconds, NEVER } from '../kernel/time.ts';
 import { Histogram, type UsualQuantiles, usualQuantiles } from './histogram.ts';
 
-/** Who knows what time it is: the simulation. */
+/** A source of simulated time. */
 export interface Clock {
   readonly now: Nanoseconds;
 }
 
-/** The numbers that every gauge in a report has; null if no time has passed. */
+/** The statistics reported for every gauge; null if no time has passed. */
 export interface GaugeSummary extends UsualQuantiles {
   mean: number | null;
   min: number | null;
@@ -15,11 +15,11 @@ export interface GaugeSummary extends UsualQuantiles {
 }
 
 /**
- * A quantity that keeps its value until it is set again: connections, bytes retained, a queue. All
- * its statistics are weighted by time: a value that lasted no time was never there. Quantiles come
- * from a log-linear histogram (0.4 %) of multiples of `resolution`; mean, minimum and maximum are
- * exact. A summary's `end` is a value that is there, however shortly: it counts for minimum and
- * maximum. Values are 0 or more.
+ * A non-negative quantity that keeps its value until it is set again, such as a connection count or
+ * queue length. Statistics are time-weighted, so a value held for no time does not count. The
+ * exception is a summary's `end` value, which counts towards its minimum and maximum. Quantiles
+ * come from a log-linear histogram of multiples of `resolution` (0.4 % error); mean, minimum and
+ * maximum are exact.
  */
 export class Gauge {
   private readonly clock: Clock;
@@ -43,7 +43,7 @@ export class Gauge {
     return this.current;
   }
 
-  /** The account is settled when the value changes: the same one again costs nothing. */
+  /** Sets the value. Setting the same value again costs nothing. */
   set(value: number, now = this.clock.now): void {
     if (value === this.current) return;
     if (now !== this.since) this.settle(now);
@@ -54,7 +54,7 @@ export class Gauge {
     this.set(this.current + change);
   }
 
-  /** Forgets the past but not the value: called when the warm-up ends. */
+  /** Resets the statistics at the end of the warm-up, keeping the current value. */
   restart(): void {
     this.weights.clear();
     this.integral = 0;
@@ -82,7 +82,7 @@ export class Gauge {
     return this.ofSteps(this.settled().quantile(p));
   }
 
-  /** The usual numbers up to now, each times `unit`. */
+  /** The statistics so far, multiplied by `unit`. */
   summary(unit = 1): GaugeSummary {
     const scaled = (value: number | null) => (value === null ? null : value * unit);
     const { current, min, max } = this;
@@ -95,13 +95,13 @@ export class Gauge {
     };
   }
 
-  /** Of a number of steps that the histogram tells. */
+  /** Converts a histogram value, in multiples of `resolution`, to the gauge's unit. */
   private ofSteps(steps: number | null): number | null {
     if (steps === null) return null;
     return Math.min(this.largest, Math.max(this.smallest, steps * this.resolution));
   }
 
-  /** With all its time up to now. */
+  /** The histogram, updated to the current time. */
   private settled(): Histogram {
     this.settle(this.clock.now);
     return this.weights;
@@ -119,9 +119,9 @@ export class Gauge {
 }
 
 /**
- * How old something is: the age of the oldest WAL not yet replayed, of a snapshot, of a leader's
- * last heartbeat. It rises by itself with the clock and falls when a younger thing takes the place
- * of the old one; between two changes every age on the way weighs the same. In nanoseconds.
+ * The age of something in nanoseconds, such as the oldest unreplayed WAL or a snapshot. It rises
+ * with the clock and drops when a newer item replaces the old one. Between two changes, every age
+ * passed through has equal weight.
  */
 export class AgeGauge {
   private readonly clock: Clock;
@@ -134,19 +134,19 @@ export class AgeGauge {
     this.since = clock.now;
   }
 
-  /** The age now; 0 while there is nothing. */
+  /** The current age; 0 if there is no item. */
   get value(): Nanoseconds {
     return this.born === NEVER ? 0 : this.clock.now - this.born;
   }
 
-  /** What is measured was born at this instant; `NEVER`: there is nothing, its age is 0. */
+  /** Sets the item's creation time. `NEVER` means there is no item, with an age of 0. */
   bornAt(instant: Nanoseconds, now = this.clock.now): void {
     if (instant === this.born) return;
     this.settle(now);
     this.born = instant;
   }
 
-  /** Forgets the past but not the present: called when the warm-up ends. */
+  /** Resets the statistics at the end of the warm-up, keeping the current item. */
   restart(): void {
     this.weights.clear();
     this.since = this.clock.now;
@@ -164,13 +164,13 @@ export class AgeGauge {
     return this.settled().quantile(p);
   }
 
-  /** The usual numbers up to now, each times `unit` (1e-9 for seconds). */
+  /** The statistics so far, multiplied by `unit` (1e-9 for seconds). */
   summary(unit = 1): GaugeSummary {
     const { count: _, ...statistics } = this.settled().summary(unit);
     return { ...statistics, end: this.value * unit };
   }
 
-  /** With all its time up to now. */
+  /** The histogram, updated to the current time. */
   private settled(): Histogram {
     this.settle(this.clock.now);
     return this.weights;

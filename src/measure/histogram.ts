@@ -1,8 +1,8 @@
 /**
- * A distribution in bounded memory. Values fall into buckets that are 1/128 of their power of two
- * wide (a log-linear histogram, as HdrHistogram has it), so a quantile is off by at most 0.4 % of
- * its value; count, sum, mean, minimum and maximum are exact. Two histograms merge into what one
- * would have held, whatever the order.
+ * A distribution in bounded memory. Each power of two is split into 128 buckets (a log-linear
+ * histogram, as in HdrHistogram), so a quantile is off by at most 0.4 %. Count, sum, mean, minimum
+ * and maximum are exact. Merging histograms in any order gives the same result as recording into
+ * one.
  */
 const SUB_BUCKETS = 128;
 const MOST_BUCKETS = 54 * SUB_BUCKETS; // whole numbers up to 2^53
@@ -19,7 +19,7 @@ const LOWER_BOUNDS = Float64Array.from({ length: MOST_BUCKETS + 1 }, (_, bucket)
 });
 
 const EMPTY = new Float64Array(0);
-/** So many observations are kept as they came before they go into their buckets. */
+/** The number of observations buffered before they are added to buckets. */
 const NOTED = 32;
 
 /** The quantiles that every distribution and every gauge in a report has. */
@@ -31,7 +31,7 @@ export interface UsualQuantiles {
   p999: number | null;
 }
 
-/** The numbers that every distribution in a report has; null where there were no observations. */
+/** The statistics reported for every distribution; null without observations. */
 export interface DistributionSummary extends UsualQuantiles {
   mean: number | null;
   min: number | null;
@@ -39,7 +39,7 @@ export interface DistributionSummary extends UsualQuantiles {
   count: number;
 }
 
-/** Those of a histogram, each turned into what is to be shown. */
+/** The reported quantiles of a histogram, each converted by `shown`. */
 export function usualQuantiles(
   histogram: Histogram,
   shown: (value: number | null) => number | null,
@@ -50,35 +50,35 @@ export function usualQuantiles(
 }
 
 /**
- * Whole numbers from 0 to 2^53 - 1, nanoseconds as a rule, each with a weight (1 as a rule).
+ * A histogram of weighted integers from 0 to 2^53 - 1, usually nanoseconds with a weight of 1.
  *
- * A run has hundreds of histograms and comes by each of them now and then, when nothing of it is in
- * the processor's caches any more: so an observation is only noted, and counted with others.
+ * A run has hundreds of histograms, and each has usually left the CPU cache by its next use.
+ * Observations are therefore buffered and bucketed in batches.
  */
 export class Histogram {
-  /** Weight, sum and extremes of all but `atZero`. */
+  /** Weight, sum and extremes, excluding `atZero`. */
   private weight = 0;
   private total = 0;
   private smallest = Number.POSITIVE_INFINITY;
   private largest = 0;
-  /** Weight of the value 0, and rises from it: most quantities are there most of the time. */
+  /** The weight of the value 0, and the number of rises from it. Most gauges are usually at 0. */
   private atZero = 0;
   private risesFromZero = 0;
-  /** Buckets are kept from this one on, as far as they are needed: values lie close as a rule. */
+  /** The first allocated bucket. Only the range in use is allocated, and it is usually narrow. */
   private firstBucket = 0;
   private counts = EMPTY;
-  /** Rises that begin in a bucket less those that end in it; those between have its whole width. */
+  /** Per bucket, rises that start minus rises that end. A rise covers the buckets between fully. */
   private rises = EMPTY;
   private notes = EMPTY;
   private noted = 0;
 
-  /** One observation: a whole number, 0 or more. */
+  /** Records one non-negative integer. */
   record(value: number): void {
     if (this.noted === this.notes.length) this.makeRoom();
     this.notes[this.noted++] = value;
   }
 
-  /** How many observations there are, or their total weight. */
+  /** The number of observations, or their total weight. */
   get count(): number {
     this.settle();
     return this.weight + this.atZero;
@@ -90,17 +90,14 @@ export class Histogram {
     return this.total;
   }
 
-  /** As many equal observations as `weight` says. */
+  /** Records a value with the given weight. */
   recordWeighted(value: number, weight: number): void {
     if (weight <= 0) return;
     if (value === 0) this.atZero += weight;
     else this.tally(value, weight);
   }
 
-  /**
-   * All values from `from` up to `to`, each with a weight of 1, so `to - from` in all: what an age
-   * contributes that rises from one to the other.
-   */
+  /** Records every value from `from` to `to` with weight 1, as a rising age passes through them. */
   recordRise(from: number, to: number): void {
     if (from === 0) this.risesFromZero++;
     else this.markRise(from, 1);
@@ -132,7 +129,7 @@ export class Histogram {
     return this.quantiles([p])[0]!;
   }
 
-  /** The same for several shares, smallest first, in one go through the buckets. */
+  /** Computes several quantiles in one pass. `shares` must be in ascending order. */
   quantiles(shares: readonly number[]): (number | null)[] {
     const { count, min, largest, counts, rises, firstBucket, atZero, risesFromZero } = this;
     if (min === null) return shares.map(() => null);
@@ -156,7 +153,7 @@ export class Histogram {
     return values;
   }
 
-  /** All observations of the other histogram are this one's too. */
+  /** Adds all observations of another histogram. */
   merge(other: Histogram): void {
     this.settle();
     other.settle();
@@ -172,7 +169,7 @@ export class Histogram {
     if (other.largest > this.largest) this.largest = other.largest;
   }
 
-  /** Forgets everything: called when the warm-up ends. */
+  /** Removes all observations, at the end of the warm-up. */
   clear(): void {
     this.counts.fill(0);
     this.rises.fill(0);
@@ -180,7 +177,7 @@ export class Histogram {
     this.smallest = Number.POSITIVE_INFINITY;
   }
 
-  /** The usual numbers, in another unit: `summary(1e-9)` turns nanoseconds into seconds. */
+  /** The statistics multiplied by `unit`: `summary(1e-9)` converts nanoseconds to seconds. */
   summary(unit = 1): DistributionSummary {
     const scaled = (value: number | null) => (value === null ? null : value * unit);
     const { mean, min, max, count } = this;
@@ -202,19 +199,19 @@ export class Histogram {
     else this.settle();
   }
 
-  /** Counts what has been put off. */
+  /** Adds the buffered observations to their buckets. */
   private settle(): void {
     const { notes, noted } = this;
     this.noted = 0;
     for (let i = 0; i < noted; i++) this.recordWeighted(notes[i]!, 1);
   }
 
-  /** A rise begins (1) or ends (-1) at a value: of its bucket it has what lies above, or below. */
+  /** Marks the start (1) or end (-1) of a rise, which covers only part of that bucket. */
   private markRise(value: number, sign: 1 | -1): void {
     const bucket = bucketOf(value);
     const weight = sign * (LOWER_BOUNDS[bucket]! - value);
     const place = bucket - this.firstBucket;
-    const hasRoom = place >>> 0 < this.rises.length; // nearly always, and spares a call
+    const hasRoom = place >>> 0 < this.rises.length; // usually true; saves a call
     if (hasRoom) {
       this.counts[place]! += weight;
       this.rises[place]! += sign;
@@ -234,7 +231,7 @@ export class Histogram {
     return bucket - this.firstBucket;
   }
 
-  /** Makes room for a bucket, and for values from a quarter of its own to four times them. */
+  /** Allocates a bucket, with a margin from a quarter of its values to four times them. */
   private widen(bucket: number): void {
     const kept = this.counts === EMPTY ? bucket : this.firstBucket;
     const first = Math.max(0, Math.min(kept, bucket - MARGIN));

@@ -1,7 +1,7 @@
 import type { Nanoseconds } from '../kernel/time.ts';
 import { groupsOfSessions, type Observed } from './observed.ts';
 
-/** Arrivals that no session has taken, oldest first: a ring that doubles. */
+/** A growable ring buffer of arrivals waiting for a session, oldest first. */
 class Arrivals {
   private at = new Float64Array(64);
   private transaction = new Int32Array(64);
@@ -19,7 +19,7 @@ class Arrivals {
     this.transaction[place] = transaction;
   }
 
-  /** The instant of the oldest; NaN if there is none. */
+  /** Removes the oldest arrival and returns its time; NaN if there is none. */
   shift(): Nanoseconds {
     if (this.length === 0) return Number.NaN;
     return this.at[this.head++ & (this.at.length - 1)]!;
@@ -47,23 +47,23 @@ class Arrivals {
 }
 
 /**
- * The transactions that have been invoked and have not ended, from the clients' events alone:
- * those that a session runs, and arrivals of an open loop that wait for a session. It also keeps
- * both sides of Little's law, the area under their number and the sum of the times that they took.
+ * Tracks transactions in flight from client events: those running in a session, and open-loop
+ * arrivals waiting for one. It also keeps both sides of Little's law: the time integral of their
+ * number, and the sum of their durations.
  */
 export class InFlight {
-  /** The integral of their number over time, up to the last event. */
+  /** The time integral of the number in flight, up to the last event. */
   area = 0;
-  /** The times that ended transactions took: as sessions report them if they were acknowledged. */
+  /** The total duration of finished transactions, using the reported latency of successful ones. */
   sojourns = 0;
-  /** The first thing that cannot be: a session with two transactions, an arrival out of turn. */
+  /** The first inconsistency seen, such as two transactions in a session; null if none. */
   disorder: string | null = null;
   private count = 0;
   private changedAt: Nanoseconds;
   private readonly clock: { readonly now: Nanoseconds };
   private readonly groupOf: Int32Array;
   private readonly queues: readonly Arrivals[];
-  /** Per session when its transaction was invoked, NaN: it runs none; and which it is. */
+  /** Per session, when its current transaction was invoked; NaN if it is idle. */
   private readonly since: Float64Array;
   private readonly transaction: Int32Array;
 
@@ -84,19 +84,19 @@ export class InFlight {
     workload.unknown.observe((at, session) => this.end(at, session, -1));
   }
 
-  /** How many sessions run a transaction. */
+  /** The number of sessions running a transaction. */
   get running(): number {
     let running = 0;
     for (const since of this.since) if (since >= 0) running++;
     return running;
   }
 
-  /** How many arrivals of a group wait for a session. */
+  /** The number of a group's arrivals waiting for a session. */
   waiting(group: number): number {
     return this.queues[group]!.length;
   }
 
-  /** Each transaction in flight, with the instant at which it was invoked. */
+  /** Visits each transaction in flight, with the time it was invoked. */
   forEach(visit: (group: number, transaction: number, since: Nanoseconds) => void): void {
     this.since.forEach((since, session) => {
       if (since >= 0) visit(this.groupOf[session]!, this.transaction[session]!, since);
@@ -108,7 +108,7 @@ export class InFlight {
     });
   }
 
-  /** Both sides of Little's law up to now; equal unless a latency is not what it says. */
+  /** Both sides of Little's law so far. They differ only if a reported latency is wrong. */
   little(): { area: number; sojourns: number } {
     const { now } = this.clock;
     let { sojourns } = this;
@@ -142,7 +142,7 @@ export class InFlight {
     this.transaction[session] = transaction;
   }
 
-  /** `latency` -1: nobody reports how long it took. */
+  /** `latency` is -1 if the session reported none. */
   private end(at: Nanoseconds, session: number, latency: Nanoseconds): void {
     this.change(at, -1);
     const since = this.since[session]!;

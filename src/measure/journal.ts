@@ -1,15 +1,15 @@
 import type { Nanoseconds } from '../kernel/time.ts';
 import type { Recorder, Topic } from '../kernel/trace.ts';
 
-/** So many events of one server are read in a row. */
+/** The number of events buffered per server before they are read. */
 export const BATCH = 2048;
-/** So many numbers are made ready at a time. */
+/** The number of array elements prefetched at a time. */
 const STRETCH = 512;
 
 /**
- * Events of one server, oldest first: at every `stride`th place from `first` up to `end` stands an
- * instant, and behind it the fields that follow the server's number. They are written over once
- * they have been read.
+ * One server's events, oldest first. Entries start at every `stride`th index from `first` up to
+ * `end`, and hold the time followed by the fields after the server index. They are overwritten
+ * after being read.
  */
 export interface Entries {
   readonly numbers: Float64Array;
@@ -21,19 +21,19 @@ export interface Entries {
 type Reader = (server: number, entries: Entries) => void;
 
 /**
- * Events of one kind, whose first field is a server, read later: server by server, many in a row.
- * What a meter keeps of sixteen standbys is more than the processor's caches hold beside the model,
- * and each event would fetch its part anew; a line in a journal is written where the last one was.
+ * Buffers events of one topic, whose first field is a server index, and delivers them in batches
+ * per server. Meter state for sixteen standbys does not fit in the CPU cache beside the model, so
+ * handling each event at once would miss the cache, whereas journal writes are sequential.
  */
 export class Journal implements Recorder {
   private readonly readers: Reader[] = [];
   /** Numbers in an entry: two or four. */
   private readonly width: number;
-  /** The first entry of each server, then the second of each: standbys keep step as a rule. */
+  /** Interleaved by server, because standbys usually advance together. */
   private readonly numbers: Float64Array;
-  /** By server, where its next entry goes. */
+  /** Per server, the index of its next entry. */
   private readonly ends: Int32Array;
-  /** Nothing has been written from here on since the last reading. */
+  /** The end of the prefetched range. Nothing beyond it was written since the last read. */
   private readyEnd = 0;
 
   constructor(topic: Topic<number[]>, servers: number) {
@@ -44,13 +44,13 @@ export class Journal implements Recorder {
     topic.recordTo(this);
   }
 
-  /** Has the reader hear of each event, some time after it. */
+  /** Registers a reader, which receives each event some time after it happened. */
   observe(reader: Reader): this {
     this.readers.push(reader);
     return this;
   }
 
-  /** Brings the readers up to date: before they report, and before they look at anything else. */
+  /** Delivers all buffered events. Readers call this before reporting or reading other state. */
   read(): void {
     const { numbers, ends, width } = this;
     this.readyEnd = 0;
@@ -77,8 +77,8 @@ export class Journal implements Recorder {
   }
 
   /**
-   * Wiping brings the next stretch into the caches in one go. Without it every fourth event would
-   * wait for a line of memory, which takes longer than all else that is done with the four.
+   * Zeroes the next block to load it into the CPU cache in one pass. Otherwise every fourth event
+   * would wait for a cache line, which takes longer than all other work on those four events.
    */
   private goOn(next: number): void {
     const { numbers } = this;

@@ -13,7 +13,7 @@ import { acknowledgedIsDurableOrLost, invokedIsAccountedFor, little } from './la
 import type { Observed } from './observed.ts';
 import type { SharedMeters } from './shared-meters.ts';
 
-/** What is checked in every run, from its first event to its last, warm-up included. */
+/** The consistency checks made throughout every run, including the warm-up. */
 export function lawsOf(run: Observed, { ledger, inFlight }: SharedMeters): Law[] {
   return [
     acknowledgedIsDurableOrLost(run, ledger),

@@ -8,46 +8,46 @@ import { groupsOfSessions, type Observed, type ObservedServer, sessionName } fro
 import type { LostCommit } from './result.ts';
 import { type Kept, keptBranches, survivorsOf } from './survivor.ts';
 
-/** Commits by what became of them. */
+/** Commit counts by outcome. */
 export interface CommitCounts {
-  /** A client was told that they are committed. */
+  /** Commits acknowledged to a client. */
   acknowledged: number;
-  /** Of these, in the history that survives, and not. */
+  /** Acknowledged commits in the surviving history; `lost` counts the rest. */
   durable: number;
   lost: number;
   /** Acknowledged with Postgres's warning that the wait for standbys was cancelled. */
   unreplicated: number;
-  /** The connection broke before the answer. */
+  /** Commits whose connection broke before the response. */
   unknown: number;
-  /** Of these, in the history that survives. */
+  /** Unknown commits that are in the surviving history. */
   phantom: number;
 }
 
 export interface LedgerReport {
   /** The whole run, warm-up included. */
   readonly all: CommitCounts;
-  /** After the warm-up: of all, and by group of clients. */
+  /** After the warm-up; `byGroup` splits the same counts by client group. */
   readonly counted: CommitCounts;
   readonly byGroup: readonly CommitCounts[];
-  /** Servers whose WAL is what survives, one for each cluster. */
+  /** The server whose WAL is the surviving history, for each cluster. */
   readonly survivors: readonly ObservedServer[];
-  /** How many commits were lost for what reason, warm-up included; first loss first. */
+  /** Lost commits per cause, including the warm-up, in order of first occurrence. */
   readonly causes: ReadonlyMap<string, number>;
-  /** The first of those lost after the warm-up, at most 100,000. */
+  /** The first commits lost after the warm-up, at most 100,000. */
   readonly losses: readonly LostCommit[];
-  /** Of the whole run, the first loss of which the client had not been warned. */
+  /** The run's first lost commit that was acknowledged without a warning. */
   readonly firstLoss: LostCommit | null;
-  /** The first commit whose answer never came and that survives; its cause is not known here. */
+  /** The first commit that survived although its client got no response. */
   readonly firstPhantom: Omit<LostCommit, 'cause'> | null;
 }
 
-/** Losses that are listed one by one: all of any run but a monstrous one. */
+/** The maximum number of losses listed individually. */
 const MOST_LOSSES = 100_000;
 
 /**
- * Every commit that a client was told of, and every one whose answer never came; and after the run
- * what became of each, in the history that survives (`survivor.ts`): the WAL of the server that
- * leads at the end. Invariant: acknowledged = durable + lost, each loss with its cause.
+ * Records every acknowledged commit and every commit with an unknown outcome. After the run it
+ * checks each against the surviving history, the WAL of the final primary (`survivor.ts`).
+ * Invariant: acknowledged = durable + lost, and every loss has a cause.
  */
 export class Ledger {
   readonly acknowledged = new CommitColumns();
@@ -69,14 +69,14 @@ export class Ledger {
     });
   }
 
-  /** What became of all commits so far: asked for once, when the run is over. */
+  /** The outcome of all commits. Computed on first use, so read it only after the run. */
   get report(): LedgerReport {
     this.closed ??= new Audit(this.run, this.chronicle, this.crashes).report(this, MOST_LOSSES);
     return this.closed;
   }
 }
 
-/** Holds every commit against the histories that survive. */
+/** Checks every commit against the surviving histories. */
 class Audit {
   private readonly run: Observed;
   private readonly chronicle: Chronicle;
@@ -167,7 +167,7 @@ class Audit {
     return `acknowledged with the warning that it might not be replicated; ${cause}`;
   }
 
-  /** Where a commit counts: before the warm-up ends only in `all`. */
+  /** The counters that a commit adds to; during the warm-up, only `all`. */
   private countsOf(commits: CommitColumns, row: number): readonly CommitCounts[] {
     if (commits.at(row) < this.run.warmup) return this.beforeWarmup;
     const group = this.groupOf[commits.session(row)] ?? -1;

@@ -15,28 +15,29 @@ import type { InvariantResult, LostCommit, Outage, RunEvent } from './result.ts'
 import type { SeriesPoints } from './series.ts';
 import { SharedMeters } from './shared-meters.ts';
 
-/** What came out of a run. */
+/** The measurements of one run. */
 export interface Measured {
-  /** By dotted name, SI base units; null: no observations. */
+  /** Values by dotted name, in SI base units; null means no observations. */
   readonly metrics: ReadonlyMap<string, number | null>;
   readonly series: { [name: string]: SeriesPoints };
   readonly ledger: LedgerReport;
-  /** The first of the commits that were lost after the warm-up. */
+  /** The first commits lost after the warm-up. */
   readonly losses: LostCommit[];
-  /** Those after the warm-up. */
+  /** Failovers after the warm-up. */
   readonly failovers: readonly Failover[];
   readonly outages: Outage[];
   readonly invariants: InvariantResult[];
-  /** When alerts fired, and when that was over. */
+  /** When alerts fired and resolved. */
   readonly alerts: RunEvent[];
-  /** Laws of the simulator that did not hold, in words. */
+  /** Messages of the simulator's consistency checks that failed. */
   readonly lawsBroken: string[];
 }
 
 /**
- * Everything that observes a run: made before its first step, told when the warm-up ends, asked
- * once when it is over. It only reads.
+ * All observers of a run. Create it before the first event, call `look` whenever the clock reaches
+ * `dueAt`, and call `finish` once at the end. It never changes the model.
  *
+ * Example:
  *     const measures = new Measures(observed);
  *     for (; measures.dueAt <= duration; measures.look()) sim.run(measures.dueAt);
  *     sim.run(duration);
@@ -51,7 +52,7 @@ export class Measures {
   private readonly overTime: OverTime;
   private readonly outages: Outages;
   private readonly alerts: Alerts;
-  /** Those of the families that alerts look at. */
+  /** The meters whose gauges alert rules read. */
   private readonly watched: readonly Meter[];
   private warm: boolean;
 
@@ -74,12 +75,12 @@ export class Measures {
     this.watched = this.meters.filter((_, family) => families.has(family));
   }
 
-  /** The next instant at which the clock has to stand still, for `look`. */
+  /** The next time at which the simulation must pause for `look`. */
   get dueAt(): Nanoseconds {
     return Math.min(this.warm ? NEVER : this.run.warmup, this.alerts.dueAt);
   }
 
-  /** The clock shows `dueAt`: the warm-up is over, or alerts are evaluated. */
+  /** Ends the warm-up or evaluates alerts. Call when the clock is at `dueAt`. */
   look(): void {
     const { clock, warmup } = this.run;
     if (!this.warm && clock.now === warmup) this.atWarmup();
@@ -89,7 +90,7 @@ export class Measures {
     this.alerts.look(clock.now, (gauge) => sheet.values.get(`${gauge}.end`));
   }
 
-  /** The clock stands at the end of the warm-up: metrics forget what was before it. */
+  /** Resets the metrics. The clock must be exactly at the end of the warm-up. */
   atWarmup(): void {
     const { clock, warmup } = this.run;
     if (clock.now !== warmup) {
@@ -100,14 +101,14 @@ export class Measures {
     this.warm = true;
   }
 
-  /** Now and then, at any time: laws and meters look at what no event tells of. */
+  /** Lets meters and checks sample state that has no event. May be called at any time. */
   inspect(): void {
     for (const meter of this.meters) meter.look?.();
     for (const law of this.laws) law.look?.();
     this.overTime.look();
   }
 
-  /** The run is over, now. One that ended in its warm-up has no observations. */
+  /** Collects the results. A run that ended during its warm-up has no observations. */
   finish(): Measured {
     const { clock, warmup } = this.run;
     if (!this.warm) {

@@ -16,8 +16,8 @@ import type { WorkloadEvents } from '../workload/events.ts';
 import type { Script } from '../workload/script.ts';
 
 /*
- * A run as those who measure it see it: its events, and what may be read of its components. The
- * simulator's own classes have these shapes; nothing in here can be told to do anything.
+ * Read-only views of a run for measurement: its events and the readable state of its components.
+ * The model's classes satisfy these interfaces structurally.
  */
 
 export interface ObservedHost {
@@ -28,13 +28,13 @@ export interface ObservedHost {
     readonly servers: number;
     readonly served: Nanoseconds;
     readonly idle: Nanoseconds;
-    /** Time that cores have been there, if their number can change. */
+    /** Total core time available so far, if the number of cores can change. */
     readonly offered?: Nanoseconds;
-    /** Visits for which a core changed from one process to another, and what that cost in all. */
+    /** The number of context switches; `switchTime` is their total cost. */
     readonly switches?: number;
     readonly switchTime?: Nanoseconds;
   };
-  /** `kills`: processes that the kernel has killed for want of memory. */
+  /** `kills` counts processes ended by the OOM killer. */
   readonly memory: { readonly kills: number };
   readonly disk: {
     readonly occupiedBytes: number;
@@ -57,10 +57,10 @@ export interface ObservedTable {
     readonly pages: number;
     readonly live: number;
     readonly dead: number;
-    /** Versions ever made, and those that pruning and vacuum have removed. */
+    /** Row versions ever created; `removed` counts those that pruning and vacuum removed. */
     readonly inserted: number;
     readonly removed: number;
-    /** The newest transaction that had ended one of these. */
+    /** The newest xmax among the removed versions. */
     readonly newestRemovedXid: number;
     /** Live and dead versions, counted page by page. */
     readonly changed: { census(): { readonly live: number; readonly dead: number } };
@@ -72,7 +72,7 @@ export interface ObservedTable {
   readonly toast?: { readonly table: { readonly pages: number } } | null;
 }
 
-/** A heavyweight lock with the modes of each holder as a mask, and who waits for it, in turn. */
+/** A heavyweight lock: each holder's modes as a bit mask, and the wait queue in order. */
 export interface ObservedLock {
   readonly kind: string;
   readonly id: number;
@@ -86,7 +86,7 @@ export interface ObservedLockOwner {
   readonly waitMode: number;
 }
 
-/** How well a hit ratio is known where one page of so many is followed. */
+/** The hit ratio and its error when only one page in `oneOf` is tracked. */
 export interface ObservedSample {
   readonly sample: { readonly oneOf: number; readonly counts: Float64Array };
   hitRatio(since: Float64Array): { readonly share: number; readonly error: number };
@@ -97,12 +97,12 @@ export interface ObservedSlot {
   readonly isTemporary: boolean;
   readonly restartLsn: Lsn;
   readonly owner: object | null;
-  /** Of a logical slot: catalogs are kept for it from this id on; 0: none are. */
+  /** A logical slot's catalog_xmin; 0 if it has none. */
   readonly catalogXmin: { readonly xid: number };
 }
 
 export interface ObservedSlots {
-  /** Every one that there has been, by number. */
+  /** Every slot ever created, by index. */
   readonly all: readonly ObservedSlot[];
   find(name: string): ObservedSlot | undefined;
   statusOf(slot: ObservedSlot): WalStatus | null;
@@ -146,9 +146,9 @@ export interface ObservedServer {
   readonly storage: {
     readonly tables: readonly ObservedTable[];
     readonly database: {
-      /** Of the whole cluster: a standby itself hears late of new transactions. */
+      /** The cluster-wide value; a standby's own view lags behind it. */
       readonly nextXid: number;
-      /** By the tables' places. */
+      /** By table index. */
       readonly catalog: readonly { readonly relfrozenxid: number }[];
       readonly partitions: { isAttached(table: number, inSchema: boolean): boolean };
       readonly compressed: ReadonlyMap<number, { readonly rows: number }>;
@@ -157,14 +157,14 @@ export interface ObservedServer {
       readonly hits: number;
       readonly reads: number;
       readonly extensions: number;
-      /** Counted by those who asked for pages. */
+      /** Page accesses, counted independently by the callers. */
       readonly accesses: number;
       pagesByFile(): ReadonlyMap<number, number>;
     };
-    /** One page of so many is followed. */
+    /** One page in `oneOf` is tracked. */
     readonly cache: { readonly oneOf: number };
     fileOf(relation: number): number;
-    /** Where not all pages are followed. */
+    /** Null if all pages are tracked. */
     readonly sampled: ObservedSample | null;
     readonly written: {
       readonly checkpointer: number;
@@ -180,7 +180,7 @@ export interface ObservedServer {
     }[];
     readonly limits: { readonly refusals: number };
   };
-  /** Files beyond work_mem, and pages written to them. */
+  /** Temporary files created beyond work_mem, and the pages written to them. */
   readonly temporary: { readonly files: number; readonly pages: number };
   readonly slots: ObservedSlots;
   readonly lockWaits: number;
@@ -195,14 +195,14 @@ export interface ObservedBackend {
     readonly entry: {
       readonly executing: boolean;
       readonly hasTransactionSnapshot: boolean;
-      /** The snapshot taken last, and since when one has been held. */
+      /** The latest snapshot; `oldestSeen.since` is when the backend began holding one. */
       readonly snapshot: { readonly xmin: number };
       readonly oldestSeen: { readonly since: Nanoseconds };
     };
   };
 }
 
-/** What a startup process does with its time (`replication/startup-time.ts`). */
+/** A startup process's time accounting (`replication/startup-time.ts`). */
 export interface ObservedStartup {
   readonly wait: { settle(): void };
   readonly total: ArrayLike<Nanoseconds>;
@@ -213,9 +213,9 @@ export interface ObservedStartup {
 export interface ObservedInstance {
   readonly server: ObservedServer;
   readonly replay: {
-    /** Up to where it has replayed, if it is a standby. */
+    /** The replay position, if the server is a standby. */
     readonly position: { readonly value: Lsn };
-    /** Null on a server that has never had to do with standbys. */
+    /** Null on a server that has never been a standby and never had one. */
     readonly redo: { readonly time: ObservedStartup } | null;
   };
   readonly senders: readonly { readonly standby: number; readonly sent: Lsn }[];
@@ -242,7 +242,7 @@ export interface ObservedSubscription {
   };
 }
 
-/** Logical replication: subscriptions by number, and the server that each names as publisher. */
+/** Logical replication: subscriptions by index, and each one's publishing server. */
 export interface ObservedLogical {
   readonly events: LogicalEvents;
   readonly subscriptions: readonly ObservedSubscription[];
@@ -250,7 +250,7 @@ export interface ObservedLogical {
 }
 
 export interface ObservedAddress {
-  /** Since when somebody who asks for the primary is led to this machine; null: nobody is. */
+  /** Since when this address has routed primary traffic to `host`; null if it does not. */
   leadsSince(host: ObservedHost): Nanoseconds | null;
 }
 
@@ -268,7 +268,7 @@ export interface Observed {
   readonly workload: WorkloadEvents;
   readonly ha: HaEvents;
   readonly faults: FaultEvents;
-  /** Null or nothing: there is no logical replication. */
+  /** Null or absent without logical replication. */
   readonly logical?: ObservedLogical | null;
   /** By index. */
   readonly instances: readonly ObservedInstance[];
@@ -282,28 +282,30 @@ export interface Observed {
   readonly hosts: readonly ObservedHost[];
   /** Names and addresses that clients connect to. */
   readonly addresses: readonly ObservedAddress[];
-  /** Whether any of them connects through HAProxy. */
+  /** Whether any client group connects through HAProxy. */
   readonly isProxied: boolean;
-  /** Packets of all connections; `waiting` to be sent once more. */
+  /** Packet counts over all connections; `waiting` packets await retransmission. */
   readonly packets: {
     readonly sent: number;
     readonly delivered: number;
     readonly dropped: number;
     readonly waiting: number;
   };
-  /** For each fault of the schedule the servers that it strikes: them, their hosts, their agents,
-   * their zones, or their way to the others. */
+  /**
+   * For each scheduled fault, the servers it affects, directly or through their hosts, agents,
+   * zones or network links.
+   */
   readonly faultVictims: readonly (readonly number[])[];
-  /** Who leads at the start, by index; -1 where nobody decides that. */
+  /** The index of the initial leader; -1 without an HA manager. */
   readonly initialLeader: number;
-  /** Patroni's ttl; null: nothing expires, somebody decides that the leader is gone. */
+  /** The leader key's TTL; null for an HA manager that detects failure without a lease. */
   readonly leaderTtl: Nanoseconds | null;
-  /** How long after the last fault all is as before: writes succeed, standbys follow. */
+  /** The time allowed after the last fault for writes and replication to recover. */
   readonly recoveryBound: Nanoseconds;
   readonly postgresVersion: number;
   readonly warmup: Nanoseconds;
   readonly duration: Nanoseconds;
-  /** US dollars a month of each machine that is paid for; null where nobody knows. */
+  /** The monthly price in US dollars of each billed host; null where it is unknown. */
   readonly monthlyPrices: readonly (number | null)[];
 }
 

@@ -7,16 +7,16 @@ import type { Observed } from './observed.ts';
 import type { Outage, OutagePhase } from './result.ts';
 import { type StandbyWait, StandbyWaits } from './standby-waits.ts';
 
-/** A phase, and the instant up to which it lasts; null: that has not come. */
+/** A phase and its end time; null if it has not ended. */
 type Step = readonly [name: OutagePhase, end: Nanoseconds | null];
 
-/** Every time without writes that has to do with who leads, or with who has to confirm them. */
+/** Collects write outages caused by leader changes, restarts or waits for synchronous standbys. */
 export class Outages {
   private readonly run: Observed;
   private readonly failovers: Failovers;
   private readonly absences: Absences;
   private readonly waits: StandbyWaits;
-  /** When each server ceased to be a primary, whenever it did. */
+  /** Every time at which a server stopped being primary. */
   private readonly left: { readonly server: number; readonly at: Nanoseconds }[] = [];
 
   constructor(run: Observed, failovers: Failovers) {
@@ -31,7 +31,7 @@ export class Outages {
     });
   }
 
-  /** In the order in which they began, as plain data. */
+  /** All outages as plain data, ordered by start time. */
   report(): Outage[] {
     this.absences.conclude();
     const { list, asked } = this.failovers;
@@ -63,7 +63,7 @@ export class Outages {
     };
   }
 
-  /** Clients of an old leader that goes on have no reason to leave it. */
+  /** How long the old primary kept serving after the promotion, which delays reconnection. */
   private splitOf({ from, promotedAt, firstWriteAt }: Failover): Pick<Outage, 'servedUntil'> {
     const end = firstWriteAt ?? NEVER;
     const left = this.left.find(
@@ -72,7 +72,7 @@ export class Outages {
     return left === undefined ? {} : { servedUntil: toSeconds(left.at) };
   }
 
-  /** What kept the new leader from leading at first. */
+  /** The rule that blocked the new leader at first, if any. */
   private refusalOf({ to, refusedBy }: Failover): Pick<Outage, 'refused'> {
     if (refusedBy === null) return {};
     return { refused: [{ server: this.nameOf(to), rule: RULES[refusedBy]! }] };
@@ -104,7 +104,10 @@ export class Outages {
     return keyGoneAt !== null && isReleased(this.run, renewedAt, keyGoneAt);
   }
 
-  /** Whoever has not come back yet restarts as long as somebody counts on that, or nobody leads. */
+  /**
+   * Classifies an outage. One that has not ended is a restart if there is no HA manager, or if the
+   * server is expected back and still holds the key.
+   */
   private kindOf(absence: Absence): Outage['kind'] {
     const { closedAt, renewedAt, openedAt, startedAt, wasStandby, isDemotion } = absence;
     if (absence.successor !== absence.server) return 'failover';
@@ -154,7 +157,7 @@ export class Outages {
   }
 }
 
-/** Where nobody was chosen. */
+/** The phases of outages that involve no leader race. */
 const STEPS: { readonly [K in Outage['kind']]?: (absence: Absence) => Step[] } = {
   restart: ({ startedAt, openedAt, firstWriteAt }) => [
     ['down', startedAt],
@@ -168,7 +171,7 @@ const STEPS: { readonly [K in Outage['kind']]?: (absence: Absence) => Step[] } =
   ],
 };
 
-/** One phase after another from an instant on; one whose end came before that takes no time. */
+/** Turns end times into consecutive phases. A phase that ended before it began lasts 0 s. */
 function chain(from: Nanoseconds, steps: readonly Step[]): Outage['phases'] {
   let last: Nanoseconds | null = from;
   return steps.map(([name, end]) => {
@@ -179,7 +182,7 @@ function chain(from: Nanoseconds, steps: readonly Step[]): Outage['phases'] {
   });
 }
 
-/** Whether commits waited for nothing but the end of their server, of which the other one tells. */
+/** Whether a commit wait lies within another outage of its server, and so is already reported. */
 function covers(change: Outage, wait: Outage): boolean {
   return change.from === wait.from && change.at <= wait.at && endOf(change) >= endOf(wait);
 }

@@ -4,12 +4,12 @@ import type { Observed } from './observed.ts';
 import { Series, type SeriesPoints } from './series.ts';
 import { ServerSamples } from './server-samples.ts';
 
-/** What a report plots: over the whole run, warm-up included, in at most 240 points. */
+/** The time series that reports plot: the whole run with its warm-up, in at most 240 points. */
 export class OverTime {
   private readonly run: Observed;
   private readonly throughput: Series;
   private readonly latency: Series;
-  /** The stretch of time of one point: its end, and what happened in it so far. */
+  /** The end of the current point's interval. The next two fields are its running totals. */
   private windowEnd: Nanoseconds = 0;
   private acknowledged = 0;
   private latencies: Nanoseconds = 0;
@@ -34,7 +34,7 @@ export class OverTime {
     observeErrors(run, (at) => errors.add(at));
   }
 
-  /** What the window held goes into the series, and the next one begins. */
+  /** Adds the current interval to the series and starts the one that contains `at`. */
   private turn(at: Nanoseconds): void {
     const { throughput, latency } = this;
     if (this.acknowledged > 0) {
@@ -46,7 +46,7 @@ export class OverTime {
     this.windowEnd = (Math.floor(at / throughput.step) + 1) * throughput.step;
   }
 
-  /** Now and then. */
+  /** Samples the servers. */
   look(): void {
     this.servers.look();
   }

@@ -1,8 +1,8 @@
 import type { Observed, ObservedServer } from './observed.ts';
 
 /**
- * Which servers stand ready to accept writes: running as primary and not read-only, neither they
- * nor their host paused, whether or not a client can reach them.
+ * Tracks the servers that would accept writes: primaries that are neither read-only nor paused,
+ * whether or not a client can reach them.
  */
 export class ReadyPrimaries {
   private readonly run: Observed;
@@ -10,7 +10,7 @@ export class ReadyPrimaries {
   private readonly readyIn: number[];
   private readonly changed: (cluster: number, before: number, now: number) => void;
 
-  /** `changed` hears how many a cluster had and has, also of those that it has already. */
+  /** `changed` receives a cluster's old and new count, also for the initial primaries. */
   constructor(run: Observed, changed: (cluster: number, before: number, now: number) => void) {
     this.run = run;
     this.changed = changed;
@@ -32,7 +32,7 @@ export class ReadyPrimaries {
     return this.readyIn[cluster]!;
   }
 
-  /** Those of a cluster, by index. */
+  /** The writable primaries of a cluster, in index order. */
   of(cluster: number): ObservedServer[] {
     const { instances, clusterOf } = this.run;
     return instances

@@ -5,32 +5,31 @@ import type { SeriesPoints } from './series.ts';
 import type { Estimate } from './statistics.ts';
 
 /**
- * What a run hands back. Everything here but `history` is plain data, so that it crosses from a
- * worker's thread unchanged; everything but `cost` is a function of scenario, seed and version
- * alone.
+ * The result of a run. Everything except `history` is plain data and can be passed between threads.
+ * Everything except `cost` depends only on scenario, seed and version.
  */
 
-/** `inconclusive`: what had to happen for the run to mean anything did not happen. */
+/** `inconclusive` means that a precondition in `observe` was not met. */
 export type Verdict = 'held' | 'failed' | 'inconclusive';
 
-/** A comparison of `observe` or `expect` with what came out. */
+/** The result of one `observe` or `expect` comparison. */
 export interface ComparisonResult {
-  /** The comparison as it stands in the scenario. */
+  /** The comparison as written in the scenario. */
   text: string;
-  /** Both sides in SI base units; null: a metric in it has no observations. */
+  /** Each side's value in SI base units; null if one of its metrics has no observations. */
   left: number | null;
   right: number | null;
   holds: boolean;
-  /** Why it does not hold, where the numbers do not say it (a metric without observations). */
+  /** Why it failed when the values do not show it, such as a metric without observations. */
   reason?: string;
 }
 
-/** A promise about the whole run, and how it was broken first. */
+/** The result of an invariant, with its first violation. */
 export interface InvariantResult {
   name: string;
-  /** `not observed`: the run did not come to what the promise is about. */
+  /** `not observed` means that the situation the invariant covers never occurred. */
   verdict: 'held' | 'broken' | 'not observed';
-  /** The simulated second, servers or sessions, and what happened; of a broken one only. */
+  /** For a violation only: the simulated second, the servers or sessions, and the reason. */
   at?: number;
   who?: string;
   why?: string;
@@ -45,61 +44,61 @@ export interface ClaimResult {
   expect: ComparisonResult[];
 }
 
-/** Something that happened once: a fault, a step of a failover. `t` in seconds. */
+/** A single event, such as a fault or a failover step. `t` is in seconds. */
 export interface RunEvent {
   t: number;
   kind: string;
   text: string;
 }
 
-/** A commit that a client was told of and that the surviving timeline does not have. */
+/** An acknowledged commit that is missing from the surviving timeline. */
 export interface LostCommit {
   session: string;
-  /** The end of its commit record, as Postgres writes it: `0/16B3740`. */
+  /** The end of its commit record, in Postgres's format: `0/16B3740`. */
   lsn: string;
-  /** The simulated second in which the client was told. */
+  /** The simulated second at which it was acknowledged. */
   acknowledgedAt: number;
   cause: string;
 }
 
 /**
- * A time without writes, by what it was:
+ * A period without writes. The kinds are:
  *
- * - `failover`: the leader was lost, and another one leads;
- * - `switchover`: somebody wanted another one to lead;
- * - `restart`: a primary comes back as what it was, or somebody still counts on that;
- * - `demotion`: a healthy leader was stopped by its own agent, and nobody else leads;
- * - `vacancy`: the leader was lost, and nobody else leads;
- * - `confirmation`: a primary was there, and all commits waited for synchronous standbys.
+ * - `failover`: the leader was lost and another server took over;
+ * - `switchover`: a requested leader change;
+ * - `restart`: the primary restarted as primary, or is still expected to;
+ * - `demotion`: a healthy leader was stopped by its own agent and no other server took over;
+ * - `vacancy`: the leader was lost and no other server took over;
+ * - `confirmation`: the primary was up, but all commits waited for synchronous standbys.
  */
 export interface Outage {
   kind: 'failover' | 'switchover' | 'restart' | 'demotion' | 'vacancy' | 'confirmation';
-  /** Servers, by name; `to` is null if nobody leads at the end. */
+  /** Server names; `to` is null if there is no leader at the end. */
   from: string;
   to: string | null;
   /** The simulated second in which it began. */
   at: number;
-  /** One after another, without a gap, up to the first write that came through; null: not over. */
+  /** Consecutive phases up to the first successful write; `seconds` is null if unfinished. */
   phases: { name: OutagePhase; seconds: number | null }[];
-  /** The store behind the leader key had to elect a leader of its own meanwhile. */
+  /** The DCS had to elect its own leader during the outage. */
   storeElected: boolean;
-  /** The leader's agent gave the leader key up long before its lease was over. */
+  /** The leader's agent released the leader key well before its lease expired. */
   released?: true;
-  /** The old leader was shut down in order, and not lost. */
+  /** The old leader was shut down cleanly rather than lost. */
   shutDown?: true;
-  /** The second up to which the old leader still took writes, before the new one had its first. */
+  /** The second until which the old leader accepted writes, before the new one's first write. */
   servedUntil?: number;
   /**
-   * Whom a rule of Patroni's kept from leading meanwhile, if there is anybody; of a failover, the
-   * new leader, if it was kept from it at first.
+   * Servers that a Patroni rule blocked from promotion, if any. For a failover, only the new leader
+   * is listed, if it was blocked at first.
    */
   refused?: { server: string; rule: Rule }[];
 }
 
 /**
- * Beside those of a change of leader: `down`, until a server runs again, and `recovery` of a
- * restart; `store`, until a leader that was stopped has its key again; `choice`, until other
- * standbys are asked for, and `reply`, until enough of them have answered.
+ * The phases of a leader change, plus: `down` (until the server starts) and `recovery` for a
+ * restart; `store` (until a demoted leader regains its key); `choice` (until other synchronous
+ * standbys are configured) and `reply` (until enough of them have replied).
  */
 export type OutagePhase =
   | Exclude<Phase, 'total'>
@@ -109,7 +108,7 @@ export type OutagePhase =
   | 'choice'
   | 'reply';
 
-/** A value of a scenario as YAML and JSON have it. */
+/** A scenario value as represented in YAML or JSON. */
 export type PlainValue =
   | string
   | number
@@ -118,7 +117,7 @@ export type PlainValue =
   | readonly PlainValue[]
   | { readonly [key: string]: PlainValue };
 
-/** What the run cost the machine: never part of the JSON, which depends on the seed only. */
+/** The real time that the run took. Omitted from the JSON, which must be deterministic. */
 export interface RunCost {
   machineSeconds: number;
   simulatedSeconds: number;
@@ -133,7 +132,7 @@ export interface RunResult {
   seed: number;
   digest: string;
   verdict: Verdict;
-  /** By dotted name, in SI base units; null: no observations. */
+  /** Values by dotted name, in SI base units; null means no observations. */
   metrics: { readonly [name: string]: number | null };
   observe: ComparisonResult[];
   expect: ComparisonResult[];
@@ -143,12 +142,12 @@ export interface RunResult {
   series: { readonly [name: string]: SeriesPoints };
   events: RunEvent[];
   outages: Outage[];
-  /** Every lost commit, up to 100,000; `commits.lost` says how many there were. */
+  /** Lost commits, up to 100,000; `commits.lost` has the full count. */
   losses: LostCommit[];
-  /** Laws of the simulator that did not hold, in words: a fault of the program. */
+  /** Messages of failed consistency checks. Any entry is an internal error in the simulator. */
   lawsBroken: string[];
   cost: RunCost;
-  /** What sessions read and wrote, if it was asked for. */
+  /** The reads and writes of all sessions, if a history was requested. */
   history?: OperationHistory;
 }
 

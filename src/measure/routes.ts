@@ -3,10 +3,10 @@ import type { Observed } from './observed.ts';
 
 const PRIMARY_FRONTEND = 0;
 
-/** Since when what clients connect through leads to each server. */
+/** Tracks since when each route (HAProxy or an address) has pointed to a server. */
 export class Routes {
   private readonly run: Observed;
-  /** Since when HAProxy's frontend for writes has sent sessions to a server; -1: it does not. */
+  /** Per server, since when HAProxy's primary frontend has routed to it; -1 if it does not. */
   private readonly upSince: Nanoseconds[];
 
   constructor(run: Observed) {
@@ -20,15 +20,15 @@ export class Routes {
   }
 
   /**
-   * When the first way was open to a server that takes writes from an instant on. Asked when a
-   * write has come through; without any way, clients connect to the server itself.
+   * When the first route reached a server that became writable at `writableAt`. Call after a write
+   * has succeeded; if no route points to the server, clients connected directly.
    */
   openedAt(server: number, writableAt: Nanoseconds): Nanoseconds {
     const ways = this.waysTo(server);
     return ways.length === 0 ? writableAt : Math.max(writableAt, Math.min(...ways));
   }
 
-  /** The same if no write has come through yet; null: there are ways, and none leads to it. */
+  /** Like `openedAt`, before any write has succeeded. Null if no route points to the server yet. */
   openedSoFar(server: number, writableAt: Nanoseconds): Nanoseconds | null {
     const { isProxied, addresses } = this.run;
     const areThere = isProxied || addresses.length > 0;
@@ -36,7 +36,7 @@ export class Routes {
     return this.openedAt(server, writableAt);
   }
 
-  /** Since when each way that leads to a server does. */
+  /** The start time of each route that currently points to a server. */
   private waysTo(server: number): Nanoseconds[] {
     const { addresses, instances } = this.run;
     const { host } = instances[server]!.server;

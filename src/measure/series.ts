@@ -1,21 +1,21 @@
 import { type Nanoseconds, toSeconds } from '../kernel/time.ts';
 
-/** Points over time as the JSON has them: `t` in seconds, `v` null where nothing was observed. */
+/** A time series as it appears in JSON: `t` in seconds, `v` null where nothing was observed. */
 export interface SeriesPoints {
   t: number[];
   v: (number | null)[];
 }
 
-/** What a point says of its stretch of time. */
+/** How a point aggregates the values in its interval. */
 export type SeriesKind =
   | 'rate' // the sum of what was added, per second
   | 'mean' // the mean of what was added, weighted by time where it was added over time
-  | 'max'; // the largest that was added
+  | 'max'; // the largest value added
 
 /**
- * A quantity over simulated time in a bounded number of points. Each point stands for a stretch of
- * equal width; when the run outgrows the points, neighbours are merged and the width doubles. Where
- * the run's end is known, `Series.over` chooses the width at once.
+ * A quantity over simulated time in a bounded number of points. Each point covers an interval of
+ * equal width; when the run outgrows the points, neighbours are merged and the width doubles. If
+ * the duration is known, `Series.over` picks the final width at once.
  */
 export class Series {
   readonly kind: SeriesKind;
@@ -36,24 +36,24 @@ export class Series {
     return new Series(kind, Math.max(1, Math.ceil(duration / limit)), limit);
   }
 
-  /** The width of a point's stretch of time. */
+  /** The width of each point's interval. */
   get step(): Nanoseconds {
     return this.width;
   }
 
-  /** An observation at an instant: an amount for a rate (1: an event), a value for the others. */
+  /** Adds an observation: an amount for a rate (1 for an event), otherwise a value. */
   add(at: Nanoseconds, value = 1): void {
     this.put(this.indexOf(at), value, 1);
   }
 
-  /** So many observations in the stretch of an instant, given their sum: for a mean. */
+  /** Adds `count` observations with the given sum to a mean. */
   addWeighted(at: Nanoseconds, sum: number, count: number): void {
     const index = this.indexOf(at);
     this.sums[index]! += sum;
     this.weights[index]! += count;
   }
 
-  /** A value that held from one instant to another: what a gauge contributes. */
+  /** Adds a value that held from `from` to `to`, as for a gauge. */
   addSpan(from: Nanoseconds, to: Nanoseconds, value: number): void {
     const last = this.indexOf(Math.max(from, to - 1));
     for (let index = this.indexOf(from); index <= last; index++) {
@@ -64,7 +64,7 @@ export class Series {
     }
   }
 
-  /** All points from the start of the run to its end; times are the starts of their stretches. */
+  /** All points up to `until`. Each time is the start of its interval. */
   points(until: Nanoseconds): SeriesPoints {
     const t: number[] = [];
     const v: (number | null)[] = [];

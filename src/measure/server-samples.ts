@@ -3,7 +3,7 @@ import { type Nanoseconds, SECOND, toSeconds } from '../kernel/time.ts';
 import type { Observed, ObservedHost, ObservedInstance } from './observed.ts';
 import type { SeriesPoints } from './series.ts';
 
-/** What of a server is plotted; each name stands behind `servers.<server>.`. */
+/** The series plotted per server; each name is prefixed with `servers.<server>.`. */
 const SAMPLED = [
   'cpu.utilization',
   'disk.utilization',
@@ -11,13 +11,13 @@ const SAMPLED = [
   'replication.replay_lag.bytes',
 ] as const;
 
-/** What a volume lets through in a burst is much of what it could do in less time than this. */
+/** The minimum window for disk utilization; in a shorter one, bursts would dominate. */
 const DISK_WINDOW = SECOND;
 
-/** A sample that says nothing. */
+/** A missing sample. */
 const NONE = Number.NaN;
 
-/** Counters as they stood at the last look. */
+/** Counter values at the previous sample. */
 interface Counted {
   served: Nanoseconds;
   offered: Nanoseconds;
@@ -25,19 +25,19 @@ interface Counted {
 }
 
 /**
- * Servers over time, looked at now and then as monitoring does: how busy they were since the last
- * look, how much WAL they wrote a second, and how far standbys are behind at that moment.
+ * Samples servers periodically, as monitoring does: utilization and WAL rate since the previous
+ * sample, and each standby's current replay lag.
  */
 export class ServerSamples {
   private readonly run: Observed;
   private readonly instants: number[] = [];
-  /** By server: all that is sampled at the first instant, then at the second. */
+  /** Per server, the `SAMPLED` values at the first time, then at the second, and so on. */
   private readonly values: number[][];
   private counted: Counted[];
-  /** Of each server's disk, from the beginning of the window on. */
+  /** Per server, the disk usage samples since the start of the window. */
   private readonly disks: DiskUsage[][];
   private since: Nanoseconds;
-  /** Who led each cluster last; what it has on disk is what its standbys do not have. */
+  /** Each cluster's latest primary. Replay lag is measured against its flush position. */
   private readonly leaders: (ObservedInstance | undefined)[] = [];
 
   constructor(run: Observed) {
@@ -100,7 +100,7 @@ export class ServerSamples {
   }
 }
 
-/** With as many digits as a plot shows. */
+/** Rounds to the four significant digits that a plot shows; NaN becomes null. */
 function short(value: number): number | null {
   if (Number.isNaN(value)) return null;
   return Number.isInteger(value) && value < 10_000 ? value : Number(value.toPrecision(4));

@@ -7,11 +7,11 @@ import { Ledger } from './ledger.ts';
 import type { Observed } from './observed.ts';
 
 /**
- * What several families, laws and invariants ask. Each part is made when it is first asked for, so
- * that a run which is only checked pays for what its checks need; that has to be before the run.
+ * Meters shared by metric families, consistency checks and invariants. Each is created on first
+ * use, so a run pays only for those it needs. That first use must come before the run starts.
  */
 export class SharedMeters {
-  /** What sessions read and wrote; null where nobody has asked for it. */
+  /** The reads and writes of all sessions; null if no history was requested. */
   readonly history: OperationHistory | null;
   private readonly run: Observed;
   private readonly madeAt: number;
@@ -27,7 +27,7 @@ export class SharedMeters {
     this.madeAt = run.clock.now;
   }
 
-  /** Events of servers, for who can wait for them. */
+  /** The journal of a per-server topic, for readers that can take events in delayed batches. */
   journalOf(topic: Topic<number[]>): Journal {
     const journal =
       this.journals.get(topic) ?? this.inTime(() => new Journal(topic, this.run.instances.length));
@@ -50,13 +50,13 @@ export class SharedMeters {
     return this.ofLeaders;
   }
 
-  /** The history for who cannot do without it. */
+  /** The operation history, created here if none was requested. */
   get operations(): OperationHistory {
     this.ofSessions ??= this.history ?? this.inTime(() => new OperationHistory(this.run));
     return this.ofSessions;
   }
 
-  /** Who begins to observe in the middle of a run would know half of it. */
+  /** Creates a meter, or throws if the run has started and the meter would miss events. */
   private inTime<Part>(make: () => Part): Part {
     if (this.run.clock.now === this.madeAt) return make();
     throw new Error('a shared meter was asked for after the run had begun');

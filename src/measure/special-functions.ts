@@ -1,6 +1,6 @@
 import { exp, ln } from '../kernel/arithmetic.ts';
 
-/** The two integrals behind Student's t and the Poisson law; relative error below 1e-12. */
+/** The integrals behind the Student's t and Poisson distributions; relative error below 1e-12. */
 
 const LANCZOS = [
   0.99999999999980993, 676.5203681218851, -1259.1392167224028, 771.32342877765313,

@@ -2,25 +2,25 @@ import { type Nanoseconds, SECOND } from '../kernel/time.ts';
 import { SERVER_STATES } from '../postgres/events.ts';
 import type { Observed } from './observed.ts';
 
-/** Below it a wait for standbys is latency, and no outage. */
+/** A shorter wait for standbys counts as latency, not as an outage. */
 const LEAST = SECOND;
 
-/** Commits of a primary waited for synchronous standbys, and for so long none of them went on. */
+/** An interval in which a primary's commits waited for synchronous standbys and none completed. */
 export interface StandbyWait {
   readonly server: number;
-  /** The first of them began to wait. */
+  /** When the first commit began to wait. */
   readonly since: Nanoseconds;
-  /** When synchronous_standby_names was changed last meanwhile; null: it was not. */
+  /** The last change of synchronous_standby_names during the wait, or null. */
   readonly namedAt: Nanoseconds | null;
-  /** One was released, or their server went down; null: they still wait. */
+  /** When a commit was released or the server went down; null if they are still waiting. */
   readonly until: Nanoseconds | null;
 }
 
-/** Notes waits of a second and more. */
+/** Records waits of a second or more. */
 export class StandbyWaits {
   private readonly run: Observed;
   private readonly over: StandbyWait[] = [];
-  /** Since when a server takes no writes: its sessions ended, and their waits; null: it does. */
+  /** Per server, when it stopped accepting writes, which ended its waits; null while primary. */
   private readonly closedAt: (Nanoseconds | null)[];
 
   constructor(run: Observed) {
@@ -38,7 +38,7 @@ export class StandbyWaits {
     });
   }
 
-  /** Those that are not over included. */
+  /** All recorded waits, including those still in progress. */
   get list(): StandbyWait[] {
     const { clock, instances } = this.run;
     const open = instances.flatMap(({ syncRep: { waitingSince } }, server) =>

@@ -2,11 +2,11 @@ import { normalQuantile } from '../kernel/arithmetic.ts';
 import { incompleteBeta, incompleteGamma } from './special-functions.ts';
 
 /**
- * What several runs say together. Runs of one variant differ by their seed only; runs of two
- * variants with the same seed share their random numbers, so their difference is compared in pairs.
+ * Statistics over several runs. Runs of one variant differ only in their seed. Runs of two variants
+ * with the same seed share their random numbers, so they are compared in pairs.
  */
 
-/** A mean with its confidence interval; the ends are null where there is one observation only. */
+/** A mean with its confidence interval; the bounds are null for a single observation. */
 export interface Estimate {
   mean: number;
   low: number | null;
@@ -30,7 +30,7 @@ export function estimate(
   const values = observations.filter((value) => value !== null);
   const n = values.length;
   if (n === 0) return null;
-  // from the first one on: equal observations have exactly their value as mean
+  // sum offsets from the first value, so that equal observations have an exact mean
   const [first] = values as [number];
   const mean = first + values.reduce((sum, value) => sum + (value - first), 0) / n;
   if (n === 1) return { mean, low: null, high: null, n };
@@ -57,16 +57,13 @@ export function pairedDifference(
   return estimate(differences, confidence);
 }
 
-/** The distribution function of Student's t with that many degrees of freedom. */
+/** The cumulative distribution function of Student's t. */
 export function studentProbability(t: number, degrees: number): number {
   const tail = incompleteBeta(degrees / (degrees + t * t), degrees / 2, 0.5) / 2;
   return t < 0 ? tail : 1 - tail;
 }
 
-/**
- * The quantile of Student's t: the distribution function (an incomplete beta function) is inverted
- * by bisection to the last bit but a few.
- */
+/** The quantile of Student's t, found by bisection to nearly full precision. */
 export function studentQuantile(p: number, degrees: number): number {
   if (p === 0.5) return 0;
   if (p < 0.5) return -studentQuantile(1 - p, degrees);
@@ -75,7 +72,7 @@ export function studentQuantile(p: number, degrees: number): number {
   return bisect((t) => studentProbability(t, degrees) < p, 0, high);
 }
 
-/** Wilson's interval (1927) for a probability, after so many successes in so many trials. */
+/** Wilson's interval (1927) for a probability, given `successes` in `trials`. */
 export function wilsonInterval(successes: number, trials: number, confidence = 0.95): Interval {
   if (trials === 0) return { low: 0, high: 1 };
   const z = normalQuantile((1 + confidence) / 2);
@@ -90,7 +87,7 @@ export function wilsonInterval(successes: number, trials: number, confidence = 0
   };
 }
 
-/** Garwood's exact interval (1936) for the mean of a Poisson law, after one count. */
+/** Garwood's exact interval (1936) for the mean of a Poisson distribution, given one count. */
 export function poissonInterval(count: number, confidence = 0.95): Interval {
   const tail = (1 - confidence) / 2;
   const start = count + 10 * Math.sqrt(count + 1) + 10;
@@ -102,7 +99,7 @@ export function poissonInterval(count: number, confidence = 0.95): Interval {
   };
 }
 
-/** Where a condition that holds up to some point ceases to hold. */
+/** Finds the point between `from` and `to` at which `holds` turns false. */
 function bisect(holds: (x: number) => boolean, from: number, to: number): number {
   let low = from;
   let high = to;

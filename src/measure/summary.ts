@@ -1,7 +1,7 @@
 import type { RunResult, VariantSummary } from './result.ts';
 import { type Estimate, estimate, pairedDifference } from './statistics.ts';
 
-/** Runs over several seeds, one entry a variant, in the order in which variants first appear. */
+/** Summarizes runs over several seeds: one entry per variant, in order of first appearance. */
 export function summarize(runs: readonly RunResult[], baseVariant = 'base'): VariantSummary[] {
   const byVariant = new Map<string, RunResult[]>();
   for (const run of runs) {
@@ -38,7 +38,7 @@ function estimates(own: readonly RunResult[], of: (name: string) => Estimate | n
   return found;
 }
 
-/** All metrics that any of the runs has, sorted: a run without an error has no count for it. */
+/** The sorted union of the runs' metric names; for example, only some runs may have an error. */
 function namesOf(own: readonly RunResult[]): string[] {
   const names = new Set<string>();
   for (const run of own) for (const name of Object.keys(run.metrics)) names.add(name);

@@ -3,9 +3,9 @@ import type { Branch } from '../postgres/timeline.ts';
 import type { Observed, ObservedServer } from './observed.ts';
 
 /**
- * The server whose WAL is the history that survives a run, of each cluster: who holds the leader
- * key and runs as primary; else a running primary, that of the latest branch; else the server whose
- * WAL is of the latest branch and reaches furthest. Servers of the same rank: the first by index.
+ * Picks the server whose WAL is each cluster's surviving history. In order of preference: the
+ * running primary that holds the leader key, the running primary on the latest timeline, or the
+ * server with the most WAL on the latest timeline. Ties go to the lowest index.
  */
 export function survivorsOf(run: Observed, leaderKeyHolder: number): ObservedServer[] {
   const clusters = Math.max(0, ...run.clusterOf) + 1;
@@ -36,21 +36,21 @@ function isFurther({ wal: a }: ObservedServer, { wal: b }: ObservedServer): bool
   return later === 0 ? a.insertLsn > b.insertLsn : later > 0;
 }
 
-/** Who writes a stretch of a timeline again has not been promoted for it. */
+/** Orders branches by promotion. Rewriting WAL on the same timeline is not a promotion. */
 function promotionOf(branch: Branch): number {
   const { parent, timeline, index } = branch;
   return parent?.timeline === timeline ? promotionOf(parent) : index;
 }
 
-/** Up to where the WAL of a branch is part of a history that ends at `end` on `last`. */
+/** The part of a branch that is in a surviving history: its WAL up to `limit`. */
 export interface Kept {
   readonly limit: Lsn;
-  /** The branch at whose beginning the history leaves this one; null: it ends on this one. */
+  /** The child branch on which the history continues; null if it ends on this one. */
   readonly leftFor: Branch | null;
   readonly survivor: ObservedServer;
 }
 
-/** What each branch keeps, by index; nothing for a branch that no surviving history went along. */
+/** The surviving part of each branch, by index. Abandoned branches have no entry. */
 export function keptBranches(survivors: readonly ObservedServer[]): Map<number, Kept> {
   const kept = new Map<number, Kept>();
   for (const survivor of survivors) {

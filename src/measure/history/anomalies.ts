@@ -1,7 +1,7 @@
 /**
- * What a history has that no single server would show: cycles of dependencies (`cycles.ts`), reads
- * of what was rolled back or half done, lost updates, and reads older than what was told before.
- * After Adya's definitions, and Elle's rules for lists (see `dependencies.ts`).
+ * Finds anomalies in a history: dependency cycles (`cycles.ts`), aborted and intermediate reads,
+ * lost updates and stale reads. It follows Adya's definitions and Elle's rules for lists (see
+ * `dependencies.ts`).
  */
 import type { RowId } from '../../postgres/locking/row-locks.ts';
 import { CYCLE_KINDS, findEntanglements } from './cycles.ts';
@@ -11,13 +11,15 @@ import { longForks } from './long-forks.ts';
 import { readsOutOfTime } from './staleness.ts';
 
 /**
- * Beyond cycles. `long fork`: a reader who saw two rows change in another order than somebody else
- * did. G1a: a read of what was rolled back. G1b: a read of what its writer changed once
- * more in the same transaction. `incompatible order`: two lists of a row of which neither is the
- * beginning of the other, as after a split brain. `lost update`: two have read the same version,
- * and both have changed the row. `own write unseen`: a process does not find what it was told that
- * it had written; `went back`: it had seen more of the row before; `stale read`: anybody's change
- * is missing that was acknowledged before the read began.
+ * The cycle kinds, plus:
+ * - `long fork`: two readers saw two rows change in opposite orders;
+ * - `G1a`: a read of a rolled-back write;
+ * - `G1b`: a read of a write that the same transaction later overwrote;
+ * - `incompatible order`: two lists of a row, neither a prefix of the other (split brain);
+ * - `lost update`: two transactions read the same version and both changed the row;
+ * - `own write unseen`: a process misses its own acknowledged write;
+ * - `went back`: a process reads an older version than it read before;
+ * - `stale read`: a read misses a write acknowledged before the read began.
  */
 export const ANOMALY_KINDS = [
   ...CYCLE_KINDS,
@@ -36,13 +38,13 @@ type Rows = ReadonlyMap<RowId, ListedRow>;
 
 export interface Anomaly {
   readonly kind: AnomalyKind;
-  /** Who takes part: all whose cycles hang together, else the reader first. */
+  /** The operations involved: the whole component for a cycle, otherwise the reader first. */
   readonly operations: readonly Operation[];
-  /** Of two the first; null for a cycle. */
+  /** The row involved (the first, if there are two); null for a cycle. */
   readonly row: RowId | null;
 }
 
-/** All that a history has; of operations that all depend on each other the worst kind of cycle. */
+/** All anomalies in a history. Each strongly connected component reports its worst cycle. */
 export function anomaliesIn(operations: readonly Operation[]): Anomaly[] {
   const { successors, rows } = new Dependencies(operations);
   const cycles = findEntanglements(successors).map(({ kind, operations: numbers }): Anomaly => {
@@ -61,7 +63,7 @@ export function anomaliesIn(operations: readonly Operation[]): Anomaly[] {
   ];
 }
 
-/** G1a and G1b: what nobody should have seen, and who has. */
+/** Finds aborted reads (G1a) and intermediate reads (G1b). */
 function unsettledReads(operations: readonly Operation[], rows: Rows): Anomaly[] {
   const found: Anomaly[] = [];
   const tell = (kind: AnomalyKind, row: RowId, writer: Operation, value: number) => {

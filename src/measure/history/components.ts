@@ -1,6 +1,6 @@
 /**
- * The strongly connected components of a graph that have more than one node: groups in which there
- * is a way from each to each (Tarjan 1972, without recursion). `next[n]`: where n's edges lead.
+ * The strongly connected components with more than one node (Tarjan 1972, without recursion).
+ * `next[n]` lists the targets of node n's edges.
  */
 export function components(next: readonly (readonly number[])[]): number[][] {
   const groups: number[][] = [];

@@ -2,15 +2,18 @@ import { components } from './components.ts';
 import { RW, type Successors, WR, WW } from './dependencies.ts';
 
 /**
- * Kinds of cycles, the worst first. G0: only writes over writes. G1c: with what one has read of
- * another. G-single: with one version that was read and then overwritten (read skew).
- * G-nonadjacent: with several of these, no two in a row, which snapshot isolation forbids as well;
- * Long Fork is one. G2: with two in a row, which serializability alone forbids (write skew).
+ * Cycle kinds, worst first:
+ * - G0: only ww edges;
+ * - G1c: ww and wr edges;
+ * - G-single: exactly one rw edge (read skew);
+ * - G-nonadjacent: several rw edges, none adjacent, which snapshot isolation also forbids (for
+ *   example Long Fork);
+ * - G2: two adjacent rw edges, which only serializability forbids (write skew).
  */
 export const CYCLE_KINDS = ['G0', 'G1c', 'G-single', 'G-nonadjacent', 'G2'] as const;
 export type CycleKind = (typeof CYCLE_KINDS)[number];
 
-/** Operations that all depend on each other, and of what kind the worst of their cycles is. */
+/** A strongly connected component of operations, and the kind of its worst cycle. */
 export interface Entanglement {
   readonly kind: CycleKind;
   readonly operations: readonly number[];
@@ -45,9 +48,9 @@ function edgesOf(successors: readonly Successors[], reasons: number): number[][]
 const isRw = (why: number) => (why & (WW | WR)) === 0;
 
 /**
- * All ways on which no rw edge follows another: each operation stands for two nodes, 2n for who
- * came by another edge, 2n + 1 for who came by rw. A cycle here that passes an operation twice is
- * made of smaller ones, of which one has no pair either.
+ * Builds a graph of the paths without adjacent rw edges. Operation n becomes node 2n + 1 when
+ * reached by an rw edge, and node 2n otherwise. A cycle that visits an operation twice splits into
+ * smaller cycles, one of which also has no adjacent rw edges.
  */
 function withoutPairs(successors: readonly Successors[]): number[][] {
   return successors.flatMap((edges) => {
@@ -57,10 +60,10 @@ function withoutPairs(successors: readonly Successors[]): number[][] {
   });
 }
 
-/** Steps that a search takes at most: who finds no single one by then has found none. */
+/** The step limit of the G-single search, after which it reports that there is none. */
 const PATIENCE = 10_000_000;
 
-/** Whether one rw edge and others lead back to where they began. */
+/** Whether some cycle has exactly one rw edge. */
 function hasSingle(successors: readonly Successors[], operations: readonly number[]): boolean {
   let left = PATIENCE;
   for (const start of operations) {

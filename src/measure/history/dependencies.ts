@@ -1,36 +1,35 @@
 /**
- * Who depends on whom in a history of operations on lists (Adya, Liskov and O'Neil, "Generalized
- * Isolation Level Definitions", 2000), inferred as Elle does it (Kingsbury and Alvaro, 2020).
+ * The dependency graph of a history of list operations (Adya, Liskov and O'Neil, "Generalized
+ * Isolation Level Definitions", 2000), inferred as in Elle (Kingsbury and Alvaro, 2020).
  *
- * A list shows in which order others have appended to it, so the longest list that was read of a
- * row is the order of its versions. The writer of a version comes after the writer of the one
- * before (ww) and after that one's readers (rw), and before its own readers (wr). Who has appended
- * what nobody ever read came after all that was read.
+ * A list shows the order of its appends, so the longest list read from a row gives its version
+ * order. A version's writer comes after the previous version's writer (ww) and readers (rw), and
+ * before its own readers (wr). Appends that were never read come after all that were.
  */
 import type { RowId } from '../../postgres/locking/row-locks.ts';
 import type { ListRead, Operation } from './history.ts';
 
-/** Why one comes before another: it wrote the version before, or read it, or wrote what he read. */
+/** Edge types as bit flags: write-write, write-read and read-write (anti-dependency). */
 export const WW = 1;
 export const WR = 2;
 export const RW = 4;
 
-/** An operation's number, and why it comes later: several reasons add up. */
+/** Maps each successor's operation index to the bit mask of its edge types. */
 export type Successors = Map<number, number>;
 
-/** What a history tells of one row; operations are numbers. */
+/** What a history shows about one row. Operations are identified by index. */
 export class ListedRow {
-  /** The longest list that was read, and the place of each value in it. */
+  /** The longest list read; `places` maps each of its values to its index. */
   longest: readonly number[] = [];
   readonly places = new Map<number, number>();
   readonly writers = new Map<number, number>();
-  /** By the newest value that they saw, 0: none. */
+  /** Readers, keyed by the newest value they saw (0 for an empty list). */
   readonly readers = new Map<number, number[]>();
   private readonly lengths = new Map<number, number>();
-  /** Lists of which neither is the beginning of the other. */
+  /** Two lists were read of which neither is a prefix of the other. */
   isForked = false;
 
-  /** Somebody has read it. Lists of one length that end alike are taken to be the same. */
+  /** Records a read. Lists with the same length and last value are assumed to be equal. */
   read(list: ListRead, reader: number): void {
     const others = this.readers.get(list.newest) ?? [];
     if (others.length === 0) this.readers.set(list.newest, others);
@@ -40,7 +39,7 @@ export class ListedRow {
     this.compare(list.values);
   }
 
-  /** How many come before it; of one that nobody has read all that were read. */
+  /** A value's index in the version order; values that were never read come last. */
   placeOf(value: number): number {
     return this.places.get(value) ?? this.longest.length;
   }
@@ -92,7 +91,7 @@ export class Dependencies {
   }
 }
 
-/** What an operation says about rows; whether one that nobody heard of has read is unknown. */
+/** Records an operation's appends, and its reads if it is known to have succeeded. */
 function collect(rows: Map<RowId, ListedRow>, { outcome, steps }: Operation, number: number): void {
   for (const step of steps) {
     const row = rows.get(step.row) ?? new ListedRow();

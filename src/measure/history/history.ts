@@ -1,12 +1,11 @@
 /**
- * What sessions have read and written, as operations on lists (Kingsbury and Alvaro, "Elle", PVLDB
- * 14(3), 2020): a row is a list, whoever changes it appends a number of its own, whoever reads it
- * gets what his snapshot sees on the server that he asks. Made of a run's events alone, like every
- * measurement: with a history or without one a run is the same.
+ * The reads and writes of all sessions, as list operations (Kingsbury and Alvaro, "Elle", PVLDB
+ * 14(3), 2020). Each row is a list, a write appends a unique number, and a read returns what its
+ * snapshot sees on the server queried. The history is built from events alone, so recording it does
+ * not change the run.
  *
- * An operation is a transaction of the database: all from BEGIN to its end, or one statement
- * outside of a block. It is `ok` if the session was told so, `fail` if it has certainly changed
- * nothing, `info` if nobody told the session what became of it.
+ * An operation is a database transaction: a whole block, or one statement outside a block. Its
+ * outcome is `ok` if acknowledged, `fail` if it certainly changed nothing, and `info` if unknown.
  */
 import type { Nanoseconds } from '../../kernel/time.ts';
 import { partsOfRowId, type RowId } from '../../postgres/locking/row-locks.ts';
@@ -22,25 +21,22 @@ export type Step =
 export interface ListRead {
   readonly kind: 'read';
   readonly row: RowId;
-  /** The last value of the list; 0: there was none. */
+  /** The last value of the list; 0 if it is empty. */
   readonly newest: number;
   readonly length: number;
-  /** Put together when it is asked for: a hot row has many. */
+  /** The whole list, built on demand because a hot row has many versions. */
   readonly values: readonly number[];
 }
 
 export interface Operation {
-  /**
-   * Who does one thing after the other: a session, which becomes another process when it does not
-   * know what became of its operation.
-   */
+  /** The logical process: a session, renumbered after each operation with an unknown outcome. */
   readonly process: number;
   readonly session: number;
-  /** The server that it asked last, and the transaction of the scenario, both by index. */
+  /** The index of the last server queried; `transaction` indexes the scenario's transactions. */
   readonly server: number;
   readonly transaction: number;
   readonly invokedAt: Nanoseconds;
-  /** NaN: it goes on at the end of the run. */
+  /** NaN if the operation was still running at the end of the run. */
   readonly endedAt: Nanoseconds;
   readonly outcome: 'ok' | 'fail' | 'info';
   readonly steps: readonly Step[];
@@ -84,7 +80,7 @@ class Read implements ListRead {
   }
 }
 
-/** What a session does at the moment. */
+/** A session's current operation. */
 class Recording {
   server = -1;
   transaction = -1;
@@ -92,13 +88,13 @@ class Recording {
   view: View | null = null;
   writer: Writer | null = null;
   steps: (Append | Read)[] = [];
-  /** How often it has become another process. */
+  /** The number of times the session has been renumbered as a new process. */
   lives = 0;
 }
 
-/** To be made before the first step of a run. */
+/** Records a history. Must be created before the run's first event. */
 export class OperationHistory {
-  /** In the order in which they ended; those that go on come last. */
+  /** Finished operations, in the order in which they ended. */
   private readonly ended: Operation[] = [];
   private readonly sessions: readonly Recording[];
   private readonly visibility: Visibility;
@@ -114,7 +110,7 @@ export class OperationHistory {
     this.observeRows(run);
   }
 
-  /** All of them, in the order in which they were invoked. */
+  /** All operations, including unfinished ones, in order of invocation. */
   get operations(): readonly Operation[] {
     const open = this.sessions.flatMap((recording, session) =>
       recording.steps.length > 0 ? [this.operationOf(session, 'info', Number.NaN)] : [],
@@ -194,7 +190,7 @@ export class OperationHistory {
     const wrote = steps.some(({ kind }) => kind === 'append');
     const writes = remaining.some(({ kind }) => kind === 'append');
     if (told !== 'ok') return { ...about, outcome: told, steps };
-    if (wrote && !writes) return { ...about, outcome: 'fail', steps }; // it was told to roll back
+    if (wrote && !writes) return { ...about, outcome: 'fail', steps }; // an explicit ROLLBACK
     return { ...about, outcome: 'ok', steps: remaining };
   }
 }

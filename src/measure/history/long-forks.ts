@@ -8,16 +8,16 @@ interface Sight {
   readonly second: number;
 }
 
-/** Two who disagree about which of two rows changed first. */
+/** Two readers that disagree about which of two rows changed first. */
 export interface LongFork {
   readonly readers: readonly [Operation, Operation];
   readonly rows: readonly [RowId, RowId];
 }
 
 /**
- * Long Fork (Adya's "missed effects" among readers; jepsen.tests.long-fork): one has seen a change
- * of x and not yet one of y, another the change of y and not yet that of x. Each who disagrees with
- * anybody is found once, with one with whom he does.
+ * Finds Long Fork anomalies (Adya's "missed effects" among readers; jepsen.tests.long-fork): one
+ * reader sees a change to x but not one to y, and another sees the opposite. Each such reader is
+ * reported once, paired with one reader that it disagrees with.
  */
 export function longForks(operations: readonly Operation[]): LongFork[] {
   const pairs = new Map<string, Sight[]>();
@@ -35,7 +35,7 @@ export function longForks(operations: readonly Operation[]): LongFork[] {
   return [...found.values()];
 }
 
-/** What an operation has read of rows that it did not write itself. */
+/** Records each pair of rows that an operation read and did not write. */
 function collectPairs(reader: Operation, pairs: Map<string, Sight[]>): void {
   const lengths = new Map<RowId, number>();
   for (const step of reader.steps) {
@@ -52,15 +52,15 @@ function collectPairs(reader: Operation, pairs: Map<string, Sight[]>): void {
   });
 }
 
-/** Everybody with one who has seen more of one row and less of the other. */
+/** Pairs each reader with one that saw more versions of one row and fewer of the other. */
 function disagreements(sights: readonly Sight[]): [Sight, Sight][] {
   const sorted = [...sights].sort((a, b) => a.first - b.first);
   return [...withEarlier(sorted, 1), ...withEarlier(sorted.reverse(), -1)];
 }
 
 /**
- * Each with somebody before him who has seen less of the first row and more of the second;
- * `sign` -1: the other way round.
+ * Pairs each reader with an earlier one in `sorted` that saw fewer versions of the first row and
+ * more of the second. A `sign` of -1 reverses both comparisons.
  */
 function withEarlier(sorted: readonly Sight[], sign: 1 | -1): [Sight, Sight][] {
   const found: [Sight, Sight][] = [];

@@ -4,7 +4,7 @@ import type { Anomaly, AnomalyKind } from './anomalies.ts';
 import type { ListedRow } from './dependencies.ts';
 import type { Operation } from './history.ts';
 
-/** Reads that lack what was acknowledged before they began, or what the same process had seen. */
+/** Finds reads that miss an earlier acknowledged write, or a version their process had seen. */
 export function readsOutOfTime(
   operations: readonly Operation[],
   rows: ReadonlyMap<RowId, ListedRow>,
@@ -36,7 +36,7 @@ export function readsOutOfTime(
   return found;
 }
 
-/** How many versions of a row a process has seen, and up to which it has written them. */
+/** How many versions of a row a process has seen, and how many up to its own last write. */
 interface Knowledge {
   seen: number;
   written: number;
@@ -49,8 +49,8 @@ function kindOf(length: number, own: Knowledge, isStale: boolean): AnomalyKind |
 }
 
 /**
- * For each number of versions that one may have seen, when the first of those that are missing then
- * was acknowledged. Those that nobody has read come last.
+ * For each list length, the earliest acknowledgement of a write missing from a list that long.
+ * Writes that were never read count as the last.
  */
 function acknowledgements(row: ListedRow, operations: readonly Operation[]): Nanoseconds[] {
   const earliest = new Array<Nanoseconds>(row.longest.length + 2).fill(Number.POSITIVE_INFINITY);

@@ -2,29 +2,29 @@ import type { RowId } from '../../postgres/locking/row-locks.ts';
 import { sees, type View, type Writer } from './visibility.ts';
 
 /**
- * One version of a row, as an element of a list: whoever sees it sees those before it, too. The
- * row's value is the list of the numbers from the first version on.
+ * One version of a row, as a list element. Seeing a version implies seeing its predecessors; the
+ * row's value is the list of their numbers.
  */
 export interface Version {
   readonly value: number;
   readonly writer: Writer;
-  /** What its writer found; null: the row as it was when the run began, or no row. */
+  /** The version that the writer replaced; null for the initial row or a new one. */
   readonly previous: Version | null;
-  /** How many values the list has up to this one. */
+  /** The length of the list up to and including this version. */
   readonly length: number;
-  /** Its transaction has taken it back. */
+  /** The change was rolled back. */
   isUndone: boolean;
 }
 
 /**
- * All versions of all rows that were changed. Versions form a tree: after a failover a row goes on
- * from what the new primary has of it.
+ * All versions of all changed rows. They form a tree, because after a failover a row continues from
+ * the version that the new primary has.
  */
 export class RowVersions {
-  /** In the order of writing. Asked for by row, never iterated. */
+  /** Each row's versions in write order. The map is only looked up, never iterated. */
   private readonly rows = new Map<RowId, Version[]>();
 
-  /** The newest version that a snapshot sees, or that is its own transaction's. */
+  /** The newest version visible to a snapshot, including the transaction's own writes. */
   newest(row: RowId, view: View, own: Writer | null): Version | null {
     const versions = this.rows.get(row) ?? [];
     for (let i = versions.length - 1; i >= 0; i--) {
@@ -36,7 +36,7 @@ export class RowVersions {
     return null;
   }
 
-  /** `view`: what can be seen at this instant, since nobody writes a row that another one has. */
+  /** Appends a version. `view` must be current, since the writer holds the row lock. */
   append(row: RowId, writer: Writer, view: View): Version {
     const previous = this.newest(row, view, writer);
     const versions = this.rows.get(row) ?? [];
@@ -48,7 +48,7 @@ export class RowVersions {
     return version;
   }
 
-  /** The transaction takes its last change of the row back. */
+  /** Rolls back the transaction's last change to the row. */
   undo(row: RowId, writer: Writer): void {
     const versions = this.rows.get(row) ?? [];
     const last = versions.findLast((version) => version.writer === writer && !version.isUndone);
@@ -56,7 +56,7 @@ export class RowVersions {
   }
 }
 
-/** The row's value for who sees this version as its newest. */
+/** The list that a reader gets when `newest` is the latest version it sees. */
 export function valuesUpTo(newest: Version | null): number[] {
   const values: number[] = [];
   for (let version = newest; version !== null; version = version.previous) {

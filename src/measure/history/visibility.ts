@@ -1,10 +1,10 @@
 /**
- * Which transactions a server shows at an instant, told from its events.
+ * Derives from a server's events which transactions are visible on it.
  *
- * A primary shows a transaction from when it leaves the ProcArray (`shown`), which need not be in
- * the order of commit records: waits for standbys and for processors lie between. A standby shows
- * what it has replayed, which is a beginning of WAL. A server that becomes a primary, by promotion
- * or after a crash, shows all of its WAL from then on, whoever was told of what.
+ * On a primary, a transaction becomes visible when it leaves the ProcArray (`shown`). Waits for
+ * standbys and CPUs can make that order differ from commit record order. A standby shows the prefix
+ * of WAL that it has replayed. After a promotion or crash recovery, every commit in the server's
+ * WAL is visible, acknowledged or not.
  */
 import type { Lsn } from '../../postgres/lsn.ts';
 import { type Branch, contains } from '../../postgres/timeline.ts';
@@ -12,20 +12,20 @@ import type { Observed } from '../observed.ts';
 
 /** A transaction that has changed something. */
 export interface Writer {
-  /** The server's reign as a primary in which it ran. */
+  /** The period of the primary in which the transaction ran. */
   readonly reign: Reign;
-  /** Its commit record; null: none yet. */
+  /** The timeline and LSN of its commit record; `branch` is null until it has one. */
   branch: Branch | null;
   lsn: Lsn;
-  /** A crash took the record before it was on disk. */
+  /** A crash lost the commit record before it was flushed. */
   isLost: boolean;
-  /** It was the n-th that the primary showed to others; 0: it has not yet. */
+  /** Its 1-based position in the primary's visibility order; 0 if not yet visible. */
   place: number;
 }
 
-/** One server from when it became a primary, or a standby, until it became something else. */
+/** A period in which one server was continuously a primary, or a standby. */
 interface Reign {
-  /** What was in its WAL then; a standby's is looked up for each view. */
+  /** The end of its WAL when the period began. A standby's is looked up for each view. */
   readonly branch: Branch;
   readonly lsn: Lsn;
   readonly isPrimary: boolean;
@@ -33,7 +33,7 @@ interface Reign {
   readonly writers: Map<number, Writer>;
   /** In the order of their commit records. */
   readonly recorded: Writer[];
-  /** How many it has shown to others. */
+  /** The number of transactions made visible so far. */
   shown: number;
 }
 
@@ -67,7 +67,7 @@ export class Visibility {
     });
   }
 
-  /** The transaction of this id, which runs on the server. */
+  /** The writer for a transaction ID on a server, created on first use. */
   writer(server: number, xid: number): Writer {
     const reign = this.reigns[server]!;
     let writer = reign.writers.get(xid);
@@ -78,7 +78,7 @@ export class Visibility {
     return writer;
   }
 
-  /** What a snapshot would see that the server takes now. */
+  /** The view of a snapshot taken on the server now. */
   view(server: number): View {
     const reign = this.reigns[server]!;
     const { branch, lsn, shown } = reign;
