@@ -1,11 +1,11 @@
-/** Batches as tuples that are inserted and deleted one by one, each with its entry in the index. */
+/** Inserts and deletes compressed batches tuple by tuple, each with its index entry. */
 import type { PartsExecutor } from '../partitioning/parts.ts';
 import type { ErrorResponse, Statement, Verb } from '../statement.ts';
 import type { CompressedChunk } from './chunk.ts';
 
 type Changing = Generator<undefined, ErrorResponse | null, undefined>;
 
-/** The tuples of one more batch. */
+/** Inserts the tuples of one batch. */
 export function* writeBatch(
   executor: PartsExecutor,
   table: number,
@@ -18,7 +18,7 @@ export function* writeBatch(
   return yield* paid(executor, 'insert', tuplesOfBatch);
 }
 
-/** One batch goes, by its number among all; one that was written anew has another place. */
+/** Deletes the batch with this number. A rewritten batch is stored at a new location. */
 export function* deleteBatch(
   executor: PartsExecutor,
   table: number,
@@ -33,7 +33,7 @@ export function* deleteBatch(
   return yield* paid(executor, 'delete', tuplesOfBatch);
 }
 
-/** So many rows that are not compressed, into the chunk's own table. */
+/** Inserts `rows` uncompressed rows into the chunk's own table. */
 export function* insertRows(executor: PartsExecutor, table: number, rows: number): Changing {
   for (let i = 0; i < rows; i++) {
     const error = yield* executor.changeRow(aboutTuple(executor, 'insert', table, 0));

@@ -1,12 +1,12 @@
 /**
- * What is compressed of a chunk: rows in batches of up to a thousand of one segment, in a table of
- * its own beside the chunk's, whose own table has what came later. A batch is some tuples next to
- * each other, those of its TOAST table included, and each has an entry in one index in the order of
- * segments; in Timescale it is one of the batches and one of TOAST.
+ * The compressed part of a chunk: batches of up to 1,000 rows of one segment, stored in a separate
+ * table. The chunk's own table holds rows inserted later. A batch is modelled as adjacent tuples,
+ * including its TOAST data, with one index in segment order. TimescaleDB has one index on the
+ * batches and one on TOAST.
  */
 import type { Access } from '../access.ts';
 
-/** The tuples of a batch of so many rows, and how long they are in the mean. */
+/** The number of tuples in a batch and their mean size. */
 export interface BatchSize {
   readonly tuples: number;
   readonly tupleBytes: number;
@@ -16,22 +16,22 @@ export interface BatchSize {
 export interface ColumnarDefinition {
   /** The number of the table that the batches are in. */
   readonly batches: number;
-  /** Different values of the segment-by columns. */
+  /** The number of distinct values of the segment-by columns. */
   readonly segments: number;
-  /** Columns that are compressed. */
+  /** The number of compressed columns. */
   readonly columns: number;
-  /** What the first column of each of the chunk's indexes is. */
+  /** The role of the first column of each of the chunk's indexes. */
   readonly indexes: readonly ('segment' | 'order' | 'other')[];
-  /** Rows that entries of the chunk's own indexes are counted among. */
+  /** The row count to which positions in the chunk's own indexes refer. */
   readonly loadedRows?: number;
-  /** `segmentRows`: rows of a segment in the chunk. */
+  /** The size of a batch of `rows` rows, in a segment of `segmentRows` rows. */
   readonly sizeOf: (rows: number, segmentRows: number) => BatchSize;
 }
 
-/** A batch is full (compression.h: TARGET_COMPRESSED_BATCH_SIZE). */
+/** The rows in a full batch (compression.h: TARGET_COMPRESSED_BATCH_SIZE). */
 export const BATCH_ROWS = 1_000;
 
-/** A chunk as it is compressed. */
+/** The layout of a chunk's compressed part. */
 export interface CompressedChunk {
   /** Rows in batches. */
   readonly rows: number;
@@ -48,7 +48,7 @@ export function rowsOfBatch(chunk: CompressedChunk): number {
   return chunk.rows / Math.max(1, batchCount(chunk));
 }
 
-/** So many rows, shared out evenly among their segments, each filling one batch after the other. */
+/** Lays out `rows` rows, spread evenly over the segments and their batches. */
 export function compressedChunk(
   { segments: most, sizeOf }: ColumnarDefinition,
   rows: number,
@@ -60,17 +60,17 @@ export function compressedChunk(
   return { chunk: { rows, segments, batchesOfSegment, tuplesOfBatch: tuples }, tupleBytes };
 }
 
-/** Batches that a scan has to decompress: so many, from one on. */
+/** The range of batches that a scan must decompress. */
 export interface WantedBatches {
   readonly first: number;
   readonly count: number;
 }
 
 /**
- * Which batches a scan of the chunk's own table would have been about. An index that begins with
- * the segment leads to its batches, of which the least and greatest value of the order-by column
- * leave those of the range; a range of the order-by column alone to such batches in every segment;
- * anything else to all. `loaded`: rows that the entries are counted among.
+ * Maps a scan of the chunk's own table to batches. An index on the segment selects that segment's
+ * batches, narrowed by their order-by minimum and maximum. An order-by range alone selects such
+ * batches in every segment; anything else selects all. `loaded` is the row count to which index
+ * positions refer.
  */
 export function wantedBatches(
   chunk: CompressedChunk,

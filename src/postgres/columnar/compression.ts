@@ -1,14 +1,14 @@
 /**
- * compress_chunk of TimescaleDB for all chunks that ended before some time, in one transaction
+ * TimescaleDB's compress_chunk on all chunks older than a given age, in one transaction
  * (tsl/src/compression/api.c, compression.c, recompress.c).
  *
- * A chunk under an EXCLUSIVE lock, so that others read it and nobody writes: read from one end to
- * the other, sorted by segment and order, its values compressed, the batches inserted tuple by
- * tuple; then, under ACCESS EXCLUSIVE, the chunk gets an empty file, and the old one goes with the
- * commit. A chunk that has been compressed and has got rows since is compressed segment by segment:
- * each batch in whose range one of them lies is read, taken apart and deleted, and written anew
- * with it. Left out: a sort that does not fit into maintenance_work_mem; rows that make a batch
- * more than full; one transaction for each chunk, as the policy's job has it.
+ * Under an EXCLUSIVE lock, which allows reads, the chunk is scanned, sorted by segment and order,
+ * compressed and inserted as batches. Under ACCESS EXCLUSIVE it then gets an empty file, and the
+ * old one is removed at commit. If a compressed chunk has new rows, each batch whose range includes
+ * one is read, decompressed, deleted and rewritten.
+ *
+ * Left out: sorts that exceed maintenance_work_mem, batches that overflow, and the policy job's
+ * separate transaction per chunk.
  */
 import type { Nanoseconds } from '../../kernel/time.ts';
 import type { Account } from '../access.ts';
@@ -30,17 +30,17 @@ export interface CompressibleChunk {
   readonly index: number;
   readonly isPart: boolean;
   readonly to: Nanoseconds;
-  /** What the table of its batches is created with. */
+  /** The command that creates its table of batches. */
   readonly create: PartitionCommand;
 }
 
 /** `SELECT compress_chunk(c) FROM show_chunks('T', older_than => INTERVAL '...') c`. */
 export interface CompressionJob {
   readonly kind: 'compression';
-  /** The lock of the hypertable. */
+  /** The hypertable's lock ID. */
   readonly hypertable: number;
   readonly chunks: readonly CompressibleChunk[];
-  /** So long before now a chunk has to have ended. */
+  /** Only chunks that ended at least this long ago are compressed. */
   readonly olderThan: Nanoseconds;
 }
 
@@ -101,7 +101,7 @@ function* lock(executor: PartsExecutor, relation: number, mode: LockMode): Compr
   return outcome === 'granted' ? null : lockError(outcome, server, transaction);
 }
 
-/** All rows of a chunk that has not been compressed before. */
+/** Compresses a chunk for the first time. */
 function* compressAll(
   executor: PartsExecutor,
   index: number,
@@ -126,7 +126,7 @@ function* compressAll(
   return null;
 }
 
-/** Rows that came later, into the batches in whose range they are. */
+/** Merges rows inserted since compression into the batches that cover them. */
 function* recompress(
   executor: PartsExecutor,
   index: number,
@@ -159,7 +159,7 @@ function* taken(): Generator<undefined, boolean> {
   return true;
 }
 
-/** Of so many batches those that rows fall into, each into any of them alike: the mean. */
+/** The expected number of batches hit by `rows` uniformly distributed rows. */
 export function touchedBatches(batches: number, rows: number): number {
   let untouched = 1;
   for (let i = 0; i < rows && untouched * batches > 0.5; i++) untouched *= 1 - 1 / batches;

@@ -1,8 +1,8 @@
 /**
- * Reading compressed rows: the tuples of the batches that are wanted, each with the pages that they
- * are on, then every value of every row in them, as no part of a batch can be had alone. Left out:
- * columns that nobody asks for, which stay in TOAST; aggregates over values that are not taken
- * apart into rows first.
+ * Reads compressed rows: the pages of the selected batches, then every value in them, because a
+ * batch cannot be partly decompressed.
+ *
+ * Left out: skipping unused columns, which stay in TOAST, and vectorized aggregation.
  */
 import { type Access, type Account, eachFound, type Scanner } from '../access.ts';
 import type { Server } from '../server.ts';
@@ -15,10 +15,10 @@ import {
   wantedBatches,
 } from './chunk.ts';
 
-/** Processor time is asked for when this much has come together, in nanoseconds. */
+/** Accrued CPU time is charged once it reaches this many nanoseconds. */
 const SLICE = 50_000;
 
-/** What becomes of so many rows; false: no more are wanted. */
+/** Consumes `rows` rows; returns false to stop the scan. */
 export type EachRows = (rows: number) => Generator<undefined, boolean>;
 
 /** The compressed part of a table, if it has one. */
@@ -26,7 +26,7 @@ export function compressedOf({ storage }: Server, index: number): CompressedChun
   return storage.database.compressed.get(index) ?? null;
 }
 
-/** The batches that a scan of the table would be about. */
+/** The batches that a scan of the table must read. */
 export function batchesFor(
   { storage }: Server,
   index: number,
@@ -37,7 +37,7 @@ export function batchesFor(
   return wantedBatches(chunk, columnar!, access, columnar!.loadedRows ?? rows);
 }
 
-/** Reads batches; how many rows they had is told one batch after the other. */
+/** Reads batches and calls `each` with each one's row count. Returns false if stopped. */
 export function* readBatches(
   scanner: Scanner,
   index: number,

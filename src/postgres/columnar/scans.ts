@@ -1,14 +1,14 @@
-/** Scans of a plan on a chunk of which a part is compressed: its batches, then the rest. */
+/** Plan scans on a partly compressed chunk: first its batches, then its uncompressed rows. */
 import type { Access } from '../access.ts';
 import type { PlanRunner, Running, Sink } from '../plan/plan-runner.ts';
 import type { BitmapHeapNode, IndexNode, SequentialNode } from '../plan/plan-work.ts';
 import { rowsOfBatch } from './chunk.ts';
 import { batchesFor, compressedOf, readBatches } from './reading.ts';
 
-/** A scan of one table by its plan. */
+/** A plan node that scans one table. */
 export type Scan = SequentialNode | IndexNode | BitmapHeapNode;
 
-/** The rows of batches, of which as many are left as the plan expects. */
+/** Reads the batches and passes up as many rows as the plan expects. */
 export function* runBatches(run: PlanRunner, node: Scan, sink: Sink): Running {
   const { index } = node.relation;
   const chunk = compressedOf(run.server, index)!;

@@ -1,12 +1,12 @@
 /**
- * Statements on a chunk of which a part is compressed. A query reads the batches that its scan is
- * about beside the rows that are not compressed. An UPDATE or DELETE takes such batches apart
- * first, into rows of the chunk's own table, and then does what it does; beyond 100,000 rows of one
- * statement that is error 53400 (guc.c: max_tuples_decompressed_per_dml_transaction, which counts a
- * whole transaction). An INSERT goes to the chunk's own table and has nothing to do with batches.
+ * Statements on a partly compressed chunk. A query reads the matching batches as well as the
+ * uncompressed rows. An UPDATE or DELETE first decompresses those batches into the chunk's own
+ * table; more than 100,000 rows in one statement fail with 53400 (guc.c:
+ * max_tuples_decompressed_per_dml_transaction, which counts a whole transaction). An INSERT goes to
+ * the chunk's own table.
  *
- * Left out: the constraint of a unique index that an INSERT has to check among the batches; what a
- * WHERE on the segment or the order spares beyond what the plan's index says.
+ * Left out: an INSERT's uniqueness check against batches, and batch pruning by segment or order
+ * beyond what the plan's index provides.
  */
 import { type Access, type Account, entriesIn } from '../access.ts';
 import type { PartsExecutor } from '../partitioning/parts.ts';
@@ -20,22 +20,22 @@ type Doing = Generator<undefined, ErrorResponse | Statement | null, undefined>;
 /** guc.c: the default of max_tuples_decompressed_per_dml_transaction. */
 const MOST_DECOMPRESSED = 100_000;
 
-/** Whether a statement has to look into batches. */
+/** Whether a statement must read compressed batches. */
 export function isAboutBatches(
   executor: PartsExecutor,
   { verb, relation, details }: Statement,
 ): boolean {
   const { compressed } = executor.server.storage.database;
-  if (details?.rows === 'plan') return false; // its scans look for themselves
+  if (details?.rows === 'plan') return false; // plan scans read batches themselves
   return compressed.size > 0 && verb !== 'insert' && compressed.has(relation!.index);
 }
 
-/** The same of a row that an index leads to. */
+/** Whether a statement is an index lookup that must read compressed batches. */
 export function isLookUpInBatches(executor: PartsExecutor, statement: Statement): boolean {
   return isAboutBatches(executor, statement) && (statement.details?.access?.index ?? -1) >= 0;
 }
 
-/** What a statement does with batches: the statement about the rest, or an error. */
+/** Reads or decompresses the batches. Returns the statement for the remaining rows, or an error. */
 export function* useBatches(executor: PartsExecutor, statement: Statement): Doing {
   const { server, transaction } = executor;
   const { index } = statement.relation!;
@@ -58,14 +58,14 @@ function* everything(): Generator<undefined, boolean> {
   return true;
 }
 
-/** One row by its key is one entry of the index. */
+/** The statement's access path; a lookup by key covers one index entry. */
 function accessOf({ details }: Statement): Access | null {
   if (details === null || details.rows === 'all') return null;
   const { access } = details;
   return details.rows === null && access !== null ? { ...access, entries: 1 } : access;
 }
 
-/** A row by its key: among the rows that are not compressed it is not looked up once more. */
+/** Drops the index from a lookup by key, so it is not repeated on the uncompressed rows. */
 function withoutIndex(statement: Statement): Statement {
   const { details } = statement;
   if (details === null || details.rows !== null) return statement;
@@ -74,7 +74,7 @@ function withoutIndex(statement: Statement): Statement {
 
 const FOUND = { index: -1, scan: 'index', from: 0, entries: 0 } as const;
 
-/** Batches become rows, of which the statement changes as many as it would have found. */
+/** Decompresses batches into rows. Returns a statement that changes the matching number of them. */
 function* decompress(
   executor: PartsExecutor,
   statement: Statement,

@@ -1,23 +1,23 @@
 /**
- * Advisory locks (lockfuncs.c, lock.c): numbers that applications lock by agreement. They are
- * entries of the lock table as any other, Exclusive or Share. Those of a transaction go with it,
- * those of a session stay until it unlocks them as often as it has locked them, or ends.
+ * Advisory locks (lockfuncs.c, lock.c): application-defined keys, held as ordinary Exclusive or
+ * Share entries in the lock table. Transaction-level locks end with the transaction. Session-level
+ * locks last until unlocked as many times as they were locked, or until the session ends.
  *
- * A key of two numbers arrives here as one, their hash.
+ * A two-part key arrives here as a single hash.
  */
 import type { LockManager, LockOutcome } from './lock-manager.ts';
 import { EXCLUSIVE, type LockMode, SHARE } from './lock-modes.ts';
 import type { Lock, LockOwner } from './lock-table.ts';
 
-/** Which of the functions is called: `pg_try_advisory_xact_lock_shared` and its like. */
+/** Describes an advisory lock function, such as `pg_try_advisory_xact_lock_shared`. */
 export interface AdvisoryCall {
   readonly does: 'lock' | 'try' | 'unlock' | 'unlock all';
   readonly isShared: boolean;
-  /** Of the transaction, not the session. */
+  /** Transaction-level rather than session-level. */
   readonly isOfTransaction: boolean;
 }
 
-/** Who holds one lock: how often the session in each mode, and the modes of the transaction. */
+/** A backend's hold on one lock: session counts by mode, and the transaction's mode mask. */
 interface Hold {
   readonly session: number[];
   transaction: number;
@@ -33,7 +33,7 @@ function sessionModes({ session }: Hold): number {
 export class AdvisoryHolds {
   private readonly holds = new Map<Lock, Hold>();
 
-  /** It has locked it once more. */
+  /** Records one more acquisition. */
   add(lock: Lock, mode: LockMode, isOfTransaction: boolean): void {
     let hold = this.holds.get(lock);
     if (hold === undefined) {
@@ -44,7 +44,7 @@ export class AdvisoryHolds {
     else hold.session[mode]!++;
   }
 
-  /** The session unlocks it once: whether it had it at all, and nobody needs the mode any more. */
+  /** Removes one session-level acquisition. Returns true if the mode can now be released. */
   remove(lock: Lock, mode: LockMode): boolean {
     const hold = this.holds.get(lock);
     if (!hold || hold.session[mode] === 0) return false; // Postgres warns
@@ -55,7 +55,7 @@ export class AdvisoryHolds {
     return hold.session[mode] === 0 && !(hold.transaction & (1 << mode));
   }
 
-  /** The transaction ends: which modes of a lock stay with the session. */
+  /** Drops the transaction's hold on a lock. Returns the mask of modes that the session keeps. */
   afterTransaction(lock: Lock): number {
     const hold = this.holds.get(lock);
     if (hold === undefined) return 0;
@@ -65,13 +65,13 @@ export class AdvisoryHolds {
     return kept;
   }
 
-  /** The modes of each lock that are the transaction's. */
+  /** The mask of transaction-level modes for each lock. */
   ofTransaction(): ReadonlyMap<Lock, number> {
     if (this.holds.size === 0) return NONE;
     return new Map([...this.holds].map(([lock, { transaction }]) => [lock, transaction]));
   }
 
-  /** ROLLBACK TO: the transaction has no more than it had; the modes to release of each lock. */
+  /** ROLLBACK TO: drops holds taken since `before`. Returns the modes to release per lock. */
   backTo(before: ReadonlyMap<Lock, number>): [lock: Lock, modes: number][] {
     return [...this.holds].map(([lock, hold]) => {
       const since = hold.transaction & ~(before.get(lock) ?? 0);
@@ -82,7 +82,7 @@ export class AdvisoryHolds {
     });
   }
 
-  /** pg_advisory_unlock_all(), and the end of the session; the modes to release of each lock. */
+  /** pg_advisory_unlock_all(), or session end. Returns the modes to release per lock. */
   removeAll(): [lock: Lock, modes: number][] {
     return [...this.holds].map(([lock, { session, transaction }]) => {
       session.fill(0);
@@ -92,7 +92,7 @@ export class AdvisoryHolds {
   }
 }
 
-/** Calls the function; 'wait' is the answer of one that tries, and does not get the lock. */
+/** Runs an advisory lock function. Returns 'wait' if a try-lock fails. */
 export function* callAdvisory(
   locks: LockManager,
   owner: LockOwner,

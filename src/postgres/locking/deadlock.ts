@@ -1,31 +1,30 @@
 /**
- * The deadlock check (deadlock.c, and "The Deadlock Detection Algorithm" in storage/lmgr/README).
- * A waits for B by a hard edge if B holds what A wants, by a soft edge if B only stands before A in
- * the queue and wants something that conflicts. A cycle of hard edges has to be broken by an error;
- * one with soft edges may be undone by letting a waiter go before the one it would wait for. The
- * search tries such reversals, one for each soft edge of the cycle, as deep as it has to.
+ * Deadlock detection (deadlock.c, and "The Deadlock Detection Algorithm" in storage/lmgr/README). A
+ * has a hard edge to B if B holds a conflicting lock, and a soft edge if B is merely ahead in the
+ * queue with a conflicting request. A cycle of hard edges needs an error; one with soft edges may
+ * be resolved by reordering a queue. The search recursively tries reversing each soft edge. Only
+ * cycles through the checking backend count, and relation extension locks are exempt.
  *
- * Kept: the search, its rule that only cycles through who asks count, rearranged queues, and the
- * exemption of relation extension. Left out: lock groups of parallel workers, and the bounds on
- * memory of the search, which a server hits only with more cycles than backends.
+ * Left out: lock groups of parallel workers, and the search's memory bounds, which a server reaches
+ * only with more cycles than backends.
  */
 import { CONFLICTS } from './lock-modes.ts';
 import type { Lock, LockOwner } from './lock-table.ts';
 
-/** `rearranged` queues are to be put in place by the caller, who then wakes who can go on. */
+/** The result of a check. For 'soft', the caller installs `orders` and wakes eligible waiters. */
 export type Verdict =
   | { readonly kind: 'no deadlock'; readonly autovacuum: LockOwner | null }
   | { readonly kind: 'soft'; readonly orders: ReadonlyMap<Lock, LockOwner[]> }
   | { readonly kind: 'hard'; readonly cycle: readonly LockOwner[] };
 
-/** The waiter is to go before the blocker in the lock's queue. */
+/** A constraint that moves `waiter` ahead of `blocker` in the lock's queue. */
 interface Reversal {
   readonly waiter: LockOwner;
   readonly blocker: LockOwner;
   readonly lock: Lock;
 }
 
-/** Whether the owner, who has waited for a while, waits in a circle. */
+/** Checks whether the waiting `owner` is part of a cycle. */
 export function checkDeadlock(owner: LockOwner): Verdict {
   const search = new Search(owner);
   if (!search.isResolved()) return { kind: 'hard', cycle: search.firstCycle() };
@@ -34,13 +33,13 @@ export function checkDeadlock(owner: LockOwner): Verdict {
 }
 
 class Search {
-  /** The queues that the present reversals have rearranged. */
+  /** The queues reordered by the current reversals. */
   orders: Map<Lock, LockOwner[]> = new Map();
-  /** One that holds what the owner itself waits for, and that may be cancelled. */
+  /** A cancellable autovacuum that directly blocks the owner, if any. */
   autovacuum: LockOwner | null = null;
   private readonly owner: LockOwner;
   private readonly reversals: Reversal[] = [];
-  /** The walk that marks whom it has visited, so that a long queue is not searched again. */
+  /** A token that marks the backends visited in this traversal, so none is searched twice. */
   private walk = {};
   private start: LockOwner;
   private members: LockOwner[] = [];
@@ -50,14 +49,14 @@ class Search {
     this.start = owner;
   }
 
-  /** The cycle as the queues stand, for the error message. */
+  /** The cycle with the original queue orders, for the error message. */
   firstCycle(): readonly LockOwner[] {
     this.orders = new Map();
     this.cycleFrom(this.owner);
     return this.members;
   }
 
-  /** deadlock.c: DeadLockCheckRecurse: whether some more reversals leave no cycle. */
+  /** deadlock.c: DeadLockCheckRecurse. Whether further reversals can remove all cycles. */
   isResolved(): boolean {
     const soft = this.tryReversals();
     if (soft === null) return false;
@@ -71,9 +70,9 @@ class Search {
   }
 
   /**
-   * deadlock.c: TestConfiguration: the soft edges of a cycle that the present reversals leave or
-   * make, none if there is no cycle, null if one cannot be undone. The owner's own cycle counts
-   * most, so it is looked for last.
+   * deadlock.c: TestConfiguration. Returns the soft edges of a cycle that remains after the current
+   * reversals: empty if there is none, null if one cannot be resolved. The owner's own cycle has
+   * priority, so it is checked last.
    */
   private tryReversals(): Reversal[] | null {
     const orders = rearrange(this.reversals);
@@ -131,7 +130,7 @@ class Search {
   }
 }
 
-/** deadlock.c: ExpandConstraints: the queues with the reversals done; null if they contradict. */
+/** deadlock.c: ExpandConstraints. The reordered queues; null if the reversals contradict. */
 function rearrange(reversals: readonly Reversal[]): Map<Lock, LockOwner[]> | null {
   const orders = new Map<Lock, LockOwner[]>();
   for (const { lock } of reversals) {
@@ -147,8 +146,8 @@ function rearrange(reversals: readonly Reversal[]): Map<Lock, LockOwner[]> | nul
 }
 
 /**
- * deadlock.c: TopoSort: from the end of the queue, each place goes to the last waiter that need not
- * stand before anyone still without a place, so that as little as possible is moved.
+ * deadlock.c: TopoSort. Fills the queue from the end, each time with the last waiter that need not
+ * precede an unplaced one, which changes the order as little as possible.
  */
 function sortQueue(queue: readonly LockOwner[], reversals: readonly Reversal[]) {
   const rest = [...queue];

@@ -1,12 +1,13 @@
 /**
  * The fast path for weak relation locks (lock.c, "fast-path"; storage/lmgr/README). AccessShare,
- * RowShare and RowExclusive never conflict with each other, so a backend notes them in slots of its
- * own and the shared table hears nothing of them, as long as nobody has or wants a strong lock on a
- * relation of the same one of 1024 hash partitions.
+ * RowShare and RowExclusive never conflict with each other, so a backend records them in private
+ * slots instead of the shared table. This is allowed while no strong lock is held or requested in
+ * the relation's hash partition (one of 1024).
  *
- * Kept: 16 slots up to version 17; from 18 max_locks_per_transaction of them, rounded up to a power
- * of two, in groups of 16 chosen by relation (postinit.c: InitializeFastPathLocks). Left out: the
- * slot of the virtual transaction id, and shared catalogs, which have no fast path.
+ * There are 16 slots up to version 17. From 18 there are max_locks_per_transaction, rounded up to a
+ * power of two, in groups of 16 chosen by relation (postinit.c: InitializeFastPathLocks).
+ *
+ * Left out: the virtual transaction ID's slot, and shared catalogs, which have no fast path.
  */
 import { isSince, type PostgresSettings } from '../settings.ts';
 import type { LockMode } from './lock-modes.ts';
@@ -25,13 +26,13 @@ export function fastPathGroups(settings: PostgresSettings): number {
   return groups;
 }
 
-/** The slots of one backend: in each group those in use come first. */
+/** The fast-path slots of one backend. In each group, used slots come first. */
 export class FastPathSlots {
   private readonly groups: number;
   private readonly relations: Int32Array;
   private readonly modes: Uint8Array;
   private readonly used: Uint8Array;
-  /** Slots in use, of all groups. */
+  /** Slots in use across all groups. */
   count = 0;
 
   constructor(groups: number) {
@@ -52,7 +53,7 @@ export class FastPathSlots {
     return slot < 0 ? 0 : this.modes[slot]!;
   }
 
-  /** Notes the lock; false if all slots of the relation's group are taken. */
+  /** Records the lock. Returns false if the relation's group is full. */
   grant(relation: number, mode: LockMode): boolean {
     const group = this.groupOf(relation);
     const first = group * SLOTS_PER_GROUP;
@@ -70,7 +71,7 @@ export class FastPathSlots {
     return true;
   }
 
-  /** Forgets the given modes of a relation; returns those that were held. */
+  /** Releases the given modes of a relation. Returns the mask of those that were held. */
   release(relation: number, modes: number): number {
     const slot = this.slotOf(relation);
     if (slot < 0) return 0;
@@ -97,7 +98,7 @@ export class FastPathSlots {
     this.count = 0;
   }
 
-  /** The last slot in use of the group moves up. */
+  /** Frees a slot by moving the group's last used slot into it. */
   private empty(slot: number): void {
     const group = Math.floor(slot / SLOTS_PER_GROUP);
     const last = group * SLOTS_PER_GROUP + --this.used[group]!;
@@ -119,7 +120,7 @@ export class FastPathSlots {
   }
 }
 
-/** How many strong locks are held or wanted in each partition of the relations. */
+/** Counts the strong locks held or requested in each hash partition. */
 export class StrongLocks {
   private readonly counts = new Int32Array(PARTITIONS);
 
@@ -129,7 +130,7 @@ export class StrongLocks {
     return (hash ^ (hash >>> 15)) & (PARTITIONS - 1);
   }
 
-  /** Whether weak locks on the relation have to go to the table. */
+  /** Whether weak locks on the relation must use the shared table. */
   isBarred(relation: number): boolean {
     return this.counts[StrongLocks.partitionOf(relation)] !== 0;
   }

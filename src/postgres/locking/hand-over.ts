@@ -1,14 +1,14 @@
 /**
- * What a transaction has locked goes to a holder of its own when it is prepared (lock.c:
- * PostPrepare_Locks), and is taken again when a server has started (twophase.c:
- * RecoverPreparedTransactions). Who waits for it goes on waiting.
+ * Transfers a transaction's locks to a separate owner when it is prepared (lock.c:
+ * PostPrepare_Locks), and reacquires them after a restart (twophase.c:
+ * RecoverPreparedTransactions). Waiters keep waiting.
  */
 import type { LockManager } from './lock-manager.ts';
 import type { LockMode } from './lock-modes.ts';
 import type { Lock, LockOwner } from './lock-table.ts';
 import type { RowLock } from './row-locks.ts';
 
-/** All but the advisory locks of the session, which it keeps. */
+/** Transfers all locks except session-level advisory locks. */
 export function handOver(from: LockOwner, to: LockOwner): void {
   for (const lock of from.rows.splice(0)) {
     replaceHolder(lock, from, to);
@@ -36,7 +36,7 @@ function replaceHolder(lock: RowLock<LockOwner>, from: LockOwner, to: LockOwner)
     lock.others?.map((each) => (each.owner === from ? { ...each, owner: to } : each)) ?? null;
 }
 
-/** The same locks in the table of a server that has just started. */
+/** Reacquires the locks of `before` for `owner` in a restarted server's lock table. */
 export function takeAgain(locks: LockManager, before: LockOwner, owner: LockOwner): void {
   for (const lock of before.rows) {
     const own = lock.holder === before ? lock : lock.others!.find((each) => each.owner === before)!;

@@ -1,13 +1,14 @@
 /**
- * The heavyweight locks of one server: on relations, on their extension, on rows that several want
- * (tuple locks) and on transactions, whose end others wait for (lock.c, proc.c, lmgr.c, and for
- * rows heapam.c: heap_lock_tuple, heap_update). The README beside it tells the order of calls.
+ * The heavyweight locks of one server: on relations, relation extension, contended rows (tuple
+ * locks) and transaction IDs (lock.c, proc.c, lmgr.c; heapam.c: heap_lock_tuple, heap_update). The
+ * README gives the order of calls.
  *
- * Kept: the eight modes, first come first served with Postgres's exceptions, the fast path, row
- * locks that cost nothing shared until they are contended, the deadlock check after
- * deadlock_timeout, lock_timeout, the cancelling of autovacuum, the table's capacity, advisory
- * locks (`advisory-locks.ts`). Left out: page and virtual transaction locks,
- * subtransactions, and the time that all this takes beyond waiting.
+ * Models the eight modes, FIFO queues with Postgres's exceptions, the fast path, row locks that use
+ * no shared memory until contended, the deadlock check after deadlock_timeout, lock_timeout,
+ * autovacuum cancellation, the table's capacity and advisory locks (`advisory-locks.ts`).
+ *
+ * Left out: page locks, lock table entries for virtual transactions and subtransactions, and the
+ * CPU time of locking.
  */
 import { type Nanoseconds, NEVER, type Simulation } from '../../kernel/index.ts';
 import type { PostgresSettings } from '../settings.ts';
@@ -34,30 +35,30 @@ import {
 import { type RowId, RowLocks } from './row-locks.ts';
 import { joinQueue, leaveQueue, wakeQueue } from './wait-queue.ts';
 
-/** How a wait ended: errors are 40P01, 55P03, and what the owner's `cancelAt` is for. */
+/** How a wait ended: granted, with 40P01 or 55P03, or cancelled at the owner's `cancelAt`. */
 export type WaitOutcome = 'granted' | 'deadlock' | 'lock timeout' | 'cancelled';
 
-/** What a request came to at once: it may have to `wait`; out of shared memory is error 53200. */
+/** The immediate result of a request. Out of shared memory is error 53200. */
 export type LockRequest = 'granted' | 'wait' | 'deadlock' | 'out of shared memory';
 
-/** A request with its wait. */
+/** The final result of a request, after any wait. */
 export type LockOutcome = WaitOutcome | 'out of shared memory';
 
 type Waiting<Outcome> = Generator<undefined, Outcome, undefined>;
 
 export class LockManager {
-  /** Waits that have begun, and those that ended in an error of their own. */
+  /** Counts of waits started, and of those that ended in a deadlock or a timeout. */
   waits = 0;
   deadlocks = 0;
   timeouts = 0;
-  /** Deadlocks that another order of a queue has undone. */
+  /** Deadlocks resolved by reordering a queue. */
   softDeadlocks = 0;
   readonly rows = new RowLocks<LockOwner>();
   readonly table: LockTable;
   private readonly sim: Simulation;
   private readonly deadlockTimeout: Nanoseconds;
   private readonly lockTimeout: Nanoseconds;
-  /** How often somebody who waits looks after its client (14); never, if not set. */
+  /** client_connection_check_interval (14); NEVER if disabled. */
   private readonly checkInterval: Nanoseconds;
   private readonly groups: number;
   private readonly strong = new StrongLocks();
@@ -72,21 +73,21 @@ export class LockManager {
     this.table = new LockTable(lockTableCapacity(settings));
   }
 
-  /** A backend starts. */
+  /** Registers a new backend. */
   enter(client: LockClient): LockOwner {
     const owner = new LockOwner(client, this.groups, this.lockTimeout);
     this.owners.add(owner);
     return owner;
   }
 
-  /** A backend is gone, however it ended; what it held is free. */
+  /** Unregisters a backend and releases all its locks. */
   leave(owner: LockOwner): void {
     owner.advisory.removeAll();
     this.releaseAll(owner);
     this.owners.delete(owner);
   }
 
-  /** The first write of a transaction: it gets an id, an entry in the table until it ends. */
+  /** Takes the transaction ID lock on the first write; it uses a table entry until the end. */
   assignTransactionId(owner: LockOwner): void {
     if (owner.hasTransactionId) return;
     owner.hasTransactionId = true;
@@ -94,25 +95,25 @@ export class LockManager {
   }
 
   /**
-   * True: the row is the owner's until the end of its transaction. False: it has to wait, in
-   * `waitForRow`. It passes those who wait already, as whoever finds a row free does in Postgres.
+   * Tries to lock a row until transaction end. On false the caller must run `waitForRow`. As in
+   * Postgres, a backend that finds the row free bypasses existing waiters.
    */
   lockRow(owner: LockOwner, row: RowId, mode: RowLockMode): boolean {
     if (!owner.hasTransactionId) this.assignTransactionId(owner);
     return this.rows.take(row, mode, owner) === null;
   }
 
-  /** The owner makes a new version of its row, which others follow; true: with another key. */
+  /** Marks the owner's locked row as updated. Returns true if its key counts as changed. */
   updateRow(owner: LockOwner, row: RowId): boolean {
     return this.rows.update(row, owner);
   }
 
   /**
-   * Waits until the row is the owner's. The first who waits has the version's tuple lock and waits
-   * for the end of the holder's transaction; the others wait for the tuple lock. Once a new version
-   * is committed, they follow the row there one after the other and from then on wait for the new
-   * holder's transaction side by side (heapam_handler.c: heapam_tuple_lock). Who has the row
-   * already, in a weaker mode, does not take the tuple lock: those who hold it wait for him.
+   * Waits for a row lock. The first waiter holds the tuple lock and waits for the holder's
+   * transaction; later ones wait for the tuple lock. Once a new version commits, the waiters follow
+   * it one by one and then all wait directly for the new holder's transaction (heapam_handler.c:
+   * heapam_tuple_lock). A backend that upgrades its own row lock skips the tuple lock, whose holder
+   * is waiting for it.
    */
   *waitForRow(owner: LockOwner, row: RowId, mode: RowLockMode): Waiting<LockOutcome> {
     const tupleMode = TUPLE_LOCK_MODES[mode]!;
@@ -144,19 +145,19 @@ export class LockManager {
     return this.waitFor(this.table.transactionOf(holder), owner);
   }
 
-  /** Requests a relation lock; `wait` says that the running process has to go through `wait`. */
+  /** Requests a relation lock. On 'wait' the running process must call `wait`. */
   lockRelation(owner: LockOwner, relation: number, mode: LockMode): LockRequest {
     if (this.byFastPath(owner, relation, mode)) return 'granted';
     return this.lockInTable(owner, 'relation', relation, mode);
   }
 
-  /** The same without waiting (NOWAIT, and vacuum's truncation): whether it is the owner's now. */
+  /** Tries to lock a relation without waiting (NOWAIT, vacuum truncation). True on success. */
   tryLockRelation(owner: LockOwner, relation: number, mode: LockMode): boolean {
     if (this.byFastPath(owner, relation, mode)) return true;
     return this.lockInTable(owner, 'relation', relation, mode, false) === 'granted';
   }
 
-  /** Gives a relation lock back before the end of the transaction. */
+  /** Releases a relation lock before the end of the transaction. */
   unlockRelation(owner: LockOwner, relation: number, mode: LockMode): void {
     if (owner.fastPath.release(relation, 1 << mode)) return;
     const lock = this.table.find('relation', relation);
@@ -165,7 +166,7 @@ export class LockManager {
     this.release(lock, owner, 1 << mode);
   }
 
-  /** Who holds the relation in any mode (lock.c: GetLockConflicts for AccessExclusiveLock). */
+  /** All holders of the relation in any mode (lock.c: GetLockConflicts for AccessExclusiveLock). */
   holdersOf(relation: number): readonly LockOwner[] {
     const holders = this.table.find('relation', relation)?.holders;
     return [...this.owners].filter(
@@ -173,7 +174,7 @@ export class LockManager {
     );
   }
 
-  /** Requests the right to extend a relation's file; given back by `unlockExtension`. */
+  /** Requests a relation's extension lock; release it with `unlockExtension`. */
   lockExtension(owner: LockOwner, relation: number): LockRequest {
     return this.lockInTable(owner, 'extend', relation, EXCLUSIVE);
   }
@@ -183,19 +184,19 @@ export class LockManager {
     if (lock) this.release(lock, owner, 1 << EXCLUSIVE);
   }
 
-  /** How many wait for a relation; vacuum's truncation gives up if anybody does. */
+  /** The number of waiters for a relation. Vacuum truncation gives up if there are any. */
   waitersFor(relation: number): number {
     return this.table.find('relation', relation)?.queue.length ?? 0;
   }
 
-  /** A request that has said `wait` is waited for; any other is the outcome itself. */
+  /** Waits if `request` is 'wait'; otherwise returns it unchanged. */
   *finish(owner: LockOwner, request: LockRequest): Waiting<LockOutcome> {
     return request === 'wait' ? yield* this.wait(owner) : request;
   }
 
   /**
-   * The running process waits for what its owner has requested. An interrupt takes it out of the
-   * queue; a lock that it was granted at that instant goes with the end of the transaction.
+   * Suspends the running process until the owner's request is decided. An interrupt removes it from
+   * the queue; a lock granted at that same instant is released at transaction end.
    */
   *wait(owner: LockOwner): Waiting<WaitOutcome> {
     const { sim } = this;
@@ -211,7 +212,7 @@ export class LockManager {
         yield;
         if (owner.waitLock !== null && (sim.now >= checkAt || owner.checksDeadlock)) {
           owner.checksDeadlock = false;
-          checkAt = NEVER; // once for each wait: who comes later checks for himself
+          checkAt = NEVER; // once per wait: later waiters run their own checks
           if (this.isDeadlocked(owner)) return this.fail(owner, 'deadlock');
         }
         if (owner.waitLock === null) break;
@@ -231,7 +232,7 @@ export class LockManager {
     }
   }
 
-  /** A standby's startup process waits, perhaps for this one (CheckDeadLockAlert). */
+  /** Triggers a deadlock check for a standby's waiting startup process (CheckDeadLockAlert). */
   requestDeadlockCheck(owner: LockOwner): void {
     if (owner.waitLock === null) return;
     owner.checksDeadlock = true;
@@ -245,7 +246,7 @@ export class LockManager {
     return outcome;
   }
 
-  /** The owner waits no more; those behind it go on if it was only this that kept them. */
+  /** Removes the owner from its queue and wakes the waiters that only it was blocking. */
   cancelWait(owner: LockOwner): void {
     const lock = owner.waitLock;
     if (lock === null) return;
@@ -254,7 +255,7 @@ export class LockManager {
     this.wake(lock);
   }
 
-  /** The owner's transaction has ended: everything that it holds goes on to who waits for it. */
+  /** Releases the owner's locks at transaction end and wakes their waiters. */
   releaseAll(owner: LockOwner, committed = false): void {
     if (owner.waitLock !== null) this.cancelWait(owner);
     if (committed && owner.transaction !== null) {
@@ -278,8 +279,8 @@ export class LockManager {
   }
 
   /**
-   * A subtransaction of the owner has ended without effect: all but its first `kept` rows are free.
-   * Who waits for the transaction looks again whether it still has the row that he wants.
+   * On subtransaction rollback, releases all row locks after the first `kept`. Waiters on the
+   * transaction wake and recheck their rows.
    */
   releaseRows(owner: LockOwner, kept: number): void {
     this.rows.release(owner, kept);
@@ -315,7 +316,7 @@ export class LockManager {
     return owner.fastPath.grant(relation, mode);
   }
 
-  /** Requests what has no other way; without waiting, `wait` says that others have it. */
+  /** Requests a lock in the shared table. Without `mayWait`, 'wait' means it is unavailable. */
   lockInTable(
     owner: LockOwner,
     kind: TableLockKind,
@@ -352,7 +353,7 @@ export class LockManager {
     return this.joinOrGrant(lock, owner, mode);
   }
 
-  /** Moves everybody's fast-path locks of the relation to the table; false if it is full. */
+  /** Moves all fast-path locks on the relation to the table. Returns false if it is full. */
   private transferFastPath(relation: number): boolean {
     for (const owner of this.owners) {
       const mask = owner.fastPath.maskOf(relation);

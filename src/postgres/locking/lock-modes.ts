@@ -32,7 +32,7 @@ function maskOf(...modes: LockMode[]): number {
   return modes.reduce((mask, mode) => mask | (1 << mode), 0);
 }
 
-/** By mode: the mask of the modes that it cannot be held beside. */
+/** For each mode, the mask of the modes that conflict with it. */
 export const CONFLICTS: readonly number[] = [
   0,
   maskOf(ACCESS_EXCLUSIVE),
@@ -52,7 +52,7 @@ export const CONFLICTS: readonly number[] = [
   maskOf(1, 2, 3, 4, 5, 6, 7, 8),
 ];
 
-/** Row locks, weakest first: each one conflicts with the strongest so many. */
+/** Row lock modes, weakest first. Mode n conflicts with the n + 1 strongest. */
 export const FOR_KEY_SHARE = 0;
 export const FOR_SHARE = 1;
 export const FOR_NO_KEY_UPDATE = 2;
@@ -61,7 +61,7 @@ export const FOR_UPDATE = 3;
 /** A row lock. An UPDATE that leaves the keys alone takes FOR NO KEY UPDATE. */
 export type RowLockMode = 0 | 1 | 2 | 3;
 
-/** Of two holders of one row: the triangle of table 13.3. */
+/** Whether two row lock modes conflict (table 13.3). */
 export function rowModesConflict(a: RowLockMode, b: RowLockMode): boolean {
   return a + b >= 3;
 }
@@ -74,12 +74,12 @@ export const TUPLE_LOCK_MODES: readonly LockMode[] = [
   ACCESS_EXCLUSIVE,
 ];
 
-/** Fast-path slots take these; only stronger ones than ShareUpdateExclusive conflict with them. */
+/** Whether a mode may use the fast path. Only strong modes conflict with these. */
 export function isWeak(mode: LockMode): boolean {
   return mode < SHARE_UPDATE_EXCLUSIVE;
 }
 
-/** Such a lock moves others' fast-path locks into the table and keeps them out while it stands. */
+/** Whether a mode moves fast-path locks into the table and bars new ones while it is held. */
 export function isStrong(mode: LockMode): boolean {
   return mode > SHARE_UPDATE_EXCLUSIVE;
 }

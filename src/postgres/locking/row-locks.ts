@@ -1,14 +1,14 @@
 /**
- * Who has locked which row. Postgres keeps this in the row itself (xmax, or a multixact if there
- * are several), so it costs no shared memory and nothing queues here: whoever finds a conflict goes
- * to the heavyweight locks (`lock-manager.ts: waitForRow`).
+ * Row lock holders. Postgres stores them in the row itself (xmax, or a multixact for several), so
+ * they use no shared memory and have no queue. A backend that finds a conflict waits on heavyweight
+ * locks (`lock-manager.ts: waitForRow`).
  *
- * Kept: the four modes, several holders of one row, release at the end of the transaction. A row is
- * one thing here through all its versions, where Postgres locks a version.
+ * Models the four modes, shared holders and release at transaction end. A lock here covers all
+ * versions of a row, whereas Postgres locks one version.
  */
 import { FOR_UPDATE, type RowLockMode, rowModesConflict } from './lock-modes.ts';
 
-/** A row as a number: relation and key together. */
+/** A row identifier that combines the relation and the key. */
 export type RowId = number;
 
 const KEYS_PER_RELATION = 17_592_186_044_416; // 2^44
@@ -26,21 +26,21 @@ interface Member<Owner> {
   mode: RowLockMode;
 }
 
-/** A locked row: who has it; `others` holds the rest of a multixact. */
+/** A locked row and its holder; `others` holds the rest of a multixact. */
 export interface RowLock<Owner> {
   row: RowId;
   holder: Owner | null;
   mode: RowLockMode;
-  /** Who has made a new version of it. */
+  /** The holder that has updated the row, if any. */
   updater: Owner | null;
   others: Member<Owner>[] | null;
-  /** The next one in its bucket, or of those to be used again. */
+  /** The next lock in its hash bucket or in the free list. */
   next: RowLock<Owner> | null;
 }
 
 /**
- * The rows that are locked at the moment: a hash of chains, as rows come and go with every
- * statement and a Map would be rebuilt again and again. Looked up, never iterated.
+ * The currently locked rows, in a chained hash table. Rows come and go with every statement, which
+ * would make a Map rehash constantly. The table is never iterated.
  */
 export class RowLocks<Owner extends { readonly rows: RowLock<Owner>[] }> {
   /** How many rows are locked. */
@@ -48,10 +48,10 @@ export class RowLocks<Owner extends { readonly rows: RowLock<Owner>[] }> {
   private buckets = new Array<RowLock<Owner> | null>(64).fill(null);
   private free: RowLock<Owner> | null = null;
 
-  /** Who has the row that was taken last: several are a multixact. */
+  /** The number of holders of the row last taken; more than one means a multixact. */
   members = 1;
 
-  /** Null: the owner has the row now. Otherwise somebody who has it in a conflicting mode. */
+  /** Locks the row. Returns null on success, or a holder with a conflicting mode. */
   take(row: RowId, mode: RowLockMode, owner: Owner): Owner | null {
     const lock = this.find(row);
     if (lock === null) {
@@ -72,8 +72,8 @@ export class RowLocks<Owner extends { readonly rows: RowLock<Owner>[] }> {
   }
 
   /**
-   * The owner, who has the row, makes a new version of it. Returns whether the old one says that
-   * the key has changed (HEAP_KEYS_UPDATED): it does so whenever the row was locked FOR UPDATE.
+   * Marks the owner's locked row as updated. Returns whether the old version is flagged
+   * HEAP_KEYS_UPDATED, which it is whenever the row was locked FOR UPDATE.
    */
   update(row: RowId, owner: Owner): boolean {
     const lock = this.find(row)!;
@@ -81,33 +81,30 @@ export class RowLocks<Owner extends { readonly rows: RowLock<Owner>[] }> {
     return lock.holder === owner && lock.mode === FOR_UPDATE;
   }
 
-  /** The rows of which the owner has made new versions. */
+  /** The rows that the owner has updated. */
   updatedBy(owner: Owner): RowId[] {
     return owner.rows.filter(({ updater }) => updater === owner).map(({ row }) => row);
   }
 
-  /** Whether somebody else has the row in a mode that conflicts. */
+  /** Whether another owner holds the row in a conflicting mode. */
   isTaken(row: RowId, mode: RowLockMode, owner: Owner): boolean {
     const lock = this.find(row);
     return lock !== null && conflictOf(lock, mode, owner) !== null;
   }
 
-  /** Whether anybody has the row. */
+  /** Whether any owner holds the row. */
   isLocked(row: RowId): boolean {
     return this.find(row) !== null;
   }
 
-  /** Whether the owner has the row, in whatever mode. */
+  /** Whether the owner holds the row in any mode. */
   isHolder(row: RowId, owner: Owner): boolean {
     const lock = this.find(row);
     if (lock === null) return false;
     return lock.holder === owner || (lock.others?.some((m) => m.owner === owner) ?? false);
   }
 
-  /**
-   * The owner's transaction has ended, or what it did beyond its first `kept` locks: rows are free,
-   * or the others' of the multixact.
-   */
+  /** Releases the owner's row locks after the first `kept`. Other multixact members keep theirs. */
   release(owner: Owner, kept = 0): void {
     const { rows } = owner;
     while (rows.length > kept) {
@@ -117,7 +114,7 @@ export class RowLocks<Owner extends { readonly rows: RowLock<Owner>[] }> {
     }
   }
 
-  /** Whether the owner has the row in this mode, or in a stronger one. */
+  /** Whether the owner holds the row in this mode or a stronger one. */
   holds(row: RowId, mode: RowLockMode, owner: Owner): boolean {
     const lock = this.find(row);
     if (lock === null) return false;
@@ -206,7 +203,7 @@ function conflictOf<Owner>(lock: RowLock<Owner>, mode: RowLockMode, owner: Owner
   return null;
 }
 
-/** One of several holders goes; the eldest of the rest is the holder then. */
+/** Removes one member of a multixact; the oldest remaining member becomes `holder`. */
 function leave<Owner>(lock: RowLock<Owner>, owner: Owner): void {
   const others = lock.others!;
   if (lock.holder === owner) {

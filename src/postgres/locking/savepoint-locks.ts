@@ -1,13 +1,13 @@
 /**
- * Which locks a transaction had at a savepoint. Those that it has taken since go with ROLLBACK TO,
- * of tables and advisory ones of the transaction; the session's stay (resowner.c: a subtransaction
- * owns its locks until it is released into the one around it).
+ * Records a transaction's locks at a savepoint. ROLLBACK TO releases the relation locks and
+ * transaction-level advisory locks taken since; session-level locks stay (resowner.c: a
+ * subtransaction owns its locks until it is released into its parent).
  */
 import type { LockManager } from './lock-manager.ts';
 import type { LockMode } from './lock-modes.ts';
 import type { Lock, LockOwner } from './lock-table.ts';
 
-/** By relation the mask of its modes, and by advisory lock that of the transaction's. */
+/** Mode masks by relation, and transaction-level mode masks by advisory lock. */
 export interface HeldLocks {
   readonly relations: ReadonlyMap<number, number>;
   readonly advisory: ReadonlyMap<Lock, number>;
@@ -21,7 +21,7 @@ export function heldLocks(owner: LockOwner): HeldLocks {
   return { relations, advisory: owner.advisory.ofTransaction() };
 }
 
-/** Gives back what has been locked since. */
+/** Releases the locks taken since `held` was recorded. */
 export function releaseSince(locks: LockManager, owner: LockOwner, held: HeldLocks): void {
   for (const [relation, mask] of heldLocks(owner).relations) {
     const since = mask & ~(held.relations.get(relation) ?? 0);

@@ -1,15 +1,15 @@
 /**
- * The queue of one lock (proc.c: JoinWaitQueue, ProcLockWakeup): first come first served, but who
- * holds the lock in another mode goes before the first whom it would keep waiting anyway, and a
- * waiter may pass those before it with whom its mode does not conflict.
+ * The wait queue of one lock (proc.c: JoinWaitQueue, ProcLockWakeup). It is FIFO with two
+ * exceptions: a backend that already holds the lock goes ahead of the first waiter that it blocks,
+ * and a waiter may pass earlier ones whose modes do not conflict with its own.
  */
 import { CONFLICTS, type LockMode } from './lock-modes.ts';
 import { conflictsWithOthers, type Lock, type LockOwner } from './lock-table.ts';
 
-/** `deadlock`: two who hold the lock would wait for each other, which is seen at once. */
+/** `deadlock`: two holders would wait for each other, which is detected immediately. */
 export type Joined = 'waits' | 'may go on' | 'deadlock';
 
-/** The owner, whose request conflicts with a holder or a waiter, takes its place in the queue. */
+/** Queues an owner whose request conflicts with a holder or a waiter. */
 export function joinQueue(lock: Lock, owner: LockOwner, mode: LockMode): Joined {
   const held = lock.holders.get(owner) ?? 0;
   let place = lock.queue.length;
@@ -32,7 +32,7 @@ export function joinQueue(lock: Lock, owner: LockOwner, mode: LockMode): Joined 
   return 'waits';
 }
 
-/** The owner waits no more, granted or not. */
+/** Removes the owner from its queue, whether or not the lock was granted. */
 export function leaveQueue(owner: LockOwner): void {
   const lock = owner.waitLock!;
   lock.queue.splice(lock.queue.indexOf(owner), 1);
@@ -40,7 +40,7 @@ export function leaveQueue(owner: LockOwner): void {
   owner.waitLock = null;
 }
 
-/** Grants, by the given function, what can be granted now, in the order of the queue. */
+/** Calls `grant`, in queue order, for every waiter that can have the lock now. */
 export function wakeQueue(lock: Lock, grant: (waiter: LockOwner) => void): void {
   let ahead = 0;
   for (let i = 0; i < lock.queue.length; ) {

@@ -1,39 +1,38 @@
 /**
- * The pages of the system catalogs that changes of definitions write: pg_class, pg_attribute,
- * pg_index, pg_inherits, pg_constraint, pg_depend, pg_statistic and their indexes. What a command
- * writes of them is counted, not derived: PostgreSQL 15.18, pg_stat_wal before and after commands
- * on tables of 10 to 500 partitions with TOAST, none and two indexes, analysed, with a checkpoint
- * before; records by pg_waldump. Some pages are the same whatever the command, so that DROP after
- * DETACH needs fewer images; on half of them rows of neighbours lie together, as they were made one
- * after the other, so that the next partition needs another page now and then.
+ * The WAL that DDL writes for the system catalogs: pg_class, pg_attribute, pg_index, pg_inherits,
+ * pg_constraint, pg_depend, pg_statistic and their indexes. The counts are measured, not derived:
+ * PostgreSQL 15.18, pg_stat_wal and pg_waldump around each command after a checkpoint, on analysed
+ * tables of 10 to 500 partitions with TOAST and zero or two indexes. All commands share some pages,
+ * so DROP after DETACH needs fewer full-page images. Half of the pages hold rows of consecutively
+ * created partitions, so a later partition only occasionally needs a new page.
  *
- * Left out: buffers for these pages, their growth, and their vacuum; few partitions share more of
- * their pages (10 of them needed two thirds of the images of 50).
+ * Left out: buffers for these pages, their growth and their vacuum. Small partition sets share more
+ * pages (10 partitions needed two thirds of the images of 50).
  */
 import { RegisteredBlock, type WalRecord } from '../heap/wal-record.ts';
 import type { Lsn } from '../lsn.ts';
 import type { Wal } from '../wal/wal.ts';
 import type { PartitionCommand, PartitionCommandKind } from './command.ts';
 
-/** WAL records of a command: always, for each index, and for the TOAST table with its index. */
+/** A command's WAL record counts: fixed, per index, and for the TOAST table with its index. */
 interface Written {
   readonly records: number;
   readonly perIndex: number;
-  /** The first index, a primary key, beyond that. */
+  /** Extra records for the first index, a primary key. */
   readonly perKey?: number;
   readonly toast: number;
   /** Mean size of a record without images. */
   readonly bytes: number;
-  /** Pages that other commands write too, and that this one alone does: always, for each index. */
+  /** Pages shared with other commands, and (`own`) exclusive to this one, as [fixed, per index]. */
   readonly shared: readonly [number, number];
   readonly own: readonly [number, number];
-  /** Of an image of one of them, where it is not as in others. */
+  /** The size of its full-page images, if not `PAGE_BYTES`. */
   readonly pageBytes?: number;
 }
 
 const SHARED = [5, 2.5] as const;
 const WRITTEN: Readonly<Record<PartitionCommandKind, Written>> = {
-  // 0 to 3 indexes: 52, 99, 129, 155 records; 19, 31, 34, 36 pages, of 4.7 kB in the mean
+  // 0 to 3 indexes: 52, 99, 129, 155 records; 19, 31, 34, 36 pages of 4.7 kB on average
   create: {
     ...{ records: 52, perIndex: 28, perKey: 19, toast: 56, bytes: 95 },
     ...{ shared: SHARED, own: [14, -1.5], pageBytes: 4_700 },
@@ -47,10 +46,10 @@ const WRITTEN: Readonly<Record<PartitionCommandKind, Written>> = {
   drop: { records: 20, perIndex: 7, toast: 21, bytes: 79, shared: SHARED, own: [4, 2] },
 };
 
-/** What ALTER TABLE may change without touching rows; an attribute is of a column or the table. */
+/** Catalog-only changes of ALTER TABLE; 'attribute' is a property of a column or the table. */
 export type CatalogChange = 'column' | 'attribute' | 'default' | 'constraint';
 
-/** Records of each and the pages they are on, of which images have 4.5 kB: the same server. */
+/** Records and pages per change, measured on the same server. Images average 4.5 kB. */
 const CHANGES: Readonly<Record<CatalogChange, readonly [records: number, pages: number]>> = {
   column: [6, 4],
   attribute: [3, 1],
@@ -60,19 +59,19 @@ const CHANGES: Readonly<Record<CatalogChange, readonly [records: number, pages: 
 const CHANGE_BYTES = 66;
 const CHANGED_PAGE_BYTES = 4_500;
 
-/** In the mean, of a page without its hole. */
+/** The mean size of a page without its hole. */
 const PAGE_BYTES = 7_300;
-/** Indexes beyond so many need no further pages. */
+/** Indexes beyond this count touch no further pages. */
 const MOST_INDEXES = 3;
-/** Of every second page: neighbours whose rows lie together on it. */
+/** The number of consecutive tables that share each table-specific page. */
 const NEIGHBOURS = 6;
-/** Places of pages that each kind of command has for itself, and how far apart places are. */
+/** Page positions reserved per command kind; `STRIDE` is the block distance between positions. */
 const OWN_PLACES = 32;
 const STRIDE = 100_000;
 const KINDS = Object.keys(WRITTEN) as PartitionCommandKind[];
 const RECORD_FRAME = 24 + 8 + 12; // header, block header, relation
 const CATALOG = 0;
-/** Of pg_index and pg_constraint, which a table without an index leaves alone. */
+/** Pages of pg_index and pg_constraint, touched only if the table has an index. */
 const NEW_INDEX_PAGES = 12;
 
 export class CatalogPages {
@@ -82,7 +81,7 @@ export class CatalogPages {
     return this.lsns.get(block) ?? 0;
   }
 
-  /** Logs what a command changes about a table; returns the images that it took. */
+  /** Logs a command's catalog changes. Returns the number of full-page images written. */
   log(wal: Wal, { kind, indexes, hasToast }: PartitionCommand, table: number): number {
     const { records, perIndex, perKey = 0, toast, bytes, pageBytes } = WRITTEN[kind];
     const ofIndexes = indexes.length > 0 ? perKey + perIndex * indexes.length : 0;
@@ -90,7 +89,7 @@ export class CatalogPages {
     return this.write(wal, count, pagesOf(kind, indexes.length, table), bytes, pageBytes);
   }
 
-  /** The same for an ALTER TABLE that leaves the rows as they are. */
+  /** Like `log`, for an ALTER TABLE that does not rewrite rows. */
   change(wal: Wal, change: CatalogChange, table: number): number {
     const [records, pages] = CHANGES[change];
     const places = Array.from({ length: pages }, (_, place) => place);
@@ -128,7 +127,7 @@ function pagesOf(kind: PartitionCommandKind, indexes: number, table: number): nu
   return blocksAt(places, table);
 }
 
-/** Of each second place neighbouring tables have a page together. */
+/** Maps positions to blocks. Even positions are global; odd ones belong to a group of tables. */
 function blocksAt(places: readonly number[], table: number): number[] {
   const group = 1 + Math.floor(table / NEIGHBOURS);
   return places.map((place) => place * STRIDE + (place % 2 === 0 ? 0 : group));

@@ -1,13 +1,14 @@
 /**
- * TimescaleDB's chunks: a row for which there is none makes one, within its own INSERT (chunk.c:
- * ts_chunk_create_for_point). Chunks of one hypertable are made one after the other, under a SHARE
- * UPDATE EXCLUSIVE lock of the hypertable, with which others go on writing to the chunks that are
- * there; who waited for it looks again, finds the chunk, and gives the lock back. Who has made one
- * keeps it to the end of the transaction, so that it is the wait for a commit.
+ * TimescaleDB chunk creation: an INSERT creates the chunk that its row needs (chunk.c:
+ * ts_chunk_create_for_point). A SHARE UPDATE EXCLUSIVE lock on the hypertable serializes creation
+ * but allows writes to existing chunks. The creator holds it until transaction end; a waiter then
+ * rechecks, finds the chunk and releases the lock.
  *
- * WAL and time are taken to be those of CREATE TABLE ... PARTITION OF: there is a table with its
- * indexes and constraints in both cases. Left out: the rows of TimescaleDB's own catalog, and
- * chunks for times beyond those that have their place from the beginning.
+ * WAL and CPU time are assumed to equal those of CREATE TABLE ... PARTITION OF, which also creates
+ * a table with indexes and constraints.
+ *
+ * Left out: TimescaleDB's own catalog rows, and chunks beyond the time ranges reserved at the start
+ * of the run.
  */
 import { SHARE_UPDATE_EXCLUSIVE } from '../locking/lock-modes.ts';
 import type { ErrorResponse } from '../statement.ts';
@@ -16,14 +17,14 @@ import { changePartition, type Definer } from './definition.ts';
 import { lockError } from './opening.ts';
 import { partitionFor, type Routing, rangeHas } from './routing.ts';
 
-/** How the chunks of a hypertable are made, each by the number of its table. */
+/** The commands that create a hypertable's chunks, by table number. */
 export interface ChunkMaker {
-  /** The lock of the hypertable. */
+  /** The hypertable's lock ID. */
   readonly hypertable: number;
   readonly commands: ReadonlyMap<number, PartitionCommand>;
 }
 
-/** Sees to it that there is a chunk for a row that no chunk takes. */
+/** Creates the chunk for a row that no existing chunk accepts. Returns any error. */
 export function* makeChunk(
   definer: Definer,
   routing: Routing,

@@ -2,43 +2,43 @@
 
 import type { RowKey } from './strays.ts';
 
-/** `create`: CREATE TABLE ... PARTITION OF, or a table of its own that is attached later. */
+/** `create` is CREATE TABLE ... PARTITION OF, or a standalone table that is attached later. */
 export type PartitionCommandKind = 'create' | 'attach' | 'detach' | 'detach concurrently' | 'drop';
 
-/** A command about the table of its statement. Relations are the ids of their locks. */
+/** A command on the statement's table. Relations are given by their lock IDs. */
 export interface PartitionCommand {
   readonly kind: PartitionCommandKind;
-  /** The partitioned table; null: the table to be dropped is no partition. */
+  /** The partitioned table; null if the table to be dropped is not a partition. */
   readonly parent: number | null;
   readonly parentIndexes: readonly number[];
-  /** Of the table that is attached, detached or dropped. */
+  /** The indexes of the table that is attached, detached or dropped. */
   readonly indexes: readonly number[];
-  /** The default partition of the partitioned table, which is a table. */
+  /** The table number of the default partition; null if there is none. */
   readonly defaultPartition: number | null;
   /** Whether the table is a partition in the schema. */
   readonly isPart: boolean;
-  /** ATTACH: a CHECK says already what the bounds say, so that the table is not scanned. */
+  /** ATTACH: a CHECK constraint implies the bounds, so the table is not scanned. */
   readonly isChecked: boolean;
   /**
-   * CREATE: as a partition; as a table that is attached behind it, as pg_partman does; or as a
-   * chunk, under a lock of the partitioned table that is held already.
+   * CREATE: makes a partition directly, a table that is then attached (as pg_partman does), or a
+   * chunk under a lock that is already held on the parent.
    */
   readonly made: 'partition' | 'attached' | 'chunk';
-  /** CREATE, ATTACH: whether its bounds have a row's key. */
+  /** CREATE, ATTACH: whether the new bounds include a key. */
   readonly takes: (key: RowKey) => boolean;
   /** Whether it has a TOAST table. */
   readonly hasToast: boolean;
-  /** Tables with foreign keys to it or, as long as it is a partition, to the partitioned table. */
+  /** Tables with foreign keys to it or, while it is a partition, to its parent. */
   readonly referringTables: readonly number[];
   /** Tables that its own foreign keys refer to, with their partitions. */
   readonly referencedTables: readonly number[];
-  /** Whether rows of theirs refer to rows of it. */
+  /** Whether rows of `referringTables` reference its rows. */
   readonly isReferred: boolean;
-  /** Whether foreign keys refer to it by itself. */
+  /** Whether a foreign key references this table directly. */
   readonly isReferredAlone: boolean;
   /** DROP ... CASCADE. */
   readonly cascades: boolean;
-  /** Partitions of the partitioned table. */
+  /** The number of partitions of the parent. */
   readonly siblings: number;
   /** IF EXISTS, or IF NOT EXISTS: it is no error if there is nothing to do. */
   readonly ifExists: boolean;

@@ -1,18 +1,17 @@
 /**
  * CREATE TABLE ... PARTITION OF, ATTACH and DETACH PARTITION [CONCURRENTLY], and DROP TABLE of a
  * partition (tablecmds.c: DefineRelation, ATExecAttachPartition, ATExecDetachPartition,
- * RemoveRelations; storage.c:smgrDoPendingDeletes).
+ * RemoveRelations; storage.c:smgrDoPendingDeletes). Changes take effect at commit. Modelled:
+ * - the locks and their order, as pg_locks shows them on version 15;
+ * - the scan of an attached table, unless a CHECK implies its bounds;
+ * - the scan of the default partition, which fails with 23514 at the first row within the new
+ *   bounds (partbounds.c: check_default_partition_contents; tablecmds.c: ATRewriteTable);
+ * - DETACH CONCURRENTLY's two transactions and its wait for the parent's lock holders;
+ * - WAL records and full-page images (`catalog-pages.ts`);
+ * - the buffer pool scan and file unlinking when a DROP commits.
  *
- * Kept: the locks and their order, as pg_locks of version 15 shows them; the scan of a table that
- * is attached unless a CHECK implies its bounds; that of the default partition, up to the first row
- * that belongs to the new one, which is error 23514 (partbounds.c: check_default_partition_contents
- * and, for ATTACH, tablecmds.c: ATRewriteTable); both transactions of DETACH CONCURRENTLY with the
- * wait between them for everybody who has the partitioned table; WAL by records and images
- * (`catalog-pages.ts`); at the commit of a DROP the look through the whole buffer pool, once, and
- * the files' unlinking; that all of it counts from the commit on. Left out: a ROLLBACK TO that
- * would undo it; the indexes that ATTACH builds where they are missing; errors of an attached
- * table's own rows that do not fit; triggers; who dies between the two
- * transactions.
+ * Left out: undoing by ROLLBACK TO, missing indexes that ATTACH builds, errors for an attached
+ * table's own out-of-bounds rows, triggers, and termination between the two transactions.
  */
 import { MICROSECOND, Signal } from '../../kernel/index.ts';
 import { ACCESS_EXCLUSIVE, type LockMode, SHARE_UPDATE_EXCLUSIVE } from '../locking/lock-modes.ts';
@@ -25,7 +24,7 @@ import { lockError, type Opener } from './opening.ts';
 import { checkReferences } from './referenced.ts';
 import { unlinkFiles } from './unlinking.ts';
 
-/** Who changes definitions. */
+/** The session that runs DDL. */
 export interface Definer extends Opener {
   readonly wait: WaitState;
   readonly changes: TransactionChanges;
@@ -34,10 +33,10 @@ export interface Definer extends Opener {
 type Defining = Generator<undefined, ErrorResponse | null, undefined>;
 
 /**
- * Processor time. DETACH and DROP by psql's \timing within a block, with none to three indexes:
- * 0.75 to 0.92 and 0.41 to 0.53 ms. The others are estimates: of 1.3 to 1.4 ms for ATTACH and 1.4
- * to 1.9 CONCURRENTLY, outside of a block, half a millisecond is taken to be each commit's flush.
- * CREATE within a block, with none and with two indexes, 60 each: 0.48 to 0.68 and 0.55 to 0.68.
+ * CPU time per command, from psql's \timing. In a block with zero to three indexes, DETACH took
+ * 0.75 to 0.92 ms and DROP 0.41 to 0.53. CREATE took 0.48 to 0.68 with no index and 0.55 to 0.68
+ * with two (60 runs each). The others are estimates: outside a block ATTACH took 1.3 to 1.4 ms and
+ * DETACH CONCURRENTLY 1.4 to 1.9, less an assumed 0.5 ms per commit flush.
  */
 const TIME: Readonly<Record<PartitionCommandKind, number>> = {
   create: 550 * MICROSECOND,
@@ -47,12 +46,12 @@ const TIME: Readonly<Record<PartitionCommandKind, number>> = {
   drop: 450 * MICROSECOND,
 };
 
-/** Does what a statement commands, up to its commit. */
+/** Executes a statement's partition command, excluding its commit. Returns any error. */
 export function* changePartitions(definer: Definer, statement: Statement): Defining {
   return yield* changePartition(definer, statement.details!.command!, statement.relation!.index);
 }
 
-/** Does one command about a table. */
+/** Executes one command on the table with this index. Returns any error. */
 export function* changePartition(
   definer: Definer,
   given: PartitionCommand,
@@ -66,7 +65,7 @@ export function* changePartition(
   if (refusal !== null) return refusal;
   const error = yield* lockAll(definer, locksOf(command, index, isPart(definer, command, index)));
   if (error !== null) return error;
-  const changed = refused(definer, command, index); // while it waited
+  const changed = refused(definer, command, index); // recheck after the lock wait
   if (changed !== null) return changed;
   const violation =
     (yield* checkReferences(definer, command, index)) ?? (yield* scanned(definer, command, index));
@@ -97,7 +96,7 @@ function isPart(
   return partitions.isAttached(index, command.isPart, transaction.xid);
 }
 
-/** What is wrong with a command before anything is done. */
+/** The error that rejects a command before it starts; null if it may run. */
 function refused(definer: Definer, command: PartitionCommand, index: number): ErrorResponse | null {
   const { partitions } = definer.server.storage.database;
   const isDropped = partitions.isDropped(index, definer.transaction.xid);
@@ -122,7 +121,7 @@ function refused(definer: Definer, command: PartitionCommand, index: number): Er
 
 type Wanted = readonly (readonly [relation: number, mode: LockMode])[];
 
-/** In the order in which they are taken. */
+/** The command's locks in acquisition order. */
 function locksOf(command: PartitionCommand, index: number, wasPart: boolean): Wanted {
   const { kind, parent, parentIndexes, indexes, defaultPartition, made } = command;
   const { referencedTables } = command;
@@ -148,7 +147,7 @@ function locksOf(command: PartitionCommand, index: number, wasPart: boolean): Wa
       return shared([...parents, index]);
     case 'drop':
       if (wasPart) return exclusive([...parents, ...others, index, ...indexes]);
-      return exclusive([index, ...indexes, ...referencedTables]); // whose triggers go, too
+      return exclusive([index, ...indexes, ...referencedTables]); // DROP removes their triggers
   }
 }
 
@@ -162,7 +161,7 @@ function* lockAll({ server, owner, transaction }: Definer, wanted: Wanted): Defi
   return null;
 }
 
-/** The rows are looked at to see that they fit, those of the default partition that they do not. */
+/** Scans the attached table and the default partition to validate the new bounds. */
 function* scanned(definer: Definer, command: PartitionCommand, index: number): Defining {
   const { kind, defaultPartition, isChecked, takes } = command;
   if (kind !== 'attach' && kind !== 'create') return null;
@@ -181,7 +180,7 @@ function* scanned(definer: Definer, command: PartitionCommand, index: number): D
   return { ...ERRORS.defaultViolated, message: `${what} would be violated by some row` };
 }
 
-/** The catalogs' rows, and what their pages' images cost. */
+/** Writes the catalog changes and charges their CPU time, including full-page images. */
 function* written(definer: Definer, command: PartitionCommand, index: number, hasParent: boolean) {
   const { server, transaction } = definer;
   const { costs, host, group, storage } = server;
@@ -196,7 +195,7 @@ function* written(definer: Definer, command: PartitionCommand, index: number, ha
   if (images > 0) yield host.cpu.serve(images * costs.fullPageImage, group);
 }
 
-/** The second transaction, once all are gone who may have planned with the partition. */
+/** DETACH CONCURRENTLY: commits, waits for the parent's lock holders, then runs the second step. */
 function* detachLater(definer: Definer, command: PartitionCommand, index: number): Defining {
   const { transaction, server, owner, wait, changes } = definer;
   if (transaction.flushes(null)) yield;
@@ -221,7 +220,7 @@ function* detachLater(definer: Definer, command: PartitionCommand, index: number
   return carriedOut(definer, command, index);
 }
 
-/** What holds from the commit on. */
+/** Registers the change to take effect at commit. */
 function carriedOut(definer: Definer, command: PartitionCommand, index: number): null {
   const { kind } = command;
   const { server, changes, transaction } = definer;

@@ -1,4 +1,4 @@
-/** Functions of extensions that look after partitions, as statements call them. */
+/** Partition maintenance functions of extensions, as statements call them. */
 import { type CompressionJob, compressChunks } from '../columnar/compression.ts';
 import type { ErrorResponse } from '../statement.ts';
 import { type MaintenanceJob, runMaintenance } from './maintenance.ts';
@@ -6,7 +6,7 @@ import type { PartsExecutor } from './parts.ts';
 
 export type PartitionJob = MaintenanceJob | CompressionJob;
 
-/** Does what was called, up to its commit. */
+/** Runs the function, excluding its commit. Returns any error. */
 export function* runJob(
   executor: PartsExecutor,
   job: PartitionJob,

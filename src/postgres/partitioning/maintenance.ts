@@ -1,14 +1,15 @@
 /**
- * pg_partman's run_maintenance for one table (sql/functions/run_maintenance.sql of version 5,
- * create_partition_time.sql, drop_partition_time.sql), in one transaction.
+ * pg_partman's run_maintenance for one table, in one transaction (version 5:
+ * sql/functions/run_maintenance.sql, create_partition_time.sql, drop_partition_time.sql).
  *
- * Kept: what ended before the retention is detached, and dropped unless it is to be kept; the
- * partition that is written to is told by the data, not by the clock: the newest key that there is,
- * that of the default partition if it is greater; from the last partition on others are made until
- * there are `premake` beyond that one, each as a table that is attached, so that the partitioned
- * table can be read and written meanwhile but the default partition cannot; rows of the default
- * partition that belong to a new one are error 23514, and nothing is made at all. Left out: its own
- * configuration's rows, its advisory lock, sub-partitions, `infinite_time_partitions`.
+ * Partitions older than the retention are detached, and dropped unless tables are kept. The current
+ * partition is determined by the newest key, including the default partition's, not by the clock.
+ * Partitions are then added until there are `premake` beyond it. Each is created and then attached,
+ * which blocks the default partition but not the parent. If a row of the default partition belongs
+ * in a new one, the whole call fails with 23514.
+ *
+ * Left out: its configuration rows, its advisory lock, sub-partitions and
+ * `infinite_time_partitions`.
  */
 import type { Nanoseconds } from '../../kernel/time.ts';
 import { ACCESS_SHARE } from '../locking/lock-modes.ts';
@@ -18,25 +19,25 @@ import type { PartitionCommand } from './command.ts';
 import { changePartition, type Definer } from './definition.ts';
 import { lockError } from './opening.ts';
 
-/** A partition that is there, or has its place for when it is made. */
+/** A partition that exists or is reserved for later creation. */
 export interface MaintainedPartition {
   readonly index: number;
   readonly isPart: boolean;
   readonly from: Nanoseconds;
   readonly to: Nanoseconds;
-  /** Whether an index begins with the key. */
+  /** Whether an index starts with the partition key. */
   readonly hasKeyIndex: boolean;
-  /** From when on the retention wants it gone. */
+  /** The time from which the retention removes it. */
   readonly expires: Nanoseconds;
   readonly create: PartitionCommand;
   readonly detach: PartitionCommand;
   readonly drop: PartitionCommand;
 }
 
-/** What is to be maintained. */
+/** One call of run_maintenance. */
 export interface MaintenanceJob {
   readonly kind: 'maintenance';
-  /** In the order of their ranges, without a gap. */
+  /** Contiguous, in range order. */
   readonly partitions: readonly MaintainedPartition[];
   readonly defaultPartition: number | null;
   readonly premake: number;
@@ -45,7 +46,7 @@ export interface MaintenanceJob {
 
 type Maintaining = Generator<undefined, ErrorResponse | null, undefined>;
 
-/** Does it, up to the commit. */
+/** Runs the maintenance, excluding its commit. Returns any error. */
 export function* runMaintenance(definer: Definer, job: MaintenanceJob): Maintaining {
   const error = yield* retire(definer, job);
   if (error !== null) return error;
@@ -69,7 +70,7 @@ function isThere({ server, transaction }: Definer, { index, isPart }: Maintained
   return partitions.isAttached(index, isPart, transaction.xid);
 }
 
-/** Partitions that have had their time, each detached, and dropped unless it is to stay. */
+/** Detaches expired partitions and drops them unless `keepsTables`. */
 function* retire(definer: Definer, { partitions, keepsTables }: MaintenanceJob): Maintaining {
   const { now } = definer.server.context.sim;
   for (const each of partitions) {
@@ -87,8 +88,8 @@ const NONE = -1;
 type Newest = Generator<undefined, Nanoseconds | ErrorResponse, undefined>;
 
 /**
- * The greatest key: from the last partition downwards the first one that has rows, which is as far
- * as the run has come; and what the default partition has beyond it. -Infinity: there are no rows.
+ * The greatest key: the lower bound of the last non-empty partition, or the default partition's
+ * maximum if that is greater. -Infinity if there are no rows.
  */
 function* newestKey(definer: Definer, { partitions, defaultPartition }: MaintenanceJob): Newest {
   const { tables, database } = definer.server.storage;
@@ -110,7 +111,7 @@ function* newestKey(definer: Definer, { partitions, defaultPartition }: Maintena
   return Math.max(newest, database.partitions.strays.greatest(defaultPartition, rest) ?? newest);
 }
 
-/** SELECT max() of the key: without an index that begins with it the whole table is read. */
+/** SELECT max() of the key, which scans the whole table unless an index starts with the key. */
 function* look(definer: Definer, index: number, hasKeyIndex: boolean): Maintaining {
   const { server, owner, transaction } = definer;
   const request = server.locks.lockRelation(owner, index, ACCESS_SHARE);

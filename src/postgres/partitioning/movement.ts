@@ -1,13 +1,14 @@
 /**
- * An UPDATE of the partition key: each row that no longer belongs where it is gets deleted there,
- * with a flag in the record's own byte (XLH_DELETE_IS_PARTITION_MOVE), and inserted into the
- * partition that has its new key, with an entry in each index (nodeModifyTable.c:
- * ExecCrossPartitionUpdate). Who waited for such a row finds it gone elsewhere: error 40001.
+ * An UPDATE of the partition key. A row that leaves its partition is deleted there, with a flag
+ * that adds no bytes to the record (XLH_DELETE_IS_PARTITION_MOVE), and inserted into the new
+ * partition and its indexes (nodeModifyTable.c: ExecCrossPartitionUpdate). A backend that was
+ * waiting for the row fails with 40001.
  *
- * One statement has one new key, so all of its rows go to the same partition; those that are there
- * already are updated in place. Left out: a new key that follows from the old one (they go to any
- * partition alike); the row's number, which is another in its new partition, so that a look-up by
- * its old one does not find it.
+ * A statement has one new key, so all its rows go to the same partition; rows already there are
+ * updated in place.
+ *
+ * Left out: a new key computed from the old one (all partitions are equally likely). A moved row
+ * gets a new number, so a lookup by the old one does not find it.
  */
 import { scanIndex } from '../access.ts';
 import { ROW_EXCLUSIVE } from '../locking/lock-modes.ts';
@@ -21,7 +22,7 @@ import { partitionFor, type RoutedRow } from './routing.ts';
 
 type Moving = Generator<undefined, ErrorResponse | null, undefined>;
 
-/** The table is locked; where the rows go is known. */
+/** Moves the statement's rows to their new partition. The source table is already locked. */
 export function* moveRows(executor: PartsExecutor, statement: Statement): Moving {
   const { server, owner, transaction } = executor;
   const { storage, locks } = server;
@@ -44,7 +45,7 @@ export function* moveRows(executor: PartsExecutor, statement: Statement): Moving
   return null;
 }
 
-/** The keys of the rows that the statement is about, read as its plan reads them. */
+/** Reads the target rows by the statement's access path and returns their keys. */
 function* find(
   executor: PartsExecutor,
   statement: Statement,
@@ -85,7 +86,7 @@ function detailsOf(details: StatementDetails, more: Partial<StatementDetails>): 
   return { ...details, rows: null, ...more };
 }
 
-/** What others have to know of a row of a partition that was changed. */
+/** Records that a changed row moved to another partition or entered the default partition. */
 export function notePartitioned(
   { database: { partitions } }: Storage,
   { relation, details }: Statement,
@@ -96,9 +97,9 @@ export function notePartitioned(
   if (strayKey !== null) partitions.strays.add(relation!.index, row, strayKey);
 }
 
-/** The row went to another partition while the statement waited for it. */
+/** Whether the row moved to another partition while the statement waited for it. */
 export function hasMoved({ server, transaction }: PartsExecutor, statement: Statement): boolean {
-  if (transaction.isRepeatable) return false; // that is an error of another kind
+  if (transaction.isRepeatable) return false; // reported as a concurrent update instead
   const { tables, database } = server.storage;
   const { index } = statement.relation!;
   const row = rowOf(statement.key, tables[index]!);

@@ -1,20 +1,18 @@
 /**
- * Opening the relations of a statement on partitions, before it does anything else: the lock of the
- * partitioned table, then of every partition that the plan has, in the order in which they were
- * made, with their indexes (inherit.c:expand_partitioned_rtentry, plancat.c:get_relation_info). A
- * plan that is kept locks all its partitions, those too that are pruned when it is executed
- * (plancache.c:AcquireExecutorLocks), but of indexes only what it reads. All of it is held to the
- * end of the transaction, in the 16 slots of the fast path first and then in the shared table.
+ * Opens the relations of a statement on partitions before it runs. It locks the parent, then each
+ * planned partition with its indexes in creation order (inherit.c:expand_partitioned_rtentry,
+ * plancat.c:get_relation_info). A cached plan locks all its partitions, even those pruned at
+ * execution, but only the indexes it reads (plancache.c:AcquireExecutorLocks). The locks last until
+ * transaction end and overflow from the fast path into the shared table.
  *
- * Planning is paid by what there is to plan: relations, indexes, paths, comparisons. It asks for
- * the size of each file, which has to be opened again where the backend has more of them than
- * max_files_per_process (fd.c: LruDelete; plancat.c: estimate_rel_size): 1,000 files, as those of
- * 500 partitions with one index, are a step and no slope.
+ * Planning time grows with the relations, indexes, paths and comparisons. The planner asks for each
+ * file's size, and must reopen files beyond max_files_per_process (fd.c: LruDelete; plancat.c:
+ * estimate_rel_size). The cost therefore jumps at 1,000 files, or 500 partitions with one index.
  *
- * What a backend opens for the first time it has to read from the catalogs, and keeps
- * (relcache.c:RelationBuildDesc): time and memory, per backend. Left out: invalidations, so that
- * what was opened once is known for good; indexes of tables that are not partitioned; files that
- * are open because their pages were read.
+ * A backend reads each relation from the catalogs on first use and caches it, which costs time and
+ * memory (relcache.c:RelationBuildDesc).
+ *
+ * Left out: cache invalidation, indexes of unpartitioned tables, and files opened to read pages.
  */
 import type { Costs } from '../costs.ts';
 import type { LockOutcome } from '../locking/lock-manager.ts';
@@ -25,39 +23,39 @@ import { ERRORS, type ErrorResponse, LOCK_ERRORS, type Statement } from '../stat
 import { tableLockOf } from '../statement-rows.ts';
 import type { Transaction } from '../transaction.ts';
 
-/** Relations by the ids of their locks, in the order in which they are locked. */
+/** Relations by lock ID, in locking order. */
 export interface OpenedRelations {
   readonly locks: readonly number[];
-  /** Of each the partition that it belongs to, which may be gone by now; -1: of none. */
+  /** For each relation, its partition, which may since have been detached; -1 for none. */
   readonly owners: readonly number[];
-  /** Ids from here on are those of indexes, and before: tables without rows have no file. */
+  /** The first lock ID of an index. IDs from `withoutRows` up to it are tables without a file. */
   readonly firstIndex: number;
   readonly withoutRows: number;
   /** How many of them are tables, partitioned ones included. */
   readonly tables: number;
-  /** What has to be planned; null: the plan was made before, and is only locked. */
+  /** The planner's work; null for a cached plan, which only takes locks. */
   readonly planned: PlannedRelations | null;
 }
 
-/** What a planner has to do beyond planning a look-up on a plain table, as counts. */
+/** Counts of the planner's work beyond a lookup on a plain table. */
 export interface PlannedRelations {
   readonly partitionedTables: number;
   readonly partitions: number;
-  /** Their indexes, and those of which the condition names the first column. */
+  /** The partitions' indexes; `paths` counts those whose first column is in the condition. */
   readonly indexes: number;
   readonly paths: number;
-  /** Tables with a comparison by < or >, and such with an index on its column. */
+  /** Tables with an inequality condition; `extremes` counts those with an index on its column. */
   readonly ranges: number;
   readonly extremes: number;
 }
 
-/** What a statement opens, by the way in which it was sent. */
+/** The relations that a statement opens under each protocol. */
 export interface Opens {
   readonly simple: OpenedRelations;
   readonly prepared: OpenedRelations;
 }
 
-/** Who opens them. */
+/** The session that opens relations. */
 export interface Opener {
   readonly server: Server;
   readonly owner: LockOwner;
@@ -66,19 +64,19 @@ export interface Opener {
   readonly relationCache: RelationCache;
 }
 
-/** What one backend knows of relations (relcache.c), and which files it has open (fd.c). */
+/** One backend's relation cache (relcache.c) and open files (fd.c). */
 export class RelationCache {
   private readonly known = new Set<number>();
-  /** By relation: after how many looks at files its own was last looked at. */
+  /** For each relation, the value of `looks` at its file's last access. */
   private readonly lookedAt: number[] = [];
   private looks = 0;
 
-  /** How many relations there are. */
+  /** The number of cached relations. */
   get size(): number {
     return this.known.size;
   }
 
-  /** How many tables and indexes of these were not known before. */
+  /** Caches these relations. Returns the counts of tables and indexes that were new. */
   open({ locks, firstIndex }: Pick<OpenedRelations, 'locks' | 'firstIndex'>): Added {
     let tables = 0;
     let indexes = 0;
@@ -92,7 +90,7 @@ export class RelationCache {
     return { tables, indexes };
   }
 
-  /** Looks at the files of these; how many had been closed since, to make room for others. */
+  /** Accesses these relations' files. Returns how many had been closed by LRU eviction. */
   look({ locks, firstIndex, withoutRows }: OpenedRelations, mostFiles: number): number {
     const { lookedAt } = this;
     let closed = 0;
@@ -112,10 +110,10 @@ interface Added {
   readonly indexes: number;
 }
 
-/** What planning touches of a core's caches is nothing that other visits touch. */
+/** The CPU burst kind of planning, whose cache footprint is separate from all others. */
 const PLANNING = 6;
 
-/** fd.c: NUM_RESERVED_FDS, of the files that a process may have open. */
+/** fd.c: NUM_RESERVED_FDS: file descriptors that are not available for relations. */
 const RESERVED_FILES = 10;
 
 type Opening = Generator<undefined, ErrorResponse | null, undefined>;
@@ -143,7 +141,7 @@ function openingTime({ tables, indexes }: Added, costs: Costs): number {
   return tables * costs.furtherRow('tableOpened') + indexes * costs.furtherRow('indexOpened');
 }
 
-/** Planning, or the locks of a plan that was kept. */
+/** CPU time of planning, or of locking a cached plan's relations. */
 function workOf({ server, relationCache }: Opener, opened: OpenedRelations): number {
   const { costs, settings } = server;
   const { planned, locks } = opened;
@@ -156,18 +154,18 @@ function workOf({ server, relationCache }: Opener, opened: OpenedRelations): num
 }
 
 /**
- * What planning keeps of a partition leaves the processor's caches as there are more of them: each
- * took 1.1 times as long among 50, 1.2 among 100, 1.35 among 200 and 2.1 among 500 as among ten
- * (PostgreSQL 15.18, second-level cache of 1 MiB, all files open).
+ * Planning slows down as partitions outgrow the CPU caches. Relative to 10 partitions, each took
+ * 1.1 times as long with 50, 1.2 with 100, 1.35 with 200 and 2.1 with 500 (PostgreSQL 15.18, 1 MiB
+ * L2 cache, all files open).
  */
 const PARTITIONS_TO_DOUBLE = 450;
 
-/** How much longer a partition takes that is one of so many. */
+/** The slowdown factor per partition when there are `partitions` of them. */
 export function slowerAmong(partitions: number): number {
   return 1 + partitions / PARTITIONS_TO_DOUBLE;
 }
 
-/** Beyond what the statement takes to plan on a plain table. */
+/** Planning CPU time beyond that of the same statement on a plain table. */
 export function planningTime(planned: PlannedRelations, costs: Pick<Costs, 'furtherRow'>): number {
   const { partitionedTables, partitions, indexes, paths, ranges, extremes } = planned;
   if (partitions === 0) return partitionedTables * costs.furtherRow('partitionedPlanned');
@@ -184,7 +182,7 @@ export function planningTime(planned: PlannedRelations, costs: Pick<Costs, 'furt
   );
 }
 
-/** Without the partitions that are none any more, or not yet. */
+/** Removes the partitions that are not currently attached. */
 function present({ server, transaction }: Opener, opened: OpenedRelations): OpenedRelations {
   const { partitions } = server.storage.database;
   if (partitions.isAsInSchema) return opened;
@@ -213,7 +211,7 @@ function* lockAll(opener: Opener, locks: readonly number[], statement: Statement
   return null;
 }
 
-/** The error that a wait for a lock has ended in; the server counts deadlocks. */
+/** The error for a failed lock wait. Also counts deadlocks. */
 export function lockError(
   outcome: Exclude<LockOutcome, 'granted'>,
   server: Pick<Server, 'deadlocks'>,

@@ -1,6 +1,6 @@
 /**
- * A plan with several partitions: the same in one after the other (nodeAppend.c,
- * nodeModifyTable.c). Each has its state to set up, and in the simple protocol its own planning.
+ * Runs a statement on several partitions in turn (nodeAppend.c, nodeModifyTable.c). Each has its
+ * own setup cost and, in the simple protocol, its own planning.
  */
 
 import { INCLUDED_PAGES } from '../access.ts';
@@ -15,18 +15,18 @@ import { partitionFor, type RoutedRow, type Routing } from './routing.ts';
 
 type Finishing = Generator<undefined, ErrorResponse | null, undefined>;
 
-/** Who executes the parts. */
+/** The executor that runs the per-partition statements. */
 export interface PartsExecutor extends Definer {
   readonly proc: ProcSession;
   begin(statement: Statement): boolean;
   finish(statement: Statement): Finishing;
-  /** One row, whose table is locked. */
+  /** Runs a single-row statement whose table is locked. */
   changeRow(statement: Statement): Finishing;
-  /** What there is to do once the table is locked. */
+  /** Runs the remainder of a statement whose table is locked. */
   rest(statement: Statement): Finishing;
 }
 
-/** A plan on partitions: all that it has is opened first, then it is executed. */
+/** Opens all relations of a statement on partitions, then executes it. */
 export function* openAndExecute(executor: PartsExecutor, statement: Statement): Finishing {
   const { command, job } = statement.details!;
   if (command !== null) return yield* changePartitions(executor, statement);
@@ -45,7 +45,7 @@ export function* openAndExecute(executor: PartsExecutor, statement: Statement): 
   return executor.begin(opened) ? null : yield* executor.finish(opened);
 }
 
-/** Where a new row goes, with the lock of the default partition if it is that. */
+/** Finds the partition for a new row, and locks it if it is the default partition. */
 export function* routeRow(
   executor: PartsExecutor,
   routing: Routing,
@@ -63,8 +63,8 @@ export function* routeRow(
 }
 
 /**
- * Once the default partition is locked it may have lost what it was asked for to a new partition
- * (execPartition.c: ExecFindPartition checks its constraint again); that is an error.
+ * Locks the default partition. Fails if a new partition took over the row's key during the wait
+ * (execPartition.c: ExecFindPartition rechecks the constraint).
  */
 function* lockDefault(executor: PartsExecutor, routing: Routing, rest: Relation): Finishing {
   const { server, owner, transaction } = executor;
@@ -80,7 +80,7 @@ function targetOf({ server, transaction }: PartsExecutor, routing: Routing): Rou
   return partitionFor(routing, partitions, transaction.startedAt, transaction.xid);
 }
 
-/** What is no partition by now, or not yet, is left out. */
+/** Runs the statement on each partition that is currently attached. */
 export function* eachPart(executor: PartsExecutor, { details, prepared }: Statement): Finishing {
   const { host, group, costs, storage } = executor.server;
   const { partitions } = storage.database;

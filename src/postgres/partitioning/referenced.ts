@@ -1,10 +1,11 @@
 /**
- * What foreign keys have against a partition's leaving (tablecmds.c:
- * ATDetachCheckNoForeignKeyRefs, ri_triggers.c:RI_PartitionRemove_Check, dependency.c): DETACH
- * keeps writers of the referring tables away, looks through them for rows that refer to the
- * partition, and is refused if there are any (23503); if not, it takes the referring tables for
- * itself, as pg_locks of version 15.18 shows. DROP of a partition is refused as long as it is one
- * (2BP01). With CASCADE it takes the foreign keys along, which is left out: they stay.
+ * Foreign key checks when a referenced partition is removed (tablecmds.c:
+ * ATDetachCheckNoForeignKeyRefs, ri_triggers.c:RI_PartitionRemove_Check, dependency.c). DETACH
+ * blocks writers of the referencing tables, scans them, and fails with 23503 if a row references
+ * the partition. Otherwise it locks them exclusively, as pg_locks shows on 15.18. DROP of an
+ * attached partition fails with 2BP01.
+ *
+ * Left out: CASCADE should drop the foreign keys, but they stay.
  */
 import { ACCESS_EXCLUSIVE, type LockMode, SHARE } from '../locking/lock-modes.ts';
 import { ERRORS, type ErrorResponse } from '../statement.ts';
@@ -15,7 +16,7 @@ import { lockError } from './opening.ts';
 
 type Checking = Generator<undefined, ErrorResponse | null, undefined>;
 
-/** DETACH: nobody refers to the partition. */
+/** For DETACH, checks that no row references the partition. Returns any error. */
 export function* checkReferences(
   definer: Definer,
   { kind, referringTables, isReferred }: PartitionCommand,

@@ -1,8 +1,7 @@
 /**
- * Where a new row of a partitioned one goes (execPartition.c:ExecFindPartition): to the partition
- * whose bounds have its key, else to the default partition, else it is error 23514. A key that is
- * the time is when its transaction began, by the clock of the run. Which tables are partitions is
- * what commands have made of it by then.
+ * Tuple routing (execPartition.c:ExecFindPartition). A new row goes to the currently attached
+ * partition whose bounds include its key, else to the default partition, else fails with 23514. A
+ * time key is the simulated start time of the row's transaction.
  */
 import type { Nanoseconds } from '../../kernel/time.ts';
 import type { Relation } from '../statement.ts';
@@ -14,38 +13,38 @@ import type { RowKey } from './strays.ts';
 export interface RoutedPartition {
   readonly relation: Relation;
   readonly isPart: boolean;
-  /** Of a range of time: from and up to which instant of the run; elsewhere 0. */
+  /** For a time range, its bounds in simulated time; otherwise 0. */
   readonly from: Nanoseconds;
   readonly to: Nanoseconds;
 }
 
 /** How a row finds its partition. */
 export interface Routing {
-  /** By the clock, to the newest there is, or to one that is given. */
+  /** Routes by the current time, to the newest partition, or to the `given` tables. */
   readonly how: 'clock' | 'newest' | 'given';
   readonly partitions: readonly RoutedPartition[];
   readonly fallback: RoutedPartition | null;
-  /** The tables whose bounds have the key, and the key. */
+  /** The tables whose bounds include `key`. */
   readonly given?: readonly Relation[];
   readonly key?: RowKey;
-  /** By the clock: so long before now. */
+  /** For 'clock': how far the key lies in the past. */
   readonly ago?: Nanoseconds;
-  /** A chunk that is missing is made. */
+  /** Present for a hypertable, whose missing chunks are created on demand. */
   readonly chunks?: ChunkMaker;
 }
 
-/** Where a row goes; with its key if that is the default partition. */
+/** A row's destination; `strayKey` is its key if that is the default partition. */
 export interface RoutedRow {
   readonly relation: Relation;
   readonly strayKey: RowKey;
 }
 
-/** Whether the range of a partition has an instant. */
+/** Whether the partition's time range includes `at`. */
 export function rangeHas({ from, to }: RoutedPartition, at: Nanoseconds): boolean {
   return from <= at && at < to;
 }
 
-/** The table that a row goes to; null: no partition takes it. `xid`: whose row it is. */
+/** The destination of a row written by `xid`; null if no partition accepts it. */
 export function partitionFor(
   routing: Routing,
   states: PartitionStates,

@@ -1,19 +1,19 @@
 /**
- * What default partitions have: rows that no other partition takes, by their keys. Whoever adds a
- * partition has to look whether one of them belongs to it (partbounds.c:
- * check_default_partition_contents). Left out: rows that were there before the run, whose keys
- * nobody knows; they are taken to belong to no partition that comes later. Without an index nobody
- * knows which rows are gone: all are taken to be there.
+ * The keys of rows in default partitions. Adding a partition must check whether any falls within
+ * its bounds (partbounds.c: check_default_partition_contents).
+ *
+ * Left out: rows that predate the run have unknown keys and are assumed to fit no later partition.
+ * In a table without an index, deletions are not tracked and all rows count as live.
  */
 import type { Table } from '../heap/relation.ts';
 
-/** A number; an instant of the run where the key is a time; a text. Null: nobody knows. */
+/** A number, a simulated time or a text; null if unknown. */
 export type RowKey = number | string | null;
 
 export class Strays {
   private readonly tables = new Map<number, Map<number, RowKey>>();
 
-  /** A default partition has got a row. */
+  /** Records a row inserted into a default partition. */
   add(table: number, row: number, key: RowKey): void {
     if (key === null) return;
     const rows = this.tables.get(table) ?? new Map<number, RowKey>();
@@ -21,13 +21,13 @@ export class Strays {
     this.tables.set(table, rows);
   }
 
-  /** The first row whose key is taken elsewhere, in the order in which they came; -1: none is. */
+  /** The first live row, in insertion order, whose key `takes` accepts; -1 if there is none. */
   firstOf(index: number, table: Table, takes: (key: RowKey) => boolean): number {
     for (const [row] of this.alive(index, table, takes)) return row;
     return -1;
   }
 
-  /** The greatest number among the keys of rows that are there; null without one. */
+  /** The greatest numeric key among live rows; null if there is none. */
   greatest(index: number, table: Table): number | null {
     let greatest: number | null = null;
     for (const [, key] of this.alive(index, table, (each) => typeof each === 'number')) {
@@ -36,7 +36,7 @@ export class Strays {
     return greatest;
   }
 
-  /** Rows that a test takes; those that are gone are forgotten on the way. */
+  /** Yields the live rows whose keys `takes` accepts, and discards deleted ones. */
   private *alive(
     index: number,
     { heap, indexes }: Table,

@@ -1,6 +1,6 @@
 /**
- * The files of a table that goes, or gets new ones, at the commit: one look through the whole
- * buffer pool (bufmgr.c: DropRelationsAllBuffers), and the kernel's time for giving the pages back.
+ * Removes the files of a dropped or rewritten table at commit: one scan of the buffer pool
+ * (bufmgr.c: DropRelationsAllBuffers), plus the kernel's time to free the pages.
  */
 import { MICROSECOND, MILLISECOND, type Nanoseconds } from '../../kernel/index.ts';
 import { relationsOf, tablePage } from '../heap/relation.ts';
@@ -8,19 +8,19 @@ import type { Server } from '../server.ts';
 import { TRUNCATED } from '../wal/contents.ts';
 
 /**
- * One look at a buffer's tag: the commit of a DROP took 0.8 ms longer than another one with 2 GB of
- * shared buffers and fsync off.
+ * Nanoseconds to check one buffer tag: with 2 GB of shared buffers and fsync off, committing a DROP
+ * took 0.8 ms longer than another commit.
  */
 const BUFFER_LOOKED_AT = 3;
 /**
- * A file is cut to nothing and unlinked (md.c:mdunlink). On ext4, with its blocks on the disk, the
- * commit of a DROP took 3.7 ms longer with two indexes and a TOAST table than without, most of it
- * spent in the file system; with fsync off 0.3. A file of 32 MB took 10 ms.
+ * Truncating and unlinking a file (md.c:mdunlink). On ext4 with blocks on disk, committing a DROP
+ * took 3.7 ms longer with two indexes and a TOAST table than without, mostly in the file system;
+ * 0.3 with fsync off. A 32 MB file took 10 ms.
  */
 const FILE_UNLINKED = 1.2 * MILLISECOND;
 const PAGE_UNLINKED = 2.5 * MICROSECOND;
 
-/** What it takes behind the commit, and how to do it: its pages go, wherever they are. */
+/** Returns the CPU time due after the commit, and a function that evicts the table's pages. */
 export function unlinkFiles(
   { storage, wal }: Server,
   index: number,

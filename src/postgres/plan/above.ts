@@ -1,4 +1,4 @@
-/** Nodes above others: sorts, aggregates, LIMIT, and what lets rows through one by one. */
+/** Non-scan plan nodes: sort, aggregate, LIMIT and pass-through nodes. */
 import { ln } from '../../kernel/index.ts';
 import { sortBytes } from '../sort.ts';
 import { BATCH, type PlanRunner, type Running, type Sink } from './plan-runner.ts';
@@ -11,7 +11,7 @@ function log2(count: number): number {
   return count < 2 ? 0 : ln(count) / Math.LN2;
 }
 
-/** All rows that were kept, upwards. */
+/** Passes all stored rows to `sink`. */
 export function* give(run: PlanRunner, store: Store, sink: Sink): Running {
   if (!store.isNamed) {
     for (let left = store.count; left > 0; left -= BATCH) {
@@ -31,7 +31,7 @@ export function* give(run: PlanRunner, store: Store, sink: Sink): Running {
   return true;
 }
 
-/** tuplesort.c: all rows first; within work_mem, on tapes beyond it, or a heap of the first k. */
+/** tuplesort.c: reads all rows, then sorts in memory, on tapes, or with a top-N heap. */
 export function* runSort(run: PlanRunner, node: SortNode, sink: Sink): Running {
   const store = new Store(run.slots, node.named);
   const memoryBytes = run.sortMemoryBytes;
@@ -62,7 +62,7 @@ export function* runSort(run: PlanRunner, node: SortNode, sink: Sink): Running {
   return yield* give(run, store, sink);
 }
 
-/** The last run is written too; further passes write everything once more. */
+/** Writes the last run and merges; each further pass rewrites all rows. */
 function* merge(
   run: PlanRunner,
   { number, bytes }: SortNode,
@@ -80,7 +80,7 @@ function* merge(
   }
 }
 
-/** nodeAgg.c: one row of all, one for each group in order, or a hash table of groups. */
+/** nodeAgg.c: plain, sorted or hash aggregation. */
 export function runAggregate(run: PlanRunner, node: AggregateNode, sink: Sink): Running {
   if (node.kind === 'plain aggregate') return plain(run, node, sink);
   return node.kind === 'sorted aggregate' ? inOrder(run, node, sink) : hashed(run, node, sink);
@@ -95,7 +95,7 @@ function* plain(run: PlanRunner, node: AggregateNode, sink: Sink): Running {
   return isRead && !run.isOver && (yield* sink(1));
 }
 
-/** Groups come to an end as their rows go by. */
+/** Sorted aggregation, which emits each group as its rows end. */
 function* inOrder(run: PlanRunner, node: AggregateNode, sink: Sink): Running {
   const ofRow = Math.min(1, node.groups / Math.max(1, node.expected));
   let seen = 0;
@@ -115,7 +115,7 @@ function* inOrder(run: PlanRunner, node: AggregateNode, sink: Sink): Running {
   return isWanted;
 }
 
-/** Rows of groups for which there is no room go to files, and are grouped in their turn. */
+/** Hash aggregation. Rows of groups that do not fit spill to a file and are read back later. */
 function* hashed(run: PlanRunner, node: AggregateNode, sink: Sink): Running {
   const { number, groups: expected, bytes } = node;
   const store = new Store(run.slots, node.named);
@@ -144,7 +144,7 @@ function* hashed(run: PlanRunner, node: AggregateNode, sink: Sink): Running {
   return yield* give(run, store, sink);
 }
 
-/** Counts anew in each loop; what is below it ends when it has enough. */
+/** LIMIT and OFFSET, counted per loop. Stops the node below once it has enough rows. */
 export function* runLimit(run: PlanRunner, given: LimitNode, sink: Sink): Running {
   const node = given.forValues?.(run.plan.values) ?? given;
   let skip = node.offset;

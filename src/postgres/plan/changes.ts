@@ -1,19 +1,19 @@
 /**
- * ModifyTable and LockRows (nodeModifyTable.c, nodeLockRows.c): each row from below is locked and
- * changed by the executor before the next one is asked for, and goes on up, to RETURNING, if it was
- * there and nobody's. A row that comes twice is changed once.
+ * ModifyTable and LockRows (nodeModifyTable.c, nodeLockRows.c). Each input row is locked and
+ * changed before the next is fetched, and is passed up (RETURNING) unless it was missing or
+ * skipped. A row that appears twice is changed once.
  *
- * Left out: what the plan reads after a change is what was there before (a scan sees the snapshot
- * of its statement), but pages and their room are as the change has left them.
+ * Left out: after a change the plan still reads the rows of its snapshot, but pages and their free
+ * space already reflect the change.
  */
 
 import type { PlanRunner, Running, Sink } from './plan-runner.ts';
 import type { ChangeNode, IsThere, RowChange } from './plan-work.ts';
 
-/** Of each change the rows that it has had. */
+/** The rows that each change node has processed. */
 export type Seen = Map<ChangeNode, Set<number>>;
 
-/** Numbers of rows in one table begin anew in the next. */
+/** Multiplier that combines a table's index and a row's key into one ID. */
 const TABLES = 0x100_0000_0000;
 
 export function* runChange(run: PlanRunner, node: ChangeNode, sink: Sink): Running {
@@ -44,7 +44,7 @@ function isSeen(seen: Seen, node: ChangeNode, { relation, key }: RowChange): boo
   return false;
 }
 
-/** Whether the row was there, and not left out because somebody has it. */
+/** Applies a change. Returns false if the row was missing or skipped, or on an error. */
 function* changed(run: PlanRunner, change: RowChange): Running {
   const { verb } = change;
   run.owe(verb === 'select' ? 'lock' : verb);

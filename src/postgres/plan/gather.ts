@@ -1,11 +1,11 @@
 /**
- * Parallel workers (nodeGather.c, execParallel.c, tableam.c: table_block_parallelscan_nextpage).
- * A leader asks for workers as its plan does, gets as many as max_parallel_workers and
- * max_worker_processes leave, does its own share and takes in what they send. All run the plan
- * below and share its parallel scans, whose pages go to who asks next, in chunks.
+ * Parallel query (nodeGather.c, execParallel.c, tableam.c: table_block_parallelscan_nextpage). The
+ * leader requests the planned workers and gets as many as max_parallel_workers and
+ * max_worker_processes allow. It runs its own share and collects the workers' rows. All
+ * participants run the plan below and take pages of parallel scans in chunks, on demand.
  *
- * Left out: tuple queues of 64 kB that fill up; Parallel Hash's shared table is one for each
- * process; the order of Gather Merge, and a LIMIT's end reaches workers with their next row.
+ * Left out: the 64 kB limit of tuple queues, Parallel Hash's shared table (each process builds its
+ * own) and Gather Merge's ordering. Workers notice a satisfied LIMIT only with their next row.
  */
 import { type Process, Signal } from '../../kernel/index.ts';
 import type { PostgresSettings } from '../settings.ts';
@@ -19,7 +19,7 @@ import { Store } from './store.ts';
 const CHUNKS = 2048;
 const MOST_PAGES = 8192;
 
-/** What one process of a parallel plan shares with the others: how far each scan has come. */
+/** One participant's view of the shared progress of each parallel scan. */
 export class SharedScans {
   /** 0: the leader. */
   readonly participant: number;
@@ -36,7 +36,7 @@ export class SharedScans {
     return new SharedScans(participant, this.participants, this.next);
   }
 
-  /** The next blocks of a scan of so many pages, from one up to another; null: it is over. */
+  /** A function that claims the scan's next block range as [start, end), or null at the end. */
   blocksOf(node: number, pages: number): () => readonly [number, number] | null {
     let chunk = 1;
     while (chunk < Math.min(pages / CHUNKS, MOST_PAGES)) chunk *= 2;
@@ -101,7 +101,7 @@ class Gather {
 
   private wasWanted = true;
 
-  /** The leader runs the plan as well, with an eye on what has come. */
+  /** Runs the plan in the leader, draining the workers' rows in between. */
   private *ownShare(shared: SharedScans): Generator<undefined, void> {
     const { leader, node } = this;
     const own = leader.sharing(shared);
@@ -116,7 +116,7 @@ class Gather {
     leader.partitions = Math.max(leader.partitions, own.partitions);
   }
 
-  /** Takes what has come; true once there is nothing more. */
+  /** Passes the queued rows up. Returns true if the queue is then empty. */
   private *drain(): Running {
     const { leader, queue } = this;
     const rows = queue.count - this.taken;
@@ -200,7 +200,7 @@ export class ParallelWorkers {
     this.most = most;
   }
 
-  /** As many as there are, up to so many. */
+  /** Reserves up to `wanted` workers and returns the number granted. */
   take(wanted: number): number {
     const granted = Math.max(0, Math.min(wanted, this.most - this.active));
     this.active += granted;
@@ -212,7 +212,7 @@ export class ParallelWorkers {
   }
 }
 
-/** max_parallel_workers of those that max_worker_processes leaves. */
+/** The parallel worker limit: max_parallel_workers, capped by max_worker_processes. */
 export function workersOf(settings: PostgresSettings): number {
   const most = Number(settings['max_parallel_workers'] ?? settings.max_worker_processes);
   return Math.min(most, settings.max_worker_processes);

@@ -5,7 +5,7 @@ import { Store } from './store.ts';
 import type { TemporaryFile } from './temporary-file.ts';
 import { batchesOf, hashTableBytes, storedBytes } from './work-memory.ts';
 
-/** The inner side once for each row of the outer one; of a unique key or a semi-join one row. */
+/** Rescans the inner side per outer row; stops at the first match for unique and semi-joins. */
 export function runNestedLoop(run: PlanRunner, node: NestedLoopNode, sink: Sink): Running {
   const { join, share } = node;
   const takesOne = node.isUnique || join === 'semi';
@@ -34,9 +34,9 @@ export function runNestedLoop(run: PlanRunner, node: NestedLoopNode, sink: Sink)
 }
 
 /**
- * The inner side into a hash table, then the outer side past it. How many pairs there are is what
- * the planner expects of as many rows. Beyond hash_mem both sides go to files in batches, all but
- * the first. A merge join needs no table; its inner side is read first all the same.
+ * Builds a hash table from the inner side and probes it with the outer side. The number of matches
+ * is scaled from the planner's estimate. Beyond hash_mem, all batches but the first spill to files.
+ * A merge join builds no table, but its inner side is also read first.
  */
 export function* runHashJoin(run: PlanRunner, node: HashJoinNode, sink: Sink): Running {
   const isHash = node.kind === 'hash join';
@@ -62,7 +62,7 @@ export function* runHashJoin(run: PlanRunner, node: HashJoinNode, sink: Sink): R
   return isWanted && !run.isOver;
 }
 
-/** Pairs for each row of the outer side. */
+/** The expected number of matches per outer row. */
 function pairsOf({ estimate, join }: HashJoinNode, innerRows: number): number {
   const { rows, outer, inner } = estimate;
   const expected = rows / Math.max(1, outer);
@@ -108,7 +108,7 @@ class Build {
     return true;
   }
 
-  /** More batches than before: what belongs to the new ones leaves the table. */
+  /** Spills inner rows of later batches, including those evicted when the batch count grows. */
   private *spill(rows: number, batches: number) {
     const { run, node } = this;
     const isMore = batches > this.batches;
@@ -122,7 +122,7 @@ class Build {
     yield* run.write(node.number, this.inner, spilled, storedBytes(node.innerBytes));
   }
 
-  /** Rows of the outer side that belong to later batches wait in a file. */
+  /** Spills the outer rows that belong to later batches. */
   *probed(rows: number) {
     const { run, node, batches } = this;
     if (batches === 1) return;
@@ -131,7 +131,7 @@ class Build {
     yield* run.write(node.number, this.outer, waiting, storedBytes(node.outerBytes));
   }
 
-  /** Some row of the inner side, the next one each time. */
+  /** Loads the next inner row into the slots, round-robin. */
   draw(): void {
     this.store.restore(this.drawn);
     this.drawn = (this.drawn + 1) % this.store.count;

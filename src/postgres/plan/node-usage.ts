@@ -1,18 +1,18 @@
-/** What each node of a plan has really done, as EXPLAIN (ANALYZE, BUFFERS) tells it. */
+/** The actual work of a plan node, as EXPLAIN (ANALYZE, BUFFERS) reports it. */
 import type { Nanoseconds } from '../../kernel/index.ts';
 import type { BufferUsage } from '../waits.ts';
 
 export interface NodeUsage {
   loops: number;
   rows: number;
-  /** Of the leader, without the nodes below it; and that of all its workers together. */
+  /** The leader's time, excluding child nodes. `workerTime` is the sum over workers. */
   time: Nanoseconds;
   workerTime: Nanoseconds;
   accesses: number;
   reads: number;
-  /** From the beginning of the first loop to its first row, nodes below included; -1: no row. */
+  /** Time to the first row of the first loop, including child nodes; -1 if there was no row. */
   startup: Nanoseconds;
-  /** What a sort or a hash took, and pages of its temporary files. */
+  /** Memory used by a sort or hash; `temporaryPages` counts its spilled pages. */
   memoryBytes: number;
   temporaryPages: number;
   batches: number;
@@ -35,7 +35,7 @@ function nothing(): NodeUsage {
   };
 }
 
-/** The accounts of one process, of which one node at a time is running. */
+/** Per-node usage of one process, which runs one node at a time. */
 export class Instrumentation {
   readonly nodes: NodeUsage[];
   private current = -1;
@@ -51,7 +51,7 @@ export class Instrumentation {
     this.buffers = buffers;
   }
 
-  /** Another node runs from now on; the one that ran before. */
+  /** Charges usage to `node` from now on. Returns the previous node. */
   switchTo(node: number): number {
     const { buffers, current } = this;
     const now = this.clock();
@@ -72,7 +72,7 @@ export class Instrumentation {
     return this.clock();
   }
 
-  /** What a worker has done is added to what its leader has. */
+  /** Adds a worker's usage to the leader's. */
   add(other: Instrumentation): void {
     other.nodes.forEach((from, i) => {
       const to = this.nodes[i]!;

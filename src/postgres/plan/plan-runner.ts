@@ -1,11 +1,11 @@
 /**
- * Runs a plan (execMain.c, execProcnode.c). Where Postgres's nodes ask those below them for the
- * next row, nodes here hand rows up as they find them: the order of work is the same, and what goes
- * up can be many rows at once where nobody above asks which they are.
+ * Runs a plan (execMain.c, execProcnode.c). Postgres's nodes pull rows from their children; here
+ * nodes push rows up. The order of work is the same, and rows can go up in batches when no node
+ * above needs their identity.
  *
- * Kept: what each node reads, in its order; locks of tables as they are reached; processor time by
- * row, measured on PostgreSQL 15 (`costs.ts`); work_mem, hash_mem_multiplier and what goes beyond
- * them to temporary files; a LIMIT that ends what is below it. Left out: see README.
+ * Models each node's reads in order, table locks as tables are reached, per-row CPU time measured
+ * on PostgreSQL 15 (`costs.ts`), spilling beyond work_mem and hash_mem_multiplier, and early
+ * termination by LIMIT. The README lists what is left out.
  */
 import type { Nanoseconds } from '../../kernel/index.ts';
 import type { Account, Scanner } from '../access.ts';
@@ -34,21 +34,21 @@ import { runMaterialize, runMemoize } from './rescans.ts';
 import { runBitmapHeap, runIndex, runRows, runSequential } from './scans.ts';
 import { TemporaryFile } from './temporary-file.ts';
 
-/** Takes rows; false: no more are wanted. */
+/** Consumes `rows` rows; returns false to stop the producer. */
 export type Sink = (rows: number) => Running;
 export type Running = Generator<undefined, boolean, undefined>;
 
-/** Processor time is asked for when this much has come together, in nanoseconds. */
+/** Accrued CPU time is charged once it reaches this many nanoseconds. */
 const SLICE = 50_000;
-/** Rows that are handed up together where nobody asks which they are. */
+/** The batch size for rows whose identity no node above needs. */
 export const BATCH = 1000;
 
-/** Reads a plan to its end. */
+/** A sink that accepts all rows. */
 const ALL: Sink = function* () {
   return true;
 };
 
-/** What EXPLAIN does not show as a node: the way to subplans, and what keeps the rows of a WITH. */
+/** Whether the node is a wrapper (for subplans or a CTE's rows) that EXPLAIN does not show. */
 function hasNoOwn(node: PlanWork): boolean {
   return 'below' in node && node.below.number === node.number;
 }
@@ -65,25 +65,25 @@ export class PlanRunner implements Scanner {
   readonly shared: SharedScans | null;
   error: ErrorResponse | null = null;
   partitions = 0;
-  /** Rows of the result. */
+  /** The number of result rows. */
   rows = 0;
-  /** What each node keeps from one loop to the next, and what it has of memory. */
+  /** State that each node keeps between loops. */
   readonly kept: unknown[] = [];
-  /** Rows of the round before, of each recursive query. */
+  /** The previous iteration's rows for each recursive query. */
   readonly rounds = new Map<number, readonly Row[]>();
   readonly seen: Seen = new Map();
   private readonly begun = new Set<SubplanNode>();
-  /** It may stand still at a row, whose page is then pinned. */
+  /** The plan belongs to a cursor, so it may suspend at a row with its page pinned. */
   isCursor = false;
   usage: Instrumentation | null;
-  /** What its workers have used of shared buffers. */
+  /** The buffer usage of its workers. */
   readonly ofWorkers = new BufferUsage();
   private readonly carried: Float64Array;
   private readonly memoryOf: number[] = [];
   private readonly locked = new Set<number>();
   private readonly files: TemporaryFile[] = [];
 
-  /** `shared`: it is one of several processes that share the plan's parallel scans. */
+  /** `shared` is set if this is one of several processes that share the parallel scans. */
   constructor(
     host: PlanHost,
     plan: QueryPlan,
@@ -104,7 +104,7 @@ export class PlanRunner implements Scanner {
     this.usage = isAnalyzed ? new Instrumentation(plan.nodes, clock, host.wait.buffers) : null;
   }
 
-  /** The whole plan; the error if it comes to one. A cursor takes the rows itself. */
+  /** Runs the whole plan and returns any error. A cursor supplies its own sink. */
   *execute(cursor: Sink | null = null): Generator<undefined, ErrorResponse | null> {
     this.isCursor = cursor !== null;
     try {
@@ -118,7 +118,7 @@ export class PlanRunner implements Scanner {
     }
   }
 
-  /** Tables whose rows will be changed or locked. */
+  /** Locks the tables whose rows will be changed or locked. */
   private *lockChanged() {
     for (const { relation, mode } of this.plan.locks) {
       if (this.error !== null) return;
@@ -134,7 +134,7 @@ export class PlanRunner implements Scanner {
     this.files.length = 0;
   }
 
-  /** The same process runs a part of the plan as one of several that share it. */
+  /** A runner with which this process takes part in a parallel subplan. */
   sharing(shared: SharedScans): PlanRunner {
     const own = new PlanRunner(this.host, this.plan, true, false, shared);
     own.account = this.account;
@@ -152,12 +152,12 @@ export class PlanRunner implements Scanner {
     return this.server.storage.tables[relation.index]!;
   }
 
-  /** Whether an error or a cancellation has ended it. */
+  /** Whether an error or a cancellation has ended the plan. */
   get isOver(): boolean {
     return this.error !== null || this.transaction.cancellation !== null;
   }
 
-  /** Runs a node from its beginning; false if no more rows are wanted of it. */
+  /** Runs a node from the start. Returns false if no more of its rows are wanted. */
   *run(node: PlanWork, sink: Sink): Running {
     const { usage } = this;
     if (usage === null || hasNoOwn(node)) return yield* this.dispatch(node, sink);
@@ -170,13 +170,13 @@ export class PlanRunner implements Scanner {
     return isWanted;
   }
 
-  /** Whether a partition of an Append is none by now, or not yet. */
+  /** Whether the node scans a partition that is not currently attached. */
   private isGone(node: PlanWork): boolean {
     if (!('relation' in node) || !node.isPartition) return false;
     return !this.server.storage.database.partitions.isAttached(node.relation.index, true);
   }
 
-  /** The same sink, with a node's account stopped while the nodes above are at work. */
+  /** Wraps `sink` so that the work of nodes above is not charged to this node. */
   private watched({ number }: PlanWork, sink: Sink, above: number): Sink {
     const usage = this.usage!;
     const own = usage.nodes[number]!;
@@ -200,7 +200,7 @@ export class PlanRunner implements Scanner {
     return this.perform(node, sink);
   }
 
-  /** What of a chunk is compressed, then what is not. */
+  /** Scans a chunk's compressed batches, then its uncompressed rows. */
   private *withBatches(node: Scan, sink: Sink): Running {
     if (!(yield* runBatches(this, node, sink))) return false;
     return yield* this.perform(node, sink);
@@ -254,7 +254,7 @@ export class PlanRunner implements Scanner {
     }
   }
 
-  /** nodeSubplan.c: what does not depend on rows has run when the first of them comes. */
+  /** nodeSubplan.c: runs InitPlans once before the first row, and SubPlans for each row. */
   private *subplans(node: SubplanNode, sink: Sink): Running {
     const { once, each, below } = node;
     if (!this.begun.has(node)) {
@@ -315,12 +315,12 @@ export class PlanRunner implements Scanner {
     return true;
   }
 
-  /** Processor time of so many rows. */
+  /** Accrues the CPU time of `rows` rows. */
   owe(kind: keyof typeof FURTHER_ROWS, rows = 1): void {
     this.account.due += rows * this.server.costs.furtherRow(kind);
   }
 
-  /** Asks for the processor once enough has come together. */
+  /** Charges the accrued CPU time once it reaches `least`. */
   *pay(least: Nanoseconds = SLICE) {
     const { account, server } = this;
     if (account.due < least) return;
@@ -329,7 +329,7 @@ export class PlanRunner implements Scanner {
     yield server.host.cpu.serve(time, server.group);
   }
 
-  /** Whole rows of an amount that need not be whole; what is left over counts the next time. */
+  /** Rounds a fractional row count down and carries the remainder to the node's next call. */
   whole(node: number, amount: number): number {
     const sum = this.carried[node]! + amount;
     const rows = Math.floor(sum + 1e-9);
@@ -337,7 +337,7 @@ export class PlanRunner implements Scanner {
     return rows;
   }
 
-  /** A table is used for the first time; false: it cannot be. */
+  /** Locks a table on first use. Returns false on an error. */
   *open(relation: Relation, isPartition: boolean): Running {
     if (this.locked.has(relation.index)) return true;
     this.locked.add(relation.index);
@@ -348,7 +348,7 @@ export class PlanRunner implements Scanner {
     return this.error === null;
   }
 
-  /** A node has so many bytes in memory now; false: there is no more. */
+  /** Grows a node's memory to `bytes`. Returns false on an error, such as out of memory. */
   remember(node: number, bytes: number): boolean {
     const had = this.memoryOf[node] ?? 0;
     if (bytes <= had) return true;
@@ -361,7 +361,7 @@ export class PlanRunner implements Scanner {
     return this.error === null;
   }
 
-  /** work_mem, and what hash tables may have. */
+  /** work_mem in bytes. */
   get sortMemoryBytes(): number {
     return this.transaction.settings.now.workMemory;
   }
@@ -379,7 +379,7 @@ export class PlanRunner implements Scanner {
     return file;
   }
 
-  /** Tuples go to a file. */
+  /** Spills `rows` tuples of `bytes` bytes each to a file. */
   *write(node: number, file: TemporaryFile, rows: number, bytes: number) {
     const before = file.pages;
     this.account.due += yield* file.write(rows * bytes, this.wait);

@@ -1,26 +1,25 @@
 /**
- * A plan as the executor runs it: the planner's nodes, with the values of one execution in place.
+ * An executable plan: the planner's nodes with the values of one execution.
  *
- * Rows have no contents here. A row is the number of a row in its table, and what flows through a
- * plan is which row of each table is at hand: one slot for each table of the plan. What a scan with
- * a parameter looks up follows from the slots; how many rows a filter, a join condition or a
- * grouping leaves is what the planner expects, in proportion to the rows that there really are.
+ * Rows have no contents. A row is a row number in its table, and the plan has one slot per table
+ * that holds the current row. Parameterized scans derive their keys from the slots. The output of a
+ * filter, join condition or grouping is the planner's estimate, scaled to the actual input rows.
  */
 import type { Access } from '../access.ts';
 import type { Relation, StatementDetails } from '../statement.ts';
 
-/** For each table of the plan the row at hand; -1: none. */
+/** The current row of each table in the plan; -1 for none. */
 export type Slots = Float64Array;
 
-/** What every node has. */
+/** Fields common to all nodes. */
 interface Node {
-  /** Its place in the order in which EXPLAIN prints. */
+  /** The node's position in EXPLAIN order. */
   readonly number: number;
 }
 
 /** The out-of-line values that a scan fetches, by their numbers among the table's. */
 export interface Detoasting {
-  /** For each row that it looks at: its own conditions use them. */
+  /** Fetched for every row examined, because the scan's conditions use them. */
   readonly tested: readonly number[];
   /** For a `share` of the rows that pass its conditions. */
   readonly kept: readonly number[];
@@ -33,20 +32,20 @@ export interface ScanNode extends Node {
   /** A partition, for which planning and opening cost time. */
   readonly isPartition: boolean;
   readonly slot: number;
-  /** The slot that says which of several partitions a row is in; -1: nobody asks. */
+  /** The slot that records which partition a row is in; -1 if unused. */
   readonly tableSlot: number;
-  /** Rows of the partitions before it: rows are numbered through all of them. */
+  /** The number of rows in earlier partitions; row numbers run across all partitions. */
   readonly first: number;
-  /** Whether somebody above wants to know which row it is. */
+  /** Whether a node above needs the identity of each row. */
   readonly isNamed: boolean;
   /** Workers share its pages. */
   readonly isParallel: boolean;
 }
 
-/** The values of one execution: whoever made the plan knows what is in it. */
+/** The values of one execution; `environment` is opaque to the runner. */
 export interface PlanValues {
   readonly environment: object;
-  /** What InitPlans have found, by the slots of their columns. */
+  /** The results of InitPlans, by the slots of their columns. */
   readonly lists: Map<number, number[]>;
 }
 
@@ -55,28 +54,28 @@ export type Reaches = (slots: Slots, values: PlanValues) => readonly Access[];
 
 export interface SequentialNode extends ScanNode {
   readonly kind: 'sequential';
-  /** Of rows read, the share that a filter leaves. */
+  /** The fraction of rows that pass the filter. */
   readonly share: number;
-  /** The rows that it leaves, where a unique key or the value of a column tells. */
+  /** The exact rows that pass, if a unique key or a column's value identifies them. */
   readonly only?: Reaches | null;
 }
 
 export interface IndexNode extends ScanNode {
   readonly kind: 'index';
   readonly reaches: Reaches;
-  /** Rows that a filter is expected to leave; null: there is none. */
+  /** The number of rows expected to pass the filter; null if there is no filter. */
   readonly kept: number | null;
 }
 
-/** Rows that are known already (nodeTidscan.c), as their numbers through all partitions. */
+/** A scan of known rows (nodeTidscan.c), numbered across all partitions. */
 export interface RowsNode extends ScanNode {
   readonly kind: 'rows';
   readonly rows: (slots: Slots, values: PlanValues) => readonly number[];
 }
 
-/** What a bitmap is made of: one index, or several together. */
+/** The source of a bitmap: one index, or a combination of several. */
 export type BitmapNode =
-  /** Of an index that is no b-tree: so many rows from a place in the table on, in no order. */
+  /** A non-B-tree index: `expected` scattered rows, starting at a fraction `place` of the table. */
   | (Node & {
       readonly kind: 'some rows';
       readonly expected: number;
@@ -97,7 +96,7 @@ export interface BitmapHeapNode extends ScanNode {
   readonly kept: number | null;
 }
 
-/** How many rows a node is expected to make of how many. */
+/** The planner's row estimates for a join's output and its two inputs. */
 export interface Estimate {
   readonly rows: number;
   readonly outer: number;
@@ -114,11 +113,11 @@ interface JoinNode extends Node {
 
 export interface NestedLoopNode extends JoinNode {
   readonly kind: 'nested loop';
-  /** Of the pairs, the share that a join filter leaves. */
+  /** The fraction of pairs that pass the join filter. */
   readonly share: number;
-  /** At most one row of the inner side fits. */
+  /** At most one inner row matches. */
   readonly isUnique: boolean;
-  /** Slots of the inner side that somebody above wants. */
+  /** The inner side's slots that nodes above need. */
   readonly named: readonly number[];
 }
 
@@ -128,26 +127,26 @@ export interface HashJoinNode extends JoinNode {
   /** Bytes of a row of each side, without headers. */
   readonly outerBytes: number;
   readonly innerBytes: number;
-  /** Slots of the inner side that somebody above wants. */
+  /** The inner side's slots that nodes above need. */
   readonly named: readonly number[];
 }
 
 interface Above extends Node {
   readonly below: PlanWork;
-  /** Slots below it that somebody above wants to know of each row. */
+  /** The child's slots that nodes above need for each row. */
   readonly named: readonly number[];
 }
 
 export interface SortNode extends Above {
   readonly kind: 'sort';
   readonly bytes: number;
-  /** A LIMIT above it keeps no more rows than these. */
+  /** The row bound from a LIMIT above; null if there is none. */
   readonly bound: number | null;
 }
 
 export interface AggregateNode extends Above {
   readonly kind: 'plain aggregate' | 'sorted aggregate' | 'hash aggregate';
-  /** Groups that are expected of so many rows. */
+  /** The number of groups estimated for `expected` input rows. */
   readonly groups: number;
   readonly expected: number;
   readonly bytes: number;
@@ -169,11 +168,11 @@ export interface MaterializeNode extends Above {
 export interface MemoizeNode extends Above {
   readonly kind: 'memoize';
   readonly bytes: number;
-  /** Equal keys find what is kept. */
+  /** The cache key for the current row. */
   readonly key: (slots: Slots) => string;
 }
 
-/** Rows pass through it one by one, or a share of them. */
+/** A node that passes on a fraction `share` of its rows. */
 export interface PassNode extends Above {
   readonly kind: 'pass';
   readonly share: number;
@@ -184,7 +183,7 @@ export interface GatherNode extends Above {
   readonly workers: number;
 }
 
-/** A plan whose first row is kept, and what of all its rows lists have. */
+/** An InitPlan. Its first row is kept in slots, and the values of all rows in lists. */
 export interface InitialPlan {
   readonly plan: PlanWork;
   readonly columns: readonly KeptColumn[];
@@ -196,7 +195,7 @@ export interface KeptColumn {
   readonly value: (slots: Slots, environment: object) => number;
 }
 
-/** Plans that are run once before the first row, or anew for each row. */
+/** Subplans that run once before the first row (`once`) or for every row (`each`). */
 export interface SubplanNode extends Above {
   readonly kind: 'subplans';
   readonly once: readonly InitialPlan[];
@@ -210,15 +209,15 @@ export interface AppendNode extends Node {
   readonly choose?: (values: PlanValues) => readonly PlanWork[];
 }
 
-/** Rows out of nothing: VALUES, a Result, a function. */
+/** Rows without a table: VALUES, a Result or a function. */
 export interface ValuesNode extends Node {
   readonly kind: 'values';
   readonly count: (slots: Slots, values: PlanValues) => number;
-  /** Where the number of the row goes; -1: nobody asks which it is. */
+  /** The slot for the row number; -1 if unused. */
   readonly slot: number;
 }
 
-/** INTERSECT and EXCEPT: of the rows of the first side a share. */
+/** INTERSECT and EXCEPT: emits a fraction `share` of the first input's rows. */
 export interface SetOperationNode extends Node {
   readonly kind: 'set operation';
   readonly first: PlanWork;
@@ -226,53 +225,53 @@ export interface SetOperationNode extends Node {
   readonly share: number;
 }
 
-/** WITH RECURSIVE: the second term for the rows of the round before, until there are none. */
+/** WITH RECURSIVE: runs `next` on the previous iteration's rows until there are none. */
 export interface RecursiveNode extends Node {
   readonly kind: 'recursive';
   readonly first: PlanWork;
   readonly next: PlanWork;
-  /** UNION without ALL: rows that were there before are left out. */
+  /** UNION without ALL: duplicate rows are dropped. */
   readonly isDistinct: boolean;
-  /** What is kept of a row of each term; in the slots of the whole. */
+  /** The columns kept from each term's rows, in the slots of the union. */
   readonly columns: readonly [readonly KeptColumn[], readonly KeptColumn[]];
-  /** Rows that are expected of all rounds. */
+  /** The estimated number of rows over all iterations. */
   readonly expected: number;
   readonly bytes: number;
 }
 
-/** The rows of the round before. */
+/** A scan of the previous iteration's rows. */
 export interface WorkTableNode extends Node {
   readonly kind: 'work table';
   readonly of: number;
   readonly slots: readonly number[];
-  /** Whether a filter leaves the row at hand; null: what it leaves is a share. */
+  /** Whether the current row passes the filter; null to apply `share` instead. */
   readonly filter: ((slots: Slots, values: PlanValues) => boolean) | null;
   readonly share: number;
 }
 
-/** What is done about one row of a table, or a new one. */
+/** A change or lock of one existing or new row. */
 export interface RowChange {
   readonly verb: 'select' | 'insert' | 'update' | 'delete';
   readonly relation: Relation;
-  /** As statements have it, from 1 on; 0: a new row. */
+  /** The row's key, from 1 as in statements; 0 for a new row. */
   readonly key: number;
   readonly details: StatementDetails;
 }
 
-/** ModifyTable and LockRows: what the row at hand leads to. */
+/** ModifyTable and LockRows; `changes` gives the changes for the current row. */
 export interface ChangeNode extends Above {
   readonly kind: 'change';
   readonly changes: (slots: Slots, values: PlanValues, isThere: IsThere) => readonly RowChange[];
   /** A row that is found twice is changed once (nodeModifyTable.c: TM_SelfModified). */
   readonly isOnce: boolean;
-  /** Rows go on up: those that are locked, those of RETURNING. */
+  /** Whether rows are passed up: locked rows, or those of RETURNING. */
   readonly returns: boolean;
 }
 
 /** Whether a table has a row of this key. */
 export type IsThere = (relation: Relation, key: number) => boolean;
 
-/** A table that is locked before the plan begins, as it has rows changed or locked. */
+/** A table that is locked before the plan starts, because its rows are changed or locked. */
 export interface PlanLock {
   readonly relation: Relation;
   readonly mode: 'row share' | 'row exclusive';

@@ -1,4 +1,4 @@
-/** A backend's statements that are whole plans, and what it has looked into. */
+/** Runs a backend's plan-tree statements and accounts each statement's usage. */
 import { ACCESS_SHARE, type LockMode, ROW_EXCLUSIVE } from '../locking/lock-modes.ts';
 import type { LockOwner } from '../locking/lock-table.ts';
 import type { BackendMemory } from '../memory.ts';
@@ -20,8 +20,8 @@ import { PlanRunner } from './plan-runner.ts';
 import type { RowChange } from './plan-work.ts';
 
 /**
- * Of what a session's first query takes more than others the planner's share: 0.3 ms of 0.55 (the
- * first and the next EXPLAIN of sessions of version 15, a table without partitions).
+ * The planner's share of the first query's extra time: 0.3 of 0.55 ms (first and second EXPLAIN of
+ * a session on version 15, unpartitioned table).
  */
 const FIRST_PLANNING = 0.55;
 
@@ -34,9 +34,9 @@ export interface PlanBackend {
   readonly proc: ProcSession;
 }
 
-/** Who changes one row: its lock, its pages, its WAL. */
+/** Changes single rows, with their locks, pages and WAL. */
 export interface RowChanger {
-  /** The last row was not there, or somebody has it and it is left out. */
+  /** The last row was missing or was skipped. */
   readonly isLeftOut: boolean;
   changeRow(statement: Statement): Generator<undefined, ErrorResponse | null>;
   /** The partition that a new row goes to. */
@@ -44,14 +44,14 @@ export interface RowChanger {
 }
 
 export class PlannedStatements implements PlanHost {
-  /** Partitions that the backend has looked into so far. */
+  /** The number of partitions that the backend has scanned so far. */
   partitions = 0;
   readonly server: Server;
   readonly transaction: Transaction;
   readonly wait: WaitState;
   readonly memory: BackendMemory;
   private readonly owner: LockOwner;
-  /** What it had used when the statement came. */
+  /** The counters at the start of the current statement. */
   private before = { accesses: 0, reads: 0, partitions: 0, at: 0, parsedAt: 0, planning: 0 };
 
   private readonly rows: RowChanger;
@@ -65,7 +65,7 @@ export class PlannedStatements implements PlanHost {
     this.memory = memory;
   }
 
-  /** What of the time since it came was the planner's, and what the executor's. */
+  /** Splits the time since the statement arrived between planning and execution. */
   parsed({ verb, prepared, usage }: Statement, isFirst: boolean): void {
     const { costs, context } = this.server;
     const { before } = this;
@@ -79,14 +79,14 @@ export class PlannedStatements implements PlanHost {
     before.planning = usage!.planning;
   }
 
-  /** A statement on one table begins; of several or of a plan each counts by itself. */
+  /** Counts the partition of a single-table statement. Parts and plans count their own. */
   count({ verb, relation, details }: Statement): void {
     const rows = details === null ? null : details.rows;
     if (verb === 'insert' || rows === 'parts' || rows === 'plan') return;
     if (relation?.isPartition === true) this.partitions++;
   }
 
-  /** The error if it comes to one. */
+  /** Runs the statement's plan. Returns the error, or null on success. */
   *run({ details, prepared, usage }: Statement): Generator<undefined, ErrorResponse | null> {
     const analyzed = usage?.analyzed;
     const run = new PlanRunner(this, details!.plan!, prepared, analyzed !== undefined);
@@ -99,7 +99,7 @@ export class PlannedStatements implements PlanHost {
     return error;
   }
 
-  /** A row of a table, or a new one in the partition that its key belongs to. */
+  /** Changes one row, first routing a new row to its partition. */
   *change({ verb, relation, key, details }: RowChange, prepared: boolean) {
     const { routing } = details;
     const { strayKey: stray } = details;
@@ -115,14 +115,14 @@ export class PlannedStatements implements PlanHost {
     return error ?? (this.rows.isLeftOut ? 'left out' : 'done');
   }
 
-  /** The partition of a new row, with its lock. */
+  /** Finds and locks the partition for a new row. */
   private *partition(routing: Routing): Generator<undefined, RoutedRow | ErrorResponse> {
     const target = yield* this.rows.routeRow(routing);
     if ('sqlstate' in target) return target;
     return (yield* this.lockTable(target.relation, ROW_EXCLUSIVE)) ?? target;
   }
 
-  /** A table's lock, and under SERIALIZABLE that all of it has been read. */
+  /** Locks a table. Under SERIALIZABLE, a read also takes a predicate lock on the whole table. */
   *lockTable(
     { index }: Relation,
     mode: LockMode = ACCESS_SHARE,
@@ -140,7 +140,7 @@ export class PlannedStatements implements PlanHost {
     return own !== null && predicateLocks.scans(own, relation) ? ERRORS.dependencies : null;
   }
 
-  /** A statement begins (null), or has ended: what it has used since. */
+  /** Starts accounting for a statement (null), or fills in `usage` at its end. */
   account(usage: StatementUsage | null): void {
     const { wait, before, partitions } = this;
     const { accesses, reads } = wait.buffers;

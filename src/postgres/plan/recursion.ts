@@ -1,10 +1,9 @@
 /**
  * WITH RECURSIVE (nodeRecursiveunion.c, nodeWorktablescan.c), and INTERSECT and EXCEPT
- * (nodeSetOp.c). Of the rows of a round the values are kept that somebody asks for, as numbers.
+ * (nodeSetOp.c). Each iteration keeps the needed column values of its rows as numbers.
  *
- * Values here repeat themselves where real trees end, so that a recursion which nothing else ends
- * is over when as many rows have come as the planner expects, or behind its tenth round
- * (costsize.c: cost_recursive_union reckons with ten).
+ * Modelled values cycle where real trees end. A recursion therefore also stops at the planner's row
+ * estimate, or after ten iterations, as costsize.c: cost_recursive_union assumes.
  */
 import type { PlanRunner, Running, Sink } from './plan-runner.ts';
 import type { RecursiveNode, SetOperationNode, WorkTableNode } from './plan-work.ts';
@@ -66,7 +65,7 @@ export function* runWorkTable(run: PlanRunner, node: WorkTableNode, sink: Sink):
   return !run.isOver;
 }
 
-/** Both sides are read; of the first one a share comes out. */
+/** Reads both inputs and emits a fraction of the first. */
 export function* runSetOperation(run: PlanRunner, node: SetOperationNode, sink: Sink): Running {
   const isRead = yield* run.run(node.second, function* (rows) {
     run.owe('hashed', rows);

@@ -1,4 +1,4 @@
-/** Nodes that spare an inner side to be read again (nodeMaterial.c, nodeMemoize.c). */
+/** Nodes that avoid rescanning an inner side (nodeMaterial.c, nodeMemoize.c). */
 import { give } from './above.ts';
 import type { PlanRunner, Running, Sink } from './plan-runner.ts';
 import type { MaterializeNode, MemoizeNode } from './plan-work.ts';
@@ -11,7 +11,7 @@ interface Materialized {
   file: TemporaryFile | null;
 }
 
-/** The first loop reads to the end, as far as it is wanted; later ones find what was kept. */
+/** Stores the child's rows. Once a loop has read them all, later loops replay them. */
 export function* runMaterialize(run: PlanRunner, node: MaterializeNode, sink: Sink): Running {
   const known = run.kept[node.number] as Materialized | undefined;
   if (known !== undefined) {
@@ -40,7 +40,7 @@ export function* runMaterialize(run: PlanRunner, node: MaterializeNode, sink: Si
   return isWanted && !run.isOver;
 }
 
-/** Results by key, the least recently used of which give way beyond hash_mem. */
+/** Caches results by key, with LRU eviction beyond hash_mem. */
 export function* runMemoize(run: PlanRunner, node: MemoizeNode, sink: Sink): Running {
   run.kept[node.number] ??= new Cache(node.bytes, run.hashMemoryBytes);
   const cache = run.kept[node.number] as Cache;

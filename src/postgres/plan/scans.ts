@@ -1,4 +1,4 @@
-/** Scans as nodes of a plan: their pages (`../access.ts`, `../table-scan.ts`), their rows up. */
+/** Scan nodes: they read pages (`../access.ts`, `../table-scan.ts`) and pass rows up. */
 import { type Access, collectBitmap, eachFound, readBitmapOf, rowsOf, upToNow } from '../access.ts';
 import { hashOf } from '../buffers/page.ts';
 import { type Table, type TablePage, tablePage } from '../heap/relation.ts';
@@ -56,7 +56,7 @@ export function* runSequential(run: PlanRunner, node: SequentialNode, sink: Sink
   });
 }
 
-/** The rows that are found, by the page on which the scan's snapshot has them. */
+/** Groups the matching rows by heap block. */
 function rowsByBlock(table: Table, found: readonly Access[]): Map<number, number[]> {
   const rows = found.flatMap((each) => [...rowsOf(table, each)]).sort((a, b) => a - b);
   const byBlock = new Map<number, number[]>();
@@ -73,18 +73,18 @@ function setTable({ slots }: PlanRunner, { tableSlot, relation }: ScanNode): voi
   if (tableSlot >= 0) slots[tableSlot] = relation.index;
 }
 
-/** Rows lie in the table in the order of their numbers, as far as it was loaded so. */
+/** Maps a block and a fractional offset to a row number, assuming rows are stored in order. */
 function rowsByPage({ heap }: Table): (block: number, place: number) => number {
   const ofPage = heap.nextRow / Math.max(1, heap.pages);
   return (block, place) => Math.floor((block + place) * ofPage);
 }
 
-/** Of the entries that a scan finds, those that its filter leaves: as many as are expected. */
+/** The fraction of `found` entries that must pass the filter to leave the expected `kept`. */
 function shareOf(found: number, kept: number | null): number {
   return kept === null || found === 0 ? 1 : Math.min(1, kept / found);
 }
 
-/** Processes that share a scan share its entries. */
+/** This participant's part of a parallel index scan. */
 function partOf(run: PlanRunner, access: Access, isParallel: boolean): Access {
   const { shared } = run;
   if (!isParallel || shared === null) return access;
@@ -169,7 +169,7 @@ export function* runBitmapHeap(run: PlanRunner, node: BitmapHeapNode, sink: Sink
   return (yield* readBitmapOf(run, table, own, run.account, each)) && !run.isOver;
 }
 
-/** Rows by their places: a page for each. */
+/** Fetches known rows directly from their heap pages. */
 export function* runRows(run: PlanRunner, node: RowsNode, sink: Sink): Running {
   if (!(yield* run.open(node.relation, node.isPartition))) return false;
   const table = run.table(node.relation);

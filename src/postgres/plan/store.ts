@@ -1,4 +1,4 @@
-/** Rows that a node keeps: of those slots that somebody above wants, which row each had. */
+/** The rows that a node has buffered, as the values of the slots that nodes above need. */
 import type { Slots } from './plan-work.ts';
 
 export class Store {
@@ -12,7 +12,7 @@ export class Store {
     this.named = named;
   }
 
-  /** Keeps what is at hand, for so many rows. */
+  /** Stores the current slot values `rows` times. */
   put(rows: number): void {
     this.count += rows;
     const { named, slots } = this;
@@ -20,12 +20,12 @@ export class Store {
     for (let i = 0; i < rows; i++) for (const slot of named) this.rows.push(slots[slot]!);
   }
 
-  /** Whether each row has to be given by itself. */
+  /** Whether rows must be passed up one at a time. */
   get isNamed(): boolean {
     return this.named.length > 0;
   }
 
-  /** Puts a row that was kept back into its slots, or into those of another. */
+  /** Loads the stored row at index `place` into `slots`. */
   restore(place: number, slots = this.slots): void {
     const { named, rows } = this;
     const first = place * named.length;

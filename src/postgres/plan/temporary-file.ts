@@ -1,13 +1,14 @@
 /**
- * A temporary file (buffile.c): pages of 8 KiB that go to the operating system's cache as tables'
- * do, are read back from there or from the disk, and are gone at the end without ever having been
- * made durable. Left out: pg_temp's place in other tablespaces, temp_file_limit, files of 1 GB.
+ * A temporary file (buffile.c). Its 8 KiB pages are written to the OS cache, read back from there
+ * or from disk, and deleted without ever being synced.
+ *
+ * Left out: other tablespaces, temp_file_limit and 1 GB segments.
  */
 import { PAGE_BYTES, pageOf } from '../buffers/page.ts';
 import type { Storage } from '../storage/storage.ts';
 import { BUF_FILE_READ, BUF_FILE_WRITE, CPU, type WaitState } from '../waits.ts';
 
-/** Pages that one read asks the disk for: the kernel's window. */
+/** Pages per disk read: the kernel's read-ahead window. */
 const READ_PAGES = 16;
 
 export class TemporaryFile {
@@ -22,7 +23,7 @@ export class TemporaryFile {
     this.file = storage.cache.newTemporaryFile();
   }
 
-  /** Appends; processor time of the copies. */
+  /** Appends `bytes`. Returns the CPU time of the copies. */
   *write(bytes: number, wait: WaitState): Generator<undefined, number> {
     const { cache, owner } = this.storage;
     this.bytes += bytes;
@@ -39,7 +40,7 @@ export class TemporaryFile {
     return due;
   }
 
-  /** Reads all of it once; processor time of the copies. */
+  /** Reads the whole file once. Returns the CPU time of the copies. */
   *read(wait: WaitState): Generator<undefined, number> {
     const { cache, owner } = this.storage;
     let missing = 0;
@@ -55,7 +56,7 @@ export class TemporaryFile {
     return this.pages * owner.costs.pageRead;
   }
 
-  /** Unlinks it: what was not written back never will be. */
+  /** Unlinks the file and discards its dirty pages. */
   drop(): void {
     this.storage.cache.pages.drop(this.file);
   }

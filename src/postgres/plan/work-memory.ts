@@ -1,6 +1,6 @@
 /**
- * How much memory hash tables and sorts take, and what of their rows goes to temporary files
- * (nodeHash.c: ExecChooseHashTableSize; nodeAgg.c: hash_agg_set_limits; tuplesort.c: mergeruns).
+ * The memory use and spill sizes of hash tables and sorts (nodeHash.c: ExecChooseHashTableSize;
+ * nodeAgg.c: hash_agg_set_limits; tuplesort.c: mergeruns).
  */
 
 /** HJTUPLE_OVERHEAD and the header of a minimal tuple. */
@@ -31,7 +31,7 @@ function bucketsOf(rows: number): number {
   return buckets;
 }
 
-/** Batches of a hash join whose inner side has so many rows: a power of two, 1 in memory. */
+/** The batch count of a hash join with `rows` inner rows: a power of two, 1 if it fits. */
 export function batchesOf(rows: number, bytes: number, memoryBytes: number): number {
   let batches = 1;
   while (hashTableBytes(rows / batches, bytes) > memoryBytes && rows / batches > 1) batches *= 2;

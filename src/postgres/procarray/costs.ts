@@ -1,30 +1,30 @@
 /**
- * What the ProcArray costs: one table, replaced by calibration.
+ * The CPU costs of ProcArray operations.
  *
- * A snapshot costs a + b x connections (mechanisms 7.1). b before version 14: 48 active read-only
- * clients made 1,032,435, 702,680 and 521,558 transactions per second beside 0, 5,000 and 10,000
- * idle connections (Freund, "Analyzing the Limits of Connection Scalability in Postgres", 2020):
- * 46.5, 68.3 and 92.0 us each, hence 4.5 ns for a connection. From version 14 on the ids lie side
- * by side, 4 bytes each: 0.3 to 1 ns for a connection (same author, "Improving Postgres Connection
- * Scalability: Snapshots", 2020). a is within the measured costs of statements.
+ * A snapshot costs a + b x connections. Before version 14, b is 4.5 ns: 48 active read-only clients
+ * ran 1,032,435, 702,680 and 521,558 transactions per second alongside 0, 5,000 and 10,000 idle
+ * connections, or 46.5, 68.3 and 92.0 us each (Freund, "Analyzing the Limits of Connection
+ * Scalability in Postgres", 2020). From version 14 the IDs are in a dense array of 4 bytes each,
+ * and b is 0.3 to 1 ns (Freund, "Improving Postgres Connection Scalability: Snapshots", 2020). The
+ * measured statement costs include a.
  *
- * The times that locks are held are of the order of a few cache misses on other cores' lines
- * (100 ns each): estimates, as nobody publishes them apart.
+ * Lock hold times are estimates of a few cross-core cache misses (100 ns each); no separate
+ * measurements are published.
  */
 import type { Nanoseconds } from '../../kernel/index.ts';
 
 export interface ProcArrayCosts {
-  /** A snapshot without its visit of the connections; a reused one costs this and no more. */
+  /** The fixed cost of a snapshot, and the whole cost of a reused one. */
   readonly snapshot: Nanoseconds;
-  /** The visit of one connection. May be a fraction. */
+  /** Scanning one connection; may be fractional. */
   readonly perConnection: number;
   /** Clearing a transaction's id under the exclusive lock; each further member of a group. */
   readonly clear: Nanoseconds;
   readonly clearMember: Nanoseconds;
-  /** Entering or leaving the array, and shifting what lies behind the place in it. */
+  /** Entering or leaving the array, and shifting each later entry. */
   readonly resize: Nanoseconds;
   readonly shiftPerConnection: number;
-  /** From the release of an LWLock until who waits for it runs again: a semaphore's wake-up. */
+  /** Latency from releasing an LWLock until a waiter runs again (a semaphore wake-up). */
   readonly wake: Nanoseconds;
 }
 

@@ -3,7 +3,7 @@ import { Snapshot } from './snapshot.ts';
 
 export type Isolation = 'read committed' | 'repeatable read' | 'serializable';
 
-/** A backend's place in the ProcArray: what others see of it (proc.h: PGPROC). */
+/** A backend's entry in the ProcArray: its state as others see it (proc.h: PGPROC). */
 export class ProcEntry {
   readonly own: HeldXid;
   readonly oldestSeen: HeldXid;
@@ -12,18 +12,18 @@ export class ProcEntry {
   /** The database it is connected to, by number. */
   readonly database: number;
   isolation: Isolation = 'read committed';
-  /** How many have ended: a virtual transaction id. */
+  /** The number of transactions ended, which serves as a virtual transaction ID. */
   transactions = 0;
   /** The newest id of its transaction's subtransactions. */
   lastSubxid: Xid = NO_XID;
-  /** How many ids they have. */
+  /** The number of subtransaction IDs. */
   subxids = 0;
-  /** VACUUM (not FULL) and logical decoding look at nothing that others must keep for them. */
+  /** Its snapshots do not hold back the horizon, as for lazy VACUUM and logical decoding. */
   ignored = false;
   connected = false;
   /** A statement is being executed with the snapshot. */
   executing = false;
-  /** In the transaction a snapshot was taken that lasts to its end. */
+  /** The transaction has taken a snapshot that lasts until its end. */
   hasTransactionSnapshot = false;
   /** The xmin of each open cursor's snapshot, in the order of opening; most never have one. */
   cursors: Xid[] | null = null;
@@ -39,7 +39,7 @@ export class ProcEntry {
     return this.own.xid;
   }
 
-  /** The oldest id that it may see as running: what it keeps from being removed. */
+  /** The oldest ID that its snapshots may see as running, which holds back cleanup. */
   get xmin(): Xid {
     return this.oldestSeen.xid;
   }

@@ -1,20 +1,21 @@
 /**
- * What a standby knows of its primary's transactions (procarray.c: KnownAssignedXids): every id up
- * to the newest that WAL has shown is taken to run until its commit or abort record is replayed, or
- * a record of running transactions says that it is over.
+ * A standby's view of its primary's transactions (procarray.c: KnownAssignedXids). Every ID up to
+ * the newest seen in WAL counts as running until its commit or abort record is replayed, or a
+ * running-transactions record shows that it has ended.
  *
- * Ids are given out in order, so what a snapshot asks for, the oldest that runs, only moves
- * forward. Ids of subtransactions count as ended when they are given out: their transaction's is
- * older. Left out: how long walking through them takes.
+ * IDs are assigned in order, so the oldest running ID only moves forward. Subtransaction IDs count
+ * as ended on assignment, since their parent's ID is older.
+ *
+ * Left out: the time to scan the array.
  */
 import type { Xid } from './ordered-xids.ts';
 
 const FIRST_CAPACITY = 1024;
 
 export class KnownXids {
-  /** All before this one have ended, as far as WAL is replayed. */
+  /** All earlier IDs have ended in the replayed WAL. */
   oldest: Xid;
-  /** The newest that has ended. */
+  /** The newest ID that has ended. */
   private newest: Xid;
   private ended = new Uint8Array(FIRST_CAPACITY);
 
@@ -23,7 +24,7 @@ export class KnownXids {
     this.newest = oldest - 1;
   }
 
-  /** Its commit or abort record is replayed. */
+  /** Marks `xid` as ended when its commit or abort record is replayed. */
   end(xid: Xid): void {
     if (xid < this.oldest) return;
     while (xid - this.oldest >= this.ended.length) this.grow();
@@ -32,7 +33,7 @@ export class KnownXids {
     if (xid === this.oldest) this.proceed();
   }
 
-  /** xl_running_xacts: whatever is older has ended, with a record or without. */
+  /** xl_running_xacts: marks all older IDs as ended, with or without a record. */
   endBefore(xid: Xid): void {
     while (this.oldest < xid) this.forget();
     if (this.newest < this.oldest) this.newest = this.oldest - 1;

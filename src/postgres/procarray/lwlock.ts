@@ -1,19 +1,17 @@
 import type { Nanoseconds } from '../../kernel/index.ts';
 
 /**
- * A lightweight lock (lwlock.c), by arithmetic.
+ * A lightweight lock (lwlock.c), modelled arithmetically.
  *
- * Whoever gets one keeps it for a time that is known beforehand, so the lock needs neither holders
- * nor queue, only the instants until which it is held: shared, and exclusively. Who asks either has
- * it at once, which costs no event, or is told how long to wait before asking again.
+ * Hold times are known in advance, so the lock needs no holders or queue, only the times until
+ * which it is held in shared and in exclusive mode. A request either succeeds at once, at the cost
+ * of no event, or returns how long to wait before retrying.
  *
- * This is lwlock.c's own protocol: waiters sleep, are woken when the lock falls free, and try
- * again, and somebody may have been faster. Shared requests pass waiting exclusive ones, so that
- * readers who overlap without a gap starve a writer. For a given sequence of requests each instant
- * at which the lock is granted is that of the real lock, with one exception: a writer that woke in
- * vain, as readers were faster, may lose its place to one who came later (one grant in a hundred
- * of a crowded lock; a test holds this against processes that really queue). What is approximate
- * is the time of holding: a holder that loses its core keeps a real lock longer.
+ * This follows lwlock.c: waiters sleep, wake when the lock is freed and retry, and may lose the
+ * race. Shared requests pass waiting exclusive ones, so overlapping readers can starve a writer.
+ * Grant times match the real lock's, except that a writer that lost a race to readers may lose its
+ * turn to a later writer (1 grant in 100 under contention; a test compares with real queueing).
+ * Hold times are approximate: a preempted holder keeps a real lock longer.
  */
 export class LWLock {
   sharedUntil: Nanoseconds = 0;
@@ -21,13 +19,13 @@ export class LWLock {
   private readonly clock: { readonly now: Nanoseconds };
   private readonly wake: Nanoseconds;
 
-  /** `wake`: what passes until a waiter that was woken runs and asks again. */
+  /** `wake` is the latency until a woken waiter runs and retries. */
   constructor(clock: { readonly now: Nanoseconds }, wake: Nanoseconds) {
     this.clock = clock;
     this.wake = wake;
   }
 
-  /** 0: held together with others from now on. Else: not held; ask again after so long. */
+  /** Requests shared mode for `hold`. Returns 0 if granted, otherwise the delay before a retry. */
   shared(hold: Nanoseconds): Nanoseconds {
     const { now } = this.clock;
     if (this.exclusiveUntil > now) return this.exclusiveUntil - now + this.wake;
@@ -35,7 +33,7 @@ export class LWLock {
     return 0;
   }
 
-  /** 0: held by the asker alone from now on. Else: not held; ask again after so long. */
+  /** Requests exclusive mode for `hold`. Returns 0 if granted, otherwise the retry delay. */
   exclusive(hold: Nanoseconds): Nanoseconds {
     const { now } = this.clock;
     const until = Math.max(this.exclusiveUntil, this.sharedUntil);
@@ -44,7 +42,7 @@ export class LWLock {
     return 0;
   }
 
-  /** An exclusive hold of somebody for whose wait nobody waits: it follows the present ones. */
+  /** Appends an exclusive hold after the current ones, without making the caller wait. */
   occupy(hold: Nanoseconds): void {
     this.exclusiveUntil = Math.max(this.clock.now, this.exclusiveUntil, this.sharedUntil) + hold;
   }

@@ -8,13 +8,13 @@ export const NO_XID: Xid = 0;
 /** Ids 1 and 2 stand for bootstrap and frozen rows (transam.h: FirstNormalTransactionId). */
 export const FIRST_XID: Xid = 3;
 
-/** Why rows that nobody can see any more stay where they are. */
+/** The kinds of holder that can keep dead rows from being removed. */
 export type HolderKind = 'backend' | 'prepared transaction' | 'slot' | 'standby feedback';
 
-/** A xid that somebody shows to all others: his own, or the oldest that he may still look at. */
+/** An xid that a holder advertises: its own, or the oldest that it may still need. */
 export class HeldXid {
   readonly kind: HolderKind;
-  /** Who: a backend's number, a gid, a slot's or a standby's name. */
+  /** The holder: a backend's number, a GID, or the name of a slot or standby. */
   readonly name: string | number;
   xid: Xid = NO_XID;
   since: Nanoseconds = 0;
@@ -28,23 +28,23 @@ export class HeldXid {
 }
 
 /**
- * Held xids, oldest first; equal ones in the order of entry.
+ * Held xids, oldest first, with ties in insertion order.
  *
- * Xids are assigned in ascending order, and the oldest running one, from which snapshots take their
- * xmin, never goes back. So whoever enters nearly always belongs at the end: entering, leaving and
- * asking for the oldest are single steps, where Postgres visits every connection.
+ * Xids are assigned in ascending order, and the oldest running xid, which becomes a snapshot's
+ * xmin, never decreases. New entries therefore nearly always belong at the end, and insertion,
+ * removal and finding the oldest take constant time, whereas Postgres scans every connection.
  */
 export class OrderedXids {
   first: HeldXid | null = null;
   length = 0;
   private last: HeldXid | null = null;
 
-  /** The oldest; infinity if nobody holds any. */
+  /** The oldest xid; infinity if the list is empty. */
   get oldest(): Xid {
     return this.first === null ? Number.POSITIVE_INFINITY : this.first.xid;
   }
 
-  /** Enters one that is in no list. */
+  /** Inserts `held`, which must not be in any list. */
   enter(held: HeldXid, xid: Xid, since: Nanoseconds): void {
     held.xid = xid;
     held.since = since;
@@ -53,7 +53,7 @@ export class OrderedXids {
     this.link(held, before);
   }
 
-  /** One takes the place of another, with its xid and its age (a transaction is prepared). */
+  /** Replaces `old` with `by`, keeping its xid and age (for PREPARE TRANSACTION). */
   replace(old: HeldXid, by: HeldXid): void {
     const { previous } = old;
     by.xid = old.xid;

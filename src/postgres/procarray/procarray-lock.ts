@@ -1,14 +1,14 @@
 /**
- * ProcArrayLock and what is done under it: snapshots shared, the end of transactions with an id
- * exclusively, entering and leaving the array exclusively.
+ * ProcArrayLock. Snapshots take it in shared mode; ending a transaction with an ID, and entering or
+ * leaving the array, take it exclusively.
  *
- * Ending (procarray.c: ProcArrayEndTransaction, ProcArrayGroupClearXid): who finds the lock free
- * takes it. Who does not joins the group that forms; its first member, the leader, waits for the
- * lock, then ends the transactions of all who have joined by then, and wakes them.
+ * A committing backend takes the lock if it is free and otherwise joins a group. The group's leader
+ * waits for the lock, ends all members' transactions and wakes them (procarray.c:
+ * ProcArrayEndTransaction, ProcArrayGroupClearXid).
  *
- * Who comes at the very instant at which the last one took the lock was woken by the same flush:
- * on as many cores they would form a group, on fewer come one after the other. Here their holds are
- * laid end to end and none of them waits (it would be less than a microsecond).
+ * Backends that arrive at the same instant were woken by the same flush. With enough cores they
+ * would form a group, and with fewer they would arrive in turn. Here their holds are placed end to
+ * end and none waits; the wait would be under a microsecond.
  */
 import type { Nanoseconds, ProcessId, Simulation } from '../../kernel/index.ts';
 import type { ProcArrayCosts } from './costs.ts';
@@ -22,7 +22,7 @@ interface Member {
   readonly ticket: number;
 }
 
-/** What the running process has to do before its transaction has ended. */
+/** Whether the transaction has ended, or its backend must lead or join a group. */
 export type Ending = 'ended' | 'lead' | 'join';
 
 export class ProcArrayLock {
@@ -43,20 +43,20 @@ export class ProcArrayLock {
     this.lock = new LWLock(sim, costs.wake);
   }
 
-  /** How long a snapshot takes now: the visit of all connections, if it is a new one. */
+  /** The current duration of a snapshot. A new one scans all connections. */
   snapshotTime(isNew: boolean): Nanoseconds {
     const { snapshot, perConnection } = this.costs;
     return isNew ? snapshot + Math.round(perConnection * this.array.connections) : snapshot;
   }
 
-  /** A snapshot of the given duration: 0, or how long to wait before asking again. */
+  /** Takes the lock for a snapshot. Returns 0 if granted, otherwise the retry delay. */
   snapshot(duration: Nanoseconds): Nanoseconds {
     return this.lock.shared(duration);
   }
 
   /**
-   * A transaction with an id ends. `ended`: it has. `join`: the running process must yield; when it
-   * goes on, it has. `lead`: it must wait for `lead()`.
+   * Ends a transaction with an ID. On `join` the running process must yield, and the transaction
+   * has ended when it resumes. On `lead` it must call `lead()` until that returns 0.
    */
   end(entry: ProcEntry): Ending {
     const { clear } = this.costs;
@@ -74,7 +74,7 @@ export class ProcArrayLock {
     return 'ended';
   }
 
-  /** The leader asks: 0 when all members' transactions have ended, or how long to wait. */
+  /** Tries to end the group's transactions. Returns 0 on success, otherwise the retry delay. */
   lead(leader: ProcEntry): Nanoseconds {
     const members = this.group!;
     const hold = this.costs.clear + members.length * this.costs.clearMember;
@@ -91,17 +91,17 @@ export class ProcArrayLock {
     return 0;
   }
 
-  /** ROLLBACK of a transaction with an id: nobody waits for it to end. */
+  /** Occupies the lock for the rollback of a transaction with an ID; the caller does not wait. */
   abort(): void {
     this.lock.occupy(this.costs.clear);
   }
 
-  /** Entering the array, by a process that waits: 0, or how long before asking again. */
+  /** Takes the lock to enter the array. Returns 0 if granted, otherwise the retry delay. */
   enter(): Nanoseconds {
     return this.lock.exclusive(this.resizeTime());
   }
 
-  /** Leaving the array: nobody waits for a process that exits. */
+  /** Occupies the lock to leave the array; the exiting process does not wait. */
   leave(): void {
     this.lock.occupy(this.resizeTime());
   }

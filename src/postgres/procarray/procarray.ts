@@ -1,18 +1,18 @@
 /**
- * The ProcArray: who is connected, which transactions run, and what nobody needs any more.
+ * The ProcArray: connected backends, running transactions and cleanup horizons (procarray.c,
+ * snapmgr.c).
  *
- * In Postgres it is an array of all connections in shared memory. Taking a snapshot, computing the
- * horizon, connecting and leaving walk through it; that time is what servers with many connections
- * pay, and `costs.ts` says how much. The simulator itself pays none of it: running ids and the
- * xmins of snapshots are kept in order (`ordered-xids.ts`), so each of these is a few steps
- * however many are connected.
+ * Postgres scans an array of all connections to take a snapshot, compute a horizon, connect or
+ * disconnect, so these get slower with many connections; `costs.ts` gives the simulated times. The
+ * simulator keeps running IDs and snapshot xmins in order (`ordered-xids.ts`), so its own work does
+ * not grow with the number of connections.
  *
- * Kept: ids at the first write, xmin and xmax of snapshots, snapshots by isolation level, reuse
- * since version 14, prepared transactions, slots, standby feedback, the horizons of a database, of
- * its catalogs and of the shared catalogs, and who holds them; on a standby the ids of its primary
- * that WAL has told of (5.3, `known-xids.ts`). Left out: wraparound. Whose ids
- * subtransactions' are, `subtrans.ts` knows.
- * Source: procarray.c, snapmgr.c; mechanisms 6.1, 7.1, 7.2.
+ * Models ID assignment on first write, snapshots by isolation level and their reuse from version
+ * 14, prepared transactions, slots, standby feedback, and the data, catalog and shared horizons
+ * with their holders. A standby tracks its primary's IDs in `known-xids.ts`; subtransaction parents
+ * are in `subtrans.ts`.
+ *
+ * Left out: wraparound.
  */
 import type { Nanoseconds } from '../../kernel/index.ts';
 import type { ProcEntry } from './entry.ts';
@@ -21,7 +21,7 @@ import { FIRST_XID, HeldXid, NO_XID, OrderedXids, type Xid } from './ordered-xid
 import { Completions, type Snapshot } from './snapshot.ts';
 import { CACHED_SUBXIDS } from './subtrans.ts';
 
-/** What the backends of one database show to others. */
+/** The running IDs and snapshot xmins of one database. */
 class DatabaseXids {
   readonly running = new OrderedXids();
   readonly snapshots = new OrderedXids();
@@ -36,27 +36,29 @@ export class ProcArray {
   nextXid: Xid = FIRST_XID;
   /** The newest id that has committed or aborted. */
   latestCompletedXid: Xid = FIRST_XID - 1;
-  /** How many transactions with an id have ended: while it stands still, so do snapshots. */
+  /**
+   * The number of transactions with an ID that have ended. Snapshots stay valid until it changes.
+   */
   xactCompletionCount = 0;
-  /** Entries that every visit of the array meets: backends and prepared transactions. */
+  /** The number of array entries: backends and prepared transactions. */
   connections = 0;
-  /** Transactions that see all by one snapshot (REPEATABLE READ) and have taken it. */
+  /** The number of transactions that hold a transaction-level snapshot. */
   transactionSnapshots = 0;
-  /** Snapshots taken, and those of them that were the last one once more. */
+  /** Counts of snapshots taken, and of those that reused the previous one. */
   snapshots = 0;
   reusedSnapshots = 0;
-  /** Called when others see from now on what a transaction has written. */
+  /** Called when a committed transaction becomes visible to others. */
   onShown: (xid: Xid) => void = () => {};
-  /** Transactions that have more subtransactions than a snapshot has room for. */
+  /** The number of transactions whose subtransaction cache has overflowed. */
   private overflowed = 0;
-  /** On a standby: the newest id of those that WAL has announced. */
+  /** On a standby: the newest subtransaction ID reported in an assignment record. */
   private lastOverflowedXid: Xid = NO_XID;
-  /** On a standby: what WAL has told of its primary's ids. */
+  /** On a standby: the primary's IDs, as seen in WAL. */
   private known: KnownXids | null = null;
   private readonly clock: Clock;
   private readonly reuses: boolean;
   private readonly databases: DatabaseXids[] = [];
-  /** Slots' and standbys' xmins: for all databases. */
+  /** The xmins of slots and standbys, which apply to all databases. */
   private readonly everywhere = new OrderedXids();
   private readonly catalogs = new OrderedXids();
   private readonly prepared = new Map<string, { held: HeldXid; database: number }>();
@@ -69,7 +71,7 @@ export class ProcArray {
     this.databases.push(new DatabaseXids());
   }
 
-  /** A new primary goes on from the ids that its history has given out. */
+  /** Continues ID assignment from `nextXid` on a new primary. */
   goOnFrom(nextXid: Xid): void {
     this.known = null;
     if (nextXid <= this.nextXid) return;
@@ -77,16 +79,16 @@ export class ProcArray {
     this.latestCompletedXid = nextXid - 1;
   }
 
-  /** A standby begins to learn from WAL which ids run; all before this one have ended. */
+  /** Starts tracking running IDs from WAL on a standby. All IDs before `nextXid` have ended. */
   learnFrom(nextXid: Xid): void {
     if (this.known !== null) return;
     this.known = new KnownXids(nextXid);
-    for (const gid of [...this.prepared.keys()]) this.finishPrepared(gid, false); // WAL knows more
+    for (const gid of [...this.prepared.keys()]) this.finishPrepared(gid, false); // WAL takes over
     this.nextXid = Math.max(this.nextXid, nextXid);
     this.latestCompletedXid = Math.max(this.latestCompletedXid, nextXid - 1);
   }
 
-  /** Whether its ids are those that WAL tells of. */
+  /** Whether running IDs come from replayed WAL. */
   get isLearning(): boolean {
     return this.known !== null;
   }
@@ -110,7 +112,7 @@ export class ProcArray {
     this.xactCompletionCount++;
   }
 
-  /** The oldest xmin that a backend of the database shows; infinity if none shows any. */
+  /** The oldest xmin among the database's backends; infinity if there is none. */
   oldestXmin(database = 0): Xid {
     return this.databases[database]!.snapshots.oldest;
   }
@@ -121,7 +123,7 @@ export class ProcArray {
     while (this.databases.length <= entry.database) this.databases.push(new DatabaseXids());
   }
 
-  /** Its transaction has ended before. */
+  /** Removes a backend, whose transaction must have ended. */
   disconnect(entry: ProcEntry): void {
     if (!entry.connected) return;
     entry.connected = false;
@@ -137,7 +139,7 @@ export class ProcArray {
     return xid;
   }
 
-  /** So many subtransactions get ids, which end with the transaction's own. */
+  /** Assigns `count` subtransaction IDs, which end with the top-level ID. */
   assignSubxids(entry: ProcEntry, count: number): void {
     const hadRoom = entry.subxids <= CACHED_SUBXIDS;
     entry.subxids += count;
@@ -149,8 +151,8 @@ export class ProcArray {
   }
 
   /**
-   * A statement that reads or writes begins. True: it takes a new snapshot by visiting the array;
-   * false: it has one for the whole transaction, or its last one is still right.
+   * Starts a statement. Returns true if it scans the array for a new snapshot, and false if it uses
+   * the transaction's snapshot or reuses the previous one.
    */
   beginStatement(entry: ProcEntry): boolean {
     entry.executing = true;
@@ -162,7 +164,7 @@ export class ProcArray {
     return this.takeSnapshot(entry);
   }
 
-  /** A statement has ended; what it looked at it need no longer keep, unless a cursor does. */
+  /** Ends a statement and releases its xmin, unless a cursor or the transaction holds it. */
   endStatement(entry: ProcEntry): void {
     entry.executing = false;
     if (!entry.hasTransactionSnapshot) this.resetXmin(entry);
@@ -174,13 +176,13 @@ export class ProcArray {
     entry.cursors.push(entry.snapshot.xmin);
   }
 
-  /** CLOSE of the cursor that was the n-th (from 0) of those still open to be opened. */
+  /** Closes the n-th open cursor, counting from 0 in order of opening. */
   closeCursor(entry: ProcEntry, n: number): void {
     entry.cursors?.splice(n, 1);
     if (!entry.executing && !entry.hasTransactionSnapshot) this.resetXmin(entry);
   }
 
-  /** COMMIT or ROLLBACK: for everybody else it is over now. */
+  /** Ends a transaction by COMMIT or ROLLBACK, as seen by other backends. */
   endTransaction(entry: ProcEntry, committed: boolean): void {
     const { own, cursors } = entry;
     entry.transactions++;
@@ -213,7 +215,7 @@ export class ProcArray {
     this.endTransaction(entry, true);
   }
 
-  /** A server that has started finds it in WAL. */
+  /** Restores a prepared transaction found in WAL at startup. */
   recoverPrepared(gid: string, xid: Xid, database = 0): void {
     if (this.prepared.has(gid)) return;
     const held = new HeldXid('prepared transaction', gid);
@@ -236,8 +238,8 @@ export class ProcArray {
   }
 
   /**
-   * The server starts again: what was running has rolled back, nobody is connected. Prepared
-   * transactions and slots are on disk and stay; a standby's feedback has to come anew.
+   * On restart, aborts running transactions and drops all connections. Prepared transactions and
+   * slots are on disk and stay; standbys must send their feedback again.
    */
   restart(): void {
     for (const { running, snapshots } of this.databases) {
@@ -260,7 +262,7 @@ export class ProcArray {
     this.transactionSnapshots = this.overflowed = 0;
   }
 
-  /** What a slot or a standby's feedback keeps; `NO_XID` for nothing any more. */
+  /** Sets the xid held by a slot or a standby's feedback; `NO_XID` releases it. */
   hold(holder: HeldXid, xid: Xid, catalogsOnly = false): void {
     const list = catalogsOnly ? this.catalogs : this.everywhere;
     if (holder.xid === xid) return;
@@ -274,7 +276,7 @@ export class ProcArray {
     return xid === entry.own.xid || this.completions.isVisible(xid, snapshot);
   }
 
-  /** No row version of the database deleted before this id can be seen by anybody. */
+  /** The database's horizon: versions deleted by older IDs are invisible to all snapshots. */
   oldestNonRemovableXid(database = 0): Xid {
     const { running, snapshots } = this.databases[database]!;
     const backends = Math.min(running.oldest, snapshots.oldest);
@@ -282,17 +284,17 @@ export class ProcArray {
     return Math.min(backends, others, this.known === null ? others : this.known.oldest);
   }
 
-  /** The same for the database's catalogs, which logical slots need. */
+  /** The horizon for the database's catalogs, which logical slots also hold back. */
   oldestNonRemovableCatalogXid(database = 0): Xid {
     return Math.min(this.oldestNonRemovableXid(database), this.catalogs.oldest);
   }
 
-  /** The same for the catalogs that all databases share. */
+  /** The horizon for the shared catalogs. */
   oldestNonRemovableSharedXid(): Xid {
     return Math.min(this.sharedHorizon(), this.catalogs.oldest);
   }
 
-  /** Who holds a database's horizon where it is: of equal ones the one who did so first. */
+  /** The holder of the database's horizon, the earliest on a tie; null if there is none. */
   holder(database = 0): HeldXid | null {
     const { running, snapshots } = this.databases[database]!;
     const oldest = this.oldestNonRemovableXid(database);
@@ -304,7 +306,7 @@ export class ProcArray {
     return found;
   }
 
-  /** The oldest id that runs in any database. */
+  /** The oldest running ID in any database. */
   get oldestRunningXid(): Xid {
     let oldest = Number.POSITIVE_INFINITY;
     for (const { running } of this.databases) oldest = Math.min(oldest, running.oldest);
@@ -330,7 +332,7 @@ export class ProcArray {
     return isNew;
   }
 
-  /** The oldest of its snapshots counts, none if it has none (snapmgr.c: SnapshotResetXmin). */
+  /** Sets xmin to that of the oldest remaining snapshot, if any (snapmgr.c: SnapshotResetXmin). */
   private resetXmin(entry: ProcEntry): void {
     const { oldestSeen, cursors } = entry;
     if (oldestSeen.xid === NO_XID) return;

@@ -1,8 +1,8 @@
 /**
- * What one backend does with the ProcArray, statement by statement, and what it waits for there.
+ * One backend's use of the ProcArray, statement by statement, and its waits for the lock.
  *
- * The time that a snapshot takes is processor time of the statement. The lock is asked for when
- * that time is over: then a core has been had for it, and no more than there are cores overlap.
+ * A snapshot's time is part of the statement's CPU time. The lock is requested after that time has
+ * been served, so no more snapshots overlap than there are cores.
  */
 import type { Nanoseconds, Simulation } from '../../kernel/index.ts';
 import type { PostgresSettings } from '../settings.ts';
@@ -18,7 +18,7 @@ export class SharedProcArray {
   readonly array: ProcArray;
   readonly sim: Simulation;
   readonly isolation: Isolation;
-  /** Time that snapshots have taken of the processors. */
+  /** Total CPU time spent on snapshots. */
   snapshotTime: Nanoseconds = 0;
   lock: ProcArrayLock;
   /** Parents of subtransactions. */
@@ -36,12 +36,12 @@ export class SharedProcArray {
     this.lock = new ProcArrayLock(sim, this.array, this.costs);
   }
 
-  /** The place of a new backend, which enters the array when it has started. */
+  /** Creates the session of a new backend, which enters the array later, in `connect`. */
   session(wait: WaitState): ProcSession {
     return new ProcSession(this, this.entries++, wait);
   }
 
-  /** All processes are gone. */
+  /** Resets the shared state after all processes have exited. */
   restart(): void {
     this.array.restart();
     this.lock = new ProcArrayLock(this.sim, this.array, this.costs);
@@ -58,7 +58,7 @@ export class ProcSession {
   readonly entry: ProcEntry;
   private readonly shared: SharedProcArray;
   private readonly wait: WaitState;
-  /** How long the snapshot of the present statement keeps the lock; 0: it takes none. */
+  /** The lock hold time of the current statement's snapshot; 0 if it takes none. */
   private holding: Nanoseconds = 0;
   private ending: Ending = 'ended';
 
@@ -69,7 +69,7 @@ export class ProcSession {
     this.entry.isolation = shared.isolation;
   }
 
-  /** The backend enters the array, alone under the lock. */
+  /** Enters the array under the exclusive lock. */
   *connect() {
     const { sim, lock, array } = this.shared;
     array.connect(this.entry);
@@ -81,8 +81,8 @@ export class ProcSession {
   }
 
   /**
-   * A statement begins that looks at tables. Returns the processor time of its snapshot beyond what
-   * is in the measured costs of statements, which had few connections beside them.
+   * Takes a statement's snapshot. Returns its CPU time beyond the base statement cost, which was
+   * measured with few connections.
    */
   beginStatement(): Nanoseconds {
     const { array, lock } = this.shared;
@@ -94,7 +94,7 @@ export class ProcSession {
     return isNew ? this.holding - lock.snapshotTime(false) : 0;
   }
 
-  /** The statement has its processor time: true if it now has to wait for the lock. */
+  /** Requests the lock after the statement's CPU burst. Returns true if the backend must wait. */
   mustWait(): boolean {
     return this.holding > 0 && this.shared.lock.snapshot(this.holding) > 0;
   }
@@ -123,7 +123,7 @@ export class ProcSession {
     this.shared.array.assignSubxids(this.entry, count);
   }
 
-  /** COMMIT has done all but end the transaction for the others: true if that has to wait. */
+  /** Tries to leave the ProcArray at commit. Returns true if the caller must run `waitToEnd`. */
   endsLater(): boolean {
     const { lock } = this.shared;
     if (!this.entry.hasXid) return false;
@@ -144,7 +144,9 @@ export class ProcSession {
     this.wait.now(CPU);
   }
 
-  /** The transaction's isolation level; false: it has looked at tables already. */
+  /**
+   * Sets the isolation level. Returns false if a transaction snapshot has already fixed another.
+   */
   isolate(isolation: Isolation): boolean {
     if (this.entry.hasTransactionSnapshot) return isolation === this.entry.isolation;
     this.entry.isolation = isolation;
@@ -156,7 +158,7 @@ export class ProcSession {
     return this.entry.isolation !== 'read committed';
   }
 
-  /** Whether what it has read must have been so when it commits, too. */
+  /** Whether the isolation level is SERIALIZABLE. */
   get isSerializable(): boolean {
     return this.entry.isolation === 'serializable';
   }
@@ -166,7 +168,7 @@ export class ProcSession {
     return this.shared.array.isVisible(xid, this.entry);
   }
 
-  /** Whatever has not been committed by now rolls back. */
+  /** Rolls back the transaction unless it has already ended. */
   abort(): void {
     const { array, lock, isolation } = this.shared;
     this.entry.isolation = isolation;

@@ -1,42 +1,41 @@
 /**
- * Snapshots, and who has ended when.
+ * Snapshots and transaction completion order.
  *
- * A snapshot of Postgres copies the ids of all running transactions (procarray.c: GetSnapshotData).
- * What it tells apart can be told by one number instead: how many transactions with an id had ended
- * when it was taken. A row's author is visible if he committed and was among them. Copying nothing,
- * a snapshot costs the same with ten running writers and with ten thousand, and the answers are the
- * same (a test holds them against copied sets).
+ * Postgres copies the IDs of all running transactions into a snapshot (procarray.c:
+ * GetSnapshotData). One number is equivalent: how many transactions with an ID had ended by then. A
+ * writer is visible if it committed and is among those. A snapshot thus takes constant time to
+ * simulate; a test compares the answers with those of copied sets.
  */
 import { FIRST_XID, type Xid } from './ordered-xids.ts';
 
 export class Snapshot {
-  /** All older ones have ended for everybody who looks. */
+  /** All older IDs had ended when the snapshot was taken. */
   xmin: Xid = FIRST_XID;
-  /** This one and all later ones are in the future. */
+  /** This ID and all later ones are invisible. */
   xmax: Xid = FIRST_XID;
   /** `xactCompletionCount` when it was taken; -1: never. */
   completions = -1;
-  /** It does not have the ids of all subtransactions that run. */
+  /** The snapshot lacks the IDs of some running subtransactions. */
   hasOverflowed = false;
 }
 
 const FIRST_CAPACITY = 1024;
 
-/** When each transaction ended, for all that some snapshot could still see as running. */
+/** The completion order of all transactions that a snapshot could still see as running. */
 export class Completions {
-  /** Those that rolled back, or were running when the server crashed. Asked, never iterated. */
+  /** IDs that rolled back or were running at a crash. The set is never iterated. */
   private readonly aborted = new Set<Xid>();
   private number = new Uint32Array(FIRST_CAPACITY);
-  /** The oldest whose number is kept; all before it have ended. */
+  /** The oldest ID whose completion number is stored; all earlier ones have ended. */
   private from: Xid = FIRST_XID;
 
-  /** Room for a new id; `oldest`: what everybody can see as running is not older than this. */
+  /** Registers a new ID. No snapshot sees an ID before `oldest` as running. */
   begin(xid: Xid, oldest: Xid): void {
     if (xid - this.from >= this.number.length) this.makeRoom(xid, oldest);
     this.number[xid & (this.number.length - 1)] = 0;
   }
 
-  /** It was the n-th to end. */
+  /** Records that `xid` was the n-th transaction to end. */
   end(xid: Xid, committed: boolean, n: number): void {
     this.number[xid & (this.number.length - 1)] = n;
     if (!committed) this.aborted.add(xid);

@@ -1,26 +1,22 @@
 /**
- * pg_subtrans: whose subtransaction an id is (subtrans.c, slru.c).
+ * pg_subtrans: the parent of each subtransaction ID (subtrans.c, slru.c).
  *
- * A snapshot has room for 64 ids of each transaction's subtransactions (PGPROC_MAX_CACHED_SUBXIDS).
- * When one has more that may still run, the snapshot has overflowed: for each row version written
- * since the oldest running transaction began, the author's parents have to be looked up. They are
- * on pages of 2048 ids, of which few are in memory: 32 up to version 16, with one lock for all of
- * them (SubtransSLRU); since then as many as subtransaction_buffers says, in banks of 16 with a
- * lock each. Who finds a page there holds the lock shared; who does not takes it exclusively, to
- * choose a buffer and once more when the page has come. Many who miss wait for one another, each
- * asleep until he is woken: that is the cliff off which replicas have fallen.
+ * A snapshot holds up to 64 subtransaction IDs per transaction (PGPROC_MAX_CACHED_SUBXIDS). With
+ * more it overflows, and each row version written since the oldest running transaction began needs
+ * a parent lookup. Parents are stored on pages of 2048 IDs. Up to version 16, 32 pages are cached
+ * under one lock (SubtransSLRU); later versions cache subtransaction_buffers, in banks of 16 with a
+ * lock each. A hit takes the lock in shared mode. A miss takes it exclusively, to choose a buffer
+ * and again after the read, so concurrent misses serialize and throughput collapses.
+ * `../parents.ts` has the backend's side.
  *
- * Measured on PostgreSQL 15.18: 200,000 rows, each changed by a subtransaction of its own that ran
- * on, took a scan 800,000 look-ups and 14 ms more than without any. Of 500,000 such rows, read one
- * by one by their key, 0.87 a read missed (244 pages, of which 32 fit), for 5 us each with one
- * client on one core; 16 clients on two cores read 27% less and took 8 to 10 us, 64 33% and 16.
+ * Measured on PostgreSQL 15.18: scanning 200,000 rows, each changed by its own running
+ * subtransaction, took 800,000 lookups and 14 ms extra. Reading 500,000 such rows by key caused
+ * 0.87 misses per read (244 pages, 32 cached) at 5 us each with one client on one core. On two
+ * cores, 16 clients read 27% less at 8 to 10 us per miss, and 64 clients 33% less at 16 us.
  *
- * Kept: when snapshots overflow, on a primary and on a standby; how many look-ups a row costs,
- * which pages are in memory, and the locks (`../parents.ts` has a backend's story).
- * Left out: rows that scans come across; that who finds the old version of a HOT update by an index
- * looks no further (two look-ups of four, none of them a miss); changes before the first savepoint
- * of the run; pages that are written when they make room, one in 2048 ids; the newest page, which
- * always keeps its buffer.
+ * Left out: lookups for rows that scans read; stopping at the old version of a HOT update found by
+ * index (two of four lookups, none a miss); changes before the run's first savepoint; writing
+ * evicted pages (one per 2048 IDs); and the newest page's permanent buffer.
  */
 import { type Nanoseconds, Signal, type Simulation } from '../../kernel/index.ts';
 import type { RowId } from '../locking/row-locks.ts';
@@ -29,7 +25,7 @@ import { LWLock } from './lwlock.ts';
 import type { Xid } from './ordered-xids.ts';
 import type { Snapshot } from './snapshot.ts';
 
-/** Of each transaction that runs, a snapshot has so many ids of subtransactions at most. */
+/** The maximum number of subtransaction IDs per transaction in a snapshot. */
 export const CACHED_SUBXIDS = 64;
 
 const IDS_ON_PAGE = 2048; // 8 kB, 4 bytes each
@@ -43,13 +39,13 @@ export interface Author {
 
 const FIRST_SWEEP = 1024;
 
-/** Who changed a row last, of those whom somebody may see as running. */
+/** The last writer of each row, kept while a snapshot may see it as running. */
 export class Authors {
-  /** Looked up; order does not matter. */
+  /** Iteration order does not matter. */
   private readonly last = new Map<RowId, Author>();
   private sweepAt = FIRST_SWEEP;
 
-  /** All before `horizon` have ended for everybody. */
+  /** Records a row's writer. Entries older than `horizon` are swept periodically. */
   note(row: RowId, author: Author, horizon: Xid): void {
     this.last.set(row, author);
     if (this.last.size < this.sweepAt) return;
@@ -62,13 +58,13 @@ export class Authors {
   }
 }
 
-/** Buffers that share a lock; of their pages the one that was used longest ago makes room. */
+/** A bank of buffers that share one lock, with LRU eviction. */
 export class SubtransBank {
   readonly lock: LWLock;
-  /** Some page that was being read is there. */
+  /** Fires whenever a page read completes. */
   readonly hasRead: Signal;
   private readonly buffers: number;
-  /** In the order of their last use; true: it is still being read. */
+  /** Pages in LRU order; true while the page is being read. */
   private readonly pages = new Map<number, boolean>();
 
   constructor(sim: Simulation, buffers: number, wake: Nanoseconds) {
@@ -77,7 +73,7 @@ export class SubtransBank {
     this.buffers = buffers;
   }
 
-  /** Uses a page if it is there and has been read. */
+  /** Marks a cached page as used. Returns false if it is absent or still being read. */
   use(page: number): boolean {
     if (this.pages.get(page) !== false) return false;
     this.pages.delete(page);
@@ -85,7 +81,7 @@ export class SubtransBank {
     return true;
   }
 
-  /** A buffer for it, which nobody else may use yet; false: it has one, or all are being read. */
+  /** Reserves a buffer for a read. False if the page has one already, or all are being read. */
   beginRead(page: number): boolean {
     if (this.pages.has(page)) return false;
     if (this.pages.size >= this.buffers) {
@@ -109,16 +105,16 @@ export class SubtransBank {
   }
 }
 
-/** The pages of one server that are in memory. */
+/** One server's cache of pg_subtrans pages. */
 export class SubtransPages {
-  /** As pg_stat_slru counts them: found in memory, and read. */
+  /** Hit and read counts, as in pg_stat_slru. */
   hits = 0;
   reads = 0;
   readonly buffers: number;
   private banks: readonly SubtransBank[] = [];
   private readonly makeBanks: () => readonly SubtransBank[];
 
-  /** `wake`: from the release of a lock until who waits for it runs again. */
+  /** `wake` is the latency from a lock's release until a waiter runs again. */
   constructor(sim: Simulation, settings: PostgresSettings, wake: Nanoseconds) {
     const hasBanks = 'subtransaction_buffers' in settings; // since 17
     this.buffers = hasBanks ? buffersOf(settings) : 32; // NUM_SUBTRANS_BUFFERS
@@ -128,12 +124,12 @@ export class SubtransPages {
     this.restart();
   }
 
-  /** A start of the server finds none in memory. */
+  /** Empties the cache at server start. */
   restart(): void {
     this.banks = this.makeBanks();
   }
 
-  /** On which page an id's parent is. */
+  /** The page that stores an ID's parent. */
   pageOf(xid: Xid): number {
     return Math.floor(xid / IDS_ON_PAGE);
   }
@@ -143,12 +139,12 @@ export class SubtransPages {
   }
 }
 
-/** Whether a snapshot that sees or does not see a row needs to know the author's transaction. */
+/** Whether the snapshot needs the writer's parent to decide a row's visibility. */
 export function needsParents({ xmin, xmax, hasOverflowed }: Snapshot, { xid }: Author): boolean {
   return hasOverflowed && xid >= xmin && xid < xmax;
 }
 
-/** subtransaction_buffers in pages, whole banks of them; 0: a 512th of shared buffers. */
+/** subtransaction_buffers in pages, rounded to whole banks. 0 means 1/512 of shared_buffers. */
 function buffersOf({ subtransaction_buffers: given, shared_buffers }: PostgresSettings): number {
   const wanted = Math.floor((given > 0 ? given : shared_buffers / 512) / PAGE_BYTES);
   const whole = Math.max(BUFFERS_IN_BANK, wanted - (wanted % BUFFERS_IN_BANK));

@@ -1,29 +1,28 @@
 /**
- * Serializable snapshot isolation: who of the concurrent serializable transactions has read what
- * another one has written, and which of them has to fail so that no cycle of such dependencies can
- * commit (predicate.c; README-SSI; Ports and Grittner, VLDB 2012).
+ * Serializable snapshot isolation: tracks read/write dependencies between concurrent serializable
+ * transactions and picks the one that fails, so that no cycle commits (predicate.c; README-SSI;
+ * Ports and Grittner, VLDB 2012).
  *
- * A reader R that does not see what W has written comes before W in any serial order: R -> W. In
- * every cycle two of these follow each other, T0 -> pivot -> T2, and T2 commits first. Whoever
- * completes that structure fails, or, if it is somebody else who should, that one is doomed: it
- * fails with its next statement.
+ * A reader R that does not see W's write precedes W in any serial order: R -> W. Every cycle
+ * contains two consecutive such edges, T0 -> pivot -> T2, where T2 commits first. The transaction
+ * that completes this structure fails, or else dooms the chosen victim, which fails on its next
+ * statement. A transaction's state is kept until all that overlapped it have ended.
  *
- * Kept: the rules about who fails, by the order of commits; what is known of a transaction until
- * all that ran beside it have ended. Left out: READ ONLY, DEFERRABLE and safe snapshots, two-phase
- * commit, and the summary of old transactions when max_pred_locks_per_transaction does not suffice.
+ * Left out: READ ONLY, DEFERRABLE and safe snapshots, two-phase commit, and summarizing old
+ * transactions when max_pred_locks_per_transaction is too small.
  */
 
 /** A transaction under SERIALIZABLE (predicate_internals.h: SERIALIZABLEXACT). */
 export class SerializableTransaction {
-  /** Commits are numbered: the last one before its snapshot, its own preparation, its own. */
+  /** Commit sequence numbers: the last before its snapshot, its own pre-commit, its own commit. */
   readonly lastBeforeSnapshot: number;
   prepared = Number.POSITIVE_INFINITY;
   committed = Number.POSITIVE_INFINITY;
-  /** It must not commit. */
+  /** The transaction must fail. */
   doomed = false;
-  /** It has ended without having written anything. */
+  /** The transaction committed without writing. */
   readOnly = false;
-  /** One that it comes before had committed before it did. */
+  /** It has an outgoing edge to a transaction that committed before it. */
   hasConflictOut = false;
   /** R -> this, and this -> W. */
   readonly readers = new Set<SerializableTransaction>();
@@ -41,15 +40,15 @@ export class SerializableTransaction {
     return this.committed < Number.POSITIVE_INFINITY;
   }
 
-  /** Whether the other had not committed yet when it took its snapshot. */
+  /** Whether `other` had not yet committed when this transaction took its snapshot. */
   overlaps(other: SerializableTransaction): boolean {
     return other !== this && other.committed > this.lastBeforeSnapshot;
   }
 }
 
 /**
- * `reader` has read what `writer` has written, and does not see it. True: the one that is running
- * has to fail (FlagRWConflict, OnConflict_CheckForSerializationFailure).
+ * Records the edge reader -> writer. Returns true if `running` must fail (FlagRWConflict,
+ * OnConflict_CheckForSerializationFailure).
  */
 export function conflict(
   reader: SerializableTransaction,
@@ -95,9 +94,8 @@ function isPivot(
 }
 
 /**
- * Before the commit of `own`: those that read what it has written, and were read themselves, are
- * pivots with a last transaction that now commits. True: it has to fail itself
- * (PreCommit_CheckForSerializationFailure).
+ * The pre-commit check: dooms each pivot for which `own` would be the first to commit. Returns true
+ * if `own` itself must fail (PreCommit_CheckForSerializationFailure).
  */
 export function failsToCommit(own: SerializableTransaction): boolean {
   if (own.doomed) return true;

@@ -1,4 +1,4 @@
-/** What a statement reads and writes for others under SERIALIZABLE: rows, their pages, leaves. */
+/** Maps a SERIALIZABLE statement to the rows, heap pages and index leaves it reads and writes. */
 import type { HeapChange } from '../heap/heap-change.ts';
 import { type Table, tablePage } from '../heap/relation.ts';
 import type { Server } from '../server.ts';
@@ -8,10 +8,7 @@ import type { Transaction } from '../transaction.ts';
 import type { SerializableTransaction } from './conflicts.ts';
 import type { PredicateLocks } from './predicate-locks.ts';
 
-/**
- * A statement about one row has done its work. True: with what it has read and written its
- * transaction has to fail.
- */
+/** Records a single-row statement's reads and writes. Returns true on a serialization failure. */
 export function dependsTooMuch(
   locks: PredicateLocks,
   own: SerializableTransaction,
@@ -34,7 +31,7 @@ export function dependsTooMuch(
   return locks.writes(own, { relation, row, page, leaves });
 }
 
-/** The leaves that have a row's entries, of one index or of all. */
+/** The leaves that hold a row's entries, in index `only` or in all indexes. */
 function leavesOf(table: Table, row: number, only = -1): number[] {
   const leaves: number[] = [];
   table.indexes.forEach(({ definition, levels }, number) => {
@@ -45,7 +42,7 @@ function leavesOf(table: Table, row: number, only = -1): number[] {
   return leaves;
 }
 
-/** A scan has read a whole table; true if that is too much for others under SERIALIZABLE. */
+/** Records a scan of the whole table. Returns true on a serialization failure. */
 export function scansTooMuch(
   { server, transaction }: { readonly server: Server; readonly transaction: Transaction },
   { definition }: Table,

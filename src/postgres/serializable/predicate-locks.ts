@@ -1,12 +1,13 @@
 /**
- * What serializable transactions have read (SIREAD locks) and written, as far as somebody who runs
- * beside them could still depend on it (predicate.c; mechanisms 6.1 has the levels).
+ * The reads (SIREAD locks) and writes of serializable transactions, kept while a concurrent
+ * transaction could still depend on them (predicate.c).
  *
- * A reader's locks stand on rows, on the leaves of an index through which it came, which stand for
- * rows that are not there, and on whole tables after a sequential scan. They never block; a writer
- * who meets one depends on its reader. Kept: the promotion of many locks to one of a page or of a
- * table by max_pred_locks_per_page and _per_relation, locks that outlive their transaction. Left
- * out: the limit of their number, and a lock's move when its page splits.
+ * A reader locks rows, the index leaves it passes (which cover missing rows), and the whole table
+ * after a sequential scan. These locks never block; a writer that meets one gets an edge from its
+ * reader. They outlive their transaction, and are promoted to page and table locks according to
+ * max_pred_locks_per_page and max_pred_locks_per_relation.
+ *
+ * Left out: the limit on their number, and copying a lock when its page splits.
  */
 import { type RowId, rowId } from '../locking/row-locks.ts';
 import type { PostgresSettings } from '../settings.ts';
@@ -15,22 +16,22 @@ import { conflict, failsToCommit, SerializableTransaction } from './conflicts.ts
 /** A page of a table or an index, as `heap/relation.ts: tablePage` numbers it. */
 type PageNumber = number;
 
-/** Where something is read or written. */
+/** The location of a read or write. */
 export interface Place {
   readonly relation: number;
   readonly row: number;
   /** The page of the row; -1 if there is none. */
   readonly page: PageNumber;
-  /** Leaves on the way to it, or which get an entry. */
+  /** The index leaves that are read, or that receive an entry. */
   readonly leaves: readonly PageNumber[];
 }
 
-/** Who has read something: a row, a page, a table. */
+/** The readers of each row, page or table. */
 type Readers = Map<number, Set<SerializableTransaction>>;
-/** By row who has written it, in order. */
+/** The writers of each row, in order. */
 type Writers = Map<RowId, SerializableTransaction[]>;
 
-/** What is kept of one transaction. */
+/** The locks and writes recorded for one transaction. */
 interface Traces {
   readonly locks: { readonly readers: Readers; readonly target: number }[];
   readonly written: { readonly writers: Writers; readonly id: RowId }[];
@@ -43,7 +44,7 @@ export class PredicateLocks {
   private readonly rows: Readers = new Map();
   private readonly pages: Readers = new Map();
   private readonly relations: Readers = new Map();
-  /** By table. */
+  /** Row writers by table. */
   private readonly written = new Map<number, Writers>();
   private readonly traces = new Map<SerializableTransaction, Traces>();
   private readonly running = new Set<SerializableTransaction>();
@@ -55,13 +56,14 @@ export class PredicateLocks {
 
   constructor(settings: PostgresSettings) {
     const { max_pred_locks_per_page, max_pred_locks_per_relation } = settings;
-    const given = Number(max_pred_locks_per_relation); // a negative one divides the number in all
+    // negative: divides the per-transaction limit
+    const given = Number(max_pred_locks_per_relation);
     const inAll = Number(settings['max_pred_locks_per_transaction']);
     this.perPage = Number(max_pred_locks_per_page);
     this.perRelation = given >= 0 ? given : Math.floor(inAll / -given) - 1;
   }
 
-  /** A transaction takes its snapshot. */
+  /** Starts a transaction at its first snapshot. */
   begin(): SerializableTransaction {
     const own = new SerializableTransaction(this.lastCommit);
     this.running.add(own);
@@ -70,14 +72,14 @@ export class PredicateLocks {
     return own;
   }
 
-  /** Reads a row, or finds that it is not there. True: the transaction has to fail. */
+  /** Records a read of a row, present or not. Returns true if the transaction must fail. */
   reads(own: SerializableTransaction, place: Place): boolean {
     this.lockPlace(own, place);
     const id = rowId(place.relation, place.row);
     return own.doomed || this.missesWriters(own, this.written.get(place.relation)?.get(id));
   }
 
-  /** Reads all rows of a table. */
+  /** Records a read of a whole table. Returns true if the transaction must fail. */
   scans(own: SerializableTransaction, relation: number): boolean {
     this.hold(this.relations, relation, own);
     for (const writers of this.written.get(relation)?.values() ?? []) {
@@ -86,7 +88,7 @@ export class PredicateLocks {
     return own.doomed;
   }
 
-  /** Changes a row. True: the transaction has to fail. */
+  /** Records a write. Returns true if the transaction must fail. */
   writes(own: SerializableTransaction, place: Place): boolean {
     const { relation, row, page, leaves } = place;
     const id = rowId(relation, row);
@@ -101,14 +103,14 @@ export class PredicateLocks {
     return own.doomed;
   }
 
-  /** Before the commit record. True: the transaction has to fail. */
+  /** Runs the pre-commit check. Returns true if the transaction must fail. */
   failsToCommit(own: SerializableTransaction): boolean {
     if (failsToCommit(own)) return true;
     own.prepared = ++this.lastCommit;
     return false;
   }
 
-  /** It is over for everybody else. */
+  /** Ends a transaction and discards state that is no longer needed. */
   end(own: SerializableTransaction, committed: boolean, hasWritten: boolean): void {
     this.running.delete(own);
     if (committed) this.commit(own, hasWritten);
@@ -116,7 +118,7 @@ export class PredicateLocks {
     this.tidy();
   }
 
-  /** Transactions of which something is kept. */
+  /** The number of transactions whose state is kept. */
   get size(): number {
     return this.running.size + this.finished.length;
   }
@@ -147,7 +149,7 @@ export class PredicateLocks {
     if (oneMore(inRelation, relation) > this.perRelation) this.hold(this.relations, relation, own);
   }
 
-  /** False: it holds it already. */
+  /** Takes a SIREAD lock. Returns false if the transaction already holds it. */
   private hold(readers: Readers, target: number, own: SerializableTransaction): boolean {
     const set = readers.get(target) ?? new Set<SerializableTransaction>();
     if (set.has(own)) return false;
@@ -166,7 +168,7 @@ export class PredicateLocks {
     this.traces.get(own)!.written.push({ writers, id });
   }
 
-  /** Whoever committed before all that run took their snapshots is past for everybody. */
+  /** Discards transactions that committed before every running transaction's snapshot. */
   private tidy(): void {
     let oldest = Number.POSITIVE_INFINITY;
     for (const { lastBeforeSnapshot } of this.running) {
