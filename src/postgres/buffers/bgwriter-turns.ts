@@ -1,9 +1,8 @@
 /**
- * The background writer's cycles over a pool that has one hand, or that is sampled (`sampling.ts`)
- * and has one in each part of the sample. The parts share nothing, so each has a hand of its own to
- * be kept ahead of: a cycle is about one of them, in turn, and may write the sample's share of
- * bgwriter_lru_maxpages, for each page stands for many. A part's turn comes as many delays after
- * its last as there are parts, and its arithmetic reckons with that.
+ * Schedules background writer cycles over a pool with one clock hand, or over a sampled pool with
+ * one hand per part (`sampling.ts`). The parts are independent, so each cycle handles one part in
+ * turn and may write the sample's share of bgwriter_lru_maxpages. A part's cycles are therefore
+ * several delays apart, and its estimates use that longer interval.
  */
 import {
   BackgroundWriter,
@@ -25,13 +24,13 @@ export class BackgroundWriterTurns {
   private readonly oneOf: number;
   private readonly parts: readonly SweptPool[];
   private readonly cycles: readonly BackgroundWriter[];
-  /** How long each part would hibernate since its last cycle. */
+  /** The hibernation time that each part's last cycle asked for. */
   private readonly hibernations: number[];
   private turn = 0;
-  /** What of a page may be written beyond the last cycle's allowance. */
+  /** The fraction of a page carried over from the last cycle's allowance. */
   private fraction = 0;
 
-  /** Of a pool in which one of so many pages is followed; 1: all. */
+  /** One page in `oneOf` is simulated in the pool; 1 means all. */
   constructor(pool: CleanedPool, oneOf: number) {
     const { ranges } = pool.sweep;
     this.pool = pool;
@@ -41,7 +40,7 @@ export class BackgroundWriterTurns {
     this.hibernations = ranges.map(() => 0);
   }
 
-  /** One cycle, about the part whose turn it is. */
+  /** Runs one cycle on the next part. */
   next(settings: BackgroundWriterSettings): CleaningCycle {
     const { bgwriter_delay: delay, bgwriter_lru_maxpages: maxpages } = settings;
     const allowed = maxpages > 0 ? this.allow(maxpages) : 0;

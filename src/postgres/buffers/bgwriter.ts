@@ -1,14 +1,14 @@
 /**
- * The background writer's cycle: how far ahead of the clock hand it looks for buffers that are
+ * The background writer's cycle: how far it scans ahead of the clock hand for buffers that are
  * about to be reused, and which of them it writes (bufmgr.c:BgBufferSync, bgwriter.c).
  *
- * It follows how many buffers are allocated between its cycles and how many the hand passes for
- * each, and keeps as many clean reusable buffers ahead of the hand as the next cycle should need.
- * It never lowers a usage count, so hot dirty pages are left to the checkpointer.
+ * It tracks the allocations per cycle and the buffers that the hand passes per allocation, and
+ * keeps as many clean reusable buffers ahead of the hand as the next cycle should need. It never
+ * lowers a usage count, so hot dirty pages are left to the checkpointer.
  *
- * Kept: the arithmetic, in the single precision of the C code; hibernation. Left out: that the
- * pool changes while the cycle writes; what to write is chosen in one instant, and whoever writes
- * has to look again. The record of running transactions every 15 s belongs to who keeps those.
+ * The arithmetic uses single precision, like the C code. The buffers to write are chosen in one
+ * instant, so the caller must recheck each before writing it. The process itself, which also logs
+ * running transactions, is in `../checkpoint/background-writer.ts`.
  */
 import { MILLISECOND, type Nanoseconds, SECOND } from '../../kernel/index.ts';
 import type { ClockSweep } from './clock-sweep.ts';
@@ -28,11 +28,11 @@ export interface SweptPool {
   isDirty(buffer: number): boolean;
 }
 
-/** What one cycle found and decided. */
+/** The result of one cycle. */
 export interface CleaningCycle {
   /** Buffers to write, in the order of the scan. */
   readonly writes: readonly number[];
-  /** Buffers looked at, and how many of them the hand would take. */
+  /** Buffers scanned, and how many of them were reusable. */
   readonly scanned: number;
   readonly reusable: number;
   readonly allocations: number;
@@ -40,7 +40,7 @@ export interface CleaningCycle {
   readonly stoppedAtMaximum: boolean;
   /** How long to sleep after the writes. */
   readonly delay: Nanoseconds;
-  /** Then, unless woken meanwhile: sleep so long again, but wake at the next allocation; or 0. */
+  /** An additional sleep after `delay`, which the next allocation ends; 0 for none. */
   readonly hibernation: Nanoseconds;
 }
 
@@ -49,7 +49,7 @@ const HIBERNATE_FACTOR = 50;
 const SMOOTHING_SAMPLES = 16;
 const SCAN_WHOLE_POOL_MILLISECONDS = 120_000;
 const INITIAL_DENSITY = 10;
-/** LOG_SNAPSHOT_INTERVAL_MS: running transactions are logged so often if WAL was written. */
+/** LOG_SNAPSHOT_INTERVAL_MS: the interval for logging running transactions if WAL was written. */
 export const LOG_SNAPSHOT_INTERVAL: Nanoseconds = 15 * SECOND;
 
 const { fround } = Math;
@@ -94,7 +94,9 @@ export class BackgroundWriter {
     return hand - this.previousHand + (passes - this.previousPasses) * pool.size;
   }
 
-  /** How far the scan can go before it has lapped the hand; overtaken, it starts at the hand. */
+  /**
+   * Buffers to scan before lapping the hand. If the hand has overtaken the scan, restarts there.
+   */
   private buffersToLap(pool: SweptPool): number {
     const { hand, passes } = pool.sweep;
     if (this.started && this.nextPasses > passes) return hand - this.nextToClean;
@@ -106,7 +108,7 @@ export class BackgroundWriter {
     return pool.size;
   }
 
-  /** Both the hand and the scan itself say how many buffers it takes to find a reusable one. */
+  /** Updates the average number of buffers passed per reusable one, from the hand or the scan. */
   private observeDensity(passed: number, found: number): void {
     if (passed <= 0 || found <= 0) return;
     const sample = fround(passed / found);
@@ -135,7 +137,9 @@ export class BackgroundWriter {
     return Math.max(upcoming, least + ahead);
   }
 
-  /** Forward from where it stopped, for so many reusable buffers that are not there yet. */
+  /**
+   * Scans on from the last position until `missing` reusable buffers are found or a limit is hit.
+   */
   private scan(pool: SweptPool, toLap: number, missing: number, maximum: number): Scan {
     const writes: number[] = [];
     let scanned = 0;

@@ -1,7 +1,6 @@
 /**
- * What each buffer of the pool says of itself (BufferDesc in buf_internals.h): which page it holds,
- * how often it was used, who has it pinned, whether it is dirty and since which LSN, whether it is
- * being read or written.
+ * The descriptor of each buffer (BufferDesc in buf_internals.h): its page, usage count, pin count,
+ * dirty flag, page LSN and I/O flag.
  */
 import { lengthened } from '../../kernel/index.ts';
 import type { Lsn } from '../lsn.ts';
@@ -30,7 +29,7 @@ export class BufferHeaders {
   private awaited = -1;
   private unpinned = () => {};
 
-  /** Of so many buffers, none of which holds a page. */
+  /** Creates `buffers` empty descriptors. */
   constructor(buffers: number) {
     this.pages = new Float64Array(buffers);
     this.states = new Int32Array(buffers);
@@ -43,7 +42,7 @@ export class BufferHeaders {
     return pages.byteLength + states.byteLength + uses.byteLength + lsns.byteLength;
   }
 
-  /** More buffers; those that there are stay as they are. */
+  /** Grows the arrays, preserving existing descriptors. */
   protected makeRoom(buffers: number): void {
     this.pages = lengthened(this.pages, buffers);
     this.states = lengthened(this.states, buffers);
@@ -57,7 +56,7 @@ export class BufferHeaders {
     this.states[buffer]! += ONE_PIN;
   }
 
-  /** A pin more by who has just used the page. */
+  /** Pins a buffer whose use has already been counted. */
   keep(buffer: number): void {
     this.states[buffer]! += ONE_PIN;
   }
@@ -68,23 +67,23 @@ export class BufferHeaders {
     if (buffer === this.awaited && this.pinCount(buffer) === 0) this.unpinned();
   }
 
-  /** Tells the one who waits for a buffer without pins when it has none (BM_PIN_COUNT_WAITER). */
+  /** Calls `unpinned` when the buffer's pin count drops to 0 (BM_PIN_COUNT_WAITER). */
   awaitUnpin(buffer: number, unpinned: () => void): void {
     this.awaited = buffer;
     this.unpinned = unpinned;
   }
 
-  /** The page has arrived (or is there, if new): whoever waited for the I/O flag may go on. */
+  /** Clears the I/O flag once the page has been read or initialised. */
   finishRead(buffer: number): void {
     this.uses[buffer]! &= ~IO_IN_PROGRESS;
   }
 
-  /** A read or a write of it is under way; whoever else wants to do the same waits. */
+  /** Whether a read or write of the buffer is in progress. */
   ioInProgress(buffer: number): boolean {
     return this.uses[buffer]! >= IO_IN_PROGRESS;
   }
 
-  /** A change of the page, by a WAL record that ends at `lsn`; without one, a hint. */
+  /** Marks a page changed by a WAL record that ends at `lsn`. Omit `lsn` for a hint. */
   markDirty(buffer: number, lsn: Lsn = 0): void {
     const flags = this.uses[buffer]!;
     if ((flags & DIRTY) === 0) this.dirty++;
@@ -99,7 +98,7 @@ export class BufferHeaders {
     this.uses[buffer] = (this.uses[buffer]! & ~JUST_DIRTIED) | IO_IN_PROGRESS;
   }
 
-  /** The write is done: true if the page is clean, and done with for the checkpoint. */
+  /** Ends a write. Returns true if the page is now clean, which also clears its checkpoint mark. */
   finishWrite(buffer: number): boolean {
     this.uses[buffer]! &= ~IO_IN_PROGRESS;
     if ((this.uses[buffer]! & JUST_DIRTIED) !== 0) return false;
@@ -109,13 +108,13 @@ export class BufferHeaders {
     return true;
   }
 
-  /** Written out in one instant. */
+  /** Marks a buffer as written, taking no time. */
   clean(buffer: number): void {
     this.startWrite(buffer);
     this.finishWrite(buffer);
   }
 
-  /** Whether the checkpoint under way must still write it: nobody else has since it began. */
+  /** Whether the running checkpoint must still write the buffer. */
   needsCheckpoint(buffer: number): boolean {
     return (this.states[buffer]! & CHECKPOINT_NEEDED) !== 0;
   }
@@ -129,8 +128,8 @@ export class BufferHeaders {
   }
 
   /**
-   * Up to where WAL must be on disk before the page may be: 0 for unlogged pages, and for pages not
-   * changed since the redo pointer that were read since.
+   * The LSN up to which WAL must be flushed before the page is written. It is 0 for unlogged pages,
+   * and for pages that were read in and have not changed since the redo pointer.
    */
   lsnOf(buffer: number): Lsn {
     const hasLsn = (this.uses[buffer]! & HAS_LSN) !== 0;
@@ -149,12 +148,12 @@ export class BufferHeaders {
     return this.states[buffer]! & PINS;
   }
 
-  /** Unpinned and at 0: the sweep would take it. */
+  /** Whether the buffer is unpinned with a usage count of 0, so the sweep would take it. */
   isReusable(buffer: number): boolean {
     return this.usageCount(buffer) === 0 && this.pinCount(buffer) === 0;
   }
 
-  /** PinBuffer: one more up to 5; through a ring, 1 if it was 0. */
+  /** PinBuffer: increments the usage count up to 5, or only up to 1 through a ring. */
   protected use(buffer: number, ring: BufferRing | null): void {
     const uses = this.uses[buffer]! & USES;
     if (ring === null ? uses < MAX_USAGE_COUNT : uses === 0) this.uses[buffer]!++;

@@ -1,18 +1,18 @@
 /**
- * Shared buffers: which pages are in memory, and which one goes when another is needed.
+ * Shared buffers: which pages are in memory, and which is evicted when another is needed.
  *
- * The real pool is an array of buffers with a descriptor each, a hash from page to buffer, and a
- * clock hand that goes round the descriptors (bufmgr.c, freelist.c). Kept, buffer by buffer: usage
- * counts up to 5, pins, the sweep with its free list, rings and the pages that they reject, dirty
- * flags with page LSNs, a checkpoint's mark on what was dirty when it began, the I/O flag. Nothing
- * here takes time: who waits for a read or a flush does so in his own story.
+ * The real pool is an array of buffers with descriptors, a hash table from page to buffer, and a
+ * clock hand (bufmgr.c, freelist.c). The model tracks each buffer's usage count, pins, dirty flag,
+ * page LSN, checkpoint mark and I/O flag, as well as the free list and rings. Nothing here takes
+ * simulated time; callers do their own waiting for reads and flushes.
  *
- * Left out: page contents and their locks, local buffers of temporary tables, several tablespaces.
+ * Left out: page contents and content locks, local buffers for temporary tables, and multiple
+ * tablespaces.
  *
- * A backend that needs a page calls `access`. On a miss it calls `victim` until it has one that it
- * may write (`reject`, or a content lock refused and `unpin`), flushes WAL up to `lsnOf` and writes
- * the page if it `isDirty` (`startWrite`, `finishWrite`), calls `replace`, reads, `finishRead`,
- * and `unpin`s when done. `allocate` does all of that but the read in one instant.
+ * A backend calls `access`. On a miss it calls `victim` until it has one that it does not `reject`.
+ * If the victim `isDirty`, it flushes WAL up to `lsnOf` and writes the page (`startWrite`,
+ * `finishWrite`). It then calls `replace`, reads the page, and calls `finishRead` and `unpin`.
+ * `allocate` does everything before the read in one instant.
  */
 import type { Lsn } from '../lsn.ts';
 import { BufferHeaders } from './buffer-headers.ts';
@@ -39,36 +39,36 @@ import { coprimeNear } from './scattered.ts';
 export const MISS = -1;
 /** `victim` and `allocate`: all are pinned; Postgres's error "no unpinned buffers available". */
 export const NO_UNPINNED_BUFFERS = -1;
-/** `replace`: somebody pinned or dirtied the victim in the meantime; it is unpinned, try again. */
+/** `replace`: another backend pinned or dirtied the victim. It has been unpinned; try again. */
 export const VICTIM_TAKEN = -1;
 
 const FIRST_CAPACITY = 1024;
 
 export class BufferPool extends BufferHeaders {
   readonly size: number;
-  /** Who chooses what goes; the bgwriter watches its hand. */
+  /** The replacement strategy. The bgwriter follows its hand. */
   readonly sweep: ClockSweep | SampledSweep;
-  /** LSNs of pages out of the pool; tell it when the redo pointer moves. */
+  /** LSNs of evicted pages. Call its `moveRedo` when a checkpoint completes. */
   readonly evictedLsns = new EvictedLsns();
   /** Accesses that found their page, and pages brought in by a read: together all accesses. */
   hits = 0;
   reads = 0;
-  /** The same as those who ask for pages count it, to be held against: new pages are in it, too. */
+  /** Accesses as counted by callers, including extensions; a cross-check for the other counters. */
   accesses = 0;
   /** Pages that are new to their file, for which nothing is read. */
   extensions = 0;
-  /** Pages that made room for others. */
+  /** Pages evicted to free a buffer. */
   evictions = 0;
-  /** What `allocate` last put out: a page or NO_PAGE, whether it had to be written, its LSN. */
+  /** The last victim of `allocate`: its page or NO_PAGE, whether it was dirty, and its LSN. */
   victimPage: Page = NO_PAGE;
   victimDirty = false;
   victimLsn: Lsn = 0;
   private readonly table: PageTable;
 
   /**
-   * A pool of so many buffers, at least 16 in Postgres; all of them free. Memory that no page has
-   * been put in is not touched here, so a pool larger than its database costs no more than that.
-   * With a sample it holds the pages of that only, and the buffers are so many for all its parts.
+   * Creates a pool of `size` free buffers (at least 16 in Postgres). Memory is allocated as buffers
+   * are used, so a pool larger than its database costs nothing extra. With a sample, the pool holds
+   * only sampled pages and `size` is the total over all parts.
    */
   constructor(size: number, sample: PageSample | null = null) {
     const all = sample ? PARTS * Math.max(1, Math.round(size / PARTS)) : size;
@@ -86,7 +86,7 @@ export class BufferPool extends BufferHeaders {
     return this.headerBytes + this.table.bytes + this.sweep.bytes;
   }
 
-  /** A crash or a restart: shared memory is made anew. Counters of a run go on. */
+  /** Empties the pool after a crash or restart. The access counters are not reset. */
   clear(): void {
     this.table.clear();
     this.pages.fill(0, 0, this.sweep.everUsed);
@@ -101,20 +101,20 @@ export class BufferPool extends BufferHeaders {
     return this.table.find(page);
   }
 
-  /** A short look at a page: its buffer, or MISS. */
+  /** Counts a use of a page without pinning it. Returns its buffer, or MISS. */
   access(page: Page, ring: BufferRing | null = null): number {
     const buffer = this.table.find(page);
     if (buffer !== MISS) this.hit(buffer, ring);
     return buffer;
   }
 
-  /** A short look at a page, if it is in the pool and not being read or written. */
+  /** Counts a use of a page. Returns false if it is absent or being read or written. */
   touch(page: Page): boolean {
     const buffer = this.table.find(page);
     return buffer !== MISS && this.look(buffer);
   }
 
-  /** The same at a page that has been found. */
+  /** Like `touch`, for a buffer that has already been found. */
   look(buffer: number): boolean {
     const uses = this.uses[buffer]!;
     if (uses >= IO_IN_PROGRESS) return false;
@@ -129,8 +129,8 @@ export class BufferPool extends BufferHeaders {
   }
 
   /**
-   * A buffer to put another page in, pinned for the caller: from the ring's slot, the free list or
-   * the sweep (StrategyGetBuffer). NO_UNPINNED_BUFFERS after a round without any change.
+   * Picks and pins a victim from the ring, the free list or the sweep (StrategyGetBuffer). Returns
+   * NO_UNPINNED_BUFFERS if all buffers are pinned.
    */
   victim(ring: BufferRing | null = null, page = NO_PAGE): number {
     if (this.sweep.everUsed === this.states.length) this.grow(this.states.length + 1);
@@ -140,8 +140,8 @@ export class BufferPool extends BufferHeaders {
   }
 
   /**
-   * A victim that cannot be written before WAL is flushed: a bulk read lets it go, out of its ring
-   * too, if it came from there (StrategyRejectBuffer). True if so, and then it is unpinned.
+   * Lets a bulk read drop a victim from its ring rather than wait for a WAL flush
+   * (StrategyRejectBuffer). Returns true if the victim was rejected and unpinned.
    */
   reject(ring: BufferRing | null, buffer: number): boolean {
     if (ring === null || ring.kind !== 'bulk read') return false;
@@ -151,9 +151,9 @@ export class BufferPool extends BufferHeaders {
   }
 
   /**
-   * Puts a page in a victim, with a usage count of 1 and the I/O flag up. Returns the buffer, still
-   * pinned; another one, pinned, if somebody brought the page in meanwhile (a hit then); or
-   * VICTIM_TAKEN. An extension is a new page at the end of its file: nothing will be read.
+   * Assigns a victim to `page`, with a usage count of 1 and the I/O flag set. Returns that buffer,
+   * still pinned; or another pinned buffer if the page was loaded meanwhile (a hit); or
+   * VICTIM_TAKEN. `extension` marks a new page at the end of a file, which needs no read.
    */
   replace(
     buffer: number,
@@ -186,9 +186,9 @@ export class BufferPool extends BufferHeaders {
   }
 
   /**
-   * Room for a page in one instant, as if writing out a dirty victim took no time: its buffer,
-   * pinned, or NO_UNPINNED_BUFFERS. `victimPage`, `victimDirty` and `victimLsn` tell what the
-   * caller has to flush and write. `flushed` is up to where WAL is on disk.
+   * Gets a pinned buffer for a page at once, as if writing a dirty victim took no time; or returns
+   * NO_UNPINNED_BUFFERS. `victimPage`, `victimDirty` and `victimLsn` then describe what the caller
+   * must flush and write. `flushed` is the WAL flush position.
    */
   allocate(
     page: Page,
@@ -209,7 +209,7 @@ export class BufferPool extends BufferHeaders {
     }
   }
 
-  /** An access with everything that follows from it, in no time: true if the page was there. */
+  /** Accesses a page, loading it at once on a miss. Returns true on a hit. */
   load(page: Page, ring: BufferRing | null = null): boolean {
     if (this.access(page, ring) !== MISS) return true;
     const buffer = this.allocate(page, ring);
@@ -220,9 +220,9 @@ export class BufferPool extends BufferHeaders {
   }
 
   /**
-   * A relation is dropped, or truncated to `blocks` blocks: its pages go, dirty or not, and their
-   * buffers to the head of the free list, in the order of the pool. Returns how many are still
-   * pinned and stay; Postgres waits for those, which only a writer of pages can be holding.
+   * Discards the pages of a relation that is dropped or truncated to `blocks` blocks, dirty or not,
+   * and puts their buffers on the free list in pool order. Returns the number that stay because
+   * they are pinned. Postgres waits for those, which only a page writer can be holding.
    */
   drop(file: number, blocks = 0): number {
     this.evictedLsns.drop(file, blocks);
@@ -243,8 +243,8 @@ export class BufferPool extends BufferHeaders {
   }
 
   /**
-   * What a checkpoint must write: all dirty buffers, by file and block, each with the mark
-   * CHECKPOINT_NEEDED (BufferSync). Unlogged pages are written at shutdown only.
+   * Marks all dirty buffers CHECKPOINT_NEEDED and returns them sorted by file and block
+   * (BufferSync). Unlogged pages are included only at shutdown.
    */
   markForCheckpoint(shutdown = false): Int32Array {
     const pages = new Float64Array(this.dirty);
@@ -258,9 +258,9 @@ export class BufferPool extends BufferHeaders {
   }
 
   /**
-   * A pool in service: the hottest pages that fit, hottest first. They are scattered over the pool,
-   * and their counts fall from 5 to 0 by sixths of its size; what they would be exactly depends on
-   * the load, and the first rounds of the hand see to that. Only when new.
+   * Fills a new pool with as many of `pages` (hottest first) as fit. They are scattered over the
+   * pool, with usage counts falling from 5 to 0 by sixths of its size. The first passes of the
+   * clock hand adjust these to the actual load.
    */
   warm(pages: ArrayLike<Page>): void {
     const { sweep } = this;
@@ -281,7 +281,7 @@ export class BufferPool extends BufferHeaders {
     sweep.reset(count);
   }
 
-  /** Memory for so many buffers; the others cost nothing until they are used. */
+  /** Ensures memory for `buffers` buffers. The rest cost nothing until they are used. */
   private grow(buffers: number): void {
     const { length } = this.states;
     if (buffers <= length || length === this.size) return;

@@ -1,7 +1,7 @@
 /**
- * The state of a buffer, as in buf_internals.h, but in two parts: all that a look at a page or a
- * change of it reads and writes is a byte (two million of them stay in the processor's caches);
- * pins and what only checkpoints ask are a word beside it.
+ * The state of a buffer, as in buf_internals.h but in two parts. Everything that an access or a
+ * change needs fits in one byte, so two million of them stay in the CPU's caches. Pins and
+ * checkpoint flags are in a separate word.
  */
 
 /** BM_MAX_USAGE_COUNT. */
@@ -11,7 +11,7 @@ export const MAX_USAGE_COUNT = 5;
 export const USES = 7;
 export const DIRTY = 1 << 3;
 export const JUST_DIRTIED = 1 << 4;
-/** The page has an LSN above 0; without it the LSN's own array is not looked at. */
+/** The page has an LSN above 0. Without this flag the LSN array is not read. */
 export const HAS_LSN = 1 << 5;
 export const IO_IN_PROGRESS = 1 << 7;
 

@@ -1,12 +1,12 @@
 /**
- * Which buffer goes next: the slot of a ring, the free list, the clock sweep (freelist.c).
+ * Buffer replacement: a ring's slot, then the free list, then the clock sweep (freelist.c).
  *
- * The hand goes round the buffers. One that is pinned is passed over, one with a usage count loses
- * one of it, one that is unpinned and at 0 is the victim; so a page that was used five times
- * survives five rounds, and the hand moves only when somebody needs a buffer. The free list is
- * where all buffers are at first; later only those of dropped relations come back to it.
+ * The hand cycles through the buffers. It skips pinned ones, decrements usage counts, and takes the
+ * first unpinned buffer with a count of 0. A page used five times thus survives five passes. The
+ * hand moves only when a buffer is needed. All buffers start on the free list; later, only those of
+ * dropped relations return to it.
  *
- * Kept: all of it, to the order in which buffers go. Left out: the strategy's spinlock.
+ * The eviction order is exact. Left out: the strategy's spinlock.
  */
 import { lengthened } from '../../kernel/index.ts';
 import { PINS, USES } from './buffer-state.ts';
@@ -22,21 +22,21 @@ const FIRST_LINK = 2;
 const NONE = -1;
 
 export class ClockSweep {
-  /** The next buffer that the sweep will look at, and how often it has gone round. */
+  /** The next buffer that the sweep will examine, and the number of complete passes. */
   hand = 0;
   passes = 0;
-  /** Called once, at the next allocation that is no reuse by a ring: it wakes the bgwriter. */
+  /** Called once, at the next allocation that is not a ring reuse, to wake the bgwriter. */
   onAllocation: (() => void) | null = null;
   private allocations = 0;
   private firstFree = END_OF_LIST;
   private nextFree: Int32Array;
-  /** Buffers from here on have never been used; they are free, behind the others in the list. */
+  /** Buffers from here on have never been used. They follow all others in the free list. */
   private firstUnused = 0;
   private states: Int32Array;
   private uses: Uint8Array;
   private readonly size: number;
 
-  /** Over the states of so many buffers, of which only those ever used need be there. */
+  /** Sweeps `size` buffers. The arrays need to cover only the buffers used so far. */
   constructor(states: Int32Array, uses: Uint8Array, size = states.length) {
     this.states = states;
     this.uses = uses;
@@ -44,7 +44,7 @@ export class ClockSweep {
     this.nextFree = new Int32Array(states.length);
   }
 
-  /** The states have moved to where there is room for more. */
+  /** Switches to the state arrays of a pool that has grown. */
   moveTo(states: Int32Array, uses: Uint8Array): void {
     this.states = states;
     this.uses = uses;
@@ -68,7 +68,7 @@ export class ClockSweep {
     return this.firstUnused;
   }
 
-  /** All its buffers have one hand. */
+  /** A single range, since one hand covers all buffers. */
   get ranges(): readonly SweptRange[] {
     return [{ from: 0, size: this.size, sweep: this }];
   }
@@ -86,14 +86,16 @@ export class ClockSweep {
     return buffer;
   }
 
-  /** StrategyRejectBuffer: a bulk read lets the victim go out of its ring, if it was in there. */
+  /** StrategyRejectBuffer: removes the victim from the ring. Returns false if it was not in it. */
   reject(ring: BufferRing, buffer: number): boolean {
     if (!ring.currentWasInRing || ring.buffers[ring.current] !== buffer) return false;
     ring.buffers[ring.current] = -1;
     return true;
   }
 
-  /** StrategyFreeBuffer: to the head of the free list, if it is not in there still. */
+  /**
+   * StrategyFreeBuffer: puts a buffer at the head of the free list, unless it is already listed.
+   */
   free(buffer: number): void {
     if (this.nextFree[buffer] !== NOT_IN_LIST) return;
     this.nextFree[buffer] = this.firstFree;
@@ -107,7 +109,7 @@ export class ClockSweep {
     return count;
   }
 
-  /** The ring's next buffer, unless somebody else has taken to it (GetBufferFromRing). */
+  /** The ring's next buffer, unless another backend has used it (GetBufferFromRing). */
   private reuse(ring: BufferRing): number {
     const buffer = ring.advance();
     ring.currentWasInRing = false;
@@ -117,7 +119,7 @@ export class ClockSweep {
     return buffer;
   }
 
-  /** A buffer of the free list that is still free; others have been found by the sweep since. */
+  /** Takes a buffer from the free list, skipping any that the sweep has since reused. */
   private takeFree(): number {
     while (this.firstFree !== END_OF_LIST) {
       const buffer = this.firstFree - FIRST_LINK;

@@ -1,13 +1,12 @@
 /**
- * The dirty pages of the operating system's cache, by file of the file system (1 GB segments).
+ * The dirty pages of the page cache, by operating system file (1 GB segments).
  *
- * The kernel's flusher wakes every 5 s. It writes files that became dirty more than 30 s ago, and,
- * while over a tenth of the cache is dirty, others, those first that have been dirty longest; in a
- * file, all that is dirty. Over half-way from there to a fifth of the cache, those who write are
- * held up (fs/fs-writeback.c, mm/page-writeback.c; the defaults of vm.dirty_*).
+ * The kernel's flusher wakes every 5 s. It writes all dirty pages of files that became dirty more
+ * than 30 s ago and, while over a tenth of the cache is dirty, of other files, oldest first.
+ * Writers are throttled above the midpoint between a tenth and a fifth of the cache
+ * (fs/fs-writeback.c, mm/page-writeback.c; the defaults of vm.dirty_*).
  *
- * Kept: those rules. Left out: limits for each device, bandwidth estimates, and the slices in which
- * the flusher takes turns between files.
+ * Left out: per-device limits, bandwidth estimates, and the flusher's time slices between files.
  */
 import { lengthened, type Nanoseconds, SECOND } from '../../kernel/index.ts';
 import { fileOf, type Page, SEGMENT_BLOCKS } from './page.ts';
@@ -19,11 +18,11 @@ export const DIRTY_EXPIRE: Nanoseconds = 30 * SECOND;
 export const DIRTY_BACKGROUND_RATIO = 0.1;
 export const DIRTY_RATIO = 0.2;
 
-/** What a write-back gives to the disk. */
+/** The pages that one write-back sends to the disk. */
 export interface WriteBack {
   /** In the order of writing: by file, then by block. */
   readonly pages: readonly Page[];
-  /** Stretches of neighbouring blocks, each of which the disk sees as one request. */
+  /** The number of runs of adjacent blocks. Each is one disk request. */
   readonly runs: number;
 }
 
@@ -31,7 +30,7 @@ const FIRST_SLOTS = 256;
 
 interface DirtyFile {
   readonly since: Nanoseconds;
-  /** Slots of the cache, one perhaps twice; some may have been written since. */
+  /** Cache slots, possibly with duplicates. Some may have been written since. */
   readonly slots: number[];
   dirty: number;
 }
@@ -69,7 +68,7 @@ export class DirtyPages {
     file.dirty++;
   }
 
-  /** A page is written by itself; true if it was dirty. A file without dirty pages is clean. */
+  /** Marks one page clean. Returns true if it was dirty. */
   take(slot: number): boolean {
     if (!this.has(slot)) return false;
     const page = this.pages[slot]! - 1;
@@ -80,7 +79,7 @@ export class DirtyPages {
     return true;
   }
 
-  /** All that is dirty of a relation file, whatever its segment; clean from now on. */
+  /** Marks all segments of a relation file clean and returns their dirty pages. */
   takeFile(file: number): WriteBack {
     const taken: Page[] = [];
     for (const segment of [...this.files.keys()]) {
@@ -89,7 +88,7 @@ export class DirtyPages {
     return inOrder(taken);
   }
 
-  /** What the flusher writes when it wakes, of a cache that holds so many pages. */
+  /** Takes the pages that the flusher writes at `now`, in a cache of `cached` pages. */
   takeDue(now: Nanoseconds, cached: number): WriteBack {
     const taken: Page[] = [];
     for (const [segment, { since }] of [...this.files]) {
@@ -117,7 +116,7 @@ function segmentOf(page: Page): Page {
   return page - (page % SEGMENT_BLOCKS);
 }
 
-/** By file and block, with the stretches counted. */
+/** Sorts pages by file and block, and counts the runs. */
 export function inOrder(taken: readonly Page[]): WriteBack {
   const pages = [...taken].sort((a, b) => a - b);
   const runs = pages.filter((page, i) => i === 0 || page !== pages[i - 1]! + 1).length;

@@ -3,9 +3,9 @@ import type { BufferPool } from './buffer-pool.ts';
 import { type Page, pageOf } from './page.ts';
 
 /**
- * The LSNs of pages that are out of the pool, as their copies on disk bear them. Only those above
- * the redo pointer matter: such a page has had its full page image in this cycle and needs none
- * when it is read back and changed again. All others count as 0.
+ * The LSNs of evicted pages. Only those after the redo pointer are stored: such a page already has
+ * a full-page image in this checkpoint cycle and needs no other if it is read back and changed. All
+ * other pages count as LSN 0.
  */
 export class EvictedLsns {
   redoLsn: Lsn = 0;
@@ -16,7 +16,7 @@ export class EvictedLsns {
     if (lsn > this.redoLsn) this.lsns.set(page, lsn);
   }
 
-  /** All pages of a pool go, and redo will meet them. */
+  /** Records the LSNs of all pages in a pool that is about to be lost, for redo. */
   rememberAll(pool: Pick<BufferPool, 'lsnOf' | 'pageIn' | 'sweep'>): void {
     for (let buffer = 0; buffer < pool.sweep.everUsed; buffer++) {
       const lsn = pool.lsnOf(buffer);
@@ -24,14 +24,14 @@ export class EvictedLsns {
     }
   }
 
-  /** The disk is a copy of another server's: redo meets what it would meet there. */
+  /** Takes over the page LSNs of the server whose data directory was copied. */
   adopt(pool: Pick<BufferPool, 'lsnOf' | 'pageIn' | 'sweep' | 'evictedLsns'>): void {
     this.lsns.clear();
     for (const [page, lsn] of pool.evictedLsns.lsns) this.remember(page, lsn);
     this.rememberAll(pool);
   }
 
-  /** A page is read back: its LSN, or 0. */
+  /** Removes and returns the LSN of a page that is read back; 0 if none is stored. */
   recall(page: Page): Lsn {
     if (this.lsns.size === 0) return 0;
     const lsn = this.lsns.get(page) ?? 0;
@@ -39,26 +39,26 @@ export class EvictedLsns {
     return lsn;
   }
 
-  /** WAL ends here: what was changed beyond is as if it had been changed at the end. */
+  /** Caps all LSNs at `end`, the end of the surviving WAL. */
   cutTo(end: Lsn): void {
     for (const [page, lsn] of [...this.lsns]) if (lsn > end) this.lsns.set(page, end);
   }
 
-  /** All of them with their LSNs, in the order of those: what redo would meet. */
+  /** All pages with their LSNs, in LSN order: the pages that redo must change. */
   inOrder(): [page: Page, lsn: Lsn][] {
     return [...this.lsns].sort(([a, lsnA], [b, lsnB]) => lsnA - lsnB || a - b);
   }
 
   /**
-   * A checkpoint is over: redo would begin here. (It could be moved when a checkpoint begins if
-   * only images mattered; but until the end a crash goes back to the one before.)
+   * Drops LSNs up to the redo pointer of a completed checkpoint. This cannot be done when the
+   * checkpoint starts, because until it completes a crash recovers from the previous one.
    */
   moveRedo(redoLsn: Lsn): void {
     this.redoLsn = redoLsn;
     for (const [page, lsn] of [...this.lsns]) if (lsn <= redoLsn) this.lsns.delete(page);
   }
 
-  /** A relation is gone from a block on. */
+  /** Drops the LSNs of a relation's pages from block `blocks` on. */
   drop(file: number, blocks: number): void {
     const [from, to] = [pageOf(file, blocks), pageOf(file + 1, 0)];
     for (const page of [...this.lsns.keys()]) {

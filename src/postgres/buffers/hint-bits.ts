@@ -1,10 +1,10 @@
 /**
- * Hint bits: the first reader of a row after its transaction has ended looks that up in the commit
- * log and notes the outcome in the row, so that a SELECT can dirty pages
- * (bufmgr.c:MarkBufferDirtyHint, heapam_visibility.c:SetHintBits).
+ * Hint bits. The first reader of a row after its transaction has ended looks up the outcome in the
+ * commit log and stores it in the row, so a SELECT can dirty pages (bufmgr.c:MarkBufferDirtyHint,
+ * heapam_visibility.c:SetHintBits).
  *
- * Kept: whether a hint may be set, whether it dirties the page, whether it costs a full page image.
- * Left out: the contents of rows; who reads which row first is for the caller to know.
+ * This file decides whether a hint may be set, dirties the page, or costs a full-page image. The
+ * caller tracks which reader comes first.
  */
 import type { Lsn } from '../lsn.ts';
 import type { Xid } from '../procarray/ordered-xids.ts';
@@ -27,14 +27,16 @@ export function checksumsByDefault(version: number): boolean {
 }
 
 /**
- * Commits that were answered before their WAL is flushed (synchronous_commit = off). Until it is,
- * no page may have a hint of them, as the page could be on disk first, and a crash would leave it
- * with rows of nobody (SetHintBits, TransactionIdGetCommitLSN). Younger transactions wait with the
- * oldest of them; in Postgres 32 share one position. Left out: that a page may have the hint at
- * once if it was changed behind the commit.
+ * Commits acknowledged before their WAL is flushed (synchronous_commit = off). Until the flush, no
+ * page may carry their hint bits: the page could reach disk first, and after a crash it would show
+ * rows of a lost transaction (SetHintBits, TransactionIdGetCommitLSN). Here all newer xids wait for
+ * the oldest unflushed one; in Postgres, groups of 32 share one LSN. Left out: setting the hint at
+ * once on a page that was changed after the commit.
  */
 export class UnflushedCommits {
-  /** Ends of their records, ascending, and ids: whom a later, older one outlasts is not there. */
+  /**
+   * Commit LSNs and xids, both ascending. A commit is dropped once an older xid commits after it.
+   */
   private readonly lsns: Lsn[] = [];
   private readonly xids: Xid[] = [];
 
@@ -61,13 +63,13 @@ export class UnflushedCommits {
     return xids[0] ?? Number.POSITIVE_INFINITY;
   }
 
-  /** What is not flushed is lost. */
+  /** Clears the list after a crash. */
   crash(): void {
     this.lsns.length = this.xids.length = 0;
   }
 }
 
-/** What noting a hint on a page brings about; the caller does it. */
+/** The effect of setting a hint on a page. The caller applies it. */
 export function hintOutcome(pool: BufferPool, buffer: number, settings: HintSettings): HintOutcome {
   if (pool.isDirty(buffer)) return 'nothing';
   if (!settings.hintsAreLogged || !pool.isPermanent(buffer)) return 'dirtied';

@@ -1,17 +1,16 @@
 /**
- * The operating system's page cache: what lies between shared buffers and the disk. A page that
- * Postgres reads and that is here costs a copy of some microseconds; a page that it writes stays
- * here until an fsync or the kernel's own write-back.
+ * The operating system's page cache, between shared buffers and the disk. Reading a cached page
+ * costs a copy of a few microseconds. A written page stays dirty here until an fsync or the
+ * kernel's write-back.
  *
  * Linux keeps file pages in two lists (mm/swap.c, mm/vmscan.c, mm/workingset.c). A page enters the
- * inactive list; a second read moves it to the active one; reclaim takes from the tail of the
- * inactive list, and refills that from the active one when the active one is too long for it. A
- * page that comes back sooner after its eviction than the active list is long goes there at once.
+ * inactive list, and a second read moves it to the active list. Reclaim evicts from the tail of the
+ * inactive list, and refills it when the active list is too long. A page whose refault distance is
+ * at most the active list's length is activated at once.
  *
- * Kept: both lists, the referenced flag (set by reads only), the ratio between the lists, refault
- * distances, dirty pages that reclaim passes over. Pages are of 8 KiB: both halves of a Postgres
- * page always come and go together. Left out: anonymous memory and swap, several nodes and control
- * groups, batches of reclaim, mapped files, multi-generational LRU (off unless asked for).
+ * Only reads set the referenced flag, and reclaim skips dirty pages. Pages are 8 KiB, so both
+ * halves of a Postgres page move together. Left out: anonymous memory and swap, NUMA nodes and
+ * control groups, reclaim batches, mapped files, and multi-generational LRU (off by default).
  */
 import { lengthened } from '../../kernel/index.ts';
 import { DirtyPages, inOrder, type WriteBack } from './dirty-pages.ts';
@@ -22,7 +21,7 @@ import type { ReadAhead } from './read-ahead.ts';
 
 const ACTIVE = 1;
 const REFERENCED = 2;
-/** Met by reclaim while dirty: to be the first to go once it is written. */
+/** Reclaim found the page dirty; it is evicted first once it has been written. */
 const RECLAIM = 4;
 
 const ACTIVE_LIST = 0;
@@ -43,7 +42,7 @@ export function pageCacheBytes(host: {
   return Math.max(MINIMUM_BYTES, left);
 }
 
-/** Kernel, its tables and the programs that are not Postgres: an assumption. */
+/** The share of memory for the kernel and processes other than Postgres: an assumption. */
 const KERNEL_SHARE = 0.04;
 /** Anonymous memory and page tables of an idle backend that has run a query: measured, 15.18. */
 const BACKEND_PRIVATE_BYTES = 1_500_000;
@@ -71,7 +70,7 @@ export class OperatingSystemCache {
   private agesAtEviction = new Float64Array(FIRST_SLOTS);
   private readonly shadowTable: PageTable;
 
-  /** An empty cache for so many pages; it takes memory for those only that were ever in it. */
+  /** Creates an empty cache of `capacity` pages. Simulator memory grows as pages are added. */
   constructor(capacity: number) {
     this.capacity = capacity;
     this.table = new PageTable(capacity);
@@ -95,8 +94,8 @@ export class OperatingSystemCache {
   }
 
   /**
-   * pread of a page: 0 if the cache has it, otherwise how many pages the disk is asked for in one
-   * request: 1, or what the reader's read-ahead adds. They are in the cache from now on.
+   * Reads a page (pread). Returns 0 on a hit. Otherwise returns the size in pages of the disk
+   * request, which is 1 plus any read-ahead, and caches those pages.
    */
   read(page: Page, readAhead?: ReadAhead): number {
     const slot = this.table.find(page);
@@ -113,7 +112,7 @@ export class OperatingSystemCache {
     return pages;
   }
 
-  /** pwrite of a whole page: nothing need be read for it. Writing is no use of a page. */
+  /** Writes a whole page (pwrite), which needs no read and does not count as a reference. */
   write(page: Page, now: number): void {
     const slot = this.table.find(page);
     this.dirty.add(slot >= 0 ? slot : this.bringIn(page), page, now);
@@ -124,12 +123,12 @@ export class OperatingSystemCache {
     return this.table.find(page) >= 0;
   }
 
-  /** fsync of a relation file: all its segments. What the disk must be given. */
+  /** Fsyncs all segments of a relation file. Returns the pages to write to disk. */
   fsync(file: number): WriteBack {
     return this.written(this.dirty.takeFile(file));
   }
 
-  /** sync_file_range: a writer's hint to begin writing these; what of them was still dirty. */
+  /** Starts write-back of `pages` (sync_file_range). Returns those that were still dirty. */
   startWriteBack(pages: readonly Page[]): WriteBack {
     const dirty = pages.filter((page) => {
       const slot = this.table.find(page);
@@ -143,7 +142,9 @@ export class OperatingSystemCache {
     return this.written(this.dirty.takeDue(now, this.capacity));
   }
 
-  /** A writer is held up (balance_dirty_pages): half-way between the two dirty limits. */
+  /**
+   * Whether writers are throttled (balance_dirty_pages): above the midpoint of the dirty limits.
+   */
   get throttlesWriters(): boolean {
     return this.dirty.throttles(this.capacity);
   }
@@ -165,8 +166,9 @@ export class OperatingSystemCache {
   }
 
   /**
-   * A cache in service: the hottest pages that fit, hottest first, as much of them active as the
-   * lists' ratio allows. Pages that stay in shared buffers are not read here, so they are cold.
+   * Fills the cache with as many of `pages` (hottest first) as fit, making as many active as the
+   * list ratio allows. Pages that stay in shared buffers are never read here, so they count as
+   * cold.
    */
   warm(pages: ArrayLike<Page>): void {
     this.forgetAll();
@@ -243,7 +245,7 @@ export class OperatingSystemCache {
     return this.age - this.agesAtEviction[shadow]! <= this.active;
   }
 
-  /** Room for one page: the tail of the inactive list, once that is long enough. */
+  /** Evicts the first clean page from the tail of the inactive list, and returns its slot. */
   private reclaim(): number {
     for (let left = this.capacity; left > 0; left--) {
       while (this.inactiveIsLow()) this.deactivate(this.lists.tail(ACTIVE_LIST));
@@ -260,7 +262,7 @@ export class OperatingSystemCache {
     return this.lists.length(INACTIVE_LIST) * inactiveRatio(this.used) < this.active;
   }
 
-  /** The referenced flag stays, so the next read takes the page back. */
+  /** Moves a page to the inactive list. It stays referenced, so the next read reactivates it. */
   private deactivate(slot: number): void {
     this.states[slot]! &= ~ACTIVE;
     this.lists.move(slot, INACTIVE_LIST);
@@ -296,7 +298,7 @@ export class OperatingSystemCache {
     this.used--;
   }
 
-  /** What has reached the disk and was waited for by reclaim is the next to go. */
+  /** Moves written pages that reclaim had skipped to the tail of the inactive list. */
   private written(what: WriteBack): WriteBack {
     for (const page of what.pages) {
       const slot = this.table.find(page);
@@ -314,7 +316,7 @@ export class OperatingSystemCache {
   }
 }
 
-/** How many times as long as the inactive list the active one may be: above 1 GB sqrt(10 x GB). */
+/** The maximum ratio of active to inactive pages: sqrt(10 x size in GB) above 1 GB, else 1. */
 function inactiveRatio(pages: number): number {
   const gigabytes = Math.floor(pages / GIB_PAGES);
   return gigabytes > 0 ? Math.floor(Math.sqrt(10 * gigabytes)) : 1;

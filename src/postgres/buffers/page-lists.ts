@@ -34,7 +34,7 @@ export class PageLists {
     return this.previous[list]! - this.lengths.length;
   }
 
-  /** To the head of a list; it is in none yet. */
+  /** Adds a member that is in no list to the head of `list`. */
   add(member: number, list: number): void {
     const at = member + this.lengths.length;
     if (at >= this.next.length) this.makeRoom(2 * at);
@@ -45,7 +45,7 @@ export class PageLists {
     this.unlink(member + this.lengths.length);
   }
 
-  /** From the list that it is in to the head of one. */
+  /** Moves a member from its current list to the head of `list`. */
   move(member: number, list: number): void {
     const at = member + this.lengths.length;
     this.unlink(at);

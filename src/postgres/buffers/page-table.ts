@@ -3,36 +3,35 @@ import { blockOf, fileOf, type Page, pageOf } from './page.ts';
 import { ScatteredPages } from './scattered-pages.ts';
 
 /**
- * Where a page is: what the mapping hash of the buffer pool (buf_table.c) answers, from pages to
- * small numbers.
+ * A map from pages to small integers, standing in for the buffer mapping table (buf_table.c).
  *
- * Most files are not much larger than what is there of them. Each of these has a list by block, so
- * that a look-up goes straight to its memory, and the processor need not wait for that before it
- * goes on: with 16 GB of buffers that is half of what a hash costs, or less. All lists together
- * have four places for each page that there is room for; a file for which that is not enough is
- * kept in a hash. The first place of a list counts its pages: one without any is given back.
+ * Most files are not much larger than their cached part. Each such file gets an array indexed by
+ * block, so a lookup is one memory access that the CPU can overlap with other work; with 16 GB of
+ * buffers it costs at most half as much as hashing. All arrays together may have four slots per
+ * page of capacity, and a file that does not fit goes into a hash table. An array's first slot
+ * counts its pages, and an empty array is released.
  */
 const PLACES = 4;
-/** Places that any table may have, however small. */
+/** The minimum slot budget, however small the table. */
 const LEAST_PLACES = 1 << 16;
 const FIRST_PLACES = 64;
-/** Files are numbered in groups: each server has some thousands, of which few are ever used. */
+/** Files are indexed in groups, because each server has thousands of numbers and uses few. */
 const GROUP_BITS = 8;
 const GROUP = 1 << GROUP_BITS;
 
-/** Of a file of which no page is there, and of one whose pages are in the hash. */
+/** Markers for a file with no cached page, and for a file whose pages are in the hash table. */
 const NO_LIST = new Int32Array(0);
 const SCATTERED = new Int32Array(0);
 const NO_LISTS = Array<Int32Array>(GROUP).fill(NO_LIST); // never written
 
 export class PageTable {
-  /** By file, in groups; at a block plus 1 its page's number plus 1. */
+  /** Arrays by file group and file. The slot at block + 1 holds the page's value + 1. */
   private lists: Int32Array[][] = [];
   private readonly scattered = new ScatteredPages();
   private readonly mostPlaces: number;
   private places = 0;
 
-  /** Of at most so many pages. */
+  /** Creates a table for at most `pages` pages. */
   constructor(pages: number) {
     this.mostPlaces = Math.max(LEAST_PLACES, PLACES * pages);
   }
@@ -47,7 +46,7 @@ export class PageTable {
     this.scattered.clear();
   }
 
-  /** The number of a page, or -1. */
+  /** The value stored for a page, or -1. */
   find(page: Page): number {
     const list = this.listOf(fileOf(page));
     const place = blockOf(page) + 1;
@@ -55,7 +54,7 @@ export class PageTable {
     return list === SCATTERED ? this.scattered.find(page) : -1;
   }
 
-  /** Enters a page that is not in. */
+  /** Inserts a page, which must be absent. */
   insert(page: Page, number: number): void {
     const place = blockOf(page) + 1;
     const list = this.listOf(fileOf(page));
@@ -66,7 +65,7 @@ export class PageTable {
     else this.insertFurther(page, number, list);
   }
 
-  /** Takes out a page that is in. */
+  /** Removes a page, which must be present. */
   remove(page: Page): void {
     const file = fileOf(page);
     const list = this.listOf(file);
@@ -77,7 +76,7 @@ export class PageTable {
     }
   }
 
-  /** How many pages are in, of each file that has any. */
+  /** The number of pages of each file that has any. */
   pagesByFile(): Map<number, number> {
     const files = this.scattered.pagesByFile();
     this.lists.forEach((group, number) => {
@@ -94,7 +93,9 @@ export class PageTable {
     return group === undefined ? NO_LIST : group[file & (GROUP - 1)]!;
   }
 
-  /** Beyond the file's list: that grows, or becomes part of the hash. */
+  /**
+   * Inserts beyond the end of a file's array, by growing it or moving the file to the hash table.
+   */
   private insertFurther(page: Page, number: number, list: Int32Array): void {
     const file = fileOf(page);
     const place = blockOf(page) + 1;

@@ -17,7 +17,7 @@ const IN_FILES = 1 / BLOCKS;
 /** Relation file number times 2^32, plus the block. File numbers are below 2^21. */
 export type Page = number;
 
-/** What a buffer holds that holds no page. */
+/** The page of an empty buffer. */
 export const NO_PAGE: Page = -1;
 
 export function pageOf(file: number, block: number): Page {
@@ -33,7 +33,7 @@ export function blockOf(page: Page): number {
   return page >>> 0;
 }
 
-/** 32 bits in which every bit of file and block counts (xorshift and multiply, three rounds). */
+/** A 32-bit hash of file and block (three rounds of xorshift and multiply). */
 export function hashOf(file: number, block: number): number {
   let h = Math.imul(block, 0x9e3779b1) ^ Math.imul(file + 0x7f4a7c15, 0x85ebca6b);
   h = Math.imul(h ^ (h >>> 15), 0x2c1b3c6d);

@@ -1,14 +1,13 @@
 /**
- * How many pages a scan has on order beyond the one that it is looking at, and how many blocks go
- * into one read.
+ * Prefetch rules by scan kind and version: how many reads a scan has in flight, and how many blocks
+ * go into one read.
  *
- * Up to version 16 most scans read a page at a time and leave reading ahead to the operating
- * system; a bitmap heap scan gives it advice (posix_fadvise). From 17 on a read stream looks ahead
- * and combines neighbouring blocks into one read; in 18 its reads are asynchronous, by workers or
- * io_uring, and the submitter waits only for the page that it needs next (read_stream.c, aio.h).
+ * Up to version 16 most scans read one page at a time and rely on the operating system's
+ * read-ahead; a bitmap heap scan uses posix_fadvise. Since 17 a read stream looks ahead and
+ * combines adjacent blocks into one read. In 18 its reads are asynchronous, through workers or
+ * io_uring, and the scan waits only for the page it needs next (read_stream.c, aio.h).
  *
- * Kept: who prefetches in which version, defaults, distances. Left out: how a stream's distance
- * grows and shrinks with hits and misses.
+ * Left out: a stream's distance growing and shrinking with misses and hits.
  */
 import { PAGE_BYTES } from './page.ts';
 
@@ -41,7 +40,7 @@ const METHODS: Record<ScanKind, readonly (readonly [since: number, PrefetchMetho
   recovery: [[15, 'advice']],
 };
 
-/** Which setting bounds the reads on order. */
+/** The scans limited by maintenance_io_concurrency instead of effective_io_concurrency. */
 const MAINTENANCE: readonly ScanKind[] = ['analyze', 'vacuum heap', 'vacuum index', 'recovery'];
 
 export interface PrefetchSettings {
@@ -54,9 +53,9 @@ export interface PrefetchSettings {
 
 export interface Prefetch {
   readonly method: PrefetchMethod;
-  /** Reads that may be on order at a time, the one that is waited for included; at least 1. */
+  /** The maximum reads in flight, including the one being waited for; at least 1. */
   readonly concurrency: number;
-  /** Blocks in one read at most. */
+  /** The maximum number of blocks in one read. */
   readonly combine: number;
   /** Whether reads run while the backend works (18), or are only announced to the system. */
   readonly asynchronous: boolean;
@@ -70,7 +69,7 @@ export function prefetchMethod(scan: ScanKind, version: number): PrefetchMethod 
   return method;
 }
 
-/** What a scan does in a version; a sequential read by advice would only disturb read-ahead. */
+/** How a scan prefetches. Sequential scans give no advice, which would disturb read-ahead. */
 export function prefetchOf(scan: ScanKind, settings: PrefetchSettings): Prefetch {
   const { version } = settings;
   const method = prefetchMethod(scan, version);
@@ -90,7 +89,7 @@ export function prefetchOf(scan: ScanKind, settings: PrefetchSettings): Prefetch
  * 0 is never. */
 export const FLUSH_AFTER_PAGES = { checkpointer: 32, bgwriter: 64, backend: 0 } as const;
 
-/** Defaults by version: reads on order at a time (bufmgr.h). */
+/** The default I/O concurrency settings by version (bufmgr.h). */
 export function defaultConcurrency(version: number): { effective: number; maintenance: number } {
   return version >= 18 ? { effective: 16, maintenance: 16 } : { effective: 1, maintenance: 10 };
 }

@@ -1,9 +1,9 @@
 /**
- * One reader's sequential read-ahead in the kernel (mm/readahead.c): the first miss of a sequence
- * asks the disk for two pages, each later one for twice as many as the last, up to 128 KiB.
+ * The kernel's sequential read-ahead for one reader (mm/readahead.c). The first miss of a sequence
+ * reads two pages, and each later miss doubles the window, up to 128 KiB.
  *
- * Kept: when a sequence is recognised and how the window grows. Left out: the marker inside a
- * window that orders the next one before it is used up, which hides a fast disk's latency.
+ * Left out: the marker inside a window that triggers the next read early, which hides a fast disk's
+ * latency.
  */
 import { blockOf, type Page } from './page.ts';
 
@@ -21,20 +21,20 @@ export class ReadAhead {
   private readonly stretch: number;
 
   /**
-   * Of one file, of so many blocks: nothing is read behind its end. `stretch`: where a sample has
-   * all of so many neighbours or none, a window is what is left of them; 0: there is no sample.
+   * Reads never pass `fileBlocks`, the end of the file. `stretch` is the sampling unit in blocks,
+   * or 0 without sampling; with sampling, a window is the rest of the current unit.
    */
   constructor(fileBlocks: number, stretch = 0) {
     this.fileBlocks = fileBlocks;
     this.stretch = stretch;
   }
 
-  /** A page that was there. */
+  /** Records a cache hit. */
   hit(page: Page): void {
     this.last = blockOf(page);
   }
 
-  /** A page that was not: how many the disk is asked for. */
+  /** Records a cache miss. Returns the number of pages to read from disk. */
   miss(page: Page): number {
     const block = blockOf(page);
     const left = Math.max(1, this.fileBlocks - block);
@@ -49,7 +49,7 @@ export class ReadAhead {
     return Math.min(this.window, left);
   }
 
-  /** Who reads a file in order comes to a stretch at its first block. */
+  /** The blocks left in the sampling unit for a sequential reader, which enters it at its start. */
   private leftOf(block: number): number {
     const passed = block % this.stretch;
     const isInOrder = passed === 0 || block === this.last + 1;

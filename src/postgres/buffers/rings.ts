@@ -1,15 +1,14 @@
 /**
- * Buffer rings: a scan that will not come back, a bulk write and a vacuum reuse a few buffers of
- * their own over and over instead of pushing everything else out of the pool
- * (freelist.c:GetAccessStrategy).
+ * Buffer rings. Large scans, bulk writes and vacuum reuse a small set of buffers instead of
+ * evicting the rest of the pool (freelist.c:GetAccessStrategy).
  *
- * Kept: what uses which ring, the sizes by version, the slots. When a slot may be reused, and what
- * a bulk read does with a dirty page, stands in buffer-pool.ts. Left out: the joint position of
- * concurrent scans of one table (synchronize_seqscans).
+ * This file has the ring sizes by kind and version. Slot reuse and the rejection of dirty pages are
+ * in clock-sweep.ts and buffer-pool.ts. Left out: synchronized scans of one table
+ * (synchronize_seqscans).
  */
 import { PAGE_BYTES } from './page.ts';
 
-/** Of big sequential scans, of COPY, of VACUUM and ANALYZE. */
+/** The rings for large sequential scans, for COPY, and for VACUUM and ANALYZE. */
 export type RingKind = 'bulk read' | 'bulk write' | 'vacuum';
 
 /** What the size of a ring depends on; sizes in bytes, as settings.ts resolves them. */
@@ -27,7 +26,7 @@ export interface RingSettings {
 
 const KIB = 1024;
 
-/** Buffers in a ring; 0 when the operation uses the pool like everyone else. */
+/** The number of buffers in a ring; 0 if the operation uses the whole pool. */
 export function ringBuffers(kind: RingKind, settings: RingSettings): number {
   const pool = Math.floor(settings.sharedBuffersBytes / PAGE_BYTES);
   const wanted = Math.floor(ringBytes(kind, settings, pool) / PAGE_BYTES);
@@ -60,7 +59,7 @@ export class BufferRing {
   readonly kind: RingKind;
   readonly buffers: Int32Array;
   current = 0;
-  /** Whether the last victim came out of the slot, and not from the sweep. */
+  /** Whether the last victim came from the ring rather than from the sweep. */
   currentWasInRing = false;
   private readonly parts: BufferRing[] = [];
 
@@ -70,7 +69,7 @@ export class BufferRing {
     this.buffers = new Int32Array(buffers).fill(-1);
   }
 
-  /** Goes on to the next slot and tells which buffer is in it. */
+  /** Moves to the next slot and returns its buffer. */
   advance(): number {
     if (++this.current >= this.buffers.length) this.current = 0;
     return this.buffers[this.current]!;

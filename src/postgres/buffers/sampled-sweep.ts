@@ -1,14 +1,13 @@
 /**
- * Who chooses what goes from a sampled pool (`sampling.ts`): eight clock sweeps, each over the
- * buffers of one part of the sample, so that the parts share nothing. A ring of a scan has one
- * buffer in each part.
+ * Buffer replacement in a sampled pool (`sampling.ts`): eight independent clock sweeps, one for
+ * each part of the sample. A scan's ring has one buffer in each part.
  */
 import { ClockSweep } from './clock-sweep.ts';
 import type { Page } from './page.ts';
 import type { BufferRing } from './rings.ts';
 import { NOT_SAMPLED, PARTS, type PageSample } from './sampling.ts';
 
-/** Buffers that one hand goes over. */
+/** The buffers that one clock hand covers. */
 export interface SweptRange {
   readonly from: number;
   readonly size: number;
@@ -20,7 +19,7 @@ export class SampledSweep {
   private readonly sample: PageSample;
   private readonly perPart: number;
 
-  /** Over the states of PARTS times as many buffers as each part has. */
+  /** Divides the buffers equally among the `PARTS` parts. */
   constructor(states: Int32Array, uses: Uint8Array, sample: PageSample) {
     const size = states.length / PARTS;
     this.sample = sample;
@@ -48,7 +47,7 @@ export class SampledSweep {
     return this.ranges.reduce((sum, { sweep }) => sum + sweep.bytes, 0);
   }
 
-  /** Buffers that may hold a page: all up to here have memory of their own. */
+  /** All buffers count as used, because a sampled pool is allocated in full. */
   get everUsed(): number {
     return this.perPart * PARTS;
   }
@@ -77,7 +76,7 @@ export class SampledSweep {
     sweep.free(buffer - from);
   }
 
-  /** Which pages of all go into each range, as many as it has buffers. */
+  /** Assigns `pages` to their ranges in order, until each range is full. */
   share(pages: ArrayLike<Page>): Page[][] {
     const shares = this.ranges.map((): Page[] => []);
     for (let rank = 0; rank < pages.length; rank++) {
@@ -87,7 +86,7 @@ export class SampledSweep {
     return shares;
   }
 
-  /** All memory is there from the beginning. */
+  /** Never called, because a sampled pool is allocated in full. */
   moveTo(): void {
     throw new Error('a sampled pool does not grow');
   }

@@ -1,23 +1,22 @@
 /**
- * Memory too large to simulate page by page, by spatial sampling (SHARDS: Waldspurger, Park,
- * Garthwaite, Ahmad, "Efficient MRC Construction with SHARDS", FAST 2015): of all pages those whose
- * hash falls below a threshold are followed, in caches that are smaller in the same proportion.
- * What becomes of the others is drawn. Of their file the misses are as many for each access as in
- * the sample, for as many accesses as the sample should have had (SHARDS-adj, section 3.3 there):
- * a root page that happens to be outside is hit as it should be, one inside weighs no more.
+ * Spatial sampling, for memory too large to simulate page by page (SHARDS: Waldspurger, Park,
+ * Garthwaite, Ahmad, "Efficient MRC Construction with SHARDS", FAST 2015). Only pages whose hash is
+ * below a threshold are simulated, in proportionally smaller caches. For other pages the outcome is
+ * drawn at random. The miss probability is the file's sampled misses divided by its expected number
+ * of sampled accesses (SHARDS-adj, section 3.3), so a hot root page does not bias the result
+ * whether or not it is sampled.
  *
- * The sample is taken in eight parts that share nothing, each with a cache of its own. The spread
- * between the eight estimates is the error, whatever its causes: which pages were sampled, and how
- * much of the cache they needed. Sampled accesses can be more or fewer than expected because of a
- * few hot pages, in the sample or not, and then the difference is hits; or because of many cold
- * ones, and then what it is shows in the parts, of which some had more accesses than others (a
- * regression). Both are reckoned. The estimate is the one with less spread; its error is the larger
- * of the two, as the smaller one would promise too much.
+ * The sample has eight independent parts, each with its own cache. The spread of their estimates
+ * gives the error, which covers both the choice of pages and their share of the cache. Sampled
+ * accesses may differ from the expected number because of a few hot pages, in which case the
+ * difference is all hits; or because of many cold pages, in which case a regression over the parts
+ * corrects for it. Both estimates are computed. The one with less spread is reported, with the
+ * larger of the two errors, because the smaller would be overconfident.
  *
- * With ten thousand sampled pages the estimate was within 0.02 of the full pool's hit ratio in 97
- * to 99 of 100 samples, and within its own error in 99 of 100 (1,800 samples, six laws and sizes).
- * Neighbours are sampled together, so that reads ahead and write-back find their runs; what counts
- * then is how many stretches there are.
+ * With ten thousand sampled pages, the estimate was within 0.02 of the full pool's hit ratio in 97
+ * to 99 % of samples, and within its own error in 99 % (1,800 samples, six distributions and
+ * sizes). Adjacent pages are sampled together so that read-ahead and write-back see runs; accuracy
+ * then depends on the number of runs.
  *
  * Left out: thresholds that fall as memory fills (fixed-size SHARDS).
  */
@@ -25,31 +24,31 @@ import { blockOf, fileOf, hashOf, type Page } from './page.ts';
 
 /** Parts of a sample. */
 export const PARTS = 8;
-/** Student's t at 99 %: of a mean of eight (7 degrees of freedom), of a line through eight (6). */
+/** Student's t at 99 %, for a mean of eight (7 degrees of freedom) and a regression line (6). */
 const T_MEAN = 3.4995;
 const T_LINE = 3.7074;
 
 /** `partOf` a page that is not in the sample. */
 export const NOT_SAMPLED = -1;
 
-/** A share of all accesses, and how far from the true one it is at most, in 99 of 100 samples. */
+/** An estimated share of all accesses, with a 99 % bound on its error. */
 export interface Estimate {
   readonly share: number;
   readonly error: number;
 }
 
 export interface SampleSettings {
-  /** One of so many pages is followed: a whole number. */
+  /** One page in `oneOf` is simulated. Must be an integer. */
   readonly oneOf: number;
   /** Levels at which an access can end: 2 for a pool alone, 3 with the system's cache. */
   readonly levels: number;
-  /** So many neighbouring blocks are in the sample together: a power of 2. */
+  /** The number of adjacent blocks that are sampled together; a power of 2. */
   readonly stretch: number;
-  /** Where pages are found of whose file nothing has been seen yet; 0 is the fastest. */
+  /** The level assumed for a file with no accesses yet; 0 is the fastest. */
   readonly first: number;
 }
 
-/** What is known of the pages of a file. */
+/** The access history of one file. */
 interface FileHistory {
   /** Sampled accesses, by the level at which they ended. */
   readonly seen: Float64Array;
@@ -57,15 +56,15 @@ interface FileHistory {
   others: number;
 }
 
-/** Accesses that the sample should have had of a file, after which older ones count half. */
+/** A file's history is halved when its expected sampled accesses reach this number. */
 const MEMORY = 16_384;
-/** What is assumed of a file at first weighs as much as so many sampled accesses. */
+/** The weight of the initial assumption about a file, in sampled accesses. */
 const ASSUMED = 4;
 
 export class PageSample {
   readonly oneOf: number;
   readonly levels: number;
-  /** All accesses, then sampled ones by part and level: a copy of it is a point to count from. */
+  /** All accesses, then sampled accesses by part and level. A copy can be passed to `estimate`. */
   readonly counts: Float64Array;
   private readonly settings: SampleSettings;
   private readonly threshold: number;
@@ -95,8 +94,8 @@ export class PageSample {
   }
 
   /**
-   * A page outside is accessed, or so many neighbours that fare alike: the level at which they are
-   * found, as `uniform` (0 to 1) draws it.
+   * Draws the level at which an unsampled page, or a run of `pages` adjacent ones, is found.
+   * `uniform` is a random number from 0 to 1.
    */
   draw(page: Page, uniform: number, pages = 1): number {
     this.counts[0]! += pages;
@@ -112,7 +111,7 @@ export class PageSample {
     return 0;
   }
 
-  /** The share of accesses since `counts` were `since` that ended at a level. */
+  /** Estimates the share of accesses that ended at `level`, after the `counts` snapshot `since`. */
   estimate(level: number, since?: Float64Array): Estimate {
     const counts = since ? this.counts.map((count, i) => count - since[i]!) : this.counts;
     const expected = counts[0]! / this.oneOf / PARTS;
@@ -156,7 +155,7 @@ function mean(values: readonly number[]): number {
   return sum(values) / values.length;
 }
 
-/** The sum of products of two rows of numbers, each less its mean. */
+/** The sum of products of two series' deviations from their means. */
 function products(a: readonly number[], b: readonly number[]): number {
   const [meanA, meanB] = [mean(a), mean(b)];
   return a.reduce((total, value, i) => total + (value - meanA) * (b[i]! - meanB), 0);
@@ -167,7 +166,7 @@ function meanOf(shares: readonly number[]): Estimate {
   return { share: mean(shares), error: T_MEAN * Math.sqrt(variance / PARTS) };
 }
 
-/** The line of shares over accesses, where accesses are as many as expected. */
+/** Regresses shares on relative access counts, and evaluates the line at the expected count, 1. */
 function lineAtOne(accesses: readonly number[], shares: readonly number[]): Estimate {
   const spread = products(accesses, accesses);
   if (spread === 0) return meanOf(shares); // no line can be drawn

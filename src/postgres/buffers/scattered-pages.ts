@@ -1,10 +1,10 @@
 import { blockOf, fileOf, hashOf, type Page } from './page.ts';
 
 /**
- * Where pages are of files of which little is there: a hash from pages to small numbers, by linear
- * probing with backward-shift deletion at a load of at most one half, whereafter it doubles. Eight
- * neighbouring blocks share a slot, which has their key and their numbers side by side. Where no
- * two pages are neighbours it is 80 bytes a page.
+ * A hash table from pages to small integers, for files of which few pages are cached. It uses
+ * linear probing with backward-shift deletion, and doubles above a load of one half. Eight adjacent
+ * blocks share a slot, which holds their key and values together. If no pages are adjacent, it
+ * takes 80 bytes per page.
  */
 const FIRST_BITS = 6;
 /** Blocks that share a slot; a power of 2. */
@@ -21,7 +21,7 @@ export class ScatteredPages {
   private mask = 0;
   private shift = 0; // the upper bits of a hash are the home slot
   private used = 0;
-  /** Where the last page was entered or taken out: its neighbours are the likeliest to follow. */
+  /** The slot of the last insert or removal, since adjacent pages are likely to follow. */
   private last = 0;
 
   constructor() {
@@ -37,7 +37,7 @@ export class ScatteredPages {
     this.used = 0;
   }
 
-  /** The number of a page, or -1. */
+  /** The value stored for a page, or -1. */
   find(page: Page): number {
     const { slots, mask } = this;
     const file = fileOf(page);
@@ -55,7 +55,7 @@ export class ScatteredPages {
     }
   }
 
-  /** Enters a page that is not in. */
+  /** Inserts a page, which must be absent. */
   insert(page: Page, number: number): void {
     const file = fileOf(page);
     const group = blockOf(page) >>> BITS_WITHIN;
@@ -71,7 +71,7 @@ export class ScatteredPages {
     this.slots[at + NUMBERS + (blockOf(page) & WITHIN)] = number + 1;
   }
 
-  /** Takes out a page that is in. */
+  /** Removes a page, which must be present. */
   remove(page: Page): void {
     const { slots } = this;
     const at = this.placeOf(fileOf(page), blockOf(page) >>> BITS_WITHIN);
@@ -81,7 +81,7 @@ export class ScatteredPages {
     this.close(at / SLOT);
   }
 
-  /** How many pages are in, of each file that has any. */
+  /** The number of pages of each file that has any. */
   pagesByFile(): Map<number, number> {
     const { slots } = this;
     const files = new Map<number, number>();
@@ -94,7 +94,7 @@ export class ScatteredPages {
     return files;
   }
 
-  /** Where the slot of a key begins, or the one in which it would be entered. */
+  /** The offset of a key's slot, or of the empty slot where it would be inserted. */
   private placeOf(file: number, group: number): number {
     const { slots, mask, last } = this;
     if (slots[last] === file + 1 && slots[last + 1] === group) return last;
@@ -110,13 +110,13 @@ export class ScatteredPages {
     }
   }
 
-  /** What was pushed on by a slot that is empty now moves back. */
+  /** Closes the gap at an emptied slot by shifting displaced entries back. */
   private close(empty: number): void {
     const { slots, mask } = this;
     let hole = empty;
     for (let slot = (hole + 1) & mask; slots[SLOT * slot] !== EMPTY; slot = (slot + 1) & mask) {
       const home = hashOf(slots[SLOT * slot]! - 1, slots[SLOT * slot + 1]!) >>> this.shift;
-      if (((slot - home) & mask) < ((slot - hole) & mask)) continue; // not so early
+      if (((slot - home) & mask) < ((slot - hole) & mask)) continue; // its home is after the hole
       for (let i = 0; i < SLOT; i++) slots[SLOT * hole + i] = slots[SLOT * slot + i]!;
       hole = slot;
     }

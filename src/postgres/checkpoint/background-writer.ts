@@ -1,10 +1,10 @@
 /**
- * The bgwriter process (bgwriter.c:BackgroundWriterMain): a cycle every bgwriter_delay in which it
- * writes what the clock hand is about to need (`buffers/bgwriter.ts`), and a record of running
- * transactions every 15 s if WAL that matters was written since.
+ * The bgwriter process (bgwriter.c:BackgroundWriterMain). Every bgwriter_delay it writes dirty
+ * buffers just ahead of the clock hand (`buffers/bgwriter.ts`). Every 15 s it logs the running
+ * transactions if important WAL was written since.
  *
- * When nothing is allocated it hibernates for 50 delays, until the next allocation. Postgres runs
- * it on standbys too; here it starts there with the first connection.
+ * Without buffer allocations it hibernates for 50 delays, or until the next allocation. As in
+ * Postgres, it also runs on standbys.
  */
 import { type Nanoseconds, type Process, Signal } from '../../kernel/index.ts';
 import { LOG_SNAPSHOT_INTERVAL } from '../buffers/bgwriter.ts';
@@ -26,14 +26,14 @@ export class BackgroundWriterProcess {
     this.server = server;
   }
 
-  /** Starts the process, unless it runs. */
+  /** Starts the process if it is not running. */
   start(): void {
     if (this.runs) return;
     this.runs = true;
     this.server.host.spawn(this.run(), this.server.group);
   }
 
-  /** It has ended with all processes. */
+  /** Resets the state after all server processes have ended. */
   crash(): void {
     this.runs = false;
     this.server.storage.pool.sweep.onAllocation = null;

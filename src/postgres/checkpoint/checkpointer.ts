@@ -1,16 +1,17 @@
 /**
- * The checkpointer process: when a checkpoint comes, its steps, and on a standby restartpoints
+ * The checkpointer process: checkpoint scheduling and steps, and restartpoints on a standby
  * (checkpointer.c:CheckpointerMain, xlog.c:CreateCheckPoint, CreateRestartPoint).
  *
- * A checkpoint comes `checkpoint_timeout` after the last one's start, if WAL that matters was
- * written since; when the WAL since the redo pointer reaches CheckPointSegments
- * (xlog.c:CalculateCheckpointSegments, XLogCheckpointNeeded); and on request. It fixes the redo
- * pointer, waits for commits that are under way, writes and fsyncs (`phases.ts`), inserts its
- * record, and when that is on disk the control file points to it: a crash before goes back to the
- * checkpoint before. A restartpoint does the same at a checkpoint record that was replayed.
+ * A checkpoint starts `checkpoint_timeout` after the previous start, if important WAL was written
+ * since; when the WAL since the redo pointer reaches CheckPointSegments
+ * (xlog.c:CalculateCheckpointSegments, XLogCheckpointNeeded); and on request. It sets the redo
+ * pointer, waits for commits in progress, writes and fsyncs pages (`phases.ts`), and flushes its
+ * record. Only then does the control file point to it; an earlier crash recovers from the previous
+ * checkpoint. A restartpoint writes the pages that replay dirtied, and uses the redo pointer of the
+ * last replayed checkpoint record.
  *
- * What replay has made dirty on a standby a restartpoint writes. Left out: `checkpoint_warning`; of
- * what log_checkpoints says only the beginning of those that max_wal_size brings early is told.
+ * Left out: `checkpoint_warning`, and all log_checkpoints messages except the start of checkpoints
+ * triggered by max_wal_size.
  */
 import { type Nanoseconds, type Process, SECOND, Signal } from '../../kernel/index.ts';
 import type { Lsn } from '../lsn.ts';
@@ -23,9 +24,9 @@ import type { SegmentChanges } from '../wal/segments.ts';
 import { CheckpointPhases, type Pace } from './phases.ts';
 import { logStandbySnapshot } from './running-transactions.ts';
 
-/** A commit that has its record and not yet its place in the commit log is polled so often. */
+/** The polling interval for commits that have a WAL record but are not in the commit log yet. */
 const COMMIT_POLL: Nanoseconds = SECOND / 100;
-/** A restartpoint that finds no new checkpoint record is tried again. */
+/** The retry delay for a restartpoint that finds no new checkpoint record. */
 const RESTARTPOINT_RETRY: Nanoseconds = 15 * SECOND;
 
 const MEBIBYTE = 1 << 20;
@@ -36,7 +37,7 @@ export type CheckpointKind = 'spread' | 'immediate' | 'shutdown';
 interface Request {
   readonly immediate: boolean;
   readonly shutdown: boolean;
-  /** It takes place even if nothing was written since the last. */
+  /** Run the checkpoint even if nothing was written since the last one. */
   readonly force: boolean;
 }
 
@@ -45,7 +46,7 @@ const BY_VOLUME: Request = { immediate: false, shutdown: false, force: false };
 export class Checkpointer {
   timed = 0;
   requested = 0;
-  /** Pages written by its checkpoints, and how long their phases took. */
+  /** Totals over all checkpoints: pages written, and the duration of each phase. */
   buffers = 0;
   writeTime: Nanoseconds = 0;
   syncTime: Nanoseconds = 0;
@@ -61,7 +62,7 @@ export class Checkpointer {
   private wanted: Request | null = null;
   private current: Request | null = null;
   private segmentSeen = 0;
-  /** On a standby: up to where WAL is replayed. */
+  /** The replay position on a standby. */
   private replayedLsn: Lsn = 0;
   private latch: Signal;
   private completed: Signal;
@@ -75,7 +76,7 @@ export class Checkpointer {
     this.completed = new Signal(server.context.sim);
   }
 
-  /** Where redo begins that the last checkpoint, finished or not, has fixed. */
+  /** The redo pointer of the latest checkpoint, which may still be running. */
   get redoLsn(): Lsn {
     return this.server.wal.redoLsn;
   }
@@ -84,14 +85,14 @@ export class Checkpointer {
     this.server.wal.redoLsn = lsn;
   }
 
-  /** Starts the process, unless it runs. */
+  /** Starts the process if it is not running. */
   start(): void {
     if (this.runs) return;
     this.runs = true;
     this.server.host.spawn(this.run(), this.server.group);
   }
 
-  /** Called with each flush or, on a standby, replay: the last segment may be finished. */
+  /** Requests a checkpoint if enough segments are complete. Called after each flush or replay. */
   walGrew(lsn: Lsn): void {
     const segment = segmentOf(lsn);
     if (segment === this.segmentSeen) return;
@@ -101,9 +102,9 @@ export class Checkpointer {
   }
 
   /**
-   * Asks for a checkpoint: CHECKPOINT, shutdown, the end of a recovery, a promotion. One that is
-   * under way does not count, but it hurries if this is immediate. Returns its number for
-   * `yield* finished(number)`.
+   * Requests a checkpoint, for CHECKPOINT, shutdown, end of recovery or promotion. A running
+   * checkpoint does not satisfy the request, but stops pacing if the request is immediate. Returns
+   * a number for `yield* finished(number)`.
    */
   request(kind: CheckpointKind = 'immediate'): number {
     const shutdown = kind === 'shutdown';
@@ -111,7 +112,7 @@ export class Checkpointer {
     return this.started + 1;
   }
 
-  /** CHECKPOINT: a session waits for one of its own. */
+  /** The CHECKPOINT statement: requests an immediate checkpoint and waits for it. */
   *checkpointNow(): Generator<undefined, null, undefined> {
     yield* this.finished(this.request());
     return null;
@@ -123,20 +124,20 @@ export class Checkpointer {
     while (this.done < number && this.incarnation === incarnation) yield this.completed.wait();
   }
 
-  /** WAL is replayed up to here, and restartpoints may be at checkpoint records before. */
+  /** Reports the replay position. Restartpoints may use checkpoint records up to it. */
   replayed(lsn: Lsn): void {
     this.replayedLsn = lsn;
     this.walGrew(lsn);
   }
 
-  /** The redo pointer becomes another's: a copy's source's, or that of a clean end. */
+  /** Adopts a redo pointer from a copied data directory or a clean shutdown. */
   follow(redoLsn: Lsn): void {
     if (redoLsn === this.completedRedoLsn && redoLsn === this.redoLsn) return;
     this.redoLsn = redoLsn;
     this.server.wal.checkpointed(this.complete(redoLsn), redoLsn);
   }
 
-  /** All processes have ended: the next recovery begins where the control file says. */
+  /** Resets the state after a crash. Recovery starts at the control file's redo pointer. */
   crash(): void {
     const { branch, insertLsn } = this.server.wal;
     const isLost = this.completedRedoLsn > insertLsn; // with fsync = off
@@ -219,8 +220,8 @@ export class Checkpointer {
   }
 
   /**
-   * CheckPointGuts. Returns what slots needed at its start: only that much of them is on disk, so
-   * only that much WAL may go at its end.
+   * CheckPointGuts. Returns the slots' restart LSN as saved at the start. Only WAL before that
+   * durable position may be removed at the end.
    */
   private *writeOut(phases: CheckpointPhases, shutdown: boolean) {
     const { wal, slots, storage } = this.server;
@@ -230,7 +231,7 @@ export class Checkpointer {
     return slotsLsn;
   }
 
-  /** As pg_stat_checkpointer has it: one that is skipped for want of WAL counts, too. */
+  /** Counts a checkpoint as pg_stat_checkpointer does, including one skipped for lack of WAL. */
   private count(): void {
     if (this.current === null) this.timed++;
     else this.requested++;
@@ -247,7 +248,7 @@ export class Checkpointer {
     context.events.checkpoint.emit(index, redoLsn, this.current === null ? 0 : 1);
   }
 
-  /** The control file has it: redo would begin here, and WAL before may go. */
+  /** Updates the control file, then recycles or removes the WAL that is no longer needed. */
   private *end(redoLsn: Lsn, phases: CheckpointPhases, slotsLsn: Lsn) {
     const { host, settings, context, index, slots, wal } = this.server;
     const { buffers, writeTime, syncTime } = phases;
@@ -261,7 +262,7 @@ export class Checkpointer {
     context.events.checkpointCompleted.emit(index, buffers, writeTime, syncTime);
   }
 
-  /** Each file of WAL that was renamed, removed or made is durable before the next goes. */
+  /** Fsyncs each renamed, removed or created WAL file in turn. */
   private *settle(files: SegmentChanges): Generator<undefined, void, undefined> {
     const { host, settings } = this.server;
     if (!settings.fsync) return;
@@ -269,7 +270,7 @@ export class Checkpointer {
     if (files.filled > 0) yield host.disk.fsync(files.filled);
   }
 
-  /** Returns the redo pointer that stood there before. */
+  /** Makes `redoLsn` the control file's redo pointer and returns the previous one. */
   private complete(redoLsn: Lsn): Lsn {
     const prior = this.completedRedoLsn;
     this.completedRedoLsn = redoLsn;
@@ -277,7 +278,7 @@ export class Checkpointer {
     return prior;
   }
 
-  /** Transactions that have inserted their commit record and wait for its flush (delayChkpt). */
+  /** Waits for transactions whose commit record is inserted but not yet flushed (delayChkpt). */
   private *commitsUnderWay(): Generator<undefined, void, undefined> {
     const { wal, context } = this.server;
     const upTo = Math.min(wal.requested, this.redoLsn);

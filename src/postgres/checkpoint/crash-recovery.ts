@@ -1,23 +1,21 @@
 /**
- * Crash recovery (xlog.c:StartupXLOG, xlogrecovery.c): what the system's cache holds is made
- * durable (recovery_init_sync_method), then one process replays WAL from the redo pointer to its
- * end, on one core. The end-of-recovery checkpoint writes what that made dirty; it is whoever
- * starts the server that asks for it.
+ * Crash recovery (xlog.c:StartupXLOG, xlogrecovery.c). Dirty data in the page cache is fsynced
+ * first (recovery_init_sync_method). One process then replays WAL from the redo pointer to the end,
+ * on one core. The caller requests the end-of-recovery checkpoint that writes the dirtied pages.
  *
- * Kept: processor time by the byte; pages that changed since the redo pointer come into shared
- * buffers, dirty, in the order of their last changes. Those of which WAL has no image are read:
- * from the system's cache after a crash of the server, at random from the disk after a loss of
- * power; from version 15 on as many at a time as maintenance_io_concurrency says
- * (recovery_prefetch).
- * Where pages are sampled, each of the sample is read as often as it stands for another.
- * Left out: files that are clean (their fsync takes microseconds), reading the WAL itself.
+ * CPU time is proportional to WAL bytes. Pages changed since the redo pointer enter shared buffers
+ * dirty, in the order of their last change. Those without a full-page image are read: from the page
+ * cache after a server crash, or by random disk reads after a power failure. Since version 15 up to
+ * maintenance_io_concurrency of them are prefetched (recovery_prefetch). With sampling, each read
+ * is repeated `oneOf` times. Left out: fsyncs of clean files (microseconds each), and reading the
+ * WAL itself.
  */
 import type { Nanoseconds } from '../../kernel/index.ts';
 import { PAGE_BYTES, type Page } from '../buffers/page.ts';
 import type { Lsn } from '../lsn.ts';
 import type { Server } from '../server.ts';
 
-/** xlogprefetcher.c: it looks ahead for so many pages for each read that may be on order. */
+/** xlogprefetcher.c: the look-ahead in pages for each read that may be in flight. */
 const PREFETCH_DISTANCE = 4;
 
 export function* redo(server: Server): Generator<undefined, void, undefined> {
@@ -25,7 +23,7 @@ export function* redo(server: Server): Generator<undefined, void, undefined> {
   yield* new Redo(server).run();
 }
 
-/** Nothing is dirty after a loss of power; otherwise all that was written since is on disk then. */
+/** Fsyncs the data files and WAL written before the crash. A power failure leaves nothing dirty. */
 function* syncDataDirectory(server: Server): Generator<undefined, void, undefined> {
   const { storage, settings, wal, host } = server;
   if (settings.fsync && storage.cache.pages.dirty.count > 0) {
@@ -42,9 +40,9 @@ class Redo {
   private readonly server: Server;
   private readonly pages: readonly [page: Page, lsn: Lsn][];
   private readonly perPage: Nanoseconds;
-  /** Reads on order at a time. */
+  /** The maximum number of reads in flight. */
   private readonly concurrency: number;
-  /** When the page at each place of `pages` can be had; 0 if nothing is read from the disk. */
+  /** The time at which each of `pages` is available; 0 if it needs no disk read. */
   private readonly readyAt: Nanoseconds[] = [];
   private onOrder = 0;
   private owed: Nanoseconds;
@@ -86,7 +84,7 @@ class Redo {
     if (owed > 0) yield host.cpu.serve(owed, group);
   }
 
-  /** Orders the pages that come next; without prefetching only the one that is needed now. */
+  /** Issues reads for the next pages, or only for the current one without prefetching. */
   private lookAhead(from: number): void {
     const { readyAt, pages, concurrency } = this;
     const distance = concurrency === 1 ? 1 : PREFETCH_DISTANCE * concurrency;
@@ -109,7 +107,9 @@ class Redo {
     return done;
   }
 
-  /** The first change since the redo pointer bears an image, but for pages of maps. */
+  /**
+   * Whether the page's first change since the redo pointer has a full-page image. Maps have none.
+   */
   private isImaged(page: Page): boolean {
     return this.server.settings.full_page_writes && this.server.storage.isMainFork(page);
   }

@@ -1,12 +1,12 @@
 /**
- * How fast a checkpoint goes (checkpointer.c:CheckpointWriteDelay, IsCheckpointOnSchedule): after
- * every page it compares how far it is with how much of checkpoint_timeout has passed and how much
- * of the WAL until the next checkpoint has been written, both scaled by
- * checkpoint_completion_target; ahead of both it naps for 100 ms, behind either it goes on.
+ * Checkpoint pacing (checkpointer.c:CheckpointWriteDelay, IsCheckpointOnSchedule). After each page,
+ * the checkpointer scales its progress by checkpoint_completion_target and compares it with the
+ * elapsed fraction of checkpoint_timeout and of the WAL allowed until the next checkpoint. If it is
+ * ahead of both, it sleeps for 100 ms.
  *
- * Kept: that, with the start of the time taken in whole seconds, as Postgres does (a checkpoint by
- * volume is over up to a second early). Pages between two naps are counted at once, for the
- * instant at which they begin, so that they cost no event each.
+ * The start time is rounded down to whole seconds, as in Postgres, so a checkpoint can finish up to
+ * a second early. The pages between two sleeps are computed in one step, so they do not cost an
+ * event each.
  */
 import { MILLISECOND, type Nanoseconds, SECOND } from '../../kernel/index.ts';
 import { type Lsn, WAL_SEGMENT_BYTES } from '../lsn.ts';
@@ -27,10 +27,12 @@ export class CheckpointSchedule {
   private readonly walBytes: number;
   private readonly startAt: Nanoseconds;
   private readonly startLsn: Lsn;
-  /** How much of the schedule is over, by whatever is further (ckpt_cached_elapsed). */
+  /**
+   * The elapsed fraction of the schedule, by time or WAL, whichever is more (ckpt_cached_elapsed).
+   */
   private elapsed = 0;
 
-  /** Of a checkpoint that starts now; a restartpoint counts by what is replayed. */
+  /** The schedule of a checkpoint that starts now. For a restartpoint, `lsn` is the replay LSN. */
   constructor(settings: PacingSettings, now: Nanoseconds, lsn: Lsn) {
     this.target = settings.checkpoint_completion_target;
     this.timeout = settings.checkpoint_timeout;
@@ -39,13 +41,13 @@ export class CheckpointSchedule {
     this.startLsn = lsn;
   }
 
-  /** Whether a checkpoint that has done so many of its pages may sleep. */
+  /** Whether a checkpoint that has written `done` of `total` pages may sleep. */
   isAhead(done: number, total: number, now: Nanoseconds, lsn: Lsn): boolean {
     this.observe(now, lsn);
     return this.isOnSchedule(done, total);
   }
 
-  /** How many pages more until it is ahead, or until there are no more; at least one. */
+  /** The pages to write until the checkpoint is ahead of schedule or finished; at least one. */
   pagesUntilAhead(done: number, total: number, now: Nanoseconds, lsn: Lsn): number {
     this.observe(now, lsn);
     if (this.target === 0) return this.elapsed > 0 ? total - done : 1;

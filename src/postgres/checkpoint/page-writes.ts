@@ -1,15 +1,15 @@
 /**
- * Writing pages out of shared buffers in bulk, as the checkpointer and the bgwriter do
- * (bufmgr.c:SyncOneBuffer, FlushBuffer, ScheduleBufferTagForWriteback).
+ * Bulk writes from shared buffers, for the checkpointer and the bgwriter (bufmgr.c:SyncOneBuffer,
+ * FlushBuffer, ScheduleBufferTagForWriteback).
  *
- * WAL up to a page's LSN is on disk before the page goes to the system's cache. After so many
- * pages (checkpoint_flush_after, bgwriter_flush_after) the system is told to begin with them; that
- * call blocks once the device's queue of requests is full, which is what holds a checkpoint back
- * on a slow disk.
+ * WAL is flushed up to a page's LSN before the page goes to the page cache. After
+ * checkpoint_flush_after or bgwriter_flush_after, the kernel is asked to start write-back. That
+ * call blocks once the device's request queue is full, which is what slows a checkpoint on a slow
+ * disk.
  *
- * Kept: those rules. Pages between two hints go as a group: one wait for WAL, one turn on a core.
- * A page that is changed during that wait goes as it was before, and stays dirty: its changer
- * would have waited for its lock, and have made it dirty again.
+ * The pages between two write-back hints form a group, with one WAL wait and one CPU burst. A page
+ * changed during that wait is written in its old state and stays dirty; in Postgres the backend
+ * would have waited for its lock and then dirtied it again.
  */
 import type { Nanoseconds, ProcessGroup } from '../../kernel/index.ts';
 import { PAGE_BYTES, type Page } from '../buffers/page.ts';
@@ -18,13 +18,13 @@ import type { PageWriter } from '../storage/owner.ts';
 
 /** Requests that a block device's queue holds (BLKDEV_DEFAULT_RQ). */
 export const DEVICE_QUEUE_REQUESTS = 128;
-/** Pages in a group where nothing else ends it: about a tenth of a millisecond. */
+/** The group size without write-back hints: about a tenth of a millisecond of work. */
 const GROUP_PAGES = 64;
 
 export class PageWrites {
-  /** Pages written since it began. */
+  /** Pages written so far. */
   written = 0;
-  /** After how many pages a group ends; of those that are followed, each of which is `oneOf`. */
+  /** The group size in simulated pages, each of which stands for `oneOf` pages. */
   readonly groupPages: number;
   private pending: Page[] = [];
   /** When the device will be done with the last hint's requests. */
@@ -46,7 +46,7 @@ export class PageWrites {
     this.groupPages = this.flushAfterPages || Math.ceil(GROUP_PAGES / oneOf);
   }
 
-  /** Writes those of the buffers that `wants` still names when WAL is flushed. */
+  /** Flushes WAL, then writes those of `buffers[from..to)` for which `wants` is still true. */
   *write(
     buffers: ArrayLike<number>,
     from: number,
@@ -65,7 +65,7 @@ export class PageWrites {
     yield* this.spent(count);
   }
 
-  /** IssuePendingWritebacks: at the end too. */
+  /** Starts write-back of the pending pages (IssuePendingWritebacks). Also call it at the end. */
   *hint(): Generator<undefined, void, undefined> {
     if (this.flushAfterPages === 0) this.pending = [];
     if (this.pending.length === 0) return;

@@ -1,12 +1,13 @@
 /**
- * What a checkpoint does to the disk (bufmgr.c:BufferSync, sync.c:ProcessSyncRequests): it writes
- * the pages that were dirty when it began, by file and block, at the pace of its schedule; then it
- * fsyncs each file that was written to since the checkpoint before, by whomever, without pause.
+ * The write and sync phases of a checkpoint (bufmgr.c:BufferSync, sync.c:ProcessSyncRequests). It
+ * writes the pages that were dirty at its start, sorted by file and block and paced by its
+ * schedule. It then fsyncs, without pauses, every file that any process has written since the
+ * previous checkpoint.
  *
- * Kept: both; a page that somebody else has written meanwhile is passed over and counts as done;
- * writes that come during the fsyncs are the next checkpoint's. Left out: the commit log and its
- * like (a page or two), balancing over tablespaces, a queue of fsync requests that is full; a
- * relation of several gigabytes is one file.
+ * A page that another process has written in the meantime is skipped and counts as done. Writes
+ * during the sync phase belong to the next checkpoint. Left out: the commit log and other SLRUs (a
+ * page or two), balancing over tablespaces, a full fsync request queue, and 1 GB segments (a
+ * relation is one file).
  */
 import type { Nanoseconds, Signal } from '../../kernel/index.ts';
 import type { Lsn } from '../lsn.ts';
@@ -14,7 +15,7 @@ import type { Server } from '../server.ts';
 import { CheckpointSchedule, NAP } from './pacing.ts';
 import { PageWrites } from './page-writes.ts';
 
-/** Who paces a checkpoint: how far the WAL is, whether it hurries, and what ends a nap. */
+/** Inputs for pacing: the WAL position, whether to skip sleeps, and the latch that ends a sleep. */
 export interface Pace {
   position(): Lsn;
   hurries(): boolean;

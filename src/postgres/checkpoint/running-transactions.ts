@@ -4,10 +4,10 @@ import type { Server } from '../server.ts';
 import { RUNNING } from '../wal/contents.ts';
 
 /**
- * The record of running transactions from which a standby can begin to serve queries
- * (standby.c:LogStandbySnapshot); nobody waits for it, the walwriter flushes it. Returns its end.
- * Left out: the record of AccessExclusive locks beside it; a standby that is made from a copy has
- * them from its source (`replication/data-directory.ts`).
+ * Logs the running transactions, which a standby needs before it can serve queries
+ * (standby.c:LogStandbySnapshot). The walwriter flushes the record asynchronously. Returns its end
+ * LSN. Left out: the accompanying record of AccessExclusive locks; a standby created from a copy
+ * takes those from its source (`replication/data-directory.ts`).
  */
 export function logStandbySnapshot({ wal, settings, activeTransactions, procArray }: Server): Lsn {
   if (settings.wal_level === 'minimal') return 0;

@@ -1,26 +1,26 @@
 /**
- * An archive of WAL: what archive_command has put there, and restore_command may fetch. Both are
- * tools of which a latency and a throughput are known, and times at which they fail. One archive
- * serves all servers of a cluster; its files are named by timeline and segment.
+ * A WAL archive, filled by archive_command and read by restore_command. Both commands are modelled
+ * by a latency, a throughput and periods of failure. One archive serves all servers of a cluster;
+ * its files are identified by timeline and segment.
  *
- * Left out: that they expire, and the network and the processor that the tools share with others.
+ * Left out: expiry of files, and the commands' use of shared network and CPU.
  */
 import { MILLISECOND, type Nanoseconds, SECOND } from '../../kernel/index.ts';
 import { WAL_SEGMENT_BYTES } from '../lsn.ts';
 import { type Branch, writerOf } from '../timeline.ts';
 
-/** Where segments go, and how long that takes in either direction. */
+/** The performance of an archive, which is the same in both directions. */
 export interface ArchiveTarget {
-  /** Starting the command, connecting, confirming; all that it takes to hear of no such file. */
+  /** The time to start the command, connect and confirm; also the time to report a missing file. */
   readonly latency: Nanoseconds;
   readonly bytesPerSecond: number;
-  /** From when to when every attempt fails, after its latency. */
+  /** Periods during which every attempt fails, after its latency. */
   readonly failures: readonly { readonly from: Nanoseconds; readonly until: Nanoseconds }[];
 }
 
 /**
- * What a command does of which nothing is known: a tool that compresses on one core and sends the
- * result to an object store over a connection that is open already.
+ * The default: a tool that compresses on one core and sends the result to an object store over an
+ * open connection.
  */
 export const ORDINARY_ARCHIVE: ArchiveTarget = {
   latency: 100 * MILLISECOND,
@@ -41,7 +41,7 @@ export class WalArchive {
     return !this.target.failures.some(({ from, until }) => from <= at && at < until);
   }
 
-  /** How long a command takes that moves so many bytes. */
+  /** The duration of a command that transfers `bytes`. */
   duration(bytes: number): Nanoseconds {
     const { latency, bytesPerSecond } = this.target;
     return Math.round(latency + (bytes / bytesPerSecond) * SECOND);
@@ -56,17 +56,17 @@ export class WalArchive {
     return this.segments.get(branch)?.has(segment) ?? false;
   }
 
-  /** Whether it has a segment of a branch's history. */
+  /** Whether the archive has `segment` from this timeline or the ancestor that wrote it. */
   hasBefore(branch: Branch, segment: number): boolean {
     return this.has(writerOf(branch, (segment + 1) * WAL_SEGMENT_BYTES), segment);
   }
 
-  /** The history file of a timeline, which says where it comes from. */
+  /** Stores a timeline's history file, which names its ancestors. */
   storeHistory(branch: Branch): void {
     this.histories.add(branch);
   }
 
-  /** The branch with this number of which there is a history file. */
+  /** The timeline with this number if its history file is archived; otherwise null. */
   historyOf(timeline: number): Branch | null {
     for (const branch of this.histories) if (branch.timeline === timeline) return branch;
     return null;

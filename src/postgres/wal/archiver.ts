@@ -1,13 +1,12 @@
 /**
- * The archiver: it hands finished segments, one after the other, to archive_command (pgarch.c).
+ * The archiver passes completed segments to archive_command, one at a time and oldest first
+ * (pgarch.c). A new timeline's history file goes before any segment.
  *
- * Kept: one file at a time, oldest first; three attempts a second apart, then a rest until the next
- * segment is finished or a minute has passed; a segment that is not archived stays in pg_wal
- * without limit; archive_timeout, which ends a segment early if something was written to it since
- * the last switch; archiving on a primary, and on a standby that is given `always`. Without a
- * command nothing is archived and everything kept, as Postgres does and warns about.
- * The history file of a new timeline goes before all segments. Left out: the copy of the segment in
- * which timelines part (.partial), backup files, the last cycle at a shutdown.
+ * It makes three attempts a second apart, then sleeps until the next segment is complete or a
+ * minute has passed. Unarchived segments stay in pg_wal without limit. It runs on a primary, and on
+ * a standby with `archive_mode = always`. Without a command, nothing is archived and all WAL is
+ * retained, as in Postgres. archive_timeout is handled in `wal.ts`. Left out: the .partial copy of
+ * the segment in which timelines fork, backup history files, and the last cycle at shutdown.
  */
 import { type Process, SECOND, Signal } from '../../kernel/index.ts';
 import type { ServerContext } from '../context.ts';
@@ -26,9 +25,9 @@ export class Archiver {
   /** pg_stat_archiver: files archived, attempts that failed. */
   archived = 0;
   failed = 0;
-  /** The last segment that is in the archive, or need not be. */
+  /** The last segment that is archived or does not need to be. */
   archivedSegment: number;
-  /** The last one that is finished. */
+  /** The last completed segment. */
   private finishedSegment: number;
   /** Called after each file. */
   onProgress: () => void = () => {};
@@ -58,12 +57,12 @@ export class Archiver {
     this.latch = new Signal(context.sim);
   }
 
-  /** Segments that are finished and not in the archive. */
+  /** The number of completed segments waiting to be archived. */
   get backlog(): number {
     return this.isOn ? this.finishedSegment - this.archivedSegment : 0;
   }
 
-  /** Segments up to this one may go, as far as the archive is concerned. */
+  /** The last segment that archiving no longer needs. */
   get removable(): number {
     return this.isOn ? this.archivedSegment : Number.POSITIVE_INFINITY;
   }
@@ -78,14 +77,16 @@ export class Archiver {
     this.latch.fire();
   }
 
-  /** This server has been promoted: it archives from here on, whatever it did before. */
+  /** Queues the new timeline's history file after a promotion. */
   promoted(branch: Branch): void {
     this.histories.push(branch);
     this.latched = true;
     this.latch.fire();
   }
 
-  /** The log ends here: after a rewind, a copy, or a crash that took what was not on disk. */
+  /**
+   * Resets to WAL that ends at `lsn`, after a rewind, a copy, or a crash that lost unflushed WAL.
+   */
   beginAt(lsn: Lsn): void {
     const last = segmentOf(lsn) - 1;
     this.finishedSegment = Math.min(Math.max(this.finishedSegment, last), last);
@@ -94,13 +95,13 @@ export class Archiver {
     this.latched = false;
   }
 
-  /** The data directory is another's: what was finished there is archived there. */
+  /** Resets after the data directory is copied. The source archives its own completed segments. */
   replaceAt(lsn: Lsn): void {
     this.archivedSegment = segmentOf(lsn) - 1;
     this.beginAt(lsn);
   }
 
-  /** Whether the postmaster starts it; on a standby without `always` it finds nothing to do. */
+  /** Whether the archiver process runs. On a standby without `always` it stays idle. */
   get runs(): boolean {
     return this.isOn && this.archive !== null;
   }
@@ -132,7 +133,7 @@ export class Archiver {
     }
   }
 
-  /** False if one file has failed too often. */
+  /** Archives one file, with retries. Returns false if all attempts failed. */
   private *copy(bytes: number): Generator<undefined, boolean, undefined> {
     const { sim } = this.context;
     const archive = this.archive!;

@@ -1,20 +1,20 @@
 import type { PostgresSettings } from '../settings.ts';
 
-/** What compressing a full-page image does. */
+/** The effect and cost of compressing a full-page image. */
 export interface Compression {
-  /** Bytes left of each byte of a table's page, and of an index's page. */
+  /** Compressed size as a fraction of the original, for heap pages and for index pages. */
   readonly heapRatio: number;
   readonly indexRatio: number;
-  /** The processor's time for each byte of the page. */
+  /** CPU time per byte of the page. */
   readonly nanosecondsPerByte: number;
 }
 
 /**
- * wal_compression by method, measured with pg_waldump on PostgreSQL 15.18: images of
- * pgbench_accounts (6623 bytes without compression, mostly blanks) and of a b-tree on consecutive
- * integers; time as the backend's CPU time for 33 MB of the former, in ticks of 10 ms. Contents
- * decide: of rows that are mostly random hexadecimal digits pglz left 0.98, for three times as
- * much time.
+ * The wal_compression methods, measured on PostgreSQL 15.18. Ratios are from pg_waldump, for images
+ * of pgbench_accounts (6623 bytes uncompressed, mostly blanks) and of a b-tree on consecutive
+ * integers. Times are the backend's CPU time for 33 MB of the former, in ticks of 10 ms. The data
+ * matters: on rows of mostly random hexadecimal digits, pglz had a ratio of 0.98 and took three
+ * times as long.
  */
 export const COMPRESSIONS = {
   pglz: { heapRatio: 0.1, indexRatio: 0.51, nanosecondsPerByte: 4.5 },

@@ -1,25 +1,24 @@
 /**
- * What a stretch of WAL does to whoever replays it: which pages it changes, which transactions it
- * ends, which row versions it removes. Sizes and positions are `wal.ts`'s matter; this is what the
- * startup process of a standby meets on its way (xlogrecovery.c).
+ * The effects of WAL on replay: which pages it changes, which transactions it ends and which row
+ * versions it removes. A standby's startup process reads these entries (xlogrecovery.c). Sizes and
+ * positions are handled in `wal.ts`.
  *
- * One list for each branch of history, written by its primary and read by all standbys, each with
- * a place of its own: sixteen of them read the same memory. It is a chain of pieces that points
- * forward only, so what all have read is nobody's any more. An entry is 17 bytes: where its record
- * ends, what it is, and one number.
+ * Each timeline has one list, written by its primary and shared by all standbys, each with its own
+ * cursor. The list is a forward-linked chain of chunks, so a chunk that all readers have passed is
+ * garbage collected. An entry is 17 bytes: its record's end LSN, its kind and one number.
  *
- * Without standbys nothing is kept. Left out: the contents of changes, as tables are shared by the
- * servers of a cluster (`../storage/README.md`).
+ * Without standbys nothing is stored. Left out: the data of changes, because a cluster's servers
+ * share their tables (`../storage/README.md`).
  */
 import type { WalRecord } from '../heap/wal-record.ts';
 import type { Lsn } from '../lsn.ts';
 import type { DecodableKind } from './decodable.ts';
 
-/** A page that its record changes, and whoever replays it has to have. */
+/** The record changes a page, which replay must read first. */
 export const CHANGED = 0;
-/** A page that its record contains as a whole, or makes anew: nothing is read for it. */
+/** The record contains or initialises the whole page, so replay reads nothing. */
 export const IMAGE = 1;
-/** The same two under a lock that waits for all pins to go (LockBufferForCleanup). */
+/** Like CHANGED and IMAGE, but replay waits for all pins to go (LockBufferForCleanup). */
 export const CLEANED = 2;
 export const CLEANED_IMAGE = 3;
 /** Row versions are removed that snapshots with an xmin up to this id may see. */
@@ -30,21 +29,21 @@ export const COMMITTED = 6;
 export const COMMIT_TIME = 7;
 /** All ids before this one have ended (xl_running_xacts: oldestRunningXid). */
 export const RUNNING = 8;
-/** An AccessExclusiveLock is taken (`lockedBy`), and its transaction gives the relation back. */
+/** A transaction takes an AccessExclusiveLock (see `lockedBy`), or releases the relation. */
 export const LOCKED = 9;
 export const UNLOCKED = 10;
-/** The last page of a relation that is left; its file is cut behind it. */
+/** A relation is truncated at this page. */
 export const TRUNCATED = 11;
-/** 64 more subtransactions of one transaction have got ids, up to this one. */
+/** Another 64 subtransactions of one transaction were assigned xids, up to this one. */
 export const SUBXIDS = 12;
 
-/** A database or a tablespace is gone, by the number of its name. */
+/** A database or tablespace is dropped. The value is the index of its name. */
 export const DATABASE_DROPPED = 22;
 export const TABLESPACE_DROPPED = 23;
-/** The primary has started with other settings, by their place in `History.parameters`. */
+/** The primary restarted with changed settings. The value indexes `History.parameters`. */
 export const PARAMETERS = 24;
 
-/** Those from 13 to 21 are for logical decoding alone (`decodable.ts`). */
+/** Kinds 13 to 21 are used only for logical decoding (`decodable.ts`). */
 export type ContentKind =
   | (0 | 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10 | 11 | 12)
   | DecodableKind
@@ -54,30 +53,30 @@ const BLOCKS = 0x1_0000_0000;
 /** Visibility maps are numbered beyond all relations. */
 export const MAP_RELATIONS = 8192;
 
-/** What stands in an entry of a lock: the id of the transaction that has it, and the relation. */
+/** Encodes the value of a lock entry: the holder's xid and the relation. */
 export function lockedBy(xid: number, relation: number): number {
   return xid * MAP_RELATIONS + relation;
 }
 
 const ENTRIES = 1024;
 
-/** So many entries, and what follows. */
+/** A chunk of up to `ENTRIES` entries. */
 class Piece {
   readonly lsns = new Float64Array(ENTRIES);
   readonly values = new Float64Array(ENTRIES);
   readonly kinds = new Uint8Array(ENTRIES);
   length = 0;
   next: Piece | null = null;
-  /** Kept as long as a crash may still take something of it away. */
+  /** The back link, held only while a crash could still discard entries of earlier chunks. */
   previous: Piece | null = null;
 }
 
 export class WalContents {
-  /** Somebody reads it. */
+  /** Whether the list has a reader. Entries are recorded only if it does. */
   isKept = false;
-  /** Whether commits are noted with their times, for a standby that replays them later. */
+  /** Whether commit times are recorded, which a delayed standby needs. */
   hasTimes = false;
-  /** Up to where it is on its writer's disk. */
+  /** The writer's flush LSN. */
   flushed: Lsn = 0;
   /** Entries ever written. */
   entries = 0;
@@ -93,7 +92,9 @@ export class WalContents {
     this.entries++;
   }
 
-  /** A record that ends here; `images`: a bit for each block of which it has an image. */
+  /**
+   * Adds a record that ends at `lsn`. `images` has a bit set for each block with a full-page image.
+   */
   addRecord(record: WalRecord, lsn: Lsn, images: number): void {
     const { blocks, snapshotConflictHorizon: horizon = 0, needsCleanupLock = false } = record;
     if (horizon > 0) this.add(lsn, CONFLICT_HORIZON, horizon);
@@ -106,7 +107,7 @@ export class WalContents {
     }
   }
 
-  /** A crash of the writer: what comes behind this position never was. */
+  /** Discards the entries after `lsn` when the writer crashes. */
   cutTo(lsn: Lsn): void {
     let piece = this.tail;
     while (piece.previous !== null && (piece.length === 0 || piece.lsns[0]! > lsn)) {
@@ -117,7 +118,7 @@ export class WalContents {
     this.tail = piece;
   }
 
-  /** For a reader who wants what is written from now on, and what may not be flushed yet. */
+  /** The starting chunk for a new reader. It includes all entries that may be unflushed. */
   get recent(): Piece {
     let piece = this.tail;
     while (piece.previous !== null) piece = piece.previous;
@@ -139,7 +140,7 @@ export class WalContents {
   }
 }
 
-/** How many entries from a piece on are of records that end at a position or before. */
+/** Counts the entries, from chunk `first` on, whose records end at or before `upTo`. */
 function countOf(first: Piece | null, upTo: Lsn): number {
   let count = 0;
   let piece = first;
@@ -150,7 +151,7 @@ function countOf(first: Piece | null, upTo: Lsn): number {
   if (piece === null) return count;
   let low = piece.length;
   let high = piece.length;
-  // From the end in growing steps: a standby that keeps up asks for nearly all.
+  // Search backwards in growing steps, since a standby that keeps up needs nearly all entries.
   for (let step = 1; low > 0 && piece.lsns[low - 1]! > upTo; step *= 4) {
     high = low - 1;
     low = Math.max(0, low - step);
@@ -163,12 +164,12 @@ function countOf(first: Piece | null, upTo: Lsn): number {
   return count + low;
 }
 
-/** Only a hint of the page changes, which is why no image of it is logged. */
+/** Whether replay must read the page although it gets no image: only a hint on it changes. */
 function readsAll({ kind }: WalRecord): boolean {
   return kind === 'Heap2/VISIBLE';
 }
 
-/** A branch of history as far as reading it goes (`../timeline.ts`). */
+/** The parts of a timeline that a reader needs (`../timeline.ts`). */
 export interface ReadBranch {
   readonly parent: ReadBranch | null;
   readonly forkLsn: Lsn;
@@ -176,19 +177,19 @@ export interface ReadBranch {
   readonly decodable: WalContents;
 }
 
-/** What a reader wants: what WAL does to pages, or what it says of rows. */
+/** The list to read: page effects for physical replay, or row changes for logical decoding. */
 type ContentList = 'contents' | 'decodable';
 
-/** Somebody's place in the contents of a history: a standby, or who may become one. */
+/** A cursor into the WAL contents, for a standby or a server that may become one. */
 export class WalContentsReader {
-  /** The entry at hand, after `next` has said that there is one. */
+  /** The current entry, valid after `next` returns true. */
   lsn: Lsn = 0;
   kind: ContentKind = CHANGED;
   value = 0;
   private piece: Piece | null;
   private at = 0;
   private branch: ReadBranch;
-  /** What comes after the present branch, and where each begins. */
+  /** The timelines to follow after the current one, and the first chunk of each. */
   private readonly path: ReadBranch[] = [];
   private forks = new Map<ReadBranch, Piece>();
   private readonly list: ContentList;
@@ -200,7 +201,7 @@ export class WalContentsReader {
     this.piece = branch[list].recent;
   }
 
-  /** Goes to where another one is. */
+  /** Moves to the position of another reader. */
   goTo(other: WalContentsReader): void {
     this.branch = other.branch;
     this.piece = other.piece;
@@ -210,7 +211,7 @@ export class WalContentsReader {
     this.forks = new Map(other.forks);
   }
 
-  /** Reads on this branch from about here on: what was written before is behind it. */
+  /** Starts reading near the current end of a timeline, skipping earlier entries. */
   beginAt(branch: ReadBranch): void {
     this.branch = branch;
     this.path.length = 0;
@@ -219,21 +220,21 @@ export class WalContentsReader {
     this.at = 0;
   }
 
-  /** It writes, and needs nothing that others have written. */
+  /** Stops reading and releases the chunks, because this server now writes WAL. */
   rest(): void {
     this.piece = null;
     this.forks.clear();
     this.path.length = 0;
   }
 
-  /** A new branch: it may have to follow it. */
+  /** Remembers the start of a new timeline, which this reader may have to follow. */
   noticeFork(branch: ReadBranch): void {
     branch[this.list].isKept = true;
     branch.contents.hasTimes ||= this.branch.contents.hasTimes;
     this.forks.set(branch, branch[this.list].recent);
   }
 
-  /** The WAL that it reads is this branch's, and its ancestors'. */
+  /** Sets the target timeline. The reader reaches it through its ancestors. */
   follow(branch: ReadBranch): void {
     const last = this.path.at(-1) ?? this.branch;
     if (last === branch) return;
@@ -246,7 +247,7 @@ export class WalContentsReader {
     }
   }
 
-  /** Whether there is an entry of a record that ends at this position or before. */
+  /** Loads the current entry. Returns false if no record ends at or before `upTo`. */
   next(upTo: Lsn): boolean {
     for (;;) {
       const limit = this.path.length > 0 ? Math.min(this.path[0]!.forkLsn, upTo) : upTo;
@@ -256,12 +257,12 @@ export class WalContentsReader {
     }
   }
 
-  /** The entry at hand is done with. */
+  /** Moves past the current entry. */
   advance(): void {
     this.at++;
   }
 
-  /** How many entries there are from the one at hand up to a position. */
+  /** Counts the entries from the current one up to `upTo`. */
   countUpTo(upTo: Lsn): number {
     let count = -this.at;
     let { piece } = this;
@@ -272,7 +273,7 @@ export class WalContentsReader {
     return Math.max(0, count + countOf(piece, upTo));
   }
 
-  /** Visits what comes after the entry at hand, up to a position, on its branch and piece. */
+  /** Peeks `offset` entries ahead on this timeline. Returns false if there is none up to `upTo`. */
   ahead(offset: number, upTo: Lsn): boolean {
     let { piece } = this;
     let at = this.at + offset;
@@ -286,7 +287,7 @@ export class WalContentsReader {
     return true;
   }
 
-  /** What `ahead` has found. */
+  /** The entry that `ahead` found. */
   aheadKind: ContentKind = CHANGED;
   aheadValue = 0;
 

@@ -1,34 +1,34 @@
 /**
- * What WAL says of rows at wal_level = logical, for logical decoding (decode.c): which row was
- * inserted, updated or deleted by which transaction, and how that ended. A list of each branch
- * beside that of the pages (`contents.ts`), kept only where a logical slot reads it.
+ * Row changes in WAL at wal_level = logical, for logical decoding (decode.c): which transaction
+ * inserted, updated or deleted which row, and how the transaction ended. Each timeline has this
+ * list alongside its page list (`contents.ts`); it is recorded only if a logical slot reads it.
  *
- * An entry is one number, so a change is two of them: whose it is, and which row. Left out: the
- * values of the row, whose size is that of its table's rows.
+ * An entry holds one number, so a change takes two: the xid and the row. Left out: column values. A
+ * row has the size of its table's rows.
  */
 
 import { ABORTED, COMMIT_TIME, COMMITTED, type ContentKind, RUNNING } from './contents.ts';
 
-/** Whose the rows that follow are: the id of a transaction. */
+/** The xid that the following rows belong to. */
 export const OF_TRANSACTION = 13;
 /** A row, by its table's relation and its number there. */
 export const ROW_INSERTED = 14;
 export const ROW_UPDATED = 15;
 export const ROW_DELETED = 16;
-/** Of the row's update that follows: the bytes from the first to the last one that changes. */
+/** For the following update: the span in bytes from the first to the last changed byte. */
 export const CHANGED_BYTES = 20;
-/** The same, and a column changes that an index has. */
+/** Like CHANGED_BYTES, for an update that changes an indexed column. */
 export const CHANGED_INDEXED = 21;
-/** ROLLBACK TO: of its transaction's rows only so many count. */
+/** ROLLBACK TO: the number of the transaction's row changes that remain. */
 export const ROWS_KEPT = 17;
-/** The commit that follows was one of another server's: the number of its replication origin. */
+/** The replication origin of the following commit, which came from another server. */
 export const ORIGIN = 18;
-/** A flush: so many records were inserted on this branch before. */
+/** Marks a flush. The value is the number of records inserted before it. */
 export const RECORDS = 19;
 
 export type DecodableKind = 13 | 14 | 15 | 16 | 17 | 18 | 19 | 20 | 21;
 
-/** Whether a kind of entry is in this list, be it in the other one, too. */
+/** Whether entries of this kind belong in the decoding list. Some are in both lists. */
 export function isDecoded(kind: ContentKind): boolean {
   if (kind > CHANGED_INDEXED) return false;
   if (kind >= OF_TRANSACTION || kind === COMMITTED || kind === COMMIT_TIME) return true;
@@ -52,7 +52,7 @@ export function rowIn(value: number): number {
   return value % ROWS;
 }
 
-/** The entry that tells of a change of a row; null for a lock, of which nobody is told. */
+/** The entry kind for a row change; null for a row lock, which is not decoded. */
 export function rowChangeKind(kind: RowChangeKind | 'lock'): 14 | 15 | 16 | null {
   switch (kind) {
     case 'insert':

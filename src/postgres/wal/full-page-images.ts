@@ -1,21 +1,20 @@
 /**
- * Full-page images: after each checkpoint's redo point the first record that changes a page
- * contains the page as a whole, so that a page torn by a crash can be replaced
+ * Full-page images. After each checkpoint's redo point, the first record that changes a page
+ * contains the whole page, so that recovery can replace a torn one
  * (xloginsert.c:XLogRecordAssemble).
  *
- * Kept: who gets one (the page's LSN is not beyond the redo pointer, full_page_writes is on, the
- * record does not make the page anew), the hole that is left out, wal_compression's four words with
- * a ratio and a price measured on pages of pgbench, and that wal_level = logical keeps a block's
- * data beside its image where decoding needs it. Left out: images that hint bits need under
- * checksums (whoever sets hint bits asks for them), images forced by a running base backup, and
- * pages of contents so different that one ratio does not do for all: it is a parameter.
+ * A block gets an image if full_page_writes is on, its LSN is not after the redo pointer, and the
+ * record does not initialise it. The page's hole is omitted. wal_compression uses a ratio and a CPU
+ * cost measured on pgbench pages. At wal_level = logical, a block's data is logged alongside its
+ * image where decoding needs it. Images for hint bits are requested by `../storage/hint.ts`. Left
+ * out: images forced by a running base backup, and compression ratios that depend on the data.
  */
 import type { RegisteredBlock, WalRecord } from '../heap/wal-record.ts';
 import type { Lsn } from '../lsn.ts';
 import type { PostgresSettings } from '../settings.ts';
 import type { Compression } from './compression.ts';
 
-/** Who knows the position up to which a page's changes are logged: its tables and indexes. */
+/** A source of page LSNs, such as a table with its indexes. */
 export interface PageLsns {
   lsnOf(block: RegisteredBlock): Lsn;
 }
@@ -44,16 +43,18 @@ const DECODED = new Set([
   'Heap2/MULTI_INSERT+INIT',
 ]);
 
-/** Sizes records; the result of the last one stands in its fields, so that nothing is allocated. */
+/** Computes record sizes. Details of the last record are left in fields to avoid allocation. */
 export class RecordAssembler {
-  /** Images in the last record, and the bytes that they are. */
+  /** The number of full-page images in the last record, and their bytes. */
   images = 0;
   imageBytes = 0;
-  /** Which of its blocks have one: a bit for each. */
+  /** A bit for each block that has an image. */
   imaged = 0;
-  /** Processor time that compressing them took. */
+  /** The CPU time spent compressing the images. */
   compressionTime = 0;
-  /** Its pages that had not changed since the last checkpoint record, which ends there. */
+  /**
+   * The record's pages that were unchanged since `checkpoint`, the last checkpoint record's end.
+   */
   changed = 0;
   checkpoint: Lsn = 0;
   private readonly fullPageWrites: boolean;

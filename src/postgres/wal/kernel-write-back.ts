@@ -1,17 +1,16 @@
 /**
- * WAL that Postgres leaves to the kernel (fsync = off): what of it is on the disk. The kernel's
- * flusher wakes every 5 s and writes the files that became dirty 30 s ago, with all that is dirty
- * in them (`../buffers/dirty-pages.ts`): a loss of power takes up to the last 35 s.
+ * Tracks how much WAL has reached the disk when Postgres leaves that to the kernel (fsync = off).
+ * The kernel's flusher wakes every 5 s and writes all dirty data of files that became dirty 30 s
+ * ago (`../buffers/dirty-pages.ts`), so a power failure loses up to the last 35 s.
  *
- * Left out: that it writes earlier while a tenth of the memory is dirty, and the load of these
- * writes on the disk.
+ * Left out: earlier write-back when a tenth of memory is dirty, and the disk load of these writes.
  */
 import type { Nanoseconds } from '../../kernel/index.ts';
 import { DIRTY_EXPIRE, WRITEBACK_INTERVAL } from '../buffers/dirty-pages.ts';
 import type { Lsn } from '../lsn.ts';
 import { segmentOf } from './retention.ts';
 
-/** A file of a segment with something that is not on the disk. */
+/** A segment file with data that is not on disk yet. */
 interface DirtyFile {
   end: Lsn;
   /** When the flusher writes it. */
@@ -19,8 +18,8 @@ interface DirtyFile {
 }
 
 /**
- * What an operator has to know of such a server. Its pages are not followed so far: some are newer
- * than the WAL that is left, some older than its last checkpoint says, some half written.
+ * The corruption warning after a power failure with fsync = off. The damage itself is not modelled:
+ * real pages may be newer than the surviving WAL, older than the last checkpoint, or torn.
  */
 export function notWrittenBack(bytes: number): string {
   const wal = `the last ${(bytes / 1e6).toFixed(1)} MB of WAL`;
@@ -35,13 +34,13 @@ export class KernelWriteBack {
     this.written = lsn;
   }
 
-  /** All up to here is on the disk, and nothing else. */
+  /** Resets the state so that exactly the WAL up to `lsn` is on disk. */
   beginAt(lsn: Lsn): void {
     this.files.length = 0;
     this.written = lsn;
   }
 
-  /** The kernel, which has run since `bootedAt`, is given WAL up to a position. */
+  /** Records a write of WAL up to `lsn`. The flusher's schedule counts from `bootedAt`. */
   write(lsn: Lsn, now: Nanoseconds, bootedAt: Nanoseconds): void {
     this.onDisk(now);
     const last = this.files.at(-1);
@@ -52,7 +51,7 @@ export class KernelWriteBack {
     }
   }
 
-  /** Up to where the disk has it. */
+  /** The LSN up to which WAL is on disk at `now`. */
   onDisk(now: Nanoseconds): Lsn {
     while (this.files.length > 0 && this.files[0]!.dueAt <= now) {
       this.written = this.files.shift()!.end;

@@ -1,4 +1,4 @@
-/** What one kind of record has added to the WAL: a line of `pg_waldump --stats=record`. */
+/** Totals for one kind of WAL record, like a line of `pg_waldump --stats=record`. */
 export interface RecordCount {
   /** Resource manager and operation, as pg_waldump names them: `Heap/HOT_UPDATE`. */
   readonly kind: string;
@@ -13,7 +13,7 @@ export interface RecordCount {
 export class RecordCounts {
   private readonly byKind = new Map<string, RecordCount>();
 
-  /** One more record of a kind, to be added to in place. */
+  /** Returns the mutable totals for a kind, creating them on first use. */
   of(kind: string): RecordCount {
     const known = this.byKind.get(kind);
     if (known !== undefined) return known;

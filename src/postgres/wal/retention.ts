@@ -1,7 +1,7 @@
 /**
- * How much WAL there may be: after which segment a checkpoint is due, which old segments a
- * checkpoint leaves, and up to where it renames the others for use ahead. Pure functions, in
- * numbers of segments; a segment of number n holds the positions from n times its size on.
+ * WAL retention rules: when WAL volume triggers a checkpoint, which old segments a checkpoint
+ * retains, and how many it recycles. These are pure functions of segment numbers; segment n starts
+ * at n times the segment size.
  */
 import { type Lsn, WAL_SEGMENT_BYTES } from '../lsn.ts';
 import type { PostgresSettings } from '../settings.ts';
@@ -16,8 +16,8 @@ function wholeSegments(bytes: number): number {
 }
 
 /**
- * xlog.c:CalculateCheckpointSegments. A checkpoint begins when this many segments are finished
- * since the redo pointer's, so that WAL since the one before it stays below max_wal_size.
+ * xlog.c:CalculateCheckpointSegments. A checkpoint starts when this many segments have been
+ * completed since the redo pointer, which keeps retained WAL below max_wal_size.
  */
 export function checkpointSegments(
   settings: Pick<PostgresSettings, 'max_wal_size' | 'checkpoint_completion_target'>,
@@ -34,8 +34,9 @@ export function nextDistanceEstimate(estimateBytes: number, distanceBytes: numbe
 }
 
 /**
- * xlog.c:XLOGfileslop: the last segment that files are kept ready for, as much WAL as until the end
- * of the next checkpoint is expected, and a tenth more, within min_wal_size and max_wal_size.
+ * xlog.c:XLOGfileslop: the last segment for which to keep a recycled file. It covers the WAL
+ * expected until the end of the next checkpoint plus a tenth, between min_wal_size and
+ * max_wal_size.
  */
 export function recycleUpTo(redo: Lsn, estimateBytes: number, settings: PostgresSettings): number {
   const { min_wal_size, max_wal_size, checkpoint_completion_target } = settings;
@@ -47,10 +48,10 @@ export function recycleUpTo(redo: Lsn, estimateBytes: number, settings: Postgres
 }
 
 /**
- * xlog.c:KeepLogSeg: the first segment that standbys need, as far as that may hold anything back:
- * wal_keep_size, and replication slots up to max_slot_wal_keep_size.
+ * xlog.c:KeepLogSeg: the first segment retained for standbys, by wal_keep_size and by replication
+ * slots up to max_slot_wal_keep_size.
  *
- * @param slots the least restart_lsn of all replication slots; 0 if there is none.
+ * @param slots the lowest restart_lsn of all replication slots; 0 if there is none.
  */
 export function firstForStandbys(end: Lsn, slots: Lsn, settings: PostgresSettings): number {
   const current = segmentOf(end);
@@ -76,11 +77,11 @@ export const WAL_STATUSES = ['reserved', 'extended', 'unreserved', 'lost'] as co
 export type WalStatus = (typeof WAL_STATUSES)[number];
 
 /**
- * xlog.c:GetWALAvailability: what becomes of the WAL from a position on.
+ * xlog.c:GetWALAvailability: the wal_status of a slot whose restart_lsn is `lsn`.
  *
  * @param written the end of the WAL.
- * @param slots the least restart_lsn of all slots.
- * @param oldest the first segment that there is.
+ * @param slots the lowest restart_lsn of all slots.
+ * @param oldest the oldest segment in pg_wal.
  */
 export function walStatus(
   lsn: Lsn,

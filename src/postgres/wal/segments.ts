@@ -1,13 +1,13 @@
 /**
- * The files in pg_wal: one for each segment of 16 MiB from the oldest that something still needs to
- * the last that is ready to be written. A checkpoint renames old ones for use ahead (recycling) or
- * removes them; where WAL grows beyond the last one, whoever writes there has to make a new file
- * and fill it with zeros (xlog.c:XLogFileInit), while all commits wait.
+ * The files in pg_wal: one per 16 MiB segment, from the oldest still needed to the last that is
+ * ready for writing. A checkpoint recycles old files by renaming them, or removes them. When WAL
+ * grows beyond the last file, the writer must create a new one and fill it with zeros
+ * (xlog.c:XLogFileInit) while all commits wait.
  *
- * Kept: the files as a range of numbers, the room that they take on the disk, recycling ahead by
- * the estimated distance between checkpoints, what keeps old ones, one more made ready by a
- * checkpoint late in a segment (PreallocXlogFiles). Left out: timeline history files, the copies
- * that a promotion makes of the segment in which timelines fork, and pg_wal on a volume of its own.
+ * The files are a range of segment numbers that takes disk space. Recycling follows the estimated
+ * distance between checkpoints, and a checkpoint late in a segment preallocates one more
+ * (PreallocXlogFiles). Left out: timeline history files, a promotion's copy of the segment in which
+ * timelines fork, and a separate volume for pg_wal.
  */
 import type { Disk } from '../../hardware/disk.ts';
 import { type Lsn, WAL_SEGMENT_BYTES } from '../lsn.ts';
@@ -20,32 +20,32 @@ import {
   segmentOf,
 } from './retention.ts';
 
-/** What else old segments are needed for, beside redo. */
+/** Reasons other than redo to retain old segments. */
 export interface SegmentNeeds {
   /** The least restart_lsn of all replication slots; 0 if there is none. */
   readonly slotsLsn: Lsn;
-  /** The last segment that is in the archive, or need not be. */
+  /** The last segment that is archived or does not need to be. */
   readonly archivedSegment: number;
 }
 
-/** What a checkpoint did to the files. */
+/** The file operations of one checkpoint. */
 export interface SegmentChanges {
   /** Files renamed or removed, each followed by an fsync (fd.c: durable_rename, durable_unlink). */
   readonly retired: number;
-  /** Zeros written to a file that was made ready. */
+  /** Bytes of zeros written to a preallocated file. */
   readonly filled: number;
 }
 
-/** A checkpoint makes the next segment ready if it comes this late in one. */
+/** A checkpoint past this offset in a segment preallocates the next one. */
 const PREALLOCATE_FROM = 0.75 * WAL_SEGMENT_BYTES;
 
 export class WalSegments {
   /** The oldest file, and the newest; the newest may be one not written to yet. */
   first: number;
   last: number;
-  /** Somebody has removed them all under a running server; see `unlink`. */
+  /** All files were deleted while the server was running; see `unlink`. */
   areUnlinked = false;
-  /** Files made anew, renamed for use ahead, and removed. */
+  /** Counts of files created, recycled and removed. */
   created = 0;
   recycled = 0;
   removed = 0;
@@ -54,8 +54,8 @@ export class WalSegments {
   private readonly disk: Disk;
 
   /**
-   * Begins as a server that has been under load for long: max_wal_size is there already, and was
-   * what the last checkpoints were taken for. On a full disk there is what fits.
+   * Starts in the steady state of a server whose checkpoints are driven by max_wal_size, with the
+   * recycled files already present. If the disk is too small, only those that fit.
    */
   constructor(settings: PostgresSettings, disk: Disk, at: Lsn) {
     this.settings = settings;
@@ -68,12 +68,12 @@ export class WalSegments {
       this.last++;
   }
 
-  /** What pg_wal takes on the disk. */
+  /** The disk space that pg_wal uses. */
   get bytes(): number {
     return (this.last - this.first + 1) * WAL_SEGMENT_BYTES;
   }
 
-  /** One more file after the last one; false if there is no room for it, or no folder. */
+  /** Creates the next file. Returns false if the disk is full or the directory was deleted. */
   create(): boolean {
     if (this.areUnlinked || !this.disk.allocate(WAL_SEGMENT_BYTES)) return false;
     this.last++;
@@ -98,14 +98,14 @@ export class WalSegments {
     return { retired, filled: isLate ? this.preallocate(segmentOf(end) + 1) : 0 };
   }
 
-  /** Only the file that is open, the one of this position, can be used from now on. */
+  /** Deletes pg_wal's files. Only the open one, which contains `at`, remains usable. */
   unlink(at: Lsn): void {
     this.disk.release(this.bytes - WAL_SEGMENT_BYTES);
     this.first = this.last = segmentOf(at);
     this.areUnlinked = true;
   }
 
-  /** The files are copies of another's, those in which these positions lie and what is between. */
+  /** Replaces the files with another server's segments covering `from` to `to`. */
   replace(from: Lsn, to: Lsn): void {
     this.areUnlinked = false;
     this.disk.release(this.bytes);
@@ -125,7 +125,7 @@ export class WalSegments {
     }
   }
 
-  /** How many bytes have to be written for it. */
+  /** Creates the file for `segment` if it is missing. Returns the bytes to write for it. */
   private preallocate(segment: number): number {
     if (segment <= this.last || !this.create()) return 0;
     return this.settings.wal_init_zero ? WAL_SEGMENT_BYTES : 0;

@@ -1,11 +1,11 @@
 /**
- * The walwriter: it writes whole pages behind the inserters, and makes asynchronous commits durable
+ * The walwriter writes completed WAL pages and makes asynchronous commits durable
  * (walwriter.c:WalWriterMain, xlog.c:XLogBackgroundFlush).
  *
- * Kept: its rhythm, hibernation and what ends that; whole pages first and the last asynchronous
- * commit only if those are flushed, hence at most three times wal_writer_delay until a commit is
- * durable; writing without a flush below wal_writer_flush_after; who wakes it, by version. Left
- * out: pages of buffers that it initialises ahead.
+ * It flushes whole pages first, and the last asynchronous commit only once those are flushed, so a
+ * commit is durable within three times wal_writer_delay. Below wal_writer_flush_after it may write
+ * without flushing. It hibernates when idle, and the wake-up rules depend on the version. Left out:
+ * initialising WAL buffer pages in advance.
  */
 import { type Process, Signal } from '../../kernel/index.ts';
 import type { ServerContext } from '../context.ts';
@@ -22,7 +22,7 @@ export class WalWriter {
   private asyncCommitLsn: Lsn;
   private lastFlushAt = 0;
   private hibernating = true;
-  /** Its latch: set while it is at work, it does not sleep afterwards. */
+  /** Set if the latch fired during a cycle, in which case the walwriter skips its sleep. */
   private latched = false;
   private latch: Signal;
   private readonly wal: Wal;
@@ -46,9 +46,9 @@ export class WalWriter {
   }
 
   /**
-   * An asynchronous commit (xlog.c:XLogSetAsyncXactLSN). It wakes the walwriter if that hibernates
-   * or has enough to do: a whole page up to version 16, wal_writer_flush_after from 17 on, and if
-   * that is 0, anything.
+   * Registers an asynchronous commit (xlog.c:XLogSetAsyncXactLSN). This wakes the walwriter if it
+   * is hibernating or enough WAL is pending: a whole page up to version 16, and
+   * wal_writer_flush_after since 17 (any amount if that is 0).
    */
   commitAsynchronously(lsn: Lsn): void {
     this.asyncCommitLsn = lsn;
@@ -65,7 +65,7 @@ export class WalWriter {
   *run(): Process {
     const { sim } = this.context;
     const { wal_writer_delay: delay } = this.settings;
-    let cyclesLeft = 0; // as if it had been idle for long
+    let cyclesLeft = 0; // start in hibernation
     for (;;) {
       this.hibernating = cyclesLeft <= 1;
       this.latched = false;
@@ -95,7 +95,7 @@ export class WalWriter {
     return pages > this.wal.flushed.value ? pages : this.asyncCommitLsn;
   }
 
-  /** After wal_writer_delay, or for much; otherwise the operating system may have it. */
+  /** Whether to flush rather than only write: after wal_writer_delay, or if enough is pending. */
   private isFlushDue(target: Lsn): boolean {
     const { now } = this.context.sim;
     const { wal_writer_delay: delay, wal_writer_flush_after: flushAfter } = this.settings;

@@ -1,10 +1,9 @@
 /**
- * The write-ahead log of one server: its positions, what is inserted and by what kinds of records,
- * and who makes it durable (`writing.ts`, `wal-writer.ts`), in which files (`segments.ts`).
+ * One server's write-ahead log: its positions, record insertion and statistics. `writing.ts` and
+ * `wal-writer.ts` make it durable, and `segments.ts` manages its files.
  *
- * Kept: one place for each position (inserted, written, flushed), what survives which kind of
- * crash, records with their images, switches of segments. What is written but not yet flushed
- * survives a crash of the server and not of its host. Left out: see README.
+ * This class owns the insert, write and flush positions. WAL that is written but not flushed
+ * survives a crash of the server, but not of its host. The README lists what is left out.
  */
 
 import { type Process, Watermark } from '../../kernel/index.ts';
@@ -30,37 +29,37 @@ const SWITCH_BYTES = 24;
 
 export class Wal {
   branch: Branch;
-  /** The end of what is inserted (on a standby: received). */
+  /** The end of inserted WAL (on a standby, of received WAL). */
   insertLsn: Lsn;
-  /** The end of what the operating system has; a crash of the server does not take it away. */
+  /** The end of the WAL written to the operating system, which survives a server crash. */
   written: Lsn;
-  /** The end of what is on disk. */
+  /** The end of the WAL flushed to disk. */
   flushed: Watermark;
-  /** The end of WAL that it had called flushed and that the last loss of power took; 0: none. */
+  /** The end of WAL that was reported flushed but lost in the last power failure; 0 for none. */
   lostUpTo: Lsn = 0;
   /**
-   * Where the last checkpoint's redo begins (RedoRecPtr): a page whose LSN is not beyond it gets a
-   * full-page image with its next change. The checkpointer moves it.
+   * The last checkpoint's redo pointer (RedoRecPtr), set by the checkpointer. A page whose LSN is
+   * not after it gets a full-page image with its next change.
    */
   redoLsn: Lsn;
-  /** While `redoLsn` is this, every page counts as changed since it; -1 for never. */
+  /** While `redoLsn` equals this, all pages count as already imaged; -1 to disable. */
   imagedRedoLsn: Lsn = -1;
   records = 0;
   /** WAL inserted, images, alignment and page headers included. */
   bytes = 0;
-  /** Full-page images, and what they are of the bytes. */
+  /** The number of full-page images, and their part of `bytes`. */
   images = 0;
   imageBytes = 0;
   readonly counts = new RecordCounts();
   /** fsyncs of WAL: pg_stat_wal's wal_sync. */
   flushes = 0;
-  /** The last commit that waits for standbys to replay it: they report when they have. */
+  /** The last commit that waits for replay on standbys, which report when they have applied it. */
   applyFeedbackLsn: Lsn = 0;
   /** Called after each flush. */
   onFlush: () => void = () => {};
   /** The least restart_lsn of all replication slots: WAL from there on is kept; 0 for no slot. */
   slotsLsn: Lsn = 0;
-  /** The files in pg_wal, and what goes from there to the archive. */
+  /** The files in pg_wal, and their archiver. */
   readonly segments: WalSegments;
   readonly archiver: Archiver;
   private readonly writing: WalWriting;
@@ -73,7 +72,7 @@ export class Wal {
   private readonly assembler: RecordAssembler;
   private readonly commitCount: RecordCount;
   private readonly commitBytes: number;
-  /** The last stretch of records that make no checkpoint due (XLOG_MARK_UNIMPORTANT). */
+  /** The latest run of records that do not warrant a checkpoint (XLOG_MARK_UNIMPORTANT). */
   private unimportantFrom: Lsn = 0;
   private unimportantTo: Lsn = 0;
   /** The end of the page in which insertLsn lies; 0 if that is not known. */
@@ -102,13 +101,13 @@ export class Wal {
     return this.redoLsn === this.imagedRedoLsn ? -1 : this.redoLsn;
   }
 
-  /** Starts what runs on primary and standby alike. */
+  /** Starts the archiver, on a primary or a standby. */
   startArchiver(): void {
     const { host, group } = this.owner;
     if (this.archiver.runs) host.spawn(this.archiver.run(), group);
   }
 
-  /** Starts the processes of a running primary: whoever flushes, and the walwriter. */
+  /** Starts a primary's WAL processes: the flusher, the walwriter and the archive_timeout timer. */
   start(): void {
     const { host, group, settings } = this.owner;
     host.spawn(this.writing.flusher(), group);
@@ -117,8 +116,8 @@ export class Wal {
   }
 
   /**
-   * Inserts a record, with an image of each of its pages that needs one; returns the position of
-   * its end, with which its pages are to be stamped.
+   * Inserts a record, with a full-page image of each page that needs one. Returns the record's end
+   * LSN, which the caller must stamp on its pages.
    */
   insertRecord(record: WalRecord, pages: PageLsns): Lsn {
     const { assembler } = this;
@@ -135,7 +134,7 @@ export class Wal {
     return end;
   }
 
-  /** What the record that was inserted last does to whoever replays it, or says who decodes it. */
+  /** Records an effect of the last inserted record, for replay or logical decoding. */
   note(kind: ContentKind, value: number): void {
     const { contents, decodable } = this.branch;
     const isReplayed = kind < OF_TRANSACTION || kind >= DATABASE_DROPPED;
@@ -143,12 +142,12 @@ export class Wal {
     if (decodable.isKept && isDecoded(kind)) decodable.add(this.insertLsn, kind, value);
   }
 
-  /** Whether anybody wants to know what WAL does. */
+  /** Whether a standby or a logical slot reads this timeline's WAL contents. */
   get isRead(): boolean {
     return this.branch.contents.isKept || this.branch.decodable.isKept;
   }
 
-  /** Inserts a record without images, of so many bytes; returns the position of its end. */
+  /** Inserts a record of `bytes` bytes without full-page images. Returns its end LSN. */
   insert(bytes: number, kind = 'unnamed'): Lsn {
     const count = this.counts.of(kind);
     count.records++;
@@ -165,7 +164,7 @@ export class Wal {
     return lsn;
   }
 
-  /** Inserts a record of which there may be many while nothing happens. */
+  /** Inserts a record that does not count as activity for checkpoints or archive_timeout. */
   insertUnimportant(bytes: number, kind: string): Lsn {
     const from = this.lastImportantLsn;
     const end = this.insert(bytes, kind);
@@ -178,17 +177,17 @@ export class Wal {
     this.unimportantTo = this.insertLsn;
   }
 
-  /** The end of the last record that matters (GetLastImportantRecPtr). */
+  /** The end of the last important record (GetLastImportantRecPtr). */
   get lastImportantLsn(): Lsn {
     return this.insertLsn === this.unimportantTo ? this.unimportantFrom : this.insertLsn;
   }
 
-  /** Up to where backends want it on disk. */
+  /** The highest LSN that a backend has asked to flush. */
   get requested(): Lsn {
     return this.writing.requested;
   }
 
-  /** A commit with the ids of so many subtransactions. */
+  /** Inserts a commit record that lists `subtransactions` subtransaction xids. */
   insertCommit(subtransactions = 0): Lsn {
     const { settings } = this.owner;
     const bytes = subtransactions > 0 ? commitBytes(settings, subtransactions) : this.commitBytes;
@@ -198,8 +197,8 @@ export class Wal {
   }
 
   /**
-   * An abort, which nobody waits for. The walwriter sees to it as to an asynchronous commit if the
-   * whole transaction is over; that of a subtransaction goes with the next flush.
+   * Inserts an abort record without waiting. If the whole transaction is over, the walwriter
+   * flushes it like an asynchronous commit; a subtransaction's abort goes with the next flush.
    */
   insertAbort(subtransactions: number, isOver: boolean): void {
     const lsn = this.insert(abortBytes(subtransactions), 'Transaction/ABORT');
@@ -235,9 +234,8 @@ export class Wal {
   }
 
   /**
-   * After an insertion: the running backend has something to do for it before it goes on, for its
-   * pages to be compressed or for room in the WAL buffers.
-   * `if (wal.mustWait()) yield* wal.makeRoom(wait);`
+   * Whether the inserting backend must first compress images or wait for WAL buffer space: `if
+   * (wal.mustWait()) yield* wal.makeRoom(wait);`
    */
   mustWait(): boolean {
     return this.writing.mustWait();
@@ -248,8 +246,8 @@ export class Wal {
   }
 
   /**
-   * The WAL up to here shall be on disk; true if the caller is the one who leads the flush. If it
-   * comes to lead a later one, `wait` is told.
+   * Requests a flush up to `lsn`. Returns true if the caller leads the flush. If it leads a later
+   * one instead, `wait` is updated then.
    */
   requestFlush(lsn: Lsn, wait: WaitState | null = null): boolean {
     return this.writing.request(lsn, wait);
@@ -260,7 +258,7 @@ export class Wal {
     this.walWriter.commitAsynchronously(lsn);
   }
 
-  /** Whoever holds WALWriteLock has made it durable up to here. */
+  /** Publishes a new flush position. Called by the holder of WALWriteLock. */
   advanceFlushed(lsn: Lsn): void {
     this.flushed.advance(lsn);
     this.branch.contents.flushed = this.branch.decodable.flushed = lsn;
@@ -271,8 +269,8 @@ export class Wal {
   }
 
   /**
-   * Ends the current segment (pg_switch_wal): what is left of it stays empty, and is written all
-   * the same. Nothing happens in a segment without a record.
+   * Ends the current segment (pg_switch_wal). The remainder stays empty but is still written. Does
+   * nothing if the segment has no record.
    */
   switchSegment(): void {
     const start = segmentOf(this.insertLsn) * WAL_SEGMENT_BYTES;
@@ -287,8 +285,8 @@ export class Wal {
   }
 
   /**
-   * A checkpoint is over, or a restartpoint: WAL that nothing needs any more is recycled or
-   * removed (CreateCheckPoint's last steps). What is returned has still to be made durable.
+   * Recycles or removes unneeded WAL at the end of a checkpoint or restartpoint (the last steps of
+   * CreateCheckPoint). The caller must fsync the returned file changes.
    */
   checkpointed(priorRedo: Lsn, redo: Lsn, slotsLsn = this.slotsLsn): SegmentChanges {
     const { segments, flushed } = this;
@@ -300,8 +298,8 @@ export class Wal {
   }
 
   /**
-   * WAL that came from another server and is written to a file here. False if there is no room for
-   * another file: the walreceiver fails, and nothing is written.
+   * Writes WAL received from another server. Returns false, writing nothing, if there is no disk
+   * space for a new segment; the walreceiver then fails.
    */
   receive(lsn: Lsn): boolean {
     if (segmentOf(lsn - 1) > this.segments.last && !this.receiveInto(segmentOf(lsn - 1))) {
@@ -332,7 +330,7 @@ export class Wal {
     this.context.events.walFiles.emit(this.owner.index, bytes, backlog);
   }
 
-  /** New files: the walreceiver fills them with zeros; replication waits for its disk, not here. */
+  /** Creates files up to `segment`. Zero-filling loads the disk but does not block the caller. */
   private receiveInto(segment: number): boolean {
     const { settings, host } = this.owner;
     while (this.segments.last < segment) {
@@ -342,7 +340,9 @@ export class Wal {
     return true;
   }
 
-  /** A crash: all is gone beyond what the operating system, or only the disk, has. */
+  /**
+   * Discards the WAL beyond the write position (server crash) or the flush position (host crash).
+   */
   crash(survives: 'written' | 'flushed'): void {
     const { onDisk } = this.writing;
     const isForgotten = survives === 'flushed' && onDisk < this.flushed.value; // fsync = off
@@ -353,7 +353,7 @@ export class Wal {
     if (survives === 'flushed') this.writing.madeDurable(flushed);
   }
 
-  /** A promoted standby goes on from the end of what it has, on a branch of its own. */
+  /** Continues on a new timeline from the end of the received WAL, after a promotion. */
   fork(branch: Branch): void {
     this.branch = branch;
     this.written = this.insertLsn;
@@ -365,7 +365,7 @@ export class Wal {
     this.archiver.promoted(branch);
   }
 
-  /** pg_wal is a copy of another's, from one position to the end. */
+  /** Replaces pg_wal with a copy of another server's WAL from `from` to `lsn`. */
   replace(from: Lsn, lsn: Lsn, branch: Branch): void {
     this.segments.replace(from, lsn);
     this.archiver.replaceAt(lsn);
@@ -373,7 +373,7 @@ export class Wal {
     this.writing.madeDurable(lsn);
   }
 
-  /** The log ends here, on this branch: after a crash or a rewind. */
+  /** Makes the WAL end at `lsn` on this timeline, after a crash or a rewind. */
   cutTo(lsn: Lsn, branch: Branch): void {
     this.branch = branch;
     this.insertLsn = this.written = lsn;
@@ -386,8 +386,8 @@ export class Wal {
   }
 
   /**
-   * checkpointer.c:CheckArchiveTimeout: a segment that was written to does not stay open for
-   * longer, whatever archive_mode says.
+   * checkpointer.c:CheckArchiveTimeout: switches to a new segment every archive_timeout if the
+   * current one has been written to, regardless of archive_mode.
    */
   private *switches(): Process {
     const { sim } = this.context;

@@ -1,28 +1,27 @@
 /**
- * Writing WAL to its files and making it durable, by whoever holds WALWriteLock (xlog.c:XLogWrite).
+ * Writes and flushes WAL under WALWriteLock (xlog.c:XLogWrite).
  *
- * A committing backend needs the WAL up to its commit record on disk. Postgres lets the first of
- * those who wait take WALWriteLock, write and fsync everything inserted so far, and wake the rest
- * (xlog.c:XLogFlush): a batch is everyone whose record was inserted before the leader took the
- * lock, so group commit needs no setting. Here one process plays all leaders' parts, which costs a
- * waiting backend a single wake-up. A leader who comes next begins at the instant of the release.
+ * A committing backend needs WAL on disk up to its commit record. In Postgres, the first waiter
+ * takes WALWriteLock, writes and fsyncs everything inserted so far, and wakes the rest
+ * (xlog.c:XLogFlush). A batch is every commit inserted before the leader took the lock, so group
+ * commit needs no setting. Here one process acts for all leaders, which costs each waiting backend
+ * a single wake-up.
  *
- * Kept: the one lock, held through write and fsync; commit_delay and commit_siblings; the fsync of
- * each segment at its end, and the new file that the next one may need; whole pages, the last one
- * again with each flush; wal_buffers, of which an inserter that finds them full writes out what it
- * needs to reuse; wal_sync_method's open_ words, with which each write is durable; fsync = off,
- * with which it is the kernel that makes WAL durable, later (`kernel-write-back.ts`).
+ * The model covers: the lock, held through write and fsync; commit_delay and commit_siblings; the
+ * fsync at the end of each segment and the creation of the next file; whole-page writes, which
+ * rewrite the last page with each flush; full wal_buffers, where an inserter writes out the pages
+ * it needs to reuse; open_sync and open_datasync, which make each write durable; and fsync = off,
+ * where the kernel makes WAL durable later (`kernel-write-back.ts`).
  *
- * Time: the leader's own (`costs.flush`: the system calls), for which it does not queue, for it is
- * on a core already; then the device's, a disk's `fsync` law, in which the kernel's threads that
- * send the requests to the device have a core for a while (`costs.flushInKernel`). What a flush has
- * beyond one page, the disk streams. At the release the leader wakes all who wait, one system call
- * for each, those too whose records the flush did not cover (lwlock.c: LWLockWakeup,
- * LW_WAIT_UNTIL_FREE): the last to come is the first in that queue and leads next, the others sleep
- * again.
+ * A flush first costs the leader's system calls (`costs.flush`), without queueing because the
+ * leader already has a core. Then comes the disk's `fsync` latency distribution, during which
+ * kernel threads use some CPU (`costs.flushInKernel`). Data beyond one page is transferred at the
+ * disk's throughput. On release, the leader wakes every waiter with one system call each, including
+ * those whose records were not covered (lwlock.c: LWLockWakeup, LW_WAIT_UNTIL_FREE). The last to
+ * arrive is first in that queue and leads next; the others sleep again.
  *
- * Left out: `fsync` as wal_sync_method (it also writes the file's times: taken as fdatasync), the
- * write that ends at the end of the buffers' ring, WALInsertLock (see README).
+ * Left out: the file timestamps that `wal_sync_method = fsync` also writes (it is treated as
+ * fdatasync), splitting a write where the buffer ring wraps, and WALInsertLock (see README).
  */
 import { BACKEND, STAND_IN } from '../../hardware/cores/cores.ts';
 import type { Host } from '../../hardware/host.ts';
@@ -46,38 +45,38 @@ export interface WalOwner {
   readonly costs: Costs;
   /** Transactions in progress, for commit_siblings. */
   readonly activeTransactions: number;
-  /** Where finished segments are archived; null: nowhere. */
+  /** The archive for completed segments; null for none. */
   readonly archive: WalArchive | null;
   /** A PANIC: the server crashes at this instant. */
   panic(reason: string): void;
 }
 
-/** The two words of wal_sync_method that make a write itself synchronous. */
+/** The wal_sync_method values that make the write itself synchronous. */
 const SYNCHRONOUS_WRITES: readonly string[] = ['open_sync', 'open_datasync'];
 
 export class WalWriting {
-  /** The end of the last write that is over (LogwrtResult.Write). */
+  /** The end of the last completed write (LogwrtResult.Write). */
   written: Lsn;
   /** Times that an inserter had to write out a page itself: pg_stat_wal's wal_buffers_full. */
   buffersFull = 0;
   /** Each write is durable when it returns. */
   private readonly writesAreSynchronous: boolean;
-  /** With fsync = off, who makes it durable. */
+  /** The kernel's write-back with fsync = off; otherwise null. */
   private readonly kernel: KernelWriteBack | null;
-  /** How far backends want it on disk, and how far the walwriter does. */
+  /** The flush LSNs requested by backends and by the walwriter. */
   requested: Lsn;
   private background: Lsn;
-  /** The backend that asked for the most: it came last, and leads next. Null once it has it. */
+  /** The backend with the highest request, which leads next. Null once its WAL is flushed. */
   private last: WaitState | null = null;
-  /** Somebody holds WALWriteLock. */
+  /** WALWriteLock is held. */
   private held = false;
-  /** Somebody has taken it for a flush since it was handed over. */
+  /** The lock has been taken for a flush since the last handover. */
   private isLed = false;
   private work: Signal;
   private released: Signal;
   /** The end of the segment whose file is open. */
   private openEnd: Lsn;
-  /** Up to here the buffers have room: pages that have not been written are not overwritten. */
+  /** The insert limit of the WAL buffers. Beyond it, unwritten pages would be overwritten. */
   private roomEnd: Lsn;
   private readonly bufferBytes: number;
   private owedTime: Nanoseconds = 0;
@@ -102,7 +101,7 @@ export class WalWriting {
     this.beginAt(wal.insertLsn);
   }
 
-  /** Nothing is in memory, all is written up to here: a start, a new timeline, another history. */
+  /** Resets to empty buffers with WAL written up to `lsn`: at startup, promotion or rewind. */
   beginAt(lsn: Lsn): void {
     this.requested = this.background = lsn;
     this.openEnd = (segmentOf(lsn) + 1) * WAL_SEGMENT_BYTES;
@@ -114,7 +113,7 @@ export class WalWriting {
     this.last = null;
   }
 
-  /** The WAL up to here shall be on disk; true if the caller is the one who leads the flush. */
+  /** Requests a flush up to `lsn`. Returns true if the caller leads the flush. */
   request(lsn: Lsn, wait: WaitState | null = null): boolean {
     if (lsn > this.requested) {
       this.requested = lsn;
@@ -123,7 +122,7 @@ export class WalWriting {
     return this.lead();
   }
 
-  /** The walwriter wants it on disk up to here. */
+  /** Requests a flush up to `lsn` for the walwriter. */
   requestBehind(lsn: Lsn): void {
     this.background = lsn;
     this.lead();
@@ -136,20 +135,17 @@ export class WalWriting {
     return true;
   }
 
-  /**
-   * The insertion that was just made needs buffers whose old pages are not written yet, or had
-   * pages to compress.
-   */
+  /** Whether the last insertion overran the WAL buffers or owes CPU time for compression. */
   mustWait(): boolean {
     return this.wal.insertLsn > this.roomEnd || this.owedTime > 0;
   }
 
-  /** Processor time that the running backend has still to spend. */
+  /** Adds CPU time that the inserting backend must spend in `makeRoom`. */
   owe(time: Nanoseconds): void {
     this.owedTime += time;
   }
 
-  /** What a loss of power leaves. */
+  /** The end of the WAL that would survive a power failure. */
   get onDisk(): Lsn {
     const { written, flushed } = this.wal;
     if (this.kernel) return this.kernel.onDisk(this.context.sim.now);
@@ -157,24 +153,24 @@ export class WalWriting {
     return Math.max(flushed.value, onDisk);
   }
 
-  /** The files are copies, or a new timeline's: all that is in them is durable. */
+  /** Declares all WAL up to `lsn` durable, for copied files or a new timeline. */
   madeDurable(lsn: Lsn): void {
     this.kernel?.beginAt(lsn);
   }
 
-  /** The system has it up to here. */
+  /** Records that WAL up to `lsn` has been written to the operating system. */
   given(lsn: Lsn): void {
     if (lsn <= this.wal.written) return;
     this.wal.written = lsn;
     this.kernel?.write(lsn, this.context.sim.now, this.owner.host.machine.bootedAt);
   }
 
-  /** What a switch of segments has left empty, or another server has written, needs no room. */
+  /** Skips WAL that needs no buffers: padding after a segment switch, or received WAL. */
   skipTo(lsn: Lsn): void {
     if (lsn > this.roomEnd) this.roomEnd = lsn;
   }
 
-  /** xlog.c:AdvanceXLInsertBuffer: an inserter waits for the lock, or writes what is in its way. */
+  /** xlog.c:AdvanceXLInsertBuffer: an inserter waits for the lock, or writes old pages itself. */
   *makeRoom(wait: WaitState | null): Generator<undefined, void, undefined> {
     const end = this.wal.insertLsn;
     const owed = Math.round(this.owedTime);
@@ -202,7 +198,7 @@ export class WalWriting {
     this.release();
   }
 
-  /** The pages whose buffers an insertion up to a position needs, as many as there are. */
+  /** Writes out the pages whose buffers an insertion up to `end` needs, at most all of them. */
   private *writeForRoom(end: Lsn): Generator<undefined, void, undefined> {
     const needed = wholePages(end - 1) + WAL_PAGE_BYTES - this.bufferBytes;
     const to = Math.min(needed, this.roomEnd);
@@ -235,7 +231,7 @@ export class WalWriting {
     return this.requested > flushed || this.background > flushed;
   }
 
-  /** Plays the leaders' parts, one after the other. */
+  /** The process that performs each leader's flush in turn. */
   *flusher(): Process {
     const { sim } = this.context;
     const { settings } = this.owner;
@@ -252,12 +248,12 @@ export class WalWriting {
       const siblings = this.owner.activeTransactions - 1;
       if (forBackends && delay > 0 && fsync && siblings >= enough) {
         const leader = this.last?.is(WAL_SYNC) ? this.last : null;
-        leader?.now(CPU); // it sleeps, for which there is no wait event up to version 18
+        leader?.now(CPU); // this sleep has no wait event up to version 18
         yield sim.hold(delay);
         leader?.now(WAL_SYNC);
       }
       const upTo = forBackends ? this.wal.insertLsn : this.background;
-      while (upTo > this.roomEnd) yield* this.writeForRoom(upTo); // the inserters' part
+      while (upTo > this.roomEnd) yield* this.writeForRoom(upTo); // on behalf of inserters
       if (upTo >= this.openEnd) yield* this.finishSegments(upTo);
       if (upTo > this.wal.flushed.value) {
         if (this.beginSync(upTo)) {
@@ -278,8 +274,8 @@ export class WalWriting {
   }
 
   /**
-   * An fdatasync sleeps twice, for the write and for the flush of the drive's cache, and needs its
-   * core in between. What that takes on an idle one is in the disk's law.
+   * An fdatasync sleeps twice, for the write and for the drive's cache flush, and needs a core in
+   * between. On an idle core that time is already part of the disk's latency distribution.
    */
   private *turnBetween(): Generator<undefined, void, undefined> {
     yield this.owner.host.cpu.serve(0);
@@ -301,7 +297,7 @@ export class WalWriting {
     }
   }
 
-  /** A file for the next segment: one that is ready, or a new one of zeros (XLogFileInit). */
+  /** Opens a segment's file: a recycled one, or a new one filled with zeros (XLogFileInit). */
   private *open(segment: number): Generator<undefined, void, undefined> {
     const { host, settings } = this.owner;
     if (segment > this.segments.last) {
@@ -327,7 +323,7 @@ export class WalWriting {
     const from = this.writesAreSynchronous ? this.written : wal.flushed.value;
     const bytes = wholePages(upTo + WAL_PAGE_BYTES - 1) - wholePages(from);
     this.given(upTo);
-    // what an inserter or the walwriter has written is not copied again
+    // Pages that an inserter or the walwriter has already written are not copied again.
     const further = wholePages(upTo - 1) - wholePages(this.written);
     const pagesCost = further > 0 ? (further / WAL_PAGE_BYTES) * costs.walPageWrite : 0;
     const calls = Math.round(costs.flush + pagesCost);
@@ -336,7 +332,7 @@ export class WalWriting {
     return settings.fsync;
   }
 
-  /** Nobody knows what an fsync that has failed left on the disk (data_sync_retry). */
+  /** PANICs, because the disk's state after a failed fsync is unknown (data_sync_retry). */
   private fail(): undefined {
     const file = `pg_wal/${segmentOf(this.written)}`;
     this.owner.panic(`could not fdatasync file "${file}": Input/output error`);
@@ -344,9 +340,9 @@ export class WalWriting {
 
   private synced(upTo: Lsn): void {
     const { flushed } = this.wal;
-    const sleeping = flushed.waiters - 1; // the leader is the one who does not sleep
+    const sleeping = flushed.waiters - 1; // the leader does not sleep
     this.wal.flushes++;
-    if (this.requested <= upTo) this.last = null; // what it does from now on is its own affair
+    if (this.requested <= upTo) this.last = null; // stop updating its wait state
     this.published(upTo);
     this.wal.advanceFlushed(upTo);
     if (sleeping <= 0) return;
@@ -355,8 +351,8 @@ export class WalWriting {
   }
 
   /**
-   * The lock is free: the first of those who were woken leads next, as soon as it has a core, if
-   * nobody is faster who is on one already. True if that takes time.
+   * Releases the lock. The first woken waiter leads next once it gets a core, unless a backend that
+   * is already running takes the lock first. Returns true if the handover takes time.
    */
   private handsOver(): boolean {
     const { host, group, costs } = this.owner;
@@ -375,7 +371,7 @@ export class WalWriting {
   }
 }
 
-/** Whoever asks makes the system calls, then the device works: when it is durable. */
+/** Charges an fsync's system calls and submits it to the disk. Returns its completion time. */
 export function submitSync(
   { host, costs }: Pick<WalOwner, 'host' | 'costs'>,
   bytes: number,
