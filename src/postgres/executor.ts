@@ -344,7 +344,7 @@ export class Executor implements RowChanger {
     }
     const hasNewKey =
       makesNewVersion(statement, meets) && this.locks.updateRow(this.owner, rowIdOf(statement));
-    const how = this.terms.of(statement, this.targets[index], this.transaction.xid, horizon);
+    const how = this.terms.of(statement, table, this.targets[index], this.transaction.xid, horizon);
     const fetched = table.toast === null ? null : this.detoast(statement, table);
     const change = changeOf(statement, table, how, meets);
     this.table = table;

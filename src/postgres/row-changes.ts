@@ -22,6 +22,7 @@ export class ChangeTerms {
 
   of(
     { relation, details }: Statement,
+    table: Table,
     target: InsertTarget,
     xid: number,
     horizon: number,
@@ -33,6 +34,10 @@ export class ChangeTerms {
     how.changedBytes = details === null ? relation!.changedBytes : details.changedBytes;
     how.through = details?.access?.index ?? 0;
     how.changedIndexes = details?.changedIndexes ?? NO_INDEXES;
+    if (table.hasAlteredIndexes) {
+      const columns = details?.changedColumns ?? relation!.changedColumns ?? [];
+      how.changedIndexes = table.indexesChangedBy(how.changedIndexes, columns);
+    }
     how.changedValues = details?.changedValues ?? NO_INDEXES;
     how.changesIndexedColumn = how.changedIndexes.length > 0;
     return how;

@@ -52,6 +52,8 @@ export interface Relation {
   readonly name: string;
   /** Bytes from the first to the last byte of the row that an update changes. */
   readonly changedBytes: number;
+  /** The columns that an UPDATE without details sets. */
+  readonly changedColumns?: readonly string[];
   readonly isPartition?: boolean;
 }
 
@@ -121,6 +123,8 @@ export interface StatementDetails {
   readonly changedBytes: number;
   /** UPDATE: the numbers of the indexes whose columns it sets. */
   readonly changedIndexes: readonly number[];
+  /** UPDATE: the columns that it sets, for indexes that are created after planning. */
+  readonly changedColumns?: readonly string[];
   /** UPDATE: the numbers of the out-of-line columns that it sets. */
   readonly changedValues?: readonly number[];
   /** The numbers of the out-of-line columns that it needs of its one row. */

@@ -177,7 +177,7 @@ export class TransactionChanges {
       this.server.autovacuum.transactionEnded(table, change, false);
     }
     if (this.told > kept) this.takeBack(kept, xid);
-    for (const { undo } of this.definitions.splice(keptDefinitions)) undo();
+    for (const { undo } of this.definitions.splice(keptDefinitions).reverse()) undo();
   }
 
   /** Whether any running transaction uses REPEATABLE READ or SERIALIZABLE. */

@@ -84,6 +84,7 @@ export const LOCK_WAITS = {
   extend: 14,
   advisory: 25,
   object: 29,
+  virtualxid: VIRTUAL_TRANSACTION,
 } as const;
 
 /** The time that all backends of a server have spent in each state. */

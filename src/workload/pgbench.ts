@@ -25,13 +25,13 @@ const HISTORY_TUPLE = 24 + 4 + 4 + 4 + 4 + 8;
 /** A balance is an int; adding up to 5,000 to it changes its lower bytes, and its sign at times. */
 const BALANCE_BYTES = 3;
 
-function relation(index: number, name: string): Relation {
-  return { index, name, changedBytes: BALANCE_BYTES };
+function relation(index: number, name: string, ...changedColumns: string[]): Relation {
+  return { index, name, changedBytes: BALANCE_BYTES, changedColumns };
 }
 
-export const ACCOUNTS = relation(0, 'pgbench_accounts');
-export const BRANCHES = relation(1, 'pgbench_branches');
-export const TELLERS = relation(2, 'pgbench_tellers');
+export const ACCOUNTS = relation(0, 'pgbench_accounts', 'abalance');
+export const BRANCHES = relation(1, 'pgbench_branches', 'bbalance');
+export const TELLERS = relation(2, 'pgbench_tellers', 'tbalance');
 export const HISTORY = relation(3, 'pgbench_history');
 
 /** From this version on `pgbench -i` loads its accounts by COPY ... FREEZE. */

@@ -27,20 +27,36 @@ export function* analyzeTable(
   index: number,
   throttle: ThrottleSource,
 ): Generator<undefined, boolean, undefined> {
-  const { server, proc } = process;
-  const { settings, storage, autovacuum, context } = server;
+  process.proc.beginStatement();
+  const report = yield* gatherStatistics(process, index, throttle);
+  if (report === null) {
+    process.proc.abort();
+    return false;
+  }
+  process.assignXid();
+  yield* process.commit();
+  report();
+  return true;
+}
+
+/**
+ * Samples a table in the caller's transaction. Returns the function that reports the result to the
+ * cumulative statistics, or null if it was interrupted.
+ */
+export function* gatherStatistics(
+  process: MaintenanceProcess,
+  index: number,
+  throttle: ThrottleSource,
+): Generator<undefined, (() => void) | null, undefined> {
+  const { settings, storage, autovacuum, context } = process.server;
   const table = storage.tables[index]!;
   const entry = storage.database.catalog[index]!;
   const { version } = table.heap.definition;
   const costs = new CostThrottle(costSettings(settings), throttle);
   const work = new PageWork(process, table, costs, vacuumRing(settings, version), false);
   const target = ROWS_PER_TARGET * settings.default_statistics_target;
-  proc.beginStatement();
   const sample = yield* samplePages(process, table, target, work);
-  if (sample === null) {
-    proc.abort();
-    return false;
-  }
+  if (sample === null) return null;
   yield* process.work(Math.min(target, sample.live) * SAMPLED_ROW);
   // Only autovacuum's analyze empties the pending lists (ginvacuum.c: ginvacuumcleanup).
   for (const gin of process.isAutovacuum ? table.gins : []) {
@@ -59,12 +75,9 @@ export function* analyzeTable(
     version,
   );
   entry.relpages = pages;
-  process.assignXid();
-  yield* process.commit();
   const dead = sample.pages > 0 ? Math.floor((sample.dead / sample.pages) * pages + 0.5) : 0;
-  const { statistics } = autovacuum;
-  statistics[index]!.analyzed(context.sim.now, entry.reltuples, dead, process.isAutovacuum);
-  return true;
+  const counters = autovacuum.statistics[index]!;
+  return () => counters.analyzed(context.sim.now, entry.reltuples!, dead, process.isAutovacuum);
 }
 
 /** Counts live and dead tuples on the sampled pages. Returns null if the process must stop. */

@@ -126,7 +126,8 @@ export class LazyVacuum {
     const isImaged = (block: RegisteredBlock) =>
       needsImage(table.lsnOf(block), wal.redoLsn, settings.full_page_writes);
     const failsafe = () => this.isFailsafe;
-    return new Vacuum(table.heap, table.indexes, {
+    const indexes = table.indexes.filter(({ isDropped }) => !isDropped);
+    return new Vacuum(table.heap, indexes, {
       horizon,
       freezeLimit: cutoffs.freezeLimit,
       isAggressive: this.isAggressive,
@@ -136,7 +137,7 @@ export class LazyVacuum {
       indexCleanup: command.indexCleanup ?? 'auto',
       hasChecksums: settings.data_checksums,
       isImaged,
-      gins: table.gins,
+      gins: table.gins.filter(({ isDropped }) => !isDropped),
       now: {
         get nextXid() {
           return array.nextXid;

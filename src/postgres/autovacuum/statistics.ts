@@ -28,7 +28,7 @@ export class TableCounters {
   /** The time since the start of the run; -1 for never. */
   lastVacuum: Nanoseconds = -1;
   lastAnalyze: Nanoseconds = -1;
-  private readonly heap: PrunedHeap;
+  private heap: PrunedHeap;
   private ended = 0;
   private prunedBefore: number;
 
@@ -79,6 +79,12 @@ export class TableCounters {
     this.modifiedSinceAnalyze = this.insertedSinceVacuum = 0;
     this.vacuums = this.autovacuums = this.analyzes = this.autoanalyzes = 0;
     this.lastVacuum = this.lastAnalyze = -1;
+  }
+
+  /** Follows the table to the heap that a rewrite, or its rollback, has put in place. */
+  rewritten(heap: PrunedHeap, live: number, dead: number): void {
+    this.heap = heap;
+    this.set(live, dead);
   }
 
   private set(live: number, dead: number): void {

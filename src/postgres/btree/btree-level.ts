@@ -44,6 +44,8 @@ export class BTreeLevel {
   private readonly rowsPerKey: number;
   /** Positions that a page of CREATE INDEX covers. */
   private readonly span: number;
+  /** Positions per entry. Not 1 in an index built after rows were inserted or deleted. */
+  private readonly spacing: number;
   private readonly builtPages: number;
   private readonly splits = new Boundaries();
 
@@ -53,7 +55,9 @@ export class BTreeLevel {
     rows: number,
     keyBytes: number,
     rowsPerKey: number,
+    spacing = 1,
   ) {
+    this.spacing = spacing;
     this.level = level;
     this.built = built;
     this.rows = rows;
@@ -63,7 +67,7 @@ export class BTreeLevel {
     this.pages = this.builtPages;
     let span = built?.rowsPerLeaf ?? 0;
     for (let at = 0; at < level; at++) span *= built?.fanOut ?? 0;
-    this.span = span;
+    this.span = span * spacing;
     this.lay(FIRST_CAPACITY, null);
   }
 
@@ -105,10 +109,10 @@ export class BTreeLevel {
     const number = this.numberOf(position);
     const last = number === this.builtPages - 1;
     const lower = number * this.span;
-    const end = last ? this.rows : lower + this.span;
+    const end = last ? this.rows * this.spacing : lower + this.span;
     const entry = this.take(this.built!.blockOf(this.level, number), lower);
     this.upper[entry] = last ? Number.POSITIVE_INFINITY : end;
-    this.fill(entry, number, end - lower);
+    this.fill(entry, number, Math.round((end - lower) / this.spacing));
     this.number[entry] = number;
     this.enter(entry);
     return entry;

@@ -65,18 +65,24 @@ export class BTree {
   entries: number;
   deadEntries = 0;
   removed = 0;
+  /** A dropped index is not maintained. Plans that were made with it still read it. */
+  isDropped = false;
+  /** Transactions before this one may have changed rows before the index was built. */
+  builtAtXid = 0;
   private readonly lsns = new PageLsns();
   private readonly tupleBytes: number;
   private readonly entryBytes: number;
   /** An upper bound on all positions seen so far. */
   private end: number;
 
-  constructor(definition: IndexDefinition, rows: number) {
+  /** The `rows` entries are spread evenly over the positions from 0 to `positions`. */
+  constructor(definition: IndexDefinition, rows: number, positions = rows) {
     const { keyBytes, fillfactor, rowsPerKey } = definition;
     this.definition = definition;
     this.tupleBytes = layout.tupleBytes(keyBytes);
     this.entryBytes = layout.entryBytes(keyBytes);
-    this.entries = this.end = rows;
+    this.entries = rows;
+    this.end = rows === 0 ? 0 : positions;
     if (rows === 0) {
       this.file = new IndexFile(1);
       return;
@@ -84,13 +90,13 @@ export class BTree {
     const built = new layout.BuiltTree(rows, keyBytes, fillfactor, rowsPerKey);
     this.file = new IndexFile(built.pages);
     for (let level = 0; level < built.counts.length; level++) {
-      this.levels.push(new BTreeLevel(level, built, rows, keyBytes, rowsPerKey));
+      this.levels.push(new BTreeLevel(level, built, rows, keyBytes, rowsPerKey, positions / rows));
     }
   }
 
   /** Pages of the file, metapage included. */
   get pages(): number {
-    return this.file.pages;
+    return this.isDropped ? 0 : this.file.pages;
   }
 
   /** Levels above the leaves, as bt_metap shows it. A lookup reads one page more than this. */
@@ -139,6 +145,7 @@ export class BTree {
 
   /** Records that `xid` deleted or updated the version that an entry at `position` points to. */
   markDead(position: number, xid: number): void {
+    if (this.isDropped) return;
     const leaves = this.levels[0]!;
     const entry = leaves.touch(position);
     leaves.deadHead[entry] = this.dead.add(leaves.deadHead[entry]!, xid, LEAF_ENTRY);

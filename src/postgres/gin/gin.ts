@@ -80,6 +80,8 @@ export class Gin {
   pages = 1;
   /** Rows in the pending list. */
   pendingRows = 0;
+  /** A dropped index is not maintained. */
+  isDropped = false;
   /** Row versions that the trees point to, dead ones included. */
   private rows: number;
   /** Of these, the versions that have ended since the last vacuum. */

@@ -2,6 +2,7 @@
 
 import type { Lsn } from '../lsn.ts';
 import type { FoundPage, InsertTarget } from './insert-page.ts';
+import type { KeptRows } from './kept-rows.ts';
 import { NOTHING_PASSED, type Passed } from './stale-versions.ts';
 import type { WalRecord } from './wal-record.ts';
 
@@ -22,6 +23,19 @@ export interface HeapDefinition {
   /** VACUUM, or COPY FREEZE, ran after loading. */
   readonly isVacuumed?: boolean;
   readonly isFrozen?: boolean;
+}
+
+/** What a rewrite (VACUUM FULL, ALTER TABLE, TRUNCATE) puts into a new heap. */
+export interface RewrittenContents {
+  readonly kept: KeptRows;
+  /** Live rows. More than `kept.count` if inserted rows are not looked up by key. */
+  readonly live: number;
+  /** Dead versions that a snapshot still needs. */
+  readonly dead: number;
+  readonly nextRow: number;
+  /** The rewriting transaction, and the end of its WAL for the new pages. */
+  readonly xid: number;
+  readonly lsn: Lsn;
 }
 
 /** The acting transaction's xid, and the horizon below which versions can be removed. */

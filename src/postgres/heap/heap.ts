@@ -22,6 +22,7 @@ import {
   inPlace,
   inserted,
   NOTHING,
+  type RewrittenContents,
   type UpdateHow,
   updated,
 } from './heap-change.ts';
@@ -67,7 +68,7 @@ export class Heap {
   updates = 0;
   hotUpdates = 0;
 
-  constructor(definition: HeapDefinition) {
+  constructor(definition: HeapDefinition, rewritten?: RewrittenContents) {
     const { rows, tupleBytes, fillfactor } = definition;
     this.definition = definition;
     this.rowsPerPage = layout.loadedRowsPerPage(tupleBytes, fillfactor);
@@ -83,7 +84,17 @@ export class Heap {
     const { isVacuumed = true, isFrozen = true } = definition;
     this.changed = new PagePopulation(loaded, isVacuumed, isFrozen);
     this.visibility = new VisibilityMap(this.changed);
-    this.rows = new RowPlacement(this.changed, this.versions, definition.isIndexed);
+    this.rows = new RowPlacement(
+      this.changed,
+      this.versions,
+      definition.isIndexed,
+      rewritten?.kept,
+    );
+    if (rewritten === undefined) return;
+    this.nextRow = rewritten.nextRow;
+    for (let rank = rewritten.live; rank < rows; rank++) {
+      this.kill(Math.floor(rank / this.rowsPerPage), rewritten.xid, false, true);
+    }
   }
 
   /** Free bytes for a new tuple on a block (bufpage.c:PageGetHeapFreeSpace). */

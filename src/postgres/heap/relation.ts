@@ -12,7 +12,14 @@ import { chunksOf, Toast, type ToastedColumn } from '../toast/toast.ts';
 import { ChangedColumns } from './changed-columns.ts';
 import { DeadFront } from './dead-front.ts';
 import { Heap } from './heap.ts';
-import type { Actor, Found, HeapChange, HeapDefinition, UpdateHow } from './heap-change.ts';
+import type {
+  Actor,
+  Found,
+  HeapChange,
+  HeapDefinition,
+  RewrittenContents,
+  UpdateHow,
+} from './heap-change.ts';
 import { confirmRecord, lockRecord } from './heap-records.ts';
 import type { InsertTarget } from './insert-page.ts';
 import type { Passed } from './stale-versions.ts';
@@ -32,6 +39,8 @@ export interface TableIndexDefinition extends Omit<IndexDefinition, 'version' | 
   readonly name: string;
   /** How the index's order follows the order of rows: exactly (a serial key), or not at all. */
   readonly correlation: 'exact' | 'none';
+  /** For an index that a script created: the columns that it uses. */
+  readonly addedOn?: readonly string[];
 }
 
 export interface TableDefinition extends Omit<HeapDefinition, 'isIndexed'> {
@@ -53,6 +62,8 @@ export interface TableDefinition extends Omit<HeapDefinition, 'isIndexed'> {
   /** Its TOAST table, if any values are out of line. */
   readonly toast?: { readonly table: TableDefinition; readonly columns: readonly ToastedColumn[] };
   readonly isToast?: boolean;
+  /** By column, the bytes that ALTER TABLE has added to `tupleBytes`. */
+  readonly widenedBy?: ReadonlyMap<string, number>;
 }
 
 /** The relation numbers of a table's files: its heap, its indexes and its TOAST table. */
@@ -95,14 +106,17 @@ export interface TableUpdate extends UpdateHow {
 const KEY_SPACE = 0x1_0000_0000_0000;
 
 export class Table {
-  readonly definition: TableDefinition;
+  definition: TableDefinition;
   readonly heap: Heap;
-  readonly indexes: readonly BTree[];
-  readonly gins: readonly Gin[];
+  /** Plans refer to indexes by number, so a dropped index keeps its place. */
+  indexes: readonly BTree[];
+  gins: readonly Gin[];
+  /** Whether a script has created or dropped an index since the statements were planned. */
+  hasAlteredIndexes = false;
   readonly toast: Toast | null;
   /** Whether it has GIN indexes or out-of-line values. */
   readonly hasExtras: boolean;
-  readonly columns = new ChangedColumns();
+  columns = new ChangedColumns();
   readonly front = new DeadFront();
   /**
    * The position of the key's sequence. Null means that it is ahead of all rows, because it
@@ -112,19 +126,57 @@ export class Table {
   /** For each index, the entry positions of rows whose indexed column has changed. */
   private readonly changedPositions: Map<number, number>[] = [];
 
-  constructor(definition: TableDefinition) {
-    const { version, indexes, rows, gins = [], toast } = definition;
+  /** With `rewritten`, `definition.rows` only gives the range of the keys that plans know. */
+  constructor(definition: TableDefinition, rewritten?: RewrittenContents) {
+    const { indexes, gins = [], toast } = definition;
+    const live = rewritten?.live ?? definition.rows;
+    const rows = live + (rewritten?.dead ?? 0);
+    const fresh = rewritten && {
+      isVacuumed: false,
+      loadedXid: rewritten.xid,
+      loadedLsn: rewritten.lsn,
+    };
+    const isIndexed = indexes.length + gins.length > 0;
     this.definition = definition;
-    this.heap = new Heap({ isIndexed: indexes.length + gins.length > 0, ...definition });
-    const { rowsPerPage: heapRowsPerPage } = this.heap;
-    this.indexes = indexes.map((index) => {
-      const keysAreRandom = index.correlation === 'none';
-      return new BTree({ keysAreRandom, version, heapRowsPerPage, ...index }, rows);
-    });
-    this.gins = gins.map((gin) => new Gin(gin, rows, heapRowsPerPage));
-    const chunks = toast && new Table({ ...toast.table, rows: chunksOf(toast.columns, rows) });
-    this.toast = chunks ? new Toast(chunks, toast.columns, rows) : null;
+    this.heap = new Heap({ isIndexed, ...definition, rows, ...fresh }, rewritten);
+    this.indexes = indexes.map((index) => this.newTree(index, rows, rewritten?.lsn));
+    this.gins = gins.map((gin) => new Gin(gin, rows, this.heap.rowsPerPage));
+    const chunks =
+      toast && new Table({ ...toast.table, rows: chunksOf(toast.columns, live), ...fresh });
+    this.toast = chunks ? new Toast(chunks, toast.columns, live, rewritten?.kept) : null;
     this.hasExtras = gins.length > 0 || this.toast !== null;
+  }
+
+  /** A freshly built b-tree with `entries` entries, spread over the positions of the rows. */
+  newTree(index: TableIndexDefinition, entries: number, loadedLsn = index.loadedLsn ?? 0): BTree {
+    const { version, rows } = this.definition;
+    const { rowsPerPage: heapRowsPerPage, nextRow } = this.heap;
+    const keysAreRandom = index.correlation === 'none';
+    const positions = keysAreRandom ? rows || KEY_SPACE : Math.max(nextRow, 1);
+    const definition = { keysAreRandom, version, heapRowsPerPage, ...index, loadedLsn };
+    return new BTree(definition, entries, positions);
+  }
+
+  /** Puts an index in place `number`, which may be the next free one. */
+  setIndex(number: number, index: TableIndexDefinition, tree: BTree): void {
+    const indexes = this.definition.indexes.toSpliced(number, 1, index);
+    this.definition = { ...this.definition, indexes };
+    this.indexes = this.indexes.toSpliced(number, 1, tree);
+    this.hasAlteredIndexes = true;
+  }
+
+  /**
+   * The indexes whose columns an UPDATE sets, given those that it set when it was planned. An
+   * index that is not a b-tree appears as -1.
+   */
+  indexesChangedBy(planned: readonly number[], columns: readonly string[]): number[] {
+    const { indexes } = this.definition;
+    const isOriginal = (number: number) => indexes[number] && !indexes[number].addedOn;
+    const changed = planned.map((number) => (isOriginal(number) ? number : -1));
+    indexes.forEach(({ addedOn }, number) => {
+      if (addedOn?.some((name) => columns.includes(name))) changed.push(number);
+    });
+    return changed.filter((number) => number < 0 || !this.indexes[number]!.isDropped);
   }
 
   /** Looks a row up by the key of an index. */
@@ -226,7 +278,7 @@ export class Table {
   }
 
   private addKeys(extra: ExtraWork): void {
-    for (const gin of this.gins) gin.insert(extra);
+    for (const gin of this.gins) if (!gin.isDropped) gin.insert(extra);
   }
 
   /**
@@ -265,6 +317,7 @@ export class Table {
     if (kind === 'lock' || hot) return;
     if (kind !== 'update') for (const gin of this.gins) gin.countDead(kind === 'insert' ? 1 : -1);
     this.indexes.forEach((index, number) => {
+      if (index.isDropped || xid < index.builtAtXid) return;
       const position = this.position(number, row);
       if (kind !== 'insert') index.unmarkDead(position, xid);
       if (kind !== 'delete') index.markDead(position, 0);
@@ -403,6 +456,7 @@ export class Table {
     records: WalRecord[],
   ): void {
     const index = this.indexes[number]!;
+    if (index.isDropped) return;
     const { path, records: more } = index.insert(position, how);
     const { relation } = index.definition;
     for (let i = 0; i < path.length; i++) reads.push(tablePage(relation, path[i]!));

@@ -67,6 +67,16 @@ export class RowLocations {
     this.rest[at] = head * ONE_HEAD + (this.rest[at]! & STATE);
   }
 
+  /** The displaced rows that are live, in ascending order. */
+  liveRows(): Float64Array {
+    const live: number[] = [];
+    for (let at = 0; at <= this.mask; at++) {
+      const isLive = this.rows[2 * at] !== EMPTY && (this.rest[4 * at + 3]! & ROW_DELETED) === 0;
+      if (isLive) live.push(this.rows[2 * at]! - 1);
+    }
+    return Float64Array.from(live).sort();
+  }
+
   get bytes(): number {
     return this.rows.byteLength;
   }

@@ -5,6 +5,7 @@
  */
 
 import type { DeadVersions } from './dead-versions.ts';
+import { KeptRows } from './kept-rows.ts';
 import { GONE, IS_HEAP_ONLY } from './page-entries.ts';
 import { HAS_STALE_ENTRIES, type PagePopulation } from './page-population.ts';
 import { ROW_DELETED, ROW_HEAP_ONLY, ROW_LIVES, RowLocations } from './row-locations.ts';
@@ -17,8 +18,16 @@ export class RowPlacement {
   private readonly stale = new StaleVersions();
   /** Rows of a table without an index are not looked up: inserted ones are not remembered. */
   private readonly remembersInserts: boolean;
+  /** After a rewrite, the rows that were loaded; null if they are the first rows by number. */
+  private readonly kept: KeptRows | null;
 
-  constructor(pages: PagePopulation, versions: DeadVersions, remembersInserts: boolean) {
+  constructor(
+    pages: PagePopulation,
+    versions: DeadVersions,
+    remembersInserts: boolean,
+    kept: KeptRows | null = null,
+  ) {
+    this.kept = kept;
     this.pages = pages;
     this.versions = versions;
     this.remembersInserts = remembersInserts;
@@ -109,6 +118,37 @@ export class RowPlacement {
     return { marked: before - this.stale.entries, passed };
   }
 
+  /** The live rows that can be looked up. Takes time in proportion to the changed pages. */
+  liveRows(): KeptRows {
+    const { pages, kept } = this;
+    const { rows, rowsPerPage } = pages.loaded;
+    const displaced = this.locations.liveRows();
+    const live = new KeptRows();
+    let next = 0;
+    const add = (first: number, end: number) => {
+      for (; next < displaced.length && displaced[next]! < end; next++) {
+        if (displaced[next]! < first) live.add(displaced[next]!);
+      }
+      live.add(first, end);
+    };
+    let from = 0;
+    const addUpTo = (rank: number) => {
+      if (rank <= from) return;
+      for (const [first, end] of kept?.between(from, rank) ?? [[from, rank]]) add(first, end);
+    };
+    for (const block of pages.blocks()) {
+      const entry = pages.find(block);
+      for (let slot = 0; slot < pages.loadedRows(block); slot++) {
+        if ((pages.row(entry, slot) & GONE) === 0) continue;
+        addUpTo(block * rowsPerPage + slot);
+        from = block * rowsPerPage + slot + 1;
+      }
+    }
+    addUpTo(rows);
+    for (; next < displaced.length; next++) live.add(displaced[next]!);
+    return live;
+  }
+
   get bytes(): number {
     return this.locations.bytes + this.stale.bytes;
   }
@@ -121,11 +161,13 @@ export class RowPlacement {
   /** The block that a row was loaded on; -1 if it was inserted later. */
   private homeOf(row: number): number {
     const { rows, rowsPerPage } = this.pages.loaded;
+    if (this.kept !== null) return Math.floor(this.kept.rankOf(row) / rowsPerPage);
     return row < rows ? Math.floor(row / rowsPerPage) : -1;
   }
 
   private slotOf(row: number, home: number): number {
-    return (row - home * this.pages.loaded.rowsPerPage) | 0;
+    const rank = this.kept === null ? row : this.kept.rankOf(row);
+    return (rank - home * this.pages.loaded.rowsPerPage) | 0;
   }
 
   /** A row's bits in its home page's entry; `GONE` if it has no home page. */

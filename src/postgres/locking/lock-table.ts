@@ -13,7 +13,14 @@ import { CONFLICTS, type LockMode } from './lock-modes.ts';
 import type { RowLock } from './row-locks.ts';
 
 /** What a heavyweight lock is on: the wait events of type Lock, as `pg_locks.locktype` has them. */
-export type LockKind = 'relation' | 'extend' | 'tuple' | 'advisory' | 'object' | 'transactionid';
+export type LockKind =
+  | 'relation'
+  | 'extend'
+  | 'tuple'
+  | 'advisory'
+  | 'object'
+  | 'virtualxid'
+  | 'transactionid';
 /** Those by which the table finds its entries. */
 export type TableLockKind = Exclude<LockKind, 'transactionid'>;
 
@@ -110,6 +117,7 @@ export class LockTable {
     tuple: new Map<number, Lock>(),
     advisory: new Map<number, Lock>(),
     object: new Map<number, Lock>(),
+    virtualxid: new Map<number, Lock>(),
   };
   private readonly free: Lock[] = [];
 

@@ -8,6 +8,7 @@
  */
 import { type CatalogEntry, catalogEntry } from '../autovacuum/catalog.ts';
 import type { CompressedChunk } from '../columnar/chunk.ts';
+import type { IndexRecord } from '../commands/steps.ts';
 import { Table, type TableDefinition } from '../heap/relation.ts';
 import { CatalogPages } from '../partitioning/catalog-pages.ts';
 import { PartitionStates } from '../partitioning/states.ts';
@@ -32,6 +33,8 @@ export class Database {
   /** Partly compressed chunks, by table index. */
   readonly compressed = new Map<number, CompressedChunk>();
   readonly catalogPages = new CatalogPages();
+  /** The indexes that scripts have created, renamed or dropped (null), by name. */
+  readonly alteredIndexes = new Map<string, IndexRecord | null>();
   /** Published tables whose rows cannot be changed for lack of a replica identity, by index. */
   readonly unidentified = new Map<number, UnidentifiedRows>();
   /** The transaction that last changed each row; null until a subtransaction is used. */

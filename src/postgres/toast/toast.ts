@@ -7,6 +7,7 @@
  */
 import type { Actor } from '../heap/heap-change.ts';
 import type { InsertTarget } from '../heap/insert-page.ts';
+import type { KeptRows } from '../heap/kept-rows.ts';
 import type { Table, TablePage } from '../heap/relation.ts';
 import type { ExtraWork } from './extra-work.ts';
 
@@ -37,8 +38,16 @@ export class Toast {
   private readonly loadedRows: number;
   private readonly target: InsertTarget = { block: -1 };
   private readonly all: readonly number[];
+  /** After a rewrite, the rows whose values were loaded. */
+  private readonly kept: KeptRows | undefined;
 
-  constructor(table: Table, columns: readonly ToastedColumn[], loadedRows: number) {
+  constructor(
+    table: Table,
+    columns: readonly ToastedColumn[],
+    loadedRows: number,
+    kept?: KeptRows,
+  ) {
+    this.kept = kept;
     this.table = table;
     this.columns = columns;
     this.loadedRows = loadedRows;
@@ -117,9 +126,10 @@ export class Toast {
   private firstChunk(row: number, column: number): number {
     const written = this.written[column]!.get(row);
     if (written !== undefined) return written;
-    if (row < 0 || row >= this.loadedRows || !this.isOutOfLine(row, column)) return -1;
+    const rank = this.kept === undefined ? row : this.kept.rankOf(row);
+    if (rank < 0 || rank >= this.loadedRows || !this.isOutOfLine(rank, column)) return -1;
     const { chunks, share } = this.columns[column]!;
-    return this.loaded[column]! + chunks * Math.floor(row * share);
+    return this.loaded[column]! + chunks * Math.floor(rank * share);
   }
 
   private isOutOfLine(row: number, column: number): boolean {

@@ -51,7 +51,7 @@ const DISCRETE = /^(smallint|integer|bigint|oid|boolean|date|timestamp.*|uuid)$/
 /** What is said of an UPDATE by the columns that it sets. */
 type UpdateDetails = Pick<
   StatementDetails,
-  'changedIndexes' | 'changedBytes' | 'changedValues' | 'rowLock'
+  'changedIndexes' | 'changedColumns' | 'changedBytes' | 'changedValues' | 'rowLock'
 >;
 
 /** Values of a hash. */
@@ -156,6 +156,7 @@ export class PlannedTable {
     return {
       changedIndexes: [...this.indexesWith(names), ...this.otherIndexesWith(names)],
       ...(changedValues.length > 0 && { changedValues }),
+      changedColumns: names,
       changedBytes: this.changedBytes(names),
       rowLock: isKey ? FOR_UPDATE : null,
     };

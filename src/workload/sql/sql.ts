@@ -53,7 +53,7 @@ const OTHERS = [
   'PREPARE TRANSACTION',
   'LOCK',
   'VACUUM',
-  'ALTER TABLE',
+  ...['CREATE', 'ALTER', 'DROP', 'REINDEX', 'CLUSTER', 'TRUNCATE', 'ANALYZE', 'COMMENT', 'GRANT'],
 ];
 const SUPPORTED = [...STATEMENTS.keys()].map((word) => word.toUpperCase()).concat(OTHERS);
 
@@ -133,7 +133,7 @@ class StatementParser {
     tokens.expectWord('set');
     const changed = this.assignments(table);
     const rows = this.whereOfWrite(table);
-    return of('update', table, rows, { changedBytes: changedBytes(table, changed) });
+    return of('update', table, rows, updateOf(table, changed));
   }
 
   delete(): Template {
@@ -223,7 +223,7 @@ class StatementParser {
     if (!tokens.skipWords('do', 'update', 'set')) {
       tokens.refuse('expected DO NOTHING or DO UPDATE SET');
     }
-    return { onConflict: 'update', changedBytes: changedBytes(table, this.assignments(table)) };
+    return { onConflict: 'update', ...updateOf(table, this.assignments(table)) };
   }
 
   private assignments(table: SqlTable): Token[] {
@@ -382,6 +382,11 @@ function of(
 ): Template {
   const details = Object.keys(more).length > 0 ? { ...PLAIN, ...more } : null;
   return { verb, relation: table.relation, rows, details };
+}
+
+function updateOf(table: SqlTable, changed: readonly Token[]): Partial<StatementDetails> {
+  const changedColumns = changed.map(({ value }) => value);
+  return { changedColumns, changedBytes: changedBytes(table, changed) };
 }
 
 function checkColumn(token: Token, table: SqlTable | null): void {

@@ -1,0 +1,125 @@
+/** The steps into which a DDL or maintenance statement is compiled. */
+import type { ColumnChange } from '../heap/changed-columns.ts';
+import type { LockMode } from '../locking/lock-modes.ts';
+import type { CatalogChange } from '../partitioning/catalog-pages.ts';
+import type { PartitionCommand } from '../partitioning/command.ts';
+
+/** A table that a step works on. */
+export interface Target {
+  /** The id of its lock, which for a table with rows is also its index in the database. */
+  readonly table: number;
+  /** It was reached through its partitioned table, and is skipped unless it is attached. */
+  readonly isPart: boolean;
+}
+
+/** The part of an index on one table with rows. */
+export interface IndexPart extends Target {
+  /** Other access methods have no storage in the model. */
+  readonly method: 'btree' | 'gin' | 'other';
+  /** Its number among the table's indexes of that method. */
+  readonly number: number;
+}
+
+/** An index as the catalog knows it. */
+export interface IndexRecord {
+  /** Its table, followed by that table's partitions. */
+  readonly locks: readonly Target[];
+  readonly parts: readonly IndexPart[];
+}
+
+/** An index name, which is resolved when the statement runs. */
+export interface IndexName {
+  readonly name: string;
+  /** What the name stands for until a script changes it; null if the schema has no such index. */
+  readonly inSchema: IndexRecord | null;
+}
+
+/** The shape of a new index on one table with rows. */
+export interface NewIndex extends Target {
+  /** Null for a BRIN index, which scans the table and stores next to nothing. */
+  readonly keyBytes: number | null;
+  readonly unique: boolean;
+  readonly fillfactor: number;
+  /** Distinct keys; infinite if every row has its own entry. */
+  readonly distinct: number;
+  /** Whether the table's rows are already in the order of the key. */
+  readonly isAscending: boolean;
+  /** All columns that the index uses. Updates of these cannot be HOT. */
+  readonly columns: readonly string[];
+}
+
+export interface CreateIndex {
+  readonly kind: 'create index';
+  readonly index: IndexName;
+  /** The statement gives no name, so a number is appended if the name is taken. */
+  readonly isUnnamed: boolean;
+  readonly locks: readonly Target[];
+  readonly parts: readonly NewIndex[];
+  readonly concurrently: boolean;
+  readonly ifNotExists: boolean;
+  /** It has no expression or predicate, so other concurrent builds need not wait for it. */
+  readonly isPlain: boolean;
+}
+
+export interface DropIndex {
+  readonly kind: 'drop index';
+  readonly index: IndexName;
+  readonly concurrently: boolean;
+  readonly ifExists: boolean;
+}
+
+export interface RenameIndex {
+  readonly kind: 'rename index';
+  readonly index: IndexName;
+  readonly to: IndexName;
+  readonly ifExists: boolean;
+}
+
+export interface Reindex {
+  readonly kind: 'reindex';
+  /** One index, or all indexes of a table with rows. */
+  readonly of: IndexName | Target;
+  readonly concurrently: boolean;
+}
+
+export interface Rewrite extends Target {
+  readonly kind: 'rewrite';
+  /**
+   * `compact` and `cluster` log whole pages and keep recently dead rows. `alter` logs each row.
+   * `unlogged` logs nothing.
+   */
+  readonly how: 'compact' | 'cluster' | 'alter' | 'unlogged';
+  /** CLUSTER: whether the rows have to be sorted. */
+  readonly sorts?: boolean;
+  /** By column, the bytes that it adds to a row. */
+  readonly widens?: ReadonlyMap<string, number>;
+}
+
+export interface Scan extends Target {
+  readonly kind: 'scan';
+  /** For a foreign key, the tables with rows that it references. */
+  readonly references?: readonly Target[];
+  /** A new NOT NULL column without a default: any row violates it. */
+  readonly wantsNoRows?: boolean;
+}
+
+export type Step =
+  | (Target & { readonly kind: 'lock'; readonly mode: LockMode; readonly nowait?: boolean })
+  /** Writes catalog rows about a table. */
+  | { readonly kind: 'catalog'; readonly table: number; readonly change: CatalogChange }
+  | (Target & { readonly kind: 'columns'; readonly change: ColumnChange })
+  /** Outside a transaction block, commits and goes on in a new transaction. */
+  | { readonly kind: 'commit' }
+  | (Target & { readonly kind: 'truncate'; readonly restartsIdentity: boolean })
+  | (Target & { readonly kind: 'analyze' | 'move' })
+  /** Runs the statement's own query, which defines a materialized view. */
+  | { readonly kind: 'query' }
+  /** REFRESH CONCURRENTLY: compares the result of the query with the view's rows. */
+  | (Target & { readonly kind: 'compare' })
+  | { readonly kind: 'drop table'; readonly table: number; readonly command: PartitionCommand }
+  | CreateIndex
+  | DropIndex
+  | RenameIndex
+  | Reindex
+  | Rewrite
+  | Scan;
