@@ -36,7 +36,7 @@ export interface Absence {
   readonly refused: Map<number, number>;
 }
 
-const NOBODY = -1;
+const NO_SERVER = -1;
 
 /** Tracks outages of primaries, and discards those that end in a failover by an HA agent. */
 export class Absences {
@@ -74,8 +74,8 @@ export class Absences {
 
   private observeAgents({ ha }: Observed): void {
     ha.leaderKey.observe((at, server) => {
-      this.keyGoneAt = server === NOBODY ? (this.keyGoneAt ?? at) : null;
-      if (server === NOBODY) {
+      this.keyGoneAt = server === NO_SERVER ? (this.keyGoneAt ?? at) : null;
+      if (server === NO_SERVER) {
         const absence = this.open[this.leader];
         if (absence) absence.keyGoneAt ??= at;
         return;

@@ -68,7 +68,7 @@ class Alert {
     this.firingSince = now;
     this.fired++;
     if (this.firstAt === NEVER) this.firstAt = now;
-    this.say(now, 'fires');
+    this.addEvent(now, 'fires');
   }
 
   restart(now: Nanoseconds): void {
@@ -88,10 +88,10 @@ class Alert {
   private end(now: Nanoseconds): void {
     this.duration += now - this.firingSince;
     this.firingSince = NEVER;
-    this.say(now, 'is resolved');
+    this.addEvent(now, 'is resolved');
   }
 
-  private say(now: Nanoseconds, what: string): void {
+  private addEvent(now: Nanoseconds, what: string): void {
     this.events.push({ t: toSeconds(now), kind: 'alert', text: `${this.rule.name} ${what}` });
   }
 }

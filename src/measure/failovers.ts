@@ -49,7 +49,7 @@ interface Loss {
   readonly refused: Map<number, number>;
 }
 
-const NOBODY = -1;
+const NO_SERVER = -1;
 
 /** An upper bound on how far an agent and the DCS disagree about when a lease began. */
 const LEASE_SLACK = SECOND;
@@ -77,7 +77,7 @@ export class Failovers {
   /** The last leader that ran as a primary. */
   private led: number;
   private readonly renewedAt: Nanoseconds[];
-  private readonly struckAt: Nanoseconds[];
+  private readonly lastFaultAt: Nanoseconds[];
   /** When each server last stopped accepting writes. */
   private readonly closedAt: Nanoseconds[];
   private readonly shutDown: boolean[];
@@ -90,7 +90,7 @@ export class Failovers {
     this.holder = this.led = run.initialLeader;
     const { now } = run.clock;
     this.renewedAt = run.instances.map(() => now);
-    this.struckAt = run.instances.map(() => -1);
+    this.lastFaultAt = run.instances.map(() => -1);
     this.closedAt = run.instances.map(() => -1);
     this.shutDown = run.instances.map(() => false);
     this.routes = new Routes(run);
@@ -120,7 +120,7 @@ export class Failovers {
     faults.began.observe((at, fault) => {
       this.faultEndedAt[fault] = NEVER;
       for (const server of faultVictims[fault] ?? []) {
-        this.struckAt[server] = at;
+        this.lastFaultAt[server] = at;
         this.lastFault[server] = fault;
       }
     });
@@ -164,9 +164,9 @@ export class Failovers {
   private keyMoved(at: Nanoseconds, server: number): void {
     if (server === this.holder) return;
     if (this.open?.promotedAt === null) this.open.isVoid = true;
-    if (this.holder !== NOBODY) this.loss = this.lossOf(this.holder, at);
+    if (this.holder !== NO_SERVER) this.loss = this.lossOf(this.holder, at);
     this.holder = server;
-    if (server === NOBODY) return;
+    if (server === NO_SERVER) return;
     this.renewedAt[server] = at;
     const { loss } = this;
     this.loss = null;
@@ -182,10 +182,10 @@ export class Failovers {
 
   private lossOf(from: number, at: Nanoseconds): Loss {
     const renewedAt = this.renewedAt[from]!;
-    const struckAt = this.struckAt[from]!;
+    const lastFaultAt = this.lastFaultAt[from]!;
     const endedAt = this.faultEndedAt[this.lastFault[from]!] ?? NEVER;
-    const survived = struckAt < 0 || endedAt < renewedAt; // it renewed its key after the fault
-    const failedAt = Math.min(at, survived ? renewedAt : struckAt);
+    const survived = lastFaultAt < 0 || endedAt < renewedAt; // it renewed its key after the fault
+    const failedAt = Math.min(at, survived ? renewedAt : lastFaultAt);
     const leaseEnd = renewedAt + (this.run.leaderTtl ?? NEVER);
     const detectedAt = Math.min(at, Math.max(failedAt, leaseEnd));
     const released = isReleased(this.run, renewedAt, at);

@@ -4,7 +4,7 @@ import type { Recorder, Topic } from '../kernel/trace.ts';
 /** The number of events buffered per server before they are read. */
 export const BATCH = 2048;
 /** The number of array elements prefetched at a time. */
-const STRETCH = 512;
+const PREFETCH_LENGTH = 512;
 
 /**
  * One server's events, oldest first. Entries start at every `stride`th index from `first` up to
@@ -73,19 +73,19 @@ export class Journal implements Recorder {
     }
     const next = place + ends.length * width;
     ends[server] = next;
-    if (next >= this.readyEnd) this.goOn(next);
+    if (next >= this.readyEnd) this.prefetch(next);
   }
 
   /**
    * Zeroes the next block to load it into the CPU cache in one pass. Otherwise every fourth event
    * would wait for a cache line, which takes longer than all other work on those four events.
    */
-  private goOn(next: number): void {
+  private prefetch(next: number): void {
     const { numbers } = this;
     if (next >= numbers.length) this.read();
     else {
       const from = Math.max(this.readyEnd, next);
-      this.readyEnd = Math.min(numbers.length, from + STRETCH);
+      this.readyEnd = Math.min(numbers.length, from + PREFETCH_LENGTH);
       numbers.fill(0, from, this.readyEnd);
     }
   }

@@ -24,24 +24,24 @@ export class Routes {
    * has succeeded; if no route points to the server, clients connected directly.
    */
   openedAt(server: number, writableAt: Nanoseconds): Nanoseconds {
-    const ways = this.waysTo(server);
-    return ways.length === 0 ? writableAt : Math.max(writableAt, Math.min(...ways));
+    const routes = this.routesTo(server);
+    return routes.length === 0 ? writableAt : Math.max(writableAt, Math.min(...routes));
   }
 
   /** Like `openedAt`, before any write has succeeded. Null if no route points to the server yet. */
   openedSoFar(server: number, writableAt: Nanoseconds): Nanoseconds | null {
     const { isProxied, addresses } = this.run;
     const areThere = isProxied || addresses.length > 0;
-    if (areThere && this.waysTo(server).length === 0) return null;
+    if (areThere && this.routesTo(server).length === 0) return null;
     return this.openedAt(server, writableAt);
   }
 
   /** The start time of each route that currently points to a server. */
-  private waysTo(server: number): Nanoseconds[] {
+  private routesTo(server: number): Nanoseconds[] {
     const { addresses, instances } = this.run;
     const { host } = instances[server]!.server;
-    const ways = addresses.flatMap((address) => address.leadsSince(host) ?? []);
-    if (this.upSince[server]! >= 0) ways.push(this.upSince[server]!);
-    return ways;
+    const routes = addresses.flatMap((address) => address.leadsSince(host) ?? []);
+    if (this.upSince[server]! >= 0) routes.push(this.upSince[server]!);
+    return routes;
   }
 }

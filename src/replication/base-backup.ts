@@ -46,7 +46,7 @@ export function* baseBackup(
   const error = source.refusal(CONNECTIONS);
   if (error !== null) return error;
   source.data.senders += CONNECTIONS;
-  const wal = new WalMeanwhile(
+  const wal = new BackupWalStream(
     source,
     options.slot ?? null,
     `pg_basebackup_${context.sim.running}`,
@@ -70,7 +70,7 @@ function* copy(
   instance: Instance,
   source: Instance,
   { checkpoint = 'spread', maxRate = Number.POSITIVE_INFINITY }: BaseBackupOptions,
-  wal: WalMeanwhile,
+  wal: BackupWalStream,
 ): Working<string | number> {
   const { server } = source;
   if (!server.isRunning) return 'could not connect to server: Connection refused';
@@ -101,7 +101,7 @@ function* copy(
 }
 
 /** The connection that streams WAL while files are copied, with its slot. */
-class WalMeanwhile implements SlotOwner {
+class BackupWalStream implements SlotOwner {
   readonly pid: number;
   error: string | null = null;
   private readonly source: Instance;

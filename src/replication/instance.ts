@@ -28,7 +28,7 @@ import { Replay } from './replay.ts';
 import { RequiredParameters } from './required-parameters.ts';
 import { rewind } from './rewind.ts';
 import { SyncRep } from './sync-rep.ts';
-import { switchTimeline, writeAgain } from './timeline-switch.ts';
+import { forkAfterLostWal, switchTimeline } from './timeline-switch.ts';
 import { WalSource } from './wal-source.ts';
 import { WalReceiver } from './walreceiver.ts';
 import { WalSender } from './walsender.ts';
@@ -285,7 +285,7 @@ export class Instance {
     if (role === 'primary') {
       this.replay.redo?.end();
       server.inRecovery = false;
-      writeAgain(server);
+      forkAfterLostWal(server);
       server.startPrimaryProcesses();
       this.parameters.report();
       if (!isClean) yield* checkpointer.finished(checkpointer.request());
@@ -363,7 +363,7 @@ export class Instance {
       }
       this.logical?.crash();
       this.receiver?.ended();
-      this.syncRep.forget();
+      this.syncRep.reset();
       this.replay.redo?.time.end();
       this.senders = [];
       this.receiver = null;

@@ -54,12 +54,12 @@ export class Receipt {
   }
 
   /** Records that the walreceiver flushed a chunk starting at `from`. */
-  flushes(from: Lsn): void {
+  recordFlush(from: Lsn): void {
     this.chunkStart = from;
   }
 
   /** Updates the receipt time before replaying the WAL after `position`. */
-  look(position: Lsn): void {
+  update(position: Lsn): void {
     const read = Math.min(this.seen, position + this.aheadBytes);
     if (this.segment >= 0) this.open(segmentOf(read)); // the next file
     if (read < this.seen) return;

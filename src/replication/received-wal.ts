@@ -39,7 +39,7 @@ export class ReceivedWal {
     const { flushing: end } = this;
     const { server, replay, source } = this.instance;
     if (end === 0) return;
-    replay.receipt.flushes(server.wal.flushed.value);
+    replay.receipt.recordFlush(server.wal.flushed.value);
     server.wal.flushed.advance(end);
     server.context.events.standbyFlushed.emit(server.index, end);
     server.onWalFlush();

@@ -93,16 +93,16 @@ export class RecoveryConflicts {
 
   /** Conflicts with every open transaction (ResolveRecoveryConflictWithTablespace). */
   *tablespace(): Waiting {
-    const inTheWay: Transaction[] = [];
+    const blockers: Transaction[] = [];
     for (const backend of this.server.backends) {
       const { executing, transactions: number } = backend.proc.entry;
-      if (executing || backend.transaction.inBlock) inTheWay.push({ backend, number });
+      if (executing || backend.transaction.inBlock) blockers.push({ backend, number });
     }
-    yield* this.transactions(inTheWay, 'tablespace', true);
+    yield* this.transactions(blockers, 'tablespace', true);
   }
 
   /** Tries to lock a relation. Returns false if the request had to queue. */
-  locksAtOnce(relation: number, xid = 0): boolean {
+  tryLock(relation: number, xid = 0): boolean {
     if (this.locked.get(relation) === xid) return true; // inherited from a backup's source
     const { locks } = this.server;
     const owner = this.ownerOf(locks);
@@ -208,13 +208,13 @@ export class RecoveryConflicts {
 
   /** ResolveRecoveryConflictWithVirtualXIDs. */
   private *transactions(
-    inTheWay: readonly Transaction[],
+    blockers: readonly Transaction[],
     reason: ConflictReason,
     waits: boolean,
   ): Waiting {
     const { context, backends } = this.server;
     const { sim } = context;
-    for (const { backend, number } of inTheWay) {
+    for (const { backend, number } of blockers) {
       let sleep: Nanoseconds = FIRST_SLEEP;
       while (backends.has(backend) && backend.proc.entry.transactions === number) {
         if (!waits || sim.now >= this.receipt.limit) {

@@ -112,7 +112,7 @@ export class Redo {
 
   /** Waits for whatever blocked `apply`: a page read, a conflicting query or a delay. */
   *clear(to: Lsn): Waiting {
-    if (this.owed > 0) return yield* this.pay();
+    if (this.owed > 0) return yield* this.chargeCpu();
     const { kind, value } = this.reader;
     const { wait } = this.time;
     if (kind === wal.CONFLICT_HORIZON) {
@@ -154,11 +154,11 @@ export class Redo {
   }
 
   /** Charges the CPU time accumulated in `owed`. */
-  *pay(): Waiting {
+  *chargeCpu(): Waiting {
     const { host, group } = this.server;
     const { owed } = this;
     this.owed = 0;
-    this.time.asks(owed);
+    this.time.requestCpu(owed);
     yield host.cpu.serve(owed, group);
     this.time.served();
   }
@@ -235,7 +235,7 @@ export class Redo {
 
   private lock(value: number): boolean {
     const relation = value % wal.MAP_RELATIONS;
-    return this.conflicts.locksAtOnce(relation, (value - relation) / wal.MAP_RELATIONS);
+    return this.conflicts.tryLock(relation, (value - relation) / wal.MAP_RELATIONS);
   }
 
   /** When the commit may be replayed, based on the primary's timestamp (recoveryApplyDelay). */

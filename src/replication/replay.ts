@@ -53,21 +53,21 @@ export class Replay {
       const from = this.position.value;
       if (!source.has(from)) {
         if (source.waitsForStream()) yield;
-        else yield* source.look(from);
+        else yield* source.fetchMore(from);
         time.wait.now(CPU);
       } else {
-        this.receipt.look(from);
+        this.receipt.update(from);
         const flushed = server.wal.flushed.value;
         const to = this.pieceEnd(redo, flushed);
         const cost = server.costs.redoWake + this.costUpTo(redo, to);
-        time.asks(cost);
+        time.requestCpu(cost);
         yield server.host.cpu.serve(cost, server.group);
         time.served();
         while (!redo.apply(to)) {
           if (redo.before > this.position.value) this.reach(redo.before);
           yield* redo.clear(flushed);
         }
-        if (redo.owed > 0) yield* redo.pay();
+        if (redo.owed > 0) yield* redo.chargeCpu();
         this.reach(to);
       }
     }

@@ -77,19 +77,19 @@ export class RequiredParameters {
   /** Whether a setting is too low for the standby to start. Logs the reason if so. */
   get forbidsStart(): boolean {
     const why = insufficient(this.server.settings, this.primary);
-    if (why !== null) this.tell('recovery aborted', why);
+    if (why !== null) this.log('recovery aborted', why);
     return why !== null;
   }
 
   /** Stops replay indefinitely, or stops the server before version 14. */
   *pause(): Generator<undefined, void, undefined> {
     const { server } = this;
-    this.tell('hot standby is not possible', insufficient(server.settings, this.primary)!);
+    this.log('hot standby is not possible', insufficient(server.settings, this.primary)!);
     if (!isPausing(server.settings)) server.crash();
     yield new Signal(server.context.sim).wait();
   }
 
-  private tell(what: string, why: string): void {
+  private log(what: string, why: string): void {
     const { context, name, settings } = this.server;
     const text = isPausing(settings)
       ? `${what} because of insufficient parameter settings: ${why}`

@@ -74,7 +74,7 @@ export class SemiSync implements SynchronousReplication {
     if (!this.isOn && lsn >= this.lastCommit) this.switchTo(true);
   }
 
-  forget(): void {
+  reset(): void {
     this.received = new Watermark(this.sim);
     this.waiting = [];
     this.lastCommit = 0;

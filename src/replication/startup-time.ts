@@ -75,7 +75,7 @@ export class StartupTime {
   }
 
   /** Records the start of a request for `work` nanoseconds of CPU time. */
-  asks(work: Nanoseconds): void {
+  requestCpu(work: Nanoseconds): void {
     this.work = work;
     this.askedAt = this.sim.now;
   }

@@ -90,7 +90,7 @@ function nthLargest(n: number, positions: Lsn[]): Lsn {
 /** The three queues of one primary. */
 export class SyncRep implements SynchronousReplication {
   /** An alternative commit rule that replaces this one, such as semi-sync. */
-  instead: { release(): void; forget(): void } | null = null;
+  instead: { release(): void; reset(): void } | null = null;
   names: StandbyNames | null = null;
   /** The current value, for `SHOW synchronous_standby_names`. */
   setting = '';
@@ -119,9 +119,9 @@ export class SyncRep implements SynchronousReplication {
    * Resets the released positions when shared memory is lost. After a rewind the server reuses
    * lower LSNs, and commits at those positions must wait again.
    */
-  forget(): void {
-    this.instead?.forget();
-    this.goneOn(0);
+  reset(): void {
+    this.instead?.reset();
+    this.endWaitInterval(0);
     this.write = new Watermark(this.sim);
     this.flush = new Watermark(this.sim);
     this.apply = new Watermark(this.sim);
@@ -142,7 +142,7 @@ export class SyncRep implements SynchronousReplication {
       return;
     }
     for (const queue of [this.write, this.flush, this.apply]) queue.abandon();
-    this.goneOn(0);
+    this.endWaitInterval(0);
   }
 
   below(level: string, lsn: Lsn): boolean {
@@ -185,12 +185,12 @@ export class SyncRep implements SynchronousReplication {
     this.flush.advance(released.flush);
     this.apply.advance(released.apply);
     const after = this.waiters;
-    if (after < before) this.goneOn(after);
+    if (after < before) this.endWaitInterval(after);
     return before - after;
   }
 
   /** Ends the current wait interval, and starts another if `waiters` commits remain. */
-  private goneOn(waiters: number): void {
+  private endWaitInterval(waiters: number): void {
     const { now } = this.sim;
     if (this.waitingSince !== null) this.released.emit(this.waitingSince, now);
     this.waitingSince = waiters > 0 ? now : null;

@@ -55,7 +55,7 @@ export function* switchTimeline({ host, group, settings, costs }: Server) {
  * rewrites that range on the same timeline. Standbys that received the original cannot follow, and
  * are not notified.
  */
-export function writeAgain({ wal, context, name }: Server): void {
+export function forkAfterLostWal({ wal, context, name }: Server): void {
   if (wal.lostUpTo <= wal.insertLsn) return;
   wal.lostUpTo = 0;
   const { branch, insertLsn } = wal;

@@ -37,7 +37,7 @@ export class WalSource {
   /** The recovery target timeline, as far as this server knows it. */
   target: Branch;
   /** The newest history file in pg_wal, as received from an upstream. */
-  private heard: Branch;
+  private newestHistory: Branch;
   private current: 'files' | 'stream' = 'stream';
   /** The segment whose file is open. */
   private segment = -1;
@@ -54,7 +54,7 @@ export class WalSource {
   constructor(instance: Instance) {
     const { context, wal } = instance.server;
     this.instance = instance;
-    this.target = this.heard = wal.branch;
+    this.target = this.newestHistory = wal.branch;
     this.news = new Signal(context.sim);
     this.ended = new Signal(context.sim);
   }
@@ -70,7 +70,7 @@ export class WalSource {
 
   /** Takes over the timeline history of a copied data directory. */
   adopt(branch: Branch): void {
-    this.heard = this.target = branch;
+    this.newestHistory = this.target = branch;
   }
 
   /** Wakes the startup process. */
@@ -80,7 +80,7 @@ export class WalSource {
 
   /** Stores an upstream's history file in pg_wal. */
   learn(history: Branch): void {
-    if (history.timeline >= this.heard.timeline) this.heard = history;
+    if (history.timeline >= this.newestHistory.timeline) this.newestHistory = history;
   }
 
   /** primary_conninfo has changed (StartupRequestWalReceiverRestart). */
@@ -110,8 +110,8 @@ export class WalSource {
   }
 
   /** Takes the next step to obtain WAL after `from` when there is no stream to wait for. */
-  *look(from: Lsn): Working {
-    if (this.current === 'files') yield* this.lookIntoFiles(from);
+  *fetchMore(from: Lsn): Working {
+    if (this.current === 'files') yield* this.readFiles(from);
     else if (this.restarts) yield* this.changeUpstream();
     else yield* this.leaveStream();
   }
@@ -148,7 +148,7 @@ export class WalSource {
     return receiver?.isRunning === true && !receiver.isWaiting;
   }
 
-  private *lookIntoFiles(from: Lsn): Working {
+  private *readFiles(from: Lsn): Working {
     const segment = segmentOf(from);
     yield* this.restoreSegment(segment);
     if (this.instance.server.wal.flushed.value > from) {
@@ -191,7 +191,7 @@ export class WalSource {
     let newest = this.target;
     for (;;) {
       const next = newest.timeline + 1;
-      const found = (yield* this.restoreHistory(next)) ?? ancestor(this.heard, next);
+      const found = (yield* this.restoreHistory(next)) ?? ancestor(this.newestHistory, next);
       if (found === null) break;
       newest = found;
     }

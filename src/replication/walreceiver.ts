@@ -38,7 +38,7 @@ export class WalReceiver {
   /** The end of the timeline has arrived; the process flushes and then waits. */
   private isAtEnd = false;
   private repliedAt: Nanoseconds = 0;
-  private heardAt: Nanoseconds = 0;
+  private lastMessageAt: Nanoseconds = 0;
   private pingSent = false;
   private readonly feedback: FeedbackReports;
   private readonly orders: Signal;
@@ -150,7 +150,7 @@ export class WalReceiver {
   }
 
   private beginStreaming(endpoint: Endpoint<ReplicationMessage>): void {
-    this.heardAt = this.repliedAt = this.clock.now;
+    this.lastMessageAt = this.repliedAt = this.clock.now;
     this.connected = true;
     this.announce(1);
     this.pingSent = false;
@@ -206,7 +206,7 @@ export class WalReceiver {
     for (let packet = this.inbox.take(); packet; packet = this.inbox.take()) {
       if (packet.endpoint !== endpoint) continue;
       if (packet.ending) return 'ended';
-      this.heardAt = this.clock.now;
+      this.lastMessageAt = this.clock.now;
       this.pingSent = false;
       const message = packet.message!;
       if (message.type === 'wal') {
@@ -264,6 +264,6 @@ export class WalReceiver {
   private deadline(): Nanoseconds {
     const timeout = this.server.settings.wal_receiver_timeout;
     if (timeout <= 0) return Number.POSITIVE_INFINITY;
-    return this.heardAt + (this.pingSent ? timeout : timeout / 2);
+    return this.lastMessageAt + (this.pingSent ? timeout : timeout / 2);
   }
 }

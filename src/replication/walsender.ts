@@ -108,7 +108,7 @@ export class WalSender implements Candidate, SlotOwner {
       const packet = this.inbox.take();
       if (packet) {
         yield server.host.cpu.serve(server.costs.walSenderReply);
-        if (!this.hearAll(packet)) break;
+        if (!this.handleMessages(packet)) break;
       } else if (this.isTerminated) {
         if (!this.endpoint.isFull) {
           this.refuse('terminating connection due to administrator command');
@@ -179,16 +179,16 @@ export class WalSender implements Candidate, SlotOwner {
   }
 
   /** Handles `first` and all queued messages. Returns false if the connection should close. */
-  private hearAll(first: Packet<ReplicationMessage>): boolean {
+  private handleMessages(first: Packet<ReplicationMessage>): boolean {
     let packet: Packet<ReplicationMessage> | undefined = first;
     for (; packet !== undefined; packet = this.inbox.take()) {
-      if (packet.ending || !this.hear(packet.message!)) return false;
+      if (packet.ending || !this.handleMessage(packet.message!)) return false;
     }
     return true;
   }
 
   /** Handles one message. Returns false if the connection should close. */
-  private hear(message: ReplicationMessage): boolean {
+  private handleMessage(message: ReplicationMessage): boolean {
     const { server } = this;
     this.lastReplyAt = this.clock.now;
     this.keepaliveSent = false;

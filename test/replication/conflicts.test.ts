@@ -183,7 +183,7 @@ describe('locks and pins (5)', () => {
     );
     const looks: boolean[] = [];
     for (const at of [100, 200, 600]) {
-      pair.world.at(SECOND + at * MILLISECOND, () => looks.push(conflicts.locksAtOnce(ACCOUNTS)));
+      pair.world.at(SECOND + at * MILLISECOND, () => looks.push(conflicts.tryLock(ACCOUNTS)));
     }
     pair.run(700);
     expect(looks).toEqual([false, false, true]);
@@ -333,12 +333,12 @@ describe('the patience clock (5.1)', () => {
     expect(receipt.limit).toBe(Number.POSITIVE_INFINITY);
     const own = { settings: pair.standby.settings, clock: pair.standby.host.clock };
     const read = new Receipt({ ...own, flushed: 100_000_000, isStreaming: false }, 0);
-    read.look(0);
+    read.update(0);
     expect(read.limit - pair.world.sim.now).toBe(SECOND);
     pair.run(2500);
-    read.look(1000);
+    read.update(1000);
     expect(read.limit - pair.world.sim.now, 'the same segment').toBe(0.5 * SECOND);
-    read.look(17_000_000);
+    read.update(17_000_000);
     expect(read.limit - pair.world.sim.now, 'the next one').toBe(SECOND);
   });
 });

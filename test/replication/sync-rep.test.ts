@@ -213,7 +213,7 @@ describe('waiting', () => {
     stage.reply(10, standby('a', 1000));
     stage.commit('before', 'on', 500);
     stage.sim.run(20);
-    stage.sync.forget();
+    stage.sync.reset();
     stage.commit('after', 'on', 500);
     stage.sim.run(30);
     expect(stage.log).toEqual(['before does not wait']);

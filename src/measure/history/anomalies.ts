@@ -66,7 +66,7 @@ export function anomaliesIn(operations: readonly Operation[]): Anomaly[] {
 /** Finds aborted reads (G1a) and intermediate reads (G1b). */
 function unsettledReads(operations: readonly Operation[], rows: Rows): Anomaly[] {
   const found: Anomaly[] = [];
-  const tell = (kind: AnomalyKind, row: RowId, writer: Operation, value: number) => {
+  const report = (kind: AnomalyKind, row: RowId, writer: Operation, value: number) => {
     for (const reader of rows.get(row)?.readers.get(value) ?? []) {
       const operation = operations[reader]!;
       if (operation !== writer) found.push({ kind, operations: [operation, writer], row });
@@ -77,9 +77,9 @@ function unsettledReads(operations: readonly Operation[], rows: Rows): Anomaly[]
     for (const step of writer.steps) {
       if (step.kind !== 'append') continue;
       const { row, value } = step;
-      if (writer.outcome === 'fail') tell('G1a', row, writer, value);
+      if (writer.outcome === 'fail') report('G1a', row, writer, value);
       const before = last.get(row);
-      if (before !== undefined) tell('G1b', row, writer, before);
+      if (before !== undefined) report('G1b', row, writer, before);
       last.set(row, value);
     }
   }

@@ -61,11 +61,11 @@ function withoutPairs(successors: readonly Successors[]): number[][] {
 }
 
 /** The step limit of the G-single search, after which it reports that there is none. */
-const PATIENCE = 10_000_000;
+const MAX_SEARCH_STEPS = 10_000_000;
 
 /** Whether some cycle has exactly one rw edge. */
 function hasSingle(successors: readonly Successors[], operations: readonly number[]): boolean {
-  let left = PATIENCE;
+  let left = MAX_SEARCH_STEPS;
   for (const start of operations) {
     const ends = new Set([...successors[start]!].flatMap(([to, why]) => (isRw(why) ? [to] : [])));
     const reached = new Set(ends);

@@ -128,7 +128,7 @@ export class ApplyWorker {
       this.reply(false);
       if (yield* role.synchronize(this)) return null;
       if (sim.now >= this.watch.deadline) {
-        if (!this.watch.asks()) return 'terminating logical replication worker due to timeout';
+        if (!this.watch.tryPing()) return 'terminating logical replication worker due to timeout';
         this.reply(true, true);
       }
       yield connection.inbox.receive(this.nextTimer());
@@ -143,7 +143,7 @@ export class ApplyWorker {
     const streaming = options.streaming !== 'off' && this.role.table === null;
     const command = { slot: this.role.slot, from, publication, streaming, origin };
     this.connection.send({ type: 'start replication', options: command });
-    this.watch.hears(this.server.context.sim.now);
+    this.watch.recordActivity(this.server.context.sim.now);
   }
 
   private nextTimer(): Nanoseconds {
@@ -151,14 +151,15 @@ export class ApplyWorker {
     const { wal_receiver_status_interval: interval, wal_writer_delay } = settings;
     const status = interval > 0 ? this.reported.at + interval : Number.POSITIVE_INFINITY;
     const { now } = context.sim;
-    const look = this.unflushed.length > 0 ? now + wal_writer_delay : Number.POSITIVE_INFINITY;
+    const flushCheck =
+      this.unflushed.length > 0 ? now + wal_writer_delay : Number.POSITIVE_INFINITY;
     const tables = this.subscription.isSynchronized ? Number.POSITIVE_INFINITY : now + NAP;
-    return Math.min(status > now ? status : now + NAP, look, tables, this.watch.deadline);
+    return Math.min(status > now ? status : now + NAP, flushCheck, tables, this.watch.deadline);
   }
 
   /** Handles one message. Returns the error that ends the worker, or null. */
   private *handle(message: LogicalMessage): Working<string | null> {
-    this.watch.hears(this.server.context.sim.now);
+    this.watch.recordActivity(this.server.context.sim.now);
     const { isStreaming } = this;
     this.isStreaming = true;
     switch (message.type) {
@@ -167,7 +168,7 @@ export class ApplyWorker {
         return `could not ${what}: ${message.message}`;
       }
       case 'keepalive':
-        this.hearOf(message.end);
+        this.advanceReceived(message.end);
         this.reply(message.replyRequested);
         return null;
       case 'transaction':
@@ -180,7 +181,7 @@ export class ApplyWorker {
   }
 
   /** Advances the received position from a keepalive. */
-  private hearOf(end: Lsn): void {
+  private advanceReceived(end: Lsn): void {
     if (end <= this.received) return;
     this.received = end;
     if (this.role.table === null) this.launcher.events.heard.emit(this.subscription.index, end);
@@ -226,7 +227,7 @@ export class ApplyWorker {
 
   private *commit({ end, committedAt }: RemoteCommit): Working {
     const { server, subscription, session, role, launcher } = this;
-    yield* this.applier.pay();
+    yield* this.applier.chargeCpu();
     const record: CommitRecord = { branch: null, lsn: 0, unreplicated: false };
     if (session.transaction.hasXid) server.wal.note(ORIGIN, subscription.index + 1);
     yield* session.commit(record);
@@ -262,7 +263,7 @@ export class ApplyWorker {
   }
 
   /** Reports positions (send_feedback): all that was received, unless a commit is unflushed. */
-  private reply(isForced: boolean, asks = false): void {
+  private reply(isForced: boolean, replyRequested = false): void {
     const { server, unflushed, reported, received } = this;
     const { wal, settings, context } = server;
     const { wal_receiver_status_interval: interval } = settings;
@@ -278,7 +279,7 @@ export class ApplyWorker {
     if (!isForced && !isNews && now < reported.at + interval) return;
     this.reported = { write, flush, at: now };
     const positions = { write: received, flush, apply: write };
-    const reply = { type: 'reply', ...positions, replyRequested: asks } as const;
+    const reply = { type: 'reply', ...positions, replyRequested } as const;
     this.connection.send(reply, REPLY_BYTES);
   }
 }

@@ -47,7 +47,7 @@ export class Applier {
       return `logical replication target relation "public.${name}" does not exist`;
     }
     this.charge(change, target.table);
-    if (this.due >= SLICE) yield* this.pay();
+    if (this.due >= SLICE) yield* this.chargeCpu();
     const statement = yield* this.statementFor(change, target, isRepeated);
     const error = yield* session.execute(statement);
     if (error === null) {
@@ -60,7 +60,7 @@ export class Applier {
     return `duplicate key value violates unique constraint "${constraint}"`;
   }
 
-  *pay(): Working<void> {
+  *chargeCpu(): Working<void> {
     const { host, group } = this.session.server;
     const time = Math.round(this.due);
     this.due = 0;

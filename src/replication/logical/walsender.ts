@@ -101,14 +101,14 @@ export class LogicalWalSender implements Candidate, SlotOwner {
     const { host, costs, group } = this.owner.server;
     try {
       yield host.cpu.serve(costs.backendStart, group);
-      yield* this.converse();
+      yield* this.serve();
     } catch (thrown) {
       if (!(thrown instanceof Interrupt)) throw thrown;
     }
     this.close();
   }
 
-  private *converse(): Working {
+  private *serve(): Working {
     const { context, inRecovery } = this.owner.server;
     const { sim } = context;
     this.pid = sim.running;
@@ -117,12 +117,12 @@ export class LogicalWalSender implements Candidate, SlotOwner {
       const packet = this.inbox.take();
       if (packet !== undefined) {
         if (packet.ending) break;
-        if (!(yield* this.hear(packet.message!))) break;
+        if (!(yield* this.handleMessage(packet.message!))) break;
       } else if (this.isTerminated) {
         this.refuse('terminating connection due to administrator command', 'FATAL');
         break;
       } else if (sim.now >= this.watch.deadline) {
-        if (!this.watch.asks()) {
+        if (!this.watch.tryPing()) {
           noteTimeout(this.owner.server, this.applicationName);
           break;
         }
@@ -173,9 +173,9 @@ export class LogicalWalSender implements Candidate, SlotOwner {
   }
 
   /** Handles one message. Returns false if the connection should close. */
-  private *hear(message: LogicalMessage): Working<boolean> {
+  private *handleMessage(message: LogicalMessage): Working<boolean> {
     const { server, logicalSlots } = this.owner;
-    this.watch.hears(server.context.sim.now);
+    this.watch.recordActivity(server.context.sim.now);
     switch (message.type) {
       case 'reply':
         server.host.cpu.occupy(server.costs.walSenderReply);
@@ -343,9 +343,9 @@ export class LogicalWalSender implements Candidate, SlotOwner {
       const packet = this.inbox.take();
       if (packet?.ending) this.isOver = true;
       else if (packet?.message?.type === 'reply') {
-        this.watch.hears(sim.now);
+        this.watch.recordActivity(sim.now);
         this.accept(packet.message);
-      } else if (sim.now >= this.watch.deadline && !this.watch.asks()) this.isOver = true;
+      } else if (sim.now >= this.watch.deadline && !this.watch.tryPing()) this.isOver = true;
     }
   }
 
