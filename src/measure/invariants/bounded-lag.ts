@@ -9,10 +9,10 @@ import type { Breach, InvariantDefinition } from './invariant.ts';
 
 const PRIMARY = SERVER_STATES.indexOf('primary');
 
-/** One cluster: what its primary has flushed and when, until the limit for its replay is over. */
+/** Keeps one cluster's flushes until their replay deadline, then checks each standby. */
 class ClusterLag {
   breach: Breach | null = null;
-  /** Flushes whose time is over. */
+  /** The number of flushes whose deadline has been checked. */
   judged = 0;
   private readonly run: Observed;
   private readonly faults: FaultTimes;
@@ -47,13 +47,13 @@ class ClusterLag {
     this.judge(at);
   }
 
-  /** Whoever was late by now stays so, however soon it has caught up. */
+  /** Records a replay position. Checks deadlines first, so catching up cannot hide a violation. */
   reached(at: Nanoseconds, standby: number, lsn: Lsn): void {
     this.judge(at);
     this.replayed[standby] = lsn;
   }
 
-  /** Everything flushed longer ago than the limit has been replayed everywhere. */
+  /** Checks that every standby has replayed all WAL flushed more than the limit ago. */
   judge(now: Nanoseconds): void {
     const { flushes, limit } = this;
     while (this.next < flushes.end && flushes.atOf(this.next) + limit < now) {

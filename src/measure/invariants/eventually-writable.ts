@@ -5,7 +5,7 @@ import type { Observed } from '../observed.ts';
 import { FaultTimes } from './fault-times.ts';
 import type { InvariantDefinition } from './invariant.ts';
 
-/** What writes are asked for and succeed, over all clients. */
+/** Tracks write attempts and successes over all clients. */
 function demandForWrites({ workload, transactions, groups }: Observed): Demand {
   const demand = new Demand();
   const writes = transactions.map((transaction) => transaction.writes);

@@ -2,14 +2,14 @@ import type { Nanoseconds } from '../../kernel/time.ts';
 import { instant } from '../causes.ts';
 import type { Observed } from '../observed.ts';
 
-/** When faults struck and were over: what is promised for the time after them is due after that. */
+/** Tracks when faults start and end, for invariants that apply only after recovery. */
 export class FaultTimes {
-  /** The end of the last one, its beginning if it is never undone; without any the run's start. */
+  /** When a fault last started or ended; the start of the run if none has. */
   last: Nanoseconds;
   private happened = false;
   private readonly strikes: Int32Array;
 
-  /** `changed` is called at each beginning and end. */
+  /** `changed` is called whenever a fault starts or ends. */
   constructor({ faults, clock, instances, faultVictims }: Observed, changed: () => void) {
     this.last = clock.now;
     this.strikes = new Int32Array(instances.length);
@@ -23,12 +23,12 @@ export class FaultTimes {
     faults.ended.observe(note(-1));
   }
 
-  /** Whether a fault that is not over strikes the server. */
+  /** Whether an active fault affects the server. */
   isStruck(server: number): boolean {
     return this.strikes[server]! > 0;
   }
 
-  /** For a sentence about what came after it. */
+  /** A clause about the last fault, for violation messages. */
   get words(): string {
     return this.happened ? `the last fault was at ${instant(this.last)}` : 'with no fault injected';
   }

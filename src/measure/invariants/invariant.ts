@@ -2,41 +2,41 @@ import type { Nanoseconds } from '../../kernel/time.ts';
 import type { Observed } from '../observed.ts';
 import type { SharedMeters } from '../shared-meters.ts';
 
-/** How a promise was broken first. */
+/** The first violation of an invariant. */
 export interface Breach {
   readonly at: Nanoseconds;
   /** Servers or sessions, by name. */
   readonly who: string;
-  /** What happened, as a sentence without its end. */
+  /** What happened, as a clause without a final full stop. */
   readonly why: string;
 }
 
-/** `not observed`: what the promise is about did not happen, or the run ended before it was due. */
+/** `not observed` means that the situation never occurred, or the run ended too early to tell. */
 export type Finding = Breach | 'held' | 'not observed';
 
-/** Asked when the run is over. */
+/** Returns the finding. Called when the run is over. */
 export type Watch = () => Finding;
 
-/** What a limit counts, and the one that holds if the scenario names none. */
+/** The unit of an invariant's limit, and its default. */
 export interface LimitDefinition {
   readonly unit: 'seconds' | 'bytes';
   readonly default: number;
 }
 
 /**
- * A promise about a whole run, from its first event to its last: what a scenario lists under
- * `invariants`, and what a hunt tries to break. A new one is one file and a line in `catalog.ts`.
+ * A property of a whole run. Scenarios list these under `invariants`, and hunts try to violate
+ * them. A new one needs one file and a line in `catalog.ts`.
  */
 export interface InvariantDefinition {
   readonly name: string;
   /**
-   * `always`: once broken it stays so. `eventually`: it is due some time after the last fault, see
-   * `Observed.recoveryBound`.
+   * `always` must hold at all times. `eventually` must hold once the cluster has had time to
+   * recover from the last fault; see `Observed.recoveryBound`.
    */
   readonly kind: 'always' | 'eventually';
   readonly doc: string;
-  /** Null: it has no limit. */
+  /** Null if the invariant takes no limit. */
   readonly limit: LimitDefinition | null;
-  /** Begins to observe, before the first event. `limit` in nanoseconds or bytes. */
+  /** Starts observing, before the first event. `limit` is in nanoseconds or bytes. */
   watch(run: Observed, shared: SharedMeters, limit: number): Watch;
 }

@@ -6,7 +6,7 @@ import type { Breach, InvariantDefinition } from './invariant.ts';
 
 const PRIMARY = SERVER_STATES.indexOf('primary');
 
-/** Since when each server has been the primary that it is. */
+/** Tracks when each server last became primary. */
 function reigns(run: Observed): Float64Array {
   const since = new Float64Array(run.instances.length).fill(run.clock.now);
   run.postgres.state.observe((at, server, state) => {

@@ -1,11 +1,11 @@
 import type { Observed } from '../observed.ts';
 import type { Breach, InvariantDefinition } from './invariant.ts';
 
-/** How much WAL may be written before slots are looked at again. */
+/** The amount of WAL written between checks of the slots. */
 const STEP_BYTES = 64 * 1024;
 const MEGABYTE = 1024 * 1024;
 
-/** Slots of one server, each time that it has written some more. */
+/** Checks one server's slots as it writes WAL. */
 class SlotWatch {
   breach: Breach | null = null;
   private looked = 0;

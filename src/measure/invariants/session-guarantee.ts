@@ -1,6 +1,6 @@
 /**
- * Guarantees that a session has by itself (Terry et al., "Session Guarantees for Weakly Consistent
- * Replicated Data", 1994), judged by what it has read and written.
+ * Session guarantees (Terry et al., "Session Guarantees for Weakly Consistent Replicated Data",
+ * 1994), checked against each session's reads and writes.
  */
 import type { RowId } from '../../postgres/locking/row-locks.ts';
 import { instant } from '../causes.ts';
@@ -12,7 +12,7 @@ import type { InvariantDefinition } from './invariant.ts';
 
 type Guarantee = 'own write unseen' | 'went back';
 
-/** The first read that breaks it; whether there was any that could have. */
+/** Finds the first read that violates a guarantee, and whether any read could have. */
 export function brokenGuarantee(
   operations: readonly Operation[],
   guarantee: Guarantee,

@@ -5,13 +5,13 @@ import type { SharedMeters } from '../shared-meters.ts';
 import { findInvariant } from './catalog.ts';
 import type { Watch } from './invariant.ts';
 
-/** An invariant that a scenario promises; its limit in nanoseconds or bytes, 0 if it has none. */
+/** An invariant listed by a scenario. Its limit is in nanoseconds or bytes, or 0 if it has none. */
 export interface Promised {
   readonly name: string;
   readonly limit: number;
 }
 
-/** The invariants of one run, from before its first event to its end. */
+/** Watches the invariants of one run. Must be created before the first event. */
 export class InvariantWatches {
   private readonly watches: readonly { readonly name: string; readonly watch: Watch }[];
 
@@ -23,7 +23,7 @@ export class InvariantWatches {
     });
   }
 
-  /** The run is over. */
+  /** The results, once the run is over. */
   results(): InvariantResult[] {
     return this.watches.map(({ name, watch }) => {
       const finding = watch();

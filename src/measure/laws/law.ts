@@ -1,18 +1,18 @@
 import { instant } from '../causes.ts';
 
-/** Something that holds in every run, whatever the scenario; if not, the program is wrong. */
+/** A consistency check that must hold in every run. A failure is an internal error. */
 export interface Law {
-  /** Looks at how things are, which would take too long at each event: some 200 times in a run. */
+  /** Checks state that is too costly to check on every event. Called about 200 times per run. */
   look?(): void;
-  /** Asked when the run is over: a sentence for each way in which it did not hold. */
+  /** Returns one message per kind of violation. Called when the run is over. */
   broken(): string[];
 }
 
-/** Remembers the first breach of each kind and how often there were more. */
+/** Keeps the first violation of each kind and counts the rest. */
 export class Breaches {
   private readonly first = new Map<string, { text: string; more: number }>();
 
-  /** The text is asked for once for each kind. */
+  /** Records a violation. `text` is called only for the first of each kind. */
   add(at: number, kind: string, text: () => string): void {
     const known = this.first.get(kind);
     if (known) known.more++;
@@ -26,7 +26,7 @@ export class Breaches {
   }
 }
 
-/** Equal but for what the rounding of long sums leaves: 1e-9 of their size. */
+/** Equal within a relative error of 1e-9, which allows for rounding in long sums. */
 export function isClose(a: number, b: number): boolean {
   return Math.abs(a - b) <= 1e-9 * Math.max(Math.abs(a), Math.abs(b), 1);
 }

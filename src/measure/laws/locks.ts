@@ -3,8 +3,8 @@ import type { Observed, ObservedLock, ObservedLockOwner } from '../observed.ts';
 import { Breaches, type Law } from './law.ts';
 
 /**
- * What is held of one thing at one time is compatible, by the table of the manual; and whoever
- * waits has somebody before him who keeps him waiting: no wake-up was lost.
+ * Checks that the modes held on each lock are compatible, by the manual's conflict table, and that
+ * every waiter has a blocker, so that no wake-up was lost.
  */
 export class LocksAreInOrder implements Law {
   private readonly run: Observed;
@@ -60,7 +60,7 @@ export class LocksAreInOrder implements Law {
   }
 }
 
-/** Whether some mode of one mask cannot be held beside some mode of the other. */
+/** Whether any mode in one mask conflicts with any mode in the other. */
 function conflict(some: number, others: number): boolean {
   return CONFLICTS.some((conflicting, mode) => some & (1 << mode) && others & conflicting);
 }

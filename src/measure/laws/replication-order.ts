@@ -14,23 +14,22 @@ interface Sending {
 }
 
 /**
- * WAL is inserted before it is written, written before it is flushed, flushed before it is sent,
- * sent before a standby receives it, and there written, flushed and replayed in this order; and
- * what a running server has flushed stays flushed. Checked at each event.
+ * Checks on every event that WAL is inserted, written, flushed and sent in that order, that a
+ * standby then writes, flushes and replays it in that order, and that a running server's flush
+ * position never moves back.
  *
- * A start of a server and a promotion are where positions may go back. What a standby is sent is
- * held against the flushed WAL of the server whose walsender sent it, which need not be the one
- * that the standby follows by now.
+ * Positions may move back at a server start or a promotion. Sent WAL is compared with the flush
+ * position of the server that sent it, which may no longer be the standby's upstream.
  */
 export class ReplicationOrder implements Law {
   private readonly run: Observed;
   private readonly breaches = new Breaches();
-  /** By server: the end of its own flushes since it started. */
+  /** Per server, its latest flush position since it started. */
   private readonly flushed: Float64Array;
-  /** By standby: the furthest that it was sent, and wrote, since it started. */
+  /** Per standby, the furthest LSN sent to it since it started; `written` is similar. */
   private readonly sent: Float64Array;
   private readonly written: Float64Array;
-  /** By standby: where its walsender was found last. */
+  /** Per standby, a cache of where its walsender was last found. */
   private readonly lastSenders: (Sending | undefined)[] = [];
 
   constructor(run: Observed) {
@@ -45,7 +44,7 @@ export class ReplicationOrder implements Law {
     postgres.flushed.observe((at, server, lsn) => this.checkFlush(at, server, lsn));
     postgres.sent.observe((at, standby, lsn) => this.checkSent(at, standby, lsn));
     postgres.restored.observe((_, standby, lsn) => {
-      this.sent[standby] = Math.max(this.sent[standby]!, lsn); // by way of the archive
+      this.sent[standby] = Math.max(this.sent[standby]!, lsn); // counts as sent
     });
     postgres.standbyWritten.observe((at, standby, lsn) => this.checkWritten(at, standby, lsn));
     postgres.standbyFlushed.observe((at, standby, lsn) => {
@@ -88,7 +87,7 @@ export class ReplicationOrder implements Law {
     this.written[standby] = lsn;
   }
 
-  /** The server one of whose walsenders has just sent so much to the standby. */
+  /** The server whose walsender has just sent WAL up to `lsn` to the standby, or null. */
   private senderOf(standby: number, lsn: Lsn): ObservedInstance | null {
     const last = this.lastSenders[standby];
     if (last?.sender.sent === lsn && last.instance.senders[last.place] === last.sender) {

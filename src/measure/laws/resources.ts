@@ -2,7 +2,7 @@ import type { Nanoseconds } from '../../kernel/time.ts';
 import type { Observed, ObservedServer } from '../observed.ts';
 import { Breaches, isClose, type Law } from './law.ts';
 
-/** The cores of each host were busy or idle, all of the time. */
+/** Checks that each host's busy and idle core time add up to the time available. */
 export function busyAndIdleFillTheTime(run: Observed): Law {
   const { clock, hosts } = run;
   const since = clock.now;
@@ -23,7 +23,7 @@ export function busyAndIdleFillTheTime(run: Observed): Law {
   };
 }
 
-/** What backends did adds up to the time for which they were there. */
+/** Checks that backends' wait and CPU times add up to the time they were connected. */
 export class WaitsFillConnections implements Law {
   private readonly run: Observed;
   private readonly connections: Float64Array;
@@ -70,7 +70,7 @@ function timeIn(server: ObservedServer): number {
   return sum;
 }
 
-/** No event happens before one that came before it; clients' events are in `InFlight`'s care. */
+/** Checks that event times never decrease. `InFlight` checks the same for client events. */
 export class ClockIsMonotone implements Law {
   private readonly breaches = new Breaches();
   private last: Nanoseconds;

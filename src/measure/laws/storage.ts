@@ -1,7 +1,7 @@
 import type { Observed, ObservedServer, ObservedTable } from '../observed.ts';
 import { Breaches, type Law } from './law.ts';
 
-/** Whoever looked at a page of shared buffers found it, read it, or made it. */
+/** Checks that every buffer access was a hit, a read or a relation extension. */
 export function hitsAndMissesAreAccesses({ instances }: Observed): Law {
   return {
     broken: () =>
@@ -17,7 +17,9 @@ export function hitsAndMissesAreAccesses({ instances }: Observed): Law {
   };
 }
 
-/** Row versions are live, dead or removed, and those on the pages are as many as in all. */
+/**
+ * Checks that every row version is live, dead or removed, and that page counts match the totals.
+ */
 export function versionsAddUp({ instances }: Observed): Law {
   const tables = () => new Set(instances.flatMap(({ server }) => server.storage.tables));
   return {
@@ -37,10 +39,10 @@ export function versionsAddUp({ instances }: Observed): Law {
 }
 
 /**
- * No row version is removed that a snapshot may see: its end is older than all that the
- * snapshot’s owner may still take for running. Looked for from the snapshots, not from the horizon.
- * The servers of a cluster share their rows here, so nothing can be said of one that has had two
- * primaries at a time.
+ * Checks that no row version is removed while a snapshot may still see it: its xmax must be older
+ * than every snapshot's xmin. The check reads the snapshots themselves, not the xmin horizon. A
+ * cluster's servers share their rows in this model, so clusters that have had two primaries at once
+ * are skipped.
  */
 export class NothingVisibleIsRemoved implements Law {
   private readonly run: Observed;
@@ -73,7 +75,7 @@ export class NothingVisibleIsRemoved implements Law {
     return this.breaches.sentences();
   }
 
-  /** Snapshots from its time as a standby are in the care of recovery conflicts. */
+  /** Skips snapshots taken while the server was a standby, which recovery conflicts cover. */
   private lookAt({ name, backends, stateSince }: ObservedServer, removed: number): void {
     for (const { proc } of backends) {
       const { executing, hasTransactionSnapshot, snapshot, oldestSeen } = proc.entry;

@@ -2,8 +2,8 @@ import type { Observed } from '../observed.ts';
 import { Breaches, type Law } from './law.ts';
 
 /**
- * A promotion begins a new timeline, so that all WAL of one comes from one server. Two that write
- * the same one would take each other’s WAL for their own, and no rewind would find where they part.
+ * Checks that all WAL on a timeline comes from one server. Two servers writing the same timeline
+ * would mistake each other's WAL for their own, and pg_rewind could not find the divergence.
  */
 export class OneWriterPerTimeline implements Law {
   private readonly breaches = new Breaches();

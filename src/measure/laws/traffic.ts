@@ -1,7 +1,9 @@
 import type { Observed } from '../observed.ts';
 import type { Law } from './law.ts';
 
-/** Every packet sent is on its way or there, dropped, or waits to be sent once more. */
+/**
+ * Checks that every packet sent is delivered (or in transit), dropped or awaiting retransmission.
+ */
 export function sentIsAccountedFor({ packets }: Observed): Law {
   return {
     broken: () => {

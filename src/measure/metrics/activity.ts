@@ -30,7 +30,7 @@ class ActivityMeter {
     }
   }
 
-  /** Up to this instant, what backends are doing now included. */
+  /** Time spent in each state so far, including waits in progress. */
   private spent(): Spent {
     const { backends, waits } = this.server;
     for (const { wait } of backends) wait.settle();

@@ -31,7 +31,7 @@ class AnomalyMeter {
     this.history = history;
   }
 
-  restart(): void {} // who takes part tells when it was
+  restart(): void {} // anomalies are filtered by time in `report`
 
   report(sheet: MetricSheet): void {
     const counts = new Map<AnomalyKind, number>();
@@ -45,7 +45,7 @@ class AnomalyMeter {
   }
 }
 
-/** What clients have seen that one server by itself would never show; null without a history. */
+/** Consistency anomalies seen by clients; null if no history was recorded. */
 export const anomalyFamily: MetricFamily = {
   metrics: ANOMALY_KINDS.map(
     (kind): MetricDefinition => ({

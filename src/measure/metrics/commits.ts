@@ -32,7 +32,7 @@ class CommitMeter {
     this.shared = shared;
   }
 
-  restart(): void {} // the ledger itself tells what came before
+  restart(): void {} // the ledger separates the warm-up itself
 
   report(sheet: MetricSheet): void {
     const { counted, byGroup } = this.shared.ledger.report;
@@ -45,7 +45,7 @@ class CommitMeter {
   }
 }
 
-/** What became of the commits that clients were told of. */
+/** Commit outcomes: acknowledged, lost, unreplicated, unknown and phantom. */
 export const commitFamily: MetricFamily = {
   metrics: DEFINITIONS,
   measure: (run, shared) => new CommitMeter(run, shared),

@@ -1,7 +1,7 @@
 import { CONFLICT_REASONS } from '../../postgres/recovery-conflict.ts';
 import type { MetricFamily } from '../family.ts';
 
-/** What replay has ended on standbys (pg_stat_database_conflicts, which lacks `database`). */
+/** Recovery conflicts on standbys (pg_stat_database_conflicts, which lacks `database`). */
 export const conflictFamily: MetricFamily = {
   metrics: [
     {

@@ -4,7 +4,7 @@ import type { MetricFamily } from '../family.ts';
 /** 730 hours, as cloud providers turn an hourly price into a monthly one. */
 const SECONDS_PER_MONTH = 730 * 3600;
 
-/** What the machines cost, and what a transaction does at this load. */
+/** The monthly cost of the hosts, and the cost per transaction at this load. */
 export const costFamily: MetricFamily = {
   metrics: [
     {

@@ -32,11 +32,11 @@ const DEFINITIONS: readonly MetricDefinition[] = [
 /** Each failure's SQLSTATE: its first word. */
 const SQLSTATES = FAILURES.map((failure) => failure.split(' ')[0]!);
 const UNKNOWN = '08007';
-/** In the order of the report. */
+/** All SQLSTATEs, in report order. */
 const ALL_STATES = [...new Set([...SQLSTATES, UNKNOWN])].sort();
 const STATE_OF_FAILURE = SQLSTATES.map((state) => ALL_STATES.indexOf(state));
 
-/** Tells of all that counts as an error; of a connection alone with the number after the last. */
+/** Calls `tell` for every error. Connection errors use `transactions.length` as transaction. */
 export function observeErrors(
   { workload, groups, transactions }: Observed,
   tell: (at: number, session: number, transaction: number, state: number) => void,
@@ -50,14 +50,14 @@ export function observeErrors(
   );
   workload.connectionFailed.observe((at, session, failure) => {
     const { connectionPerTransaction } = groups[groupOf[session]!]!.options;
-    if (connectionPerTransaction) return; // told as the transaction's failure
+    if (connectionPerTransaction) return; // counted as a failed transaction
     tell(at, session, transactions.length, STATE_OF_FAILURE[failure]!);
   });
 }
 
 class ErrorMeter {
   private readonly run: Observed;
-  /** [group][transaction][state]; the transaction after the last is none: a connection alone. */
+  /** Indexed by [group][transaction][state], with an extra transaction for connection errors. */
   private readonly counts: Float64Array;
   /** [group][transaction]. */
   private readonly retries: Float64Array;
@@ -115,7 +115,7 @@ class ErrorMeter {
   }
 }
 
-/** What went wrong, by SQLSTATE. */
+/** Errors by SQLSTATE, and retries. */
 export const errorFamily: MetricFamily = {
   metrics: underScopes(DEFINITIONS),
   measure: (run) => new ErrorMeter(run),

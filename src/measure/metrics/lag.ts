@@ -6,22 +6,22 @@ import type { Entries } from '../journal.ts';
 import type { TimedPositions } from './timed-positions.ts';
 
 /**
- * How far one step of one standby (sent, written, flushed, replayed) is behind its primary's
- * flushes: the bytes that it lacks and the age of the oldest of them, both weighted by time. Either
- * changes only when the primary flushes or the step arrives somewhere, so the two lists are merged
- * in the order of time, some while after it all happened.
+ * The lag of one stage (sent, written, flushed or replayed) of one standby behind the primary's
+ * flushes: the missing bytes and the age of the oldest, both time-weighted. These change only when
+ * the primary flushes or the stage advances, so the two event lists are merged by time in delayed
+ * batches.
  */
 export class Lag {
-  /** The number of the first flush that it has not reached. */
+  /** The sequence number of the first flush not yet reached. */
   next = 0;
   private readonly flushes: TimedPositions;
   private readonly clock: Clock;
   private readonly ages = new Histogram();
   private readonly sizes = new Histogram();
-  /** Up to when all is accounted for, and the flushes that had been by then. */
+  /** The time accounted for so far; `counted` is the number of flushes up to then. */
   private since: Nanoseconds;
   private counted = 0;
-  /** Where the primary was then, and the step. */
+  /** The primary's flush position at that time; `position` is the stage's. */
   private flushedLsn: Lsn;
   private position: Lsn;
 
@@ -32,7 +32,7 @@ export class Lag {
     this.position = this.flushedLsn = position;
   }
 
-  /** It has come to these positions. */
+  /** Processes a batch of positions that the stage has reached. */
   arrive({ numbers, first, end, stride }: Entries): void {
     const { flushes, ages, sizes } = this;
     let { next, since, counted, flushedLsn, position } = this;
@@ -55,7 +55,7 @@ export class Lag {
         flushedAt = counted < known ? instants[counted & mask]! : NEVER;
       }
       while (next < counted && lsns[next & mask]! <= position) next++;
-      const born = next < counted ? instants[next & mask]! : at; // what is older has no age here
+      const born = next < counted ? instants[next & mask]! : at; // older WAL has no known age
       const from = Math.max(since, born);
       if (at > from) ages.recordRise(from - born, at - born);
       aging += at - from;
@@ -67,32 +67,32 @@ export class Lag {
     Object.assign(this, { next, since, counted, flushedLsn, position });
   }
 
-  /** Accounts for all up to now: it is where it arrived last. */
+  /** Accounts for the time up to now at the current position. */
   settle(): void {
     const numbers = Float64Array.of(this.clock.now, this.position);
     this.arrive({ numbers, first: 0, end: 2, stride: 2 });
   }
 
-  /** Its server leads: it has had all of its own WAL up to now. */
+  /** Marks the lag as zero because this server is the primary. */
   lead(): void {
     this.next = this.counted = this.flushes.end;
     this.position = this.flushedLsn = this.flushes.newestLsn;
   }
 
-  /** Measured against another history from now on, of which it has no more than `forkLsn`. */
+  /** Switches to a new history, of which the standby has at most `forkLsn`. */
   begin(forkLsn: Lsn): void {
     this.next = this.counted = this.flushes.end;
     this.flushedLsn = forkLsn;
     this.position = Math.min(this.position, forkLsn);
   }
 
-  /** Forgets what has been settled: called when the warm-up ends. */
+  /** Resets the statistics at the end of the warm-up. */
   restart(): void {
     this.ages.clear();
     this.sizes.clear();
   }
 
-  /** The age of what it lacks, as far as it is settled. */
+  /** The lag in seconds, up to the last `settle`. */
   inSeconds(): GaugeSummary {
     const { next, counted, since, flushes } = this;
     return {
@@ -101,7 +101,7 @@ export class Lag {
     };
   }
 
-  /** How much that is. What it lacks at the end counts for the extremes, as with any `Gauge`. */
+  /** The lag in bytes. As with `Gauge`, the final value counts towards the extremes. */
   inBytes(): GaugeSummary {
     const end = Math.max(0, this.flushedLsn - this.position);
     const summary = { end, ...this.sizes.summary() };

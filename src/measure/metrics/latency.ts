@@ -40,8 +40,8 @@ const DEFINITIONS: readonly MetricDefinition[] = [
 ];
 
 /**
- * The latencies of one transaction from one group of clients: all other sums are made of these.
- * Most transactions wait for no session, and then their latency is their service.
+ * The latencies of one transaction type in one client group; every scope is merged from these. Most
+ * transactions do not queue, so their latency equals their service time and is stored once.
  */
 class Cell {
   readonly same = new Histogram();
@@ -114,7 +114,7 @@ class LatencyMeter {
   }
 }
 
-/** How many transactions were answered, and how fast. */
+/** Throughput and latency. */
 export const latencyFamily: MetricFamily = {
   metrics: underScopes(DEFINITIONS),
   measure: (run) => new LatencyMeter(run),

@@ -3,8 +3,8 @@ import type { MetricFamily } from '../family.ts';
 import { groupsOfSessions, type Observed } from '../observed.ts';
 
 /**
- * Who has had a transaction open for how long: `SELECT max(now() - xact_start) FROM
- * pg_stat_activity GROUP BY application_name`, asked when the run ends.
+ * The age of the oldest open transaction at the end of the run: `SELECT max(now() - xact_start)
+ * FROM pg_stat_activity GROUP BY application_name`.
  */
 export const openTransactionFamily: MetricFamily = {
   metrics: [

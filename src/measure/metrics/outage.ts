@@ -24,7 +24,7 @@ const DEFINITIONS: readonly MetricDefinition[] = ['', 'clients.<clients>.'].flat
   },
 ]);
 
-/** 0 reads, 1 writes: of all clients first, then of each group. */
+/** Keeps a pair of `Demand`s (reads, then writes) for all clients, followed by a pair per group. */
 class OutageMeter {
   private readonly run: Observed;
   private readonly shared: SharedMeters;
@@ -102,7 +102,7 @@ class OutageMeter {
   }
 }
 
-/** How long nothing worked, and which share of the attempts did. */
+/** Downtime and availability. */
 export const outageFamily: MetricFamily = {
   metrics: DEFINITIONS,
   measure: (run, shared) => new OutageMeter(run, shared),

@@ -24,7 +24,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
   },
 ];
 
-/** Who may not lead, and why; what was fenced. */
+/** Exclusions from Patroni's leader race, and fencing actions. */
 export const patroniFamily: MetricFamily = {
   metrics: DEFINITIONS,
   measure: ({ ha, instances }) => {

@@ -38,7 +38,7 @@ class PositionMeter {
   }
 }
 
-/** Where in its history each server is: a position is a number of bytes (datatype pg_lsn). */
+/** Each server's WAL positions, as byte offsets (data type pg_lsn). */
 export const positionFamily: MetricFamily = {
   metrics: [
     position('first', 'The server’s flushed LSN at the end of the warm-up.'),

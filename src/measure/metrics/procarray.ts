@@ -5,7 +5,7 @@ import type { MetricDefinition, MetricFamily, MetricSheet } from '../family.ts';
 import { AgeGauge, Gauge } from '../gauge.ts';
 import type { Observed, ObservedServer } from '../observed.ts';
 
-/** Who holds the horizon is looked up at commits, and not more often than this. */
+/** The minimum interval between samples of the xmin horizon, which are taken at commits. */
 const SAMPLE_INTERVAL: Nanoseconds = 10_000_000;
 
 const DEFINITIONS: readonly MetricDefinition[] = [
@@ -47,7 +47,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
   },
 ];
 
-/** As `held_by` names them. */
+/** The metric name of each holder kind under `held_by`. */
 const HOLDERS: Readonly<Record<HolderKind, string>> = {
   backend: 'backend',
   'prepared transaction': 'prepared_transaction',
@@ -56,7 +56,7 @@ const HOLDERS: Readonly<Record<HolderKind, string>> = {
 };
 
 class ProcArrayMeter {
-  /** How long each has held the horizon, and who has since the last look at it. */
+  /** Time per holder kind. `holder` is the kind seen at the last sample. */
   private readonly held = new Map<HolderKind, Nanoseconds>();
   private holder: HolderKind | null = null;
   private sampledAt: Nanoseconds = 0;
@@ -109,7 +109,7 @@ class ProcArrayMeter {
     sheet.gauge(`${prefix}memory`, this.memory.summary());
   }
 
-  /** Who holds the horizon at this instant. */
+  /** Samples the current holder of the xmin horizon. */
   sample(at: Nanoseconds): void {
     this.nextSample = at + SAMPLE_INTERVAL;
     const { holder: former } = this;
@@ -129,7 +129,7 @@ class ProcArrayMeter {
     [this.waited, this.lived] = this.waits();
   }
 
-  /** In the two waits, and in all that backends do, up to this instant. */
+  /** Backend time so far in the two ProcArray waits, and in total. */
   private waits(): [waited: Nanoseconds, lived: Nanoseconds] {
     const { backends, waits } = this.server;
     for (const { wait } of backends) wait.settle();
@@ -139,14 +139,14 @@ class ProcArrayMeter {
   }
 }
 
-/** What connections cost: snapshots, the horizon that they hold, memory. */
+/** The costs of connections: snapshots, the xmin horizon and memory. */
 export const procArrayFamily: MetricFamily = {
   metrics: DEFINITIONS,
   measure: (run) => {
     const meters = run.instances.map(({ server }) => new ProcArrayMeter(run, server));
     run.postgres.committed.observe((at, server) => meters[server]!.committed(at));
     run.postgres.replayed.observe((at, server) => meters[server]!.committed(at));
-    run.postgres.state.observe((at, server) => meters[server]!.sample(at)); // a crash ends all
+    run.postgres.state.observe((at, server) => meters[server]!.sample(at)); // a crash clears it
     run.postgres.memory.observe((_, server, bytes) => meters[server]!.memory.set(bytes));
     return {
       restart: () => {

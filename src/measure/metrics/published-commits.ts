@@ -9,7 +9,7 @@ import {
 import * as rows from '../../postgres/wal/decodable.ts';
 import type { ObservedPublication, ObservedServer } from '../observed.ts';
 
-/** A commit by where it ends and when it was: histories that part may use a position twice. */
+/** Identifies a commit by LSN and time, because diverging histories can reuse an LSN. */
 export type CommitKey = string;
 
 export function commitKey(lsn: number, at: number): CommitKey {
@@ -23,14 +23,14 @@ export interface PublishedCommit {
 }
 
 /**
- * All commits of a publisher's history as it survives, read from its WAL when the run is over: what
- * a subscriber should have been told. It decodes by itself, so as to find what the model's decoder
- * leaves out.
+ * Reads the commits of a publisher's surviving history from WAL after the run, to find what a
+ * subscriber should have received. It decodes independently, so it can catch omissions in the
+ * model's decoder.
  */
 export class PublishedCommits {
   private readonly reader: WalContentsReader;
   private readonly publication: ObservedPublication;
-  /** Of each transaction under way, which of its rows are published. */
+  /** For each open transaction, whether each of its changes is published. */
   private readonly open = new Map<number, boolean[]>();
   private xid = 0;
   private at = 0;
@@ -40,7 +40,7 @@ export class PublishedCommits {
     this.publication = publication;
   }
 
-  /** A branch begins: its history may be the one that survives. */
+  /** Registers a new branch, which may become the surviving history. */
   noticeFork(branch: Branch): void {
     this.reader.noticeFork(branch);
   }

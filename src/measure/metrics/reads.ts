@@ -36,7 +36,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
   },
 ];
 
-/** When which commit record was written, in the order of the history that goes on. */
+/** The LSNs and times of the commit records in the current history, in order. */
 class CommitTimes {
   private readonly lsns: Lsn[] = [];
   private readonly times: Nanoseconds[] = [];
@@ -49,7 +49,7 @@ class CommitTimes {
     times.push(at);
   }
 
-  /** Of the first record behind a position. */
+  /** The time of the first commit record after `lsn`. */
   firstBehind(lsn: Lsn): Nanoseconds {
     let [from, to] = [0, this.lsns.length];
     while (from < to) {
@@ -61,9 +61,9 @@ class CommitTimes {
   }
 }
 
-/** What one session wrote, and what its statement at hand sees. */
+/** One session's writes, and the snapshot of its current statement. */
 class Own {
-  /** Rows of the transaction at hand, and of the last one that was acknowledged. */
+  /** Rows written by the current transaction; `written` has those of the last acknowledged one. */
   writing = new Map<RowId, Writer>();
   written: ReadonlyMap<RowId, Writer> = new Map();
   view: View | null = null;
@@ -122,7 +122,7 @@ class StaleReadMeter {
   }
 }
 
-/** Nobody looks at what he wrote. */
+/** The meter used when no client rereads its writes. */
 const NOT_MEASURED = {
   restart() {},
   report(sheet: MetricSheet) {
@@ -131,7 +131,7 @@ const NOT_MEASURED = {
   },
 };
 
-/** Whether sessions find what they have written where they read. */
+/** Stale reads: whether sessions see their own writes. */
 export const readFamily: MetricFamily = {
   metrics: DEFINITIONS,
   measure: (run) =>

@@ -37,14 +37,14 @@ const DEFINITIONS: readonly MetricDefinition[] = [
   number('servers.<server>.wal.restored', 'count', 'WAL segments fetched by restore_command.'),
 ];
 
-/** What one server went through to be a standby again. */
+/** One server's base backups, rewinds and restored segments. */
 class Rebuilt {
   readonly tools = TOOLS.map(() => ({ count: 0, time: 0, bytes: 0 }));
   divergedBytes = 0;
   restored = 0;
 }
 
-/** How long a cluster goes without a standby that it had, and what brings it back. */
+/** Measures the time with missing standbys, and the work done to restore them. */
 class RedundancyMeter implements Meter {
   private readonly run: Observed;
   private readonly wanted: number;

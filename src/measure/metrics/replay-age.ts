@@ -36,10 +36,10 @@ const PRIMARY = SERVER_STATES.indexOf('primary');
 
 /** The commits of one cluster, in the order of its WAL, and how far each server has replayed. */
 class Commits {
-  /** Who was promoted last; what another one commits is not part of this history. */
+  /** The latest primary. Commits on other servers are not part of this history. */
   leader = -1;
   readonly log = new TimedPositions();
-  /** By server, the number of the first commit that it has not replayed; `NEVER`: not a standby. */
+  /** Per server, the sequence number of its first unreplayed commit; `NEVER` if not a standby. */
   readonly next: Float64Array;
   standbys = 0;
 
@@ -53,13 +53,13 @@ class Commits {
     this.log.push(lsn, at);
   }
 
-  /** A standby that replays from here on, or, with `NEVER`, one no longer. */
+  /** Starts tracking a standby from commit `next`, or stops if `next` is `NEVER`. */
   follow(server: number, next: number): void {
     this.standbys += Number(next !== NEVER) - Number(this.next[server] !== NEVER);
     this.next[server] = next;
   }
 
-  /** Commits beyond the fork never were. */
+  /** Switches to a new primary and discards commits beyond the fork. */
   fork(leader: number, lsn: Lsn): void {
     this.leader = leader;
     this.log.dropBeyond(lsn);
@@ -139,7 +139,7 @@ class ReplayAgeMeter implements Meter {
     });
   }
 
-  /** A former primary comes back as a standby, and replays from where the others are. */
+  /** Handles a role change. A former primary is tracked from the current end of the log. */
   private changed(server: number, leads: boolean, at: Nanoseconds): void {
     if (this.leads[server] === leads) return;
     this.leads[server] = leads;
@@ -153,7 +153,7 @@ class ReplayAgeMeter implements Meter {
     commits.follow(server, commits.log.end);
   }
 
-  /** It has replayed up to these positions. The log has commits from after that, too. */
+  /** Processes a batch of replay positions. The log may already hold later commits. */
   private replayed(standby: number, { numbers, first, end, stride }: Entries): void {
     const { log, next } = this.clusterOf(standby);
     const delays = this.delays[standby]!;
@@ -171,7 +171,7 @@ class ReplayAgeMeter implements Meter {
   }
 }
 
-/** How old standbys seem by the timestamp of what they have replayed last. */
+/** The age of each standby's last replayed commit, and the delay until commits are visible. */
 export const replayAgeFamily: MetricFamily = {
   metrics: DEFINITIONS,
   measure: (run, shared) => new ReplayAgeMeter(run, shared),

@@ -9,7 +9,7 @@ import type { SharedMeters } from '../shared-meters.ts';
 import { Lag } from './lag.ts';
 import { TimedPositions } from './timed-positions.ts';
 
-/** The steps of a piece of WAL on its way to a standby, in their order. */
+/** The stages that WAL passes through on its way to a standby, in order. */
 const STEPS = ['sent', 'write', 'flush', 'replay'] as const;
 const REPORTED = ['write', 'flush', 'replay'] as const;
 const PREFIX = 'servers.<server>.replication.';
@@ -76,7 +76,7 @@ class ClusterMeter {
     this.begin(lsn);
   }
 
-  /** Another history counts from here on. */
+  /** Starts measuring against a new history at `lsn`. */
   private begin(lsn: Lsn): void {
     this.flushes.begin(lsn);
     this.eachLag((lag) => lag.begin(lsn));
@@ -98,7 +98,7 @@ class ClusterMeter {
     if (standby !== this.leader) this.lags[standby]![step]!.arrive(arrivals);
   }
 
-  /** Accounts for all flushes up to now, and forgets those that every standby has reached. */
+  /** Accounts for all flushes so far, and discards those that every standby has reached. */
   settle(): void {
     for (const journal of this.arrivals) journal.read();
     let needed = this.flushes.end;
@@ -124,7 +124,7 @@ class ReplicationMeter {
   private readonly replies: Journal;
   private readonly clusters: readonly ClusterMeter[];
   private readonly reported: readonly (readonly Histogram[])[];
-  /** Has been a standby at some time after the warm-up. */
+  /** Per server, whether it has been a standby at any time after the warm-up. */
   private readonly counts: boolean[];
 
   constructor(run: Observed, shared: SharedMeters) {
@@ -194,7 +194,7 @@ class ReplicationMeter {
     postgres.flushed.observe((at, server, lsn) => this.of(server).flushed(server, lsn, at));
   }
 
-  /** Of each reply its three lags; -1: that one was not brought up to date. */
+  /** Records the three lags of each reply; -1 means that a lag was not updated. */
   private replied(standby: number, { numbers, first, end, stride }: Entries): void {
     this.reported[standby]!.forEach((histogram, step) => {
       for (let i = first + 1 + step; i < end; i += stride) {
@@ -204,7 +204,7 @@ class ReplicationMeter {
   }
 }
 
-/** How far standbys are behind. */
+/** Replication lag. */
 export const replicationFamily: MetricFamily = {
   metrics: DEFINITIONS,
   measure: (run, shared) => new ReplicationMeter(run, shared),

@@ -1,6 +1,6 @@
 import type { MetricFamily } from '../family.ts';
 
-/** MySQL's Rpl_semi_sync_source_yes_tx and _no_tx; 0 where commits wait by Postgres's rule. */
+/** MySQL's Rpl_semi_sync_source_yes_tx and _no_tx; 0 unless semi-sync is in use. */
 export const semiSyncFamily: MetricFamily = {
   metrics: [
     {

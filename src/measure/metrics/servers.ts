@@ -133,7 +133,7 @@ class WalRate {
     this.position = position;
   }
 
-  /** The position has moved without a flush: a new role, a start, a new timeline. */
+  /** Moves the position without counting a flush, after a start, role change or new timeline. */
   jump(position: number): void {
     this.position = position;
   }
@@ -205,11 +205,11 @@ function switchingOf({ host }: ObservedServer): [count: number, time: Nanosecond
 
 const NONE_SAMPLED = new Float64Array(0);
 
-/** Everything about one server that its counters tell. */
+/** The metrics derived from one server's counters. */
 class ServerMeter {
   readonly connections: Gauge;
   readonly rate: WalRate;
-  /** Of those that ended: pages, and seconds in each phase. */
+  /** Totals for completed checkpoints: pages written, and nanoseconds in each phase. */
   readonly phases: [buffers: number, writeTime: number, syncTime: number] = [0, 0, 0];
   durations = new Histogram();
   private readonly server: ObservedServer;
@@ -284,7 +284,7 @@ class ServerMeter {
     sheet.gauge(`${prefix}connections`, this.connections.summary());
   }
 
-  /** The sample's own estimate may lie beside what was counted; the error is that of both. */
+  /** The sampling error, plus the distance between the sample's estimate and the counted ratio. */
   private errorOf(ratio: number): number {
     const { sampled } = this.server.storage;
     if (!sampled) return 0;
@@ -304,7 +304,7 @@ class ServerMeter {
   }
 }
 
-/** What servers use of their hosts, and what they do with it. */
+/** Per-server resource use, WAL, checkpoints, locks and buffers. */
 export const serverFamily: MetricFamily = {
   metrics: DEFINITIONS,
   measure: (run) => {

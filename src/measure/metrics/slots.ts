@@ -48,7 +48,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
   },
 ];
 
-/** How much WAL may be written before slots are looked at again. */
+/** The amount of WAL written between samples of the slots. */
 const STEP_BYTES = 64 * 1024;
 
 class SlotMeter {
@@ -123,7 +123,7 @@ class ServerSlots {
     this.notice();
   }
 
-  /** Slots have come, gone, or changed. */
+  /** Picks up slots that were created, dropped or changed. */
   notice(): void {
     const { all } = this.server.slots;
     for (let i = this.meters.length; i < all.length; i++) {
@@ -142,7 +142,7 @@ class ServerSlots {
     this.meters[slot]!.invalidated++;
   }
 
-  /** One name may have been several slots', one after the other: the last one counts. */
+  /** Visits permanent slots in creation order, so the last slot with a reused name is reported. */
   each(visit: (meter: SlotMeter) => void): void {
     for (const meter of this.meters) if (!meter.slot.isTemporary) visit(meter);
   }

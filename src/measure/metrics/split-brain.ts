@@ -24,7 +24,7 @@ class SplitBrainMeter {
   private readonly run: Observed;
   private readonly primaries: ReadyPrimaries;
   private readonly clusterOfBranch: number[] = [];
-  /** Clusters that have two primaries at the moment, and since when there is one. */
+  /** The number of clusters that currently have two primaries. */
   private split = 0;
   private splitSince: Nanoseconds = 0;
   private duration: Nanoseconds = 0;
@@ -58,7 +58,7 @@ class SplitBrainMeter {
     this.split += by;
   }
 
-  /** From the first split on; before it there is nothing to count, and commits are many. */
+  /** Observes commits only from the first split brain on, to keep other runs fast. */
   private countCommits(): void {
     this.counting = true;
     this.run.workload.commitAcknowledged.observe((_, __, branch) => {
@@ -66,7 +66,7 @@ class SplitBrainMeter {
     });
   }
 
-  /** That of the server that began the branch, which is named by it. */
+  /** The cluster of the server that started a branch. */
   private clusterOf(branch: number): number {
     const known = this.clusterOfBranch[branch];
     if (known !== undefined) return known;

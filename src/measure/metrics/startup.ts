@@ -7,7 +7,7 @@ type Event = keyof typeof STARTUP_WAITS;
 
 const PREFIX = 'servers.<server>.startup.';
 
-/** Each with what it says, where the manual's words need a standby's eyes. */
+/** The meaning of each wait event for a standby's startup process. */
 const MEANINGS: Readonly<Record<Event, string>> = {
   CPU: 'No wait event: replaying WAL, or waiting for a CPU.',
   'Activity.RecoveryWalStream': 'All received WAL has been replayed.',
@@ -79,7 +79,7 @@ class StartupMeter {
     return this.instance.replay.redo?.time.coreDelay ?? 0;
   }
 
-  /** Up to this instant, what it is doing now included. */
+  /** Time per wait event so far, including the wait in progress. */
   private spent(): Nanoseconds[] {
     const time = this.instance.replay.redo?.time;
     time?.wait.settle();
@@ -87,7 +87,7 @@ class StartupMeter {
   }
 }
 
-/** What replay does with its time, which tells why a standby is behind. */
+/** The startup process's time by wait event, which shows why a standby lags. */
 export const startupFamily: MetricFamily = {
   metrics: DEFINITIONS,
   measure: ({ instances }: Observed): Meter => {

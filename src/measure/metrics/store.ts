@@ -18,7 +18,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
   },
 ];
 
-/** How well the store serves those who keep a leader key in it. */
+/** DCS leader elections, and the interval between leader key renewals. */
 export const storeFamily: MetricFamily = {
   metrics: DEFINITIONS,
   measure: ({ ha }) => {

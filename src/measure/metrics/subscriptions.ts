@@ -62,12 +62,12 @@ class SubscriptionMeter {
   private readonly delay = new Histogram();
   private readonly lag: AgeGauge;
   private readonly commits = new TimedPositions();
-  /** The number of the first commit that it has not heard of. */
+  /** The sequence number of the first commit that the subscriber has not processed. */
   private next = 0;
-  /** Up to where it has heard of the publisher's history. */
+  /** The publisher LSN up to which the subscriber has processed changes. */
   private position = 0;
   private readonly applied = new Map<string, number>();
-  /** When its tables were complete: what had committed by then came with their copies. */
+  /** When the initial copy finished. Earlier commits count as part of the copy. */
   private completeAt: Nanoseconds = -1;
   private readonly history: PublishedCommits;
   private readonly run: Observed;
@@ -91,7 +91,7 @@ class SubscriptionMeter {
     this.catchUp();
   }
 
-  /** History goes on from here, without what came behind. */
+  /** Handles a publisher promotion, discarding commits beyond the fork. */
   forked(server: number, branch: number, lsn: number): void {
     if (this.run.clusterOf[server] !== this.cluster) return;
     this.history.noticeFork(this.run.branches[branch]!);
@@ -150,7 +150,7 @@ class SubscriptionMeter {
     sheet.put(`${prefix}repeated`, repeated);
   }
 
-  /** What it has applied against the publisher's surviving history, over the whole run. */
+  /** Compares all applied transactions of the run with the publisher's surviving history. */
   private compare() {
     const { applied, position, completeAt } = this;
     const survivor = survivorsOf(this.run, -1)[this.cluster]!;
@@ -180,7 +180,7 @@ function meters(run: Observed, { subscriptions, publishers, events }: ObservedLo
   return all;
 }
 
-/** What subscriptions have of their publishers' changes, and how old it is. */
+/** Subscription lag, errors, conflicts, and missing or repeated transactions. */
 export const subscriptionFamily: MetricFamily = {
   metrics: DEFINITIONS,
   measure: (run) => {

@@ -1,6 +1,6 @@
 import type { MetricFamily } from '../family.ts';
 
-/** Look-ups in pg_subtrans, which only snapshots need that have overflowed. */
+/** Lookups in pg_subtrans, which only overflowed snapshots need. */
 export const subtransFamily: MetricFamily = {
   metrics: [
     {

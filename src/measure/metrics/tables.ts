@@ -5,9 +5,9 @@ import { Gauge } from '../gauge.ts';
 import { Histogram } from '../histogram.ts';
 import type { Observed, ObservedServer, ObservedTable } from '../observed.ts';
 
-/** Tables are looked at when a vacuum ends, at commits and in replay, not more often than this. */
+/** The minimum interval between table samples at commits and in replay. Vacuums also sample. */
 const SAMPLE_INTERVAL: Nanoseconds = SECOND / 4;
-/** Shares of bloat below this are not told apart. */
+/** The resolution of the bloat gauge. */
 const BLOAT_RESOLUTION = 1e-4;
 
 function metric(
@@ -127,7 +127,7 @@ class TableMeter {
     this.sample();
   }
 
-  /** Another one once it is dropped. */
+  /** Looked up on each use, because dropping a table replaces its object. */
   private get table(): ObservedTable {
     return this.server.storage.tables[this.index]!;
   }
@@ -246,7 +246,7 @@ class PartitionedMeter {
   }
 }
 
-/** By the name of the partitioned table. */
+/** One meter per partitioned table. */
 function partitionedMeters(run: Observed, server: ObservedServer): PartitionedMeter[] {
   const parts = new Map<string, number[]>();
   server.storage.tables.forEach(({ definition: { parent } }, index) => {
@@ -311,7 +311,7 @@ class VacuumMeter {
   }
 }
 
-/** Tables as they grow and are vacuumed. */
+/** Table sizes, bloat and vacuum activity. */
 export const tableFamily: MetricFamily = {
   metrics: DEFINITIONS,
   measure: (run) => {

@@ -1,24 +1,24 @@
 import type { Nanoseconds } from '../../kernel/time.ts';
 import type { Lsn } from '../../postgres/lsn.ts';
 
-/** Positions of WAL with their instants, oldest first: a primary's flushes, or its commits. */
+/** A ring buffer of WAL positions and their times, such as a primary's flushes or commits. */
 export class TimedPositions {
-  /** By place; only who reads thousands in a row looks here himself. */
+  /** The raw storage, public only for batch readers on hot paths. */
   lsns: Float64Array;
   instants: Float64Array;
-  /** The numbers of the oldest kept and of the next one; a place is its number modulo the size. */
+  /** Sequence numbers of the oldest and the next entry. The index is that modulo the capacity. */
   first = 0;
   end = 0;
-  /** The position before the oldest kept. */
+  /** The LSN before the oldest retained entry. */
   private firstLsn: Lsn = 0;
 
-  /** With room for so many at first: a power of two. */
+  /** `room` is the initial capacity and must be a power of two. */
   constructor(room = 1024) {
     this.lsns = new Float64Array(room);
     this.instants = new Float64Array(room);
   }
 
-  /** Another one would take more memory, unless some are forgotten. */
+  /** Whether another entry would grow the buffer. */
   get isFull(): boolean {
     return this.end - this.first === this.lsns.length;
   }
@@ -42,13 +42,13 @@ export class TimedPositions {
     return this.end > this.first ? this.lsnOf(this.end - 1) : this.firstLsn;
   }
 
-  /** Another history begins at this position. */
+  /** Discards all entries and starts a new history at `lsn`. */
   begin(lsn: Lsn): void {
     this.first = this.end;
     this.firstLsn = lsn;
   }
 
-  /** History went another way from this position on. */
+  /** Discards entries beyond `lsn`, after a fork. */
   dropBeyond(lsn: Lsn): void {
     while (this.end > this.first && this.lsnOf(this.end - 1) > lsn) this.end--;
   }

@@ -2,7 +2,7 @@ import { CLIENT_READ, CLIENT_READ_IN_TRANSACTION, WAIT_EVENTS } from '../../post
 import type { MetricFamily, MetricSheet } from '../family.ts';
 import type { Observed } from '../observed.ts';
 
-/** What the model's wait events are called in a version (pg_wait_events; before 17 the manual). */
+/** A wait event's name in a Postgres version (pg_wait_events; before 17, the manual). */
 export function waitEventName(event: string, postgresVersion: number): string {
   if (postgresVersion >= 17) return event;
   if (postgresVersion < 14 && event === 'IPC.BufferIo') return 'LWLock.BufferIO';
@@ -43,7 +43,7 @@ class WaitMeter {
     });
   }
 
-  /** Up to this instant, what backends are doing now included. */
+  /** Time per wait event so far, including waits in progress. */
   private totals(): Float64Array {
     const totals = new Float64Array(WAIT_EVENTS.length);
     for (const { server } of this.run.instances) {
@@ -55,7 +55,7 @@ class WaitMeter {
   }
 }
 
-/** What client backends did with their time. */
+/** Client backend time by wait event. */
 export const waitFamily: MetricFamily = {
   metrics: [
     {
