@@ -1,11 +1,11 @@
 /**
- * Kubernetes as far as it decides who is primary: the objects of one cluster behind an API server,
- * watches on them, and the controller that calls the pods of a silent node not ready
- * (kube-controller-manager, node lifecycle).
+ * The parts of Kubernetes that decide which instance is primary: one cluster's objects behind an
+ * API server, watches on them, and the controller that marks the pods of an unresponsive node as
+ * not ready (kube-controller-manager, node lifecycle).
  *
- * Kept: who cannot reach the API server knows what it knew; a watch that has heard nothing for 45 s
- * is made anew (client-go: a ping after 30 s, 15 s for its answer). Left out: the control plane's
- * own replication, as if its members had one address and one fate; conflicts of writers.
+ * A client that cannot reach the API server keeps its stale state. A watch that receives nothing
+ * for 45 s is reopened (client-go: a ping after 30 s, 15 s for the reply). Left out: write
+ * conflicts, and control plane replication (its members share one address and fail together).
  */
 import type { Host } from '../../hardware/host.ts';
 import type { Network } from '../../hardware/network.ts';
@@ -18,28 +18,28 @@ import type { FailoverQuorum } from './decide.ts';
 /** node-monitor-period. */
 const NODE_MONITOR_PERIOD = 5 * SECOND;
 const WATCH_TIMEOUT = 45 * SECOND;
-/** What clients wait for an answer, if they have no reason to wait less. */
+/** The default request timeout. */
 const REQUEST_TIMEOUT = 10 * SECOND;
 
 export type Role = 'primary' | 'replica' | 'unhealthy';
 
 export interface PodState {
   readonly isReady: boolean;
-  /** The label cnpg.io/instanceRole, by which services select. */
+  /** The label cnpg.io/instanceRole, which services select on. */
   readonly role: Role;
 }
 
-/** `status` of the Cluster and its pods, as one value that is replaced when anything changes. */
+/** The `status` of the Cluster and its pods, as one value that is replaced on every change. */
 export interface ClusterState {
   readonly currentPrimary: string;
-  /** Who is to be primary; `pending`: nobody of them. */
+  /** The instance that should become primary; `pending` if none has been chosen. */
   readonly targetPrimary: string;
-  /** In natural order of their names. */
+  /** In natural order of pod name. */
   readonly pods: ReadonlyMap<string, PodState>;
   readonly quorum: FailoverQuorum | null;
 }
 
-/** The Lease of the cluster's name; an empty holder has given it back. */
+/** The Lease named after the cluster. An empty holder means that it was released. */
 export interface Lease {
   readonly holder: string;
   readonly renewals: number;
@@ -47,13 +47,13 @@ export interface Lease {
 
 type Request = (objects: Objects) => unknown;
 
-/** What the API server has; every change is seen by those who watch. */
+/** The objects stored in the API server. Every change notifies the watchers. */
 export class Objects {
   state: ClusterState;
   lease: Lease;
   version = 0;
   onChange: () => void = () => {};
-  /** When each node last said that it lives. */
+  /** The time of each node's last heartbeat. */
   readonly heartbeats = new Map<string, Nanoseconds>();
 
   constructor(state: ClusterState) {
@@ -94,7 +94,7 @@ export class ApiServer implements Service<Request, unknown> {
     this.host = host;
     this.group = host.newGroup();
     this.objects = new Objects(state);
-    this.objects.onChange = () => this.tell();
+    this.objects.onChange = () => this.notifyWatchers();
     host.onPowerOff(() => {
       this.watches = [];
     });
@@ -110,7 +110,7 @@ export class ApiServer implements Service<Request, unknown> {
     respond(request(this.objects));
   }
 
-  /** Has it do something and answer; null: it could not be reached by the deadline. */
+  /** Runs `act` on the API server and returns its result, or null if no reply arrives in time. */
   *request<T>(
     from: Host,
     act: (objects: Objects) => T,
@@ -120,7 +120,7 @@ export class ApiServer implements Service<Request, unknown> {
     return reply.outcome === 'answered' ? (reply.answer as T) : null;
   }
 
-  /** Waits for something newer than this version; false: nothing has come in time. */
+  /** Waits for a version newer than `version`. Returns false if the watch times out or fails. */
   *watch(from: Host, version: number): Waiting<boolean> {
     const until = this.network.sim.now + WATCH_TIMEOUT;
     const service: Service<null, unknown> = {
@@ -136,7 +136,7 @@ export class ApiServer implements Service<Request, unknown> {
     return outcome === 'answered';
   }
 
-  private tell(): void {
+  private notifyWatchers(): void {
     const { now } = this.network.sim;
     const { watches } = this;
     this.watches = [];
@@ -150,18 +150,18 @@ export class ApiServer implements Service<Request, unknown> {
     yield sim.hold(Math.round(sim.random('kubernetes/nodes').uniform() * NODE_MONITOR_PERIOD));
     for (;;) {
       for (const name of this.objects.state.pods.keys()) {
-        const heardAt = Math.max(began, heartbeats.get(name) ?? began);
-        if (sim.now - heardAt > gracePeriod) this.objects.changePod(name, { isReady: false });
+        const lastHeartbeat = Math.max(began, heartbeats.get(name) ?? began);
+        if (sim.now - lastHeartbeat > gracePeriod) this.objects.changePod(name, { isReady: false });
       }
       yield sim.hold(NODE_MONITOR_PERIOD);
     }
   }
 }
 
-/** What a program knows of the objects, kept up to date by a watch. */
+/** A process's local copy of the objects, kept up to date by a watch. */
 export class Informer {
   state: ClusterState;
-  /** Set when there is something new. */
+  /** Set when the copy changes. */
   readonly changed: WakeUp;
   private version: number;
   private readonly api: ApiServer;
@@ -185,7 +185,7 @@ export class Informer {
     }
   }
 
-  /** Reads everything anew; false: the API server cannot be reached. */
+  /** Rereads all objects. Returns false if the API server is unreachable. */
   *refresh(): Waiting<boolean> {
     const read = ({ state, version }: Objects) => ({ state, version });
     const found = yield* this.api.request(this.host, read);

@@ -1,29 +1,29 @@
 /**
- * What the operator does about a cluster's primary, as a pure function of what it sees
- * (internal/controller: cluster_controller.go:reconcile, replicas.go, replicas_quorum.go;
- * pkg/postgres/status.go:Less). It believes the kubelet, and not its own failed requests.
+ * The operator's failover decision, as a pure function of the observed state (internal/controller:
+ * cluster_controller.go:reconcile, replicas.go, replicas_quorum.go; pkg/postgres/status.go:Less).
+ * The operator trusts the kubelet's readiness over its own failed requests.
  */
 import { type Nanoseconds, SECOND } from '../../kernel/index.ts';
 import type { Lsn } from '../../postgres/lsn.ts';
 
-/** What an instance manager says of its Postgres (/pg/status). */
+/** The Postgres status that an instance manager reports (/pg/status). */
 export interface InstanceStatus {
   readonly isPrimary: boolean;
   readonly receivedLsn: Lsn;
   readonly replayedLsn: Lsn;
-  /** Its walreceiver streams. */
+  /** True if the walreceiver is streaming. */
   readonly isReceiving: boolean;
 }
 
 export interface Pod {
   readonly name: string;
-  /** Its condition `Ready`, as the kubelet or the controller of nodes has set it. */
+  /** The pod's `Ready` condition, as set by the kubelet or the node controller. */
   readonly isReady: boolean;
-  /** Null: it has not answered, or its Postgres does not run. */
+  /** Null if the instance manager did not reply or Postgres is not running. */
   readonly status: InstanceStatus | null;
 }
 
-/** What synchronous_standby_names was when the primary last said (FailoverQuorum). */
+/** The synchronous_standby_names that the primary last reported (FailoverQuorum). */
 export interface FailoverQuorum {
   readonly standbys: readonly string[];
   readonly number: number;
@@ -32,19 +32,19 @@ export interface FailoverQuorum {
 export interface Situation {
   readonly primary: string;
   readonly pods: readonly Pod[];
-  /** Since it was first seen to want a failover. */
+  /** Time since the primary was first seen to need a failover. */
   readonly failingFor: Nanoseconds;
   readonly failoverDelay: Nanoseconds;
-  /** Null: failoverQuorum is off. */
+  /** Null if failoverQuorum is off. */
   readonly quorum: FailoverQuorum | null;
 }
 
 export type Decision =
-  /** The primary is well, or nobody could take its place. */
+  /** The primary is healthy, or no instance can replace it. */
   | { readonly kind: 'nothing'; readonly why: string }
   | { readonly kind: 'look again'; readonly after: Nanoseconds; readonly why: string }
   | { readonly kind: 'wait for failoverDelay' }
-  /** The primary is told to stop; `to` null: others still receive WAL from it. */
+  /** Stop the primary. `to` is null while standbys are still receiving WAL from it. */
   | { readonly kind: 'fail over'; readonly to: string | null };
 
 export function decide(situation: Situation): Decision {
@@ -65,7 +65,7 @@ export function decide(situation: Situation): Decision {
   return { kind: 'fail over', to: isReceiving ? null : first.name };
 }
 
-/** What has to pass first; null: what is seen can be acted upon. */
+/** Returns a decision to retry later if the state is in flux, or null if it can be acted on. */
 function unclear({ primary, pods }: Situation): Decision | null {
   const later = (seconds: number, why: string): Decision => {
     return { kind: 'look again', after: seconds * SECOND, why };
@@ -85,7 +85,7 @@ function unclear({ primary, pods }: Situation): Decision | null {
   return null;
 }
 
-/** Who answers before who does not, a primary first, then who has received most WAL. */
+/** Sorts pods: those that replied first, then primaries, then by most WAL received. */
 export function inElectionOrder(pods: readonly Pod[]): Pod[] {
   return [...pods].sort((a, b) => {
     if (a.status === null || b.status === null) {
@@ -105,8 +105,8 @@ function byName(a: Pod, b: Pod): number {
 }
 
 /**
- * R + W > N: of the N standbys that commits may have waited for, W had each commit, so that one of
- * the R that can be promoted has them all.
+ * Checks R + W > N. Each commit reached W of the N synchronous standbys, so if the inequality
+ * holds, one of the R promotable standbys has every commit.
  */
 export function hasEveryCommit(
   { standbys, number }: FailoverQuorum,
@@ -119,9 +119,9 @@ export function hasEveryCommit(
 }
 
 /**
- * Whether the liveness probe of an instance succeeds (probes/liveness.go). The manual says that a
- * primary is isolated when it reaches neither the API server nor any other instance; the source
- * wants to reach them all.
+ * Whether an instance's liveness probe succeeds (probes/liveness.go). The manual says that a
+ * primary is isolated when it reaches neither the API server nor any other instance, but the source
+ * requires it to reach all other instances.
  */
 export function isAlive(
   isPrimary: boolean,

@@ -1,12 +1,13 @@
 /**
- * The instance manager: the first process of a pod, which starts Postgres and has it be what the
- * Cluster's status says (internal/management/controller/instance_controller.go,
- * instance_startup.go; internal/cmd/manager/instance/run/lifecycle).
+ * The instance manager: a pod's first process, which starts Postgres and reconciles it with the
+ * Cluster's status (internal/management/controller/instance_controller.go, instance_startup.go;
+ * internal/cmd/manager/instance/run/lifecycle).
  *
- * Kept: it ends when Postgres ends, and the kubelet starts both anew; a former primary waits for
- * the new one, is rewound and follows; standbys stream from whatever the service -rw leads to; told
- * to end, it takes no new sessions and lets those that are there go on for smartShutdownTimeout.
- * Left out: plugins, certificates, WAL archives, replica clusters, the time of its own queries.
+ * The manager exits when Postgres does, and the kubelet restarts both. A former primary waits for
+ * the new one, is rewound, and follows it. Standbys stream from the endpoint of the -rw service. On
+ * SIGTERM, new sessions are rejected and existing ones get smartShutdownTimeout to finish. Left
+ * out: plugins, certificates, WAL archives, replica clusters, the duration of the manager's
+ * queries.
  */
 import type { Host } from '../../hardware/host.ts';
 import type { Network } from '../../hardware/network.ts';
@@ -35,18 +36,18 @@ import type {
 import { SlotKeeper } from './slots.ts';
 import { sameQuorum, standbyNames } from './standby-names.ts';
 
-/** What the liveness probe gives the API server for its answer (probes/cache.go). */
-const API_SERVER_PATIENCE = SECOND / 2;
+/** The liveness probe's timeout for the API server (probes/cache.go). */
+const API_SERVER_TIMEOUT = SECOND / 2;
 
 export interface ManagerOptions {
   readonly settings: CloudNativePgSettings;
   readonly isolationCheck: IsolationCheckSettings;
   readonly readiness: ProbeSettings;
   readonly liveness: ProbeSettings;
-  /** Null: before 1.30. */
+  /** Null before 1.30. */
   readonly primaryLease: PrimaryLeaseSettings | null;
   readonly synchronous: SynchronousSettings | null;
-  /** Null: standbys stream without slots. */
+  /** Null if standbys stream without slots. */
   readonly slots: SlotSettings | null;
 }
 
@@ -54,12 +55,12 @@ export class InstanceManager implements Service<null, InstanceStatus | null> {
   readonly name: string;
   readonly host: Host;
   readonly group;
-  /** The process has ended, and Postgres with it. */
+  /** Fires when the manager and Postgres have exited. */
   readonly exited: Signal;
   listening = true;
   private isTerminating = false;
   private isRestarting = false;
-  /** The data directory is a primary's: it has no standby.signal. */
+  /** True if the data directory has no standby.signal. */
   private isPrimaryData: boolean;
   private readonly network: Network;
   private readonly api: ApiServer;
@@ -103,12 +104,12 @@ export class InstanceManager implements Service<null, InstanceStatus | null> {
     this.host.spawn(this.run(begins), this.group);
   }
 
-  /** `kubectl cnpg restart`: Postgres ends and starts in its place, and the manager goes on. */
+  /** `kubectl cnpg restart`: restarts Postgres in place while the manager keeps running. */
   restart(): void {
     if (this.listening && !this.isTerminating) this.host.spawn(this.restarting(), this.group);
   }
 
-  /** SIGTERM: sessions may end by themselves first, then all is stopped. */
+  /** SIGTERM: a smart shutdown, followed by a fast one. */
   terminate(): void {
     if (!this.listening || this.isTerminating) return;
     this.isTerminating = true;
@@ -127,21 +128,21 @@ export class InstanceManager implements Service<null, InstanceStatus | null> {
     respond(isUp && server.takesSessions && !server.group.frozen ? status : null);
   }
 
-  /** What the liveness probe is told. */
+  /** Answers the liveness probe. */
   *isAlive(others: readonly InstanceManager[]): Waiting<boolean> {
     const { network, host, options } = this;
     const { sim } = network;
     const isPrimary = this.instance.server.state === 'primary';
-    const deadline = sim.now + API_SERVER_PATIENCE;
+    const deadline = sim.now + API_SERVER_TIMEOUT;
     const { enabled, requestTimeout, connectionTimeout } = options.isolationCheck;
     if (!isPrimary || !enabled) return true;
     const reachesApiServer = (yield* this.api.request(host, () => true, deadline)) === true;
     const reachesOthers: boolean[] = [];
     for (const other of reachesApiServer ? [] : others) {
-      const patience = Math.min(requestTimeout, connectionTimeout);
-      const { outcome } = yield* call(network, host, other, null, sim.now + patience);
+      const timeout = Math.min(requestTimeout, connectionTimeout);
+      const { outcome } = yield* call(network, host, other, null, sim.now + timeout);
       reachesOthers.push(outcome === 'answered');
-      if (outcome !== 'answered') break; // one is enough
+      if (outcome !== 'answered') break; // one failure is enough
     }
     return isAlive(isPrimary, reachesApiServer, reachesOthers);
   }
@@ -170,7 +171,7 @@ export class InstanceManager implements Service<null, InstanceStatus | null> {
     }
   }
 
-  /** Nobody starts Postgres before the API server has said who is primary. */
+  /** Starts Postgres once the API server has reported which instance is primary. */
   private *startPostgres(): Waiting {
     const { informer, instance, name } = this;
     const { sim } = this.network;
@@ -194,13 +195,13 @@ export class InstanceManager implements Service<null, InstanceStatus | null> {
     else yield* this.exit(`pg_rewind: ${error}`);
   }
 
-  /** How soon to look again if nothing changes; null: never. */
+  /** Returns the delay until the next reconcile, or null to wait for a change. */
   private *reconcile(state: ClusterState): Waiting<Nanoseconds | null> {
     const { server } = this.instance;
     if (server.state !== 'primary' && server.state !== 'hot standby') return SECOND;
     if (state.targetPrimary === this.name) return yield* this.lead(state);
     if (server.state === 'primary') {
-      this.say('former primary is shutting down to become a replica');
+      this.log('former primary is shutting down to become a replica');
       this.isTerminating = true;
       yield* stopped(this.instance, this.network.sim.now + this.options.settings.switchoverDelay);
       yield* this.exit();
@@ -216,7 +217,7 @@ export class InstanceManager implements Service<null, InstanceStatus | null> {
     if (lease !== null && !lease.isHeld && !(yield* lease.acquire())) return lease.retryPeriod;
     if (server.inRecovery) {
       if (instance.receiver?.connected === true) return SECOND;
-      this.say('promoting');
+      this.log('promoting');
       if (!(yield* promoted(instance))) return SECOND;
       this.isPrimaryData = true;
     }
@@ -225,11 +226,11 @@ export class InstanceManager implements Service<null, InstanceStatus | null> {
     const isKnown = state.currentPrimary === name && sameQuorum(state.quorum, names.quorum);
     if (isKnown) return null;
     const change = { currentPrimary: name, quorum: names.quorum };
-    const isSaid = yield* this.api.request(this.host, (objects) => objects.change(change));
-    return isSaid === null ? SECOND : null;
+    const isReported = yield* this.api.request(this.host, (objects) => objects.change(change));
+    return isReported === null ? SECOND : null;
   }
 
-  /** Whom primary_conninfo leads to: the service -rw. Null: it has no endpoint. */
+  /** The endpoint of the -rw service, which primary_conninfo points to; null if there is none. */
   private primaryBehindService(): Instance | null {
     for (const [name, { isReady, role }] of this.informer.state.pods) {
       if (isReady && role === 'primary') return this.peers.get(name)!;
@@ -237,7 +238,7 @@ export class InstanceManager implements Service<null, InstanceStatus | null> {
     return null;
   }
 
-  /** Postgres has ended by itself: so does the manager. */
+  /** Exits the manager if Postgres exits unexpectedly. */
   private *supervise(): Process {
     const { server, changed } = this.instance;
     for (;;) {
@@ -265,7 +266,7 @@ export class InstanceManager implements Service<null, InstanceStatus | null> {
   }
 
   private *exit(why?: string): Waiting {
-    if (why !== undefined) this.say(why);
+    if (why !== undefined) this.log(why);
     if (this.lease?.isHeld) yield* this.lease.release();
     this.listening = false;
     this.exited.fire();
@@ -273,7 +274,7 @@ export class InstanceManager implements Service<null, InstanceStatus | null> {
     yield;
   }
 
-  private say(text: string): void {
+  private log(text: string): void {
     this.network.sim.trace.note('cloudnative-pg', `${this.name}: ${text}`);
   }
 }

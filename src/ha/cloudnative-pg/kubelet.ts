@@ -1,12 +1,11 @@
 /**
- * The kubelet of a node with one pod: it says that the node lives, probes the pod, kills a
- * container whose liveness probe fails, and starts one that has ended.
+ * The kubelet of a node with one pod. It sends node heartbeats, probes the pod, kills a container
+ * whose liveness probe fails, and restarts a container that has exited.
  *
- * Kept: the probes as the operator sets them (each 10 s, three failures); after
- * its start a container is not ready before the next probe finds it so; restarts of a container
- * that keeps ending wait 10 s, then twice as long each time, up to 5 min. Left out: eviction (the
- * 300 s of a toleration): it says when a pod is made anew elsewhere, not how long the primary is
- * gone.
+ * Probes use the operator's settings (every 10 s, three failures). A restarted container is not
+ * ready until the next probe succeeds. Crash-loop back-off starts at 10 s and doubles up to 5 min.
+ * Left out: eviction (the 300 s toleration), which determines when a pod is recreated elsewhere but
+ * not the write downtime.
  */
 import type { Host } from '../../hardware/host.ts';
 import type { Network } from '../../hardware/network.ts';
@@ -19,7 +18,7 @@ import type { InstanceManager, ManagerOptions } from './instance-manager.ts';
 
 /** nodeStatusUpdateFrequency, and how often a node renews its lease. */
 const HEARTBEAT_PERIOD = 10 * SECOND;
-/** How often it looks which containers have ended (PLEG), and what a new one takes to begin. */
+/** The polling interval for exited containers (PLEG), and the start-up time of a container. */
 const RELIST_PERIOD = SECOND;
 const CONTAINER_START_TIME = SECOND;
 const FIRST_BACK_OFF = 10 * SECOND;
@@ -67,7 +66,7 @@ export class Kubelet {
     const { group } = this.daemon;
     const { readiness, liveness } = this.probes;
     this.isReady = begins === 'in service';
-    host.spawn(this.sayThatItLives(this.phase(begins, HEARTBEAT_PERIOD)), group);
+    host.spawn(this.sendHeartbeats(this.phase(begins, HEARTBEAT_PERIOD)), group);
     host.spawn(this.probeReadiness(this.phase(begins, readiness.periodSeconds)), group);
     host.spawn(this.probeLiveness(this.phase(begins, liveness.periodSeconds)), group);
     manager.start(begins);
@@ -84,23 +83,23 @@ export class Kubelet {
     }
   }
 
-  /** Whatever runs for long is somewhere in its period. */
+  /** A random offset within `period` for a kubelet that was already running; 0 after a boot. */
   private phase(begins: 'in service' | 'anew', period: Nanoseconds): Nanoseconds {
     return begins === 'anew' ? 0 : Math.round(this.random.uniform() * period);
   }
 
-  /** With each sign of life the condition of the pod is put right, if somebody has changed it. */
-  private *sayThatItLives(phase: Nanoseconds): Process {
+  /** Sends heartbeats. Each also restores the pod's readiness if the node controller changed it. */
+  private *sendHeartbeats(phase: Nanoseconds): Process {
     const { sim } = this.network;
     yield sim.hold(phase);
     for (;;) {
       const began = sim.now;
-      yield* this.tell();
+      yield* this.reportStatus();
       yield sim.holdUntil(Math.max(sim.now, began + HEARTBEAT_PERIOD));
     }
   }
 
-  private *tell(): Waiting {
+  private *reportStatus(): Waiting {
     const { sim } = this.network;
     const { name } = this.manager;
     yield* this.api.request(this.host, (objects) => {
@@ -112,7 +111,7 @@ export class Kubelet {
   private *setReady(isReady: boolean): Waiting {
     if (this.isReady === isReady) return;
     this.isReady = isReady;
-    yield* this.tell();
+    yield* this.reportStatus();
   }
 
   /** pg_isready. */

@@ -1,8 +1,8 @@
 /**
- * The operator: whenever an object of the cluster changes it looks at all instances and does what
- * `decide.ts` says. In between it asks nobody: the kubelets' word is what wakes it.
+ * The operator. Whenever a cluster object changes, it queries all instances and carries out the
+ * decision from `decide.ts`. It does not poll a healthy cluster: kubelet updates wake it.
  *
- * Left out: its own failure (it runs on the machine of the API server), drained nodes, upgrades.
+ * Left out: operator failure (it runs on the API server's host), drained nodes, upgrades.
  */
 import type { Network } from '../../hardware/network.ts';
 import { call } from '../../hardware/service.ts';
@@ -16,13 +16,13 @@ import { Informer } from './api-server.ts';
 import { type Decision, decide, inElectionOrder, type Pod } from './decide.ts';
 import type { InstanceManager } from './instance-manager.ts';
 
-/** Of a connection; whoever has taken it is given 10 s for the answer. */
+/** The connection timeout. Once connected, the real operator waits 10 s for the reply. */
 const CONNECT_TIMEOUT = 2 * SECOND;
 const PENDING = 'pending';
 
 export class Operator {
   private failingSince: Nanoseconds | null = null;
-  private said = '';
+  private logged = '';
   private readonly network: Network;
   private readonly api: ApiServer;
   private readonly leadership: Leadership;
@@ -50,8 +50,8 @@ export class Operator {
   }
 
   /**
-   * `kubectl cnpg promote`: the target changes, and the instances do the rest. While the API server
-   * is off nothing happens.
+   * `kubectl cnpg promote`: changes the target primary and lets the instances do the rest. Does
+   * nothing while the API server is off.
    */
   switchOver(to: string | null): void {
     const { host, group } = this.api;
@@ -85,14 +85,14 @@ export class Operator {
     }
   }
 
-  /** How soon to look again if nothing changes; null: never. */
+  /** Returns the delay until the next reconcile, or null to wait for a change. */
   private *reconcile(state: ClusterState): Waiting<Nanoseconds | null> {
     const { objects } = this.api;
     const { currentPrimary, targetPrimary, pods, quorum } = state;
     if (targetPrimary !== currentPrimary) {
       objects.changePod(currentPrimary, { role: 'unhealthy' });
       if (pods.has(targetPrimary)) return SECOND;
-      objects.change({ targetPrimary: currentPrimary }); // `pending` is nobody's name
+      objects.change({ targetPrimary: currentPrimary }); // `pending` is not a pod name
     }
     const seen = yield* this.askAll(state);
     const { now } = this.network.sim;
@@ -110,7 +110,7 @@ export class Operator {
       return SECOND;
     }
     if (decision.kind === 'nothing') {
-      this.say(decision.why);
+      this.log(decision.why);
       this.failingSince = null;
       this.label(primary);
       return pods.every(({ isReady }) => isReady) ? null : SECOND;
@@ -119,13 +119,13 @@ export class Operator {
     objects.changePod(primary, { role: 'unhealthy' });
     this.leadership.giveUp();
     if (decision.to === null) return SECOND;
-    this.say(`failing over from ${primary} to ${decision.to}`);
+    this.log(`failing over from ${primary} to ${decision.to}`);
     objects.change({ targetPrimary: decision.to });
     this.leadership.passTo(this.instances.get(decision.to)!);
     return SECOND;
   }
 
-  /** What the services select by. */
+  /** Sets the role labels that services select on. */
   private label(primary: string): void {
     for (const { name } of this.managers) {
       this.api.objects.changePod(name, { role: name === primary ? 'primary' : 'replica' });
@@ -153,8 +153,8 @@ export class Operator {
     return found;
   }
 
-  private say(text: string): void {
-    if (text !== this.said) this.network.sim.trace.note('cloudnative-pg', `operator: ${text}`);
-    this.said = text;
+  private log(text: string): void {
+    if (text !== this.logged) this.network.sim.trace.note('cloudnative-pg', `operator: ${text}`);
+    this.logged = text;
   }
 }

@@ -1,7 +1,7 @@
 /**
- * The Lease without which no instance promotes itself, from 1.30 on
- * (internal/cmd/manager/instance/run/lease/runnable.go). It holds a promotion back and fences
- * nobody: a primary that cannot renew it goes on.
+ * The Lease that an instance must hold to promote itself, since 1.30
+ * (internal/cmd/manager/instance/run/lease/runnable.go). It delays promotion but does not fence: a
+ * primary that cannot renew it keeps running.
  */
 import type { Host } from '../../hardware/host.ts';
 import type { Network } from '../../hardware/network.ts';
@@ -10,15 +10,15 @@ import type { Waiting } from '../postgres-control.ts';
 import type { ApiServer, Lease } from './api-server.ts';
 import type { PrimaryLeaseSettings } from './settings.ts';
 
-/** What somebody who wants the lease has seen of it. */
+/** The lease as a contender last saw it, and since when it has been unchanged. */
 export interface Observed {
   readonly lease: Lease;
   readonly since: Nanoseconds;
 }
 
 /**
- * Whether the lease can be taken: it has been given back, or its holder has not renewed it for as
- * long as it lasts. No clock but one's own counts.
+ * Whether the lease can be taken: it was released, or has not been renewed for `duration`. Only the
+ * contender's own clock is used.
  */
 export function isFree(
   lease: Lease,
@@ -60,7 +60,7 @@ export class PrimaryLease {
     return this.settings.retryPeriodSeconds;
   }
 
-  /** One attempt to have it. */
+  /** Makes one attempt to acquire the lease. Returns true if it is now held. */
   *acquire(): Waiting<boolean> {
     const { now } = this.network.sim;
     const { name, observed } = this;
@@ -80,7 +80,7 @@ export class PrimaryLease {
     return this.isHeld;
   }
 
-  /** Renews it while it is held; `lost` is called when somebody else has it. */
+  /** Renews the lease while it is held. Calls `lost` if another instance has taken it. */
   *keep(lost: () => void): Process {
     for (;;) {
       yield this.network.sim.hold(this.retryPeriod);
@@ -97,7 +97,7 @@ export class PrimaryLease {
     }
   }
 
-  /** Gives it back, so that nobody has to wait for its end. */
+  /** Releases the lease, so that the next primary need not wait for it to expire. */
   *release(): Waiting {
     const { name } = this;
     this.isHeld = false;

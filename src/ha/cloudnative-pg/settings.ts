@@ -2,21 +2,21 @@ import type { Nanoseconds } from '../../kernel/time.ts';
 import { readFacts, type SettingFact } from '../../postgres/settings.ts';
 
 /**
- * What a Cluster's `spec` says about failovers, by its own names and with its defaults.
+ * The failover settings of a Cluster's `spec`, with their upstream names and defaults.
  *
  * Source: CloudNativePG 1.30, api/v1/cluster_types.go; docs/src/failover.md, instance_manager.md.
  */
 export interface CloudNativePgSettings {
-  /** How long a primary has to be unwell before anything is done. */
+  /** How long the primary must be unhealthy before a failover starts. */
   readonly failoverDelay: Nanoseconds;
-  /** What a former primary is given for a fast shutdown before the immediate one. */
+  /** Time allowed for a former primary's fast shutdown before an immediate one. */
   readonly switchoverDelay: Nanoseconds;
-  /** What a pod is given to stop before it is killed. */
+  /** Time allowed for a pod to stop before it is killed. */
   readonly stopDelay: Nanoseconds;
-  /** How long of that the sessions that are there may go on. */
+  /** The part of `stopDelay` during which existing sessions may continue. */
   readonly smartShutdownTimeout: Nanoseconds;
   readonly livenessProbeTimeout: Nanoseconds;
-  /** kube-controller-manager's: how long a node may be silent. */
+  /** How long a node may miss heartbeats; a kube-controller-manager setting. */
   readonly nodeMonitorGracePeriod: Nanoseconds;
 }
 
@@ -26,17 +26,17 @@ export interface IsolationCheckSettings {
   readonly connectionTimeout: Nanoseconds;
 }
 
-/** How the kubelet asks whether a pod is ready, or alive. */
+/** The timing of a kubelet readiness or liveness probe. */
 export interface ProbeSettings {
   readonly periodSeconds: Nanoseconds;
-  /** So many failures in a row. */
+  /** Consecutive failures before the probe counts as failed. */
   readonly failureThreshold: number;
 }
 
-/** Who may promote itself; from 1.30 on. */
+/** The timing of the lease required for promotion, since 1.30. */
 export interface PrimaryLeaseSettings {
   readonly leaseDurationSeconds: Nanoseconds;
-  /** Nobody gives up by it: the primary goes on. It has to fit, or the Cluster is refused. */
+  /** Only validated against the other two values: a primary that misses it keeps running. */
   readonly renewDeadlineSeconds: Nanoseconds;
   readonly retryPeriodSeconds: Nanoseconds;
 }
@@ -48,7 +48,7 @@ export interface SynchronousSettings {
   readonly failoverQuorum: boolean;
 }
 
-/** `replicationSlots`, and its `highAvailability`. */
+/** `replicationSlots` and its `highAvailability` section. */
 export interface SlotSettings {
   /** How often standbys copy the primary's slots. */
   readonly updateInterval: Nanoseconds;
@@ -56,7 +56,7 @@ export interface SlotSettings {
   readonly slotPrefix: string;
 }
 
-/** Columns: name, type, default, then unit, minimum and maximum, or the words. */
+/** Columns: name, type, default, then either unit, minimum and maximum, or the enum values. */
 export const CLOUDNATIVE_PG_FACTS: readonly SettingFact[] = readFacts(`
 failoverDelay|integer|0|s|0|
 switchoverDelay|integer|3600|s|1|
@@ -72,7 +72,7 @@ requestTimeout|integer|1000|ms|1|
 connectionTimeout|integer|1000|ms|1|
 `);
 
-/** Of the liveness probe livenessProbeTimeout says how many failures it takes. */
+/** For the liveness probe, livenessProbeTimeout determines the failure threshold. */
 export const PROBE_FACTS: readonly SettingFact[] = readFacts(`
 periodSeconds|integer|10|s|1|
 failureThreshold|integer|3||1|
@@ -104,7 +104,7 @@ enabled|bool|on
 slotPrefix|string|_cnpg_
 `);
 
-/** Other parts of the spec; known, and left out. */
+/** Fields of the spec that are accepted but not modelled. */
 export const CLOUDNATIVE_PG_UNUSED: readonly string[] = [
   ...['instances', 'imageName', 'bootstrap', 'storage', 'walStorage', 'resources', 'affinity'],
   ...['backup', 'monitoring', 'managed', 'plugins', 'superuserSecret', 'enableSuperuserAccess'],
@@ -131,13 +131,13 @@ export const CLUSTER_NESTED_UNUSED: Readonly<Record<string, readonly string[]>> 
   ],
 };
 
-/** The same of its `postgresql`. */
+/** Fields of the `postgresql` section that are accepted but not modelled. */
 export const CLUSTER_POSTGRESQL_UNUSED: readonly string[] = [
   ...['parameters', 'pg_hba', 'pg_ident', 'syncReplicaElectionConstraint', 'ldap', 'extensions'],
   ...['shared_preload_libraries', 'promotionTimeout', 'enableAlterSystem'],
 ];
 
-/** What the operator sets in each server's configuration (pkg/postgres/configuration.go). */
+/** Parameters that the operator sets on each server (pkg/postgres/configuration.go). */
 export const CLOUDNATIVE_PG_PARAMETERS = {
   max_replication_slots: 32,
   wal_keep_size: 512 * 1024 * 1024,

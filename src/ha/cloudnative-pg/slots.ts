@@ -1,13 +1,13 @@
 /**
- * Physical slots for the instances of a cluster: the primary has one for each of the others, which
- * streams through it, and every standby has copies that it moves forward now and then, so that
- * whoever is promoted still has the WAL that the others need.
+ * Physical replication slots for a cluster's instances. The primary has one slot per standby, and
+ * every standby keeps copies that it advances periodically, so a promoted standby still has the WAL
+ * that the others need.
  *
- * Kept: a slot whose instance is away keeps WAL without end; a new primary makes those that are
- * missing, which keep nothing until somebody has streamed through them; standbys copy what users
- * have made, too. Left out: excludePatterns, slots for logical decoding.
- * Source: internal/management/controller/slots (reconciler/replicationslot.go, runner/runner.go,
- * infrastructure/postgresmanager.go); api/v1/cluster_funcs.go:GetSlotNameFromInstanceName.
+ * The slot of an absent instance retains WAL indefinitely. A new primary creates any missing slots,
+ * which retain nothing until first used. Standbys also copy user-created slots. Left out:
+ * excludePatterns, logical decoding slots. Source: internal/management/controller/slots
+ * (reconciler/replicationslot.go, runner/runner.go, infrastructure/postgresmanager.go);
+ * api/v1/cluster_funcs.go:GetSlotNameFromInstanceName.
  */
 import type { Network } from '../../hardware/network.ts';
 import { type Process, SECOND, Signal } from '../../kernel/index.ts';
@@ -18,13 +18,13 @@ import type { Instance } from '../../replication/instance.ts';
 import { query } from '../remote.ts';
 import type { SlotSettings } from './settings.ts';
 
-/** connect_timeout of its connections to the primary. */
-const PATIENCE = 5 * SECOND;
+/** connect_timeout for connections to the primary. */
+const CONNECT_TIMEOUT = 5 * SECOND;
 
 /** A slot of the primary, as a standby reads it. */
 export interface SlotPosition {
   readonly name: string;
-  /** 0: it keeps nothing yet. */
+  /** 0 if the slot does not retain WAL yet. */
   readonly restartLsn: Lsn;
 }
 
@@ -37,7 +37,7 @@ export function positionsOf(slots: ReplicationSlots): readonly SlotPosition[] {
   return physical(slots).map(({ name, restartLsn }) => ({ name, restartLsn }));
 }
 
-/** On the primary: one for each of these, and none with the prefix for anybody else. */
+/** On the primary: ensures a slot for each of `others`, and drops other slots with the prefix. */
 export function keepSlots(
   slots: ReplicationSlots,
   prefix: string,
@@ -51,8 +51,8 @@ export function keepSlots(
 }
 
 /**
- * On a standby: the primary's slots but its own, as far as they are there.
- * @param replayed no slot can be moved further
+ * On a standby: mirrors the primary's slots that retain WAL, except the standby's own. @param
+ * replayed the limit to which a slot can be advanced
  */
 export function copySlots(
   slots: ReplicationSlots,
@@ -68,7 +68,7 @@ export function copySlots(
   }
   for (const { name, xmin } of physical(slots)) {
     const isKnown = name !== own && primary.some((each) => each.name === name);
-    if (!isKnown || xmin.xid !== NO_XID) slots.drop(name); // refused while somebody streams
+    if (!isKnown || xmin.xid !== NO_XID) slots.drop(name); // fails while the slot is active
   }
 }
 
@@ -76,7 +76,7 @@ function physical(slots: ReplicationSlots): ReplicationSlot[] {
   return [...slots].filter(({ kind, isTemporary }) => kind === 'physical' && !isTemporary);
 }
 
-/** What an instance manager does about its server's slots. */
+/** Manages a server's slots on behalf of its instance manager. */
 export class SlotKeeper {
   private readonly network: Network;
   private readonly instance: Instance;
@@ -97,7 +97,7 @@ export class SlotKeeper {
     this.news = new Signal(network.sim);
   }
 
-  /** With each look at the Cluster. */
+  /** Called on every reconcile of the Cluster. */
   reconcile(currentPrimary: string): void {
     const { server, slots } = this.instance;
     const others = this.names.filter((name) => name !== currentPrimary);
@@ -105,7 +105,7 @@ export class SlotKeeper {
     else this.news.fire();
   }
 
-  /** The loop on a standby. */
+  /** The slot-copying loop of a standby. */
   *copy(primary: () => Instance | null): Process {
     const { network, instance, settings, news } = this;
     const { server, slots, replay } = instance;
@@ -114,7 +114,7 @@ export class SlotKeeper {
       yield news.wait(network.sim.now + settings.updateInterval);
       const from = server.state === 'hot standby' ? primary() : null;
       if (from === null || from === instance) continue;
-      const deadline = network.sim.now + PATIENCE;
+      const deadline = network.sim.now + CONNECT_TIMEOUT;
       const found = yield* query(
         network,
         server.host,

@@ -5,14 +5,14 @@ import type { SynchronousSettings } from './settings.ts';
 interface StandbyNames {
   /** synchronous_standby_names. */
   readonly setting: string;
-  /** What the operator is told of it; null unless failoverQuorum wants it. */
+  /** The quorum reported to the operator; null unless failoverQuorum is on. */
   readonly quorum: FailoverQuorum | null;
 }
 
 /**
- * For whom commits wait (pkg/postgres/replication/explicit.go): `required` names every other
- * instance, those that are ready first; `preferred` only those that are ready, and waits for no
- * more than there are.
+ * Builds synchronous_standby_names (pkg/postgres/replication/explicit.go). `required` lists every
+ * other instance, ready ones first. `preferred` lists only ready instances and caps the number at
+ * their count.
  */
 export function standbyNames(
   settings: SynchronousSettings | null,

@@ -1,6 +1,6 @@
 /**
- * What an agent does to its Postgres. Whatever takes long runs beside the loop (`executor.ts`); a
- * demotion that must not wait holds the loop up until Postgres has stopped.
+ * The actions that an agent performs on its Postgres. Long actions run asynchronously
+ * (`executor.ts`); an urgent demotion blocks the HA loop until Postgres has stopped.
  *
  * Source: patroni/ha.py, patroni/postgresql/__init__.py: start, follow, promote.
  */
@@ -16,12 +16,12 @@ import { DEMOTIONS } from './demotion.ts';
 import { nodeToFollow } from './recover.ts';
 import { released } from './release.ts';
 
-/** How often an agent looks whether Postgres has started (wait_for_startup). */
+/** The polling interval while Postgres starts (wait_for_startup). */
 const START_POLL = SECOND;
-/** After a pg_basebackup that has failed (bootstrap.py:basebackup). */
+/** The delay before retrying a failed pg_basebackup (bootstrap.py:basebackup). */
 const BACKUP_PAUSE = 5 * SECOND;
-/** pg_ctl_timeout: how long a start is waited for that has no limit of its own. */
-const START_PATIENCE = 60 * SECOND;
+/** pg_ctl_timeout: the start timeout when no other limit applies. */
+const START_TIMEOUT = 60 * SECOND;
 
 export class Actions {
   private readonly agent: PatroniAgent;
@@ -62,7 +62,7 @@ export class Actions {
     return name === null ? null : (this.agent.peers.get(name)?.instance ?? null);
   }
 
-  /** Whom this member follows in a view of the cluster. */
+  /** The instance that this member should follow according to `view`, or null. */
   private upstreamIn(view: ClusterView | null): Instance | null {
     const { name, options } = this.agent;
     return view && this.instanceOf(nodeToFollow({ me: name, tags: options.tags }, view));
@@ -75,11 +75,11 @@ export class Actions {
       agent.instance.syncRep.configure(before.synchronousStandbyNames);
     }
     agent.watchdog.activate();
-    agent.failsafe.forget();
+    agent.failsafe.reset();
     agent.executor.run('promote', this.promotion());
   }
 
-  /** First what must be done before: if that fails, the key is given away in the next cycle. */
+  /** Runs pre_promote, then promotes. If pre_promote fails, the next cycle releases the key. */
   private *promotion(): Waiting {
     const { agent } = this;
     const { instance, network } = agent;
@@ -103,7 +103,7 @@ export class Actions {
     else yield* demote(agent, mode);
   }
 
-  /** As a standby of who leads now; where a rewind comes first, the next cycle decides. */
+  /** Starts as a standby of the current leader, or leaves it to the next cycle to rewind first. */
   *startAfterDemotion(view: ClusterView | null, besideLoop: boolean): Waiting {
     const { agent } = this;
     const upstream = this.upstreamIn(view);
@@ -128,7 +128,7 @@ export class Actions {
     executor.run('restarting after failure', this.starting('standby', this.instanceOf(leader)));
   }
 
-  /** Until Postgres runs, or does not, or the patience is over. */
+  /** Starts Postgres and waits until it is running, has failed, or the start times out. */
   private *starting(
     role: 'primary' | 'standby',
     upstream: Instance | null,
@@ -138,8 +138,8 @@ export class Actions {
     const { instance, network, settings } = agent;
     instance.start(role, upstream);
     agent.demoted = false;
-    const patience = agent.leads ? settings.primary_start_timeout : START_PATIENCE;
-    const deadline = network.sim.now + patience;
+    const timeout = agent.leads ? settings.primary_start_timeout : START_TIMEOUT;
+    const deadline = network.sim.now + timeout;
     do yield network.sim.hold(START_POLL);
     while (instance.server.state === 'starting' && network.sim.now < deadline);
     if (instance.server.isRunning) agent.call(callback);
@@ -165,7 +165,7 @@ export class Actions {
     memory.wantsNoSync = false;
   }
 
-  /** `patronictl reinit`: a new copy, which the leader refuses. */
+  /** `patronictl reinit`: takes a new base backup. Rejected on the leader. */
   *reinit(): Waiting {
     const { executor, dcs, name } = this.agent;
     yield* executor.lock.acquire();
@@ -196,7 +196,7 @@ export class Actions {
     memory.crashRecoveryDone = true;
   }
 
-  /** The next cycle starts what has been rewound. */
+  /** Runs pg_rewind. The next cycle starts Postgres. */
   private *rewind(leader: string): Waiting {
     const { instance, memory } = this.agent;
     const source = this.instanceOf(leader);
@@ -207,7 +207,9 @@ export class Actions {
     if (error !== null) memory.rewindFailed = true;
   }
 
-  /** Any one of the sources. After two failures there are no data, and the next cycle decides. */
+  /**
+   * Clones a random source. After two failures the data directory stays empty for the next cycle.
+   */
   private *reinitialize(sources: readonly string[]): Waiting {
     const { instance, memory, network, dcs, random } = this.agent;
     const which = sources.length > 1 ? random.integer(0, sources.length - 1) : 0;
@@ -222,7 +224,7 @@ export class Actions {
     yield* this.starting('standby', this.upstreamIn(yield* dcs.cluster()));
   }
 
-  /** A standby waits for nobody: names are the primary's. */
+  /** Clears synchronous_standby_names on a standby in the synchronous modes. */
   private keepNames(view: ClusterView | null): void {
     const { instance, settings } = this.agent;
     if (settings.synchronous_mode === 'off' || !view || !instance.server.inRecovery) return;

@@ -1,11 +1,11 @@
 /**
  * A Patroni agent: the HA loop of one member (patroni/__main__.py, ha.py). Each cycle reads the
- * cluster from the store, asks `decide` what to do, carries it out step by step, and publishes the
- * member. Between cycles the leader sleeps; a standby's cycle begins at once when the leader key
- * or the status changes, and anybody's when an action beside the loop is over.
+ * cluster from the DCS, calls `decide`, carries out the decision step by step, and publishes the
+ * member key. The leader sleeps between cycles. A standby wakes early when the leader key or the
+ * status changes, and any member wakes when an asynchronous action finishes.
  *
- * Kept: the order of a cycle, what holds up the loop and what runs beside it, requests with their
- * time-outs, the REST API. Left out: bootstrap, standby clusters.
+ * Modelled: the order of a cycle, which actions block the loop, requests and their timeouts, the
+ * REST API. Left out: bootstrap, standby clusters.
  */
 import type { Host } from '../../hardware/host.ts';
 import type { Network } from '../../hardware/network.ts';
@@ -43,11 +43,12 @@ import { Synchronizer } from './synchronizer.ts';
 import type { Behaviour } from './versions.ts';
 import { Watchdog } from './watchdog.ts';
 
-/** Standbys give the leader's loop this much more time (etcd3.py:watch). */
+/** Extra time that standbys wait so that the leader's cycle runs first (etcd3.py:watch). */
 const STANDBY_SLACK = 500 * MILLISECOND;
 /**
- * If the next cycle is due at once, the loop and a thread that waits for the lock race for it. In
- * 29 of 120 changes of leader (3.0.2) the loop was faster, and the promotion 50 ms later.
+ * When the next cycle is due immediately, the loop races a waiting thread for the lock. This is the
+ * probability that the loop wins. It won in 29 of 120 leader changes (3.0.2), delaying the
+ * promotion by 50 ms.
  */
 const IS_FASTER = 0.25;
 
@@ -63,9 +64,9 @@ export interface AgentOptions {
   readonly tags: Tags;
   readonly demotesItself: boolean;
   readonly watchdog: WatchdogSettings;
-  /** That of its host, if it has one. */
+  /** The host's watchdog device, or null if it has none. */
   readonly watchdogDevice: WatchdogDevice | null;
-  /** pre_promote: what is done between the leader key and the promotion; false: it has failed. */
+  /** Runs pre_promote, between acquiring the leader key and promoting. False if it failed. */
   prePromote(agent: PatroniAgent): Waiting<boolean>;
 }
 
@@ -81,19 +82,19 @@ export class PatroniAgent {
   readonly steps: Steps;
   /** All agents of the cluster by name, this one included. */
   peers: ReadonlyMap<string, PatroniAgent> = new Map();
-  /** When the leader key was last renewed or got; null: it is not mine. */
+  /** When the leader key was last acquired or renewed; null if this member does not hold it. */
   lastRenewal: Nanoseconds | null = null;
-  /** The process runs. */
+  /** True while the Patroni process is running. */
   alive = true;
-  /** Postgres has run under this life of the agent. */
+  /** True if Postgres has run since this agent process started. */
   ranHere = true;
-  /** Postgres was told to stop being a primary, and has not been started since. */
+  /** True if Postgres was demoted and has not been started since. */
   demoted = false;
-  /** The cluster as read in this cycle, or null if the store could not be reached. */
+  /** The cluster as read in this cycle, or null if the DCS was unreachable. */
   view: ClusterView | null = null;
   /** When the next cycle is due. */
   nextRun: Nanoseconds = 0;
-  /** The maintenance mode, as last read. */
+  /** Whether maintenance mode was on at the last read. */
   isPaused = false;
   memory = new Memory();
   executor: Executor;
@@ -103,11 +104,11 @@ export class PatroniAgent {
   readonly publication: Publication;
   private readonly synchronizer: Synchronizer;
   private loop: ProcessId = -1;
-  /** systemd waits for its end before it starts it anew. */
+  /** True during shutdown; systemd waits for the process to exit before restarting it. */
   private isEnding = false;
-  /** Sentences of this cycle, and of the last one that had any. */
-  private said = new Set<string>();
-  private saidBefore = new Set<string>();
+  /** Messages logged in this cycle, and in the last cycle that logged any. */
+  private logged = new Set<string>();
+  private loggedBefore = new Set<string>();
 
   constructor(network: Network, events: HaEvents, dcs: Dcs, random: Random, options: AgentOptions) {
     this.network = network;
@@ -140,12 +141,12 @@ export class PatroniAgent {
     return this.options.instance;
   }
 
-  /** What the clock of its machine shows, which is what Patroni measures time by. */
+  /** The host's clock, which Patroni uses for all timing. */
   get now(): Nanoseconds {
     return this.host.clock.now;
   }
 
-  /** It holds the leader key as far as it knows. */
+  /** Whether this member holds the leader key according to its current view. */
   get leads(): boolean {
     return this.view?.leader?.name === this.name;
   }
@@ -154,12 +155,12 @@ export class PatroniAgent {
     return this.options.settings;
   }
 
-  /** What its release of Patroni does. */
+  /** The behavior of this Patroni version. */
   get behaviour(): Behaviour {
     return this.options.behaviour;
   }
 
-  /** The run begins: the loop has been running, and is somewhere in its cycle. */
+  /** Starts the agent as if it were already running, at a random point in its cycle. */
   beginInService(isLeader: boolean): void {
     const phase = this.random.integer(0, this.settings.loop_wait - 1);
     if (isLeader) {
@@ -170,7 +171,7 @@ export class PatroniAgent {
     this.loop = this.host.spawn(this.run(phase), this.group);
   }
 
-  /** The process starts anew: at boot, or after a crash. */
+  /** Starts a new agent process, at boot or after a crash. */
   start(): void {
     if (this.alive || this.isEnding || this.host.state === 'off') return;
     this.alive = true;
@@ -184,7 +185,7 @@ export class PatroniAgent {
     this.loop = this.host.spawn(this.run(0), this.group);
   }
 
-  /** The process is killed; Postgres goes on without it. */
+  /** Kills the agent process. Postgres keeps running. */
   crash(): void {
     this.alive = false;
     this.group.kill();
@@ -192,13 +193,13 @@ export class PatroniAgent {
     this.watchdog.abandon();
   }
 
-  /** `systemctl restart patroni`: Postgres is stopped with it, and started anew. */
+  /** `systemctl restart patroni`: stops and restarts both Patroni and Postgres. */
   restart(): void {
     if (this.alive) this.host.spawn(this.restarting());
     else this.start();
   }
 
-  /** The loop ends and the REST API with it, then Postgres; then everything begins anew. */
+  /** Stops the loop and the REST API, then Postgres, then starts the agent again. */
   private *restarting(): Process {
     this.alive = false;
     this.isEnding = true;
@@ -216,24 +217,24 @@ export class PatroniAgent {
     return new Watchdog(watchdogDevice, watchdog, settings);
   }
 
-  /** Calls a script and does not wait for it. */
+  /** Invokes a callback script without waiting for it. */
   call(callback: Callback): void {
     this.events.callback.emit(this.options.index, CALLBACKS.indexOf(callback));
   }
 
-  /** An operator is told why nothing is done. */
+  /** Logs why an operator's request was rejected. */
   refuse(why: string): void {
     this.network.sim.trace.note('patroni', `${this.name}: ${why}`);
   }
 
-  /** The next cycle begins at once. */
+  /** Starts the next cycle immediately. */
   wakeUp(): void {
     this.dcs.changed.fire();
   }
 
   /**
-   * Each cycle asks the local Postgres for its position, over a connection without any time-out:
-   * while Postgres hangs, so does the loop (ha.py:_run_cycle, touch_member).
+   * Each cycle queries the local Postgres for its WAL position without a timeout, so the loop hangs
+   * while Postgres hangs (ha.py:_run_cycle, touch_member).
    */
   private *askPostgres() {
     const { server, changed } = this.instance;
@@ -265,8 +266,8 @@ export class PatroniAgent {
   }
 
   /**
-   * The next cycle is due a loop_wait after the last one was, by the wall clock: if somebody has
-   * set that back, the nap is as much longer (__main__.py:schedule_next_run).
+   * Sleeps until loop_wait after the last cycle was due. This uses the wall clock, so setting the
+   * clock back lengthens the sleep (__main__.py:schedule_next_run).
    */
   private *nap() {
     const { sim } = this.network;
@@ -284,7 +285,7 @@ export class PatroniAgent {
     changed.clear();
   }
 
-  /** It has nothing to do but to watch who leads (ha.py:watch). */
+  /** Whether this member is idle and only watching another member's leader key (ha.py:watch). */
   private get follows(): boolean {
     return this.executor.action === null && this.view?.leader != null && !this.leads;
   }
@@ -294,14 +295,14 @@ export class PatroniAgent {
     this.noticeCluster();
     yield* this.askPostgres();
     yield this.options.python.does('looking');
-    if (this.said.size > 0) this.saidBefore = this.said;
-    this.said = new Set();
+    if (this.logged.size > 0) this.loggedBefore = this.logged;
+    this.logged = new Set();
     let progress = CYCLE_START;
     for (;;) {
       const input = inputOf(this, progress);
       const decision = decide(input);
-      this.say(decision);
-      // Whether it came up is asked once, when that can be told.
+      this.log(decision);
+      // Check the outcome of a start only once, as soon as it is known.
       if (input.asyncAction === null && input.postgres.state !== 'starting') {
         this.memory.recovering = false;
       }
@@ -318,7 +319,7 @@ export class PatroniAgent {
     yield* this.publication.publish();
   }
 
-  /** Not while something else is done to Postgres. */
+  /** Synchronizes replication slots, unless an action other than promotion is running. */
   private syncSlots(view: ClusterView): void {
     const { instance, options, executor, settings } = this;
     const { server, slots, replay } = instance;
@@ -359,17 +360,17 @@ export class PatroniAgent {
     }
   }
 
-  /** Tells what is decided, unless the last cycle said it too, or it is nothing to begin with. */
-  private say(decision: Decision): void {
+  /** Logs a decision, unless it is routine, repeats the last cycle, or is an initial no-op. */
+  private log(decision: Decision): void {
     if (decision.kind === 'reread') {
       this.events.refused.emit(this.options.index, RULES.indexOf(decision.rule));
     }
     const routine = decision.kind === 'renew' || decision.kind === 'lead';
     if (routine) return;
-    const { said, saidBefore } = this;
-    const isNews = !said.has(decision.message) && !saidBefore.has(decision.message);
-    const isFirst = said.size + saidBefore.size === 0;
-    said.add(decision.message);
+    const { logged, loggedBefore } = this;
+    const isNews = !logged.has(decision.message) && !loggedBefore.has(decision.message);
+    const isFirst = logged.size + loggedBefore.size === 0;
+    logged.add(decision.message);
     if (!isNews || (isFirst && decision.kind === 'nothing')) return;
     this.network.sim.trace.note('patroni', `${this.name}: ${decision.message}`);
   }

@@ -1,6 +1,6 @@
 /**
- * What the store holds when a run begins on a cluster in service: each agent's lease and member
- * key, the leader key, and the status, as a raft log that all members have on disk and committed.
+ * The initial DCS contents for a cluster that is already in service: each agent's lease and member
+ * key, the leader key and the status, as a Raft log that is committed and durable on all members.
  */
 import type { Command, KeyValue, LeaseId, Operation } from '../etcd/index.ts';
 import type { Entry, Persisted } from '../raft/index.ts';
@@ -34,13 +34,16 @@ export interface InitialState {
   readonly log: Persisted<Command>;
   readonly keys: readonly KeyValue[];
   readonly revision: number;
-  /** Of each agent by name. */
+  /** Each agent's lease, by name. */
   readonly leases: ReadonlyMap<string, LeaseId>;
 }
 
 const TERM = 1;
 
-/** `ttlSeconds`: of the leases, null where keys hang on none; `leaderValue`: that of the key. */
+/**
+ * Builds the initial state. `ttlSeconds` is the lease TTL, or null if the DCS has no leases.
+ * `leaderValue` is the value of the leader key.
+ */
 export function initialState(
   { members, leader, status, sync }: InitialCluster,
   ttlSeconds: number | null,

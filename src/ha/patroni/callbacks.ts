@@ -1,7 +1,7 @@
 /**
- * The scripts that Patroni calls when a server has started, stopped, restarted or changed its role
- * (postgresql.callbacks): whoever moves an address or tells somebody hangs on them. They do not
- * hold anything up (call_nowait). Left out: on_reload, and what the scripts themselves do.
+ * The scripts that Patroni calls after a server starts, stops, restarts or changes role
+ * (postgresql.callbacks), typically to move an address or send an alert. They do not block the
+ * agent (call_nowait). Left out: on_reload, and the work of the scripts themselves.
  *
  * Source: patroni/postgresql/__init__.py: stop, start, restart, follow, promote.
  */

@@ -3,26 +3,25 @@ import type { Lsn } from '../../postgres/lsn.ts';
 import type { PatroniTags } from '../patroni-settings.ts';
 
 /**
- * What Patroni keeps in the distributed configuration store (DCS) under `/service/<scope>/`, as one
- * member sees it after a read: leader, members, status, sync, failover, history, failsafe,
- * initialize. The dynamic configuration is the scenario's, the same for all members.
+ * Patroni's keys in the distributed configuration store (DCS) under `/service/<scope>/`, as one
+ * member sees them after a read: leader, members, status, sync, failover, history, failsafe,
+ * initialize. The dynamic configuration comes from the scenario and is the same for all members.
  *
- * Kept: every field that Patroni's decisions read. Left out: connection URLs (members are known by
- * name), scheduled restarts, standby clusters, Citus groups, and the
- * case-insensitive comparison of names (names of a scenario are compared as written).
- * Source: Patroni 4.1.4, patroni/dcs/__init__.py.
+ * Every field that Patroni's decisions read is modelled. Left out: connection URLs (members are
+ * identified by name), scheduled restarts, standby clusters, Citus groups, and case-insensitive
+ * name comparison. Source: Patroni 4.1.4, patroni/dcs/__init__.py.
  */
 
-/** The tags of `patroni.yml`; one that is not there has Patroni's default. */
+/** The tags of `patroni.yml`. A missing tag has Patroni's default. */
 export type Tags = Partial<PatroniTags>;
 
-/** The state that a member publishes (PostgresqlState, those that matter here). */
+/** The state that a member publishes (the relevant subset of PostgresqlState). */
 export type MemberState = 'running' | 'starting' | 'restarting' | 'stopped' | 'crashed';
 
 /** The key `/members/<name>`, written with the member's lease at the end of each cycle. */
 export interface Member {
   readonly name: string;
-  /** The lease that the key is bound to: it disappears with it. */
+  /** The lease that the key is attached to; the key is deleted when it expires. */
   readonly session: string | null;
   readonly state: MemberState;
   readonly role: 'primary' | 'replica' | 'promoted' | 'demoted' | 'uninitialized';
@@ -30,9 +29,9 @@ export interface Member {
   readonly lsn: Lsn | null;
   readonly timeline: number | null;
   readonly tags: Tags;
-  /** Where its REST API answers, or null if it has published none. */
+  /** The host of the member's REST API, or null if it has not published one. */
   readonly apiHost: string | null;
-  /** False on a new leader that has not yet checkpointed: pg_rewind of others waits for it. */
+  /** False on a new leader until its first checkpoint, which pg_rewind on others waits for. */
   readonly checkpointAfterPromote?: boolean;
 }
 
@@ -43,12 +42,12 @@ export interface LeaderKey {
   readonly session: string;
 }
 
-/** The key `/sync`: who may be promoted in the synchronous modes. */
+/** The key `/sync`: the members that may be promoted in the synchronous modes. */
 export interface SyncState {
   readonly leader: string | null;
   /** `sync_standby`: in quorum mode the voters. */
   readonly standbys: readonly string[];
-  /** How many of the others must be seen not to be ahead; always 0 outside the quorum mode. */
+  /** How many other voters a candidate must see to be not ahead; 0 outside quorum mode. */
   readonly quorum: number;
 }
 
@@ -56,11 +55,11 @@ export interface SyncState {
 export interface FailoverRequest {
   readonly leader: string | null;
   readonly candidate: string | null;
-  /** For a switchover at a later time. */
+  /** The time of a scheduled switchover. */
   readonly scheduledAt?: Nanoseconds | null;
 }
 
-/** One line of `/history`: the timeline that ended, and where the next one branched off. */
+/** One line of `/history`: a timeline that ended, and the LSN at which the next one forked. */
 export interface HistoryLine {
   readonly timeline: number;
   readonly switchpoint: Lsn;
@@ -69,9 +68,9 @@ export interface HistoryLine {
 /** The key `/status`, which the leader writes with each renewal. */
 export interface ClusterStatus {
   readonly optime: Lsn;
-  /** Where the leader's physical slots are. */
+  /** The positions of the leader's physical slots. */
   readonly slots: ReadonlyMap<string, Lsn>;
-  /** `retain_slots`: those that are kept for members that may be away. */
+  /** `retain_slots`: slots that are kept even while their members are absent. */
   readonly retained?: readonly string[];
 }
 
@@ -95,7 +94,7 @@ export interface ClusterView {
 
 export const EMPTY_SYNC: SyncState = { leader: null, standbys: [], quorum: 0 };
 
-/** Whether nobody holds the leader key. */
+/** Whether the leader key has no holder. */
 export function isUnlocked(cluster: ClusterView): boolean {
   return cluster.leader === null;
 }
@@ -108,8 +107,8 @@ export function clusterTimeline(cluster: ClusterView): number {
 }
 
 /**
- * Whom a member may be made a copy of: those that run and offer themselves by the tag `clonefrom`,
- * else the leader; nobody without one (get_clone_member, which picks one of them at random).
+ * The members that a base backup may be taken from: running members tagged `clonefrom`, or else the
+ * leader. Empty if there is no leader (get_clone_member, which picks one at random).
  */
 export function cloneSources({ members, leader }: ClusterView, me: string): readonly string[] {
   if (leader === null) return [];
@@ -120,20 +119,20 @@ export function cloneSources({ members, leader }: ClusterView, me: string): read
   return offered.length > 0 ? offered.map(({ name }) => name) : [leader.name];
 }
 
-/** Whether `/sync` names this member as a standby or, if asked, as the leader. */
+/** Whether `/sync` lists `name` as a standby or, with `alsoLeader`, as the leader. */
 export function syncMatches(sync: SyncState, name: string, alsoLeader = false): boolean {
   if (sync.leader === null) return false;
   return sync.standbys.includes(name) || (alsoLeader && sync.leader === name);
 }
 
-/** The leader and the standbys of `/sync`; empty if the key is. */
+/** The leader and standbys listed in `/sync`; empty if the key is empty. */
 export function syncMembers(sync: SyncState): readonly string[] {
   return sync.leader === null ? [] : [sync.leader, ...sync.standbys];
 }
 
 /**
- * `nofailover`, or a `failover_priority` of zero or less. (An explicit `nofailover: false` beside
- * such a priority, which Patroni lets win, is not told from the default.)
+ * Whether the tags set `nofailover`, or a `failover_priority` of zero or less. Patroni lets an
+ * explicit `nofailover: false` override such a priority; the model treats it as the default.
  */
 export function isNofailover(tags: Tags): boolean {
   return tags.nofailover === true || (tags.failover_priority ?? 1) <= 0;
@@ -154,7 +153,7 @@ export function syncPriority(tags: Tags): number {
   return tags.nosync ? 0 : (tags.sync_priority ?? 1);
 }
 
-/** A number of bytes for a sentence: `1 MB`, `2.1 MB`, `512 B`. */
+/** Formats a byte count for a message: `1 MB`, `2.1 MB`, `512 B`. */
 export function formatBytes(bytes: number): string {
   const units = ['B', 'kB', 'MB', 'GB', 'TB'];
   let value = bytes;

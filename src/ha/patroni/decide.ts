@@ -31,16 +31,16 @@ import { afterRecovery, nodeToFollow, orphaned, recover, rewindOrReinitialize } 
 import { beforePromotion } from './synchronous.ts';
 
 /**
- * Patroni's high-availability loop as a pure function. Each cycle reads the cluster from the DCS
- * and asks, in this order: can the DCS be reached; does an action of mine still run; is Postgres
- * starting; did it just fail to start; is there a data directory; does Postgres run; is there a
- * leader. The first question with an unhappy answer decides. What needs the outcome of a request
- * (a renewal, other members' answers) is asked for by a step, see `decision.ts`. The maintenance
- * mode has a loop of its own, see `pause.ts`.
+ * Patroni's HA loop as a pure function. Each cycle reads the cluster from the DCS and checks, in
+ * order: is the DCS reachable; is an asynchronous action running; is Postgres starting; did it just
+ * fail to start; is there a data directory; is Postgres running; is there a leader. The first check
+ * that finds a problem determines the decision. If a decision needs the result of a request (a
+ * renewal, other members' status), a step is returned first; see `decision.ts`. Maintenance mode
+ * has a separate loop in `pause.ts`.
  *
- * Kept: the order, every rule that is not about bootstrap scripts. Left out: standby clusters,
- * scheduled restarts, the check of the system identifier.
- * Source: patroni/ha.py: _run_cycle and what it calls.
+ * The order and all rules except those for bootstrap scripts are modelled. Left out: standby
+ * clusters, scheduled restarts, the system identifier check. Source: patroni/ha.py: _run_cycle and
+ * its callees.
  */
 export function decide(input: HaInput): Decision {
   if (input.cluster === 'unreachable') return withoutDcs(input);
@@ -58,14 +58,14 @@ export function decide(input: HaInput): Decision {
   );
 }
 
-/** A primary that goes on without the DCS told us so: it counts as the leader. */
+/** Treats a primary that recently posted /failsafe to this member as the leader. */
 function withFailsafeLeader(input: HaInput, cluster: ClusterView): ClusterView {
   const name = input.failsafeLeader;
   if (!isUnlocked(cluster) || !input.settings.failsafe_mode || name === null) return cluster;
   return { ...cluster, leader: { name, leaseId: '', session: '' } };
 }
 
-/** The DCS cannot be reached, or a request of this cycle has failed (_handle_dcs_error). */
+/** Handles an unreachable DCS or a failed request in this cycle (_handle_dcs_error). */
 function withoutDcs(input: HaInput): Decision {
   const silence = `DCS is not accessible${sinceRenewal(input)}`;
   if (!isPrimary(input.postgres) || input.paused) return { kind: 'nothing', message: silence };
@@ -86,7 +86,7 @@ function sinceRenewal(input: HaInput): string {
   return ` (last renewal ${Math.round(toSeconds(input.now - input.lastRenewal) * 10) / 10} s ago)`;
 }
 
-/** failsafe_mode: every member of the topology must accept me; null if I have to demote. */
+/** failsafe_mode: every member of the topology must accept this primary. Null if it must demote. */
 function failsafeCheck(input: HaInput): Decision | null {
   const topology = input.failsafeTopology;
   if (!input.settings.failsafe_mode || topology === null) return null;
@@ -106,7 +106,7 @@ function failsafeCheck(input: HaInput): Decision | null {
   return { kind: 'lead', failsafe: true, message };
 }
 
-/** An action of mine runs: keep the key fresh, or see to it that no primary comes of it. */
+/** While an asynchronous action runs: renews the key, or without it avoids becoming primary. */
 function duringAction(input: HaInput, cluster: ClusterView): Decision {
   const action = input.asyncAction!;
   if (hasLock(input, cluster) && input.progress.renewal === null) {
@@ -144,7 +144,7 @@ function inProgress(message: string): Decision {
   return { kind: 'nothing', message };
 }
 
-/** Immediate stop of a primary without the key; null where there is no fencing to demand it. */
+/** Stops a primary that lacks the key. Null if self-fencing is off and no other leader is seen. */
 function demoteWithoutKey(input: HaInput, cluster: ClusterView, why: string): Decision | null {
   const leader = cluster.leader?.name ?? null;
   const otherLeader = leader !== null && leader !== input.me;
@@ -153,7 +153,7 @@ function demoteWithoutKey(input: HaInput, cluster: ClusterView, why: string): De
   return { kind: 'demote', mode: 'immediate-nolock', message: `${why} (${key}): immediate stop` };
 }
 
-/** The holder's Postgres is starting: a time limit; null for standbys, which go on as usual. */
+/** Applies primary_start_timeout while the leader's Postgres starts. Null for other members. */
 function starting(input: HaInput, cluster: ClusterView): Decision | null {
   if (input.postgres.state !== 'starting' || !hasLock(input, cluster)) return null;
   if (input.progress.renewal === null) {
@@ -181,7 +181,7 @@ function starting(input: HaInput, cluster: ClusterView): Decision | null {
   return { kind: 'demote', mode: 'immediate', message: `${late}: giving up, ${verdict.message}` };
 }
 
-/** Without data the key is given away, else a copy is taken, if it can be (null: there is data). */
+/** Without a data directory, releases the key or takes a base backup. Null if there is data. */
 function withoutData(input: HaInput, cluster: ClusterView): Decision | null {
   const { dataDirectory } = input.postgres;
   if (dataDirectory === 'present') return null;
@@ -256,7 +256,7 @@ function beLeader(input: HaInput, cluster: ClusterView): Decision {
   };
 }
 
-/** What the published position tells about the WAL that this promotion discards. */
+/** Describes the WAL that this promotion discards, judging by the last published LSN. */
 function loss(input: HaInput, cluster: ClusterView): string {
   const missing = cluster.status.optime - walPosition(input.postgres);
   return missing > 0 ? `, ${formatBytes(missing)} behind the last published LSN` : '';
@@ -296,13 +296,13 @@ function afterVictory(input: HaInput, cluster: ClusterView): Decision {
   return beLeader(input, cluster);
 }
 
-/** Read the cluster again to follow whoever wins; some wait so that there is a winner. */
+/** Rereads the cluster to follow the winner, in some cases after waiting for one to emerge. */
 function stayOut(input: HaInput, cluster: ClusterView, { rule, message }: Refusal): Decision {
   const waits = cluster.failover?.candidate != null || isNofailover(input.tags);
   return { kind: 'reread', after: waits ? YIELD_TIME : 0, rule, message };
 }
 
-/** Without the key: a primary stops at once, a standby follows whom it should. */
+/** Without the leader key, a primary stops immediately and a standby follows its upstream. */
 function follow(input: HaInput, cluster: ClusterView, why: string): Decision {
   if (isPrimary(input.postgres)) {
     return (

@@ -6,13 +6,13 @@ import type { Rule } from './rules.ts';
 import type { Behaviour } from './versions.ts';
 
 /**
- * The input and output of Patroni's decision (`decide.ts`), in Patroni's nouns. One cycle of the HA
- * loop is a short conversation: the agent asks for a decision, carries it out, and, if it was a
- * step (renew, ask, acquire, ...), asks again with the outcome added to `progress`. Any other
- * decision ends the cycle.
+ * The input and output of Patroni's decision function (`decide.ts`), in Patroni's terms. In each HA
+ * cycle the agent requests a decision and carries it out. If the decision was a step (renew, ask,
+ * acquire, ...), the agent adds the result to `progress` and requests another. Any other decision
+ * ends the cycle.
  */
 
-/** What `pg_controldata` calls the database cluster state. */
+/** The "Database cluster state" reported by `pg_controldata`. */
 export type ControlState =
   | 'in production'
   | 'shutting down'
@@ -23,11 +23,11 @@ export type ControlState =
 
 /** The local Postgres, as the agent sees it. */
 export interface PostgresView {
-  /** `crashed`: it was running under this agent and is gone; `stopped`: it was not. */
+  /** `crashed` if Postgres had been running under this agent; otherwise `stopped`. */
   readonly state: 'running' | 'starting' | 'stopped' | 'crashed';
-  /** `promoted`: told to promote, still in recovery; `demoted`: told to stop being a primary. */
+  /** `promoted`: promotion requested but still in recovery. `demoted`: stopped as a primary. */
   readonly role: 'primary' | 'replica' | 'promoted' | 'demoted';
-  /** Null: a standby whose timeline is not known. */
+  /** Null for a standby whose timeline is unknown. */
   readonly timeline: number | null;
   /** pg_current_wal_flush_lsn() of a primary. */
   readonly currentLsn: Lsn;
@@ -41,7 +41,7 @@ export interface PostgresView {
   readonly dataDirectory: 'present' | 'empty' | 'not accessible';
 }
 
-/** One answer to GET /patroni, or none within 2 s. */
+/** A reply to GET /patroni, or `unreachable` if none arrived within 2 s. */
 export type MemberAnswer =
   | {
       readonly inRecovery: boolean;
@@ -55,18 +55,18 @@ export type MemberAnswer =
 
 export type Answers = ReadonlyMap<string, MemberAnswer>;
 
-/** What the members are asked for: each purpose is a round of its own. */
+/** The reason for querying other members. Each purpose is a separate round of requests. */
 export type Purpose = 'race' | 'failover' | 'candidate';
 
-/** What has been learnt in this cycle since the cluster was read. */
+/** The results of the steps taken in this cycle since the cluster was read. */
 export interface CycleProgress {
   readonly renewal: 'renewed' | 'refused' | null;
-  /** `abstained` and `lost` go with a view of the cluster read after that. */
+  /** After `abstained` or `lost`, the cluster view has been reread. */
   readonly race: 'won' | 'lost' | 'abstained' | null;
   readonly raceAnswers: Answers | null;
   readonly failoverAnswers: Answers | null;
   readonly candidateAnswers: Answers | null;
-  /** Who accepted POST /failsafe. */
+  /** Whether each member accepted POST /failsafe. */
   readonly failsafeAnswers: ReadonlyMap<string, boolean> | null;
 }
 
@@ -79,7 +79,7 @@ export const CYCLE_START: CycleProgress = {
   failsafeAnswers: null,
 };
 
-/** An action of the agent that runs beside its loop. */
+/** An action that runs asynchronously, alongside the HA loop. */
 export type AsyncAction =
   | 'promote'
   | 'restart'
@@ -96,21 +96,21 @@ export interface HaInput {
   readonly me: string;
   readonly tags: Tags;
   readonly settings: PatroniSettings;
-  /** What this release of Patroni does. */
+  /** The behavior of this Patroni version. */
   readonly behaviour: Behaviour;
   /** `patronictl pause`: the maintenance mode. */
   readonly paused: boolean;
   readonly now: Nanoseconds;
-  /** Read in this cycle, or `unreachable` if any request of the cycle failed for good. */
+  /** The view read in this cycle, or `unreachable` if any request failed after its retries. */
   readonly cluster: ClusterView | 'unreachable';
   /** The last view that had a leader: its members take part in the race. */
   readonly lastHealthyCluster: ClusterView | null;
   /** `/failsafe` as last read or written. */
   readonly failsafeTopology: readonly string[] | null;
-  /** Who has posted /failsafe to this member within the last ttl. */
+  /** The member that posted /failsafe to this one within the last ttl, or null. */
   readonly failsafeLeader: string | null;
   readonly postgres: PostgresView;
-  /** When this member last renewed or got the leader key, or null. */
+  /** When this member last acquired or renewed the leader key, or null. */
   readonly lastRenewal: Nanoseconds | null;
   readonly asyncAction: AsyncAction | null;
   readonly asyncSince: Nanoseconds;
@@ -122,25 +122,25 @@ export interface HaInput {
   readonly divergence: 'unknown' | 'none' | 'diverged';
   /** pg_rewind or the copy that replaced it has been tried and failed. */
   readonly rewindFailed: boolean;
-  /** What has to be done before a promotion, such as fencing, has failed. */
+  /** True if the pre_promote step, such as fencing, has failed. */
   readonly prePromoteFailed: boolean;
-  /** When the key was given away for that. */
+  /** When the leader key was released because pre_promote failed. */
   readonly keyReleasedAt: Nanoseconds | null;
-  /** False: the watchdog is required and cannot be activated. */
+  /** False if the watchdog is required and cannot be activated. */
   readonly watchdogHealthy: boolean;
-  /** False: it stays primary until it reads another leader's key, as Patroni never does. */
+  /** If false, a primary demotes only on seeing another leader. Real Patroni always demotes. */
   readonly demotesItself: boolean;
-  /** The own WAL position published in the previous cycle. */
+  /** This member's WAL position as published in the previous cycle. */
   readonly previousLsn: Lsn | null;
   /** Since when the cluster has been seen without a leader, or null. */
   readonly unlockedSince: Nanoseconds | null;
   readonly progress: CycleProgress;
 }
 
-/** ha.py:demote's modes; `demotion.ts` says what each does. */
+/** The modes of ha.py:demote, described in `demotion.ts`. */
 export type DemoteMode = 'graceful' | 'immediate' | 'immediate-nolock' | 'offline';
 
-/** What a new leader sets before it promotes (`synchronous.ts`). */
+/** The synchronous replication state that a new leader sets first (`synchronous.ts`). */
 export interface BeforePromotion {
   /** Written to `/sync` first if not null; if that fails the promotion is postponed. */
   readonly writeSync: SyncState | null;
@@ -151,18 +151,18 @@ export interface BeforePromotion {
 export type Step =
   /** Keep the lease alive; `publish`: also write optime and slots to `/status`. */
   | { readonly kind: 'renew'; readonly publish: boolean; readonly message: string }
-  /** GET /patroni of all these at once, 2 s, no retry. */
+  /** Send GET /patroni to these members in parallel: 2 s timeout, no retry. */
   | {
       readonly kind: 'ask';
       readonly purpose: Purpose;
       readonly members: readonly string[];
       readonly message: string;
     }
-  /** POST /failsafe to all these at once, 2 s, one retry. */
+  /** Send POST /failsafe to these members in parallel: 2 s timeout, one retry. */
   | { readonly kind: 'ask failsafe'; readonly members: readonly string[]; readonly message: string }
-  /** Create the leader key if nobody has, then read the cluster again: race is won or lost. */
+  /** Try to create the leader key, then reread the cluster; `race` becomes `won` or `lost`. */
   | { readonly kind: 'acquire'; readonly message: string }
-  /** Wait, read the cluster again: race is abstained, because of a rule. */
+  /** Wait, then reread the cluster; `race` becomes `abstained` because of `rule`. */
   | {
       readonly kind: 'reread';
       readonly after: Nanoseconds;
@@ -171,20 +171,20 @@ export type Step =
     }
   /** Stop Postgres at once (SIGQUIT). */
   | { readonly kind: 'quit'; readonly message: string }
-  /** Wait for the time of a scheduled switchover, which is near. */
+  /** Wait for an imminent scheduled switchover. */
   | { readonly kind: 'wait'; readonly until: Nanoseconds; readonly message: string }
   /** Delete `/failover` and drop it from the view. */
   | { readonly kind: 'clear failover'; readonly message: string };
 
-/** The end of the cycle. */
+/** A decision that ends the cycle. */
 export type Outcome =
-  /** Go on as the leader; with `failsafe` although the DCS cannot be reached. */
+  /** Continue as the leader. `failsafe` is true if the DCS is unreachable. */
   | { readonly kind: 'lead'; readonly failsafe: boolean; readonly message: string }
   | { readonly kind: 'promote'; readonly before: BeforePromotion | null; readonly message: string }
   | { readonly kind: 'demote'; readonly mode: DemoteMode; readonly message: string }
   /** Change primary_conninfo of the running standby. */
   | { readonly kind: 'follow'; readonly leader: string | null; readonly message: string }
-  /** Start Postgres: as a primary in place, or as a standby of `leader` (null: of nobody). */
+  /** Start Postgres as a primary in place, or as a standby of `leader` (null: no upstream). */
   | {
       readonly kind: 'start';
       readonly role: 'primary' | 'replica';
@@ -194,13 +194,13 @@ export type Outcome =
   /** Start and stop in single-user mode, so that the data directory is clean. */
   | { readonly kind: 'crash recovery'; readonly message: string }
   | { readonly kind: 'rewind'; readonly leader: string; readonly message: string }
-  /** Replace the data directory by a copy of one of these, whichever. */
+  /** Replace the data directory with a base backup from any of `sources`. */
   | {
       readonly kind: 'reinitialize';
       readonly sources: readonly string[];
       readonly message: string;
     }
-  /** Delete the leader key, then go on as before. */
+  /** Delete the leader key and leave Postgres as it is. */
   | { readonly kind: 'release'; readonly message: string }
   /** Stop the promotion that has not been signalled yet. */
   | { readonly kind: 'cancel promotion'; readonly message: string }
@@ -219,34 +219,34 @@ const STEPS = [
   'clear failover',
 ];
 
-/** Whether the cycle goes on after this decision has been carried out. */
+/** Whether the cycle continues after this decision has been carried out. */
 export function isStep(decision: Decision): decision is Step {
   return STEPS.includes(decision.kind);
 }
 
-/** ha.py's wal position: of a primary the flushed one, else max(received, replayed). */
+/** The WAL position as in ha.py: the flush LSN on a primary, else max(received, replayed). */
 export function walPosition(postgres: PostgresView): Lsn {
   if (isPrimary(postgres)) return postgres.currentLsn;
   return Math.max(postgres.receivedLsn, postgres.replayedLsn);
 }
 
-/** Whether a postmaster is there. */
+/** Whether a postmaster process exists. */
 export function isRunning(postgres: PostgresView): boolean {
   return postgres.state === 'running' || postgres.state === 'starting';
 }
 
-/** Whether it runs, or starts, as a primary. */
+/** Whether Postgres is running or starting as a primary. */
 export function isPrimary(postgres: PostgresView): boolean {
   return isRunning(postgres) && postgres.role === 'primary';
 }
 
-/** Whether the holder of the leader key in this view is this member. */
+/** Whether this member holds the leader key in this view. */
 export function hasLock(input: HaInput, cluster: ClusterView): boolean {
   return cluster.leader?.name === input.me;
 }
 
 /**
- * The REST API's idea of leadership: the key was got or renewed less than ttl ago
+ * Leadership as the REST API reports it: the key was acquired or renewed less than ttl ago
  * (ha.py:is_leader).
  */
 export function isLeader(
@@ -257,12 +257,12 @@ export function isLeader(
   return lastRenewal !== null && now < lastRenewal + ttl;
 }
 
-/** Synchronous mode is asked for and `/sync` has been initialised by a primary. */
+/** Whether a synchronous mode is enabled and a primary has initialized `/sync`. */
 export function isSyncActive(settings: PatroniSettings, cluster: ClusterView): boolean {
   return settings.synchronous_mode !== 'off' && cluster.sync.leader !== null;
 }
 
-/** The same of quorum commit. */
+/** Whether quorum mode is enabled and a primary has initialized `/sync`. */
 export function isQuorumActive(settings: PatroniSettings, cluster: ClusterView): boolean {
   return settings.synchronous_mode === 'quorum' && cluster.sync.leader !== null;
 }

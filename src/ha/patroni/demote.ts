@@ -1,7 +1,7 @@
 /**
- * How an agent takes its primary down: to hand over, because it must, or because Patroni itself is
- * stopped. The leader key goes as soon as somebody who could take over has the shutdown checkpoint,
- * although the postmaster may still wait for others (ha.py: demote and shutdown;
+ * Stopping a primary: for a switchover, a forced demotion, or a shutdown of Patroni itself. The
+ * leader key is released as soon as a candidate has the shutdown checkpoint, even if the postmaster
+ * is still waiting for other standbys (ha.py: demote and shutdown;
  * postgresql/__init__.py:_do_stop).
  */
 import { MILLISECOND, type Nanoseconds, NEVER, SECOND } from '../../kernel/index.ts';
@@ -18,12 +18,12 @@ import { primaryStopTimeout } from './settings.ts';
 
 type Waiting = Generator<undefined, void, undefined>;
 
-/** STOP_POLLING_INTERVAL: how often the agent looks how far the shutdown is. */
+/** STOP_POLLING_INTERVAL: how often the agent polls the progress of a shutdown. */
 const STOP_POLL = SECOND;
-/** Patroni waits for the ends of sessions without polling. */
+/** Kept short because Patroni waits for sessions to end without polling. */
 const SESSIONS_POLL = 10 * MILLISECOND;
 
-/** Stops the primary, gives the key away if that is the point, and starts a standby. */
+/** Stops the primary, releases the key if the mode requires it, and restarts as a standby. */
 export function* demote(agent: PatroniAgent, mode: DemoteMode): Waiting {
   const { instance, network, dcs } = agent;
   const demotion = DEMOTIONS[mode];
@@ -31,7 +31,7 @@ export function* demote(agent: PatroniAgent, mode: DemoteMode): Waiting {
   const { checkpointer } = instance.server;
   if (demotion.checkpoint && instance.server.state === 'primary') {
     const { fork, backendStart } = instance.server.costs;
-    yield agent.host.cpu.serve(fork + backendStart, agent.group); // by a connection of its own
+    yield agent.host.cpu.serve(fork + backendStart, agent.group); // opens a new connection
     yield* checkpointer.finished(checkpointer.request());
   }
   if (demotion.stop === 'immediate') instance.server.crash();
@@ -47,7 +47,7 @@ export function* demote(agent: PatroniAgent, mode: DemoteMode): Waiting {
   yield* agent.actions.startAfterDemotion(view, demotion.startBesideLoop);
 }
 
-/** Patroni gets a SIGTERM: Postgres ends with it, and the key is given away in order. */
+/** Handles SIGTERM to Patroni: stops Postgres and releases the leader key. */
 export function* shutDown(agent: PatroniAgent): Waiting {
   if (agent.isPaused) return agent.watchdog.disable();
   const leads = agent.lastRenewal !== null;
@@ -56,7 +56,7 @@ export function* shutDown(agent: PatroniAgent): Waiting {
   if (leads && !isFree) yield* releaseKey(agent, agent.instance.shutdownLsn);
 }
 
-/** Until the postmaster is gone; true if the key was given away before. */
+/** Stops Postgres and waits for the postmaster to exit. True if the key was released meanwhile. */
 function* stopPostgres(
   agent: PatroniAgent,
   releasing: boolean,
@@ -80,12 +80,12 @@ function* stopPostgres(
   return isFree;
 }
 
-/** Looks for the shutdown checkpoint while the postmaster still waits for standbys to have it. */
+/** Polls for the shutdown checkpoint while the postmaster waits for standbys to receive it. */
 function* watchShutdown(agent: PatroniAgent, isThere: () => boolean, deadline: Nanoseconds) {
   const { instance, network } = agent;
   const { sim } = network;
   for (;;) {
-    yield agent.options.python.runs(1); // pg_controldata, and the first time it is too early
+    yield agent.options.python.runs(1); // pg_controldata; the first call comes too early
     if (instance.shutdownLsn !== null) break;
     yield sim.hold(STOP_POLL);
     if (!isThere() || sim.now >= deadline) return false;
@@ -94,13 +94,13 @@ function* watchShutdown(agent: PatroniAgent, isThere: () => boolean, deadline: N
   return checkpoint !== null && (yield* releaseOnceReceived(agent, checkpoint));
 }
 
-/** Where it lies: pg_controldata and pg_waldump tell. */
+/** Reads the shutdown checkpoint's LSN with pg_controldata and pg_waldump. */
 function* shutdownCheckpoint(agent: PatroniAgent) {
   yield agent.options.python.runs(2);
   return agent.instance.shutdownLsn;
 }
 
-/** Somebody who may take over has all WAL: the race can begin. */
+/** Releases the key if a failover candidate has all WAL. Returns true if it did. */
 function* releaseOnceReceived(agent: PatroniAgent, checkpoint: Lsn) {
   if (agent.options.behaviour.waitsForStandbys) yield agent.network.sim.hold(SECOND);
   const input = inputOf(agent, CYCLE_START);
@@ -113,7 +113,7 @@ function* releaseOnceReceived(agent: PatroniAgent, checkpoint: Lsn) {
   return true;
 }
 
-/** The last position is published first: it is what standbys measure their lag by. */
+/** Publishes the final position, by which standbys measure their lag, then deletes the key. */
 export function* releaseKey(agent: PatroniAgent, optime: Lsn | null): Waiting {
   const { lock } = agent.executor;
   yield* lock.acquire();

@@ -2,9 +2,9 @@ import { type Nanoseconds, SECOND } from '../../kernel/time.ts';
 import type { DemoteMode } from './decision.ts';
 
 /**
- * What each way of demoting does, in order: (checkpoint), stop, (wait and release the key, wait
- * for somebody to take it), start again as a standby. A divergence from the leader is checked
- * before the start. Source: patroni/ha.py:demote.
+ * The steps of a demotion mode, in order: checkpoint (optional), stop, release the key and wait for
+ * a new leader (optional), restart as a standby. Divergence from the leader is checked before the
+ * restart. Source: patroni/ha.py:demote.
  */
 export interface Demotion {
   /** CHECKPOINT before the stop, so that the shutdown checkpoint is short. */
@@ -13,13 +13,13 @@ export interface Demotion {
   readonly stop: 'fast' | 'immediate';
   /** Delete the leader key once Postgres is down. */
   readonly release: boolean;
-  /** After the release: time for somebody to take the key before it is read again. */
+  /** Time allowed for another member to take the released key before it is reread. */
   readonly waitAfterRelease: Nanoseconds;
-  /** Start without an upstream: the DCS cannot be asked who leads. */
+  /** Start without an upstream, because the leader cannot be read from the DCS. */
   readonly offline: boolean;
-  /** All of it runs beside the loop, which keeps the leader key meanwhile. */
+  /** The whole demotion is asynchronous, and the loop keeps renewing the leader key. */
   readonly besideLoop: boolean;
-  /** Only the start does; otherwise there is none if a rewind is needed first. */
+  /** Only the restart is asynchronous. If false, it is skipped when a rewind is needed first. */
   readonly startBesideLoop: boolean;
 }
 

@@ -1,8 +1,8 @@
 /**
- * The one action that an agent runs beside its loop, which goes on and keeps the leader key fresh
- * meanwhile. It begins and ends between two cycles, for a cycle holds the lock: a promotion waits
- * until its agent has published its member key. When it is over the loop begins its next cycle at
- * once.
+ * Runs one asynchronous action at a time while the HA loop keeps renewing the leader key. A cycle
+ * holds the lock, so actions start and finish only between cycles; for example, a promotion waits
+ * until the agent has published its member key. When an action finishes, the next cycle starts
+ * immediately.
  *
  * Source: patroni/async_executor.py.
  */
@@ -23,7 +23,7 @@ export class Executor {
     this.lock = new ExecutorLock(agent.network.sim);
   }
 
-  /** Begins an action, unless another one runs. */
+  /** Starts an action, unless another is running. */
   run(action: AsyncAction, body: Generator<undefined, void, undefined>): void {
     if (this.action !== null) return;
     const { agent } = this;
@@ -42,7 +42,7 @@ export class Executor {
     this.agent.wakeUp();
   }
 
-  /** What it has not done yet is not done. */
+  /** Aborts the running action without undoing its completed steps. */
   cancel(): void {
     if (this.action === null) return;
     this.agent.network.sim.kill(this.process);

@@ -21,22 +21,22 @@ import {
 import type { Rule } from './rules.ts';
 
 /**
- * Failovers that somebody asks for by the key `/failover`: a switchover names the leader that is
- * to step down, a manual failover does not. The leader steps down if somebody can take over; when
- * the key is free, the named candidate takes it without any test of its lag, and everybody else
- * races only if the candidate is unfit.
+ * Failovers requested through the `/failover` key. A switchover names the leader that should step
+ * down; a manual failover does not. The leader steps down if a member can take over. Once the key
+ * is free, the named candidate takes it without a lag check, and the other members race only if
+ * that candidate is unhealthy.
  *
  * Source: patroni/ha.py: process_manual_failover_from_leader, manual_failover_process_no_leader,
  * is_failover_possible, get_failover_candidates.
  */
 
-/** How the current request is called. */
+/** The name of the current request, for messages. */
 export function failoverName(cluster: ClusterView): string {
   if (cluster.failover === null) return 'failover';
   return cluster.failover.leader === null ? 'manual failover' : 'switchover';
 }
 
-/** Who could take over from this member, before anybody is asked. */
+/** The members that could take over from this one, judging by the DCS alone. */
 export function failoverCandidates(
   input: HaInput,
   cluster: ClusterView,
@@ -48,8 +48,9 @@ export function failoverCandidates(
     if (name === input.me || isNofailover(member.tags) || member.apiHost === null) continue;
     // A manual failover (not a switchover) may go to a member that is not synchronous.
     const { failsOverToAsynchronous, countsQuorumBeforeDemotion } = input.behaviour;
-    const takesAnybody = isQuorumActive(input.settings, cluster) && !countsQuorumBeforeDemotion;
-    const mayBeAsynchronous = takesAnybody || (failsOverToAsynchronous && request?.leader === null);
+    const acceptsAnyMember = isQuorumActive(input.settings, cluster) && !countsQuorumBeforeDemotion;
+    const mayBeAsynchronous =
+      acceptsAnyMember || (failsOverToAsynchronous && request?.leader === null);
     const synchronous = syncMatches(cluster.sync, name);
     if (isSyncActive(input.settings, cluster) && !synchronous && !mayBeAsynchronous) continue;
     if (excludeCandidate ? name === request?.candidate : !mayBe(request?.candidate, name)) continue;
@@ -62,7 +63,7 @@ function mayBe(candidate: string | null | undefined, name: string): boolean {
   return candidate == null || candidate === name;
 }
 
-/** What one candidate's answer says against it, or null. */
+/** Returns the reason why a candidate's reply rules it out, or null. */
 export function candidateObstacle(
   input: HaInput,
   cluster: ClusterView,
@@ -89,8 +90,8 @@ export function candidateObstacle(
 }
 
 /**
- * Whether some candidate who was asked is fit to take over; in quorum mode enough of them.
- * @param shutdownLsn the shutdown checkpoint that a candidate must have, once there is one
+ * Whether a queried candidate can take over; in quorum mode, whether enough of them can. @param
+ * shutdownLsn the shutdown checkpoint that a candidate must have, once there is one
  */
 export function isFailoverPossible(
   input: HaInput,
@@ -114,7 +115,7 @@ export function isFailoverPossible(
   return { possible: false, message: fit > 0 ? message : obstacles.join('; ') };
 }
 
-/** How many have to be fit besides whoever is promoted. */
+/** The number of healthy members required in addition to the one promoted. */
 function votesNeeded(
   { settings, behaviour }: HaInput,
   cluster: ClusterView,
@@ -130,7 +131,7 @@ function noCandidate({ failover, sync }: ClusterView): string {
   return `candidate=${failover.candidate} does not match with sync_standbys=${sync.standbys}`;
 }
 
-/** Whether somebody can take over: the question to ask first, or the verdict. */
+/** Either a request to query the candidates, or the verdict on whether one can take over. */
 export type FailoverVerdict =
   | Extract<Decision, { kind: 'ask' }>
   | { readonly kind: 'verdict'; readonly possible: boolean; readonly message: string };
@@ -149,7 +150,7 @@ export function failoverVerdict(
   return { kind: 'verdict', ...isFailoverPossible(input, cluster, answers, excludeCandidate) };
 }
 
-/** GET /patroni of these members. */
+/** Builds the step that sends GET /patroni to `members`. */
 export function asking(
   purpose: Purpose,
   members: readonly string[],
@@ -158,7 +159,7 @@ export function asking(
   return { kind: 'ask', purpose, members, message };
 }
 
-/** What the holder of the key does about a request; null if there is none, or not yet. */
+/** The leader's response to a failover request; null if there is none or it is not yet due. */
 export function failoverFromLeader(input: HaInput, cluster: ClusterView): Decision | null {
   const request = cluster.failover;
   if (request === null) return null;
@@ -189,8 +190,8 @@ export function failoverFromLeader(input: HaInput, cluster: ClusterView): Decisi
 }
 
 /**
- * Whether the time of a request has come: within a loop it is waited for, and one and a half
- * loops later it counts as forgotten (ha.py:should_run_scheduled_action).
+ * Checks whether a scheduled request is due. One due within loop_wait is waited for; one overdue by
+ * more than 1.5 loop_wait is stale (ha.py:should_run_scheduled_action).
  */
 function scheduled(
   { now, paused, settings: { loop_wait } }: HaInput,
@@ -203,7 +204,7 @@ function scheduled(
   return { kind: 'wait', until: at, message: 'the scheduled switchover is almost due' };
 }
 
-/** Step one of the race where a failover is requested (nofailover has been looked at). */
+/** Step one of the leader race for a requested failover. `nofailover` is already checked. */
 export function requestedEligibility(input: HaInput, cluster: ClusterView): Eligibility | Decision {
   const request = cluster.failover!;
   const name = failoverName(cluster);
@@ -224,7 +225,7 @@ export function requestedEligibility(input: HaInput, cluster: ClusterView): Elig
   return openRequest(input, cluster);
 }
 
-/** Whether the named candidate answers and may be promoted; null if it is unfit. */
+/** Queries the named candidate and abstains if it can be promoted. Null if it cannot. */
 function candidateIsFit(
   input: HaInput,
   cluster: ClusterView,
@@ -243,7 +244,7 @@ function abstain(rule: Rule, message: string): Eligibility {
   return { verdict: 'abstain', rule, message };
 }
 
-/** No candidate, or an unfit one: all but the former leader race, without a test of the lag. */
+/** Without a healthy candidate, all members but the former leader race, with no lag check. */
 function openRequest(input: HaInput, cluster: ClusterView): Eligibility | Decision {
   const request = cluster.failover!;
   const name = failoverName(cluster);

@@ -1,7 +1,7 @@
 /**
- * failsafe_mode: a primary that has lost the store may go on as long as every member that the key
- * `/failsafe` names accepts it in each cycle, and whoever has accepted treats it as the leader for
- * ttl (ha.py: Failsafe, check_failsafe_topology, update_failsafe).
+ * failsafe_mode: a primary that cannot reach the DCS stays primary as long as every member listed
+ * in `/failsafe` accepts it in each cycle. A member that accepts treats it as the leader for ttl
+ * (ha.py: Failsafe, check_failsafe_topology, update_failsafe).
  */
 import type { Nanoseconds } from '../../kernel/index.ts';
 import type { PatroniAgent } from './agent.ts';
@@ -19,14 +19,14 @@ export class Failsafe {
     this.agent = agent;
   }
 
-  /** Who has posted /failsafe to this member within the last ttl. */
+  /** The member that posted /failsafe to this one within the last ttl, or null. */
   get leader(): string | null {
     const { posted, agent } = this;
     if (posted === null) return null;
     return agent.now < posted.at + agent.settings.ttl ? posted.name : null;
   }
 
-  /** POST /failsafe: whether its sender may go on; a running primary says no. */
+  /** Handles POST /failsafe. Returns whether the sender may stay primary; a primary refuses. */
   accepts(name: string): boolean {
     const { agent } = this;
     if (agent.instance.server.state === 'primary') return false;
@@ -34,8 +34,8 @@ export class Failsafe {
     return true;
   }
 
-  /** A new leader, or the store's own: what was posted is void. */
-  forget(): void {
+  /** Discards the last POST, when this member is promoted or renews the leader key. */
+  reset(): void {
     this.posted = null;
   }
 
@@ -43,7 +43,7 @@ export class Failsafe {
     if (view.failsafe !== null) this.topology = view.failsafe;
   }
 
-  /** With each renewal the leader writes who the members are, if that has changed. */
+  /** Writes the member list to `/failsafe` if it has changed. Called on each renewal. */
   *publish(view: ClusterView) {
     const { agent } = this;
     if (!agent.settings.failsafe_mode) return;

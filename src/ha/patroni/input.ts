@@ -1,4 +1,6 @@
-/** What an agent sees when it decides: the cluster, its own Postgres, and what it remembers. */
+/**
+ * Builds the input of `decide` from the cluster view, the local Postgres and the agent's memory.
+ */
 import type { PatroniAgent } from './agent.ts';
 import type { CycleProgress, HaInput } from './decision.ts';
 import { historyOf, localHistory, viewOf } from './postgres-view.ts';
@@ -35,7 +37,7 @@ export function inputOf(agent: PatroniAgent, progress: CycleProgress): HaInput {
   };
 }
 
-/** Asked of the leader over a replication connection, if it can be reached and is a primary. */
+/** Compares the local timeline history with the leader's, if it is a reachable primary. */
 function divergenceFromLeader(agent: PatroniAgent): HaInput['divergence'] {
   const leader = agent.view?.leader?.name;
   const other = leader === undefined ? undefined : agent.peers.get(leader);

@@ -1,30 +1,30 @@
 /**
- * What Patroni takes of its machine's cores. It is written in Python, whose threads take turns (the
- * global interpreter lock): little work, but it all lies between the end of a leader key and the
- * first write after it, where a step is a matter of milliseconds.
+ * Patroni's CPU usage. Its Python threads are serialized by the global interpreter lock. The work
+ * is small, but all of it falls between the loss of the leader key and the next write, where each
+ * step takes only milliseconds.
  *
- * Measured with 3.0.2 on an AMD EPYC of 2.6 GHz: 5 to 7 ms a cycle with one or two requests to the
- * store, and the others each by itself. Together they make a switchover as long as it was where a
- * prepared SELECT took a backend 23 us (`test/ha/patroni/switchover-time.test.ts`); a profile's
- * `agent_factor` scales them. Left out: a thread that has its turn is not interrupted after 5 ms.
+ * Measured with 3.0.2 on a 2.6 GHz AMD EPYC: 5 to 7 ms per cycle with one or two DCS requests; the
+ * other costs were measured separately. Together they reproduce the switchover time on a host where
+ * a prepared SELECT took a backend 23 us (`test/ha/patroni/switchover-time.test.ts`). A profile's
+ * `agent_factor` scales them. Left out: preemption of a running thread after 5 ms.
  */
 import type { Host } from '../../hardware/host.ts';
 import { MICROSECOND, type Simulation, Station } from '../../kernel/index.ts';
 
 const WORK = {
-  /** Up to its decision a cycle reads what the store and Postgres say, */
+  /** The part of a cycle before the decision: reading DCS and Postgres state. */
   looking: 2500 * MICROSECOND,
-  /** and after it, it sees to slots, its member key and the log. */
+  /** The part of a cycle after the decision: slots, the member key and logging. */
   closing: 2000 * MICROSECOND,
-  /** A request to the store, and the reading of its answer. */
+  /** Sending a DCS request and parsing its reply. */
   request: 500 * MICROSECOND,
-  /** An answer of the REST API: a thread, a query, JSON. */
+  /** Serving a REST API request: a thread, a query and JSON encoding. */
   answer: 1700 * MICROSECOND,
-  /** A pool of threads, to ask several members at once. */
+  /** Creating a thread pool to query several members in parallel. */
   threads: 2000 * MICROSECOND,
 } as const;
 
-/** A program that Patroni runs to its end, such as pg_controldata. */
+/** The CPU time of a subprocess that Patroni waits for, such as pg_controldata. */
 const PROGRAM = 1700 * MICROSECOND;
 
 export class Interpreter {
@@ -36,13 +36,13 @@ export class Interpreter {
     this.lock = new Station(sim, 1);
   }
 
-  /** `yield python.does('answer')`: the running process goes on when that is done. */
+  /** `yield python.does('answer')` suspends the calling process until that work is done. */
   does(work: keyof typeof WORK): undefined {
     const time = Math.round(WORK[work] * this.host.agentFactor);
     this.host.cpu.serveWhole(time, this.lock.occupy(time));
   }
 
-  /** `yield python.runs(2)`: so many programs one after the other, beside its own threads. */
+  /** `yield python.runs(2)` runs that many subprocesses in sequence, outside the GIL. */
   runs(programs: number): undefined {
     this.host.cpu.serveWhole(Math.round(programs * PROGRAM * this.host.agentFactor));
   }

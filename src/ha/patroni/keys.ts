@@ -1,6 +1,6 @@
 /**
- * Patroni's keys in the store, and their values. `/service/<scope>/` is left out of the names: one
- * simulation has one cluster in a store.
+ * Patroni's DCS keys and their values. Names omit the `/service/<scope>/` prefix, because a
+ * simulated DCS holds one cluster.
  */
 
 import type { Lsn } from '../../postgres/lsn.ts';
@@ -23,16 +23,16 @@ export const SYNC = 'sync';
 export const FAILOVER = 'failover';
 export const HISTORY = 'history';
 export const FAILSAFE = 'failsafe';
-/** The dynamic configuration: what of it `patronictl` changes in a run. */
+/** The part of the dynamic configuration that `patronictl` changes during a run. */
 export const CONFIG = 'config';
 export const INITIALIZE = 'initialize';
 
-/** All keys but the members'. */
+/** All keys except the member keys. */
 export const ALL_KEYS: readonly string[] = [
   ...[INITIALIZE, HISTORY, SYNC, LEADER, STATUS, FAILOVER, FAILSAFE],
 ];
 
-/** What a member publishes about itself; the name is in the key, the lease with it. */
+/** The value of a member key. The name and lease come from the key itself. */
 export type MemberData = Omit<Member, 'name' | 'session'>;
 
 /** The value of `/status`. */
@@ -52,7 +52,7 @@ export class KeyCache {
   private readonly keys = new Map<string, KeyValue>();
   private memberNames: readonly string[];
 
-  /** The names of all agents in natural order: the order in which members are listed. */
+  /** `memberNames` lists all agents in natural order, the order in which members are returned. */
   constructor(memberNames: readonly string[]) {
     this.memberNames = memberNames;
   }
@@ -62,7 +62,7 @@ export class KeyCache {
     for (const keyValue of keyValues) this.keys.set(keyValue.key, keyValue);
   }
 
-  /** Takes over a newer value; false if what is known is as new. */
+  /** Stores a newer value. Returns false if the cached one is at least as new. */
   put(keyValue: KeyValue): boolean {
     const known = this.keys.get(keyValue.key);
     if (known && known.modRevision >= keyValue.modRevision) return false;

@@ -1,9 +1,8 @@
 import { Latch, type ProcessId, type Simulation } from '../../kernel/index.ts';
 
 /**
- * The lock between an agent's threads (Python's threading.RLock, which AsyncExecutor is): the loop
- * has it for the whole of a cycle, others for a moment between two. First come, first served; who
- * has it already gets it once more.
+ * The reentrant FIFO lock shared by an agent's threads (AsyncExecutor's threading.RLock). The HA
+ * loop holds it for a whole cycle; other threads take it briefly between cycles.
  */
 export class ExecutorLock {
   private readonly sim: Simulation;

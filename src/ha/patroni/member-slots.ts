@@ -1,12 +1,12 @@
 /**
- * A replication slot for each other member: the leader's are streamed through, the copies on
- * replicas are moved forward, so that whoever is promoted has the WAL that the others need. The
- * slot of a member that is away is kept for member_slots_ttl: the leader lists it in `/status`.
- * Before Patroni 4.0 it went as soon as the member's key had, and replicas had none but for those
- * who stream from them.
+ * One replication slot for each other member. Standbys stream through the leader's slots, and the
+ * copies on replicas are advanced, so a promoted replica has the WAL that the others need. The slot
+ * of an absent member is kept for member_slots_ttl; the leader lists it in `/status`. Before
+ * Patroni 4.0 it was dropped as soon as the member key expired, and replicas had slots only for
+ * their cascading standbys.
  *
- * Left out: permanent slots; logical slots are left alone, as ignore_slots would do.
- * Source: patroni/postgresql/slots.py: _drop_incorrect_slots, _ensure_physical_slots;
+ * Left out: permanent slots; logical slots are left alone, as with ignore_slots. Source:
+ * patroni/postgresql/slots.py: _drop_incorrect_slots, _ensure_physical_slots;
  * patroni/dcs/__init__.py: _get_members_slots, _build_retain_slots.
  */
 import type { Nanoseconds } from '../../kernel/index.ts';
@@ -26,7 +26,7 @@ export function slotNameOf(member: string): string {
     .slice(0, 63);
 }
 
-/** Whose slots are asked for. */
+/** The member whose slots are being computed. */
 export interface SlotOwnerView {
   readonly me: string;
   readonly isPrimary: boolean;
@@ -35,11 +35,11 @@ export interface SlotOwnerView {
   readonly behaviour: Pick<Behaviour, 'keepsMemberSlots'>;
 }
 
-/** A slot that there should be. */
+/** A slot that should exist. */
 export interface WantedSlot {
-  /** Somebody is to stream through it; else it is moved forward. */
+  /** True if a standby should stream through the slot; otherwise the agent advances it. */
   readonly isActive: boolean;
-  /** How far its member is, as far as is known. */
+  /** The last known position of the slot's member. */
   readonly lsn: Lsn;
 }
 
@@ -76,16 +76,16 @@ function streamsFrom(member: Member, { me, isPrimary }: SlotOwnerView, view: Clu
   return replicatefrom == null || replicatefrom === me || !view.members.has(replicatefrom);
 }
 
-/** What an agent does about slots that are not as they should be. */
+/** Rules for dropping slots that are unwanted or invalidated. */
 export interface SlotRules {
-  /** Not in the maintenance mode. */
+  /** False in maintenance mode. */
   readonly mayDrop: boolean;
   readonly behaviour: Pick<Behaviour, 'dropsLostSlots'>;
 }
 
 /**
- * Makes a server's physical slots what they should be.
- * @param end how far a slot may be moved: what is flushed, or replayed
+ * Creates, drops and advances a server's physical slots to match `wanted`. @param end the limit for
+ * advancing a slot: the flush or replay LSN
  */
 export function syncSlots(
   slots: ReplicationSlots,
@@ -109,17 +109,17 @@ export function syncSlots(
   }
 }
 
-/** Which slots of members the leader has seen when: what it keeps for them while they are away. */
+/** Tracks when the leader last saw each member, to retain the slots of absent members. */
 export class RetainedSlots {
   private readonly seenAt = new Map<string, Nanoseconds>();
 
-  /** A new leader begins anew with what the old one has listed. */
+  /** Initializes a new leader from the list that its predecessor published. */
   begin(view: ClusterView, now: Nanoseconds): void {
     this.seenAt.clear();
     for (const name of view.status.retained ?? []) this.seenAt.set(name, now);
   }
 
-  /** The names for `/status`, sorted; `published` are those whose positions stand there. */
+  /** The sorted slot names for `/status`. `published` lists the slots with positions there. */
   list(
     view: ClusterView,
     published: readonly string[],

@@ -3,21 +3,21 @@ import type { Lsn } from '../../postgres/lsn.ts';
 import type { ClusterView } from './cluster.ts';
 import { RetainedSlots } from './member-slots.ts';
 
-/** What an agent remembers from one cycle to the next; gone with its process. */
+/** An agent's state between cycles, lost when its process exits. */
 export class Memory {
   /** The last view that had a leader. */
   lastHealthyCluster: ClusterView | null = null;
-  /** Since when the cluster has been seen without one. */
+  /** When the cluster was first seen without a leader. */
   unlockedSince: Nanoseconds | null = null;
-  /** The own position published in the previous cycle. */
+  /** This member's WAL position as published in the previous cycle. */
   previousLsn: Lsn | null = null;
-  /** It has tried to start Postgres. */
+  /** True after an attempt to start Postgres. */
   recovering = false;
   crashRecoveryDone = false;
   rewindFailed = false;
   prePromoteFailed = false;
   keyReleasedAt: Nanoseconds | null = null;
-  /** It is about to stop and does not want to be a synchronous standby. */
+  /** True if this member is about to stop and should not be a synchronous standby. */
   wantsNoSync = false;
   readonly retainedSlots = new RetainedSlots();
 }

@@ -1,6 +1,6 @@
 /**
- * What an operator asks for with `patronictl`: it speaks to the REST API of the leader, or of
- * whoever answers, which writes the wish into the store and wakes its loop (api.py).
+ * A `patronictl` command. It goes to the REST API of the leader, or of any member that responds,
+ * which writes the request to the DCS and wakes its loop (api.py).
  */
 import type { Nanoseconds, Process } from '../../kernel/index.ts';
 import type { PatroniAgent } from './agent.ts';
@@ -10,7 +10,9 @@ import { CONFIG, FAILOVER } from './keys.ts';
 export type PatronictlCommand =
   | {
       readonly command: 'switchover';
-      /** Null: whoever leads; whom Patroni finds fittest; at once. */
+      /**
+       * Null means, in turn: the current leader, Patroni's choice of candidate, and immediately.
+       */
       readonly leader: string | null;
       readonly candidate: string | null;
       readonly scheduledAt: Nanoseconds | null;
@@ -19,7 +21,7 @@ export type PatronictlCommand =
   | { readonly command: 'pause' | 'resume' }
   | { readonly command: 'restart' | 'reinit'; readonly member: string };
 
-/** With nobody there who answers, nothing happens. */
+/** Runs a command. Does nothing if no agent responds. */
 export function patronictl(
   agents: ReadonlyMap<string, PatroniAgent>,
   given: PatronictlCommand,
@@ -35,7 +37,7 @@ function leaderOf(answering: readonly PatroniAgent[], given: PatronictlCommand):
   return answering.find(({ leads }) => leads)?.name ?? null;
 }
 
-/** What makes no sense is refused at once (ctl.py:_do_failover_or_switchover, api.py). */
+/** Returns the error for an invalid switchover (ctl.py:_do_failover_or_switchover, api.py). */
 function refusalOf(
   { paused, leader }: ClusterView,
   scheduledAt: Nanoseconds | null,

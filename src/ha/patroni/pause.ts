@@ -1,9 +1,9 @@
 /**
- * Patroni's loop in the maintenance mode (`patronictl pause`): it keeps the leader key for a
- * running primary and otherwise leaves Postgres alone. Nobody demotes, restarts or promotes, but
- * for a failover to a named candidate. Standbys still follow who leads.
+ * Patroni's loop in maintenance mode (`patronictl pause`). It renews the leader key for a running
+ * primary and otherwise leaves Postgres alone: no demotion, restart or promotion, except for a
+ * failover to a named candidate. Standbys still follow the leader.
  *
- * Source: what `is_paused()` changes in patroni/ha.py.
+ * Source: the `is_paused()` branches in patroni/ha.py.
  */
 import { type ClusterView, isUnlocked } from './cluster.ts';
 import { type Decision, type HaInput, hasLock, isPrimary, isRunning } from './decision.ts';

@@ -5,11 +5,11 @@ import type { HistoryLine } from './cluster.ts';
 import type { ControlState, PostgresView } from './decision.ts';
 import type { LocalHistory } from './rewind.ts';
 
-/** What an agent knows of its Postgres that a look at it does not tell. */
+/** Facts about Postgres that the agent must remember because it cannot query them. */
 interface Knowledge {
-  /** It ran under this life of the agent. */
+  /** True if Postgres has run since this agent process started. */
   readonly ranHere: boolean;
-  /** It was told to stop being a primary, and has not been started since. */
+  /** True if Postgres was demoted and has not been started since. */
   readonly demoted: boolean;
 }
 
@@ -60,8 +60,8 @@ function controlStateOf(instance: Instance): ControlState {
 }
 
 /**
- * The local position as rewind.py finds it: by a query while Postgres runs, by pg_controldata if
- * it was shut down in order. Null: neither, or a running primary, of which nobody asks.
+ * The local position as rewind.py finds it: by a query while Postgres runs, or by pg_controldata
+ * after a clean shutdown. Null if neither works, and for a running primary.
  */
 export function localHistory(instance: Instance): LocalHistory | null {
   const { server, replay } = instance;
@@ -73,7 +73,7 @@ export function localHistory(instance: Instance): LocalHistory | null {
   return { timeline, lsn: checkpointEnd - CHECKPOINT_BYTES, inRecovery, checkpointEnd };
 }
 
-/** The timelines before a branch and where each was left: its history file. */
+/** The timeline's history file: its ancestors and their switchpoints. */
 export function historyOf(branch: Branch): HistoryLine[] {
   const lines: HistoryLine[] = [];
   for (let b = branch; b.parent; b = b.parent) {

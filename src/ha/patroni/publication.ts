@@ -1,4 +1,4 @@
-/** What an agent tells the others through the store: its member key, and the timelines' history. */
+/** The data that an agent publishes in the DCS: its member key, the status and the history. */
 import type { Lsn } from '../../postgres/lsn.ts';
 import type { PatroniAgent } from './agent.ts';
 import { type ClusterView, clusterTimeline } from './cluster.ts';
@@ -15,14 +15,14 @@ export class Publication {
     this.agent = agent;
   }
 
-  /** `/status`: how far the leader is, where its members' slots are, and which it keeps. */
+  /** The value of `/status`: the leader's LSN, member slot positions, and the slots to retain. */
   status(optime: Lsn): string {
     const { view, instance, settings, behaviour, memory, now } = this.agent;
     if (!view || !settings.use_slots || !behaviour.keepsMemberSlots) return textOf({ optime });
     const own = slotNameOf(this.agent.name);
     const slots: Record<string, Lsn> = { [own]: optime };
     for (const { name, restartLsn } of instance.slots) slots[name] = restartLsn;
-    // Whoever leads next keeps one for this leader, too.
+    // Listing the leader's own slot makes its successor retain one for it.
     const published = Object.keys(slots).filter(
       (name) => name !== own || behaviour.keepsFormerLeadersSlot,
     );
@@ -31,7 +31,7 @@ export class Publication {
     return textOf({ optime, slots, retain_slots });
   }
 
-  /** After a promotion the leader tells where each timeline was left. */
+  /** Writes the timeline history after a promotion. */
   *writeHistory(view: ClusterView) {
     const { branch } = this.agent.instance.server.wal;
     if (this.agent.instance.server.state !== 'primary') return;
@@ -40,8 +40,8 @@ export class Publication {
   }
 
   /**
-   * touch_member: the member key with what others need to know, written when it changed. Who has
-   * just got the leader key tells that it has no checkpoint of its own yet, and then promotes.
+   * touch_member: writes the member key if it has changed. A member that has just acquired the
+   * leader key publishes that it has not checkpointed yet, and then promotes.
    */
   publish(): Waiting<boolean> {
     return this.agent.dcs.touchMember(this.agent.view, JSON.stringify(this.memberData()));

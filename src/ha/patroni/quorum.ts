@@ -11,7 +11,7 @@
  * Source: patroni/quorum.py: QuorumStateResolver, whose cases are named here as there.
  */
 export interface QuorumState {
-  /** Who leads according to `/sync`, and who should. */
+  /** The leader according to `/sync`, and the member that should be listed as leader. */
   readonly leader: string;
   readonly leaderWanted: string;
   readonly quorum: number;
@@ -25,7 +25,7 @@ export interface QuorumState {
   readonly syncWanted: number;
 }
 
-/** `sync`: set synchronous_standby_names; `quorum`: write `/sync`; `restart`: look again. */
+/** `sync`: set synchronous_standby_names; `quorum`: write `/sync`; `restart`: re-evaluate. */
 export interface Transition {
   readonly kind: 'sync' | 'quorum' | 'restart';
   readonly leader: string;
@@ -48,7 +48,7 @@ export function quorumTransitions(state: QuorumState): readonly Transition[] {
   }
   const merged: Transition[] = [];
   resolver.transitions.forEach((transition, i) => {
-    // Of two changes of the same kind in a row nobody sees the first.
+    // Of two consecutive changes of the same kind, only the second matters.
     if (resolver.transitions[i + 1]?.kind === transition.kind) return;
     merged.push(transition);
   });
@@ -56,7 +56,7 @@ export function quorumTransitions(state: QuorumState): readonly Transition[] {
   return restart < 0 ? merged : merged.slice(0, restart + 1);
 }
 
-/** What is wrong with a state, in words, or null: the invariant above, and nested sets. */
+/** Describes how a state breaks the invariant above or the nesting of the sets; null if valid. */
 export function quorumViolation(state: QuorumState): string | null {
   const voters = union(state.voters, [state.leader]);
   const sync = union(state.sync, [state.leaderWanted]);
@@ -100,7 +100,7 @@ class Resolver {
     this.changeReplicationFactor();
   }
 
-  /** A new leader: the old one becomes a voter. True: wait for standbys to connect. */
+  /** Makes the former leader a voter. Returns true if standbys must connect first. */
   private failover(): boolean {
     const { leader, leaderWanted, quorum } = this.state;
     if (leader === leaderWanted) {

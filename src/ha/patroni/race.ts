@@ -21,27 +21,27 @@ import {
 import type { Rule } from './rules.ts';
 
 /**
- * The leader race. When the leader key is gone, every standby asks itself whether it may become
- * the leader (step one, without the others' answers), then whether it is the healthiest (step two,
- * with them), and those that say yes race to create the key: the DCS lets one win. Equal standbys
- * race at once, there is no random back-off.
+ * The leader race. When the leader key is gone, each standby checks whether it is eligible (step
+ * one, without querying other members) and then whether it is the healthiest (step two, using their
+ * replies). Those that pass race to create the key, and the DCS lets one win. Equal standbys race
+ * immediately, with no random back-off.
  *
  * Source: patroni/ha.py: process_unhealthy_cluster, is_healthiest_node, _is_healthiest_node.
  */
 
-/** Why somebody is not to lead: the rule, and what Patroni says of it with the numbers. */
+/** Why a member may not become leader: the rule, and Patroni's log message. */
 export interface Refusal {
   readonly rule: Rule;
   readonly message: string;
 }
 
-/** Step one's answer: stay out, take the key without asking, or compare with these members. */
+/** The result of step one: abstain, take the key directly, or compare with `members`. */
 export type Eligibility =
   | ({ readonly verdict: 'abstain' } & Refusal)
   | { readonly verdict: 'take'; readonly message: string }
   | { readonly verdict: 'compare'; readonly members: readonly string[]; readonly message: string };
 
-/** Step two's answer. */
+/** The result of step two. */
 export type Comparison =
   | { readonly healthiest: true; readonly message: string }
   | ({ readonly healthiest: false } & Refusal);
@@ -69,9 +69,9 @@ export function raceEligibility(input: HaInput, cluster: ClusterView): Eligibili
 }
 
 /**
- * What is decided before a requested failover is looked at: a starting Postgres never races, a
- * running primary takes the key back unless its timeline is behind (nofailover is not asked of
- * it), and nofailover keeps a standby out. Null: go on.
+ * Checks that precede any requested failover: a starting Postgres never races, a running primary
+ * retakes the key unless its timeline is behind (even with nofailover), and nofailover excludes a
+ * standby. Returns null if none applies.
  */
 export function basicRefusal(input: HaInput, cluster: ClusterView): Eligibility | null {
   const { postgres, behaviour, tags, keyReleasedAt, settings, now } = input;
@@ -94,7 +94,7 @@ export function basicRefusal(input: HaInput, cluster: ClusterView): Eligibility 
   return null;
 }
 
-/** Why the race is put off while WAL still arrives (primary_race_backoff), or null. */
+/** The reason for delaying the race while WAL still arrives (primary_race_backoff), or null. */
 export function backoffRefusal(input: HaInput, cluster: ClusterView): string | null {
   const backoff = input.settings.primary_race_backoff;
   if (backoff <= 0 || input.previousLsn === null || cluster.failover?.candidate) return null;
@@ -126,7 +126,7 @@ function syncRefusal(input: HaInput, cluster: ClusterView): Refusal | null {
   return outsideSync(input, cluster);
 }
 
-/** Whoever is not in /sync may lack commits that were acknowledged. */
+/** Rejects a member that is not in /sync, since it may lack acknowledged commits. */
 export function outsideSync(input: HaInput, cluster: ClusterView): Refusal | null {
   if (syncMatches(cluster.sync, input.me, true)) return null;
   const members = listed(syncMembers(cluster.sync));
@@ -136,7 +136,7 @@ export function outsideSync(input: HaInput, cluster: ClusterView): Refusal | nul
   };
 }
 
-/** Why my WAL position or timeline rules me out, or null. */
+/** Rejects this member if its WAL position or timeline is too far behind; otherwise null. */
 export function behindRefusal(
   input: HaInput,
   cluster: ClusterView,
@@ -151,7 +151,7 @@ export function behindRefusal(
   return input.settings.check_timeline ? timelineRefusal(input.postgres.timeline, cluster) : null;
 }
 
-/** How far a position is behind the last published one, if that is too far. */
+/** Describes the lag behind the last published LSN if it exceeds the limit; otherwise null. */
 export function lagText(
   { maximum_lag_on_failover: limit }: HaInput['settings'],
   { status: { optime } }: ClusterView,
@@ -197,7 +197,7 @@ function failsafeMember(name: string): Member {
   };
 }
 
-/** All others that have an API and may be promoted or have a vote. */
+/** The other members that have a REST API and can be promoted or vote. */
 export function whomToAsk(
   input: HaInput,
   cluster: ClusterView,
@@ -215,9 +215,9 @@ export function whomToAsk(
 }
 
 /**
- * Step two: whether nobody who answered is a better choice. Whoever does not answer is ignored.
- * In quorum mode there must also be enough votes of /sync members that are not ahead.
- * @param formerLeader its higher failover_priority is ignored (null in a requested failover)
+ * Step two: checks that no member that replied is a better candidate. Members that do not reply are
+ * ignored. Quorum mode also requires enough votes from /sync members that are not ahead. @param
+ * formerLeader its higher failover_priority is ignored (null in a requested failover)
  */
 export function isHealthiest(
   input: HaInput,
@@ -253,7 +253,7 @@ function yieldTo(rule: Rule, message: string): Verdict {
   return { effect: 'yield', refusal: { rule, message } };
 }
 
-/** What one member's answer means for me. */
+/** Compares one member's reply with this member's state. */
 function compare(
   input: HaInput,
   cluster: ClusterView,
@@ -268,7 +268,7 @@ function compare(
   const mine = walPosition(input.postgres);
   const syncActive = isSyncActive(input.settings, cluster);
   if (answer.lsn > mine) {
-    if (syncActive && cluster.sync.leader === name) return NO_SAY; // a former leader may
+    if (syncActive && cluster.sync.leader === name) return NO_SAY; // a former leader may be ahead
     const lead = `${formatBytes(answer.lsn - mine)} ahead of my wal position ${formatLsn(mine)}`;
     return yieldTo('wal_position', `Wal position of ${name} is ${lead}`);
   }
@@ -295,10 +295,10 @@ export function failoverLimitation(answers: Answers, name: string): string | nul
   return answer.watchdogFailed ? 'not watchdog capable' : null;
 }
 
-/** Time that a standby out of the race leaves to others before it reads the key again. */
+/** How long an abstaining standby waits for a winner before rereading the key. */
 export const YIELD_TIME = 2 * SECOND;
 
-/** Names for a sentence. */
+/** Formats member names for a message. */
 export function listed(names: readonly string[]): string {
   return names.length === 0 ? 'no other member' : names.join(', ');
 }

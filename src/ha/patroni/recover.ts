@@ -4,10 +4,10 @@ import { failoverVerdict } from './failover.ts';
 import { listed } from './race.ts';
 
 /**
- * Postgres is not running. The holder of the key whose primary has just died starts it again in
- * place; with primary_start_timeout 0 it rather gives the key away, if there is anybody to take
- * it. Everybody else comes back as a standby, after crash recovery in single-user mode and
- * pg_rewind where they are needed and allowed.
+ * Decisions for when Postgres is not running. A leader whose primary has just crashed restarts it
+ * in place; with primary_start_timeout 0 it releases the key instead, if a member can take over.
+ * Any other member restarts as a standby, after single-user crash recovery and pg_rewind where
+ * these are needed and allowed.
  *
  * Source: patroni/ha.py: recover, post_recover, _handle_crash_recovery,
  * _handle_rewind_or_reinitialize, _get_node_to_follow; patroni/postgresql/rewind.py.
@@ -33,7 +33,7 @@ export function recover(input: HaInput, cluster: ClusterView): Decision {
   };
 }
 
-/** A Postgres whose files are gone, or cannot be read, is stopped before anything else is done. */
+/** Stops a running Postgres whose data directory is missing or unreadable; otherwise null. */
 export function orphaned({ postgres }: HaInput): Decision | null {
   if (postgres.dataDirectory === 'present' || !isRunning(postgres)) return null;
   return {
@@ -80,14 +80,16 @@ function recoverAsStandby(input: HaInput, cluster: ClusterView): Decision {
   };
 }
 
-/** Single-user mode makes an unclean data directory fit for pg_rewind or for the race. */
+/** Recovers an unclean data directory in single-user mode, before pg_rewind or the leader race. */
 function crashRecovery(input: HaInput, cluster: ClusterView): Decision | null {
   if (input.crashRecoveryDone) return null;
   if (!isUnlocked(cluster) && !input.settings.use_pg_rewind) return null;
   return { kind: 'crash recovery', message: 'crash recovery in single-user mode' };
 }
 
-/** What a diverged standby does about it; null if it has not, or nothing is allowed. */
+/**
+ * Chooses how to repair a diverged standby. Null if it has not diverged or no repair is enabled.
+ */
 export function rewindOrReinitialize(input: HaInput, cluster: ClusterView): Decision | null {
   const leader = cluster.leader?.name;
   if (leader === undefined || leader === input.me || input.divergence !== 'diverged') return null;
@@ -126,7 +128,10 @@ function divergenceRemark(input: HaInput): string {
     : '; timeline has diverged and use_pg_rewind is off: streaming will fail';
 }
 
-/** The replicatefrom member, else the leader; null if that is nobody or oneself, or nostream. */
+/**
+ * The replicatefrom member, else the leader. Null if there is none, it is this member, or the
+ * nostream tag is set.
+ */
 export function nodeToFollow(
   input: Pick<HaInput, 'me' | 'tags'>,
   cluster: {
@@ -144,7 +149,7 @@ export function nodeToFollow(
   return leader === input.me ? null : leader;
 }
 
-/** The last cycle tried to start Postgres and it is not there; null if it is. */
+/** Handles a start that failed in the previous cycle. Null if there was no such failure. */
 export function afterRecovery(input: HaInput, cluster: ClusterView): Decision | null {
   if (!input.recovering || input.divergence === 'diverged') return null;
   if (input.postgres.state === 'running' || input.postgres.state === 'starting') return null;

@@ -1,6 +1,6 @@
 /**
- * A synchronous standby that is about to stop asks to be released first, so that no commit waits
- * for it: it publishes `nosync` and gives the primary up to two loops
+ * Waits until a synchronous standby that is about to stop has been removed from `/sync`, so that no
+ * commit waits for it. Publishes `nosync` and gives the primary up to two cycles
  * (ha.py:while_not_sync_standby).
  */
 import type { PatroniAgent } from './agent.ts';

@@ -1,4 +1,4 @@
-/** An agent's REST API: what other agents and load balancers are told. */
+/** An agent's REST API, used by other agents and by load balancers. */
 import { once, type Service } from '../../hardware/service.ts';
 import type { Process } from '../../kernel/index.ts';
 import type { Lsn } from '../../postgres/lsn.ts';
@@ -11,7 +11,7 @@ import { type RestCheck, type RestNode, type RestPath, restStatus } from './rest
 /** The answer to GET /patroni. */
 export interface NodeStatus {
   readonly state: PostgresView['state'];
-  /** It runs as a primary, or has not ended yet as one. */
+  /** True while Postgres is running or shutting down as a primary. */
   readonly isPrimary: boolean;
   /** The larger of received and replayed; 0 on a primary. */
   readonly lsn: Lsn;
@@ -25,7 +25,7 @@ export class RestApi {
   readonly status: Service<RestPath, 200 | 503>;
   /** GET /patroni, by other agents. */
   readonly patroni: Service<null, NodeStatus>;
-  /** POST /failsafe, by a primary without the store, with its name: whether it may go on. */
+  /** POST /failsafe from a primary that lost the DCS. Replies whether it may stay primary. */
   readonly failsafe: Service<string, boolean>;
   private readonly agent: PatroniAgent;
 
@@ -36,7 +36,7 @@ export class RestApi {
     this.failsafe = this.service((name: string) => agent.failsafe.accepts(name));
   }
 
-  /** What a balancer is told that always asks the same. */
+  /** The service for a load balancer's fixed health check. */
   answersTo({ path, query }: RestCheck): Service<RestPath, 200 | 503> {
     return this.service(() => restStatus(path, this.restNode(), query));
   }
@@ -99,7 +99,7 @@ export class RestApi {
   }
 }
 
-/** Every answer begins with a query, which a stopped Postgres answers when it goes on. */
+/** Every reply needs a query first, so it is delayed while Postgres is frozen. */
 function whenPostgresAnswers({ host, instance }: PatroniAgent, act: () => void): void {
   const { server } = instance;
   if (server.isRunning && server.group.frozen) host.spawn(once(act), server.group);

@@ -6,13 +6,14 @@ import { isLeader } from './decision.ts';
 import type { Behaviour } from './versions.ts';
 
 /**
- * What Patroni's REST API answers to health checks: 200 or 503. `/primary` depends on the leader
- * key alone: it is 200 from the moment the key is got, before the promotion has finished, and while
- * a crashed primary is restarted in place; it turns 503 by itself ttl after the last renewal.
+ * The status codes, 200 or 503, that Patroni's REST API returns to health checks. `/primary`
+ * depends only on the leader key: it returns 200 as soon as the key is acquired, before promotion
+ * finishes, and while a crashed primary restarts in place. It returns 503 from ttl after the last
+ * renewal.
  *
- * Kept: the paths that balancers use, `lag`, `replication_state`, noloadbalance. Left out:
- * tag_ parameters, pause, standby clusters.
- * Source: patroni/api.py: do_GET, do_GET_liveness, do_GET_readiness, get_postgresql_status.
+ * Modelled: the paths that load balancers use, `lag`, `replication_state`, noloadbalance. Left out:
+ * tag_ parameters, pause, standby clusters. Source: patroni/api.py: do_GET, do_GET_liveness,
+ * do_GET_readiness, get_postgresql_status.
  */
 export interface RestNode {
   readonly name: string;
@@ -22,7 +23,7 @@ export interface RestNode {
   /** When the HA loop's next cycle is due. */
   readonly nextRun: Nanoseconds;
   readonly postgres: {
-    /** `unknown`: it should run but the status query failed. */
+    /** `unknown`: Postgres should be running, but the status query failed. */
     readonly state: 'running' | 'starting' | 'stopped' | 'crashed' | 'unknown';
     readonly inRecovery: boolean;
     readonly receivedLsn: Lsn;
@@ -33,7 +34,7 @@ export interface RestNode {
   };
   readonly noloadbalance: boolean;
   readonly synchronousMode: 'off' | 'on' | 'quorum';
-  /** As last read from the DCS, null if that is ttl ago. */
+  /** The state last read from the DCS, or null if that is older than ttl. */
   readonly cluster: { readonly optime: Lsn; readonly sync: SyncState } | null;
   readonly failsafeActive: boolean;
   readonly maximumLagOnFailover: number;
@@ -65,11 +66,11 @@ export interface RestQuery {
   /** Bytes that a replica may be behind. */
   readonly lag?: number;
   readonly replication_state?: string;
-  /** Of `/readiness`: which position the lag is measured by. */
+  /** For `/readiness`: the position used to measure lag. */
   readonly mode?: 'apply' | 'write';
 }
 
-/** A check as a load balancer has it in its configuration. */
+/** A health check as configured in a load balancer. */
 export interface RestCheck {
   readonly path: RestPath;
   readonly query: RestQuery;
@@ -77,7 +78,7 @@ export interface RestCheck {
 
 const LAG: SettingFact = readFacts('lag|integer|0|B|0|')[0]!;
 
-/** Reads `/replica?lag=10MB`; a string says what is wrong with it. */
+/** Parses a check such as `/replica?lag=10MB`. Returns an error message if it is invalid. */
 export function parseCheck(text: string): RestCheck | string {
   const [wanted, ...rest] = text.split('?');
   const path = REST_PATHS.find((each) => each === wanted);
@@ -153,8 +154,8 @@ function isReplica(node: RestNode, query: RestQuery): boolean {
 
 /** The furthest position of the leader that this node knows of. */
 function leaderLsn(node: RestNode): Lsn {
-  const heard = node.behaviour.knowsLatestEnd ? node.postgres.latestEndLsn : 0;
-  return Math.max(node.cluster?.optime ?? 0, heard);
+  const latestEnd = node.behaviour.knowsLatestEnd ? node.postgres.latestEndLsn : 0;
+  return Math.max(node.cluster?.optime ?? 0, latestEnd);
 }
 
 function isListed(node: RestNode): boolean {

@@ -2,8 +2,8 @@ import type { Lsn } from '../../postgres/lsn.ts';
 import type { HistoryLine } from './cluster.ts';
 
 /**
- * Whether a member's WAL went beyond the point at which the leader's timeline branched off: then
- * it cannot stream from the leader until pg_rewind or a new copy.
+ * Divergence: a member whose WAL extends past the point at which the leader's timeline forked
+ * cannot stream from the leader until it is rewound or reinitialized.
  *
  * Source: patroni/postgresql/rewind.py:_check_timeline_and_lsn.
  */
@@ -16,9 +16,7 @@ export interface LocalHistory {
   readonly checkpointEnd: Lsn;
 }
 
-/**
- * @param history the leader's timeline history: each line a timeline and where it was left
- */
+/** @param history the leader's timeline history: each earlier timeline and its switchpoint */
 export function divergence(
   local: LocalHistory,
   leaderTimeline: number,

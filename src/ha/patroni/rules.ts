@@ -1,4 +1,4 @@
-/** The rules that keep a server from the leader race, each by the setting, tag or key behind it. */
+/** The rules that exclude a server from the leader race, named after their setting, tag or key. */
 export const RULES = [
   'starting',
   'nofailover',
@@ -18,7 +18,7 @@ export const RULES = [
 
 export type Rule = (typeof RULES)[number];
 
-/** What each rule says, for the reference of metrics. */
+/** A description of each rule, for the metrics reference. */
 export const RULE_TEXTS: Readonly<Record<Rule, string>> = {
   starting: 'Postgres was still starting',
   nofailover: 'it is tagged nofailover or has failover_priority 0',

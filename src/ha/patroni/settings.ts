@@ -1,11 +1,9 @@
 import type { Nanoseconds } from '../../kernel/time.ts';
 import type { PatroniSettings } from '../patroni-settings.ts';
 
-/**
- * What Patroni derives from its settings before it uses them (patroni/global_config.py).
- */
+/** Values that Patroni derives from its settings (patroni/global_config.py). */
 
-/** 1 in the strict mode, else 0: below it commits wait rather than run unprotected. */
+/** 1 in strict mode, else 0. With fewer synchronous standbys than this, commits block. */
 export function minimumSynchronousNodes(settings: PatroniSettings): number {
   return settings.synchronous_mode_strict ? 1 : 0;
 }

@@ -1,7 +1,7 @@
 /**
- * The value of synchronous_standby_names as Patroni writes and reads it. Kept: names, `N (...)`,
- * `FIRST N (...)`, `ANY N (...)`, `*`, quoted names. Left out: names with a comma or a quote in
- * them.
+ * The value of synchronous_standby_names as Patroni writes and reads it. Supports plain names, `N
+ * (...)`, `FIRST N (...)`, `ANY N (...)`, `*` and quoted names. Left out: names that contain a
+ * comma or a quote.
  *
  * Source: patroni/postgresql/sync.py: parse_sync_standby_names, set_synchronous_standby_names.
  */
@@ -9,7 +9,7 @@ export interface StandbyNames {
   readonly type: 'off' | 'priority' | 'quorum';
   /** How many of the names must confirm a commit. */
   readonly num: number;
-  /** Empty also for the strict mode's placeholder, which is nobody's name. */
+  /** Excludes `*` and the strict mode placeholder. */
   readonly names: readonly string[];
   readonly star: boolean;
 }
@@ -17,7 +17,7 @@ export interface StandbyNames {
 /** A name that no standby has: commits wait until there is a real one. */
 export const STRICT_PLACEHOLDER = '__patroni_strict_sync_replica_placeholder__';
 
-/** Reads a value; anything but a list of names is an error of the program. */
+/** Parses a value. The caller must pass a valid list of names. */
 export function parseStandbyNames(value: string): StandbyNames {
   const text = value.trim();
   if (text === '') return { type: 'off', num: 0, names: [], star: false };
@@ -29,9 +29,8 @@ export function parseStandbyNames(value: string): StandbyNames {
 }
 
 /**
- * Writes a value: sorted by name; empty for no names, unless `num` demands at least one: then the
- * placeholder.
- * @param num null: as many as there are names
+ * Formats a value, sorted by name. With no names the result is empty, or the placeholder if `num`
+ * is at least 1. @param num null means the number of names
  */
 export function formatStandbyNames(
   names: readonly string[],

@@ -1,6 +1,6 @@
 /**
- * The steps of an agent's cycle: what the decision asks for before it can be made. Each returns
- * the progress with what it brought; without an answer from the store the view is gone.
+ * The steps of an HA cycle: requests whose results `decide` needs. Each returns the updated
+ * progress. If the DCS does not reply, the agent's view becomes null.
  */
 import { call, type Service } from '../../hardware/service.ts';
 import { type Process, SECOND, Signal } from '../../kernel/index.ts';
@@ -9,7 +9,7 @@ import type { Waiting } from './dcs/dcs.ts';
 import type { Answers, CycleProgress, MemberAnswer, Step } from './decision.ts';
 import type { NodeStatus, RestApi } from './rest-api.ts';
 
-/** Answers of other members' REST APIs are waited for so long (ha.py:fetch_node_status). */
+/** The timeout for requests to other members' REST APIs (ha.py:fetch_node_status). */
 export const API_TIMEOUT = 2 * SECOND;
 
 export class Steps {
@@ -56,7 +56,7 @@ export class Steps {
     }
   }
 
-  /** ha.py:update_lock: the key, and the position that it publishes. */
+  /** ha.py:update_lock: renews the leader key and optionally publishes the WAL position. */
   private *renew(publish: boolean) {
     const { agent } = this;
     const { server } = agent.instance;
@@ -65,7 +65,7 @@ export class Steps {
     const outcome = yield* agent.dcs.updateLeader(agent.view, status);
     if (outcome === 'renewed' && agent.view) {
       yield* agent.failsafe.publish(agent.view);
-      agent.failsafe.forget();
+      agent.failsafe.reset();
       agent.lastRenewal = agent.now;
       agent.watchdog.keepalive();
       agent.events.renewed.emit(agent.options.index);
@@ -88,18 +88,18 @@ export class Steps {
     return acquired ? ('won' as const) : ('lost' as const);
   }
 
-  /** GET /patroni of several members at once; a Postgres that does not answer makes it void. */
+  /** Sends GET /patroni in parallel. A member whose Postgres is down counts as unreachable. */
   *ask(names: readonly string[]): Waiting<Answers> {
     const statuses = yield* this.requestAll(names, 1, (api) => api.patroni, null);
     return new Map(names.map((name) => [name, answerOf(statuses.get(name))]));
   }
 
-  /** POST /failsafe to several members at once: who accepts me. */
+  /** Sends POST /failsafe in parallel and returns whether each member accepted. */
   private *askFailsafe(names: readonly string[]): Waiting<ReadonlyMap<string, boolean>> {
     return yield* this.requestAll(names, 2, (api) => api.failsafe, this.agent.name);
   }
 
-  /** The same request to the REST APIs of several members at once, and who has answered what. */
+  /** Sends a request to several members in parallel and returns the replies by member name. */
   *requestAll<Q, A>(
     names: readonly string[],
     attempts: number,
@@ -128,7 +128,7 @@ export class Steps {
   }
 }
 
-/** What a status says to a race (ha.py:_MemberStatus.from_api_response). */
+/** Converts a status for use in the leader race (ha.py:_MemberStatus.from_api_response). */
 function answerOf(status: NodeStatus | undefined): MemberAnswer {
   if (status?.state !== 'running') return 'unreachable';
   const { isPrimary, lsn, timeline, tags, watchdogFailed } = status;

@@ -1,4 +1,4 @@
-/** Keeps synchronous_standby_names and `/sync` in step, once a cycle of the leader. */
+/** Keeps synchronous_standby_names and `/sync` consistent. Runs once per cycle on the leader. */
 
 import { priorityOf, type StandbyNames } from '../../replication/standby-names.ts';
 import type { Candidate } from '../../replication/sync-rep.ts';

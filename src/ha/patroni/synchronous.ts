@@ -24,13 +24,14 @@ import {
 import type { Behaviour } from './versions.ts';
 
 /**
- * Which standbys are synchronous. The primary's agent keeps two things in step in each cycle:
- * synchronous_standby_names, which decides whom a commit waits for, and the key `/sync`, which
- * decides who may be promoted. A name goes into the first, is seen streaming as a sync standby past
- * the position at which it was added, and only then goes into `/sync`; it leaves `/sync` before it
- * leaves the names. So whoever is in `/sync` has every acknowledged commit.
+ * Selection of synchronous standbys. In each cycle the primary's agent maintains
+ * synchronous_standby_names, which determines the standbys that a commit waits for, and the key
+ * `/sync`, which determines the members that may be promoted. A standby is added to the setting
+ * first, and to `/sync` only once it is streaming synchronously past the LSN at which it was added.
+ * Removal happens in the opposite order. Every member in `/sync` therefore has all acknowledged
+ * commits.
  *
- * Source: patroni/postgresql/sync.py, patroni/ha.py: process_sync_replication and what it calls.
+ * Source: patroni/postgresql/sync.py, patroni/ha.py: process_sync_replication and its callees.
  */
 
 /** One row of pg_stat_replication. */
@@ -47,12 +48,12 @@ export interface Walsender {
 /** How a release treats the strict mode without a standby. */
 export type SyncBehaviour = Pick<Behaviour, 'keepsNamesWhenStrict'>;
 
-/** What the agent remembers of the names between looks (SyncHandler). */
+/** The agent's record of synchronous_standby_names between cycles (SyncHandler). */
 export interface SyncMemory {
   readonly names: string;
-  /** The primary's position when it saw the names change: a new standby must reach it. */
+  /** The primary's LSN when the names last changed, which a new standby must reach. */
   readonly minimumLsn: Lsn;
-  /** Names that were seen in sync past it. */
+  /** Standbys that were seen to be synchronous at or past `minimumLsn`. */
   readonly ready: readonly string[];
 }
 
@@ -63,20 +64,20 @@ export interface SyncInput {
   readonly settings: PatroniSettings;
   readonly sync: SyncState;
   readonly members: ReadonlyMap<string, Member>;
-  /** The current synchronous_standby_names, and the operator's own for synchronous_mode off. */
+  /** The current synchronous_standby_names, and the user's value for synchronous_mode off. */
   readonly standbyNames: string;
   readonly configuredNames: string;
   readonly walsenders: readonly Walsender[];
   readonly currentLsn: Lsn;
   readonly memory: SyncMemory;
   readonly behaviour: SyncBehaviour;
-  /** The steps of this cycle have already waited. */
+  /** True if this cycle has already taken a `wait` step. */
   readonly waited: boolean;
 }
 
 /**
- * To be carried out in order; a write to `/sync` that is refused (somebody else wrote it) ends the
- * cycle's work, and after a wait the agent looks again with `waited`.
+ * Steps run in order. A `/sync` write that fails because of a concurrent update ends the work for
+ * this cycle. After a wait, the agent plans again with `waited` set.
  */
 export type SyncStep =
   | { readonly kind: 'write sync'; readonly sync: SyncState; readonly message: string }
@@ -86,20 +87,20 @@ export type SyncStep =
 export interface SyncPlan {
   readonly steps: readonly SyncStep[];
   readonly memory: SyncMemory;
-  /** Strict mode without a standby: commits wait. */
+  /** True in strict mode without a standby, when commits block. */
   readonly commitsWait: boolean;
 }
 
-/** The state of synchronous replication as SyncHandler.current_state has it. */
+/** The state of synchronous replication, as in SyncHandler.current_state. */
 export interface ReplicationState {
   readonly names: StandbyNames;
   /** The best candidates, whether or not they are synchronous yet. */
   readonly active: readonly string[];
-  /** Those of them that may go into `/sync`. */
+  /** The members of `active` that may be added to `/sync`. */
   readonly confirmed: readonly string[];
 }
 
-/** What the primary's agent does about synchronous replication in this cycle. */
+/** Plans the primary's synchronous replication changes for this cycle. */
 export function synchronousPlan(input: SyncInput): SyncPlan {
   const memory = remember(input);
   const done = { memory, commitsWait: false };
@@ -126,12 +127,12 @@ function switchOff(input: SyncInput): readonly SyncStep[] {
   return [...steps, ...setNames(input, input.configuredNames, 'synchronous_mode is off')];
 }
 
-/** From setting the names until Patroni trusts that the reload has made them effective. */
+/** How long Patroni waits for the reload after changing synchronous_standby_names. */
 export const RELOAD_WAIT: Nanoseconds = 100 * MILLISECOND;
 
 /**
- * What the agent does RELOAD_WAIT after it has set the names (not for the placeholder alone): from
- * here on a new name counts as synchronous once it has reached the primary's current position.
+ * Records a change of the names, RELOAD_WAIT after it was made (not for the placeholder alone). A
+ * new standby counts as synchronous once it has reached `currentLsn`.
  */
 export function rememberNames(
   memory: SyncMemory,
@@ -144,7 +145,7 @@ export function rememberNames(
   return { names: standbyNames, minimumLsn: currentLsn, ready };
 }
 
-/** Notices who has caught up since the names changed. */
+/** Records the standbys that have caught up since the names changed. */
 function remember(input: SyncInput): SyncMemory {
   const { settings, sync, standbyNames } = input;
   const memory = rememberNames(input.memory, standbyNames, input.currentLsn);
@@ -164,7 +165,7 @@ function remember(input: SyncInput): SyncMemory {
   return { names: standbyNames, minimumLsn, ready };
 }
 
-/** Streaming standbys that want to be synchronous, the best first. */
+/** Streaming standbys that are eligible to be synchronous, best first. */
 function eligibleReplicas(input: SyncInput): readonly Walsender[] {
   const members = new Map<string, Member>();
   for (const [name, member] of input.members) {
@@ -212,7 +213,7 @@ export function replicationState(input: SyncInput, memory: SyncMemory): Replicat
   const confirmed: string[] = [];
   for (const replica of ordered) {
     if (limit > 0 && farthest - replica.lsn! > limit) continue;
-    // A quorum of promotable nodes only: another that is ahead of them could not take over.
+    // Prefer promotable nodes: a nofailover node that is ahead of them could not take over.
     if (quorum && nofailover(replica) && active.length >= wanted) continue;
     if (!quorum && active.length >= wanted) break;
     active.push(replica.applicationName);
@@ -279,7 +280,10 @@ function multisyncSteps(input: SyncInput, before: SyncState, state: ReplicationS
   return { steps, commitsWait };
 }
 
-/** Too few standbys: strict keeps names so that commits wait, otherwise leftovers are cleared. */
+/**
+ * With too few standbys, strict mode keeps the names so that commits block; otherwise they are
+ * cleared.
+ */
 function strictSteps(input: SyncInput, sync: SyncState, state: ReplicationState): Steps {
   const minimum = minimumSynchronousNodes(input.settings);
   const { names } = state;
@@ -338,17 +342,17 @@ function quorumSteps(input: SyncInput, sync: SyncState, state: ReplicationState)
 }
 
 function setNames(input: SyncInput, names: string, message: string): readonly SyncStep[] {
-  const standbyNames = forNobody(names, input.behaviour);
+  const standbyNames = withPlaceholder(names, input.behaviour);
   return standbyNames === input.standbyNames ? [] : [{ kind: 'set names', standbyNames, message }];
 }
 
-/** Where there must be a name and is none: nobody's, or, as long as that was so, anybody's. */
-function forNobody(names: string, { keepsNamesWhenStrict }: SyncBehaviour): string {
+/** Replaces the strict mode placeholder with `*` in releases that predate the placeholder. */
+function withPlaceholder(names: string, { keepsNamesWhenStrict }: SyncBehaviour): string {
   return keepsNamesWhenStrict ? names : names.replace(STRICT_PLACEHOLDER, '*');
 }
 
 /**
- * What a standby that has won the race sets before it promotes; null with synchronous_mode off
+ * The state that the race winner sets before promoting; null with synchronous_mode off
  * (process_sync_replication_prepromote). In quorum mode the names satisfy the old `/sync`.
  */
 export function beforePromotion(
@@ -376,21 +380,21 @@ export function beforePromotion(
   const num = minimum > 0 && standbys.length === 0 ? minimum : null;
   return {
     writeSync: { leader: me, standbys, quorum: 0 },
-    synchronousStandbyNames: forNobody(formatStandbyNames(standbys, num, false), behaviour),
+    synchronousStandbyNames: withPlaceholder(formatStandbyNames(standbys, num, false), behaviour),
   };
 }
 
 /**
- * Whether a standby has to be released before it stops or restarts: it publishes `nosync` with its
- * member key and looks again every RELEASE_POLL until it is not in `/sync`, for at most two
- * loop_waits (while_not_sync_standby).
+ * Whether a standby must be removed from `/sync` before it stops or restarts. It publishes `nosync`
+ * in its member key and polls every RELEASE_POLL, for at most twice loop_wait
+ * (while_not_sync_standby).
  */
 export function awaitsRelease(me: string, cluster: ClusterView): boolean {
   const { leader, sync } = cluster;
   return leader !== null && sync.leader === leader.name && syncMatches(sync, me);
 }
 
-/** How often a standby that wants to stop looks whether it has been released. */
+/** How often a stopping standby checks whether it has been removed from `/sync`. */
 export const RELEASE_POLL: Nanoseconds = 2 * SECOND;
 
 function same(a: readonly string[], b: readonly string[]): boolean {

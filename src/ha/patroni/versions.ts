@@ -1,18 +1,17 @@
 /**
- * What changed in Patroni's loop and in its handling of the leader key from 3.0 to 4.1, as far as
- * a simulation can show it: what a release and all after it do, and earlier ones do not. A change
- * that went into an older branch too has a release for each.
+ * Changes to Patroni's HA loop and leader key handling from 3.0 to 4.1 that a simulation can show.
+ * Each applies from the given release on. A backported change lists one release per branch.
  *
  * Source: docs/releases.rst, and the files named here at the tags before and after each change.
  */
 interface Change {
   readonly since: readonly string[];
   readonly source: string;
-  /** What it does; before it, the opposite. */
+  /** The new behavior, which earlier releases lack. */
   readonly doc: string;
 }
 
-/** After 4.1.4, and in no release yet. */
+/** Changes after 4.1.4 that have not been released. */
 const DEVELOPMENT = '4.2';
 
 export const CHANGES = {
@@ -20,8 +19,8 @@ export const CHANGES = {
     since: ['3.0.3'],
     source: 'dcs/etcd3.py:_update_leader',
     doc:
-      'a leader whose lease has run out moves the leader key to its new lease only while the key ' +
-      'has its name; before, it took the key from whoever had it',
+      'a leader whose lease has expired attaches the leader key to its new lease only if the key ' +
+      'still has its name; previously it overwrote any holder',
   },
   givesLeaderALead: {
     since: ['3.0.3'],
@@ -31,22 +30,22 @@ export const CHANGES = {
   startsPrimaryInPlace: {
     since: ['3.0.4'],
     source: 'ha.py:recover',
-    doc: 'a crashed primary is started as one; before, as a standby, and promoted: a new timeline',
+    doc: 'a crashed primary restarts as a primary; previously it was promoted to a new timeline',
   },
   comparesTimelines: {
     since: ['3.1.0'],
     source: 'ha.py:is_healthiest_node',
-    doc: 'a primary behind the last timeline in /history does not take the free key back',
+    doc: 'a primary behind the last timeline in /history does not retake a free leader key',
   },
   adjustsTimings: {
     since: ['3.2.0'],
     source: 'config.py:_validate_and_adjust_timeouts',
-    doc: 'ttl, loop_wait and retry_timeout have least values; loop_wait + 2 retry_timeout <= ttl',
+    doc: 'ttl, loop_wait and retry_timeout have minimums; loop_wait + 2 retry_timeout <= ttl',
   },
   hasFailoverPriority: {
     since: ['3.2.0'],
     source: 'tags.py, ha.py:_is_healthiest_node',
-    doc: 'of equal standbys the one with the higher failover_priority wins',
+    doc: 'among equal standbys, the one with the highest failover_priority wins',
   },
   failsOverToAsynchronous: {
     since: ['3.2.0'],
@@ -56,53 +55,53 @@ export const CHANGES = {
   waitsForStandbys: {
     since: ['3.2.1'],
     source: 'ha.py:demote',
-    doc: 'after the shutdown checkpoint standbys have a second to receive it before they are asked',
+    doc: 'standbys get one second to receive the shutdown checkpoint before they are queried',
   },
   hasQuorumCommit: {
     since: ['4.0.0'],
     source: 'quorum.py, global_config.py',
-    doc: 'synchronous_mode: quorum; before, the word was not understood and meant off',
+    doc: 'synchronous_mode: quorum is supported; previously the value was treated as off',
   },
   keepsMemberSlots: {
     since: ['4.0.0'],
     source: 'dcs/__init__.py:_build_retain_slots',
-    doc: 'the slot of an absent member is kept for member_slots_ttl; before, it went with its key',
+    doc: 'the slot of an absent member is kept for member_slots_ttl after its key expires',
   },
   keepsFormerLeadersSlot: {
     since: ['4.0.5'],
     source: 'dcs/__init__.py:_build_retain_slots',
     doc:
-      'so is that of a leader that has failed; before, its successor dropped it, and a leader ' +
-      'that came back late found the WAL gone',
+      'the slot of a failed leader is also kept; previously its successor dropped it, so a ' +
+      'former leader that returned late found the WAL removed',
   },
   countsQuorumBeforeDemotion: {
     since: ['4.0.5'],
     source: 'ha.py:is_failover_possible',
     doc:
-      'in quorum mode a leader steps down only if enough members of /sync are fit; before, ' +
-      'anybody was enough, and it could end up among standbys that may not promote',
+      'in quorum mode a leader steps down only if enough members of /sync are healthy; ' +
+      'previously any member sufficed, which could leave no standby allowed to promote',
   },
   exemptsNamedCandidate: {
     since: ['4.0.6'],
     source: 'ha.py:is_failover_possible',
-    doc: 'that holds only where no candidate is named; 4.0.5 refused most switchovers to one',
+    doc: 'the quorum check is skipped for a named candidate; 4.0.5 rejected most such switchovers',
   },
   demotesInLoop: {
     since: ['3.3.7', '4.0.6'],
     source: 'ha.py:_handle_dcs_error',
-    doc: 'a demotion for want of the store holds up the loop; before, the loop went on beside it',
+    doc: 'a demotion after losing the DCS blocks the HA loop; previously it was asynchronous',
   },
   refreshesLeaseInEachCycle: {
     since: ['3.3.7', '4.0.6'],
     source: 'dcs/etcd3.py:watch',
     doc:
-      'a standby renews its lease in etcd in each cycle; before, only when loop_wait had passed, ' +
+      'a standby renews its lease in etcd in each cycle; previously only after loop_wait, ' +
       'which is every other cycle',
   },
   ignoresFormerLeadersPriority: {
     since: ['3.3.7', '4.0.6'],
     source: 'ha.py:_is_healthiest_node',
-    doc: 'a former leader with a higher failover_priority keeps nobody from the race',
+    doc: 'a former leader with a higher failover_priority does not keep others from the race',
   },
   hasPriorityWhenSynchronous: {
     since: ['3.2.0', '3.3.0', '4.0.8', '4.1.1'],
@@ -119,23 +118,23 @@ export const CHANGES = {
   knowsLatestEnd: {
     since: ['4.1.0'],
     source: 'api.py:do_GET',
-    doc: 'lag is measured by what the walreceiver has heard of too, not by /status alone',
+    doc: 'lag is measured against latest_end_lsn of the walreceiver as well as /status',
   },
   isReadyWhenReplicating: {
     since: ['4.1.0'],
     source: 'api.py:_readiness',
-    doc: '/readiness wants a standby that streams and is not too far behind; before, one that runs',
+    doc: '/readiness requires a standby to be streaming within the lag limit, not just running',
   },
   dropsLostSlots: {
     since: ['4.0.10', '4.1.4'],
     source: 'postgresql/slots.py:_drop_incorrect_slots',
-    doc: 'a slot that max_slot_wal_keep_size has invalidated is dropped and made anew',
+    doc: 'a slot that max_slot_wal_keep_size has invalidated is dropped and recreated',
   },
   keepsNamesWhenStrict: {
     since: [DEVELOPMENT],
     source: 'ha.py:_handle_synchronous_strict_mode',
     doc:
-      'synchronous_mode_strict without a standby keeps /sync and its names; before, it emptied ' +
+      'synchronous_mode_strict without a standby keeps /sync and its names; previously it emptied ' +
       '/sync and set *, which any standby satisfies',
   },
   hasRaceBackoff: {
@@ -145,7 +144,7 @@ export const CHANGES = {
   },
 } as const satisfies Record<string, Change>;
 
-/** What a release does, by the names of `CHANGES`. */
+/** Whether a release has each of the `CHANGES`. */
 export type Behaviour = Readonly<Record<keyof typeof CHANGES, boolean>>;
 
 /** @param version such as `4.1.4`, `v3.0` or `4` */
@@ -158,7 +157,7 @@ export function behaviourOf(version: string): Behaviour {
   return Object.fromEntries(entries) as Behaviour;
 }
 
-/** Of a change that went into two branches, the older branch counts where it is the release's. */
+/** Whether `release` has a change, using the backport for its branch if there is one. */
 function has(release: readonly number[], since: readonly (readonly number[])[]): boolean {
   const newest = since[since.length - 1]!;
   const branch = since.find((each) => each[0] === release[0] && each[1] === release[1]);

@@ -1,8 +1,8 @@
 import { Signal } from '../../kernel/index.ts';
 
 /**
- * What wakes an agent's loop (Python's threading.Event): a signal that is remembered, so that
- * whatever fires during a cycle makes the next one begin at once.
+ * A latched signal that wakes an agent's loop (Python's threading.Event). If it fires during a
+ * cycle, the next cycle starts immediately.
  */
 export class WakeUp extends Signal {
   isSet = false;

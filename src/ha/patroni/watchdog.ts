@@ -1,15 +1,15 @@
 /**
- * An agent's use of the watchdog of its machine: it opens the device before it leads, writes to it
- * with each renewal of the leader key, and closes it once no client can be told of a commit any
- * more. So the machine of a leader that does neither is reset before its key runs out.
+ * An agent's use of the host's watchdog. The agent opens the device before becoming leader, pings
+ * it on each renewal of the leader key, and closes it once no more commits can be acknowledged. If
+ * a leader does neither, its host is reset before the key expires.
  *
- * Source: patroni/watchdog/base.py, and who calls it in patroni/ha.py.
+ * Source: patroni/watchdog/base.py and its callers in patroni/ha.py.
  */
 import type { WatchdogDevice } from '../../hardware/watchdog.ts';
 import { type Nanoseconds, SECOND } from '../../kernel/time.ts';
 import type { PatroniSettings, WatchdogSettings } from '../patroni-settings.ts';
 
-/** The device's timeout: the key's ttl without the safety margin; half of the ttl with -1. */
+/** The device's timeout: ttl minus the safety margin, or half of ttl if the margin is -1. */
 export function watchdogTimeout(
   { ttl }: Pick<PatroniSettings, 'ttl'>,
   { safety_margin }: WatchdogSettings,
@@ -23,7 +23,7 @@ export class Watchdog {
   private readonly settings: WatchdogSettings;
   private readonly timeout: Nanoseconds;
 
-  /** A cycle has to end within the timeout, or no device is of use. */
+  /** The device is not used if its timeout is shorter than loop_wait. */
   constructor(
     device: WatchdogDevice | null,
     settings: WatchdogSettings,
@@ -35,12 +35,12 @@ export class Watchdog {
     this.device = isOfUse ? device : null;
   }
 
-  /** Whether its owner may lead: without a device only if none is required. */
+  /** Whether this member may lead: it has a usable device, or none is required. */
   get isHealthy(): boolean {
     return this.settings.mode !== 'required' || this.device !== null;
   }
 
-  /** False: it is required and cannot be had. */
+  /** Opens the device. Returns false if it is required and cannot be opened. */
   activate(): boolean {
     if (!this.isRunning) this.isRunning = this.device?.open(this.timeout) ?? false;
     return this.isRunning || this.settings.mode !== 'required';
@@ -55,7 +55,7 @@ export class Watchdog {
     this.isRunning = false;
   }
 
-  /** The agent's process ends: nobody has closed the device. */
+  /** Called when the agent dies without closing the device. */
   abandon(): void {
     if (this.isRunning) this.device?.abandon();
     this.isRunning = false;

@@ -1,7 +1,7 @@
 /**
- * What a standby makes of a primary that is gone for good: each standby asks all others, and
- * decides for itself whether it is the one to be promoted. There is no vote and no lease: two
- * standbys that ask at different times may both win (repmgrd-physical.c: do_election).
+ * The election after a primary has failed. Each standby queries all the others and decides
+ * independently whether to promote itself. There is no vote or lease, so two standbys that query at
+ * different times may both win (repmgrd-physical.c: do_election).
  */
 import type { Lsn } from '../../postgres/lsn.ts';
 import type { RepmgrSettings } from './settings.ts';
@@ -9,43 +9,43 @@ import type { RepmgrSettings } from './settings.ts';
 export interface Elector {
   /** The order in which nodes were registered. */
   readonly id: number;
-  /** With 0 it is never promoted. */
+  /** A node with priority 0 is never promoted. */
   readonly priority: number;
   readonly location: string;
   /** The end of the WAL that it has received. */
   readonly lsn: Lsn;
 }
 
-/** Another node that followed the same primary, as it answers. */
+/** The status reported by another node that followed the same primary. */
 export interface Sibling extends Elector {
   readonly name: string;
   readonly role: 'primary' | 'standby' | 'witness';
-  /** repmgrd runs beside it. */
+  /** True if repmgrd is running on the node. */
   readonly isWatched: boolean;
-  /** It has seen the primary within two of its monitor intervals. */
+  /** True if the node has seen the primary within two monitor intervals. */
   readonly seesPrimary: boolean;
-  /** As a primary: it has all that this standby has. */
+  /** For a primary: true if it has all the WAL that this standby has. */
   readonly canBeFollowed: boolean;
 }
 
 export interface Ballot {
   readonly self: Elector;
-  /** Where the primary is. */
+  /** The primary's location. */
   readonly location: string;
-  /** How many siblings there are. */
+  /** The number of registered siblings. */
   readonly registered: number;
-  /** Those that answer. */
+  /** The siblings that replied. */
   readonly visible: readonly Sibling[];
   readonly settings: Pick<RepmgrSettings, 'failover' | 'primary_visibility_consensus'>;
 }
 
 export interface Result {
   /**
-   * `lost`: somebody else is to say that it has been promoted; `cancelled`: nobody is promoted by
-   * this node's doing, and it waits for a primary to appear.
+   * `lost`: wait for another node to announce its promotion. `cancelled`: take no action and wait
+   * for a primary to appear.
    */
   readonly kind: 'won' | 'lost' | 'cancelled' | 'follow';
-  /** Whom to follow, if somebody is a primary already. */
+  /** The node to follow, if one is already a primary. */
   readonly primary?: string;
   readonly why: string;
 }
@@ -77,7 +77,7 @@ export function elect(ballot: Ballot): Result {
     : { kind: 'won', why: 'it is the best candidate' };
 }
 
-/** Somebody has promoted it by hand; if it cannot be followed, it is left alone. */
+/** Whether a sibling was promoted manually. It is ignored if it cannot be followed. */
 function isPrimary({ role, isWatched }: Sibling): boolean {
   return role === 'primary' && isWatched;
 }
@@ -86,7 +86,7 @@ function isCandidate({ role, isWatched, priority }: Sibling): boolean {
   return role === 'standby' && isWatched && priority > 0;
 }
 
-/** By position, then priority, then age. */
+/** Compares by LSN, then priority, then registration order. */
 function isAhead(a: Elector, b: Elector): boolean {
   return (a.lsn - b.lsn || a.priority - b.priority || b.id - a.id) > 0;
 }

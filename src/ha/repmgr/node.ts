@@ -8,18 +8,18 @@ import type { Daemon } from '../daemon.ts';
 import type { Waiting } from '../postgres-control.ts';
 import { statusOf } from '../remote.ts';
 
-/** connect_timeout, as every conninfo of the documentation has it. */
+/** connect_timeout, as in every conninfo string in repmgr's documentation. */
 const CONNECT_TIMEOUT = 2 * SECOND;
 
-/** What a node's Postgres answers. */
+/** The status returned by a node's Postgres. */
 export interface NodeStatus {
-  /** `starting`: it takes no connections yet, or no longer. */
+  /** `starting`: not accepting connections, during either start-up or shutdown. */
   readonly role: 'primary' | 'standby' | 'witness' | 'starting';
   readonly lsn: Lsn;
-  /** It has a walreceiver. */
+  /** True if a walreceiver is running. */
   readonly isReceiving: boolean;
   readonly upstreamSeenAt: Nanoseconds;
-  /** Its repmgrd runs. */
+  /** True if repmgrd is running on the node. */
   readonly isWatched: boolean;
 }
 
@@ -29,13 +29,13 @@ export interface NodeOptions {
   readonly priority: number;
   readonly location: string;
   readonly host: Host;
-  /** Null: a witness, a Postgres of its own that has nothing but repmgr's tables. */
+  /** Null for a witness, which is a separate Postgres holding only repmgr's tables. */
   readonly instance: Instance | null;
 }
 
 /**
- * A row of repmgr.nodes, and what repmgr's library keeps in the memory of the node's Postgres,
- * where other nodes read it and leave notices.
+ * A row of repmgr.nodes, plus the shared memory state of repmgr's extension, which other nodes read
+ * and write notifications to.
  */
 export class Node implements Service<string | null, NodeStatus> {
   readonly name: string;
@@ -44,16 +44,16 @@ export class Node implements Service<string | null, NodeStatus> {
   readonly location: string;
   readonly host: Host;
   readonly instance: Instance | null;
-  /** Whom it follows; null: it is the primary. */
+  /** The node that this one follows; null on the primary. */
   upstream: Node | null = null;
   isActive = true;
-  /** Its repmgrd does nothing but look. */
+  /** True if repmgrd is paused and only monitors. */
   isPaused = false;
-  /** Its repmgrd. */
+  /** The node's repmgrd process. */
   daemon: Daemon | null = null;
-  /** When its repmgrd last saw the upstream. */
+  /** When repmgrd last saw the upstream. */
   upstreamSeenAt: Nanoseconds = 0;
-  /** The new primary, as that has said. */
+  /** The name of the new primary, once it has sent its notification. */
   notice: string | null = null;
   readonly group: ProcessGroup;
 
@@ -75,7 +75,7 @@ export class Node implements Service<string | null, NodeStatus> {
     return this.instance ? statusOf(this.instance).role : 'witness';
   }
 
-  /** `primary`: whom to follow from now on. */
+  /** Replies with the node's status. A non-null `primary` notifies it to follow that node. */
   handle(primary: string | null, respond: (status: NodeStatus) => void): void {
     if (primary !== null) this.notice = primary;
     const { instance, role, upstreamSeenAt, daemon } = this;
@@ -85,7 +85,7 @@ export class Node implements Service<string | null, NodeStatus> {
   }
 }
 
-/** Connects to a node and asks it, with news or without; null: it has not answered. */
+/** Queries a node, optionally notifying it of a new primary. Null if it does not reply. */
 export function* askNode(
   network: Network,
   from: Host,

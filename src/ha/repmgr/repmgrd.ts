@@ -1,12 +1,12 @@
 /**
- * repmgrd beside each server and the witness (repmgrd-physical.c). A standby's asks its primary
- * again and again, tries for a while when there is no answer, and then holds an election. The
- * primary's only looks whether it still has standbys.
+ * The repmgrd daemon on each server and on the witness (repmgrd-physical.c). On a standby it polls
+ * the primary, retries for a while if there is no reply, and then holds an election. On the primary
+ * it only checks that standbys are still connected.
  *
- * Kept: who comes back as a primary stays one, and nobody is told; all waiting is done in steps of
- * a second, as sleep() has it. Left out: the copies of repmgr.nodes, which here are one table;
- * standbys of standbys, which stay where they are; failover_validation_command; how long scripts
- * take.
+ * A former primary that comes back stays a primary, and no other node is notified. All waits
+ * advance in one-second steps, as with sleep(). Left out: per-node copies of repmgr.nodes (the
+ * model has one table); cascading standbys, which keep their upstream; failover_validation_command;
+ * the run time of scripts.
  */
 import type { Network } from '../../hardware/network.ts';
 import { type Process, SECOND } from '../../kernel/index.ts';
@@ -21,7 +21,7 @@ import { askNode, type Node, type NodeStatus } from './node.ts';
 import type { RepmgrSettings } from './settings.ts';
 
 const PROMOTE_CHECK_TIMEOUT = 60 * SECOND;
-/** How long a walreceiver is given before it is killed (disable_wal_receiver). */
+/** The wait before the walreceiver is killed (disable_wal_receiver). */
 const RECEIVER_GRACE = 5 * SECOND;
 
 export interface RepmgrCluster {
@@ -30,7 +30,7 @@ export interface RepmgrCluster {
   readonly settings: RepmgrSettings;
   /** repmgr.nodes, in the order of their ids. */
   readonly nodes: readonly Node[];
-  /** What `promote_command` does to the former primary first; none: it only promotes. */
+  /** The fencing that `promote_command` applies to the former primary first; empty for none. */
   readonly fenceAgents: readonly FenceAgent[];
 }
 
@@ -38,7 +38,7 @@ export class Repmgrd {
   readonly daemon: Daemon;
   private readonly cluster: RepmgrCluster;
   private readonly node: Node;
-  /** It has given up on its primary and looks out for any. */
+  /** Degraded monitoring: the node has given up on its primary and searches for any primary. */
   private isDegraded = false;
   private readonly guard: ChildGuard;
 
@@ -68,7 +68,7 @@ export class Repmgrd {
   private *watchStandbys(instance: Instance): Waiting {
     const { now } = this.cluster.network.sim;
     if (!this.guard.isAlone(instance.senders.length, now) || this.node.isPaused) return;
-    this.say('shuts down after having too few standbys for too long');
+    this.log('shuts down after having too few standbys for too long');
     yield* stopped(instance);
   }
 
@@ -85,24 +85,25 @@ export class Repmgrd {
     else if (this.maySwitch) yield* this.lookForPrimary();
   }
 
-  /** A standby follows nobody else by itself if failover is manual; a witness always does. */
+  /** Whether this node may switch upstream by itself: a witness always, a standby if automatic. */
   private get maySwitch(): boolean {
     const { role, isPaused } = this.node;
     return role === 'witness' || (this.cluster.settings.failover === 'automatic' && !isPaused);
   }
 
-  /** reconnect_attempts, with reconnect_interval between them, in which a new primary may call. */
+  /** Makes reconnect_attempts attempts, checking for a new primary's notification between them. */
   private *reconnect(upstream: Node): Waiting {
     const { sim } = this.cluster.network;
     const { reconnect_attempts: attempts, reconnect_interval: interval } = this.cluster.settings;
     const { node } = this;
-    this.say(`cannot reach ${upstream.name}`);
+    this.log(`cannot reach ${upstream.name}`);
     node.notice = null;
     for (let attempt = 1; attempt <= attempts; attempt++) {
       if (isUp(yield* this.ask(upstream))) return;
       const until = sim.now + (attempt < attempts ? interval : 0);
       while (sim.now < until) {
-        if (node.notice !== null && node.role !== 'witness') return yield* this.heed(upstream);
+        if (node.notice !== null && node.role !== 'witness')
+          return yield* this.followNotification(upstream);
         yield sim.hold(SECOND);
       }
     }
@@ -121,7 +122,7 @@ export class Repmgrd {
     const siblings = this.siblingsOf(primary);
     const result = elect(yield* this.ballot(primary, siblings));
     if (disconnects) instance!.follow(primary.instance);
-    this.say(`${RESULTS[result.kind]}: ${result.why}`);
+    this.log(`${RESULTS[result.kind]}: ${result.why}`);
     if (result.kind === 'won') yield* this.promote(primary, siblings);
     else if (result.kind === 'lost') yield* this.awaitPrimary(primary);
     else if (result.kind === 'follow') yield* this.follow(this.find(result.primary!));
@@ -154,8 +155,9 @@ export class Repmgrd {
   }
 
   /**
-   * So that no standby gets ahead of what it has said. One that is still connected at any look
-   * makes it wait for the whole time-out: the flag is never lowered (do_primary_failover).
+   * Stops replication, so that no standby advances past the LSN it reports. If a sibling is still
+   * connected at any check, this waits for the full timeout, because repmgr never clears the flag
+   * (do_primary_failover).
    */
   private *disconnect(primary: Node): Waiting {
     const { sim } = this.cluster.network;
@@ -174,9 +176,9 @@ export class Repmgrd {
   }
 
   /**
-   * promote_command: it fences, if it is told to, and calls repmgr standby promote, which refuses
-   * as long as it finds a primary. Then the news of it: the others hear of the former primary too
-   * if it is back, and of nobody else whom it has found.
+   * promote_command: fences if configured, then runs repmgr standby promote, which fails if it
+   * finds a primary. Siblings are then notified of this node, or of the former primary if it is
+   * back. They are not notified of any other primary that was found.
    */
   private *promote(former: Node, siblings: readonly Node[]): Waiting {
     const { network, leadership } = this.cluster;
@@ -188,7 +190,7 @@ export class Repmgrd {
     }
     const existing = yield* this.findPrimary();
     if (existing !== null) {
-      this.say(`${existing.name} is a primary, so ${node.name} is not promoted`);
+      this.log(`${existing.name} is a primary, so ${node.name} is not promoted`);
       leadership.passTo(leadership.leader);
       this.isDegraded = existing !== former;
       if (this.isDegraded) return;
@@ -205,12 +207,12 @@ export class Repmgrd {
     for (const sibling of siblings) yield* this.ask(sibling, primary.name);
   }
 
-  /** A script that cannot do it ends before it promotes. */
+  /** Fences a node. Returns false if fencing fails, in which case the script does not promote. */
   private *fence({ name }: Node): Waiting<boolean> {
     const { fenceAgents } = this.cluster;
     if (fenceAgents.length === 0) return true;
     const isFenced = yield* fencedByAny(fenceAgents, this.node.host, name);
-    if (!isFenced) this.say(`cannot fence ${name}, so it is not promoted`);
+    if (!isFenced) this.log(`cannot fence ${name}, so it is not promoted`);
     return isFenced;
   }
 
@@ -222,18 +224,18 @@ export class Repmgrd {
     return null;
   }
 
-  /** Whoever has won says so; if nobody does, it looks out for any primary. */
+  /** Waits for the winner's notification; on timeout, enters degraded monitoring. */
   private *awaitPrimary(former: Node): Waiting {
     const { sim } = this.cluster.network;
     const until = sim.now + this.cluster.settings.primary_notification_timeout;
     while (sim.now < until) {
-      if (this.node.notice !== null) return yield* this.heed(former);
+      if (this.node.notice !== null) return yield* this.followNotification(former);
       yield sim.hold(SECOND);
     }
     this.isDegraded = true;
   }
 
-  private *heed(former: Node): Waiting {
+  private *followNotification(former: Node): Waiting {
     const primary = this.find(this.node.notice!);
     this.node.notice = null;
     if (primary !== former) yield* this.follow(primary);
@@ -244,13 +246,13 @@ export class Repmgrd {
     if (primary !== null) yield* this.follow(primary);
   }
 
-  /** repmgr standby follow: a standby that is ahead of where the new primary began cannot. */
+  /** repmgr standby follow. Fails if the standby is past the new primary's fork point. */
   private *follow(primary: Node): Waiting {
     const { instance } = this.node;
     const isPrimary = (yield* this.ask(primary))?.role === 'primary';
     this.isDegraded = !isPrimary || (instance?.divergedFrom(primary.instance!) ?? false);
     if (this.isDegraded) return;
-    this.say(`follows ${primary.name}`);
+    this.log(`follows ${primary.name}`);
     instance?.follow(primary.instance);
     this.node.upstream = primary;
   }
@@ -263,7 +265,7 @@ export class Repmgrd {
     return this.cluster.nodes.find((node) => node.name === name)!;
   }
 
-  private say(text: string): void {
+  private log(text: string): void {
     this.cluster.network.sim.trace.note('repmgrd', `${this.node.name} ${text}`);
   }
 }

@@ -2,8 +2,7 @@ import type { Nanoseconds } from '../../kernel/time.ts';
 import { readFacts, type SettingFact } from '../../postgres/settings.ts';
 
 /**
- * Settings of repmgr.conf by their own names, with repmgr's defaults: one of them is that nothing
- * fails over by itself.
+ * Settings of repmgr.conf, with repmgr's names and defaults. By default, failover is manual.
  *
  * Source: repmgr, development after 5.5: configdata.c, repmgr.h.
  */
@@ -12,22 +11,24 @@ export interface RepmgrSettings {
   readonly monitor_interval_secs: Nanoseconds;
   readonly reconnect_attempts: number;
   readonly reconnect_interval: Nanoseconds;
-  /** Who has lost an election waits for so long to hear of the new primary. */
+  /** How long a node that lost an election waits for the new primary's notification. */
   readonly primary_notification_timeout: Nanoseconds;
-  /** Nobody is promoted while another node still sees the primary. */
+  /** If true, no standby is promoted while another node still sees the primary. */
   readonly primary_visibility_consensus: boolean;
-  /** Before an election each standby ends its replication, and waits until all others have. */
+  /**
+   * If true, each standby stops replication before an election and waits for the others to stop.
+   */
   readonly standby_disconnect_on_failover: boolean;
   readonly sibling_nodes_disconnect_timeout: Nanoseconds;
   readonly child_nodes_check_interval: Nanoseconds;
-  /** With fewer standbys than this (-1: than 1) for the time-out, the primary runs the command. */
+  /** The primary runs the command after the timeout with fewer standbys than this (-1 means 1). */
   readonly child_nodes_connected_min_count: number;
   readonly child_nodes_disconnect_timeout: Nanoseconds;
-  /** What the script does: nothing, as there is none, or it stops the primary. */
+  /** The script's effect: `none` if there is no script, or `stop` to stop the primary. */
   readonly child_nodes_disconnect_command: 'none' | 'stop';
 }
 
-/** The rest of repmgr.conf that concerns repmgrd, its node or `standby switchover`; left out. */
+/** Settings for repmgrd, its node or `standby switchover` that are accepted but not modelled. */
 export const REPMGR_UNUSED: readonly string[] = [
   ...['node_id', 'node_name', 'conninfo', 'data_directory', 'config_directory', 'pg_bindir'],
   ...['repmgr_bindir', 'replication_user', 'replication_type', 'use_replication_slots', 'passfile'],
@@ -48,7 +49,7 @@ export const REPMGR_UNUSED: readonly string[] = [
   ...['repmgrd_service_stop_command', 'use_primary_conninfo_password'],
 ];
 
-/** Columns: name, type, default, then unit, minimum and maximum, or the words. */
+/** Columns: name, type, default, then either unit, minimum and maximum, or the enum values. */
 export const REPMGR_FACTS: readonly SettingFact[] = readFacts(`
 failover|enum|manual|manual,automatic
 monitor_interval_secs|integer|2|s|1|

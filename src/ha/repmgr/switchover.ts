@@ -1,11 +1,12 @@
 /**
- * `repmgr standby switchover --siblings-follow`, run on the standby that is to lead: every repmgrd
- * is paused, the primary makes a checkpoint and stops in order, and when the standby has all of its
- * WAL it is promoted; the former primary rejoins, and the others follow (repmgr-action-standby.c:
- * do_standby_switchover).
+ * `repmgr standby switchover --siblings-follow`, run on the standby to be promoted. Every repmgrd
+ * is paused, the primary checkpoints and shuts down cleanly, and the standby is promoted once it
+ * has all the WAL. The former primary then rejoins and the other standbys follow
+ * (repmgr-action-standby.c: do_standby_switchover).
  *
- * Kept: it does not begin while a node is silent, and undoes nothing when it gives up halfway: then
- * the primary is down, and every repmgrd stays paused. Left out: the dozens of checks before that.
+ * The switchover does not start while an active node is unreachable. If it aborts halfway, nothing
+ * is undone: the primary stays down and every repmgrd stays paused. Left out: the many other
+ * preliminary checks.
  */
 import type { Network } from '../../hardware/network.ts';
 import { MINUTE, SECOND } from '../../kernel/index.ts';
@@ -16,9 +17,9 @@ import { promoted, rejoined, type Waiting } from '../postgres-control.ts';
 import { commandAndWait, statusOf } from '../remote.ts';
 import { askNode, type Node } from './node.ts';
 
-/** Until the kernel gives up a connection on which nothing comes back. */
-const SSH_PATIENCE = 15 * MINUTE;
-/** shutdown_check_timeout and wal_receive_check_timeout: so many looks, a second apart. */
+/** The time until the kernel drops an unresponsive connection. */
+const SSH_TIMEOUT = 15 * MINUTE;
+/** shutdown_check_timeout and wal_receive_check_timeout, as numbers of polls a second apart. */
 const SHUTDOWN_CHECKS = 60;
 const RECEIVE_CHECKS = 30;
 
@@ -34,7 +35,7 @@ export class Switchover {
   private readonly former: Node;
   private readonly next: Instance;
 
-  /** `to` is a standby. */
+  /** `to` must be a standby. */
   constructor(cluster: Cluster, to: Node) {
     this.cluster = cluster;
     this.to = to;
@@ -45,7 +46,7 @@ export class Switchover {
   *run(): Waiting {
     const { to, former, next } = this;
     const { leadership } = this.cluster;
-    const nodes = yield* this.everybody();
+    const nodes = yield* this.reachableNodes();
     if (nodes === null) return;
     for (const node of nodes) node.isPaused = true;
     const end = yield* this.stopPrimary();
@@ -62,8 +63,8 @@ export class Switchover {
     }
   }
 
-  /** Those that answer; null: one that should does not. */
-  private *everybody(): Waiting<readonly Node[] | null> {
+  /** Returns the nodes that respond, or null if an active node does not. */
+  private *reachableNodes(): Waiting<readonly Node[] | null> {
     const { network, nodes } = this.cluster;
     const reached: Node[] = [];
     for (const node of nodes) {
@@ -73,7 +74,7 @@ export class Switchover {
     return reached;
   }
 
-  /** Where its WAL ends; null: it has not stopped in order, as far as can be seen from here. */
+  /** Stops the primary and returns its shutdown LSN, or null if no clean shutdown was seen. */
   private *stopPrimary(): Waiting<Lsn | null> {
     const { cluster, former } = this;
     const { server } = former.instance!;
@@ -84,8 +85,8 @@ export class Switchover {
     if (!hasBegun) return null;
     cluster.leadership.switchOver(null);
     let end: Lsn | null = null;
-    for (let look = 0; look < SHUTDOWN_CHECKS && end === null; look++) {
-      if (look > 0) yield cluster.network.sim.hold(SECOND);
+    for (let poll = 0; poll < SHUTDOWN_CHECKS && end === null; poll++) {
+      if (poll > 0) yield cluster.network.sim.hold(SECOND);
       yield* this.onPrimary(function* () {
         if (!server.isRunning) end = former.instance!.shutdownLsn;
       });
@@ -95,17 +96,17 @@ export class Switchover {
 
   private *hasReceived(end: Lsn): Waiting<boolean> {
     const { sim } = this.cluster.network;
-    for (let look = 0; look < RECEIVE_CHECKS; look++) {
+    for (let poll = 0; poll < RECEIVE_CHECKS; poll++) {
       if (statusOf(this.next).lsn >= end) return true;
       yield sim.hold(SECOND);
     }
     return false;
   }
 
-  /** By ssh; false: there is no answer. */
+  /** Runs a command on the primary's host over ssh. Returns false if there is no reply. */
   private onPrimary(program: () => Waiting): Waiting<boolean> {
     const { network } = this.cluster;
-    const deadline = network.sim.now + SSH_PATIENCE;
+    const deadline = network.sim.now + SSH_TIMEOUT;
     return commandAndWait(network, this.to.host, this.former.host, program, deadline);
   }
 }

@@ -1,4 +1,4 @@
-/** An agent's requests to the members of a store, one after the other until one answers. */
+/** An agent's DCS client, which tries the DCS members in turn until one replies. */
 import type { Host } from '../../../hardware/host.ts';
 import type { Network } from '../../../hardware/network.ts';
 import { call } from '../../../hardware/service.ts';
@@ -9,10 +9,10 @@ import type { StoreServer } from '../../stores/node.ts';
 import type { Interpreter } from '../interpreter.ts';
 import type { Waiting } from './dcs.ts';
 
-/** `failed`: no member answered in time, whatever may have become of the request. */
+/** `failed`: no member replied in time. The request may still have been applied. */
 export type Outcome = Response | 'failed';
 
-/** Where an agent runs, and what it may ask. */
+/** The agent's host and the DCS members that it can use. */
 export interface ClientOptions {
   readonly network: Network;
   readonly host: Host;
@@ -24,9 +24,9 @@ export interface ClientOptions {
 
 export abstract class StoreClient {
   readonly options: ClientOptions;
-  /** Called when another member is used from now on. */
+  /** Called when the client switches to another member. */
   onMove: () => void = () => undefined;
-  /** The member last used, which comes first. */
+  /** The index of the member last used, which is tried first. */
   protected base = 0;
 
   constructor(options: ClientOptions) {
@@ -39,30 +39,31 @@ export abstract class StoreClient {
     return this.options.servers[this.base]!;
   }
 
-  /** The agent has been started anew, and shuffles its list of members. */
+  /** Picks a random member, as a restarted agent does by shuffling its list. */
   reset(): void {
     const { random, servers } = this.options;
     this.base = random.integer(0, servers.length - 1);
   }
 
-  /** Sends a request; one that is not `retrying` is tried on the member last used only. */
+  /** Sends a request. With `retrying` false, only the member last used is tried. */
   abstract request(request: Request, retrying?: boolean): Waiting<Outcome>;
 
   /**
-   * One attempt. An unreachable member is given up after the time for connecting, or, where a
-   * connection stands (null), after all the patience: nothing tells that it leads nowhere.
+   * Makes one attempt. An unreachable member times out after `connecting`. If a connection is
+   * already open (`connecting` is null), the client cannot tell that the member is unreachable and
+   * waits for the full `timeout`.
    */
   protected *attempt(
     index: number,
     request: Request,
-    patience: Nanoseconds,
+    timeout: Nanoseconds,
     connecting: Nanoseconds | null,
   ) {
     const { network, host, python, servers } = this.options;
     const server = servers[index]!;
     const reachable = server.host.state === 'up' && network.path(host, server.host).open;
     const stands = reachable || connecting === null;
-    const deadline = network.sim.now + (stands ? patience : connecting);
+    const deadline = network.sim.now + (stands ? timeout : connecting);
     yield python.does('request');
     const reply = yield* call(network, host, server, request, deadline);
     const connected = reply.outcome !== 'refused' && stands;

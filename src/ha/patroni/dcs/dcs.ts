@@ -1,16 +1,16 @@
 /**
- * What an agent needs of the distributed configuration store, whichever it is
- * (patroni/dcs/__init__.py:AbstractDCS, with its names). Each store keeps its own promises behind
- * it: how a session lives, when the leader key goes, what a write costs.
+ * The agent's interface to any distributed configuration store
+ * (patroni/dcs/__init__.py:AbstractDCS, with the same method names). Each implementation determines
+ * how sessions are kept alive, when the leader key expires, and the cost of a write.
  *
- * `failed` is Python's DCSError: nobody answered within retry_timeout, whatever may have become of
- * the request. Everything that yields takes simulated time.
+ * `failed` corresponds to Python's DCSError: no reply within retry_timeout, although the request
+ * may have been applied. Every generator method takes simulated time.
  */
 import type { ClusterView, SyncState } from '../cluster.ts';
 import type { CONFIG, FAILOVER, FAILSAFE, HISTORY, STATUS } from '../keys.ts';
 import type { WakeUp } from '../wake-up.ts';
 
-/** Keys that an agent writes whole, whoever wrote them last. */
+/** Keys that an agent overwrites unconditionally. */
 export type PlainKey =
   | typeof CONFIG
   | typeof FAILOVER
@@ -18,41 +18,41 @@ export type PlainKey =
   | typeof HISTORY
   | typeof STATUS;
 
-/** A generator that waits, and what comes of it. */
+/** A generator that waits in simulated time and returns a `T`. */
 export type Waiting<T> = Generator<undefined, T, undefined>;
 
 export interface Dcs {
-  /** Set when the agent's next cycle is to begin at once: a watch has seen something. */
+  /** Set when a watch event should start the agent's next cycle immediately. */
   readonly changed: WakeUp;
 
-  /** The agent runs from now on, in a run that begins on a cluster in service. */
+  /** Starts the client for a cluster that is already in service. */
   start(): void;
-  /** The agent has been started anew: it has no session yet, and knows nothing. */
+  /** Resets the client after an agent restart: no session and no cached keys. */
   reset(): void;
-  /** A new cycle begins: the session wants refreshing again (`watch`). */
+  /** Marks the start of a cycle, in which the session needs refreshing again (`watch`). */
   newCycle(): void;
 
-  /** The cluster as the store has it; null if it cannot be read within retry_timeout. */
+  /** Reads the cluster. Returns null if that fails within retry_timeout. */
   cluster(): Waiting<ClusterView | null>;
 
   /**
-   * Keeps the leader key for another ttl, then writes the status, if one is given and it has
-   * changed. `refused`: somebody else has the key.
+   * Renews the leader key for another ttl, then writes `status` if it is given and has changed.
+   * Returns `refused` if another member holds the key.
    */
   updateLeader(
     view: ClusterView | null,
     status: string | null,
   ): Waiting<'renewed' | 'refused' | 'failed'>;
-  /** Creates the leader key if nobody has it; false if somebody does. */
+  /** Creates the leader key. Returns false if it already has a holder. */
   attemptToAcquireLeader(): Waiting<boolean | 'failed'>;
-  /** Gives the leader key away, if it is mine. */
+  /** Deletes the leader key if this member holds it. */
   deleteLeader(): Waiting<boolean>;
 
-  /** The member key, which lives as long as the session; written only if it has changed. */
+  /** Writes the member key if it has changed. The key expires with the session. */
   touchMember(view: ClusterView | null, value: string): Waiting<boolean>;
-  /** `/sync`; with `unlessChanged` only if nobody has written it since it was last read. */
+  /** Writes `/sync`; with `unlessChanged`, only if it is unchanged since the last read. */
   writeSync(sync: SyncState, unlessChanged: boolean): Waiting<boolean | 'failed'>;
   write(key: PlainKey, value: string): Waiting<boolean | 'failed'>;
-  /** Deletes `/failover`: the request is fulfilled, or cannot be. */
+  /** Deletes `/failover` once the request is complete or impossible. */
   clearFailover(): Waiting<boolean>;
 }

@@ -1,9 +1,10 @@
 /**
- * A copy of the cluster's keys that a watch keeps up to date (etcd3.py:KVCache,
- * kubernetes.py:ObjectCache): reads come from here, and cost nothing.
+ * A cache of the cluster's keys, kept up to date by a watch (etcd3.py:KVCache,
+ * kubernetes.py:ObjectCache). Reads are served from it at no cost.
  *
- * Kept: there is no copy while the watch is being set up; it is built from whichever member
- * answers; own writes go into it at once; the watch wakes the agent; the watch's TCP keepalive.
+ * The cache is unavailable while the watch is being set up, and is rebuilt from any member that
+ * replies. The agent's own writes update it immediately. The watch wakes the agent and uses TCP
+ * keepalive.
  */
 import type { Endpoint } from '../../../hardware/tcp.ts';
 import {
@@ -22,17 +23,17 @@ import type { Waiting } from './dcs.ts';
 import type { KeyView } from './view.ts';
 import { followWatch, openWatch } from './watching.ts';
 
-/** Whether a key's new value (undefined: it is gone) wakes the agent. */
+/** Whether a key's new value (undefined if deleted) wakes the agent. */
 export type Wakes = (key: string, value: string | undefined, keys: KeyCache) => boolean;
 
 export interface CacheOptions {
   readonly client: StoreClient;
   readonly group: ProcessGroup;
-  /** What is known when the run begins, and the store's revision at that. */
+  /** The keys at the start of the run, and the DCS revision that they reflect. */
   readonly keys: KeyCache;
   readonly revision: number;
   readonly wakes: Wakes;
-  /** Lists are read from the member's own state, however old that is. */
+  /** If true, range reads use the member's local state, which may be stale. */
   readonly serializable: boolean;
 }
 
@@ -40,10 +41,10 @@ export class EtcdCache implements KeyView {
   readonly keys: KeyCache;
   readonly changed: WakeUp;
   private readonly options: CacheOptions;
-  /** The copy follows the store: the watch stands. */
+  /** True while the watch is established and the cache is valid. */
   private ready = true;
   private readonly becameReady: Signal;
-  /** The store's revision that the copy has. */
+  /** The DCS revision that the cache reflects. */
   private revision: number;
   private watcher: ProcessId = -1;
 
@@ -79,8 +80,8 @@ export class EtcdCache implements KeyView {
   }
 
   /**
-   * The watch is set up anew: the member is another one, or the copy has proved stale. Not by the
-   * watcher itself, which is about to watch where it found an answer.
+   * Restarts the watch after a switch of member or when the cache proves stale. Ignored if called
+   * by the watcher itself, which is about to watch the member that just replied.
    */
   distrust(): void {
     const { sim } = this.options.client.options.network;
@@ -88,7 +89,7 @@ export class EtcdCache implements KeyView {
       sim.interrupt(this.watcher, new Interrupt('restart'));
   }
 
-  /** KVCache.run: build the copy, then follow the watch until it breaks. */
+  /** KVCache.run: builds the cache, then follows the watch until it breaks. */
   private *watch(): Process {
     const { client } = this.options;
     for (;;) {
@@ -115,7 +116,7 @@ export class EtcdCache implements KeyView {
     }
   }
 
-  /** KVCache._build_cache: a request like any other, from member to member. */
+  /** KVCache._build_cache: an ordinary request, retried across members. */
   private *build(): Waiting<boolean> {
     const { client, serializable } = this.options;
     const all: Request = { type: 'range', key: '', prefix: true, serializable };

@@ -1,7 +1,7 @@
 /**
- * Requests to etcd (patroni/dcs/etcd.py, etcd3.py) and, by the same rules, to Kubernetes' API
- * servers (kubernetes.py:K8sClient with bypass_api_service). How retry_timeout is shared among
- * members is in `etcd-retries.ts`. Left out: authentication, protocol versions.
+ * Requests to etcd (patroni/dcs/etcd.py, etcd3.py) and, under the same rules, to Kubernetes API
+ * servers (kubernetes.py:K8sClient with bypass_api_service). See `etcd-retries.ts` for how
+ * retry_timeout is divided among members. Left out: authentication, protocol versions.
  */
 import { shuffled } from '../../../hardware/shuffled.ts';
 import { MILLISECOND, type Nanoseconds } from '../../../kernel/index.ts';
@@ -16,19 +16,16 @@ import {
   startRequest,
 } from './etcd-retries.ts';
 
-/**
- * Linux puts an acknowledgement off by so much while it hopes to send it with an answer, and up to
- * one tick of its timers more (CONFIG_HZ=250).
- */
+/** Linux's delayed ACK timeout, to which up to one timer tick is added (CONFIG_HZ=250). */
 const DELAYED_ACK = 40 * MILLISECOND;
 const TICK = 4 * MILLISECOND;
 
 const MEMBER_LIST: Request = { type: 'range', key: '', serializable: true };
 
 export class EtcdClient extends StoreClient {
-  /** The member with which a connection stands that has brought an answer; -1: none. */
+  /** The member with an open connection that has returned a reply; -1 if none. */
   private standing = -1;
-  /** The members as this process knows them, and in the order in which it asks for their list. */
+  /** This process's member order for requests, and its order for fetching the member list. */
   private orders: { known: readonly number[]; listing: readonly number[] } | null = null;
 
   override reset(): void {
@@ -62,8 +59,8 @@ export class EtcdClient extends StoreClient {
       const connecting = node === this.standing ? null : action.connectTimeout;
       const sending = this.bodyWaits(node);
       if (sending > 0) yield sim.hold(sending);
-      const patience = timeout - sending;
-      const { response, connected } = yield* this.attempt(node, asked, patience, connecting);
+      const remaining = timeout - sending;
+      const { response, connected } = yield* this.attempt(node, asked, remaining, connecting);
       this.standing = response ? node : -1;
       const jitter = () => random.integer(0, 80);
       if (response && !isTransient(response)) {
@@ -77,10 +74,11 @@ export class EtcdClient extends StoreClient {
   }
 
   /**
-   * How long the body of a request stays behind its header. Each leaves by itself, and Patroni's
-   * own socket options take the place of urllib3's TCP_NODELAY (etcd3.py:set_socket_options,
-   * kubernetes.py:configure_timeouts, up to 4.1.4): Nagle's algorithm keeps the body until the
-   * header is acknowledged. Measured with 3.0.2 and etcd 3.4: 44 to 50 ms a write, 4 to 6 without.
+   * The delay between a request's header and its body. They are sent separately, and Patroni's
+   * socket options replace urllib3's TCP_NODELAY (etcd3.py:set_socket_options,
+   * kubernetes.py:configure_timeouts, up to 4.1.4), so Nagle's algorithm holds the body until the
+   * header is acknowledged. Measured with 3.0.2 and etcd 3.4: 44 to 50 ms per write, or 4 to 6 ms
+   * without the delay.
    */
   private bodyWaits(node: number): Nanoseconds {
     if (node !== this.standing) return 0; // a new connection acknowledges at once

@@ -1,21 +1,21 @@
 import { MILLISECOND, type Nanoseconds, SECOND } from '../../../kernel/time.ts';
 
 /**
- * How Patroni's etcd client spends its retry_timeout. A request goes to the node last used, then
- * to the others in their order, each with its share of the time. When all have failed, the client
- * first asks one after the other for the list of members (with the same time-outs again), in an
- * order of its own: that of a Python set, which differs from process to process. An agent that is
- * cut off with one member so learns at once, or 1.7 or 3.3 s later, that it is alone. Then, if any
- * of retry_timeout is left, it sleeps a little and tries again with as many nodes as get a second
- * each. So a request to nodes that accept connections but stay silent fails only after up to twice
- * retry_timeout; to unreachable ones connections are given up after half a node's share.
+ * The retry logic of Patroni's etcd client. A request goes to the node last used, then to the
+ * others in order, each with a share of retry_timeout. If all fail, the client asks each node for
+ * the member list, with the same timeouts but in Python set order, which differs between processes.
+ * An agent partitioned with a single member therefore reaches it immediately, or 1.7 or 3.3 s
+ * later. If any of retry_timeout remains, the client sleeps briefly and retries with as many nodes
+ * as can get one second each. A request to nodes that accept connections but never reply thus takes
+ * up to twice retry_timeout to fail. Connections to unreachable nodes time out after half a node's
+ * share.
  *
- * Kept: time-outs, retries, their order, back-off and its jitter. Left out: the ttl of the cached
- * list of members and its refresh after a success on another node; that the request after one that
- * was given up begins with that list; names and authentication.
- * Source: patroni/dcs/etcd.py: _calculate_timeouts, _do_http_request, api_execute,
- * _refresh_machines_cache; patroni/utils.py:Retry. That only failures to connect are repeated on
- * the same node is urllib3's rule for POST, which etcd v3 requests are.
+ * Modelled: timeouts, retries, their order, back-off and jitter. Left out: the TTL of the cached
+ * member list and its refresh after a success on another node; fetching the list before the request
+ * that follows a failed one; name resolution and authentication. Source: patroni/dcs/etcd.py:
+ * _calculate_timeouts, _do_http_request, api_execute, _refresh_machines_cache;
+ * patroni/utils.py:Retry. Only connection failures are retried on the same node, which is urllib3's
+ * rule for POST requests such as those of etcd v3.
  */
 export interface NodeTimeouts {
   /** How many nodes are tried: fewer if each would get less than a second. */
@@ -25,7 +25,7 @@ export interface NodeTimeouts {
   readonly retries: number;
 }
 
-/** Shares a time among nodes: one node gets up to 2 retries, two get 1 each, more get none. */
+/** Divides a timeout among nodes: one node gets up to 2 retries, two get 1 each, more get none. */
 export function nodeTimeouts(nodes: number, timeout: Nanoseconds): NodeTimeouts {
   let most = 4 - Math.min(nodes, 3);
   for (let count = nodes; count > 0; count--) {
@@ -51,15 +51,15 @@ export type ClientAction =
       readonly kind: 'attempt';
       readonly purpose: 'request' | 'member list';
       readonly node: number;
-      /** Until the connection stands (an open one needs none). */
+      /** The timeout for connecting; unused if a connection is already open. */
       readonly connectTimeout: Nanoseconds;
-      /** Until the answer is complete, connecting included. */
+      /** The timeout for the complete reply, including connecting. */
       readonly timeout: Nanoseconds;
     }
   | { readonly kind: 'sleep'; readonly duration: Nanoseconds }
   | { readonly kind: 'give up' };
 
-/** One request on its way. */
+/** The state of a request in progress. */
 export interface ClientRequest {
   readonly order: readonly number[];
   readonly listing: readonly number[];
@@ -105,9 +105,9 @@ export function startRequest(
 }
 
 /**
- * After a failed attempt.
- * @param connected the connection stood: the request may have been carried out
- * @param jitter a whole number from 0 to 80, drawn evenly: hundredths of a second of sleep
+ * Returns the state after a failed attempt. @param connected the connection was established, so the
+ * request may have been applied @param jitter extra sleep in hundredths of a second, a uniform
+ * integer from 0 to 80
  */
 export function afterFailure(
   request: ClientRequest,
@@ -125,7 +125,7 @@ export function afterFailure(
   return attempting({ ...request, phase: 'member list', timeouts, position: 0, attempts: 0 });
 }
 
-/** After a node has told the list of members: the request itself is tried again. */
+/** Returns the state after a node has sent the member list; the request is then retried. */
 export function afterMemberList(
   request: ClientRequest,
   now: Nanoseconds,
@@ -134,12 +134,12 @@ export function afterMemberList(
   return pause(request, now, jitter);
 }
 
-/** After the sleep: the request starts over with the nodes that the time allows. */
+/** Restarts the request after the sleep, with as many nodes as the remaining time allows. */
 export function afterSleep(request: ClientRequest): ClientRequest {
   return attempting({ ...request, phase: 'request', position: 0, attempts: 0 });
 }
 
-/** The node to begin with next time, after this request has succeeded or been given up. */
+/** The node to try first next time, after this request has succeeded or failed. */
 export function nextBase(request: ClientRequest, succeeded: boolean): number {
   if (succeeded) return request.order[request.position]!;
   const alone = request.retrying || request.order.length === 1;
@@ -159,7 +159,7 @@ function attempting(request: ClientRequest): ClientRequest {
   return Object.assign({}, request, { attempts: request.attempts + 1, action });
 }
 
-/** Sleeps if what is left after that gives a node a second, else gives up. */
+/** Sleeps if at least one second would remain for a node afterwards; otherwise gives up. */
 function pause(request: ClientRequest, now: Nanoseconds, jitter: number): ClientRequest {
   const duration = request.delay + jitter * 10 * MILLISECOND;
   const timeouts = nodeTimeouts(request.order.length, request.deadline - duration - now);

@@ -1,11 +1,11 @@
 /**
- * Reads the cluster's keys from the store in each cycle, and watches the leader key alone: Consul
- * (consul.py: a read of all keys, a blocking query) and ZooKeeper (zookeeper.py: one read a node, a
- * watch set by it).
+ * Reads the cluster's keys from the DCS in each cycle and watches only the leader key. Used for
+ * Consul (consul.py: one read of all keys, and a blocking query) and ZooKeeper (zookeeper.py: one
+ * read per znode, which sets a watch).
  *
- * Kept: what each read costs and which member it needs; that a watch tells of one change, and that
- * nothing wakes an agent that has read of no leader. Left out: Consul's blocking query ends with
- * the agent's cycle and is asked again; ZooKeeper's watch on /config.
+ * Modelled: the cost of each read and the member that serves it; one-shot watches; no wake-up for
+ * an agent that last read no leader. Left out: reissuing Consul's blocking query in each cycle;
+ * ZooKeeper's watch on /config.
  */
 import type { Endpoint } from '../../../hardware/tcp.ts';
 import {
@@ -29,9 +29,9 @@ export interface ReaderOptions {
   readonly keys: KeyCache;
   readonly name: string;
   /**
-   * ZooKeeper: a request for each node, answered from the member's own state, and a watch that
-   * wakes everybody, also when its connection ends. Else Consul: one request for all, answered by
-   * the leader, and a query that only those wait for who do not hold the leader key.
+   * True for ZooKeeper: one request per znode, served from the member's local state, and a watch
+   * that wakes every agent, also on disconnect. False for Consul: one request for all keys, served
+   * by the leader, and a blocking query used only by agents without the leader key.
    */
   readonly byNode: boolean;
 }
@@ -41,7 +41,7 @@ export class KeyReader implements KeyView {
   readonly changed: WakeUp;
   private readonly options: ReaderOptions;
   private watcher: ProcessId = -1;
-  /** The leader key was there when it was last read, and has not changed since. */
+  /** True if the leader key existed at the last read and has not changed since. */
   private isWatched = true;
 
   constructor(options: ReaderOptions) {
@@ -61,7 +61,7 @@ export class KeyReader implements KeyView {
     this.start();
   }
 
-  /** The watch moves to the member that is used now. */
+  /** Moves the watch to the member now in use. */
   distrust(): void {
     const { sim } = this.options.client.options.network;
     if (sim.isAlive(this.watcher)) sim.interrupt(this.watcher, new Interrupt('moved'));
@@ -95,7 +95,7 @@ export class KeyReader implements KeyView {
     return answer === 'failed' || answer.type !== 'range' ? null : answer.keyValues;
   }
 
-  private tell(): void {
+  private wakeAgent(): void {
     if (this.isWatched) this.changed.fire();
     this.isWatched = false;
   }
@@ -107,8 +107,8 @@ export class KeyReader implements KeyView {
       try {
         endpoint = yield* openWatch(client, { type: 'watch', key: LEADER });
         if (endpoint) {
-          yield* followWatch(endpoint, () => this.tell());
-          if (byNode) this.tell();
+          yield* followWatch(endpoint, () => this.wakeAgent());
+          if (byNode) this.wakeAgent();
         }
         yield client.options.network.sim.hold(SECOND);
       } catch (thrown) {

@@ -1,4 +1,4 @@
-/** Writes of single keys, which the agent's view of them follows at once. */
+/** Single-key writes, which also update the agent's view of the keys immediately. */
 import type { LeaseId } from '../../etcd/index.ts';
 import type { StoreClient } from './client.ts';
 import type { Waiting } from './dcs.ts';
@@ -8,18 +8,18 @@ import type { KeyView } from './view.ts';
 export const NEVER_WRITTEN = 0;
 
 export interface PutOptions {
-  /** The key goes with it. */
+  /** The lease to attach the key to. */
   readonly lease?: LeaseId;
-  /** Only if the key has not changed since this revision. */
+  /** Write only if the key has not changed since this revision. */
   readonly unchangedSince?: number;
-  /** Tried on the member last used only, if false. */
+  /** If false, only the member last used is tried. */
   readonly retrying?: boolean;
 }
 
 export class KeyWriter {
   private readonly client: StoreClient;
   private readonly view: KeyView;
-  /** Called when the store says that a lease is gone. */
+  /** Called when the DCS reports that a lease has expired. */
   private readonly leaseLost: () => void;
 
   constructor(client: StoreClient, view: KeyView, leaseLost: () => void = () => undefined) {
@@ -28,7 +28,7 @@ export class KeyWriter {
     this.leaseLost = leaseLost;
   }
 
-  /** False if the condition does not hold, or the lease is gone. */
+  /** Writes a key. Returns false if the condition fails or the lease has expired. */
   *put(key: string, value: string, options: PutOptions = {}): Waiting<boolean | 'failed'> {
     const { lease = 0, unchangedSince: operand, retrying = true } = options;
     const put = { type: 'put', key, value, ...(lease === 0 ? {} : { lease }) } as const;

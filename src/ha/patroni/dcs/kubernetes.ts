@@ -1,12 +1,11 @@
 /**
- * Patroni on Kubernetes (patroni/dcs/kubernetes.py): the leader is an annotation of a ConfigMap or
- * an Endpoints object, renewed by writing it. The API server lets nothing expire: each agent
- * measures with its own clock how long ago it saw the record change, and after ttl takes it for
- * nobody's.
+ * Patroni on Kubernetes (patroni/dcs/kubernetes.py). The leader is an annotation on a ConfigMap or
+ * Endpoints object, renewed by rewriting it. The API server expires nothing: each agent uses its
+ * own clock, and treats the key as free once it has seen no change for ttl.
  *
- * Kept: updates only of the version last seen, the second look after a conflict; position and slots
- * go with the renewal, in one write; members are annotations of their pods, which stay when a
- * machine dies. Left out: services and labels.
+ * Updates are conditional on the version last seen, with a reread after a conflict. The WAL
+ * position and slots are written with the renewal. Members are pod annotations, which outlive a
+ * failed host. Left out: services and labels.
  */
 import type { Nanoseconds } from '../../../kernel/index.ts';
 import type { KeyValue } from '../../etcd/index.ts';
@@ -22,7 +21,7 @@ import type { KeyView } from './view.ts';
 export interface LeaderRecord {
   readonly leader: string | null;
   readonly renewTime: Nanoseconds;
-  /** What `/status` is in other stores, or null if it has never been written. */
+  /** The equivalent of `/status` in other DCSs, or null if it has never been written. */
   readonly status: string | null;
 }
 
@@ -80,7 +79,7 @@ export class KubernetesDcs implements Dcs {
     return { name, leaseId: '', session: '' };
   }
 
-  /** What its machine's clock shows, by which it measures. */
+  /** The host's clock, which is used to detect expiry. */
   private get now(): Nanoseconds {
     return this.client.options.host.clock.now;
   }
@@ -90,7 +89,9 @@ export class KubernetesDcs implements Dcs {
     return object ? JSON.parse(object.value) : { leader: null, renewTime: 0, status: null };
   }
 
-  /** update_leader; after a conflict the object is read, and written if it is still mine. */
+  /**
+   * update_leader. After a conflict, rereads the object and retries if this member still holds it.
+   */
   *updateLeader(_: ClusterView | null, status: string | null) {
     const cached = this.view.keys.get(LEADER);
     if (cached && this.record.leader !== this.name) return 'refused' as const;
@@ -104,7 +105,7 @@ export class KubernetesDcs implements Dcs {
     return again === 'failed' ? again : again ? ('renewed' as const) : ('refused' as const);
   }
 
-  /** Over the record that the race was decided on: whoever has written since is the winner. */
+  /** Conditional on the record that the race was decided on, so the first writer wins. */
   attemptToAcquireLeader(): Waiting<boolean | 'failed'> {
     return this.writeRecord(this.name, null, this.observed);
   }
@@ -114,7 +115,7 @@ export class KubernetesDcs implements Dcs {
     return (yield* this.writeRecord(null, null, this.view.keys.get(LEADER))) === true;
   }
 
-  /** Only over the version that was seen; a status that is not given stays. */
+  /** Writes the record if it is still at version `seen`. A null `status` keeps the old status. */
   private writeRecord(leader: string | null, status: string | null, seen: KeyValue | undefined) {
     const renewTime = this.now;
     const record: LeaderRecord = { leader, renewTime, status: status ?? this.record.status };

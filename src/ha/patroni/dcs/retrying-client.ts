@@ -1,25 +1,25 @@
 /**
- * Requests to Consul and ZooKeeper: an attempt at a time with pauses between them, until
- * retry_timeout is over (patroni/utils.py:Retry; kazoo's KazooRetry, which Patroni gives the same
- * numbers). After a failure the next member has its turn: with Consul the agent on the same machine
- * sees to that, with ZooKeeper kazoo connects elsewhere.
+ * Requests to Consul and ZooKeeper: one attempt at a time, with back-off, until retry_timeout
+ * expires (patroni/utils.py:Retry; kazoo's KazooRetry, which Patroni configures identically). After
+ * a failure the next member is used: the local Consul agent switches servers, and kazoo reconnects
+ * elsewhere.
  */
 import { MILLISECOND, type Nanoseconds, SECOND } from '../../../kernel/index.ts';
 import type { Request } from '../../etcd/index.ts';
 import { type ClientOptions, isTransient, type Outcome, StoreClient } from './client.ts';
 import type { Waiting } from './dcs.ts';
 
-/** utils.py:Retry: the first pause, doubled up to a second, and up to 0.8 s more. */
+/** utils.py:Retry: the first delay, which doubles up to one second, plus up to 0.8 s of jitter. */
 const FIRST_PAUSE = 100 * MILLISECOND;
 const LONGEST_PAUSE = SECOND;
 
 export class RetryingClient extends StoreClient {
-  private readonly patience: Nanoseconds;
+  private readonly timeout: Nanoseconds;
 
-  /** `patience`: how long an answer is waited for, connecting included. */
-  constructor(options: ClientOptions, patience: Nanoseconds) {
+  /** `timeout` limits each attempt, including connecting. */
+  constructor(options: ClientOptions, timeout: Nanoseconds) {
     super(options);
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   *request(request: Request, retrying = true): Waiting<Outcome> {
@@ -28,8 +28,8 @@ export class RetryingClient extends StoreClient {
     const deadline = sim.now + settings.retry_timeout;
     let pause = FIRST_PAUSE;
     for (;;) {
-      const patience = Math.min(this.patience, Math.max(0, deadline - sim.now));
-      const { response } = yield* this.attempt(this.base, request, patience, patience);
+      const timeout = Math.min(this.timeout, Math.max(0, deadline - sim.now));
+      const { response } = yield* this.attempt(this.base, request, timeout, timeout);
       if (response && !isTransient(response)) return response;
       this.moveTo((this.base + 1) % servers.length);
       const sleep = pause + random.integer(0, 80) * 10 * MILLISECOND;

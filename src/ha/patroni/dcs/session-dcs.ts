@@ -1,9 +1,10 @@
 /**
- * Patroni on a store with sessions: etcd v3, Consul, ZooKeeper (patroni/dcs/etcd3.py, consul.py,
- * zookeeper.py). The leader key and the member key hang on the agent's session and go with it.
+ * Patroni on a DCS with sessions: etcd v3, Consul or ZooKeeper (patroni/dcs/etcd3.py, consul.py,
+ * zookeeper.py). The leader key and member key are attached to the agent's session and expire with
+ * it.
  *
- * Left out: where the session has changed under a leader key of the agent's own, Consul and
- * ZooKeeper delete the key and create it anew in two requests; here it is one, as with etcd.
+ * Left out: when the leader's session has changed, Consul and ZooKeeper delete and recreate the key
+ * in two requests; the model uses one, as with etcd.
  */
 import type { Txn } from '../../etcd/index.ts';
 import type { ClusterView, SyncState } from '../cluster.ts';
@@ -21,8 +22,8 @@ export interface SessionDcsOptions {
   readonly view: KeyView;
   readonly name: string;
   /**
-   * A leader with a new session moves the leader key to it only while the key has its name; else it
-   * takes the key from whoever has it, as with ZooKeeper (delete, create) and in old releases.
+   * If true, a leader with a new session reattaches the leader key only if the key still has its
+   * name. If false, it overwrites any holder, as with ZooKeeper (delete, create) and old releases.
    */
   readonly comparesLeaderKey: boolean;
 }
@@ -73,7 +74,7 @@ export class SessionDcs implements Dcs {
     return (yield* this.view.read()) ? this.view.keys.view() : null;
   }
 
-  /** etcd3.py:_update_leader, then `/status` where it changed. */
+  /** etcd3.py:_update_leader, then writes `/status` if it has changed. */
   *updateLeader(view: ClusterView | null, status: string | null) {
     if (!(yield* this.session.refresh(true))) return 'failed' as const;
     if (view?.leader?.session !== String(this.session.id)) {
@@ -87,7 +88,7 @@ export class SessionDcs implements Dcs {
     return 'renewed' as const;
   }
 
-  /** A session that is gone is replaced, and the key tried for once more. */
+  /** If the session has expired, creates a new one and tries once more. */
   *attemptToAcquireLeader(): Waiting<boolean | 'failed'> {
     if (!(yield* this.session.refresh())) return 'failed';
     const created = yield* this.createLeader();
@@ -119,7 +120,7 @@ export class SessionDcs implements Dcs {
     return this.keys.put(SYNC, JSON.stringify(sync), unlessChanged ? { unchangedSince } : {});
   }
 
-  /** Tried once, but for the request of an operator, who waits for it. */
+  /** Writes a key without retries, except `/failover`, for which an operator is waiting. */
   write(key: PlainKey, value: string): Waiting<boolean | 'failed'> {
     return this.keys.put(key, value, { retrying: key === FAILOVER });
   }
@@ -128,7 +129,9 @@ export class SessionDcs implements Dcs {
     return this.keys.delete(FAILOVER);
   }
 
-  /** The session is a new one: the key is moved to it while it still has my name, or made anew. */
+  /**
+   * Attaches the leader key to a new session if it still has this member's name, or recreates it.
+   */
   private *takeOverKey(view: ClusterView | null): Waiting<boolean | 'failed'> {
     if (!this.comparesLeaderKey) {
       if (view?.leader?.name !== this.name) return false;
@@ -152,7 +155,7 @@ export class SessionDcs implements Dcs {
     return answer.succeeded || (nested?.type === 'txn' && nested.succeeded);
   }
 
-  /** The session, if there is one, for a key that goes with it. */
+  /** Put options that attach a key to the current session, if there is one. */
   private get lease(): PutOptions {
     return this.session.id === null ? {} : { lease: this.session.id };
   }

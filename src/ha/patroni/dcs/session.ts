@@ -1,6 +1,6 @@
 /**
- * What the leader key and the member key of an agent hang on: etcd's lease, Consul's session,
- * ZooKeeper's session. It goes when nobody keeps it alive, and the keys go with it.
+ * The etcd lease, Consul session or ZooKeeper session that an agent's leader key and member key are
+ * attached to. Unless it is kept alive, it expires and the keys are deleted.
  */
 import {
   type Nanoseconds,
@@ -14,7 +14,7 @@ import type { StoreClient } from './client.ts';
 import type { Waiting } from './dcs.ts';
 
 export abstract class Session {
-  /** Null: there is none, or the store has said that it is gone. */
+  /** Null if there is no session, or the DCS has reported it expired. */
   id: LeaseId | null;
   protected readonly client: StoreClient;
   private readonly ttlSeconds: number;
@@ -25,14 +25,14 @@ export abstract class Session {
     this.id = id;
   }
 
-  /** The agent runs from now on. */
+  /** Called when the agent starts. */
   abstract start(): void;
-  /** A new cycle of the agent's loop begins. */
+  /** Called at the start of each HA cycle. */
   abstract newCycle(): void;
-  /** Makes sure that there is one; false: nobody answers. */
+  /** Ensures that a session exists. Returns false if the DCS does not reply. */
   abstract refresh(force?: boolean): Waiting<boolean>;
 
-  /** Keeps it alive, or gets a new one; false: nobody answers. */
+  /** Renews the session or creates a new one. Returns false if the DCS does not reply. */
   protected *renew(): Waiting<boolean> {
     if (this.id !== null) {
       const answer = yield* this.client.request({ type: 'lease-keepalive', id: this.id });
@@ -49,10 +49,10 @@ export abstract class Session {
   }
 }
 
-/** Kept alive by the agent's loop (etcd3.py:_do_refresh_lease, consul.py). */
+/** A session kept alive by the HA loop (etcd3.py:_do_refresh_lease, consul.py). */
 export class LoopSession extends Session {
   private lastRefresh: Nanoseconds = -1;
-  /** Else only when loop_wait has passed since: a standby's in every other cycle. */
+  /** If false, refresh only after loop_wait, which on a standby is every other cycle. */
   private readonly inEachCycle: boolean;
 
   constructor(client: StoreClient, ttl: Nanoseconds, id: LeaseId, inEachCycle: boolean) {
@@ -79,8 +79,8 @@ export class LoopSession extends Session {
 }
 
 /**
- * Kept alive by whatever the agent asks, and by kazoo's thread beside its loop: a ping when nothing
- * has been asked for half the read time-out, which Patroni sets to loop_wait less 2 s
+ * A session kept alive by any request and by kazoo's background thread. The thread pings after
+ * being idle for half the read timeout, which Patroni sets to loop_wait minus 2 s
  * (zookeeper.py:_kazoo_connect).
  */
 export class PingedSession extends Session {
@@ -116,7 +116,7 @@ export class PingedSession extends Session {
   }
 }
 
-/** How long kazoo waits for a sign of life under Patroni before it connects elsewhere. */
+/** How long kazoo, as configured by Patroni, waits for a reply before reconnecting elsewhere. */
 export function readTimeout(loopWait: Nanoseconds): Nanoseconds {
   return Math.max(loopWait - 2 * SECOND, 2 * SECOND);
 }

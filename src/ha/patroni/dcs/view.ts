@@ -8,12 +8,12 @@ export interface KeyView {
   readonly keys: KeyCache;
   /** Fired when the agent's next cycle is to begin at once. */
   readonly changed: WakeUp;
-  /** The agent runs from now on. */
+  /** Called when the agent starts. */
   start(): void;
-  /** It has been started anew, and knows nothing. */
+  /** Discards the known keys after an agent restart. */
   reset(): void;
   /** Brings the keys up to date; false if that fails within retry_timeout. */
   read(): Waiting<boolean>;
-  /** A write was refused: what is known may be old. */
+  /** Marks the keys as possibly stale, after a rejected write. */
   distrust(): void;
 }

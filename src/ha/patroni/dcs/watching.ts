@@ -1,34 +1,34 @@
-/** A connection through which a member of a store tells what happens to its keys. */
+/** A watch: a connection over which a DCS member streams key changes. */
 import { connect, Endpoint, LINUX_SOCKET, type Packet } from '../../../hardware/tcp.ts';
 import { Mailbox, type Nanoseconds, SECOND } from '../../../kernel/index.ts';
 import type { Response, Watch, WatchEvent } from '../../etcd/index.ts';
 import type { StoreClient } from './client.ts';
 import type { Waiting } from './dcs.ts';
 
-/** Connects to the member last used; null if that does not come about within retry_timeout. */
+/** Opens a watch on the member last used. Returns null if that fails within retry_timeout. */
 export function* openWatch(client: StoreClient, watch: Watch): Waiting<Endpoint<Response> | null> {
   const { network, host, settings } = client.options;
   const { server } = client;
-  const patience = settings.loop_wait + settings.retry_timeout;
+  const timeout = settings.loop_wait + settings.retry_timeout;
   const inbox = new Mailbox<Packet<Response>>(network.sim);
-  const endpoint = new Endpoint(host, inbox, keepaliveWithin(settings.ttl, patience));
+  const endpoint = new Endpoint(host, inbox, keepaliveWithin(settings.ttl, timeout));
   const deadline = network.sim.now + settings.retry_timeout;
   const listener = () => server.watchListener(watch);
   const opened = yield* connect(network, endpoint, server.host, listener, deadline);
   return typeof opened === 'string' ? null : opened;
 }
 
-/** Hands over each event until the connection ends. */
+/** Passes each event to `onEvent` until the connection closes. */
 export function* followWatch(
   endpoint: Endpoint<Response>,
-  heard: (event: WatchEvent) => void,
+  onEvent: (event: WatchEvent) => void,
 ): Waiting<void> {
   for (;;) {
     const packet = endpoint.inbox.take();
     if (packet === undefined) yield endpoint.inbox.receive();
     else if (packet.ending || packet.message!.type === 'error') return;
     else if (packet.message!.type === 'watch-events') {
-      for (const event of packet.message!.events) heard(event);
+      for (const event of packet.message!.events) onEvent(event);
     }
   }
 }
