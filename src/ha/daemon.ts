@@ -9,10 +9,10 @@ export class Daemon {
   readonly host: Host;
   readonly group: ProcessGroup;
   isRunning = true;
-  private readonly main: (begins: 'in service' | 'anew') => Process;
+  private readonly main: (begins: 'in service' | 'restart') => Process;
 
   /** The run begins: it has been running for long. */
-  constructor(host: Host, main: (begins: 'in service' | 'anew') => Process) {
+  constructor(host: Host, main: (begins: 'in service' | 'restart') => Process) {
     this.host = host;
     this.group = host.newGroup();
     this.main = main;
@@ -26,7 +26,7 @@ export class Daemon {
   start(): void {
     if (this.isRunning || this.host.state === 'off') return;
     this.isRunning = true;
-    this.host.spawn(this.main('anew'), this.group);
+    this.host.spawn(this.main('restart'), this.group);
   }
 
   /** SIGKILL; what it was doing to a server beside it is left half done. */

@@ -59,10 +59,10 @@ export class HostManager implements Service<Instance, Answer> {
     return isUp;
   }
 
-  private *run(begins: 'in service' | 'anew'): Process {
+  private *run(begins: 'in service' | 'restart'): Process {
     const { server, changed } = this.instance;
     this.isBusy = false;
-    if (begins === 'anew') this.writer = null;
+    if (begins === 'restart') this.writer = null;
     for (;;) {
       if (!server.isRunning) yield server.context.sim.hold(RESTART_PAUSE);
       if (!server.isRunning) this.mend();

@@ -98,7 +98,7 @@ export class InstanceManager implements Service<null, InstanceStatus | null> {
     });
   }
 
-  start(begins: 'in service' | 'anew'): void {
+  start(begins: 'in service' | 'restart'): void {
     this.listening = true;
     this.isTerminating = this.isRestarting = false;
     this.host.spawn(this.run(begins), this.group);
@@ -147,9 +147,9 @@ export class InstanceManager implements Service<null, InstanceStatus | null> {
     return isAlive(isPrimary, reachesApiServer, reachesOthers);
   }
 
-  private *run(begins: 'in service' | 'anew'): Process {
+  private *run(begins: 'in service' | 'restart'): Process {
     const { informer, host, group, lease } = this;
-    if (begins === 'anew') yield* this.startPostgres();
+    if (begins === 'restart') yield* this.startPostgres();
     host.spawn(informer.run(), group);
     host.spawn(this.supervise(), group);
     if (this.slots)

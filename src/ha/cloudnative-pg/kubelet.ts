@@ -60,7 +60,7 @@ export class Kubelet {
     this.daemon = new Daemon(this.host, (begins) => this.run(begins));
   }
 
-  private *run(begins: 'in service' | 'anew'): Process {
+  private *run(begins: 'in service' | 'restart'): Process {
     const { sim } = this.network;
     const { host, manager } = this;
     const { group } = this.daemon;
@@ -79,13 +79,13 @@ export class Kubelet {
       yield sim.hold(this.backOff + CONTAINER_START_TIME);
       this.backOff = Math.min(LONGEST_BACK_OFF, Math.max(FIRST_BACK_OFF, 2 * this.backOff));
       this.startedAt = sim.now;
-      manager.start('anew');
+      manager.start('restart');
     }
   }
 
   /** A random offset within `period` for a kubelet that was already running; 0 after a boot. */
-  private phase(begins: 'in service' | 'anew', period: Nanoseconds): Nanoseconds {
-    return begins === 'anew' ? 0 : Math.round(this.random.uniform() * period);
+  private phase(begins: 'in service' | 'restart', period: Nanoseconds): Nanoseconds {
+    return begins === 'restart' ? 0 : Math.round(this.random.uniform() * period);
   }
 
   /** Sends heartbeats. Each also restores the pod's readiness if the node controller changed it. */

@@ -72,7 +72,7 @@ export class Keeper {
     this.news.fire();
   }
 
-  private *run(begins: 'in service' | 'anew'): Process {
+  private *run(begins: 'in service' | 'restart'): Process {
     const { sim } = this.network;
     const { host, name } = this.instance.server;
     this.isSupervised = begins === 'in service';

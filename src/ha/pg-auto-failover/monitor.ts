@@ -184,7 +184,7 @@ export class Monitor implements Service<Report, Instruction> {
   }
 
   /** What it knew of the nodes' health it has to find out anew after a restart. */
-  private *checkHealth(begins: 'in service' | 'anew'): Process {
+  private *checkHealth(begins: 'in service' | 'restart'): Process {
     const { sim } = this.network;
     const { health_check_period: period } = this.options.settings;
     if (begins === 'in service') {

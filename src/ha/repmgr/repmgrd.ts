@@ -50,7 +50,7 @@ export class Repmgrd {
     node.daemon = this.daemon;
   }
 
-  private *run(begins: 'in service' | 'anew'): Process {
+  private *run(begins: 'in service' | 'restart'): Process {
     const { sim } = this.cluster.network;
     const { monitor_interval_secs: interval } = this.cluster.settings;
     this.isDegraded = false;
