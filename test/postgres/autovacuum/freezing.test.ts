@@ -21,7 +21,7 @@ function aged(age: number, more: { version?: number; settings?: object; frozen?:
 const age = ({ server, catalog }: Bench) =>
   server.procArray.array.nextXid - catalog[0]!.relfrozenxid;
 
-describe('mechanisms 6.6: what happens at which age', () => {
+describe('wraparound measures by xid age', () => {
   test.each([
     ['50 M: old tuples are frozen, if the page is visited', 51 * M, 'none'],
     ['150 M: the next vacuum is aggressive', 151 * M, 'aggressive'],
@@ -50,7 +50,7 @@ describe('mechanisms 6.6: what happens at which age', () => {
     expect(age(bench) < 1000).toBe(forced === 1);
   });
 
-  test('200 M with autovacuum off: each 65,536th id calls for a worker', () => {
+  test('200 M with autovacuum off: every 65,536th xid starts a worker', () => {
     const bench = aged(200 * M + 1, { settings: { autovacuum: false } });
     const to = Math.ceil(bench.server.procArray.array.nextXid / 65_536) * 65_536;
     let started = 0;
@@ -86,7 +86,7 @@ describe('mechanisms 6.6: what happens at which age', () => {
     expect(age(bench)).toBeLessThan(51 * M);
   });
 
-  test('a held horizon: forced vacuums come and the age stays', () => {
+  test('with a held horizon, forced vacuums run but the age does not fall', () => {
     const bench = aged(0);
     bench.idleInTransaction();
     const { array } = bench.server.procArray;

@@ -89,14 +89,14 @@ describe('an idle transaction, against PostgreSQL 15.18', () => {
     expect(grown).toBeLessThan(0.01 * at(control, 15)[1]);
   });
 
-  test('autovacuum comes every second, in vain; without the transaction a few times in all', () => {
+  test('autovacuum runs in vain every second, but only a few times without the transaction', () => {
     const inVain = at(rows, 45)[5] - at(rows, 20)[5];
     expect(inVain).toBeGreaterThanOrEqual(23);
     expect(30 - 6).toBeGreaterThanOrEqual(23);
     expect(at(control, 60)[5]).toBeLessThanOrEqual(8);
   });
 
-  test('dead rows without it stay under the threshold and what comes in one naptime', () => {
+  test('without it, dead rows stay below the threshold plus one naptime of updates', () => {
     for (const [second, , dead] of control) {
       expect(dead, `at ${second} s`).toBeLessThan(50 + 0.02 * 100_000 + 1300);
     }

@@ -18,8 +18,8 @@ function watch(plan: BenchPlan) {
 const starts = (workers: readonly [number, number][]) =>
   workers.filter(([, count], i) => count > (workers[i - 1]?.[1] ?? 0)).map(([at]) => at);
 
-describe('mechanisms 6.3: launcher and workers', () => {
-  test('a worker every autovacuum_naptime; where the run begins, anywhere within the first', () => {
+describe('launcher and workers', () => {
+  test('starts a worker every autovacuum_naptime, the first at a random offset', () => {
     const firsts = every(1, 40).map((seed) => {
       const { bench, workers } = watch({ tables: [table(0, 100)], seed });
       bench.sim.run(400 * S);
@@ -34,7 +34,7 @@ describe('mechanisms 6.3: launcher and workers', () => {
     expect(Math.max(...firsts)).toBeLessThanOrEqual(60 * S);
   });
 
-  test('after a start the first comes a naptime later', () => {
+  test('after a server start, the first worker starts one naptime later', () => {
     const { bench, workers } = watch({ tables: [table(0, 100)] });
     bench.server.shutDownCleanly();
     workers.length = 0;
@@ -45,7 +45,7 @@ describe('mechanisms 6.3: launcher and workers', () => {
     expect(starts(workers)).toEqual([67 * S, 127 * S, 187 * S]);
   });
 
-  test('autovacuum = off: nobody comes', () => {
+  test('autovacuum = off starts no worker', () => {
     const { bench, workers } = watch({ tables: [table(0, 100)], settings: { autovacuum: false } });
     bench.change(0, 'delete', every(1, 100));
     bench.sim.run(1000 * S);
@@ -101,7 +101,7 @@ describe('mechanisms 6.3: launcher and workers', () => {
   });
 });
 
-describe('mechanisms 6.4: adding workers does not add I/O budget', () => {
+describe('adding workers does not add I/O budget', () => {
   test('three workers together are as slow as one after the other', () => {
     const spent = every(1, 3).map((extra) => {
       const count = extra + 1;
@@ -124,7 +124,7 @@ describe('mechanisms 6.4: adding workers does not add I/O budget', () => {
   });
 });
 
-describe('mechanisms 6.5: who has to give way', () => {
+describe('lock conflicts', () => {
   const plan: BenchPlan = {
     tables: [table(0, 61_000)],
     settings: { autovacuum_naptime: S, autovacuum_vacuum_cost_delay: 100_000_000 },
@@ -166,7 +166,7 @@ describe('mechanisms 6.5: who has to give way', () => {
     expect(ended.map(([, , done]) => done)).toEqual([1]);
   });
 
-  test('one against wraparound yields to nobody', () => {
+  test('an anti-wraparound vacuum is not cancelled', () => {
     const { bench, began, ended } = watch({
       ...plan,
       tables: [table(0, 61_000, { isFrozen: false })],
@@ -190,7 +190,7 @@ describe('mechanisms 6.5: who has to give way', () => {
     expect(granted).toBeGreaterThan(4 * S);
   });
 
-  test('only one against wraparound waits for its lock; others leave the table for later', () => {
+  test('only an anti-wraparound vacuum waits for its lock; others skip the table', () => {
     for (const [nextXid, waits] of [
       [200_000_100, true],
       [1000, false],

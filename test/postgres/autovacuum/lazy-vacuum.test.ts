@@ -24,7 +24,7 @@ describe('against PostgreSQL 15.18: buffer usage of VACUUM VERBOSE', () => {
    * The kernel reads ahead: of a table that was in no cache, 65,902 pages and 10,970 of its index,
    * of which 20,000 were read twice, the drive was asked 4,422 times (/proc/diskstats).
    */
-  test('a cold table takes one request to the disk for some 17 pages', () => {
+  test('a cold table takes one disk request per 17 pages or so', () => {
     const cold = { buffers: 'cold', osCache: 'cold' } as const;
     const sharedBuffersBytes = 4 << 20;
     const bench = new Bench({ tables: [table(0, 400_000)], start: cold, sharedBuffersBytes });
@@ -53,14 +53,14 @@ describe('ANALYZE of a table that is in no cache', () => {
     return bench.statistics[0]!.lastAnalyze - bench.statistics[0]!.lastVacuum;
   }
 
-  test('from 14 on maintenance_io_concurrency pages are on their way at a time', () => {
+  test('since 14, maintenance_io_concurrency pages are prefetched at a time', () => {
     const one = duration(15, 0);
     expect(duration(13, 10)).toBe(one);
     expect(duration(15, 10)).toBeLessThan(one / 3);
   });
 });
 
-describe('mechanisms 6.4: cost throttle', () => {
+describe('cost throttle', () => {
   const rows = 400_000;
   const limited = (version: number, settings = {}, more = {}) =>
     new Bench({

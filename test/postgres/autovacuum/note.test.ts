@@ -11,7 +11,7 @@ function report(duration: number, found: Partial<VacuumReport['summary']> = {}):
   return { ...kind, outcome: 'done', duration, summary } as VacuumReport;
 }
 
-test('what a vacuum did is told in the words of its log, unless it was nothing', () => {
+test('a vacuum is noted in the wording of the Postgres log, unless it did nothing', () => {
   const table = { definition: { name: 't' } } as Table;
   const held = report(1.26 * MILLISECOND, { recentlyDead: 7 });
   expect(vacuumNote(table, held, true, 'slot s, since 1.000 s')).toBe(

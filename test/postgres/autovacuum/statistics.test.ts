@@ -9,8 +9,8 @@ function estimate(before: number, { scannedPages, liveTuples }: VacuumSummary): 
   return Math.floor((before / 164) * (164 - scannedPages) + liveTuples + 0.5);
 }
 
-describe('mechanisms 6.3: the counters that autovacuum reads', () => {
-  test('what commits and what rolls back (AtEOXact_PgStat_Relations)', () => {
+describe('the counters that autovacuum reads', () => {
+  test('count commits and rollbacks (AtEOXact_PgStat_Relations)', () => {
     const bench = new Bench({ tables: [table(0, 10_000)], settings: OFF });
     const counters = bench.statistics[0]!;
     bench.change(0, 'update', every(100, 10_000));
@@ -27,7 +27,7 @@ describe('mechanisms 6.3: the counters that autovacuum reads', () => {
     expect(counters.deadTuples).toBe(bench.heap(0).deadInStatistics);
   });
 
-  test('queries that prune take away what they removed, but not the stubs', () => {
+  test('on-access pruning subtracts removed versions, but not dead line pointers', () => {
     const bench = new Bench({ tables: [table(0, 10_000, { fillfactor: 50 })], settings: OFF });
     for (let round = 0; round < 200; round++) bench.change(0, 'update', [5]);
     const counters = bench.statistics[0]!;
@@ -60,7 +60,7 @@ describe('mechanisms 6.3: the counters that autovacuum reads', () => {
     ]);
   });
 
-  test('a bypassed index leaves stubs that nobody counts but ANALYZE', () => {
+  test('only ANALYZE counts the dead line pointers left by an index bypass', () => {
     const bench = new Bench({ tables: [table(0, 61_000)], settings: OFF });
     bench.change(0, 'delete', [1, 7000, 20_000]);
     expect(bench.vacuum(0).summary.isIndexBypassed).toBe(true);

@@ -30,8 +30,8 @@ function pair(options: TableOptions, plan: { settings?: object; age?: number } =
   return { bench, vacuums, took, kill };
 }
 
-describe('6.3, 6.4, 6.6: what storage parameters of a table change', () => {
-  test('6.3: threshold and scale factor of its own', () => {
+describe('table storage parameters', () => {
+  test('threshold and scale factor override the server settings', () => {
     const { bench, vacuums, kill } = pair({
       autovacuum_vacuum_scale_factor: 0,
       autovacuum_vacuum_threshold: 500,
@@ -45,7 +45,7 @@ describe('6.3, 6.4, 6.6: what storage parameters of a table change', () => {
     expect(vacuums).toEqual([1, 0]);
   });
 
-  test('6.3: autovacuum_enabled = off, up to the forced one', () => {
+  test('autovacuum_enabled = off prevents all but anti-wraparound vacuums', () => {
     const off = { autovacuum_enabled: false };
     const { bench, vacuums, kill } = pair(off);
     kill(30_000);
@@ -57,7 +57,7 @@ describe('6.3, 6.4, 6.6: what storage parameters of a table change', () => {
     expect(old.vacuums[0]).toBe(1);
   });
 
-  test('6.6: autovacuum_freeze_max_age of its own can only be less', () => {
+  test('autovacuum_freeze_max_age can only lower the server setting', () => {
     const forced = (age: number, own: number, more: TableOptions = {}) => {
       const options = { autovacuum_freeze_max_age: own * M, ...more };
       const { bench, vacuums } = pair(options, { age: age * M });
@@ -72,7 +72,7 @@ describe('6.3, 6.4, 6.6: what storage parameters of a table change', () => {
     expect(forced(101, 100)).toBe(20);
   });
 
-  test('6.4: a delay of its own, and no share of the others’ budget', () => {
+  test('a table with a cost delay does not share the cost budget', () => {
     const settings = { autovacuum_vacuum_cost_delay: 20_000_000 };
     const alone = pair({ autovacuum_enabled: false }, { settings });
     alone.kill(30_000);
@@ -88,7 +88,7 @@ describe('6.3, 6.4, 6.6: what storage parameters of a table change', () => {
     expect(free.took[0]!).toBeLessThan(free.took[1]! / 5);
   });
 
-  test('6.4: a limit of its own', () => {
+  test('a cost limit overrides the server setting', () => {
     const settings = { autovacuum_vacuum_cost_delay: 20_000_000 };
     const { bench, took, kill } = pair({ autovacuum_vacuum_cost_limit: 1000 }, { settings });
     kill(30_000);
@@ -97,7 +97,7 @@ describe('6.3, 6.4, 6.6: what storage parameters of a table change', () => {
     expect(took[1]! / took[0]!).toBeLessThan(5);
   });
 
-  test('6.5: vacuum_truncate = off leaves the empty tail', () => {
+  test('vacuum_truncate = off leaves the empty tail', () => {
     const { bench, vacuums } = pair({ vacuum_truncate: false });
     for (const index of [0, 1]) bench.change(index, 'delete', every(1, ROWS));
     bench.sim.run(60 * S);

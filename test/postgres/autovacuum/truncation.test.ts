@@ -17,7 +17,7 @@ function emptied(tail: number, version = 15, more = {}) {
   return bench;
 }
 
-describe('mechanisms 6.5: truncation of the empty tail', () => {
+describe('truncation of the empty tail', () => {
   test.each([
     [620, 0],
     [625, 625],
@@ -33,7 +33,7 @@ describe('mechanisms 6.5: truncation of the empty tail', () => {
     expect(pool.find(last) < 0, `file ${file}`).toBe(cut > 0);
   });
 
-  test('the id that its lock needs is over with the vacuum, also if ANALYZE comes next', () => {
+  test('the xid taken for the lock ends with the vacuum, even if ANALYZE follows', () => {
     const bench = emptied(1000);
     const { array } = bench.server.procArray;
     const first = array.nextXid;
@@ -49,7 +49,7 @@ describe('mechanisms 6.5: truncation of the empty tail', () => {
     expect(emptied(4000, 18).vacuum(0).summary.pagesCut).toBe(4000);
   });
 
-  test('a reader keeps the lock from it: asked for every 50 ms for 5 s, then given up', () => {
+  test('with a reader holding the table, tries the lock every 50 ms and gives up after 5 s', () => {
     const bench = emptied(4000);
     expect(bench.server.locks.lockRelation(bench.locker(), 0, 1)).toBe('granted');
     const report = bench.vacuum(0);
@@ -62,7 +62,7 @@ describe('mechanisms 6.5: truncation of the empty tail', () => {
     expect(bench.statistics[0]!.vacuums).toBe(1);
   });
 
-  test('a reader who leaves in time: the next poll has the lock', () => {
+  test('if the reader finishes in time, the next poll gets the lock', () => {
     const bench = emptied(4000);
     const { locks } = bench.server;
     const reader = bench.locker();
@@ -79,7 +79,7 @@ describe('mechanisms 6.5: truncation of the empty tail', () => {
     expect(report.duration / MS).toBeLessThan(2600);
   });
 
-  test('somebody waits: looked for every 20 ms, what was seen is cut, then all goes on', () => {
+  test('checks for waiters every 20 ms, truncates what it has scanned, then resumes', () => {
     const start = { buffers: 'cold', osCache: 'cold' } as const;
     const bench = emptied(8000, 15, { start, sharedBuffersBytes: 16 << 20 });
     const { locks } = bench.server;

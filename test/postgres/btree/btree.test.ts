@@ -47,7 +47,7 @@ function* scattered(n: number, name: string) {
   for (let i = 0; i < n; i++) yield random.integer(0, 1e12);
 }
 
-describe('P8.4: fill by order of insertion', () => {
+describe('leaf fill by insertion order', () => {
   test('ascending keys leave leaves 90 % full: 2,733 for a million', () => {
     const { tree, kinds, bytes } = grow(INDEX, ascending(1_000_000));
     // PostgreSQL 15.18: 2745 pages, level 2, root 412.
@@ -60,7 +60,7 @@ describe('P8.4: fill by order of insertion', () => {
     expect([...bytes.get('Btree/NEWROOT')!]).toEqual([90, 122]);
   });
 
-  test('100,000 ascending keys: the splits of the real one', () => {
+  test('100,000 ascending keys split as they do in PostgreSQL', () => {
     const { tree, kinds } = grow(INDEX, ascending(100_000));
     expect(tree.pages).toBe(276);
     expect(Object.fromEntries(kinds)).toEqual({
@@ -84,7 +84,7 @@ describe('P8.4: fill by order of insertion', () => {
     expect(Math.abs(tree.pages / pages - 1)).toBeLessThan(0.07);
   });
 
-  test('random keys settle at ln 2 of a page (Yao), in the mean over sizes', () => {
+  test('random keys fill leaves to ln 2 (Yao), averaged over sizes', () => {
     const tree = new BTree({ ...INDEX, keyBytes: 16, keysAreRandom: true }, 0);
     let shares = 0;
     let samples = 0;
@@ -139,7 +139,7 @@ describe('new versions of rows', () => {
     expect(churn(13, 100, 40_000).tree.pages).toBeGreaterThan(500);
   });
 
-  test('what an aborted transaction had ended lives again, on whichever half of a split', () => {
+  test('an abort revives the entries it ended, on either half of a split', () => {
     const tree = new BTree(INDEX, 1000);
     for (let key = 0; key < 100; key++) {
       tree.markDead(key, 7);
@@ -150,7 +150,7 @@ describe('new versions of rows', () => {
     expect(tree.deadEntries).toBe(0);
   });
 
-  test('entries that scans have marked make room in any version', () => {
+  test('entries marked dead by scans free space in every version', () => {
     const tree = new BTree({ ...INDEX, version: 13 }, 100_000);
     for (let i = 0; i < 5000; i++) {
       tree.markDead(500, i);
@@ -161,7 +161,7 @@ describe('new versions of rows', () => {
     expect(tree.entries + tree.removed).toBe(105_000);
   });
 
-  test('deduplication: little for two versions of a row, much for many rows of a key', () => {
+  test('deduplication saves little for two versions of a row, much for many duplicates', () => {
     expect(deduplicated(100, 100, 4)).toEqual({ bytes: 2000, postingLists: 0 });
     const pairs = deduplicated(366, 406, 4);
     expect(pairs.bytes).toBeGreaterThan(406 * 20 - 40 * 8);
@@ -184,8 +184,8 @@ describe('new versions of rows', () => {
   });
 });
 
-describe('the way down', () => {
-  test('one page of each level, root first; D43: ten billion rows have five levels', () => {
+describe('descent', () => {
+  test('reads one page per level, root first; ten billion rows need five levels', () => {
     expect(new BTree(INDEX, 1_000_000).descend(999_999)).toEqual([290, 2570, 2744]);
     expect(new BTree(INDEX, 100_000).descend(0)).toEqual([3, 1]);
     const lengths = [1e7, 1e8, 1e9, 1e10].map((rows) => new BTree(INDEX, rows).descend(7).length);

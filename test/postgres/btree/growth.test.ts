@@ -19,7 +19,7 @@ function index(relation: number, rowsPerKey: number): TableIndexDefinition {
   return { ...primaryKey(4), ...order, name: NAMES[relation - 2]!, relation, rowsPerKey };
 }
 
-test('inserts: few new keys come with many rows, in all versions', () => {
+test('page counts after inserts match PostgreSQL in all versions', () => {
   // as above, 12,000 rows more by INSERT ... SELECT: id, h, st and cust
   const measured = [62, 80, 23, 25];
   const indexes = [primaryKey(4), index(3, 1), index(4, 2500), index(5, 100)];
@@ -34,7 +34,7 @@ test('inserts: few new keys come with many rows, in all versions', () => {
   }
 });
 
-test('inserts into an index of few values: each value has one page that takes them', () => {
+test('in an index of few values, each value has one page that takes its inserts', () => {
   // 500,000 rows, a checkpoint, 1000 INSERTs: leaves with an image in 13.23 (in 18.6 h had 732)
   const measured = { h: 699, st: 13, cust: 394 };
   const table = new Table({
@@ -128,7 +128,7 @@ test.each([
   }
 });
 
-test('an index on the time of the last change grows at its end, with vacuums too', () => {
+test('an index on a last-modified time grows at its end, even with vacuum', () => {
   // 13.23 and 18.6: 10,000 rows, rounds of 3000 `SET u = clock_timestamp()` and VACUUM; pages on u
   const table = new Table({
     ...{ name: 'ua', relation: 1, rows: 10_000, tupleBytes: 117, fillfactor: 100, version: 18 },

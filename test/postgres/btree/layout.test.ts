@@ -27,7 +27,7 @@ test('366 rows a leaf and 284 children a page for keys of up to 8 bytes', () => 
   ]);
 });
 
-test('P4.5: primary keys of 2 million rows have 42.7 MB as bigint and 59.7 MB as uuid', () => {
+test('primary keys of 2 million rows take 42.7 MB as bigint and 59.7 MB as uuid', () => {
   const megabytes = (keyBytes: number) => {
     const tree = new BuiltTree(2_000_000, keyBytes, 90, 1);
     return (tree.pages * 8192) / (1 << 20);
@@ -43,7 +43,7 @@ test('blocks of inner pages, as pageinspect shows them for a million rows', () =
   expect(tree.blockOf(2, 0)).toBe(290);
 });
 
-test('every block of a tree is one page of it', () => {
+test('every block of a tree belongs to exactly one page', () => {
   for (const rows of [1, 367, 104_000, 300_000]) {
     const tree = new BuiltTree(rows, 4, 90, 1);
     const blocks = tree.counts.flatMap((count, level) =>

@@ -18,7 +18,7 @@ function prefetchIn(scan: prefetch.ScanKind, version: number): prefetch.Prefetch
   });
 }
 
-describe('1.5 below the pool', () => {
+describe('I/O below the pool', () => {
   test('writeback hints: checkpointer every 32 pages, bgwriter 64, backends none', () => {
     expect(prefetch.FLUSH_AFTER_PAGES).toEqual({ checkpointer: 32, bgwriter: 64, backend: 0 });
   });
@@ -68,7 +68,7 @@ describe('1.5 below the pool', () => {
     expect(methods('recovery')).toEqual([none, none, advice, advice, advice, advice]);
   });
 
-  test('advice goes to the limit beyond the page at hand; an index scan orders one page', () => {
+  test('fadvise runs the limit ahead of the current page; an index scan reads one page', () => {
     expect(prefetchIn('bitmap heap', 15).concurrency).toBe(2);
     expect(prefetchIn('recovery', 15).concurrency).toBe(11);
     expect(prefetchIn('index', 18)).toMatchObject({ concurrency: 1, combine: 1 });
@@ -98,7 +98,7 @@ describe('1.5 below the pool', () => {
   });
 });
 
-describe('1.6 hint bits and checksums', () => {
+describe('hint bits and checksums', () => {
   const settings = { hintsAreLogged: true, inRecovery: false, fullPageWrites: true, redoLsn: 500 };
 
   /** A clean page whose LSN is as given. */

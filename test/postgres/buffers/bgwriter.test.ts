@@ -49,8 +49,8 @@ function poolLike(size: number, start: Partial<Swept> = {}) {
 
 const counts = ({ scanned, reusable, writes }: CleaningCycle) => [scanned, reusable, writes.length];
 
-describe('1.4 background writer', () => {
-  test('the first two cycles of an empty pool, by hand', () => {
+describe('background writer', () => {
+  test('the first two cycles of an empty pool match a hand calculation', () => {
     const { pool } = poolLike(SIZE);
     const writer = new BackgroundWriter();
     // needed = 16384 / (120000 / 200) = 27, none ahead; density 10 + (1 - 10) / 16
@@ -61,7 +61,7 @@ describe('1.4 background writer', () => {
     expect(writer.density).toBe(8.91015625);
   });
 
-  test('density follows hand movement per allocation by a sixteenth, then the own scan', () => {
+  test('density moves a sixteenth towards the rate of the hand, then of its own scan', () => {
     const { pool, state } = poolLike(SIZE, { reusable: (buffer) => buffer % 4 === 0 });
     const writer = new BackgroundWriter();
     writer.cycle(pool, { ...DEFAULTS, bgwriter_lru_multiplier: 0 });
@@ -157,7 +157,7 @@ describe('1.4 background writer', () => {
     expect(cycles.slice(0, -1).every(({ hibernation }) => hibernation === 0)).toBe(true);
   });
 
-  test('one allocation is enough to end the row of idle cycles', () => {
+  test('one allocation ends a run of idle cycles', () => {
     const { pool, state } = poolLike(SIZE, { reusable: () => false });
     const writer = new BackgroundWriter();
     expect(writer.cycle(pool, DEFAULTS).scanned).toBe(SIZE); // nothing reusable: the whole pool

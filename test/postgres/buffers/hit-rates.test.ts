@@ -15,7 +15,7 @@ function hitShare(size: number, discard: number, count: number, draw: () => numb
 }
 
 /** Johnson, Shasha, "2Q", VLDB 1994, table 4. */
-describe('P9.1: 50,000 pages, F(i) = (i/N)^0.5, a million references from an empty cache', () => {
+describe('50,000 pages, F(i) = (i/N)^0.5, a million references from an empty cache', () => {
   test.each([
     [0.05, 0.105, 0.1096],
     [0.1, 0.183, 0.1893],
@@ -34,7 +34,7 @@ describe('P9.1: 50,000 pages, F(i) = (i/N)^0.5, a million references from an emp
   });
 });
 
-describe('P9.2: p(i) proportional to i^-0.5, in the steady state', () => {
+describe('p(i) proportional to i^-0.5, in the steady state', () => {
   const law = popularity.squareRootLaw(PAGES);
   const table = new popularity.AliasTable(law);
 
@@ -61,7 +61,7 @@ describe('P9.2: p(i) proportional to i^-0.5, in the steady state', () => {
  * `select abalance from pgbench_accounts where aid = :aid`; 61 rows a page with fillfactor 80, 366
  * index entries a leaf, three levels.
  */
-describe('V6: hit ratios measured on PostgreSQL 15', () => {
+describe('hit ratios measured on PostgreSQL 15', () => {
   const ROWS = 7_000_000;
   const INDEX_PAGES = Math.ceil(149.96875 * 128);
   const LEAVES = Math.ceil(ROWS / 366);

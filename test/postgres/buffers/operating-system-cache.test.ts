@@ -10,7 +10,7 @@ const page = (block: number) => pageOf(1, block);
 const blocks = (pages: readonly Page[]) => pages.map((each) => each - page(0));
 
 describe("the operating system's page cache", () => {
-  test('does what two arrays do, on 60 random traces', () => {
+  test('matches a naive two-array implementation on 60 random traces', () => {
     const random = new Random('system cache');
     let [refaults, reclaimed] = [0, 0];
     for (let trace = 0; trace < 60; trace++) {
@@ -94,7 +94,7 @@ describe("the operating system's page cache", () => {
     expect(cache.hits).toBe(35);
   });
 
-  test('what is left for it of a host', () => {
+  test('gets the host memory that Postgres and the kernel leave', () => {
     const bytes = system.pageCacheBytes({
       memoryBytes: 64e9,
       sharedBuffersBytes: 16e9,
@@ -107,7 +107,7 @@ describe("the operating system's page cache", () => {
 });
 
 describe('dirty pages', () => {
-  test('fsync of a file: all its segments, in order, and how many stretches they make', () => {
+  test('fsync writes all segments of a file in order and counts the runs', () => {
     const cache = new OperatingSystemCache(1000);
     for (const block of [7, 3, 2, 4, SEGMENT_BLOCKS, SEGMENT_BLOCKS + 1]) {
       cache.write(page(block), 0);
@@ -134,7 +134,7 @@ describe('dirty pages', () => {
     expect(cache.flush(61 * SECOND).pages).toEqual([page(1)]);
   });
 
-  test('over a tenth it writes at once, longest dirty first; over 15 % writers are held up', () => {
+  test('above 10 % dirty it writes at once, oldest first; above 15 % it throttles writers', () => {
     const cache = new OperatingSystemCache(1000);
     for (let block = 0; block < 1000; block++) cache.read(pageOf(9, block));
     for (let block = 0; block < 100; block++) cache.write(pageOf(9, block), 1);
@@ -148,7 +148,7 @@ describe('dirty pages', () => {
     expect(cache.throttlesWriters).toBe(false);
   });
 
-  test("a writer's hint writes what it names, if it is dirty still", () => {
+  test('a write-back hint writes the named pages that are still dirty', () => {
     const cache = new OperatingSystemCache(100);
     for (let block = 0; block < 50; block++) cache.read(pageOf(9, block));
     for (const block of [1, 2, 5]) cache.write(page(block), 0);

@@ -10,8 +10,8 @@ const page = fc
 
 const step = fc.record({ what: fc.constantFrom('enter', 'enter', 'take out', 'clear'), page });
 
-describe('where pages are', () => {
-  test('is what a map says, whether files are dense or scattered', () => {
+describe('the page table', () => {
+  test('agrees with a Map for dense and scattered files', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 300 }), (steps) => {
         const table = new PageTable(100);
@@ -38,7 +38,7 @@ describe('where pages are', () => {
     );
   });
 
-  test('takes memory for what is there, not for what files have', () => {
+  test('uses memory in proportion to the cached pages, not the file sizes', () => {
     const pages = 100_000;
     const dense = new PageTable(pages);
     const scattered = new PageTable(pages);

@@ -23,7 +23,7 @@ function use(pool: pools.BufferPool, block: number, count: number): void {
   while (pool.usageCount(pool.find(page(block))) < count) pool.access(page(block));
 }
 
-describe('1.1 replacement', () => {
+describe('replacement', () => {
   test('a use counts up to 5 and no further', () => {
     const pool = full(4);
     const counts = [];
@@ -57,7 +57,7 @@ describe('1.1 replacement', () => {
     expect(pool.usageCount(1)).toBe(2);
   });
 
-  test('an unpinned buffer above 0 is decremented, the hand goes on; at 0 it is the victim', () => {
+  test('the sweep decrements an unpinned buffer and moves on; at 0 it takes it', () => {
     const pool = full(4);
     use(pool, 0, 3);
     use(pool, 2, 2);
@@ -104,7 +104,7 @@ describe('1.1 replacement', () => {
     expect(taken).toEqual([5, 4, 1]); // last in, first out; then the sweep
   });
 
-  test('dropped pages that somebody has pinned stay until he lets go', () => {
+  test('dropped pages that are pinned stay until they are unpinned', () => {
     const pool = full(4);
     pool.pin(2);
     expect(pool.drop(1)).toBe(1);
@@ -164,7 +164,7 @@ describe('1.1 replacement', () => {
   });
 });
 
-describe('1.2 a page that is not cached', () => {
+describe('a page that is not cached', () => {
   test('a victim whose content lock is refused is let go, and another one is picked', () => {
     const pool = full(4);
     const first = pool.victim();
@@ -230,7 +230,7 @@ describe('1.2 a page that is not cached', () => {
     expect(pool.lsnOf(pool.find(page(0)))).toBe(0);
   });
 
-  test('others who want the page meanwhile wait for its I/O: one read in total', () => {
+  test('other backends that need the page wait for its I/O, so it is read once', () => {
     const pool = full(4);
     const mine = pool.victim();
     const theirs = pool.victim();
@@ -277,7 +277,7 @@ describe('1.2 a page that is not cached', () => {
   });
 });
 
-describe('3.2 what a checkpoint finds in the pool', () => {
+describe('what a checkpoint finds in the pool', () => {
   test('dirty permanent buffers, by file and block; unlogged ones at shutdown only', () => {
     const pool = new BufferPool(16);
     const wanted = [pageOf(9, 1), pageOf(2, 4_000_000_000), pageOf(2, 3), pageOf(9, 0)];
@@ -304,7 +304,7 @@ describe('3.2 what a checkpoint finds in the pool', () => {
   });
 });
 
-describe('a pool in service and one that crashed', () => {
+describe('a warm pool and a crashed pool', () => {
   test('warm: the hottest pages that fit, the hotter the higher their counts', () => {
     const pool = new BufferPool(600);
     pool.warm(Float64Array.from({ length: 1000 }, (_, rank) => page(rank)));

@@ -18,7 +18,7 @@ function buffersOf(kind: rings.RingKind, version: number, sharedBuffersBytes = 1
   });
 }
 
-describe('1.3 ring buffers', () => {
+describe('ring buffers', () => {
   test('sizes by version', () => {
     const versions = [13, 14, 15, 16, 17, 18];
     const kib = (kind: rings.RingKind) => versions.map((version) => 8 * buffersOf(kind, version));

@@ -43,7 +43,7 @@ function poolOf(buffers: number): (page: number) => number {
   return (page) => (pool.load(page) ? 0 : 1);
 }
 
-describe('P9.3: a cache sampled by the hash of its pages (SHARDS)', () => {
+describe('a cache sampled by page hash (SHARDS)', () => {
   const table = new AliasTable(squareRootLaw(PAGES));
 
   test('with ten thousand sampled pages the hit ratio is within 0.02, and within its error', () => {
@@ -106,7 +106,7 @@ describe('P9.3: a cache sampled by the hash of its pages (SHARDS)', () => {
     expect(Math.abs(sampled - 5000)).toBeLessThan(4 * Math.sqrt(5000));
   });
 
-  test('pages outside the sample fare as the sampled pages of their file', () => {
+  test('unsampled pages hit and miss like the sampled pages of their file', () => {
     const cache = new SampledCache({
       oneOf: 10,
       build: (scale) => poolOf(20_000 * scale),
@@ -154,7 +154,7 @@ describe('P9.3: a cache sampled by the hash of its pages (SHARDS)', () => {
     });
   });
 
-  test('neighbours are in the sample together, in stretches; one in so many of these', () => {
+  test('adjacent pages are sampled together, one run in N', () => {
     const sample = new PageSample({ oneOf: 50, levels: 2, stretch: 16, first: 0 });
     let sampled = 0;
     for (let stretch = 0; stretch < 100_000; stretch++) {
@@ -165,7 +165,7 @@ describe('P9.3: a cache sampled by the hash of its pages (SHARDS)', () => {
     expect(Math.abs(sampled - 2000)).toBeLessThan(4 * Math.sqrt(2000));
   });
 
-  test('with neighbours together and hot, the error is larger, says so, and holds', () => {
+  test('with hot adjacent pages, the reported error is larger and still holds', () => {
     let outside = 0;
     for (let n = 0; n < 40; n++) {
       const law = new AliasTable(squareRootLaw(20_000)); // neighbours are used alike
@@ -184,7 +184,7 @@ describe('P9.3: a cache sampled by the hash of its pages (SHARDS)', () => {
     expect(outside).toBeLessThanOrEqual(3); // expected 0.4
   });
 
-  test('a root page is a hit whether it is in the sample or not, and misses are as many', () => {
+  test('a root page hits and leaves the misses unchanged, whether sampled or not', () => {
     // Every access of a leaf comes after one of the root: half of all accesses are the root's.
     const full = new BufferPool(20_000);
     const misses: number[] = [];

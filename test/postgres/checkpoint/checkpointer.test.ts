@@ -29,7 +29,7 @@ function* writer(world: World, every: number, megabytes: number): Process {
   }
 }
 
-describe('checkpoints by volume (3.1)', () => {
+describe('checkpoints by volume', () => {
   test.each([
     [17, {}, 33],
     [13, {}, 42],
@@ -61,7 +61,7 @@ describe('checkpoints by volume (3.1)', () => {
   });
 });
 
-describe('checkpoints by time (3.1)', () => {
+describe('checkpoints by time', () => {
   test('300 s after the start of the last one', () => {
     const { world, checkpoints } = single(17);
     world.play(writer(world, 10 * SECOND, 200));
@@ -80,7 +80,7 @@ describe('checkpoints by time (3.1)', () => {
     expect(server.checkpointer.timed).toBe(5);
   });
 
-  test('one by request begins the time anew, one by volume too', () => {
+  test('a checkpoint by request or by WAL volume restarts the timer', () => {
     const { world, checkpoints, server } = single(17);
     world.play(writer(world, SECOND, 1000));
     world.at(100 * SECOND, () => server.checkpointer.request());

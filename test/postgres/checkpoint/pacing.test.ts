@@ -51,7 +51,7 @@ function scheduled(given: Case) {
   return { naps, end: now - startAt };
 }
 
-describe('pacing (3.3)', () => {
+describe('pacing', () => {
   test.each<Case>([
     { total: 30_000, timeout: 300 * SECOND, target: 0.9, walPerSecond: 0 },
     { total: 94_397, timeout: 30 * SECOND, target: 0.9, walPerSecond: 0 },
@@ -67,7 +67,7 @@ describe('pacing (3.3)', () => {
     expect(expected.naps.length).toBeGreaterThan(0);
   });
 
-  test('each nap makes room for total x 0.1 s / (timeout x target) pages', () => {
+  test('each sleep allows total x 0.1 s / (timeout x target) more pages', () => {
     const { naps, end } = scheduled({
       ...{ total: 27_000, timeout: 300 * SECOND, target: 0.9, walPerSecond: 0 },
     });
@@ -92,7 +92,7 @@ describe('pacing (3.3)', () => {
     expect(Math.abs(end - ((33 * 0.9) / 20) * SECOND)).toBeLessThanOrEqual(NAP);
   });
 
-  test('the start counts in whole seconds: measured 26.524 s of 27 (V5)', () => {
+  test('the start is rounded down to whole seconds: measured 26.524 s of 27', () => {
     const given = { total: 94_397, timeout: 30 * SECOND, target: 0.9, walPerSecond: 0 };
     const { end } = scheduled({ ...given, startAt: 12.476e9 });
     expect(Math.abs(end - 26.524e9)).toBeLessThanOrEqual(NAP);

@@ -51,7 +51,7 @@ function checkpoint(stage: Stage, at = SECOND): void {
   stage.world.sim.run(at + 100 * SECOND);
 }
 
-describe('steps of a checkpoint (3.2)', () => {
+describe('steps of a checkpoint', () => {
   test('it writes what was dirty when it began, and fsyncs the files', () => {
     const stage = single();
     dirty(stage, 1000);
@@ -107,7 +107,7 @@ describe('steps of a checkpoint (3.2)', () => {
     expect(server.checkpointer.redoLsn, 'back to the checkpoint before').toBe(redo);
   });
 
-  test('until its record and the control file are on disk a crash goes back', () => {
+  test('a crash before the control file is updated recovers from the previous checkpoint', () => {
     for (const fsyncs of [3, 4]) {
       const { world, server, ...rest } = single();
       world.sim.run(SECOND);
@@ -121,7 +121,7 @@ describe('steps of a checkpoint (3.2)', () => {
     }
   });
 
-  test('commits under way are waited for, in polls of 10 ms', () => {
+  test('waits for commits in progress, polling every 10 ms', () => {
     const { world, server, storage, ...rest } = single();
     world.sim.run(SECOND);
     dirty({ world, server, storage, ...rest }, 64); // as a commit does, asks for a flush of 2 ms
@@ -143,7 +143,7 @@ describe('steps of a checkpoint (3.2)', () => {
     expect(stage.server.checkpointer.requested).toBe(2);
   });
 
-  test('a loss of power takes from the system’s cache only what redo will bring back', () => {
+  test('a power failure loses only cached writes that redo restores', () => {
     for (const at of [0.5, 1.02, 1.7, 3, 5.5, 7].map((s) => Math.round(s * SECOND))) {
       const stage = single({ checkpoint_flush_after: 0 });
       const { world, server, storage } = stage;
@@ -197,7 +197,7 @@ describe('steps of a checkpoint (3.2)', () => {
   });
 });
 
-describe('restartpoints (3.4)', () => {
+describe('restartpoints', () => {
   test('at a replayed checkpoint record, by its own clock, paced', () => {
     const world = new World({ servers: [{ name: 'pg1' }, { name: 'pg2', of: 'pg1' }] });
     const stage = { world, server: world.server('pg1'), ends: [] } as unknown as Stage;
@@ -228,7 +228,7 @@ describe('restartpoints (3.4)', () => {
   });
 });
 
-describe('crash recovery (3.5)', () => {
+describe('crash recovery', () => {
   /** From the start to service after a crash with so many pages changed since the redo pointer. */
   function recovery(how: 'crash' | 'power', settings: Record<string, number | boolean | string>) {
     const stage = single(settings);
@@ -266,20 +266,20 @@ describe('crash recovery (3.5)', () => {
     expect(Math.abs(oneByOne - withImages - 1000 * FSYNC)).toBeLessThan(10 * MILLISECOND);
   });
 
-  test('prefetch keeps maintenance_io_concurrency reads on order beside the one needed', () => {
+  test('prefetch keeps maintenance_io_concurrency further reads in flight', () => {
     const withImages = recovery('power', {}).took;
     const ahead = recovery('power', { ...off, maintenance_io_concurrency: 9 }).took;
     expect(Math.abs(ahead - withImages - (1000 / 10) * FSYNC)).toBeLessThan(10 * MILLISECOND);
   });
 
-  test('after a crash of the server the system’s cache has them', () => {
+  test('after a server crash, pages come from the page cache', () => {
     const withImages = recovery('crash', {}).took;
     const without = recovery('crash', { ...off, recovery_prefetch: 'off' }).took;
     expect(without - withImages).toBeLessThan(10 * MILLISECOND);
   });
 });
 
-describe('the background writer (1.4)', () => {
+describe('the background writer', () => {
   test('at most bgwriter_lru_maxpages each bgwriter_delay; then it hibernates', () => {
     const settings = settingsOf();
     expect([settings.bgwriter_delay, settings.bgwriter_lru_maxpages]).toEqual([2e8, 100]);

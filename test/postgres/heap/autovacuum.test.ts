@@ -31,7 +31,7 @@ const TABLE: TableStatistics = {
 };
 const NOTHING = { vacuum: false, analyze: false, wraparound: false };
 
-describe('mechanisms 6.3: autovacuum triggers', () => {
+describe('autovacuum triggers', () => {
   test.each<[string, Partial<TableStatistics>, Partial<typeof NOTHING>]>([
     ['dead at the threshold', { deadTuples: 200_050 }, {}],
     ['dead above it', { deadTuples: 200_051 }, { vacuum: true }],
@@ -53,7 +53,7 @@ describe('mechanisms 6.3: autovacuum triggers', () => {
     expect(found).toEqual({ ...NOTHING, ...needs });
   });
 
-  test('with autovacuum off only wraparound starts one', () => {
+  test('with autovacuum off, only wraparound triggers a vacuum', () => {
     const off = { ...SETTINGS, autovacuum: false };
     const busy = { ...TABLE, deadTuples: 1e9, modifiedSinceAnalyze: 1e9 };
     expect(autovacuumNeeds(busy, off, 15)).toEqual(NOTHING);
@@ -61,7 +61,7 @@ describe('mechanisms 6.3: autovacuum triggers', () => {
     expect(autovacuumNeeds(old, off, 15)).toEqual({ ...NOTHING, vacuum: true, wraparound: true });
   });
 
-  test('version 18: at most 100 million dead, and inserts count by the unfrozen share', () => {
+  test('version 18 caps the threshold at 100 million and scales inserts by unfrozen pages', () => {
     const settings = { ...SETTINGS, autovacuum_vacuum_max_threshold: 100_000_000 };
     const huge = { ...TABLE, reltuples: 1e10, unfrozenShare: 0.1 };
     expect(thresholds(huge, settings, 17).dead).toBe(50 + 2e9);
@@ -75,12 +75,12 @@ describe('mechanisms 6.3: autovacuum triggers', () => {
     expect(thresholds(TABLE, settings, 15).inserted).toBe(Number.POSITIVE_INFINITY);
   });
 
-  test('the launcher goes to each database once in a naptime, at most every 100 ms', () => {
+  test('the launcher visits each database once per naptime, at most every 100 ms', () => {
     expect(launcherPauseMilliseconds(60_000, 3)).toBe(20_000);
     expect(launcherPauseMilliseconds(60_000, 1000)).toBe(100);
   });
 
-  test('danger of wraparound first, else the longest without a turn', () => {
+  test('picks a database near wraparound first, else the least recently processed', () => {
     const database = (name: string, frozenXidAge: number, lastStart: number) => ({
       ...{ name, frozenXidAge, lastStart },
     });
@@ -92,7 +92,7 @@ describe('mechanisms 6.3: autovacuum triggers', () => {
   });
 });
 
-describe('mechanisms 6.4: cost throttle', () => {
+describe('cost throttle', () => {
   const settings: cost.CostSettings = {
     vacuum_cost_page_hit: 1,
     vacuum_cost_page_miss: 2,
@@ -101,7 +101,7 @@ describe('mechanisms 6.4: cost throttle', () => {
     autovacuum_vacuum_cost_limit: -1,
   };
 
-  test('below the limit no nap; above it one in proportion, up to 4 delays', () => {
+  test('sleeps only at the limit, in proportion to the balance and at most 4 delays', () => {
     expect(cost.napFor(199, 200, 2)).toBe(0);
     expect(cost.napFor(200, 200, 2)).toBe(2);
     expect(cost.napFor(300, 200, 2)).toBe(3);
@@ -129,14 +129,14 @@ describe('mechanisms 6.4: cost throttle', () => {
     expect(slept).toBe(1000);
   });
 
-  test('workers share one budget, but for tables with a limit of their own', () => {
+  test('workers share one budget, except on tables that set a limit', () => {
     expect([1, 2, 3].map((n) => cost.workerLimit(settings, n))).toEqual([200, 100, 66]);
     expect(cost.workerLimit({ ...settings, autovacuum_vacuum_cost_limit: 1000 }, 2)).toBe(500);
     expect(cost.workerLimit(settings, 3, 400)).toBe(400);
   });
 });
 
-describe('mechanisms 6.6: freezing and wraparound', () => {
+describe('freezing and wraparound', () => {
   const settings: freezing.FreezeSettings = {
     vacuum_freeze_min_age: 50_000_000,
     vacuum_freeze_table_age: 150_000_000,
@@ -154,15 +154,21 @@ describe('mechanisms 6.6: freezing and wraparound', () => {
   test.each([
     [15, 850e6],
     [16, 851e6],
-  ])('version %i: 50 million are counted from the horizon, or from now', (version, limit) => {
-    const at = { horizon: 900e6, nextXid: 901e6, relfrozenxid: 800e6 };
-    expect(freezing.freezeCutoffs(settings, at, version).freezeLimit).toBe(limit);
-  });
+  ])(
+    'version %i: the minimum age counts back from the horizon or from the next xid',
+    (version, limit) => {
+      const at = { horizon: 900e6, nextXid: 901e6, relfrozenxid: 800e6 };
+      expect(freezing.freezeCutoffs(settings, at, version).freezeLimit).toBe(limit);
+    },
+  );
 
-  test.each([15, 16])('version %i: a horizon far back: all that it allows is frozen', (version) => {
-    const at = { horizon: 690e6, nextXid: 901e6, relfrozenxid: 600e6 };
-    expect(freezing.freezeCutoffs(settings, at, version).freezeLimit).toBe(690e6);
-  });
+  test.each([15, 16])(
+    'version %i: with a very old horizon, everything before it is frozen',
+    (version) => {
+      const at = { horizon: 690e6, nextXid: 901e6, relfrozenxid: 600e6 };
+      expect(freezing.freezeCutoffs(settings, at, version).freezeLimit).toBe(690e6);
+    },
+  );
 
   test('a table 150 million old is scanned aggressively', () => {
     const aggressive = (relfrozenxid: number) => {
@@ -172,7 +178,7 @@ describe('mechanisms 6.6: freezing and wraparound', () => {
     expect([aggressive(850e6 + 1), aggressive(850e6)]).toEqual([false, true]);
   });
 
-  test('a table age above 95 % of the forced one counts as that', () => {
+  test('the table age is capped at 95 % of autovacuum_freeze_max_age', () => {
     const wide = { ...settings, vacuum_freeze_table_age: 1e9 };
     expect(freezing.freezeEvents(wide, 15)[1]).toMatchObject({ age: 190e6 });
   });

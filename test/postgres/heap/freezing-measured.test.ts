@@ -121,7 +121,7 @@ test.each([
   [true, 100],
   [false, 0],
 ])(
-  'since 16 the first vacuum freezes what hints have imaged; checksums: %s',
+  'since 16 the first vacuum freezes pages imaged for hint bits; checksums: %s',
   (hasChecksums, all) => {
     // 18.6 (checksums by default) and 17.10 (none): 65,000 rows, CHECKPOINT, VACUUM; of 1000
     // pages 1000 and 0 were all-frozen. Without the checkpoint, or after a SELECT, 0 in both.

@@ -48,7 +48,7 @@ describe('sizes of records, as pg_waldump shows them', () => {
   });
 });
 
-describe('mechanisms 2.2', () => {
+describe('record data', () => {
   test('an insert is 54 bytes and the tuple without its header: 148 for a row of 93 bytes', () => {
     // The table rounds: 93 bytes of data after a header of 24 make 152 - 4.
     for (const data of [8, 93, 400]) {
@@ -70,7 +70,7 @@ describe('mechanisms 2.2', () => {
     expect(recordBytes({ ...record, mainBytes: 256 }) - recordBytes(record)).toBe(4);
   });
 
-  test('a relation is spelled once for blocks that follow each other', () => {
+  test('the relation is stored once for consecutive blocks', () => {
     const [block] = records.deleteRecord(PAGE).blocks;
     const one = { kind: 'x', mainBytes: 0, blocks: [block!] };
     const same = { ...one, blocks: [block!, { ...block!, block: 8 }] };
@@ -80,8 +80,8 @@ describe('mechanisms 2.2', () => {
   });
 });
 
-describe('mechanisms 2.3', () => {
-  test('an image is 8192 less the hole and 5 of header, and replaces the data of the block', () => {
+describe('full-page images', () => {
+  test('an image is the page less its hole plus a 5-byte header, and replaces the data', () => {
     const record = records.insertRecord(PAGE, ROW);
     const whole = recordBytes(record, () => true);
     expect(whole).toBe(24 + 20 + 2 + 3 + 5 + 8076);
@@ -91,7 +91,7 @@ describe('mechanisms 2.3', () => {
     expect(recordBytes(records.insertRecord(NEW, ROW), () => true)).toBe(152);
   });
 
-  test('of the two pages of VISIBLE only that of the map, unless checksums are on', () => {
+  test('VISIBLE images only the map page, unless checksums are on', () => {
     const images = (checksums: boolean) => {
       const record = records.visibleRecord(PAGE, 0, checksums);
       return recordBytes(record, () => true) - recordBytes(record);

@@ -19,7 +19,7 @@ const how = (xid: number, horizon: number) => ({
 });
 const kinds = (records: readonly { kind: string }[]) => records.map(({ kind }) => kind);
 
-describe('mechanisms 6.2: HOT', () => {
+describe('HOT', () => {
   test.each([
     [128, 128, false, 'hot'],
     [128, 127, false, 'other page'],
@@ -44,7 +44,7 @@ describe('mechanisms 6.2: HOT', () => {
     ]);
   });
 
-  test('fillfactor 100: the row is locked, then moves, until pruning makes room', () => {
+  test('fillfactor 100: the row is locked, then moves, until pruning frees space', () => {
     const table = accounts(6100, 100);
     const moved = table.update(0, how(100, 100))!;
     expect(kinds(moved.records)).toEqual(['Heap/LOCK', 'Heap/UPDATE+INIT', 'Btree/INSERT_LEAF']);
@@ -62,7 +62,7 @@ describe('mechanisms 6.2: HOT', () => {
   });
 });
 
-describe('mechanisms 6.2: pruning on access', () => {
+describe('pruning on access', () => {
   test.each([
     ['no hint', 0, 200, true, 0, 100, false],
     ['hint at the horizon', 200, 200, true, 0, 100, false],
@@ -75,7 +75,7 @@ describe('mechanisms 6.2: pruning on access', () => {
     expect(prunesOnAccess(hint, horizon, isFull, free, fillfactor)).toBe(expected);
   });
 
-  test('versions within a chain go entirely, the root becomes a redirect', () => {
+  test('versions inside a chain are removed entirely, and the root becomes a redirect', () => {
     const { heap } = accounts(49, 80);
     heap.update(5, how(100, 100));
     heap.update(5, how(101, 100));
@@ -94,7 +94,7 @@ describe('mechanisms 6.2: pruning on access', () => {
     expect(heap.stubs).toBe(1);
   });
 
-  test('of a chain only what ended before the horizon goes', () => {
+  test('only versions that ended before the horizon are removed from a chain', () => {
     const { heap } = accounts(49, 80);
     for (const xid of [100, 110, 120]) heap.update(5, how(xid, 100));
     expect(heap.prune(heap.changed.find(0), 111)!.removed).toBe(2);
@@ -102,7 +102,7 @@ describe('mechanisms 6.2: pruning on access', () => {
     expect(heap.changed.pruneXid(heap.changed.find(0))).toBe(120);
   });
 
-  test('standbys must have snapshots newer than the newest version that went', () => {
+  test('the conflict horizon is the xid of the newest removed version', () => {
     const { heap } = accounts(49, 80);
     for (const xid of [100, 110, 120]) heap.update(5, how(xid, 100));
     expect(heap.prune(heap.changed.find(0), 115)!.conflictXid).toBe(110);
@@ -120,8 +120,8 @@ describe('mechanisms 6.2: pruning on access', () => {
   });
 });
 
-describe('mechanisms 1.6: hint bits', () => {
-  test("the first reader after a transaction's end dirties the page, no later one", () => {
+describe('hint bits', () => {
+  test('only the first reader after a transaction ends dirties the page', () => {
     const { heap } = accounts(49, 80);
     expect(heap.fetch(0, 100).setsHints).toBe(false);
     heap.update(5, how(100, 100));
@@ -133,7 +133,7 @@ describe('mechanisms 1.6: hint bits', () => {
 });
 
 describe('visibility map', () => {
-  test('a change clears both bits, a row lock only that for all-frozen', () => {
+  test('a change clears both bits; a row lock clears only all-frozen', () => {
     const { heap } = accounts(49 * 3, 80);
     heap.lock(0, { xid: 100, horizon: 100 });
     heap.update(49, how(100, 100));
@@ -149,13 +149,13 @@ describe('visibility map', () => {
   });
 });
 
-describe('mechanisms 6.6: free space map', () => {
+describe('free space map', () => {
   test('free space is rounded down to 32 bytes, a request up', () => {
     expect([0, 31, 32, 8159, 8160].map(categoryOf)).toEqual([0, 0, 1, 254, 255]);
     expect([1, 32, 33, 8159, 8160].map(categoryFor)).toEqual([1, 1, 2, 255, 255]);
   });
 
-  test('searches go round the table, so that backends spread', () => {
+  test('searches wrap around the table, which spreads backends out', () => {
     const map = new FreeSpaceMap();
     for (const block of [3, 5000, 90_000]) map.record(block, 1000);
     expect([1, 2, 3, 4].map(() => map.find(900))).toEqual([3, 5000, 90_000, 3]);
@@ -166,7 +166,7 @@ describe('mechanisms 6.6: free space map', () => {
     expect([map.find(900), map.find(900)]).toEqual([3, 3]);
   });
 
-  test('a stale entry is corrected by who comes, and another page is looked for', () => {
+  test('an insert corrects a stale entry and searches for another page', () => {
     const map = new FreeSpaceMap();
     map.record(1, 2000);
     map.record(2, 2000);
@@ -177,7 +177,7 @@ describe('mechanisms 6.6: free space map', () => {
     expect(map.categoryAt(1)).toBe(3);
   });
 
-  test('own last page first, then the map, then the last page, then a new one', () => {
+  test('tries the cached target page, then the map, then the last page, then a new one', () => {
     const map = new FreeSpaceMap();
     const free = [500, 100, 500];
     const space = { pages: 3, freeBytesOf: (block: number) => free[block]! };

@@ -26,12 +26,12 @@ test('a loaded page of pgbench_accounts has lower 220 or 268 and upper 1920 or 3
   }
 });
 
-test('a page with 291 line pointers has room only if one of them is unused', () => {
+test('a page with 291 line pointers has free space only if one of them is unused', () => {
   expect(layout.freeBytes(291, 0, 200, 28)).toBe(0);
   expect(layout.freeBytes(291, 1, 200, 28)).toBe(8192 - 24 - 291 * 4 - 200 * 32 - 4);
 });
 
-test('a tuple that leaves no room for the reserve wants a page that is nearly empty', () => {
+test('a tuple too large to leave the reserve free needs a nearly empty page', () => {
   expect(layout.wantedFreeBytes(121, 80)).toBe(128 + 1638);
   expect(layout.wantedFreeBytes(7000, 80)).toBe(8160 - 36 * 4);
   expect(layout.wantedFreeBytes(8100, 80)).toBe(8104);

@@ -48,7 +48,7 @@ describe('uniform updates without vacuum, against PostgreSQL 15', () => {
   });
 });
 
-describe('mechanisms 2.3: one image of each page in a checkpoint cycle', () => {
+describe('one image of each page in a checkpoint cycle', () => {
   /** 11.10: n uniform updates touch M (1 - (1 - 1/M)^n) of M pages. */
   test.each([
     [1640, 1982, 1150.42],
@@ -115,7 +115,7 @@ describe('updates under a held snapshot, against PostgreSQL 15', () => {
   });
 });
 
-describe('V8: 1000 updates a second, autovacuum each second, horizon held for 30 s', () => {
+describe('1000 updates a second, autovacuum each second, horizon held for 30 s', () => {
   /** Second, pages of the table and of its key, in the run with REPEATABLE READ. */
   const HELD = [
     [15, 1667, 276],

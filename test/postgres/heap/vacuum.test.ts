@@ -88,7 +88,7 @@ describe('against PostgreSQL 15.18', () => {
     expect(summary.skippedPages).toBe(1538);
   });
 
-  test('retention, V10: DELETE of a month of 2 million rows, and the VACUUM after it', () => {
+  test('retention: DELETE of one month of 2 million rows, and the VACUUM after it', () => {
     const table = new Table({
       ...{ name: 'ev', relation: 1, rows: 2_000_000, tupleBytes: 149, fillfactor: 100 },
       version: 15,
@@ -118,7 +118,7 @@ describe('against PostgreSQL 15.18', () => {
   });
 });
 
-describe('mechanisms 6.5', () => {
+describe('vacuum steps', () => {
   test('runs of fewer than 32 all-visible pages are read, longer ones are skipped', () => {
     for (const [gap, scanned] of [
       [31, 1 + 31 + 1 + 1],
@@ -141,7 +141,7 @@ describe('mechanisms 6.5', () => {
     expect(run(unfrozen, { horizon: 50 }).summary.scannedPages).toBe(1);
   });
 
-  test('pages that nobody has vacuumed get their bits once, in runs, changed pages between', () => {
+  test('never-vacuumed pages get their bits once, in runs between the changed pages', () => {
     const table = new Table({ ...accounts(100_000, 80).definition, isVacuumed: false });
     table.update(5000, {
       ...{ xid: 100, horizon: 100, changesIndexedColumn: false, changedBytes: 1 },
@@ -201,7 +201,7 @@ describe('mechanisms 6.5', () => {
     expect(run(over, { horizon: 101 }).summary.indexPasses).toBe(1);
   });
 
-  test('a busy page is not pruned, unless the scan is aggressive', () => {
+  test('a pinned page is not pruned, unless the scan is aggressive', () => {
     for (const isAggressive of [false, true]) {
       const table = accounts(100_000, 80);
       const pinned = 700;
@@ -246,7 +246,7 @@ describe('mechanisms 6.5', () => {
 });
 
 describe('conservation', () => {
-  test('nothing at or above the horizon is removed; the rest is what could not be', () => {
+  test('removes dead versions below the horizon and reports the rest as not removable', () => {
     const table = accounts(100_000, 80);
     const target = { block: -1 };
     for (let i = 0; i < 20_000; i++) {
@@ -280,7 +280,7 @@ describe('conservation', () => {
 });
 
 describe('relfrozenxid', () => {
-  test('since 15 the oldest xid left; before, the freeze limit; if nothing was skipped', () => {
+  test('becomes the oldest remaining xid since 15, and the freeze limit before', () => {
     for (const [version, expected] of [
       [14, 90],
       [15, 100],
@@ -299,7 +299,7 @@ describe('relfrozenxid', () => {
     expect(run(table, { horizon: 120 }).summary.relfrozenxid).toBeNull();
   });
 
-  test('VACUUM FREEZE freezes what came since, with 12 bytes for each version', () => {
+  test('VACUUM FREEZE freezes the new versions, logging 12 bytes for each', () => {
     const table = accounts(100_000, 80);
     const target = { block: -1 };
     for (let i = 0; i < 11; i++) {

@@ -136,7 +136,7 @@ test.each([
   }
 });
 
-test('since 17 vacuum remembers a full page in little more memory than one dead row', () => {
+test('since 17 a full page of dead TIDs needs little more memory than a single one', () => {
   // pg_stat_progress_vacuum.dead_tuple_bytes of 17.10 for 24,000 pages, which are allocated in
   // blocks that double; 18.6 has 1024 less
   const measured = [

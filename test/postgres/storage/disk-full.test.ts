@@ -30,7 +30,7 @@ const inserts = (count: number, from = 100): Step[] =>
 const answers = (log: readonly string[]) => log.map((line) => line.split(': ')[1]);
 
 describe('files that cannot grow: 53100', () => {
-  test('an INSERT that finds no page with room; those that find one go on', () => {
+  test('an INSERT fails if no page has space, and succeeds otherwise', () => {
     const { log, accounts, grown, server } = stage(2, { a: inserts(150) });
     const heard = answers(log);
     const first = heard.indexOf('53100');
@@ -42,14 +42,14 @@ describe('files that cannot grow: 53100', () => {
     expect(server.host.disk.usedBytes).toBe(server.host.disk.spec.sizeBytes);
   });
 
-  test('an UPDATE goes on as long as its page has room, HOT: nothing grows', () => {
+  test('a HOT UPDATE succeeds while its page has space, and no file grows', () => {
     const updates = Array.from({ length: 200 }, (_, i): Step => [100 + 10 * i, UPDATE]);
     const { log, grown } = stage(0, { a: updates });
     expect(new Set(answers(log))).toEqual(new Set(['complete']));
     expect(grown).toBe(0);
   });
 
-  test('one whose page is full of versions that a snapshot keeps fails, changing nothing', () => {
+  test('an UPDATE fails cleanly if a snapshot keeps its page full of versions', () => {
     const reader: Step[] = [
       [0, 'BEGIN ISOLATION LEVEL REPEATABLE READ'],
       [10, 'SELECT abalance FROM pgbench_accounts WHERE aid = 2'],
@@ -67,7 +67,7 @@ describe('files that cannot grow: 53100', () => {
     expect(log.at(-1), 'pruning makes room without a page').toBe('3102 b: complete');
   });
 
-  test('a disk that is filled and emptied again: errors for as long, no row is lost', () => {
+  test('errors last only while the disk is full, and no row is lost', () => {
     const plan = { a: inserts(300) };
     const diskBytes = 6 * WAL_SEGMENT_BYTES;
     const world = new World({ servers: [{ name: 'pg1', settings: SEGMENTS, diskBytes }] });
@@ -87,7 +87,7 @@ describe('files that cannot grow: 53100', () => {
     expect(done + failed).toBe(300);
   });
 
-  test('what vacuum cuts off is free again', () => {
+  test('truncation by vacuum frees disk space', () => {
     const world = new World({ servers: [{ name: 'pg1', settings: SEGMENTS }] });
     const server = world.server('pg1');
     const { disk } = server.host;

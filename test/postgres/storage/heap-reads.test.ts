@@ -41,7 +41,7 @@ function scan({ world, storage, heap }: ReturnType<typeof coldWorld>, scans = 1)
   return took;
 }
 
-describe('how a sequential scan gets its pages (1.5)', () => {
+describe('how a sequential scan gets its pages', () => {
   test('up to 16 page by page, and the kernel reads ahead: 2, 4, 8, then 16 pages', () => {
     const cold = coldWorld(16);
     const [took] = scan(cold);
@@ -64,7 +64,7 @@ describe('how a sequential scan gets its pages (1.5)', () => {
     }
   });
 
-  test('18: effective_io_concurrency reads on order, where the kernel does them', () => {
+  test('18: with io_uring, effective_io_concurrency reads are in flight', () => {
     for (const concurrency of [1, 4, 16]) {
       const settings = { io_method: 'io_uring', effective_io_concurrency: concurrency };
       const cold = coldWorld(18, settings);
@@ -75,7 +75,7 @@ describe('how a sequential scan gets its pages (1.5)', () => {
     }
   });
 
-  test('18: as many as there are io workers, who copy as well; io_method sync is as in 17', () => {
+  test('18: one read per I/O worker, which also copies; io_method sync behaves like 17', () => {
     for (const workers of [1, 3]) {
       const cold = coldWorld(18, { io_workers: workers });
       const [took] = scan(cold);
@@ -103,7 +103,7 @@ describe('how a sequential scan gets its pages (1.5)', () => {
     expect(waited).toEqual([event]);
   });
 
-  test('a page that is there already parts two reads, and is a hit', () => {
+  test('a cached page is a hit and splits a read in two', () => {
     const cold = coldWorld(17);
     const { storage, heap } = cold;
     const page = tablePage(heap.definition.relation, 5);
@@ -165,7 +165,7 @@ describe('how a sequential scan gets its pages (1.5)', () => {
   });
 });
 
-describe('how a bitmap scan gets its pages (1.5)', () => {
+describe('how a bitmap scan gets its pages', () => {
   /** Reads blocks in their order, from 1 s on; how long that took. */
   function bitmapScan({ world, storage, heap }: ReturnType<typeof coldWorld>, blocks: number[]) {
     const { waits, host } = world.server('pg1');
@@ -183,7 +183,7 @@ describe('how a bitmap scan gets its pages (1.5)', () => {
 
   const scattered = Array.from({ length: 120 }, (_, i) => 20 * i);
 
-  test('up to 17 by advice: effective_io_concurrency pages beyond the one at hand', () => {
+  test('up to 17, prefetches effective_io_concurrency pages with posix_fadvise', () => {
     for (const version of [13, 17]) {
       for (const concurrency of [0, 1, 4, 11]) {
         const cold = coldWorld(version, { effective_io_concurrency: concurrency });
@@ -206,7 +206,7 @@ describe('how a bitmap scan gets its pages (1.5)', () => {
     expect([pairs.disk.reads, pairs.disk.bytesRead]).toEqual([120, 240 * PAGE_BYTES]);
   });
 
-  test('pages in shared buffers are asked of nobody, and cost nothing', () => {
+  test('pages in shared buffers are not requested and cost nothing', () => {
     for (const version of [17, 18]) {
       const cold = coldWorld(version);
       for (const block of scattered) storageHas(cold, block);

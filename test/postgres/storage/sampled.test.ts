@@ -79,8 +79,8 @@ function figures({ metrics }: ReturnType<typeof played>) {
 const isNear = (value: number, truth: number, share: number) =>
   expect(Math.abs(value - truth), `${value} beside ${truth}`).toBeLessThan(share * truth);
 
-describe('a server whose shared buffers are sampled, beside its twin that is not', () => {
-  test('selects: the hit ratio is within its error, throughput and the disk are near', () => {
+describe('a server with sampled shared buffers, compared with an unsampled one', () => {
+  test('selects: the hit ratio is within its error; throughput and disk use are close', () => {
     const twin = figures(played({ sample: 'off' }));
     const sampled = figures(played({ sample: '64MB' }));
     expect([twin.oneOf, twin.error, sampled.oneOf]).toEqual([1, 0, 8]);
@@ -91,7 +91,7 @@ describe('a server whose shared buffers are sampled, beside its twin that is not
     isNear(sampled.utilization, twin.utilization, 0.15);
   });
 
-  test('updates: so are full-page images, and pages written by backends and bgwriter', () => {
+  test('updates: full-page images and pages written by backends and bgwriter are close', () => {
     const twin = figures(played({ sample: 'off', version: 18, run: 'simple-update' }));
     const sampled = figures(played({ sample: '64MB', version: 18, run: 'simple-update' }));
     expect(Math.abs(sampled.ratio - twin.ratio)).toBeLessThan(sampled.error);
@@ -118,7 +118,7 @@ describe('a server whose shared buffers are sampled, beside its twin that is not
     isNear(played({ ...plan, sample: '64MB' }).metrics['latency.max']!, twin, 0.15);
   });
 
-  test('a crash and its recovery are lived through', () => {
+  test('the server recovers from a crash', () => {
     const faults = '[{at: 3s, crash: main}]';
     const plan = { run: 'simple-update', faults };
     const twin = played({ ...plan, sample: 'off' });
@@ -134,7 +134,7 @@ describe('what is sampled', () => {
     return observed.instances[0]!.server.storage.sampled?.sample.oneOf ?? 1;
   };
 
-  test('pools beyond 16 GB, by 1 GB of them; smaller ones if the scenario says so', () => {
+  test('pools above 16 GB are sampled down to 1 GB; smaller ones only on request', () => {
     expect(oneOf({ buffers: '16GB' })).toBe(1);
     expect(oneOf({ buffers: '64GB' })).toBe(64);
     expect(oneOf({ buffers: '20GB', sample: 'off' })).toBe(1);
@@ -142,12 +142,12 @@ describe('what is sampled', () => {
     expect(oneOf({ buffers: '1GB', sample: '4GB' })).toBe(1);
   });
 
-  test('the words and sizes it takes', () => {
+  test('accepted keywords and sizes', () => {
     expect(() => planned({ sample: 'half' })).toThrow('auto, off or a size');
     expect(() => planned({ sample: '100kB' })).toThrow('at least 1MB');
   });
 
-  test('the report says the hit ratio with its error, of sampled servers only', () => {
+  test('the report shows the hit ratio error only for sampled servers', () => {
     const duration = '2.2s';
     const run = played({ buffers: '64GB', memory: '128GB', duration });
     const [line, ...more] = sampleLines([run], plainStyle(200));
@@ -157,7 +157,7 @@ describe('what is sampled', () => {
   });
 });
 
-describe("the bgwriter's turns", () => {
+describe('bgwriter cycles', () => {
   const worn = (sample: PageSample | null): BufferPool =>
     wear(new BufferPool(4096, sample), sample, 0, 60_000);
 
@@ -172,7 +172,7 @@ describe("the bgwriter's turns", () => {
     return pool;
   }
 
-  test('over a pool that is followed page by page are plain cycles', () => {
+  test('are plain cycles on an unsampled pool', () => {
     const [pool, twin] = [worn(null), worn(null)];
     const turns = new BackgroundWriterTurns(pool, 1);
     const writer = new BackgroundWriter();
@@ -186,7 +186,7 @@ describe("the bgwriter's turns", () => {
     }
   });
 
-  test('over a sample take its share of bgwriter_lru_maxpages, from all parts alike', () => {
+  test('spread a scaled bgwriter_lru_maxpages evenly over the parts of a sample', () => {
     const sample = new PageSample({ oneOf: 8, levels: 2, stretch: 1, first: 0 });
     const pool = worn(sample);
     const turns = new BackgroundWriterTurns(pool, 8);

@@ -52,34 +52,34 @@ const start = (buffers: 'warm' | 'cold', osCache: 'warm' | 'cold'): { start: Sto
   start: { buffers, osCache },
 });
 
-describe('a page that a statement needs (1.2)', () => {
+describe('reading a page', () => {
   test('the pool is shared_buffers in pages: 128 MiB are 16384', () => {
     const { world } = selects([], { settings: { shared_buffers: 128 * 1024 * 1024 } });
     expect(world.server('pg1').storage.pool.size).toBe(16_384);
   });
 
-  test('in shared buffers: processor time of the statement, and no event', () => {
+  test('a buffer hit costs only the CPU time of the statement, and no event', () => {
     const { took, world } = selects([1, 50_000], start('warm', 'warm'));
     expect(took).toEqual([SELECT, SELECT]);
     const { pool } = world.server('pg1').storage;
     expect([pool.hits, pool.reads]).toEqual([3 * PATH, 0]);
   });
 
-  test('in the cache of the operating system: a copy of each page', () => {
+  test('a page cache hit costs one copy per page', () => {
     // The first select brought the root in; the second row is on another leaf and page.
     const { took, world } = selects([1, 2, 1], start('cold', 'warm'));
     expect(took).toEqual([SELECT + 2 * COPY, SELECT, SELECT]);
     expect(world.host('pg1').disk.reads).toBe(0);
   });
 
-  test('in neither: one read of the disk after the other, and then it is in both', () => {
+  test('a miss in both reads from disk page by page and fills both caches', () => {
     const { took, world } = selects([1, 1], start('cold', 'cold'));
     expect(took).toEqual([SELECT + 2 * (DISK_READ + COPY), SELECT]);
     const { disk } = world.host('pg1');
     expect([disk.reads, disk.bytesRead]).toEqual([PATH + 2, (PATH + 2) * PAGE_BYTES]);
   });
 
-  test('two who want the same pages at once: one read of each, for both', () => {
+  test('two backends that need the same pages share one read of each', () => {
     const world = new World({ servers: [{ name: 'pg1', ...start('cold', 'cold') }] });
     const took: Nanoseconds[] = [];
     for (const name of ['a', 'b']) world.play(reader(world, world.client(name), [1], took));
@@ -130,7 +130,7 @@ describe('a pool smaller than its tables', () => {
   });
 });
 
-test('COPY takes an eighth of the pool for its table, not more (1.3)', () => {
+test('COPY takes an eighth of the pool for its table, not more', () => {
   const settings = { shared_buffers: 512 * PAGE_BYTES };
   const details = { ...PLAIN, rows: { kind: 'copy', count: 20_000 } as const };
   const copy = { ...statement('insert', ACCOUNTS, 0, true, commitRecord()), details };
@@ -147,7 +147,7 @@ test('COPY takes an eighth of the pool for its table, not more (1.3)', () => {
 describe('a pool whose buffers are all pinned', () => {
   const settings = { shared_buffers: 16 * PAGE_BYTES };
 
-  test('the statement fails (freelist.c), its change is undone, and the next goes on', () => {
+  test('the statement fails (freelist.c), its change is undone, and the next succeeds', () => {
     const world = new World({ servers: [{ name: 'pg1', settings, ...start('cold', 'warm') }] });
     const { pool, tables } = world.server('pg1').storage;
     const client = world.client('a');
@@ -173,7 +173,7 @@ describe('a pool whose buffers are all pinned', () => {
 });
 
 describe('a crash', () => {
-  test('the versions of transactions under way are dead, those they ended live', () => {
+  test('aborts running transactions: their new versions die and their old ones live', () => {
     const world = new World({ servers: [{ name: 'pg1' }] });
     const client = world.client('a');
     world.play(

@@ -37,7 +37,7 @@ test('a standby moves minRecoveryPoint by one fsync, to the end of what it has r
   expect(wal.flushes).toBe(0);
 });
 
-test('readers on a standby write no WAL, however much of it comes', () => {
+test('readers on a standby write no WAL, however much is replayed', () => {
   const world = new World({ servers: SERVERS });
   const [writer, reader] = [world.client('a'), world.client('b')];
   world.play(

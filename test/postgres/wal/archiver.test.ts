@@ -49,8 +49,8 @@ const failing = (from: number, until: number): ArchiveTarget => ({
   failures: [{ from, until }],
 });
 
-describe('the archiver (2.7)', () => {
-  test('one file at a time, oldest first, as long as the command takes for each', () => {
+describe('the archiver', () => {
+  test('archives one file at a time, oldest first, each taking the time of the command', () => {
     const stage = single(TARGET);
     finish(stage, 10 * SECOND, 3);
     stage.world.sim.run(20 * SECOND);
@@ -74,7 +74,7 @@ describe('the archiver (2.7)', () => {
     expect(stage.archiver.failed).toBe(4);
   });
 
-  test('the next segment ends the rest early', () => {
+  test('a newly completed segment ends the sleep early', () => {
     const stage = single(failing(0, NEVER));
     finish(stage, 10 * SECOND, 1);
     finish(stage, 30 * SECOND, 1);
@@ -82,7 +82,7 @@ describe('the archiver (2.7)', () => {
     expect(stage.archiver.failed).toBe(6);
   });
 
-  test('when it can again, all that has gathered goes', () => {
+  test('archives the backlog once the archive is reachable again', () => {
     const stage = single(failing(0, 60 * SECOND));
     finish(stage, 10 * SECOND, 5);
     stage.world.sim.run(300 * SECOND);
@@ -90,7 +90,7 @@ describe('the archiver (2.7)', () => {
     expect(stage.archiver.backlog).toBe(0);
   });
 
-  test('what is not archived stays, without limit; once it is, a checkpoint takes it', () => {
+  test('unarchived segments are retained; a checkpoint removes them once archived', () => {
     const stage = single(failing(0, 100 * SECOND));
     const first = stage.segments.first;
     finish(stage, 10 * SECOND, 50);
@@ -131,7 +131,7 @@ describe('archive_timeout', () => {
     expect(stage.wal.flushed.value, 'at once').toBe(stage.wal.insertLsn);
   });
 
-  test('with archive_mode off, too: measured, 15.18, an INSERT every 1.5 s, 2 s', () => {
+  test('also switches with archive_mode off (15.18: an INSERT every 1.5 s, timeout 2 s)', () => {
     const stage = single(null, { archive_mode: 'off', archive_timeout: 2 * SECOND });
     for (let i = 1; i <= 4; i++) stage.world.at(1.5 * i * SECOND, () => stage.wal.insertCommit());
     stage.world.sim.run(9 * SECOND);
@@ -178,7 +178,7 @@ describe('archiving and roles', () => {
   });
 });
 
-test('what a former primary has not archived waits for its next promotion, and is kept', () => {
+test('a former primary retains unarchived segments until its next promotion', () => {
   const world = new World({
     servers: [
       {

@@ -32,14 +32,14 @@ function* load(world: World): Process {
   }
 }
 
-describe('WAL without room on the disk (2.7)', () => {
-  test('room for max_wal_size and one more is enough for ever', () => {
+describe('WAL on a full disk', () => {
+  test('space for max_wal_size plus one segment is always enough', () => {
     const { world, panics } = stage(5);
     world.sim.run(60 * SECOND);
     expect(panics).toEqual([]);
   });
 
-  test('a PANIC at the segment that has no room, and nothing acknowledged is lost', () => {
+  test('PANICs at the segment that does not fit, and loses no acknowledged commit', () => {
     const { world, server, panics, states } = stage(9);
     server.wal.slotsLsn = server.wal.insertLsn; // nobody consumes the slot
     world.sim.run(60 * SECOND);
@@ -56,7 +56,7 @@ describe('WAL without room on the disk (2.7)', () => {
     expect(said[0]!.text).toBe(`pg1: PANIC: ${server.panicReason}`);
   });
 
-  test('the postmaster starts anew, the start fails, the service manager tries again', () => {
+  test('the postmaster restarts, startup fails, and the service manager retries', () => {
     const { world, server, states } = stage(9);
     server.wal.slotsLsn = server.wal.insertLsn;
     world.sim.run(30 * SECOND);
@@ -77,7 +77,7 @@ describe('WAL without room on the disk (2.7)', () => {
     expect(states[1]!.at - states[0]!.at).toBe(5);
   });
 
-  test('it recovers once there is room, and its checkpoint gives back what nothing needs', () => {
+  test('recovers once there is space, and its checkpoint frees unneeded WAL', () => {
     const { world, server, panics } = stage(9);
     const start = server.wal.insertLsn;
     server.wal.slotsLsn = start;
@@ -92,7 +92,7 @@ describe('WAL without room on the disk (2.7)', () => {
     expect(server.wal.flushed.value - start).toBeGreaterThan(50 * WAL_SEGMENT_BYTES);
   });
 
-  test('a disk that something else fills: recycled segments do, until one more is needed', () => {
+  test('when other files fill the disk, recycled segments suffice until a new one is needed', () => {
     const steady = stage(100);
     steady.world.at(10 * SECOND, () => steady.world.host('pg1').disk.fill());
     steady.world.sim.run(60 * SECOND);
@@ -114,7 +114,7 @@ describe('WAL without room on the disk (2.7)', () => {
   });
 });
 
-test('a crash long after a PANIC is nobody’s to repair', () => {
+test('a crash long after a PANIC does not trigger a restart', () => {
   const { world, server } = stage(100, { wal_recycle: false });
   const end = world.host('pg1').disk.fill();
   world.sim.run(10 * SECOND);
@@ -126,7 +126,7 @@ test('a crash long after a PANIC is nobody’s to repair', () => {
   expect(server.state).toBe('crashed');
 });
 
-describe('a standby without room', () => {
+describe('a standby with a full disk', () => {
   test('cannot receive, asks again each wal_retrieve_retry_interval, and then catches up', () => {
     const settings = { ...SMALL, wal_recycle: false };
     const world = new World({

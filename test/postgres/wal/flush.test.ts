@@ -36,8 +36,8 @@ const ms = (n: number) => n * MILLISECOND;
 /** When the n-th flush after that which began at 10 ms ends, if somebody always waits for it. */
 const flushEnd = (n: number) => ms(10) + FLUSHED + n * (HANDOVER + FLUSHED);
 
-describe('group commit (2.4)', () => {
-  test('a batch is everyone whose record was inserted before the flush began', () => {
+describe('group commit', () => {
+  test('a batch is every commit whose record was inserted before the flush began', () => {
     const stage = single();
     const commits = committers(stage, [ms(10), ms(10.5), ms(11), ms(11.9), ms(12.1)]);
     stage.world.sim.run(ms(30));
@@ -47,14 +47,14 @@ describe('group commit (2.4)', () => {
     expect(stage.server.wal.flushes).toBe(3);
   });
 
-  test('whoever inserts during a flush is not in it, by however little', () => {
+  test('a record inserted during a flush is not part of it', () => {
     const stage = single();
     const commits = committers(stage, [ms(10), ms(10) + 1]);
     stage.world.sim.run(ms(30));
     expect(commits.map(({ done }) => done)).toEqual([flushEnd(0), flushEnd(1)]);
   });
 
-  test('one flush at a time, and each committer waits 1 to 2 of them: against a recursion', () => {
+  test('flushes run one at a time and each commit waits 1 to 2, matching the recurrence', () => {
     const stage = single();
     const random = stage.world.sim.random('commits');
     const instants: number[] = [];
@@ -127,7 +127,7 @@ describe('group commit (2.4)', () => {
     expect([commits.length, stage.server.wal.flushes]).toEqual([3, 3]);
   });
 
-  test('it flushes all that was inserted before it began, whether or not anybody waits', () => {
+  test('flushes everything inserted before it began, even without a waiter', () => {
     const stage = single();
     const { wal } = stage.server;
     committers(stage, [ms(10), ms(10.5)]);
@@ -140,7 +140,7 @@ describe('group commit (2.4)', () => {
     expect(wal.flushed.value).toBe(wal.insertLsn);
   });
 
-  test('of those who are woken together one leads the flush, and all are in it', () => {
+  test('one of the backends woken together leads a flush that covers them all', () => {
     const { world, server } = single();
     const together = new Signal(world.sim);
     const led: boolean[] = [];
@@ -184,7 +184,7 @@ describe('group commit (2.4)', () => {
   });
 });
 
-describe('asynchronous commit (2.5)', () => {
+describe('asynchronous commit', () => {
   /** The instant at which each asynchronous commit, made at the given instants, was durable. */
   function durableAt(stage: ReturnType<typeof single>, instants: readonly number[], extra = 0) {
     const lsns: number[] = [];
@@ -216,7 +216,7 @@ describe('asynchronous commit (2.5)', () => {
     }
   });
 
-  test('a walwriter that hibernates is woken; one at work keeps its rhythm', () => {
+  test('a hibernating walwriter is woken; an active one keeps its schedule', () => {
     const stage = single();
     const [first, second] = durableAt(stage, [ms(20_000), ms(20_050)]);
     expect(first).toBe(ms(20_000) + FLUSHED);
@@ -263,7 +263,7 @@ describe('asynchronous commit (2.5)', () => {
     expect(flush.at).toBe(ms(20_020) + FLUSHED);
   });
 
-  test('a crash takes a suffix in the order of positions, whoever waited for what', () => {
+  test('a crash loses a suffix in LSN order, whatever the commit mode', () => {
     for (const [crashAt, ending] of [
       [20_102, 'process'],
       [20_101, 'power'],

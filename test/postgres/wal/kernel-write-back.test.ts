@@ -4,7 +4,7 @@ import { WAL_SEGMENT_BYTES } from '../../../src/postgres/lsn.ts';
 import { KernelWriteBack } from '../../../src/postgres/wal/kernel-write-back.ts';
 import { play } from '../../published/run.ts';
 
-describe('WAL that nobody fsyncs', () => {
+describe('WAL that is not fsynced', () => {
   test('a file is written at the first wake-up 30 s after it became dirty, with all it has', () => {
     const kernel = new KernelWriteBack(100);
     for (let second = 2; second <= 60; second++) kernel.write(100 + second, second * SECOND, 0);
@@ -18,7 +18,7 @@ describe('WAL that nobody fsyncs', () => {
     expect(kernel.onDisk(65 * SECOND)).toBe(160);
   });
 
-  test('each segment is a file of its own', () => {
+  test('each segment is a separate file', () => {
     const kernel = new KernelWriteBack(0);
     kernel.write(WAL_SEGMENT_BYTES, SECOND, 0);
     kernel.write(WAL_SEGMENT_BYTES + 1, 20 * SECOND, 0);
@@ -37,8 +37,8 @@ workload:
 `;
 const DARK = 'faults: [{at: 50s, power_off: pg1, for: 5s}]';
 
-describe('fsync = off, in a run that begins in service', () => {
-  test('a loss of power takes what was acknowledged since the kernel wrote last', () => {
+describe('fsync = off on a running server', () => {
+  test('a power failure loses commits acknowledged since the last kernel write-back', () => {
     const { metrics, losses, events } = play(SCENARIO + DARK);
     const lost = losses.map(({ acknowledgedAt }) => acknowledgedAt);
     expect(metrics['commits.lost']).toBe(losses.length);
@@ -50,7 +50,7 @@ describe('fsync = off, in a run that begins in service', () => {
     expect(said, 'a standby that has more cannot follow').toMatch(/pg2: re.* (ahead|prev-link)/);
   });
 
-  test('a crash of the server alone takes nothing', () => {
+  test('a crash of the server alone loses nothing', () => {
     const { metrics } = play(`${SCENARIO}faults: [{at: 50s, crash: pg1, for: 5s}]`);
     expect(metrics['commits.lost']).toBe(0);
   });

@@ -41,7 +41,7 @@ function imaged(changed: Settings, one = record([block()])): number {
   return assembler(changed).assemble(one, lsns(50), 100);
 }
 
-describe('full-page images (2.3)', () => {
+describe('full-page images', () => {
   test('a page gets one iff its LSN is not beyond the redo pointer', () => {
     const made = assembler();
     for (const [lsn, images] of [
@@ -58,12 +58,12 @@ describe('full-page images (2.3)', () => {
     expect(imaged({ full_page_writes: false })).toBe(recordBytes(record([block()])));
   });
 
-  test('a page that the record makes anew needs none', () => {
+  test('a page that the record initialises needs none', () => {
     const one = record([block({ neverImaged: true })]);
     expect(imaged({}, one)).toBe(recordBytes(one));
   });
 
-  test('as the heap’s own formula has it, for any record', () => {
+  test('sizes match recordBytes for any record', () => {
     const blocks = fc.array(
       fc.record({
         relation: fc.integer({ min: 1, max: 3 }),
@@ -101,14 +101,14 @@ describe('full-page images (2.3)', () => {
 describe('wal_compression', () => {
   const header = 24 + 4 + 4 + 12 + 5 + 2 + 14;
 
-  test('off by default; on is pglz; a compressed image says how long its hole was', () => {
+  test('off by default; on is pglz; a compressed image stores the length of its hole', () => {
     expect(imaged({})).toBe(header + 6000);
     const pglz = header + 2 + Math.ceil(6000 * COMPRESSIONS.pglz.heapRatio);
     expect(imaged({ wal_compression: 'pglz' })).toBe(pglz);
     expect(imaged({ wal_compression: 'on' })).toBe(pglz);
   });
 
-  test('a page without a hole has no length of one', () => {
+  test('a page without a hole stores no hole length', () => {
     const full = record([block({ pageBytes: 8192 })]);
     const bytes = Math.ceil(8192 * COMPRESSIONS.lz4.heapRatio);
     expect(imaged({ wal_compression: 'lz4' }, full)).toBe(header + bytes);
@@ -127,7 +127,7 @@ describe('wal_compression', () => {
   });
 });
 
-describe('commit records (2.2)', () => {
+describe('commit records', () => {
   test.each([
     [{}, 34],
     [{ synchronous_commit: 'remote_apply' }, 38],
@@ -174,7 +174,7 @@ describe('records inserted into a server’s WAL', () => {
     expect(wal.bytes).toBe(naive - 0x1500000);
   });
 
-  test('after a crash too, which takes it back by pages', () => {
+  test('the position is also correct after a crash moves it back by pages', () => {
     const { wal } = server();
     const { branch, insertLsn } = wal;
     wal.insert(30_000);

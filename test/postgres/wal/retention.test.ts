@@ -13,7 +13,7 @@ const MIB = 1 << 20;
 const GIB = 1 << 30;
 const at = (segment: number, offset = 0) => segment * WAL_SEGMENT_BYTES + offset;
 
-describe('checkpoint segments (3.1)', () => {
+describe('checkpoint segments', () => {
   test.each([
     [17, {}, 33],
     [13, {}, 42],
@@ -49,7 +49,7 @@ describe('segments kept ready (XLOGfileslop)', () => {
   });
 });
 
-describe('segments that a checkpoint leaves (2.7)', () => {
+describe('segments that a checkpoint leaves', () => {
   const kept = (changed: Record<string, number>, redo: number, end: number, slots = 0) =>
     firstKept(at(redo, 5), at(end, 5), slots && at(slots, 5), settingsOf(changed));
 
@@ -79,7 +79,7 @@ describe('segments that a checkpoint leaves (2.7)', () => {
   });
 });
 
-describe('wal_buffers (2.1)', () => {
+describe('wal_buffers', () => {
   test.each([
     [128 * MIB, -1, 512], // 4 MB
     [8 * GIB, -1, 2048], // one segment

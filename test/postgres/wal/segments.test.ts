@@ -27,7 +27,7 @@ function* load(world: World, segments: number): Process {
   }
 }
 
-describe('the files of pg_wal (2.7, 3.1)', () => {
+describe('the files of pg_wal', () => {
   test('under steady load they are recycled: no new file, no more than max_wal_size', () => {
     const { world, segments } = cluster();
     const before = segments.bytes;
@@ -50,7 +50,7 @@ describe('the files of pg_wal (2.7, 3.1)', () => {
     expect(segments.first).toBe(segmentOf(wal.redoLsn));
   });
 
-  test('idle checkpoints forget the load: files beyond min_wal_size are removed in the end', () => {
+  test('after idle checkpoints, files beyond min_wal_size are eventually removed', () => {
     const { world, segments } = cluster({ checkpoint_timeout: 10 * SECOND });
     const trickle = function* (): Process {
       const { wal } = world.server('pg1');
@@ -95,7 +95,7 @@ describe('the files of pg_wal (2.7, 3.1)', () => {
     expect(segments.bytes).toBeLessThan(SMALL.max_wal_size);
   });
 
-  test('what pg_wal takes is taken from the disk, neither more nor less', () => {
+  test('disk usage matches the size of pg_wal', () => {
     const { world, segments } = cluster({ wal_keep_size: 12 * WAL_SEGMENT_BYTES });
     const { disk } = world.host('pg1');
     for (let at = 1; at <= 20; at++) {
@@ -106,7 +106,7 @@ describe('the files of pg_wal (2.7, 3.1)', () => {
     }
   });
 
-  test('a standby’s go at restartpoints, by the primary’s checkpoints that it has replayed', () => {
+  test('a standby removes them at restartpoints, following the replayed checkpoints', () => {
     const { world } = cluster({}, {});
     const { segments, flushed } = world.server('pg2').wal;
     world.play(load(world, 60));

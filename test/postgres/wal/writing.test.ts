@@ -32,8 +32,8 @@ function* inserter(stage: ReturnType<typeof single>, records: number, done: numb
   wait.settle();
 }
 
-describe('WAL buffers (2.1)', () => {
-  test('who finds the page that it needs unwritten writes it out, one for each new page', () => {
+describe('WAL buffers', () => {
+  test('an inserter that finds the buffers full writes one old page per new page', () => {
     const stage = single();
     const done: number[] = [];
     stage.world.play(inserter(stage, BUFFERS + 30, done));
@@ -47,7 +47,7 @@ describe('WAL buffers (2.1)', () => {
     expect(stage.server.waits.total[WAL_WRITE]).toBe(stage.wal.buffersFull * each);
   });
 
-  test('it writes and does not flush: a crash keeps it, a loss of power does not', () => {
+  test('such a write is not flushed: it survives a crash but not a power failure', () => {
     for (const ending of ['process', 'power'] as const) {
       const stage = single();
       stage.world.play(inserter(stage, BUFFERS + 30, []));
@@ -60,7 +60,7 @@ describe('WAL buffers (2.1)', () => {
     }
   });
 
-  test('while another holds WALWriteLock it waits: a flush stalls who fills buffers', () => {
+  test('an inserter that fills the buffers waits while a flush holds WALWriteLock', () => {
     const stage = single();
     const { wal, world } = stage;
     const done: number[] = [];
@@ -94,7 +94,7 @@ describe('WAL buffers (2.1)', () => {
     expect(done.at(-1), 'it goes on after the second').toBe(ends[1]);
   });
 
-  test('who commits while an inserter writes is served when that is over', () => {
+  test('a commit during the write of an inserter is flushed after that write', () => {
     const stage = single();
     const { wal, world } = stage;
     world.play(inserter(stage, BUFFERS + 30, []));
@@ -115,7 +115,7 @@ describe('WAL buffers (2.1)', () => {
     expect(done).toBe((11 + 2) * each + FLUSHED + copied);
   });
 
-  test('more than the buffers hold goes through them: written page by page, flushed once', () => {
+  test('a record larger than the buffers is written page by page and flushed once', () => {
     const stage = single();
     const { wal, world, server } = stage;
     world.at(0, () => wal.requestFlush(wal.insert(3 * BUFFERS * WAL_PAGE_BYTES)));
@@ -141,7 +141,7 @@ describe('WAL buffers (2.1)', () => {
   });
 });
 
-describe('wal_sync_method and fsync (2.4)', () => {
+describe('wal_sync_method and fsync', () => {
   test('open_datasync: each write is durable when it returns, and takes the device’s time', () => {
     const stage = single({ wal_sync_method: 'open_datasync' });
     const done: number[] = [];
@@ -173,7 +173,7 @@ describe('wal_sync_method and fsync (2.4)', () => {
   });
 });
 
-describe('segments (2.4)', () => {
+describe('segments', () => {
   /** A segment's end on the way of a flush, whose leader pays for going on at its end only. */
   const segmentEnd = (from: number, boundary: number) =>
     flushOf(from, boundary) - DEFAULT_COSTS.sleep;
@@ -220,8 +220,8 @@ describe('segments (2.4)', () => {
   });
 });
 
-describe('walwriter (2.5)', () => {
-  test('what it waits for beyond a backend’s flush is no affair of that backend', () => {
+describe('walwriter', () => {
+  test('a backend does not wait for the further WAL that the walwriter flushes', () => {
     const { world, wal, server } = single({ wal_writer_delay: 200 * MILLISECOND });
     const backend = server.waits.enter(CPU);
     const start = 1000 * MILLISECOND;
