@@ -1,10 +1,9 @@
 /**
- * One backend of a server as a program that a fault can kill: by a signal that it does not survive
- * (SIGSEGV after a fault of the program, SIGKILL). The postmaster hears of it and ends all other
- * children, because shared memory may be damaged; then it recovers (postmaster.c:
- * HandleChildCrash, restart_after_crash). Which backend it is makes no difference for the others:
- * it is the one that has been connected longest. Left out: a backend that ends by a FATAL error,
- * which leaves the others alone (session time-outs do that).
+ * A backend as a crash target, killed by a fatal signal such as SIGSEGV or SIGKILL. The postmaster
+ * then terminates all other children, because shared memory may be corrupt, and runs crash recovery
+ * (postmaster.c: HandleChildCrash, restart_after_crash). The choice of backend makes no difference,
+ * so the oldest is used. Left out: a backend that exits with a FATAL error and leaves the others
+ * running, as session timeouts do.
  */
 import type { Host } from '../hardware/host.ts';
 import type { ProcessGroup } from '../kernel/index.ts';
@@ -23,13 +22,13 @@ export class BackendProgram implements Program {
     this.group = server.group;
   }
 
-  /** Nothing happens if nobody is connected. */
+  /** Does nothing if no client is connected. */
   crash(): void {
     const { server } = this;
     const [backend] = [...server.backends].filter(({ process }) => process >= 0);
     if (backend && server.isRunning) server.backendCrashed(backend);
   }
 
-  /** Its client connects again when it likes. */
+  /** Does nothing: the client reconnects on its own. */
   start(): void {}
 }

@@ -4,7 +4,7 @@ import type { BaseBackupOptions } from '../replication/base-backup.ts';
 import type { Instance } from '../replication/instance.ts';
 import type { FaultDefinition } from './definition.ts';
 
-/** `pg_basebackup -D ... -S slot` where a standby was, from its upstream. */
+/** Rebuilds a standby from its upstream with `pg_basebackup -D ... -S slot`. */
 export const basebackup: FaultDefinition<'basebackup'> = {
   kind: 'basebackup',
   doc: `Rebuilds a standby from its upstream: stops it, removes its data, runs pg_basebackup

@@ -8,9 +8,9 @@ import type { FaultOf } from './fault.ts';
 import { Visitor } from './visitor.ts';
 import type { FaultWorld } from './world.ts';
 
-/** Rows that come within this time are one piece: what a socket and its reader hold. */
+/** With a rate, rows are sent in batches covering this interval, about what a socket buffers. */
 const PIECE = 100 * MILLISECOND;
-/** Without a rate a piece has so much; COPY itself works in smaller ones. */
+/** The batch size without a rate. COPY itself works in smaller units. */
 const PIECE_BYTES = 4 << 20;
 
 export const bulkLoad: FaultDefinition<'bulk_load'> = {
@@ -72,7 +72,7 @@ class Load {
   }
 }
 
-/** The number of the table of this name; else of the one with the most pages. */
+/** The index of the named table, or else of the table with the most pages. */
 function tableOf(tables: readonly Table[], name: string | null): number {
   const named = tables.findIndex(({ definition }) => definition.name === name);
   if (named >= 0) return named;

@@ -1,4 +1,4 @@
-/** All kinds of fault that can be played, in alphabetical order. */
+/** All fault kinds, in alphabetical order. */
 
 import { agentCheck } from './agent-check.ts';
 import { basebackup } from './basebackup.ts';
@@ -32,7 +32,7 @@ import { snapshot } from './snapshot.ts';
 import { switchover } from './switchover.ts';
 import { zoneOutage } from './zone-outage.ts';
 
-/** Any definition; it is handed faults of its own kind only. */
+/** A definition of any kind. It only ever receives faults of its own kind. */
 export type AnyFault = FaultDefinition<FaultKind>;
 
 export const FAULTS: readonly AnyFault[] = [
@@ -67,12 +67,12 @@ export const FAULTS: readonly AnyFault[] = [
   zoneOutage,
 ];
 
-/** The definition of a kind; undefined for a kind that is in the language and not built yet. */
+/** The definition of a fault kind; undefined if it is not implemented. */
 export function findFault(kind: string): AnyFault | undefined {
   return FAULTS.find((definition) => definition.kind === kind);
 }
 
-/** Why a fault of the language cannot be played, or null if it can. */
+/** The reason a fault cannot be injected, or null if it can. */
 export function faultRefusal(fault: { readonly kind: string }): string | null {
   const definition = findFault(fault.kind);
   if (!definition) return `${fault.kind} is not implemented`;

@@ -17,7 +17,7 @@ class Storm {
     this.over = new Signal(world.sim);
   }
 
-  /** One of them comes until it is let in, and then stays until the storm is over. */
+  /** One client: retries until it connects, then stays idle until the storm ends. */
   *guest(number: number): Process {
     const { world, fault } = this;
     const { sim } = world;

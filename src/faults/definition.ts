@@ -2,29 +2,30 @@ import type { FaultKind, FaultOf } from './fault.ts';
 import type { FaultWorld } from './world.ts';
 
 /**
- * What a cluster needs to keep its promises through a fault. `outside fencing`: somebody who stops
- * a primary that cannot stop itself, a watchdog or STONITH.
+ * What a cluster needs to keep its invariants under a fault. `outside fencing` means a watchdog or
+ * STONITH, to stop a primary that cannot stop itself.
  */
 export type Demand = 'nothing' | 'outside fencing';
 
-/** A kind of fault. A new one is a file with one of these and a line in `catalog.ts`. */
+/** A kind of fault. A new one needs a file with its definition and a line in `catalog.ts`. */
 export interface FaultDefinition<K extends FaultKind> {
   readonly kind: K;
-  /** What it does, for the reference. */
+  /** The description shown in the reference. */
   readonly doc: string;
-  /** Why this one cannot be played, if it cannot: said when the run is built. */
+  /** The reason this fault cannot be injected, or null. Checked when the run is built. */
   refusal?(fault: FaultOf<K>): string | null;
-  /** It can strike single programs; all others strike machines, or the ways between them. */
+  /** The fault can target single processes, rather than only hosts or network links. */
   readonly strikesPrograms?: true;
   /**
-   * What it takes to survive this one; a hunt draws no others unless it is told to. Not given:
-   * nobody promises to survive it, as it is a mistake or the end of a resource.
+   * What a cluster needs to survive this fault. By default a hunt draws only faults that the
+   * cluster is equipped for. Omitted for faults that no cluster is expected to survive, such as
+   * operator errors and exhausted resources.
    */
   demands?(fault: FaultOf<K>): Demand;
-  /** What happens, as a sentence without its end: 'pg1 loses power'. */
+  /** The event log text for the start, without a full stop: 'pg1 loses power'. */
   begins(fault: FaultOf<K>): string;
-  /** What has happened when it is over. */
+  /** The event log text for the end. */
   ends(fault: FaultOf<K>): string;
-  /** Strikes at this instant; returns what ends it, or null if there is nothing to end. */
+  /** Injects the fault now. Returns a function that undoes it, or null if there is none. */
   apply(world: FaultWorld, fault: FaultOf<K>): (() => void) | null;
 }

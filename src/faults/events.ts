@@ -1,6 +1,6 @@
 import type { Topic, Trace } from '../kernel/index.ts';
 
-/** Faults by their position in the schedule. */
+/** Trace topics for faults, which are identified by their index in the schedule. */
 export class FaultEvents {
   readonly began: Topic<[fault: number]>;
   readonly ended: Topic<[fault: number]>;

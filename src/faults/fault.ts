@@ -4,14 +4,14 @@ import type { Nanoseconds } from '../kernel/index.ts';
 import type { SettingValue } from '../postgres/settings.ts';
 import type { BaseBackupOptions } from '../replication/base-backup.ts';
 
-/** What a fault strikes. */
+/** The target of a fault. */
 export type FaultTarget =
   | { readonly kind: 'server'; readonly server: string }
   | { readonly kind: 'backend'; readonly server: string }
   | { readonly kind: 'patroni'; readonly server: string }
-  /** The program that another brain has beside a server, by its own name. */
+  /** The daemon that an HA manager other than Patroni runs next to a server. */
   | { readonly kind: 'agent'; readonly server: string; readonly program: string }
-  /** A member of the store, which is named by its section. */
+  /** A DCS member. `store` is the name of the DCS's scenario section. */
   | { readonly kind: 'store'; readonly store: string; readonly member: string }
   | { readonly kind: 'pgbouncer'; readonly pool: string }
   | { readonly kind: 'haproxy' }
@@ -21,23 +21,23 @@ export type FaultTarget =
 
 export type Targets = readonly FaultTarget[];
 
-/** When a fault begins: at an instant, at a drawn one, or on a counted event of the trace. */
+/** When a fault starts: at a fixed time, at a random time, or on the nth trace event of a kind. */
 export type FaultStart =
   | { readonly kind: 'time'; readonly at: Nanoseconds }
   | { readonly kind: 'drawn'; readonly at: DurationLaw }
   | { readonly kind: 'event'; readonly event: string; readonly count: number };
 
-/** Two sides of a stretch of network. */
+/** The network links between two sets of targets. */
 export interface Stretch {
   readonly from: Targets;
   readonly to: Targets;
   readonly bothWays: boolean;
 }
 
-/** Settings of Postgres by their names, resolved. */
+/** Resolved Postgres settings, by name. */
 export type Settings = Readonly<Record<string, SettingValue>>;
 
-/** What each kind of fault takes. */
+/** The parameters of each fault kind. */
 export interface FaultParameters {
   readonly crash: { readonly targets: Targets };
   readonly power_off: { readonly targets: Targets };
@@ -45,13 +45,13 @@ export interface FaultParameters {
   readonly rolling_restart: { readonly targets: Targets };
   readonly remove_data_directory: { readonly server: string };
   readonly snapshot: { readonly server: string };
-  /** Null: as fast as volumes usually are. */
+  /** A null `bytesPerSecond` uses the default restore rate. */
   readonly restore: { readonly server: string; readonly bytesPerSecond: number | null };
   readonly drop_slot: { readonly server: string; readonly slot: string };
-  /** With settings: one server, which has them from then on. */
+  /** With `settings`, the target is a single server, which keeps them afterwards. */
   readonly reload: { readonly targets: Targets; readonly settings?: Settings };
   readonly restart: { readonly targets: Targets; readonly settings?: Settings };
-  /** A machine becomes one of another size; its volume stays. */
+  /** Changes a host's size and keeps its volume. */
   readonly resize: {
     /** One server. */
     readonly targets: Targets;
@@ -66,7 +66,7 @@ export interface FaultParameters {
   readonly cut: { readonly from: Targets; readonly to: Targets };
   readonly slow_network: {
     readonly stretch: Stretch;
-    /** Added to the way in each direction that is slowed. */
+    /** Added in each affected direction. */
     readonly delay: DurationLaw | null;
     readonly factor: number;
     readonly bandwidthBitsPerSecond: number | null;
@@ -81,11 +81,11 @@ export interface FaultParameters {
     readonly iops: number | null;
     readonly throughputBytesPerSecond: number | null;
   };
-  /** Those that wait for the event; null: all that do anything. */
+  /** Cancels backends in the wait event `waitingFor`, or all active ones if that is null. */
   readonly cancel_queries: { readonly targets: Targets; readonly waitingFor: string | null };
   readonly clock_jump: { readonly targets: Targets; readonly by: Nanoseconds };
   readonly clock_drift: { readonly targets: Targets; readonly ppm: number };
-  /** Null: as fast as the server takes it; into the largest table. */
+  /** A null rate loads as fast as possible; a null table means the largest. */
   readonly bulk_load: {
     readonly server: string;
     readonly bytes: number;
@@ -98,7 +98,7 @@ export interface FaultParameters {
     readonly what: 'database' | 'tablespace';
     readonly name: string;
   };
-  /** They come from this zone, spread over a time. */
+  /** Clients connect from `zone`, spread over the interval `over`. */
   readonly connection_storm: {
     readonly server: string;
     readonly count: number;
@@ -107,7 +107,7 @@ export interface FaultParameters {
   };
   readonly agent_check: { readonly server: string; readonly says: string };
   readonly patronictl: { readonly given: PatronictlCommand };
-  /** Null: whoever leads; whom Patroni chooses. */
+  /** A null `from` means the current leader; a null `to` lets the HA manager choose. */
   readonly switchover: { readonly from: string | null; readonly to: string | null };
 }
 
@@ -118,7 +118,7 @@ export type FaultOf<K extends FaultKind> = FaultParameters[K] & {
   readonly kind: K;
   readonly index: number;
   readonly start: FaultStart;
-  /** Null: it is never undone. */
+  /** The fault's duration; null if it is permanent. */
   readonly for: Nanoseconds | null;
 };
 

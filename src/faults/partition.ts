@@ -3,7 +3,7 @@ import type { FaultDefinition } from './definition.ts';
 import { namesOf } from './words.ts';
 import { type FaultWorld, hostsOfAll } from './world.ts';
 
-/** Closes paths; the undo takes this barrier away and leaves those of other faults. */
+/** Closes network paths. The returned undo leaves closures by other faults in place. */
 export function closePaths(paths: Iterable<Path>): () => void {
   const closed = [...new Set(paths)];
   for (const path of closed) path.close();

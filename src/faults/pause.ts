@@ -3,7 +3,7 @@ import { unbuilt } from './refusals.ts';
 import { verb } from './words.ts';
 import { hostsOfAll, programsOf } from './world.ts';
 
-/** SIGSTOP for processes, a stopped virtual machine for hosts; a machine's kernel goes silent. */
+/** SIGSTOP for processes. For hosts it pauses the virtual machine, including its kernel. */
 export const pause: FaultDefinition<'pause'> = {
   kind: 'pause',
   doc: `Freezes processes; their kernel still answers SYNs and acknowledges data. Given a host,

@@ -4,7 +4,7 @@ import { unbuilt } from './refusals.ts';
 import { machineOf, verb } from './words.ts';
 import { type FaultWorld, hostsOfAll } from './world.ts';
 
-/** The hosts go at one instant; the undo boots those that nothing else keeps off. */
+/** Powers hosts off at once. The returned undo boots those that no other fault keeps off. */
 export function switchOff(world: FaultWorld, targets: Targets): () => void {
   const boots = hostsOfAll(world, targets).map((host) => host.cutPower());
   return () => {

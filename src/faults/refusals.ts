@@ -1,7 +1,7 @@
 import type { Targets } from './fault.ts';
 import { nameOf } from './words.ts';
 
-/** Why a fault that strikes processes cannot strike these, if it cannot. */
+/** The reason a process fault cannot apply to these targets, or null if it can. */
 export function processRefusal(targets: Targets): string | null {
   const wrong = targets.find(
     ({ kind }) => kind === 'host' || kind === 'zone' || kind === 'clients',
@@ -9,7 +9,7 @@ export function processRefusal(targets: Targets): string | null {
   return wrong ? `${nameOf(wrong)} is not a process; use power_off for hosts` : unbuilt(targets);
 }
 
-/** Why nothing can strike these, if nothing can; a backend can crash, which `crash` knows. */
+/** The error for an unsupported target, or null. `crash` filters out backends beforehand. */
 export function unbuilt(targets: Targets): string | null {
   const backend = targets.find(({ kind }) => kind === 'backend');
   if (backend) return `${nameOf(backend)} supports only the crash fault`;

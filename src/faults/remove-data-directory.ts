@@ -22,8 +22,8 @@ export const removeDataDirectory: FaultDefinition<'remove_data_directory'> = {
 };
 
 /**
- * postmaster.c: ServerLoop looks for postmaster.pid once a minute (RecheckDataDirLockFile); where
- * in that minute the files go is drawn.
+ * The postmaster checks postmaster.pid once a minute (postmaster.c: ServerLoop,
+ * RecheckDataDirLockFile). The time until its next check is drawn at random.
  */
 function* missLockFile({ sim, instance }: FaultWorld, name: string, index: number): Process {
   const { server, data } = instance(name);

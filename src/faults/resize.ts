@@ -7,7 +7,7 @@ import type { FaultOf } from './fault.ts';
 import { verb } from './words.ts';
 import { type FaultWorld, hostsOfAll } from './world.ts';
 
-/** One resize: the way down, the change, the way up. */
+/** One resize: shutdown, hardware change and boot. */
 class Resize {
   private powerOn: (() => void) | null = null;
   private isOver = false;
@@ -19,7 +19,7 @@ class Resize {
     this.host = hostsOfAll(world, fault.targets)[0]!;
   }
 
-  /** Postgres ends in order before the machine does, unless Patroni would start it again. */
+  /** Shuts Postgres down cleanly, then the host. `instance` is null if Patroni would restart it. */
   *shutDown(instance: Instance | null): Process {
     if (instance) yield* stopped(instance);
     this.powerOn = this.host.cutPower();

@@ -5,7 +5,7 @@ import type { FaultOf } from './fault.ts';
 import { durationText } from './words.ts';
 import type { FaultWorld } from './world.ts';
 
-/** What a copy between two volumes reaches if nobody says. */
+/** The default copy rate between two volumes. */
 const BYTES_PER_SECOND = 100e6;
 
 export const restore: FaultDefinition<'restore'> = {
@@ -44,7 +44,7 @@ function* bringBack(
   yield* recover(instance);
 }
 
-/** Archive recovery up to the end of WAL, and out of it. */
+/** Runs archive recovery to the end of WAL, then promotes. */
 function* recover(instance: Instance): Generator<undefined, void, undefined> {
   instance.start('standby', null);
   while (instance.server.state === 'starting') yield instance.changed.wait();

@@ -1,9 +1,10 @@
 /**
- * The faults of a run, each a process of its own: it waits for its instant or its event, strikes,
- * and undoes after `for`. Every beginning and end is an event and a sentence in the story.
+ * Schedules a run's faults. Each is a process that waits for its time or event, injects the fault,
+ * and undoes it after `for`. Every start and end emits a trace event and an event log entry.
  *
- * An instant that is drawn comes from a stream of the fault's own, so that adding one leaves the
- * others alone. A fault on an event strikes at the event's instant, after what is ready then.
+ * A random start time comes from the fault's own stream, so adding a fault does not move the
+ * others. A fault triggered by an event starts at that event's time, after the processes that are
+ * already ready.
  */
 import { distributionOf } from '../hardware/presets/laws.ts';
 import { type Nanoseconds, type Process, Signal } from '../kernel/index.ts';
@@ -13,12 +14,12 @@ import type { Fault, FaultStart } from './fault.ts';
 import { durationText } from './words.ts';
 import type { FaultWorld } from './world.ts';
 
-/** A fault as a scenario has it, of a kind that is perhaps not built. */
+/** A fault from a scenario, whose kind may not be implemented. */
 export type ScheduledFault = Pick<Fault, 'index' | 'start' | 'for'> & { readonly kind: string };
 
 /**
- * Arranges all faults; to be called before the run, so that events are counted from its start.
- * Whoever builds the run has refused what `faultRefusal` refuses: to come here with it is a bug.
+ * Schedules all faults. Call before the run, so that events are counted from its start. The caller
+ * must already have checked `faultRefusal`; an invalid fault here is an internal error.
  */
 export function scheduleFaults(
   world: FaultWorld,
@@ -38,7 +39,7 @@ interface Cue {
   given: boolean;
 }
 
-/** Null if the fault waits for a time. */
+/** Starts counting a fault's trigger events. Returns null if the fault starts at a time. */
 function cue(world: FaultWorld, { start }: ScheduledFault): Cue | null {
   if (start.kind !== 'event') return null;
   const topic = world.topic(start.event);

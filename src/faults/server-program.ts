@@ -1,8 +1,8 @@
 /**
- * A Postgres server as a program that faults can kill, start and restart. Who starts it after a
- * crash or at boot depends on who manages it: Patroni does that by itself, and whatever it likes;
- * without Patroni the service manager starts it in the role that it had. It also starts it when a
- * PANIC has ended it for good: systemd's Restart=on-failure, with a pause.
+ * A Postgres server as a process that faults can kill, start and restart. If Patroni manages the
+ * server, Patroni decides when and how it starts after a crash or boot. Otherwise the service
+ * manager starts it in its previous role, including after a PANIC (systemd's Restart=on-failure,
+ * with a pause).
  */
 import { stopped } from '../ha/postgres-control.ts';
 import type { Host } from '../hardware/host.ts';
@@ -10,7 +10,7 @@ import { type Process, type ProcessGroup, SECOND } from '../kernel/index.ts';
 import type { Instance } from '../replication/instance.ts';
 import type { Program } from './world.ts';
 
-/** RestartSec of a unit that is meant to wait for an administrator no longer than this. */
+/** The service manager's pause before restarting a failed server (systemd's RestartSec). */
 const SERVICE_RESTART_PAUSE = 5 * SECOND;
 
 export class ServerProgram implements Program {
@@ -19,12 +19,12 @@ export class ServerProgram implements Program {
   readonly restart: () => void;
   private readonly instance: Instance;
   private readonly managed: boolean;
-  /** The last role in which it ran: a start that has not finished has none yet. */
+  /** The last role the server ran in. A start that has not finished does not change it. */
   private role: 'primary' | 'standby';
 
   /**
-   * `managed`: Patroni decides when the server starts; `restart`: how, where not by pg_ctl. To be
-   * made before the run begins.
+   * `managed` means that Patroni decides when the server starts. `restart` replaces the default
+   * pg_ctl restart. Must be created before the run begins.
    */
   constructor(instance: Instance, managed: boolean, restart?: () => void) {
     this.instance = instance;
@@ -71,7 +71,7 @@ export class ServerProgram implements Program {
     }
   }
 
-  /** The postmaster may start anew by itself; if it has, there is nothing to do. */
+  /** Starts the server after a pause, unless the postmaster has recovered by itself. */
   private restartLater(): void {
     const { sim } = this.instance.server.context;
     const { instance, host } = this;

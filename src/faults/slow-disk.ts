@@ -33,7 +33,7 @@ function changeOf({ factor, iops, throughputBytesPerSecond }: Change): string {
   return iops === null && throughputBytesPerSecond === null ? 'is slow' : 'is throttled';
 }
 
-/** A tenth of a second's worth may be taken at once, as of a network volume. */
+/** A rate limit that allows bursts of a tenth of a second, like a network volume. */
 function limit(counts: DiskLimit['counts'], perSecond: number | null): DiskLimit[] {
   if (perSecond === null) return [];
   return [{ name: `fault ${counts}`, counts, perSecond, capacity: Math.max(1, perSecond / 10) }];

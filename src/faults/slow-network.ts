@@ -5,7 +5,7 @@ import type { Stretch } from './fault.ts';
 import { enumerate, namesOf } from './words.ts';
 import { type FaultWorld, hostsOfAll } from './world.ts';
 
-/** Makes every path of a stretch worse; the undo takes that away and leaves other faults'. */
+/** Degrades every path between two sides. The returned undo leaves other faults in place. */
 export function degrade(world: FaultWorld, stretch: Stretch, how: Degradation): () => void {
   const from = hostsOfAll(world, stretch.from);
   const to = hostsOfAll(world, stretch.to);

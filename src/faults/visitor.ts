@@ -1,7 +1,7 @@
 /**
- * A client that a fault brings: a loader, an operator's session, one of a storm. It talks to its
- * server as every other does and takes the same from it, and is no part of the workload: nobody
- * measures its transactions. It does not retry and follows no failover.
+ * An ad-hoc client created by a fault, such as a bulk loader or part of a connection storm. It
+ * loads the server like any other client, but is not part of the workload, so its transactions are
+ * not measured. It does not retry or follow a failover.
  */
 import type { Host } from '../hardware/host.ts';
 import { type Endpoint, LINUX_SOCKET, type Packet } from '../hardware/tcp.ts';
@@ -26,7 +26,7 @@ export class Visitor {
     this.inbox = new Mailbox(world.sim);
   }
 
-  /** Whether the server has taken it. */
+  /** Connects to a server. Returns whether the connection was accepted. */
   *connect(name: string): Generator<undefined, boolean, undefined> {
     const { server } = this.world.instance(name);
     const opened = yield* open(
@@ -47,7 +47,7 @@ export class Visitor {
     return true;
   }
 
-  /** Says a statement and hears the answer: null if it went well, else the error's code. */
+  /** Runs a statement. Returns its SQLSTATE on error, or null on success. */
   *say(statement: Statement): Generator<undefined, string | null, undefined> {
     if (this.endpoint === null) return '08003'; // connection_does_not_exist
     this.endpoint.send(statement, STATEMENT_BYTES);

@@ -1,7 +1,7 @@
 import { MILLISECOND, MINUTE, type Nanoseconds, SECOND } from '../kernel/index.ts';
 import type { FaultTarget, Targets } from './fault.ts';
 
-/** What a target is called in a sentence. */
+/** A target's name in the event log. */
 export function nameOf(target: FaultTarget): string {
   switch (target.kind) {
     case 'server':
@@ -37,12 +37,12 @@ export function enumerate(names: readonly string[]): string {
   return `${names.slice(0, -1).join(', ')} and ${names[names.length - 1]}`;
 }
 
-/** The verb for one subject or for several. */
+/** The targets' names, followed by the singular or plural verb. */
 export function verb(targets: Targets, one: string, several: string, names = nameOf): string {
   return `${enumerate(targets.map(names))} ${targets.length === 1 ? one : several}`;
 }
 
-/** A server's machine has its name; that of another program may be a server's as well. */
+/** The name of a target's host: 'pg1' for a server, 'the host of HAProxy' for a daemon. */
 export function machineOf(target: FaultTarget): string {
   const isMachine = ['server', 'host', 'zone', 'clients'].includes(target.kind);
   return `${isMachine ? '' : 'the host of '}${nameOf(target)}`;

@@ -6,49 +6,46 @@ import type { Instance } from '../replication/instance.ts';
 import type { HaproxyAgent } from '../routing/haproxy-agent.ts';
 import type { FaultTarget } from './fault.ts';
 
-/** Something on a host that can be killed and started: an agent, a proxy, a server. */
+/** A daemon on a host that can be killed and started: an agent, a proxy or a server. */
 export interface Program {
   readonly host: Host;
   readonly group: ProcessGroup;
   /** SIGKILL; the kernel closes its connections. */
   crash(): void;
-  /** Starts it if it does not run. */
+  /** Starts the daemon unless it is running. */
   start(): void;
-  /** Ends it in order and starts it again; null: killing and starting is all there is to it. */
+  /** Restarts the daemon gracefully; null if a restart is just a kill and a start. */
   readonly restart: (() => void) | null;
-  /** A new process with another configuration takes over. */
+  /** Reloads the configuration by handing over to a new process. */
   readonly reload?: () => void;
 }
 
-/** What faults can reach. */
+/** The parts of a run that faults can act on. */
 export interface FaultWorld {
   readonly sim: Simulation;
   readonly network: Network;
-  /** One for each run; makes faults of the same kind on the same thing add up. */
+  /** Counts overlapping faults of the same kind on the same target. One per run. */
   readonly overlaps: Overlaps;
-  /**
-   * The machines of a target, in the order of their indices: of a zone all, those of clients and
-   * proxies included.
-   */
+  /** A target's hosts, in index order. For a zone this includes client and proxy hosts. */
   hostsOf(target: FaultTarget): readonly Host[];
-  /** What runs under the target's name; null for machines, zones and clients. */
+  /** The daemon that a target names; null for hosts, zones and clients. */
   programOf(target: FaultTarget): Program | null;
   instance(server: string): Instance;
-  /** Where clients are that a fault brings. */
+  /** The host for ad-hoc clients in a zone. */
   clientHost(zone: string): Host;
-  /** An operator's command to Patroni; a switchover goes to whoever leads the cluster. */
+  /** Runs a patronictl command. A switchover goes to whichever HA manager runs the cluster. */
   patronictl(command: PatronictlCommand): void;
-  /** What HAProxy asks about a server; null: it asks nobody. */
+  /** The agent that answers HAProxy's agent check for a server; null if there is none. */
   haproxyAgent(server: string): HaproxyAgent | null;
-  /** A kind of event by its name. */
+  /** Finds a trace topic by name. */
   topic(name: string): Topic<number[]> | undefined;
 }
 
-/** Faults that overlap: what two of them hold down stays down until both have ended. */
+/** Reference counts for overlapping faults: a target recovers only when all of them have ended. */
 export class Overlaps {
   private readonly holds = new Map<string, Map<object, number>>();
 
-  /** One more fault brings the thing into a state; true for the first. */
+  /** Adds a fault that holds `thing` in `state`. Returns true if it is the first. */
   enter(state: string, thing: object): boolean {
     const things = this.holds.get(state) ?? new Map<object, number>();
     this.holds.set(state, things);
@@ -57,7 +54,7 @@ export class Overlaps {
     return count === 1;
   }
 
-  /** One less; true for the last. */
+  /** Removes one such fault. Returns true if it was the last. */
   leave(state: string, thing: object): boolean {
     const things = this.holds.get(state)!;
     const count = things.get(thing)! - 1;
@@ -66,12 +63,12 @@ export class Overlaps {
   }
 }
 
-/** Each host of the targets once, in the order of the targets. */
+/** The targets' hosts without duplicates, in target order. */
 export function hostsOfAll(world: FaultWorld, targets: readonly FaultTarget[]): Host[] {
   return [...new Set(targets.flatMap((target) => world.hostsOf(target)))];
 }
 
-/** Each program of the targets once. */
+/** The targets' daemons without duplicates. */
 export function programsOf(world: FaultWorld, targets: readonly FaultTarget[]): Program[] {
   const found = targets.flatMap((target) => world.programOf(target) ?? []);
   return [...new Set(found)];

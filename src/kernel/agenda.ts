@@ -2,39 +2,41 @@ import { lengthened } from './lengthened.ts';
 import { type Nanoseconds, NEVER } from './time.ts';
 
 const BUCKETS_PER_LEVEL = 256;
-const LEVELS = 7; // 7 bytes hold every whole number that a double holds exactly, below 2^53
+const LEVELS = 7; // 7 bytes cover every integer below 2^53
 const BUCKETS = LEVELS * BUCKETS_PER_LEVEL;
 const WORDS = BUCKETS / 32;
 const NONE = -1;
-/** The last instant that the clock can show. */
+/** The latest representable time. */
 const LAST: Nanoseconds = Number.MAX_SAFE_INTEGER;
 const IN_HIGH_WORD = 1 / 0x1_0000_0000;
 
 /**
- * The instants at which processes go on, earliest first; equal instants in the order of entry.
+ * The event queue: the times at which processes resume, earliest first, with ties in insertion
+ * order.
  *
- * A radix wheel, base 256. Simulated time only moves forward, so an instant belongs in the bucket
- * named by the highest byte in which it differs from the clock. When the buckets below are empty,
- * the first bucket above is dealt out again relative to its own earliest instant, each entry at
- * most seven times in its life. Entries of one instant always share a bucket, and a bucket is
- * first in, first out: that keeps their order without a sequence number.
+ * It is a radix wheel with base 256. Simulated time only moves forward, so an entry goes into the
+ * bucket for the highest byte in which its time differs from the clock. When all lower buckets are
+ * empty, the next bucket is redistributed relative to its earliest time; this happens to an entry
+ * at most seven times. Entries with equal times always share a bucket, and buckets are FIFO, so
+ * their order needs no sequence number.
  *
- * A process has at most one pending instant, so an entry needs no object: it is the process's
- * small number, linked into its bucket both ways so that it can be taken out again at once.
+ * A process has at most one pending time, so an entry is just the process ID, with no allocation.
+ * Buckets are doubly linked so that an entry can be removed in constant time.
  */
 export class Agenda {
-  /** The instant of the entry removed last: the clock. */
+  /** The clock: the time of the entry removed last. */
   now: Nanoseconds = 0;
   size = 0;
 
-  /** By process. */
+  /** Each process's pending time, by process ID. */
   private instants = new Float64Array(0);
   /**
-   * Each bucket is a ring of nodes: its own, and those of its processes, which are numbered behind
-   * all buckets. At twice a node's number is the next one, and behind that the previous one.
+   * Each bucket is a circular list of its own sentinel node and its processes' nodes, which are
+   * numbered after all buckets. `links[2 * node]` is the next node and `links[2 * node + 1]` the
+   * previous one.
    */
   private links = new Int32Array(2 * BUCKETS);
-  /** A bit for each bucket that holds something; behind them one for each word that is not 0. */
+  /** One bit per non-empty bucket, followed by one bit per non-zero word of those. */
   private readonly occupied = new Int32Array(WORDS + 2);
   private nowLow = 0;
   private nowHigh = 0;
@@ -45,9 +47,9 @@ export class Agenda {
   }
 
   /**
-   * Enters a process that is not pending, at a whole instant that is not past; one that lies beyond
-   * the clock's last comes with that, which is the end of all runs.
-   * Throws a RangeError otherwise: the order of all that follows would be wrong without a sign.
+   * Schedules a process that is not already pending. The time must be an integer and not in the
+   * past; a finite time beyond `LAST` is clamped to it. Anything else throws a RangeError, because
+   * it would silently corrupt the event order.
    */
   enter(instant: Nanoseconds, process: number): void {
     if (process >= this.instants.length) this.makeRoom(2 * process + 1);
@@ -74,17 +76,17 @@ export class Agenda {
     return at < this.links.length && this.links[at] !== NONE;
   }
 
-  /** The instant at which a pending process goes on. */
+  /** The time at which a pending process resumes. */
   instantOf(process: number): Nanoseconds {
     return this.instants[process]!;
   }
 
-  /** Takes a process out again, if it is pending. */
+  /** Unschedules a process if it is pending. */
   remove(process: number): void {
     if (this.isPending(process)) this.unlink(BUCKETS + process);
   }
 
-  /** Removes and returns the first process and moves the clock to its instant. Not when empty. */
+  /** Removes and returns the first process, advancing the clock. The queue must not be empty. */
   removeFirst(): number {
     const { links, instants } = this;
     const bucket = this.firstBucket();
@@ -101,7 +103,7 @@ export class Agenda {
     return first - BUCKETS;
   }
 
-  /** The clock has moved into a bucket, whose entries find closer places now. */
+  /** Redistributes a bucket's entries to lower levels once the clock has entered its range. */
   private dealOut(bucket: number): void {
     const { links } = this;
     let node = links[2 * bucket]!;
@@ -141,7 +143,7 @@ export class Agenda {
     links[2 * next + 1] = previous;
     links[2 * node] = NONE;
     this.size--;
-    if (next === previous) this.markEmpty(next); // only the bucket's own node is left
+    if (next === previous) this.markEmpty(next); // only the sentinel is left
   }
 
   private firstBucket(): number {

@@ -5,7 +5,7 @@
  * give the same bits everywhere. Errors are below one unit in the last place.
  */
 const double = new Float64Array(1);
-const words = new Uint32Array(double.buffer); // [low, high] on every machine that runs Node
+const words = new Uint32Array(double.buffer); // [low, high]; assumes little-endian
 
 const LN2_HIGH = 0.6931471803691238;
 const LN2_LOW = 1.9082149292705877e-10;

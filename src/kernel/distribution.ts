@@ -2,14 +2,14 @@ import { exp, ln, normalQuantile } from './arithmetic.ts';
 import type { Random } from './random.ts';
 import type { Nanoseconds } from './time.ts';
 
-/** How long something takes: a law that durations are drawn from. */
+/** A probability distribution of durations. */
 export interface Distribution {
-  /** A duration in whole nanoseconds, never negative. */
+  /** Draws a non-negative duration in whole nanoseconds. */
   draw(random: Random): Nanoseconds;
   /** The duration that a share p of all draws does not exceed. */
   quantile(p: number): Nanoseconds;
   readonly mean: Nanoseconds;
-  /** The same law with every duration multiplied. */
+  /** The same distribution with every duration multiplied by `factor`. */
   scaled(factor: number): Distribution;
 }
 
@@ -70,8 +70,8 @@ export function empirical(samples: readonly Nanoseconds[]): Distribution {
 const CELLS = 4096;
 
 /**
- * A law drawn by its quantile function: looked up in a table of 4096 cells and interpolated, except
- * in the two outermost cells, where the tails are and the function itself is called.
+ * A distribution sampled through its quantile function, interpolated from a table of 4096 cells.
+ * The two outermost cells hold the tails, so there the function itself is called.
  */
 class Tabulated implements Distribution {
   readonly mean: Nanoseconds;

@@ -1,6 +1,6 @@
 import type { Interrupt, ProcessId, Simulation } from './simulation.ts';
 
-/** Processes that live, freeze and die together: those of one host, or of one server. */
+/** Processes that are frozen and killed together, such as those of one host or server. */
 export class ProcessGroup {
   frozen = false;
   private readonly sim: Simulation;

@@ -6,11 +6,11 @@ const STEP = 1 / 0x1_0000_0000;
 const MULTIPLIER = 2091639;
 
 /**
- * A stream of random numbers, seeded by its own name. Components draw from streams of their own
- * (`42/hosts/a/disk`), so that adding one leaves all others alone and variants of a scenario
- * share their random numbers. The generator is Alea (Baagøe 2010), whose seeding is a non-linear
- * hash of the name: neighbouring names and seeds give unrelated streams. seedrandom does the
- * seeding; the state is kept here in steps of 2^-32, as four small integers next to each other.
+ * A stream of random numbers, seeded by its name. Each component has its own stream
+ * (`42/hosts/a/disk`), so adding one does not affect the others and variants of a scenario share
+ * their random numbers. The generator is Alea (Baagøe 2010), which seeds from a non-linear hash of
+ * the name, so similar names and seeds give unrelated streams. seedrandom does the seeding; the
+ * state is kept here as four 32-bit integers, in units of 2^-32.
  */
 export class Random {
   private carry: number;

@@ -2,7 +2,7 @@ import { lengthened } from './lengthened.ts';
 
 /** A first-in-first-out queue of small integers that grows by doubling. */
 export class Ring {
-  private items = new Int32Array(16); // up to 64 bytes lie beside their owner in V8's heap
+  private items = new Int32Array(16); // V8 keeps up to 64 bytes inline on its heap
   private head = 0;
   private tail = 0;
 
@@ -15,7 +15,7 @@ export class Ring {
     this.items[this.tail++ & (this.items.length - 1)] = item;
   }
 
-  /** Not when empty. */
+  /** Removes and returns the oldest item. The queue must not be empty. */
   shift(): number {
     const item = this.items[this.head++ & (this.items.length - 1)]!;
     if (this.head === this.tail) this.head = this.tail = 0; // keeps the counters small

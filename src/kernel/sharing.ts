@@ -3,20 +3,20 @@ import { type Nanoseconds, NEVER } from './time.ts';
 import { Signal } from './waiting.ts';
 
 interface Visit {
-  readonly end: number; // in the station's own time
+  readonly end: number; // in virtual time
   readonly process: ProcessId;
   readonly ticket: number;
 }
 
 /**
- * Processor sharing: n servers divide their capacity evenly among all who are present, and nobody
- * gets more than one server's worth. It keeps a time of its own that runs as fast as each visitor
- * is served; a visit ends at a fixed instant of that time, whoever comes and goes meanwhile.
+ * Processor sharing: n servers divide their capacity evenly among all jobs, and no job gets more
+ * than one server. A virtual clock runs at the rate at which each job is served, so a job ends at a
+ * fixed virtual time regardless of later arrivals and departures.
  */
 export class SharingStation {
   private readonly sim: Simulation;
   private readonly servers: number;
-  private readonly visits: Visit[] = []; // by end
+  private readonly visits: Visit[] = []; // sorted by end
   private readonly arrival: Signal;
   private ownTime = 0;
   private since: Nanoseconds = 0;
@@ -28,7 +28,7 @@ export class SharingStation {
     sim.spawn(this.departures());
   }
 
-  /** `yield station.serve(d)`: the running process goes on when it has received service d. */
+  /** `yield station.serve(d)` resumes the running process after it has received service d. */
   serve(duration: Nanoseconds): undefined {
     this.catchUp();
     const end = this.ownTime + duration;
@@ -44,7 +44,7 @@ export class SharingStation {
 
   private catchUp(): void {
     if (this.visits.length === 0)
-      this.ownTime = 0; // keeps it small, and so exact
+      this.ownTime = 0; // keeps it small, for precision
     else this.ownTime += (this.sim.now - this.since) * this.rate;
     this.since = this.sim.now;
   }

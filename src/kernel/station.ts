@@ -3,20 +3,19 @@ import type { Process, Simulation } from './simulation.ts';
 import type { Nanoseconds } from './time.ts';
 
 /**
- * n identical servers with one queue, first come first served. The end of a service follows by
- * arithmetic from the instants at which the servers fall free, so a visit costs one wake-up and
- * there is no queue to keep.
+ * n identical servers with one first-come, first-served queue. A job's end time is computed from
+ * the times at which servers become free, so each job costs one wake-up and no queue is stored.
  */
 export class Station {
-  /** Service handed out so far, and the time the servers stood idle before it. */
+  /** Total service time granted so far, including the part that lies in the future. */
   busyTime: Nanoseconds = 0;
   idleTime: Nanoseconds = 0;
-  /** Time that visitors waited before their service, and how many visitors there were. */
+  /** Total time that jobs waited before service; `visits` is the number of jobs. */
   waitTime: Nanoseconds = 0;
   visits = 0;
   servers: number;
   protected readonly sim: Simulation;
-  /** When each server falls free: a ring in the order of that, from `first` on. */
+  /** When each server becomes free: a ring sorted by time, starting at `first`. */
   private freeAt: Float64Array;
   private first = 0;
 
@@ -26,12 +25,12 @@ export class Station {
     this.freeAt = new Float64Array(servers).fill(sim.now);
   }
 
-  /** `yield station.serve(d)`: the running process goes on when it has been served for d. */
+  /** `yield station.serve(d)` resumes the running process after it has been served for d. */
   serve(duration: Nanoseconds): undefined {
     this.sim.holdUntil(this.occupy(duration));
   }
 
-  /** A visit that nobody waits for; returns the instant at which it will be over. */
+  /** Submits a job without waiting for it. Returns the time at which it will finish. */
   occupy(duration: Nanoseconds, notBefore: Nanoseconds = this.sim.now): Nanoseconds {
     const now = notBefore;
     const free = this.firstFree;
@@ -44,7 +43,7 @@ export class Station {
     return start + duration;
   }
 
-  /** Another number of servers from now on; nobody is being served or waits. */
+  /** Changes the number of servers. No job may be in service or waiting. */
   resize(servers: number): void {
     this.idleTime = this.idle;
     this.servers = servers;
@@ -52,31 +51,31 @@ export class Station {
     this.freeAt = new Float64Array(servers).fill(this.sim.now);
   }
 
-  /** The instant at which a visitor who comes now would be served. */
+  /** When a job arriving now would start service. */
   get nextFree(): Nanoseconds {
     return Math.max(this.sim.now, this.firstFree);
   }
 
-  /** Since when the first of the servers has been free, or from when on it will be. */
+  /** When the earliest server became or will become free. */
   get firstFree(): Nanoseconds {
     return this.freeAt[this.first]!;
   }
 
-  /** Service received up to now: what was handed out less what lies in the future. */
+  /** Service time delivered up to now. */
   get served(): Nanoseconds {
     let future = 0;
     for (const free of this.freeAt) future += Math.max(0, free - this.sim.now);
     return this.busyTime - future;
   }
 
-  /** Time that servers have been idle up to now, those included that are idle at the moment. */
+  /** Total server idle time up to now, including servers that are currently idle. */
   get idle(): Nanoseconds {
     let current = 0;
     for (const free of this.freeAt) current += Math.max(0, this.sim.now - free);
     return this.idleTime + current;
   }
 
-  /** The first server's place becomes the last; those that fall free later than it move back. */
+  /** Replaces the earliest server's free time and re-sorts the ring. */
   private rotate(free: Nanoseconds): void {
     const { freeAt, first } = this;
     const last = freeAt.length - 1;
@@ -94,11 +93,11 @@ export class Station {
 }
 
 /**
- * A station that serves long visits in slices, so that short ones pass between them: the cores of
- * a computer under a time-slicing scheduler.
+ * A station that serves long jobs in time slices so that short ones can run in between, like CPU
+ * cores under a time-slicing scheduler.
  */
 export class Processor extends Station {
-  /** How long a visit lasts before it lets others pass. */
+  /** The longest time a job runs before it queues again. */
   readonly slice: Nanoseconds;
 
   constructor(sim: Simulation, servers: number, slice: Nanoseconds) {

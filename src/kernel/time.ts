@@ -9,7 +9,7 @@ export const MILLISECOND: Nanoseconds = 1_000_000;
 export const SECOND: Nanoseconds = 1_000_000_000;
 export const MINUTE: Nanoseconds = 60 * SECOND;
 
-/** Later than every instant that a run can reach; never entered in the agenda. */
+/** Later than any time that a run can reach. Never entered in the event queue. */
 export const NEVER: Nanoseconds = Number.POSITIVE_INFINITY;
 
 /** The whole nanosecond nearest to a duration in seconds. */

@@ -1,6 +1,6 @@
 import type { Nanoseconds } from './time.ts';
 
-/** What an observer of a topic is called with: the instant and the event's fields. */
+/** Observes a topic. Receives the time and the event's fields. */
 export type Observer<Fields extends number[]> = (at: Nanoseconds, ...fields: Fields) => void;
 
 /** Sees every event of a run, for recordings and for finding the first divergence of two runs. */
@@ -13,15 +13,15 @@ export type Witness = (at: Nanoseconds, topic: Topic<number[]>, fields: readonly
 export interface Topic<Fields extends number[]> {
   readonly name: string;
   readonly fieldNames: readonly string[];
-  /** How many events of this kind there were, whether or not anybody observes them. */
+  /** The number of events emitted, whether or not they are observed. */
   readonly count: number;
   emit(...fields: Fields): void;
   observe(observer: Observer<Fields>): void;
-  /** The same for who only writes events down, to look at them later. */
+  /** Like `observe`, for a recorder that only stores events for later. */
   recordTo(recorder: Recorder): void;
 }
 
-/** An observer that is an object. As long as all are of one class, no call is made for them. */
+/** An observer as an object. V8 can inline `write` as long as all recorders share one class. */
 export interface Recorder {
   write(at: Nanoseconds, a: number, b: number, c: number, d: number): void;
 }
@@ -60,7 +60,7 @@ class Emitter implements Topic<number[]> {
   }
 }
 
-/** An event told in words. */
+/** An entry in the human-readable event log. */
 export interface Note {
   readonly at: Nanoseconds;
   readonly kind: string;
@@ -68,13 +68,13 @@ export interface Note {
 }
 
 /**
- * The one stream of everything observable. The model emits; metrics, laws, reports and recordings
- * observe and cannot change the run. The digest is a hash of all events in their order, and does
- * not depend on who observes.
+ * The stream of all observable events. The model emits them; metrics, checks, reports and
+ * recordings observe them and cannot change the run. The digest is a hash of all events in order,
+ * and does not depend on the observers.
  */
 export class Trace {
   events = 0;
-  /** What happened, in words, for people; in order of time. */
+  /** The human-readable event log, in time order. */
   readonly notes: Note[] = [];
   readonly clock: { readonly now: Nanoseconds };
   private readonly topics = new Map<string, Topic<number[]>>();
@@ -94,7 +94,7 @@ export class Trace {
     return emitter as unknown as Topic<Fields>;
   }
 
-  /** The kind of event with a name, if one has been declared. */
+  /** The topic with this name, if it has been declared. */
   find(name: string): Topic<number[]> | undefined {
     return this.topics.get(name);
   }
@@ -106,7 +106,7 @@ export class Trace {
     this.notes.push({ at: this.clock.now, kind, text });
   }
 
-  /** Every event from now on is shown to the witness as well. */
+  /** Passes every later event to `witness` as well; null stops this. */
   witnessAll(witness: Witness | null): void {
     this.witness = witness;
   }
@@ -136,7 +136,7 @@ function fieldsOf({ fieldNames }: Topic<number[]>, ...fields: number[]): number[
 
 const IN_HIGH_WORD = 1 / 0x1_0000_0000;
 
-/** The lower 32 bits of all fields; they do not wait for each other, as in a chain of steps. */
+/** Combines the lower 32 bits of all fields, with independent multiplications for speed. */
 function fold(at: number, a: number, b: number, c: number, d: number): number {
   const x = Math.imul(a, 0x85ebca6b);
   const y = Math.imul(b, 0xc2b2ae35);
@@ -146,7 +146,7 @@ function fold(at: number, a: number, b: number, c: number, d: number): number {
   return Math.imul(at, 0x9e3779b1) ^ turned ^ ((w << 25) | (w >>> 7));
 }
 
-/** What is above the lower 32 bits. */
+/** The bits above the lower 32. */
 function upper(value: number): number {
   return Math.floor(value * IN_HIGH_WORD);
 }

@@ -2,7 +2,7 @@ import { Ring } from './ring.ts';
 import type { ProcessId, Simulation } from './simulation.ts';
 import { type Nanoseconds, NEVER } from './time.ts';
 
-/** Processes that wait for the same thing, in the order of their coming. */
+/** A FIFO wait list of processes. */
 class Waiters {
   private readonly sim: Simulation;
   private readonly queue = new Ring(); // process, ticket, process, ticket, ...
@@ -12,7 +12,7 @@ class Waiters {
     this.sim = sim;
   }
 
-  /** The running process waits here, at most until the deadline. */
+  /** Adds the running process to the list, to wait at most until `deadline`. */
   join(deadline: Nanoseconds): void {
     const ticket = this.sim.park(deadline);
     if (this.queue.length >= this.tidyAt) this.tidy();
@@ -20,7 +20,7 @@ class Waiters {
     this.queue.push(ticket);
   }
 
-  /** Forgets those who left by a deadline or an interrupt; seldom enough to cost nothing. */
+  /** Drops processes that timed out or were interrupted. Runs rarely, so its cost is amortized. */
   private tidy(): void {
     const { queue } = this;
     for (let n = queue.length / 2; n > 0; n--) {
@@ -33,7 +33,7 @@ class Waiters {
     this.tidyAt = Math.max(128, 2 * queue.length);
   }
 
-  /** Wakes the first that still waits; false if nobody does. */
+  /** Wakes the first process that is still waiting. Returns false if there is none. */
   wakeFirst(): boolean {
     while (this.queue.length > 0) {
       if (this.sim.wake(this.queue.shift(), this.queue.shift())) return true;
@@ -48,7 +48,7 @@ class Waiters {
   }
 }
 
-/** Something that happens: whoever waits for it is woken, all at once. */
+/** A broadcast event: firing it wakes all waiting processes. */
 export class Signal {
   private readonly waiters: Waiters;
 
@@ -56,7 +56,7 @@ export class Signal {
     this.waiters = new Waiters(sim);
   }
 
-  /** `yield signal.wait()`; with a deadline, `sim.timedOut` tells which of the two it was. */
+  /** `yield signal.wait()`. With a deadline, `sim.timedOut` shows whether it expired. */
   wait(deadline: Nanoseconds = NEVER): undefined {
     this.waiters.join(deadline);
   }
@@ -67,8 +67,7 @@ export class Signal {
 }
 
 /**
- * A right that n processes may hold at a time, first come first served. It is handed over at the
- * instant of release.
+ * A counting semaphore for n holders, first come, first served, handed over directly on release.
  * `if (latch.taken()) yield; ...; latch.release();`
  */
 export class Latch {
@@ -80,7 +79,7 @@ export class Latch {
     this.waiters = new Waiters(sim);
   }
 
-  /** False: the running process holds it now. True: it must yield, and holds it when it goes on. */
+  /** Acquires the latch. Returns true if the caller must yield first; it holds it on resuming. */
   taken(): boolean {
     if (this.free > 0) {
       this.free--;
@@ -105,13 +104,13 @@ interface Waiter {
 const TIDY_FROM = 64;
 
 /**
- * A position that only grows, and processes that wait until it has reached theirs.
- * `if (mark.below(position)) yield;`
+ * A monotonically increasing position that processes can wait for. `if (mark.below(position))
+ * yield;`
  */
 export class Watermark {
   value: number;
   private readonly sim: Simulation;
-  /** By position, equal ones in the order of their coming. */
+  /** Waiters sorted by position, with ties in arrival order. */
   private first: Waiter | null = null;
   private last: Waiter | null = null;
   private count = 0;
@@ -122,12 +121,12 @@ export class Watermark {
     this.value = value;
   }
 
-  /** How many wait, those included that a deadline or an interrupt took away. */
+  /** The number of waiters, including any that timed out or were interrupted. */
   get waiters(): number {
     return this.count;
   }
 
-  /** False if the position is reached. True: the running process has to yield until it is. */
+  /** Returns true if `position` is not reached yet, in which case the caller must yield. */
   below(position: number, deadline: Nanoseconds = NEVER): boolean {
     if (position <= this.value) return false;
     const ticket = this.sim.park(deadline);
@@ -136,14 +135,14 @@ export class Watermark {
     return true;
   }
 
-  /** Moves the mark forward and wakes those whom it has reached, lowest position first. */
+  /** Moves the mark forward and wakes the waiters that it reaches, lowest position first. */
   advance(value: number): void {
     if (value <= this.value) return;
     this.value = value;
     while (this.first !== null && this.first.position <= value) this.wakeFirst();
   }
 
-  /** Wakes everybody without moving: the wait has lost its object. */
+  /** Wakes all waiters without moving the mark. */
   abandon(): void {
     for (let n = this.count; n > 0; n--) this.wakeFirst();
   }
@@ -173,7 +172,7 @@ export class Watermark {
     }
   }
 
-  /** Drops those who have left. */
+  /** Drops waiters that timed out or were interrupted. */
   private tidy(): void {
     let waiter = this.first;
     this.first = this.last = null;

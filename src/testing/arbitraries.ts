@@ -1,7 +1,7 @@
 /**
- * Arbitraries for fast-check. What is drawn comes from the definitions themselves: faults from the
- * language's schema and the catalogue, settings from the tables of each tool. They shrink as a hunt
- * does: to fewer things, shorter and rounder times.
+ * Arbitraries for fast-check. Values are generated from the definitions: faults from the scenario
+ * schema and the fault catalog, settings from each tool's settings table. They shrink as a hunt
+ * does, to fewer items and to shorter, rounder times.
  */
 import { Arbitrary, type Random, Stream, Value } from 'fast-check';
 import type { PlainFault } from '../scenario/reschedule.ts';
@@ -13,7 +13,7 @@ import type { Hunt } from './hunt.ts';
 import { simplerSchedules } from './shrink.ts';
 import { simplerValues } from './simpler-values.ts';
 
-/** Something that is drawn by choices and made simpler by rules of its own. */
+/** An arbitrary defined by a generator function and a shrinking function. */
 class Drawn<T> extends Arbitrary<T> {
   private readonly draw: (choices: Choices) => T;
   private readonly simpler: (value: T) => Iterable<T>;
@@ -44,8 +44,8 @@ class Drawn<T> extends Arbitrary<T> {
 }
 
 /**
- * Schedules of faults that the scenario promises to survive (or that its `hunt` names), all of them
- * over by the end of the safety phase.
+ * Fault schedules that the scenario is expected to survive, or of the kinds listed under its
+ * `hunt`. All faults end within the safety phase.
  */
 export function arbitraryFaults(hunt: Hunt): Arbitrary<readonly PlainFault[]> {
   const draw = (choices: Choices) => hunt.space.draw(choices, hunt.atMost, hunt.safetyPhase);
@@ -60,20 +60,20 @@ export function arbitraryFaults(hunt: Hunt): Arbitrary<readonly PlainFault[]> {
 export const arbitrarySettings = (): Arbitrary<PlainValues> => valuesFrom(drawSettings);
 
 /**
- * Zones and servers with whoever leads them: Patroni on any of its stores, with tags and fencing,
- * or another one; perhaps HAProxy, a name and an address. It runs with any workload.
+ * Zones and servers with an HA manager (Patroni with any DCS, tags and fencing, or another), and
+ * optionally HAProxy, DNS and a virtual IP. The result runs with any workload.
  */
 export const arbitraryTopology = (): Arbitrary<PlainValues> =>
   fitting(drawTopology, (values) => runs({ ...values, workload: { clients: { app: {} } } }));
 
-/** Clients that run transactions of pgbench against whoever takes them. */
+/** Clients that run pgbench transactions against the primary. */
 export const arbitraryWorkload = (): Arbitrary<PlainValues> =>
   valuesFrom((choices) => drawWorkload(choices));
 
-/** Whole scenarios that run, as values of a file: topology, settings and workload together. */
+/** Complete, runnable scenarios as plain values: topology, settings and workload. */
 export const arbitraryScenario = (): Arbitrary<PlainValues> => fitting(drawScenario, runs);
 
-/** Draws until the parts fit together, and leaves away only what they can do without. */
+/** Generates values until `fits` accepts one, and shrinks only to values that it accepts. */
 function fitting(
   draw: (choices: Choices) => PlainValues,
   fits: (values: PlainValues) => boolean,

@@ -1,6 +1,6 @@
 import { MILLISECOND, type Nanoseconds, SECOND } from '../kernel/time.ts';
 
-/** Where chance comes from: a stream of the kernel's, or fast-check's. */
+/** A source of randomness: a kernel stream, or fast-check's generator. */
 export interface Choices {
   /** From `low` to `high`, both included, each equally likely. */
   integer(low: number, high: number): number;
@@ -11,12 +11,12 @@ export function oneOf<T>(choices: Choices, list: readonly T[]): T {
   return list[choices.integer(0, list.length - 1)]!;
 }
 
-/** True once in so many times. */
+/** True with probability 1 / `times`. */
 export function onceIn(choices: Choices, times: number): boolean {
   return choices.integer(1, times) === 1;
 }
 
-/** From `low` to `high`, each power of two equally likely: small ones as often as large ones. */
+/** An integer from `low` to `high`, roughly log-uniform: each power of two is equally likely. */
 export function scaled(choices: Choices, low: number, high: number): number {
   let doublings = 0;
   while (low * 2 ** (doublings + 1) <= high) doublings++;
@@ -33,7 +33,7 @@ export function shuffled<T>(choices: Choices, list: readonly T[]): T[] {
   return order;
 }
 
-/** A duration as scenarios write it, without a remainder: `1.5s`, `250ms`. */
+/** Formats a duration exactly, in scenario syntax: `1.5s`, `250ms`. */
 export function durationText(duration: Nanoseconds): string {
   return duration > 0 && duration < SECOND
     ? `${duration / MILLISECOND}ms`

@@ -1,11 +1,13 @@
-/** Draws scenarios, as values of a file, from what the tools' own tables of settings allow. */
+/** Generates scenarios as plain values, within the ranges of each tool's settings table. */
 import { unbuilt } from '../scenario/build/unbuilt.ts';
 import { loadScenario } from '../scenario/load.ts';
 import { type Choices, durationText, onceIn, oneOf, scaled } from './choices.ts';
 import { drawSettings, type PlainValues } from './draw-settings.ts';
 import { drawTopology, waysToPrimary } from './draw-topology.ts';
 
-/** Clients that look for the primary among all servers, or take one of these ways. */
+/**
+ * Generates clients that find the primary through libpq, or through one of the routes in `ways`.
+ */
 export function drawWorkload(choices: Choices, ways: readonly string[] = []): PlainValues {
   const builtin = oneOf(choices, ['simple-update', 'tpcb-like', 'select-only']);
   const isOpen = !onceIn(choices, 3);
@@ -19,7 +21,7 @@ export function drawWorkload(choices: Choices, ways: readonly string[] = []): Pl
   };
 }
 
-/** Its parts do not always fit together. */
+/** Generates a scenario, which may be invalid; check it with `runs`. */
 export function drawScenario(choices: Choices): PlainValues {
   const topology = drawTopology(choices);
   return {
@@ -31,7 +33,7 @@ export function drawScenario(choices: Choices): PlainValues {
   };
 }
 
-/** Whether a file with these values can be run. */
+/** Whether a scenario with these values loads and can be run. */
 export function runs(values: PlainValues): boolean {
   const loaded = loadScenario(JSON.stringify(values));
   return loaded.ok && unbuilt(loaded.scenario).length === 0;

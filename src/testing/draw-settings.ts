@@ -1,4 +1,4 @@
-/** Draws settings of a tool from its table: names, types, defaults and ranges. */
+/** Generates a tool's settings from its table of names, types, defaults and ranges. */
 import { findSetting, MODELLED, type SettingFact } from '../postgres/settings.ts';
 import { type Choices, onceIn, oneOf, shuffled } from './choices.ts';
 
@@ -7,18 +7,18 @@ export type PlainValues = Readonly<Record<string, unknown>>;
 const VERSION = 18;
 const MOST_SETTINGS = 4;
 
-/** Names that only make sense together with something else that the scenario would have to have. */
+/** Settings that are skipped because they need matching changes elsewhere in the scenario. */
 const NEEDS_MORE =
   /_(names|name|command|timeline|library|libraries|read_only|isolation)$|^archive_|^max_worker/;
 
-/** Settings of Postgres. */
+/** Generates Postgres settings. */
 export function drawSettings(choices: Choices): PlainValues {
   const names = Object.keys(MODELLED).filter((name) => !NEEDS_MORE.test(name));
   const facts = names.flatMap((name) => findSetting(name, VERSION) ?? []);
   return drawSome(choices, facts, drawSetting);
 }
 
-/** Settings of any other tool; those that are not set or off are so once in three times. */
+/** Generates another tool's settings. One that is off by default stays off one time in three. */
 export function drawTool(choices: Choices, facts: readonly SettingFact[]): PlainValues {
   const plain = facts.filter(({ type }) => type !== 'string');
   return drawSome(choices, plain, (_, fact) => {
@@ -30,7 +30,7 @@ export function drawTool(choices: Choices, facts: readonly SettingFact[]): Plain
   });
 }
 
-/** Of what has no default that is more than nothing, by its unit. */
+/** Upper bounds, by unit, for settings that have no positive default. */
 const LARGEST: Readonly<Record<string, number>> = { ms: 10_000, s: 20, B: 1 << 24 };
 
 function drawSome(
@@ -42,7 +42,7 @@ function drawSome(
   return Object.fromEntries(chosen.map((fact) => [fact.name, draw(choices, fact)]));
 }
 
-/** A word of an enumeration, or a number up to four times smaller or larger than the default. */
+/** An enum value, or a number from a quarter of the default to four times it. */
 function drawSetting(choices: Choices, fact: SettingFact): unknown {
   if (fact.type === 'bool') return oneOf(choices, ['on', 'off']);
   if (fact.type === 'enum') return oneOf(choices, fact.values);

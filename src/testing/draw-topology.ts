@@ -1,7 +1,7 @@
 /**
- * Draws who leads a cluster, where its keys are, how it fences and how clients find it. Settings
- * come from each tool's table, so that a new one is drawn without a line about it here. What does
- * not fit together is found out by loading it, and drawn again.
+ * Generates a topology: its HA manager, DCS, fencing and routing. Settings come from each tool's
+ * table, so new ones are covered automatically. Invalid combinations fail to load and are generated
+ * again.
  */
 import { HEALTH_CHECK_FACTS } from '../ha/aws/settings.ts';
 import { CLOUDNATIVE_PG_FACTS, SYNCHRONOUS_FACTS } from '../ha/cloudnative-pg/settings.ts';
@@ -18,10 +18,10 @@ import { drawTool, type PlainValues } from './draw-settings.ts';
 
 const ZONES = ['a', 'b', 'c'] as const;
 
-/** Patroni has its synchronous_mode for that. */
+/** Synchronous replication without Patroni, which uses synchronous_mode instead. */
 const WAITS = { synchronous_standby_names: '*' };
 
-/** What a cluster of so many servers has beside them. */
+/** Generates scenario sections for a cluster with the given number of servers. */
 type Draw = (choices: Choices, servers: number) => PlainValues;
 
 const section =
@@ -40,7 +40,7 @@ const REPMGR: Draw = (choices) => ({
 
 const RDS: Draw = (_, servers) => ({ deployment: servers === 2 ? 'instance' : 'cluster' });
 
-/** Each of them leads as often as the others, and Patroni as often as all of them together. */
+/** The alternatives to Patroni. They are equally likely, and together as likely as Patroni. */
 const OTHERS: readonly Draw[] = [
   (choices) => ({ on_call: { interval: '1s', for: '2s', response: `${choices.integer(1, 9)}s` } }),
   section('pg_auto_failover', AUTO_FAILOVER_FACTS),
@@ -51,7 +51,7 @@ const OTHERS: readonly Draw[] = [
   () => ({}),
 ];
 
-/** Zones, one to three servers, who leads them, and what stands between them and their clients. */
+/** Generates zones, one to three servers, an HA manager and routing. */
 export function drawTopology(choices: Choices): PlainValues {
   const count = choices.integer(1, ZONES.length);
   const isPatroni = onceIn(choices, 2);
@@ -73,7 +73,7 @@ function drawServers(choices: Choices, count: number, hasTags: boolean): PlainVa
   return Object.fromEntries(servers);
 }
 
-/** A tag is set, has a number or names another server, whatever its schema takes. */
+/** Generates a tag, with a boolean, number or server name as its schema requires. */
 function drawTag(choices: Choices): PlainValues {
   const [name, schema] = oneOf(choices, Object.entries(tags.shape));
   const values = [true, choices.integer(0, 2), 'pg1'];
@@ -93,7 +93,7 @@ function drawPatroni(choices: Choices): PlainValues {
   };
 }
 
-/** Names and ports that lead to the primary; a scenario may have several of them. */
+/** Generates any combination of HAProxy, a DNS name and a virtual IP for the primary. */
 function drawRoutes(choices: Choices): PlainValues {
   return {
     ...(onceIn(choices, 3) ? section('haproxy', HAPROXY_FACTS)(choices, 0) : {}),
@@ -102,7 +102,7 @@ function drawRoutes(choices: Choices): PlainValues {
   };
 }
 
-/** What `connect` can say to find the primary of such a topology. */
+/** The `connect` values that reach the primary in this topology. */
 export function waysToPrimary(topology: PlainValues): string[] {
   const ways = { haproxy: 'haproxy.primary', cloudnative_pg: 'cloudnative_pg.rw' };
   const names = { ...ways, dns: 'dns.primary', vip: 'vip.primary' };

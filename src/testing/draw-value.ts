@@ -1,13 +1,13 @@
 /**
- * Draws values that a part of the scenario language accepts, from the JSON Schema that its zod
- * schema says: so a new fault is drawn without a line about it here. What a schema cannot say (two
- * sides that must differ, a setting that needs another one) whoever draws finds out by trying.
+ * Generates values for part of the scenario language from the JSON Schema of its zod schema, so new
+ * faults are covered automatically. The caller must check constraints that a schema cannot express,
+ * such as two sides that must differ.
  */
 import { MILLISECOND } from '../kernel/time.ts';
 import type { ValueKind } from '../scenario/schema/values.ts';
 import { type Choices, durationText, onceIn, oneOf, scaled, shuffled } from './choices.ts';
 
-/** The part of JSON Schema that zod writes for the language. */
+/** The subset of JSON Schema that zod emits for the scenario language. */
 export interface ValueSchema {
   readonly valueKind?: ValueKind;
   readonly type?: string | readonly string[];
@@ -21,7 +21,7 @@ export interface ValueSchema {
   readonly maxItems?: number;
 }
 
-/** Names of the scenario that have not been used in the value yet. */
+/** The scenario's names that the value has not used yet. */
 export class Names {
   private left: string[];
 
@@ -33,7 +33,7 @@ export class Names {
     return this.left.pop() ?? 'nobody';
   }
 
-  /** All that are left, or some of them, on so many sides. */
+  /** Distributes all or some of the remaining names over `count` sides. */
   sides(choices: Choices, count: number): string[][] {
     const sides = Array.from({ length: count }, () => [this.take()]);
     const isWhole = !onceIn(choices, 4);
@@ -77,7 +77,7 @@ export function drawValue(schema: ValueSchema, choices: Choices, names: Names): 
   return type === 'null' ? null : (schema.const ?? names.take());
 }
 
-/** A list of sides takes everybody in; any other has one entry more than it must at most. */
+/** Generates a list with at most one entry above its minimum. Partition sides share all names. */
 function drawList(schema: ValueSchema, items: ValueSchema, choices: Choices, names: Names) {
   const least = Math.max(1, schema.minItems ?? 1);
   const length = Math.min(schema.maxItems ?? least + 1, least + (onceIn(choices, 4) ? 1 : 0));

@@ -1,6 +1,6 @@
 /**
- * The plain values of a part of the scenario language, for a search that leaves nothing out: every
- * name where a name stands, one usual size where a quantity does.
+ * Enumerates the simple values of part of the scenario language for an exhaustive search: every
+ * possible name, and one typical value for each quantity.
  */
 import type { ValueKind } from '../scenario/schema/values.ts';
 import type { ValueSchema } from './draw-value.ts';
@@ -30,7 +30,7 @@ export function everyValue(schema: ValueSchema, names: readonly string[]): unkno
   return type === 'null' ? [null] : [...names];
 }
 
-/** Of sides: each name against all others. */
+/** Enumerates single-entry lists; for partition sides, each name against all the others. */
 function everyList(schema: ValueSchema, items: ValueSchema, names: readonly string[]): unknown[] {
   if (!items.anyOf?.some((form) => form.items !== undefined)) {
     return everyValue(items, names).map((entry) => [entry]);
@@ -40,7 +40,7 @@ function everyList(schema: ValueSchema, items: ValueSchema, names: readonly stri
   return alone.map((name) => [[name], names.filter((other) => other !== name)]);
 }
 
-/** With what is required, and else with as little as there can be beside it. */
+/** Enumerates maps with the required keys and at most two optional ones. */
 function everyMap(
   { required = [] }: ValueSchema,
   properties: Readonly<Record<string, ValueSchema>>,

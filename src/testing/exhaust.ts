@@ -1,8 +1,8 @@
 /**
- * Every combination of faults, each in its plainest forms, at every interesting instant: around a
- * renewal of the leader key while nothing is wrong, and then together with the fault before and
- * right after everything that it brought about. From the third fault on, states that are equal are
- * continued once: those to which the same events have led in the same order.
+ * Tries every combination of faults, in their simplest forms, at every interesting time. The first
+ * fault starts around a leader key renewal. Each later fault starts together with the previous one,
+ * or just after any event that followed it. From the third fault on, equal states (reached by the
+ * same events in the same order) are extended only once.
  */
 import { MILLISECOND, type Nanoseconds, SECOND } from '../kernel/time.ts';
 import type { RunEvent } from '../measure/result.ts';
@@ -13,33 +13,33 @@ import type { Hunt } from './hunt.ts';
 import { spanOf } from './rounder.ts';
 import { type Found, foundIn, type Search, type Trial } from './trial.ts';
 
-/** The schedules with so many faults, before they are tried. */
+/** The schedules with a given number of faults, before they are tried. */
 export interface Level {
   readonly faults: number;
   readonly schedules: number;
-  /** The first of them that a search which goes on has tried before. */
+  /** The number of these schedules that a resumed search has already tried. */
   readonly settled: number;
-  /** About how many there will be with a fault more; null: that takes trying them all. */
+  /** An estimate of the next level's size; null if that is only known after trying this one. */
   readonly next: number | null;
 }
 
 export type OnLevel = (level: Level) => void;
 
-/** A schedule with the instants at which one more fault makes another state of it. */
+/** A schedule, and the times at which adding a fault leads to a new state. */
 interface Beginning {
   readonly faults: readonly PlainFault[];
   readonly instants: readonly Nanoseconds[];
 }
 
 const BATCH = 1000;
-/** Schedules of one fault that are tried ahead, to know how many there are of two. */
+/** The number of one-fault schedules sampled to estimate the number of two-fault schedules. */
 const SAMPLE = 12;
-/** A fault that is soon over; the others last as long as faults may. */
+/** The duration of a short fault. Long ones last until the end of the safety phase. */
 const SHORT = SECOND;
 
 /**
- * `from`: schedules that have been tried before, counted from the very first. Only those with the
- * most faults need no second trial: what becomes of the others says how they go on.
+ * Runs the search. `from` is the total number of schedules already tried. Only the last level can
+ * skip them, because the earlier levels' results are needed to build the next.
  */
 export function* exhaust(hunt: Hunt, onLevel: OnLevel, from = 0): Search<Found | null> {
   const forms = hunt.space.every();
@@ -69,7 +69,7 @@ export function* exhaust(hunt: Hunt, onLevel: OnLevel, from = 0): Search<Found |
   return null;
 }
 
-/** Tries some of one fault, all over the list. A broken promise is left to the search itself. */
+/** Estimates the number of two-fault schedules from a sample. Violations in it are ignored. */
 function* pairsAfter(
   hunt: Hunt,
   trials: readonly Trial[],
@@ -97,7 +97,7 @@ function continued(hunt: Hunt, beginning: Beginning, forms: readonly PlainFault[
   });
 }
 
-/** The last fault's instant, and a moment after each event that followed. */
+/** Finds the times for the next fault: that of the last one, and just after each later event. */
 function beginningOf(hunt: Hunt, { faults }: Trial, events: readonly RunEvent[]): Beginning {
   const last = spanOf(faults.at(-1)!['at']);
   const after = events
@@ -106,7 +106,7 @@ function beginningOf(hunt: Hunt, { faults }: Trial, events: readonly RunEvent[])
   return { faults, instants: [...new Set([last, ...after])] };
 }
 
-/** Without the instants at which the cluster is in a state that another schedule has led to. */
+/** Drops the times at which the cluster is in a state already reached by another schedule. */
 function newStates(
   { faults, instants }: Beginning,
   events: readonly RunEvent[],
@@ -123,12 +123,15 @@ function newStates(
   return { faults, instants: instants.filter(isNew) };
 }
 
-/** Faults that last until the end of the safety phase last the longer the sooner they begin. */
+/** An event's text without the fault's duration, which for long faults depends on the start. */
 function withoutSpan({ kind, text }: RunEvent): string {
   return kind === 'fault' ? text.replace(/ for [\d.]+ (ms|s|min)$/, '') : text;
 }
 
-/** After, halfway between and before two renewals of the leader key; without one, after a while. */
+/**
+ * Start times for a first fault: just after, between and just before leader key renewals, or a
+ * single time if the key is never renewed.
+ */
 function calmInstants(hunt: Hunt): Nanoseconds[] {
   const { scenario } = hunt.subject;
   const calm = Math.min(10 * SECOND, hunt.safetyPhase / 2);

@@ -1,6 +1,6 @@
 /**
- * What a hunt may draw in a scenario: the kinds of faults with what they may strike. Shapes come
- * from the language's schema, fitness from the catalogue of faults.
+ * The faults that a hunt can draw for a scenario, with their possible targets. Their shapes come
+ * from the scenario schema, and the fault catalog decides which are valid.
  */
 import { z } from 'zod';
 import { findFault } from '../faults/catalog.ts';
@@ -14,26 +14,26 @@ import { type Choices, durationText, onceIn, oneOf, scaled } from './choices.ts'
 import { drawValue, Names, type ValueSchema } from './draw-value.ts';
 import { everyValue } from './every-value.ts';
 
-/** Draws until something fits; a kind that fits nowhere is found out when the space is made. */
+/** Attempts to draw a valid fault. Kinds that never fit are excluded when the space is built. */
 const MOST_TRIES = 400;
 
 interface Kind {
   readonly kind: FaultKind;
   readonly shape: ValueSchema;
-  /** Lists of names for the same kind of thing: a fault takes its targets from one of them. */
+  /** Groups of names of the same kind. A fault takes all its targets from one group. */
   readonly names: readonly (readonly string[])[];
-  /** Only what the topology promises to survive by itself. */
+  /** Draw only faults that the topology is expected to survive. */
   readonly promised: boolean;
 }
 
 export class FaultSpace {
   readonly kinds: readonly FaultKind[];
-  /** Kinds that the scenario wants drawn and that fit nothing in it. */
+  /** Requested kinds that have no valid target in the scenario. */
   readonly unfit: readonly FaultKind[];
   private readonly scenario: Scenario;
   private readonly drawn: readonly Kind[];
 
-  /** `faults`: what may be drawn; null: what the topology promises to survive. */
+  /** `faults` lists the kinds to draw; null means those the topology is expected to survive. */
   constructor(scenario: Scenario, faults: readonly HuntedKind[] | null, choices: Choices) {
     this.scenario = scenario;
     const { zones, machines, programs } = strikable(scenario);
@@ -51,7 +51,7 @@ export class FaultSpace {
     this.unfit = (faults ?? []).flatMap(({ kind }) => (this.kinds.includes(kind) ? [] : [kind]));
   }
 
-  /** A schedule of one to `atMost` faults, which are over at `end`, in the order of their times. */
+  /** Draws one to `atMost` faults, sorted by start time, that are all over by `end`. */
   draw(choices: Choices, atMost: number, end: Nanoseconds): PlainFault[] {
     if (this.drawn.length === 0) return [];
     const count = choices.integer(1, atMost);
@@ -66,7 +66,7 @@ export class FaultSpace {
     return faults.sort((a, b) => a.at - b.at).map(({ fault }) => fault);
   }
 
-  /** Every kind in all its plain forms, without times; `for` says whether it has an end. */
+  /** Every kind in all its simple forms, without times. `for` is present if it can be undone. */
   every(): PlainFault[] {
     return this.drawn.flatMap(({ kind, shape, names, promised }) => {
       const values = names.flatMap((each) => everyValue(shape, each));
@@ -76,8 +76,8 @@ export class FaultSpace {
   }
 
   /**
-   * The first early, so that it can last; the others anywhere, or soon after the one before: much
-   * goes wrong while something else does.
+   * Draws a start time. The first fault starts early so that it can last. Later ones start at any
+   * time or soon after the previous one, because many failures need overlapping faults.
    */
   private drawTime(choices: Choices, before: Nanoseconds | null, end: Nanoseconds): Nanoseconds {
     const last = Math.floor(end / MILLISECOND) - 1;
@@ -87,7 +87,7 @@ export class FaultSpace {
     return choices.integer(Math.floor(before / MILLISECOND), latest) * MILLISECOND;
   }
 
-  /** A fault without its time; `for` says whether it has an end. Null: nothing fits. */
+  /** Draws a fault without a start time, or returns null if none is valid. */
   private drawWhat(choices: Choices, { kind, shape, names, promised }: Kind): PlainFault | null {
     for (let tries = 0; tries < MOST_TRIES; tries++) {
       const value = drawValue(shape, choices, new Names(choices, oneOf(choices, names)));
@@ -97,7 +97,7 @@ export class FaultSpace {
     return null;
   }
 
-  /** With an end if it can have one; null: it does not fit. */
+  /** Builds a fault, with a duration if it accepts one. Returns null if it is invalid. */
   private formOf(kind: FaultKind, value: unknown, promised: boolean): PlainFault | null {
     for (const end of [{ for: '1s' }, {}]) {
       const fault = { [kind]: value, ...end };
@@ -116,14 +116,14 @@ export class FaultSpace {
   }
 }
 
-/** Anything up to the end as a rule: time-outs are long. Else short ones as often as long ones. */
+/** Draws a duration: usually uniform, to outlast long timeouts, and otherwise log-uniform. */
 function drawSpan(choices: Choices, left: Nanoseconds): string {
   const most = Math.max(1, Math.floor(left / MILLISECOND));
   const span = onceIn(choices, 4) ? scaled(choices, 1, most) : choices.integer(1, most);
   return durationText(span * MILLISECOND);
 }
 
-/** Whether a cluster with this fencing promises to keep its promises through the fault. */
+/** Whether a cluster with this fencing is expected to keep its invariants under the fault. */
 export function isPromised(fault: Fault, fencing: readonly FencingLayer[]): boolean {
   const definition = findFault(fault.kind)!;
   if (!definition.demands) return false;

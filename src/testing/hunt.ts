@@ -1,10 +1,10 @@
 /**
- * A hunt: schedules of faults are drawn for a run of a scenario until one of them breaks a promise.
+ * A hunt runs a scenario under random fault schedules until one violates an invariant.
  *
- * Each schedule has a safety phase, in which faults strike, and ends with all of them undone and
- * enough time to recover: what is promised `always` has to hold through all of it, what is promised
- * `eventually` within the analytic bound after the last fault. The n-th schedule depends on the
- * scenario, its seed and n alone: a hunt can be divided among threads and go on another day.
+ * Each schedule has a safety phase, in which faults are injected and undone, followed by enough
+ * time to recover. `always` invariants must hold throughout, and `eventually` invariants within the
+ * analytic bound after the last fault. The nth schedule depends only on the scenario, its seed and
+ * n, so a hunt can be split across threads and resumed later.
  */
 import { Random } from '../kernel/random.ts';
 import { type Nanoseconds, SECOND, toSeconds } from '../kernel/time.ts';
@@ -24,30 +24,30 @@ import { shrink } from './shrink.ts';
 import { Subject } from './subject.ts';
 import { type Found, foundIn, type Search, type Trial } from './trial.ts';
 
-/** Faults strike for so long, if the scenario does not say how long a schedule is. */
+/** The length of the safety phase unless the scenario sets `hunt.duration`. */
 const SAFETY_PHASE = 100 * SECOND;
-/** Some writes after the bound: those by which it is known that there are any. */
+/** Extra time after the recovery bound, in which successful writes can be observed. */
 const AFTERWARDS = 5 * SECOND;
-/** Schedules asked for at a time: enough to keep threads busy, few enough to draw at once. */
+/** Schedules per batch: enough to keep threads busy, few enough to generate at once. */
 const BATCH = 500;
 
 export class Hunt {
   readonly subject: Subject;
-  /** Kinds of faults that are drawn. */
+  /** The fault kinds that are drawn. */
   readonly kinds: readonly FaultKind[];
-  /** Kinds that are to be drawn and fit nothing here. */
+  /** Requested kinds that have no valid target in this scenario. */
   readonly unfit: readonly FaultKind[];
-  /** Faults in one schedule. */
+  /** The maximum number of faults per schedule. */
   readonly atMost: number;
-  /** Of one schedule. */
+  /** The simulated duration of one schedule. */
   readonly duration: Nanoseconds;
-  /** From its beginning until all faults are undone. */
+  /** The time by which all faults have been undone. */
   readonly safetyPhase: Nanoseconds;
   readonly space: FaultSpace;
   private readonly values: Run['values'];
   private readonly seed: number;
 
-  /** The run's own faults are left out. Of a run with `huntFindings` there is no hunt. */
+  /** Ignores the run's own faults. The scenario must have no `huntFindings`. */
   constructor({ scenario, values }: Pick<Run, 'scenario' | 'values'>, seed = scenario.seed) {
     const { hunt } = scenario;
     const progress = progressOf(scenario);
@@ -62,7 +62,7 @@ export class Hunt {
     this.unfit = this.space.unfit;
   }
 
-  /** The n-th schedule. */
+  /** The nth schedule. */
   trial(n: number): Trial {
     const random = new Random(`${this.seed}/schedules/${n}`);
     const faults = this.space.draw(random, this.atMost, this.safetyPhase);
@@ -73,7 +73,7 @@ export class Hunt {
     return { seed, duration: this.duration, faults, sessions: {}, invariant: null };
   }
 
-  /** Tries `count` schedules; answers with the first that breaks a promise. */
+  /** Tries `count` schedules starting at `from`. Returns the first violation, or null. */
   *explore(from: number, count: number): Search<Found | null> {
     for (let next = from; next < from + count; next += BATCH) {
       const length = Math.min(BATCH, from + count - next);
@@ -85,8 +85,8 @@ export class Hunt {
   }
 
   /**
-   * Promises that mean nothing here, since even without faults nothing happens that they are about:
-   * who only reads can lose no commit.
+   * Finds invariants that the scenario never exercises, even without faults. For example, a
+   * read-only workload cannot lose a commit.
    */
   *idle(): Search<readonly string[]> {
     const [calm] = yield [this.with([])];
@@ -98,18 +98,18 @@ export class Hunt {
     return exhaust(this, onLevel, from);
   }
 
-  /** The smallest trial that still breaks the promise. */
+  /** Finds the smallest trial that still violates the invariant. */
   shrink(found: Found): Search<Found> {
     return shrink(this.subject, found);
   }
 
-  /** The text of a scenario that replays it. */
+  /** The text of a scenario that replays a violation. */
   replayText(name: string, found: Found): string {
     return replayText(name, this.values, found);
   }
 }
 
-/** Why there can be no hunt in a scenario. */
+/** The problems that prevent hunting in a scenario. */
 export function huntFindings(scenario: Scenario): Finding[] {
   const findings = unbuilt({ ...scenario, faults: [] });
   const progress = progressOf(scenario);
@@ -119,19 +119,19 @@ export function huntFindings(scenario: Scenario): Finding[] {
   return [...findings, { path: ['hunt', 'duration'], why }];
 }
 
-/** What a hunt in the scenario tries. */
+/** The scenario together with the invariants that a hunt checks. */
 export function subjectOf(scenario: Scenario): Subject {
   return new Subject(scenario, promisesOf(scenario));
 }
 
-/** From the end of the last fault until all that is promised is due. */
+/** The time from the end of the last fault until every invariant is due. */
 function progressOf(scenario: Scenario): Nanoseconds {
   return recoveryBound(scenario) + longestLimit(promisesOf(scenario)) + AFTERWARDS;
 }
 
 /**
- * What the scenario promises. One that does not say so promises what its topology does: one primary
- * at a time, writes after recovery, and no loss where Patroni keeps a synchronous standby.
+ * The scenario's invariants. The defaults are a single primary, writes after recovery, and, if
+ * Patroni keeps a synchronous standby, no acknowledged loss.
  */
 function promisesOf({ invariants, patroni }: Scenario): readonly Promised[] {
   if (invariants.length > 0) return invariants;
@@ -142,7 +142,7 @@ function promisesOf({ invariants, patroni }: Scenario): readonly Promised[] {
   });
 }
 
-/** What is due after the recovery and some time more. */
+/** The longest time limit among the invariants, which adds to the recovery bound. */
 function longestLimit(promised: readonly Promised[]): Nanoseconds {
   const limits = promised.map(({ name, limit }) => {
     return findInvariant(name)!.limit?.unit === 'seconds' ? limit : 0;

@@ -1,4 +1,4 @@
-/** `pgherd/testing`: what it takes to test a topology with fast-check. See the README beside it. */
+/** `pgherd/testing`: test a topology with fast-check. See README.md in this folder. */
 export {
   arbitraryFaults,
   arbitraryScenario,

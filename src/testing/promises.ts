@@ -1,4 +1,4 @@
-/** Properties for fast-check: what a scenario promises, whatever faults strike it. */
+/** Properties for fast-check that test a scenario's invariants under any fault schedule. */
 import { boundedLag } from '../measure/invariants/bounded-lag.ts';
 import { eventuallyWritable } from '../measure/invariants/eventually-writable.ts';
 import type { InvariantDefinition } from '../measure/invariants/invariant.ts';
@@ -15,7 +15,7 @@ import { Hunt, huntFindings } from './hunt.ts';
 import { explain } from './replay.ts';
 import { Subject } from './subject.ts';
 
-/** Everything that can be promised; what each means stands in its `doc`. */
+/** All invariants. Each one's `doc` describes it. */
 export const invariants = {
   noSplitBrain,
   noAcknowledgedLoss,
@@ -27,12 +27,12 @@ export const invariants = {
   noPhantomCommit,
 } as const;
 
-/** What a property does with a schedule of faults: it throws, in words, if a promise breaks. */
+/** Runs a fault schedule and throws a descriptive error if an invariant is violated. */
 export type Property = (faults: readonly PlainFault[]) => void;
 
 /**
- * A scenario to be tested, from its text. Throws an Error that lists everything that is wrong with
- * it, as `file:line:column: what, why`. `variant`: this one instead of the base.
+ * Loads a scenario for testing from its text. Throws an Error that lists every problem with its
+ * `file:line:column`. `variant` selects a variant instead of the base.
  */
 export function scenarioUnderTest(
   text: string,
@@ -47,17 +47,17 @@ export function scenarioUnderTest(
   throw new Error(findings.map((each) => formatProblem(run.locate(each))).join('\n'));
 }
 
-/** Why a property that cannot fail does. */
+/** The error for a property that could never fail. */
 const IDLE = 'this invariant is never exercised by the scenario, even without faults';
 
-/** Holds at every instant of the safety phase, while faults strike. */
+/** Checks that the invariants hold throughout the safety phase, while faults are injected. */
 export function always(hunt: Hunt, ...promises: readonly InvariantDefinition[]): Property {
   return property(hunt, promises, hunt.safetyPhase);
 }
 
 /**
- * After the safety phase all faults are over, and within the time that the scenario's time-outs
- * explain everything is as it should be: writes succeed, standbys follow.
+ * Checks the invariants through the recovery phase too: once all faults have ended, writes and
+ * replication must resume within the time that the scenario's timeouts allow.
  */
 export function eventually(hunt: Hunt, ...promises: readonly InvariantDefinition[]): Property {
   return property(hunt, promises, hunt.duration);

@@ -1,14 +1,14 @@
-/** What a hunt hands over: a scenario that breaks the promise again, and why it does. */
+/** The output of a hunt: a scenario that reproduces the violation, and an explanation. */
 import { Document, isMap, isSeq, visit, type YAMLMap, type YAMLSeq } from 'yaml';
 import { instant } from '../measure/causes.ts';
 import type { RunEvent } from '../measure/result.ts';
 import { durationText } from './choices.ts';
 import { type Found, LAW } from './trial.ts';
 
-/** Of a long story the faults are told, and what came last. */
+/** A longer event log is shortened to its faults and its last events. */
 const MOST_SENTENCES = 10;
 
-/** Why a trial breaks its promise, as one paragraph; of a shrunk one also that it takes it all. */
+/** Explains a violation in one paragraph, adding for a shrunk trial that every fault is needed. */
 export function explain({ trial, violation, events }: Found, isShrunk = true): string {
   const { at, who, why, invariant } = violation;
   const isLaw = invariant === LAW;
@@ -35,13 +35,13 @@ function shortened(events: readonly RunEvent[]): readonly RunEvent[] {
 
 const seconds = (t: number) => instant(Math.round(t * 1e9));
 
-/** What speaks of the whole scenario's runs and not of this one. */
+/** Scenario keys that do not apply to a single replayed trial. */
 const LEFT_OUT = ['title', 'lesson', 'warmup', 'observe', 'expect', 'sweep_expect', 'hunt'];
 
 /**
- * The text of a scenario that replays a trial: what `values` says, with the trial's faults, seed
- * and length, and the broken promise as its only invariant. It runs to the digest of the trial.
- * Laws are checked in every run: where one is broken all invariants stay.
+ * The text of a scenario that replays a trial with the same digest: `values` with the trial's
+ * faults, seed and duration, and the violated invariant as its only one. If a consistency check
+ * failed instead, all invariants are kept.
  */
 export function replayText(
   name: string,
@@ -87,7 +87,7 @@ function withSessions(workload: WorkloadFile, sessions: Found['trial']['sessions
   return { ...workload, clients: Object.fromEntries(clients) };
 }
 
-/** With the limit that the scenario gives it. */
+/** The `invariants` list for a replay, keeping the scenario's limit if it has one. */
 function invariantsOf(values: Readonly<Record<string, unknown>>, invariant: string): unknown[] {
   const given = (values['invariants'] ?? []) as readonly (string | object)[];
   const own = given.find((each) => typeof each === 'object' && Object.hasOwn(each, invariant));

@@ -2,13 +2,13 @@ import { MILLISECOND, type Nanoseconds, SECOND } from '../kernel/time.ts';
 import { parseDuration } from '../scenario/units.ts';
 import { durationText } from './choices.ts';
 
-/** What times are rounded to, the coarsest first. */
+/** The units that times are rounded to, coarsest first. */
 const GRAINS: readonly Nanoseconds[] = [
   ...[60 * SECOND, 10 * SECOND, SECOND],
   ...[100 * MILLISECOND, MILLISECOND],
 ];
 
-/** A time as a trial's fault has it. */
+/** Parses a fault's start time or duration. */
 export function spanOf(text: unknown): Nanoseconds {
   const parsed = parseDuration(text as string);
   if (!parsed.ok) throw new Error(`${text}: ${parsed.why}`);
@@ -16,9 +16,8 @@ export function spanOf(text: unknown): Nanoseconds {
 }
 
 /**
- * Rounder durations near one that a scenario has, the roundest first; `shorter` adds shorter ones
- * that are as round. None of them is less round than what they come from, so taking one after
- * another comes to an end.
+ * Rounder durations near the given one, roundest first. `shorter` also adds shorter ones that are
+ * equally round. No candidate is less round than the input, so repeated shrinking terminates.
  */
 export function rounderTimes(text: unknown, goal: 'rounder' | 'shorter'): string[] {
   const value = spanOf(text);

@@ -1,11 +1,10 @@
 /**
- * Makes a trial that broke a promise smaller for as long as it still breaks it: a run that ends
- * soon after, fewer faults, fewer clients, simpler faults, shorter and rounder times. What is left
- * is needed: a fault whose absence would have changed nothing is gone.
+ * Shrinks a failing trial while it still violates the same invariant: a shorter run, fewer faults,
+ * fewer clients, simpler faults, and shorter, rounder times. Every remaining fault is needed.
  *
- * Each pass asks for a list of simpler trials and goes on with the first that breaks the promise
- * too, until none does. Every kind of step makes something smaller that no later step of the same
- * pass makes larger again, so each pass ends.
+ * Each pass tries a list of simpler trials and continues with the first that still fails, until
+ * none does. Every step reduces something that no later step of the same pass increases, so each
+ * pass terminates.
  */
 import { type Nanoseconds, SECOND } from '../kernel/time.ts';
 import type { PlainFault } from '../scenario/reschedule.ts';
@@ -30,7 +29,7 @@ export function* shrink(subject: Subject, found: Found): Search<Found> {
   }
 }
 
-/** Takes a kind of step until none of that kind is left. */
+/** Applies one kind of simplification until it no longer gives a failing trial. */
 function* repeat(subject: Subject, simplify: Simplify, found: Found): Search<Found> {
   let smallest = found;
   for (;;) {
@@ -42,7 +41,7 @@ function* repeat(subject: Subject, simplify: Simplify, found: Found): Search<Fou
   }
 }
 
-/** In whole seconds, or after the last fault and what it needs to show itself. */
+/** Ends the run on a whole second just after the violation, or 30 s later. */
 function endSoonAfter(subject: Subject): Simplify {
   return function* ({ trial, violation }) {
     const seconds = Math.ceil(violation.at + 0.5) * SECOND;
@@ -53,7 +52,7 @@ function endSoonAfter(subject: Subject): Simplify {
   };
 }
 
-/** Faults that begin after the end are gone with it. */
+/** Sets a trial's duration and drops faults that would start after it. */
 function withDuration(trial: Trial, duration: Nanoseconds): Trial {
   const faults = trial.faults.filter(({ at }) => spanOf(at) < duration);
   return { ...trial, duration, faults };
@@ -65,7 +64,7 @@ export function* simplerSchedules(trial: Trial): Iterable<Trial> {
   yield* simplerFaults({ trial });
 }
 
-/** Half of them, then one at a time. */
+/** Removes half of the faults, then one fault at a time. */
 function* withoutFaults({ trial }: Pick<Found, 'trial'>): Iterable<Trial> {
   const { faults } = trial;
   const half = Math.ceil(faults.length / 2);

@@ -1,4 +1,4 @@
-/** What a fault strikes and how, with one thing less: an entry of a list, a key, a part of it. */
+/** Yields copies of a value with one list entry or key removed, at any depth. */
 export function* simplerValues(value: unknown): Iterable<unknown> {
   if (Array.isArray(value)) {
     for (let i = 0; i < value.length; i++) {

@@ -1,6 +1,6 @@
 /**
- * A scenario under test: the same world again and again, each time with another seed and other
- * faults, and with nobody watching but the invariants and the laws.
+ * A scenario under test. It is run repeatedly with different seeds and faults, observed only by
+ * invariants and consistency checks.
  */
 import { type Nanoseconds, SECOND, toSeconds } from '../kernel/time.ts';
 import { InvariantWatches, type Promised } from '../measure/invariants/watches.ts';
@@ -15,13 +15,13 @@ import { type Rescheduled, reschedule } from '../scenario/reschedule.ts';
 import type { Script } from '../workload/script.ts';
 import { LAW, type Trial, type Tried, type Violation } from './trial.ts';
 
-/** How often laws look at the state of things. */
+/** How many times per trial the consistency checks sample state. */
 const LOOKS = 20;
 
 export class Subject {
   readonly scenario: Scenario;
   readonly promised: readonly Promised[];
-  /** No run may end before all clients have begun. */
+  /** The minimum trial duration, long enough for all client groups to start. */
   readonly shortest: Nanoseconds;
   private readonly scripts: ReadonlyMap<string, Script>;
 
@@ -33,7 +33,7 @@ export class Subject {
     this.scripts = buildScripts(scenario);
   }
 
-  /** The scenario as the trial has it, or why the language refuses the trial's faults. */
+  /** The scenario with the trial applied, or the validation errors in the trial's faults. */
   read({ duration, faults, sessions }: Trial): Rescheduled {
     const { scenario } = this;
     const { workload } = scenario;
@@ -45,7 +45,7 @@ export class Subject {
     return reschedule(fewer, faults, duration);
   }
 
-  /** Runs a trial to its end. Faults that the language refuses are a fault of whoever made them. */
+  /** Runs a trial to its end. Throws if its faults are invalid, which is an internal error. */
   readonly attempt = (trial: Trial): Tried => {
     const read = this.read(trial);
     if (!read.ok) {

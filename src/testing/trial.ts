@@ -2,20 +2,20 @@ import type { Nanoseconds } from '../kernel/time.ts';
 import type { RunEvent } from '../measure/result.ts';
 import type { PlainFault } from '../scenario/reschedule.ts';
 
-/** What is tried with a scenario: all else is the scenario's. Plain data, so it crosses threads. */
+/** The parts of a scenario that one trial overrides. Plain data, so it can cross threads. */
 export interface Trial {
   readonly seed: number;
   readonly duration: Nanoseconds;
   readonly faults: readonly PlainFault[];
-  /** Sessions of groups of clients that have fewer than in the scenario; 0: without the group. */
+  /** Reduced session counts by client group; 0 removes the group. */
   readonly sessions: Readonly<Record<string, number>>;
-  /** The only promise that is watched; null: all of the scenario's. */
+  /** The only invariant to check; null checks all of the scenario's. */
   readonly invariant: string | null;
 }
 
-/** The first promise that a trial broke. */
+/** The first violation in a trial. */
 export interface Violation {
-  /** An invariant, or `LAW`: then the simulator is wrong, not the scenario. */
+  /** The invariant's name, or `LAW` if one of the simulator's consistency checks failed. */
   readonly invariant: string;
   /** The simulated second. */
   readonly at: number;
@@ -25,18 +25,18 @@ export interface Violation {
 
 export const LAW = 'law';
 
-/** What became of a trial. */
+/** The result of a trial. */
 export interface Tried {
   readonly violation: Violation | null;
-  /** Promises about something that did not happen. */
+  /** Invariants that the trial never exercised. */
   readonly unobserved: readonly string[];
-  /** Of the whole trial: the same as that of a run with the same faults. */
+  /** The trial's digest, equal to that of an ordinary run with the same faults. */
   readonly digest: string;
-  /** What happened, in words. */
+  /** The event log. */
   readonly events: readonly RunEvent[];
 }
 
-/** A trial that broke a promise. */
+/** A trial that violated an invariant. */
 export interface Found {
   readonly trial: Trial;
   readonly violation: Violation;
@@ -45,13 +45,12 @@ export interface Found {
 }
 
 /**
- * Something that is found out by trying. It yields lists of trials and is answered with what became
- * of them, in their order, up to the first that broke a promise. Whoever carries it out may take
- * several trials at a time: the answers are the same.
+ * A search yields lists of trials and receives their results in order, up to the first violation. A
+ * driver may run several trials in parallel without changing the results.
  */
 export type Search<Answer> = Generator<readonly Trial[], Answer, readonly Tried[]>;
 
-/** The trial that ends the answers, if one broke a promise. */
+/** The violating trial if the last answer is a violation; otherwise null. */
 export function foundIn(trials: readonly Trial[], answers: readonly Tried[]): Found | null {
   const last = answers.at(-1);
   if (!last?.violation) return null;
@@ -59,7 +58,7 @@ export function foundIn(trials: readonly Trial[], answers: readonly Tried[]): Fo
   return { trial: trials[answers.length - 1]!, violation, digest, events };
 }
 
-/** Carries out a search by itself, one trial after another. */
+/** Runs a search on the current thread, one trial at a time. */
 export function conduct<Answer>(search: Search<Answer>, attempt: (trial: Trial) => Tried): Answer {
   let step = search.next();
   while (!step.done) {
