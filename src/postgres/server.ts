@@ -297,7 +297,7 @@ export class Server implements Listener<WireMessage> {
     this.checkpointer.crash();
     this.backgroundWriter.crash();
     this.storage.crash();
-    this.autovacuum.forget();
+    this.autovacuum.reset();
     this.backends.clear();
     this.endpoints.clear();
     this.activeTransactions = 0;

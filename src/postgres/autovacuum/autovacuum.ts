@@ -19,7 +19,7 @@ import type { Server } from '../server.ts';
 import type { ErrorResponse } from '../statement.ts';
 import { analyzeTable } from './analyze.ts';
 import { LazyVacuum, type VacuumCommand, type VacuumReport } from './lazy-vacuum.ts';
-import { isWorthTelling, vacuumNote } from './note.ts';
+import { isWorthNoting, vacuumNote } from './note.ts';
 import { MaintenanceProcess } from './process.ts';
 import { TableCounters } from './statistics.ts';
 import { costDelay, mostWorkers } from './vacuum-settings.ts';
@@ -89,7 +89,7 @@ export class Autovacuum {
   }
 
   /** Resets the state after all server processes have ended. */
-  forget(): void {
+  reset(): void {
     this.launcher = NO_PROCESS;
     this.workers = [];
     this.manual.clear();
@@ -194,7 +194,7 @@ export class Autovacuum {
     const table = storage.tables[index]!;
     const isDone = outcome === 'done' ? 1 : 0;
     context.events.vacuumEnded.emit(server, index, isDone, summary.tuplesRemoved);
-    if (isAutovacuum && !isWorthTelling(report)) return;
+    if (isAutovacuum && !isWorthNoting(report)) return;
     const text = vacuumNote(table, report, isAutovacuum, this.holderBefore(report.duration));
     context.sim.trace.note('vacuum', `${name}: ${text}`);
   }

@@ -4,7 +4,7 @@ import type { Table } from '../heap/relation.ts';
 import type { VacuumReport } from './lazy-vacuum.ts';
 
 /** Filters out short vacuums that removed nothing, which insert-only tables get every minute. */
-export function isWorthTelling(report: VacuumReport): boolean {
+export function isWorthNoting(report: VacuumReport): boolean {
   const { tuplesRemoved, recentlyDead, pagesCut } = report.summary;
   if (tuplesRemoved + recentlyDead + pagesCut > 0 || report.duration >= SECOND) return true;
   return report.outcome !== 'done' || report.isAggressive || report.isFailsafe;

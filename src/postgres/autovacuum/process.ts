@@ -32,7 +32,7 @@ export class MaintenanceProcess {
   readonly isAutovacuum: boolean;
   /** An anti-wraparound vacuum, which lock waiters cannot cancel. */
   isForced = false;
-  private told: StopReason | null = null;
+  private stopRequest: StopReason | null = null;
   private readonly backend: VacuumingBackend | null;
   private readonly woken: Signal;
   /** Relations whose locks are in WAL. */
@@ -54,12 +54,12 @@ export class MaintenanceProcess {
   get stopped(): StopReason | null {
     const { backend, wait } = this;
     const isCancelled = backend ? backend.transaction.cancellation : wait.buffers.areExhausted;
-    return this.told ?? (isCancelled ? 'cancelled' : null);
+    return this.stopRequest ?? (isCancelled ? 'cancelled' : null);
   }
 
   /** Clears the stop request before the next table. */
-  goOn(): void {
-    this.told = null;
+  clearStopRequest(): void {
+    this.stopRequest = null;
     this.wait.buffers.areExhausted = false;
   }
 
@@ -73,7 +73,7 @@ export class MaintenanceProcess {
   };
 
   stop(reason: StopReason): void {
-    if (this.told !== 'terminated') this.told = reason;
+    if (this.stopRequest !== 'terminated') this.stopRequest = reason;
     this.woken.fire();
   }
 

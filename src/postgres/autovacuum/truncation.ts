@@ -17,7 +17,7 @@ import type { MaintenanceProcess } from './process.ts';
 import { TRUNCATE_CHECK, TRUNCATE_POLL, TRUNCATE_TIMEOUT } from './vacuum-settings.ts';
 
 /** vacuumlazy.c: the clock is checked once per this many blocks. */
-const BLOCKS_PER_LOOK = 32;
+const BLOCKS_PER_CHECK = 32;
 
 export function* truncateTail(
   process: MaintenanceProcess,
@@ -68,13 +68,13 @@ function* firstEmpty(
 ) {
   const { locks, context, storage } = process.server;
   const { heap } = storage.tables[index]!;
-  let lookAt = context.sim.now + TRUNCATE_CHECK;
+  let checkAt = context.sim.now + TRUNCATE_CHECK;
   for (let block = end - 1; block >= step.block; block--) {
-    if ((end - block) % BLOCKS_PER_LOOK === 0) {
+    if ((end - block) % BLOCKS_PER_CHECK === 0) {
       yield* work.settle();
-      if (context.sim.now >= lookAt) {
+      if (context.sim.now >= checkAt) {
         if (locks.waitersFor(index) > 0) return block + 1;
-        lookAt = context.sim.now + TRUNCATE_CHECK;
+        checkAt = context.sim.now + TRUNCATE_CHECK;
       }
     }
     const { relation } = step;

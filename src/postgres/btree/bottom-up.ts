@@ -15,7 +15,7 @@ import type { DeadVersions } from '../heap/dead-versions.ts';
 
 const BLOCK_BYTES = 8192;
 /** heapam.c: BOTTOMUP_MAX_NBLOCKS and BOTTOMUP_TOLERANCE_NBLOCKS. */
-const MOST_PAGES = 6;
+const MAX_HEAP_PAGES = 6;
 const TOLERANCE = 3;
 
 /** The size of an index's heap, and whether the index order matches the heap order. */
@@ -46,7 +46,7 @@ export class FullLeaf {
 
   /** The heap pages that the pass reads. Only entries that point to these can be removed. */
   visited(dead: DeadVersions, head: number, horizon: number, entryBytes: number): number[] {
-    const order = this.count(dead, head, horizon).favourites();
+    const order = this.count(dead, head, horizon).mostPromising();
     let near = contiguous(order);
     let wanted = BLOCK_BYTES / 16;
     let freed = 0;
@@ -108,7 +108,7 @@ class HeapPages {
   }
 
   /** The most promising heap pages, best first (bottomup_sort_and_shrink). */
-  favourites(): readonly HeapPage[] {
+  mostPromising(): readonly HeapPage[] {
     const { counts } = this;
     const best: HeapPage[] = [];
     for (let at = 0; at < counts.length; at += STRIDE) {
@@ -117,9 +117,9 @@ class HeapPages {
       const block = counts[at]!;
       let place = best.length;
       while (place > 0 && isBefore(rank, block, best[place - 1]!)) place--;
-      if (place === MOST_PAGES) continue;
+      if (place === MAX_HEAP_PAGES) continue;
       best.splice(place, 0, { block, rank, removable: counts[at + 2]! });
-      if (best.length > MOST_PAGES) best.pop();
+      if (best.length > MAX_HEAP_PAGES) best.pop();
     }
     return best;
   }

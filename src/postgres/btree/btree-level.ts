@@ -68,7 +68,7 @@ export class BTreeLevel {
     let span = built?.rowsPerLeaf ?? 0;
     for (let at = 0; at < level; at++) span *= built?.fanOut ?? 0;
     this.span = span * spacing;
-    this.lay(FIRST_CAPACITY, null);
+    this.allocate(FIRST_CAPACITY, null);
   }
 
   /** The entry of the page that covers `position`; -1 if it is unchanged since CREATE INDEX. */
@@ -204,12 +204,12 @@ export class BTreeLevel {
   }
 
   private grow(): void {
-    this.lay(2 * this.capacity, this.block);
+    this.allocate(2 * this.capacity, this.block);
     this.index = new Int32Array(2 * this.capacity).fill(-1);
     for (const entry of this.entries()) if (this.number[entry]! >= 0) this.enter(entry);
   }
 
-  private lay(capacity: number, former: Float64Array | null): void {
+  private allocate(capacity: number, former: Float64Array | null): void {
     const memory = new Float64Array(capacity * STRIDE);
     if (former) memory.set(former);
     this.capacity = capacity;

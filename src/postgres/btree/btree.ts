@@ -125,7 +125,7 @@ export class BTree {
   /** Inserts an entry at `position`. Returns the blocks read and the WAL records to write. */
   insert(position: number, how: EntryInsert): IndexChange {
     const list: WalRecord[] = [];
-    if (this.levels.length === 0) this.plant(list);
+    if (this.levels.length === 0) this.createRoot(list);
     const path = this.descend(position);
     if (position >= this.end) this.end = position + 1;
     const leaves = this.levels[0]!;
@@ -215,7 +215,7 @@ export class BTree {
   }
 
   /** Creates the root, a leaf, for the first entry of an empty index. */
-  private plant(list: WalRecord[]): void {
+  private createRoot(list: WalRecord[]): void {
     const { keyBytes } = this.definition;
     const leaves = new BTreeLevel(0, null, 0, keyBytes, 1);
     this.levels.push(leaves);
@@ -236,7 +236,7 @@ export class BTree {
       const heap = { pages, rowsPerPage, isFollowed: !keysAreRandom };
       const { dead, entryBytes } = this;
       const removed = removeBottomUp(leaves, dead, entry, horizon, heap, entryBytes);
-      this.logDeleted(entry, this.forget(removed), list);
+      this.logDeleted(entry, this.countRemoved(removed), list);
       if (this.freeBytes(leaves, entry) >= ENOUGH_BYTES) return;
     }
     if (unique && !isNewVersion) return;
@@ -254,10 +254,10 @@ export class BTree {
 
   /** Removes at most `limit` dead entries from a leaf. Returns the number removed. */
   remove(leaf: number, horizon: number, limit: number): number {
-    return this.forget(removeEntries(this.levels[0]!, this.dead, leaf, horizon, limit));
+    return this.countRemoved(removeEntries(this.levels[0]!, this.dead, leaf, horizon, limit));
   }
 
-  private forget(removed: number): number {
+  private countRemoved(removed: number): number {
     this.entries -= removed;
     this.deadEntries -= removed;
     this.removed += removed;

@@ -111,11 +111,11 @@ export class BufferPool extends BufferHeaders {
   /** Counts a use of a page. Returns false if it is absent or being read or written. */
   touch(page: Page): boolean {
     const buffer = this.table.find(page);
-    return buffer !== MISS && this.look(buffer);
+    return buffer !== MISS && this.touchBuffer(buffer);
   }
 
   /** Like `touch`, for a buffer that has already been found. */
-  look(buffer: number): boolean {
+  touchBuffer(buffer: number): boolean {
     const uses = this.uses[buffer]!;
     if (uses >= IO_IN_PROGRESS) return false;
     this.hits++;

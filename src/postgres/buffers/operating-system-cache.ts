@@ -161,7 +161,7 @@ export class OperatingSystemCache {
   /** Power off: pages that were not written back are lost. Returns how many. */
   powerOff(): number {
     const lost = this.dirty.count;
-    this.forgetAll();
+    this.clear();
     return lost;
   }
 
@@ -171,7 +171,7 @@ export class OperatingSystemCache {
    * cold.
    */
   warm(pages: ArrayLike<Page>): void {
-    this.forgetAll();
+    this.clear();
     const count = Math.min(this.capacity, pages.length);
     if (count > this.pages.length) this.makeRoom(count);
     const ratio = inactiveRatio(count);
@@ -181,7 +181,7 @@ export class OperatingSystemCache {
     }
   }
 
-  private forgetAll(): void {
+  private clear(): void {
     this.table.clear();
     this.shadowTable.clear();
     if (this.highest > 0) this.pages.fill(0, 0, this.highest);
@@ -241,7 +241,7 @@ export class OperatingSystemCache {
   private refaultsSoon(page: Page): boolean {
     const shadow = this.shadowTable.find(page);
     if (shadow < 0) return false;
-    this.forgetShadow(shadow);
+    this.dropShadow(shadow);
     return this.age - this.agesAtEviction[shadow]! <= this.active;
   }
 
@@ -274,7 +274,7 @@ export class OperatingSystemCache {
       this.shadows = lengthened(this.shadows, 2 * shadow);
       this.agesAtEviction = lengthened(this.agesAtEviction, 2 * shadow);
     }
-    if (this.shadows[shadow] !== 0) this.forgetShadow(shadow);
+    if (this.shadows[shadow] !== 0) this.dropShadow(shadow);
     this.nextShadow = (shadow + 1) % this.capacity;
     this.shadows[shadow] = this.pages[slot]!;
     this.agesAtEviction[shadow] = this.age++;
@@ -285,7 +285,7 @@ export class OperatingSystemCache {
     return slot;
   }
 
-  private forgetShadow(shadow: number): void {
+  private dropShadow(shadow: number): void {
     this.shadowTable.remove(this.shadows[shadow]! - 1);
     this.shadows[shadow] = 0;
   }

@@ -102,7 +102,7 @@ export class PageSample {
     const history = this.historyOf(fileOf(page));
     history.others += pages;
     const expected = history.others / (this.oneOf - 1);
-    if (expected >= MEMORY) forgetHalf(history);
+    if (expected >= MEMORY) halveHistory(history);
     let left = uniform * expected;
     for (let level = this.levels - 1; level > 0; level--) {
       left -= history.seen[level]!;
@@ -140,7 +140,7 @@ export class PageSample {
   }
 }
 
-function forgetHalf(history: FileHistory): void {
+function halveHistory(history: FileHistory): void {
   history.others /= 2;
   for (let level = 0; level < history.seen.length; level++) history.seen[level]! /= 2;
 }

@@ -289,7 +289,7 @@ export class Checkpointer {
     const { server, latch } = this;
     return {
       position: () => (server.inRecovery ? this.replayedLsn : server.wal.insertLsn),
-      hurries: () => this.current?.immediate === true || this.wanted?.immediate === true,
+      isImmediate: () => this.current?.immediate === true || this.wanted?.immediate === true,
       latch,
     };
   }

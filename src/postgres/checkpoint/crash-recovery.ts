@@ -44,7 +44,7 @@ class Redo {
   private readonly concurrency: number;
   /** The time at which each of `pages` is available; 0 if it needs no disk read. */
   private readonly readyAt: Nanoseconds[] = [];
-  private onOrder = 0;
+  private inFlight = 0;
   private owed: Nanoseconds;
 
   constructor(server: Server) {
@@ -66,11 +66,11 @@ class Redo {
       this.lookAhead(i);
       const readyAt = this.readyAt[i]!;
       if (readyAt > 0) {
-        this.onOrder--;
+        this.inFlight--;
         if (readyAt > context.sim.now) yield* this.spend();
         if (readyAt > context.sim.now) yield context.sim.holdUntil(readyAt);
       }
-      while (storage.cache.holdsUp) yield storage.cache.waitForRoom();
+      while (storage.cache.throttlesWriters) yield storage.cache.waitForRoom();
       storage.bringIn(page, lsn);
       this.owed += this.perPage;
     }
@@ -89,19 +89,19 @@ class Redo {
     const { readyAt, pages, concurrency } = this;
     const distance = concurrency === 1 ? 1 : PREFETCH_DISTANCE * concurrency;
     const end = Math.min(pages.length, from + distance);
-    while (readyAt.length < end && (this.onOrder < concurrency || readyAt.length === from)) {
-      readyAt.push(this.order(pages[readyAt.length]![0]));
+    while (readyAt.length < end && (this.inFlight < concurrency || readyAt.length === from)) {
+      readyAt.push(this.request(pages[readyAt.length]![0]));
     }
   }
 
-  private order(page: Page): Nanoseconds {
+  private request(page: Page): Nanoseconds {
     const { storage, host, costs } = this.server;
     if (this.isImaged(page)) return 0;
     const { oneOf, pages } = storage.cache;
     this.owed += oneOf * costs.pageRead;
     const missing = pages.read(page);
     if (missing === 0) return 0;
-    this.onOrder++;
+    this.inFlight++;
     let done = 0;
     for (let i = 0; i < oneOf; i++) done = host.disk.submit('read', missing * PAGE_BYTES);
     return done;

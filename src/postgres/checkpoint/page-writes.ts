@@ -55,7 +55,7 @@ export class PageWrites {
   ): Generator<undefined, void, undefined> {
     const { storage } = this.server;
     yield* storage.walBeforePages.flush(this.lastLsn(buffers, from, to, wants), null);
-    while (storage.cache.holdsUp) yield storage.cache.waitForRoom();
+    while (storage.cache.throttlesWriters) yield storage.cache.waitForRoom();
     let count = 0;
     for (let i = from; i < to; i++) {
       if (!wants(buffers[i]!)) continue;

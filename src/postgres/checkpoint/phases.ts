@@ -18,7 +18,7 @@ import { PageWrites } from './page-writes.ts';
 /** Inputs for pacing: the WAL position, whether to skip sleeps, and the latch that ends a sleep. */
 export interface Pace {
   position(): Lsn;
-  hurries(): boolean;
+  isImmediate(): boolean;
   readonly latch: Signal;
 }
 
@@ -64,7 +64,8 @@ export class CheckpointPhases {
       const to = done + this.next(done, total);
       yield* writes.write(buffers, done, to, wants);
       done = to;
-      if (pace.hurries() || !schedule.isAhead(done, total, clock.now, pace.position())) continue;
+      if (pace.isImmediate() || !schedule.isAhead(done, total, clock.now, pace.position()))
+        continue;
       yield pace.latch.wait(sim.now + NAP);
     }
     yield* writes.hint();
@@ -74,7 +75,7 @@ export class CheckpointPhases {
   private next(done: number, total: number): number {
     const { pace, schedule, writes } = this;
     const most = Math.min(total - done, writes.groupPages);
-    if (pace.hurries()) return most;
+    if (pace.isImmediate()) return most;
     const { now } = this.server.host.clock;
     return Math.min(most, schedule.pagesUntilAhead(done, total, now, pace.position()));
   }

@@ -85,11 +85,11 @@ export function autovacuumNeeds(
   return { vacuum: vacuum || wraparound, analyze, wraparound };
 }
 
-const LEAST_PAUSE_MILLISECONDS = 100;
+const MIN_PAUSE_MILLISECONDS = 100;
 
 /** The interval between worker starts, so that each database gets one per autovacuum_naptime. */
 export function launcherPauseMilliseconds(naptimeMilliseconds: number, databases: number): number {
-  return Math.max(LEAST_PAUSE_MILLISECONDS, naptimeMilliseconds / Math.max(1, databases));
+  return Math.max(MIN_PAUSE_MILLISECONDS, naptimeMilliseconds / Math.max(1, databases));
 }
 
 export interface DatabaseState {

@@ -9,8 +9,8 @@
 
 const POINTER_BYTES = 6;
 /** htup_details.h: MaxHeapTuplesPerPage; memutils.h: MaxAllocSize. */
-const MOST_ON_A_PAGE = 291;
-const MOST_ARRAY_BYTES = 1 << 30;
+const MAX_TUPLES_PER_PAGE = 291;
+const MAX_ARRAY_BYTES = 1 << 30;
 /** A radix tree node has 256 children and 40 bytes of overhead. */
 const CHILD_BYTES = (256 * 8 + 40) / 256;
 /** Up to this many offsets are embedded in the node's slot; more need a bitmap. */
@@ -27,5 +27,5 @@ export function rememberedBytes(dead: number, last: number, version: number): nu
 /** Whether TID memory is full. The array must have space for a whole page before it is read. */
 export function isFull(bytes: number, limitBytes: number, version: number): boolean {
   if (version >= 17) return bytes > limitBytes;
-  return bytes + MOST_ON_A_PAGE * POINTER_BYTES > Math.min(limitBytes, MOST_ARRAY_BYTES);
+  return bytes + MAX_TUPLES_PER_PAGE * POINTER_BYTES > Math.min(limitBytes, MAX_ARRAY_BYTES);
 }

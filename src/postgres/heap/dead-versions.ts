@@ -102,9 +102,9 @@ export class DeadVersions {
   }
 
   /** Calls back for each version with its xid and its index among the versions that xid ended. */
-  visit(head: number, tell: (xid: number, version: number) => void): void {
+  visit(head: number, callback: (xid: number, version: number) => void): void {
     for (let at = head; at >= 0; at = this.next(at)) {
-      for (let i = 0; i < this.count(at); i++) tell(this.xid(at), i);
+      for (let i = 0; i < this.count(at); i++) callback(this.xid(at), i);
     }
   }
 

@@ -12,7 +12,7 @@ import { ALL_FROZEN, ALL_VISIBLE } from './page-population.ts';
 
 /** vacuumlazy.c: EAGER_SCAN_REGION_SIZE, MAX_EAGER_FREEZE_SUCCESS_RATE. */
 const REGION_PAGES = 4096;
-const MOST_FROZEN = 0.2;
+const MAX_SUCCESS_RATE = 0.2;
 
 /** The eager scan state for one vacuum of a table; null if the table is not scanned eagerly. */
 export function eagerScan({ pages, visibility }: Heap, failureRate: number): EagerScan | null {
@@ -29,7 +29,7 @@ export class EagerScan {
 
   /** `unfrozen`: all-visible pages that are not all-frozen. */
   constructor(unfrozen: number, failureRate: number) {
-    this.left = Math.floor(MOST_FROZEN * unfrozen);
+    this.left = Math.floor(MAX_SUCCESS_RATE * unfrozen);
     this.failureRate = failureRate;
   }
 

@@ -290,7 +290,7 @@ export class Heap {
       this.rows.place(row, -1, false);
       return;
     }
-    if (kind === 'update' && !hot) this.rows.comeBack(row);
+    if (kind === 'update' && !hot) this.rows.undoLeave(row);
     const entry = pages.touch(block);
     const left = (wasHeapOnly ? HEAP_ONLY : ROOT) | (hot ? 0 : CHAIN_END);
     pages.setDeadHead(entry, this.versions.withdraw(pages.deadHead(entry), change.xid, left));

@@ -136,7 +136,7 @@ export class PagePopulation extends PageEntries {
   }
 
   /** Resets the entry of a page that truncation removed. */
-  forget(entry: number): void {
+  resetTruncated(entry: number): void {
     this.empty(entry);
     this.load(entry, 0);
   }

@@ -26,7 +26,7 @@ export class RowLocations {
   private shift = 0; // the upper bits of a hash are the home slot
 
   constructor() {
-    this.lay(FIRST_BITS);
+    this.allocate(FIRST_BITS);
   }
 
   /** The block of a live displaced row; -1 if the row is deleted or unknown. */
@@ -92,7 +92,7 @@ export class RowLocations {
   /** Doubles the table. Slots keep their order, so both arrays are accessed sequentially. */
   private grow(): void {
     const { rows, blocks, rest, mask } = this;
-    this.lay(33 - this.shift);
+    this.allocate(33 - this.shift);
     for (let slot = 0; slot <= mask; slot++) {
       if (rows[2 * slot] === EMPTY) continue;
       const to = this.slotOf(rows[2 * slot]! - 1);
@@ -102,7 +102,7 @@ export class RowLocations {
     }
   }
 
-  private lay(bits: number): void {
+  private allocate(bits: number): void {
     this.rows = new Float64Array(2 << bits);
     this.blocks = new Uint32Array(this.rows.buffer);
     this.rest = new Int32Array(this.rows.buffer);

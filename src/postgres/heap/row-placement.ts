@@ -93,7 +93,7 @@ export class RowPlacement {
   }
 
   /** Undoes the row's last `leave` after an abort. */
-  comeBack(row: number): void {
+  undoLeave(row: number): void {
     const head = this.locations.staleOf(row);
     if (head >= 0) this.locations.setStale(row, this.stale.drop(head));
   }

@@ -35,7 +35,7 @@ export class StaleVersions {
   private free = -1;
 
   constructor() {
-    this.lay(new Float64Array(64 * STRIDE));
+    this.allocate(new Float64Array(64 * STRIDE));
   }
 
   /** Adds a chain of `versions` versions that `xid` ended on `block`. Returns the new head. */
@@ -105,11 +105,11 @@ export class StaleVersions {
 
   private grow(): void {
     const former = this.blocks;
-    this.lay(new Float64Array(2 * former.length));
+    this.allocate(new Float64Array(2 * former.length));
     this.blocks.set(former);
   }
 
-  private lay(memory: Float64Array): void {
+  private allocate(memory: Float64Array): void {
     this.blocks = memory;
     this.xids = memory.subarray(1);
     this.next = memory.subarray(2);

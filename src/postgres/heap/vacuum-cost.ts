@@ -29,7 +29,7 @@ export function costOf(pages: PagesDone, settings: CostSettings): number {
 }
 
 /** A sleep is capped at this multiple of the delay. */
-const MOST_DELAYS = 4;
+const MAX_DELAYS = 4;
 
 /**
  * How long to sleep at this balance, in the unit of the delay; 0 for not yet. A delay of 0 switches
@@ -37,7 +37,7 @@ const MOST_DELAYS = 4;
  */
 export function napFor(balance: number, limit: number, delay: number): number {
   if (delay <= 0 || balance < limit) return 0;
-  return Math.min((delay * balance) / limit, MOST_DELAYS * delay);
+  return Math.min((delay * balance) / limit, MAX_DELAYS * delay);
 }
 
 /**

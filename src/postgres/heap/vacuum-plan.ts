@@ -154,7 +154,7 @@ export class Vacuum {
     const { heap } = this;
     for (let block = step.block; block < heap.pages; block++) {
       const entry = heap.changed.find(block);
-      if (entry >= 0) heap.changed.forget(entry);
+      if (entry >= 0) heap.changed.resetTruncated(entry);
     }
     this.summary.pagesCut += heap.pages - step.block;
     heap.pages = step.block;

@@ -30,7 +30,7 @@ export class TemporaryFile {
     const end = Math.ceil(this.bytes / PAGE_BYTES);
     const due = (end - this.pages) * owner.costs.pageWrite;
     for (; this.pages < end; this.pages++) {
-      while (cache.holdsUp) {
+      while (cache.throttlesWriters) {
         wait.now(BUF_FILE_WRITE);
         yield cache.waitForRoom();
         wait.now(CPU);

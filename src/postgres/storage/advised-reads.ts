@@ -6,7 +6,7 @@ import { CPU, DATA_FILE_READ, type WaitState } from '../waits.ts';
 import type { Storage } from './storage.ts';
 
 /** One read of adjacent pages, from index `from` up to but excluding `to`. */
-interface Order {
+interface PendingRead {
   readonly from: number;
   readonly to: number;
   /** The time at which the pages are in the page cache. */
@@ -23,7 +23,7 @@ export class AdvisedReads {
   private readonly wait: WaitState;
   private readonly how: Pick<Prefetch, 'concurrency' | 'combine'>;
   private readonly pageAt: (place: number) => TablePage;
-  private readonly orders: Order[] = [];
+  private readonly pending: PendingRead[] = [];
   /** The index of the first page not yet requested. */
   private next = 0;
 
@@ -42,14 +42,14 @@ export class AdvisedReads {
 
   /** Prefetches ahead, then waits for any prefetch of page `place` of the `end` pages to read. */
   *arrive(place: number, end: number) {
-    const { orders, wait } = this;
+    const { pending, wait } = this;
     const { sim } = this.storage;
     const { concurrency, combine } = this.how;
     const last = Math.min(end, place + concurrency * combine);
     this.next = Math.max(this.next, place + 1);
-    while (this.next < last && (last - this.next >= combine || last === end)) this.order(last);
-    while (orders.length > 0 && orders[0]!.to <= place) orders.shift();
-    const order = orders[0];
+    while (this.next < last && (last - this.next >= combine || last === end)) this.request(last);
+    while (pending.length > 0 && pending[0]!.to <= place) pending.shift();
+    const order = pending[0];
     if (order === undefined || order.from > place || order.readyAt <= sim.now) return;
     wait.now(DATA_FILE_READ);
     yield sim.holdUntil(order.readyAt);
@@ -57,7 +57,7 @@ export class AdvisedReads {
   }
 
   /** Requests the next page together with the adjacent pages that follow it. */
-  private order(last: number): void {
+  private request(last: number): void {
     const { storage, next: from } = this;
     const { cache, owner } = storage;
     const most = Math.min(last, from + this.how.combine);
@@ -71,6 +71,6 @@ export class AdvisedReads {
     this.next = to;
     if (missing === 0) return;
     const readyAt = owner.host.disk.submit('read', missing * PAGE_BYTES);
-    this.orders.push({ from, to, readyAt });
+    this.pending.push({ from, to, readyAt });
   }
 }

@@ -40,7 +40,7 @@ const AUXILIARY_PROCESSES = 38;
 const KERNEL_WINDOW = 16;
 
 /** One read of adjacent blocks. */
-interface Order {
+interface PendingRead {
   readonly from: number;
   readonly to: number;
   /** The blocks have arrived in shared buffers. */
@@ -70,8 +70,8 @@ export class HeapReads {
   private readonly isCopiedByOthers: boolean;
   /** The first block not yet requested, the reads issued before it, and the number in flight. */
   private next = 0;
-  private readonly orders: Order[] = [];
-  private onOrder = 0;
+  private readonly pending: PendingRead[] = [];
+  private inFlight = 0;
 
   /** Scans all pages that `heap` has now, or only the blocks of `bitmap`, in order. */
   constructor(storage: Storage, heap: Scanned, wait: WaitState, bitmap?: readonly number[]) {
@@ -126,26 +126,26 @@ export class HeapReads {
     const ahead = how.asynchronous ? Math.min(how.concurrency * how.combine, this.mostPinned) : 1;
     const last = Math.min(this.end, block + ahead);
     let owed = 0;
-    while (this.next <= block || (this.next < last && this.onOrder < how.concurrency)) {
-      owed += yield* this.order();
+    while (this.next <= block || (this.next < last && this.inFlight < how.concurrency)) {
+      owed += yield* this.request();
     }
-    const order = this.orders[0];
+    const order = this.pending[0];
     if (order === undefined || block < order.from) return owed;
     while (!order.isDone) {
       wait.now(this.isCopiedByOthers ? AIO_COMPLETION : AIO_URING_EXECUTION);
       yield storage.waitForRead();
     }
     wait.now(CPU);
-    if (block + 1 >= order.to) this.orders.shift();
+    if (block + 1 >= order.to) this.pending.shift();
     return owed;
   }
 
   /** Requests the next page: either a buffer hit, or one read of adjacent pages. */
-  private *order() {
+  private *request() {
     const { storage, wait } = this;
     const from = this.next;
     const first = this.pageAt(from);
-    if (storage.isOutside(first)) return yield* this.orderOutside(from);
+    if (storage.isOutside(first)) return yield* this.requestOutside(from);
     if (storage.use(first, this.ring)) {
       this.next++;
       return 0;
@@ -168,7 +168,7 @@ export class HeapReads {
   }
 
   /** Requests adjacent pages outside the sample. They all hit or all miss. */
-  private *orderOutside(from: number) {
+  private *requestOutside(from: number) {
     const { storage } = this;
     const first = this.pageAt(from);
     let pages = 1;
@@ -193,8 +193,8 @@ export class HeapReads {
     this.next = from + pages;
     if (this.how.asynchronous) {
       const order = { from, to: this.next, isDone: false };
-      this.orders.push(order);
-      this.onOrder++;
+      this.pending.push(order);
+      this.inFlight++;
       owner.host.spawn(this.complete(order, readyAt, buffers), owner.group);
       return this.isCopiedByOthers ? 0 : pages * pageRead;
     }
@@ -207,14 +207,14 @@ export class HeapReads {
     return pages * pageRead;
   }
 
-  private *complete(order: Order, readyAt: Nanoseconds, buffers: readonly number[]): Process {
+  private *complete(order: PendingRead, readyAt: Nanoseconds, buffers: readonly number[]): Process {
     const { storage } = this;
     const { host, costs, group } = storage.owner;
     if (readyAt > storage.sim.now) yield storage.sim.holdUntil(readyAt);
     const copies = Math.round((order.to - order.from) * costs.pageRead);
     if (this.isCopiedByOthers) yield host.cpu.serve(copies, group);
     order.isDone = true;
-    this.onOrder--;
+    this.inFlight--;
     storage.finishReads(buffers);
   }
 }

@@ -121,8 +121,8 @@ export class PageCache {
     if (pages.dirty.count > DIRTY_BACKGROUND_RATIO * pages.capacity) this.wanted.fire();
   }
 
-  /** Whether writers are throttled: `while (cache.holdsUp) yield cache.waitForRoom();` */
-  get holdsUp(): boolean {
+  /** Whether writers are throttled: `while (cache.throttlesWriters) yield cache.waitForRoom();` */
+  get throttlesWriters(): boolean {
     return this.made?.throttlesWriters ?? false;
   }
 

@@ -28,7 +28,7 @@ export function replayChange(
     storage.bringIn(page, lsn);
     return 'brought in';
   }
-  if (!pool.look(buffer)) return 'absent';
+  if (!pool.touchBuffer(buffer)) return 'absent';
   pool.accesses++;
   pool.markDirty(buffer, lsn);
   return 'changed';

@@ -160,7 +160,7 @@ export class SampledPages {
   private *evict(wait: WaitState) {
     const { cache, owner } = this;
     if (!this.random.chance(this.dirtyVictims / Math.max(1, this.victims))) return 0;
-    while (cache.holdsUp) {
+    while (cache.throttlesWriters) {
       wait.now(DATA_FILE_WRITE);
       yield cache.waitForRoom();
       wait.now(CPU);

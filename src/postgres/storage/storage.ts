@@ -287,12 +287,12 @@ export class Storage {
     const { pool, cache } = this;
     pool.startWrite(buffer);
     yield* this.walBeforePages.flush(pool.lsnOf(buffer), wait);
-    while (cache.holdsUp) {
+    while (cache.throttlesWriters) {
       wait?.now(DATA_FILE_WRITE);
       yield cache.waitForRoom();
     }
     wait?.now(CPU);
-    this.give(pool.pageIn(buffer), writer);
+    this.writeToCache(pool.pageIn(buffer), writer);
     pool.finishWrite(buffer);
     this.done.fire();
     return this.owner.costs.pageWrite;
@@ -305,12 +305,12 @@ export class Storage {
   handOver(buffer: number, writer: PageWriter): Page {
     const { pool } = this;
     const page = pool.pageIn(buffer);
-    this.give(page, writer);
+    this.writeToCache(page, writer);
     if (!this.mustWaitForWal(buffer) && !pool.ioInProgress(buffer)) pool.clean(buffer);
     return page;
   }
 
-  private give(page: Page, writer: PageWriter): void {
+  private writeToCache(page: Page, writer: PageWriter): void {
     this.cache.write(page);
     this.unsynced.add(fileOf(page));
     this.written[writer] += this.cache.oneOf;
@@ -361,10 +361,10 @@ export class Storage {
     this.pool.accesses++;
     if (buffer === NO_UNPINNED_BUFFERS) {
       pool.evictedLsns.remember(page, lsn);
-      this.give(page, 'backend');
+      this.writeToCache(page, 'backend');
       return;
     }
-    if (pool.victimDirty) this.give(pool.victimPage, 'backend');
+    if (pool.victimDirty) this.writeToCache(pool.victimPage, 'backend');
     pool.finishRead(buffer);
     pool.unpin(buffer);
     pool.markDirty(buffer, lsn);

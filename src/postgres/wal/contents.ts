@@ -61,14 +61,14 @@ export function lockedBy(xid: number, relation: number): number {
 const ENTRIES = 1024;
 
 /** A chunk of up to `ENTRIES` entries. */
-class Piece {
+class Chunk {
   readonly lsns = new Float64Array(ENTRIES);
   readonly values = new Float64Array(ENTRIES);
   readonly kinds = new Uint8Array(ENTRIES);
   length = 0;
-  next: Piece | null = null;
+  next: Chunk | null = null;
   /** The back link, held only while a crash could still discard entries of earlier chunks. */
-  previous: Piece | null = null;
+  previous: Chunk | null = null;
 }
 
 export class WalContents {
@@ -80,15 +80,15 @@ export class WalContents {
   flushed: Lsn = 0;
   /** Entries ever written. */
   entries = 0;
-  private tail = new Piece();
+  private tail = new Chunk();
 
   add(lsn: Lsn, kind: ContentKind, value: number): void {
-    let piece = this.tail;
-    if (piece.length === ENTRIES) piece = this.extend();
-    const at = piece.length++;
-    piece.lsns[at] = lsn;
-    piece.values[at] = value;
-    piece.kinds[at] = kind;
+    let chunk = this.tail;
+    if (chunk.length === ENTRIES) chunk = this.extend();
+    const at = chunk.length++;
+    chunk.lsns[at] = lsn;
+    chunk.values[at] = value;
+    chunk.kinds[at] = kind;
     this.entries++;
   }
 
@@ -109,56 +109,56 @@ export class WalContents {
 
   /** Discards the entries after `lsn` when the writer crashes. */
   cutTo(lsn: Lsn): void {
-    let piece = this.tail;
-    while (piece.previous !== null && (piece.length === 0 || piece.lsns[0]! > lsn)) {
-      piece = piece.previous;
+    let chunk = this.tail;
+    while (chunk.previous !== null && (chunk.length === 0 || chunk.lsns[0]! > lsn)) {
+      chunk = chunk.previous;
     }
-    while (piece.length > 0 && piece.lsns[piece.length - 1]! > lsn) piece.length--;
-    piece.next = null;
-    this.tail = piece;
+    while (chunk.length > 0 && chunk.lsns[chunk.length - 1]! > lsn) chunk.length--;
+    chunk.next = null;
+    this.tail = chunk;
   }
 
   /** The starting chunk for a new reader. It includes all entries that may be unflushed. */
-  get recent(): Piece {
-    let piece = this.tail;
-    while (piece.previous !== null) piece = piece.previous;
-    return piece;
+  get recent(): Chunk {
+    let chunk = this.tail;
+    while (chunk.previous !== null) chunk = chunk.previous;
+    return chunk;
   }
 
-  private extend(): Piece {
-    const piece = new Piece();
+  private extend(): Chunk {
+    const chunk = new Chunk();
     const { tail } = this;
-    tail.next = piece;
-    piece.previous = tail;
-    this.tail = piece;
+    tail.next = chunk;
+    chunk.previous = tail;
+    this.tail = chunk;
     let oldest = tail;
     while (oldest.previous !== null && oldest.lsns[ENTRIES - 1]! > this.flushed) {
       oldest = oldest.previous;
     }
     oldest.previous = null;
-    return piece;
+    return chunk;
   }
 }
 
 /** Counts the entries, from chunk `first` on, whose records end at or before `upTo`. */
-function countOf(first: Piece | null, upTo: Lsn): number {
+function countOf(first: Chunk | null, upTo: Lsn): number {
   let count = 0;
-  let piece = first;
-  while (piece !== null && piece.next !== null && piece.lsns[piece.length - 1]! <= upTo) {
-    count += piece.length;
-    piece = piece.next;
+  let chunk = first;
+  while (chunk !== null && chunk.next !== null && chunk.lsns[chunk.length - 1]! <= upTo) {
+    count += chunk.length;
+    chunk = chunk.next;
   }
-  if (piece === null) return count;
-  let low = piece.length;
-  let high = piece.length;
+  if (chunk === null) return count;
+  let low = chunk.length;
+  let high = chunk.length;
   // Search backwards in growing steps, since a standby that keeps up needs nearly all entries.
-  for (let step = 1; low > 0 && piece.lsns[low - 1]! > upTo; step *= 4) {
+  for (let step = 1; low > 0 && chunk.lsns[low - 1]! > upTo; step *= 4) {
     high = low - 1;
     low = Math.max(0, low - step);
   }
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (piece.lsns[middle]! <= upTo) low = middle + 1;
+    if (chunk.lsns[middle]! <= upTo) low = middle + 1;
     else high = middle;
   }
   return count + low;
@@ -186,25 +186,25 @@ export class WalContentsReader {
   lsn: Lsn = 0;
   kind: ContentKind = CHANGED;
   value = 0;
-  private piece: Piece | null;
+  private chunk: Chunk | null;
   private at = 0;
   private branch: ReadBranch;
   /** The timelines to follow after the current one, and the first chunk of each. */
   private readonly path: ReadBranch[] = [];
-  private forks = new Map<ReadBranch, Piece>();
+  private forks = new Map<ReadBranch, Chunk>();
   private readonly list: ContentList;
 
   constructor(branch: ReadBranch, list: ContentList = 'contents') {
     this.branch = branch;
     this.list = list;
     branch[list].isKept = true;
-    this.piece = branch[list].recent;
+    this.chunk = branch[list].recent;
   }
 
   /** Moves to the position of another reader. */
   goTo(other: WalContentsReader): void {
     this.branch = other.branch;
-    this.piece = other.piece;
+    this.chunk = other.chunk;
     this.at = other.at;
     this.path.length = 0;
     this.path.push(...other.path);
@@ -216,13 +216,13 @@ export class WalContentsReader {
     this.branch = branch;
     this.path.length = 0;
     this.forks.clear();
-    this.piece = branch[this.list].recent;
+    this.chunk = branch[this.list].recent;
     this.at = 0;
   }
 
   /** Stops reading and releases the chunks, because this server now writes WAL. */
   rest(): void {
-    this.piece = null;
+    this.chunk = null;
     this.forks.clear();
     this.path.length = 0;
   }
@@ -265,25 +265,25 @@ export class WalContentsReader {
   /** Counts the entries from the current one up to `upTo`. */
   countUpTo(upTo: Lsn): number {
     let count = -this.at;
-    let { piece } = this;
+    let { chunk } = this;
     for (const branch of this.path) {
-      count += countOf(piece, Math.min(branch.forkLsn, upTo));
-      piece = this.forks.get(branch) ?? branch.contents.recent;
+      count += countOf(chunk, Math.min(branch.forkLsn, upTo));
+      chunk = this.forks.get(branch) ?? branch.contents.recent;
     }
-    return Math.max(0, count + countOf(piece, upTo));
+    return Math.max(0, count + countOf(chunk, upTo));
   }
 
   /** Peeks `offset` entries ahead on this timeline. Returns false if there is none up to `upTo`. */
   ahead(offset: number, upTo: Lsn): boolean {
-    let { piece } = this;
+    let { chunk } = this;
     let at = this.at + offset;
-    while (piece !== null && at >= piece.length && piece.next !== null) {
-      at -= piece.length;
-      piece = piece.next;
+    while (chunk !== null && at >= chunk.length && chunk.next !== null) {
+      at -= chunk.length;
+      chunk = chunk.next;
     }
-    if (piece === null || at >= piece.length || piece.lsns[at]! > upTo) return false;
-    this.aheadKind = piece.kinds[at] as ContentKind;
-    this.aheadValue = piece.values[at]!;
+    if (chunk === null || at >= chunk.length || chunk.lsns[at]! > upTo) return false;
+    this.aheadKind = chunk.kinds[at] as ContentKind;
+    this.aheadValue = chunk.values[at]!;
     return true;
   }
 
@@ -292,25 +292,25 @@ export class WalContentsReader {
   aheadValue = 0;
 
   private hasNext(limit: Lsn): boolean {
-    let { piece } = this;
-    if (piece === null) return false;
-    while (this.at >= piece.length) {
-      if (piece.next === null) return false;
-      piece = piece.next;
-      this.piece = piece;
+    let { chunk } = this;
+    if (chunk === null) return false;
+    while (this.at >= chunk.length) {
+      if (chunk.next === null) return false;
+      chunk = chunk.next;
+      this.chunk = chunk;
       this.at = 0;
     }
-    const lsn = piece.lsns[this.at]!;
+    const lsn = chunk.lsns[this.at]!;
     if (lsn > limit) return false;
     this.lsn = lsn;
-    this.kind = piece.kinds[this.at] as ContentKind;
-    this.value = piece.values[this.at]!;
+    this.kind = chunk.kinds[this.at] as ContentKind;
+    this.value = chunk.values[this.at]!;
     return true;
   }
 
   private enter(branch: ReadBranch): void {
     this.branch = branch;
-    this.piece = this.forks.get(branch) ?? branch[this.list].recent;
+    this.chunk = this.forks.get(branch) ?? branch[this.list].recent;
     this.forks.delete(branch);
     this.at = 0;
   }

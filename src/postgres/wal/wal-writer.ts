@@ -76,7 +76,7 @@ export class WalWriter {
         const target = this.target();
         if (!this.isFlushDue(target)) yield* this.writing.write(target);
         else {
-          this.writing.requestBehind(target);
+          this.writing.requestBackground(target);
           if (this.wal.flushed.below(target)) yield;
         }
       }

@@ -307,7 +307,7 @@ export class Wal {
     }
     const before = this.insertLsn;
     this.insertLsn = lsn;
-    this.writing.given(lsn);
+    this.writing.markWritten(lsn);
     this.writing.skipTo(lsn);
     this.pageEnd = 0;
     const finished = segmentOf(lsn) - 1;
@@ -345,8 +345,8 @@ export class Wal {
    */
   crash(survives: 'written' | 'flushed'): void {
     const { onDisk } = this.writing;
-    const isForgotten = survives === 'flushed' && onDisk < this.flushed.value; // fsync = off
-    this.lostUpTo = isForgotten ? this.flushed.value : 0;
+    const losesFlushedWal = survives === 'flushed' && onDisk < this.flushed.value; // fsync = off
+    this.lostUpTo = losesFlushedWal ? this.flushed.value : 0;
     const flushed = survives === 'written' ? Math.max(this.flushed.value, onDisk) : onDisk;
     this.cutTo(survives === 'written' ? this.written : flushed, this.branch);
     this.flushed = new Watermark(this.context.sim, flushed);

@@ -123,7 +123,7 @@ export class WalWriting {
   }
 
   /** Requests a flush up to `lsn` for the walwriter. */
-  requestBehind(lsn: Lsn): void {
+  requestBackground(lsn: Lsn): void {
     this.background = lsn;
     this.lead();
   }
@@ -159,7 +159,7 @@ export class WalWriting {
   }
 
   /** Records that WAL up to `lsn` has been written to the operating system. */
-  given(lsn: Lsn): void {
+  markWritten(lsn: Lsn): void {
     if (lsn <= this.wal.written) return;
     this.wal.written = lsn;
     this.kernel?.write(lsn, this.context.sim.now, this.owner.host.machine.bootedAt);
@@ -211,7 +211,7 @@ export class WalWriting {
     if (upTo <= this.written) return;
     if (upTo >= this.openEnd) yield* this.finishSegments(upTo);
     const bytes = wholePages(upTo + WAL_PAGE_BYTES - 1) - wholePages(this.written);
-    this.given(upTo);
+    this.markWritten(upTo);
     if (this.writesAreSynchronous) yield host.disk.fsync(bytes);
     else {
       const pages = bytes / WAL_PAGE_BYTES;
@@ -322,7 +322,7 @@ export class WalWriting {
     const { wal } = this;
     const from = this.writesAreSynchronous ? this.written : wal.flushed.value;
     const bytes = wholePages(upTo + WAL_PAGE_BYTES - 1) - wholePages(from);
-    this.given(upTo);
+    this.markWritten(upTo);
     // Pages that an inserter or the walwriter has already written are not copied again.
     const further = wholePages(upTo - 1) - wholePages(this.written);
     const pagesCost = further > 0 ? (further / WAL_PAGE_BYTES) * costs.walPageWrite : 0;

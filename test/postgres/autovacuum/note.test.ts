@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { MILLISECOND, SECOND } from '../../../src/kernel/index.ts';
 import type { VacuumReport } from '../../../src/postgres/autovacuum/lazy-vacuum.ts';
-import { isWorthTelling, vacuumNote } from '../../../src/postgres/autovacuum/note.ts';
+import { isWorthNoting, vacuumNote } from '../../../src/postgres/autovacuum/note.ts';
 import type { Table } from '../../../src/postgres/heap/relation.ts';
 
 function report(duration: number, found: Partial<VacuumReport['summary']> = {}): VacuumReport {
@@ -18,7 +18,7 @@ test('a vacuum is noted in the wording of the Postgres log, unless it did nothin
     'autovacuum of t took 1.3 ms: pages: 1 scanned, 9 skipped; tuples: 0 removed, 7 dead but ' +
       'not yet removable; index scans: 0; xmin horizon held by slot s, since 1.000 s',
   );
-  expect([held, report(SECOND), report(MILLISECOND)].map(isWorthTelling)).toEqual([
+  expect([held, report(SECOND), report(MILLISECOND)].map(isWorthNoting)).toEqual([
     ...[true, true, false],
   ]);
 });
