@@ -2,8 +2,8 @@ import type { Host } from '../hardware/host.ts';
 import type { Process, ProcessGroup } from '../kernel/index.ts';
 
 /**
- * A program that its machine starts at boot and that a fault can kill: the agent beside a server, a
- * monitor, a witness. What it remembers it has to forget by itself when `main` begins anew.
+ * A process that starts at boot and that a fault can kill, such as an HA agent, a monitor or a
+ * witness. `main` must reset its own in-memory state when called with `restart`.
  */
 export class Daemon {
   readonly host: Host;
@@ -11,7 +11,7 @@ export class Daemon {
   isRunning = true;
   private readonly main: (begins: 'in service' | 'restart') => Process;
 
-  /** The run begins: it has been running for long. */
+  /** Starts `main` as if the daemon had been running for a long time. */
   constructor(host: Host, main: (begins: 'in service' | 'restart') => Process) {
     this.host = host;
     this.group = host.newGroup();
@@ -29,7 +29,7 @@ export class Daemon {
     this.host.spawn(this.main('restart'), this.group);
   }
 
-  /** SIGKILL; what it was doing to a server beside it is left half done. */
+  /** SIGKILL. Any operation on the local server is left unfinished. */
   crash(): void {
     this.isRunning = false;
     this.group.kill();

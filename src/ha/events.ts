@@ -1,8 +1,8 @@
 import type { Topic, Trace } from '../kernel/index.ts';
 
-/** What the high-availability layer lets the world observe. Servers and members by their index. */
+/** Trace events of the HA layer. Servers and members are identified by index. */
 export class HaEvents {
-  /** The leader key has a new holder, or none (-1): as soon as one etcd member has applied it. */
+  /** The leader key has a new holder, or none (-1). Emitted when the first member applies it. */
   readonly leaderKey: Topic<[server: number]>;
   /** An agent has renewed its leader key. */
   readonly renewed: Topic<[server: number]>;
@@ -13,20 +13,20 @@ export class HaEvents {
   readonly callback: Topic<[server: number, callback: number]>;
   /** A server stays out of the leader race, because of one of `patroni/rules.ts`. */
   readonly refused: Topic<[server: number, rule: number]>;
-  /** A machine is reset by what fences it. */
+  /** A host is reset by fencing. */
   readonly reset: Topic<[host: number]>;
-  /** The volume of a machine is taken away from it. */
+  /** A host's volume is detached. */
   readonly detached: Topic<[host: number]>;
-  /** Somebody asks for a switchover: the next change of leader is no failover. */
+  /** A switchover is requested, so the next leader change is not a failover. */
   readonly switchover: Topic<[from: number, to: number]>;
-  /** What was asked for has been done, or refused. */
+  /** A requested switchover or failover has completed or been rejected. */
   readonly settled: Topic<[server: number]>;
-  /** An etcd member leads from now on. */
+  /** An etcd member becomes the leader. */
   readonly etcdLeader: Topic<[member: number, term: number]>;
   /** HAProxy sees a server up (1) or down (0); frontend 0 is `primary`, 1 `replica`. */
   readonly routed: Topic<[frontend: number, server: number, up: number]>;
 
-  /** A server whose volume cannot be written stands still (1), or goes on (0). */
+  /** A server stalls because its volume is not writable (1), or resumes (0). */
   readonly still: Topic<[server: number, isStill: number]>;
 
   constructor(trace: Trace) {

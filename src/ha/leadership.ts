@@ -2,8 +2,8 @@ import type { Instance } from '../replication/instance.ts';
 import type { HaEvents } from './events.ts';
 
 /**
- * Who leads the cluster, as whoever decides it has it: what names and addresses follow, and what a
- * failover is measured by. A server that only believes that it leads is not meant.
+ * The cluster's leader according to the HA manager. DNS names and addresses follow it, and
+ * failovers are measured by it. A server that merely runs as a primary is not the leader.
  */
 export class Leadership {
   leader: Instance;
@@ -14,19 +14,19 @@ export class Leadership {
     this.leader = leader;
   }
 
-  /** The leader has been seen well. */
+  /** Records that the leader was seen to be healthy. */
   renew(): void {
     this.events.renewed.emit(this.leader.server.index);
   }
 
-  /** The leader is given up; nobody leads until somebody is chosen, which it may be itself. */
+  /** Records that there is no leader until one is chosen, which may be the same server. */
   giveUp(): void {
     this.events.leaderKey.emit(-1);
   }
 
   /**
-   * Somebody asks for another leader: the change that follows is no failover. Null: it is not known
-   * yet who that will be.
+   * Records a requested switchover, so that the next change does not count as a failover. `to` is
+   * null if the target is not known yet.
    */
   switchOver(to: Instance | null): void {
     this.events.switchover.emit(this.leader.server.index, to?.server.index ?? -1);
@@ -34,7 +34,7 @@ export class Leadership {
     if (to !== null) this.passTo(to);
   }
 
-  /** Somebody is chosen, and not promoted yet. */
+  /** Records the choice of a new leader, before its promotion. */
   passTo(instance: Instance): void {
     this.leader = instance;
     this.events.leaderKey.emit(instance.server.index);

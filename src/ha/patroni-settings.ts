@@ -9,18 +9,18 @@ import { readFacts, type SettingFact } from '../postgres/settings.ts';
  * Source: docs/dynamic_configuration.rst, patroni/global_config.py, patroni/config.py of 4.1.
  */
 export interface PatroniSettings {
-  /** Life of the leader key since its last renewal. */
+  /** The lifetime of the leader key after its last renewal. */
   readonly ttl: Nanoseconds;
   readonly loop_wait: Nanoseconds;
   readonly retry_timeout: Nanoseconds;
   /**
-   * Bytes behind the last published position, beyond which a member does not race. -1 is not any
-   * lag: it leaves only those that are ahead of that position.
+   * A member more than this many bytes behind the last published position does not race. -1 does
+   * not mean unlimited: only members ahead of that position remain eligible.
    */
   readonly maximum_lag_on_failover: number;
   readonly maximum_lag_on_syncnode: number;
   readonly primary_start_timeout: Nanoseconds;
-  /** 0: wait for ever. */
+  /** 0 waits indefinitely. */
   readonly primary_stop_timeout: Nanoseconds;
   readonly primary_race_backoff: Nanoseconds;
   readonly synchronous_mode: 'off' | 'on' | 'quorum';
@@ -54,7 +54,7 @@ export interface PatroniTags {
   readonly replicatefrom: string | null;
 }
 
-/** Columns: name, type, default, then unit, minimum and maximum, or the words. */
+/** Columns: name, type, default, then either unit, minimum and maximum, or the enum values. */
 export const PATRONI_FACTS: readonly SettingFact[] = readFacts(`
 ttl|integer|30|s|0|
 loop_wait|integer|10|s|0|
@@ -81,7 +81,7 @@ mode|enum|automatic|off,automatic,required
 safety_margin|integer|5|s|-1|
 `);
 
-/** Sections of `patroni.yml` that say nothing a simulation needs; known, and left out. */
+/** Sections of `patroni.yml` that are accepted but not modelled. */
 export const PATRONI_UNUSED: readonly string[] = [
   ...['scope', 'name', 'namespace', 'restapi', 'log', 'bootstrap', 'ctl', 'raft', 'kubernetes'],
   ...['etcd', 'etcd3', 'consul', 'zookeeper', 'exhibitor', 'citus', 'tags', 'slots'],
@@ -89,7 +89,7 @@ export const PATRONI_UNUSED: readonly string[] = [
   ...['thread_pool_size', 'thread_stack_size'],
 ];
 
-/** The same of its `postgresql`, and of its `watchdog`. */
+/** Keys of the `postgresql` and `watchdog` sections that are accepted but not modelled. */
 export const PATRONI_POSTGRESQL_UNUSED: readonly string[] = [
   ...['parameters', 'parameters_primary', 'parameters_replica', 'parameters_standby_leader'],
   ...['pg_hba', 'pg_hba_primary', 'pg_hba_replica', 'pg_hba_standby_leader'],
@@ -117,7 +117,7 @@ export const PATRONI_RENAMED: Readonly<Record<string, string>> = {
 
 type Timing = Pick<PatroniSettings, 'ttl' | 'loop_wait' | 'retry_timeout'>;
 
-/** The least values that Patroni works with. */
+/** The minimum values that Patroni allows. */
 export const LEAST_TIMING: Timing = {
   ttl: 20 * SECOND,
   loop_wait: SECOND,
@@ -125,9 +125,9 @@ export const LEAST_TIMING: Timing = {
 };
 
 /**
- * What Patroni makes of its three timings: too small ones are raised, and where
- * loop_wait + 2 retry_timeout exceeds the ttl, loop_wait is cut first and retry_timeout second
- * (patroni/config.py:_validate_and_adjust_timeouts). The notes say what was changed and why.
+ * Adjusts the three timings as Patroni does. Values below the minimum are raised. If loop_wait + 2
+ * retry_timeout exceeds ttl, loop_wait is reduced first, then retry_timeout
+ * (patroni/config.py:_validate_and_adjust_timeouts). The notes explain each change.
  */
 export function adjustTimings(given: Timing): { timing: Timing; notes: TimingNote[] } {
   const timing = { ...given };
@@ -150,7 +150,7 @@ export function adjustTimings(given: Timing): { timing: Timing; notes: TimingNot
   return { timing, notes };
 }
 
-/** A setting that Patroni does not take as given. */
+/** A setting that Patroni adjusted, and why. */
 export interface TimingNote {
   readonly name: keyof Timing;
   readonly why: string;
@@ -164,7 +164,7 @@ function ruleNote(name: keyof Timing, timing: Timing): TimingNote {
   return { name, why };
 }
 
-/** Postgres settings that Patroni gives its servers unless told otherwise (CMDLINE_OPTIONS). */
+/** Postgres settings that Patroni applies by default (CMDLINE_OPTIONS). */
 export const PATRONI_PARAMETERS = {
   wal_keep_size: 128 * 1024 * 1024,
   wal_log_hints: true,

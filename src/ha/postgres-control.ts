@@ -1,24 +1,23 @@
 /**
- * What whoever leads a cluster does to a server on its own machine, each until it is done: pg_ctl
- * stop, start and promote, and the way back of a former primary. Patroni, pg_auto_failover, repmgr,
- * a cloud's control plane and a human all do it by these steps; they differ in who decides, and
- * when.
+ * Blocking operations that an HA manager performs on a local server: pg_ctl stop, start and
+ * promote, and rejoining a former primary. Patroni, pg_auto_failover, repmgr, cloud control planes
+ * and human operators all use these steps, and differ only in how and when they decide.
  */
 import { MILLISECOND, type Nanoseconds, NEVER } from '../kernel/index.ts';
 import type { Instance } from '../replication/instance.ts';
 
 export type Waiting<T = void> = Generator<undefined, T, undefined>;
 
-/** How often pg_ctl looks whether a server has stopped. */
+/** pg_ctl's polling interval while a server stops. */
 const STOP_POLL = 100 * MILLISECOND;
 
-/** Tells whether the postmaster of now is there: when it ends, somebody may start another one. */
+/** Returns a check for whether the current postmaster, not a later one, is still running. */
 export function postmasterOf(instance: Instance): () => boolean {
   const { server, starts } = instance;
   return () => server.isRunning && instance.starts === starts;
 }
 
-/** pg_ctl stop -m fast; a postmaster that is still there at the deadline is killed (immediate). */
+/** pg_ctl stop -m fast, followed by an immediate shutdown at the deadline. */
 export function* stopped(instance: Instance, deadline: Nanoseconds = NEVER): Waiting {
   const { server, changed } = instance;
   const { sim } = server.context;
@@ -28,9 +27,7 @@ export function* stopped(instance: Instance, deadline: Nanoseconds = NEVER): Wai
   if (isThere()) server.crash();
 }
 
-/**
- * pg_ctl stop -m smart: no new sessions; whether those that are there have ended by the deadline.
- */
+/** pg_ctl stop -m smart: rejects new sessions. Returns whether all sessions ended in time. */
 export function* drained(instance: Instance, deadline: Nanoseconds): Waiting<boolean> {
   const { server } = instance;
   const { sim } = server.context;
@@ -41,7 +38,7 @@ export function* drained(instance: Instance, deadline: Nanoseconds): Waiting<boo
   return server.backends.size === 0;
 }
 
-/** pg_ctl start -w: whether it takes connections by the deadline. */
+/** pg_ctl start -w. Returns whether the server accepts connections by the deadline. */
 export function* started(
   instance: Instance,
   role: 'primary' | 'standby',
@@ -56,7 +53,7 @@ export function* started(
   return server.state === 'primary' || server.state === 'hot standby';
 }
 
-/** pg_ctl promote -w: whether it takes writes by the deadline. */
+/** pg_ctl promote -w. Returns whether the server accepts writes by the deadline. */
 export function* promoted(instance: Instance, deadline: Nanoseconds = NEVER): Waiting<boolean> {
   const { server, changed } = instance;
   instance.promote();
@@ -64,17 +61,17 @@ export function* promoted(instance: Instance, deadline: Nanoseconds = NEVER): Wa
   return server.state === 'primary';
 }
 
-/** How a server loses the WAL that its new primary does not have. */
+/** The methods allowed for discarding WAL that the new primary does not have. */
 export interface Rejoining {
-  /** pg_rewind is tried first. */
+  /** Try pg_rewind first. */
   readonly rewind: boolean;
-  /** pg_basebackup, if there is no other way. */
+  /** Fall back to pg_basebackup. */
   readonly copy: boolean;
 }
 
 /**
- * Whatever the server was, it becomes a standby of this primary; null, or why it could not, in the
- * words of the tool that failed.
+ * Makes a server a standby of `primary`, whatever its previous role. Returns null on success, or
+ * the error message of the tool that failed.
  */
 export function* rejoined(
   instance: Instance,

@@ -1,9 +1,9 @@
 /**
- * How somebody on another machine learns of a server, and does something to it: a query by libpq,
- * which the server's processes answer, and a command by ssh, which its machine carries out.
+ * Remote access to a server: libpq queries, answered by Postgres, and ssh commands, run by its
+ * host.
  *
- * Kept: what the network does to both; a server that starts refuses the query in words, which shows
- * that it is there (PQPING_REJECT). Left out: a server without a free connection.
+ * Both cross the simulated network. A starting server rejects a query with an error, which shows
+ * that it is running (PQPING_REJECT). Left out: a server with no free connection slot.
  */
 import type { Host } from '../hardware/host.ts';
 import type { Network } from '../hardware/network.ts';
@@ -13,13 +13,11 @@ import type { Lsn } from '../postgres/lsn.ts';
 import type { Instance } from '../replication/instance.ts';
 import type { Waiting } from './postgres-control.ts';
 
-/** What a server says of itself: pg_is_in_recovery(), its position and its timeline. */
+/** A server's status: pg_is_in_recovery(), its WAL position and its timeline. */
 export interface ServerStatus {
-  /** `starting`: it takes no connections yet, or no longer. */
+  /** `starting`: not accepting connections, during either start-up or shutdown. */
   readonly role: 'primary' | 'standby' | 'starting';
-  /**
-   * The end of the WAL that it has: written, or as a standby the later of received and replayed.
-   */
+  /** The end of WAL: the insert LSN, or on a standby the larger of received and replayed. */
   readonly lsn: Lsn;
   readonly timeline: number;
 }
@@ -31,7 +29,7 @@ export function statusOf({ server, replay }: Instance): ServerStatus {
   return { role, lsn, timeline: wal.branch.timeline };
 }
 
-/** Asks a server from a machine; null: nobody has answered by the deadline, or it does not run. */
+/** Queries a server's status. Null if it is not running or does not reply by the deadline. */
 export function ask(
   network: Network,
   from: Host,
@@ -41,7 +39,7 @@ export function ask(
   return query(network, from, instance, () => statusOf(instance), deadline);
 }
 
-/** The same with any question. */
+/** Like `ask`, but returns the result of `read`, evaluated on the server. */
 export function* query<Answer>(
   network: Network,
   from: Host,
@@ -59,7 +57,7 @@ export function* query<Answer>(
   return reply.outcome === 'answered' ? reply.answer : null;
 }
 
-/** Has a machine do something; false: it could not be reached by the deadline. */
+/** Runs `act` on a host. Returns false if no reply arrives by the deadline. */
 export function command(
   network: Network,
   from: Host,
@@ -74,7 +72,7 @@ export function command(
   return ssh(network, from, to, handle, deadline);
 }
 
-/** Has a machine run a program to its end; false: nothing was heard of that by the deadline. */
+/** Runs a process on a host and waits for it. Returns false if no reply arrives by the deadline. */
 export function commandAndWait(
   network: Network,
   from: Host,

@@ -2,25 +2,25 @@ import type { Nanoseconds } from '../kernel/time.ts';
 import { readFacts, type SettingFact } from '../postgres/settings.ts';
 
 /**
- * The settings of a fence agent for IPMI, with its names and defaults (fence_ipmilan), and what
- * its controllers share with the machines that they switch.
+ * The settings of an IPMI fence agent, with fence_ipmilan's names and defaults, and whether
+ * controllers share their hosts' network and power.
  */
 export interface StonithSettings {
-  /** Before anything is done. */
+  /** The delay before fencing starts. */
   readonly delay: Nanoseconds;
-  /** Between a command and the first look whether it has worked. */
+  /** The delay between a power command and the first status check. */
   readonly power_wait: Nanoseconds;
-  /** From there to giving up. */
+  /** How long status checks continue before giving up. */
   readonly power_timeout: Nanoseconds;
-  /** Each attempt of ipmitool to get an answer. */
+  /** The timeout of each ipmitool attempt. */
   readonly ipmitool_timeout: Nanoseconds;
-  /** `off`: the machine stays off until somebody comes. */
+  /** With `off`, the host stays off until it is powered on manually. */
   readonly action: 'reboot' | 'off';
   readonly network: 'own' | 'shared';
   readonly power: 'own' | 'shared';
 }
 
-/** Columns: name, type, default, then unit, minimum and maximum, or the words. */
+/** Columns: name, type, default, then either unit, minimum and maximum, or the enum values. */
 export const STONITH_FACTS: readonly SettingFact[] = readFacts(`
 delay|integer|0|s|0|
 power_wait|integer|2|s|0|

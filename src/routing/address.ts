@@ -9,13 +9,13 @@ export interface Target {
   readonly listener: () => Listener<WireMessage> | undefined;
 }
 
-/** A name or an address that may stand for another machine tomorrow: asked for each connection. */
+/** A name or address whose target can change. It is resolved for each connection. */
 export interface Address {
-  /** Where a connection from this host goes now; null: nobody has the address. */
+  /** The current target for a connection from this host; null if no host has the address. */
   lookUp(from: Host): Target | null;
-  /** A connection has come about through it. */
+  /** Records a connection made through this address. */
   connected(endpoint: Endpoint<WireMessage>): void;
-  /** Since when somebody who asks for the primary is led to this machine; null: nobody is. */
+  /** Since when connections to the primary have been routed to this host; null if they are not. */
   leadsSince(host: Host): Nanoseconds | null;
 }
 

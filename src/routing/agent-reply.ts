@@ -1,38 +1,43 @@
 /**
- * What HAProxy makes of the line that a server's agent answers: `up ready 75%`.
+ * Interprets an agent check reply such as `up ready 75%`, as HAProxy does.
  *
- * Kept: all words, and that what a line does not mention stays as it was, so that only `ready`
- * ends `drain` and `maint`, and only `up` ends `down`. A share of the weight is rounded down: 75 %
- * of the usual weight of 1 is 0, and nobody is sent there. Tried on HAProxy 2.6.
- * Source: HAProxy src/tcpcheck.c: tcpcheck_agent_expect_reply; src/server.c:
- * server_parse_weight_change_request, server_parse_maxconn_change_request; manual, "agent-check".
+ * All keywords are supported. State that a reply does not mention is unchanged, so only `ready`
+ * ends `drain` and `maint`, and only `up` ends `down`. Percentages round down: 75 % of the default
+ * weight of 1 is 0, and the server gets no connections. Verified on HAProxy 2.6. Source: HAProxy
+ * src/tcpcheck.c: tcpcheck_agent_expect_reply; src/server.c: server_parse_weight_change_request,
+ * server_parse_maxconn_change_request; manual, "agent-check".
  */
 
-/** All that an agent has said about its server so far. */
+/** The state accumulated from an agent's replies. */
 export interface AgentState {
   readonly up: boolean;
   /**
-   * `drain`: no new connections but those that a stick table leads here; `maint`: none at all, and
-   * no health checks. Open ones stay in the one, and in the other as `on-marked-down` says.
+   * `drain`: no new connections except through a stick table; open ones stay. `maint`: no new
+   * connections and no health checks; open ones follow `on-marked-down`.
    */
   readonly mode: 'ready' | 'drain' | 'maint';
-  /** Null: as in the configuration. */
+  /** Null uses the configured value. */
   readonly weight: number | null;
   readonly maxconn: number | null;
 }
 
-export const NOTHING_SAID: AgentState = { up: true, mode: 'ready', weight: null, maxconn: null };
+export const INITIAL_AGENT_STATE: AgentState = {
+  up: true,
+  mode: 'ready',
+  weight: null,
+  maxconn: null,
+};
 
 const LARGEST_WEIGHT = 256;
 
-/** What the weight may become. */
+/** Constraints on weight changes. */
 export interface WeightRule {
   readonly configured: number;
-  /** With `static-rr` and `source` it is all or nothing. */
+  /** True for `static-rr` and `source`, which allow only the configured weight or 0. */
   readonly isStatic: boolean;
 }
 
-/** All of them, without numbers. */
+/** The keywords that take no number. */
 export const WORDS = ['up', 'down', 'stopped', 'fail', 'ready', 'drain', 'maint'];
 
 /** The state after a line. */
@@ -40,13 +45,13 @@ export function afterReply(before: AgentState, line: string, rule: WeightRule): 
   return Object.assign({}, before, ...wordsOf(line).map((word) => meaning(word, rule)));
 }
 
-/** The first word of a line that means nothing to HAProxy; undefined: there is none. */
+/** The first word of a reply that HAProxy does not recognize, if any. */
 export function unknownWord(line: string): string | undefined {
   const rule = { configured: 1, isStatic: false };
   return wordsOf(line).find((word) => meaning(word, rule) === null);
 }
 
-/** Up to the description behind a sharp, which has to begin a word. */
+/** The words before the description, which starts with a `#` at the beginning of a word. */
 function wordsOf(line: string): string[] {
   const words = line.toLowerCase().split(/[ \t,]+/);
   const end = words.findIndex((word) => word.startsWith('#'));

@@ -1,12 +1,11 @@
 /**
- * A name in the DNS that stands for whoever is primary, as managed services and scripts on a change
- * of role keep it: RDS and Aurora give their records 5 s to live, many others minutes.
+ * A DNS name that points to the current primary, as maintained by managed services and role-change
+ * scripts. RDS and Aurora use a TTL of 5 s; many others use minutes.
  *
- * Kept: whoever becomes primary has the record changed, which takes a while; the resolver of each
- * zone keeps an answer until its time to live is over, whenever it asked; an application may keep
- * what it was told for longer (a JVM for 30 s, or for ever). Open connections do not move. Left
- * out: the time that a look-up takes, and resolvers that keep records for longer than they may.
- * Source: RFC 1035, 3.2.1; java.security, networkaddress.cache.ttl; RDS user guide, failover.
+ * A promotion updates the record after a delay. Each zone's resolver caches an answer for the TTL,
+ * and an application may cache it longer (a JVM for 30 s, or forever). Open connections do not
+ * move. Left out: lookup latency, and resolvers that exceed the TTL. Source: RFC 1035, 3.2.1;
+ * java.security, networkaddress.cache.ttl; RDS user guide, failover.
  */
 import type { Host } from '../hardware/host.ts';
 import type { Nanoseconds, Process, Random, Simulation } from '../kernel/index.ts';
@@ -15,15 +14,15 @@ import type { Address, Target } from './address.ts';
 
 export interface DnsOptions {
   readonly ttl: Nanoseconds;
-  /** How long an application keeps an answer beyond the resolver's say; 0: it asks each time. */
+  /** How long an application caches an answer on top of the resolver's TTL; 0 for no caching. */
   readonly resolverCache: Nanoseconds;
-  /** From a promotion until the record is changed. */
+  /** The delay between a promotion and the record update. */
   readonly update: Nanoseconds;
 }
 
 interface Answer {
   readonly target: Target;
-  /** Since when it could have been given. */
+  /** The earliest time at which this answer could have been returned. */
   readonly since: Nanoseconds;
   readonly until: Nanoseconds;
 }
@@ -47,7 +46,7 @@ export class DnsName implements Address {
     this.options = options;
   }
 
-  /** Changes the record for each of the cluster's servers that becomes primary and is to lead. */
+  /** Updates the record whenever one of `instances` becomes primary and is the leader. */
   follow(
     instances: Iterable<Instance>,
     isLeader: (instance: Instance) => boolean = () => true,
@@ -81,7 +80,7 @@ export class DnsName implements Address {
     return this.keep(this.resolvers, zone, given, this.options.ttl);
   }
 
-  /** The first answer that anybody is known to have is of some age already. */
+  /** Caches an answer. The first entry for a key starts at a random age. */
   private keep<Key>(
     answers: Map<Key, Answer>,
     key: Key,

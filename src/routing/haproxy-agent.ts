@@ -1,9 +1,8 @@
 /**
- * The program beside a server that HAProxy asks how it is doing (`agent-check`). It answers a line
- * in HAProxy's words, in which `idle%` stands for how much of the machine's processors is idle. For
- * that it looks twice, a second apart, as vmstat(8) and HAProxy's own example do. An operator may
- * have it say something else for a while.
- * Source: github.com/haproxytechblog/haproxy-agent-check-example, github.com/clearcare/agent_check.
+ * The agent on a server's host that answers HAProxy's `agent-check`. In its reply, `idle%` is
+ * replaced by the host's CPU idle percentage, sampled over one second as in vmstat(8) and HAProxy's
+ * own example. An operator can override the reply temporarily. Source:
+ * github.com/haproxytechblog/haproxy-agent-check-example, github.com/clearcare/agent_check.
  */
 import type { Host } from '../hardware/host.ts';
 import type { Service } from '../hardware/service.ts';
@@ -29,7 +28,7 @@ export class HaproxyAgent implements Service<null, string> {
     return this.host.state === 'up';
   }
 
-  /** From now on it says this; of several orders the last holds. Returns what ends it. */
+  /** Overrides the reply; the latest override wins. Returns a function that removes it. */
   order(line: string): () => void {
     const order = { line };
     this.orders.push(order);

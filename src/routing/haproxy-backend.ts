@@ -1,9 +1,9 @@
 /**
- * A frontend of HAProxy with its one backend, as in Patroni's template: a port that clients connect
- * to, servers, and for each server a process that checks it.
+ * An HAProxy frontend with its single backend, as in Patroni's template: a client port, the
+ * servers, and a health check process for each server.
  *
- * Kept: what a change of health does (events, sessions shut down, queued ones look again), first
- * checks apart from each other. Source: HAProxy src/server.c: srv_update_status; src/check.c.
+ * Modelled: the effects of a health change (events, session shutdown, waking queued sessions) and
+ * staggered first checks. Source: HAProxy src/server.c: srv_update_status; src/check.c.
  */
 import type { HaEvents } from '../ha/events.ts';
 import type { RestPath } from '../ha/patroni/rest.ts';
@@ -36,7 +36,7 @@ import { StickTable } from './stick-table.ts';
 export const FRONTENDS = ['primary', 'replica'] as const;
 export type FrontendName = (typeof FRONTENDS)[number];
 
-/** What both frontends share. */
+/** State shared by both frontends. */
 export interface HaproxyContext {
   readonly network: Network;
   readonly events: HaEvents;
@@ -57,27 +57,27 @@ export class HaproxyBackend implements Listener<WireMessage> {
   readonly relayCost: Nanoseconds;
   readonly options = LINUX_SOCKET;
   readonly servers: readonly HaproxyServer[];
-  /** Silence after which a session ends, and how long one waits for room on a server. */
+  /** The idle timeout of a session, and the timeout for waiting in the queue. */
   readonly idleLimit: Nanoseconds;
   readonly queueLimit: Nanoseconds;
-  /** Fired when a session leaves a server or a server comes up: who is queued looks again. */
+  /** Fired when a session leaves a server or a server comes up, to wake queued sessions. */
   readonly room: Signal;
   readonly sessions = new Set<HaproxySession>();
-  /** Where clients were connected to; null: nothing is kept of that. */
+  /** The stick table, or null if none is configured. */
   stickTable: StickTable<HaproxyServer> | null = null;
   private readonly context: HaproxyContext;
-  /** Agents are asked at an interval of their own, which is always the same. */
+  /** The settings for agent checks, which use their own fixed interval. */
   private readonly agentSettings: HaproxySettings;
   private readonly random: Random;
   private readonly spreads: Random;
   private readonly path: RestPath;
   private balancing: Backend;
-  /** In the kernel's queue: connected for the client, not accepted by the process yet. */
+  /** The kernel's accept queue: connected from the client's side, but not yet accepted. */
   private arrived: Mailbox<HaproxySession>;
   private waiting = 0;
-  /** Those of the running process. */
+  /** The client counts of the current process. */
   private clients!: HaproxyClients;
-  /** Grows with each reload: the checks of an old process end. */
+  /** Incremented on each reload, which ends the old process's checks. */
   private generation = 0;
 
   constructor(
@@ -116,12 +116,12 @@ export class HaproxyBackend implements Listener<WireMessage> {
     return this.context.group;
   }
 
-  /** Backups do not count. */
+  /** The number of usable servers, excluding backups. */
   get serversUp(): number {
     return usableServers(this.balancing).filter((index) => !this.servers[index]!.backup).length;
   }
 
-  /** The next connection's server, why there is none, or that all are full. */
+  /** Chooses a server for a connection. `queue` means that all servers are full. */
   choose(client: Host): HaproxyServer | 'queue' | 'no server' {
     const choice = chooseServer(this.balancing, this.random.uniform(), client.index);
     if (choice.kind !== 'server') return choice.kind;
@@ -129,7 +129,7 @@ export class HaproxyBackend implements Listener<WireMessage> {
     return this.servers[choice.index]!;
   }
 
-  /** In service for long: each check somewhere in its interval. */
+  /** Starts as if already running, with each check at a random point in its interval. */
   beginInService(clients: HaproxyClients): void {
     this.listen(clients);
     for (const server of this.servers) {
@@ -144,13 +144,13 @@ export class HaproxyBackend implements Listener<WireMessage> {
     }
   }
 
-  /** The settings of all its checks, those of agents behind those of their servers. */
+  /** The settings of every check, with each agent check following its server's health check. */
   get checkSettings(): readonly HaproxySettings[] {
     const of = ({ agent }: HaproxyServer) => (agent ? [this.agentSettings] : []);
     return this.servers.flatMap((server) => [this.settings, ...of(server)]);
   }
 
-  /** HAProxy has been started: all servers count as up, and are checked after these times. */
+  /** Starts the backend with all servers up. `firstChecks` gives the delay of each first check. */
   start(clients: HaproxyClients, firstChecks: readonly Nanoseconds[]): void {
     this.listen(clients);
     const { group } = this.context;
@@ -164,8 +164,8 @@ export class HaproxyBackend implements Listener<WireMessage> {
     }
   }
 
-  /** The process is gone, and all sessions with it. */
-  forgetAll(close: boolean): void {
+  /** Discards all sessions when the process exits, closing their connections if `close` is set. */
+  discardSessions(close: boolean): void {
     if (close) for (const session of this.sessions) session.closeBoth();
     this.sessions.clear();
     this.waiting = 0;
@@ -173,8 +173,8 @@ export class HaproxyBackend implements Listener<WireMessage> {
   }
 
   /**
-   * Another process takes over, which knows nothing of the sessions that there are, and accepts who
-   * has waited for the old one.
+   * Hands over to a new process, which does not count existing sessions and accepts the connections
+   * that were waiting for the old one.
    */
   retire(): void {
     this.generation++;
@@ -198,7 +198,7 @@ export class HaproxyBackend implements Listener<WireMessage> {
     return this.clients.isQueueFull(this.waiting);
   }
 
-  /** A connection to a server stands, or has failed. */
+  /** Records the success or failure of a connection to a server (`observe layer4`). */
   observe(server: HaproxyServer, connected: boolean): void {
     if (this.settings.observe === 'none') return;
     const { up } = server;
@@ -253,11 +253,11 @@ export class HaproxyBackend implements Listener<WireMessage> {
       const next = result.nextCheckAt + this.spread(result.state);
       if (settings.observe === 'none') yield sim.holdUntil(next);
       else yield* server.waitForCheck(next);
-      while (server.said.mode === 'maint') yield sim.hold(settings.inter);
+      while (server.agentState.mode === 'maint') yield sim.hold(settings.inter);
     }
   }
 
-  /** `spread-checks`: so much later than the interval says, or sooner. */
+  /** `spread-checks`: a random offset, positive or negative, for the next check. */
   private spread(state: CheckState): Nanoseconds {
     const { settings } = this;
     if (settings['spread-checks'] === 0) return 0;
@@ -274,24 +274,24 @@ export class HaproxyBackend implements Listener<WireMessage> {
       const deadline = sim.now + limits.answer;
       const reply = yield* call(this.network, this.host, agent, null, deadline);
       if (generation !== this.generation) return;
-      if (reply.outcome === 'answered') this.hear(server, reply.answer);
+      if (reply.outcome === 'answered') this.applyAgentReply(server, reply.answer);
       yield sim.hold(agentSettings.inter);
     }
   }
 
-  private hear(server: HaproxyServer, line: string): void {
+  private applyAgentReply(server: HaproxyServer, line: string): void {
     const { up, weight } = server;
-    server.hear(line);
+    server.applyAgentReply(line);
     const why = `agent reports ${line}`;
     this.compare(server, up, () => why);
     const isDrained = server.weight === 0;
     if (server.up && isDrained !== (weight === 0)) {
-      this.tell(server, `${isDrained ? 'is draining' : 'accepts new connections again'} (${why})`);
+      this.log(server, `${isDrained ? 'is draining' : 'accepts new connections again'} (${why})`);
     }
     this.room.fire();
   }
 
-  /** What follows if a server is up and was not, or the other way round. */
+  /** Applies the effects of a change between up and down, if there was one. */
   private compare(server: HaproxyServer, before: boolean, why: () => string): void {
     if (server.up === before) return;
     this.announce(server, why());
@@ -299,7 +299,9 @@ export class HaproxyBackend implements Listener<WireMessage> {
     else this.shutDownSessions(server);
   }
 
-  /** A server that was down starts slowly, and may end what others do in its stead. */
+  /**
+   * Handles a server coming up: begins slow start, and shuts down backup sessions if configured.
+   */
   private takeBack(server: HaproxyServer): void {
     const { settings, servers } = this;
     server.markedUp();
@@ -310,7 +312,7 @@ export class HaproxyBackend implements Listener<WireMessage> {
     }
   }
 
-  /** Each second it has more room (server.c:server_warmup). */
+  /** Wakes queued sessions each second as slow start raises maxconn (server.c:server_warmup). */
   private *warmUp(): Process {
     const { sim, settings, room } = this;
     for (let left = settings.slowstart; left > 0; left -= SECOND) {
@@ -328,11 +330,11 @@ export class HaproxyBackend implements Listener<WireMessage> {
     const { up } = server;
     this.context.events.routed.emit(FRONTENDS.indexOf(this.name), server.index, up ? 1 : 0);
     const state = up ? 'UP' : 'DOWN';
-    this.tell(server, `is ${state} (${why})`);
+    this.log(server, `is ${state} (${why})`);
     this.room.fire();
   }
 
-  private tell(server: HaproxyServer, what: string): void {
+  private log(server: HaproxyServer, what: string): void {
     this.sim.trace.note('haproxy', `HAProxy ${this.name}: ${server.name} ${what}`);
   }
 }

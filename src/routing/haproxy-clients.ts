@@ -1,15 +1,14 @@
 /**
- * How many clients one HAProxy process has at a time: `maxconn` of its global section, for all
- * ports together, and of each port. Above that it accepts nobody. Who comes then stands in the
- * kernel's queue and believes to be connected, as long as that has room for one more than the
- * port's `maxconn` and for 4,097 at most (net.core.somaxconn); whoever comes later gets no answer
- * and asks again after 1, 3, 7, ... s.
+ * The client limits of one HAProxy process: the global `maxconn` across all ports, and each port's
+ * `maxconn`. At the limit, HAProxy stops accepting. New clients then appear connected but wait in
+ * the kernel's accept queue, which holds the port's `maxconn` plus one, and at most 4,097
+ * (net.core.somaxconn). Further clients get no reply and retry after 1, 3, 7, ... s.
  *
- * Kept: both limits, the queue, that who waits is accepted the moment somebody leaves. Left out:
- * limits of connections per second. Without `maxconn` a process takes half as many clients as it
- * may have files open, hundreds of thousands on today's systems: no limit here.
- * Source: HAProxy src/listener.c: listener_accept, listener_release, listener_backlog;
- * src/limits.c: compute_ideal_maxconn; Linux net/sock.h: sk_acceptq_is_full. Tried on HAProxy 2.6.
+ * A waiting client is accepted as soon as another leaves. Left out: connection rate limits. Without
+ * `maxconn` the model has no limit; the real one is half the open file limit, hundreds of thousands
+ * on current systems. Source: HAProxy src/listener.c: listener_accept, listener_release,
+ * listener_backlog; src/limits.c: compute_ideal_maxconn; Linux net/sock.h: sk_acceptq_is_full.
+ * Verified on HAProxy 2.6.
  */
 import { Signal, type Simulation } from '../kernel/index.ts';
 import type { HaproxySettings } from './haproxy-settings.ts';
@@ -17,7 +16,7 @@ import type { HaproxySettings } from './haproxy-settings.ts';
 const SOMAXCONN = 4096; // since Linux 5.4
 
 export class HaproxyClients {
-  /** Fired when somebody has left. */
+  /** Fired when a client disconnects. */
   readonly left: Signal;
   private readonly most: number;
   private readonly mostOfPort: number;
@@ -34,7 +33,7 @@ export class HaproxyClients {
     return this.all < this.most && this.count(port) < this.mostOfPort;
   }
 
-  /** Whether the kernel has no room for another one beside so many that have not been accepted. */
+  /** Whether the kernel's accept queue is full with `waiting` connections in it. */
   isQueueFull(waiting: number): boolean {
     return waiting > Math.min(this.mostOfPort, SOMAXCONN);
   }

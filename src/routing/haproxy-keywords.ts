@@ -1,5 +1,5 @@
 /**
- * What a line of `haproxy.cfg` means to the model (doc/configuration.txt, sections 4.2 and 5.2).
+ * The meaning of a `haproxy.cfg` line in the model (doc/configuration.txt, sections 4.2 and 5.2).
  * Values are returned as written and are checked by the scenario's schema.
  */
 import { HAPROXY_FACTS, HAPROXY_OF_SERVERS, HAPROXY_UNUSED } from './haproxy-settings.ts';

@@ -1,8 +1,8 @@
 /**
- * A server as one backend of HAProxy sees it: its health, its sessions, and one check of it.
+ * A server in an HAProxy backend: its health, its sessions and its health check.
  *
- * Kept: a check is a connection of its own, then, with Patroni, a request to its REST API; each
- * part has the time limit that `checkLimits` gives it. Without Patroni reaching the port is enough.
+ * A check opens its own connection and then, with Patroni, sends a request to the REST API. Each
+ * part has the timeout given by `checkLimits`. Without Patroni, connecting to the port is enough.
  * Source: HAProxy src/tcpcheck.c: tcpcheck_eval_connect, tcpcheck_eval_recv; manual, "httpchk".
  */
 import type { RestPath } from '../ha/patroni/rest.ts';
@@ -11,7 +11,7 @@ import type { Network } from '../hardware/network.ts';
 import { call, type Service } from '../hardware/service.ts';
 import { handshake } from '../hardware/tcp.ts';
 import { type Nanoseconds, NEVER, Signal, type Simulation } from '../kernel/index.ts';
-import { type AgentState, afterReply, NOTHING_SAID } from './agent-reply.ts';
+import { type AgentState, afterReply, INITIAL_AGENT_STATE } from './agent-reply.ts';
 import type { HaproxyAgent } from './haproxy-agent.ts';
 import type { HaproxySession } from './haproxy-session.ts';
 import type { HaproxySettings } from './haproxy-settings.ts';
@@ -37,13 +37,13 @@ export interface HaproxyServerOptions {
   readonly check: Service<RestPath, number> | null;
   /** Whether it passes its checks when the run begins. */
   readonly inService: boolean;
-  /** It gets sessions while no other server is up. */
+  /** A backup gets sessions only while no other server is up. */
   readonly backup?: boolean;
-  /** Its share of connections beside the others', from 0 to 256; 1 if not given. */
+  /** The relative share of connections, from 0 to 256; 1 by default. */
   readonly weight?: number;
 }
 
-/** How a check ended; the words are for people. */
+/** The result of a check. `why` is a human-readable reason. */
 export interface CheckVerdict {
   readonly passed: boolean;
   readonly why: string;
@@ -55,18 +55,18 @@ export class HaproxyServer implements BackendServer {
   readonly target: Target;
   readonly backup: boolean;
   private readonly configuredWeight: number;
-  /** What `agent-check` asks; undefined: nobody is asked. */
+  /** The agent queried by `agent-check`, if any. */
   readonly agent: HaproxyAgent | undefined;
   check: CheckState;
-  /** What its agent has said. */
-  said: AgentState = NOTHING_SAID;
+  /** The state reported by the agent. */
+  agentState: AgentState = INITIAL_AGENT_STATE;
   /** Sessions that are connected to it or try to be. */
   readonly sessions = new Set<HaproxySession>();
-  /** Checks that passed in a row; negative: that failed. */
+  /** Consecutive passed checks, or failed checks if negative. */
   private streak = 0;
-  /** Clients' connections to it that failed in a row. */
+  /** Consecutive failed client connections. */
   private errors = 0;
-  /** Fired when they were too many: its next check comes sooner. */
+  /** Fired when `error-limit` is reached, to bring the next check forward. */
   private readonly hurry: Signal;
   /** When it last came up after a failure. */
   private upSince = -NEVER;
@@ -97,25 +97,25 @@ export class HaproxyServer implements BackendServer {
     return this.sessions.size;
   }
 
-  /** It is up unless a check, its agent or an operator says otherwise. */
+  /** Whether the health check passes and the agent reports neither `down` nor `maint`. */
   get up(): boolean {
-    return this.check.up && this.said.up && this.said.mode !== 'maint';
+    return this.check.up && this.agentState.up && this.agentState.mode !== 'maint';
   }
 
   get weight(): number {
-    if (this.said.mode === 'drain') return 0;
+    if (this.agentState.mode === 'drain') return 0;
     const { weight } = slowStart(this.isStatic ? 0 : this.settings.slowstart, this.upFor);
-    return (this.said.weight ?? this.configuredWeight) * weight;
+    return (this.agentState.weight ?? this.configuredWeight) * weight;
   }
 
-  /** `static-rr` and `source` know no weights that change little by little. */
+  /** `static-rr` and `source` do not support dynamic weights. */
   private get isStatic(): boolean {
     return ['static-rr', 'source'].includes(this.settings.balance);
   }
 
   get maxconn(): number | null {
     const { slowstart } = this.settings;
-    const maxconn = this.said.maxconn ?? this.settings.maxconn;
+    const maxconn = this.agentState.maxconn ?? this.settings.maxconn;
     if (maxconn === null) return null;
     return Math.max(1, Math.floor((maxconn * slowStart(slowstart, this.upFor).percent) / 100));
   }
@@ -124,7 +124,7 @@ export class HaproxyServer implements BackendServer {
     return this.sim.now - this.upSince;
   }
 
-  /** A client's connection stands or has failed; true if that was one failure too many. */
+  /** Records the result of a client connection. Returns true if `error-limit` was reached. */
   observe(connected: boolean): boolean {
     this.errors = connected ? 0 : this.errors + 1;
     if (this.errors < this.settings['error-limit']) return false;
@@ -145,23 +145,23 @@ export class HaproxyServer implements BackendServer {
     }
   }
 
-  /** It was down, and checks have marked it up. */
+  /** Records that checks have marked the server up, which begins slow start. */
   markedUp(): void {
     this.upSince = this.sim.now;
   }
 
-  /** Its agent has answered. Out of maintenance it counts as up until its next check. */
-  hear(line: string): void {
-    const { mode } = this.said;
+  /** Applies an agent reply. On leaving maintenance, the server is up until its next check. */
+  applyAgentReply(line: string): void {
+    const { mode } = this.agentState;
     const rule = { configured: this.configuredWeight, isStatic: this.isStatic };
-    this.said = afterReply(this.said, line, rule);
-    if (mode === 'maint' && this.said.mode !== mode) this.check = atStart(this.settings);
+    this.agentState = afterReply(this.agentState, line, rule);
+    if (mode === 'maint' && this.agentState.mode !== mode) this.check = atStart(this.settings);
   }
 
-  /** HAProxy has started: it takes the server for up until a check says otherwise. */
+  /** Resets to the state at HAProxy start-up: up until a check fails. */
   reset(): void {
     this.check = atStart(this.settings);
-    this.said = NOTHING_SAID;
+    this.agentState = INITIAL_AGENT_STATE;
     this.streak = 0;
     this.upSince = -NEVER;
   }
@@ -175,7 +175,7 @@ export class HaproxyServer implements BackendServer {
     return Math.abs(this.streak);
   }
 
-  /** One check by the running process, which belongs to a host of the network. */
+  /** Runs one health check from the given host. */
   *examine(
     network: Network,
     from: Host,

@@ -1,15 +1,15 @@
 /**
- * One session through HAProxy in TCP mode: a client's connection, one to a server, and a process
- * that passes messages on between them.
+ * One session through HAProxy in TCP mode: a client connection, a server connection, and a process
+ * that relays messages between them.
  *
- * Kept: the choice of a server, the queue with its time limit, retries with their pause of a second
- * after a refusal, redispatch, the end of both connections when either ends, after so long a
- * silence, or when the server is marked down. Any message restarts the clocks of both sides, so the
- * shorter of `timeout client` and `timeout server` counts (stconn.h, without independent-streams),
- * or `timeout tunnel` in their stead.
- * Left out: half-closed connections, buffers (a side that reads slowly does not slow the other).
- * Source: HAProxy src/backend.c: back_try_conn_req, back_handle_st_cer, back_handle_st_req;
- * include/haproxy/stream.h: stream_choose_redispatch; src/stream.c: stream_shutdown_self.
+ * Modelled: server selection, the queue and its timeout, retries with a one-second pause after a
+ * refusal, redispatch, and closing both connections when either closes, on idle timeout, or when
+ * the server is marked down. Any message restarts both sides' timers, so the shorter of `timeout
+ * client` and `timeout server` applies (stconn.h, without independent-streams), unless `timeout
+ * tunnel` overrides them. Left out: half-closed connections, buffers (a slow reader does not slow
+ * the other side). Source: HAProxy src/backend.c: back_try_conn_req, back_handle_st_cer,
+ * back_handle_st_req; include/haproxy/stream.h: stream_choose_redispatch; src/stream.c:
+ * stream_shutdown_self.
  */
 import { connect, Endpoint, LINUX_SOCKET, type Packet, splice } from '../hardware/tcp.ts';
 import { type Mailbox, type Nanoseconds, NEVER, type Process, SECOND } from '../kernel/index.ts';
@@ -26,13 +26,13 @@ const TURN_AROUND = SECOND;
 export class HaproxySession {
   /** HAProxy's end of the client's connection; both ends of the session share its inbox. */
   readonly client: Endpoint<WireMessage>;
-  /** Of the process that has accepted it; null: it waits for that. */
+  /** The client counts of the process that accepted the session; null until it is accepted. */
   clients: HaproxyClients | null = null;
   private server: Endpoint<WireMessage> | null = null;
   private assigned: HaproxyServer | null = null;
-  /** The server that a stick table names; nobody else is asked unless it is given up. */
+  /** The server from the stick table, which is used unless the session is redispatched. */
   private pinned: HaproxyServer | null = null;
-  /** Where there is room to write down the server, once its connection stands. */
+  /** The stick table in which an entry is reserved, to be stored once connected. */
   private stickTable: StickTable<HaproxyServer> | null = null;
   private readonly backend: HaproxyBackend;
   private readonly inbox: Mailbox<Packet<WireMessage>>;
@@ -45,8 +45,8 @@ export class HaproxySession {
   }
 
   /**
-   * Messages go both ways until either side ends or is silent for too long. Where nothing of that
-   * takes time or has to be watched, the kernel passes them on (`option splice-auto`).
+   * Relays messages until either side closes or the idle timeout expires. With no relay cost and no
+   * timeout, the connections are spliced instead (`option splice-auto`).
    */
   *run(): Process {
     const { inbox, backend } = this;
@@ -75,51 +75,51 @@ export class HaproxySession {
     backend.ended(this);
   }
 
-  /** The server is down, and its sessions are to end with it. */
+  /** Ends the session because its server was marked down. */
   shutDown(): void {
     this.dead = true;
     this.inbox.nudge();
   }
 
-  /** What the kernel does for a process that is gone. */
+  /** Closes both connections, as the kernel does when the process exits. */
   closeBoth(): void {
     this.client.close();
     this.server?.close();
   }
 
-  /** A connection to a server, or null: the client is turned away. */
+  /** Connects to a server. Returns null if the client must be turned away. */
   private *open() {
     const { sim, network, host, settings } = this.backend;
-    const patience = settings['timeout connect'] ?? NEVER;
+    const timeout = settings['timeout connect'] ?? NEVER;
     this.lookUp();
     if (!(yield* this.choose())) return null;
     for (let retry = 0; !this.dead; retry++) {
       const target = this.assigned!.target;
       const endpoint = new Endpoint(host, this.inbox, LINUX_SOCKET);
-      const deadline = sim.now + patience;
+      const deadline = sim.now + timeout;
       const result = yield* connect(network, endpoint, target.host, target.listener, deadline);
       this.backend.observe(this.assigned!, typeof result !== 'string');
       if (typeof result !== 'string') return result;
       if (this.dead || retry >= settings.retries) return null;
-      if (!(yield* this.prepareRetry(retry + 1, result === 'refused', patience))) return null;
+      if (!(yield* this.prepareRetry(retry + 1, result === 'refused', timeout))) return null;
     }
     return null;
   }
 
   /** Chooses again where redispatch says so, and pauses before the same server after a refusal. */
-  private *prepareRetry(retry: number, refused: boolean, patience: Nanoseconds) {
+  private *prepareRetry(retry: number, refused: boolean, timeout: Nanoseconds) {
     const { sim, settings, serversUp } = this.backend;
     const anyWillDo = serversUp > 1 && !this.pinned && settings.balance !== 'source';
     const again =
       settings.redispatch && (!this.assigned!.up || retry === settings.retries || anyWillDo);
-    if (refused && (!again || serversUp <= 1)) yield sim.hold(Math.min(TURN_AROUND, patience));
+    if (refused && (!again || serversUp <= 1)) yield sim.hold(Math.min(TURN_AROUND, timeout));
     if (!again) return true;
     this.leaveServer();
     this.pinned = null;
     return yield* this.choose();
   }
 
-  /** False if no server is up, or none had room within `timeout queue`. */
+  /** Assigns a server. False if none is up, or none had capacity within `timeout queue`. */
   private *choose() {
     const { backend } = this;
     const { sim } = backend;
@@ -137,7 +137,7 @@ export class HaproxySession {
     }
   }
 
-  /** By `stick on`; a server that is down counts only with `option persist`. */
+  /** Looks up the stick table. A server that is down is used only with `option persist`. */
   private lookUp(): void {
     const { stickTable, sim, settings } = this.backend;
     if (!stickTable) return;
@@ -152,7 +152,7 @@ export class HaproxySession {
     else this.stickTable.release();
   }
 
-  /** Of the client's address or of the port's own. */
+  /** The stick table key: the client's address for `src`, or a constant for `dst`. */
   private get key(): number {
     return this.backend.settings.stick?.on === 'src' ? this.client.peer.host.index : 0;
   }

@@ -3,9 +3,9 @@ import { readFacts, type SettingFact } from '../postgres/settings.ts';
 import type { StickTableSettings } from './stick-table.ts';
 
 /**
- * HAProxy's settings, as in `haproxy.cfg`, with HAProxy's own defaults: sessions are not shut down
- * when their server is marked down. A bare time counts milliseconds. Null: not set, in which case
- * the setting that stands in for it holds (`fastinter` and `downinter`: `inter`).
+ * HAProxy's settings as in `haproxy.cfg`, with HAProxy's defaults; for example, sessions are not
+ * shut down when their server is marked down. A bare time is in milliseconds. Null means unset, in
+ * which case the fallback applies (`inter` for `fastinter` and `downinter`).
  *
  * Source: doc/configuration.txt, sections 4.2 and 5.2.
  */
@@ -22,7 +22,7 @@ export interface HaproxySettings {
   readonly 'timeout connect': Nanoseconds | null;
   readonly 'timeout client': Nanoseconds | null;
   readonly 'timeout server': Nanoseconds | null;
-  /** Once a session stands this holds instead of the other two. */
+  /** Overrides the client and server timeouts once a session is established. */
   readonly 'timeout tunnel': Nanoseconds | null;
   readonly 'timeout queue': Nanoseconds | null;
   readonly 'on-marked-down': 'none' | 'shutdown-sessions';
@@ -30,7 +30,7 @@ export interface HaproxySettings {
   readonly balance: 'roundrobin' | 'static-rr' | 'leastconn' | 'first' | 'source' | 'random';
   /** Connections to one server; null: no limit below the process's. */
   readonly maxconn: number | null;
-  /** Clients of the whole process, as in the section `global`, and of one port. */
+  /** Client limits for the whole process (the `global` section) and for one port. */
   readonly global?: ClientLimit | undefined;
   readonly frontend?: ClientLimit | undefined;
   readonly retries: number;
@@ -39,15 +39,15 @@ export interface HaproxySettings {
   readonly persist: boolean;
   /** `option allbackups`: backup servers share the load instead of the first taking all. */
   readonly allbackups: boolean;
-  /** `layer4`: so many failed connections in a row to a server do what `on-error` says. */
+  /** With `layer4`, `error-limit` consecutive failed connections trigger `on-error`. */
   readonly observe: 'none' | 'layer4';
   readonly 'error-limit': number;
   readonly 'on-error': 'fastinter' | 'fail-check' | 'sudden-death' | 'mark-down';
-  /** By up to how many percent a check comes sooner or later than its interval says. */
+  /** The maximum random deviation of a check interval, in percent. */
   readonly 'spread-checks': number;
   readonly slowstart: Nanoseconds;
   readonly 'agent-inter': Nanoseconds;
-  /** What Patroni is asked on the replicas' port: `/replica?lag=10MB`, `/async`, ... */
+  /** The Patroni endpoint checked for the replica port: `/replica?lag=10MB`, `/async`, ... */
   readonly httpchk?: string;
   /** `stick-table` and `stick on`: each port has a table of its own. */
   readonly stick?: Stickiness | null;
@@ -57,13 +57,13 @@ export interface ClientLimit {
   readonly maxconn: number;
 }
 
-/** What connections are remembered by, and the table in which they are. */
+/** The key that connections stick on, and the table that stores it. */
 export interface Stickiness {
   readonly on: 'src' | 'dst';
   readonly table: StickTableSettings;
 }
 
-/** Columns: name, type, default, then unit, minimum and maximum, or the words. */
+/** Columns: name, type, default, then either unit, minimum and maximum, or the enum values. */
 export const HAPROXY_FACTS: readonly SettingFact[] = readFacts(`
 inter|integer|2000|ms|1|
 fastinter|integer||ms|1|
@@ -93,14 +93,14 @@ agent-inter|integer|2000|ms|1|
 httpchk|string|/replica
 `);
 
-/** What a line `server` or `default-server` may say, with a value or without one. */
+/** The options of a `server` or `default-server` line: first those with a value, then flags. */
 export const HAPROXY_OF_SERVERS: readonly string[] = [
   ...['inter', 'fastinter', 'downinter', 'fall', 'rise', 'on-marked-down', 'on-marked-up'],
   ...['maxconn', 'observe', 'error-limit', 'on-error', 'slowstart', 'agent-inter'],
 ];
 export const HAPROXY_FLAGS: readonly string[] = ['check', 'no-check', 'check-ssl', 'ssl'];
 
-/** Settings that the model has no use for; known, and left out. */
+/** Settings that are accepted but not modelled. */
 export const HAPROXY_UNUSED: readonly string[] = [
   ...['mode', 'log', 'option', 'bind', 'check', 'port', 'server', 'default_backend', 'source'],
   ...['timeout client-fin', 'timeout server-fin', 'timeout http-keep-alive', 'timeout tarpit'],
@@ -109,7 +109,7 @@ export const HAPROXY_UNUSED: readonly string[] = [
   ...['listen', 'backend', 'resolvers', 'userlist', 'peers', 'tcp-request', 'acl', 'description'],
 ];
 
-/** The same of the section `global`. */
+/** Settings of the `global` section that are accepted but not modelled. */
 export const HAPROXY_GLOBAL_UNUSED: readonly string[] = [
   ...['log', 'log-send-hostname', 'log-tag', 'chroot', 'pidfile', 'user', 'group', 'uid', 'gid'],
   ...['daemon', 'master-worker', 'nbproc', 'nbthread', 'thread-groups', 'cpu-map', 'cpu-policy'],

@@ -2,15 +2,14 @@ import { type Nanoseconds, SECOND } from '../kernel/time.ts';
 import type { HaproxySettings } from './haproxy-settings.ts';
 
 /**
- * Which server of an HAProxy backend a new connection goes to. HAProxy balances connections, not
- * queries; a server that is down gets none, `backup` servers get some only if all others are down.
- * Open connections stay with a server that goes down unless `on-marked-down shutdown-sessions`.
+ * Server selection in an HAProxy backend. HAProxy balances connections, not queries. A server that
+ * is down gets none, and `backup` servers are used only if all others are down. Open connections
+ * stay with a server that goes down, unless `on-marked-down shutdown-sessions` is set.
  *
- * Kept: roundrobin, static-rr as roundrobin, leastconn, first, random, source; weights of
- * roundrobin by smooth interleaving; maxconn; the slow start of a server that was down. Left out:
- * queues' priorities.
- * Source: HAProxy manual, "balance", "backup", "maxconn", "on-marked-down", "slowstart";
- * src/server.c:server_recalc_eweight; src/queue.c:srv_dynamic_maxconn; src/lb_map.c.
+ * Modelled: roundrobin with smooth weighting, static-rr (as roundrobin), leastconn, first, random,
+ * source, maxconn and slow start. Left out: queue priorities. Source: HAProxy manual, "balance",
+ * "backup", "maxconn", "on-marked-down", "slowstart"; src/server.c:server_recalc_eweight;
+ * src/queue.c:srv_dynamic_maxconn; src/lb_map.c.
  */
 export interface BackendServer {
   readonly name: string;
@@ -79,8 +78,8 @@ export function hasRoom(server: BackendServer): boolean {
 }
 
 /**
- * The same address comes to the same server as long as the same ones are up. Whoever is meant is
- * waited for, while others have room.
+ * Maps an address to the same server as long as the set of usable servers is unchanged. If that
+ * server is full, the connection queues even if others have capacity.
  */
 function bySource(backend: Backend, usable: readonly number[], address: number): Choice {
   const index =
@@ -93,7 +92,7 @@ function bySource(backend: Backend, usable: readonly number[], address: number):
   return hasRoom(backend.servers[index]!) ? { kind: 'server', index, backend } : { kind: 'queue' };
 }
 
-/** Whose an address is: servers have as many places in a map as they weigh (recalc_server_map). */
+/** The server for an address. Each has map slots in proportion to weight (recalc_server_map). */
 function placeOf(weights: readonly number[], address: number): number {
   const places = weights.reduce((sum, weight) => sum + weight, 0);
   const scores = weights.map(() => 0);
@@ -108,17 +107,17 @@ function placeOf(weights: readonly number[], address: number): number {
   }
 }
 
-/** The steps of a whole weight (BE_WEIGHT_SCALE), by which that of a starting server grows. */
+/** The number of steps per unit of weight during slow start (BE_WEIGHT_SCALE). */
 const WHOLE_WEIGHT = 16;
 
-/** A server that has come up again gets its share of connections little by little. */
+/** The reduced weight and connection limit of a server that has just come up. */
 export interface SlowStart {
   readonly weight: number;
-  /** Of `maxconn`. */
+  /** The percentage of `maxconn` allowed. */
   readonly percent: number;
 }
 
-/** Both grow from second to second, so long after the server has come up. */
+/** The slow start values for a server that has been up for `up`. Both grow each second. */
 export function slowStart(slowstart: Nanoseconds, up: Nanoseconds): SlowStart {
   const whole = Math.ceil(slowstart / SECOND);
   const seconds = Math.floor(up / SECOND);

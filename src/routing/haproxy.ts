@@ -1,12 +1,10 @@
 /**
- * HAProxy as Patroni's template sets it up: a port that leads to the primary, one that leads to the
- * replicas, and health checks that decide who is which.
+ * HAProxy as configured by Patroni's template: one port for the primary, one for the replicas, and
+ * health checks that determine each server's role.
  *
- * Kept: checks and their timing, balancing, relayed sessions, what becomes of them when a server is
- * marked down, when the proxy is reloaded, crashes, stops for a while or loses power; it starts at
- * boot.
- * Left out: several threads, HTTP.
- * Source: HAProxy manual; Patroni extras/confd/templates/haproxy.tmpl.
+ * Modelled: checks and their timing, balancing, relayed sessions, start at boot, and the effect on
+ * sessions when a server is marked down or the proxy reloads, crashes, pauses or loses power. Left
+ * out: multiple threads, HTTP. Source: HAProxy manual; Patroni extras/confd/templates/haproxy.tmpl.
  */
 import type { HaEvents } from '../ha/events.ts';
 import type { Host } from '../hardware/host.ts';
@@ -36,7 +34,7 @@ export interface HaproxyOptions {
 export class Haproxy {
   readonly host: Host;
   readonly group: ProcessGroup;
-  /** Of `agent-check`, by their servers' names. */
+  /** The `agent-check` agents, by server name. */
   readonly agents: ReadonlyMap<string, HaproxyAgent>;
   running = false;
   private readonly backends: readonly HaproxyBackend[];
@@ -51,11 +49,11 @@ export class Haproxy {
     const shared = { network, events, host, group: this.group, agents: this.agents };
     const context = { ...shared, settings, relayCost };
     this.backends = FRONTENDS.map((name) => new HaproxyBackend(context, name, servers[name]));
-    host.onPowerOff(() => this.stopped('in silence'));
+    host.onPowerOff(() => this.stopped('power loss'));
     host.onPowerOn(() => this.start());
   }
 
-  /** A run begins: it has been running for long and knows who is up. */
+  /** Starts as if already running, with each server's health known. */
   beginInService(): void {
     this.running = true;
     const clients = this.newClients();
@@ -78,14 +76,14 @@ export class Haproxy {
     return this.backend(frontend).servers.some(({ name, up }) => name === server && up);
   }
 
-  /** The process is gone, its kernel closes all connections. */
+  /** Kills the process. The kernel closes all its connections. */
   crash(): void {
     if (!this.running) return;
     this.group.kill();
-    this.stopped('with a word');
+    this.stopped('crash');
   }
 
-  /** Starts anew, without memory: every server counts as up until its first checks. */
+  /** Starts with no saved state: every server counts as up until its first check. */
   start(): void {
     if (this.running || this.host.state === 'off') return;
     this.running = true;
@@ -117,9 +115,9 @@ export class Haproxy {
     return this.backends[FRONTENDS.indexOf(frontend)]!;
   }
 
-  /** A kernel that goes on closes the connections; without power they just cease. */
-  private stopped(how: 'with a word' | 'in silence'): void {
+  /** After a crash the kernel closes the connections; after a power loss they go silent. */
+  private stopped(how: 'crash' | 'power loss'): void {
     this.running = false;
-    for (const backend of this.backends) backend.forgetAll(how === 'with a word');
+    for (const backend of this.backends) backend.discardSessions(how === 'crash');
   }
 }

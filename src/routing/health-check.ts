@@ -2,14 +2,14 @@ import { MILLISECOND, type Nanoseconds, NEVER, SECOND } from '../kernel/time.ts'
 import type { HaproxySettings } from './haproxy-settings.ts';
 
 /**
- * HAProxy's health check of one server. Every `inter` after the last check ended a new one starts;
- * `fall` failures in a row take the server down, `rise` successes bring it back. Between full
- * health and down, and on the way up, `fastinter` applies, once down `downinter`.
+ * HAProxy's health check of one server. A check starts `inter` after the previous one ended. `fall`
+ * consecutive failures mark the server down, and `rise` successes mark it up. `fastinter` applies
+ * during either transition, and `downinter` while the server is down.
  *
- * Kept: the health counter, intervals, time-outs, the offsets of first checks. Left out:
- * `spread-checks` in the offsets of first checks.
- * Source: HAProxy src/check.c: set_server_check_status, process_chk_conn, start_checks;
- * src/server.c:srv_getinter; src/tcpcheck.c:tcpcheck_eval_connect; manual 5.2, "timeout check".
+ * Modelled: the health counter, intervals, timeouts, the offsets of first checks. Left out:
+ * `spread-checks` in those offsets. Source: HAProxy src/check.c: set_server_check_status,
+ * process_chk_conn, start_checks; src/server.c:srv_getinter; src/tcpcheck.c:tcpcheck_eval_connect;
+ * manual 5.2, "timeout check".
  */
 export type CheckSettings = Pick<
   HaproxySettings,
@@ -24,7 +24,7 @@ export interface CheckState {
   readonly up: boolean;
 }
 
-/** A server that has passed its checks for long. */
+/** The state of a fully healthy server. */
 export function inService(settings: CheckSettings): CheckState {
   return { health: settings.rise + settings.fall - 1, up: true };
 }
@@ -35,8 +35,8 @@ export function atStart(settings: CheckSettings): CheckState {
 }
 
 /**
- * The state after so many failed connections in a row as `error-limit` says (`observe layer4`,
- * check.c:__health_adjust). The next check comes after `fastinter` then.
+ * The state after `error-limit` consecutive failed connections (`observe layer4`,
+ * check.c:__health_adjust). The next check then follows after `fastinter`.
  */
 export function afterErrors(
   state: CheckState,
@@ -85,7 +85,7 @@ export function interval(state: CheckState, settings: CheckSettings): Nanosecond
   return settings.fastinter ?? settings.inter;
 }
 
-/** Time limits of one check: for the connection, and for the answer once it stands. */
+/** The timeouts of one check: for connecting, and for the reply once connected. */
 export interface CheckLimits {
   readonly connect: Nanoseconds;
   /** `whole`: `answer` is measured from the start of the check, connection included. */
@@ -105,7 +105,7 @@ export function checkLimits(settings: CheckSettings): CheckLimits {
   return { connect, whole: false, answer: check };
 }
 
-/** How a check meets its server. */
+/** The server's response to a check. */
 export type CheckOutcome =
   | 'refused'
   /** Nothing comes back, not even to the SYN. */
@@ -116,9 +116,8 @@ export type CheckOutcome =
   | 'status 503';
 
 /**
- * How long a check takes and whether it passes.
- * @param connected after how long the connection stands, or is refused
- * @param answered after how long, from then, the answer is complete
+ * How long a check takes and whether it passes. @param connected the time until the connection is
+ * established or refused @param answered the further time until the reply is complete
  */
 export function checkDuration(
   settings: CheckSettings,
@@ -138,7 +137,7 @@ export function checkDuration(
   return { duration: connected + answered, passed: outcome === 'status 200' };
 }
 
-/** Intervals below this do not decide over how far apart the first checks of all servers are. */
+/** Intervals below this are ignored when spreading the first checks. */
 const SPREAD_THRESHOLD = SECOND;
 
 /**

@@ -1,9 +1,9 @@
 /**
- * The services that clients connect to: -rw leads to the pod with the label of a primary, -ro to
- * those of replicas, -r to any; each only to pods that are ready.
+ * The Kubernetes services that clients connect to: -rw routes to the pod labelled primary, -ro to
+ * replicas, and -r to any pod. All route only to ready pods.
  *
- * Kept: rules are made on the client's node (kube-proxy), from what it last heard of the API
- * server; without an endpoint a connection is refused; open connections stay with their pod.
+ * Routing rules are kept on the client's node (kube-proxy), based on its last update from the API
+ * server. A connection fails if there is no endpoint. Open connections stay with their pod.
  */
 
 import type { ApiServer, Role } from '../ha/cloudnative-pg/api-server.ts';
@@ -22,7 +22,7 @@ const SELECTED: { readonly [name in ServiceName]: readonly Role[] } = {
   r: ['primary', 'replica', 'unhealthy'],
 };
 
-/** What a node knows of a service: its pods, and since when. */
+/** A node's view of a service's pods, and when that view last changed. */
 interface Endpoints {
   readonly names: readonly string[];
   readonly since: Nanoseconds;
@@ -34,7 +34,7 @@ export class KubernetesService implements Address {
   private readonly instances: ReadonlyMap<string, Instance>;
   private readonly roles: readonly Role[];
   private readonly random: Random;
-  /** What each node knows. */
+  /** Each node's view of the endpoints. */
   private readonly endpoints = new Map<Host, Endpoints>();
 
   constructor(
@@ -49,10 +49,10 @@ export class KubernetesService implements Address {
     this.roles = SELECTED[name];
     this.random = network.sim.random(`kubernetes/services/${name}`);
     const { objects } = api;
-    const tell = objects.onChange;
+    const notify = objects.onChange;
     objects.onChange = () => {
       for (const host of this.endpoints.keys()) this.refresh(host);
-      tell();
+      notify();
     };
   }
 

@@ -1,13 +1,13 @@
 /**
- * How libpq opens a connection (libpq-connect): the hosts of the list in order, or shuffled with
- * load_balance_hosts=random, each with a time-out of its own; startup and authentication; and the
- * check of target_session_attrs against what the server reports about itself.
+ * Opens a connection as libpq does (libpq-connect): tries the hosts in order, or shuffled with
+ * load_balance_hosts=random, each with its own timeout; runs startup and authentication; and checks
+ * target_session_attrs against the server's reported state.
  *
- * Kept: one address a host, connect_timeout per host (1 s counts as 2), SCRAM's round trips and the
- * client's hashing, prefer-standby's second pass. The next host is tried after a refusal, a
- * time-out, 57P03 (cannot connect now) and an unsuitable server; any other answer ends the attempt
- * as a whole, a broken connection too (observed with libpq 15.18; fe-connect.c:PQconnectPoll).
- * Left out: TLS, GSS, versions before 14, which need a query of their own for the server's role.
+ * Modelled: one address per host, connect_timeout per host (1 s counts as 2), SCRAM's round trips
+ * and client-side hashing, prefer-standby's second pass. The next host is tried after a refusal, a
+ * timeout, 57P03 (cannot connect now) or an unsuitable server. Any other error, including a broken
+ * connection, ends the whole attempt (observed with libpq 15.18; fe-connect.c:PQconnectPoll). Left
+ * out: TLS, GSS, and servers before version 14, which need an extra query for their role.
  */
 import type { Host } from '../hardware/host.ts';
 import type { Network } from '../hardware/network.ts';
@@ -48,26 +48,26 @@ export interface ConnectionOptions {
   readonly targets: readonly (Target | Address)[];
   readonly targetSessionAttrs: TargetSessionAttrs;
   readonly loadBalanceHosts: boolean;
-  /** A program's own loop: an attempt tries one host, the one after a failure the next. */
+  /** Application-level failover: each attempt tries one host, moving on after a failure. */
   readonly oneHostPerAttempt?: boolean;
-  /** 0: wait as long as the kernel does. */
+  /** 0 leaves the timeout to the kernel. */
   readonly connectTimeout: Nanoseconds;
-  /** How long a driver waits for the whole (JDBC's loginTimeout); for ever, if not given. */
+  /** The driver's overall timeout (JDBC's loginTimeout); unlimited by default. */
   readonly loginTimeout?: Nanoseconds;
   readonly socket: SocketOptions;
-  /** What `options` sets for the session. */
+  /** Session settings from the `options` parameter. */
   readonly settings?: TransactionSettings | null;
-  /** dbname; null: the one with the tables. */
+  /** dbname; null for the workload's database. */
   readonly database?: string | null;
 }
 
-/** Whom a cancel request has to reach, and what it has to name. */
+/** The destination of a cancel request, and the backend key that it must carry. */
 export interface Serving {
   readonly target: Target;
   readonly key: BackendKey;
 }
 
-/** An open connection, or why there is none, as FAILURES of the workload has it. */
+/** An open connection, or a failure named as in the workload's FAILURES. */
 export type Opened = Endpoint<WireMessage> | { readonly failure: string };
 
 const STARTUP = { type: 'startup' } as const;
@@ -77,8 +77,8 @@ const SCRAM_BYTES = 160;
 const NO_HOST = { failure: '08001 no suitable host' };
 
 /**
- * Opens a connection for the running process, which alone reads the inbox. `onReady` hears who
- * serves it.
+ * Opens a connection for the running process, which must be the only reader of `inbox`. `onReady`
+ * receives the server and backend key.
  */
 export function* open(
   network: Network,
@@ -99,8 +99,8 @@ export function* open(
     for (const to of order) {
       const target = isAddress(to) ? to.lookUp(from) : to;
       const endpoint = new Endpoint(from, inbox, options.socket);
-      const patience = connectTimeout > 0 ? Math.max(connectTimeout, 2 * SECOND) : NEVER;
-      const until = Math.min(deadline, network.sim.now + patience);
+      const timeout = connectTimeout > 0 ? Math.max(connectTimeout, 2 * SECOND) : NEVER;
+      const until = Math.min(deadline, network.sim.now + timeout);
       const opened = yield* attempt(network, endpoint, target, until, startup);
       if ('failure' in opened) {
         last = opened;
@@ -177,7 +177,7 @@ function answerOf(packet: Packet<WireMessage>): Attempt | AuthenticationRequest 
   }
 }
 
-/** A primary whose default_transaction_read_only is on is one for `primary` only. */
+/** A primary with default_transaction_read_only on matches `primary` but not `read-write`. */
 function suits(
   attrs: TargetSessionAttrs,
   { inHotStandby, isReadOnly }: Pick<Ready, 'inHotStandby' | 'isReadOnly'>,
@@ -196,7 +196,7 @@ function suits(
   }
 }
 
-/** PQcancel: a connection of its own, on which nothing but the backend's key is said. */
+/** PQcancel: opens a separate connection and sends only the backend's key. */
 export function* cancel(network: Network, from: Host, { target, key }: Serving): Process {
   const { host, listener } = target;
   const result = yield* handshake(network, from, host, () => listener() !== undefined);

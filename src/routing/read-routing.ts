@@ -1,13 +1,14 @@
 /**
- * Routing in the application: writes go to one server, reads to replicas, and what a session has
- * written it may want to read (mechanisms 12.5).
+ * Application-level routing: writes go to one server and reads to replicas, with optional
+ * read-your-writes.
  *
- * Kept: four ways to balance; replicas that lag by more than `max_lag`, do not stream or refuse a
- * connection are left out; a session that reads where it writes for a window after its last write,
- * or asks a replica, before each read until it has seen enough, whether it has replayed that write
- * (an LSN: no timeline is compared), and else reads where it writes. All clients of a group have
- * one view of the replicas, which is looked at every second: pg_stat_replication.
- * Left out: what that look costs; the LSN comes with COMMIT's answer, without a query of its own.
+ * There are four balancing methods. Replicas that lag by more than `max_lag`, are not streaming or
+ * refuse a connection are excluded. For read-your-writes, a session either reads from the write
+ * server for a window after its last write, or checks before each read that the replica has
+ * replayed that write, falling back to the write server. The check compares LSNs but not timelines,
+ * and stops once it has succeeded. All clients of a group share one view of the replicas, refreshed
+ * every second from pg_stat_replication. Left out: the cost of that refresh, and a query for the
+ * commit LSN, which here arrives with the reply to COMMIT.
  */
 import type { Nanoseconds, Random } from '../kernel/index.ts';
 import { SECOND } from '../kernel/index.ts';
@@ -25,7 +26,7 @@ export interface ReadReplica {
   readonly connection: ConnectionOptions;
   /** The mean round trip from the clients. */
   readonly distance: Nanoseconds;
-  /** replay_lag on its upstream; infinite: it does not stream. */
+  /** replay_lag as seen on the upstream; infinite if the replica is not streaming. */
   readonly lag: () => Nanoseconds;
 }
 
@@ -33,15 +34,15 @@ export interface RouteOptions {
   readonly replicas: readonly ReadReplica[];
   readonly balance: Balance;
   readonly readYourWrites: ReadYourWrites;
-  /** Null: however far behind. */
+  /** Null allows any lag. */
   readonly maxLag: Nanoseconds | null;
 }
 
-const LOOK = SECOND;
-/** For how long one is left out that has refused a connection (pgjdbc: hostRecheckSeconds). */
+const REFRESH_INTERVAL = SECOND;
+/** How long a replica is excluded after refusing a connection (pgjdbc: hostRecheckSeconds). */
 const RECHECK = 10 * SECOND;
 
-/** Where the writes go, among the places that a session has connections to. */
+/** The index of the write server among a session's connections. */
 export const WRITES = 0;
 
 export class ReadRouter {
@@ -50,7 +51,7 @@ export class ReadRouter {
   private readonly random: Random;
   private readonly backAt: Nanoseconds[];
   private chosen: readonly number[] = [];
-  private looksAt: Nanoseconds = 0;
+  private refreshAt: Nanoseconds = 0;
   private turn = 0;
 
   constructor(clock: { readonly now: Nanoseconds }, random: Random, options: RouteOptions) {
@@ -60,26 +61,26 @@ export class ReadRouter {
     this.backAt = options.replicas.map(() => 0);
   }
 
-  /** Where a read goes: the n-th replica, counted from 1, or where the writes go if none is fit. */
+  /** The destination of a read: a replica numbered from 1, or `WRITES` if none is eligible. */
   read(): number {
-    if (this.clock.now >= this.looksAt) this.look();
+    if (this.clock.now >= this.refreshAt) this.refresh();
     const { chosen, options } = this;
     if (chosen.length === 0) return WRITES;
     if (options.balance === 'round-robin') return 1 + chosen[this.turn++ % chosen.length]!;
     return 1 + chosen[chosen.length === 1 ? 0 : this.random.integer(0, chosen.length - 1)]!;
   }
 
-  /** A replica has refused a connection. */
+  /** Excludes a replica that has refused a connection. */
   failed(place: number): void {
     if (place === WRITES) return;
     this.backAt[place - 1] = this.clock.now + RECHECK;
-    this.looksAt = this.clock.now;
+    this.refreshAt = this.clock.now;
   }
 
-  private look(): void {
+  private refresh(): void {
     const { replicas, balance, maxLag } = this.options;
     const { now } = this.clock;
-    this.looksAt = now + LOOK;
+    this.refreshAt = now + REFRESH_INTERVAL;
     const lags = replicas.map(({ lag }) => lag());
     const fit = replicas.flatMap((_, i) => {
       const isBehind = lags[i]! > (maxLag ?? Number.MAX_VALUE);
@@ -94,12 +95,12 @@ export class ReadRouter {
   }
 }
 
-/** What one session knows of its last write. */
+/** Tracks a session's last write, for read-your-writes. */
 export class OwnWrites {
   private readonly rule: ReadYourWrites;
   private at: Nanoseconds = Number.NEGATIVE_INFINITY;
   private lsn: Lsn = 0;
-  /** What each place has said that it had replayed. */
+  /** The replay LSN last reported by each replica. */
   private readonly replayed: Lsn[] = [];
 
   constructor(rule: ReadYourWrites) {
@@ -111,12 +112,12 @@ export class OwnWrites {
     this.lsn = lsn;
   }
 
-  /** Whether its reads go where its writes go, for now. */
+  /** Whether reads currently go to the write server. */
   isPinned(now: Nanoseconds): boolean {
     return this.rule.kind === 'window' && now < this.at + this.rule.window;
   }
 
-  /** Whether the place has to be asked before it is read from. */
+  /** Whether a replica's replay LSN must be checked before reading from it. */
   isUnsure(place: number): boolean {
     if (this.rule.kind !== 'lsn' || place === WRITES) return false;
     return (this.replayed[place] ?? 0) < this.lsn;

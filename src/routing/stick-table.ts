@@ -1,14 +1,14 @@
 /**
- * HAProxy's stick table: which server a client's address (`stick on src`) or the port's own (`stick
- * on dst`: everybody's) was last connected to, so that the next connection goes there, too.
+ * HAProxy's stick table. It maps a client's address (`stick on src`) or the port's address (`stick
+ * on dst`, shared by all clients) to the server last used, so that the next connection goes there
+ * too.
  *
- * Kept: an entry lives for `expire` after it was last used. Whoever connects takes up room for an
- * entry before it is known what will stand in it; in a full table the entries that were used the
- * longest ago go for that, or with `nopurge` nothing new is written, not even another server for an
- * address that is there. Tried on HAProxy 2.6.
- * Left out: peers, `store`, conditions, several rules; what kind of key `type` makes of an address.
- * Source: HAProxy src/stick_table.c: stksess_new, stktable_trash_oldest, stktable_touch_local;
- * src/stream.c: process_sticking_rules, process_store_rules; manual, "stick-table", "stick on".
+ * An entry expires `expire` after its last use. Each new connection reserves an entry before its
+ * server is known. In a full table, that evicts the least recently used entries; with `nopurge`,
+ * nothing is stored, not even a new server for an existing key. Verified on HAProxy 2.6. Left out:
+ * peers, `store`, conditions, multiple rules, key conversion by `type`. Source: HAProxy
+ * src/stick_table.c: stksess_new, stktable_trash_oldest, stktable_touch_local; src/stream.c:
+ * process_sticking_rules, process_store_rules; manual, "stick-table", "stick on".
  */
 import {
   MICROSECOND,
@@ -21,7 +21,7 @@ import {
 
 export interface StickTableSettings {
   readonly size: number;
-  /** Null: entries stay until room is needed. */
+  /** If null, entries stay until evicted. */
   readonly expire: Nanoseconds | null;
   readonly nopurge: boolean;
 }
@@ -33,16 +33,16 @@ interface Entry<Server> {
 
 export class StickTable<Server> {
   private readonly settings: StickTableSettings;
-  /** By key; those that were used last stand last. */
+  /** Entries by key, least recently used first. */
   private readonly entries = new Map<number, Entry<Server>>();
-  /** Room taken by connections that are being made. */
+  /** Entries reserved by connections in progress. */
   private reserved = 0;
 
   constructor(settings: StickTableSettings) {
     this.settings = settings;
   }
 
-  /** The server that a key leads to. To look an entry up is to use it. */
+  /** Returns the server for a key, and marks the entry as used. */
   find(key: number, now: Nanoseconds): Server | undefined {
     this.expire(now);
     const entry = this.entries.get(key);
@@ -50,7 +50,7 @@ export class StickTable<Server> {
     return entry?.server;
   }
 
-  /** Takes up room for an entry; false if there is none. It ends with `store` or `release`. */
+  /** Reserves an entry; false if the table is full. Follow with `store` or `release`. */
   reserve(now: Nanoseconds): boolean {
     const { size, nopurge } = this.settings;
     this.expire(now);
@@ -94,7 +94,7 @@ const TIMES: Readonly<Record<string, Nanoseconds>> = {
   ...{ h: 60 * MINUTE, d: 24 * 60 * MINUTE },
 };
 
-/** Reads `type ip size 1 expire 30m`, as in haproxy.cfg; a string says what is wrong with it. */
+/** Parses `type ip size 1 expire 30m` as in haproxy.cfg. Returns an error message if invalid. */
 export function parseStickTable(text: string): StickTableSettings | string {
   const given = new Map<string, string>();
   const words = text.trim().split(/\s+/);

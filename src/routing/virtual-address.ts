@@ -1,16 +1,14 @@
 /**
- * An IP address that moves with the primary's role. On each server's machine a manager asks again
- * and again whether its server leads; if so it takes the address and announces it (a gratuitous
- * ARP, or a call of the cloud's API, which takes its time), if not it gives it up.
+ * A virtual IP that moves with the primary. A manager on each host polls whether its server is the
+ * leader. If so, it takes the address and announces it (by gratuitous ARP, or a slower cloud API
+ * call); if not, it releases it. A poll with no reply changes nothing.
  *
- * Kept: the manager's rounds, an answer that does not come changes nothing; an announcement reaches
- * the machines that a packet reaches then, and wins there over older ones, so that on both sides of
- * a partition somebody may have the address; who knows a machine that cannot be reached, or has
- * given the address up, asks anew, and whoever has it answers; that of a dead machine leads to it
- * until somebody else answers; who is connected through the old machine is answered by the new one,
- * whose kernel knows nothing of the connection and resets it. Left out: the seconds until a machine
- * asks anew (Linux: delay_first_probe_time, 5 s, and ucast_solicit, three probes a second apart).
- * Source: vip-manager (checker, ipmanager); RFC 826; RFC 5227, 3; arp(7); Linux
+ * An announcement updates only the hosts that are reachable at that moment, so both sides of a
+ * partition may have a holder. A client whose cached holder is unreachable or has released the
+ * address resolves it again. A dead host keeps the address until another holder answers. Packets on
+ * connections to the old host reach the new one, whose kernel resets them. Left out: the seconds
+ * before a host resolves again (Linux: delay_first_probe_time, 5 s, and ucast_solicit, three probes
+ * a second apart). Source: vip-manager (checker, ipmanager); RFC 826; RFC 5227, 3; arp(7); Linux
  * tcp_ipv4.c:tcp_v4_send_reset.
  */
 import type { Host } from '../hardware/host.ts';
@@ -22,12 +20,12 @@ import type { WireMessage } from '../postgres/statement.ts';
 import type { Instance } from '../replication/instance.ts';
 import type { Address, Target } from './address.ts';
 
-/** The time that Linux looks for a machine on its own network (three probes, a second each). */
+/** How long Linux tries to resolve a host on the local network (three probes, one second each). */
 export const NO_ROUTE_TIME = 3 * SECOND;
 
 const MOST_UNSORTED = 64;
 
-/** A machine that has the address, as far as it knows itself. */
+/** A host that has the address configured. */
 interface Holder {
   readonly target: Target;
   readonly since: Nanoseconds;
@@ -35,21 +33,21 @@ interface Holder {
 
 export class VirtualAddress implements Address {
   private readonly network: Network;
-  /** The last to announce it comes last. */
+  /** The holders, in order of announcement. */
   private holders: Holder[];
-  /** Whom each machine has heard of last. */
-  private readonly heard = new Map<Host, Target>();
+  /** Each host's ARP cache entry for the address. */
+  private readonly arpCache = new Map<Host, Target>();
   private connections: Endpoint<WireMessage>[] = [];
   private sortsAt = MOST_UNSORTED;
 
   constructor(network: Network, holder: Target) {
     this.network = network;
     this.holders = [{ target: holder, since: 0 }];
-    for (const host of network.hosts) this.heard.set(host, holder);
+    for (const host of network.hosts) this.arpCache.set(host, holder);
   }
 
   lookUp(from: Host): Target | null {
-    const known = this.heard.get(from)!;
+    const known = this.arpCache.get(from)!;
     const answering = this.holders.filter(
       ({ target: { host } }) => this.reaches(from, host) && this.reaches(host, from),
     );
@@ -57,7 +55,7 @@ export class VirtualAddress implements Address {
     const answer =
       answering.at(-1) ?? this.holders.find(({ target }) => target.host === known.host);
     if (answer === undefined) return null;
-    this.heard.set(from, answer.target);
+    this.arpCache.set(from, answer.target);
     return answer.target;
   }
 
@@ -73,17 +71,17 @@ export class VirtualAddress implements Address {
     return last?.target.host === host ? last.since : null;
   }
 
-  /** From now on the address is this machine's, for all that hear it. */
+  /** Moves the address to `target` for all hosts that the announcement reaches. */
   announce(target: Target, now: Nanoseconds): void {
     if (this.holders.at(-1)?.target.host === target.host) return;
     this.holders = [...this.others(target), { target, since: now }];
-    const hears = (host: Host) => this.reaches(target.host, host);
-    for (const host of this.network.hosts) if (hears(host)) this.heard.set(host, target);
-    for (const endpoint of this.connections) if (hears(endpoint.host)) endpoint.isMisled = true;
-    this.connections = this.connections.filter(({ host }) => !hears(host));
+    const isReached = (host: Host) => this.reaches(target.host, host);
+    for (const host of this.network.hosts) if (isReached(host)) this.arpCache.set(host, target);
+    for (const endpoint of this.connections) if (isReached(endpoint.host)) endpoint.isMisled = true;
+    this.connections = this.connections.filter(({ host }) => !isReached(host));
   }
 
-  /** Its machine does not want it any more. */
+  /** Releases the address on the target's host. */
   giveUp(target: Target): void {
     this.holders = this.others(target);
   }
@@ -99,13 +97,13 @@ export class VirtualAddress implements Address {
 
 export interface VipManagerOptions {
   readonly interval: Nanoseconds;
-  /** From the decision to take the address until everybody knows. */
+  /** The time from deciding to take the address until it is announced. */
   readonly takeover: Nanoseconds;
   /** Patroni's REST API; null: the server itself is asked whether it is in recovery. */
   readonly check: Service<'/primary', number> | null;
 }
 
-/** The manager on one server's machine. */
+/** The virtual IP manager on one server's host. */
 export class VipManager {
   private holds: boolean;
   private readonly network: Network;
@@ -158,7 +156,7 @@ export class VipManager {
     }
   }
 
-  /** Null: nobody has answered. */
+  /** Whether the local server is the leader; null if the check gets no reply. */
   private *leads(): Generator<undefined, boolean | null, undefined> {
     const { check, interval } = this.options;
     const { server } = this.instance;

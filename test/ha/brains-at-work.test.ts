@@ -52,7 +52,7 @@ describe('pg_auto_failover', () => {
     expect(result.metrics['outage.write']).toBeLessThan(5);
   });
 
-  it('has the preferred standby fetch what it lacks from the one that has it', () => {
+  it('has the preferred standby fetch missing WAL from another standby', () => {
     const brain = `pg_auto_failover:
   monitor: {zone: d}
   primary_demote_timeout: 5s
@@ -70,7 +70,7 @@ it.each([
   ['pg_auto_failover: {monitor: {zone: d}}', 1],
   ['pg_auto_failover: {monitor: {zone: d}}', 2],
   ['repmgr: {failover: automatic}', 2],
-])('%s hands over to whom an operator names, of %i standbys', (brain, standbys) => {
+])('%s switches over to the named standby, with %i standbys', (brain, standbys) => {
   const to = `pg${standbys + 1}`;
   const result = run(brain, `{at: 8s, switchover: {to: ${to}}}`, '14s', standbys);
   const { metrics } = result;
@@ -83,7 +83,7 @@ it.each([
 it.each([
   ['repmgr: {failover: automatic}', 2, '{at: 4s, power_off: pg2}, {at: 5s, switchover: {to: pg2}}'],
   ['rds: {}', 1, '{at: 4s, switchover: {}}, {at: 6s, power_off: pg2, for: 20s}'],
-])('%s: nothing starts on a machine that is off', (brain, standbys, faults) => {
+])('%s: nothing starts on a host that is off', (brain, standbys, faults) => {
   const promises = 'invariants: [noSplitBrain, noAcknowledgedLoss, eventuallyWritable]';
   const { invariants } = run(brain, faults, '40s', standbys, promises);
   expect(invariants.map(({ verdict }) => verdict)).toEqual(['held', 'held', 'held']);
@@ -94,7 +94,7 @@ it.each([
   ['{at: 5s, power_off: pg1}', 40, 50], // seen after 3 s, a new machine 37 s later
   ['{at: 5s, power_off: pg1, for: 25s}', 24, 31], // it is back before that
   ['{at: 5s, zone_outage: a}', 53, 56],
-])('a writer of Aurora without a reader, %s: %i to %i s without writes', (fault, from, to) => {
+])('an Aurora writer without a reader, %s: %i to %i s of write downtime', (fault, from, to) => {
   const brain = 'aurora: {health_check_interval: 1s, host_replacement: 37s}';
   const { metrics } = run(brain, fault, '60s', 0);
   expect(metrics['outage.write']).toBeGreaterThan(from);
@@ -103,7 +103,7 @@ it.each([
 });
 
 /** A member waits for its disk before it goes on: as a leader it sends no heartbeats meanwhile. */
-it('Patroni: the disk of a database is that of the member of etcd on its machine', () => {
+it('Patroni: a database shares its disk with the etcd member on its host', () => {
   const own = '{name: a, host: ea}, {name: b, host: eb}, {name: c, host: ec}';
   const elections = ['a, b, c', own].map((members) => {
     const hosts = 'hosts: {ea: {zone: a}, eb: {zone: b}, ec: {zone: c}}';
@@ -122,7 +122,7 @@ describe('CloudNativePG', () => {
     expect(result.metrics['promotions.count']).toBe(0);
   });
 
-  it('restarts a primary in its place, and fails over to nobody', () => {
+  it('restarts a primary in place without a failover', () => {
     const result = run('cloudnative_pg: {zone: d}', '{at: 10s, restart: pg1}', '30s');
     expect(result.metrics['promotions.count']).toBe(0);
     expect(result.metrics['split_brain.duration']).toBe(0);
@@ -130,7 +130,7 @@ describe('CloudNativePG', () => {
   });
 
   /** failover.md, instance_manager.md: what each of them adds to 15 s, 30 s and 6 s. */
-  it('has two primaries for as long as its time-outs say, if one is cut off', () => {
+  it('has two primaries until the timeouts expire if one is isolated', () => {
     const faults = `{at: 2s, connection_storm: {target: pg1, count: 1, zone: a}}, ${CUT_OFF}`;
     const splitFor = (node: number, liveness: number, more: string) => {
       const times = `nodeMonitorGracePeriod: ${node}, livenessProbeTimeout: ${liveness}`;
@@ -148,7 +148,7 @@ describe('CloudNativePG', () => {
   });
 
   /** Who was a standby has had a copy of the other one's slot, and has made one for pg1 since. */
-  it('has slots for all others on who is promoted', () => {
+  it('has slots for all other instances on the promoted standby', () => {
     const settings = 'zone: d, version: 1.29, nodeMonitorGracePeriod: 5';
     const faults = '{at: 2s, power_off: pg1}';
     const { metrics } = run(`cloudnative_pg: {${settings}}`, faults, '20s', 2);
@@ -182,7 +182,7 @@ describe('repmgr', () => {
     );
   });
 
-  it('has a standby follow who was promoted by hand only if failover is automatic', () => {
+  it('follows a manually promoted standby only if failover is automatic', () => {
     const follows = ['automatic', 'manual'].map((failover) => {
       const settings = `failover: ${failover}, primary_notification_timeout: 1`;
       const brain = `repmgr: {${settings}, reconnect_attempts: 1, nodes: {pg2: {priority: 0}}}`;
@@ -197,7 +197,7 @@ describe('repmgr', () => {
     ['', 20, 40],
     ['fencing: storage', 0, 1], // it stands ready until its next write fails
     ['fencing: stonith\nstonith: {action: off}', -1, 0],
-  ])('a primary that is cut off goes on unless promote_command fences: %j', (...row) => {
+  ])('an isolated primary keeps running unless promote_command fences: %j', (...row) => {
     const [fencing, above, most] = row;
     const brain = `repmgr: {failover: automatic, reconnect_attempts: 1}\n${fencing}`;
     const { metrics } = run(brain, CUT_OFF, '40s', 2);
@@ -206,7 +206,7 @@ describe('repmgr', () => {
     expect(metrics['split_brain.duration']).toBeLessThanOrEqual(most);
   });
 
-  it('promotes nobody if promote_command cannot fence', () => {
+  it('promotes no standby if promote_command cannot fence', () => {
     const stonith = 'fencing: stonith\nstonith: {power: shared}';
     const brain = `repmgr: {failover: automatic, reconnect_attempts: 1}\n${stonith}`;
     const result = run(brain, '{at: 5s, power_off: pg1}', '40s', 2);
@@ -215,7 +215,7 @@ describe('repmgr', () => {
   });
 
   /** do_primary_failover looks whether anybody is still connected, and never forgets that. */
-  it('waits 5 s before an election if it is to disconnect, or 35 s if others have not yet', () => {
+  it('disconnecting delays an election by 5 s, or 35 s if siblings are connected', () => {
     const settings = 'reconnect_attempts: 1, standby_disconnect_on_failover: on';
     const [last, first] = ['pg2', 'pg3'].map((winner) => {
       const nodes = `nodes: {${winner}: {priority: 101}}`;

@@ -15,7 +15,7 @@ function answers(text: string): Answers {
   );
 }
 
-describe('what wakes somebody', () => {
+describe('alert conditions', () => {
   it.each([
     ['pg1: primary 10, pg2: standby 9', null],
     ['pg1: primary 10, pg2: -', null],
@@ -29,7 +29,7 @@ describe('what wakes somebody', () => {
   });
 });
 
-describe('whom somebody promotes', () => {
+describe('the choice of standby to promote', () => {
   it.each([
     ['pg1: -, pg2: standby 9, pg3: standby 10', 'pg3'],
     ['pg1: -, pg2: standby 10, pg3: standby 10', 'pg2'],

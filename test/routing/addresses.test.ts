@@ -49,7 +49,7 @@ describe('a name in the DNS', () => {
     return switches.map((at) => (at() - PROMOTED) / SECOND);
   }
 
-  test('the old answer lives for what is left of its ttl: drawn evenly from none to all', () => {
+  test('the old answer lasts for its remaining TTL, which is uniformly distributed', () => {
     const found = delays(0);
     expect(Math.min(...found)).toBeGreaterThanOrEqual(2);
     expect(Math.max(...found)).toBeLessThan(62.2);
@@ -58,7 +58,7 @@ describe('a name in the DNS', () => {
     expect(Math.abs(mean - 32.1)).toBeLessThan(3 * error);
   });
 
-  test('an application that keeps answers for ever never hears of it', () => {
+  test('an application that caches forever never sees the change', () => {
     const forEver = 1_000_000 * SECOND;
     expect(Math.max(...delays(forEver))).toBe(Number.POSITIVE_INFINITY);
   });
@@ -76,7 +76,7 @@ describe('a virtual address', () => {
     return { world, address };
   }
 
-  test('moves within an interval and what an announcement takes', () => {
+  test('moves within one polling interval plus the takeover time', () => {
     const { world, address } = managed();
     const at = switchOf(world, address);
     world.at(PROMOTED, () => world.host('pg1').powerOff());
@@ -88,7 +88,7 @@ describe('a virtual address', () => {
   });
 
   /** RFC 826: an answer or an announcement is heard by whoever a packet reaches. */
-  test('on both sides of a partition clients go to whoever has it there', () => {
+  test('on each side of a partition, clients reach the holder on that side', () => {
     const { world, address } = managed();
     const cuts = ['pg1', 'other'].flatMap((a) => ['pg2', 'client'].map((b) => [a, b] as const));
     const seen = () => ['client', 'other'].map((a) => address.lookUp(world.host(a))?.host.name);
@@ -124,7 +124,7 @@ describe('a virtual address', () => {
     return heard;
   }
 
-  test('the new machine resets connections that it does not know, after one round trip', () => {
+  test('the new host resets unknown connections after one round trip', () => {
     const [before, after] = conversation((_, address) => address);
     expect(before![0]).toBe('complete');
     expect(after).toEqual(['reset', 2 * ONE_WAY]);

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { SECOND } from '../../src/kernel/index.ts';
-import { afterReply, NOTHING_SAID, unknownWord } from '../../src/routing/agent-reply.ts';
+import { afterReply, INITIAL_AGENT_STATE, unknownWord } from '../../src/routing/agent-reply.ts';
 import { HaproxyAgent } from '../../src/routing/haproxy-agent.ts';
 import type { HaproxySettings } from '../../src/routing/haproxy-settings.ts';
 import { parseStickTable } from '../../src/routing/stick-table.ts';
@@ -26,13 +26,13 @@ const LINES: readonly [line: string, state: string, small: number, large: number
   ['stopped#x', 'up ready', 1, 100],
 ];
 
-describe('an agent’s line', () => {
+describe('an agent reply', () => {
   test.each([
     [1, 2],
     [100, 3],
   ] as const)('changes what it mentions, weight %i', (configured, column) => {
     const rule = { configured, isStatic: false };
-    let state = NOTHING_SAID;
+    let state = INITIAL_AGENT_STATE;
     const told = LINES.map(([line]) => {
       state = afterReply(state, line, rule);
       return [`${state.up ? 'up' : 'down'} ${state.mode}`, state.weight];
@@ -40,11 +40,11 @@ describe('an agent’s line', () => {
     expect(told).toEqual(LINES.map((row) => [row[1], row[column]]));
   });
 
-  test('has words of all kinds, of which the last counts, and a description', () => {
+  test('accepts all keywords and a description; the last keyword wins', () => {
     const rule = { configured: 100, isStatic: false };
-    const state = afterReply(NOTHING_SAID, 'Down, 20% up weight:30 maxconn:5 # down', rule);
+    const state = afterReply(INITIAL_AGENT_STATE, 'Down, 20% up weight:30 maxconn:5 # down', rule);
     expect(state).toEqual({ up: true, mode: 'ready', weight: 30, maxconn: 5 });
-    expect(afterReply(NOTHING_SAID, '50%', { ...rule, isStatic: true }).weight).toBe(null);
+    expect(afterReply(INITIAL_AGENT_STATE, '50%', { ...rule, isStatic: true }).weight).toBe(null);
     expect([unknownWord('up stoped'), unknownWord('up # stoped')]).toEqual(['stoped', undefined]);
   });
 });
@@ -62,7 +62,7 @@ function during(line: string, settings: Partial<HaproxySettings> = {}) {
   return [pg2! - 1, pg3! - 1, early.map(({ log }) => log.length > 1).join()];
 }
 
-describe('while an agent says', () => {
+describe('agent modes', () => {
   test.each([
     ['ready', [2, 2, 'false,false']],
     ['drain', [0, 4, 'false,false']],
@@ -72,7 +72,7 @@ describe('while an agent says', () => {
     ['down', [0, 4, 'true,false']],
   ] as const)('%s', (line, expected) => expect(during(line)).toEqual(expected));
 
-  test('drain, who is led there by a stick table still comes; with maint nobody does', () => {
+  test('drain still admits clients from a stick table; maint admits none', () => {
     const table = parseStickTable('type ip size 9');
     if (typeof table === 'string') throw new Error(table);
     const stick = { on: 'dst', table } as const;
@@ -91,7 +91,7 @@ describe('while an agent says', () => {
   });
 });
 
-test('an agent says how idle its machine was for a second', () => {
+test('an agent reports its host’s CPU idle percentage over one second', () => {
   const made = proxyWorld();
   const host = hostNamed(made.sim, 'busy', 9); // two cores
   const agent = new HaproxyAgent(made.sim, host, 'up idle%');

@@ -151,7 +151,7 @@ describe('up', () => {
     }
   });
 
-  it('a switch of roles moves both frontends, and the story says why', () => {
+  it('a role change updates both frontends, and the log gives the reason', () => {
     const made = proxyWorld();
     at(made.sim, 100_000, () => {
       for (const path of ['/primary', '/replica'] as const) {
@@ -174,7 +174,7 @@ describe('up', () => {
 });
 
 describe('without Patroni', () => {
-  it('the port is checked: the primary stays the primary, whatever it is', () => {
+  it('only the port is checked, so the frontend ignores role changes', () => {
     const made = proxyWorld({}, { patroni: false });
     const [pg1, pg2] = made.backends;
     pg2!.status['/primary'] = 200;

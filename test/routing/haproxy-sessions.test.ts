@@ -7,21 +7,21 @@ import { client, proxyWorld } from './haproxy-fixtures.ts';
 const last = (log: readonly string[]) => log[log.length - 1]!;
 
 describe('a session', () => {
-  it('costs the sum of the ways: there and back over both legs', () => {
+  it('has the round-trip latency of both legs', () => {
     const made = proxyWorld();
     const one = client(made, 'primary', 1_000, [2_000, 2_001, 3_000]);
     made.sim.run(10 * SECOND);
     expect(one.log).toEqual(['1020 connected', '2040 complete', '2041 complete', '3040 complete']);
   });
 
-  it('and the proxy’s time for each message where it has a host that costs', () => {
+  it('adds the proxy’s CPU time per message if it has a relay cost', () => {
     const made = proxyWorld({}, { relayCost: 20 * MICROSECOND });
     const one = client(made, 'primary', 1_000, [2_000]);
     made.sim.run(10 * SECOND);
     expect(one.log).toEqual(['1020 connected', '2040.04 complete']);
   });
 
-  it('what the client says before the server’s connection stands waits for it', () => {
+  it('buffers client messages until the server connection is established', () => {
     const made = proxyWorld();
     const one = client(made, 'primary', 1_000, [1_020]);
     made.sim.run(10 * SECOND);
@@ -44,14 +44,14 @@ describe('a session', () => {
     expect(made.proxy.sessions('primary')).toBe(0);
   });
 
-  it('goes round over the replicas, connection by connection', () => {
+  it('balances connections round robin over the replicas', () => {
     const made = proxyWorld();
     for (let i = 0; i < 10; i++) client(made, 'replica', 1_000 + i);
     made.sim.run(2 * SECOND);
     expect(made.backends.map(({ connections }) => connections.length)).toEqual([0, 5, 5]);
   });
 
-  it('to each replica by its weight, and to none whose weight is 0', () => {
+  it('balances by weight, skipping replicas with weight 0', () => {
     const sessions = (weights: Record<string, number>) => {
       const made = proxyWorld({}, { weights });
       for (let i = 0; i < 12; i++) client(made, 'replica', 1_000 + i);
@@ -62,7 +62,7 @@ describe('a session', () => {
     expect(sessions({ pg2: 0 })).toEqual([0, 0, 12]);
   });
 
-  it('ends after the shorter of the two silences, counted from the last message', () => {
+  it('ends after the shorter idle timeout, counted from the last message', () => {
     const made = proxyWorld({ 'timeout client': 30 * SECOND, 'timeout server': 20 * SECOND });
     const one = client(made, 'primary', 1_000, [15_000]);
     made.sim.run(100 * SECOND);
@@ -127,7 +127,7 @@ describe('when a server is marked up', () => {
     expect(late.log).toEqual(['25020 connected', `${up! + 10} closed`]);
   });
 
-  it('it gets few sessions in its slow start, and room for one at first', () => {
+  it('it gets few sessions during slow start, and only one at first', () => {
     const made = back({ slowstart: 20 * SECOND, maxconn: 20 });
     while (made.changes.length < 2) made.sim.run(made.sim.now + 100 * MILLISECOND);
     const up = made.changes[1]![0];
@@ -210,7 +210,7 @@ describe('above `maxconn` of the process or of a port', () => {
     },
   );
 
-  it('the ports share that of the process, and a new process begins with nobody', () => {
+  it('the ports share the process limit, and a new process starts at zero', () => {
     const made = proxyWorld({ global: { maxconn: 2 } });
     for (const port of ['primary', 'replica'] as const) client(made, port, 1_000);
     const waiting = client(made, 'replica', 1_100, [1_200]);
@@ -235,7 +235,7 @@ describe('the proxy itself', () => {
     expect(last(later.log)).toBe('6040 complete');
   });
 
-  it('is stopped: nothing is relayed, nothing is lost, checks and silences are not missed', () => {
+  it('is paused: nothing is relayed or lost, and no check or timeout is missed', () => {
     const made = proxyWorld();
     const one = client(made, 'primary', 1_000, [2_000]);
     at(made.sim, 1_500, () => made.proxy.host.pause(made.proxy.group));
@@ -271,7 +271,7 @@ describe('the proxy itself', () => {
 });
 
 describe('a reload', () => {
-  it('leaves the sessions to a process that looks after nobody', () => {
+  it('leaves sessions with the old process, which runs no more checks', () => {
     const made = proxyWorld();
     const early = client(made, 'primary', 1_000, [60_000]);
     at(made.sim, 5_000, () => made.proxy.reload());
@@ -286,7 +286,7 @@ describe('a reload', () => {
     expect(last(early.log)).toBe('60040 complete');
   });
 
-  it('takes all servers for up until their first checks', () => {
+  it('treats all servers as up until their first checks', () => {
     const made = proxyWorld();
     at(made.sim, 5_000, () => made.proxy.reload());
     made.sim.run(20 * SECOND);

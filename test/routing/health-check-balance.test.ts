@@ -54,7 +54,7 @@ test('leastconn takes the least loaded by weight, first the first with room', ()
   expect(sequence(backend('first', server('a', { connections: 99 }), server('b')), 1)).toBe('a');
 });
 
-test('leastconn: those that have equally few take turns', () => {
+test('leastconn: servers with equal load take turns', () => {
   const list = [server('a'), server('b'), server('c', { connections: 1 })];
   expect(sequence(backend('leastconn', ...list), 4)).toBe('abab');
 });

@@ -65,7 +65,7 @@ function range(settings: CheckSettings, from: CheckState, outcome: CheckOutcome)
 
 const DOWN: CheckState = { health: 0, up: false };
 
-describe("12.1 with Patroni's template, by simulation", () => {
+describe('detection times with Patroni’s template, by simulation', () => {
   const up = inService(TEMPLATE);
   test('refused or 503: down after 6 to 9 s', () => {
     expect(range(TEMPLATE, up, 'refused')).toEqual([6, 9]);
@@ -106,7 +106,7 @@ test('down after U(0, inter) + (fall - 1) inter + fall d, up after up to rise in
   }
 });
 
-describe('12.1, time limits', () => {
+describe('timeouts', () => {
   test('defaults: inter 2 s, fall 3, rise 2', () => {
     expect([DEFAULTS.inter, DEFAULTS.fall, DEFAULTS.rise]).toEqual([2 * SECOND, 3, 2]);
   });
@@ -213,7 +213,7 @@ test.each([
   }
 });
 
-test('12.1, checks of servers are offset: spread evenly over the shortest interval', () => {
+test('first checks are spread evenly over the shortest interval', () => {
   const three = firstChecks([TEMPLATE, TEMPLATE, TEMPLATE]);
   expect(three.map((at) => at / SECOND)).toEqual([0, 1, 2]);
   const mixed = firstChecks([TEMPLATE, { ...TEMPLATE, inter: 6 * SECOND }]);

@@ -55,7 +55,7 @@ const off = (name: string) => (world: World) => world.at(SECOND, () => world.ser
 const dark = (name: string) => (world: World) =>
   world.at(SECOND, () => world.host(name).powerOff());
 
-describe('order of hosts (12.3)', () => {
+describe('order of hosts', () => {
   test('the first that answers, in the order given', () => {
     expect(connect(['pg3', 'pg1'])).toMatchObject({ server: 'pg3', asked: ['pg3'] });
   });
@@ -105,7 +105,7 @@ describe('target_session_attrs', () => {
     expect(connect(hosts, { targetSessionAttrs })).toMatchObject({ answer, asked });
   });
 
-  test('a primary whose default_transaction_read_only is on is none to write to', () => {
+  test('a primary with default_transaction_read_only on is not read-write', () => {
     const readOnly = (world: World) => setReadOnly(world.server('pg1'), true);
     const to = (targetSessionAttrs: TargetSessionAttrs) =>
       connect(['pg1', 'pg2'], { targetSessionAttrs }, readOnly);
@@ -136,7 +136,7 @@ describe('target_session_attrs', () => {
   });
 });
 
-describe('what leads to the next host', () => {
+describe('moving on to the next host', () => {
   test('a refusal does, after one round trip', () => {
     const direct = connect(['pg2']).took;
     const second = connect(['pg1', 'pg2'], {}, off('pg1'));

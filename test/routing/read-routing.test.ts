@@ -33,17 +33,17 @@ function shares(made: ReadRouter, places: number): number[] {
 }
 
 describe('where a read goes', () => {
-  test('random: to all alike; nearest: at random among equals', () => {
+  test('random: uniform; nearest: random among equals', () => {
     expect(shares(router('random', [1, 1, 9], null).made, 4)).toEqual([0, 0.3, 0.3, 0.3]);
     expect(shares(router('nearest', [1, 1, 9], null).made, 4)).toEqual([0, 0.5, 0.5, 0]);
   });
 
-  test('round-robin: to one after the other', () => {
+  test('round-robin: each replica in turn', () => {
     const { made } = router('round-robin', [1, 2, 3], null);
     expect([1, 2, 3, 4].map(() => made.read())).toEqual([1, 2, 3, 1]);
   });
 
-  test('least-lag, and who lags too much: as of the last look, a second ago at most', () => {
+  test('least-lag and max_lag use lag sampled at most a second ago', () => {
     const { made, lags, clock } = router('least-lag', [1, 1], 5 * SECOND);
     lags[0] = SECOND;
     expect(made.read()).toBe(2);
@@ -57,7 +57,7 @@ describe('where a read goes', () => {
     expect(made.read(), 'nobody is fit').toBe(WRITES);
   });
 
-  test('who refuses a connection is asked again after ten seconds', () => {
+  test('a replica that refuses a connection is retried after ten seconds', () => {
     const { made, clock } = router('nearest', [1, 2], null);
     expect(made.read()).toBe(1);
     made.failed(1);
@@ -67,8 +67,8 @@ describe('where a read goes', () => {
   });
 });
 
-describe('a session’s own writes (12.5)', () => {
-  test('a window holds from the answer on; an LSN until the place has told of it', () => {
+describe('read-your-writes', () => {
+  test('a window starts at the reply; an LSN applies until the replica reports it', () => {
     const sticky = new OwnWrites({ kind: 'window', window: SECOND });
     expect(sticky.isPinned(0)).toBe(false);
     sticky.wrote(5, 100);
@@ -133,7 +133,7 @@ test('a reread is of the first row that the transaction changed by its key', () 
   expect(reread.isNext()).toBe(false);
 });
 
-test('login_timeout bounds the attempts at places for reads, too', () => {
+test('login_timeout also limits connections to read replicas', () => {
   const loaded = loadScenario(`
 duration: 10s
 network: {zones: {a: here, b: here}, rtt: {same-zone: 0.2ms, same-region: 1ms}}

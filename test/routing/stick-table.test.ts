@@ -118,7 +118,7 @@ test('while a connection is being made, a table of size 1 remembers nothing', ()
   expect(table.reserve(4)).toBe(true);
 });
 
-test('in a full table the entries that were used the longest ago go first', () => {
+test('a full table evicts the least recently used entries', () => {
   const table = new StickTable<string>({ size: 512, expire: null, nopurge: false });
   for (let key = 0; key < 512; key++) {
     table.reserve(key);

@@ -1,12 +1,12 @@
 /**
- * Aurora as far as a failover is concerned: writer and readers share one volume, so that any reader
- * can take over without lacking a commit, and without redo, which the storage does by itself. It
- * restarts to become the writer. A writer without a reader is made anew in its zone, on the same
- * volume, "which typically takes less than 10 minutes" (Aurora User Guide, "Fault tolerance for an
- * Aurora DB cluster"); while the zone itself is lost nobody does that.
+ * Aurora failover. The writer and readers share one volume, so any reader can take over with no
+ * lost commits and no redo, which the storage layer performs. The reader restarts to become the
+ * writer. A writer without a reader is recreated in its zone on the same volume, "which typically
+ * takes less than 10 minutes" (Aurora User Guide, "Fault tolerance for an Aurora DB cluster"), but
+ * not while that zone is down.
  *
- * Left out: readers that are lost stay lost; what the storage costs. Commits and page reads are
- * those of a local disk here; what a fleet of storage nodes does to them belongs behind `Copies`.
+ * Left out: replacement of lost readers, and storage latency. Commits and page reads use the local
+ * disk model; a model of the storage fleet belongs behind `Copies`.
  */
 import type { Host } from '../../hardware/host.ts';
 import type { Network } from '../../hardware/network.ts';
@@ -21,10 +21,10 @@ import { type Copies, ReplicatedVolume } from './volume.ts';
 const COPIES_PER_ZONE = 2;
 const WRITE_QUORUM = 4;
 
-/** Six copies, two in each of three zones; four of them have to write. */
+/** Six copies, two in each of three zones, with a write quorum of four. */
 export class StorageFleet implements Copies {
   private readonly network: Network;
-  /** What stands for the storage nodes of each zone. */
+  /** One host per zone, representing its storage nodes. */
   private readonly zones: readonly Host[];
 
   constructor(network: Network, zones: readonly Host[]) {
@@ -45,7 +45,9 @@ export class StorageFleet implements Copies {
 export interface AuroraOptions {
   /** Failover tiers, 0 to 15, of each server. */
   readonly tiers: ReadonlyMap<string, number>;
-  /** From the decision until a reader has restarted, beyond what Postgres takes to start here. */
+  /**
+   * Time from the decision until a reader has restarted, on top of the simulated Postgres start.
+   */
   readonly restart: Distribution;
   readonly hostReplacement: Distribution;
 }
@@ -103,7 +105,7 @@ export class Aurora implements Deployment {
     yield* this.volume.restart(writer, 'none');
   }
 
-  /** A former writer reads the shared volume from now on. */
+  /** Makes a server, including a former writer, a reader of the shared volume. */
   *follow(instance: Instance, writer: Instance): Waiting {
     const { server, data } = instance;
     if (server.state === 'hot standby') return instance.follow(writer);

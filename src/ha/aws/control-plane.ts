@@ -1,10 +1,10 @@
 /**
- * What watches the instances of a managed database and fails over. It looks at all of them every
- * few seconds; when the writer has not been well for long enough it chooses another one and has it
- * take over. Names (`dns`) follow the new leader.
+ * The control plane of a managed database. It checks all instances every few seconds. When the
+ * writer has been unhealthy for long enough, it chooses a successor and fails over. DNS names
+ * (`dns`) follow the new writer.
  *
- * Kept: it has a machine in each of three zones and acts where two of them reach each other, so
- * that no zone that is cut off takes itself for the region. Left out: failovers for maintenance.
+ * It has a host in each of three zones and acts only where two of them reach each other, so an
+ * isolated zone cannot act alone. Left out: failovers for maintenance.
  */
 import type { Host } from '../../hardware/host.ts';
 import type { Network } from '../../hardware/network.ts';
@@ -22,7 +22,7 @@ import type { HealthCheckSettings } from './settings.ts';
 
 export class ControlPlane {
   private findings: Finding[] = [];
-  /** Since when there has been neither a writer nor anybody who could take over. */
+  /** When the cluster was first found with neither a writer nor a successor. */
   private stuckSince: Nanoseconds | null = null;
   private readonly network: Network;
   private readonly machines: Majority;
@@ -48,7 +48,9 @@ export class ControlPlane {
     network.sim.spawn(this.run());
   }
 
-  /** A reboot with failover, FailoverDBCluster: the writer is ended, and another one takes over. */
+  /**
+   * A reboot with failover, or FailoverDBCluster: stops the writer and promotes another instance.
+   */
   switchOver(name: string | null): void {
     this.network.sim.spawn(this.handOver(name));
   }
@@ -56,18 +58,18 @@ export class ControlPlane {
   private *handOver(name: string | null): Process {
     const { network, leadership, deployment } = this;
     const from = leadership.leader;
-    const found = yield* this.lookAtAll();
+    const found = yield* this.checkAll();
     const host = this.machines.seat;
     if (found === null || host === null) return;
     const others = reachable(found, from);
     const named = others.filter(({ server }) => name === null || server.name === name);
     const to = deployment.successor(named);
-    if (to === null) return this.say('a user requested a failover, but no standby can take over');
-    this.say(`a user requested a failover: ${to.server.name} takes over`);
+    if (to === null) return this.log('a user requested a failover, but no standby can take over');
+    this.log(`a user requested a failover: ${to.server.name} takes over`);
     leadership.switchOver(to);
-    const { health_check_timeout: patience } = this.settings;
+    const { health_check_timeout: timeout } = this.settings;
     const end = () => from.server.crash();
-    yield* command(network, host, from.server.host, end, network.sim.now + patience);
+    yield* command(network, host, from.server.host, end, network.sim.now + timeout);
     yield* this.takeOver(to, from);
   }
 
@@ -77,7 +79,7 @@ export class ControlPlane {
     yield sim.hold(Math.round(sim.random('aws').uniform() * interval));
     for (;;) {
       const began = sim.now;
-      const found = yield* this.lookAtAll();
+      const found = yield* this.checkAll();
       if (found === null) this.findings = [];
       else yield* this.judge(found);
       yield sim.holdUntil(Math.max(sim.now, began + interval));
@@ -99,8 +101,8 @@ export class ControlPlane {
     if (reason !== null) yield* this.failOver(reason, found);
   }
 
-  /** All at once; null: the control plane is in pieces, and none of them may act. */
-  private *lookAtAll(): Waiting<ReadonlyMap<Instance, Finding> | null> {
+  /** Checks all instances in parallel. Returns null if the control plane has no majority. */
+  private *checkAll(): Waiting<ReadonlyMap<Instance, Finding> | null> {
     const { network, managers } = this;
     const host = this.machines.seat;
     if (host === null) return null;
@@ -112,14 +114,14 @@ export class ControlPlane {
     const deadline = sim.now + this.settings.health_check_timeout;
     const done = new Signal(sim);
     let open = managers.length;
-    const look = function* (manager: HostManager): Process {
+    const check = function* (manager: HostManager): Process {
       const reply = yield* call(network, host, manager, leader, deadline);
       if (reply.outcome === 'answered') {
         found.set(manager.instance, reply.answer ? 'well' : 'unresponsive');
       }
       if (--open === 0) done.fire();
     };
-    for (const manager of managers) sim.spawn(look(manager));
+    for (const manager of managers) sim.spawn(check(manager));
     if (open > 0) yield done.wait();
     return found;
   }
@@ -129,57 +131,57 @@ export class ControlPlane {
     const from = leadership.leader;
     const to = deployment.successor(reachable(found, from));
     if (to === null) return this.replaceWriter(reason);
-    this.say(`${reason}: failing over from ${from.server.name} to ${to.server.name}`);
+    this.log(`${reason}: failing over from ${from.server.name} to ${to.server.name}`);
     leadership.giveUp();
     leadership.passTo(to);
     yield* this.takeOver(to, from);
   }
 
-  /** Nobody can take over: a new machine gets the writer's volume, where that is offered. */
+  /** With no successor, attaches the writer's volume to a new host, if the service offers that. */
   private replaceWriter(reason: string): void {
     const { network, leadership, deployment } = this;
     const { name, host } = leadership.leader.server;
     if (this.stuckSince !== null) return;
     this.stuckSince = network.sim.now;
     const { hostReplacement } = deployment;
-    if (hostReplacement === null) this.say(`${reason}, but no standby can take over`);
+    if (hostReplacement === null) this.log(`${reason}, but no standby can take over`);
     else {
-      this.say(`${reason}, and there is no reader: recreating ${name} in zone ${host.zone}`);
+      this.log(`${reason}, and there is no reader: recreating ${name} in zone ${host.zone}`);
       network.sim.spawn(this.replacing(host, hostReplacement, this.stuckSince));
     }
   }
 
-  /** Whoever is well before it is over goes on: the old machine, or a reader that is back. */
+  /** Replaces the host, unless the old host or a reader recovers first. */
   private *replacing(host: Host, duration: Distribution, since: Nanoseconds): Process {
     const { sim } = this.network;
     const { health_check_interval: interval } = this.settings;
     yield sim.hold(duration.draw(sim.random('aws/host-replacement')));
     while (this.stuckSince === since && !this.machines.isWhole(host.zone)) yield sim.hold(interval);
     if (this.stuckSince !== since) return;
-    this.say(`host ${host.name} has been replaced`);
+    this.log(`host ${host.name} has been replaced`);
     this.findings = [];
     this.stuckSince = null;
     host.replace();
   }
 
-  /** Everybody who can hear it learns of the new writer meanwhile. */
+  /** Has `to` take over, while notifying all reachable instances of the new writer. */
   private *takeOver(to: Instance, from: Instance): Waiting {
     this.findings = [];
     this.stuckSince = null;
-    this.network.sim.spawn(this.tellAll());
+    this.network.sim.spawn(this.notifyAll());
     yield* this.managers.find(({ instance }) => instance === to)!.takeOver(from);
   }
 
-  private *tellAll(): Process {
-    yield* this.lookAtAll();
+  private *notifyAll(): Process {
+    yield* this.checkAll();
   }
 
-  private say(text: string): void {
+  private log(text: string): void {
     this.network.sim.trace.note('aws', text);
   }
 }
 
-/** Those whose machines answer, the writer left out. */
+/** The instances other than the writer whose hosts respond. */
 function reachable(found: ReadonlyMap<Instance, Finding>, writer: Instance): Instance[] {
   return [...found].flatMap(([instance, finding]) =>
     instance === writer || finding === 'unreachable' ? [] : [instance],

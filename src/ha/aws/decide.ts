@@ -1,23 +1,21 @@
 /**
- * When Amazon's managed databases fail over, and to whom, as pure functions (RDS User Guide,
- * "Failing over a Multi-AZ DB instance", "Failing over a Multi-AZ DB cluster"; Aurora User Guide,
- * "High availability for Aurora DB instances").
+ * Failover conditions and target selection for Amazon's managed databases, as pure functions (RDS
+ * User Guide, "Failing over a Multi-AZ DB instance", "Failing over a Multi-AZ DB cluster"; Aurora
+ * User Guide, "High availability for Aurora DB instances").
  */
 import type { Lsn } from '../../postgres/lsn.ts';
 
-/**
- * What one look at the writer finds: `unresponsive` is a machine whose Postgres does not answer.
- */
+/** The result of a health check. `unresponsive`: the host replies but Postgres does not. */
 export type Finding = 'well' | 'unreachable' | 'unresponsive';
 
 export interface HealthLimits {
-  /** So many looks in a row at a machine that does not answer. */
+  /** Consecutive checks with an unreachable host that trigger a failover. */
   readonly unreachable: number;
-  /** The same for Postgres, which its own machine starts again first. */
+  /** The same for an unresponsive Postgres, which its host first tries to restart. */
   readonly unresponsive: number;
 }
 
-/** The reason, in the words of the event log; null: there is none. The last look comes last. */
+/** The failover reason as worded in the event log, or null. `findings` is oldest first. */
 export function reasonToFailOver(
   findings: readonly Finding[],
   limits: HealthLimits,
@@ -40,17 +38,17 @@ export interface Candidate {
   readonly memoryBytes: number;
 }
 
-/** Multi-AZ DB cluster: the reader that lacks least, so that it has every acknowledged commit. */
+/** Multi-AZ DB cluster: the reader with the most WAL, which has every acknowledged commit. */
 export function mostRecent(candidates: readonly Candidate[]): string | null {
   return first(candidates, (a, b) => b.receivedLsn - a.receivedLsn);
 }
 
-/** Aurora: the lowest tier, in it the largest instance; all have the same data. */
+/** Aurora: the largest instance in the lowest tier. All instances have the same data. */
 export function byTier(candidates: readonly Candidate[]): string | null {
   return first(candidates, (a, b) => a.tier - b.tier || b.memoryBytes - a.memoryBytes);
 }
 
-/** Of equals the first by name. */
+/** The first candidate in `order`, with ties broken by name. */
 function first(
   candidates: readonly Candidate[],
   order: (a: Candidate, b: Candidate) => number,

@@ -2,16 +2,16 @@ import type { Distribution } from '../../kernel/index.ts';
 import type { Instance } from '../../replication/instance.ts';
 import type { Waiting } from '../postgres-control.ts';
 
-/** What is different between the managed databases. */
+/** The behavior that differs between the managed database types. */
 export interface Deployment {
-  /** Who could take over, of the machines that answer, some of them without Postgres; or nobody. */
+  /** Chooses a successor among instances whose hosts respond, even if Postgres is down; or null. */
   successor(answering: readonly Instance[]): Instance | null;
-  /** From the decision until it takes writes; whether it does. */
+  /** Makes `to` the writer. Returns whether it accepts writes. */
   takeOver(to: Instance, from: Instance): Waiting<boolean>;
-  /** The writer's Postgres has ended and starts again, if the storage still lets it write. */
+  /** Restarts the writer's Postgres, if the storage still allows it to write. */
   restart(writer: Instance): Waiting;
-  /** What a server does that is not the writer, whatever it was before. */
+  /** Puts a server into the non-writer role, whatever its previous role. */
   follow(instance: Instance, writer: Instance): Waiting;
-  /** How long it takes to make a writer anew whom nobody can succeed; null: nobody does that. */
+  /** Time to recreate a writer that has no successor; null if the service does not do so. */
   readonly hostReplacement: Distribution | null;
 }

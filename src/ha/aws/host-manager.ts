@@ -1,7 +1,7 @@
 /**
- * What Amazon runs on the machine of an instance: it answers the control plane, keeps Postgres
- * running, and learns with each question who the writer is. A former writer that hears of another
- * one stops and becomes what the deployment makes of it.
+ * Amazon's agent on an instance's host. It answers the control plane's health checks, which also
+ * name the current writer, and keeps Postgres running. A former writer that learns of a new one
+ * stops and takes the role that the deployment gives it.
  */
 import type { Host } from '../../hardware/host.ts';
 import type { Service } from '../../hardware/service.ts';
@@ -11,10 +11,10 @@ import { Daemon } from '../daemon.ts';
 import type { Waiting } from '../postgres-control.ts';
 import type { Deployment } from './deployment.ts';
 
-/** From the end of Postgres to its next start. */
+/** The delay before Postgres is restarted. */
 const RESTART_PAUSE = SECOND;
 
-/** Whether Postgres takes sessions. */
+/** Whether Postgres accepts sessions. */
 export type Answer = boolean;
 
 export class HostManager implements Service<Instance, Answer> {
@@ -23,7 +23,7 @@ export class HostManager implements Service<Instance, Answer> {
   readonly group;
   private readonly daemon: Daemon;
   private readonly deployment: Deployment;
-  /** Null: the machine has booted and has not been told. */
+  /** Null after a boot, until the control plane names the writer. */
   private writer: Instance | null;
   private isBusy = false;
 
@@ -45,12 +45,12 @@ export class HostManager implements Service<Instance, Answer> {
     const hasChanged = writer !== this.writer;
     this.writer = writer;
     const isFormerWriter = writer !== this.instance && server.state === 'primary';
-    if (hasChanged || isFormerWriter || !server.isRunning) this.mend();
+    if (hasChanged || isFormerWriter || !server.isRunning) this.reconcile();
     const isUp = server.state === 'primary' || server.state === 'hot standby';
     respond(isUp && !server.group.frozen);
   }
 
-  /** It is to be the writer; whether it is. */
+  /** Makes this instance the writer. Returns whether that succeeded. */
   *takeOver(from: Instance): Waiting<boolean> {
     this.writer = this.instance;
     this.isBusy = true;
@@ -65,17 +65,17 @@ export class HostManager implements Service<Instance, Answer> {
     if (begins === 'restart') this.writer = null;
     for (;;) {
       if (!server.isRunning) yield server.context.sim.hold(RESTART_PAUSE);
-      if (!server.isRunning) this.mend();
+      if (!server.isRunning) this.reconcile();
       yield changed.wait();
     }
   }
 
-  /** The server is brought to what it should be, unless somebody is at it already. */
-  private mend(): void {
-    if (!this.isBusy && this.writer !== null) this.host.spawn(this.mending(), this.group);
+  /** Brings the server into its intended role, unless that is already in progress. */
+  private reconcile(): void {
+    if (!this.isBusy && this.writer !== null) this.host.spawn(this.reconciling(), this.group);
   }
 
-  private *mending(): Process {
+  private *reconciling(): Process {
     const { instance, writer, deployment } = this;
     const { server } = instance;
     if (this.isBusy || writer === null) return;

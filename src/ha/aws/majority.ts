@@ -2,8 +2,8 @@ import type { Host } from '../../hardware/host.ts';
 import type { Network } from '../../hardware/network.ts';
 
 /**
- * A control plane that has a machine in each of several zones and acts where most of them reach
- * each other, as its replicated store lets it. Left out: the seconds that it takes to notice.
+ * The hosts of a control plane, one per zone. Like its replicated store, it works only where a
+ * majority reach each other. Left out: the few seconds needed to detect a partition.
  */
 export class Majority {
   private readonly network: Network;
@@ -14,7 +14,7 @@ export class Majority {
     this.hosts = hosts;
   }
 
-  /** The first machine that reaches most of them, itself included; null: none does. */
+  /** The first host that reaches a majority, counting itself; null if none does. */
   get seat(): Host | null {
     const { hosts } = this;
     const isSeat = (host: Host) =>
@@ -22,7 +22,7 @@ export class Majority {
     return hosts.find((host) => host.state === 'up' && isSeat(host)) ?? null;
   }
 
-  /** Whether its own machine in this zone answers; true where it has none. */
+  /** Whether the control plane's host in this zone responds; true if it has none there. */
   isWhole(zone: string): boolean {
     const { seat } = this;
     const there = this.hosts.find((host) => host.zone === zone);

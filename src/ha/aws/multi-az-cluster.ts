@@ -1,7 +1,6 @@
 /**
- * RDS Multi-AZ DB cluster: a writer and two readers with Postgres's own streaming replication,
- * where a commit waits for one of the readers. The one that has most takes over, and has all of
- * them.
+ * RDS Multi-AZ DB cluster: a writer and two readers using Postgres streaming replication, where a
+ * commit waits for one reader. The reader with the most WAL takes over, so no commit is lost.
  */
 import type { Instance } from '../../replication/instance.ts';
 import { promoted, rejoined, started, type Waiting } from '../postgres-control.ts';
@@ -40,14 +39,12 @@ export class MultiAzCluster implements Deployment {
     return isUp;
   }
 
-  /**
-   * Only streaming replication has a say: commits of a writer whom nobody follows wait for ever.
-   */
+  /** Nothing fences the writer, but its commits block indefinitely if no reader follows it. */
   *restart(writer: Instance): Waiting {
     yield* started(writer, 'primary', null);
   }
 
-  /** A former writer gives up what nobody else has. */
+  /** Follows the writer. A former writer discards its unreplicated WAL. */
   *follow(instance: Instance, writer: Instance): Waiting {
     if (instance.server.state === 'hot standby') instance.follow(writer);
     else if (writer.server.state === 'primary') {

@@ -1,11 +1,11 @@
 /**
- * RDS Multi-AZ with one standby: the volume is mirrored block by block to a machine in another zone
- * on which no Postgres runs. Every write waits for both copies. After a failover that machine
- * recovers from the last checkpoint on, as after a crash.
+ * RDS Multi-AZ with one standby. The volume is mirrored at block level to a host in another zone,
+ * where no Postgres runs. Every write waits for both copies. After a failover, that host runs crash
+ * recovery from the last checkpoint.
  *
- * Kept: whoever has written alone keeps the other from taking over; a primary that reaches neither
- * its copy nor the control plane stands still. Left out: the pause until a lost copy is given up,
- * and making a new one: a second failover is not possible.
+ * Once the primary has written without the mirror, the standby cannot take over. A primary that
+ * reaches neither the mirror nor the control plane stalls. Left out: the pause before a lost mirror
+ * is abandoned, and rebuilding it, so a second failover is not possible.
  */
 import type { DiskRequest } from '../../hardware/disk.ts';
 import type { Host } from '../../hardware/host.ts';
@@ -19,7 +19,7 @@ import type { Majority } from './majority.ts';
 import { type Copies, ReplicatedVolume } from './volume.ts';
 
 export class Mirror implements Copies {
-  /** It has everything that was acknowledged. */
+  /** True if the mirror has every acknowledged write. */
   isComplete = true;
   private readonly network: Network;
   private readonly host: Host;
@@ -53,7 +53,7 @@ export class MultiAzInstance implements Deployment {
   private readonly standby: Instance;
   private readonly mirror: Mirror;
   private readonly volume: ReplicatedVolume;
-  /** Fencing the former primary, and handing its volume's copy over. */
+  /** Time to fence the former primary and attach the mirror. */
   private readonly attachment: Distribution;
   private readonly random: Random;
 
@@ -87,7 +87,7 @@ export class MultiAzInstance implements Deployment {
     yield* this.volume.restart(writer, 'redo');
   }
 
-  /** No Postgres runs beside the writer's. */
+  /** Stops Postgres, which runs only on the writer. */
   *follow(instance: Instance): Waiting {
     instance.server.crash();
   }

@@ -2,16 +2,16 @@ import type { Nanoseconds } from '../../kernel/time.ts';
 import { readFacts, type SettingFact } from '../../postgres/settings.ts';
 
 /**
- * How the control plane watches instances. Amazon publishes what a failover takes in all, and none
- * of these: they are such that a dead machine is noticed after 12 to 17 s, that of a Multi-AZ
- * instance, which has another unreachable_threshold, after 47 to 52 s (scenario/resolve/aws.ts).
+ * The control plane's health checks. Amazon publishes only total failover times, so these values
+ * are chosen to detect a dead host after 12 to 17 s, or after 47 to 52 s for a Multi-AZ instance,
+ * which has a different unreachable_threshold (scenario/resolve/aws.ts).
  */
 export interface HealthCheckSettings {
   readonly health_check_interval: Nanoseconds;
   readonly health_check_timeout: Nanoseconds;
-  /** Looks in a row that find no machine. */
+  /** Consecutive checks with an unreachable host that trigger a failover. */
   readonly unreachable_threshold: number;
-  /** Looks in a row that find a machine without Postgres, which is started again there first. */
+  /** The same for an unresponsive Postgres, which its host first tries to restart. */
   readonly unresponsive_threshold: number;
 }
 

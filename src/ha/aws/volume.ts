@@ -1,13 +1,13 @@
 /**
- * A volume that outlives the machine of its writer, as far as failovers need one. It has copies in
- * several zones; a write counts when enough of them have it, so that whoever takes over finds every
- * commit that was acknowledged, and a writer that cannot reach enough of them stands still. RDS
- * keeps two, each on the machine of an instance (AWS Database Blog, "Amazon RDS Under the Hood:
- * Multi-AZ"); Aurora six, two in each of three zones, of which four have to write (Verbitski et
- * al., SIGMOD 2017).
+ * A replicated volume that survives its writer's host, modelled only as far as failover needs. A
+ * write completes when enough copies in different zones have it, so a successor finds every
+ * acknowledged commit, and a writer that cannot reach enough copies stalls. RDS keeps two copies,
+ * one on each instance's host (AWS Database Blog, "Amazon RDS Under the Hood: Multi-AZ"). Aurora
+ * keeps six, two in each of three zones, with a write quorum of four (Verbitski et al., SIGMOD
+ * 2017).
  *
- * Kept: no write is over unless the copies have it, or whoever watches over them has said that one
- * is enough. Left out: what copies lack that come back (they have it at once).
+ * A write completes with one copy only if the control plane allows it. Left out: resynchronization
+ * time; a copy that returns is up to date immediately.
  */
 import type { DiskRequest } from '../../hardware/disk.ts';
 import type { Host } from '../../hardware/host.ts';
@@ -17,23 +17,23 @@ import type { Instance } from '../../replication/instance.ts';
 import type { HaEvents } from '../events.ts';
 import { started, stopped, type Waiting } from '../postgres-control.ts';
 
-/** How often the writer's machine looks whether it reaches enough copies. */
+/** How often the writer's host checks that it reaches enough copies. */
 const HEARTBEAT = SECOND;
 
-/** Where the copies are, as their writer sees them. */
+/** The copies of a volume, as seen from the writer. */
 export interface Copies {
-  /** Whether a writer on this machine reaches enough of them to write. */
+  /** Whether a writer on this host reaches a write quorum. */
   suffice(from: Host): boolean;
-  /** When a write that begins now is durable elsewhere. */
+  /** The time at which a write that starts now is durable on the remote copies. */
   written(from: Host, request: DiskRequest, bytes: number): Nanoseconds;
 }
 
-/** Whether Postgres replays WAL from the last checkpoint on, or the storage has done that. */
+/** `redo`: Postgres replays WAL from the last checkpoint. `none`: the storage has done so. */
 export type Recovery = 'redo' | 'none';
 
-/** Holds a server to what its volume's copies allow. */
+/** Restricts writes to one server, and to times when it reaches enough copies. */
 export class ReplicatedVolume {
-  /** Who may write; whatever another one writes is refused. */
+  /** The only server whose writes are accepted. */
   writer: Instance;
   private readonly network: Network;
   private readonly copies: Copies;
@@ -47,9 +47,7 @@ export class ReplicatedVolume {
     this.attach(writer);
   }
 
-  /**
-   * The writer changes: it finds the volume as the last one has left it, and goes on from there.
-   */
+  /** Starts `to` as the writer, from the state in which the former writer left the volume. */
   *takeOver(to: Instance, recovery: Recovery): Waiting<boolean> {
     const former = this.writer;
     const { wal, storage } = former.server;
@@ -70,7 +68,7 @@ export class ReplicatedVolume {
     return isUp;
   }
 
-  /** Postgres starts again where it has written, unless another one writes by now. */
+  /** Restarts the writer's Postgres, unless another server has become the writer. */
   *restart(instance: Instance, recovery: Recovery): Waiting {
     if (this.writer !== instance) return;
     const { wal } = instance.server;
@@ -87,13 +85,13 @@ export class ReplicatedVolume {
     this.network.sim.spawn(this.watch(writer));
   }
 
-  /** What cannot be said to be written yet is looked at again by then. */
+  /** The completion time of a write. Without a quorum, delays it until the next check has run. */
   private written(host: Host, request: DiskRequest, bytes: number): Nanoseconds {
     if (this.copies.suffice(host)) return this.copies.written(host, request, bytes);
     return this.network.sim.now + 2 * HEARTBEAT;
   }
 
-  /** It stands still while it cannot write, and ends when its first write is refused. */
+  /** Pauses the server while it cannot write, and crashes it once another writer has the volume. */
   private *watch(writer: Instance): Process {
     const { server } = writer;
     const { host, group } = server;

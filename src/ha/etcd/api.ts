@@ -1,12 +1,12 @@
 import type { NodeId } from '../raft/index.ts';
 
 /**
- * Requests and answers of etcd's v3 API, as far as Patroni and its tools use them (etcd: rpc.proto,
- * kv.proto). Keys and values are strings; keys sort by code unit, which is byte order for all
- * characters of the basic plane.
+ * The requests and responses of etcd's v3 API that Patroni and its tools use (etcd: rpc.proto,
+ * kv.proto). Keys and values are strings. Keys sort by code unit, which matches byte order within
+ * the Basic Multilingual Plane.
  */
 
-/** A lease's number; 0 is no lease. */
+/** A lease ID; 0 means no lease. */
 export type LeaseId = number;
 export const NO_LEASE: LeaseId = 0;
 
@@ -16,7 +16,7 @@ export interface KeyValue {
   /** The store's revision when the key was created, and when it was last put. */
   readonly createRevision: number;
   readonly modRevision: number;
-  /** Puts since the creation, that one included. */
+  /** The number of puts, including the one that created the key. */
   readonly version: number;
   readonly lease: LeaseId;
 }
@@ -24,9 +24,9 @@ export interface KeyValue {
 export interface Range {
   readonly type: 'range';
   readonly key: string;
-  /** All keys that begin with the key. */
+  /** If true, matches all keys that start with `key`. */
   readonly prefix?: boolean;
-  /** Answered from this member's own state at once, however old that is. */
+  /** If true, served immediately from the member's local state, which may be stale. */
   readonly serializable?: boolean;
 }
 
@@ -77,7 +77,7 @@ export interface LeaseKeepAlive {
   readonly id: LeaseId;
 }
 
-/** Events of a key or a prefix, from a revision on (that included), or from now on. */
+/** Watches a key or prefix from `startRevision` (inclusive), or from now. */
 export interface Watch {
   readonly type: 'watch';
   readonly key: string;
@@ -91,7 +91,7 @@ export interface CancelWatch {
 
 export type Request = Operation | LeaseGrant | LeaseRevoke | LeaseKeepAlive | Watch | CancelWatch;
 
-/** What happened to a key. Of a deleted one only key and modRevision say something. */
+/** A change to a key. For a deletion, only key and modRevision are meaningful. */
 export interface WatchEvent {
   readonly type: 'put' | 'delete';
   readonly keyValue: KeyValue;
@@ -109,8 +109,8 @@ export type OperationResponse =
     };
 
 /**
- * Why a request failed. After `timeout` and `leader-changed` of a write it may still take effect.
- * `not-primary`: the member could not confirm that it leads; another one may.
+ * Why a request failed. A write may still take effect after `timeout` or `leader-changed`.
+ * `not-primary`: the member could not confirm its leadership; another member may succeed.
  */
 export type EtcdError =
   | 'timeout'
@@ -125,7 +125,7 @@ export type Response =
   | OperationResponse
   | { readonly type: 'lease-grant'; readonly id: LeaseId; readonly ttlSeconds: number }
   | { readonly type: 'lease-revoke'; readonly revision: number }
-  /** A lease that is gone has a time to live of 0. */
+  /** An expired lease has a TTL of 0. */
   | { readonly type: 'lease-keepalive'; readonly id: LeaseId; readonly ttlSeconds: number }
   | { readonly type: 'watch-created'; readonly revision: number }
   | {
@@ -135,19 +135,19 @@ export type Response =
     }
   | { readonly type: 'error'; readonly error: EtcdError };
 
-/** Whoever asked: chosen by the caller, unique among the requests that a member has open. */
+/** A request ID chosen by the caller, unique among a member's open requests. */
 export type ClientRef = number;
 
-/** What goes through the replicated log. */
+/** An entry of the replicated log. */
 export interface Command {
-  /** Which member offered it, in which life, and its number there: names the open request. */
+  /** The proposing member, its incarnation and a sequence number identify the open request. */
   readonly member: NodeId;
   readonly incarnation: number;
   readonly sequence: number;
   readonly request: Operation | LeaseGrant | LeaseRevoke;
 }
 
-/** A renewal passed on to the leader over etcd's peer port, and its answer. */
+/** A lease renewal forwarded to the leader over etcd's peer port. */
 export interface ForwardedRenewal {
   readonly type: 'renew';
   readonly from: NodeId;

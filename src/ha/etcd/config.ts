@@ -2,14 +2,14 @@ import { MILLISECOND, type Nanoseconds, type Random, SECOND } from '../../kernel
 import type { NodeId } from '../raft/index.ts';
 
 /**
- * When the leader makes sure that it still leads before it renews or revokes a lease
+ * When the leader confirms its leadership before renewing or revoking a lease
  * (server/etcdserver/v3_server.go:LeaseRenew, server.go:revokeExpiredLeases, by version):
- * - `never`, before 3.4.31 and 3.5.13: a leader that is cut off renews until check-quorum deposes
- *   it, and one that was stuck in its disk revokes leases which its successor has renewed;
- * - `always`, from there on (pull requests 17425 and 17465): by a linearizable read each time;
- * - `when-stuck`, from 3.4.34 and 3.5.16 on (pull requests 18439 and 18440): by that read only if
- *   its raft loop has not ticked for three heartbeat intervals. A leader that is cut off but ticks
- *   therefore renews again until check-quorum deposes it.
+ * - `never`, before 3.4.31 and 3.5.13: an isolated leader renews until check-quorum deposes it, and
+ *   one that was stalled on disk revokes leases that its successor has renewed;
+ * - `always`, from those versions (pull requests 17425 and 17465): a linearizable read each time;
+ * - `when-stuck`, from 3.4.34 and 3.5.16 (pull requests 18439 and 18440): that read only if the
+ *   Raft loop has not ticked for three heartbeat intervals. An isolated leader that still ticks
+ *   therefore again renews until check-quorum deposes it.
  */
 export type LeadershipCheck = 'never' | 'always' | 'when-stuck';
 
@@ -22,35 +22,35 @@ export interface EtcdFlags {
   readonly initialElectionTickAdvance?: boolean;
 }
 
-/** How the leases of a store end. */
+/** The lease expiry rules of a DCS. */
 export interface LeaseRules {
-  /** Shorter times to live are raised to this. */
+  /** Shorter TTLs are raised to this. */
   readonly minTtlSeconds: number;
-  /** Longer ones are cut to this; null: they are refused beyond some centuries. */
+  /** Longer TTLs are capped to this. If null, only TTLs of centuries are rejected. */
   readonly maxTtlSeconds: number | null;
-  /** How many times to live a lease lasts after a renewal. */
+  /** The lifetime of a renewed lease, as a multiple of its TTL. */
   readonly lives: number;
-  /** How often expired leases are looked for; 0: each has a timer of its own. */
+  /** The interval between scans for expired leases; 0 if each lease has its own timer. */
   readonly scanInterval: Nanoseconds;
-  /** What a new leader gives every lease beyond its full time. */
+  /** Extra time that a new leader adds to every lease's full TTL. */
   readonly extension: Nanoseconds;
-  /** For so long nobody can take a key with a lease whose last lease has expired. */
+  /** How long a key stays unavailable to other leases after its lease expires. */
   readonly lockDelay: Nanoseconds;
 }
 
 /**
- * What a member runs with: etcd's flags with their defaults and what etcd derives from them.
- * Consul's and ZooKeeper's servers are the same member with their own rules (`ha/stores/`).
+ * A member's configuration: etcd's flags with their defaults, and derived values. Consul and
+ * ZooKeeper servers use the same member with different values (`ha/stores/`).
  */
 export interface EtcdConfig {
-  /** Of raft's clock; etcd ticks once a heartbeat. */
+  /** The Raft tick interval; in etcd, the heartbeat interval. */
   readonly tickInterval: Nanoseconds;
   readonly heartbeatTicks: number;
   readonly electionTicks: number;
-  /** After which a leader without a majority steps down. */
+  /** Ticks after which a leader without a majority steps down. */
   readonly quorumTicks: number;
   readonly electionTimeout: Nanoseconds;
-  /** Ticks without a leader after which this member runs for leader. */
+  /** Draws the number of ticks without a leader after which this member starts an election. */
   readonly drawElectionTicks: (random: Random, member: NodeId) => number;
   readonly preVote: boolean;
   readonly initialElectionTickAdvance: boolean;

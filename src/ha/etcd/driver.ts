@@ -9,12 +9,12 @@ export interface EtcdClusterOptions {
   readonly seed: string | number;
   readonly members: number;
   readonly flags?: EtcdFlags;
-  /** One way between members; negative: the message is lost. */
+  /** The one-way delay between members; negative drops the message. */
   readonly delay: (from: NodeId, to: NodeId) => Nanoseconds;
   readonly fsync: (member: NodeId) => Nanoseconds;
 }
 
-/** What came back for a request: for a watch more and more. */
+/** The responses to a request. A watch accumulates several. */
 export interface Answer {
   readonly member: NodeId;
   readonly request: Request;
@@ -64,7 +64,7 @@ export class EtcdCluster {
     this.sim.run(until);
   }
 
-  /** Sends a request to a member now; the answer fills in as the run goes on. */
+  /** Sends a request to a member. The returned object is filled in as the simulation runs. */
   ask(member: NodeId, request: Request): Answer {
     const askedAt = this.sim.now;
     const answer = { member, request, askedAt, response: null, answeredAt: 0, all: [] };
@@ -99,7 +99,7 @@ export class EtcdCluster {
     this.cutLinks.clear();
   }
 
-  /** No fsync of the member returns before the instant. */
+  /** Blocks all of the member's fsyncs until `until`. */
   stall(id: NodeId, until: Nanoseconds): void {
     this.stalledUntil[id] = until;
   }

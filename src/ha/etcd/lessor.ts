@@ -16,35 +16,35 @@ const EXPIRIES_PER_SECOND = (3 * REVOKE_RATE) / 4;
 interface Lease {
   readonly id: LeaseId;
   readonly ttlSeconds: number;
-  /** NEVER on members that do not lead. */
+  /** NEVER except on the leader. */
   expiry: Nanoseconds;
-  /** When the scan looks at it next: its expiry, or the retry of a revocation already asked for. */
+  /** When a scan should next return the lease: at its expiry, or to retry its revocation. */
   due: Nanoseconds;
   readonly keys: Set<string>;
 }
 
-/** What became of a renewal: the full time to live in seconds, or why there is none. */
+/** The result of a renewal: the TTL in seconds, or the reason for failure. */
 export type Renewal = number | 'lease-not-found' | 'not-primary' | 'being-revoked';
 
 /**
- * The owner of leases on one member (etcd: server/lease/lessor.go). Grants and revocations come
- * through the log and are the same on all members. Expiries exist in the memory of the leader's
- * lessor alone, the primary: it renews without a log entry, and finds expired leases twice a second
- * for its member to revoke through the log.
+ * One member's lease manager (etcd: server/lease/lessor.go). Grants and revocations go through the
+ * log and are the same on all members. Expiry times exist only in the memory of the leader's
+ * lessor, the primary. It renews without a log entry, and scans twice a second for expired leases,
+ * which its member revokes through the log.
  *
- * Kept: minimum time to live, limit and retry of revocations, promotion and demotion, the spreading
- * of expiries after a promotion with a thousand leases or more. Left out: checkpoints of remaining
- * times to live (off by default before 3.6, and only of leases longer than five minutes).
+ * Modelled: minimum TTL, rate limit and retry of revocations, promotion and demotion, spreading of
+ * expiries after a promotion with 1,000 or more leases. Left out: checkpoints of remaining TTLs
+ * (off by default before 3.6, and only for leases longer than five minutes).
  */
 export class Lessor implements LeaseAttachments {
   isPrimary = false;
   private readonly rules: LeaseRules;
   private readonly retryInterval: Nanoseconds;
   private readonly leases = new Map<LeaseId, Lease>();
-  /** Until when keys of expired leases cannot be taken. */
+  /** The end of the lock delay for each key of an expired lease. */
   private readonly lockedUntil = new Map<string, Nanoseconds>();
 
-  /** `retryInterval`: after which a revocation is asked for again, etcd's request timeout. */
+  /** `retryInterval` is the delay before a revocation is retried: etcd's request timeout. */
   constructor(rules: LeaseRules, retryInterval: Nanoseconds) {
     this.rules = rules;
     this.retryInterval = retryInterval;
@@ -84,7 +84,7 @@ export class Lessor implements LeaseAttachments {
     return ttl;
   }
 
-  /** Forgets a lease; returns its keys, which are to be deleted, or null if there is none. */
+  /** Removes a lease. Returns its keys for deletion, or null if the lease does not exist. */
   revoke(id: LeaseId, now: Nanoseconds): string[] | null {
     const lease = this.leases.get(id);
     if (!lease) return null;
@@ -94,7 +94,7 @@ export class Lessor implements LeaseAttachments {
     return [...lease.keys];
   }
 
-  /** Whether the last lease of a key has expired too recently for anybody to take it. */
+  /** Whether a key is still within the lock delay after its lease expired. */
   isDelayed(key: string, now: Nanoseconds): boolean {
     return now < (this.lockedUntil.get(key) ?? 0);
   }
@@ -109,7 +109,7 @@ export class Lessor implements LeaseAttachments {
     return lease.ttlSeconds;
   }
 
-  /** This member leads: every lease starts anew with its full time to live and the extension. */
+  /** Called on becoming leader: restarts every lease with its full TTL plus the extension. */
   promote(now: Nanoseconds): void {
     const { extension } = this.rules;
     this.isPrimary = true;
@@ -117,7 +117,7 @@ export class Lessor implements LeaseAttachments {
     if (this.leases.size >= REVOKE_RATE) this.spread(now, extension);
   }
 
-  /** This member does not lead any more: no lease expires here. */
+  /** Called on losing leadership: leases no longer expire on this member. */
   demote(): void {
     this.isPrimary = false;
     for (const lease of this.leases.values()) {

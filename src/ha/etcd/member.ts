@@ -15,7 +15,7 @@ import type { ClientRef, Command, RenewalMessage, Request, Response } from './ap
 import type { EtcdConfig } from './config.ts';
 import { EtcdServer } from './server.ts';
 
-/** What members send each other. */
+/** A message between members. */
 export type PeerMessage = Message<Command> | RenewalMessage;
 
 /** A member's disk: `yield disk.fsync(bytes)` resumes the running process when all is durable. */
@@ -23,36 +23,35 @@ export interface EtcdDisk {
   fsync(bytes: number): undefined;
 }
 
-/** How a member reaches the world; injected, so that any network can carry it. */
+/** A member's outputs, injected so that any network model can carry them. */
 export interface MemberPorts {
   send(to: NodeId, message: PeerMessage): void;
   reply(ref: ClientRef, response: Response): void;
   /** How many other members hold a connection; asked during the first 5 s after a start. */
   connectedPeers?(): number;
-  /** This member learned of another leader (0: of none), or its own role changed. */
+  /** Called when the known leader (0 if none) or this member's role changes. */
   leadership?(leader: NodeId, term: number): void;
 }
 
-/** A letter for the process that serves the API; `wake`: a timer has moved. */
+/** A message to the process that serves the API. `wake` means that a timer has changed. */
 type ApiLetter =
   | { readonly kind: 'request'; readonly ref: ClientRef; readonly request: Request }
   | { readonly kind: 'renewal'; readonly message: RenewalMessage }
   | { readonly kind: 'unreachable'; readonly member: NodeId }
   | { readonly kind: 'wake' };
 
-/** server.go, adjustTicks: how often and how long a starting member looks for its peers. */
+/** server.go, adjustTicks: the interval and duration of a starting member's polling for peers. */
 const PEER_POLL_INTERVAL: Nanoseconds = 50 * MILLISECOND;
 const PEER_POLL_TIME: Nanoseconds = 5 * SECOND;
 
-/** Bytes of a WAL record beside its key and value: frame, entry and request headers. */
+/** Bytes in a WAL record other than key and value: frame, entry and request headers. */
 const RECORD_OVERHEAD_BYTES = 64;
 
 /**
- * One etcd member. Like the real one it has two threads of control: the raft loop, which waits for
- * the disk and is deaf meanwhile, and the API with the lessor, which goes on. So a leader whose
- * disk hangs still answers serializable reads and believes in its leases, but cannot renew, write
- * or read linearizably. A crash loses memory; the fsynced log remains, and the store is built anew
- * from it.
+ * One etcd member. Like the real one, it has two threads of control: the Raft loop, which blocks
+ * while waiting for the disk, and the API with the lessor, which keeps running. A leader whose disk
+ * hangs therefore still serves serializable reads and considers its leases valid, but cannot renew,
+ * write or read linearizably. A crash loses memory, and the store is rebuilt from the fsynced log.
  */
 export class EtcdMember {
   readonly id: NodeId;
@@ -70,8 +69,8 @@ export class EtcdMember {
   private incarnation = 0;
 
   /**
-   * The random stream gives the election timeouts and the phases of the ticks and of the scans for
-   * expired leases; `initial` is what the disk holds when the run begins.
+   * `random` supplies the election timeouts and the phases of ticks and lease expiry scans.
+   * `initial` is the disk's content at the start of the run.
    */
   constructor(
     sim: Simulation,
@@ -103,7 +102,7 @@ export class EtcdMember {
     return this.node.host.raft.view.term;
   }
 
-  /** Who leads, as far as this member knows; 0: nobody. */
+  /** The leader known to this member; 0 if none. */
   get leader(): NodeId {
     return this.node.host.raft.view.leader;
   }
@@ -131,38 +130,38 @@ export class EtcdMember {
     }
   }
 
-  /** Its election timeout has passed: it runs for leader at once. */
+  /** Starts an election immediately, as if the election timeout had expired. */
   campaign(): void {
     this.node.deliver({ kind: 'ticks', ticks: 2 * this.config.electionTicks });
   }
 
-  /** The leader is known to be gone: what is left of the time-out is what was drawn beyond it. */
+  /** Reports a dead leader: skips the base election timeout, leaving only its random part. */
   miss(at: Nanoseconds): void {
     const { electionElapsed } = this.node.host.raft.view;
     const ticks = Math.max(0, this.config.electionTicks - electionElapsed);
     this.node.deliver({ kind: 'ticks', ticks }, at);
   }
 
-  /** The processes are gone with their memory. Whoever was to be answered is not. */
+  /** Kills the member's processes. Open requests get no response. */
   crash(): void {
     this.node.crash();
     for (const process of this.processes) this.sim.kill(process);
     this.processes = [];
   }
 
-  /** A message from another member arrives; it is lost if the member is down or dies before. */
+  /** Delivers a peer message. It is lost if the member is down or crashes before `at`. */
   deliver(message: PeerMessage, at: Nanoseconds = this.sim.now): void {
     if (message.type !== 'renew' && message.type !== 'renew-reply') {
       this.node.deliver({ kind: 'message', message }, at);
     } else if (this.isUp) this.requests.send({ kind: 'renewal', message }, at);
   }
 
-  /** A client's request arrives. The answer comes through the port `reply`, or never. */
+  /** Submits a client request. Any response comes through the `reply` port. */
   submit(ref: ClientRef, request: Request, at: Nanoseconds = this.sim.now): void {
     if (this.isUp) this.requests.send({ kind: 'request', ref, request }, at);
   }
 
-  /** The connection to another member was refused or reset; silence is not reported. */
+  /** Reports a refused or reset connection to another member. Timeouts are not reported. */
   unreachable(member: NodeId): void {
     this.node.deliver({ kind: 'unreachable', node: member });
     if (this.isUp) this.requests.send({ kind: 'unreachable', member });
@@ -187,7 +186,7 @@ export class EtcdMember {
     else if (letter.kind === 'unreachable') server.unreachable(letter.member, sim.now);
   }
 
-  /** Raft has news: the raft loop tells the server, whose timers may have moved. */
+  /** Passes Raft's output to the server, and wakes the API process if its timers moved earlier. */
   private handle(ready: Ready<Command>): void {
     const { server, sim } = this;
     server.handle(ready, sim.now);
@@ -196,8 +195,8 @@ export class EtcdMember {
   }
 
   /**
-   * server.go, adjustTicks: a member that starts among others waits less than a full timeout for
-   * a leader, all but two ticks; a member alone all but one.
+   * server.go, adjustTicks: shortens a starting member's first election timeout by advancing all
+   * but two of its ticks, or all but one in a single-member cluster.
    */
   private *advanceTicks(): Process {
     const { electionTicks } = this.config;
@@ -209,7 +208,7 @@ export class EtcdMember {
       this.node.deliver({ kind: 'ticks', ticks: electionTicks - 2 });
       break;
     }
-    this.processes.pop(); // it ends here, and its number will be another process's
+    this.processes.pop(); // this process ends here, and its ID will be reused
   }
 
   private buildNode(
@@ -254,7 +253,7 @@ export class EtcdMember {
   }
 }
 
-/** What a round writes to the WAL. */
+/** The bytes that a round writes to the WAL. */
 function bytesOf(ready: Ready<Command>): number {
   let bytes = RECORD_OVERHEAD_BYTES;
   for (const { data } of ready.entries) {

@@ -13,9 +13,9 @@ interface OpenProposal {
 const TIMEOUT: Response = { type: 'error', error: 'timeout' };
 
 /**
- * Commands that a member has offered to raft and not yet seen applied (etcd: v3_server.go,
- * processInternalRaftRequestOnce). While no leader is known they are held back, in order. Raft may
- * lose one on its way; nobody offers it again, the request times out.
+ * Commands that a member has proposed to Raft and not yet applied (etcd: v3_server.go,
+ * processInternalRaftRequestOnce). They are queued in order while no leader is known. A proposal
+ * that Raft loses is not retried; the request times out.
  */
 export class Proposals {
   private readonly member: NodeId;
@@ -56,12 +56,12 @@ export class Proposals {
     else this.held.push(command);
   }
 
-  /** Raft knew no leader when it looked at the command. */
+  /** Queues a command that Raft dropped because it had no leader. */
   dropped(command: Command): void {
     this.held.push(command);
   }
 
-  /** A leader is known: what was held back goes to it. */
+  /** Proposes the queued commands once a leader is known. */
   release(): void {
     if (this.held.length === 0) return;
     const held = this.held;

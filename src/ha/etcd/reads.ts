@@ -13,14 +13,14 @@ interface ReadRound {
   readonly contexts: number[];
   readonly failsAt: Nanoseconds;
   retryAt: Nanoseconds;
-  /** The index that has to be applied; null until the leader has named it. */
+  /** The index that must be applied; null until the leader has returned it. */
   index: number | null;
 }
 
 /**
- * Linearizable reads of one member (etcd: LinearizableReadLoop). One round at a time asks raft for
- * a read index; reads that come meanwhile share the next round. A round asks again every half
- * second and after the first commit of a term, and fails when another leader shows up or after the
+ * Linearizable reads on one member (etcd: LinearizableReadLoop). One round at a time requests a
+ * read index from Raft, and reads that arrive meanwhile share the next round. A round retries every
+ * half second and after the first commit of a term. It fails on a leader change or after the
  * request timeout.
  */
 export class ReadLoop {
@@ -36,7 +36,7 @@ export class ReadLoop {
     this.ask = ask;
   }
 
-  /** When something has to be done next. */
+  /** The time of the next retry or timeout. */
   get deadline(): Nanoseconds {
     const { round } = this;
     if (round === null || round.index !== null) return NEVER;
@@ -63,7 +63,7 @@ export class ReadLoop {
     }
   }
 
-  /** Another leader than before: what was asked of the old one is not answered. */
+  /** Fails a round that is still waiting for the former leader. */
   leaderChanged(now: Nanoseconds): void {
     if (this.round !== null && this.round.index === null) this.close('leader-changed', now);
   }

@@ -7,7 +7,7 @@ import type { Lessor, Renewal } from './lessor.ts';
 /** v3_server.go, LeaseRenew: the pause between two tries to reach the leader. */
 const FORWARD_RETRY_INTERVAL: Nanoseconds = 50 * MILLISECOND;
 
-/** A renewal that this member passes on; the clock runs since it began to. */
+/** A renewal being forwarded to the leader. Its deadline counts from the first attempt. */
 interface Forwarding {
   readonly ref: ClientRef;
   readonly id: LeaseId;
@@ -23,20 +23,20 @@ interface Parked {
   readonly settle: (outcome: Renewal, now: Nanoseconds) => void;
 }
 
-/** What renewals need of their member. */
+/** The member functions that renewals use. */
 export interface RenewalPorts {
   leader(): NodeId;
   reply(ref: ClientRef, response: Response): void;
   send(message: ForwardedRenewal | RenewalReply): void;
-  /** Makes sure that this member leads. */
+  /** Checks whether this member is still the leader. */
   confirmLeadership(now: Nanoseconds, then: (leads: boolean, now: Nanoseconds) => void): void;
 }
 
 /**
- * Keep-alives of one member (etcd: v3_server.go, LeaseRenew; server/lease/leasehttp). The leader
- * renews itself, after a look whether it leads; the others pass renewals on over the peer port,
- * where the receiver does not look. Left out: the wait of up to a second until everything
- * committed is applied (here a member applies what it knows to be committed at once).
+ * Lease keep-alives on one member (etcd: v3_server.go, LeaseRenew; server/lease/leasehttp). The
+ * leader renews locally after confirming its leadership. Other members forward renewals over the
+ * peer port, where the receiver skips that check. Left out: the wait of up to one second for
+ * committed entries to be applied (the model applies them immediately).
  */
 export class Renewals {
   private readonly self: NodeId;
@@ -79,7 +79,7 @@ export class Renewals {
     });
   }
 
-  /** Another member passes a renewal on. */
+  /** Handles a renewal forwarded by another member. */
   forwarded(message: ForwardedRenewal, now: Nanoseconds): void {
     const { from: to, number, id } = message;
     this.renew(id, now, (result) => {
@@ -88,7 +88,7 @@ export class Renewals {
     });
   }
 
-  /** The answer to one passed on. */
+  /** Handles the reply to a forwarded renewal. */
   replied(message: RenewalReply, now: Nanoseconds): void {
     const entry = this.forwarding.get(message.number);
     if (!entry || entry.sentTo !== message.from) return;
@@ -99,7 +99,7 @@ export class Renewals {
     }
   }
 
-  /** The connection to a member broke: what was sent there is tried again. */
+  /** Schedules a retry of the renewals sent to a member whose connection broke. */
   unreachable(member: NodeId, now: Nanoseconds): void {
     for (const entry of this.forwarding.values()) {
       if (entry.sentTo === member && entry.retryAt === NEVER) {
@@ -108,7 +108,7 @@ export class Renewals {
     }
   }
 
-  /** A lease is gone: renewals that waited for it learn that. */
+  /** Fails the renewals that were waiting for this lease's revocation. */
   revoked(id: LeaseId, now: Nanoseconds): void {
     this.settle((parked) => parked.id === id, 'lease-not-found', now);
   }
@@ -155,7 +155,7 @@ export class Renewals {
     this.tryLeader(this.number, entry, now);
   }
 
-  /** Without a leader it looks again after an election timeout (waitLeader). */
+  /** Sends to the leader, or retries after an election timeout if there is none (waitLeader). */
   private tryLeader(number: number, entry: Forwarding, now: Nanoseconds): void {
     const leader = this.ports.leader();
     entry.sentTo = leader;
@@ -167,7 +167,9 @@ export class Renewals {
     }
   }
 
-  /** This member leads by now. Its lessor is primary once its first entry is applied. */
+  /**
+   * Renews locally after becoming leader. The lessor is primary once the first entry is applied.
+   */
   private tryHere(number: number, entry: Forwarding, now: Nanoseconds): void {
     entry.retryAt = now + FORWARD_RETRY_INTERVAL;
     const outcome = this.lessor.renew(entry.id, now);

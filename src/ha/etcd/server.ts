@@ -20,10 +20,10 @@ import { WatchHub } from './watch.ts';
 /** server.go: how many revocations of expired leases a member has open at a time. */
 const MAX_PENDING_REVOKES = 16;
 
-/** A leader whose raft loop has not ticked for so many intervals is stuck (server.go, isActive). */
+/** A leader is stuck if its Raft loop misses this many ticks (server.go, isActive). */
 const STUCK_TICKS = 3;
 
-/** What a server needs of its member; everything may be called at any time. */
+/** The member functions that a server uses. Each may be called at any time. */
 export interface ServerPorts {
   reply(ref: ClientRef, response: Response): void;
   propose(command: Command): void;
@@ -34,11 +34,11 @@ export interface ServerPorts {
 }
 
 /**
- * The server of one etcd member above raft, as a state machine with the time passed in
- * (etcd: server/etcdserver). It serves the API, applies what raft has committed, and minds leases.
+ * An etcd member's server layer above Raft, as a state machine that is passed the time (etcd:
+ * server/etcdserver). It serves the API, applies committed entries and manages leases.
  *
- * Left out: authentication, membership and alarms, backend quota, limits on requests in flight,
- * the delay between commit and apply, snapshots.
+ * Left out: authentication, membership and alarms, backend quota, limits on requests in flight, the
+ * delay between commit and apply, snapshots.
  */
 export class EtcdServer {
   readonly store: Store;
@@ -59,8 +59,8 @@ export class EtcdServer {
   private leaseIds = 0;
 
   /**
-   * The incarnation tells the lives of a member apart: a number that grows with every start. Scans
-   * for expired leases come at the phase, and then at their interval.
+   * `incarnation` increases with every start of the member. Scans for expired leases run at
+   * `scanPhase` and then at the configured interval.
    */
   constructor(
     self: NodeId,
@@ -126,7 +126,7 @@ export class EtcdServer {
     this.renewals.unreachable(member, now);
   }
 
-  /** What raft has to say, in etcd's order: who leads, which reads are safe, what is committed. */
+  /** Processes Raft's output in etcd's order: leadership, read states, committed entries. */
   handle(ready: Ready<Command>, now: Nanoseconds): void {
     if (ready.softState !== null) this.leadership(ready.softState, now);
     if (this.leader !== NONE) this.proposals.release();
@@ -135,7 +135,7 @@ export class EtcdServer {
     for (const entry of ready.committed) this.apply(entry, now);
   }
 
-  /** A command found raft without a leader. */
+  /** Handles a command that Raft dropped because it had no leader. */
   dropped(command: Command): void {
     this.proposals.dropped(command);
   }
@@ -172,7 +172,7 @@ export class EtcdServer {
     this.proposals.propose(request, this.leader !== NONE, now, done);
   }
 
-  /** Whether a request takes a key with a lease too soon after another's lease has expired. */
+  /** Whether a request attaches a lease to a key that is still within its lock delay. */
   private isDelayed(request: Request, now: Nanoseconds): boolean {
     if (this.config.leases.lockDelay === 0 || request.type !== 'txn') return false;
     return request.success.some(
@@ -180,7 +180,7 @@ export class EtcdServer {
     );
   }
 
-  /** A lease without a number gets one that no member gives twice. */
+  /** Assigns a cluster-wide unique ID to a lease grant that has none. */
   private withLeaseId(request: Command['request']): Command['request'] {
     if (request.type !== 'lease-grant' || request.id !== undefined) return request;
     const id = (this.incarnation * 1_000_000 + ++this.leaseIds) * 256 + this.self;
@@ -243,7 +243,7 @@ export class EtcdServer {
     } else this.reads.wait(now, (error, at) => then(error === null && this.isLeader, at));
   }
 
-  /** Only a scan that finds something is an event. */
+  /** The time of the next scan that will find a lease. Empty scans are not simulated. */
   private get nextScan(): Nanoseconds {
     const due = this.lessor.isPrimary ? this.lessor.nextDue : NEVER;
     if (due === NEVER) return NEVER;

@@ -9,7 +9,7 @@ import type {
 } from './api.ts';
 import { NO_LEASE } from './api.ts';
 
-/** Keeps track of which keys hang on which lease. */
+/** Tracks which keys are attached to each lease. */
 export interface LeaseAttachments {
   exists(id: LeaseId): boolean;
   attach(id: LeaseId, key: string): void;
@@ -23,13 +23,12 @@ interface ChosenTxn {
 }
 
 /**
- * The key-value store of one member: the same commands in the same order give the same store
- * (etcd: server/storage/mvcc, server/etcdserver/txn). The revision counts the commands that changed
- * something; the first that does makes it 2, an empty store has 1.
+ * One member's deterministic key-value store (etcd: server/storage/mvcc, server/etcdserver/txn).
+ * The revision starts at 1 and increases with each command that changes something.
  *
- * Kept: create and mod revisions, versions, leases of keys, transactions with nested ones, the
- * history of events for watches that start in the past. Left out: reads at old revisions and
- * compaction (automatic compaction is off by default), backend quota.
+ * Modelled: create and mod revisions, versions, leases, nested transactions, and the event history
+ * for watches that start in the past. Left out: reads at old revisions, compaction (automatic
+ * compaction is off by default), backend quota.
  */
 export class Store {
   revision = 1;
@@ -64,7 +63,7 @@ export class Store {
     return found.sort((a, b) => (a.key < b.key ? -1 : 1));
   }
 
-  /** Executes an operation as one step; nothing of it if it names a lease that is gone. */
+  /** Executes an operation atomically, or not at all if it names a missing lease. */
   apply(operation: Operation): OperationResponse | 'lease-not-found' {
     const chosen = this.choose(operation);
     if (!this.leasesExist(chosen)) return 'lease-not-found';

@@ -4,7 +4,7 @@ interface Watcher {
   readonly ref: ClientRef;
   readonly key: string;
   readonly prefix: boolean;
-  /** The first revision it has not been told of. */
+  /** The first revision that this watcher receives. */
   readonly from: number;
 }
 
@@ -39,7 +39,7 @@ export class WatchHub {
     this.watchers = this.watchers.filter((watcher) => watcher.ref !== ref);
   }
 
-  /** Who is to be told of new events, in the order of opening. */
+  /** The notifications for new events, in the order in which the watches were opened. */
   notify(events: readonly WatchEvent[]): Notification[] {
     if (events.length === 0) return [];
     const notifications: Notification[] = [];
@@ -57,7 +57,7 @@ function concerns(watcher: Watcher, event: WatchEvent): boolean {
   return watcher.prefix ? key.startsWith(watcher.key) : key === watcher.key;
 }
 
-/** Where the events of a revision and later ones begin: they are in order. */
+/** The index of the first event at or after `revision`, by binary search. */
 function firstFrom(history: readonly WatchEvent[], revision: number): number {
   let low = 0;
   let high = history.length;

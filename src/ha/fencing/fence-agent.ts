@@ -1,8 +1,8 @@
 /**
- * What a winner of the leader race does to others before it promotes: Patroni's `pre_promote`
- * script, here one that fences, or repmgr's `promote_command`. Under Patroni everybody who does not
- * answer that it is no primary any more is fenced by the first layer that confirms it (Pacemaker's
- * fencing topology), and nobody promotes before all are; repmgrd names the primary that failed.
+ * Fencing before a promotion, from Patroni's `pre_promote` script or repmgr's `promote_command`.
+ * Under Patroni, every member that does not confirm that it is not a primary is fenced, by the
+ * first layer that succeeds (Pacemaker's fencing topology), and promotion waits for all of them.
+ * repmgrd fences only the failed primary.
  */
 import type { Host } from '../../hardware/host.ts';
 import { type Process, Signal } from '../../kernel/index.ts';
@@ -11,11 +11,11 @@ import type { Waiting } from '../patroni/dcs/dcs.ts';
 import type { NodeStatus } from '../patroni/rest-api.ts';
 
 export interface FenceAgent {
-  /** True: the server writes no more, whatever it does. `from`: the machine of who asks. */
+  /** Fences `server` on behalf of host `from`. True if the server can no longer write. */
   fence(from: Host, server: string): Waiting<boolean>;
 }
 
-/** By one layer after the other until one confirms it. */
+/** Tries each layer in turn. Returns true as soon as one succeeds. */
 export function* fencedByAny(
   layers: readonly FenceAgent[],
   from: Host,
@@ -41,7 +41,7 @@ function mayWrite(status: NodeStatus | undefined): boolean {
   return status === undefined || status.isPrimary;
 }
 
-/** All at once. */
+/** Fences all victims in parallel. Returns true if all were fenced. */
 function* fenceAll(
   agent: PatroniAgent,
   layers: readonly FenceAgent[],

@@ -1,12 +1,12 @@
 /**
- * STONITH: a fence agent tells the management controller (BMC) of a machine by IPMI to switch it
- * off, waits until that says that it is off, and switches it on again, unless it is to stay off.
+ * STONITH: a fence agent uses IPMI to tell a host's management controller (BMC) to power it off,
+ * waits for confirmation, and powers it on again unless the action is `off`.
  *
- * Kept: the agent's order and its waits; a controller with a network and a power supply of its own,
- * or not: then a machine that has lost its power cannot be fenced, and who is cut off from the
- * machine is cut off from its controller; a map that names the wrong controller; controllers that
- * do not answer. Left out: `method=cycle`, which may report success too early.
- * Source: fence-agents: agents/ipmilan/fence_ipmilan.py, lib/fencing.py:fence_action.
+ * Modelled: the agent's steps and waits; a map that names the wrong controller; unresponsive
+ * controllers; controllers that share the host's power or network. With shared power, a host that
+ * has lost power cannot be fenced; with a shared network, a partition also cuts off the controller.
+ * Left out: `method=cycle`, which may report success too early. Source: fence-agents:
+ * agents/ipmilan/fence_ipmilan.py, lib/fencing.py:fence_action.
  */
 import type { Host } from '../../hardware/host.ts';
 import type { Network } from '../../hardware/network.ts';
@@ -15,15 +15,15 @@ import type { Waiting } from '../patroni/dcs/dcs.ts';
 import type { StonithSettings } from '../stonith-settings.ts';
 import type { FenceAgent } from './fence-agent.ts';
 
-/** ipmitool opens a session and sends one command in so much time. */
+/** The time for ipmitool to open a session and send one command. */
 const COMMAND_TIME = 200 * MILLISECOND;
-/** ipmitool tries to open a session so many times. */
+/** The number of times that ipmitool tries to open a session. */
 const ATTEMPTS = 4;
-/** A command to switch off takes a moment to work. */
+/** The time for a power-off command to take effect. */
 const OFF_TIME = 500 * MILLISECOND;
 const STATUS_POLL = SECOND;
 
-/** How long a machine is fenced for at most, if its controller answers. */
+/** The longest time that fencing takes if the controller responds. */
 export function longestFencing(settings: StonithSettings): Nanoseconds {
   const { delay, power_wait, power_timeout } = settings;
   return delay + 4 * COMMAND_TIME + OFF_TIME + 2 * power_wait + power_timeout;
@@ -32,7 +32,7 @@ export function longestFencing(settings: StonithSettings): Nanoseconds {
 export class Stonith implements FenceAgent {
   private readonly network: Network;
   private readonly settings: StonithSettings;
-  /** Which controller the agent believes to be that of a server. */
+  /** Maps a server to the host whose controller the agent will contact. */
   private readonly controllerOf: (server: string) => Host;
   /** The share of calls that a controller does not answer. */
   private readonly silence: number;
@@ -78,7 +78,7 @@ export class Stonith implements FenceAgent {
       yield sim.hold(STATUS_POLL);
     }
     if (action === 'off') return true;
-    yield* this.command(from, target); // on again; it is fenced whether or not that works
+    yield* this.command(from, target); // power on; fencing has succeeded either way
     yield sim.hold(power_wait);
     return true;
   }

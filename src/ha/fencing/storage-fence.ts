@@ -1,20 +1,20 @@
 /**
- * Fencing at the storage: the volume of a former primary is taken away from its machine, so that
- * whatever it writes from then on fails. A provider's volume is detached by force, which takes its
- * control plane some seconds; a disk array drops the machine's reservation key at once.
+ * Storage fencing: the former primary's volume is detached from its host, so all further writes
+ * fail. Force-detaching a cloud volume takes several seconds; a disk array drops the host's
+ * reservation key immediately.
  *
- * Kept: when it is over, and that the machine is never asked. Left out: giving the volume back,
- * which somebody does by hand after the fact: the server stays away until the end of the run.
- * Source: Amazon EC2 API, DetachVolume with Force; fence-agents: agents/scsi/fence_scsi.py.
+ * The fenced host need not be reachable. Left out: reattaching the volume, which is a manual step,
+ * so the server stays down for the rest of the run. Source: Amazon EC2 API, DetachVolume with
+ * Force; fence-agents: agents/scsi/fence_scsi.py.
  */
 import type { Host } from '../../hardware/host.ts';
 import { MILLISECOND, type Nanoseconds, SECOND, type Simulation } from '../../kernel/index.ts';
 import type { Waiting } from '../patroni/dcs/dcs.ts';
 import type { FenceAgent } from './fence-agent.ts';
 
-/** Kinds of disk that are a provider's volumes. */
+/** Disk kinds that are cloud volumes. */
 const VOLUMES = ['gp2', 'gp3', 'io2'];
-/** Detaching a volume by force: several seconds, of which no provider promises a number. */
+/** The time to force-detach a volume: several seconds, though no provider guarantees a figure. */
 const DETACH_TIME: Nanoseconds = 6 * SECOND;
 /** PREEMPT AND ABORT to a disk array. */
 const PREEMPT_TIME: Nanoseconds = 50 * MILLISECOND;

@@ -1,9 +1,9 @@
 import type { ServerStatus } from '../remote.ts';
 
-/** What servers say of themselves, in natural order of their names; null: one does not answer. */
+/** Each server's reported status, in natural order of name; null if it does not respond. */
 export type Answers = ReadonlyMap<string, ServerStatus | null>;
 
-/** What a pager goes off for; null: nothing. */
+/** The condition that triggers an alert, or null if there is none. */
 export type Trouble =
   | { readonly kind: 'no primary' }
   /** A server that is not the leader takes writes too. */
@@ -19,8 +19,8 @@ export function diagnose(leader: string, answers: Answers): Trouble {
 }
 
 /**
- * The standby with the highest position; of equals the first by name. A standby on an older
- * timeline has left the history that clients saw: it counts last. Null: there is none.
+ * The standby with the highest timeline, then the highest LSN, then the first name; null if there
+ * is none. An older timeline ranks last because it has left the history that clients saw.
  */
 export function fittest(answers: Answers): string | null {
   let best: string | null = null;

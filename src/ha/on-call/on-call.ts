@@ -1,14 +1,12 @@
 /**
- * Nobody leads the cluster but a human who is paged. Monitoring asks every server again and again
- * whether it runs and in which role (a scrape of Prometheus); when there has been no primary for a
- * while the pager goes off. Somebody wakes up, finds a computer, understands, and by then does what
- * a program would have done at once: looks whether the primary is back, promotes the standby with
- * the highest position, has the others follow it and applications find it (`dns`, whose `update` is
- * what that takes). A former primary that comes back is a second one: nothing holds it back, and
- * its service manager starts it as what it was. For that the pager goes off again, and it is
- * rewound.
+ * Manual failover by an on-call engineer. Monitoring polls each server's role (a Prometheus scrape)
+ * and pages when there has been no primary for a while. After a response time, the engineer checks
+ * whether the primary is back, promotes the standby with the highest LSN, and repoints the other
+ * standbys and the applications (`dns`, whose `update` is the time for that). Nothing fences the
+ * former primary, so if it comes back, its service manager starts it as a second primary. That
+ * triggers another page, and the engineer rewinds it.
  *
- * Left out: wrong decisions (the fault `promote` is one), a second person, the time of each
+ * Left out: wrong decisions (use the `promote` fault), a second engineer, the duration of each
  * command. Source: Prometheus, alerting rules (`for`); PostgreSQL manual, 26.3 Failover.
  */
 import type { Host } from '../../hardware/host.ts';
@@ -28,19 +26,19 @@ import { rejoined, type Waiting } from '../postgres-control.ts';
 import { ask, command, type ServerStatus } from '../remote.ts';
 import { type Answers, diagnose, fittest, type Trouble } from './diagnosis.ts';
 
-/** scrape_timeout, and what a human waits for a connection. */
-const PATIENCE = 10 * SECOND;
+/** scrape_timeout, also used as the engineer's connection timeout. */
+const TIMEOUT = 10 * SECOND;
 
 export interface OnCallOptions {
-  /** Where monitoring runs. */
+  /** The monitoring host. */
   readonly host: Host;
   /** In natural order of their names. */
   readonly instances: ReadonlyMap<string, Instance>;
-  /** Between two looks at the servers. */
+  /** The scrape interval. */
   readonly interval: Nanoseconds;
-  /** How long something is wrong before anybody is woken. */
+  /** How long a problem must last before the engineer is paged. */
   readonly holdsFor: Nanoseconds;
-  /** From the page to the first command. */
+  /** The time from the page to the first command. */
   readonly response: Distribution;
 }
 
@@ -82,37 +80,37 @@ export class OnCall {
     }
   }
 
-  /** All servers at once. */
+  /** Queries all servers in parallel. */
   private *askAll(): Waiting<Answers> {
     const { network, options } = this;
     const { sim } = network;
     const answers = new Map<string, ServerStatus | null>();
     const answered = new Signal(sim);
-    const deadline = sim.now + PATIENCE;
+    const deadline = sim.now + TIMEOUT;
     let open = options.instances.size;
     const asking = function* (name: string, instance: Instance): Process {
       answers.set(name, yield* ask(network, options.host, instance, deadline));
       if (--open === 0) answered.fire();
     };
     for (const [name, instance] of options.instances) {
-      answers.set(name, null); // the order is that of the names, not of the answers
+      answers.set(name, null); // keeps the map in name order rather than reply order
       options.host.spawn(asking(name, instance));
     }
     if (open > 0) yield answered.wait();
     return answers;
   }
 
-  /** Somebody is woken, and looks again before touching anything. */
+  /** Pages the engineer, who checks the cluster again before acting. */
   private *page(trouble: NonNullable<Trouble>): Waiting {
     const { sim } = this.network;
     if (trouble.kind === 'no primary') this.leadership.giveUp();
-    this.say(`the on-call engineer is paged: ${trouble.kind}`);
+    this.log(`the on-call engineer is paged: ${trouble.kind}`);
     yield sim.hold(this.options.response.draw(this.random));
     const answers = yield* this.askAll();
     const now = diagnose(this.leader, answers);
     if (now?.kind === 'no primary') return yield* this.failOver(answers);
     this.leadership.passTo(this.leadership.leader);
-    if (now === null) this.say('the on-call engineer responds; the cluster has already recovered');
+    if (now === null) this.log('the on-call engineer responds; the cluster has already recovered');
     else yield* this.rejoin(now.server);
   }
 
@@ -121,10 +119,10 @@ export class OnCall {
     const { sim } = this.network;
     const chosen = fittest(answers);
     if (chosen === null)
-      return this.say('the on-call engineer responds, but finds no standby to promote');
+      return this.log('the on-call engineer responds, but finds no standby to promote');
     const instance = instances.get(chosen)!;
-    this.say(`the on-call engineer responds and promotes ${chosen}`);
-    const deadline = sim.now + PATIENCE;
+    this.log(`the on-call engineer responds and promotes ${chosen}`);
+    const deadline = sim.now + TIMEOUT;
     const promote = () => instance.promote();
     if (!(yield* command(this.network, host, instance.server.host, promote, deadline))) return;
     this.leadership.passTo(instance);
@@ -132,25 +130,25 @@ export class OnCall {
       const other = instances.get(name)!;
       if (name === chosen || status?.role !== 'standby') continue;
       const follow = () => other.follow(instance);
-      yield* command(this.network, host, other.server.host, follow, sim.now + PATIENCE);
+      yield* command(this.network, host, other.server.host, follow, sim.now + TIMEOUT);
     }
   }
 
-  /** A former primary loses what only it has, and follows. */
+  /** Rewinds a former primary and makes it a standby of the leader. */
   private *rejoin(name: string): Waiting {
     const { host, instances } = this.options;
     const instance = instances.get(name)!;
     const { leader } = this.leadership;
     const machine = instance.server.host;
-    this.say(`the on-call engineer responds and makes ${name} a standby of ${this.leader}`);
+    this.log(`the on-call engineer responds and makes ${name} a standby of ${this.leader}`);
     const rejoining = function* (): Process {
       yield* rejoined(instance, leader, { rewind: true, copy: true });
     };
     const act = () => machine.spawn(rejoining());
-    yield* command(this.network, host, machine, act, this.network.sim.now + PATIENCE);
+    yield* command(this.network, host, machine, act, this.network.sim.now + TIMEOUT);
   }
 
-  private say(text: string): void {
+  private log(text: string): void {
     this.network.sim.trace.note('on call', text);
   }
 }

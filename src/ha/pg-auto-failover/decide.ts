@@ -1,6 +1,6 @@
 /**
- * The monitor's decision: a node has reported, and the monitor gives goals to it and to others. A
- * pure function of what the monitor knows (group_state_machine.c: ProceedGroupStateFromContext).
+ * The monitor's decision: after a node reports, assigns goal states to it and to other nodes. A
+ * pure function of the monitor's state (group_state_machine.c: ProceedGroupStateFromContext).
  */
 import { elect } from './election.ts';
 import { type Assignment, Group } from './group.ts';
@@ -9,7 +9,7 @@ import { lead } from './primary-rules.ts';
 import { apply, STALLED, STANDBY_RULES } from './standby-rules.ts';
 import { isStable, leads, type NodeRecord, type State } from './states.ts';
 
-/** From where a primary that has stopped by itself can go on. */
+/** Goals that a primary can still reach after stopping itself. */
 const AFTER_A_STOP: readonly State[] = ['demote_timeout', 'demoted', 'primary'];
 
 /** `name` is the node that has reported. */
@@ -28,8 +28,8 @@ export function decide(
 }
 
 /**
- * While an election is not over, the rules go on with the node as it has reported, whatever goal it
- * has just got. So whoever reports first succeeds a dead primary that had no standby to wait for,
+ * Until an election is over, the rules see the node as it reported, ignoring any goal it was just
+ * given. So the first node to report succeeds a dead primary that had no synchronous standby,
  * without an election (tests/tap/specs/wait_primary_draining_deadlock.pgaf).
  */
 function followUp(group: Group, name: string): void {

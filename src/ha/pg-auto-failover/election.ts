@@ -1,11 +1,12 @@
 /**
- * Whom the monitor has promoted where there are several standbys: all of them stop following and
- * say how far they are (report_lsn). When everybody has who may have commits that others lack, the
- * candidate with the highest priority is chosen, of equals the one that is furthest; what it lacks
- * it fetches from who has it (fast_forward). The others join when it can be followed.
+ * The election among several standbys. All of them stop replicating and report their LSN
+ * (report_lsn). Once every node that may have unique commits has reported, the candidate with the
+ * highest priority, then the highest LSN, is chosen. It fetches any missing WAL from another
+ * standby (fast_forward), and the others join once it can be followed.
  *
- * Left out: the comparison of histories (FilterNodesByTimelineAncestry). It goes by numbers, and a
- * new timeline's is one more than its parent's here, so that no lower one is foreign.
+ * Left out: the comparison of timeline histories (FilterNodesByTimelineAncestry). It compares
+ * timeline IDs, and in the model each ID is its parent's plus one, so every lower ID is an
+ * ancestor.
  *
  * Source: group_state_machine.c: ProceedGroupStateForMSFailover, BuildCandidateList,
  * SelectFailoverCandidateNode, PromoteSelectedNode.
@@ -24,7 +25,7 @@ import {
   type State,
 } from './states.ts';
 
-/** A step of the election, when this node has reported; false: nothing more can be done yet. */
+/** Advances the election after `name` has reported. Returns false if no progress is possible. */
 export function elect(group: Group, name: string, primary: NodeRecord | null): boolean {
   const chosen = group.all.find(isBeingPromoted);
   if (chosen?.name === name) return retreat(group, chosen);
@@ -41,12 +42,12 @@ export function elect(group: Group, name: string, primary: NodeRecord | null): b
   return choose(group, candidates, primary);
 }
 
-/** Its health does not matter yet. */
+/** Whether promotion is at an early stage, where the node's health is not checked yet. */
 function isAtTheBeginning({ reported }: NodeRecord): boolean {
   return reported === 'report_lsn' || reported === 'prepare_promotion';
 }
 
-/** A candidate that is to fetch WAL from nobody who is there waits until somebody is. */
+/** Sends a candidate back to report_lsn if no healthy node has the WAL that it needs. */
 function retreat(group: Group, chosen: NodeRecord): boolean {
   const { clock } = group;
   if (chosen.reported !== 'report_lsn' || chosen.goal !== 'fast_forward') return false;
@@ -81,7 +82,7 @@ function callForReports(group: Group): Reports {
   return { candidates, missing };
 }
 
-/** Old or new; one that has stopped may report too. */
+/** Whether a node is the old or new primary. A stopped former primary may report its LSN. */
 function isPrimaryStill(node: NodeRecord): boolean {
   if (isStable(node, 'draining', 'demoted')) return false;
   return leads(node) || isBeingDemoted(node) || isDemoted(node);
@@ -112,7 +113,7 @@ function choose(
   return true;
 }
 
-/** The highest priority, of equals the furthest, of those the first by name. */
+/** Selects by highest priority, then highest LSN, then name. */
 function select(candidates: readonly NodeRecord[]): NodeRecord | null {
   let best: NodeRecord | null = null;
   for (const node of candidates) {

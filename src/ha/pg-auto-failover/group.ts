@@ -16,7 +16,7 @@ export interface Assignment {
   readonly why: string;
 }
 
-/** The nodes of a cluster while the monitor decides: each goal holds for what it looks at next. */
+/** The cluster's nodes during one decision. Each assigned goal is visible to later rules. */
 export class Group {
   readonly clock: Clock;
   readonly assignments: Assignment[] = [];
@@ -39,7 +39,7 @@ export class Group {
     return this.all.filter((node) => node.name !== name);
   }
 
-  /** A goal that a node has already is news to nobody. */
+  /** Assigns a goal, unless the node already has it. */
   assign(name: string, goal: State, why: string): void {
     const node = this.get(name);
     if (node.goal === goal) return;
@@ -48,8 +48,8 @@ export class Group {
   }
 
   /**
-   * Who leads or is to lead; else who did, and rather one that is to stop than one that has
-   * (GetPrimaryOrDemotedNodeInGroupFromList).
+   * The current or designated primary. Failing that, the former primary, preferring one that is
+   * being demoted to one that is demoted (GetPrimaryOrDemotedNodeInGroupFromList).
    */
   get primary(): NodeRecord | null {
     const leader = this.all.find(({ goal }) => takesWrites(goal));

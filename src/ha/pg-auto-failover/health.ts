@@ -3,8 +3,8 @@ import type { AutoFailoverSettings } from './settings.ts';
 import type { NodeRecord } from './states.ts';
 
 /**
- * What the monitor makes of its own checks and of what a node's keeper reports. `isHealthy` and
- * `isUnhealthy` are no opposites: a node that has been silent for a few seconds is neither.
+ * Node health, from the monitor's checks and the keepers' reports. `isHealthy` and `isUnhealthy`
+ * are not opposites: a node that has been silent for a few seconds is neither.
  *
  * Source: monitor/node_metadata.c: NodeIsHealthy, NodeIsUnhealthy, NodeIsReporting,
  * NodeIsDrainTimeExpired, NodeIsWaitPrimaryPresumedDead.
@@ -12,7 +12,7 @@ import type { NodeRecord } from './states.ts';
 export interface Clock {
   readonly now: Nanoseconds;
   readonly settings: AutoFailoverSettings;
-  /** When the monitor began; minus infinity: long before the run. */
+  /** When the monitor started; minus infinity if before the run. */
   readonly startedAt: Nanoseconds;
 }
 
@@ -37,13 +37,13 @@ export function isReporting(node: NodeRecord, { now, settings }: Clock): boolean
   return now - node.reportedAt <= settings.node_considered_unhealthy_timeout;
 }
 
-/** It was told to stop, and has had the time for it. */
+/** Whether primary_demote_timeout has passed since the node was told to stop. */
 export function hadTimeToStop(node: NodeRecord | null, { now, settings }: Clock): boolean {
   if (node?.goal !== 'demote_timeout') return false;
   return now - node.changedAt > settings.primary_demote_timeout;
 }
 
-/** Of two positions that nobody has reported yet nothing is known. */
+/** Whether two nodes' reported LSNs differ by at most `bytes`. True if `b` is null. */
 export function isWithin(a: NodeRecord, b: NodeRecord | null, bytes: number): boolean {
   return b === null || Math.abs(a.lsn - b.lsn) <= bytes;
 }

@@ -1,12 +1,12 @@
 /**
- * pg_autoctl beside each server: once a second it tells the monitor how its Postgres is, and does
- * what it takes to come to the state that the monitor wants (service_keeper.c, fsm_transition.c).
- * Its own state is in a file and survives. Nobody else starts Postgres, and after a boot it is
- * started when the monitor has been heard.
+ * The pg_autoctl keeper on each server. Once a second it reports the state of Postgres to the
+ * monitor and makes the transition to the assigned goal (service_keeper.c, fsm_transition.c). Its
+ * state is stored in a file and survives restarts. Only the keeper starts Postgres, and after a
+ * boot only once the monitor has replied.
  *
- * Kept: a primary that hears of neither the monitor nor a standby stops itself, and only in the
- * state `primary`. Left out: replication slots of nodes that are away (wal_keep_size is 8 GB), the
- * time of its own queries.
+ * A primary that has contact with neither the monitor nor a standby stops itself, but only in the
+ * state `primary`. Left out: replication slots for absent nodes (wal_keep_size is 8 GB), the
+ * duration of the keeper's queries.
  */
 import type { Network } from '../../hardware/network.ts';
 import { call } from '../../hardware/service.ts';
@@ -23,23 +23,23 @@ import type { AutoFailoverSettings } from './settings.ts';
 import type { State } from './states.ts';
 import { type Action, actionOf, needsOrderFirst, roleIn } from './transitions.ts';
 
-/** PG_AUTOCTL_KEEPER_SLEEP_TIME: between two reports, unless the monitor has news. */
+/** PG_AUTOCTL_KEEPER_SLEEP_TIME: the interval between reports, unless notified earlier. */
 const REPORT_PERIOD = SECOND;
 /** pgconnect_timeout. */
 const CONNECT_TIMEOUT = 2 * SECOND;
-/** How often the process beside the keeper looks whether Postgres runs as it should. */
+/** The polling interval of the process that supervises Postgres. */
 const SUPERVISION_PERIOD = 100 * MILLISECOND;
 
 export class Keeper {
   readonly daemon: Daemon;
   private state: State;
-  /** The last that the monitor said. */
+  /** The monitor's last instruction. */
   private instruction: Instruction | null = null;
   private monitorSeenAt: Nanoseconds;
   private standbySeenAt: Nanoseconds;
-  /** Postgres is started again if it ends by itself. */
+  /** If true, Postgres is restarted when it exits unexpectedly. */
   private isSupervised = true;
-  /** Where the primary was when it began to wait for a standby that counts. */
+  /** The primary's LSN when it began waiting for a quorum standby to catch up. */
   private target: Lsn | null = null;
   private readonly news: WakeUp;
   private readonly network: Network;
@@ -67,7 +67,7 @@ export class Keeper {
     this.daemon = new Daemon(instance.server.host, (begins) => this.run(begins));
   }
 
-  /** The monitor has a new goal for it. */
+  /** Wakes the keeper because the monitor has assigned a new goal. */
   notify(): void {
     this.news.fire();
   }
@@ -86,25 +86,25 @@ export class Keeper {
     }
   }
 
-  /** One report and what follows from the answer; whether it has come to another state. */
+  /** Sends one report and acts on the reply. Returns true if the state changed. */
   private *round(): Waiting<boolean> {
     const report = yield* this.report();
     const { sim } = this.network;
     const { host } = this.instance.server;
     const deadline = sim.now + CONNECT_TIMEOUT;
     const reply = yield* call(this.network, host, this.monitor, report, deadline);
-    const isHeard = reply.outcome === 'answered';
-    if (isHeard) {
+    const hasReply = reply.outcome === 'answered';
+    if (hasReply) {
       this.instruction = reply.answer;
       this.monitorSeenAt = sim.now;
     }
-    const goal = isHeard ? reply.answer.goal : this.isCutOff() ? 'demote_timeout' : this.state;
+    const goal = hasReply ? reply.answer.goal : this.isCutOff() ? 'demote_timeout' : this.state;
     if (goal !== this.state) return yield* this.reach(goal);
-    if (isHeard) yield* this.maintain();
+    if (hasReply) yield* this.maintain();
     return false;
   }
 
-  /** While Postgres starts, the keeper waits for it and is silent. */
+  /** Builds a report. While Postgres is starting, the keeper waits and reports nothing. */
   private *report(): Waiting<Report> {
     const { server, changed, senders } = this.instance;
     while (server.state === 'starting') yield changed.wait();
@@ -114,7 +114,7 @@ export class Keeper {
     return { name: server.name, state: this.state, isRunning, lsn, timeline, hasStandby };
   }
 
-  /** The monitor is gone, and every standby too: others may have chosen somebody else. */
+  /** Whether this primary has lost the monitor and all standbys, and so may have been replaced. */
   private isCutOff(): boolean {
     if (this.state !== 'primary') return false;
     const { now } = this.network.sim;
@@ -186,7 +186,7 @@ export class Keeper {
     return error === null;
   }
 
-  /** The setting comes first: commits wait from here on, whether or not anybody is there. */
+  /** Sets synchronous_standby_names first, so commits block even if no standby is connected. */
   private *enableSynchronousReplication(): Waiting<boolean> {
     const { syncRep, server, senders } = this.instance;
     const names = this.instruction!.synchronousStandbyNames;
@@ -204,7 +204,7 @@ export class Keeper {
     return true;
   }
 
-  /** From the standby that has most, up to where that was. */
+  /** Streams from the most advanced standby, up to the LSN that it had at the start. */
   private *fetch(): Waiting<boolean> {
     const source = this.peer(this.instruction?.furthest);
     if (source === null) return true;
@@ -217,7 +217,7 @@ export class Keeper {
     return server.isRunning;
   }
 
-  /** Postgres runs in every state in which it has to, and in no other. */
+  /** Starts or stops Postgres as the current state requires. */
   private *maintain(): Waiting {
     const role = roleIn(this.state);
     const { server } = this.instance;

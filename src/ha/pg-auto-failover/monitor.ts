@@ -1,10 +1,10 @@
 /**
- * The monitor: a Postgres of its own that knows every node's state and gives it the next one. It
- * decides when a keeper reports (`decide.ts`), and asks the servers themselves at intervals.
+ * The monitor: a separate Postgres that tracks each node's state and assigns the next one. It
+ * decides whenever a keeper reports (`decide.ts`), and runs periodic health checks.
  *
- * Kept: rounds of health checks with their retries (health_check_worker.c), the table of nodes,
- * which survives a restart, the notification of who has a new goal. Left out: the time of its own
- * transactions, and a monitor with a standby.
+ * Modelled: health check rounds with retries (health_check_worker.c), the node table, which
+ * survives a restart, and notification of new goals. Left out: the duration of the monitor's
+ * transactions, and a standby for the monitor.
  */
 import type { Host } from '../../hardware/host.ts';
 import type { Network } from '../../hardware/network.ts';
@@ -21,25 +21,25 @@ import type { AutoFailoverSettings } from './settings.ts';
 import { isStable, type NodeRecord, type State, takesWrites } from './states.ts';
 import { performSwitchover } from './switchover.ts';
 
-/** What a keeper says of its node (node_active). */
+/** A keeper's report on its node (node_active). */
 export interface Report {
   readonly name: string;
   readonly state: State;
   readonly isRunning: boolean;
-  /** 0: it does not know. */
+  /** 0 if unknown. */
   readonly lsn: number;
   readonly timeline: number;
-  /** pg_stat_replication has somebody. */
+  /** True if pg_stat_replication has a row. */
   readonly hasStandby: boolean;
 }
 
-/** What it is told, and what it would ask for next. */
+/** The monitor's reply, including the values that a keeper would query next. */
 export interface Instruction {
   readonly goal: State;
   readonly synchronousStandbyNames: string;
-  /** Who leads or is to lead. */
+  /** The current or designated primary. */
   readonly primary: string | null;
-  /** The standby that has most of the WAL, itself left out. */
+  /** The other standby with the most WAL. */
   readonly furthest: string | null;
 }
 
@@ -47,14 +47,14 @@ export interface MonitorOptions {
   readonly host: Host;
   readonly settings: AutoFailoverSettings;
   readonly instances: ReadonlyMap<string, Instance>;
-  /** As they are when the run begins. */
+  /** The node records at the start of the run. */
   readonly nodes: readonly NodeRecord[];
 }
 
 export class Monitor implements Service<Report, Instruction> {
   readonly host: Host;
   readonly daemon: Daemon;
-  /** Called with a node that has a new goal, when it has heard of it. */
+  /** Called when the notification of a new goal reaches a node. */
   onNotification: (name: string) => void = () => {};
   private nodes: readonly NodeRecord[];
   private startedAt = Number.NEGATIVE_INFINITY;
@@ -102,7 +102,7 @@ export class Monitor implements Service<Report, Instruction> {
     respond(this.instructionFor(name));
   }
 
-  /** An operator asks for another primary; null: for whoever is chosen. */
+  /** Starts a switchover to `to`, or to the election winner if `to` is null. */
   switchOver(to: string | null): void {
     const { instances } = this.options;
     const command = performSwitchover(this.nodes, to);
@@ -170,7 +170,7 @@ export class Monitor implements Service<Report, Instruction> {
     };
   }
 
-  /** For this node as a primary (node_active_protocol.c: synchronous_standby_names). */
+  /** The setting for this node as primary (node_active_protocol.c: synchronous_standby_names). */
   synchronousStandbyNames(name: string): string {
     const { instances, settings } = this.options;
     const standbys = this.nodes.filter((node) => node.name !== name && node.replicationQuorum);
@@ -183,7 +183,7 @@ export class Monitor implements Service<Report, Instruction> {
     return `ANY ${needed} (${names.join(', ')})`;
   }
 
-  /** What it knew of the nodes' health it has to find out anew after a restart. */
+  /** The health check loop. After a restart, every node's health is unknown. */
   private *checkHealth(begins: 'in service' | 'restart'): Process {
     const { sim } = this.network;
     const { health_check_period: period } = this.options.settings;

@@ -1,17 +1,17 @@
 /**
- * What the monitor does when the primary reports: standbys that are gone have to catch up when they
- * come back, and commits wait for a standby as long as there is one that counts, or for good if
- * `number_sync_standbys` says so (group_state_machine.c: MonitorFSM, section primary_node).
+ * The monitor's rules for a report from the primary. Lost standbys must catch up when they return.
+ * Commits wait for a standby while a quorum standby exists, or always if `number_sync_standbys`
+ * requires it (group_state_machine.c: MonitorFSM, section primary_node).
  */
 import type { Group } from './group.ts';
 import { isUnhealthy } from './health.ts';
 import { isStable, type State } from './states.ts';
 
-/** How many standbys there are, of those that count for commits and of all. */
+/** Standby counts. */
 export interface Standbys {
-  /** With replication_quorum, wherever they are. */
+  /** Standbys with replication_quorum, in any state. */
   readonly quorum: number;
-  /** In the state secondary. */
+  /** Standbys in the state secondary. */
   readonly ready: number;
   readonly readyOfQuorum: number;
 }
@@ -24,8 +24,8 @@ export interface PrimaryView {
 }
 
 /**
- * `primary`: commits wait for standbys; `wait_primary`: they do not. Without standbys that count,
- * `primary` says that there are some to fail over to.
+ * Commits wait for standbys in `primary` but not in `wait_primary`. With no quorum standbys,
+ * `primary` means only that a failover target exists.
  */
 export function goalOfPrimary(view: PrimaryView): 'primary' | 'wait_primary' {
   const { state, standbys, isFailingOver, numberSyncStandbys } = view;
@@ -35,7 +35,7 @@ export function goalOfPrimary(view: PrimaryView): 'primary' | 'wait_primary' {
   return numberSyncStandbys === 0 ? 'wait_primary' : 'primary';
 }
 
-/** The primary has reported. */
+/** Assigns goals after the primary has reported. */
 export function lead(group: Group, name: string): void {
   const { clock, isFailingOver } = group;
   const states: readonly State[] = ['report_lsn', 'join_secondary'];

@@ -12,13 +12,13 @@ export interface AutoFailoverSettings {
   readonly health_check_timeout: Nanoseconds;
   readonly health_check_max_retries: number;
   readonly health_check_retry_delay: Nanoseconds;
-  /** Without a report for so long, and with failed checks, a node is unhealthy. */
+  /** A node is unhealthy if it fails its checks and has not reported for this long. */
   readonly node_considered_unhealthy_timeout: Nanoseconds;
-  /** For so long after its start the monitor calls nobody unhealthy who does not report. */
+  /** For this long after the monitor starts, a missing report does not make a node unhealthy. */
   readonly startup_grace_period: Nanoseconds;
   /** How long an old primary that does not answer is given to stop. */
   readonly primary_demote_timeout: Nanoseconds;
-  /** After so long without any standby the primary stops waiting for one; 0: never (up to 2.2). */
+  /** The primary stops waiting after this long without a standby; 0 for never (up to 2.2). */
   readonly replication_stall_timeout: Nanoseconds;
   /** A failover waits for every node of the quorum that may have commits that others lack. */
   readonly guard_data_loss: boolean;
@@ -26,7 +26,7 @@ export interface AutoFailoverSettings {
   readonly enable_sync_wal_log_threshold: number;
   /** Bytes behind the primary within which a standby may be promoted. */
   readonly promote_wal_log_threshold: number;
-  /** A primary that hears of neither the monitor nor a standby for so long stops. */
+  /** A primary stops after this long without contact with the monitor or a standby. */
   readonly network_partition_timeout: Nanoseconds;
   readonly number_sync_standbys: number;
 }
@@ -48,7 +48,7 @@ network_partition_timeout|integer|20|s|1|
 number_sync_standbys|integer|0||0|
 `);
 
-/** The rest of the monitor's settings and of the keepers' files (`pg_autoctl.cfg`); left out. */
+/** Monitor and keeper (`pg_autoctl.cfg`) settings that are accepted but not modelled. */
 export const AUTO_FAILOVER_UNUSED: readonly string[] = [
   ...['enable_version_checks', 'enable_health_checks', 'formation', 'group', 'hostname', 'role'],
   ...['maximum_backup_rate', 'backup_directory', 'slot', 'citusrole', 'ssl'],
@@ -56,7 +56,7 @@ export const AUTO_FAILOVER_UNUSED: readonly string[] = [
   ...['postgresql_restart_failure_timeout', 'postgresql_restart_failure_max_retries'],
 ];
 
-/** What pg_autoctl sets in each server's configuration (primary_standby.c). */
+/** Parameters that pg_autoctl sets on each server (primary_standby.c). */
 export const AUTO_FAILOVER_PARAMETERS = {
   max_wal_senders: 12,
   max_replication_slots: 12,

@@ -1,14 +1,14 @@
 /**
- * What the monitor does when a node reports that does not lead: the first rule that applies gives
- * goals to it, to the primary, or to both (group_state_machine.c: MonitorFSM, section
- * reporting_node). A primary that fails is found here, by the report of a standby.
+ * The monitor's rules for a report from a node other than the primary. The first matching rule
+ * assigns goals to that node, the primary, or both (group_state_machine.c: MonitorFSM, section
+ * reporting_node). A failed primary is detected here, when a standby reports.
  */
 import { elect } from './election.ts';
 import type { Group } from './group.ts';
 import { type Clock, hadTimeToStop, isHealthy, isUnhealthy, isWithin } from './health.ts';
 import { isStable, leads, type NodeRecord, type State } from './states.ts';
 
-/** The node that reports, and who leads or did last. */
+/** The reporting node and the current or last primary. */
 export interface Pair {
   readonly node: NodeRecord;
   readonly primary: NodeRecord | null;
@@ -20,12 +20,12 @@ export interface Rule {
   /** Goals of the node that reports, and of the primary. */
   readonly node?: State;
   readonly primary?: State;
-  /** Then the election goes on (`election.ts`). */
+  /** If set, the rule advances the election (`election.ts`). */
   readonly elects?: true;
   readonly why: string;
 }
 
-/** A standby that has the primary's place to take, and can. */
+/** Whether the primary is unhealthy and this standby is able to replace it. */
 function canSucceed({ node, primary, clock }: Pair): boolean {
   const { promote_wal_log_threshold: threshold } = clock.settings;
   return (
@@ -42,7 +42,7 @@ function hasCaughtUp({ node, primary, clock }: Pair): boolean {
   return node.timeline === primary?.timeline && isWithin(node, primary, threshold);
 }
 
-/** No standby has been connected to the primary for too long. */
+/** Applies when the primary has had no standby for longer than replication_stall_timeout. */
 export const STALLED: Rule = {
   when: ({ primary, clock }) => {
     const { replication_stall_timeout: timeout } = clock.settings;
@@ -54,7 +54,7 @@ export const STALLED: Rule = {
   why: 'no standby has been connected to it for replication_stall_timeout',
 };
 
-/** In this order. */
+/** The rules, in order of precedence. */
 export const STANDBY_RULES: readonly Rule[] = [
   {
     when: ({ node, primary, clock }) =>
@@ -145,12 +145,12 @@ export const STANDBY_RULES: readonly Rule[] = [
   },
 ];
 
-/** It leads, or is about to go from wait_primary to primary. */
+/** Whether the node is a stable primary or is moving from wait_primary to primary. */
 function isFollowable(primary: NodeRecord | null): boolean {
   return leads(primary) || (primary?.reported === 'wait_primary' && primary.goal === 'primary');
 }
 
-/** Gives the goals of the first rule that applies; false: none does. `node`: as it has reported. */
+/** Applies the first matching rule; returns false if none matches. `node` is as reported. */
 export function apply(
   rules: readonly Rule[],
   group: Group,

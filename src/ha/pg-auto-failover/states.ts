@@ -23,12 +23,12 @@ export const STATES = [
 
 export type State = (typeof STATES)[number];
 
-/** What the monitor knows of a node, as its table pgautofailover.node has it. */
+/** A row of the monitor's table pgautofailover.node. */
 export interface NodeRecord {
   readonly name: string;
   readonly candidatePriority: number;
   readonly replicationQuorum: boolean;
-  /** Where the node is, by its own last report, and where the monitor wants it. */
+  /** The state that the node last reported, and the one that the monitor assigned. */
   readonly reported: State;
   readonly goal: State;
   readonly isRunning: boolean;
@@ -39,13 +39,13 @@ export interface NodeRecord {
   readonly changedAt: Nanoseconds;
   readonly health: 'unknown' | 'good' | 'bad';
   readonly healthCheckedAt: Nanoseconds;
-  /** Since when a node in the state primary has had no standby connected; null: it has one. */
+  /** When a node in the state primary lost its last standby; null if it has one. */
   readonly stalledSince: Nanoseconds | null;
 }
 
 type Node = Pick<NodeRecord, 'reported' | 'goal'>;
 
-/** It has come to the state that is wanted, which is one of these. */
+/** Whether the node has reached its goal and that goal is one of `states`. */
 export function isStable(node: Node | null, ...states: readonly State[]): boolean {
   return node !== null && node.reported === node.goal && states.includes(node.goal);
 }
@@ -54,12 +54,12 @@ export function takesWrites(state: State): boolean {
   return state === 'primary' || state === 'wait_primary';
 }
 
-/** It leads, and nothing else is wanted of it. */
+/** Whether the node is a primary with no pending transition. */
 export function leads(node: Node | null): boolean {
   return isStable(node, 'primary', 'wait_primary');
 }
 
-/** Also on its way down. */
+/** Whether a state belongs to a primary, including one being demoted. */
 export function isOfPrimary(state: State): boolean {
   return takesWrites(state) || state === 'draining' || state === 'demote_timeout';
 }
@@ -74,7 +74,7 @@ export function isDemoted({ reported, goal }: Node): boolean {
   return goal === 'demoted' && (isOfPrimary(reported) || reported === 'demoted');
 }
 
-/** From the election to the first write (IsBeingPromoted). */
+/** Whether the node is between being elected and accepting writes (IsBeingPromoted). */
 export function isBeingPromoted({ reported, goal }: Node): boolean {
   switch (reported) {
     case 'report_lsn':
@@ -89,7 +89,7 @@ export function isBeingPromoted({ reported, goal }: Node): boolean {
   }
 }
 
-/** Others can follow it (CandidateNodeIsReadyToStreamWAL). */
+/** Whether other nodes can follow this one (CandidateNodeIsReadyToStreamWAL). */
 export function canBeFollowed({ reported, goal }: Node): boolean {
   switch (reported) {
     case 'prepare_promotion':
@@ -104,7 +104,7 @@ export function canBeFollowed({ reported, goal }: Node): boolean {
   }
 }
 
-/** A failover is going on as long as one node takes part in it (IsParticipatingInPromotion). */
+/** A failover is in progress while this holds for any node (IsParticipatingInPromotion). */
 export function takesPartInFailover(node: Node): boolean {
   const states: readonly State[] = ['report_lsn', 'join_secondary'];
   return isBeingPromoted(node) || states.includes(node.reported) || states.includes(node.goal);

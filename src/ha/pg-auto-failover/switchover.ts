@@ -1,20 +1,20 @@
 /**
- * What an operator's command does to the nodes: `pg_autoctl perform switchover`, or `perform
- * promotion` of one of them (node_active_protocol.c: perform_failover, perform_promotion). A pair
- * begins at once; of several standbys the usual election chooses, with priorities that let the
- * primary lose and the named one win.
+ * The operator commands `pg_autoctl perform switchover` and `perform promotion`
+ * (node_active_protocol.c: perform_failover, perform_promotion). With one standby, promotion starts
+ * immediately. With several, the usual election runs, with priorities adjusted so that the primary
+ * loses and the named node wins.
  */
 import type { Assignment } from './group.ts';
 import { isStable, type NodeRecord } from './states.ts';
 
-/** More than an operator can give (CANDIDATE_PRIORITY_INCREMENT). */
+/** Exceeds any priority that an operator can set (CANDIDATE_PRIORITY_INCREMENT). */
 const PREFERENCE = 101;
 
 export type Command =
   | { readonly refused: string }
   | {
       readonly assignments: readonly Assignment[];
-      /** What is added to priorities until somebody is chosen. */
+      /** Adjustments to candidate priorities, applied until a node is chosen. */
       readonly preferences: ReadonlyMap<string, number>;
     };
 

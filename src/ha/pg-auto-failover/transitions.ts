@@ -1,25 +1,25 @@
 import type { State } from './states.ts';
 
 /**
- * What a keeper does to come from one state to another (pg_autoctl/fsm.c: KeeperFSM). A transition
- * that fails is tried again in the next round of its loop.
+ * The action that takes a keeper from one state to another (pg_autoctl/fsm.c: KeeperFSM). A failed
+ * transition is retried in the next round of the keeper's loop.
  */
 export type Action =
   | 'nothing'
   | 'stop'
   | 'start'
-  /** Commits wait for nobody from now on. */
+  /** Commits stop waiting for standbys. */
   | 'disable synchronous replication'
-  /** They do, as soon as a standby that counts has caught up. */
+  /** Completes once a quorum standby has caught up. */
   | 'enable synchronous replication'
-  /** By pg_rewind, or a new copy. */
+  /** Uses pg_rewind, or else a new base backup. */
   | 'rejoin'
   | 'follow the primary'
-  /** Promotes, and lets nobody write yet. */
+  /** Promotes without allowing writes yet. */
   | 'promote read-only'
   | 'accept writes'
   | 'promote'
-  /** A standby of nobody, whose position does not change any more. */
+  /** Restarts as a standby with no upstream, so that its LSN stops advancing. */
   | 'stand alone'
   | 'fetch missing WAL';
 
@@ -52,7 +52,7 @@ const TRANSITIONS: readonly Transition[] = [
 const STOPPED: readonly State[] = ['draining', 'demote_timeout', 'demoted'];
 const LEADING: readonly State[] = ['primary', 'wait_primary'];
 
-/** Null: there is no such way. Everybody can stop, and who does not lead can stand alone. */
+/** Null if the transition is invalid. Any node can stop; any non-primary can report its LSN. */
 export function actionOf(from: State, to: State): Action | null {
   if (STOPPED.includes(to)) return 'stop';
   if (to === 'report_lsn') return LEADING.includes(from) ? null : 'stand alone';
@@ -60,15 +60,15 @@ export function actionOf(from: State, to: State): Action | null {
 }
 
 /**
- * Whether Postgres has to be as the state says that is left: not where one of the two stops it, nor
- * in a standby that may be told to follow somebody else
+ * Whether Postgres must match the current state before the transition. Not required if either state
+ * stops it, or for a secondary, which may be given another upstream
  * (keeper_should_ensure_current_state_before_transition).
  */
 export function needsOrderFirst(from: State, to: State): boolean {
   return !STOPPED.includes(to) && !STOPPED.includes(from) && from !== 'secondary';
 }
 
-/** Whether Postgres runs in a state, and as what. */
+/** The role in which Postgres runs in a state, or `stopped`. */
 export function roleIn(state: State): 'primary' | 'standby' | 'stopped' {
   if (LEADING.includes(state) || state === 'stop_replication') return 'primary';
   return STOPPED.includes(state) || state === 'join_secondary' ? 'stopped' : 'standby';

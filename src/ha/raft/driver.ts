@@ -16,16 +16,16 @@ export interface ClusterOptions<Data> {
   readonly tickInterval?: Nanoseconds;
   /** When each node ticks first; drawn from (0, tick interval] if not given. */
   readonly phase?: (node: NodeId) => Nanoseconds;
-  /** How long each message travels; negative: it is lost. */
+  /** The delay of each message; negative drops it. */
   readonly delay: (message: Message<Data>) => Nanoseconds;
   readonly fsync: (node: NodeId) => Nanoseconds;
   /** Election timeouts; drawn from the seed if not given. */
   readonly draw?: (node: NodeId, low: number, high: number) => number;
-  /** What is on each disk at the start; nothing if not given. */
+  /** Each node's initial disk content; empty by default. */
   readonly persisted?: (node: NodeId) => Persisted<Data>;
 }
 
-/** Sees what happens in a cluster. */
+/** Callbacks for observing a cluster. */
 export interface ClusterObserver<Data> {
   sent?(message: Message<Data>, arrival: Nanoseconds | null): void;
   ready?(node: NodeId, ready: Ready<Data>): void;

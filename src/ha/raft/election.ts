@@ -5,13 +5,13 @@ import type { RaftState } from './state.ts';
 
 /** Elections (raft.go in etcd-io/raft; paper, 5.2 and 5.4.1; thesis, 9.6 on the pre-vote). */
 
-/** The election timeout has passed: poll first, or run at once. */
+/** Starts a pre-vote or an election after the election timeout. */
 export function startElection<D>(raft: RaftState<D>): void {
   if (raft.config.preVote) poll(raft);
   else campaign(raft);
 }
 
-/** Asks whether an election could be won, for the next term, and leaves term and vote alone. */
+/** Starts a pre-vote for the next term, without changing this node's term or vote. */
 function poll<D>(raft: RaftState<D>): void {
   raft.role = 'pre-candidate';
   raft.leader = NONE;
@@ -28,7 +28,7 @@ function campaign<D>(raft: RaftState<D>): void {
   askForVotes(raft, 'vote', raft.term);
 }
 
-/** Its own vote counts once it is durable: it comes back as an answer to itself. */
+/** Sends vote requests. The node's own vote is a reply to itself, counted once durable. */
 function askForVotes<D>(raft: RaftState<D>, type: VoteRequest['type'], term: number): void {
   const { id: from, log } = raft;
   const { lastIndex, lastTerm } = log;
@@ -38,7 +38,7 @@ function askForVotes<D>(raft: RaftState<D>, type: VoteRequest['type'], term: num
   }
 }
 
-/** A voter that hears a live leader ignores candidates, so that they cannot disrupt it. */
+/** A voter with a live leader ignores candidates, so that they cannot disrupt the leader. */
 export function ignoresCandidates<D>(raft: RaftState<D>): boolean {
   const { checkQuorum, electionTicks } = raft.config;
   return checkQuorum && raft.leader !== NONE && raft.electionElapsed < electionTicks;
@@ -59,7 +59,7 @@ export function handleVoteRequest<D>(raft: RaftState<D>, message: Received<VoteR
   raft.vote = from;
 }
 
-/** Counts answers to the question that this role asked. */
+/** Counts a reply if it matches the current phase: pre-vote or vote. */
 export function handleVoteReply<D>(raft: RaftState<D>, message: Received<VoteReply>): void {
   const polling = raft.role === 'pre-candidate';
   if (message.type !== (polling ? 'pre-vote-reply' : 'vote-reply')) return;

@@ -12,9 +12,9 @@ export interface Round<Data> {
 }
 
 /**
- * A node together with its disk's content (etcd's raftNode.start): begin a round, send `before`,
- * wait for the disk if the round must sync, `finish`, send `after`. A leader sends before its own
- * fsync, everybody else after it. Whoever crashes in between finds the old content.
+ * A node and its disk content (etcd's raftNode.start). Usage: `begin` a round, send `before`, wait
+ * for the disk if the round must sync, `finish`, send `after`. A leader sends before its own fsync,
+ * other nodes after it. A crash before `finish` leaves the old disk content.
  */
 export class RaftHost<Data> {
   raft: Raft<Data>;
@@ -23,7 +23,7 @@ export class RaftHost<Data> {
   private readonly entries: Entry<Data>[];
   private round: Ready<Data> | null = null;
 
-  /** With what is on its disk before its first start: nothing, if not given. */
+  /** `persisted` is the initial disk content; empty by default. */
   constructor(config: RaftConfig, persisted: Persisted<Data> | null = null) {
     this.config = config;
     this.hardState = persisted?.hardState ?? EMPTY_HARD_STATE;
@@ -31,7 +31,7 @@ export class RaftHost<Data> {
     this.raft = new Raft<Data>(config, persisted);
   }
 
-  /** The node is started anew from its disk. */
+  /** Restarts the node from its disk content. */
   restart(): void {
     this.round = null;
     this.raft = new Raft<Data>(this.config, { hardState: this.hardState, entries: this.entries });

@@ -1,8 +1,8 @@
 import type { Entry } from './messages.ts';
 
 /**
- * A node's log: what it holds, how far it is committed, what was handed out to be made durable and
- * to be applied (log.go and log_unstable.go in etcd-io/raft). Never compacted here.
+ * A node's log, with its commit index and the positions handed out for persisting and applying
+ * (log.go and log_unstable.go in etcd-io/raft). The model never compacts it.
  */
 export class RaftLog<Data> {
   committed: number;
@@ -10,7 +10,7 @@ export class RaftLog<Data> {
   private nextToPersist: number;
   private nextToApply = 1;
 
-  /** From what was durable; entries are applied anew from the first on. */
+  /** Restores the durable log. Entries are reapplied from the first. */
   constructor(entries: readonly Entry<Data>[], committed: number) {
     this.entries = [...entries];
     this.committed = committed;
@@ -34,7 +34,7 @@ export class RaftLog<Data> {
     return index <= this.lastIndex && this.termAt(index) === term;
   }
 
-  /** Whether a log that ends so is at least as up to date as this one (paper, 5.4.1). */
+  /** Whether a log with this last entry is at least as up to date as this one (paper, 5.4.1). */
   isUpToDate(lastIndex: number, lastTerm: number): boolean {
     return lastTerm > this.lastTerm || (lastTerm === this.lastTerm && lastIndex >= this.lastIndex);
   }
@@ -49,8 +49,8 @@ export class RaftLog<Data> {
   }
 
   /**
-   * Follows the leader's log behind an entry that both have: entries that conflict are replaced
-   * with all after them, those already there are kept. Committed entries never conflict.
+   * Merges the leader's entries that follow a matching one. Existing entries are kept; a
+   * conflicting entry and all later ones are replaced. Committed entries never conflict.
    */
   merge(entries: readonly Entry<Data>[]): void {
     const fresh = entries.findIndex((entry) => !this.matches(entry.index, entry.term));

@@ -1,12 +1,12 @@
 /**
- * What raft nodes send each other and what they keep (raftpb in etcd-io/raft; Ongaro and Ousterhout
- * 2014, figure 2). Snapshots, membership changes and leadership transfer have no messages here.
+ * Raft's messages and persistent state (raftpb in etcd-io/raft; Ongaro and Ousterhout 2014, figure
+ * 2). Left out: snapshots, membership changes and leadership transfer.
  */
 
 /** A node's number, from 1. */
 export type NodeId = number;
 
-/** No node: nobody leads, no vote was cast. */
+/** No node: no leader, or no vote cast. */
 export const NONE: NodeId = 0;
 
 /** One position of the replicated log. A leader opens its term with an entry without data. */
@@ -17,7 +17,9 @@ export interface Entry<Data> {
   readonly data: Data | null;
 }
 
-/** What must be durable besides the entries. A commit index alone need not be made durable. */
+/**
+ * State that must be durable along with the entries. A commit index change alone needs no fsync.
+ */
 export interface HardState {
   readonly term: number;
   readonly vote: NodeId;
@@ -40,7 +42,7 @@ export interface AppendReply {
   /** Accepted: the last index that matches the leader's log. Rejected: the one refused. */
   readonly index: number;
   readonly reject: boolean;
-  /** Rejected: where the logs may match at the latest, and the receiver's term there. */
+  /** On rejection: the highest index at which the logs may match, and the receiver's term there. */
   readonly hintIndex: number;
   readonly hintTerm: number;
 }
@@ -100,7 +102,7 @@ export type Body<Data> =
 export interface Envelope {
   readonly from: NodeId;
   readonly to: NodeId;
-  /** The sender's term; the term it runs for in votes; 0 where the term says nothing. */
+  /** The sender's term, or the proposed term in vote messages; 0 if the term is irrelevant. */
   readonly term: number;
 }
 

@@ -11,16 +11,16 @@ import type { Message, NodeId } from './messages.ts';
 import type { Ready } from './raft.ts';
 import type { Persisted, RaftConfig } from './state.ts';
 
-/** What a node's process finds in its inbox. */
+/** An item in a node's inbox. */
 export type Letter<Data> =
   | { readonly kind: 'message'; readonly message: Message<Data> }
   | { readonly kind: 'propose'; readonly data: Data }
   | { readonly kind: 'read'; readonly context: number }
   | { readonly kind: 'unreachable'; readonly node: NodeId }
-  /** The clock is put forward by whole ticks. */
+  /** Advances the clock by whole ticks. */
   | { readonly kind: 'ticks'; readonly ticks: number };
 
-/** What the surroundings do for a node. */
+/** A node's interface to its environment. */
 export interface NodePorts<Data> {
   send(message: Message<Data>): void;
   /** Arranges the wake-up of the running process for when all that was written is durable. */
@@ -32,10 +32,10 @@ export interface NodePorts<Data> {
 }
 
 /**
- * A raft node as a process: etcd's raftNode.start loop. It is one thread of control, so while it
- * waits for its disk it neither answers messages nor ticks: a leader whose fsync takes longer than
- * the heartbeat interval sends its heartbeats late. Of the ticks it missed one is made up for (Go's
- * Ticker keeps one). Messages are taken before a tick that is due at the same instant.
+ * A Raft node as a process: etcd's raftNode.start loop. It is single-threaded, so it neither
+ * handles messages nor ticks while waiting for the disk, and a leader whose fsync outlasts the
+ * heartbeat interval sends heartbeats late. One missed tick is made up (Go's Ticker buffers one).
+ * Messages are handled before a tick due at the same instant.
  */
 export class RaftNode<Data> {
   readonly host: RaftHost<Data>;
@@ -79,13 +79,13 @@ export class RaftNode<Data> {
     this.process = this.sim.spawn(this.run(this.inbox), group);
   }
 
-  /** The process is gone with its memory; what was not yet durable is lost. */
+  /** Kills the process. Anything not yet durable is lost. */
   crash(): void {
     if (this.process !== null) this.sim.kill(this.process);
     this.process = null;
   }
 
-  /** A letter arrives at an instant, if the process then is still the one it was sent to. */
+  /** Delivers an item at time `at`, unless the process has crashed or restarted by then. */
   deliver(letter: Letter<Data>, at: Nanoseconds = this.sim.now): void {
     if (this.isUp) this.inbox.send(letter, at);
   }

@@ -1,7 +1,7 @@
 /**
- * What a leader knows of one voter's log (tracker/progress.go in etcd-io/raft). Probing: one append
- * at a time until the logs are known to match; replicating: entries go out without waiting, up to
- * a number of unanswered appends.
+ * A leader's view of one voter's log (tracker/progress.go in etcd-io/raft). In `probe`, one append
+ * is sent at a time until the logs are known to match. In `replicate`, appends are pipelined up to
+ * a limit on those in flight.
  */
 export class Progress {
   /** The last index known to be in the voter's log. */
@@ -9,7 +9,7 @@ export class Progress {
   /** The next index to send. */
   next: number;
   state: 'probe' | 'replicate' = 'probe';
-  /** Heard of since the last check of the quorum. */
+  /** True if the voter has replied since the last quorum check. */
   recentActive = false;
   /** No more appends until an answer to one, or to a heartbeat, has come. */
   paused = false;
@@ -26,7 +26,7 @@ export class Progress {
     return this.inflight.length >= this.maxInflight;
   }
 
-  /** An append without entries may go out; entries go only if there is room for them. */
+  /** Whether an append may carry entries. An empty append is allowed regardless. */
   get mayCarryEntries(): boolean {
     return this.state === 'probe' || !this.isFull;
   }
@@ -54,12 +54,12 @@ export class Progress {
     this.sentCommit = commit;
   }
 
-  /** Whether telling it this commit index can move its own. */
+  /** Whether sending this commit index could advance the voter's own. */
   canBumpCommit(commit: number): boolean {
     return commit > this.sentCommit && this.sentCommit < this.next - 1;
   }
 
-  /** It has everything up to this index; false if that is no news. */
+  /** Records that the voter has all entries up to `index`. False if that was already known. */
   acknowledge(index: number): boolean {
     if (index <= this.match) return false;
     this.match = index;
@@ -72,7 +72,7 @@ export class Progress {
     while (this.inflight.length > 0 && this.inflight[0]! <= index) this.inflight.shift();
   }
 
-  /** It refused an append behind this index; false if that answer is out of date. */
+  /** Handles the rejection of an append after `index`. False if the rejection is stale. */
   refused(index: number, hint: number): boolean {
     if (this.state === 'replicate') {
       if (index <= this.match) return false;

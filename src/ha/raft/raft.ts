@@ -19,16 +19,16 @@ import {
 } from './replication.ts';
 import { type Persisted, type RaftConfig, RaftState, type ReadState, type Role } from './state.ts';
 
-/** Who leads, as far as a node knows, and what the node is. */
+/** The leader known to a node, and the node's role. */
 export interface SoftState {
   readonly leader: NodeId;
   readonly role: Role;
 }
 
 /**
- * What a node wants done. Order: `messages` may leave at once if the node leads (its disk then
- * works beside its followers' disks, thesis 10.2.1); `entries` and `hardState` are made durable;
- * `messagesAfterPersist` leave; `advance` is called. Committed entries may be applied at any time.
+ * The work that a node requests, in order: a leader may send `messages` immediately (so its disk
+ * works in parallel with its followers', thesis 10.2.1); make `entries` and `hardState` durable;
+ * send `messagesAfterPersist`; call `advance`. Committed entries may be applied at any time.
  */
 export interface Ready<Data> {
   /** Null if unchanged. */
@@ -45,14 +45,14 @@ export interface Ready<Data> {
 }
 
 /**
- * One raft node as a step machine without clock, network or disk (raft.go and rawnode.go in
- * etcd-io/raft). Between `ready` and `advance` it takes no input.
+ * One Raft node as a state machine without clock, network or disk (raft.go and rawnode.go in
+ * etcd-io/raft). It accepts no input between `ready` and `advance`.
  *
- * Kept: terms, votes, pre-vote, check-quorum, randomised election timeouts, replication with
- * probing and pipelining, commit rule, reads by heartbeat round, forwarding of proposals and reads.
- * Left out: snapshots and log compaction (a log of a simulated run fits in memory, and a node that
- * comes back is sent all it lacks), membership changes, learners, leadership transfer, limits on
- * the size of one append and of the uncommitted tail, reads by leader lease.
+ * Modelled: terms, votes, pre-vote, check-quorum, randomized election timeouts, replication with
+ * probing and pipelining, the commit rule, reads by heartbeat round, forwarding of proposals and
+ * reads. Left out: snapshots and log compaction (a simulated run's log fits in memory, and a
+ * returning node is sent every missing entry), membership changes, learners, leadership transfer,
+ * size limits on an append and on the uncommitted tail, lease-based reads.
  */
 export class Raft<Data> {
   private readonly state: RaftState<Data>;
@@ -64,7 +64,7 @@ export class Raft<Data> {
     this.handedOut = { leader: NONE, role: 'follower', ...this.state.hardState };
   }
 
-  /** The node's variables, to look at only. */
+  /** A read-only view of the node's state. */
   get view(): Readonly<RaftState<Data>> {
     return this.state;
   }
@@ -126,7 +126,7 @@ export class Raft<Data> {
     if (raft.role === 'leader' && progress?.state === 'replicate') progress.becomeProbe();
   }
 
-  /** A message has come. Messages may be lost, repeated and overtake each other. */
+  /** Handles a message. Messages may be lost, duplicated or reordered. */
   step(message: Message<Data>): void {
     const raft = this.listening();
     if (message.term > raft.term && !this.meetHigherTerm(message)) return;
@@ -138,7 +138,8 @@ export class Raft<Data> {
     const raft = this.state;
     if (message.type === 'vote' || message.type === 'pre-vote') handleVoteRequest(raft, message);
     else if (raft.role === 'leader') this.stepLeader(message);
-    else if (message.type === 'append' || message.type === 'heartbeat') this.hearLeader(message);
+    else if (message.type === 'append' || message.type === 'heartbeat')
+      this.handleLeaderMessage(message);
     else if (message.type === 'vote-reply' || message.type === 'pre-vote-reply') {
       if (raft.role !== 'follower') handleVoteReply(raft, message);
     } else if (raft.role === 'follower') this.stepFollower(message);
@@ -159,7 +160,7 @@ export class Raft<Data> {
     return true;
   }
 
-  /** A sender behind in term is told so where it could not learn it otherwise. */
+  /** Replies to a sender with a stale term if it could not otherwise learn the current one. */
   private answerLowerTerm(message: Message<Data>): void {
     const raft = this.state;
     const { checkQuorum: checks, preVote } = raft.config;
@@ -171,7 +172,7 @@ export class Raft<Data> {
     }
   }
 
-  private hearLeader(message: Message<Data>): void {
+  private handleLeaderMessage(message: Message<Data>): void {
     const raft = this.state;
     if (raft.role !== 'follower') raft.becomeFollower(message.term, message.from);
     raft.electionElapsed = 0;
@@ -198,7 +199,7 @@ export class Raft<Data> {
     }
   }
 
-  /** Takes out what the node wants done; null if nothing. To be followed by `advance`. */
+  /** Returns the pending work, or null if there is none. Must be followed by `advance`. */
   ready(): Ready<Data> | null {
     const raft = this.listening();
     const { leader, role, term, vote, log } = raft;
@@ -227,7 +228,7 @@ export class Raft<Data> {
     return ready;
   }
 
-  /** What `ready` gave to make durable is durable. */
+  /** Reports that the state returned by `ready` is now durable. */
   advance(): void {
     this.persisting = false;
     const { toItself } = this.state;

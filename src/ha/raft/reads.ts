@@ -1,7 +1,7 @@
 import type { NodeId } from './messages.ts';
 import { committedIndex } from './quorum.ts';
 
-/** A read that waits until a majority has confirmed that this node still led after it came. */
+/** A read waiting for a majority to confirm that this node was still leader after it arrived. */
 export interface PendingRead {
   readonly from: NodeId;
   readonly context: number;
@@ -14,8 +14,8 @@ interface NumberedRead extends PendingRead {
 
 /**
  * Reads by heartbeat round (read_only.go in etcd-io/raft; Ongaro's thesis, 6.4). Reads are numbered
- * in the order of coming; a heartbeat carries the number of the last one, and a voter that answers
- * it confirms all up to that one. Forgotten when the term ends.
+ * in arrival order. A heartbeat carries the last number, and a voter's reply confirms all reads up
+ * to it. The queue is discarded when the term ends.
  */
 export class ReadQueue {
   private readonly waiting: NumberedRead[] = [];
@@ -35,7 +35,7 @@ export class ReadQueue {
     this.waiting.push({ ...read, index: commit });
   }
 
-  /** A voter (by its place) confirmed all reads up to a number; returns those now confirmed. */
+  /** Records that voter index `voter` confirmed up to `reads`. Returns newly confirmed reads. */
   acknowledge(voter: number, reads: number): NumberedRead[] {
     if (reads > this.acknowledged[voter]!) this.acknowledged[voter] = reads;
     const confirmed = committedIndex(this.acknowledged);

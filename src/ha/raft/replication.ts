@@ -38,7 +38,7 @@ export function broadcastAppend<D>(raft: RaftState<D>): void {
   for (const peer of raft.config.voters) if (peer !== raft.id) sendAppend(raft, peer, true);
 }
 
-/** Sends what a voter lacks, if it may be sent; says whether anything was. */
+/** Sends a voter its missing entries, unless paused. Returns whether a message was sent. */
 export function sendAppend<D>(raft: RaftState<D>, to: NodeId, evenIfEmpty: boolean): boolean {
   const progress = raft.progressOf(to)!;
   if (progress.paused) return false;
@@ -65,7 +65,7 @@ export function broadcastHeartbeat<D>(raft: RaftState<D>): void {
   }
 }
 
-/** A follower takes over the leader's entries, or says from where on they would fit. */
+/** A follower accepts the leader's entries, or rejects them with a hint of where the logs match. */
 export function handleAppend<D>(raft: RaftState<D>, message: Received<Append<D>>): void {
   const { from: to, previousIndex, previousTerm, entries, commit } = message;
   const { id: from, term, log } = raft;
@@ -171,11 +171,11 @@ function answerRead<D>(raft: RaftState<D>, read: PendingRead, index: number): vo
   else raft.send({ type: 'read-index-reply', from, to, term, context, index });
 }
 
-/** A leader that heard of no majority since the last check steps down (thesis, 6.2). */
+/** Steps down if no majority has replied since the last check (thesis, 6.2). */
 export function checkQuorum<D>(raft: RaftState<D>): void {
-  const heard = raft.progress.map((progress, place) =>
+  const active = raft.progress.map((progress, place) =>
     place === raft.placeOf(raft.id) || progress.recentActive ? 1 : 0,
   );
-  if (committedIndex(heard) === 0) raft.becomeFollower(raft.term, NONE);
+  if (committedIndex(active) === 0) raft.becomeFollower(raft.term, NONE);
   else for (const progress of raft.progress) progress.recentActive = false;
 }

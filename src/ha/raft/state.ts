@@ -20,24 +20,24 @@ export interface RaftConfig {
   readonly electionTicks: number;
   /** Ticks between heartbeats; etcd: 1. */
   readonly heartbeatTicks: number;
-  /** Ticks between a leader's looks whether a majority is there; if not given, `electionTicks`. */
+  /** Ticks between a leader's quorum checks; `electionTicks` by default. */
   readonly quorumTicks?: number;
   /** Poll before an election without raising the term (thesis, 9.6). etcd: on since 3.5. */
   readonly preVote: boolean;
-  /** A leader that does not hear from a majority steps down, and voters honour a live leader. */
+  /** A leader without contact with a majority steps down, and voters honor a live leader. */
   readonly checkQuorum: boolean;
   /** A whole number from low to high, both included, each equally likely. */
   readonly draw: (low: number, high: number) => number;
   /**
-   * A candidate's higher term leaves the election timer alone, as in the paper, where only a vote
-   * that is granted and a leader's messages start it anew. etcd: false, the timer starts anew.
+   * If true, a candidate's higher term does not reset the election timer, as in the paper, where
+   * only a granted vote or a leader's message resets it. False in etcd.
    */
   readonly keepTimerOnHigherTerm?: boolean;
   /** Unanswered appends a voter may have; etcd: 512. */
   readonly maxInflight?: number;
 }
 
-/** What survives a crash. */
+/** The state that survives a crash. */
 export interface Persisted<Data> {
   readonly hardState: HardState;
   readonly entries: readonly Entry<Data>[];
@@ -50,7 +50,7 @@ export interface ReadState {
 }
 
 /**
- * The variables of one node and what every role does to them (raft.go in etcd-io/raft: reset,
+ * One node's state and the operations common to all roles (raft.go in etcd-io/raft: reset,
  * becomeFollower, send). The rules are in election.ts and replication.ts.
  */
 export class RaftState<Data> {
@@ -60,22 +60,22 @@ export class RaftState<Data> {
   vote: NodeId;
   role: Role = 'follower';
   leader: NodeId = NONE;
-  /** Ticks since the leader was heard, since the vote was cast, or since the quorum was checked. */
+  /** Ticks since the last leader message, vote cast or quorum check. */
   electionElapsed = 0;
   heartbeatElapsed = 0;
-  /** Drawn anew with every change of role except into pre-candidate. */
+  /** Redrawn on every role change except to pre-candidate. */
   randomizedElectionTimeout = 0;
-  /** By the voter's place in the configuration. */
+  /** Indexed by the voter's position in the configuration. */
   progress: Progress[] = [];
   votes: (boolean | undefined)[] = [];
   reads: ReadQueue;
   /** Reads that came before the first commit of the leader's own term. */
   postponedReads: PendingRead[] = [];
   readStates: ReadState[] = [];
-  /** Messages that may leave before what they rest on is durable, and those that may not. */
+  /** Messages that may be sent before the state is durable, and those that must wait. */
   outbox: Message<Data>[] = [];
   outboxAfterPersist: Message<Data>[] = [];
-  /** What it tells itself once that is durable: its own vote, its own part of the log. */
+  /** Messages to this node, delivered once durable: its own vote and log acknowledgments. */
   toItself: Message<Data>[] = [];
   /** How often this node polled (pre-vote) and ran (vote), and became leader. */
   preVotesStarted = 0;
@@ -104,7 +104,7 @@ export class RaftState<Data> {
     return this.progress[this.placeOf(node)];
   }
 
-  /** Everything that belongs to a term starts anew. */
+  /** Resets all per-term state. */
   reset(term: number): void {
     if (this.term !== term) {
       this.term = term;

@@ -1,12 +1,12 @@
 /**
- * Consul: a session has a time to live of at least 10 s and may last up to twice as long, and does:
- * the leader's timer runs for two of them (agent/consul/session_ttl.go, SessionTTLMultiplier). So
- * Patroni registers half of its ttl. A new leader starts every timer anew.
+ * Consul. A session has a TTL of at least 10 s and lasts twice its TTL, because the leader's timer
+ * is doubled (agent/consul/session_ttl.go, SessionTTLMultiplier). Patroni therefore registers half
+ * of its ttl. A new leader restarts every timer.
  *
- * Kept: the sessions' timers, lock-delay, raft's times with their multiplier and their laws
- * (hashicorp/raft: runFollower, checkLeaderLease), reads answered by the leader. Left out: the
- * agent on each machine (requests go to the servers straight, which costs as much), sessions that
- * also end with a health check (Patroni registers none), gossip.
+ * Modelled: session timers, lock-delay, Raft timings with their multiplier and distributions
+ * (hashicorp/raft: runFollower, checkLeaderLease), reads served by the leader. Left out: the local
+ * Consul agent (requests go directly to the servers, at the same cost), sessions tied to health
+ * checks (Patroni registers none), gossip.
  */
 import { MILLISECOND, type Nanoseconds, type Random, SECOND } from '../../kernel/index.ts';
 import { readFacts } from '../../postgres/settings.ts';
@@ -20,12 +20,12 @@ import { buildMembers, byName, clientOptions, knownKeys } from './members.ts';
 import { CLIENT_UNUSED, type StoreKind } from './store.ts';
 
 export interface ConsulSettings {
-  /** Scales raft's times; 1 is what production is advised to use. */
+  /** Scales the Raft timings; 1 is recommended for production. */
   readonly raft_multiplier: number;
   /** How long a server holds a request while there is no leader. */
   readonly rpc_hold_timeout: Nanoseconds;
   readonly session_ttl_min: Nanoseconds;
-  /** Of the session, which Patroni registers with 1 ms; Consul's own default is 15 s. */
+  /** The session's lock delay. Patroni registers 1 ms; Consul's own default is 15 s. */
   readonly lock_delay: Nanoseconds;
 }
 
@@ -37,7 +37,7 @@ const TICKS = 10;
 /** session_endpoint.go: a day. */
 const MAX_TTL_SECONDS = 86_400;
 
-/** Of an agent's own file (agent/config/config.go), what says nothing of elections and sessions. */
+/** Consul agent settings (agent/config/config.go) that do not affect elections or sessions. */
 const AGENT_UNUSED = [
   ...['server', 'bootstrap', 'bootstrap_expect', 'datacenter', 'primary_datacenter', 'node_name'],
   ...['node_id', 'node_meta', 'data_dir', 'domain', 'bind_addr', 'client_addr', 'advertise_addr'],
@@ -90,8 +90,8 @@ lock_delay|real|0.001|s|0|60
       connect: (user) => {
         const { name, group } = user;
         // consul.py:set_read_timeout
-        const patience = Math.round(patroni.retry_timeout / 3);
-        const client = new RetryingClient(clientOptions(ground, nodes, user), patience);
+        const timeout = Math.round(patroni.retry_timeout / 3);
+        const client = new RetryingClient(clientOptions(ground, nodes, user), timeout);
         const session = new LoopSession(client, ttl, initial.leases.get(name)!, true);
         const keys = knownKeys(ground, initial);
         const reader = new KeyReader({ client, group, keys, name, byNode: false });
@@ -122,9 +122,9 @@ export function consulConfig(settings: ConsulSettings): EtcdConfig {
 }
 
 /**
- * A follower looks for a sign of its leader at intervals of one to two time-outs, and runs at the
- * first look after one time-out of silence. What passes between is what is left of an interval at a
- * moment taken at random: an interval, long ones more often, and of it any share.
+ * A follower checks for leader contact at intervals of one to two timeouts, and starts an election
+ * at the first check after one timeout of silence. This draws the extra wait as the residual time
+ * of that interval: a length-biased interval, then a uniform fraction of it.
  */
 function residualTicks(random: Random): number {
   for (;;) {

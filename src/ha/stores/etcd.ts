@@ -1,4 +1,4 @@
-/** etcd: leases that agents keep alive in each loop, and a watch that keeps their copy. */
+/** etcd as the DCS: agents renew a lease in their loop, and a watch keeps their cache current. */
 import { type Nanoseconds, SECOND } from '../../kernel/index.ts';
 import { readFacts } from '../../postgres/settings.ts';
 import { etcdConfig } from '../etcd/index.ts';
@@ -18,7 +18,7 @@ import { CLIENT_UNUSED, type StoreGround, type StoreKind, type StoreObjection } 
 export interface EtcdSettings {
   readonly 'heartbeat-interval': Nanoseconds;
   readonly 'election-timeout': Nanoseconds;
-  /** Null: as the version has it, on since 3.5. */
+  /** Null uses the version's default: on since 3.5. */
   readonly 'pre-vote': boolean | null;
   readonly 'initial-election-tick-advance': boolean;
 }
@@ -97,7 +97,7 @@ export function etcdObjection(settings: EtcdSettings): StoreObjection | null {
   return { about: ['election-timeout', 'heartbeat-interval'], why, runs: false };
 }
 
-/** What members run with under these flags. */
+/** The member configuration for these flags. */
 export function configOf({ settings, version }: StoreGround<EtcdSettings>) {
   const { 'pre-vote': preVote } = settings;
   return etcdConfig({

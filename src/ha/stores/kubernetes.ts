@@ -1,10 +1,10 @@
 /**
- * Kubernetes: an API server on each control plane, before the etcd member beside it. It has no time
- * to live; whoever wants the leader key measures with a clock of its own
- * (`patroni/dcs/kubernetes.ts`). The settings are the flags of its etcd.
+ * Kubernetes as the DCS: an API server on each control plane node, in front of the local etcd
+ * member. Keys have no TTL; each agent detects expiry with its own clock
+ * (`patroni/dcs/kubernetes.ts`). The settings are the flags of the underlying etcd.
  *
- * Left out: the API server as a process of its own, which fails alone and takes some milliseconds;
- * its priorities and limits; how pods are placed and probed.
+ * Left out: the API server as a separate process, which can fail independently and adds a few
+ * milliseconds; its priorities and limits; pod scheduling and probes.
  */
 import { initialState } from '../patroni/bootstrap.ts';
 import { EtcdCache } from '../patroni/dcs/etcd-cache.ts';
@@ -34,7 +34,7 @@ export const kubernetes: StoreKind<EtcdSettings> = {
     const status = JSON.stringify(ground.cluster.status);
     const record: LeaderRecord = { leader, renewTime: 0, status };
     const initial = initialState(ground.cluster, null, JSON.stringify(record));
-    const config = configOf({ ...ground, version: '3.5' }); // that of kubeadm
+    const config = configOf({ ...ground, version: '3.5' }); // kubeadm's etcd version
     const nodes = buildMembers(ground, config, initial, { store: 'kubernetes', holderOf });
     return {
       members: byName(nodes),

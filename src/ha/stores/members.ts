@@ -1,4 +1,4 @@
-/** The members of a replicated store, in service: they know the cluster, and one of them leads. */
+/** Builds the members of a replicated DCS that is already in service. */
 import type { EtcdConfig } from '../etcd/index.ts';
 import type { InitialState } from '../patroni/bootstrap.ts';
 import type { ClientOptions } from '../patroni/dcs/client.ts';
@@ -7,13 +7,13 @@ import { LeaderKeyObserver, type NodeOptions, StoreNode } from './node.ts';
 import type { StoreGround, StoreUser } from './store.ts';
 
 export interface MemberRules extends Pick<NodeOptions, 'needsLeader' | 'missesLeader'> {
-  /** The name of the store, by which its random streams are known. */
+  /** The DCS name, used to name its random streams. */
   readonly store: string;
-  /** Who is named by the leader key's value; the value itself, if not given. */
+  /** Extracts the holder's name from the leader key's value; the identity by default. */
   readonly holderOf?: (value: string) => string;
 }
 
-/** The members, of which a drawn one leads from the first milliseconds on. */
+/** Starts the members. A random one becomes leader within the first milliseconds. */
 export function buildMembers(
   ground: StoreGround<unknown>,
   config: EtcdConfig,
@@ -41,7 +41,7 @@ export function byName(nodes: readonly StoreNode[]): ReadonlyMap<string, StoreNo
   return new Map(nodes.map((node) => [node.name, node]));
 }
 
-/** What an agent's client is made of. */
+/** The options for an agent's DCS client. */
 export function clientOptions(
   { network, patroni: settings }: StoreGround<unknown>,
   servers: readonly StoreNode[],
@@ -50,7 +50,7 @@ export function clientOptions(
   return { network, host, python, servers, settings, random };
 }
 
-/** What an agent knows of the cluster when the run begins. */
+/** An agent's key cache at the start of the run. */
 export function knownKeys({ cluster }: StoreGround<unknown>, { keys }: InitialState): KeyCache {
   const cache = new KeyCache(cluster.members.map(({ name }) => name));
   cache.replace(keys);

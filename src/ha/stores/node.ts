@@ -1,11 +1,10 @@
 /**
- * A member of a replicated store on a host: the processes of `etcd/member.ts` with the network and
- * the disk under them, and the port on which clients call it and watch. Consul's and ZooKeeper's
- * servers are members with other rules (`consul.ts`, `zookeeper.ts`).
+ * A DCS member on a host: the processes of `etcd/member.ts`, connected to the network and disk,
+ * plus the client port for requests and watches. Consul and ZooKeeper servers are members with
+ * different rules (`consul.ts`, `zookeeper.ts`).
  *
- * Kept: what members and clients send crosses the network of their hosts; fsyncs go to the host's
- * disk, shared with whatever else lives there. A message between members that meets a closed path
- * is lost, as rafthttp drops what it cannot send.
+ * All messages cross the simulated network, and fsyncs share the host's disk with other workloads.
+ * A peer message on a closed path is lost, because rafthttp drops what it cannot send.
  */
 import type { Host } from '../../hardware/host.ts';
 import type { Network } from '../../hardware/network.ts';
@@ -35,17 +34,17 @@ import { NONE, type NodeId, type Persisted } from '../raft/index.ts';
 
 const MESSAGE_BYTES = 250;
 
-/** Processor time of a request, and what a write takes beyond that: measured with etcd 3.4. */
+/** CPU time per request, and the extra time for a write. Measured with etcd 3.4. */
 const REQUEST_WORK = 1100 * MICROSECOND;
 const WRITE_WORK = 700 * MICROSECOND;
 
-/** Something that clients of a store call and watch. */
+/** A server that accepts DCS requests and watches. */
 export interface StoreServer extends Service<Request, Response> {
   /** Where a client connects to watch; its events come through the connection. */
   watchListener(request: Watch): Listener<Response> | undefined;
 }
 
-/** Sees who holds the leader key, whichever member applies a change first. */
+/** Reports changes of the leader key as soon as any member applies them. */
 export class LeaderKeyObserver {
   private revision = 0;
   private readonly events: HaEvents;
@@ -68,18 +67,18 @@ export class LeaderKeyObserver {
 export interface NodeOptions {
   readonly name: string;
   readonly host: Host;
-  /** Which of the members it is, and who they all are. */
+  /** This member's ID, and the IDs of all members. */
   readonly id: NodeId;
   readonly members: readonly NodeId[];
   readonly config: EtcdConfig;
-  /** What its disk holds when the run begins. */
+  /** The disk content at the start of the run. */
   readonly initial: Persisted<Command>;
   readonly leaderKey: LeaderKeyObserver;
   /** The name of its random stream. */
   readonly stream: string;
-  /** Without a leader it takes no clients, and ends the connections that it has. */
+  /** If true, a member without a leader rejects clients and closes existing connections. */
   readonly needsLeader?: boolean;
-  /** A leader whose process ends is missed at once, since its connections end; else in silence. */
+  /** If true, a leader crash is detected immediately by its closed connections, not by timeout. */
   readonly missesLeader?: boolean;
 }
 
@@ -117,7 +116,7 @@ export class StoreNode implements StoreServer {
     host.onPowerOn(() => this.start());
   }
 
-  /** The members know each other from now on, in the order of their ids. */
+  /** Gives the member its peers, in ID order. */
   connect(nodes: readonly StoreNode[]): void {
     this.peers = nodes;
   }
@@ -133,7 +132,7 @@ export class StoreNode implements StoreServer {
     this.member.submit(ref, { type: 'watch', key: LEADER });
   }
 
-  /** The process is gone; its kernel closes its connections. */
+  /** Kills the process. The kernel closes its connections. */
   crash(): void {
     const led = this.member.isUp && this.member.leader === this.member.id;
     this.group.kill();
@@ -201,7 +200,7 @@ export class StoreNode implements StoreServer {
     else this.member.unreachable(to);
   }
 
-  /** The connection to the leader has ended: its place is free. */
+  /** Tells this member that its connection to the leader has closed. */
   private miss(leader: StoreNode): void {
     const path = this.network.path(leader.host, this.host);
     if (path.open && this.member.isUp) this.member.miss(this.network.sim.now + path.draw());

@@ -1,4 +1,4 @@
-/** What a store for agents is, whichever it is: `catalog.ts` lists them. */
+/** The interfaces common to all DCS types, which `catalog.ts` lists. */
 import type { Host } from '../../hardware/host.ts';
 import type { Network } from '../../hardware/network.ts';
 import type { Nanoseconds, ProcessGroup, Random } from '../../kernel/index.ts';
@@ -10,7 +10,7 @@ import type { Interpreter } from '../patroni/interpreter.ts';
 import type { Behaviour } from '../patroni/versions.ts';
 import type { PatroniSettings } from '../patroni-settings.ts';
 
-/** One process of a store, which a fault can strike. */
+/** One DCS process, which a fault can target. */
 export interface StoreMember {
   readonly host: Host;
   readonly group: ProcessGroup;
@@ -18,7 +18,7 @@ export interface StoreMember {
   crash(): void;
 }
 
-/** Who connects to a store, and from where. */
+/** An agent that connects to the DCS. */
 export interface StoreUser {
   readonly name: string;
   readonly host: Host;
@@ -27,7 +27,7 @@ export interface StoreUser {
   readonly random: Random;
 }
 
-/** A store in service, which knows the cluster. */
+/** A running DCS that holds the cluster's keys. */
 export interface Store {
   readonly members: ReadonlyMap<string, StoreMember>;
   connect(user: StoreUser): Dcs;
@@ -39,48 +39,48 @@ export interface MemberPlace {
   readonly host: Host;
 }
 
-/** What a store is built from. */
+/** The inputs for building a DCS. */
 export interface StoreGround<Settings> {
   readonly network: Network;
   readonly events: HaEvents;
   readonly members: readonly MemberPlace[];
   readonly version: string;
   readonly settings: Settings;
-  /** The agents' own, of which a store takes times. */
+  /** The agents' settings, from which the DCS takes its timings. */
   readonly patroni: PatroniSettings;
-  /** What their release does. */
+  /** The behavior of the agents' Patroni version. */
   readonly behaviour: Behaviour;
   readonly cluster: InitialCluster;
   /** The index of the server that has a name, or -1. */
   readonly indexOf: (server: string) => number;
 }
 
-/** A kind of store: what the language takes under its name, and how it is built. */
+/** A DCS type: the scenario settings that it accepts, and how to build it. */
 export interface StoreKind<Settings> {
   readonly title: string;
   readonly facts: readonly SettingFact[];
-  /** Settings of the real thing that a simulation has no use for; known, and left out. */
+  /** Settings of the real tool that are accepted but not modelled. */
   readonly unused: readonly string[];
-  /** A section within the tool's own file, with the names of `facts` that stand there. */
+  /** A section of the tool's configuration file, and the names of the `facts` inside it. */
   readonly nested?: { readonly name: 'performance'; readonly facts: readonly string[] };
   readonly version: string;
-  /** Why it would not start, or not take the agents' ttl (null: there are none) as given. */
+  /** Why the DCS would not start or would change the agents' `ttl` (null without agents). */
   objection(settings: Settings, ttl: Nanoseconds | null): StoreObjection | null;
-  /** How long its members may take to miss a leader and to run for its place. */
+  /** The longest time to detect a lost leader and start an election. */
   longestElection(settings: Settings): Nanoseconds;
   build(ground: StoreGround<Settings>): Store;
 }
 
-/** How `patroni.yml` tells the agents where their store is: here `members` are placed. */
+/** DCS connection settings in `patroni.yml`. They are unused, because scenarios give `members`. */
 export const CLIENT_UNUSED: readonly string[] = [
   ...['host', 'hosts', 'port', 'url', 'protocol', 'scheme', 'proxy', 'use_proxies'],
   ...['srv', 'srv_suffix', 'username', 'password', 'cacert', 'cert', 'key', 'verify'],
 ];
 
 export interface StoreObjection {
-  /** The settings that it is about, the likeliest first. */
+  /** The settings involved, most likely cause first. */
   readonly about: readonly string[];
   readonly why: string;
-  /** It runs all the same, in its own way. */
+  /** True if the DCS still runs, with an adjusted value. */
   readonly runs: boolean;
 }

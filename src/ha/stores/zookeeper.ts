@@ -1,14 +1,14 @@
 /**
- * ZooKeeper: a session lasts between 2 and 20 ticks, as negotiated, and ends with the bucket of a
- * tick's length into which its end falls (SessionTrackerImpl, ExpiryQueue). kazoo's thread keeps it
- * alive, not the agent's loop: an agent whose loop hangs keeps its key.
+ * ZooKeeper. A session timeout is negotiated between 2 and 20 ticks, and expiry is rounded up to
+ * the end of a one-tick bucket (SessionTrackerImpl, ExpiryQueue). kazoo's thread keeps the session
+ * alive, so an agent whose HA loop hangs keeps its key.
  *
- * Kept: sessions; servers without a leader take no clients; reads answered by the server at hand,
- * one a node; how long it takes to miss a leader: at once if its connections end, syncLimit ticks
- * in silence (Learner, Leader), and that the server with the most and, among equals, the highest
- * number follows it, finalizeWait later (FastLeaderElection). Left out: zab itself. Its proposals
- * and acknowledgements are raft's here, which take as long; the new leader's synchronisation of its
- * followers is one round.
+ * Modelled: sessions; servers without a leader reject clients; reads are served locally, one per
+ * znode; a lost leader is detected immediately if its connections close, or else after syncLimit
+ * ticks (Learner, Leader); the most up-to-date server, then the one with the highest ID, takes over
+ * after finalizeWait (FastLeaderElection). Left out: Zab itself. Raft's proposals and
+ * acknowledgments, which take as long, stand in for it, and a new leader synchronizes its followers
+ * in one round.
  */
 import { MILLISECOND, type Nanoseconds, SECOND } from '../../kernel/index.ts';
 import { readFacts } from '../../postgres/settings.ts';
@@ -25,14 +25,14 @@ export interface ZookeeperSettings {
   readonly tickTime: Nanoseconds;
   readonly initLimit: number;
   readonly syncLimit: number;
-  /** Null: 2 and 20 ticks. */
+  /** Null means the defaults of 2 and 20 ticks. */
   readonly minSessionTimeout: Nanoseconds | null;
   readonly maxSessionTimeout: Nanoseconds | null;
 }
 
 /** FastLeaderElection.finalizeWait. */
 const FINALIZE_WAIT = 200 * MILLISECOND;
-/** Raft's clock, fine enough to tell elections apart. */
+/** The Raft tick, fine enough to keep the members' election timeouts distinct. */
 const TICK = 100 * MILLISECOND;
 
 export const zookeeper: StoreKind<ZookeeperSettings> = {
@@ -76,8 +76,8 @@ maxSessionTimeout|integer||ms|1|
       members: byName(nodes),
       connect: (user) => {
         const { name, group } = user;
-        const patience = readTimeout(patroni.loop_wait);
-        const client = new RetryingClient(clientOptions(ground, nodes, user), patience);
+        const timeout = readTimeout(patroni.loop_wait);
+        const client = new RetryingClient(clientOptions(ground, nodes, user), timeout);
         const session = new PingedSession(client, patroni.ttl, initial.leases.get(name)!, group);
         const keys = knownKeys(ground, initial);
         const reader = new KeyReader({ client, group, keys, name, byNode: true });

@@ -36,18 +36,18 @@ describe('when the control plane fails over', () => {
   });
 });
 
-describe('who takes over', () => {
+describe('the failover target', () => {
   const candidate = (name: string, rest: Partial<Candidate> = {}): Candidate => {
     return { name, receivedLsn: 0, tier: 1, memoryBytes: 8, ...rest };
   };
 
-  it('in a cluster who has received most, since a commit waits for one reader only', () => {
+  it('in a Multi-AZ cluster has the most WAL, since commits wait for one reader', () => {
     const readers = [candidate('a', { receivedLsn: 9 }), candidate('b', { receivedLsn: 10 })];
     expect(mostRecent(readers)).toBe('b');
     expect(mostRecent([])).toBeNull();
   });
 
-  it('in Aurora the lowest tier, then the largest, then anybody', () => {
+  it('in Aurora has the lowest tier, then the largest size', () => {
     const readers = [candidate('a'), candidate('b', { tier: 0 }), candidate('c', { tier: 0 })];
     expect(byTier(readers)).toBe('b');
     expect(byTier([...readers, candidate('d', { tier: 0, memoryBytes: 16 })])).toBe('d');

@@ -69,7 +69,7 @@ describe('what the operator does', () => {
     expect(decided(text, { failoverDelay: 5 * S, failingFor: 5 * S })).toBe('fail over to pg2');
   });
 
-  it('promotes nobody who may lack a commit', () => {
+  it('promotes no instance that may lack a commit', () => {
     const quorum = { standbys: ['pg2', 'pg3'], number: 1 };
     expect(decided('pg1 unready -, pg2 9, pg3 8', { quorum })).toBe('fail over to pg2');
     expect(decided('pg1 unready -, pg2 9, pg3 unready -', { quorum })).toBe('nothing');
@@ -128,7 +128,7 @@ describe('synchronous_standby_names', () => {
   ]);
   const settings = { method: 'any', number: 2, failoverQuorum: true } as const;
 
-  it('names everybody if durability is required, and who is there if it is preferred', () => {
+  it('lists all instances if durability is required, and ready ones if preferred', () => {
     const required = standbyNames({ ...settings, dataDurability: 'required' }, 'pg1', state);
     expect(required.setting).toBe('ANY 2 ("pg3", "pg2")');
     expect(required.quorum).toEqual({ standbys: ['pg3', 'pg2'], number: 2 });

@@ -20,18 +20,18 @@ const namesOf = (slots: ReplicationSlots) => [...slots].map(({ name }) => name);
 
 /** internal/management/controller/slots: reconciler_test.go, runner_test.go. */
 describe("CloudNativePG's slots for its own instances", () => {
-  it('have the names of the instances, in what a slot may be called', () => {
+  it('are named after the instances, using valid slot characters', () => {
     expect(slotNameOf(PREFIX, 'Cluster-Example--2')).toBe('_cnpg_cluster_example_2');
   });
 
-  it('are made by the primary for all others, which leaves those of users alone', () => {
+  it('are created by the primary for all other instances, leaving user slots alone', () => {
     const slots = slotsWith(['_cnpg_pg1', '_cnpg_pg2', 'mine']);
     keepSlots(slots, PREFIX, ['pg2', 'pg3']);
     expect(namesOf(slots)).toEqual(['_cnpg_pg2', 'mine', '_cnpg_pg3']);
     expect(positionsOf(slots).map(({ restartLsn }) => restartLsn)).toEqual([0, 0, 0]);
   });
 
-  it('are copied by a standby but for its own, and moved no further than it has replayed', () => {
+  it('are copied by a standby, except its own, and advanced up to its replay LSN', () => {
     const slots = slotsWith(['_cnpg_pg2', 'gone']);
     const start = slots.find('gone')!.restartLsn;
     const position = (name: string, restartLsn: number) => ({ name, restartLsn });

@@ -25,7 +25,7 @@ test('pre-vote is on by default since 3.5', () => {
   expect(etcdConfig({ version: '3.5.0' }).preVote).toBe(true);
 });
 
-test('the look for leadership before a renewal depends on the version', () => {
+test('the leadership check before a renewal depends on the version', () => {
   const checks = ['3.4.30', '3.4.31', '3.4.33', '3.4.34', '3.5.12', '3.5.13', '3.5.15', '3.5.16'];
   expect(checks.map((version) => etcdConfig({ version }).leadershipCheck)).toEqual([
     'never',
@@ -53,7 +53,7 @@ test('a lease is granted once', () => {
   expect(lessor.grant(2, 9_000_000_001, 0)).toBe('lease-ttl-too-large');
 });
 
-test('a renewal starts the full time to live anew', () => {
+test('a renewal restarts the full TTL', () => {
   const lessor = primary();
   lessor.grant(1, 10, 0);
   expect(lessor.renew(1, 4 * SECOND)).toBe(10);
@@ -95,7 +95,7 @@ test('a scan finds at most 500 leases, the longest overdue first, the rest the n
   expect(lessor.findExpired(21 * SECOND)).toHaveLength(200);
 });
 
-test('a revocation that does not come about is asked for again after the request timeout', () => {
+test('a failed revocation is retried after the request timeout', () => {
   const lessor = primary();
   lessor.grant(1, 10, 0);
   expect(lessor.findExpired(10 * SECOND)).toEqual([1]);

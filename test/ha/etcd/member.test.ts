@@ -176,7 +176,7 @@ describe('requests', () => {
     }
   });
 
-  test('a lease without a number gets one of its own', () => {
+  test('a lease without an ID gets a unique one', () => {
     const cluster = open(1);
     const ids = cluster.members.flatMap(({ id }) =>
       [1, 2].map(() => {
@@ -288,7 +288,7 @@ describe('leaders that are cut off or stuck', () => {
     return response?.type === 'range' && response.keyValues.length === 0;
   }
 
-  test('before 3.5.13 a leader stuck in its disk revokes leases that its successor renewed', () => {
+  test('before 3.5.13 a leader stalled on disk revokes leases that its successor renewed', () => {
     expect(revokedByStuckLeader('3.5.12')).toBe(true);
     expect(revokedByStuckLeader('3.4.30')).toBe(true);
   });
@@ -359,7 +359,7 @@ describe('crashes', () => {
     expect(answer.response).toMatchObject({ keyValues: [{ value: '1' }] });
   });
 
-  test('a member that dies takes nobody with it who has the number of a process that ended', () => {
+  test('a crashing member does not kill a process that reuses a process ID', () => {
     const cluster = open(1);
     const { sim } = cluster;
     const others = [0, 1, 2, 3].map(() => sim.spawn(waiting()));
@@ -370,7 +370,7 @@ describe('crashes', () => {
     expect(others.map((process) => sim.isAlive(process))).toEqual([true, true, true, true]);
   });
 
-  test('a member alone leads within its first tick or so', () => {
+  test('a single member becomes leader within about one tick', () => {
     const cluster = new EtcdCluster({ seed: 1, members: 1, delay: () => 0, fsync: () => 1000 });
     cluster.run(1.1 * SECOND);
     expect(cluster.leader).toBe(1);

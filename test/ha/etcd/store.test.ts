@@ -44,7 +44,7 @@ describe('revisions', () => {
     expect(store.revision).toBe(2);
   });
 
-  test('version counts puts since the creation; deletion and creation start anew', () => {
+  test('version counts puts since creation, and restarts when a key is recreated', () => {
     const { store } = open();
     store.apply(put('a', '1'));
     store.apply(put('a', '2'));

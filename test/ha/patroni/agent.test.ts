@@ -25,21 +25,24 @@ describe('an agent among real processes', () => {
   });
 
   // That it has no checkpoint of its own yet, though nothing else has changed: 3.0.2 always does.
-  test('who has won the race writes its member key before it promotes', () => {
+  test('the race winner writes its member key before it promotes', () => {
     const faults = '{at: 5s, power_off: pg1}';
     const { metrics } = run({ faults, duration: '45s', rate: '0.01/s' });
     expect(metrics['failover.promotion.mean'], 'and the new timeline').toBeGreaterThan(0.08);
   });
 
   // Each life of the agent begins with a member of etcd drawn at random: some with the dead one.
-  test.each([1, 2, 3, 4, 5, 6])('a new life builds its cache elsewhere (seed %i)', (seed) => {
-    const faults = '{at: 5s, power_off: eb}, {at: 20s, crash: pg1.patroni, for: 1s}';
-    const { metrics, events } = run({ faults, duration: '60s', seed });
-    expect(events.filter(({ text }) => text.includes('cannot be reached'))).toEqual([]);
-    expect(metrics['outage.write']).toBeLessThan(1);
-  });
+  test.each([1, 2, 3, 4, 5, 6])(
+    'a restarted agent builds its cache from another member (seed %i)',
+    (seed) => {
+      const faults = '{at: 5s, power_off: eb}, {at: 20s, crash: pg1.patroni, for: 1s}';
+      const { metrics, events } = run({ faults, duration: '60s', seed });
+      expect(events.filter(({ text }) => text.includes('cannot be reached'))).toEqual([]);
+      expect(metrics['outage.write']).toBeLessThan(1);
+    },
+  );
 
-  test('where nothing happens there is no story: all follow whom they should', () => {
+  test('a steady cluster logs nothing, and every standby follows its upstream', () => {
     const standbys = ['', 'tags: {replicatefrom: pg2}', 'tags: {nostream: true}'];
     const { events, metrics } = run({ standbys, duration: '35s' });
     expect(events).toEqual([]);
@@ -70,7 +73,7 @@ describe('an agent among real processes', () => {
   });
 
   // Without it nobody takes the place of a standby that streams, however slowly.
-  test('maximum_lag_on_syncnode: commits wait no more for a standby that is too slow', () => {
+  test('maximum_lag_on_syncnode: commits stop waiting for a slow standby', () => {
     const result = run({
       standbys: ['', ''],
       faults: '{at: 5s, slow_network: {from: pg1, to: pg2, bandwidth: 0.2Mbit}}',
@@ -82,7 +85,7 @@ describe('an agent among real processes', () => {
     expect(saidAt(result, 'confirmed as synchronous: pg3')).toBeLessThan(5 + 10 + 10);
   });
 
-  test('a stopped Postgres stops its agent: the key runs out, another is promoted', () => {
+  test('a frozen Postgres blocks its agent: the key expires and a standby is promoted', () => {
     const { metrics, events } = run({ faults: '{at: 20s, pause: pg1, for: 45s}', duration: '90s' });
     expect(metrics['failover.count']).toBe(1);
     const promoted = events.find(({ text }) => text.startsWith('pg2: won the leader race'))!;
@@ -90,21 +93,21 @@ describe('an agent among real processes', () => {
     expect(promoted.t).toBeLessThan(20 + 30 + 5);
   });
 
-  test('a shorter stop than what is left of the lease changes no leader', () => {
+  test('a freeze shorter than the remaining lease does not change the leader', () => {
     const { metrics } = run({ faults: '{at: 20s, pause: pg1, for: 10s}', duration: '60s' });
     expect(metrics['failover.count']).toBe(0);
     expect(metrics['outage.write']).toBeGreaterThan(9.5);
     expect(metrics['split_brain.duration']).toBe(0);
   });
 
-  test('an agent that was killed on a machine that is off starts when that boots', () => {
+  test('an agent killed on a powered-off host starts at boot', () => {
     const faults = '{at: 10s, crash: pg1.patroni, for: 5s}, {at: 12s, power_off: pg1, for: 20s}';
     const { metrics, events } = run({ faults, duration: '90s' });
     expect(events.some(({ text }) => text.includes('regains power'))).toBe(true);
     expect(metrics['commits.acknowledged']).toBeGreaterThan(500);
   });
 
-  test('with all machines off nobody hears of a switchover', () => {
+  test('a switchover request does nothing while all hosts are off', () => {
     const faults = '{at: 10s, power_off: [pg1, pg2], for: 10s}, {at: 15s, switchover: pg2}';
     expect(run({ faults, duration: '60s' }).metrics['switchover.count']).toBe(0);
   });

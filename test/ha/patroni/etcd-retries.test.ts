@@ -48,7 +48,7 @@ function giveUpAfter(
   }
 }
 
-describe('time-outs per node (dcs/etcd.py:_calculate_timeouts)', () => {
+describe('timeouts per node (dcs/etcd.py:_calculate_timeouts)', () => {
   const rows = [
     [1, 10, 1, 10 / 3, 2],
     [2, 10, 2, 2.5, 1],
@@ -94,7 +94,7 @@ describe('the order of attempts', () => {
     expect(nodes.slice(0, 6)).toEqual([1, 0, 2, 1, 0, 2]);
   });
 
-  test('the list is asked for in an order of its own', () => {
+  test('the member list is requested in a separate order', () => {
     const { nodes } = giveUpAfter(startRequest([1, 0, 2], [2, 1, 0], 0, TEN), refused);
     expect(nodes.slice(0, 6)).toEqual([1, 0, 2, 2, 1, 0]);
   });
@@ -129,7 +129,7 @@ describe('the order of attempts', () => {
     expect(sleeps).toBe(2);
   });
 
-  test('a single node: three attempts for the connection, one if it stood', () => {
+  test('a single node: three attempts to connect, one if the connection succeeded', () => {
     const { nodes } = giveUpAfter(begin(1, 0, 0, TEN), refused);
     expect(nodes.slice(0, 3)).toEqual([0, 0, 0]);
     const silent = giveUpAfter(begin(1, 0, 0, TEN), () => ({

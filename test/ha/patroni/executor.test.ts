@@ -3,7 +3,7 @@ import { ExecutorLock } from '../../../src/ha/patroni/lock.ts';
 import { type Process, SECOND, Simulation } from '../../../src/kernel/index.ts';
 
 // threading.RLock between cycles that follow each other at once (async_executor.py:run).
-test('who waits for the end of a cycle goes before the next one, which waits for it', () => {
+test('a thread waiting for the lock runs before the next cycle', () => {
   const sim = new Simulation();
   const lock = new ExecutorLock(sim);
   const story: string[] = [];

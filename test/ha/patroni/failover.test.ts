@@ -6,7 +6,7 @@ import { answer, answers, cluster, input, primary, progress, settings } from './
 
 const leading = { postgres: primary(), progress: progress({ renewal: 'renewed' }) };
 
-describe('who can take over from a leader (ha.py:is_failover_possible)', () => {
+describe('failover candidates (ha.py:is_failover_possible)', () => {
   const possible = (
     list: Parameters<typeof answers>[0],
     view = cluster('b'),
@@ -16,13 +16,13 @@ describe('who can take over from a leader (ha.py:is_failover_possible)', () => {
     return isFailoverPossible(given, view, answers(list), false, shutdownLsn).possible;
   };
 
-  test('somebody who is not too far behind; after the shutdown, who has all of it', () => {
+  test('must be within the lag limit, or have all WAL after the shutdown', () => {
     expect(possible({ a: answer(999), c: 'unreachable' })).toBe(true);
     expect(possible({ a: answer(999), c: 'unreachable' }, cluster('b'), 1000)).toBe(false);
     expect(possible({ a: answer(1000), c: 'unreachable' }, cluster('b'), 1000)).toBe(true);
   });
 
-  test('somebody on the last timeline, which has to be known', () => {
+  test('must be known to be on the latest timeline', () => {
     const second = cluster('b', { history: [{ timeline: 1, switchpoint: 500 }] });
     const on = (timeline: number | null) =>
       isFailoverPossible(
@@ -33,7 +33,7 @@ describe('who can take over from a leader (ha.py:is_failover_possible)', () => {
     expect([on(2), on(1), on(null)]).toEqual([true, false, false]);
   });
 
-  test('in quorum mode more of them than the quorum, unless one is named', () => {
+  test('must outnumber the quorum in quorum mode, unless one is named', () => {
     const sync = { leader: 'b', standbys: ['a', 'c'], quorum: 1 };
     const failover = { leader: 'b', candidate: 'c' };
     const both = { a: answer(1000), c: answer(1000) };
@@ -55,7 +55,7 @@ test.each([
   expect(decide(input({ ...leading, cluster: cluster('b', { failover }) })).kind).toBe(kind);
 });
 
-test('crash recovery has primary_start_timeout before somebody else is looked for', () => {
+test('crash recovery gets primary_start_timeout before a failover is considered', () => {
   const acting = { ...leading, cluster: cluster('b'), asyncAction: 'crash recovery' } as const;
   const after = (seconds: number) => decide(input({ ...acting, now: seconds * SECOND })).kind;
   expect([after(299), after(300)]).toEqual(['nothing', 'ask']);

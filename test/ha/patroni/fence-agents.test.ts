@@ -7,7 +7,7 @@ const fenced = (sections: string, more = '') =>
   run({ faults: faults + more, duration: '140s', sections });
 
 describe('STONITH', () => {
-  test('the winner promotes once the machine of the old leader is off', () => {
+  test('the winner promotes once the old leader’s host is off', () => {
     const result = fenced('fencing: stonith');
     expect(result.metrics['split_brain.duration']).toBe(0);
     expect(result.metrics['fencing.resets']).toBe(1);
@@ -19,21 +19,21 @@ describe('STONITH', () => {
     expect(result.metrics['failover.promotion.max']).toBeGreaterThan(2 * 2 + 3 * 0.2);
   });
 
-  test('a controller that never answers: nobody promotes, and the old primary goes on', () => {
+  test('an unresponsive controller prevents promotion, and the old primary continues', () => {
     const result = fenced('fencing: stonith\nstonith: {failure: 100%}');
     expect(result.metrics['split_brain.duration']).toBe(0);
     expect(result.metrics['promotions.count']).toBe(0);
     expect(result.metrics['servers.pg2.patroni.refused.pre_promote']).toBeGreaterThan(0);
   });
 
-  test('the map names the wrong machine: that one is reset, and both write', () => {
+  test('a wrong map resets the wrong host, and both primaries accept writes', () => {
     const sections = 'fencing: stonith\nstonith: {pcmk_host_map: {pg1: pg3}}';
     const result = run({ faults, duration: '140s', standbys: ['', ''], sections });
     expect(saidAt(result, 'power-cycles pg3')).not.toBeNull();
     expect(result.metrics['split_brain.commits']).toBeGreaterThan(0);
   });
 
-  test('a controller without power of its own cannot say that its machine is off', () => {
+  test('a controller on shared power cannot confirm that its host is off', () => {
     const dark = (power: string) =>
       run({
         faults: '{at: 20s, power_off: pg1, for: 100s}',
@@ -44,7 +44,7 @@ describe('STONITH', () => {
   });
 });
 
-describe('the storage', () => {
+describe('storage fencing', () => {
   test('without its volume the old primary panics at its next flush', () => {
     const result = fenced('fencing: storage');
     expect(result.metrics['fencing.detached']).toBe(1);
@@ -58,12 +58,12 @@ describe('failsafe_mode', () => {
   const lost = (patroni: string, more = '') =>
     run({ standbys: ['', ''], faults: dead + more, duration: '110s', patroni }).metrics;
 
-  test('without the store the primary goes on while every member accepts it', () => {
+  test('without the DCS the primary continues while every member accepts it', () => {
     expect(lost('failsafe_mode: on')['outage.write']).toBeLessThan(1);
     expect(lost('failsafe_mode: off')['outage.write']).toBeGreaterThan(40);
   });
 
-  test('one member that is away is enough to end it', () => {
+  test('one unreachable member causes a demotion', () => {
     const metrics = lost('failsafe_mode: on', ', {at: 15s, power_off: pg3, for: 80s}');
     expect(metrics['outage.write']).toBeGreaterThan(40);
   });

@@ -21,7 +21,7 @@ const renewed = progress({ renewal: 'renewed' });
 const refused = progress({ renewal: 'refused' });
 const holder = { cluster: cluster('b'), postgres: primary() };
 
-describe('10.2, the order of the loop', () => {
+describe('the order of the loop', () => {
   test('1: an unreachable DCS decides before anything else', () => {
     const decision = decide(
       input({ cluster: 'unreachable', postgres: primary(), asyncAction: 'restart' }),
@@ -44,7 +44,7 @@ describe('10.2, the order of the loop', () => {
     expect(decide(signalled).kind).toBe('nothing');
   });
 
-  test('3: a starting holder watches its time limit, a starting standby goes on', () => {
+  test('3: a starting leader checks its timeout; a starting standby continues', () => {
     const postgres = primary({ state: 'starting', stateSince: 0 });
     const at = (seconds: number) =>
       decide(
@@ -60,7 +60,7 @@ describe('10.2, the order of the loop', () => {
     expect(effect(decide(follower))).toEqual({ kind: 'follow', leader: 'a' });
   });
 
-  test('4: an empty data directory is copied from the leader; a leader gives the key away', () => {
+  test('4: an empty data directory is cloned from the leader; a leader releases the key', () => {
     const postgres = standby({ state: 'stopped', dataDirectory: 'empty' });
     expect(effect(decide(input({ cluster: cluster('a'), postgres })))).toEqual({
       kind: 'reinitialize',
@@ -94,7 +94,7 @@ describe('10.2, the order of the loop', () => {
   });
 
   // dcs/__init__.py:get_clone_member
-  test('the copy is rather one of a running member with the tag clonefrom', () => {
+  test('cloning prefers a running member tagged clonefrom', () => {
     const offers = { tags: { clonefrom: true } };
     const sources = (...list: Member[]) =>
       cloneSources(cluster('a', { members: members(...list) }), 'b');
@@ -131,7 +131,7 @@ describe('10.2, the order of the loop', () => {
   });
 });
 
-describe('10.4, what triggers what', () => {
+describe('failures and requests', () => {
   test('one backend crashes: Patroni sees Postgres starting and waits', () => {
     const postgres = primary({ state: 'starting', stateSince: 99 * SECOND });
     expect(decide(input({ ...holder, postgres, progress: renewed })).kind).toBe('nothing');
@@ -278,7 +278,7 @@ describe('10.4, what triggers what', () => {
   });
 });
 
-describe('10.7, the old primary on return', () => {
+describe('the return of a former primary', () => {
   const postgres = standby({ state: 'stopped', role: 'primary', controlState: 'in production' });
   const back = input({ cluster: cluster('a'), postgres, divergence: 'diverged' });
   const rewind = settings({ use_pg_rewind: true });

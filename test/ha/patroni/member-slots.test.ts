@@ -24,15 +24,15 @@ const owner = (me: string, changes: Partial<SlotOwnerView> = {}): SlotOwnerView 
 });
 const names = (given: SlotOwnerView) => [...wantedSlots(given, view).keys()];
 
-describe('which slots a server has', () => {
-  test('from 4.0 on one for each member that streams, and for those that are away', () => {
+describe('the slots on a server', () => {
+  test('since 4.0, one for each streaming member and each absent member', () => {
     expect(names(owner('a'))).toEqual(['b', 'c', 'e']);
     expect(names(owner('b'))).toEqual(['a', 'c', 'e']);
     expect(wantedSlots(owner('b'), view).get('c')).toEqual({ isActive: true, lsn: 700 });
     expect(wantedSlots(owner('a'), view).get('c')).toEqual({ isActive: false, lsn: 700 });
   });
 
-  test('before, and with member_slots_ttl 0, only for those who stream from it', () => {
+  test('before 4.0 or with member_slots_ttl 0, only for its own standbys', () => {
     for (const given of [
       { behaviour: behaviourOf('3.3') },
       { settings: settings({ member_slots_ttl: 0 }) },
@@ -43,7 +43,7 @@ describe('which slots a server has', () => {
     }
   });
 
-  test('one that may not lead has only those; with use_slots off there is none', () => {
+  test('a nofailover member has only those; with use_slots off there are none', () => {
     expect(names(owner('b', { tags: { nofailover: true } }))).toEqual(['c']);
     expect(names(owner('a', { settings: settings({ use_slots: false }) }))).toEqual([]);
   });
@@ -62,7 +62,7 @@ describe('the slot of a standby that has lost its power', () => {
     return 1 + 100 * metrics['servers.pg1.slots.pg2.wal_status.reserved']!;
   };
 
-  test('goes with its member key before 4.0, and member_slots_ttl later from then on', () => {
+  test('is dropped with its member key before 4.0, and member_slots_ttl later since', () => {
     const withKey = end("version: '3.3'");
     expect(withKey).toBeGreaterThan(5 + 30 - 10);
     expect(withKey).toBeLessThan(5 + 30 + 11);

@@ -3,8 +3,8 @@ import { run, saidAt } from './run.ts';
 
 const two = { standbys: ['', ''] };
 
-describe('what an operator asks of Patroni', () => {
-  test('pause: a dead primary stays dead, and nobody takes over until resume', () => {
+describe('patronictl', () => {
+  test('pause: a dead primary stays down, with no failover until resume', () => {
     const faults = '{at: 10s, patronictl: pause, for: 60s}, {at: 15s, crash: pg1}';
     const result = run({ faults, duration: '100s' });
     expect(result.metrics['outage.write']).toBeCloseTo(70 - 15, 0);
@@ -12,14 +12,14 @@ describe('what an operator asks of Patroni', () => {
     expect(result.metrics['promotions.count']).toBe(1);
   });
 
-  test('failover: to the named server, whatever it lacks', () => {
+  test('failover: promotes the named server regardless of its lag', () => {
     const faults = '{at: 20s, patronictl: {failover: pg3}}';
     const result = run({ ...two, faults, duration: '40s' });
     expect(result.metrics['switchover.count']).toBe(1);
     expect(saidAt(result, 'pg3: won the leader race')).toBeLessThan(26);
   });
 
-  test('a switchover for later happens then', () => {
+  test('a scheduled switchover happens at its time', () => {
     const faults = '{at: 12s, patronictl: {switchover: pg2, scheduled: 33s}}';
     const result = run({ faults, duration: '50s' });
     expect(saidAt(result, 'demoting myself')).toBeCloseTo(33, 0);
@@ -27,7 +27,7 @@ describe('what an operator asks of Patroni', () => {
   });
 
   // api.py:parse_schedule, ha.py:reinitialize, ctl.py:_do_failover_or_switchover
-  test('what makes no sense is refused, and a later failover is none that was asked for', () => {
+  test('an invalid request is rejected, and a later failover counts as unplanned', () => {
     const faults = `{at: 5s, patronictl: {reinit: pg1}}, {at: 6s, switchover: pg1},
       {at: 20s, patronictl: {switchover: pg2, scheduled: 10s}}, {at: 22s, power_off: pg1},
       {at: 62s, switchover: pg2}`;
@@ -41,7 +41,7 @@ describe('what an operator asks of Patroni', () => {
     expect(saidAt(alone, 'This cluster has no leader')).toBeCloseTo(62, 0);
   });
 
-  test('restart and reinit of members: no change of leader, and copies of whom they should', () => {
+  test('restart and reinit keep the leader and clone from the right member', () => {
     const faults = `{at: 10s, patronictl: {reinit: pg2}}, {at: 15s, patronictl: {reinit: pg3}},
       {at: 45s, patronictl: {restart: pg1}}`;
     const result = run({ standbys: ['', 'tags: {clonefrom: true}'], faults, duration: '60s' });
@@ -53,7 +53,7 @@ describe('what an operator asks of Patroni', () => {
     expect(result.metrics['servers.pg1.slots.pg2.active']).toBeLessThan(0.99);
   });
 
-  test('callbacks: on_stop and on_role_change here, on_role_change there', () => {
+  test('callbacks run on both the old and the new primary', () => {
     // The third one of a switchover is the old leader's, which is a standby from then on.
     const faults =
       '{at: 20s, switchover: pg2}, {when: {event: patroni.callback, count: 3}, crash: pg1}';
@@ -65,7 +65,7 @@ describe('what an operator asks of Patroni', () => {
     expect(saidAt(fourth, 'pg1 crashes')).toBeNull();
   });
 
-  test('systemctl restart patroni: Postgres stops with it, and the key is given away', () => {
+  test('systemctl restart patroni stops Postgres and releases the key', () => {
     const faults = '{at: 20s, restart: pg1.patroni}';
     const result = run({ faults, duration: '60s', sections: 'fencing: watchdog' });
     expect(result.metrics['outage.write']).toBeLessThan(6);
@@ -77,14 +77,14 @@ describe('what an operator asks of Patroni', () => {
 });
 
 // postmaster.wait() in postgresql/__init__.py:_do_stop is for the process that was signalled
-test('Patroni ends with its Postgres, although somebody starts that anew at once', () => {
+test('Patroni exits with its Postgres even if that is restarted immediately', () => {
   const faults = '{at: 10s, restart: [pg1.patroni, pg1]}';
   const result = run({ faults, duration: '45s', rate: '2/s' });
   expect(result.metrics['split_brain.duration']).toBe(0);
   expect(result.metrics['outage.write']).toBeLessThan(10);
 });
 
-test('a second restart waits for the first, and one of a machine that is off does nothing', () => {
+test('a second restart waits for the first; one on a powered-off host is ignored', () => {
   const faults = `{at: 10s, restart: pg1.patroni}, {at: 10500ms, restart: pg1.patroni},
     {at: 12s, power_off: pg2, for: 5s}, {at: 14s, restart: pg2.patroni}`;
   const result = run({ faults, standbys: ['', ''], duration: '40s', rate: '2/s' });
@@ -94,7 +94,7 @@ test('a second restart waits for the first, and one of a machine that is off doe
   expect(result.metrics['promotions.count']).toBe(1);
 });
 
-test('a standby that hears of a new timeline with the rest of the old one goes on', () => {
+test('a standby that learns of a new timeline with the last old WAL continues', () => {
   const faults = `{at: 15s, partition: [[pg3], [pg2]], for: 10s}, {at: 15s, switchover: pg2},
     {at: 35s, switchover: pg3}`;
   const result = run({
@@ -107,7 +107,7 @@ test('a standby that hears of a new timeline with the rest of the old one goes o
 });
 
 describe('clocks', () => {
-  test('set back by an hour: the leader oversleeps, and takes back the key that ran out', () => {
+  test('set back by an hour: the leader oversleeps, then retakes the expired key', () => {
     const faults = '{at: 15s, clock_jump: {target: pg1, by: -1h}}';
     const result = run({ faults, duration: '80s' });
     expect(
@@ -117,7 +117,7 @@ describe('clocks', () => {
     expect(result.metrics['promotions.count']).toBe(0);
   });
 
-  test('with a watchdog its machine is reset, since it does not feed it', () => {
+  test('with a watchdog, the missed pings reset the host', () => {
     const faults = '{at: 15s, clock_jump: {target: pg1, by: -1h}}';
     const result = run({ faults, duration: '80s', sections: 'fencing: watchdog' });
     expect(result.metrics['fencing.resets']).toBe(1);

@@ -25,7 +25,7 @@ const FRESH: QuorumState = {
 
 const short = ({ kind, num, names }: Transition) => `${kind} ${num} of ${[...names].sort()}`;
 
-test('from nothing: names first, then look again; voters once somebody has caught up', () => {
+test('from empty: sets names, re-evaluates, and adds voters once they catch up', () => {
   const first = quorumTransitions({ ...FRESH, active: ['b', 'c'] });
   expect(first.map(short)).toEqual(['sync 1 of b,c', 'restart 0 of ']);
   const second = quorumTransitions({
@@ -145,7 +145,7 @@ test('every transition from a sound state leads to a sound state', () => {
   expect(checked).toBeGreaterThan(1000);
 });
 
-test('from every settled state, whoever comes or goes, the best state is reached', () => {
+test('every settled state reaches the best state after any join or leave', () => {
   for (const before of subsets(['b', 'c', 'd'])) {
     for (const count of [1, 2]) {
       const settled = settle({ ...FRESH, active: before, syncWanted: count });

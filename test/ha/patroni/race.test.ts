@@ -25,7 +25,7 @@ const verdict = (changes: Partial<HaInput>) => {
 };
 const sync = { leader: 'a', standbys: ['c'], quorum: 0 };
 
-describe('10.3, who stays out of the race', () => {
+describe('exclusion from the leader race', () => {
   test('a starting Postgres', () => {
     expect(verdict({ postgres: standby({ state: 'starting' }) })).toBe('abstain');
   });
@@ -102,8 +102,8 @@ describe('10.3, who stays out of the race', () => {
   });
 });
 
-describe('10.3, who is asked', () => {
-  test('all known before and now but nofailover ones and those without an API', () => {
+describe('members queried in the leader race', () => {
+  test('all past and present members, except nofailover ones and those without an API', () => {
     const before = cluster('a', { members: members(member('a'), member('d'), member('b')) });
     const now = cluster(null, {
       members: members(
@@ -140,21 +140,21 @@ describe('10.3, who is asked', () => {
     expect(effect(decide(given))).toMatchObject({ members: ['a', 'c'] });
   });
 
-  test('nobody else: the race is taken without asking', () => {
+  test('no other members: takes the key without querying', () => {
     const alone = cluster(null, { members: members(member('b')) });
     expect(decide(input({ cluster: alone, lastHealthyCluster: null })).kind).toBe('acquire');
   });
 });
 
-describe('10.3, what the answers mean', () => {
+describe('comparing replies in the leader race', () => {
   const outcome = (list: Record<string, MemberAnswer>, changes: Partial<HaInput> = {}) =>
     decide(input({ progress: progress({ raceAnswers: answers(list) }), ...changes })).kind;
 
-  test('someone still primary: abstain', () => {
+  test('another member is still primary: abstain', () => {
     expect(outcome({ a: answer(0, { inRecovery: false }), c: answer(0) })).toBe('reread');
   });
 
-  test('someone reachable and allowed with a higher LSN: abstain', () => {
+  test('a reachable, eligible member has a higher LSN: abstain', () => {
     expect(outcome({ c: answer(1001) })).toBe('reread');
     expect(outcome({ c: answer(1000) })).toBe('acquire');
     expect(outcome({ c: answer(1001, { tags: { nofailover: true } }) })).toBe('acquire');
@@ -216,7 +216,7 @@ describe('10.3, what the answers mean', () => {
   });
 });
 
-describe('10.1, primary_race_backoff', () => {
+describe('primary_race_backoff', () => {
   const backoff = settings({ primary_race_backoff: 60 * SECOND });
   const postgres = standby({ replicationState: 'streaming' });
   const at = (since: number, previousLsn: number, view = cluster(null)) =>
@@ -240,7 +240,7 @@ describe('10.1, primary_race_backoff', () => {
     expect(at(60, 500)).toBe('ask');
   });
 
-  test('a candidate that an operator has named waits for nothing', () => {
+  test('a named candidate does not wait', () => {
     const failover = { leader: 'a', candidate: 'b' };
     expect(at(0, 500, cluster(null, { failover }))).toBe('acquire');
   });

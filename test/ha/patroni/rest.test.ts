@@ -14,7 +14,7 @@ function leader(changes: RestChanges = {}): RestNode {
   return node({ lastRenewal: 95 * SECOND, ...changes, postgres });
 }
 
-test('a check is read as it stands in haproxy.cfg', () => {
+test('parses a check as written in haproxy.cfg', () => {
   expect(parseCheck('/replica?lag=10MB&replication_state=streaming')).toEqual({
     path: '/replica',
     query: { lag: 10 * 1_048_576, replication_state: 'streaming' },
@@ -27,7 +27,7 @@ test('a check is read as it stands in haproxy.cfg', () => {
   expect(parseCheck('/replica?lug=1')).toContain('unknown parameter lug');
 });
 
-test('HAProxy sends nobody to a standby that is too far behind', () => {
+test('HAProxy sends no clients to a standby that is too far behind', () => {
   const routed = (httpchk: string) =>
     run({
       faults: '{at: 5s, slow_network: {from: pg1, to: pg2, bandwidth: 0.1Mbit}}',
@@ -39,7 +39,7 @@ test('HAProxy sends nobody to a standby that is too far behind', () => {
   expect(routed('/replica?lag=1MB')).toHaveLength(1);
 });
 
-describe('10.7, REST answers', () => {
+describe('REST responses', () => {
   test('/primary is 200 as soon as the key is held, before the promotion has finished', () => {
     const promoting = leader({ postgres: { inRecovery: true } });
     expect(restStatus('/primary', promoting)).toBe(200);

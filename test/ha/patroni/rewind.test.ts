@@ -25,7 +25,7 @@ test('a former primary has not if its shutdown checkpoint is the last record bef
   expect(former(1, 1000, 1100)).toBe('diverged');
 });
 
-test('the same timeline has not, a later one or one outside the history has', () => {
+test('the same timeline has not diverged; a later or unrelated one has', () => {
   expect(standby(3, 9999)).toBe('none');
   expect(standby(4, 1)).toBe('diverged');
   expect(divergence({ timeline: 1, lsn: 1, inRecovery: true, checkpointEnd: 0 }, 3, [])).toBe(

@@ -45,13 +45,13 @@ faults: [{at: 12s, switchover: {from: n1}}]
   return times.sort((a, b) => a - b)[7]!;
 }
 
-test('the usual times of Patroni and etcd make a switchover as long as the measured ones', () => {
+test('the default Patroni and etcd costs reproduce the measured switchover time', () => {
   const median = medianMilliseconds(1);
   expect(median).toBeGreaterThan(MEASURED_MILLISECONDS[1]!);
   expect(median).toBeLessThan(MEASURED_MILLISECONDS.at(-2)!);
 });
 
-test('with agents twice as fast or as slow it is not', () => {
+test('agents twice as fast or as slow do not reproduce it', () => {
   expect(medianMilliseconds(0.5)).toBeLessThan(MEASURED_MILLISECONDS[1]!);
   expect(medianMilliseconds(2)).toBeGreaterThan(MEASURED_MILLISECONDS.at(-2)!);
 });

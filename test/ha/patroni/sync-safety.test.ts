@@ -156,7 +156,7 @@ test.each(MODES)('%o: no member of /sync that may lead misses an acknowledged co
   expect(protectedRuns).toBeGreaterThan(75);
 });
 
-test('quorum: a voter that leaves may take with it what only it had confirmed', () => {
+test('quorum: a departing voter may take commits that only it had confirmed', () => {
   // b has confirmed 2000 alone, c is at 1000 and counts as caught up since it was added.
   const given = {
     me: 'a',
@@ -178,7 +178,7 @@ test('quorum: a voter that leaves may take with it what only it had confirmed', 
   ]);
 });
 
-test('in the mode on, /sync never lists whom a commit does not wait for', () => {
+test('with synchronous_mode on, /sync lists only standbys that commits wait for', () => {
   for (let seed = 0; seed < 100; seed++) {
     const world = new World(seed, settings({ synchronous_mode: 'on', synchronous_node_count: 2 }));
     for (let i = 0; i < 100; i++) {

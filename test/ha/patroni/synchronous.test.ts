@@ -65,12 +65,12 @@ function bare(step: SyncStep): unknown {
   return step.kind === 'wait' ? ['wait', step.duration / SECOND] : ['names', step.standbyNames];
 }
 
-describe('10.8, synchronous_mode on', () => {
-  test('/sync is begun empty, in the name of the leader', () => {
+describe('synchronous_mode on', () => {
+  test('/sync starts with the leader and no standbys', () => {
     expect(plan({ sync: EMPTY_SYNC })).toEqual([['/sync', 'a']]);
   });
 
-  test('a name is set first, then 2 s are waited for', () => {
+  test('sets the name first, then waits 2 s', () => {
     const b = sender('b');
     expect(plan({ walsenders: [b] })).toEqual([
       ['names', 'b'],
@@ -145,14 +145,14 @@ describe('10.8, synchronous_mode on', () => {
     expect(synchronousPlan(next)).toMatchObject({ steps: [], commitsWait: true });
   });
 
-  test('a new leader takes /sync over with nobody in it', () => {
+  test('a new leader takes over /sync with no standbys', () => {
     expect(plan({ ...steady, me: 'b', sync: sync('a', 'b'), standbyNames: '' })[0]).toEqual([
       '/sync',
       'b',
     ]);
   });
 
-  test('synchronous_node_count many, sorted by name in the setting', () => {
+  test('picks synchronous_node_count standbys, sorted by name in the setting', () => {
     const walsenders = [sender('c'), sender('b'), sender('d')];
     const two = settings({ synchronous_mode: 'on', synchronous_node_count: 2 });
     const list = members(member('a'), member('b'), member('c'), member('d'));
@@ -184,7 +184,7 @@ describe('10.8, synchronous_mode on', () => {
     expect([at(500), at(499)]).toEqual([0, 3]);
   });
 
-  test('synchronous_mode off: /sync is emptied and the own names are back', () => {
+  test('synchronous_mode off: /sync is emptied and the configured names are restored', () => {
     const off = { ...steady, settings: settings(), configuredNames: '*' };
     expect(plan(off)).toEqual([
       ['/sync', null],
@@ -194,7 +194,7 @@ describe('10.8, synchronous_mode on', () => {
   });
 });
 
-test('10.8, a standby that shuts down asks to be released first', () => {
+test('a standby that shuts down asks to be released first', () => {
   const view = cluster('a', { sync: sync('a', 'b') });
   expect(awaitsRelease('b', view)).toBe(true);
   expect(awaitsRelease('c', view)).toBe(false);

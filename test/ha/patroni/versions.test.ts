@@ -23,7 +23,7 @@ import {
 } from './fixtures.ts';
 import { run, saidAt } from './run.ts';
 
-test('from the release on in which it came, and in branches that got it too', () => {
+test('a change applies from its release on, including backports', () => {
   const does = (version: string) => behaviourOf(version).demotesInLoop;
   expect(['3.0', '3.3.6', '4.0.5'].map(does)).toEqual([false, false, false]);
   expect(['3.3.7', '4.0.6', '4.1', 'v4.1.4', '5'].map(does)).toEqual([...Array(5)].map(() => true));

@@ -30,7 +30,7 @@ describe('the timeout leaves a margin before the key runs out', () => {
 const watchdog = 'fencing: watchdog';
 const RESET = 'resetting the host';
 
-describe('the machine of a leader', () => {
+describe('the host of a leader', () => {
   test('whose agent has died is reset before another leads, and comes back as a standby', () => {
     const faults = '{at: 20s, crash: pg1.patroni}';
     const without = run({ faults, duration: '80s' });

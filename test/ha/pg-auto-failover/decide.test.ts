@@ -86,7 +86,7 @@ describe('a primary and its standby', () => {
     ['stop_replication', 'draining > demote_timeout', {}],
     ['stop_replication', 'demote_timeout', { a: 'demoted', b: 'wait_primary' }],
     ['prepare_promotion', 'wait_primary', { b: 'stop_replication' }],
-  ])('goes on from %s while the old primary is %s', (b, a, expected) => {
+  ])('continues from %s while the old primary is %s', (b, a, expected) => {
     expect(goals([node('a', a), standby(b)])).toEqual(expected);
   });
 
@@ -109,7 +109,7 @@ describe('a primary and its standby', () => {
     expect(silent(31)).toEqual({ a: 'demoted', b: 'wait_primary' });
   });
 
-  it('lets the old primary follow, then count, and only then has commits wait for it', () => {
+  it('makes the old primary synchronous only after it has rejoined and caught up', () => {
     const primary = node('b', 'wait_primary', { timeline: 2 });
     expect(goals([primary, node('a', 'demoted')])).toEqual({ a: 'catchingup' });
     expect(goals([primary, node('a', 'catchingup')])).toEqual({});
@@ -125,13 +125,13 @@ describe('a primary and its standby', () => {
     expect(goals(nodes, { number_sync_standbys: 1 })).toEqual({ b: 'catchingup' });
   });
 
-  it('does not wait for standbys outside of the quorum, which say if it has a successor', () => {
+  it('does not wait for non-quorum standbys, which still count as successors', () => {
     const async = (state: string) => standby(state, { replicationQuorum: false });
     expect(goals([async('secondary'), node('a', 'wait_primary')])).toEqual({ a: 'primary' });
     expect(goals([async('catchingup'), node('a', 'primary')])).toEqual({ a: 'wait_primary' });
   });
 
-  it('goes on waiting while a standby is on its way to follow it', () => {
+  it('keeps waiting while a standby is joining', () => {
     expect(goals([standby('join_secondary'), node('a', 'primary')])).toEqual({});
     expect(goals([standby('catchingup'), node('a', 'primary')])).toEqual({ a: 'wait_primary' });
   });
@@ -152,7 +152,7 @@ describe('a primary and its standby', () => {
     expect(goals([lost, last, node('c', 'stop_replication')])).toEqual(goesOn);
   });
 
-  it('demotes a primary that has stopped by itself, unless it may go on', () => {
+  it('demotes a primary that stopped itself, unless it may resume', () => {
     expect(goals([standby('secondary'), node('a', 'demote_timeout > draining')])).toEqual({
       a: 'demoted',
     });
@@ -164,7 +164,7 @@ describe('several standbys', () => {
   const old = node('a', 'primary > draining', DEAD);
   const reported = (name: string, other?: Partial<NodeRecord>) => node(name, 'report_lsn', other);
 
-  it('all report how far they are first', () => {
+  it('all report their LSN first', () => {
     const nodes = [node('a', 'primary', DEAD), node('b', 'secondary'), node('c', 'secondary')];
     expect(goals(nodes)).toEqual({ a: 'draining', b: 'report_lsn', c: 'report_lsn' });
     expect(goals([old, node('b', 'secondary > report_lsn'), reported('c')])).toEqual({});
@@ -188,7 +188,7 @@ describe('several standbys', () => {
     expect(goals([old, reported('b', b), reported('c', c)])).toEqual(expected);
   });
 
-  it('wait for one of the quorum that may have commits which others lack: guard_data_loss', () => {
+  it('wait for a quorum node that may have unique commits: guard_data_loss', () => {
     const nodes = [old, node('b', 'secondary', DEAD), reported('c')];
     expect(goals(nodes)).toEqual({});
     expect(goals(nodes, { guard_data_loss: false })).toEqual({ c: 'prepare_promotion' });
@@ -198,7 +198,7 @@ describe('several standbys', () => {
     }
   });
 
-  it('wait for one more of the quorum than commits will have to wait for', () => {
+  it('wait for number_sync_standbys + 1 quorum nodes', () => {
     const nodes = [old, reported('b', { replicationQuorum: false }), reported('c')];
     expect(goals(nodes)).toEqual({ b: 'prepare_promotion' });
     expect(goals(nodes, { number_sync_standbys: 1 })).toEqual({});
@@ -207,7 +207,7 @@ describe('several standbys', () => {
     });
   });
 
-  it('promote nobody if the furthest is too far behind the old primary', () => {
+  it('are not promoted if the most advanced is too far behind the old primary', () => {
     const at = (lsn: number) => goals([old, reported('b', { lsn }), reported('c', { lsn: 1 })]);
     expect(at(84 * MiB)).toEqual({ b: 'prepare_promotion' });
     expect(at(84 * MiB - 1)).toEqual({});
@@ -218,7 +218,7 @@ describe('several standbys', () => {
     expect(goals([old, chosen, reported('c')])).toEqual({ c: 'join_secondary' });
   });
 
-  it('start again if whoever has the WAL that the chosen one lacks is gone', () => {
+  it('restart the election if the source of the missing WAL is gone', () => {
     const at = (b: Partial<NodeRecord>, guard = true) =>
       goals([old, reported('b', b), node('c', 'report_lsn > fast_forward')], {
         guard_data_loss: guard,
@@ -229,7 +229,7 @@ describe('several standbys', () => {
   });
 
   /** wait_primary_draining_deadlock.pgaf: the last one that counted for commits went first. */
-  it('whoever reports first succeeds a primary that waited for nobody', () => {
+  it('the first to report succeeds a primary that had no synchronous standby', () => {
     const lost = [node('a', 'wait_primary', DEAD), node('b', 'secondary > catchingup', DEAD)];
     const async = { replicationQuorum: false };
     expect(goals([...lost, node('c', 'secondary', async)])).toEqual({ c: 'prepare_promotion' });
@@ -249,7 +249,7 @@ describe('several standbys', () => {
 });
 
 describe('a switchover', () => {
-  it('begins at once with a pair that is in order, and not otherwise', () => {
+  it('starts immediately with a healthy pair, and is rejected otherwise', () => {
     const asked = (a: string, b: string, other?: Partial<NodeRecord>) =>
       performSwitchover([node('a', a), node('b', b, other)], null);
     expect(asked('primary', 'secondary')).toMatchObject({

@@ -72,7 +72,7 @@ describe.each([
     expect(writing.some(({ length }) => length > 1)).toBe(given.outages > 1);
   });
 
-  it('ends with one primary and its standbys, once everybody is there', () => {
+  it('ends with one primary and its standbys once all nodes are up', () => {
     expect(all.filter((cluster) => !heals(cluster, given.settings)).slice(0, 2)).toEqual([]);
   });
 });

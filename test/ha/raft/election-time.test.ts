@@ -82,7 +82,7 @@ test('an election takes the smaller of two uniform timeouts in [10, 19] and two 
   expect([...counts.keys()].every((ticks) => Number.isInteger(ticks))).toBe(true);
 });
 
-test('with phases of their own an election comes 0.9 to 1.9 s after the last heartbeat', () => {
+test('with independent tick phases, an election starts 0.9 to 1.9 s after a heartbeat', () => {
   // A timeout of k ticks ends between k - 1 and k intervals after a heartbeat arrived.
   const silences = Array.from({ length: 400 }, (_, i) => failover(i + 1).silence - ROUNDS - DELAY);
   const first = silences.filter((silence) => silence <= 1.9 * SECOND);

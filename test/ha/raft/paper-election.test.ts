@@ -42,7 +42,7 @@ describe('terms (5.1)', () => {
 });
 
 describe('election (5.2, 5.4.1)', () => {
-  test('a follower that hears nothing for an election timeout runs, voting for itself', () => {
+  test('a follower campaigns and votes for itself after an election timeout', () => {
     const node = raft();
     ticks(node, 9);
     expect(node.view.role).toBe('follower');
@@ -52,7 +52,7 @@ describe('election (5.2, 5.4.1)', () => {
     expect(asked).toEqual(['vote 2', 'vote 3']);
   });
 
-  test('the randomised timeout is drawn from [election, 2 election - 1] (11.1)', () => {
+  test('the randomized timeout is drawn from [election, 2 election - 1]', () => {
     const drawn: number[][] = [];
     const draw = (low: number, high: number) => {
       drawn.push([low, high]);
@@ -120,7 +120,7 @@ describe('election (5.2, 5.4.1)', () => {
     });
   }
 
-  test('a candidate that hears of a leader in its term follows it', () => {
+  test('a candidate follows a leader of its own term', () => {
     const node = raft();
     ticks(node, 10);
     node.step(heartbeat(3, 1));
@@ -149,7 +149,7 @@ describe('election (5.2, 5.4.1)', () => {
   });
 });
 
-describe('pre-vote and check-quorum (thesis 9.6 and 6.2; 11.1)', () => {
+describe('pre-vote and check-quorum (thesis 9.6 and 6.2)', () => {
   test('a pre-candidate polls for the next term and keeps its own', () => {
     const node = raft({ preVote: true }, disk(4, [4]));
     ticks(node, 10);
@@ -194,7 +194,7 @@ describe('pre-vote and check-quorum (thesis 9.6 and 6.2; 11.1)', () => {
     expect(flush(node).messages).toMatchObject([{ to: 3, reject: false, term: 2 }]);
   });
 
-  test('a leader that hears no majority for an election timeout steps down, in its term', () => {
+  test('a leader without a majority for an election timeout steps down, in its term', () => {
     const { node } = leader({ checkQuorum: true });
     node.step(accepted(2, 1, 1));
     ticks(node, 10);
@@ -205,7 +205,7 @@ describe('pre-vote and check-quorum (thesis 9.6 and 6.2; 11.1)', () => {
     expect(node.view).toMatchObject({ role: 'follower', leader: 0, term: 1 });
   });
 
-  test('without check-quorum it leads on', () => {
+  test('without check-quorum it stays leader', () => {
     const { node } = leader();
     ticks(node, 100);
     expect(node.view.role).toBe('leader');

@@ -114,7 +114,7 @@ describe('replication (5.3, 5.4.2)', () => {
   });
 });
 
-describe('reads (thesis 6.4; 11.1)', () => {
+describe('reads (thesis 6.4)', () => {
   const confirmed = (node: NodeId, reads: number): Message<string> => ({
     ...from(node, 1),
     type: 'heartbeat-reply',

@@ -3,11 +3,11 @@ import { committedIndex, majority, voteResult } from '../../../src/ha/raft/index
 import { Random } from '../../../src/kernel/index.ts';
 import { naiveCommittedIndex, naiveVoteResult } from '../../naive/raft-quorum.ts';
 
-test('a quorum is floor(n/2) + 1 (mechanisms 11.1)', () => {
+test('a quorum is floor(n/2) + 1', () => {
   expect([1, 2, 3, 4, 5, 6, 7].map(majority)).toEqual([1, 2, 2, 3, 3, 4, 4]);
 });
 
-test('n = 2 tolerates no failure (mechanisms 11.1)', () => {
+test('n = 2 tolerates no failure', () => {
   expect(committedIndex([9, 0])).toBe(0);
   expect(voteResult([true, false])).toBe('lost');
 });

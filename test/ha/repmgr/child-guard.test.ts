@@ -14,7 +14,7 @@ function stopsAt(standbys: readonly number[], given: object = {}): number | null
 
 const during = (seconds: number, count: number) => Array<number>(seconds).fill(count);
 
-it('a primary ends itself child_nodes_disconnect_timeout after its last standby has left', () => {
+it('a primary stops child_nodes_disconnect_timeout after losing its last standby', () => {
   expect(stopsAt([...during(10, 2), ...during(60, 0)])).toBe(40);
   expect(stopsAt([...during(12, 2), ...during(60, 0)])).toBe(45); // it looks each 5 s
   expect(stopsAt([...during(10, 2), ...during(60, 1)])).toBe(null);
@@ -23,7 +23,7 @@ it('a primary ends itself child_nodes_disconnect_timeout after its last standby 
   expect(stopsAt(during(90, 0))).toBe(null); // nobody has left: they are not there yet
 });
 
-it('with the least number of standbys, and only if there is a command', () => {
+it('honors the minimum standby count, and acts only if a command is set', () => {
   const given = { child_nodes_connected_min_count: 2 };
   expect(stopsAt([...during(10, 2), ...during(60, 1)], given)).toBe(40);
   expect(

@@ -16,7 +16,7 @@ function result(other: Partial<Ballot> = {}) {
   return elect({ self: SELF, location: 'default', settings, ...other, visible, registered });
 }
 
-describe('what a standby decides when its primary is gone', () => {
+describe('the election after a primary failure', () => {
   it.each([
     ['wins with a witness in sight', {}, 'won'],
     ['wins without anybody else', { registered: 0, visible: [] }, 'won'],
@@ -29,7 +29,7 @@ describe('what a standby decides when its primary is gone', () => {
     expect(result(ballot).kind).toBe(kind);
   });
 
-  it('does nothing when nobody in the location of the primary answers', () => {
+  it('does nothing when no node in the primary’s location responds', () => {
     const location = 'north';
     expect(result({ location }).kind).toBe('cancelled');
     expect(
@@ -38,7 +38,7 @@ describe('what a standby decides when its primary is gone', () => {
     expect(result({ location, registered: 0, visible: [] }).kind).toBe('lost');
   });
 
-  it('goes on although another node still sees the primary, unless it is to care', () => {
+  it('proceeds while a node sees the primary, unless consensus is required', () => {
     const visible = [sibling('w', 9, { role: 'witness', seesPrimary: true })];
     expect(result({ visible }).kind).toBe('won');
     const careful = { ...settings, primary_visibility_consensus: true };
@@ -48,7 +48,7 @@ describe('what a standby decides when its primary is gone', () => {
     });
   });
 
-  it('follows whoever is a primary already, if it can', () => {
+  it('follows an existing primary if it can', () => {
     const primary = (canBeFollowed: boolean, isWatched = true) => [
       sibling('pg3', 3, { role: 'primary', canBeFollowed, isWatched }),
     ];
@@ -100,7 +100,7 @@ describe('three standbys and a witness, in every state that they can be in', () 
     }
   });
 
-  it('no two of them win wherever the network parts', () => {
+  it('no partition produces two winners', () => {
     for (const standbys of clusters)
       for (
         let sides = 1;

@@ -8,7 +8,7 @@ import { AGENTS, Stage } from './stage.ts';
 const LOOP = 10 * SECOND;
 
 describe.each(STORE_NAMES)('%s', (name) => {
-  test('a cluster in service is read whole', () => {
+  test('reads all keys of a cluster in service', () => {
     const stage = new Stage(name);
     const view = stage.do(stage.agents.pg3.cluster())!;
     expect(view.leader?.name).toBe('pg1');
@@ -17,7 +17,7 @@ describe.each(STORE_NAMES)('%s', (name) => {
     expect(view.failover).toBeNull();
   });
 
-  test('the holder renews and publishes; nobody else can', () => {
+  test('only the holder can renew and publish', () => {
     const stage = new Stage(name);
     expect(stage.do(stage.turn('pg1'))).toBe('renewed');
     stage.pass(SECOND);
@@ -26,7 +26,7 @@ describe.each(STORE_NAMES)('%s', (name) => {
     expect(stage.leader('pg2')).toBe('pg1');
   });
 
-  test('a key that is renewed each loop stays, whatever time passes', () => {
+  test('a key that is renewed in each cycle never expires', () => {
     const stage = new Stage(name);
     for (let i = 0; i < 5; i++) {
       expect(stage.do(stage.turn('pg1'))).toBe('renewed');
@@ -50,7 +50,7 @@ describe.each(STORE_NAMES)('%s', (name) => {
     expect(stage.leader('pg3')).toBe('pg2');
   });
 
-  test('a key that is given away is free at once, and the former holder loses it', () => {
+  test('a released key is free immediately, and the former holder loses it', () => {
     const stage = new Stage(name);
     expect(stage.do(stage.agents.pg1.deleteLeader())).toBe(true);
     stage.pass(10 * MILLISECOND);
@@ -62,7 +62,7 @@ describe.each(STORE_NAMES)('%s', (name) => {
     expect(stage.leader('pg1')).toBe('pg2');
   });
 
-  test('of all who try at once one wins', () => {
+  test('exactly one of several concurrent contenders wins', () => {
     for (let seed = 0; seed < 4; seed++) {
       const stage = new Stage(name, `${seed}`);
       stage.do(stage.agents.pg1.deleteLeader());
@@ -93,7 +93,7 @@ describe.each(STORE_NAMES)('%s', (name) => {
     expect(woken).toBeGreaterThan(0);
   });
 
-  test('without a majority nothing is read or renewed; the agent learns it in time', () => {
+  test('without a majority, reads and renewals fail within the timeout', () => {
     const stage = new Stage(name);
     for (const member of ['a', 'b']) stage.store.members.get(member)!.crash();
     stage.pass(5 * SECOND);
@@ -103,7 +103,7 @@ describe.each(STORE_NAMES)('%s', (name) => {
     expect(stage.do(stage.agents.pg2.attemptToAcquireLeader())).toBe('failed');
   });
 
-  test("the store's own leader dies: who goes on renewing keeps the key", () => {
+  test('a holder that keeps renewing keeps the key when the DCS leader dies', () => {
     for (const member of ['a', 'b', 'c']) {
       const stage = new Stage(name);
       expect(stage.do(stage.turn('pg1'))).toBe('renewed');
@@ -116,7 +116,7 @@ describe.each(STORE_NAMES)('%s', (name) => {
     }
   });
 
-  test('/sync is written only over what was read; a request for a failover is seen by all', () => {
+  test('/sync writes are conditional, and all members see a failover request', () => {
     const stage = new Stage(name);
     const { pg1, pg2 } = stage.agents;
     const sync = (standby: string) => ({ leader: 'pg1', standbys: [standby], quorum: 0 });

@@ -38,8 +38,8 @@ function objection(store: 'consul' | 'zookeeper' | 'etcd', given: object, ttl: N
   return kind.objection(withDefaults(kind.facts, given as Record<string, unknown>), ttl);
 }
 
-describe('11.1, etcd', () => {
-  test('who is cut off with one member asks it for the list first, second or last', () => {
+describe('etcd', () => {
+  test('an agent isolated with one member tries it first, second or last', () => {
     const request = 20 / 3; // 3.3 s for the member without a leader, 1.7 s for each of the others
     const alone = [1, 2, 3, 4, 5, 6, 7, 8].map((seed) => {
       const stage = new Stage('etcd', `${seed}`);
@@ -55,7 +55,7 @@ describe('11.1, etcd', () => {
     expect(last.length).toBeLessThan(alone.length - 1);
   });
 
-  test('cut off from all members, it waits longest where a connection stands', () => {
+  test('isolated from all members, an agent waits longest on an open connection', () => {
     const stage = new Stage('etcd');
     expect(stage.do(stage.turn('pg1'))).toBe('renewed');
     for (const member of names) stage.world.cut('pg1', member);
@@ -66,15 +66,15 @@ describe('11.1, etcd', () => {
   });
 });
 
-describe('11.2, Consul', () => {
-  test('a session lasts twice its time to live, of which Patroni asks half', () => {
+describe('Consul', () => {
+  test('a session lasts twice its TTL, so Patroni requests half', () => {
     const stage = new Stage('consul');
     stage.do(stage.turn('pg1'));
     stage.world.host('pg1').powerOff();
     expect(freeAfter(stage) / SECOND).toBeCloseTo(30, 1);
   });
 
-  test('a new leader starts every timer anew, by no more than its full time', () => {
+  test('a new leader restarts every timer, adding at most one full lifetime', () => {
     const stage = new Stage('consul', '2', { raft_multiplier: 1 });
     stage.do(stage.turn('pg1'));
     stage.world.host('pg1').powerOff();
@@ -85,7 +85,7 @@ describe('11.2, Consul', () => {
     expect(freeAfter(stage) / SECOND).toBeCloseTo(30, 0);
   });
 
-  test('lock-delay: a key whose session has expired is nobody’s for so long', () => {
+  test('lock-delay: a key cannot be acquired right after its session expires', () => {
     const stage = new Stage('consul', '3', { lock_delay: 15 * SECOND });
     stage.do(stage.turn('pg1'));
     stage.world.host('pg1').powerOff();
@@ -95,7 +95,7 @@ describe('11.2, Consul', () => {
     expect((stage.now - freeAt) / SECOND).toBeCloseTo(15, 0);
   });
 
-  test('raft_multiplier 5, the default: a dead leader is missed after 5 to 15 s', () => {
+  test('raft_multiplier 5, the default: a dead leader is detected after 5 to 15 s', () => {
     const elections = [1, 2, 3, 4, 5, 6].map((seed) => {
       const stage = new Stage('consul', `${seed}`);
       member(stage, storeLeader(stage)).crash();
@@ -106,7 +106,7 @@ describe('11.2, Consul', () => {
     expect(Math.max(...elections) - Math.min(...elections)).toBeGreaterThan(1);
   });
 
-  test('a ttl whose half is below session_ttl_min is not what the key lasts', () => {
+  test('the key outlasts ttl if half of ttl is below session_ttl_min', () => {
     expect(objection('consul', {}, 20 * SECOND)).toBeNull();
     expect(objection('consul', { session_ttl_min: 15 * SECOND }, 20 * SECOND)).toMatchObject({
       runs: true,
@@ -115,7 +115,7 @@ describe('11.2, Consul', () => {
   });
 });
 
-describe('11.3, ZooKeeper', () => {
+describe('ZooKeeper', () => {
   test('a session ends with a tick: up to tickTime late', () => {
     const late = [1, 2, 3, 4, 5].map((seed) => {
       const stage = new Stage('zookeeper', `${seed}`);
@@ -140,7 +140,7 @@ describe('11.3, ZooKeeper', () => {
     expect(other.leader('pg2')).toBeNull();
   });
 
-  test('a leader whose process ends is missed at once; one that falls silent after 5 ticks', () => {
+  test('a leader crash is detected immediately, a silent leader after 5 ticks', () => {
     const crashed = new Stage('zookeeper');
     member(crashed, storeLeader(crashed)).crash();
     expect(ledAgainAfter(crashed)).toBeLessThan(SECOND);
@@ -158,7 +158,7 @@ describe('11.3, ZooKeeper', () => {
     expect(member(stage, 'c').listening).toBe(false);
   });
 
-  test('sessions last 2 to 20 ticks, whatever is asked for', () => {
+  test('sessions last 2 to 20 ticks regardless of the request', () => {
     expect(objection('zookeeper', {}, 30 * SECOND)).toBeNull();
     expect(objection('zookeeper', {}, 60 * SECOND)?.why).toContain('lasts 40 s');
     const stage = new Stage('zookeeper', '1', { tickTime: SECOND });
@@ -168,8 +168,8 @@ describe('11.3, ZooKeeper', () => {
   });
 });
 
-describe('11.4, Kubernetes', () => {
-  test('who comes late measures from when it first saw the record', () => {
+describe('Kubernetes', () => {
+  test('an agent that starts late measures ttl from when it first saw the record', () => {
     const stage = new Stage('kubernetes');
     stage.do(stage.turn('pg1'));
     stage.leader('pg2');
@@ -182,7 +182,7 @@ describe('11.4, Kubernetes', () => {
     expect(freeAfter(stage, 'pg3') / SECOND).toBeCloseTo(30, 0);
   });
 
-  test('members stay listed when their machine is gone; with a session they are not', () => {
+  test('members stay listed after their host fails, unlike with sessions', () => {
     const listed = (['kubernetes', 'etcd'] as const).map((name) => {
       const stage = new Stage(name);
       stage.world.host('pg3').powerOff();
