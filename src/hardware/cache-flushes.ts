@@ -1,16 +1,16 @@
 import type { Nanoseconds } from '../kernel/index.ts';
 
 /**
- * Flushes of a drive's volatile cache, by which an fsync ends. The kernel has one under way at a
- * time (Linux, block/blk-flush.c); all who come meanwhile wait for the next one and share it. So
- * two who fsync at the same time wait longer than one alone, and many hardly longer than two.
+ * Flushes of a drive's volatile cache, the last step of an fsync. The kernel runs one at a time
+ * (Linux, block/blk-flush.c), and all requests that arrive meanwhile share the next one. Two
+ * concurrent fsyncs therefore wait longer than one, and many hardly longer than two.
  */
 export class CacheFlushes {
-  /** The last one that was asked for: under way, over, or still to begin. */
+  /** The start and end of the latest flush, which may be past, running or pending. */
   private from: Nanoseconds = -1;
   private until: Nanoseconds = -1;
 
-  /** When all is durable that was written at an instant, by a flush that takes so long. */
+  /** The time at which data written at `written` is durable, if a flush takes `duration`. */
   after(written: Nanoseconds, duration: Nanoseconds): Nanoseconds {
     if (written > this.from) {
       this.from = Math.max(written, this.until);

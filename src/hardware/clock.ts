@@ -1,10 +1,10 @@
 /**
- * A machine's wall clock, as gettimeofday() tells it: somebody may set it, and it may run faster or
- * slower than time does. Programs that measure how long something took by the difference of two
- * readings are misled by that; those that sleep for a span, or read a monotonic clock, are not.
+ * A host's wall clock, as gettimeofday() reports it. It can be stepped and can drift at a constant
+ * rate. This misleads code that subtracts two readings, but not relative sleeps or monotonic
+ * clocks.
  *
- * Kept: steps and a constant drift. Left out: ntpd and chrony, which take a drift away again (say
- * how long it lasts); a difference between machines at the start of a run.
+ * Left out: ntpd and chrony, which correct drift (give the fault a duration instead), and initial
+ * offsets between hosts.
  */
 import type { Nanoseconds, Simulation } from '../kernel/index.ts';
 
@@ -12,7 +12,7 @@ const PARTS = 1_000_000;
 
 export class WallClock {
   private readonly sim: Simulation;
-  /** What it showed beyond the simulation's time when it was last set. */
+  /** The offset from simulated time at `setAt`. */
   private offset: Nanoseconds = 0;
   private setAt: Nanoseconds = 0;
   private partsPerMillion = 0;
@@ -21,27 +21,27 @@ export class WallClock {
     this.sim = sim;
   }
 
-  /** What it shows: the simulation's time, unless somebody has changed it. */
+  /** The clock's reading, which equals simulated time unless it was stepped or drifts. */
   get now(): Nanoseconds {
     const { now } = this.sim;
     if (this.partsPerMillion === 0) return now + this.offset;
     return now + this.offset + this.drifted(now - this.setAt);
   }
 
-  /** When it will show a time, if nobody sets it before: what a sleep until then comes to. */
+  /** The simulated time at which the clock will read `time`, unless it is changed first. */
   instantOf(time: Nanoseconds): Nanoseconds {
     if (this.partsPerMillion === 0) return time - this.offset;
     const ahead = time - this.now;
     return this.sim.now + Math.round((ahead * PARTS) / (PARTS + this.partsPerMillion));
   }
 
-  /** It is set forward, or back by a negative time. */
+  /** Steps the clock forward, or back if `by` is negative. */
   step(by: Nanoseconds): void {
     this.settle();
     this.offset += by;
   }
 
-  /** It gains so many microseconds in each second from now on, or loses them. */
+  /** Adds to the drift rate, in microseconds per second; negative slows the clock. */
   drift(partsPerMillion: number): void {
     this.settle();
     this.partsPerMillion += partsPerMillion;

@@ -1,48 +1,48 @@
 /**
- * How much of a stream may be on its way at once: the congestion window of CUBIC, Linux's default
- * (RFC 9438, RFC 5681, RFC 6928; tcp_cubic.c, tcp_output.c). What does not fit waits for
- * acknowledgements, so a message of a megabyte takes six round trips on a line that has rested, and
- * a line that loses packets carries what its round trips allow, whatever its bandwidth.
+ * The congestion window of CUBIC, Linux's default (RFC 9438, RFC 5681, RFC 6928; tcp_cubic.c,
+ * tcp_output.c). Data beyond the window waits for acknowledgements. A megabyte therefore takes six
+ * round trips on an idle connection, and a lossy path is limited by its round-trip time, whatever
+ * its bandwidth.
  *
- * Kept: ten packets at first, and again after a rest; twice as many after each round trip in which
- * more than half of them were needed; after a loss seven tenths, and then CUBIC's curve or Reno's
- * line, whichever is higher; one packet after a time-out; the receiver's buffer. Acknowledgements
- * come round by round: all that was sent in a round trip is acknowledged at its end. Left out:
- * routers that drop what their queues cannot hold, a receiver's buffer that grows with use,
- * HyStart, other algorithms (BBR).
+ * The window starts at ten packets, and returns to that after idling. It doubles after each round
+ * trip that used more than half of it. A loss cuts it to 70%, after which it follows the higher of
+ * CUBIC's curve and Reno's line. A timeout cuts it to one packet, and the receive buffer caps it.
+ * All data sent in a round trip is acknowledged together at its end.
+ *
+ * Left out: router queue overflow, receive buffer autotuning, HyStart and other algorithms (BBR).
  */
 import { pow } from '../kernel/arithmetic.ts';
 import { MILLISECOND, type Nanoseconds, SECOND } from '../kernel/index.ts';
 import { type Path, roundTripOf, SEGMENT_BYTES } from './network.ts';
 
 const INITIAL_PACKETS = 10;
-/** Half of net.ipv4.tcp_rmem's 6 MiB: the rest is for what the kernel keeps beside the data. */
+/** Half of net.ipv4.tcp_rmem's 6 MiB; the rest is kernel overhead. */
 const MOST_PACKETS = Math.floor((3 * 1024 * 1024) / SEGMENT_BYTES);
-/** CUBIC's beta: what is left of the window after a loss, in Linux 717/1024. */
+/** CUBIC's beta: the fraction of the window kept after a loss (717/1024 in Linux). */
 const LEFT_AFTER_LOSS = 0.7;
-/** CUBIC's C, in packets by the cube of a second. */
+/** CUBIC's C, in packets per second cubed. */
 const STEEPNESS = 0.4;
-/** By how many packets a round trip Reno would grow that loses as little (RFC 9438, 4.3). */
+/** Growth of the Reno-friendly window, in packets per round trip (RFC 9438, 4.3). */
 const RENO_GROWTH = (3 * (1 - LEFT_AFTER_LOSS)) / (1 + LEFT_AFTER_LOSS);
-/** The least time without an acknowledgement after which a packet is sent again. */
+/** The minimum retransmission timeout. */
 export const RTO_MIN = 200 * MILLISECOND;
 
 export class CongestionWindow {
   private readonly path: Path;
   private readonly reverse: Path;
-  /** In packets, and what of it the round trip at hand has left. */
+  /** The window in packets; `room` is the part unused in the current round trip. */
   private window = INITIAL_PACKETS;
   private room = INITIAL_PACKETS;
   private roundBegan: Nanoseconds = 0;
   private roundEnds: Nanoseconds = 0;
-  /** Up to here it doubles; above, the curve from the last loss on. */
+  /** The slow-start threshold: the window doubles below it and follows the curve above it. */
   private threshold = Number.POSITIVE_INFINITY;
   private lostAt: Nanoseconds = 0;
-  /** Until then what is lost belongs to the same loss. */
+  /** The end of recovery; earlier losses belong to the same congestion event. */
   private mendedAt: Nanoseconds = 0;
-  /** Where the last loss struck: the curve is flat there, */
+  /** W_max: the window at the last loss, where the curve is flat. */
   private plateau = 0;
-  /** after so many seconds. */
+  /** K: the seconds that the curve takes to reach `plateau`. */
   private plateauAfter = 0;
   private reno = 0;
 
@@ -51,7 +51,7 @@ export class CongestionWindow {
     this.reverse = reverse;
   }
 
-  /** Whether a message may leave as a whole at the given instant; its place is taken then. */
+  /** Reserves window space and returns true if the whole message can leave at `at`. */
   takes(bytes: number, at: Nanoseconds): boolean {
     if (at >= this.roundEnds) this.begin(at);
     const packets = Math.ceil(bytes / SEGMENT_BYTES);
@@ -61,30 +61,30 @@ export class CongestionWindow {
   }
 
   /**
-   * When the last of so many bytes may leave that are sent now. What is lost of the round trips
-   * before the last one is in it; whether that one loses something is still to be drawn.
+   * The time at which the last of `bytes` sent now may leave. It includes losses in all round trips
+   * but the last, which the caller draws.
    */
   admit(bytes: number, now: Nanoseconds): Nanoseconds {
     if (this.takes(bytes, now)) return now;
-    this.room -= bytes / SEGMENT_BYTES; // what waits is put together
+    this.room -= bytes / SEGMENT_BYTES; // queued data is coalesced into full packets
     while (this.room < 0) this.goOn();
     return this.roundBegan;
   }
 
-  /** What of a message just admitted leaves in its last round trip. */
+  /** The bytes of the message just admitted that leave in its last round trip. */
   lastFlight(bytes: number): number {
     return Math.min(bytes, Math.ceil(this.window - this.room) * SEGMENT_BYTES);
   }
 
-  /** A packet that left at the given instant was lost; others that arrived have told. */
+  /** Handles the loss of a packet sent at `at`, detected through later packets. */
   lost(at: Nanoseconds): void {
-    if (at < this.mendedAt) return; // one answer to all that is lost in a round trip
+    if (at < this.mendedAt) return; // one reduction per round trip
     this.shrink(at);
     this.mendedAt = at + this.roundTrip;
     this.room = Math.min(this.room, this.window);
   }
 
-  /** Nothing was acknowledged any more. */
+  /** Handles a retransmission timeout. */
   timedOut(now: Nanoseconds): void {
     this.shrink(now);
     this.window = this.room = 1;
@@ -96,7 +96,7 @@ export class CongestionWindow {
     return roundTripOf(this.path, this.reverse);
   }
 
-  /** The round trip is over; what did not fit in it goes on in the next. */
+  /** Ends the round trip and carries the excess data into the next one. */
   private goOn(): void {
     const { room, path, roundEnds } = this;
     const sent = Math.ceil(this.window) * SEGMENT_BYTES;
@@ -108,7 +108,7 @@ export class CongestionWindow {
     this.room += room;
   }
 
-  /** Something is sent after all of it had been acknowledged. */
+  /** Starts a round trip when data is sent after everything was acknowledged. */
   private begin(now: Nanoseconds): void {
     const used = this.window - this.room;
     const rested = now - this.roundEnds;
@@ -123,7 +123,7 @@ export class CongestionWindow {
     this.roundEnds = at + this.roundTrip;
   }
 
-  /** Halved for each time-out that nothing was sent in (tcp_cwnd_restart). */
+  /** Halves the window for each RTO spent idle (tcp_cwnd_restart). */
   private rest(rested: Nanoseconds): void {
     if (this.window <= INITIAL_PACKETS) return;
     this.threshold = Math.max(this.threshold, (3 / 4) * this.window);
@@ -131,7 +131,7 @@ export class CongestionWindow {
     this.window = Math.max(INITIAL_PACKETS, this.window * pow(0.5, Math.min(timeouts, 32)));
   }
 
-  /** So many packets were acknowledged. Who did not need the window gets no larger one. */
+  /** Grows the window after `used` packets were acknowledged, if the sender needed it. */
   private grow(used: number, isLimited: boolean): void {
     if (this.window < this.threshold) {
       if (this.window >= 2 * used) return;
@@ -149,7 +149,7 @@ export class CongestionWindow {
 
   private shrink(now: Nanoseconds): void {
     const { window } = this;
-    const wasBelow = window < this.plateau; // others need room: it leaves them more
+    const wasBelow = window < this.plateau; // fast convergence
     this.plateau = wasBelow ? (window * (1 + LEFT_AFTER_LOSS)) / 2 : window;
     this.window = this.threshold = this.reno = Math.max(2, window * LEFT_AFTER_LOSS);
     this.lostAt = now;

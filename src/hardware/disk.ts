@@ -13,56 +13,54 @@ import { Outstanding } from './outstanding.ts';
 import { type DurationLaw, distributionOf } from './presets/laws.ts';
 
 /*
- * A block device: a drive in the machine or a volume across the provider's network.
+ * A block device: a local drive or a network volume.
  *
- * A real device works on many requests at a time, each of which takes a time of its own; providers
- * admit requests at a rate that was paid for. Kept: the law of each kind of request (8 KiB, as
- * Postgres reads and writes), the time that longer requests stream, how many are worked on at a
- * time (first come first served), and limits on operations and bytes a second, of the volume and of
- * the instance it hangs on, with their burst credits. A request is contiguous, so one up to
- * `mergeBytes` counts as one operation (Amazon EBS User Guide, "I/O characteristics").
- * Flushes of a drive's cache go one at a time (`cache-flushes.ts`). All of it is arithmetic: a
- * request costs one wake-up.
+ * Each kind of request has a latency distribution for 8 KiB, Postgres's page size; longer requests
+ * add streaming time. The device serves `queueDepth` requests at once, in FIFO order. The volume
+ * and its instance limit IOPS and throughput, with burst credits. A contiguous request of up to
+ * `mergeBytes` is one operation (Amazon EBS User Guide, "I/O characteristics"). Cache flushes run
+ * one at a time (`cache-flushes.ts`). All of this is computed at submission, so a request costs one
+ * event.
  *
- * Left out: the elevator and native command queueing (a hard disk's requests do not get cheaper in
- * company), garbage collection inside SSDs beyond the tail of the laws, reads that disturb writes,
- * a flush that stops a consumer drive for all, and first-touch penalties of restored volumes.
+ * Left out: elevators and native command queueing (concurrent hard disk requests are no cheaper),
+ * SSD garbage collection beyond the distributions' tails, read/write interference, flushes that
+ * stall a whole consumer drive, and first-touch penalties of restored volumes.
  */
 
-/** The three things that Postgres asks of a disk. */
+/** The kinds of request that Postgres issues. */
 export type DiskRequest = 'read' | 'write' | 'fsync';
 
-/** A ceiling as a token bucket of operations or bytes. */
+/** A rate limit, as a token bucket of operations or bytes. */
 export interface DiskLimit {
   readonly name: string;
   readonly counts: 'operations' | 'bytes';
   readonly perSecond: number;
-  /** How much may be taken at once after a rest: credits, where the kind has them. */
+  /** The bucket size: burst credits, if the disk kind has them. */
   readonly capacity: number;
 }
 
-/** Everything a disk is, as plain data; `presets/disks.ts` makes it from a kind and a size. */
+/** A disk as plain data; `presets/volume.ts` builds it from a kind and a size. */
 export interface DiskSpec {
   readonly kind: string;
   readonly read: DurationLaw;
   readonly write: DurationLaw;
   readonly fsync: DurationLaw;
-  /** What of an fsync is the flush of the drive's cache, of which one is under way at a time. */
+  /** The fraction of an fsync spent flushing the drive's cache, which is serialized. */
   readonly flushShare?: number;
-  /** Requests worked on at a time. */
+  /** The number of requests served concurrently. */
   readonly queueDepth: number;
-  /** How fast one request streams what it has beyond the first 8 KiB; a write, if that differs. */
+  /** One request's transfer rate beyond its first 8 KiB. Writes may have their own rate. */
   readonly streamBytesPerSecond: number;
   readonly writeStreamBytesPerSecond?: number | undefined;
-  /** An operation of up to this size counts as one. */
+  /** A request of up to this size counts as one operation. */
   readonly mergeBytes: number;
   readonly sizeBytes: number;
   readonly limits: readonly DiskLimit[];
-  /** Share of the burst credits at the start, 1 if not given; AWS's metric `BurstBalance`. */
+  /** The initial fraction of burst credits, 1 by default; AWS's `BurstBalance` metric. */
   readonly burstBalance?: number;
 }
 
-/** What a disk has done up to an instant; two of them make a window. */
+/** A disk's cumulative counters at one instant. Two readings define a window. */
 export interface DiskUsage {
   readonly at: Nanoseconds;
   readonly reads: number;
@@ -72,22 +70,22 @@ export interface DiskUsage {
   readonly bytesWritten: number;
   /** Time in which at least one request was outstanding. */
   readonly busyTime: Nanoseconds;
-  /** Service received from the device, summed over its parallel requests. */
+  /** Service time delivered, summed over parallel requests. */
   readonly served: Nanoseconds;
-  /** Time that requests waited, for a limit or for the device, before being worked on. */
+  /** Time that requests spent waiting for a limit or for the device. */
   readonly waitTime: Nanoseconds;
-  /** Per limit, in the order of the specification. */
+  /** Tokens taken from each limit, in the order of `DiskSpec.limits`. */
   readonly taken: readonly number[];
   readonly balances: readonly number[];
 }
 
-/** How a disk is worse for a while. */
+/** A temporary slowdown of a disk. */
 export interface DiskDegradation {
-  /** When it will be over; NEVER if nobody knows: requests that are on their way then hurry up. */
+  /** The end time, at which requests in progress return to normal speed; NEVER if unknown. */
   readonly until: Nanoseconds;
-  /** Every request takes so many times as long. */
+  /** The multiplier for every request's latency. */
   readonly factor: number;
-  /** Laws instead of its own; null: its own. */
+  /** Replacement latency distributions; null keeps the disk's own. */
   readonly read: DurationLaw | null;
   readonly write: DurationLaw | null;
   readonly fsync: DurationLaw | null;
@@ -105,7 +103,7 @@ const PAGE_BYTES = 8192;
 
 class Ceiling extends TokenBucket {
   readonly counts: 'operations' | 'bytes';
-  /** From when on it lets everything through. */
+  /** The time at which this limit stops applying. */
   readonly until: Nanoseconds;
   taken = 0;
 
@@ -118,7 +116,7 @@ class Ceiling extends TokenBucket {
 
 export class Disk {
   readonly spec: DiskSpec;
-  /** Requests fail (EIO); whoever depends on one looks here when it is over. */
+  /** Requests fail with EIO. Callers check this when their request completes. */
   isDetached = false;
   reads = 0;
   writes = 0;
@@ -126,9 +124,9 @@ export class Disk {
   bytesRead = 0;
   bytesWritten = 0;
   waitTime: Nanoseconds = 0;
-  /** When a write that begins now is durable on the disk's copies too; null: it has none. */
+  /** Returns when a write starting now is durable on the disk's replicas; null if it has none. */
   elsewhere: ((request: DiskRequest, bytes: number) => Nanoseconds) | null = null;
-  /** Bytes in use by files; whoever keeps files counts them by `allocate` and `release`. */
+  /** Bytes used by files, which their owners track with `allocate` and `release`. */
   usedBytes = 0;
   private fillers = 0;
   private readonly sim: Simulation;
@@ -138,13 +136,13 @@ export class Disk {
   private device: Station;
   private readonly flushes = new CacheFlushes();
   private readonly promises = new Outstanding();
-  private promised: Nanoseconds = 0; // service, that in the future included
+  private promised: Nanoseconds = 0; // service time, including future service
   private degradations: Degraded[] = [];
-  private ceilingsNow: readonly Ceiling[]; // its own, and those of what degrades it
+  private ceilingsNow: readonly Ceiling[]; // its own limits plus those of degradations
   private outstandingUntil: Nanoseconds = 0;
   private outstandingTime: Nanoseconds = 0;
 
-  /** Draws its latencies from the given stream, `servers/pg1/disk` say, and from nothing else. */
+  /** Latencies are drawn only from `random`, a stream such as `servers/pg1/disk`. */
   constructor(sim: Simulation, random: Random, spec: DiskSpec) {
     this.sim = sim;
     this.random = random;
@@ -161,22 +159,22 @@ export class Disk {
     this.outstandingUntil = sim.now;
   }
 
-  /** `yield disk.read(8192)`: the running process goes on when it has the bytes. */
+  /** `yield disk.read(8192)` suspends the running process until the read completes. */
   read(bytes: number): undefined {
     this.sim.holdUntil(this.submit('read', bytes));
   }
 
-  /** `yield disk.write(8192)`: a direct write, or the write-back of the system's cache. */
+  /** `yield disk.write(8192)`: a direct write, or write-back from the OS cache. */
   write(bytes: number): undefined {
     this.sim.holdUntil(this.submit('write', bytes));
   }
 
-  /** `yield disk.fsync(bytes)`: makes durable what was written to the system's cache before. */
+  /** `yield disk.fsync(bytes)` makes durable what was written to the OS cache before. */
   fsync(bytes: number = PAGE_BYTES): undefined {
     this.sim.holdUntil(this.submit('fsync', bytes));
   }
 
-  /** A request that nobody need wait for; returns the instant at which it will be done. */
+  /** Submits a request without waiting. Returns its completion time. */
   submit(request: DiskRequest, bytes: number): Nanoseconds {
     const now = this.sim.now;
     this.count(request, bytes);
@@ -208,8 +206,8 @@ export class Disk {
   }
 
   /**
-   * The disk is worse from now on, until the function returned is called. Factors of several
-   * degradations multiply, of their laws the last one holds, limits come on top of its own.
+   * Degrades the disk until the returned function is called. With several degradations, factors
+   * multiply, the last distribution wins, and limits add to the disk's own.
    */
   degrade(how: DiskDegradation): () => void {
     if (!(how.factor > 0)) throw new Error('a disk is slowed by a factor that is positive');
@@ -230,8 +228,8 @@ export class Disk {
   }
 
   /**
-   * How long a request takes on a disk that is worse when it begins it. What is left of it when a
-   * degradation ends takes as long as it does without.
+   * The service time of a request that starts on a degraded disk. The part remaining when a
+   * degradation ends runs without that degradation.
    */
   private degradedService(start: Nanoseconds, request: DiskRequest, streamed: Nanoseconds): number {
     let { degradations } = this;
@@ -255,7 +253,7 @@ export class Disk {
     }
   }
 
-  /** The volume is taken away from its machine: whatever is asked of it from now on fails. */
+  /** Detaches the volume from its host, so all further requests fail. */
   detach(): void {
     this.isDetached = true;
   }
@@ -264,7 +262,9 @@ export class Disk {
     return this.fillers === 0 && this.usedBytes + bytes <= this.spec.sizeBytes;
   }
 
-  /** Files grow by so many bytes; false, and nothing happens, if there is no room (ENOSPC). */
+  /**
+   * Allocates `bytes` for files. Returns false and changes nothing if the disk is full (ENOSPC).
+   */
   allocate(bytes: number): boolean {
     if (!this.hasRoom(bytes)) return false;
     this.usedBytes += bytes;
@@ -272,8 +272,7 @@ export class Disk {
   }
 
   /**
-   * Something else takes all the room that there is, and what becomes free, until the function
-   * returned is called.
+   * Keeps the disk full, including any space freed later, until the returned function is called.
    */
   fill(): () => void {
     this.fillers++;
@@ -282,7 +281,7 @@ export class Disk {
     };
   }
 
-  /** Bytes that are not free: of files, and of whatever fills the disk. */
+  /** Bytes in use: the whole disk while it is filled by `fill`. */
   get occupiedBytes(): number {
     return this.fillers > 0 ? this.spec.sizeBytes : this.usedBytes;
   }
@@ -291,7 +290,7 @@ export class Disk {
     this.usedBytes = Math.max(0, this.usedBytes - bytes);
   }
 
-  /** Nobody waits any more: the queue is empty, but credits that were spent stay spent. */
+  /** Discards all outstanding requests. Spent credits are not refunded. */
   powerOff(): void {
     this.promised -= this.promises.future(this.sim.now);
     this.promises.clear();
@@ -302,7 +301,7 @@ export class Disk {
     for (const ceiling of this.ceilings) ceiling.forgive(this.sim.now);
   }
 
-  /** Credits left of a limit, as a share of its capacity, by the limit's name. */
+  /** The named limit's remaining credits, as a fraction of its capacity. */
   burstBalance(name: string): number {
     const at = this.spec.limits.findIndex((limit) => limit.name === name);
     if (at < 0) throw new Error(`the disk has no limit named ${name}`);
@@ -310,7 +309,7 @@ export class Disk {
     return Math.max(0, bucket.balance(this.sim.now) / bucket.capacity);
   }
 
-  /** Requests that are waiting or being worked on: iostat's `aqu-sz` at this instant. */
+  /** Requests queued or in service: iostat's `aqu-sz` at this instant. */
   get outstanding(): number {
     return this.promises.count(this.sim.now);
   }
@@ -336,15 +335,15 @@ export class Disk {
     };
   }
 
-  /** Share of the time since an earlier usage with a request outstanding: iostat's `%util`. */
+  /** The fraction of time since `since` with a request outstanding: iostat's `%util`. */
   busyShare(since: DiskUsage): number {
     const window = this.sim.now - since.at;
     return window > 0 ? (this.usage().busyTime - since.busyTime) / window : 0;
   }
 
   /**
-   * Share that was used since then of what could have been used: of the tightest of the device's
-   * parallel requests and all limits, credits included. At 1 the disk is the bottleneck.
+   * Utilization since `since` of the tightest resource: the device's parallelism or any limit,
+   * credits included. At 1 the disk is the bottleneck.
    */
   utilization(since: DiskUsage): number {
     const window = this.sim.now - since.at;
@@ -372,7 +371,7 @@ export class Disk {
     }
   }
 
-  /** The instant at which all limits let a request through; it takes its tokens there. */
+  /** Returns the time at which all limits admit the request, and takes its tokens then. */
   private admit(bytes: number, now: Nanoseconds): Nanoseconds {
     const { mergeBytes } = this.spec;
     const operations = bytes > mergeBytes ? Math.ceil(bytes / mergeBytes) : 1;

@@ -16,32 +16,31 @@ import type { Disk } from './disk.ts';
 import { Memory } from './memory.ts';
 
 /*
- * A machine: cores under a time-slicing scheduler, memory, one volume, one network interface, and
- * the processes that run on it. Real machines are virtual machines mostly: they lose power (or are
- * reset by a watchdog or a STONITH device), and the hypervisor may stop and continue them.
+ * A host: cores under a time-slicing scheduler, memory, one volume, one network interface and its
+ * processes.
  *
- * Kept: what ends with the power (all processes, at one instant, whatever was only in memory) and
- * what stays (the volume); a pause, in which no process takes a step but timers run out;
- * containers, which have a name and a network of their own and share the rest with their machine.
- * Left out: NUMA, hyper-threads that slow each other, CPU credits (T instances run in unlimited
- * mode, where credits cost money and not time), the time a boot takes (whoever switches the power
- * on knows it).
+ * A power loss or reset (by a watchdog or STONITH) ends all processes at once and loses memory; the
+ * volume survives. During a hypervisor pause no process runs, but timers still expire. A container
+ * has its own name and network and shares everything else with its machine.
+ *
+ * Left out: NUMA, hyper-thread contention and CPU credits (T instances run in unlimited mode, where
+ * credits cost money, not time). Boot time is up to the caller that restores power.
  */
 
-/** A round trip through the loopback interface takes 20 to 50 us, beside what processes compute. */
+/** A loopback round trip takes 20 to 50 us, excluding the processes' own CPU time. */
 const LOOPBACK_DELAY = 15 * MICROSECOND;
 
-/** The three states of a machine; processes take steps in `up` only. */
+/** The states of a host. Processes run only in `up`. */
 export type HostState = 'up' | 'paused' | 'off';
 
 interface Place {
   readonly name: string;
   readonly zone: string;
-  /** Its number among all hosts, in the natural order of their names: what trace events carry. */
+  /** Index among all hosts in natural name order; trace events carry it. */
   readonly index: number;
 }
 
-/** A container's machine; it goes with that one's power and pauses. */
+/** A container, which follows the power state and pauses of its machine. */
 export interface ContainerOptions extends Place {
   readonly machine: Host;
 }
@@ -49,23 +48,23 @@ export interface ContainerOptions extends Place {
 export interface HostOptions extends Place {
   readonly cores: number;
   readonly memoryBytes: number;
-  /** vm.overcommit_memory = 2: the kernel refuses memory rather than kill for it. */
+  /** vm.overcommit_memory = 2: the kernel refuses allocations instead of killing. */
   readonly strictMemory?: boolean;
   readonly disk: Disk;
   readonly nicBitsPerSecond: number;
-  /** What it may send at while it has credits; the same if not given. */
+  /** The send rate while burst credits last; defaults to the baseline. */
   readonly nicBurstBitsPerSecond?: number;
-  /** From one process to another of this machine by the loopback interface; 15 us if not given. */
+  /** One-way loopback delay; 15 us by default. */
   readonly loopbackDelay?: Nanoseconds;
-  /** How long a process keeps a core while others wait; Linux's own rule if not given. */
+  /** The scheduler's time slice; defaults to Linux's (`schedulerSlice`). */
   readonly slice?: Nanoseconds;
-  /** Who deals out the cores; `fifo` if not given. */
+  /** The CPU scheduler; `fifo` by default. */
   readonly scheduler?: Scheduler;
-  /** Of `eevdf`: its feature DELAY_ZERO; on if not given, as in Linux. */
+  /** The DELAY_ZERO feature of `eevdf`; on by default, as in Linux. */
   readonly delayZero?: boolean;
-  /** What changing from one process to another costs; nothing if not given. */
+  /** Context switch costs; none by default. */
   readonly switching?: SwitchCosts;
-  /** CPU times of agents and their stores, as a multiple of the usual ones; 1 if not given. */
+  /** Multiplier for the CPU times of HA agents and the DCS; 1 by default. */
   readonly agentFactor?: number;
 }
 
@@ -73,7 +72,7 @@ export class Host {
   readonly name: string;
   readonly zone: string;
   readonly index: number;
-  /** What it runs on: itself, unless it is a container. */
+  /** The underlying machine: the host itself unless it is a container. */
   readonly machine: Host;
   cores: number;
   memoryBytes: number;
@@ -85,24 +84,24 @@ export class Host {
   readonly cpu: Cores;
   readonly disk: Disk;
   readonly clock: WallClock;
-  /** For what belongs to the machine itself; a server has a group of its own by `newGroup`. */
+  /** The host's own processes. Each server gets a separate group from `newGroup`. */
   readonly group: ProcessGroup;
   /** Fired after each change of `state`. */
   readonly changed: Signal;
   state: HostState = 'up';
   bootedAt: Nanoseconds;
-  /** Grows with each loss of power: what an earlier incarnation left behind is void. */
+  /** Incremented on each power loss, so state from before it can be recognized as stale. */
   incarnation = 0;
   private readonly sim: Simulation;
   private readonly groups: ProcessGroup[] = [];
-  private readonly stopped = new Set<ProcessGroup>(); // paused by themselves; asked, never iterated
+  private readonly stopped = new Set<ProcessGroup>(); // paused individually; never iterated
   private readonly powerOffListeners: (() => void)[] = [];
   private readonly powerOnListeners: (() => void)[] = [];
   private readonly reachabilityListeners: ((reachable: boolean) => void)[] = [];
-  /** How many keep the machine off, and how many of them its electricity. */
+  /** The number of holds that keep the host off; `powerCuts` counts those that cut power. */
   private keptOff = 0;
   private powerCuts = 0;
-  /** Who kept a machine off that has been replaced has no say over the new one. */
+  /** Incremented on replacement, which voids the holds on the old host. */
   private replacements = 0;
 
   constructor(sim: Simulation, options: HostOptions | ContainerOptions) {
@@ -138,7 +137,7 @@ export class Host {
     });
   }
 
-  /** A group whose processes can be killed or paused apart, and share the fate of the machine. */
+  /** Creates a process group that can be killed or paused alone, and also follows the host. */
   newGroup(): ProcessGroup {
     const group = new ProcessGroup(this.sim);
     if (this.state === 'paused') group.freeze();
@@ -146,30 +145,30 @@ export class Host {
     return group;
   }
 
-  /** A process of this machine starts; to start one without power is a fault of the model. */
+  /** Starts a process on this host. Calling it while the host is off is an internal error. */
   spawn(body: Process, group: ProcessGroup = this.group): ProcessId {
     if (this.state === 'off') throw new Error(`${this.name} is off and cannot start a process`);
     return this.sim.spawn(body, group);
   }
 
-  /** Called at each loss of power, after the processes have gone, in the order of registration. */
+  /** Registers a listener for power loss. Listeners run in order, after processes are killed. */
   onPowerOff(listener: () => void): void {
     this.powerOffListeners.push(listener);
   }
 
-  /** Called when the machine is up again, in the order of registration: what starts at boot. */
+  /** Registers a listener that runs at boot, in order of registration. */
   onPowerOn(listener: () => void): void {
     this.powerOnListeners.push(listener);
   }
 
-  /** Called when the machine begins or ceases to answer packets: power and pauses. */
+  /** Registers a listener for changes in reachability caused by power or pauses. */
   onReachabilityChange(listener: (reachable: boolean) => void): void {
     this.reachabilityListeners.push(listener);
   }
 
   /**
-   * All processes end at this instant, in the order of their creation within each group. Of a
-   * container the machine goes on, and with it what is in the system's cache.
+   * Kills all processes now, in creation order within each group. For a container, the machine and
+   * its OS cache survive.
    */
   powerOff(): void {
     if (this.state === 'off') return;
@@ -183,8 +182,8 @@ export class Host {
   }
 
   /**
-   * The machine becomes one of another size, with the same volume: it is off, and what was on its
-   * cores when it went off is over. Its scheduler keeps the slice that it had.
+   * Changes the size of a powered-off machine. It keeps its volume and scheduler slice; work left
+   * on its cores is discarded.
    */
   resize(cores: number, memoryBytes: number): void {
     if (this.machine !== this) throw new Error(`${this.name} is a container and has no size`);
@@ -204,12 +203,12 @@ export class Host {
     this.announce();
   }
 
-  /** Without electricity whatever manages the machine is off too. */
+  /** False during a power cut, which also disables the host's management controller. */
   get hasElectricity(): boolean {
     return this.powerCuts === 0;
   }
 
-  /** Takes the power away; the machine boots when everybody who did has called the result. */
+  /** Cuts power until the returned function is called. The host boots once all holds end. */
   cutPower(): () => void {
     this.powerCuts++;
     const release = this.keepOff();
@@ -220,7 +219,7 @@ export class Host {
     };
   }
 
-  /** Off until the result is called, and everybody else's who keeps it off. */
+  /** Keeps the host off until the returned function is called and all other holds have ended. */
   keepOff(): () => void {
     this.keptOff++;
     this.powerOff();
@@ -230,7 +229,7 @@ export class Host {
     };
   }
 
-  /** Another machine boots in its place, with its name and address and the same volume. */
+  /** Boots a replacement host with the same name, address and volume. */
   replace(): void {
     this.powerOff();
     this.replacements++;
@@ -239,7 +238,7 @@ export class Host {
     this.powerOn();
   }
 
-  /** Reset: off at once, and up again after the time that a boot takes. */
+  /** Powers off now and boots again after `bootTime`. */
   reset(bootTime: Nanoseconds): void {
     const { sim } = this;
     const boot = this.keepOff();
@@ -251,8 +250,8 @@ export class Host {
   }
 
   /**
-   * The hypervisor stops the machine: no process takes a step, what is on its way arrives and
-   * waits, deadlines pass. With a group, only that is stopped, as by SIGSTOP.
+   * Pauses the host as a hypervisor does: no process runs, while messages queue and deadlines pass.
+   * With `group`, pauses only that group, like SIGSTOP.
    */
   pause(group?: ProcessGroup): void {
     if (this.state === 'off') return;
@@ -266,7 +265,7 @@ export class Host {
     }
   }
 
-  /** Ends a pause; a group that was paused by itself goes on only when that pause ends too. */
+  /** Ends a pause. An individually paused group stays paused until it is resumed itself. */
   resume(group?: ProcessGroup): void {
     if (group) {
       this.stopped.delete(group);

@@ -1,26 +1,26 @@
 /**
- * Keepalive: a peer that says nothing for long is asked, and given up when it does not answer
- * (Linux tcp_timer.c: tcp_keepalive_timer). Only who is cut off has to ask; all others are known to
- * answer, and nothing is simulated of it.
+ * TCP keepalive: probes a silent peer and gives up if it does not answer (Linux tcp_timer.c:
+ * tcp_keepalive_timer). Probes are simulated only after a path closes, since otherwise they always
+ * succeed.
  */
 import type { Nanoseconds, Simulation } from '../kernel/index.ts';
 import type { Host } from './host.ts';
 import type { SocketOptions } from './tcp.ts';
 
-/** One end of a connection, as far as probes are concerned. */
+/** The state of one connection end that keepalive needs. */
 export interface Probing {
   readonly sim: Simulation;
   readonly sender: { readonly host: Host; readonly options: SocketOptions; readonly gone: boolean };
-  /** Something sent is not acknowledged: other timers decide. */
+  /** Sent data is unacknowledged, so the retransmission timer applies instead. */
   readonly stalled: boolean;
-  /** When the last data of the peer arrived here, and the last acknowledgement. */
+  /** The arrival times of the peer's last data and last acknowledgement. */
   readonly dataAt: Nanoseconds;
   readonly acknowledgedAt: Nanoseconds;
-  /** Whether the peer can be asked and answers. */
+  /** Whether a probe reaches the peer and is answered. */
   answersProbe(): boolean;
 }
 
-/** Asks from the time that a path has closed; true: the peer is given up. */
+/** Probes the peer after a path has closed. Returns true if the peer is declared dead. */
 export function* probe(end: Probing): Generator<undefined, boolean, undefined> {
   const { sim, sender } = end;
   const { keepaliveIdle, keepaliveInterval } = sender.options;
@@ -43,7 +43,7 @@ export function* probe(end: Probing): Generator<undefined, boolean, undefined> {
   }
 }
 
-/** When this side last heard from the other: data, an acknowledgement, or a probe's answer. */
+/** The time of the last data, acknowledgement or probe reply from the peer. */
 function heardAt({ sim, sender, dataAt, acknowledgedAt }: Probing): Nanoseconds {
   const { now } = sim;
   const heard = Math.min(now, Math.max(dataAt, acknowledgedAt));
@@ -51,7 +51,7 @@ function heardAt({ sim, sender, dataAt, acknowledgedAt }: Probing): Nanoseconds 
   return heard + Math.floor((now - heard) / keepaliveIdle) * keepaliveIdle;
 }
 
-/** With TCP_USER_TIMEOUT that decides, not the number of probes. */
+/** Whether to give up. TCP_USER_TIMEOUT, if set, overrides the probe count. */
 function patienceEnds(options: SocketOptions, probes: number, silence: Nanoseconds): boolean {
   const { userTimeout, keepaliveCount } = options;
   if (userTimeout > 0) return silence >= userTimeout && probes > 0;

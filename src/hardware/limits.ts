@@ -1,18 +1,19 @@
 import { type Nanoseconds, SECOND } from '../kernel/index.ts';
 
 /**
- * A token bucket by arithmetic. Tokens come in at a steady rate up to a capacity; a request takes
- * its tokens at once or waits, first come first served, until they are there. Nothing runs while
- * nobody asks: the bucket is one instant, that at which it would be full again (virtual
- * scheduling, the form in which ITU-T I.371 annex A states the generic cell rate algorithm).
+ * A token bucket that needs no events. Tokens accrue at a steady rate up to a capacity, and
+ * requests take them in FIFO order, waiting if necessary. The only state is the time at which the
+ * bucket would be full again (virtual scheduling, as in the generic cell rate algorithm of ITU-T
+ * I.371 annex A).
  *
- * A request for more than the capacity waits for a full bucket and leaves a debt behind it.
+ * A request larger than the capacity waits for a full bucket and leaves a debt.
  */
 export class TokenBucket {
   readonly perSecond: number;
   readonly capacity: number;
   private fullAt: Nanoseconds;
-  private rest = 0; // of a nanosecond after `fullAt`, times `perSecond`: nothing is ever rounded
+  // the fraction of a nanosecond after `fullAt`, times `perSecond`; avoids rounding
+  private rest = 0;
 
   /** Starts with the given share of its capacity. Rate and capacity must be positive. */
   constructor(perSecond: number, capacity: number, at: Nanoseconds = 0, share = 1) {
@@ -23,7 +24,7 @@ export class TokenBucket {
     if (share < 1) this.take((1 - share) * capacity, at);
   }
 
-  /** The first instant, not before the given one, at which the tokens for a request are there. */
+  /** The earliest time, not before `notBefore`, at which `tokens` are available. */
   earliest(tokens: number, notBefore: Nanoseconds): Nanoseconds {
     if (this.fullAt < notBefore) return notBefore;
     const spare = tokens < this.capacity ? (this.capacity - tokens) * SECOND : 0;
@@ -31,7 +32,7 @@ export class TokenBucket {
     return instant > notBefore ? instant : notBefore;
   }
 
-  /** Takes tokens at an instant that `earliest` has allowed; instants never go back. */
+  /** Takes tokens at a time that `earliest` allowed. Times must not decrease. */
   take(tokens: number, at: Nanoseconds): void {
     if (this.fullAt < at) {
       this.fullAt = at;

@@ -1,17 +1,16 @@
 /*
- * The memory of a machine: who has taken how much, what is left for the cache of files, and what
- * happens when nothing is left.
+ * A host's memory: what processes use, what remains for the page cache, and what happens when it
+ * runs out.
  *
- * By default Linux promises more than it has (vm.overcommit_memory 0) and, when a page cannot be
- * found, kills the process that uses most (mm/oom_kill.c: oom_badness); a postmaster protects
- * itself and not its children (oom_score_adj). With vm.overcommit_memory 2 it promises at most
- * vm.overcommit_ratio (50) per cent of the memory, and a process that asks for more is told so.
+ * By default Linux overcommits (vm.overcommit_memory 0) and, when it runs out, kills the largest
+ * process (mm/oom_kill.c: oom_badness), here the youngest on a tie. The postmaster protects itself
+ * but not its children (oom_score_adj). With vm.overcommit_memory 2, allocations beyond
+ * vm.overcommit_ratio (50) percent of memory fail.
  *
- * Kept: both policies, the order of victims (the largest, of equal ones the youngest). Left out:
- * swap, control groups, huge pages' own pool, the slow death by reclaim before the kill.
+ * Left out: swap, control groups, the separate pool of huge pages, and thrashing before the kill.
  */
 
-/** Kernel, its tables and the programs that are not Postgres: an assumption. */
+/** Assumed share of memory for the kernel, its tables and processes other than Postgres. */
 const KERNEL_SHARE = 0.04;
 const DEFAULT_OVERCOMMIT_RATIO = 0.5;
 
@@ -23,19 +22,19 @@ export interface MemoryOptions {
   readonly overcommitRatio?: number;
 }
 
-/** Somebody who uses memory and can be killed for it. */
+/** A process that the OOM killer may choose. */
 export interface MemoryUser {
   readonly bytes: number;
-  /** Killed by the kernel (SIGKILL): its memory is free when this returns. */
+  /** Kills the process (SIGKILL). Its memory must be free when this returns. */
   outOfMemory(): void;
 }
 
-/** `granted`: it has it, and nobody was hurt; `killed`: it has it, others paid. */
+/** The result of an allocation. `killed`: it succeeded after the OOM killer ran. */
 export type MemoryAnswer = 'granted' | 'killed' | 'refused';
 
 export class Memory {
   bytes: number;
-  /** What processes and the kernel have taken. */
+  /** Bytes used by processes and the kernel. */
   used: number;
   kills = 0;
   refusals = 0;
@@ -52,19 +51,19 @@ export class Memory {
     this.limit = strict ? bytes * overcommitRatio : bytes;
   }
 
-  /** Another machine's worth of memory, while no process has any of it. */
+  /** Changes the total size. No process may hold memory at the time. */
   resize(bytes: number): void {
     this.used += Math.round(bytes * KERNEL_SHARE) - Math.round(this.bytes * KERNEL_SHARE);
     this.bytes = bytes;
     this.limit = this.strict ? bytes * this.overcommitRatio : bytes;
   }
 
-  /** What is left for copies of files. */
+  /** Bytes left for the page cache. */
   get cacheBytes(): number {
     return Math.max(0, this.bytes - this.used);
   }
 
-  /** Takes memory; `candidates` are those who may be killed for it, the asker among them or not. */
+  /** Allocates `bytes`. `candidates` are the possible OOM victims and may include the caller. */
   take(bytes: number, candidates: Iterable<MemoryUser>): MemoryAnswer {
     if (this.used + bytes <= this.limit) {
       this.used += bytes;

@@ -1,13 +1,13 @@
 /**
- * The network between hosts: every ordered pair of hosts has a path with a one-way delay, a loss
- * rate and a bandwidth, and may be closed by partitions and cuts. What a path carries is the
- * business of `tcp.ts` (streams) and `service.ts` (requests).
+ * The network. Each ordered pair of hosts has a path with a one-way delay, loss rate and bandwidth,
+ * which partitions and cuts can close. `tcp.ts` (streams) and `service.ts` (requests) send traffic
+ * over it.
  *
- * Kept: delays as distributions by zone and region, serialisation at the sender's network card,
- * with the credits of smaller instances, and at the path's own bandwidth, loss, one-way closures
- * that also drop what is on the way, faults that make a path slower or lossier. A paused machine is
- * as unreachable as one without power.
- * Left out: routers, shared links between zones.
+ * Models delay distributions by zone and region, serialization at the sender's network card (with
+ * burst credits) and at the path's bandwidth, loss, one-way closures that drop packets in flight,
+ * and faults that add delay or loss. A paused host is as unreachable as one without power.
+ *
+ * Left out: routers, and links shared between zones.
  */
 import { pow } from '../kernel/arithmetic.ts';
 import {
@@ -20,7 +20,7 @@ import {
 } from '../kernel/index.ts';
 import type { Host } from './host.ts';
 
-/** What a packet carries of a message: an Ethernet frame without its headers and time stamps. */
+/** Payload per packet: an Ethernet frame minus headers and TCP timestamps. */
 export const SEGMENT_BYTES = 1448;
 
 /** The probability that at least one of several things happens. */
@@ -38,32 +38,32 @@ export interface PathConditions {
   readonly bitsPerSecond: number;
 }
 
-/** What a fault does to a path on top of its own conditions; several of them add up. */
+/** A fault's effect on a path, in addition to its own conditions. Several accumulate. */
 export interface Degradation {
   /** Added to the delay of each packet. */
   readonly delay: Distribution | null;
-  /** The path's own delay, multiplied. */
+  /** The multiplier for the path's own delay. */
   readonly factor: number;
-  /** A further chance to be lost, independent of the others. */
+  /** An additional, independent loss probability. */
   readonly loss: number;
-  /** A further bottleneck; null: none. */
+  /** An additional bandwidth limit; null for none. */
   readonly bitsPerSecond: number | null;
 }
 
-/** Something that a path carries and that must hear when the path closes. */
+/** Traffic that must be notified when its path closes. */
 export interface Traffic {
   pathClosed(): void;
 }
 
 /**
- * What became of the packets of all connections: each is on its way or has got there (`delivered`),
- * is lost for good (`dropped`), or stands in a stream that will send it once more.
+ * Packet counts over all connections. Each sent packet is in flight or arrived (`delivered`), lost
+ * for good (`dropped`), or waiting for retransmission.
  */
 export class PacketAccount {
   sent = 0;
   delivered = 0;
   dropped = 0;
-  /** Streams that have something unacknowledged. */
+  /** Streams with unacknowledged data. */
   readonly stalled = new Set<{ readonly unsent: number }>();
 
   get waiting(): number {
@@ -75,27 +75,27 @@ export class PacketAccount {
 
 const UNLIMITED = Number.POSITIVE_INFINITY;
 
-/** A host talks to itself through the loopback interface, or a Unix socket; containers alike. */
+/** Conditions within one machine (loopback or a Unix socket), also between its containers. */
 function loopback(host: Host): PathConditions {
   return { delay: constant(host.loopbackDelay), loss: 0, bitsPerSecond: UNLIMITED };
 }
 
 /**
- * For how long an instance that has rested may send at its highest rate before it is held to its
- * baseline: "typically from 5 to 60 minutes, depending on the instance size" (Amazon EC2 User
- * Guide, "Instance network bandwidth"); here as long as with its volumes.
+ * How long an instance with full credits can send at its burst rate: "typically from 5 to 60
+ * minutes, depending on the instance size" (Amazon EC2 User Guide, "Instance network bandwidth").
+ * The model uses the same time as for volumes.
  */
 const BURST_TIME = 1800 * SECOND;
 
-/** Something that transmits one bit after the other: a network card, a limited path. */
+/** A serial transmitter: a network card or a bandwidth-limited path. */
 class Line {
-  /** The time that a byte takes, at the highest rate and in the long run. */
+  /** Nanoseconds per byte at the burst rate, and at the baseline rate. */
   private readonly perByte: number;
   private readonly perByteAtLast: number;
-  /** How far what was sent may be ahead of the long run's rate. */
+  /** How far transmission may run ahead of the baseline rate. */
   private readonly credit: Nanoseconds;
   private freeAt: Nanoseconds = 0;
-  /** When all that was sent would have left at the long run's rate. */
+  /** The time at which everything sent would have left at the baseline rate. */
   private paidAt: Nanoseconds = 0;
 
   constructor(bitsPerSecond: number, burstBitsPerSecond = bitsPerSecond) {
@@ -105,7 +105,7 @@ class Line {
     this.credit = Math.round(BURST_TIME * (times - 1));
   }
 
-  /** The instant at which a message has left that wants to leave at the given one. */
+  /** Queues a message at `instant`. Returns the time at which its last byte has left. */
   transmit(bytes: number, instant: Nanoseconds): Nanoseconds {
     const start = this.freeAt > instant ? this.freeAt : instant;
     this.freeAt = start + Math.round(bytes * this.perByte);
@@ -124,11 +124,11 @@ export class Path {
   readonly to: Host;
   readonly random: Random;
   readonly traffic = new Set<Traffic>();
-  /** Whether a packet that leaves now gets there. */
+  /** Whether a packet sent now can arrive. */
   open = true;
-  /** Whether messages leave at once and none is lost: nothing depends on when they are sent. */
+  /** Whether the path has no queueing or loss, so that the send time does not matter. */
   isFree = false;
-  /** What `draw` gives in the mean. */
+  /** The mean of `draw`. */
   meanDelay: Nanoseconds = 0;
   private isLossless = true;
   private degradations: { readonly how: Degradation; readonly line: Line | null }[] = [];
@@ -152,7 +152,7 @@ export class Path {
     this.refresh();
   }
 
-  /** Something has changed about the path or its receiver. */
+  /** Recomputes the derived fields after the path or its receiver has changed. */
   refresh(): void {
     const { degradations } = this;
     this.open = this.barriers === 0 && this.to.state === 'up';
@@ -165,23 +165,23 @@ export class Path {
     }
   }
 
-  /** Partitions and cuts lie across it, whatever its receiver does. */
+  /** Whether a partition or cut closes the path, regardless of the receiver's state. */
   get isCut(): boolean {
     return this.barriers > 0;
   }
 
-  /** Whether a packet that left at the given instant has not been dropped on its way. */
+  /** Whether the path has stayed open since `instant`, so a packet sent then was not dropped. */
   openSince(instant: Nanoseconds): boolean {
     return this.open && this.closedAt < instant;
   }
 
-  /** The time that a packet takes, from leaving the network card to arrival. */
+  /** Draws a packet's delay from leaving the network card to arrival. */
   draw(): Nanoseconds {
     const delay = this.conditions.delay.draw(this.random);
     return this.degradations.length === 0 ? delay : this.degraded(delay);
   }
 
-  /** Whether any packet of a message is lost. Draws nothing where nothing can be lost. */
+  /** Draws whether any packet of a message is lost. A lossless path uses no random number. */
   loses(bytes = 0): boolean {
     if (this.isLossless) return false;
     const packets = Math.max(1, Math.ceil(bytes / SEGMENT_BYTES));
@@ -191,7 +191,7 @@ export class Path {
     return false;
   }
 
-  /** The instant at which a message sent now has left: behind what was sent before it. */
+  /** Queues a message after earlier ones. Returns the time at which it has left. */
   leave(bytes: number): Nanoseconds {
     const stays = this.from.machine === this.to.machine;
     let leaves = stays ? this.sim.now : this.card.transmit(bytes, this.sim.now);
@@ -200,7 +200,7 @@ export class Path {
     return leaves;
   }
 
-  /** The path is worse from now on, until the function returned is called. */
+  /** Degrades the path until the returned function is called. */
   degrade(how: Degradation): () => void {
     const line = how.bitsPerSecond === null ? null : new Line(how.bitsPerSecond);
     const degradation = { how, line };
@@ -220,27 +220,27 @@ export class Path {
     return Math.round(total);
   }
 
-  /** One more partition or cut lies across the path. */
+  /** Adds a partition or cut to the path. */
   close(): void {
     this.barriers++;
     this.refresh();
     if (this.barriers === 1) this.receiverLost();
   }
 
-  /** One less. */
+  /** Removes a partition or cut. */
   reopen(): void {
     this.barriers--;
     this.refresh();
   }
 
-  /** The receiving host does not answer any more, or the path has been closed. */
+  /** Notifies the path's traffic that it has closed or its receiver is unreachable. */
   receiverLost(): void {
     this.closedAt = this.sim.now;
     for (const traffic of [...this.traffic]) traffic.pathClosed();
   }
 }
 
-/** How long a packet and its answer take, in the mean. */
+/** The mean round-trip time. */
 export function roundTripOf(there: Path, back: Path): Nanoseconds {
   return Math.round(there.meanDelay + back.meanDelay);
 }
@@ -254,7 +254,7 @@ export class Network {
   private readonly cards: readonly Line[];
   private readonly paths: (Path | undefined)[] = [];
 
-  /** `conditions` tells what the network is like between two different hosts. */
+  /** `conditions` gives the path conditions between two different hosts. */
   constructor(
     sim: Simulation,
     hosts: readonly Host[],
@@ -287,7 +287,7 @@ export class Network {
     return path;
   }
 
-  /** Every path from one of these hosts to one of those. */
+  /** All paths from any of `senders` to any of `receivers`. */
   pathsBetween(senders: readonly Host[], receivers: readonly Host[]): Path[] {
     return senders.flatMap((from) =>
       receivers.filter((to) => to !== from).map((to) => this.path(from, to)),

@@ -1,9 +1,8 @@
 import type { Nanoseconds } from '../kernel/index.ts';
 
 /**
- * The requests that a device has promised and not yet finished, with the end and the length of
- * their service: what tells service received from service promised. Finished ones are forgotten
- * when the oldest is, so that a request costs a constant time.
+ * A device's unfinished requests, with their end and service times, used to separate delivered from
+ * scheduled service. Finished requests are dropped oldest first, so each costs constant time.
  */
 export class Outstanding {
   private ends = new Float64Array(8);
@@ -23,14 +22,14 @@ export class Outstanding {
     this.services[at] = service;
   }
 
-  /** How many are not finished. */
+  /** The number of unfinished requests. */
   count(now: Nanoseconds): number {
     let count = 0;
     for (let i = 0; i < this.length; i++) if (this.ends[this.place(i)]! > now) count++;
     return count;
   }
 
-  /** Service that was promised and lies in the future. */
+  /** Scheduled service time that lies after `now`. */
   future(now: Nanoseconds): Nanoseconds {
     let sum = 0;
     for (let i = 0; i < this.length; i++) {

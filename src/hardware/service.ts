@@ -1,38 +1,38 @@
 /**
- * Requests that get one answer: a health check, a call of etcd's or Patroni's REST API.
+ * Request/response calls, such as a health check or a call to etcd's or Patroni's REST API.
  *
- * Kept: what the user of the connection below notices: a host on which nobody listens refuses
- * after a round trip; what is lost or meets a closed path is sent again (after a round trip and
- * 200 ms, doubled each time); a stopped process answers when it goes on; a host that loses power
- * never does. Left out: the end of the connection that a crashed process's kernel announces; who
- * has asked it waits for the time-out.
+ * A host with no listener refuses after one round trip. A message that is lost or meets a closed
+ * path is retransmitted after a round trip plus 200 ms, doubling each time. A stopped process
+ * answers when it resumes; a host that loses power never does.
+ *
+ * Left out: the kernel closing a crashed process's connections; the caller waits for its timeout.
  */
 import { Mailbox, type Nanoseconds, type Process, type ProcessGroup } from '../kernel/index.ts';
 import { RTO_MIN } from './congestion.ts';
 import type { Host } from './host.ts';
 import { type Network, type Path, roundTripOf } from './network.ts';
 
-/** Something on a host that answers requests, at once or later. */
+/** A service on a host that answers requests, immediately or later. */
 export interface Service<Q, A> {
   readonly host: Host;
-  /** The processes of the service: frozen, it does not answer. */
+  /** The service's processes. It does not answer while they are frozen. */
   readonly group: ProcessGroup;
   /** Whether it listens; if not, requests are refused. */
   readonly listening: boolean;
   handle(request: Q, respond: (answer: A) => void): void;
 }
 
-/** What became of a request. */
+/** The outcome of a call. */
 export type Reply<A> =
   | { readonly outcome: 'answered'; readonly answer: A }
   | { readonly outcome: 'refused' }
   | { readonly outcome: 'timed out' };
 
-/** An answer on its way. */
+/** A reply in flight. */
 interface Letter<A> {
   readonly reply: Reply<A>;
   readonly sent: Nanoseconds;
-  /** It did not even get onto the path. */
+  /** The reply was lost when it was sent. */
   readonly lost: boolean;
 }
 
@@ -78,7 +78,7 @@ export function* call<Q, A>(
   }
 }
 
-/** The running process goes on when a message has come through, or at the deadline: false. */
+/** Sends a message with retransmissions. Returns true on arrival, or false at the deadline. */
 function* transmit(network: Network, path: Path, deadline: Nanoseconds, firstRto: Nanoseconds) {
   const { sim } = network;
   let next = sim.now;
@@ -97,7 +97,7 @@ function* transmit(network: Network, path: Path, deadline: Nanoseconds, firstRto
   return false;
 }
 
-/** A process of one step; in a stopped group it waits until that goes on. */
+/** A single-step process. In a frozen group it runs when the group resumes. */
 export function* once(act: () => void): Process {
   act();
 }

@@ -1,9 +1,9 @@
 /**
- * One direction of a TCP connection. As long as all goes well a message is one letter in the
- * receiver's inbox and nothing else. When a packet is lost, by chance or because a path is closed,
- * it and all behind it wait for the retransmission timer, which is a process of its own that lives
- * until everything has got through or the kernel gives up. A packet lost by chance is sent again
- * sooner if one behind it arrives, as the receiver says so (RACK: RFC 8985, tcp_recovery.c).
+ * One direction of a TCP connection. Without loss, a message is just one delivery to the receiver's
+ * inbox. When a packet is lost, at random or on a closed path, it and all later ones wait for the
+ * retransmission timer. The timer is a process that runs until everything is delivered or the
+ * kernel gives up. A random loss is retransmitted sooner if a later packet arrives (RACK: RFC 8985,
+ * tcp_recovery.c).
  *
  * Source: Linux net/ipv4/tcp_timer.c: tcp_retransmit_timer, tcp_write_timeout, tcp_keepalive_timer.
  */
@@ -23,7 +23,7 @@ import type { Ending, Endpoint, Packet } from './tcp.ts';
 const RTO_MAX = 120 * SECOND;
 const RETRIES = 15; // net.ipv4.tcp_retries2
 
-/** A packet as a stream handles it. */
+/** A mutable packet. */
 type Moving<M> = { -readonly [Field in keyof Packet<M>]: Packet<M>[Field] };
 
 export class Stream<M> implements Traffic, Probing {
@@ -33,22 +33,22 @@ export class Stream<M> implements Traffic, Probing {
   private readonly reverse: Path;
   readonly sender: Endpoint<M>;
   private readonly receiver: Endpoint<M>;
-  /** A machine talks to itself without losses and in packets of 64 KiB: nothing limits it. */
+  /** Null within one machine, where packets are 64 KiB and never lost. */
   private readonly window: CongestionWindow | null;
-  /** When what has been sent so far has left the network card. */
+  /** The time at which everything sent so far has left the network card. */
   drainedAt: Nanoseconds = 0;
   private lastArrival: Nanoseconds;
-  /** When a splice's process gets what it has to pass on itself. */
+  /** The arrival time of the last packet that a splice's process must relay itself. */
   private relayedAt: Nanoseconds = -1;
-  /** What waits for a retransmission: the first is lost, the others are behind it. */
+  /** Packets that wait for retransmission: the lost one and all after it. */
   private backlog: Packet<M>[] = [];
-  /** The retransmission timer runs: something sent is not acknowledged. */
+  /** The retransmission timer is running because sent data is unacknowledged. */
   stalled = false;
-  /** How often it has been started. */
+  /** The number of times the timer has been started. */
   private stalls = 0;
-  /** When the first of the backlog was lost by chance, until somebody has told the sender. */
+  /** The time of a random loss that the sender has not detected yet; otherwise null. */
   private lostAt: Nanoseconds | null = null;
-  /** The first unacknowledged packet has arrived; its acknowledgements do not come back. */
+  /** The first unacknowledged packet has arrived, but its acknowledgements are being lost. */
   private firstArrived = false;
   private probing = false;
   private over = false;
@@ -96,7 +96,7 @@ export class Stream<M> implements Traffic, Probing {
     }
   }
 
-  /** When the last of so many bytes has left that are sent now. */
+  /** The time at which the last of `bytes` sent now has left. */
   private leave(bytes: number): Nanoseconds {
     const { path, window, sim } = this;
     const left = path.leave(bytes);
@@ -104,7 +104,7 @@ export class Stream<M> implements Traffic, Probing {
     return Math.max(left, window.admit(bytes, sim.now));
   }
 
-  /** What waits for a retransmission, in bytes. */
+  /** The number of bytes that wait for retransmission. */
   get unacknowledgedBytes(): number {
     if (!this.stalled) return 0;
     return this.backlog.reduce((sum, { bytes = 0 }) => sum + bytes, 0);
@@ -115,7 +115,7 @@ export class Stream<M> implements Traffic, Probing {
     return this.backlog.length;
   }
 
-  /** What is on the way is dropped, and acknowledgements on their way back are too. */
+  /** Drops the packets and acknowledgements in flight on a path that has closed. */
   pathClosed(): void {
     if (this.sender.host.state === 'off') this.senderLost();
     else if (!this.path.open || !this.reverse.open) {
@@ -127,7 +127,7 @@ export class Stream<M> implements Traffic, Probing {
     }
   }
 
-  /** Nothing of this stream is wanted any more. */
+  /** Abandons the stream and discards its backlog. */
   drop(): void {
     this.over = true;
     this.dropBacklog();
@@ -140,7 +140,7 @@ export class Stream<M> implements Traffic, Probing {
     this.packets.stalled.delete(this);
   }
 
-  /** The sender is done with it; the other direction too if the other end has closed. */
+  /** Stops watching the paths; also for the reverse stream if the peer has closed. */
   forget(): void {
     this.unregister();
     if (this.receiver.closed) this.receiver.stream.unregister();
@@ -168,7 +168,7 @@ export class Stream<M> implements Traffic, Probing {
     this.receiver.inbox.send(packet, this.lastArrival);
   }
 
-  /** Takes over what will reach the middle host at the given instant; false if it cannot. */
+  /** Forwards a packet that reaches the middle host at `at`. Returns false if it cannot. */
   private passOn(packet: Moving<M>, at: Nanoseconds): boolean {
     const { path, receiver } = this;
     if (this.stalled || !path.isFree || !this.reverse.open || receiver.gone) return false;
@@ -177,11 +177,11 @@ export class Stream<M> implements Traffic, Probing {
     packet.endpoint = receiver;
     packet.leaves = at;
     this.drainedAt = at;
-    this.deliver(packet, at + path.draw()); // one packet all the way
+    this.deliver(packet, at + path.draw()); // counted as a single packet
     return true;
   }
 
-  /** What is still on its way here, though a splice has already handed it on; in order. */
+  /** Takes back, in order, lost packets that a splice forwarded before they arrived here. */
   private recall(isLost: (packet: Packet<M>) => boolean): Packet<M>[] {
     const { splice } = this.receiver;
     if (splice === null) return [];
@@ -201,13 +201,13 @@ export class Stream<M> implements Traffic, Probing {
     return handed.map(before);
   }
 
-  /** What was to leave from now on does not: nothing of it is acknowledged or kept in order. */
+  /** Resets the send and arrival times after packets scheduled for later were taken back. */
   private neverSent(): void {
     this.drainedAt = Math.min(this.drainedAt, this.sim.now);
     this.lastArrival = Math.min(this.lastArrival, this.sim.now);
   }
 
-  /** Nobody knows the connection where the packet went. */
+  /** Drops a packet for a connection that the peer does not know, and answers with a reset. */
   private refuse(leaves: Nanoseconds): void {
     this.packets.dropped++;
     this.reset(leaves);
@@ -219,7 +219,7 @@ export class Stream<M> implements Traffic, Probing {
     else this.stall(at);
   }
 
-  /** Packets that have left arrive; what was still in the host's buffers does not. */
+  /** Handles the sender's power loss: packets that have left arrive, buffered ones do not. */
   private senderLost(): void {
     const { now } = this.sim;
     const arrives = this.path.open;
@@ -228,7 +228,7 @@ export class Stream<M> implements Traffic, Probing {
     this.packets.dropped += this.takeBack(isLost).filter(isData).length;
   }
 
-  /** What was on its way to the receiver and satisfies the condition, in order; news of it too. */
+  /** Removes and returns, in order, the in-flight packets (including resets) that `isLost`. */
   private takeBack(isLost: (packet: Packet<M>) => boolean): Packet<M>[] {
     const { receiver, packets } = this;
     const taken = [
@@ -263,7 +263,7 @@ export class Stream<M> implements Traffic, Probing {
     this.sim.spawn(this.retransmissions(since));
   }
 
-  /** Its acknowledgement has the lost one sent again, a quarter of a round trip late at least. */
+  /** A later packet's acknowledgement triggers a fast retransmit, at least RTT/4 after the loss. */
   private tellOfLoss(lostAt: Nanoseconds, leaves: Nanoseconds): void {
     const { path, reverse, roundTrip, sim } = this;
     if (!path.open || !reverse.open || path.loses()) return;
@@ -277,12 +277,12 @@ export class Stream<M> implements Traffic, Probing {
     if (this.isWaiting(stall) && this.sender.host.state === 'up') this.retransmit(false);
   }
 
-  /** Whether what waited at the given start of the timer still does. */
+  /** Whether the stall with this number is still unresolved. */
   private isWaiting(stall: number): boolean {
     return this.stalled && this.stalls === stall && !this.over;
   }
 
-  /** The timer: doubled each time, until all is acknowledged or the patience is exhausted. */
+  /** The retransmission timer, which doubles until all is acknowledged or the kernel gives up. */
   private *retransmissions(since: Nanoseconds): Process {
     const { sim, sender, stalls } = this;
     const { userTimeout } = sender.options;
@@ -304,8 +304,8 @@ export class Stream<M> implements Traffic, Probing {
   }
 
   /**
-   * Sends the first of what waits once more; false if the timer has to go on. If that has run out,
-   * nothing of the rest has arrived either.
+   * Retransmits the first packet of the backlog. Returns false if the timer must continue.
+   * `timedOut` means that none of the later packets arrived either.
    */
   private retransmit(timedOut: boolean): boolean {
     const { path, backlog, sender, sim } = this;
@@ -336,7 +336,7 @@ export class Stream<M> implements Traffic, Probing {
     return true;
   }
 
-  /** What was behind a lost packet has arrived with it, unless it was lost too. */
+  /** Delivers the backlog. Packets after the lost one arrive with it, unless also lost. */
   private sendBacklog(again: boolean, delay: Nanoseconds): void {
     const { path, backlog, sim, window } = this;
     const last = backlog.length - 1;
@@ -353,7 +353,7 @@ export class Stream<M> implements Traffic, Probing {
           this.lostAt = leaves;
           return;
         }
-        later = this.roundTrip; // those behind it have told
+        later = this.roundTrip; // fast retransmit
       }
       this.deliverAgain(packet, leaves, delay + later);
     }
@@ -366,7 +366,7 @@ export class Stream<M> implements Traffic, Probing {
     this.deliver({ ...packet, leaves }, leaves + delay);
   }
 
-  /** Keepalive, from the time that a path closed. */
+  /** Runs keepalive probes after a path has closed. */
   private *keepalive(): Process {
     this.probing = true;
     const isDead = yield* probe(this);
@@ -384,7 +384,7 @@ export class Stream<M> implements Traffic, Probing {
     return this.lastArrival + Math.round(this.reverse.meanDelay);
   }
 
-  /** The paths are open again: the peer acknowledges a probe, or resets what it does not know. */
+  /** Whether both paths are open. A peer that no longer knows the connection answers by reset. */
   answersProbe(): boolean {
     if (!this.path.open || !this.reverse.open) return false;
     if (this.receiver.gone) this.reset(this.sim.now);
@@ -392,7 +392,7 @@ export class Stream<M> implements Traffic, Probing {
   }
 }
 
-/** A reset is not sent by a stream: it is the answer to what was. */
+/** Whether a packet belongs to the stream. A reset is a response and does not. */
 function isData({ ending }: Packet<unknown>): boolean {
   return ending !== 'reset';
 }

@@ -1,17 +1,14 @@
 /**
- * TCP as its users see it: a connection is two streams that deliver messages in order, late rather
- * than never, until one side gives up.
+ * TCP connections and the handshake. A connection is two streams that deliver messages in order,
+ * however late, until one side gives up (Linux tcp_timer.c, tcp_output.c; tcp(7)).
+ * - A lost packet delays all later ones by a retransmission timeout (smoothed round trip + 200 ms,
+ *   doubling up to 120 s), or by about a round trip if a later packet arrives.
+ * - A closed path stalls the stream until the first retransmission after it reopens.
+ * - TCP_USER_TIMEOUT or 15 retransmissions end the connection; keepalives detect a silent peer.
+ * - A crashed process's kernel closes its connections after delivering what was sent.
+ * - A host that lost power sends nothing, and resets old connections after it boots.
  *
- * Kept: the handshake with its SYN retries; a lost packet costs a retransmission time-out (Linux:
- * smoothed round trip + 200 ms, doubled each time up to 120 s), or little more than a round trip if
- * another arrives behind it, and everything behind it waits; a closed path stalls the stream, which
- * resumes at the first retransmission after the path opens; TCP_USER_TIMEOUT or 15 retransmissions
- * end it; keepalives find a silent peer; a crashed process's connections are closed by its kernel
- * after what it had sent; a host that lost power says nothing, and resets what reaches it after its
- * boot. (Linux tcp_timer.c, tcp_output.c; tcp(7).)
- * Left out: delayed acknowledgements. `tcp.ts` has connections and the handshake, `stream.ts` one
- * direction of a connection, `congestion.ts` how much of it may be on its way, `keepalive.ts` who
- * finds a silent peer.
+ * See also `stream.ts`, `congestion.ts` and `keepalive.ts`. Left out: delayed acknowledgements.
  */
 import {
   type Mailbox,
@@ -28,23 +25,23 @@ import { Stream } from './stream.ts';
 /** How a connection ended: closed by the peer, reset by its host, or given up by our own kernel. */
 export type Ending = 'closed' | 'reset' | 'timed out';
 
-/** What an inbox receives: a message for one endpoint, or the news that its connection ended. */
+/** An inbox item: a message for one endpoint, or notice that its connection ended. */
 export interface Packet<M> {
   readonly endpoint: Endpoint<M>;
   readonly message: M | null;
   readonly ending: Ending | null;
   /** When it left the sender's network card. */
   readonly leaves: Nanoseconds;
-  /** Its size; absent on what never crossed the network. */
+  /** The size; absent for packets that never crossed the network. */
   readonly bytes?: number;
-  /** Where a splice passed it on; then `leaves` is when it leaves that host. */
+  /** The endpoint at which a splice forwarded it. `leaves` then refers to that host. */
   readonly via?: Endpoint<M> | null;
 }
 
 export interface SocketOptions {
   /** TCP_USER_TIMEOUT: how long sent data may stay unacknowledged. 0: 15 retransmissions. */
   readonly userTimeout: Nanoseconds;
-  /** Keepalive: first probe after so long a silence, then probes at an interval, so many. */
+  /** Keepalive: the idle time before the first probe, the probe interval and the probe count. */
   readonly keepaliveIdle: Nanoseconds;
   readonly keepaliveInterval: Nanoseconds;
   readonly keepaliveCount: number;
@@ -61,10 +58,12 @@ export const LINUX_SOCKET: SocketOptions = {
 const SYN_RETRIES = 6; // net.ipv4.tcp_syn_retries
 const FIN_BYTES = 40;
 const SMALL_QUEUE = MILLISECOND;
-/** What two sockets took of a bulk transfer that nobody read: measured on Linux, loopback. */
+/**
+ * Bytes that a socket pair buffered when the receiver did not read (measured on Linux loopback).
+ */
 const SEND_BUFFER = 256 * 1024;
 
-/** One end of a connection. Whoever owns it reads its messages from the inbox that it gave. */
+/** One end of a connection. Its owner reads messages from the inbox that it supplied. */
 export class Endpoint<M> {
   readonly host: Host;
   readonly inbox: Mailbox<Packet<M>>;
@@ -73,14 +72,11 @@ export class Endpoint<M> {
   closed = false;
   peer!: Endpoint<M>;
   stream!: Stream<M>;
-  /** Where messages go that arrive here, if no process has to see them; see `splice`. */
+  /** Set if arriving messages are forwarded without waking a process; see `splice`. */
   splice: Splice<M> | null = null;
-  /**
-   * The peer's address belongs to another machine by now, which knows nothing of the connection:
-   * whatever is sent there is answered by a reset.
-   */
+  /** The peer's address has moved to another host, which answers everything with a reset. */
   isMisled = false;
-  /** Reset or timed out: the owner has been told, the peer will not be. */
+  /** The connection was reset or timed out. The owner has been notified; the peer will not be. */
   private lost = false;
 
   constructor(host: Host, inbox: Mailbox<Packet<M>>, options: SocketOptions) {
@@ -89,31 +85,31 @@ export class Endpoint<M> {
     this.options = options;
   }
 
-  /** What reaches this end now is answered by a reset. */
+  /** Whether packets that arrive now are answered with a reset. */
   get gone(): boolean {
     return this.closed || this.lost;
   }
 
-  /** Sends a message of so many bytes to the peer. Nothing happens on an ended connection. */
+  /** Sends a message of `bytes` bytes to the peer. Does nothing on an ended connection. */
   send(message: M, bytes: number): void {
     if (!this.gone) this.stream.send(message, null, bytes);
   }
 
   /**
-   * From when on what is sent next waits behind a millisecond of its own connection at most: more
-   * Linux does not hand to the network card (tcp_output.c:tcp_small_queue_check), so that a bulk
-   * transfer does not hold up all others. Who sends much waits for it.
+   * The time from which at most 1 ms of this connection's data is queued. Bulk senders wait for it,
+   * since Linux queues no more at the network card, so that other connections are not held up
+   * (tcp_output.c:tcp_small_queue_check).
    */
   get roomAt(): Nanoseconds {
     return this.isFull ? NEVER : this.stream.drainedAt - SMALL_QUEUE;
   }
 
-  /** The peer acknowledges nothing and the socket's buffer is full: who writes is blocked. */
+  /** Whether unacknowledged data has filled the send buffer, which blocks writers. */
   get isFull(): boolean {
     return this.stream.unacknowledgedBytes >= SEND_BUFFER;
   }
 
-  /** Closes in order: the peer gets all that was sent, then the news. */
+  /** Closes gracefully: the peer receives all sent data, then the FIN. */
   close(): void {
     if (this.closed) return;
     if (!this.peer.closed && !this.lost) this.stream.send(null, 'closed', FIN_BYTES);
@@ -122,8 +118,8 @@ export class Endpoint<M> {
   }
 
   /**
-   * The host lost power: the connection is over on this side without a word to the peer. An owner
-   * that is no process of the host, and so outlives it, finds a reset.
+   * Ends the connection on power loss without notifying the peer. An owner that does not run on the
+   * host, and so survives, sees a reset.
    */
   abandon(): void {
     this.end('reset', this.stream.sim.now);
@@ -131,7 +127,7 @@ export class Endpoint<M> {
     this.stream.drop();
   }
 
-  /** The owner learns, at the given instant, that the connection has ended. */
+  /** Notifies the owner, at time `at`, that the connection has ended. */
   end(ending: Ending, at: Nanoseconds): void {
     if (this.gone) return;
     this.lost = true;
@@ -139,7 +135,7 @@ export class Endpoint<M> {
     this.inbox.send(packet, at);
   }
 
-  /** The reset that was to end the connection has been lost on its way. */
+  /** Keeps the connection alive because the reset that would have ended it was lost. */
   resetLost(): void {
     this.lost = false;
   }
@@ -152,18 +148,18 @@ export interface Splice<M> {
 }
 
 /**
- * From now on a message that reaches one endpoint is passed on by the other at that instant, as by
- * splice(2): the process between them is not woken and costs nothing. It still gets the news of
- * endings, and every message that the next leg cannot take at once: a path that is closed, slow or
- * lossy, a stream that waits for a retransmission, a process that is stopped. A message that is on
- * the first leg when the process dies is passed on all the same: at most one delay late.
+ * Joins two endpoints like splice(2): a message that reaches one is forwarded by the other at once,
+ * without waking or charging the process. The process still receives connection endings and any
+ * message that cannot be forwarded at once, because the next path is closed, slow or lossy, its
+ * stream awaits a retransmission, or the process is stopped. A message already on the first leg
+ * when the process dies is still forwarded, at most one delay later.
  */
 export function splice<M>(a: Endpoint<M>, b: Endpoint<M>, process: ProcessGroup): void {
   a.splice = { to: b, process };
   b.splice = { to: a, process };
 }
 
-/** Makes a connection between two endpoints that exists from now on: no handshake. */
+/** Connects two endpoints immediately, without a handshake. */
 export function join<M>(network: Network, client: Endpoint<M>, server: Endpoint<M>): void {
   client.peer = server;
   server.peer = client;
@@ -171,24 +167,23 @@ export function join<M>(network: Network, client: Endpoint<M>, server: Endpoint<
   server.stream = new Stream(network, server, client);
 }
 
-/** Where a host takes connections on a port: the queue of those not accepted yet. */
+/** A listening port with its accept queue. */
 export interface Listener<M> {
   readonly options: SocketOptions;
-  /** The queue has no room: Linux does not answer, and is asked again. */
+  /** The accept queue is full, so Linux ignores SYNs and the client retries. */
   readonly isFull?: boolean;
   /** Makes the server's end of a connection. */
   accept(host: Host): Endpoint<M>;
-  /** The connection is established for the server at the given instant. */
+  /** Hands the server an endpoint whose handshake completes at `at`. */
   established(endpoint: Endpoint<M>, at: Nanoseconds): void;
 }
 
 export type Handshake = 'connected' | 'refused' | 'timed out';
 
 /**
- * The client's part of the handshake: 'connected' after one round trip if somebody listens there,
- * 'refused' after one if nobody does, 'timed out' at the deadline or after the sixth SYN retry
- * (SYNs at 0, 1, 3, 7, 15, 31, 63 s; given up after 127 s; tcp(7), tcp_syn_retries). Who finds the
- * queue full gets no answer, and tries again.
+ * The client's side of the handshake. Returns 'connected' or 'refused' after one round trip, or
+ * 'timed out' at the deadline or after the sixth SYN retry (SYNs at 0, 1, 3, 7, 15, 31 and 63 s,
+ * giving up at 127 s; tcp(7), tcp_syn_retries). A full accept queue drops the SYN.
  */
 export function* handshake(
   network: Network,
@@ -226,17 +221,17 @@ export function* handshake(
 export type ConnectResult<M> = Endpoint<M> | 'refused' | 'timed out';
 
 /**
- * Until when Linux goes on asking: TCP_USER_TIMEOUT is looked at when a SYN is due to be repeated,
- * the first time after a second. Measured on Linux 6.18 without an answer: 300 ms to 1 s ended
- * after 1.02 s, 1.5 s after 1.53 s, 5 s after 5.02 s.
+ * The connect deadline from TCP_USER_TIMEOUT, which Linux first checks when the SYN is due for
+ * retransmission, after one second. Measured on Linux 6.18 with no reply: 300 ms to 1 s ended after
+ * 1.02 s, 1.5 s after 1.53 s, and 5 s after 5.02 s.
  */
 function patienceOf({ userTimeout }: SocketOptions, now: Nanoseconds): Nanoseconds {
   return userTimeout > 0 ? now + Math.max(userTimeout, SECOND) : NEVER;
 }
 
 /**
- * Connects the running process's client endpoint to a host; durations as of the handshake, or
- * until the endpoint's TCP_USER_TIMEOUT.
+ * Connects the running process's client endpoint to a host. Timing follows `handshake`, further
+ * limited by the endpoint's TCP_USER_TIMEOUT.
  */
 export function* connect<M>(
   network: Network,

@@ -1,18 +1,17 @@
 /**
- * The watchdog timer of a machine, behind /dev/watchdog: whoever has opened it has to write to it
- * within each timeout, or the machine is reset.
+ * A host's hardware watchdog (/dev/watchdog). The process that opens it must write to it within
+ * every timeout, or the host is reset. The timer keeps running while processes or the whole host
+ * are paused. It also keeps running if its owner dies without the magic close, and another process
+ * may then open it.
  *
- * Kept: a device of its own, which runs on while processes or the whole machine are stopped; an
- * owner that dies leaves it running (only the magic close stops it), and the next one may open it.
- * Left out: devices that cannot be stopped (nowayout), pretimeouts, softdog, whose timer stands
- * still with its machine.
- * Source: Documentation/watchdog/watchdog-api.rst of the Linux kernel.
+ * Left out: nowayout devices, pretimeouts, and softdog, whose timer pauses with its host. Source:
+ * Documentation/watchdog/watchdog-api.rst in the Linux kernel.
  */
 import { type Nanoseconds, NEVER, type Process, Signal, type Simulation } from '../kernel/index.ts';
 import type { Host } from './host.ts';
 
 export class WatchdogDevice {
-  /** Somebody has it open; a second one is refused. */
+  /** A process has the device open, so a second open fails. */
   isOpen = false;
   private timeout: Nanoseconds = 0;
   private deadline: Nanoseconds = NEVER;
@@ -22,7 +21,7 @@ export class WatchdogDevice {
   private readonly armed: Signal;
   private readonly onReset: (timeout: Nanoseconds) => void;
 
-  /** `onReset` hears of a reset before it happens. */
+  /** `onReset` is called just before the host is reset. */
   constructor(
     sim: Simulation,
     host: Host,
@@ -38,7 +37,7 @@ export class WatchdogDevice {
     sim.spawn(this.timer());
   }
 
-  /** The timer runs from now on; false: somebody else has it. */
+  /** Opens the device and starts the timer. Returns false if it is already open. */
   open(timeout: Nanoseconds): boolean {
     if (this.isOpen) return false;
     this.isOpen = true;
@@ -58,7 +57,7 @@ export class WatchdogDevice {
     this.deadline = NEVER;
   }
 
-  /** Its owner has died without it: the timer runs on. */
+  /** Releases the device without the magic close, so the timer keeps running. */
   abandon(): void {
     this.isOpen = false;
   }

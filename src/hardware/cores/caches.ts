@@ -1,37 +1,35 @@
-/** What one core's caches still hold of whom, by the laws of `switch-costs.ts`. */
+/** Tracks how much of each process remains in one core's caches (see `switch-costs.ts`). */
 import { MILLISECOND, type Nanoseconds } from '../../kernel/index.ts';
 import { VISIT_KINDS } from './cores.ts';
 import { privateRefillOf, refillOf, type SwitchCosts } from './switch-costs.ts';
 
-/**
- * So much work of others leaves little in a core's own caches, and most in the one of all cores.
- */
+/** A migration costs as much cache as this much work by others: the shared cache stays warm. */
 const AS_MOVED = MILLISECOND;
 
-/** What somebody has left in caches. Instants are amounts of work that others had done by then. */
+/** A process's cache footprint. Its timestamps count the work that others had done by then. */
 export class Footprint {
-  /** Its own work so far. */
+  /** The process's own CPU time so far. */
   work: Nanoseconds = 0;
-  /** Its last visit of each kind; NaN: there was none. */
+  /** The timestamp of its last CPU burst of each kind; NaN if there was none. */
   readonly visits = new Float64Array(VISIT_KINDS).fill(Number.NaN);
-  /** Its last one as a backend, by the work of all backends. */
+  /** The timestamp of its last burst as a backend, counted in the work of all backends. */
   asBackend = Number.NaN;
 }
 
 export class Caches {
   private readonly costs: SwitchCosts;
-  /** Service so far, and what the core has lost by idling as so much of it. */
+  /** CPU time served so far, plus the equivalent of the cache lost by idling. */
   private work: Nanoseconds = 0;
-  /** It has been cooled, and no visit has begun since. */
+  /** `cool` has been called, and no burst has started since. */
   private isCold = false;
-  /** What backends have in common. */
+  /** The footprint that all backends share. */
   private readonly backends = new Footprint();
 
   constructor(costs: SwitchCosts) {
     this.costs = costs;
   }
 
-  /** A visit begins: what it loses. */
+  /** Starts a CPU burst. Returns the time that it loses to cache misses. */
   refill(own: Footprint, isBackend: boolean, service: Nanoseconds, kind: number): Nanoseconds {
     const { costs, backends } = this;
     this.isCold = false;
@@ -45,7 +43,7 @@ export class Caches {
     return ofBackends > 0 ? lost + privateRefillOf(costs, service, ofBackends) : lost;
   }
 
-  /** Somebody has run for so long. */
+  /** Records that a process has run for `time`. */
   use(own: Footprint, isBackend: boolean, time: Nanoseconds): void {
     this.work += time;
     own.work += time;
@@ -55,15 +53,16 @@ export class Caches {
   }
 
   /**
-   * The core has been its host's: it was idle, or has called a device. Measured of a flush, which
-   * cost the server no less when another process kept the core from idling. Twice is as once.
+   * Cools the caches after the core idled or called a device, both of which return it to the
+   * hypervisor. A measured flush cost the same when another process kept the core busy. Repeated
+   * calls have no further effect.
    */
   cool(): void {
     if (!this.isCold) this.work += this.costs.idleWork;
     this.isCold = true;
   }
 
-  /** Somebody goes on on another core. */
+  /** Moves a process's footprint to another core. */
   move(own: Footprint, to: Caches): void {
     for (let kind = 0; kind < VISIT_KINDS; kind++) {
       own.visits[kind]! += to.work - this.work - AS_MOVED;

@@ -1,30 +1,30 @@
-/** One core under `eevdf-cores.ts`, and a process as that sees it. */
+/** The state of a core and of a task in `eevdf-cores.ts`. */
 import { type Nanoseconds, type ProcessId, Signal, type Simulation } from '../../kernel/index.ts';
 import { Caches, Footprint } from './caches.ts';
 import { DecayingMean } from './decaying-mean.ts';
 import { Entity, type QueueRules, RunQueue } from './run-queue.ts';
 import type { SwitchCosts } from './switch-costs.ts';
 
-/** No visit, and nobody. */
+/** Marks the absence of a CPU burst or of a process. */
 export const NOTHING = -1;
 
 export class Task extends Entity {
-  /** Where it is or was last, and where before that. */
+  /** The task's current or last core; `recent` is the one before. */
   core: Core | null = null;
   recent: Core | null = null;
-  /** The visit that it has asked for and not begun, */
+  /** CPU time requested and not yet started. */
   asked: Nanoseconds = NOTHING;
   kind = 0;
-  /** and what is left of those that it has, with what they lose. */
+  /** CPU time remaining in started bursts, including overheads. */
   left: Nanoseconds = 0;
-  /** Who waits for the end. */
+  /** The process to wake when the burst ends. */
   process: ProcessId = NOTHING;
   ticket = 0;
   notBefore: Nanoseconds = 0;
   readonly footprint = new Footprint();
-  /** What it was taken to use of a core before it had used any. */
+  /** The utilization assumed for the task before it had run. */
   readonly presumed = new DecayingMean();
-  /** Whether its process is over. */
+  /** Whether the task's process has exited. */
   hasEnded: () => boolean = () => false;
 
   get hasWork(): boolean {
@@ -33,18 +33,18 @@ export class Task extends Entity {
 }
 
 export class Core extends RunQueue<Task> {
-  /** Its process has to look again. */
+  /** Wakes the core's process to reschedule. */
   readonly changed: Signal;
-  /** The kernel's thread for what is nobody's. */
+  /** The kernel thread that runs work belonging to no process. */
   readonly worker = new Task();
-  /** Up to when its time is accounted for. */
+  /** The time up to which the core has been accounted. */
   since: Nanoseconds;
   readonly caches: Caches;
-  /** It has nothing to do, or is about to wake up. */
+  /** The core is idle or about to wake up. */
   isHalted = true;
-  /** The machine has other cores by now. */
+  /** The core was removed by a resize. */
   isGone = false;
-  /** Ticks in a row at which it was idle and could take nobody of those who wait elsewhere. */
+  /** Consecutive ticks at which the idle core failed to pull a waiting task. */
   failedBalances = 0;
 
   constructor(sim: Simulation, rules: QueueRules, costs: SwitchCosts) {

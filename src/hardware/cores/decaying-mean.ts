@@ -4,8 +4,8 @@ import { exp, type Nanoseconds } from '../../kernel/index.ts';
 const HALF_LIFE = 32 * 1_048_576;
 
 /**
- * The mean of a level over the recent past, in which each instant counts half as much 34 ms later:
- * how Linux knows the load of a task and of a core (kernel/sched/pelt.c).
+ * An exponentially decaying mean with a half-life of 34 ms, as Linux uses for the load of a task
+ * and of a core (kernel/sched/pelt.c).
  */
 export class DecayingMean {
   private mean = 0;
@@ -21,14 +21,14 @@ export class DecayingMean {
     return this.mean;
   }
 
-  /** The level from now on. */
+  /** Sets the level from `now` on. */
   set(level: number, now: Nanoseconds): void {
     if (level === this.level) return;
     this.at(now);
     this.level = level;
   }
 
-  /** The past had so much more, or less: a task has come with its own, or gone. */
+  /** Adjusts the mean when a task brings or takes away its load history. */
   add(part: number, now: Nanoseconds): void {
     this.mean = Math.max(0, this.at(now) + part);
   }

@@ -1,16 +1,16 @@
 /**
- * Cores as Linux deals them out: each has a run queue of its own (`run-queue.ts`), a task that
- * wakes is put into one (`placement.ts`) and may preempt who runs there. A visit takes three steps
- * where `fifo-cores.ts` needs one; what that buys are the tails of a machine whose cores are busy.
+ * Linux's scheduler: each core has a run queue (`run-queue.ts`), and a waking task is placed in one
+ * (`placement.ts`) and may preempt the running task. A CPU burst takes three simulation steps
+ * instead of one in `fifo-cores.ts`, but gives realistic tail latency on busy cores.
  *
- * A process does not say that it sleeps or whom it wakes. When a visit is over, the core lets the
- * process take its step, and all whom that makes ready: who asks for a core meanwhile was woken by
- * it, and if it has not asked again itself it has gone to sleep.
+ * Processes do not declare sleeps or wake-ups. When a burst ends, the core lets the process take
+ * its step, along with all processes that this makes ready. Any that requests a core meanwhile was
+ * woken by it; if it makes no new request itself, it has gone to sleep.
  *
- * Kept: what is lost (`switch-costs.ts`), by the core on which it happens; a task that has moved
- * finds nothing in its core's caches. Left out: a slice ends with a visit, or when somebody wakes,
- * and not with a tick; who is woken over a network or by a disk has no waker, whichever core takes
- * the interrupt.
+ * Overheads (`switch-costs.ts`) are tracked per core, and a migrated task starts with cold caches.
+ *
+ * Left out: a slice ends with a burst or a wake-up, not with a tick; a task woken by the network or
+ * a disk has no waker, whichever core takes the interrupt.
  */
 import {
   MILLISECOND,
@@ -37,7 +37,7 @@ import {
 import { type QueueRules, TICK } from './run-queue.ts';
 import { Interruptions, type SwitchCosts } from './switch-costs.ts';
 
-/** Busy cores even out their loads once in so long for each of them (busy_factor). */
+/** The load balancing interval for busy cores, multiplied by the number of cores (busy_factor). */
 const BALANCE_INTERVAL = 16 * MILLISECOND;
 
 export class EevdfCores implements Cores {
@@ -52,7 +52,7 @@ export class EevdfCores implements Cores {
   private readonly group: ProcessGroup;
   private cores: Core[] = [];
   private readonly tasks = new WeakMap<Process, Task>();
-  /** The core whose task takes its step at this instant. */
+  /** The core whose task is taking its step at this instant. */
   private waker: Core | null = null;
   private busyTime: Nanoseconds = 0;
   private idleTime: Nanoseconds = 0;
@@ -113,7 +113,7 @@ export class EevdfCores implements Cores {
     for (const core of this.cores) sim.spawn(this.run(core), this.group);
   }
 
-  /** Its visits are over, for those too who outlive a loss of power. */
+  /** Removes a core and ends its tasks' bursts, even for processes that survive a power loss. */
   private retire(core: Core): void {
     this.account(core);
     core.isGone = true;
@@ -139,7 +139,7 @@ export class EevdfCores implements Cores {
     this.ask(this.taskOf(this.sim.running), duration, 0, notBefore);
   }
 
-  /** Whoever takes his step does it before anything else; without one, the kernel. */
+  /** Adds work to the task that is taking its step, or else to a kernel thread. */
   occupy(duration: Nanoseconds): void {
     this.give(this.waker?.current ?? idlest(this.cores).worker, duration);
   }
@@ -179,9 +179,9 @@ export class EevdfCores implements Cores {
     this.sim.wake(...visitor);
   }
 
-  /** The running process waits for the end of a visit of the task. */
+  /** Requests a CPU burst for the task and parks the running process until it ends. */
   private ask(task: Task, duration: Nanoseconds, kind: number, notBefore = 0): undefined {
-    // one who has served a long visit of it in slices, until that was cancelled
+    // Release a process that was serving slices of a cancelled long burst.
     if (task.process !== this.sim.running) this.sim.wake(task.process, task.ticket);
     task.asked = Math.max(0, task.asked) + duration;
     task.kind = kind;
@@ -214,7 +214,7 @@ export class EevdfCores implements Cores {
     const { core: previous, recent } = task;
     task.recent = previous;
     if (previous === null || previous.isGone) {
-      // a new task is taken to use half of what its core has left (post_init_entity_util_avg)
+      // A new task is assumed to use half its core's spare capacity (post_init_entity_util_avg).
       const presumed = (1 - this.busyCores.at(now) / cores.length) / 2;
       task.presumed.add(presumed, now);
       this.busyCores.add(presumed, now);
@@ -227,7 +227,7 @@ export class EevdfCores implements Cores {
     return idleNear(cores, known, this.busyCores.at(now) / cores.length) ?? target;
   }
 
-  /** Its load goes with it; of its caches only the last one, which all share. */
+  /** Moves a task with its load. Only the shared last-level cache stays warm. */
   private migrate(task: Task, to: Core): void {
     const from = task.core;
     task.core = to;
@@ -266,7 +266,7 @@ export class EevdfCores implements Cores {
     }
   }
 
-  /** Of one that has ended nothing counts any more (remove_entity_load_avg). */
+  /** Puts a task to sleep, and removes its load if it has exited (remove_entity_load_avg). */
   private sleep(task: Task, core: Core): void {
     core.sleep();
     if (!task.hasEnded()) return;
@@ -286,7 +286,7 @@ export class EevdfCores implements Cores {
     this.lose(task, this.costs.wakeupWork);
   }
 
-  /** schedule(): the next one, if need be of another core's (sched_balance_newidle). */
+  /** schedule(): picks the next task, from another core if necessary (sched_balance_newidle). */
   private switch(core: Core): void {
     const before = core.current;
     if (core.runnable === 0) this.pull(core);
@@ -300,7 +300,7 @@ export class EevdfCores implements Cores {
     }
   }
 
-  /** A visit begins, and finds what others have left of the last of its kind. */
+  /** Starts a burst and adds its cache refill and interrupt overheads. */
   private begin(task: Task, core: Core): void {
     const { asked, kind, footprint, role } = task;
     const lost = core.caches.refill(footprint, role.isBackend, asked, kind);
@@ -314,27 +314,28 @@ export class EevdfCores implements Cores {
     this.switchTime += time;
   }
 
-  /** The visit is over, and who has waited for that goes on. */
+  /** Wakes the process whose burst has ended. */
   private step({ process, ticket, notBefore }: Task, core: Core): void {
     this.waker = core;
     if (notBefore > this.sim.now) this.sim.wakeAt(process, ticket, notBefore);
     else this.sim.wake(process, ticket);
   }
 
-  /** Busy cores see to idle ones, and now and then to one another (nohz_balancer_kick). */
+  /** Balances load to idle cores, and periodically among busy ones (nohz_balancer_kick). */
   private tick(): void {
     const { now } = this.sim;
     const balances = now >= this.balanceAt;
     this.tickAt = now + TICK;
     if (balances) this.balanceAt = now + this.servers * BALANCE_INTERVAL;
     for (const core of this.cores) {
-      if (core.current !== null) noteWakeup(core.current, core.worker, now); // RCU's, or a timer's
+      // an RCU or timer wake-up
+      if (core.current !== null) noteWakeup(core.current, core.worker, now);
       const isInVain = (balances || core.runnable === 0) && !this.pull(core);
       core.failedBalances = isInVain ? core.failedBalances + 1 : 0;
     }
   }
 
-  /** False: somebody waits on another core, and none could be taken. */
+  /** Pulls tasks from the busiest core. Returns false if an idle core could take none of them. */
   private pull(to: Core): boolean {
     const { now } = this.sim;
     const from = busiest(this.cores, to, now);
@@ -351,7 +352,7 @@ export class EevdfCores implements Cores {
     return taken.length > 0 || to.runnable > 0;
   }
 
-  /** The core's time up to now goes to its task, or was idle. */
+  /** Accounts the core's time up to now to its task, or as idle. */
   private account(core: Core): void {
     const time = this.sim.now - core.since;
     const task = core.current;
@@ -370,7 +371,7 @@ export class EevdfCores implements Cores {
     return cores.reduce((sum, { since }) => sum + this.sim.now - since, 0);
   }
 
-  /** So many more cores are at work. */
+  /** Adjusts the number of busy cores by `cores`. */
   private count(cores: number): void {
     this.running += cores;
     this.busyCores.set(this.running, this.sim.now);

@@ -1,15 +1,13 @@
 /**
- * Cores with one queue for all, first come first served; long visits in slices, so that short ones
- * pass between them. What a visit loses (`switch-costs.ts`) is added to it when it comes, and its
- * end follows by arithmetic: it costs one wake-up. A process that goes straight on keeps its core
- * awake.
+ * Cores with one shared FIFO queue. Long CPU bursts run in slices, so that short ones can pass. A
+ * burst's overheads (`switch-costs.ts`) are added on arrival and its end is computed directly, so
+ * it costs one event. A process that continues immediately keeps its core awake.
  *
- * Left out, and kept in `eevdf-cores.ts`: which core a process runs on (what others do counts as if
- * it were spread evenly, and of n cores the waker's is another in n - 1 of n cases), that a core
- * may stay idle while somebody waits for another, who preempts whom, the switches between the
- * slices of one long visit (2 us in 0.75 to 3 ms), that backends keep their code warm for one
- * another and that a flush cools it; a process which takes over the number of one that has ended
- * finds its caches.
+ * Left out here, but modelled in `eevdf-cores.ts`: core affinity (other work is spread evenly, and
+ * a waker is on another core in n - 1 of n cases), a core idling while tasks wait elsewhere,
+ * preemption, switches between the slices of a long burst (2 us per 0.75 to 3 ms), backends keeping
+ * shared code warm, and flushes cooling it. A process that reuses an ended process's ID inherits
+ * its caches.
  */
 import {
   lengthened,
@@ -23,20 +21,20 @@ import {
 import type { Cores } from './cores.ts';
 import { Interruptions, refillOf, type SwitchCosts } from './switch-costs.ts';
 
-/** Of each process: what others had done at its last visit of each kind (-1: there was none), */
+/** Fields per process. The first hold others' work at its last burst of each kind, or -1. */
 const FIELDS = 9;
-/** the service that it has had itself, */
+/** The field for the process's own CPU time. */
 const OWN = 7;
-/** and when its last visit ends. */
+/** The field for the end time of its last burst. */
 const END = 8;
 
 export class FifoCores extends Processor implements Cores {
   switchTime: Nanoseconds = 0;
   switches = 0;
   readonly isOwnTaken = false;
-  /** What idle cores have lost, as service of others. */
+  /** Cache lost by idle cores, expressed as work by others. */
   private idled: Nanoseconds = 0;
-  /** How long the core that was found idle idles still before it goes on with the visit. */
+  /** The wake-up latency of the idle core just chosen, before the burst starts. */
   private startsLater: Nanoseconds = 0;
   private offeredBefore: Nanoseconds = 0;
   private resizedAt: Nanoseconds;
@@ -87,10 +85,10 @@ export class FifoCores extends Processor implements Cores {
     this.occupy(duration);
   }
 
-  /** Here it is idling that cools caches. */
+  /** Does nothing: in this scheduler only idling cools the caches. */
   callDevice(): void {}
 
-  /** A visit of the running process in one piece: when it will be over. */
+  /** Schedules an unsliced burst of the running process. Returns its end time. */
   private visit(duration: Nanoseconds, kind: number): Nanoseconds {
     const { running, now } = this.sim;
     const service = duration + this.lost(running, duration, kind);
@@ -101,7 +99,7 @@ export class FifoCores extends Processor implements Cores {
     return end;
   }
 
-  /** What the visit of a process that comes now costs beyond its service. */
+  /** The overhead of a burst that arrives now, beyond its own CPU time. */
   private lost(process: ProcessId, duration: Nanoseconds, kind: number): Nanoseconds {
     const at = FIELDS * process;
     if (at >= this.last.length) this.grow(at);
@@ -119,8 +117,8 @@ export class FifoCores extends Processor implements Cores {
   }
 
   /**
-   * What it costs that a process gets a core; one that goes straight on has one. Who was woken is
-   * as likely on any core as on another, and so is who woke it.
+   * The cost of getting a core; none for a process that continues immediately. A woken process and
+   * its waker are each equally likely to be on any core.
    */
   private woken(goesOn: boolean): Nanoseconds {
     const { costs, firstFree, servers } = this;

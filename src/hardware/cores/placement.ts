@@ -1,28 +1,27 @@
 /**
- * On which core a task runs, among cores that share their last cache (kernel/sched/fair.c:
- * select_task_rq_fair, sched_balance_rq). A task that wakes stays where it was or comes to its
- * waker, and takes an idle core if one is found; the busier the machine, the less is looked for
- * one. Afterwards it is moved seldom, and not while its caches are warm.
+ * Chooses a task's core among cores that share a last-level cache (kernel/sched/fair.c:
+ * select_task_rq_fair, sched_balance_rq). A waking task stays on its core or moves to its waker's,
+ * and prefers an idle core; the busier the host, the shorter the search for one. Later it is rarely
+ * migrated, and not while its caches are warm.
  *
- * Left out: that only a socket promises that its waker will sleep (here all do: WF_SYNC), packages
- * and hyper-threads as levels of their own, that a core whose pauses are short does not balance
- * before them (avg_idle).
+ * Left out: WF_SYNC applies to all wake-ups here, not only to sockets; packages and hyper-threads
+ * as separate domains; skipping the balance before short idle periods (avg_idle).
  */
 import { MICROSECOND, type Nanoseconds, type Random, SECOND } from '../../kernel/index.ts';
 import type { Entity, RunQueue } from './run-queue.ts';
 
-/** Loads that differ by less are balanced (imbalance_pct of a cache's domain). */
+/** Loads within this ratio count as balanced (imbalance_pct of a cache domain). */
 const IMBALANCE = 1.17;
-/** Who has run within this is cache-hot (sysctl_sched_migration_cost). */
+/** A task that ran within this time is cache-hot (sysctl_sched_migration_cost). */
 const MIGRATION_COST = 500 * MICROSECOND;
-/** So often a balance fails before it takes such a one (cache_nice_tries). */
+/** Failed balances before a cache-hot task is migrated (cache_nice_tries). */
 const CACHE_NICE_TRIES = 1;
-/** Whom a process wakes while it starts: its parent, its client, threads of the kernel. */
+/** Distinct tasks that a starting process wakes: its parent, its client, kernel threads. */
 const WOKEN_AT_START = 4;
 
 type Queue = RunQueue<Entity>;
 
-/** The first of those in which least are runnable. */
+/** The first queue with the fewest runnable tasks. */
 export function idlest<Q extends Queue>(queues: readonly Q[]): Q {
   return queues.reduce((best, each) => (each.runnable < best.runnable ? each : best));
 }
@@ -41,7 +40,7 @@ export function start<Q extends Queue>(
   return among[random.integer(0, among.length - 1)]!;
 }
 
-/** record_wakee: how often a task wakes another than the last time, halved each second. */
+/** record_wakee: counts how often a task wakes a different task, halved every second. */
 export function noteWakeup(waker: Entity, wakee: Entity, now: Nanoseconds): void {
   if (now - waker.flipsSince > SECOND) {
     waker.flips >>= 1;
@@ -52,10 +51,10 @@ export function noteWakeup(waker: Entity, wakee: Entity, now: Nanoseconds): void
 }
 
 /**
- * Whether the task is better off with its waker, who is about to sleep (wake_affine). Not where
- * both wake many, and one of them many more than there are cores to share (wake_wide). Whom an
- * interrupt wakes counts for who is interrupted, so a client's thread soon draws no backend any
- * more: they stay where they came to be, together or apart, and runs of one pgbench differ by that.
+ * Whether the task should move to the core of its waker, which is about to sleep (wake_affine). It
+ * does not if both wake many tasks, and one far more than there are cores (wake_wide). Wake-ups by
+ * interrupts count for the interrupted task, so a client thread soon stops attracting backends.
+ * They then stay where they happen to be, which makes pgbench runs differ.
  */
 export function isDrawn(
   task: Entity,
@@ -74,10 +73,10 @@ export function isDrawn(
 }
 
 /**
- * select_idle_sibling: the first that is idle of those that the task knows (the target, its former
- * core, the one before), else of those that follow the target; null if none is. `utilization`, from
- * 0 to 1, decides how many of these are looked at: none from 85 % on, and of two cores from 60 % on
- * (SIS_UTIL: update_idle_cpu_scan).
+ * select_idle_sibling: the first idle core among `known` (the target, the task's previous core and
+ * the one before), else among the cores after the target; null if there is none. `utilization` (0
+ * to 1) limits the second search, to no cores from 85%, or from 60% with two cores (SIS_UTIL:
+ * update_idle_cpu_scan).
  */
 export function idleNear<Q extends Queue>(
   queues: readonly Q[],
@@ -96,7 +95,7 @@ export function idleNear<Q extends Queue>(
   return null;
 }
 
-/** The other queue with the most load, of those in which somebody waits. */
+/** The most loaded other queue that has a waiting task; null if there is none. */
 export function busiest<Q extends Queue>(queues: readonly Q[], own: Q, now: Nanoseconds): Q | null {
   let found: Q | null = null;
   for (const queue of queues) {
@@ -106,7 +105,7 @@ export function busiest<Q extends Queue>(queues: readonly Q[], own: Q, now: Nano
   return found;
 }
 
-/** Who waits in a queue, the one that has not run for the longest first. */
+/** The waiting tasks of a queue, least recently run first. */
 function waitingIn<Task extends Entity>({ tasks, current }: RunQueue<Task>): Task[] {
   const waiting = tasks.filter(
     (task) => task !== current && task.state === 'runnable' && !task.isWorker,
@@ -114,9 +113,7 @@ function waitingIn<Task extends Entity>({ tasks, current }: RunQueue<Task>): Tas
   return waiting.sort((a, b) => a.ranAt - b.ranAt);
 }
 
-/**
- * Whom a core takes that has nothing to do: one who is cold, and after failures whoever there is.
- */
+/** The task that an idle core pulls: a cache-cold one, or any after repeated failures. */
 export function takenByIdle<Task extends Entity>(
   from: RunQueue<Task>,
   now: Nanoseconds,
@@ -126,7 +123,7 @@ export function takenByIdle<Task extends Entity>(
   return first.filter(({ ranAt }) => failures > CACHE_NICE_TRIES || now - ranAt >= MIGRATION_COST);
 }
 
-/** Whom a busy core takes: cold ones, for about half of what its load is less (detach_tasks). */
+/** The tasks that a busy core pulls: cache-cold ones, up to half the load gap (detach_tasks). */
 export function takenByBusy<Task extends Entity>(
   from: RunQueue<Task>,
   to: RunQueue<Task>,

@@ -1,71 +1,67 @@
 /**
- * Who of those on one core runs next: EEVDF, Linux's rule since 6.6, as 6.12 to 6.18 have it
+ * One core's run queue under EEVDF, Linux's scheduler since 6.6, as in 6.12 to 6.18
  * (kernel/sched/fair.c; Stoica and Abdel-Wahab 1995, "Earliest Eligible Virtual Deadline First").
  *
- * Each task has a virtual runtime, which grows while it runs, the faster the less it weighs. Its
- * lag is what it is behind the weighted mean of its queue. Who is not ahead is eligible, and of
- * those the one runs whose virtual deadline comes first. Nobody gains by sleeping: the lag is
- * taken along, and who goes to sleep while ahead stays in the queue until the others have caught
- * up (DELAY_DEQUEUE). So one who does much in short visits, as a client's thread does, is ahead
- * most of the time, and is preempted by whom he wakes.
+ * A task's virtual runtime grows while it runs, inversely to its weight. Its lag is how far it
+ * trails the queue's weighted mean. Of the tasks that are not ahead, the one with the earliest
+ * virtual deadline runs. Sleeping gains nothing: lag is preserved, and a task that sleeps while
+ * ahead stays queued until the others catch up (DELAY_DEQUEUE). A task that does much work in short
+ * bursts, like a client thread, is thus usually ahead and is preempted by the tasks it wakes.
  *
- * Left out: slices of a task's own, and that the first is half as long; that who is picked again
- * after his slice is not protected in the next; other classes than the fair one, groups within
- * groups. A pick looks at all who wait: with thousands on a core that is most of what a visit
- * costs.
+ * Left out: per-task slices and the halved first slice; the loss of slice protection when a task is
+ * picked twice in a row; other scheduling classes; nested groups. Picking scans all waiting tasks,
+ * which dominates the simulator's cost with thousands on a core.
  */
 import { MILLISECOND, type Nanoseconds } from '../../kernel/index.ts';
 import { PROCESS, type Role } from './cores.ts';
 import { DecayingMean } from './decaying-mean.ts';
 
-/** CONFIG_HZ = 250, as Debian's kernels and the measured one have it. */
+/** CONFIG_HZ = 250, as in Debian's kernels and the measured one. */
 export const TICK = 4 * MILLISECOND;
 
-/** What a run queue knows of a task (struct sched_entity). Virtual times are whole numbers. */
+/** A task's scheduling state (struct sched_entity). Virtual times are integers. */
 export class Entity {
   role: Role = PROCESS;
-  /** That of its role when it woke. */
+  /** The weight of its role when it last woke. */
   weight = PROCESS.weight;
   vruntime = 0;
   deadline = 0;
-  /** As it was when it left its queue; below 0: it had had more than its share. */
+  /** Its lag when it left its queue; negative if it had run more than its share. */
   lag = 0;
-  /** `delayed`: it sleeps, and is in its queue still. */
+  /** `delayed`: asleep but still in its queue. */
   state: 'asleep' | 'runnable' | 'delayed' = 'asleep';
-  /**
-   * A core's own thread for the work of many: it stays there, and none of them owes for another.
-   */
+  /** A per-core kernel thread that runs unrelated work. It never migrates and keeps no lag. */
   isWorker = false;
-  /** When it last had a core. */
+  /** The time at which it last ran. */
   ranAt: Nanoseconds = 0;
-  /** Whom it woke last, how often that was another than the time before, and since when. */
+  /** The task it woke last; `flips` counts changes of wakee, last decayed at `flipsSince`. */
   lastWakee: Entity | null = null;
   flips = 0;
   flipsSince: Nanoseconds = 0;
-  /** Its weight, for as much of the time as it has been in a queue. */
+  /** Its weight, averaged over time, counting only time spent in a queue. */
   readonly load = new DecayingMean();
 }
 
 export interface QueueRules {
   readonly slice: Nanoseconds;
-  /** Who sleeps in the queue pays off what he owes, but saves nothing up (DELAY_ZERO). */
+  /** A delayed task can pay off negative lag but not gain positive lag (DELAY_ZERO). */
   readonly delayZero: boolean;
 }
 
 export class RunQueue<Task extends Entity = Entity> {
-  /** All that are in it, the current one and the delayed ones too, in the order of their coming. */
+  /** All queued tasks in arrival order, including the current and delayed ones. */
   readonly tasks: Task[] = [];
   current: Task | null = null;
-  /** How many are not delayed. */
+  /** The number of tasks that are not delayed. */
   runnable = 0;
   /** `pick` is due (need_resched). */
   mustPick = false;
-  /** The loads of all who were here last, asleep or not. */
+  /** The load of all tasks that last ran here, asleep or not. */
   readonly load = new DecayingMean();
   private readonly clock: { readonly now: Nanoseconds };
   private readonly rules: QueueRules;
   private weight = 0;
-  /** The sum of weights times virtual runtimes, counted from `zero`, which keeps it exact. */
+  /** The weighted sum of virtual runtimes relative to `zero`, which keeps it exact. */
   private sum = 0;
   private zero = 0;
 
@@ -74,7 +70,7 @@ export class RunQueue<Task extends Entity = Entity> {
     this.rules = rules;
   }
 
-  /** The current task has run for so long (update_curr); at its deadline it gets the next one. */
+  /** Charges `time` to the current task (update_curr) and renews an expired deadline. */
   charge(time: Nanoseconds): void {
     const task = this.current!;
     const virtual = virtualOf(time, task);
@@ -86,7 +82,7 @@ export class RunQueue<Task extends Entity = Entity> {
     this.mustPick = true;
   }
 
-  /** A task wakes up here; it preempts if it is the one to pick (check_preempt_wakeup_fair). */
+  /** Enqueues a waking task, which preempts if it is the best pick (check_preempt_wakeup_fair). */
   wake(task: Task): void {
     if (task.state === 'delayed' && this.rules.delayZero && this.lagOf(task) > 0) this.leave(task);
     if (task.state === 'asleep') this.enter(task, virtualOf(this.rules.slice, task));
@@ -108,7 +104,7 @@ export class RunQueue<Task extends Entity = Entity> {
     this.mustPick = true;
   }
 
-  /** Who runs from now on; delayed ones whose turn it would be leave at last. */
+  /** Picks the next task to run. Delayed tasks are dequeued when their turn comes. */
   pick(): Task | null {
     let best = this.best();
     for (; best?.state === 'delayed'; best = this.best()) this.leave(best);
@@ -117,7 +113,7 @@ export class RunQueue<Task extends Entity = Entity> {
     return best;
   }
 
-  /** One that waits here waits there from now on, with its lag and what is left of its slice. */
+  /** Moves a waiting task to another queue, with its lag and the rest of its slice. */
   move(task: Task, to: RunQueue<Task>): void {
     const left = task.deadline - task.vruntime;
     this.leave(task);
@@ -125,13 +121,13 @@ export class RunQueue<Task extends Entity = Entity> {
     if (to.current === null) to.mustPick = true;
   }
 
-  /** What a task in the queue is behind, within what ticks can cause (update_entity_lag). */
+  /** A queued task's lag, clamped to what tick granularity can cause (update_entity_lag). */
   lagOf(task: Task): number {
     const limit = virtualOf(Math.max(2 * this.rules.slice, TICK), task);
     return Math.max(-limit, Math.min(limit, this.mean() - task.vruntime));
   }
 
-  /** pick_eevdf. The current one goes on while it is eligible and in its slice (RUN_TO_PARITY). */
+  /** pick_eevdf. The current task continues while eligible and in its slice (RUN_TO_PARITY). */
   private best(): Task | null {
     const { current, tasks } = this;
     const mean = this.mean();
@@ -156,7 +152,7 @@ export class RunQueue<Task extends Entity = Entity> {
     return this.zero;
   }
 
-  /** place_entity: further off than its lag, for the mean comes towards it when it has joined. */
+  /** place_entity: inflates the lag, because the mean shifts towards a task that joins. */
   private enter(task: Task, untilDeadline: number): void {
     const { weight } = this;
     const lag = weight === 0 ? 0 : Math.round((task.lag * (weight + task.weight)) / weight);
@@ -177,7 +173,7 @@ export class RunQueue<Task extends Entity = Entity> {
     this.count(task, -task.weight);
   }
 
-  /** The task's weight comes, or goes. */
+  /** Adds a task's weight to the queue, or removes it if negative. */
   private count(task: Task, weight: number): void {
     const { now } = this.clock;
     this.weight += weight;

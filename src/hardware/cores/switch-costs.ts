@@ -1,54 +1,51 @@
 /**
- * What cores lose when they go from one process to another: directly, when there are more runnable
- * processes than cores, and by caches that others have filled since. Waking an idle core takes time
- * as well, and the idle core of a virtual machine does not keep its caches: the hypervisor has it
- * meanwhile. A part of that time is work, of who wakes and of who is woken; some of it is done for
- * a busy core too if it is another than the waker's. Ticks of the clock, devices and the hypervisor
- * interrupt whoever runs.
+ * The overheads of sharing cores: context switches when more processes are runnable than there are
+ * cores, and refilling caches that other processes have used. Waking an idle core also takes time,
+ * and an idle virtual CPU loses its caches to the hypervisor. Part of the wake-up is CPU work for
+ * the waker and the woken process, and some of that also applies to a busy core other than the
+ * waker's. Clock ticks, devices and the hypervisor interrupt the running process.
  *
- * Caches: what a visit touches was last touched by the process's last visit of the same kind (of
- * a backend, the same statement of the transaction before); what others have evicted of it since
- * has to be fetched again. That takes a share of the visit's own service: half of `refill`
- * after others have run for `halfWork` on a core, nearly all of it after much more, and never more
- * than filling the whole cache takes.
+ * A CPU burst touches the same memory as the process's last burst of that kind (for a backend, the
+ * same statement in the previous transaction) and must refetch whatever was evicted since. This
+ * costs a fraction of the burst's own time: half of `refill` after others have run for `halfWork`,
+ * approaching all of it, and never more than filling the whole cache.
  *
- * Backends run the same code on the same shared memory, and so keep that warm for one another. What
- * each has of its own (plans, catalog caches, stack, page tables) they evict, little by little from
- * one cache after the other: `privateRefillOf`. Only a scheduler that knows who runs where tells
- * the two apart.
+ * Backends share code and shared memory and keep those warm for each other. They gradually evict
+ * each other's private memory (plans, catalog caches, stack, page tables) from each cache level:
+ * see `privateRefillOf`. Only a scheduler that tracks cores distinguishes the two.
  *
- * Left out: lines that cores take from one another.
+ * Left out: cache-line contention between cores.
  */
 import { MICROSECOND, MILLISECOND, type Nanoseconds, type Random } from '../../kernel/index.ts';
 
-/** What a change of processes costs. In nanoseconds, shares apart. */
+/** The costs of switching processes, in nanoseconds except for ratios. */
 export interface SwitchCosts {
-  /** Saving one process and taking up another, paid by who had to wait for a busy core. */
+  /** A context switch, charged to a process that waited for a busy core. */
   readonly direct: Nanoseconds;
-  /** What more it costs who takes the core of one that would have gone on. */
+  /** The extra cost of preempting a runnable process. */
   readonly preemption: Nanoseconds;
-  /** With cold caches a visit takes longer by this share of its service. */
+  /** With cold caches, a burst takes longer by this fraction. */
   readonly refill: number;
-  /** Service of others on a core after which half of what a visit left in it is gone. */
+  /** Work by others on a core that evicts half of a burst's footprint. */
   readonly halfWork: Nanoseconds;
-  /** What backends lose by one another, as a multiple of what was measured. */
+  /** Multiplier for the measured cost of backends evicting each other's private memory. */
   readonly privateRefill: number;
-  /** Filling the whole cache: no visit loses more by it. */
+  /** The time to fill the whole cache, which caps a burst's refill cost. */
   readonly mostRefill: Nanoseconds;
-  /** An idle core has to be woken first: how long that takes, */
+  /** The latency of waking an idle core. */
   readonly wakeup: Nanoseconds;
-  /** and how much of it is service, of who wakes and who is woken; the core idles in the rest. */
+  /** The part of `wakeup` that is CPU work; the core is idle for the rest. */
   readonly wakeupWork: Nanoseconds;
-  /** Service of waking a process on another core that is busy. */
+  /** CPU time of waking a process on another, busy core. */
   readonly crossing: Nanoseconds;
-  /** A core that was idle has lost as much of its caches as by so much service of others. */
+  /** The cache loss of an idle period, expressed as work by others. */
   readonly idleWork: Nanoseconds;
-  /** Service is interrupted once in so much of it, for so long; both in the mean. */
+  /** The mean CPU time between interrupts, and (`interruption`) their mean duration. */
   readonly interruptedEvery: Nanoseconds;
   readonly interruption: Nanoseconds;
 }
 
-/** Cores that lose nothing. */
+/** No overheads at all. */
 export const FREE_SWITCHING: SwitchCosts = {
   direct: 0,
   preemption: 0,
@@ -68,40 +65,40 @@ export const FREE_SWITCHING: SwitchCosts = {
 const CACHE_FILL = 164 * MICROSECOND;
 
 /**
- * A switch costs 1 to 3 us directly (saving and loading of registers, the scheduler, the TLB). What
- * is in a core's caches goes as others run there: half of a second-level cache is 8,192 lines or
- * 82 us of fetching, which others who fetch a third of their time need 250 us for. Postgres took
- * 1.55 to 1.9 times its user time when each message found an idle core (reports/fidelity.md), where
- * not all was cold; the usual value is twice with nothing left. Waking an idle core took some 15 us
- * on that virtual machine and cooled its caches; neither is charged until it is calibrated.
+ * A switch directly costs 1 to 3 us (registers, the scheduler, the TLB). Half of an L2 cache is
+ * 8,192 lines or 82 us of fetching, which takes other processes 250 us if they fetch a third of the
+ * time. Postgres took 1.55 to 1.9 times its user time when each message found an idle, partly cold
+ * core (reports/fidelity.md), so the default is twice when fully cold. Waking an idle core took
+ * about 15 us on that virtual machine and cooled its caches; neither is charged unless calibrated.
  */
 export const LINUX_SWITCHING: SwitchCosts = {
   ...FREE_SWITCHING,
   direct: 2 * MICROSECOND,
-  preemption: 1.3 * MICROSECOND, // what a backend took more where it always preempted pgbench
+  preemption: 1.3 * MICROSECOND, // a backend's extra time when it always preempted pgbench
   refill: 1,
   halfWork: 250 * MICROSECOND,
   privateRefill: 1,
   mostRefill: CACHE_FILL,
 };
 
-/** What a visit of so much service loses after others have done so much on its core. */
+/** The refill cost of a burst of `service` after `others` of other work on its core. */
 export function refillOf(costs: SwitchCosts, service: Nanoseconds, others: number): Nanoseconds {
   const refill = (service * costs.refill * others) / (others + costs.halfWork);
   return Math.round(Math.min(refill, costs.mostRefill));
 }
 
 /**
- * The same of a backend's own memory, after other backends have done so much since its last visit.
- * PostgreSQL 15.18 on one core of an EPYC (Zen 4), a client that asks n backends in turn, CPU time
- * of the server, the second least of 21 rounds:
+ * The refill cost of a backend's private memory after `others` of work by other backends. Measured
+ * on PostgreSQL 15.18, one EPYC (Zen 4) core, one client querying n backends in turn; server CPU
+ * time, second lowest of 21 rounds:
+ *
  *
  *     n                               1     2     4     8    16    32    64   128
  *     select by key, us            11.8  14.3  16.3  17.8  19.5  20.3  23.8  42.2
  *     asynchronous simple-update     67    77    84    92   102   137   190   213
  *
- * By the work of the others between two statements both grow alike: soon by 5 us, as `SELECT 1`
- * does (the first cache, the TLB), then slowly by a share of the service (the second, the third).
+ * Against the other work between two statements, both grow alike: quickly by 5 us, as `SELECT 1`
+ * does (L1 and the TLB), then slowly by a fraction of the service time (L2 and L3).
  */
 export function privateRefillOf(costs: SwitchCosts, service: Nanoseconds, others: number): number {
   const near = (5 * MICROSECOND * others) / (others + 22 * MICROSECOND);
@@ -109,14 +106,14 @@ export function privateRefillOf(costs: SwitchCosts, service: Nanoseconds, others
   return Math.round(Math.min(costs.privateRefill * (near + far), costs.mostRefill));
 }
 
-/** The interruptions of one machine, which come by chance in the course of service. */
+/** The interrupts of one host, which arrive at random during CPU service. */
 export class Interruptions {
   private readonly costs: SwitchCosts;
   private readonly random: Random | null;
-  /** Service until the next one. */
+  /** CPU time until the next interrupt. */
   private undisturbed: Nanoseconds = Number.POSITIVE_INFINITY;
 
-  /** Without a stream of random numbers there are none. */
+  /** There are no interrupts if `random` is null. */
   constructor(costs: SwitchCosts, random: Random | null) {
     this.costs = costs;
     this.random = random;
@@ -126,8 +123,8 @@ export class Interruptions {
   }
 
   /**
-   * How long it takes with them. Service times are means of what was measured, and so have the mean
-   * interruption in them: without any they are shorter.
+   * The duration of `service` with random interrupts. Measured service times already include the
+   * mean interrupt time, so an uninterrupted burst is shorter than `service`.
    */
   lengthen(service: Nanoseconds): Nanoseconds {
     const { random, costs } = this;

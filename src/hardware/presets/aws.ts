@@ -2,8 +2,9 @@ import type { Instance } from './instances.ts';
 import { type SeriesTraits, type SizeRow, series } from './series.ts';
 
 /*
- * Amazon EC2. Sizes of one generation share network and volume limits whatever their memory, and
- * the price grows with the vCPUs, so a series is a generation, GiB a vCPU, and dollars a vCPU hour.
+ * Amazon EC2. Within a generation, each size has the same network and volume limits whatever its
+ * memory, and price is proportional to vCPUs. A series is therefore defined by its generation, GiB
+ * per vCPU and dollars per vCPU hour.
  */
 
 const catalogue = {
@@ -93,7 +94,7 @@ function family(
   return series((size) => `${name}.${size}`, traits, rows);
 }
 
-/** Burstable; always in unlimited mode here, so that credits cost money and not time. */
+/** Burstable instances, always in unlimited mode, so credits cost money and not time. */
 const burstable = (dollarsPerGibHour: number): SizeRow[] =>
   (
     [
@@ -106,7 +107,7 @@ const burstable = (dollarsPerGibHour: number): SizeRow[] =>
     ] as const
   ).map((row) => [...row, Math.round(row[2] * dollarsPerGibHour * 1e5) / 1e5]);
 
-/** Local drives; rates as advertised for 4 KiB, MB/s as others have measured them. */
+/** Instances with local drives: advertised 4 KiB IOPS, and MB/s from third-party measurements. */
 const i4i: readonly SizeRow[] = [
   ['large', 2, 16, 0.781, 10, 625, 10_000, 2500, 40_000, 0.172, [468, 50_000, 352]],
   ['xlarge', 4, 32, 1.875, 10, 1250, 10_000, 5000, 40_000, 0.343, [937, 100_000, 707]],
@@ -163,7 +164,7 @@ const i3en: readonly SizeRow[] = [
   ],
 ];
 
-/** 32 GiB a vCPU: where memory runs out before anything else. */
+/** 32 GiB per vCPU, for workloads limited by memory. */
 const x2iedn: readonly SizeRow[] = [
   ['xlarge', 4, 128, 1.875, 25, 2500, 20_000, 8125, 65_000, 0.83363],
   ['2xlarge', 8, 256, 5, 25, 5000, 20_000, 16_250, 65_000, 1.66725],

@@ -2,20 +2,20 @@ import { MICROSECOND, MILLISECOND } from '../../kernel/index.ts';
 import { type DurationLaw, type LogNormalLaw, logNormalLaw, type Provenance } from './laws.ts';
 
 /*
- * What kinds of disk are like when nobody says more: latency for 8 KiB, what a volume of a size may
- * do, what it costs. The laws are for an unloaded device; waiting comes from the model. Published
- * ranges are in the sources; a median in their middle and a p99 of two to three medians is what
- * fits them (EBS promises 90% of the provisioned rate 99% of the time, and single-digit ms).
+ * Defaults for each kind of disk: 8 KiB latency, limits by volume size, and price. The latency
+ * distributions are for an unloaded device; the model adds queueing. They fit the sources'
+ * published ranges with a median in the middle and a p99 of two to three medians (EBS promises 90%
+ * of the provisioned rate 99% of the time, and single-digit ms).
  */
 
 const GIB = 1024 * 1024 * 1024;
 const MIB = 1024 * 1024;
 const KIB = 1024;
 
-/** What a volume may do in the long run, and what it may do above that while it has credits. */
+/** A volume's baseline limits, and its burst limit while it has credits. */
 export interface Allowance {
   readonly iops: number | null;
-  /** Operations that may be saved up, and the rate at which they are then taken. */
+  /** The burst credit capacity in operations, and the IOPS at which credits can be spent. */
   readonly burst: { readonly credits: number; readonly iops: number } | null;
   readonly throughputBytesPerSecond: number | null;
 }
@@ -23,7 +23,7 @@ export interface Allowance {
 /** US dollars, us-east-1, on demand. */
 export interface VolumePrice {
   readonly perGigabyteMonth: number;
-  /** The price of the operations a second above the included ones, in tiers from below. */
+  /** Price tiers for IOPS above the included amount, lowest first. */
   readonly iopsTiers: readonly { readonly above: number; readonly perIopsMonth: number }[];
   readonly includedMegabytesPerSecond: number;
   readonly perMegabytePerSecondMonth: number;
@@ -32,7 +32,7 @@ export interface VolumePrice {
 export interface DiskKind extends Provenance {
   readonly name: string;
   readonly title: string;
-  /** A network volume also counts against what its instance may exchange with volumes. */
+  /** A network volume also counts against its instance's volume limits. */
   readonly attached: 'local' | 'network';
   readonly read: LogNormalLaw;
   readonly write: LogNormalLaw;
@@ -41,13 +41,13 @@ export interface DiskKind extends Provenance {
   readonly streamBytesPerSecond: number;
   readonly mergeBytes: number;
   readonly defaultSizeBytes: number;
-  /** What may be taken at once after a rest, in seconds of the limit's rate. */
+  /** The token bucket size, in seconds of the limit's rate. */
   readonly allowanceSeconds: number;
   readonly price: VolumePrice;
-  /** The same volume of this size under a managed Postgres (RDS); null where it is not sold. */
+  /** The price of this size under managed Postgres (RDS); null if it is not offered. */
   readonly managedPrice: ((sizeBytes: number) => VolumePrice) | null;
   allowance(sizeBytes: number): Allowance;
-  /** What the provider would refuse, in words; empty if nothing. */
+  /** Messages for each provider limit that `wanted` violates; empty if it is valid. */
   refusals(wanted: VolumeSize): string[];
 }
 
@@ -57,7 +57,7 @@ export interface VolumeSize {
   readonly throughputBytesPerSecond: number | null;
 }
 
-/** Laws that a scenario may set in place of the kind's. */
+/** Latency distributions with which a scenario can override the kind's. */
 export interface DiskLaws {
   readonly read?: DurationLaw | undefined;
   readonly write?: DurationLaw | undefined;
@@ -138,7 +138,7 @@ const gp2: DiskKind = {
   grade: 'D',
 };
 
-/** 3 IOPS a GiB between 100 and 16,000; below 3,000, bursts to 3,000 from 5.4 million credits. */
+/** 3 IOPS per GiB, from 100 to 16,000. Below 3,000 it bursts to 3,000 on 5.4 million credits. */
 function gp2Allowance(sizeBytes: number): Allowance {
   const gib = sizeBytes / GIB;
   const iops = Math.min(16_000, Math.max(100, 3 * gib));
@@ -172,7 +172,7 @@ const gp3: DiskKind = {
   grade: 'D',
 };
 
-/** From 400 GiB on RDS makes it from four volumes, whose IOPS and throughput are included. */
+/** From 400 GiB, RDS stripes four volumes and includes their IOPS and throughput. */
 function gp3Managed(sizeBytes: number): VolumePrice {
   const one = provisioned(0.115, 0.02, 0.08);
   if (sizeBytes < 400 * GIB) return one;
@@ -302,7 +302,7 @@ const premiumSsd: DiskKind = {
 
 const kinds: readonly DiskKind[] = [nvme, gp2, gp3, io2, hdd, pdSsd, premiumSsd];
 
-/** The names that `disk.kind` may have. */
+/** The valid values of `disk.kind`. */
 export const diskKinds: readonly string[] = kinds.map((kind) => kind.name);
 
 export function findDisk(kind: string): DiskKind | null {

@@ -2,9 +2,9 @@ import type { Instance } from './instances.ts';
 import { type SeriesTraits, type SizeRow, series } from './series.ts';
 
 /*
- * Google Compute Engine and Azure shapes that Postgres is often run on. Columns as in `SizeRow`;
- * MB/s of the providers' tables are given as Mbit/s here. Google limits a machine's SSD persistent
- * disks by its vCPUs and lets it burst no higher; Azure's burst lasts 30 minutes, as Amazon's does.
+ * Google Compute Engine and Azure sizes that commonly run Postgres. Columns follow `SizeRow`, with
+ * the providers' MB/s converted to Mbit/s. Google limits SSD persistent disks by vCPU count and has
+ * no burst. Azure's burst lasts 30 minutes, like Amazon's.
  */
 
 const n2: SeriesTraits = {

@@ -1,4 +1,4 @@
-/** What is known of rented hardware: disks, instances, regions; each figure with its source. */
+/** Presets for cloud disks, instances and regions, each figure with its source. */
 export * from './disks.ts';
 export {
   findInstance,

@@ -3,7 +3,7 @@ import { azure, gcp } from './gcp-azure.ts';
 import type { Provenance } from './laws.ts';
 import { rds } from './rds.ts';
 
-/** What an instance may exchange with its network volumes, in the long run and at most. */
+/** An instance's baseline and burst limits for traffic to its network volumes. */
 export interface VolumeLink {
   readonly baselineBytesPerSecond: number;
   readonly burstBytesPerSecond: number;
@@ -11,15 +11,15 @@ export interface VolumeLink {
   readonly burstIops: number;
 }
 
-/** Drives in the machine itself: their price is the instance's, and they go when it goes. */
+/** Local drives, which are included in the instance's price and lost with it. */
 export interface LocalDrives {
   readonly bytes: number;
-  /** Random reads of 4 KiB a second, all drives together; writes reach half to three quarters. */
+  /** Random 4 KiB reads per second over all drives. Writes reach half to three quarters of it. */
   readonly iops: number;
   readonly throughputBytesPerSecond: number;
 }
 
-/** A machine that can be rented. */
+/** A cloud instance type. */
 export interface Instance extends Provenance {
   readonly name: string;
   readonly provider: 'aws' | 'rds' | 'gcp' | 'azure';
@@ -27,12 +27,12 @@ export interface Instance extends Provenance {
   /** 2 where a vCPU is a hyper-thread, 1 where it is a core. */
   readonly threadsPerCore: 1 | 2;
   readonly memoryBytes: number;
-  /** Network, in the long run and at most, in bits a second. */
+  /** Baseline and burst network bandwidth, in bits per second. */
   readonly networkBaselineBitsPerSecond: number;
   readonly networkBurstBitsPerSecond: number;
   readonly volumes: VolumeLink;
   readonly local: LocalDrives | null;
-  /** What a scenario gets that names no disk: the provider's usual volume, or the local drives. */
+  /** The disk kind for a scenario that names none: the usual volume, or the local drives. */
   readonly defaultDisk: string;
   /** US dollars on demand, Linux, one zone; AWS us-east-1, Google us-east1, Azure East US. */
   readonly hourlyPrice: number;
@@ -44,10 +44,10 @@ const instances: ReadonlyMap<string, Instance> = new Map(
   [...aws, ...rds, ...gcp, ...azure].map((instance) => [instance.name, instance]),
 );
 
-/** The names that `instance` may have, in the order of the catalogue. */
+/** The valid values of `instance`, in catalogue order. */
 export const instanceNames: readonly string[] = [...instances.keys()];
 
-/** Azure's names may stand with or without their `Standard_`. */
+/** Looks up an instance type; null if unknown. Azure's `Standard_` prefix is optional. */
 export function findInstance(name: string): Instance | null {
   return instances.get(name) ?? instances.get(name.replace(/^Standard_/, '')) ?? null;
 }

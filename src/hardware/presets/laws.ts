@@ -8,7 +8,7 @@ import {
   uniform,
 } from '../../kernel/index.ts';
 
-/** A law of durations as plain data, as presets and scenarios write it; times in nanoseconds. */
+/** A distribution of durations as plain data, for presets and scenarios; in nanoseconds. */
 export type DurationLaw =
   | { readonly kind: 'constant'; readonly value: Nanoseconds }
   | LogNormalLaw
@@ -16,7 +16,7 @@ export type DurationLaw =
   | { readonly kind: 'uniform'; readonly min: Nanoseconds; readonly max: Nanoseconds }
   | { readonly kind: 'empirical'; readonly samples: readonly Nanoseconds[] };
 
-/** The usual shape of latencies: half of them above the median, one in a hundred above the p99. */
+/** A log-normal distribution, the usual shape of latencies, given by its median and p99. */
 export interface LogNormalLaw {
   readonly kind: 'log-normal';
   readonly median: Nanoseconds;
@@ -24,8 +24,8 @@ export interface LogNormalLaw {
 }
 
 /**
- * Where a figure comes from. Grades: `D` the vendor's documentation, `M` measured, `K` general
- * knowledge of the field, to be checked before money is spent on it.
+ * The source of a figure. Grades: `D` vendor documentation, `M` measured, `K` general knowledge
+ * that should be checked before spending money.
  */
 export interface Provenance {
   readonly source: string;
@@ -34,10 +34,12 @@ export interface Provenance {
   readonly grade: 'D' | 'M' | 'K';
 }
 
-/** Tables take longer to fill than a second of a quiet run: all runs of a scenario share them. */
+/**
+ * A cache shared by all runs, since building a table takes longer than simulating a quiet second.
+ */
 const made = new WeakMap<DurationLaw, Distribution>();
 
-/** The law that a run draws from. */
+/** The sampler for a distribution given as plain data. */
 export function distributionOf(law: DurationLaw): Distribution {
   const known = made.get(law);
   if (known) return known;

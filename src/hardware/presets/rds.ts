@@ -3,13 +3,13 @@ import type { Instance } from './instances.ts';
 import { monthly } from './series.ts';
 
 /*
- * Amazon RDS for PostgreSQL: the machines of EC2 at another price. One zone; a Multi-AZ instance
- * costs twice as much, compute and storage. RDS makes a gp3 volume of 400 GiB or more from four
- * (12,000 IOPS and 500 MiB/s included, RDS User Guide, "Amazon RDS DB instance storage"); a
- * scenario that wants this sets `iops` and `throughput`.
+ * Amazon RDS for PostgreSQL: EC2 hardware at different prices. Prices are for one zone; Multi-AZ
+ * doubles both compute and storage. RDS stripes four volumes for gp3 of 400 GiB or more (12,000
+ * IOPS and 500 MiB/s included; RDS User Guide, "Amazon RDS DB instance storage"). To model this, a
+ * scenario sets `iops` and `throughput`.
  */
 
-/** US dollars an hour for a `large`, 2 vCPUs; other sizes cost as many times as much. */
+/** US dollars per hour for a `large` (2 vCPUs). Other sizes scale with their vCPUs. */
 const perLarge: readonly (readonly [family: string, dollars: number, documented: string])[] = [
   ['m5', 0.178, ''],
   ['r5', 0.25, ''],
@@ -24,13 +24,13 @@ const perLarge: readonly (readonly [family: string, dollars: number, documented:
   ['x2iedn', 0.978, ''],
 ];
 
-/** The same for each size from `micro` to `2xlarge`. */
+/** US dollars per hour for each burstable size from `micro` to `2xlarge`. */
 const burstable: Readonly<Record<string, readonly number[]>> = {
   t3: [0.018, 0.036, 0.072, 0.145, 0.29, 0.579],
   t4g: [0.016, 0.032, 0.065, 0.129, 0.258, 0.517],
 };
 
-/** RDS offers no size below `large` but in the burstable series. */
+/** The sizes that RDS offers: none below `large`, except in the burstable series. */
 function offered(family: string): Instance[] {
   return aws.filter(({ name, vcpus }) => name.startsWith(`${family}.`) && vcpus >= 2);
 }

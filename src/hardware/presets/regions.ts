@@ -2,10 +2,10 @@ import { MILLISECOND } from '../../kernel/index.ts';
 import { type LogNormalLaw, logNormalLaw, type Provenance } from './laws.ts';
 
 /*
- * Round trips between cloud regions when a scenario gives none. Pairs that many have measured come
- * first; every other pair of known regions follows from the great circle between them. Light in
- * fibre needs 1 ms there and back for 100 km; cables take detours and routers a little time: over
- * the measured pairs 5 ms + 1.42 ms per 100 km fits best (relative error 16%, root mean square).
+ * Default round-trip times between cloud regions. Widely measured pairs use their measurement;
+ * others are derived from the great-circle distance. Light in fibre takes 1 ms per 100 km there and
+ * back. With cable detours and routers, the best fit to the measured pairs is 5 ms + 1.42 ms per
+ * 100 km (16% RMS relative error).
  */
 
 export const regionProvenance: Provenance = {
@@ -263,7 +263,7 @@ export const measuredRoundTrips: readonly (readonly [from: string, to: string, m
   ['ap-southeast-1', 'ap-south-1', 58],
 ];
 
-/** Regions of other providers in the same conurbation. */
+/** Other providers' regions in the same metropolitan area. */
 const sameCity: Readonly<Record<string, string>> = {
   'us-east4': 'us-east-1',
   'us-east5': 'us-east-2',
@@ -298,7 +298,7 @@ const sameCity: Readonly<Record<string, string>> = {
   australiaeast: 'ap-southeast-2',
 };
 
-/** Inside one zone: 0.1 to 0.3 ms; the spread is that of a data centre, sigma 0.2. */
+/** Within one zone: 0.1 to 0.3 ms, with a data centre's typical spread of sigma 0.2. */
 export const sameZoneRoundTrip: LogNormalLaw = inside(0.2);
 /** Between zones of one region: 0.25 to 3.4 ms by pair, most near 0.8 to 1. */
 export const sameRegionRoundTrip: LogNormalLaw = inside(1);
@@ -309,8 +309,8 @@ const order: ReadonlyMap<string, number> = new Map(regions.map(([region], at) =>
 export const regionNames: readonly string[] = [...order.keys(), ...Object.keys(sameCity)];
 
 /**
- * The law of the round trip between two regions; within one region the law between its zones.
- * Null if a region is not known. A WAN's median moves little within minutes: p99 is 10% above.
+ * The round-trip distribution between two regions, or between zones if they are the same; null if a
+ * region is unknown. WAN latency is stable over minutes, so p99 is 10% above the median.
  */
 export function regionRoundTrip(a: string, b: string): LogNormalLaw | null {
   const from = place(a);
@@ -338,7 +338,7 @@ function place(region: string): number | undefined {
   return order.get(Object.hasOwn(sameCity, region) ? sameCity[region]! : region);
 }
 
-/** exp(0.2 * 2.3263) = 1.592 is the 99% quantile of a log-normal law of sigma 0.2 and median 1. */
+/** exp(0.2 * 2.3263) = 1.592 is the p99 of a log-normal distribution with sigma 0.2, median 1. */
 function inside(ms: number): LogNormalLaw {
   return logNormalLaw(ms * MILLISECOND, 1.592 * ms * MILLISECOND);
 }

@@ -6,8 +6,8 @@ export const HOURS_PER_MONTH = 730;
 
 /**
  * One size of a series: name, vCPUs, memory in GiB; network baseline and burst in Gbit/s; volume
- * baseline and burst in Mbit/s, then in operations a second; US dollars an hour; and for drives in
- * the machine: size in GB, random reads a second, MB/s.
+ * baseline and burst in Mbit/s, then in IOPS; US dollars per hour; and for local drives, size in
+ * GB, random read IOPS and MB/s.
  */
 export type SizeRow = readonly [
   size: string,

@@ -5,28 +5,28 @@ import type { Instance, LocalDrives, VolumeLink } from './instances.ts';
 const GIB = 1024 * 1024 * 1024;
 const MIB = 1024 * 1024;
 
-/** What a scenario says of a disk; what is left out is the kind's. */
+/** A scenario's disk settings. Omitted values default to the disk kind's. */
 export interface DiskOptions extends DiskLaws {
   readonly sizeBytes?: number | undefined;
   readonly iops?: number | undefined;
   readonly throughputBytesPerSecond?: number | undefined;
-  /** Requests worked on at a time, and how fast one of them streams; the kind's if not given. */
+  /** The number of concurrent requests, and the transfer rate of each. */
   readonly queueDepth?: number | undefined;
   readonly streamBytesPerSecond?: number | undefined;
   readonly writeStreamBytesPerSecond?: number | undefined;
-  /** What of an fsync is the flush of the drive's cache; 0 if not given: not known, or none. */
+  /** The fraction of an fsync spent flushing the drive's cache; 0 (none or unknown) by default. */
   readonly flushShare?: number | undefined;
-  /** Share of the burst credits at the start; 1 if not given. */
+  /** The initial fraction of burst credits; 1 by default. */
   readonly burstBalance?: number | undefined;
 }
 
-/** What of an instance matters to its disks. */
+/** The properties of an instance that affect its disks. */
 export type Chassis = Pick<Instance, 'volumes' | 'local'>;
 
 /**
- * The disk that a kind, a scenario's own values and the instance it hangs on make together. A limit
- * that is set replaces the kind's, burst included. The instance limits network volumes; an `nvme`
- * is the instance's own drives, where it has some, all of them striped.
+ * Combines a disk kind, the scenario's settings and the instance into a disk. An explicit limit
+ * replaces the kind's, including its burst. The instance limits network volumes. An `nvme` disk
+ * stripes all of the instance's local drives, if it has any.
  */
 export function diskSpec(
   kind: DiskKind,
@@ -78,9 +78,9 @@ function volumeLimits(kind: DiskKind, options: DiskOptions): DiskLimit[] {
 }
 
 /**
- * What an instance may exchange with its volumes. Smaller ones may go to their maximum "for 30
- * minutes at least once every 24 hours" (Amazon EC2 User Guide, "EBS-optimized instances"): a
- * bucket that holds half an hour of the difference and fills at the baseline.
+ * An instance's volume limits. Smaller instances can sustain their maximum "for 30 minutes at least
+ * once every 24 hours" (Amazon EC2 User Guide, "EBS-optimized instances"), modelled as a bucket
+ * that holds half an hour of the difference and fills at the baseline rate.
  */
 function linkLimits(link: VolumeLink): DiskLimit[] {
   const limits: DiskLimit[] = [];
@@ -104,7 +104,7 @@ function limit(
   return { name, counts, perSecond, capacity: Math.max(1, capacity) };
 }
 
-/** US dollars a month for a volume, by the kind's own price list or the managed one's. */
+/** A volume's monthly price in US dollars, self-managed or under a managed service. */
 export function volumeMonthlyPrice(kind: DiskKind, wanted: VolumeSize, managed = false): number {
   const price = (managed && kind.managedPrice?.(wanted.sizeBytes)) || kind.price;
   const allowance = kind.allowance(wanted.sizeBytes);

@@ -1,9 +1,9 @@
 /**
- * The shared lock table (lock.c, storage/lmgr/README): one entry for each thing that is locked,
- * with the modes granted on it, who holds them and who waits, and room for so many entries only.
+ * The shared lock table (lock.c, storage/lmgr/README): one entry per locked object, with its
+ * granted modes, holders and waiters. Both of its limits apply, on locks and on holders.
  *
- * Kept: both limits of the table (locks, and holders of locks). Left out: its 16 partitions and
- * their LWLocks, and the spare shared memory into which a real table may grow beyond its limit.
+ * Left out: its 16 partitions and their LWLocks, and the spare shared memory into which a real
+ * table may grow beyond its limit.
  */
 import { type Nanoseconds, NEVER, type ProcessId, type Signal } from '../../kernel/index.ts';
 import type { PostgresSettings } from '../settings.ts';
@@ -12,7 +12,7 @@ import { FastPathSlots } from './fast-path.ts';
 import { CONFLICTS, type LockMode } from './lock-modes.ts';
 import type { RowLock } from './row-locks.ts';
 
-/** What a heavyweight lock is on: the wait events of type Lock, as `pg_locks.locktype` has them. */
+/** The kind of object locked, as in `pg_locks.locktype` and the wait events of type Lock. */
 export type LockKind =
   | 'relation'
   | 'extend'
@@ -21,61 +21,61 @@ export type LockKind =
   | 'object'
   | 'virtualxid'
   | 'transactionid';
-/** Those by which the table finds its entries. */
+/** The kinds that are looked up by ID in the table. */
 export type TableLockKind = Exclude<LockKind, 'transactionid'>;
 
-/** One locked thing, by a relation's index, a row or a given key; a transaction has no `id`. */
+/** One locked object. `id` is a relation index, a row or a key, and unused for a transaction. */
 export interface Lock {
   kind: LockKind;
   id: number;
-  /** How many hold it in each mode, and the mask of those modes. */
+  /** The number of holders in each mode; `grantMask` is the mask of granted modes. */
   readonly granted: number[];
   grantMask: number;
-  /** Each holder's mask of modes, in the order of coming. */
+  /** Each holder's mask of modes, in arrival order. */
   readonly holders: Map<LockOwner, number>;
-  /** Who waits, first to be granted first, and the mask of the modes they want. */
+  /** The waiters in grant order; `waitMask` is the mask of requested modes. */
   queue: LockOwner[];
   waitMask: number;
-  /** Of a transaction that has committed: the rows of which it has made new versions. */
+  /** For a committed transaction's lock: the rows that it updated. */
   updated: readonly number[];
 }
 
-/** What a backend wants to hear of its locks. */
+/** A backend's callbacks from the lock manager. */
 export interface LockClient {
-  /** It waits for a lock of this kind from now on; null: not any more. */
+  /** Called when a wait for this kind of lock starts, and with null when it ends. */
   lockWait(kind: LockKind | null): void;
-  /** Whether its client has closed the connection: asked each client_connection_check_interval. */
+  /** Whether the client has disconnected; polled every client_connection_check_interval. */
   readonly isGone?: () => boolean;
-  /** Of an autovacuum that may be cancelled: somebody waits for its locks. */
+  /** Present on a cancellable autovacuum; called when it blocks another backend. */
   readonly cancelAutovacuum?: () => void;
 }
 
-/** A backend as the locks see it (PGPROC): what its transaction holds and what it waits for. */
+/** A backend's lock state (PGPROC): the locks that it holds and the one it waits for. */
 export class LockOwner {
   readonly client: LockClient;
   /** Locked rows (see `row-locks.ts`). */
   readonly rows: RowLock<LockOwner>[] = [];
   fastPath: FastPathSlots;
-  /** Entries of the table that it holds, in the order of coming. */
+  /** The table entries that it holds, in acquisition order. */
   readonly locks: Lock[] = [];
   readonly advisory = new AdvisoryHolds();
-  /** Relations on which it holds or wants a strong lock, one entry for each mode. */
+  /** Relations on which it holds or requests a strong lock, one entry per mode. */
   readonly strong: number[] = [];
-  /** Its transaction has an id, which is a lock that it holds until the end. */
+  /** Its transaction has an ID, and so holds the lock on that ID until it ends. */
   hasTransactionId = false;
-  /** That lock, once somebody has had to wait for it. */
+  /** The transaction ID lock, created when another backend first waits for it. */
   transaction: Lock | null = null;
   /** `SET lock_timeout`; 0 is none. */
   lockTimeout: Nanoseconds;
-  /** When what it does is cancelled, waits included: statement_timeout, transaction_timeout. */
+  /** The time at which its statement is cancelled, even while waiting for a lock. */
   cancelAt: Nanoseconds = NEVER;
-  /** It is asked to look whether it waits in a circle. */
+  /** An early deadlock check has been requested. */
   checksDeadlock = false;
-  /** Fired when its transaction ends, whatever it did, for those who wait for that. */
+  /** Fires when its transaction ends, whether or not it had an ID. */
   ended: Signal | null = null;
   waitLock: Lock | null = null;
   waitMode: LockMode = 1;
-  /** The deadlock check's walk that has been here last. */
+  /** The token of the last deadlock traversal that visited it. */
   visitedBy: object | null = null;
   process: ProcessId = -1;
   ticket = 0;
@@ -96,19 +96,19 @@ export function maxBackends(settings: PostgresSettings): number {
   return max_connections + autovacuum + special + max_worker_processes + max_wal_senders;
 }
 
-/** lock.c: NLOCKENTS: locks that the table has room for. */
+/** lock.c: NLOCKENTS: the capacity of the lock table. */
 export function lockTableCapacity(settings: PostgresSettings): number {
   const { max_locks_per_transaction, max_prepared_transactions } = settings;
   return max_locks_per_transaction * (maxBackends(settings) + max_prepared_transactions);
 }
 
 export class LockTable {
-  /** AccessExclusiveLocks that WAL tells of: by relation, the id of the transaction. */
+  /** AccessExclusiveLocks logged in WAL: the holder's transaction ID by relation. */
   readonly logged = new Map<number, number>();
-  /** Transactions with an id, each of which takes an entry whether anybody waits for it or not. */
+  /** Transactions with an ID. Each uses an entry, even without waiters. */
   transactionIds = 0;
   private readonly capacity: number;
-  /** Entries, and pairs of holder and lock, at the moment. */
+  /** Current counts of entries and of (holder, lock) pairs. */
   private entries = 0;
   private holdings = 0;
   private readonly byKind = {
@@ -125,7 +125,7 @@ export class LockTable {
     this.capacity = capacity;
   }
 
-  /** Entries in use: `count(*)` of distinct locks in pg_locks that are not by the fast path. */
+  /** Entries in use: the number of distinct non-fast-path locks in pg_locks. */
   get size(): number {
     return this.entries + this.transactionIds;
   }
@@ -134,7 +134,7 @@ export class LockTable {
     return this.byKind[kind].get(id);
   }
 
-  /** The entry of a thing; null if it has none and there is no room for one, or for a holder. */
+  /** Finds or creates an entry. Null if the table has no space for it or for a new holder. */
   enter(kind: TableLockKind, id: number, owner: LockOwner): Lock | null {
     const known = this.byKind[kind].get(id);
     if (known === undefined && this.size >= this.capacity) return null;
@@ -147,7 +147,7 @@ export class LockTable {
     return lock;
   }
 
-  /** The lock that a transaction with an id holds on it, for those who wait for its end. */
+  /** The lock on the holder's transaction ID, on which others wait for its end. */
   transactionOf(holder: LockOwner): Lock {
     if (holder.transaction === null) {
       holder.transaction = this.newLock('transactionid', 0);
@@ -168,7 +168,7 @@ export class LockTable {
     lock.grantMask |= bit;
   }
 
-  /** Takes modes from a holder; says whether a waiter wants something that conflicts with them. */
+  /** Releases `modes` from a holder. Returns true if a waiter's request conflicts with them. */
   ungrant(lock: Lock, owner: LockOwner, modes: number): boolean {
     const held = lock.holders.get(owner);
     if (held === undefined) return false;
@@ -187,10 +187,10 @@ export class LockTable {
     return (conflicts & lock.waitMask) !== 0;
   }
 
-  /** The entry goes if nobody holds it or waits for it. */
+  /** Removes the entry if it has no holders or waiters. */
   tidy(lock: Lock): void {
     if (lock.holders.size > 0 || lock.queue.length > 0) return;
-    if (lock.kind === 'transactionid') return; // those who waited still ask what it updated
+    if (lock.kind === 'transactionid') return; // former waiters still read `updated`
     this.byKind[lock.kind].delete(lock.id);
     this.entries--;
     this.free.push(lock);
@@ -214,7 +214,7 @@ export class LockTable {
   }
 }
 
-/** lock.c: LockCheckConflicts: whether others hold what cannot be held beside this mode. */
+/** lock.c: LockCheckConflicts: whether another holder's mode conflicts with `mode`. */
 export function conflictsWithOthers(lock: Lock, mode: LockMode, owner: LockOwner): boolean {
   const conflicting = CONFLICTS[mode]! & lock.grantMask;
   if (conflicting === 0) return false;
