@@ -133,7 +133,7 @@ export class Bench {
     this.sim.spawn(body);
   }
 
-  /** A client of locks that notes nothing. */
+  /** A lock owner that ignores its callbacks. */
   locker(): LockOwner {
     return this.server.locks.enter({ lockWait: () => {} });
   }

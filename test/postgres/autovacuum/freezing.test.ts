@@ -6,7 +6,7 @@ const S = 1e9;
 const M = 1_000_000;
 const HALF = 2 ** 31 - 1;
 
-/** A table that was never frozen, in a cluster that has given out so many ids since. */
+/** A table that was never frozen, `age` xids after it was loaded. */
 function aged(age: number, more: { version?: number; settings?: object; frozen?: boolean } = {}) {
   const { version = 15, settings = {}, frozen = false } = more;
   const bench = new Bench({

@@ -22,7 +22,7 @@ const MEASURED = [
 
 type Row = readonly [number, number, number, number, number, number];
 
-/** The same here; without the idle transaction if not `holds`. */
+/** Simulates the measured run. The idle transaction exists only if `holds` is true. */
 function run(holds: boolean): { rows: Row[]; steps: number; bench: Bench } {
   const bench = new Bench({
     tables: [table(0, 100_000)],

@@ -3,7 +3,7 @@ import { Bench, type BenchPlan, every, table } from './bench.ts';
 
 const S = 1e9;
 
-/** When autovacuum began with which table, and when it was done with it. */
+/** Records when autovacuum starts and finishes each table. */
 function watch(plan: BenchPlan) {
   const bench = new Bench(plan);
   const began: [at: number, table: number][] = [];

@@ -6,7 +6,7 @@ const S = 1e9;
 const M = 1_000_000;
 const ROWS = 61_000;
 
-/** A table with parameters and one without; how often each was vacuumed in so many seconds. */
+/** Counts the vacuums of two tables, one with storage parameters and one without. */
 function pair(options: TableOptions, plan: { settings?: object; age?: number } = {}) {
   const { settings = {}, age = 0 } = plan;
   const bench = new Bench({

@@ -5,7 +5,7 @@ import { Bench, every, table } from './bench.ts';
 
 const MS = 1e6;
 
-/** 10,000 pages, of which vacuum can cut the last so many. */
+/** A table of 10,000 pages whose last `tail` pages are empty. */
 function emptied(tail: number, version = 15, more = {}) {
   const bench = new Bench({
     tables: [table(0, 610_000, { version })],

@@ -5,10 +5,10 @@ import { Vacuum } from '../../../src/postgres/heap/vacuum-plan.ts';
 import { primaryKey } from '../heap/workbench.ts';
 
 /**
- * What servers of version 13.23 and 18.6 made of five indexes on a table of 10,000 rows, in pages,
- * after `UPDATE g SET k = :k WHERE id = :id` 4000 times: id and k at random, prepared, one
- * client, without vacuum. The indexes are id (the key), h (hashint4(id)), st (4 values), cust (100
- * values) and k itself. 14 to 17 were as 18.
+ * Pages of five indexes on a table of 10,000 rows, measured on 13.23 and 18.6 (14 to 17 matched 18)
+ * after running `UPDATE g SET k = :k WHERE id = :id` 4000 times: random id and k, prepared, one
+ * client, no vacuum. The indexes are on id (the key), h (hashint4(id)), st (4 values), cust (100
+ * values) and k.
  */
 const NAMES = ['id', 'h', 'st', 'cust', 'k'] as const;
 const BUILT = [30, 30, 11, 11, 30];

@@ -24,7 +24,7 @@ interface Swept {
   dirty: (buffer: number) => boolean;
 }
 
-/** A pool of which only what the cycle looks at is there. */
+/** A stub pool with only the members that a cycle uses. */
 function poolLike(size: number, start: Partial<Swept> = {}) {
   const state: Swept = {
     hand: 0,

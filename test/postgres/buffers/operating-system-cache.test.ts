@@ -158,7 +158,7 @@ describe('dirty pages', () => {
     });
     cache.write(page(1), 1);
     expect(cache.fsync(1).pages).toEqual([page(1), page(5)]);
-    cache.write(page(5), 40 * SECOND); // the file was clean: its 30 s begin anew
+    cache.write(page(5), 40 * SECOND); // the file was clean: its 30 s restart
     expect(cache.flush(69 * SECOND).pages).toEqual([]);
     expect(cache.flush(70 * SECOND).pages).toEqual([page(5)]);
   });

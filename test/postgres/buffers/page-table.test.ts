@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { fileOf, pageOf } from '../../../src/postgres/buffers/page.ts';
 import { PageTable } from '../../../src/postgres/buffers/page-table.ts';
 
-/** Blocks near the beginning of their file and far behind it, in files of several servers. */
+/** Low and very high block numbers, in files of several servers. */
 const page = fc
   .tuple(fc.constantFrom(3, 4, 8195, 16_387, 2_000_000), fc.oneof(fc.nat(300), fc.nat(40_000_000)))
   .map(([file, block]) => pageOf(file, block));

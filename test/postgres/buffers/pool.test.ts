@@ -7,7 +7,7 @@ import { sweepOf } from './sweep.ts';
 const { BufferPool, MISS, NO_UNPINNED_BUFFERS, VICTIM_TAKEN } = pools;
 const page = (block: number) => pageOf(1, block);
 
-/** A pool of so many buffers with blocks 0, 1, ... in buffers 0, 1, ..., each with a count of 1. */
+/** A full pool with block n in buffer n, each with a usage count of 1. */
 function full(size: number): pools.BufferPool {
   const pool = new BufferPool(size);
   for (let block = 0; block < size; block++) pool.load(page(block));
@@ -237,7 +237,7 @@ describe('a page that is not cached', () => {
     expect(pool.replace(mine, page(9))).toBe(mine);
     expect(pool.ioInProgress(mine)).toBe(true);
     const reads = pool.reads;
-    expect(pool.replace(theirs, page(9))).toBe(mine); // came second: a hit, and his victim is free
+    expect(pool.replace(theirs, page(9))).toBe(mine); // the second reader gets a hit
     expect([pool.reads, pool.pinCount(mine), pool.pinCount(theirs)]).toEqual([reads, 2, 0]);
     expect(pool.access(page(9))).toBe(mine);
     expect(pool.ioInProgress(mine)).toBe(true);

@@ -88,7 +88,7 @@ describe('ring buffers', () => {
     const ring = new rings.BufferRing('vacuum', 2);
     pool.load(page(0), ring); // slot 1, buffer 0
     pool.load(page(1), ring); // slot 0, buffer 1
-    pool.access(page(0)); // somebody else: 2
+    pool.access(page(0)); // another backend raises the count to 2
     pool.pin(1, ring);
     pool.load(page(2), ring);
     pool.load(page(3), ring);

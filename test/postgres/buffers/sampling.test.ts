@@ -8,7 +8,7 @@ import { AliasTable, squareRootLaw } from '../../naive/buffer-popularity.ts';
 
 const PAGES = 100_000;
 
-/** A cache of which one of so many pages is followed, in caches with nothing in common. */
+/** A cache that simulates one page in `oneOf`, in independent parts. */
 class SampledCache {
   readonly sample: PageSample;
   private readonly parts: readonly ((page: number) => number)[];

@@ -2,7 +2,7 @@ import type { SweptPool } from '../../../src/postgres/buffers/bgwriter.ts';
 import type { BufferPool } from '../../../src/postgres/buffers/buffer-pool.ts';
 import type { ClockSweep } from '../../../src/postgres/buffers/clock-sweep.ts';
 
-/** The one hand of a pool that is followed page by page. */
+/** The single clock sweep of an unsampled pool. */
 export function sweepOf(pool: BufferPool): ClockSweep {
   return pool.sweep.ranges[0]!.sweep;
 }

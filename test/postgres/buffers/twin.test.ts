@@ -12,7 +12,7 @@ const FAR_BLOCK = 0xffff_fff0; // as far as blocks go
 
 type Pair = readonly [BufferRing, NaiveRing] | readonly [null, null];
 
-/** Both pools, driven by the same dice. */
+/** Both pools, driven by the same random numbers. */
 class Twins {
   readonly pool: BufferPool;
   readonly naive: NaiveBufferPool;

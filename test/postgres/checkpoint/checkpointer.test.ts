@@ -20,7 +20,7 @@ function single(version: number, settings: Record<string, number | boolean> = {}
   return { world, server: world.server('pg1'), checkpoints };
 }
 
-/** Writes a megabyte every so often. */
+/** Writes a megabyte at a fixed interval. */
 function* writer(world: World, every: number, megabytes: number): Process {
   const { wal } = world.server('pg1');
   for (let i = 0; i < megabytes; i++) {
@@ -76,7 +76,7 @@ describe('checkpoints by time', () => {
     world.sim.run(1600 * SECOND);
     expect(checkpoints.map(({ at }) => at / SECOND)).toEqual([300]);
     expect(server.wal.lastImportantLsn).toBeLessThanOrEqual(server.wal.insertLsn);
-    // 15.18 counts those that it skips: checkpoints_timed goes on
+    // 15.18 also counts skipped checkpoints in checkpoints_timed
     expect(server.checkpointer.timed).toBe(5);
   });
 

@@ -17,7 +17,7 @@ interface Case {
   readonly startAt?: number;
 }
 
-/** The text of 3.3, page by page: how many pages were out at each nap, and when it ended. */
+/** CheckpointWriteDelay page by page. Returns the pages written at each sleep, and the end time. */
 function naive(given: Case) {
   const { total, timeout, target, walPerSecond, startAt = 0 } = given;
   const segments = Math.max(1, Math.floor(64 / (1 + target)));
@@ -34,7 +34,7 @@ function naive(given: Case) {
   return { naps, end: now - startAt };
 }
 
-/** The same by the schedule's own counting, as a checkpoint uses it. */
+/** The same result from `CheckpointSchedule`, used as a checkpoint uses it. */
 function scheduled(given: Case) {
   const { total, timeout, target, walPerSecond, startAt = 0 } = given;
   const changed = { checkpoint_timeout: timeout, checkpoint_completion_target: target };

@@ -18,7 +18,7 @@ function single(settings: Record<string, number | boolean | string> = {}) {
 }
 type Stage = ReturnType<typeof single>;
 
-/** Changes so many pages of a table, each by a record of its own, and flushes. */
+/** Changes `pages` pages of a table, with one record each, and flushes the WAL. */
 function dirty(stage: Stage, pages: number, from = 0): void {
   dirtyOnly(stage, pages, from);
   stage.server.wal.requestFlush(stage.server.wal.insertLsn);
@@ -36,7 +36,7 @@ function dirtyOnly({ server, storage }: Stage, pages: number, from = 0): void {
   }
 }
 
-/** The same by records that a standby replays. */
+/** Like `dirty`, with records that a standby replays. */
 function change({ server, storage }: Stage, pages: number): void {
   const table = storage.tables[ACCOUNTS]!;
   for (let block = 0; block < pages; block++) {
@@ -229,7 +229,7 @@ describe('restartpoints', () => {
 });
 
 describe('crash recovery', () => {
-  /** From the start to service after a crash with so many pages changed since the redo pointer. */
+  /** Measures the time from startup to service after a crash with changed pages to redo. */
   function recovery(how: 'crash' | 'power', settings: Record<string, number | boolean | string>) {
     const stage = single(settings);
     const { world, server, ends } = stage;

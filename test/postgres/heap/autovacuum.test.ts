@@ -117,7 +117,7 @@ describe('cost throttle', () => {
   ])('the ceiling of %s a second', (_, pages, miss, ceiling) => {
     const each = cost.costOf(pages, { ...settings, vacuum_cost_page_miss: miss });
     expect(cost.ceilingPerSecond(each, 200, 2)).toBe(ceiling);
-    // The same by napping: a thousand limits' worth of pages.
+    // Cross-check by simulating the sleeps for a thousand times the cost limit.
     let slept = 0;
     let done = 0;
     for (let balance = 0; done < ceiling; done++) {

@@ -6,11 +6,11 @@ import { Vacuum } from '../../../src/postgres/heap/vacuum-plan.ts';
 import { primaryKey, Updater } from './workbench.ts';
 
 /**
- * What VACUUM left of a table of 10,000 rows (fillfactor 80, VACUUM FREEZE before) after 5000, 500
- * and 5001 uniform updates, with vacuum_freeze_min_age = 2000: age(relfrozenxid), and of 193 pages
- * those that are all-frozen. Servers 13.23 and 14.23, and 16.14, 17.10 and 18.6, which agreed; in
- * 15.18 the first age was 1997. `imaged`: the second VACUUM with full_page_writes after a
- * CHECKPOINT; there 17 and 18 left one page, and an age of 474.
+ * age(relfrozenxid) and all-frozen pages (of 193) after each VACUUM of a table of 10,000 rows
+ * (fillfactor 80, initially frozen), following 5000, 500 and 5001 uniform updates with
+ * vacuum_freeze_min_age = 2000. Measured on 13.23 and 14.23, which agreed, and on 16.14, 17.10 and
+ * 18.6, which agreed; on 15.18 the first age was 1997. `imaged` is the second VACUUM with
+ * full_page_writes after a CHECKPOINT; there 17 and 18 left one page unfrozen and an age of 474.
  */
 const MEASURED = {
   13: {

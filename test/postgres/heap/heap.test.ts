@@ -245,7 +245,7 @@ describe('size', () => {
     const large = accounts(10_000_000_000, 80);
     const small = accounts(100_000, 80);
     expect(large.heap.pages).toBe(Math.ceil(1e10 / 49));
-    // Two levels more of the index, and nothing else.
+    // The only extra memory is for two more index levels.
     expect(large.bytes - small.bytes).toBeLessThan(2000);
     expect(large.heap.bytes).toBe(small.heap.bytes);
     expect(large.select(9_999_999_999, 100).reads).toHaveLength(large.indexes[0]!.height + 2);

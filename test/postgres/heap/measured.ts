@@ -1,8 +1,9 @@
 /**
- * What a real PostgreSQL 15.18 did (scratch cluster, locale C, 8 kB blocks, shared_buffers 512MB,
- * autovacuum off, fsync off, wal_level replica), with pageinspect, pgstattuple, pg_visibility,
- * pg_freespacemap and pg_waldump. Updates are `UPDATE pgbench_accounts SET abalance = abalance + 1
- * WHERE aid = :aid` with aid uniform, prepared, one client, `pgbench -t 100000 --random-seed=n`.
+ * Measurements from PostgreSQL 15.18 (scratch cluster, locale C, 8 kB blocks, shared_buffers 512MB,
+ * autovacuum off, fsync off, wal_level replica), taken with pageinspect, pgstattuple,
+ * pg_visibility, pg_freespacemap and pg_waldump. Updates are `UPDATE pgbench_accounts SET abalance
+ * = abalance + 1 WHERE aid = :aid` with uniform aid, prepared, one client, `pgbench -t 100000
+ * --random-seed=n`.
  */
 
 /** `pgbench -i -s 10 -F f`: pages of pgbench_accounts, 1,000,000 rows of t_len 121. */
@@ -26,7 +27,7 @@ const row = (
   deadVersions: number,
 ): Measurement => ({ updates, hot, deadTuples, pages, deadVersions });
 
-/** Scale 10, no vacuum, nobody holds the horizon. */
+/** Scale 10, no vacuum, no snapshot holding back the horizon. */
 export const UPDATES_WITHOUT_VACUUM = {
   80: [
     row(100_000, 100_000, 20_229, 20_409, 20_229),
@@ -75,7 +76,7 @@ export const UPDATES_UNDER_SNAPSHOT = {
   ],
 } as const;
 
-/** What VACUUM found after them (VACUUM VERBOSE): versions, pages with dead pointers, pointers. */
+/** VACUUM VERBOSE after those updates: versions, pages with dead pointers, and dead pointers. */
 export const VACUUM_AFTER_SNAPSHOT = {
   100: { removed: 14_328, pagesWithPointers: 2295, pointers: 40_022, walBytes: 645_231 },
   80: { removed: 8_703, pagesWithPointers: 1953, pointers: 14_308, walBytes: 515_954 },

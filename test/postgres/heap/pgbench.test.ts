@@ -49,7 +49,7 @@ describe('uniform updates without vacuum, against PostgreSQL 15', () => {
 });
 
 describe('one image of each page in a checkpoint cycle', () => {
-  /** 11.10: n uniform updates touch M (1 - (1 - 1/M)^n) of M pages. */
+  /** n uniform updates touch M (1 - (1 - 1/M)^n) of M pages. */
   test.each([
     [1640, 1982, 1150.42],
     [1640, 31_200, 1640],

@@ -40,7 +40,7 @@ interface Case {
   readonly rows: number;
   readonly tupleBytes: number;
   readonly fillfactor: number;
-  /** The horizon follows the newest transaction at most so far behind. */
+  /** The maximum distance between the horizon and the newest xid. */
   readonly lag: number;
 }
 

@@ -7,9 +7,9 @@ import { pgbenchTables } from '../../../src/workload/pgbench.ts';
 import { primaryKey } from './workbench.ts';
 
 /**
- * What servers of six versions logged for the same work: 13.23, 14.23, 15.18, 16.14, 17.10 and 18.6
- * (initdb --locale=C --no-data-checksums; autovacuum, fsync and full_page_writes off), by
- * `pg_waldump --stats=record`, without what concerns catalogs.
+ * The WAL of the same work on 13.23, 14.23, 15.18, 16.14, 17.10 and 18.6, from `pg_waldump
+ * --stats=record` and excluding catalog changes (initdb --locale=C --no-data-checksums; autovacuum,
+ * fsync and full_page_writes off).
  */
 const VERSIONS = [13, 14, 15, 16, 17, 18] as const;
 

@@ -5,12 +5,12 @@ import { World } from '../../helpers/world.ts';
 
 const PAGE = 8192;
 const SEGMENTS = { max_wal_size: 4 * WAL_SEGMENT_BYTES, min_wal_size: 2 * WAL_SEGMENT_BYTES };
-/** Rows of pgbench_accounts, 132 bytes with pointer: on a page at fillfactor 50, and at all. */
+/** Rows of pgbench_accounts (132 bytes with line pointer) per page: at fillfactor 50, and full. */
 const PER_PAGE = 30;
 const MOST = 61;
 const ON_LAST = 100_000 % PER_PAGE;
 
-/** A server whose disk has room for so many pages beyond its WAL. */
+/** A server whose disk has space for `pages` pages beyond its WAL. */
 function stage(pages: number, plans: Record<string, readonly Step[]>, until = 20) {
   const diskBytes = 4 * WAL_SEGMENT_BYTES + pages * PAGE;
   const world = new World({ servers: [{ name: 'pg1', settings: SEGMENTS, diskBytes }] });
@@ -60,7 +60,7 @@ describe('files that cannot grow: 53100', () => {
     const { log, grown, accounts } = stage(0, { a: updates, b: reader });
     const heard = answers(log.filter((line) => line.includes('a:')));
     const first = heard.indexOf('53100');
-    // what fillfactor 50 had left of its page, and of the last one, to which it moved once
+    // the free space that fillfactor 50 left on its page and on the last page, where it moved
     expect(first).toBe(MOST - PER_PAGE + MOST - ON_LAST);
     expect(heard.slice(first).every((answer) => answer === '53100')).toBe(true);
     expect([grown, accounts.heap.live]).toEqual([0, 100_000]);

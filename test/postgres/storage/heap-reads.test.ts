@@ -10,7 +10,7 @@ import { FSYNC, World } from '../../helpers/world.ts';
 const COPY = DEFAULT_COSTS.pageRead;
 /** A disk request of the test world takes as long as a flush, and any number are served at once. */
 const READ = FSYNC;
-/** Enough shared buffers that no scan's share of them bounds its reads on order. */
+/** Enough shared buffers that a scan's pin limit never restricts its reads in flight. */
 const POOL = { shared_buffers: 1024 * 1024 * 1024 };
 
 type Settings = Record<string, string | number | boolean>;
@@ -26,7 +26,7 @@ function coldWorld(version: number, settings: Settings = {}) {
   return { world, storage, heap, disk: world.host('pg1').disk };
 }
 
-/** Scans the table from 1 s on, without any work beside; how long that took. */
+/** Scans the table, starting at 1 s, with no other work. Returns the duration. */
 function scan({ world, storage, heap }: ReturnType<typeof coldWorld>, scans = 1): number[] {
   const took: number[] = [];
   const { waits, host } = world.server('pg1');
@@ -150,7 +150,7 @@ describe('how a sequential scan gets its pages', () => {
       const cold = coldWorld(version, { shared_buffers: 8_388_608 });
       scan(cold);
       const { everUsed } = cold.storage.pool.sweep;
-      expect(everUsed).toBeLessThanOrEqual(version < 18 ? 32 : 64); // 256 kB, and on order
+      expect(everUsed).toBeLessThanOrEqual(version < 18 ? 32 : 64); // 256 kB plus reads in flight
       expect(cold.storage.pool.reads).toBe(cold.heap.pages);
     }
   });
@@ -166,7 +166,7 @@ describe('how a sequential scan gets its pages', () => {
 });
 
 describe('how a bitmap scan gets its pages', () => {
-  /** Reads blocks in their order, from 1 s on; how long that took. */
+  /** Reads the blocks in order, starting at 1 s. Returns the duration. */
   function bitmapScan({ world, storage, heap }: ReturnType<typeof coldWorld>, blocks: number[]) {
     const { waits, host } = world.server('pg1');
     let took = -1;

@@ -23,7 +23,7 @@ interface Plan {
   readonly faults?: string;
   readonly maxWal?: string;
   readonly duration?: string;
-  /** One session does this once, with all caches empty, instead of 16 that go on. */
+  /** A statement that one session runs once on cold caches, instead of 16 looping sessions. */
   readonly once?: string;
 }
 

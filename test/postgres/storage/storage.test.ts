@@ -18,7 +18,7 @@ const PATH = 3;
 
 interface Played {
   readonly world: World;
-  /** How long each of the statements took, the client's round trip taken off. */
+  /** The duration of each statement, excluding the client's round trip. */
   readonly took: readonly Nanoseconds[];
 }
 

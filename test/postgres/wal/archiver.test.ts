@@ -31,7 +31,7 @@ function single(target: ArchiveTarget | null, changed: Settings = {}) {
   return { world, wal, archiver: wal.archiver, segments: wal.segments, progress };
 }
 
-/** Finishes so many segments at an instant. */
+/** Completes a number of segments at a given time. */
 function finish({ world, wal }: ReturnType<typeof single>, at: number, segments: number): void {
   const body = function* (): Process {
     yield world.sim.holdUntil(at);

@@ -23,7 +23,7 @@ function stage(diskSegments: number, changed: Record<string, boolean | number> =
   return { world, server, states, panics };
 }
 
-/** A megabyte each 10 ms while the server serves; it goes on where it was after a restart. */
+/** Writes a megabyte every 10 ms while the server is up, and resumes after a restart. */
 function* load(world: World): Process {
   const server = world.server('pg1');
   for (;;) {
@@ -41,7 +41,7 @@ describe('WAL on a full disk', () => {
 
   test('PANICs at the segment that does not fit, and loses no acknowledged commit', () => {
     const { world, server, panics, states } = stage(9);
-    server.wal.slotsLsn = server.wal.insertLsn; // nobody consumes the slot
+    server.wal.slotsLsn = server.wal.insertLsn; // the slot has no consumer
     world.sim.run(60 * SECOND);
     const { segments, flushed, insertLsn } = server.wal;
     expect(panics.length).toBeGreaterThan(2);

@@ -14,7 +14,7 @@ function single(settings: Settings = {}, version = 17) {
   return { world, server, flushes };
 }
 
-/** Committers that insert a record at given instants; when each found it flushed. */
+/** Inserts a commit record at each given time, and records when each was flushed. */
 function committers(stage: ReturnType<typeof single>, instants: readonly number[]) {
   const { world, server } = stage;
   const commits: { at: number; lsn: number; done: number; led: boolean }[] = [];
@@ -33,7 +33,7 @@ function committers(stage: ReturnType<typeof single>, instants: readonly number[
 
 const ms = (n: number) => n * MILLISECOND;
 
-/** When the n-th flush after that which began at 10 ms ends, if somebody always waits for it. */
+/** The end of the n-th flush after the one that began at 10 ms, if there is always a waiter. */
 const flushEnd = (n: number) => ms(10) + FLUSHED + n * (HANDOVER + FLUSHED);
 
 describe('group commit', () => {
@@ -71,7 +71,7 @@ describe('group commit', () => {
     for (let i = 0; i < instants.length; batches++) {
       let starts = instants[i]!;
       if (starts <= free) {
-        // the one who is woken leads, unless somebody comes who is on a core already
+        // the woken backend leads, unless one that already has a core arrives first
         const faster = instants.find((at) => at > free) ?? Number.POSITIVE_INFINITY;
         starts = Math.min(free + HANDOVER, faster);
       }
@@ -112,10 +112,11 @@ describe('group commit', () => {
     };
     for (let i = 0; i < clients; i++) world.play(client());
     sim.run(20 * SECOND);
-    const p = 1 - Math.exp(-1 / z); // that a thought ends during the flush; b = (N - b) p
+    // p is the chance that a think time ends during the flush; b = (N - b) p
+    const p = 1 - Math.exp(-1 / z);
     const expected = (clients * p) / (1 + p);
     expect(Math.abs(commits / server.wal.flushes / expected - 1)).toBeLessThan(0.01);
-    // It never rests: the device, its leader's processor time, and the way to the next leader.
+    // Flushes run back to back: device time, the leader's CPU time, and the handover.
     expect(server.wal.flushes * cycle).toBeGreaterThan(19.9 * SECOND);
     expect(server.wal.flushes * FLUSHED).toBeLessThanOrEqual(20 * SECOND);
   });
@@ -132,7 +133,7 @@ describe('group commit', () => {
     const { wal } = stage.server;
     committers(stage, [ms(10), ms(10.5)]);
     stage.world.at(ms(11), () => {
-      wal.insert(500); // of a transaction that goes on, while the first flush runs
+      wal.insert(500); // an uncommitted record, during the first flush
     });
     stage.world.sim.run(flushEnd(0) + 1);
     expect(wal.flushed.value).toBeLessThan(wal.insertLsn);

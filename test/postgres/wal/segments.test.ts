@@ -18,7 +18,7 @@ function cluster(changed: Settings = {}, standby: Settings | null = null) {
   return { world, wal, segments: wal.segments };
 }
 
-/** So many segments' worth of WAL, a sixteenth each 10 ms. */
+/** Writes `segments` segments of WAL, a sixteenth of one every 10 ms. */
 function* load(world: World, segments: number): Process {
   const { wal } = world.server('pg1');
   for (let i = 0; i < 16 * segments; i++) {

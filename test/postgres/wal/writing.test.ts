@@ -20,7 +20,7 @@ function single(changed: Settings = {}) {
   return { world, server, wal: server.wal, flushes, began };
 }
 
-/** Inserts records of a page each, and says when each of them was in the buffers. */
+/** Inserts records of one page each, and records when each insertion finished. */
 function* inserter(stage: ReturnType<typeof single>, records: number, done: number[]): Process {
   const { wal, server, world } = stage;
   const wait = server.waits.enter(CPU);
@@ -174,7 +174,7 @@ describe('wal_sync_method and fsync', () => {
 });
 
 describe('segments', () => {
-  /** A segment's end on the way of a flush, whose leader pays for going on at its end only. */
+  /** Completing a segment during a flush. The leader pays for its wake-up only at the end. */
   const segmentEnd = (from: number, boundary: number) =>
     flushOf(from, boundary) - DEFAULT_COSTS.sleep;
 
