@@ -123,7 +123,7 @@ export const CHANGES = {
   isReadyWhenReplicating: {
     since: ['4.1.0'],
     source: 'api.py:_readiness',
-    doc: '/readiness requires a standby to be streaming within the lag limit, not just running',
+    doc: '/readiness requires a standby to stream within the lag limit, not just to run',
   },
   dropsLostSlots: {
     since: ['4.0.10', '4.1.4'],

@@ -3,7 +3,7 @@ import { etcdConfig } from '../../../src/ha/etcd/index.ts';
 import { Lessor } from '../../../src/ha/etcd/lessor.ts';
 import { MILLISECOND, NEVER, SECOND } from '../../../src/kernel/index.ts';
 
-/** One test per sentence of mechanisms 11.1 and of server/lease/lessor.go. */
+/** One test per rule in etcd's server/lease/lessor.go. */
 
 const { requestTimeout, leases } = etcdConfig();
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { type Answer, EtcdCluster, type Request } from '../../../src/ha/etcd/index.ts';
 import { MILLISECOND, type Nanoseconds, type Process, SECOND } from '../../../src/kernel/index.ts';
 
-/** Members as processes, held against the sentences of mechanisms 11.1 and etcd's sources. */
+/** etcd members as processes, validated against etcd's source. */
 
 const DELAY = MILLISECOND;
 

@@ -10,7 +10,7 @@ import {
 } from '../../../src/ha/patroni/decision.ts';
 import { answer, answers, cluster, input, settings, standby } from './fixtures.ts';
 
-/** What a conversation meets: how requests of its steps turn out. */
+/** The results of the requests that a cycle's steps make. */
 interface World {
   readonly renewal: 'renewed' | 'refused' | 'fails';
   readonly race: 'won' | 'lost' | 'fails';

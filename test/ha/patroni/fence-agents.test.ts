@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { run, saidAt } from './run.ts';
 
-/** The leader's agent is killed, so that nobody demotes it: only fencing from outside helps. */
+/** Kills the leader's agent, so that it cannot demote and only external fencing helps. */
 const faults = '{at: 20s, crash: pg1.patroni}';
 const fenced = (sections: string, more = '') =>
   run({ faults: faults + more, duration: '140s', sections });

@@ -6,7 +6,7 @@ import { type Cluster, inService, reach, report, settingsWith, toggle, wait } fr
 interface Case {
   readonly nodes: number;
   readonly settings: AutoFailoverSettings;
-  /** So often a node loses its power, one at a time. */
+  /** The states reachable by any order of reports, transitions, outages and timeouts. */
   readonly outages: number;
 }
 

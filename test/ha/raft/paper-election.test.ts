@@ -12,7 +12,7 @@ import {
   vote,
 } from './single-node.ts';
 
-/** One test per sentence: of the paper (Ongaro and Ousterhout 2014), its thesis, and 11.1. */
+/** One test per rule in the Raft paper (Ongaro and Ousterhout 2014) and Ongaro's thesis. */
 
 describe('terms (5.1)', () => {
   test('a server with a smaller term updates it to the larger value', () => {

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Message, NodeId, Ready } from '../../../src/ha/raft/index.ts';
 import { accepted, append, disk, flush, from, heartbeat, leader, raft } from './single-node.ts';
 
-/** One test per sentence: of the paper (Ongaro and Ousterhout 2014), its thesis, and 11.1. */
+/** One test per rule in the Raft paper (Ongaro and Ousterhout 2014) and Ongaro's thesis. */
 
 describe('replication (5.3, 5.4.2)', () => {
   test('an entry is committed once a majority, the leader included, has it durably', () => {

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { play } from './transcript.ts';
 
-/** Transcripts are compared as they stand; `UPDATE=1` writes them anew, to be read as a diff. */
+/** Transcripts must match exactly. `UPDATE=1` regenerates them, for review as a diff. */
 const folder = new URL('../../transcripts/raft/', import.meta.url);
 const { UPDATE } = process.env;
 const names = readdirSync(folder).filter((name) => name.endsWith('.txt'));

@@ -4,7 +4,7 @@ import { REPMGR_FACTS, type RepmgrSettings } from '../../../src/ha/repmgr/settin
 import { SECOND } from '../../../src/kernel/index.ts';
 import { withDefaults } from '../../../src/scenario/resolve/availability.ts';
 
-/** When a primary stops, with so many standbys in each second. */
+/** When the primary stops, given the number of connected standbys in each second. */
 function stopsAt(standbys: readonly number[], given: object = {}): number | null {
   const command = { child_nodes_disconnect_command: 'stop', ...given };
   const guard = new ChildGuard(withDefaults<RepmgrSettings>(REPMGR_FACTS, command));

@@ -3,7 +3,7 @@ import { STORE_NAMES } from '../../../src/ha/stores/catalog.ts';
 import { MILLISECOND, SECOND } from '../../../src/kernel/index.ts';
 import { AGENTS, Stage } from './stage.ts';
 
-/** What Patroni relies on (dcs/__init__.py:AbstractDCS), held against every store there is. */
+/** The contract that Patroni relies on (dcs/__init__.py:AbstractDCS), tested on every DCS. */
 
 const LOOP = 10 * SECOND;
 

@@ -5,7 +5,7 @@ import { MILLISECOND, type Nanoseconds, SECOND } from '../../../src/kernel/index
 import { withDefaults } from '../../../src/scenario/resolve/availability.ts';
 import { Stage } from './stage.ts';
 
-/** What is each store's own: mechanisms 11.2 to 11.4. */
+/** Behavior specific to each DCS. */
 
 const member = (stage: Stage, name: string) => stage.store.members.get(name) as StoreNode;
 const names = ['a', 'b', 'c'];
