@@ -118,23 +118,23 @@ export const CHANGES = {
   knowsLatestEnd: {
     since: ['4.1.0'],
     source: 'api.py:do_GET',
-    doc: 'lag is measured against latest_end_lsn of the walreceiver as well as /status',
+    doc: 'lag is measured against the walreceiver latest_end_lsn as well as /status',
   },
   isReadyWhenReplicating: {
     since: ['4.1.0'],
     source: 'api.py:_readiness',
-    doc: '/readiness requires a standby to stream within the lag limit, not just to run',
+    doc: '/readiness requires a standby to be streaming and within the lag limit',
   },
   dropsLostSlots: {
     since: ['4.0.10', '4.1.4'],
     source: 'postgresql/slots.py:_drop_incorrect_slots',
-    doc: 'a slot that max_slot_wal_keep_size has invalidated is dropped and recreated',
+    doc: 'a slot invalidated by max_slot_wal_keep_size is dropped and recreated',
   },
   keepsNamesWhenStrict: {
     since: [DEVELOPMENT],
     source: 'ha.py:_handle_synchronous_strict_mode',
     doc:
-      'synchronous_mode_strict without a standby keeps /sync and its names; previously it emptied ' +
+      'synchronous_mode_strict without a standby keeps /sync and its names; before, it emptied ' +
       '/sync and set *, which any standby satisfies',
   },
   hasRaceBackoff: {

@@ -6,11 +6,11 @@ import { type Cluster, inService, reach, report, settingsWith, toggle, wait } fr
 interface Case {
   readonly nodes: number;
   readonly settings: AutoFailoverSettings;
-  /** The states reachable by any order of reports, transitions, outages and timeouts. */
+  /** The number of power losses, one node at a time. */
   readonly outages: number;
 }
 
-/** What a cluster can come to, by any order of reports, transitions, outages and time-outs. */
+/** The states reachable by any order of reports, transitions, outages and timeouts. */
 function reachable({ nodes, settings, outages }: Case): Cluster[] {
   const first = { cluster: inService(nodes), left: outages };
   const seen = new Map([[JSON.stringify(first), first]]);
