@@ -92,7 +92,7 @@ describe('WAL on a full disk', () => {
     expect(server.wal.flushed.value - start).toBeGreaterThan(50 * WAL_SEGMENT_BYTES);
   });
 
-  test('when other files fill the disk, recycled segments suffice until a new one is needed', () => {
+  test('on a disk full of other files, recycled segments last until one more is needed', () => {
     const steady = stage(100);
     steady.world.at(10 * SECOND, () => steady.world.host('pg1').disk.fill());
     steady.world.sim.run(60 * SECOND);
