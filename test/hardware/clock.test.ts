@@ -16,7 +16,7 @@ function clockAt(seconds: number, change: (clock: WallClock) => void): number {
 }
 
 describe('a wall clock', () => {
-  it('shows the time until somebody changes it', () => {
+  it('shows simulated time until it is changed', () => {
     expect(clockAt(3600, () => {})).toBe(HOUR);
   });
 
@@ -25,7 +25,7 @@ describe('a wall clock', () => {
     expect(clockAt(1800, (clock) => clock.step(-5 * SECOND))).toBe(1795 * SECOND);
   });
 
-  it('200 ppm are 0.2 ms a second, and stay when it runs evenly again', () => {
+  it('drifts 0.2 ms per second at 200 ppm and keeps the offset afterwards', () => {
     const fast = (clock: WallClock) => clock.drift(200);
     expect(clockAt(3600, fast)).toBe(HOUR + 360 * MILLISECOND);
     const sim = new Simulation(1);

@@ -12,10 +12,10 @@ import {
 import { type World, world } from './network-fixtures.ts';
 
 /*
- * Held against Linux 7.3 with CUBIC (tcp_rmem 4096 131072 6291456): two network namespaces, each
- * with a tun device, and between them a program that passes every packet on after a delay, or drops
- * it with a probability. Messages were timed from the first byte written to a one-byte answer;
- * throughput is tcpi_bytes_acked over 30 to 50 s, from the fifth second on.
+ * Validated against Linux 7.3 with CUBIC (tcp_rmem 4096 131072 6291456): two network namespaces
+ * with tun devices, joined by a process that delays or randomly drops each packet. Messages were
+ * timed from the first byte written to a one-byte answer. Throughput is tcpi_bytes_acked over 30 to
+ * 50 s, from the fifth second on.
  */
 
 /** A connection between two hosts. */
@@ -57,7 +57,7 @@ function answered(bytes: readonly number[], roundTripMs: number, pause: Nanoseco
   return times;
 }
 
-/** What a sender that always has more gets through, in MB/s, from the fifth second on. */
+/** The throughput of a saturating sender in MB/s, from the fifth second on. */
 function throughput(roundTripMs: number, loss: number, seed = 1): number {
   const { sim, from, to } = connection(roundTripMs, loss, seed);
   const size = 131_072;
@@ -104,7 +104,7 @@ describe('the congestion window', () => {
   });
 
   /** Measured were 191, 125, 68, 63 ms...: the receiver's window had to grow too. */
-  it('has grown for the next message, and is small again after 2 s of rest', () => {
+  it('grows for the next message and shrinks after 2 s of idling', () => {
     const sizes = Array<number>(5).fill(100_000);
     expect(answered(sizes, 62, 0)).toEqual([186, 62, 62, 62, 62]);
     expect(answered(sizes, 62, 2 * SECOND)).toEqual([186, 186, 186, 186, 186]);
@@ -127,7 +127,7 @@ describe('the congestion window', () => {
     },
   );
 
-  it('does not keep a machine from itself', () => {
+  it('does not apply within one host', () => {
     const here = world(['a']);
     const [host] = here.hosts;
     const { from, to } = joined(here, host!, host!);

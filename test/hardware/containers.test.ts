@@ -47,14 +47,14 @@ describe('containers', () => {
     ]);
   });
 
-  test('delays are those of zones; within one there is the loopback interface', () => {
+  test('use zone delays, and the loopback interface within a zone', () => {
     const { machine, beside, far, network } = machineWithContainers();
     const delay = (from: Host, to: Host) => network.path(from, to).meanDelay;
     expect(delay(machine, beside)).toBe(machine.loopbackDelay);
     expect(delay(machine, far)).toBe(5 * MILLISECOND);
   });
 
-  test('go with the power and the pauses of the machine, which goes on without them', () => {
+  test('follow their machine’s power and pauses, but do not affect it', () => {
     const { machine, far } = machineWithContainers();
     far.powerOff();
     expect([machine.state, far.state]).toEqual(['up', 'off']);

@@ -55,7 +55,7 @@ function* poisson(sim: Simulation, of: Disk, mean: Nanoseconds, random: Random):
 }
 
 describe('one request', () => {
-  it('takes its own law, one wake-up, and counts as what it is', () => {
+  it('uses its kind’s distribution, takes one wake-up and is counted by kind', () => {
     const sim = new Simulation(1);
     const device = disk({}, sim);
     const ends: number[] = [];
@@ -83,7 +83,7 @@ describe('one request', () => {
     expect(device.submit('read', 8192 + 1_000_000)).toBe(2 * MS);
   });
 
-  it('streams writes at a rate of their own, if they have one', () => {
+  it('streams writes at their own rate if one is given', () => {
     const beyond = (request: 'read' | 'write' | 'fsync') => {
       const spec = { streamBytesPerSecond: 1e9, writeStreamBytesPerSecond: 2e9 };
       return disk(spec).submit(request, 8192 + 2_000_000) - disk(spec).submit(request, 8192);
@@ -91,7 +91,7 @@ describe('one request', () => {
     expect([beyond('read'), beyond('write'), beyond('fsync')]).toEqual([2 * MS, MS, MS]);
   });
 
-  it('is drawn from the law that is given: median and p99', () => {
+  it('has the median and p99 of its distribution', () => {
     const law = { kind: 'log-normal', median: 0.7 * MS, p99: 1.8 * MS } as const;
     const device = disk({ read: law, queueDepth: 1_000_000 });
     const n = 200_000;
@@ -120,7 +120,7 @@ describe('one request', () => {
     expect(() => slow.degrade(by({ factor: 0 }))).toThrow(/positive/);
   });
 
-  it('follows other laws for a while; of two the later one, multiplied by every factor', () => {
+  it('uses the latest degradation’s distribution, multiplied by all factors', () => {
     const device = disk({ read: constant(MS), fsync: constant(3 * MS), queueDepth: 1000 });
     const first = device.degrade(by({ read: constant(20 * MS), factor: 2 }));
     expect([device.submit('read', 8192), device.submit('fsync', 0)]).toEqual([40 * MS, 6 * MS]);
@@ -132,7 +132,7 @@ describe('one request', () => {
     expect(device.submit('read', 8192)).toBe(MS);
   });
 
-  it('passes the limits of what degrades it as well as its own, and only for so long', () => {
+  it('obeys a degradation’s limits as well as its own, while it lasts', () => {
     const device = disk({ read: constant(MS), queueDepth: 1000, limits: [iops(1000, 1)] });
     const done = (n: number) => Array.from({ length: n }, () => device.submit('read', 8192) / MS);
     const undo = device.degrade(by({ limits: [{ ...iops(100, 1), name: 'fault operations' }] }));
@@ -141,7 +141,7 @@ describe('one request', () => {
     expect(done(3)).toEqual([32, 33, 34]); // its own 1,000 a second, after those
   });
 
-  it('hurries up when that is over: what is left of it takes as long as usual', () => {
+  it('finishes at normal speed once the degradation ends', () => {
     const device = disk({ read: constant(MS), queueDepth: 2 });
     device.degrade(by({ factor: 1000, until: 500 * MS }));
     device.degrade(by({ factor: 10, until: 505 * MS }));
@@ -152,7 +152,7 @@ describe('one request', () => {
     expect(device.submit('read', 8192) / MS).toBeCloseTo(done + 1, 6); // begun when one was done
   });
 
-  it('waits no longer for a limit than there is one', () => {
+  it('stops waiting for a limit when the limit ends', () => {
     const device = disk({ read: constant(MS), queueDepth: 1000 });
     device.degrade(by({ until: 2500 * MS, limits: [{ ...iops(1, 1), name: 'fault operations' }] }));
     const done = Array.from({ length: 5 }, () => device.submit('read', 8192) / MS);
@@ -211,7 +211,7 @@ describe('many requests', () => {
     expect(served / (sim.now * load)).toBeCloseTo(1, 2);
   });
 
-  it('go at the limit exactly when they want more, the allowance once on top', () => {
+  it('run exactly at the limit under overload, plus the initial allowance', () => {
     const sim = new Simulation(7);
     const device = new Disk(sim, sim.random('disk'), diskSpec(kind('gp3')));
     for (let i = 0; i < 64; i++) sim.spawn(loop(device));
@@ -225,7 +225,7 @@ describe('many requests', () => {
     expect(30 * 3000 + 300 - finished).toBeLessThan(12);
     expect(device.utilization(start)).toBe(1);
     expect(device.busyShare(start)).toBe(1);
-    // Little: 64 requests in the house, 3000 leave a second
+    // Little's law: 64 requests outstanding, 3000 completions per second
     const inside = 64 / 3000;
     const waited = (device.usage().waitTime - start.waitTime) / 180_000 / SECOND;
     const served = (device.usage().served - start.served) / 180_000 / SECOND;
@@ -247,7 +247,7 @@ describe('many requests', () => {
     expect(Math.abs(mean / 279_700 - 1)).toBeLessThan(0.01);
   });
 
-  it('use half of a limit when they want half of it', () => {
+  it('report half utilization at half the limit', () => {
     const sim = new Simulation(8);
     const device = disk({ queueDepth: 64, limits: [iops(1000, 1)] }, sim);
     sim.spawn(poisson(sim, device, 2 * MS, sim.random('arrivals')));
@@ -339,7 +339,7 @@ describe('limits', () => {
     for (const rate of megabits.slice(31)) expect(rate / 630).toBeCloseTo(1, 2);
   });
 
-  it('of the instance do not apply to drives in the machine', () => {
+  it('of the instance do not apply to local drives', () => {
     const link = findInstance('r6g.large')!;
     expect(diskSpec(kind('nvme'), {}, link).limits.map((each) => each.name)).toEqual([
       'iops',
@@ -349,7 +349,7 @@ describe('limits', () => {
 });
 
 describe('flushes of a drive’s cache', () => {
-  it('go one at a time, and who comes meanwhile shares the next one', () => {
+  it('run one at a time, and requests that arrive meanwhile share the next', () => {
     const sim = new Simulation(1);
     const device = disk({ fsync: constant(4 * MS), flushShare: 0.5, queueDepth: 8 }, sim);
     const submitted = [0, 1, 1.5, 5].map((at) => {
@@ -360,15 +360,15 @@ describe('flushes of a drive’s cache', () => {
   });
 });
 
-describe('room and power', () => {
-  it('is full when it is full', () => {
+describe('space and power', () => {
+  it('rejects allocations when full', () => {
     const device = disk({ sizeBytes: 100 });
     expect([device.allocate(60), device.allocate(50), device.usedBytes]).toEqual([true, false, 60]);
     device.release(20);
     expect([device.allocate(60), device.usedBytes]).toEqual([true, 100]);
   });
 
-  it('forgets its queue with the power, not the credits that were spent', () => {
+  it('a power loss clears the queue but does not refund credits', () => {
     const sim = new Simulation(1);
     const limits = [iops(10, 5), { ...iops(1, 1000), name: 'credits' }];
     const device = disk({ queueDepth: 2, limits }, sim);
@@ -377,10 +377,10 @@ describe('room and power', () => {
     device.powerOff();
     expect(device.submit('read', 8192)).toBe(SECOND / 10 + MS);
     expect(device.burstBalance('credits')).toBeCloseTo(0.898, 3);
-    expect(device.usage().served).toBe(0); // nothing that it had promised was done
+    expect(device.usage().served).toBe(0); // none of the scheduled service was delivered
   });
 
-  it('keeps the service that was received before the power went', () => {
+  it('a power loss keeps the service already counted', () => {
     const sim = new Simulation(1);
     const device = disk({}, sim);
     for (let i = 0; i < 10; i++) device.submit('read', 8192);

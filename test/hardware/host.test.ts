@@ -25,8 +25,8 @@ function* every(sim: Simulation, milliseconds: number, act: () => void): Process
   }
 }
 
-describe('power', () => {
-  it('takes all processes of all groups with it, at once and for good', () => {
+describe('a power loss', () => {
+  it('kills all processes of all groups at once', () => {
     const sim = new Simulation(1);
     const host = machine(sim);
     const steps = [0, 0, 0];
@@ -46,7 +46,7 @@ describe('power', () => {
     expect([host.state, host.incarnation, host.bootedAt]).toEqual(['up', 1, 20.5 * MS]);
   });
 
-  it('tells its listeners in their order, after the processes, and wakes who watches', () => {
+  it('calls listeners in order after killing processes, and wakes watchers', () => {
     const sim = new Simulation(1);
     const host = machine(sim);
     const said: string[] = [];
@@ -73,13 +73,13 @@ describe('power', () => {
     expect(host.incarnation).toBe(1);
   });
 
-  it('is not there for new processes', () => {
+  it('prevents new processes from starting', () => {
     const host = machine(new Simulation(1));
     host.powerOff();
     expect(() => host.spawn(every(new Simulation(1), 1, () => {}))).toThrow(/pg1 is off/);
   });
 
-  it('can be cut by a process of the machine itself', () => {
+  it('can be caused by one of the host’s own processes', () => {
     const sim = new Simulation(1);
     const host = machine(sim);
     let later = 0;
@@ -95,7 +95,7 @@ describe('power', () => {
     expect([later, host.state]).toEqual([0, 'off']);
   });
 
-  it('takes the queue of the disk with it', () => {
+  it('clears the disk queue', () => {
     const sim = new Simulation(1);
     const host = machine(sim);
     for (let i = 0; i < 10_000; i++) host.disk.submit('fsync', 8192);
@@ -106,7 +106,7 @@ describe('power', () => {
 });
 
 describe('a pause', () => {
-  it('stops every step, and what came due meanwhile happens at its end', () => {
+  it('stops all processes and defers due events until it ends', () => {
     const sim = new Simulation(1);
     const host = machine(sim);
     const at: number[] = [];
@@ -120,7 +120,7 @@ describe('a pause', () => {
     expect(at).toEqual([1, 2, 10.5, 11.5]);
   });
 
-  it('makes the machine unreachable, as the loss of power does', () => {
+  it('makes the host unreachable, like a power loss', () => {
     const host = machine(new Simulation(1));
     const heard: boolean[] = [];
     host.onReachabilityChange((reachable) => heard.push(reachable));
@@ -131,7 +131,7 @@ describe('a pause', () => {
     expect(heard).toEqual([false, true, false, true]);
   });
 
-  it('of one group leaves the others going', () => {
+  it('of one group leaves the others running', () => {
     const sim = new Simulation(1);
     const host = machine(sim);
     const server = host.newGroup();
@@ -169,7 +169,7 @@ describe('a pause', () => {
     }
   });
 
-  it('ends with the power', () => {
+  it('ends with a power loss', () => {
     const sim = new Simulation(1);
     const host = machine(sim);
     host.pause(host.group);
@@ -182,7 +182,7 @@ describe('a pause', () => {
     expect([host.state, steps]).toEqual(['up', 5]);
   });
 
-  it('holds for a process that is started meanwhile', () => {
+  it('applies to a process started during it', () => {
     const sim = new Simulation(1);
     const host = machine(sim);
     host.pause();
@@ -200,7 +200,7 @@ describe('a pause', () => {
 });
 
 describe('the cores', () => {
-  it('are given for as long as Linux would', () => {
+  it('use Linux’s time slice', () => {
     // kernel/sched/fair.c: 0.75 ms * (1 + ilog2(cores)), cores counted up to 8
     const slices = [1, 2, 3, 4, 7, 8, 16, 64].map((cores) => schedulerSlice(cores) / MS);
     expect(slices).toEqual([0.75, 1.5, 1.5, 2.25, 2.25, 3, 3, 3]);

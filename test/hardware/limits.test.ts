@@ -42,8 +42,8 @@ function drawRequests(random: Random, capacity: number, meanGap: number): Reques
   });
 }
 
-describe('a token bucket by arithmetic', () => {
-  it('admits at the same nanosecond as one filled drop by drop', () => {
+describe('a token bucket', () => {
+  it('admits at the same nanosecond as a bucket filled every nanosecond', () => {
     const random = new Random('twin');
     for (let n = 0; n < 2000; n++) {
       const perSecond = SECOND / random.integer(1, 40); // a whole number of ns between tokens
@@ -106,7 +106,7 @@ describe('a token bucket by arithmetic', () => {
     expect(new TokenBucket(10, 200, 7, 0).earliest(1, 7)).toBe(7 + SECOND / 10);
   });
 
-  it('refuses to exist without a rate', () => {
+  it('rejects a missing rate', () => {
     expect(() => new TokenBucket(0, 1)).toThrow(/rate/);
   });
 });

@@ -18,7 +18,7 @@ import {
   Simulation,
 } from '../../src/kernel/index.ts';
 
-/** One way between any two hosts. */
+/** The one-way delay between any two hosts. */
 export const DELAY = 10 * MILLISECOND;
 /** The first retransmission: Linux's 200 ms and a round trip. */
 export const RTO = 200 * MILLISECOND + 2 * DELAY;
@@ -90,7 +90,7 @@ export interface Connection {
   readonly atServer: string[];
 }
 
-/** A connection between the first two hosts that stands by now, with a reader at each end. */
+/** An established connection between the first two hosts, with a reader at each end. */
 export function connected(
   { sim, network, hosts }: World,
   options: SocketOptions = LINUX_SOCKET,

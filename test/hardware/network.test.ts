@@ -16,7 +16,7 @@ const DELAY_MS = DELAY / MILLISECOND;
 const RTO_MS = RTO / MILLISECOND;
 
 describe('a path', () => {
-  it('draws its own delay, times the factors, plus the further delays of faults', () => {
+  it('draws its delay, multiplies by fault factors and adds fault delays', () => {
     const { network, hosts } = world(['a', 'b'], { delay: uniform(8e6, 12e6) });
     const path = network.path(hosts[0]!, hosts[1]!);
     const mean = () => {
@@ -70,7 +70,7 @@ describe('a path', () => {
     expect([path.open, path.openSince(SECOND + 1)]).toEqual([true, false]);
   });
 
-  it('messages leave one after the other: at the card, the path, a fault’s bottleneck', () => {
+  it('serializes messages at the card, the path and a fault’s bottleneck', () => {
     const sim = new Simulation(1);
     const hosts = ['a', 'b', 'c'].map((name, i) => hostNamed(sim, name, i, 8e9)); // 1 byte/ns
     const network = new Network(sim, hosts, () => ({ ...PLAIN, bitsPerSecond: 4e9 }));
@@ -156,7 +156,7 @@ describe('a call', () => {
     expect(refused).toEqual([[200 + 2 * DELAY_MS, { outcome: 'refused' }]]);
   });
 
-  it('meets a stopped process that answers when it goes on, if that is in time', () => {
+  it('is answered by a stopped process that resumes before the deadline', () => {
     const here = world(['a', 'b']);
     const service = doubling(here);
     at(here.sim, 50, () => here.hosts[1]!.pause(service.group));
@@ -178,7 +178,7 @@ describe('a call', () => {
     expect(ended).toEqual([[100 + 3 * RTO_MS + 2 * DELAY_MS + 3, ANSWER]]);
   });
 
-  it('an answer that is dropped on its way comes with its retransmission', () => {
+  it('gets a dropped answer by retransmission', () => {
     const here = world(['a', 'b']);
     const back = here.network.path(here.hosts[1]!, here.hosts[0]!);
     at(here.sim, 120, () => back.close()); // the answer has left at 113 ms
@@ -188,7 +188,7 @@ describe('a call', () => {
     expect(ended).toEqual([[113 + RTO_MS + DELAY_MS, ANSWER]]);
   });
 
-  it('and one that was given after a cut and its end just comes', () => {
+  it('gets an answer sent after a cut has ended without delay', () => {
     const here = world(['a', 'b']);
     const back = here.network.path(here.hosts[1]!, here.hosts[0]!);
     at(here.sim, 111, () => back.close());
@@ -207,7 +207,7 @@ describe('a call', () => {
     expect(ended).toEqual([[2_100, TIMED_OUT]]);
   });
 
-  it('a message is lost in part as often as any of its packets', () => {
+  it('a message is lost if any of its packets is', () => {
     const { network, hosts } = world(['a', 'b'], { loss: 0.01 });
     const path = network.path(hosts[0]!, hosts[1]!);
     for (const [bytes, packets] of [

@@ -25,7 +25,7 @@ const volume = (gib: number, iops: number | null = null, mib: number | null = nu
 });
 
 describe('every preset', () => {
-  it('says where its figures come from and when they were looked up', () => {
+  it('gives the source and date of its figures', () => {
     const presets: Provenance[] = [...disks, ...instances];
     expect(presets.length).toBeGreaterThan(150);
     for (const { source, date, grade } of presets) {
@@ -35,7 +35,7 @@ describe('every preset', () => {
     }
   });
 
-  it('has a name of its own, under which it is found', () => {
+  it('is found by its unique name', () => {
     expect(new Set(instanceNames).size).toBe(instances.length);
     for (const instance of instances) expect(findInstance(instance.name)).toBe(instance);
     expect(findInstance('Standard_E16ds_v5')?.vcpus).toBe(16);
@@ -101,7 +101,7 @@ describe('instances', () => {
     }
   });
 
-  it('of a series cost managed about twice what they cost bare, all sizes alike', () => {
+  it('cost about twice as much managed, for all sizes of a series', () => {
     const ofSeries = new Map<string, number>();
     for (const managed of instances.filter(({ provider }) => provider === 'rds')) {
       const ratio = managed.hourlyPrice / findInstance(managed.name.slice(3))!.hourlyPrice;
@@ -121,7 +121,7 @@ describe('disks', () => {
     ['gp3', 0.5, 1, 0.7, 2],
     ['io2', 0.25, 0.5, 0.3, 0.5],
     ['hdd', 5, 10, 5, 15],
-  ])('%s has its medians inside what is published', (name, ...ranges) => {
+  ])('%s has medians within the published ranges', (name, ...ranges) => {
     const { read, fsync } = findDisk(name)!;
     const [readLow, readHigh, syncLow, syncHigh] = ranges;
     expect(read.median / MS).toBeGreaterThanOrEqual(readLow!);
@@ -184,7 +184,7 @@ describe('disks', () => {
     expect(volumeMonthlyPrice(findDisk('nvme')!, volume(1000))).toBe(0);
   });
 
-  it('take from a scenario what it says and from their kind the rest', () => {
+  it('use the scenario’s settings, and the kind’s defaults for the rest', () => {
     const read = logNormalLaw(0.1 * MS, 0.3 * MS);
     const made = diskSpec(gp3, { read, iops: 12_000, throughputBytesPerSecond: 500 * MIB });
     expect([made.read, made.write]).toEqual([read, gp3.write]);
@@ -194,7 +194,7 @@ describe('disks', () => {
     ]);
   });
 
-  it('hang on the limits of their instance when they are across the network', () => {
+  it('obey their instance’s limits if they are network volumes', () => {
     const machine = findInstance('r6g.xlarge')!;
     const limits = new Map(diskSpec(gp3, {}, machine).limits.map((each) => [each.name, each]));
     expect(limits.get('instance iops credits')).toMatchObject({
@@ -207,8 +207,8 @@ describe('disks', () => {
   });
 });
 
-describe('drives in the machine', () => {
-  it('are what an i4i has, and what a scenario says before that', () => {
+describe('local drives', () => {
+  it('default to those of an i4i, unless the scenario overrides them', () => {
     const nvme = findDisk('nvme')!;
     const i4i = findInstance('i4i.xlarge')!;
     const made = diskSpec(nvme, { iops: 50_000 }, i4i);
@@ -219,8 +219,8 @@ describe('drives in the machine', () => {
   });
 });
 
-describe('laws as data', () => {
-  it('become the laws that they name', () => {
+describe('distributions as data', () => {
+  it('become the distributions that they name', () => {
     const quartiles = (law: Parameters<typeof distributionOf>[0]) =>
       [0.25, 0.5, 0.99].map((p) => Math.round(distributionOf(law).quantile(p)));
     expect(quartiles({ kind: 'constant', value: 7 })).toEqual([7, 7, 7]);

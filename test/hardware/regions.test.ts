@@ -24,7 +24,7 @@ function haversine([, , latitude1, longitude1]: Row, [, , latitude2, longitude2]
 }
 
 describe('regions', () => {
-  it('are as far apart as their coordinates say', () => {
+  it('have distances that match their coordinates', () => {
     for (const [i, row] of regions.entries()) {
       expect(row[4]).toHaveLength(i);
       for (const [j, km] of row[4].entries()) {
@@ -33,7 +33,7 @@ describe('regions', () => {
     }
   });
 
-  it('are no nearer than light in fibre: 1 ms for 100 km, both ways alike', () => {
+  it('are symmetric and no faster than light in fibre, 1 ms per 100 km', () => {
     for (const [i, row] of regions.entries()) {
       for (const [j, km] of row[4].entries()) {
         const there = regionRoundTrip(row[0], regions[j]![0])!;
@@ -73,7 +73,7 @@ describe('regions', () => {
     expect(cape).toBeCloseTo(5 + 1.42 * 127.1, -0.5);
   });
 
-  it('have zones near each other, and names of other providers', () => {
+  it('have short round trips between zones, and other providers’ names', () => {
     expect(regionRoundTrip('eu-west-1', 'eu-west-1')).toBe(sameRegionRoundTrip);
     expect([sameZoneRoundTrip.median, sameRegionRoundTrip.median]).toEqual([0.2 * MS, MS]);
     expect(Math.log(sameZoneRoundTrip.p99 / sameZoneRoundTrip.median) / 2.3263).toBeCloseTo(0.2, 3);

@@ -46,7 +46,7 @@ function chain(how: 'spliced' | 'relayed', seed = 1) {
 
 type Chain = ReturnType<typeof chain>;
 
-/** A stretch of the way is closed for a while, in both directions. */
+/** Closes one leg in both directions for a while. */
 function cut({ sim, network, hosts }: Chain, leg: 'first' | 'second', from: number, to: number) {
   const other = leg === 'first' ? hosts.a : hosts.b;
   const paths = [network.path(other, hosts.proxy), network.path(hosts.proxy, other)];
@@ -59,7 +59,7 @@ function cut({ sim, network, hosts }: Chain, leg: 'first' | 'second', from: numb
 }
 
 describe('a splice', () => {
-  it('delivers after the sum of both delays and wakes nobody in between', () => {
+  it('delivers after the sum of both delays without waking the process', () => {
     const here = chain('spliced');
     here.client.send(7, 100);
     here.sim.run(100 * MILLISECOND);
@@ -93,7 +93,7 @@ describe('a splice', () => {
     expect(here.atServer).toEqual([`${2 * DELAY_MS} 1`, `${2 * DELAY_MS} closed`]);
   });
 
-  it('is what a relaying process is, whatever is cut, for 300 random schedules', () => {
+  it('matches a relaying process under 300 random schedules of cuts', () => {
     for (let seed = 1; seed <= 300; seed++) {
       const random = new Simulation(seed).random('schedule');
       const twins = [chain('spliced', seed), chain('relayed', seed)];

@@ -33,7 +33,7 @@ function dial({ sim, network, hosts }: World, userTimeout = 0) {
   const ended: [number, unknown][] = [];
   sim.spawn(
     (function* () {
-      // a port may make its listener anew each time that it is asked for
+      // a port may create a new listener on each lookup
       const result = yield* connect(network, client, hosts[1]!, () => ({ ...port }));
       ended.push([sim.now / MILLISECOND, result]);
     })(),
@@ -42,7 +42,7 @@ function dial({ sim, network, hosts }: World, userTimeout = 0) {
 }
 
 describe('the handshake', () => {
-  it('takes a round trip for the client, half a one more for the server', () => {
+  it('takes one round trip for the client and half a trip more for the server', () => {
     const here = world(['a', 'b']);
     const { port, client, ended } = dial(here);
     here.sim.run(SECOND);
@@ -51,7 +51,7 @@ describe('the handshake', () => {
     expect(port.accepted[0]!.endpoint.peer).toBe(client);
   });
 
-  it('is refused after a round trip where nobody listens', () => {
+  it('is refused after a round trip if there is no listener', () => {
     const here = world(['a', 'b']);
     const ended = shake(here, () => false);
     here.sim.run(SECOND);
@@ -125,7 +125,7 @@ describe('a stream', () => {
     expect(late.length).toBeGreaterThan(200); // exp(-1) of them by their own delay, others behind
   });
 
-  it('a lost packet is sent again when another arrives behind it (RFC 8985, 6.2)', () => {
+  it('a lost packet is retransmitted when a later one arrives (RFC 8985, 6.2)', () => {
     for (const [gap, after] of Object.entries({ 1: 25, 30: 50, 300: RTO_MS })) {
       const here = world(['a', 'b']);
       const { client, atServer } = connected(here);
@@ -170,25 +170,22 @@ describe('a stream', () => {
     [2_250, 3],
     [2_700, 7],
     [9_000, 63],
-  ])(
-    'a path closed at 2 s that opens at %i ms: on with the retransmission after %i',
-    (opens, k) => {
-      const here = world(['a', 'b']);
-      const { client, atServer } = connected(here);
-      const path = here.network.path(here.hosts[0]!, here.hosts[1]!);
-      at(here.sim, 1_900, () => client.send(1, 100));
-      at(here.sim, 2_000, () => path.close());
-      at(here.sim, 2_000, () => client.send(2, 100));
-      at(here.sim, 2_000, () => client.send(3, 100));
-      at(here.sim, opens, () => path.reopen());
-      here.sim.run(100 * SECOND);
-      const resumed = 2_000 + k * RTO_MS + DELAY_MS;
-      expect(opens).toBeLessThanOrEqual(2_000 + k * RTO_MS);
-      expect(atServer).toEqual(['1910 1', `${resumed} 2`, `${resumed + 2 * DELAY_MS} 3`]);
-    },
-  );
+  ])('a path closed from 2 s until %i ms resumes with the retransmission after %i', (opens, k) => {
+    const here = world(['a', 'b']);
+    const { client, atServer } = connected(here);
+    const path = here.network.path(here.hosts[0]!, here.hosts[1]!);
+    at(here.sim, 1_900, () => client.send(1, 100));
+    at(here.sim, 2_000, () => path.close());
+    at(here.sim, 2_000, () => client.send(2, 100));
+    at(here.sim, 2_000, () => client.send(3, 100));
+    at(here.sim, opens, () => path.reopen());
+    here.sim.run(100 * SECOND);
+    const resumed = 2_000 + k * RTO_MS + DELAY_MS;
+    expect(opens).toBeLessThanOrEqual(2_000 + k * RTO_MS);
+    expect(atServer).toEqual(['1910 1', `${resumed} 2`, `${resumed + 2 * DELAY_MS} 3`]);
+  });
 
-  it('what is on the way when the path closes is dropped and sent again', () => {
+  it('packets in flight when the path closes are dropped and retransmitted', () => {
     const here = world(['a', 'b']);
     const { client, atServer } = connected(here);
     const path = here.network.path(here.hosts[0]!, here.hosts[1]!);
@@ -200,7 +197,7 @@ describe('a stream', () => {
     expect(atServer).toEqual(['2004 1', `${1_996 + RTO_MS + DELAY_MS} 2`]);
   });
 
-  it('a cut of the way back: one message arrives, the next waits for an acknowledgement', () => {
+  it('with the return path cut, one message arrives and the next waits for an ACK', () => {
     const here = world(['a', 'b']);
     const { client, server, atClient, atServer } = connected(here);
     const back = here.network.path(here.hosts[1]!, here.hosts[0]!);
@@ -214,7 +211,7 @@ describe('a stream', () => {
     expect(atClient).toEqual([`${2_003 + 7 * RTO_MS + DELAY_MS} 9`]);
   });
 
-  it('waits behind what left before it at the rate of the card and of the path', () => {
+  it('queues after earlier data at the rate of the card and of the path', () => {
     const here = world(['a', 'b'], { bitsPerSecond: 8e6 }); // 1 MB/s
     const { client, atServer } = connected(here);
     at(here.sim, 1_000, () => {
@@ -244,7 +241,7 @@ describe('giving up', () => {
     expect(atClient).toEqual([`${userTimeout > 0 ? 32_000 : expected} timed out`]);
   });
 
-  it('keepalive: idle, then so many probes at an interval, from what was heard last', () => {
+  it('keepalive probes after the idle time, counted from the last packet received', () => {
     const here = world(['a', 'b']);
     const keepalive = { keepaliveIdle: 60 * SECOND, keepaliveInterval: 10 * SECOND };
     const options = { ...LINUX_SOCKET, ...keepalive, keepaliveCount: 3 };
@@ -275,8 +272,8 @@ describe('giving up', () => {
   });
 });
 
-describe('ends', () => {
-  it('a crashed process: all that it had sent, then the news', () => {
+describe('connection ends', () => {
+  it('a crashed process delivers all sent data, then the close', () => {
     const here = world(['a', 'b']);
     const { client, server, atClient } = connected(here);
     at(here.sim, 1_000, () => {
@@ -291,7 +288,7 @@ describe('ends', () => {
       for (const other of here.hosts) expect(here.network.path(host, other).traffic.size).toBe(0);
   });
 
-  it('a host without power: what has left its card arrives, and nothing else', () => {
+  it('a host that loses power delivers only what has left its card', () => {
     const here = world(['a', 'b'], { bitsPerSecond: 8e6 }); // 100 kB take 100 ms
     const { server, atClient } = connected(here);
     at(here.sim, 1_000, () => {
@@ -303,7 +300,7 @@ describe('ends', () => {
     expect(atClient).toEqual(['1011 1']);
   });
 
-  it('and after its boot it resets what reaches it', () => {
+  it('a rebooted host resets old connections', () => {
     const here = world(['a', 'b']);
     const { client, atClient } = connected(here);
     at(here.sim, 1_000, () => here.hosts[1]!.powerOff());
@@ -313,12 +310,12 @@ describe('ends', () => {
     expect(atClient).toEqual([`${2_000 + 7 * RTO_MS + 2 * DELAY_MS} reset`]);
   });
 
-  it('data for a closed connection is answered by a reset, unless the way back is cut', () => {
+  it('data for a closed connection gets a reset, unless the return path is cut', () => {
     const here = world(['a', 'b']);
     const { client, server, atClient } = connected(here);
     const back = here.network.path(here.hosts[1]!, here.hosts[0]!);
     at(here.sim, 900, () => back.close());
-    at(here.sim, 1_000, () => server.close()); // nobody at the client hears it
+    at(here.sim, 1_000, () => server.close()); // the client's host does not receive it
     at(here.sim, 1_100, () => client.send(1, 100));
     at(here.sim, 1_200, () => back.reopen());
     here.sim.run(60 * SECOND);

@@ -57,7 +57,7 @@ describe('a watchdog', () => {
     expect(dead.states).toEqual([[26, 'off']]);
   });
 
-  test('is opened by one at a time, and by the next when its owner has died', () => {
+  test('has one owner at a time, and can be reopened after its owner dies', () => {
     const { sim, device, states, at } = machine();
     at(0, () => expect(device.open(TIMEOUT)).toBe(true));
     at(5, () => expect(device.open(TIMEOUT)).toBe(false));
@@ -69,7 +69,7 @@ describe('a watchdog', () => {
     expect(states).toEqual([[45, 'off']]);
   });
 
-  test('runs on while the machine is paused, and not without power', () => {
+  test('keeps running while the host is paused, but not without power', () => {
     const paused = machine();
     paused.at(0, () => paused.device.open(TIMEOUT));
     paused.at(1, () => paused.host.pause());
@@ -89,7 +89,7 @@ describe('a watchdog', () => {
     ]);
   });
 
-  test('cannot boot a machine from which something else keeps the power', () => {
+  test('cannot boot a host that something else keeps off', () => {
     const { sim, host, device, states, at } = machine();
     at(0, () => device.open(TIMEOUT));
     let boot = () => {};

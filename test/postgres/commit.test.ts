@@ -5,7 +5,7 @@ import { type Client, FLUSHED, FSYNC, ONE_WAY, World, type WorldPlan } from '../
 
 const COSTS = costsOf(DEFAULT_COSTS);
 
-/** From the commit record until who flushed it goes on: system calls, the disk, going on. */
+/** Time from the commit record until the flush leader resumes: system calls, disk, wake-up. */
 const COMMIT_CPU = COSTS.statement('commit', true) + DEFAULT_COSTS.commit;
 
 /** A primary with one synchronous standby, or with none. */
@@ -15,7 +15,7 @@ function pair(synchronous: boolean, settings = {}): WorldPlan {
   return { servers: synchronous ? [primary, { name: 'pg2', of: 'pg1' }] : [primary] };
 }
 
-/** A client that has updated row 1 by the second in which it sends COMMIT. */
+/** A client that has updated row 1 before the time at which it sends COMMIT. */
 function* committer(world: World, client: Client, done: (took: number) => void): Process {
   yield* client.connect(['pg1']);
   yield* client.say('begin');
@@ -39,14 +39,14 @@ function play(plan: WorldPlan, until: number, more?: (world: World) => void) {
   return result;
 }
 
-describe('the order of a commit (2.6)', () => {
-  test('alone: message, processor, one flush, answer', () => {
+describe('commit order', () => {
+  test('a lone commit takes a message, CPU time, one flush and the reply', () => {
     const { took, world } = play(pair(false), 2 * SECOND);
     expect(took).toBe(ONE_WAY + COMMIT_CPU + FLUSHED + ONE_WAY);
     expect(world.server('pg1').locks.rows.size).toBe(0);
   });
 
-  test('record, flush, standby, and only then locks and the answer', () => {
+  test('locks are released and the reply sent only after the flush and the standby', () => {
     const events: string[] = [];
     const { took } = play(pair(true), 2 * SECOND, (world) => {
       const since = (name: string) => (at: number) => {
@@ -75,7 +75,7 @@ describe('the order of a commit (2.6)', () => {
     expect(at[4]! - at[3]!).toBeGreaterThanOrEqual(ONE_WAY);
   });
 
-  test('who leads a flush has not slept: it is seen before those whose records are older', () => {
+  test('a flush leader becomes visible before waiters with older records', () => {
     const world = new World(pair(false));
     const ended: string[] = [];
     for (const [i, name] of ['first', 'older', 'leader'].entries()) {
@@ -93,7 +93,7 @@ describe('the order of a commit (2.6)', () => {
     expect(ended).toEqual(['first', 'leader', 'older']);
   });
 
-  test('who waits for the row goes on when the wait for the standby is over, not before', () => {
+  test('a row waiter resumes only after the holder’s wait for the standby', () => {
     let followed = -1;
     const { took } = play(pair(true), 2 * SECOND, (world) => {
       const other = world.client('b');
@@ -109,7 +109,7 @@ describe('the order of a commit (2.6)', () => {
     expect(followed).toBe(took + DEFAULT_COSTS.recheck);
   });
 
-  test('during the wait the lock is held, however long it lasts', () => {
+  test('locks are held throughout the wait for the standby', () => {
     let others = 0;
     const { took } = play(pair(true), 20 * SECOND, (world) => {
       world.at(SECOND / 2, () => {
@@ -130,7 +130,7 @@ describe('the order of a commit (2.6)', () => {
     expect(others, 'rows 1 and 2').toBe(2);
   });
 
-  test('read-only transactions wait for nobody', () => {
+  test('read-only transactions do not wait', () => {
     let took = -1;
     play(pair(true), 5 * SECOND, (world) => {
       world.at(SECOND / 2, () => {
@@ -150,7 +150,7 @@ describe('the order of a commit (2.6)', () => {
     expect(took).toBe(2 * ONE_WAY + COSTS.statement('commit', true));
   });
 
-  test('a crash in the wait: committed after recovery, never acknowledged', () => {
+  test('a crash during the wait leaves a commit that was never acknowledged', () => {
     const { client, world } = play(pair(true), 10 * SECOND, (w) => {
       w.at(SECOND / 2, () => {
         w.cut('pg1', 'pg2');
@@ -166,7 +166,7 @@ describe('the order of a commit (2.6)', () => {
     expect(world.server('pg2').wal.insertLsn).toBeLessThan(client.commit.lsn);
   });
 
-  test('a shutdown in the wait: the session ends without a word, committed here', () => {
+  test('a shutdown during the wait sends no reply and leaves the commit local', () => {
     const { client, world } = play(pair(true), 3 * SECOND, (w) => {
       w.at(SECOND / 2, () => {
         w.cut('pg1', 'pg2');
@@ -200,7 +200,7 @@ describe('the order of a commit (2.6)', () => {
     expect(received).toBeLessThan(client.commit.lsn);
   });
 
-  test('fsync = off on the primary leaves the rest of the order as it is', () => {
+  test('fsync = off on the primary does not change the rest of the order', () => {
     const { took } = play(pair(false, { fsync: false }), 2 * SECOND);
     expect(took).toBe(2 * ONE_WAY + COMMIT_CPU);
   });

@@ -7,7 +7,7 @@ import { World } from '../helpers/world.ts';
 
 const server = () => new World({ servers: [{ name: 'pg1' }] }).server('pg1');
 
-/** A transaction that copies so many rows into the accounts. */
+/** A transaction that copies rows into the accounts table. */
 function copy(server: Server, rows: number): TransactionChanges {
   const changes = new TransactionChanges(server);
   const table = server.storage.tables[0]!;

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { costsOf, DEFAULT_COSTS } from '../../src/postgres/costs.ts';
 
-describe('processor time of whole statements', () => {
+describe('CPU time of whole statements', () => {
   const costs = costsOf(DEFAULT_COSTS);
 
   test('a prepared statement saves its planning', () => {
@@ -9,7 +9,7 @@ describe('processor time of whole statements', () => {
     expect(costs.statement('select', false) - costs.statement('select', true)).toBe(plan);
   });
 
-  test('a DELETE beside an UPDATE is what a server has measured', () => {
+  test('the cost of DELETE relative to UPDATE matches the measurement', () => {
     // PostgreSQL 15, a statement by itself: 22.6 of 25.8 us, prepared 18.2 of 19.9
     const { commit } = DEFAULT_COSTS;
     const ratio = (isPrepared: boolean) => {

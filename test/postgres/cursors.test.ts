@@ -6,33 +6,33 @@ import { play, type Step, statementOf, UPDATE } from '../helpers/sql.ts';
 const declare = (name = 'c', how = 'CURSOR') =>
   `DECLARE ${name} ${how} FOR SELECT * FROM pgbench_accounts`;
 
-/** One statement after the other, and the answers alone. */
+/** Runs the statements in order and returns only their answers. */
 function answers(...said: readonly string[]): string[] {
   const { log } = play({ a: said.map((sql, i): Step => [10 * i, sql]) });
   return log.map((line) => line.split(': ')[1]!);
 }
 
-// what psql said to PostgreSQL 15.18
-describe('which cursors there are', () => {
-  test('one needs a block, unless it is WITH HOLD', () => {
+// recorded with psql on PostgreSQL 15.18
+describe('cursor lifetime', () => {
+  test('DECLARE needs a transaction block, except WITH HOLD', () => {
     expect(answers(declare(), declare('h', 'CURSOR WITH HOLD'))).toEqual(['25P01', 'complete']);
   });
 
-  test('names are known until the end of the transaction, and only once', () => {
+  test('names are unique and last until the end of the transaction', () => {
     expect(answers('BEGIN', declare(), declare())).toEqual(['complete', 'complete', '42P03']);
     const gone = answers('BEGIN', declare(), 'COMMIT', 'FETCH 1 FROM c');
     expect(gone).toEqual(['complete', 'complete', 'complete', '34000']);
     expect(answers('CLOSE nix', 'FETCH 1 FROM nix')).toEqual(['34000', '34000']);
   });
 
-  test('one WITH HOLD outlives transactions, also such that fail, up to CLOSE', () => {
+  test('WITH HOLD outlives transactions, even failed ones, until CLOSE', () => {
     const held = declare('h', 'CURSOR WITH HOLD');
     const said = [held, 'FETCH 2 FROM h', 'BEGIN', 'FETCH 1 FROM h', 'ROLLBACK', 'FETCH 1 FROM h'];
     const after = answers(...said, 'CLOSE ALL', 'FETCH 1 FROM h');
     expect(after).toEqual([...said.map(() => 'complete'), 'complete', '34000']);
   });
 
-  test('ROLLBACK TO takes those away that were declared since, and moves no other one', () => {
+  test('ROLLBACK TO closes newer cursors and does not move older ones', () => {
     const said = ['BEGIN', declare('old'), 'SAVEPOINT a', declare('young'), 'ROLLBACK TO a'];
     expect(answers(...said, 'FETCH 1 FROM old', 'FETCH 1 FROM young').slice(5)).toEqual([
       'complete',
@@ -41,7 +41,7 @@ describe('which cursors there are', () => {
   });
 });
 
-/** Pages that each statement has looked at, and those of so many rows. */
+/** The pages that each statement accessed, and the pages that a number of rows occupy. */
 function pagesOf(...said: readonly string[]) {
   const statements = said.map((sql): Statement => {
     const usage = { hits: 0, reads: 0, partitions: 0, planning: 0, execution: 0 };
@@ -54,14 +54,14 @@ function pagesOf(...said: readonly string[]) {
 
 // pg_statio_user_tables of 15.18, 173 pages of 58 rows: FETCH 1 read 1, 50 and 50 more 2; FETCH
 // 1000 and COMMIT 18 + 173, with NO SCROLL 173
-describe('a FETCH reads what it needs', () => {
-  test('page after page, and goes on where it was', () => {
+describe('pages read by FETCH', () => {
+  test('FETCH reads pages in order and resumes where it stopped', () => {
     const said = ['FETCH 1 FROM c', 'FETCH 99 FROM c', 'FETCH 10 FROM c', 'FETCH ALL FROM c'];
     const { pages, of, all } = pagesOf('BEGIN', declare(), ...said);
     expect(pages).toEqual([0, 0, 1, of(100) - 1, of(110) - of(100), all - of(110)]);
   });
 
-  test('WITH HOLD the commit reads all from the start, and with NO SCROLL the rest', () => {
+  test('committing WITH HOLD rereads all rows, or only the rest with NO SCROLL', () => {
     const held = (how: string) =>
       pagesOf('BEGIN', declare('c', how), 'FETCH 1000 FROM c', 'COMMIT');
     const { pages, of, all } = held('CURSOR WITH HOLD');
@@ -70,7 +70,7 @@ describe('a FETCH reads what it needs', () => {
   });
 });
 
-test('what an open cursor may see is kept, and no longer than to its CLOSE', () => {
+test('an open cursor holds back cleanup until CLOSE', () => {
   const horizons: number[] = [];
   const writes = [100, 300, 500].map((at): Step => [at, UPDATE]);
   play(

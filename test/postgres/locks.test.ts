@@ -7,7 +7,7 @@ import { type Client, ONE_WAY, World } from '../helpers/world.ts';
 
 type Step = readonly [at: number, verb: 'begin' | 'select' | 'update' | 'commit', key?: number];
 
-/** Each client says its statements at the given milliseconds after the first second. */
+/** Each client sends its statements at the given milliseconds after the first second. */
 function play(world: World, plans: Record<string, readonly Step[]>): string[] {
   const log: string[] = [];
   const body = function* (client: Client, steps: readonly Step[]): Process {
@@ -24,7 +24,7 @@ function play(world: World, plans: Record<string, readonly Step[]>): string[] {
 }
 
 describe('locks of a server', () => {
-  test('a deadlock is the error of who first waited a second, and the other goes on', () => {
+  test('a deadlock fails the first backend to wait a second, and the other continues', () => {
     const world = new World({ servers: [{ name: 'pg1' }] });
     const log = play(world, {
       a: [

@@ -19,8 +19,8 @@ function legal(lsn: number): number {
   return inPage === 0 || inPage >= header ? lsn : lsn - inPage + header;
 }
 
-describe('positions in the WAL', () => {
-  test('advance as bytes do, one by one, wherever it begins', () => {
+describe('WAL positions', () => {
+  test('advance matches a byte-by-byte count from any start', () => {
     const near = fc.oneof(
       fc.nat(2_000_000).map((n) => 8 * n),
       fc.tuple(fc.nat(400), fc.integer({ min: -30, max: 30 })).map(([s, d]) => {
@@ -39,7 +39,7 @@ describe('positions in the WAL', () => {
     );
   });
 
-  test('a record that fills a page ends at the next; its header comes with the next byte', () => {
+  test('a record that fills a page ends before the next page’s header', () => {
     const page = 5 * 8192;
     expect(advance(page, 8192 - 24)).toBe(page + 8192);
     expect(advance(page + 8192, 8)).toBe(page + 8192 + 24 + 8);
@@ -49,7 +49,7 @@ describe('positions in the WAL', () => {
     expect(advance(2 * WAL_SEGMENT_BYTES, 8)).toBe(2 * WAL_SEGMENT_BYTES + 48);
   });
 
-  test('records in sequence take as much as together: 8-byte alignment and nothing else', () => {
+  test('consecutive records add only 8-byte alignment', () => {
     let at = FIRST_LSN;
     for (let i = 0; i < 1000; i++) at = advance(at, 34);
     expect(at).toBe(advance(FIRST_LSN, 40 * 1000));

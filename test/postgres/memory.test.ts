@@ -23,8 +23,8 @@ function machine(settings: Record<string, number | string> = {}, bytes = 16 * GI
   return { memory, server, backends, killed, fork };
 }
 
-describe('memory of a backend (7.4)', () => {
-  test('500 fresh idle ones took 528.8 MB, and 129.6 MB of the kernel’s (measured)', () => {
+describe('backend memory', () => {
+  test('500 idle backends use 528.8 MB plus 129.6 MB of kernel memory, as measured', () => {
     const { server, fork } = machine();
     const before = server.used;
     for (let i = 0; i < 500; i++) fork();
@@ -33,7 +33,7 @@ describe('memory of a backend (7.4)', () => {
     expect((server.used - before) / measured).toBeLessThan(1.05);
   });
 
-  test('a first query adds to it once, what the second finds is there', () => {
+  test('only the first query adds memory', () => {
     const { fork } = machine();
     const [backend] = fork();
     const before = backend.bytes;
@@ -55,7 +55,7 @@ describe('memory of a backend (7.4)', () => {
     expect(touched('on')).toBe(0);
   });
 
-  test('7.4: page tables of a running backend grow to shared_buffers / 512', () => {
+  test('a running backend’s page tables grow to shared_buffers / 512', () => {
     const shared = 256 * MB;
     const grown = (queries: number, settings = {}) => {
       const plan = { name: 'pg1', settings: { shared_buffers: shared, ...settings } };
@@ -78,7 +78,7 @@ describe('memory of a backend (7.4)', () => {
     expect(grown(64, { huge_pages: 'on' })).toBe(0);
   });
 
-  test('the caches of 1,000 partitions 29 MB, of 3,000 106 MB: within a fifth', () => {
+  test('catalog caches take 29 MB for 1,000 partitions and 106 MB for 3,000, within 20%', () => {
     const grown = (count: number) => {
       const [backend] = machine().fork();
       const before = backend.bytes;
@@ -99,7 +99,7 @@ describe('memory of a backend (7.4)', () => {
     expect(backend.bytes).toBe(before);
   });
 
-  test('what is left is the cache of files: memory less buffers less backends', () => {
+  test('the page cache is memory minus shared buffers and backends', () => {
     const { memory, server, fork } = machine({ shared_buffers: 4 * GIB });
     const before = server.cacheBytes;
     const [backend] = fork();
@@ -118,7 +118,7 @@ describe('out of memory', () => {
     outOfMemory: () => log.push(bytes),
   });
 
-  test('the kernel kills the largest, of equal ones the youngest', () => {
+  test('the OOM killer picks the largest backend, and the youngest on a tie', () => {
     const log: number[] = [];
     const memory = new Memory({ bytes: 1_000 });
     const users = [user(1, log), user(7, log), user(3, log)];
@@ -128,7 +128,7 @@ describe('out of memory', () => {
     expect(memory.kills).toBe(1);
   });
 
-  test('with vm.overcommit_memory = 2 it refuses and kills nobody', () => {
+  test('with vm.overcommit_memory = 2 allocations fail and nothing is killed', () => {
     const { fork, killed, memory } = machine({ shared_buffers: GIB }, 2.4 * GIB, true);
     let answer = 'granted';
     let count = 0;
@@ -172,7 +172,7 @@ describe('out of memory', () => {
     expect(server.procArray.array.connections).toBe(server.backends.size);
   });
 
-  test('with restart_after_crash off it stays down', () => {
+  test('with restart_after_crash off the server stays down', () => {
     const settings = { restart_after_crash: false };
     const world = new World({ servers: [{ name: 'pg1', settings }] });
     const server = world.server('pg1');

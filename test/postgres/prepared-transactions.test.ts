@@ -8,32 +8,32 @@ const TWO = { max_prepared_transactions: 2 };
 const PREPARE = "PREPARE TRANSACTION 'a'";
 const COMMIT = "COMMIT PREPARED 'a'";
 
-/** One statement after the other, and the answers alone. */
+/** Runs the statements in order and returns only their answers. */
 function answers(settings: object, ...said: readonly string[]): string[] {
   const { log } = play({ a: said.map((sql, i): Step => [10 * i, sql]) }, settings);
   return log.map((line) => line.split(': ')[1]!);
 }
 
-// what psql said to PostgreSQL 15.18
-describe('what is refused', () => {
-  test('by default there are none, and the transaction is over', () => {
+// recorded with psql on PostgreSQL 15.18
+describe('rejected commands', () => {
+  test('PREPARE is disabled by default, and the attempt ends the transaction', () => {
     const said = answers({}, 'BEGIN', UPDATE, PREPARE, 'SAVEPOINT x');
     expect(said).toEqual(['complete', 'complete', '55000', '25P01']);
   });
 
-  test('names are taken once, and there are so many', () => {
+  test('GIDs are unique and limited by max_prepared_transactions', () => {
     const next = (gid: string) => ['BEGIN', `PREPARE TRANSACTION '${gid}'`];
     const said = answers(TWO, ...next('a'), ...next('a'), ...next('b'), ...next('c'));
     expect(said.filter((_, i) => i % 2 === 1)).toEqual(['complete', '42710', 'complete', '53200']);
   });
 
-  test('one that nobody has prepared, and one within a block', () => {
+  test('an unknown GID, and COMMIT PREPARED inside a block', () => {
     expect(answers(TWO, COMMIT)).toEqual(['42704']);
     const within = answers(TWO, 'BEGIN', "ROLLBACK PREPARED 'a'", UPDATE, 'ROLLBACK');
     expect(within).toEqual(['complete', '25001', '25P02', 'complete']);
   });
 
-  test('a cursor WITH HOLD forbids it; of a failed transaction it is a ROLLBACK', () => {
+  test('a cursor WITH HOLD forbids PREPARE, and a failed transaction rolls back', () => {
     const held = 'DECLARE c CURSOR WITH HOLD FOR SELECT * FROM pgbench_accounts';
     expect(answers(TWO, 'BEGIN', held, PREPARE)).toEqual(['complete', 'complete', '0A000']);
     const failed = answers(TWO, 'BEGIN', 'RELEASE nothing', PREPARE, COMMIT);
@@ -42,7 +42,7 @@ describe('what is refused', () => {
 });
 
 // pg_waldump of 15.18: nothing changed; a table with one index; another with three; two savepoints
-test('2.2: its records', () => {
+test('two-phase WAL records', () => {
   const settings = settingsOf({}, 15);
   expect(prepareBytes('e', 0, [])).toBe(146);
   expect(prepareBytes('longer_name', 0, [])).toBe(154);
@@ -52,7 +52,7 @@ test('2.2: its records', () => {
   expect([0, 2].map((ids) => endPreparedBytes(settings, 'a', ids))).toEqual([42, 54]);
 });
 
-/** A session of its own: when each statement was answered, in tenths of a second. */
+/** Runs a separate session. Returns each statement's reply time in tenths of a second. */
 function session(world: World, server: string, steps: readonly (readonly [number, string])[]) {
   const log: string[] = [];
   const client = world.client(`session ${steps[0]![0]}`);
@@ -76,7 +76,7 @@ const PREPARED = [
   [1200, PREPARE],
 ] as const;
 
-/** Locks stay until another session says COMMIT PREPARED at 9 s, whatever happens to pg1. */
+/** Checks that locks stay until another session runs COMMIT PREPARED at 9 s, despite faults. */
 function waits(disturb: (world: World) => void, server = 'pg1') {
   const world = new World({
     servers: [
@@ -98,18 +98,18 @@ function waits(disturb: (world: World) => void, server = 'pg1') {
 }
 
 // psql: lock timeouts until COMMIT PREPARED, also after an immediate stop and on a promoted standby
-describe('prepared, it keeps its locks and the horizon', () => {
+describe('a prepared transaction keeps its locks and the horizon', () => {
   const expected = {
     waiting: ['complete 90'],
     ending: ['complete 90'],
     horizon: 'prepared transaction',
   };
 
-  test('when its session has ended', () => {
+  test('after its session has ended', () => {
     expect(waits(() => {})).toEqual(expected);
   });
 
-  test('through a crash of the server, and a loss of power', () => {
+  test('across a server crash and a power loss', () => {
     const restart = (world: World) => world.instance('pg1').start('primary', null);
     const crashed = waits((world) => {
       world.at(2 * SECOND, () => world.server('pg1').crash());
@@ -131,7 +131,7 @@ describe('prepared, it keeps its locks and the horizon', () => {
     expect(promoted).toEqual(expected);
   });
 
-  test('but not if its record was not on disk, when nobody had been told', () => {
+  test('unless its record was never flushed or acknowledged', () => {
     const lost = waits((world) => {
       world.at(1201.5 * MILLISECOND, () => world.host('pg1').powerOff());
       world.at(3 * SECOND, () => {

@@ -8,14 +8,14 @@ import {
 import { play } from '../helpers/sql.ts';
 import { FSYNC, World } from '../helpers/world.ts';
 
-/** Measured on PostgreSQL 15 at wal_level = replica (pg_waldump), mechanisms 2.2. */
-describe('2.2: records that change no page', () => {
+/** Measured on PostgreSQL 15 at wal_level = replica (pg_waldump). */
+describe('records that change no page', () => {
   test.each([
     ['commit', COMMIT_BYTES, 34],
     ['checkpoint', CHECKPOINT_BYTES, 114],
     ['running transactions: none', runningTransactionsBytes(0), 50],
     ['running transactions: 4 bytes for each', runningTransactionsBytes(10), 90],
-  ])('2.2: %s', (_, bytes, expected) => {
+  ])('%s', (_, bytes, expected) => {
     expect(bytes).toBe(expected);
   });
 });
@@ -32,10 +32,10 @@ function measuredTable(): Table {
   });
 }
 
-/** What an UPDATE of all but the key changes: the common prefix of 13 bytes is elided. */
+/** The bytes that an UPDATE of all but the key logs; the 13-byte common prefix is elided. */
 const PAYLOAD = 80;
 
-describe('2.2: whole transactions of a row of 93 bytes with two indexes, as measured', () => {
+describe('whole transactions of a row of 93 bytes with two indexes, as measured', () => {
   const how = (changesIndexedColumn: boolean, changedBytes: number) => ({
     ...{ xid: 1000, horizon: 1000, changesIndexedColumn, changedBytes, target: { block: -1 } },
   });
@@ -49,18 +49,18 @@ describe('2.2: whole transactions of a row of 93 bytes with two indexes, as meas
       192 + 2 * 64,
       (table: Table) => table.update(5, how(true, PAYLOAD)),
     ],
-  ])('2.2: %s: %d bytes', (_, bytes, change) => {
+  ])('%s: %d bytes', (_, bytes, change) => {
     const { wal } = new World({ servers: [{ name: 'pg1' }] }).server('pg1');
     const table = measuredTable();
     wal.redoLsn = 0;
-    wal.insert(100); // behind the header of the page
+    wal.insert(100); // after the page header
     const begin = wal.insertLsn;
     for (const record of change(table)!.records) wal.insertRecord(record, table);
     wal.insertCommit();
     expect(wal.insertLsn - begin).toBe(bytes);
   });
 
-  test('2.2: a row lock takes an id and a commit that is flushed', () => {
+  test('a row lock takes an id and a commit that is flushed', () => {
     const lock = 'SELECT abalance FROM pgbench_accounts WHERE aid = 1 FOR UPDATE';
     const { log, world, server } = play({ a: [[100, lock]] });
     expect(log).toEqual([`${100 + FSYNC / 1e6} a: complete`]);
@@ -69,7 +69,7 @@ describe('2.2: whole transactions of a row of 93 bytes with two indexes, as meas
   });
 });
 
-describe('2.3: when images are due', () => {
+describe('when full-page images are written', () => {
   /** Two updates of a row, before and after a spread checkpoint of many pages has begun. */
   function images(second: number) {
     const at: number[] = [];
@@ -103,7 +103,7 @@ describe('2.3: when images are due', () => {
     return { at, endedAt };
   }
 
-  test('2.3: from the beginning of a checkpoint on, not from its end, once a page', () => {
+  test('once per page from the start of a checkpoint, not from its end', () => {
     const { at, endedAt } = images(2e9);
     expect(endedAt).toBeGreaterThan(40e9);
     expect(at).toEqual([1, 1]);

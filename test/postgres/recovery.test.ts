@@ -10,7 +10,7 @@ function single(settings = {}) {
   return new World({ servers: [{ name: 'pg1', settings }] });
 }
 
-/** Inserts so many bytes and flushes them. */
+/** Inserts WAL and flushes it. */
 function* flushed(world: World, bytes: number): Generator<undefined, void, undefined> {
   const { wal } = world.server('pg1');
   const end = wal.insert(bytes);
@@ -40,9 +40,9 @@ function recoveryTime(bytes: number): { took: number; files: number } {
   return { took, files: recycled + removed };
 }
 
-describe('crash recovery (3.5)', () => {
+describe('crash recovery', () => {
   test.each([0, 1_000_000, 96_000_000])(
-    '%d bytes since redo: start, redo by the byte, checkpoint and control file on disk',
+    '%d bytes of redo take startup, replay, a checkpoint and the control file write',
     (bytes) => {
       const header = bytes === 0 ? 0 : (bytes / 8168) * 24;
       const redo = (bytes + header) * DEFAULT_COSTS.redoPerByte;
@@ -75,7 +75,7 @@ describe('crash recovery (3.5)', () => {
     expect(wal.insertLsn - checkpointer.redoLsn, 'records of the checkpoint').toBeLessThan(300);
   });
 
-  test('3.4: a standby starts from its last restartpoint', () => {
+  test('a standby starts from its last restartpoint', () => {
     const world = new World({ servers: [{ name: 'pg1' }, { name: 'pg2', of: 'pg1' }] });
     const standby = world.server('pg2');
     let crashedAt = 0;
@@ -117,8 +117,8 @@ describe('crash recovery (3.5)', () => {
   });
 });
 
-describe('what survives', () => {
-  /** Three stretches of WAL: on disk, in the system's cache, and only in the server's memory. */
+describe('WAL that survives', () => {
+  /** Three ranges of WAL: on disk, in the OS cache, and only in the server's memory. */
   function threeStretches() {
     const world = single();
     const { wal } = world.server('pg1');
@@ -137,26 +137,26 @@ describe('what survives', () => {
     return { world, ends, wal, server: world.server('pg1') };
   }
 
-  test('a crash of the process takes what was not written', () => {
+  test('a process crash loses unwritten WAL', () => {
     const { server, wal, ends } = threeStretches();
     server.crash();
     expect(wal.insertLsn).toBe(ends.written);
   });
 
-  test('a loss of power takes what was not flushed', () => {
+  test('a power loss loses unflushed WAL', () => {
     const { world, wal, ends } = threeStretches();
     world.host('pg1').powerOff();
     expect(wal.insertLsn).toBe(ends.flushed);
   });
 
-  test('power lost after a crash and before its recovery takes the system’s cache too', () => {
+  test('a power loss between a crash and recovery also loses the OS cache', () => {
     const { server, world, wal, ends } = threeStretches();
     server.crash();
     world.host('pg1').powerOff();
     expect(wal.insertLsn).toBe(ends.flushed);
   });
 
-  test('once recovery has begun its work, what was written is flushed first', () => {
+  test('recovery first flushes the written WAL', () => {
     const { server, world, wal, ends } = threeStretches();
     server.crash();
     world.instance('pg1').start('primary', null);
@@ -193,7 +193,7 @@ describe('what clients see', () => {
     ]);
   });
 
-  test('a loss of power says nothing', () => {
+  test('a power loss sends nothing', () => {
     const { heardAt, server } = withSession((world) => world.host('pg1').powerOff());
     expect(heardAt).toBe(-1);
     expect([server.locks.rows.size, server.backends.size, server.activeTransactions]).toEqual([
@@ -201,7 +201,7 @@ describe('what clients see', () => {
     ]);
   });
 
-  test('a fast shutdown says 57P01', () => {
+  test('a fast shutdown sends 57P01', () => {
     const { client, server } = withSession((world) => world.instance('pg1').stop());
     expect(client.answers.at(-1)).toBe('57P01');
     expect([server.state, server.locks.rows.size, server.backends.size]).toEqual([
@@ -211,7 +211,7 @@ describe('what clients see', () => {
     ]);
   });
 
-  test('during recovery 57P03, afterwards service', () => {
+  test('connections get 57P03 during recovery and succeed afterwards', () => {
     const { world } = withSession((w) => {
       w.server('pg1').wal.insert(80_000_000);
       w.server('pg1').wal.requestFlush(w.server('pg1').wal.insertLsn);

@@ -144,20 +144,20 @@ const RULES: Record<string, string> = {
   '2.2': `
     formula | heap/heap-records | a relation is spelled once for blocks that follow each other
     long main data | heap/heap-records | main data above 255 bytes has a header of 5
-    page headers | lsn | advance as bytes do, one by one, wherever it begins
+    page headers | lsn | advance matches a byte-by-byte count from any start
     insert | heap/heap-records | an insert is 54 bytes and the tuple without its header: 148
     leaf insert | btree/btree | ascending keys leave leaves 90 % full
     delete, lock, prune, update | heap/heap-records | sizes of records, as pg_waldump shows them
-    a row lock commits | record-sizes | 2.2: a row lock takes an id and a commit that is flushed
+    a row lock commits | record-sizes | a row lock takes an id and a commit that is flushed
     commit | wal/records | %j: %d bytes
-    checkpoint, running xacts | record-sizes | 2.2: records that change no page
-    transaction totals | record-sizes | 2.2: whole transactions of a row of 93 bytes
+    checkpoint, running xacts | record-sizes | records that change no page
+    transaction totals | record-sizes | whole transactions of a row of 93 bytes with two indexes, as
     COPY | heap/heap | 610 rows of pgbench_accounts: one record a page
     wal_level = logical | heap/heap-records | at wal_level logical nothing is elided`,
   '2.3': `
     rule | wal/records | a page gets one iff its LSN is not beyond the redo pointer
     full_page_writes | wal/records | full_page_writes = off: none
-    the burst begins | record-sizes | 2.3: from the beginning of a checkpoint on, not from its end
+    the burst begins | record-sizes | once per page from the start of a checkpoint, not from its end
     new pages | wal/records | a page that the record makes anew needs none
     block data | wal/records | at wal_level = logical a change that is decoded keeps its data
     size | heap/heap-records | an image is 8192 less the hole and 5 of header
@@ -169,7 +169,7 @@ const RULES: Record<string, string> = {
     one at a time | wal/flush | one flush at a time, and each committer waits 1 to 2 of them
     batch size | wal/flush | %d clients that think %d flushes long
     woken together | wal/flush | of those who are woken together one leads the flush
-    the next leader | waits | those who find a flush under way wait for the lock, the leader
+    the next leader | waits | the flush leader waits for the disk, and later committers for the lock
     commit_delay | wal/flush | commit_delay holds the leader back
     segments | wal/writing | one that is completed is made durable at once
     partial pages | wal/writing | the last page is written again with each flush
@@ -185,24 +185,24 @@ const RULES: Record<string, string> = {
     flushed by others | wal/flush | a synchronous commit flushes the asynchronous ones before it
     visibility | commit | synchronous_commit = off is answered before it is durable or sent`,
   '2.6': `
-    order | commit | record, flush, standby, and only then locks and the answer
-    read-only | commit | read-only transactions wait for nobody
-    locks are held | commit | during the wait the lock is held, however long it lasts
-    a crash in the wait | commit | a crash in the wait: committed after recovery
+    order | commit | locks are released and the reply sent only after the flush and the standby
+    read-only | commit | read-only transactions do not wait
+    locks are held | commit | locks are held throughout the wait for the standby
+    a crash in the wait | commit | a crash during the wait leaves a commit that was never
     on the standby already | ../replication/commit-latency | fewer connected than asked for`,
   '2.7': `
     redo | wal/retention | from the redo pointer on
     wal_keep_size | wal/retention | wal_keep_size before the end, if that is more
     slots | wal/retention | from the slots’ least restart_lsn on, however far back
     max_slot_wal_keep_size | wal/retention | max_slot_wal_keep_size caps what slots hold back
-    refusals | slots | 2.7: Postgres’s refusals, in its words
-    wal_status | slots | 2.7: reserved within max_wal_size, extended, unreserved beyond
-    invalidated | slots | 2.7: all four in turn; the WAL that a lost slot held goes
-    persisted | slots | 2.7: a checkpoint writes restart_lsn to the disk, and a crash goes back
-    as persisted | slots | 2.7: WAL goes only as far as slots on the disk allowed
+    refusals | slots | invalid requests get Postgres’s error messages
+    wal_status | slots | reserved within max_wal_size, extended, unreserved beyond the cap, lost
+    invalidated | slots | all four states in turn; the invalidating checkpoint removes the WAL
+    persisted | slots | a checkpoint saves restart_lsn, and a crash reverts to it
+    as persisted | slots | WAL removal follows the slot positions saved at the checkpoint’s start
     owner terminated | ../replication/slots | 2.7: its walsender is terminated, the standby told
-    idle timeout | slots | 2.7: idle_replication_slot_timeout (18) ends unused slots
-    by version | slots | 2.7: version %d: a lost physical slot that is used again is %s
+    idle timeout | slots | idle_replication_slot_timeout (18) ends unused slots at a checkpoint
+    by version | slots | version %d: a lost physical slot that is used again is %s
     unarchived | wal/archiver | what is not archived stays, without limit
     only at a checkpoint | wal/segments | nothing goes before a checkpoint is over
     a removed segment | ../replication/removed-wal | 2.7: its walsender ends with the error
@@ -238,20 +238,20 @@ const RULES: Record<string, string> = {
     replayed records only | checkpoint/phases | at a replayed checkpoint record, by its own clock
     retry | checkpoint/phases | without a new record it is tried again every 15 s
     WAL of a standby | wal/segments | a standby’s go at restartpoints
-    restart | recovery | 3.4: a standby starts from its last restartpoint`,
+    restart | recovery | a standby starts from its last restartpoint`,
   '3.5': `
-    duration | recovery | %d bytes since redo: start, redo by the byte, checkpoint
+    duration | recovery | %d bytes of redo take startup, replay, a checkpoint and the control file
     from where | recovery | the redo pointer of a checkpoint counts once its record is on disk
     checkpoint at its end | checkpoint/phases | the checkpoint at its end writes what redo
     random reads | checkpoint/phases | without images pages are read at random after a loss
     prefetch | checkpoint/phases | prefetch keeps maintenance_io_concurrency reads on order
-    no reads meanwhile | recovery | during recovery 57P03, afterwards service
+    no reads meanwhile | recovery | connections get 57P03 during recovery and succeed afterwards
     a backend crash | memory | a killed backend ends all sessions; the server recovers
-    restart_after_crash | memory | with restart_after_crash off it stays down
+    restart_after_crash | memory | with restart_after_crash off the server stays down
     running transactions | storage/storage | the versions of transactions under way are dead`,
   '6.1': `
     idle, nothing written | procarray/rules | idle in transaction, READ COMMITTED, nothing written
-    with an id | procarray/rules | the same with an id: yes, at its xid
+    with an id | procarray/rules | idle in transaction with an ID: yes, at its xid
     REPEATABLE READ | procarray/rules | %s after the first statement: yes, at its xmin
     cursor | procarray/rules | an open cursor: yes, at the oldest one
     prepared | procarray/rules | a prepared transaction: yes, across restarts
@@ -259,7 +259,7 @@ const RULES: Record<string, string> = {
     logical slot | procarray/rules | a logical slot: catalogs only
     physical slot | procarray/rules | a physical slot without feedback holds WAL and no horizon
     excluded | procarray/rules | a backend that runs lazy VACUUM or decodes: no
-    other databases | procarray/rules | but a long writer elsewhere holds them through any snapshot
+    other databases | procarray/rules | a long writer in another database holds tables through any
     in a running server | statements | after a write it keeps dead versions, after a read it
     snapshots | procarray/rules | READ COMMITTED sees what committed before each statement
     first query | procarray/rules | %s sees what committed before the first query, not before
@@ -315,50 +315,50 @@ const RULES: Record<string, string> = {
     freed by vacuum | heap/vacuum | the free space map is filled in: freed pages are used
     files that cannot grow | storage/disk-full | files that cannot grow: 53100`,
   '7.1': `
-    subtransactions | subtransaction-overflow | 7.1: 64 have room in a snapshot, 65 do not
-    up to 13 | procarray/contention | %d active sessions beside 10,000 idle ones: half or less
-    since 14 | procarray/contention | %d active sessions beside 10,000 idle ones: nearly flat
-    reuse | procarray/rules | v%d: a second snapshot with no writer ended between is new`,
+    subtransactions | subtransaction-overflow | 64 fit in a snapshot, and 65 cause four lookups per
+    up to 13 | procarray/contention | %d active sessions with 10,000 idle ones: half the rate or
+    since 14 | procarray/contention | %d active sessions with 10,000 idle ones: nearly flat since 14
+    reuse | procarray/rules | v%d: a second snapshot with no commit in between is new: %s`,
   '7.2': `
-    group clear | procarray/contention | commits behind long snapshots form groups
-    connect | procarray/contention | connecting beside %d connections keeps the lock for %d ns
-    a retry can lose | procarray/lwlock | who was woken runs later, and finds that somebody was
+    group clear | procarray/contention | commits that wait for long snapshots form groups that one
+    connect | procarray/contention | connecting with %d other connections holds the lock for %d ns
+    a retry can lose | procarray/lwlock | a woken waiter can lose the race for the lock
     starving writers | procarray/lwlock | readers who overlap without a gap starve a writer`,
   '7.3': `
     fast path | locking/lock-manager | version %i with max_locks_per_transaction %i: %i slots
     strong locks | locking/lock-manager | a strong lock moves the weak ones of its relation
-    capacity | locking/lock-manager | a lock more than that is out of shared memory
+    capacity | locking/lock-manager | a new lock beyond the capacity is out of shared memory; an
     queue | locking/queue | 3,000 random schedules: holders, queue and waiters
     readers behind it | locks | a strong lock on the table keeps readers and writers waiting
-    deadlock_timeout | locks | a deadlock is the error of who first waited a second
+    deadlock_timeout | locks | a deadlock fails the first backend to wait a second, and the other
     row locks | locking/row-locks | 4,000 random schedules: the same grants at the same instants
-    against PostgreSQL 15 | locking/measured | who gets the lock, and when`,
+    against PostgreSQL 15 | locking/measured | grant order and times match PostgreSQL 15`,
   '7.4': `
-    time to connect | timeouts | about 1.8 ms until connected, 0.6 for the first select
+    time to connect | timeouts | about 1.8 ms to connect, 0.6 for the first select and 3.8 of CPU
     round trips | server | the time to connect: handshake, fork, start, startup and two SCRAM
     serial forks | server | the postmaster forks one at a time
-    fresh backends | memory | 500 fresh idle ones took 528.8 MB
-    catalogs | memory | the caches of 1,000 partitions 29 MB, of 3,000 106 MB
+    fresh backends | memory | 500 idle backends use 528.8 MB plus 129.6 MB of kernel memory, as
+    catalogs | memory | catalog caches take 29 MB for 1,000 partitions and 106 MB for 3,000, within
     work_mem | memory | work_mem is taken on demand, and given back
     page tables | memory | page tables: 8 GB touched takes 16 MB, with huge pages nothing
-    as they are touched | memory | 7.4: page tables of a running backend grow
+    as they are touched | memory | a running backend’s page tables grow to shared_buffers / 512
     MaxBackends | locking/lock-manager | MaxBackends by version, from the defaults
     refusal | server | version %d with %j serves %d ordinary sessions, then 53300
-    out of memory | memory | the kernel kills the largest, of equal ones the youngest
+    out of memory | memory | the OOM killer picks the largest backend, and the youngest on a tie
     beyond the cores | ../hardware/cores/fifo-cores | throughput rises to the number of cores`,
   '7.5': `
     idle in transaction | timeouts | idle_in_transaction_session_timeout ends the session: 25P03
     idle session | timeouts | idle_session_timeout after %j: %s
     transaction | timeouts | transaction_timeout counts from BEGIN: 25P04
-    in a statement | statement-timeout | 7.5: transaction_timeout ends the session from within
-    statement | statement-timeout | 7.5: statement_timeout cancels a wait for a lock: 57014
-    not the commit | statement-timeout | 7.5: it is over when the commit begins
+    in a statement | statement-timeout | transaction_timeout ends the session from within a wait:
+    statement | statement-timeout | statement_timeout cancels a wait for a lock: 57014, and the
+    not the commit | statement-timeout | it stops at commit and interrupts neither the flush nor the
     lock | locks | lock_timeout ends a wait for a row with 55P03
-    client connection check | timeouts | 7.5: looked for in this interval
-    authentication | timeouts | 7.5: authentication_timeout, 60 s
+    client connection check | timeouts | the session ends at the next check after the disconnect
+    authentication | timeouts | a client that sends no startup packet is dropped after 60 s
     user timeout | ../hardware/tcp | %s unacknowledged data ends a connection
-    keepalives | timeouts | 7.5: tcp_keepalives_* 0, the kernel’s
-    retransmissions | timeouts | 7.5: with data that was never acknowledged
+    keepalives | timeouts | kernel keepalive defaults detect it after 7200 s and 9 probes 75 s apart
+    retransmissions | timeouts | unacknowledged data ends it after 15 retransmissions, in 15 min
     off by default | timeouts | off by default: a silent client keeps its transaction`,
 };
 

@@ -9,7 +9,7 @@ function single(settings = {}, version = 17) {
   return { world, server: world.server('pg1') };
 }
 
-/** So many clients that connect one millisecond after the other and stay. */
+/** Clients that connect one millisecond apart and stay connected. */
 function crowd(world: World, count: number, gap = 10 * MILLISECOND) {
   return Array.from({ length: count }, (_, i) => {
     const client = world.client(`c${i}`);
@@ -22,7 +22,7 @@ function crowd(world: World, count: number, gap = 10 * MILLISECOND) {
   });
 }
 
-describe('connections (7.4)', () => {
+describe('connections', () => {
   test.each([
     [17, { max_connections: 6 }, 3],
     [17, { max_connections: 6, superuser_reserved_connections: 0 }, 6],
@@ -50,7 +50,7 @@ describe('connections (7.4)', () => {
         '"pg_use_reserved_connections" role',
     ],
     [18, { superuser_reserved_connections: 0 }, 'sorry, too many clients already'],
-  ])('a full server of version %d with %j says: %s', (version, settings, message) => {
+  ])('a full server of version %d with %j reports: %s', (version, settings, message) => {
     const { world, server } = single({ max_connections: 6, ...settings }, version);
     crowd(world, 8);
     world.sim.run(SECOND);
@@ -60,13 +60,13 @@ describe('connections (7.4)', () => {
   test.each([
     [13, 'the database system is starting up'],
     [14, 'the database system is not accepting connections'],
-  ])('a standby of version %d without readers says: %s', (version, message) => {
+  ])('a standby of version %d with hot_standby off reports: %s', (version, message) => {
     const { server } = single({ hot_standby: false }, version);
     server.enter('hot standby');
     expect(refusalAtTheDoor(server)).toMatchObject({ sqlstate: '57P03', message });
   });
 
-  test('the place of a session that ends is free', () => {
+  test('a session that ends frees its slot', () => {
     const { world, server } = single({ max_connections: 4 });
     const [first] = crowd(world, 1);
     const late = world.client('late');
@@ -116,7 +116,7 @@ describe('connections (7.4)', () => {
     expect(gaps).toEqual(Array(19).fill(DEFAULT_COSTS.fork));
   });
 
-  test('the count of backends is that of the events, and never beyond the room', () => {
+  test('the backend count matches the events and never exceeds the limit', () => {
     const { world, server } = single({ max_connections: 10 });
     let highest = 0;
     let last = 0;
@@ -131,8 +131,8 @@ describe('connections (7.4)', () => {
   });
 });
 
-describe('states and what they answer', () => {
-  test('a server that is off refuses, one that shuts down says 57P03', () => {
+describe('responses by server state', () => {
+  test('a stopped server refuses connections, and a stopping one sends 57P03', () => {
     const servers = [{ name: 'pg1' }, { name: 'pg2', of: 'pg1' }];
     const world = new World({ servers });
     const client = world.client('a');
@@ -150,7 +150,7 @@ describe('states and what they answer', () => {
     expect(world.server('pg1').state).toBe('shut down');
   });
 
-  test('a connection that is being forked when the stop comes does not hold it up', () => {
+  test('a connection that is being forked does not delay a shutdown', () => {
     for (let at = 0; at < 8 * MILLISECOND; at += 100_000) {
       const { world, server } = single();
       crowd(world, 3, 0);

@@ -14,16 +14,16 @@ const RECORDED = readFileSync(new URL('./pg-settings.txt', import.meta.url), 'ut
   .split('\n')
   .filter((line) => !line.startsWith('#'));
 
-/** What initdb writes into postgresql.conf or does itself, whatever the server's own default. */
+/** Settings that initdb chooses, whatever the server's built-in default. */
 const BY_INITDB = new Map([
   ['shared_buffers', '16384'],
   ['data_checksums', 'on'],
 ]);
 
-/** Words that a build has only with the libraries or system calls for them. */
+/** Values that exist only in builds with the necessary libraries or system calls. */
 const OF_A_BUILD = ['lz4', 'zstd', 'clone'];
 
-/** A build's own: its paths and its version; the last one is a patch of Debian's. */
+/** Build-specific settings: paths and version. The last comes from a Debian patch. */
 const NOT_RECORDED = [
   ...['krb_server_keyfile', 'server_version', 'server_version_num', 'unix_socket_directories'],
   'extension_destdir',
@@ -41,7 +41,7 @@ function recordedIn(version: number) {
 
 type Recorded = ReturnType<typeof recordedIn>[number];
 
-/** The setting as the catalogue has it, in the words of pg_settings. */
+/** The catalogue's definition of a setting, in the format of pg_settings. */
 function known(recorded: Recorded, version: number): Recorded | null {
   const fact = findSetting(recorded.name, version);
   if (fact === undefined) return null;
@@ -56,7 +56,8 @@ function known(recorded: Recorded, version: number): Recorded | null {
   return {
     name: fact.name,
     type: fact.type,
-    unit: fact.unit === 'us' ? '' : fact.unit, // commit_delay: microseconds, which it cannot say
+    // commit_delay: in microseconds, but reported without a unit
+    unit: fact.unit === 'us' ? '' : fact.unit,
     boot: isSame ? recorded.boot : byDefault,
     min: isNumber ? same(fact.min, recorded.min) : '',
     max: isNumber ? same(fact.max, recorded.max) : '',
@@ -69,11 +70,11 @@ describe.each(POSTGRES_VERSIONS)('the settings of version %d', (version) => {
   const isBoolean = ({ name }: Recorded) => name === 'wal_compression' && version < 15;
   const recorded = recordedIn(version).filter((each) => !isBoolean(each));
 
-  test('have the type, unit, default, range and words that the server reports', () => {
+  test('have the type, unit, default, range and values that the server reports', () => {
     expect(recorded.map((each) => known(each, version))).toEqual(recorded);
   });
 
-  test('are all that there are', () => {
+  test('are complete', () => {
     const names = new Set(recordedIn(version).map(({ name }) => name));
     const others = settingNames(version).filter((name) => !names.has(name));
     expect(others.filter((name) => !NOT_RECORDED.includes(name))).toEqual([]);

@@ -46,7 +46,7 @@ function stage({ settings = {}, version = 15 }: Plan = {}) {
   };
 }
 
-/** Ends when it is told to, after so many seconds. */
+/** A slot owner that exits the given number of seconds after it is terminated. */
 function owner({ world, slots }: ReturnType<typeof stage>, name: string, seconds: number) {
   const told: number[] = [];
   const self: SlotOwner = {
@@ -60,8 +60,8 @@ function owner({ world, slots }: ReturnType<typeof stage>, name: string, seconds
   return { self, told };
 }
 
-describe('what a slot may be (2.7)', () => {
-  test('2.7: Postgres’s refusals, in its words', () => {
+describe('slot operations', () => {
+  test('invalid requests get Postgres’s error messages', () => {
     const { slots } = stage({ settings: { max_replication_slots: 2 } });
     expect(slots.create('a')).toMatchObject({ name: 'a', restartLsn: 0, kind: 'physical' });
     expect(slots.create('a')).toBe('replication slot "a" already exists');
@@ -78,7 +78,7 @@ describe('what a slot may be (2.7)', () => {
     expect([...slots].map(({ name }) => name)).toEqual(['a']);
   });
 
-  test('2.7: it is advanced forward only, and not beyond what is flushed', () => {
+  test('a slot advances only forward and not beyond the flushed position', () => {
     const { slots, server, reserve, slot, write } = stage();
     reserve('a');
     const start = slot('a').restartLsn;
@@ -92,9 +92,9 @@ describe('what a slot may be (2.7)', () => {
   });
 });
 
-describe('wal_status (2.7)', () => {
-  // a pair of 15.18 with max_slot_wal_keep_size = 48 MB said so, segment by segment
-  test('2.7: reserved within max_wal_size, extended, unreserved beyond the cap, lost', () => {
+describe('wal_status', () => {
+  // measured per segment on a 15.18 pair with max_slot_wal_keep_size = 48 MB
+  test('reserved within max_wal_size, extended, unreserved beyond the cap, lost', () => {
     const settings = settingsOf({ max_wal_size: 64 * MIB });
     const status = (slot: number, written: number, oldest: number, changed = {}) =>
       walStatus(at(slot), at(written), at(slot), oldest, { ...settings, ...changed });
@@ -108,14 +108,14 @@ describe('wal_status (2.7)', () => {
     expect(status(40, 50, 1, kept)).toBe('extended');
   });
 
-  test('2.7: safe_wal_size is what may be written before the slot’s segment is in danger', () => {
+  test('safe_wal_size is the WAL that can be written before the slot is at risk', () => {
     const settings = settingsOf({ max_slot_wal_keep_size: 48 * MIB });
     expect(safeWalBytes(4 * 16 * MIB, 4 * 16 * MIB, settings)).toBe(67_108_864); // as measured
     expect(safeWalBytes(at(4), at(9), settings)).toBeLessThan(0);
     expect(safeWalBytes(at(4), at(9), settingsOf())).toBe(Number.POSITIVE_INFINITY);
   });
 
-  test('2.7: all four in turn; the WAL that a lost slot held goes with the same checkpoint', () => {
+  test('all four states in turn; the invalidating checkpoint removes the WAL', () => {
     const own = stage({
       settings: { max_slot_wal_keep_size: 160 * MIB, checkpoint_timeout: 1e15 },
     });
@@ -143,8 +143,8 @@ describe('wal_status (2.7)', () => {
   });
 });
 
-describe('slots and checkpoints (2.7)', () => {
-  test('2.7: a checkpoint writes restart_lsn to the disk, and a crash goes back to that', () => {
+describe('slots and checkpoints', () => {
+  test('a checkpoint saves restart_lsn, and a crash reverts to it', () => {
     const own = stage();
     const { slots, server, reserve, slot, write, checkpoint } = own;
     reserve('a');
@@ -160,7 +160,7 @@ describe('slots and checkpoints (2.7)', () => {
     expect(server.wal.slotsLsn).toBe(saved);
   });
 
-  test('2.7: WAL goes only as far as slots on the disk allowed when the checkpoint began', () => {
+  test('WAL removal follows the slot positions saved at the checkpoint’s start', () => {
     const own = stage({ settings: { checkpoint_timeout: 1e15 } });
     const { slots, server, reserve, slot, write, checkpoint, world } = own;
     reserve('a');
@@ -176,7 +176,7 @@ describe('slots and checkpoints (2.7)', () => {
     expect(server.wal.segments.first).toBeGreaterThan(first);
   });
 
-  test('2.7: whoever streams through a slot that is lost is terminated, and waited for', () => {
+  test('invalidating an active slot terminates its owner and waits for it', () => {
     const own = stage({ settings: { max_slot_wal_keep_size: 32 * MIB, checkpoint_timeout: 1e15 } });
     const { slots, server, reserve, slot, write, checkpoint } = own;
     reserve('a');
@@ -194,7 +194,7 @@ describe('slots and checkpoints (2.7)', () => {
     expect(server.wal.segments.first).toBeGreaterThan(kept + 2);
   });
 
-  test('2.7: one that has caught up while its owner ended is not lost', () => {
+  test('a slot that catches up while its owner exits is not invalidated', () => {
     const own = stage({ settings: { max_slot_wal_keep_size: 32 * MIB, checkpoint_timeout: 1e15 } });
     const { slots, server, reserve, slot, write, checkpoint, world } = own;
     reserve('a');
@@ -206,7 +206,7 @@ describe('slots and checkpoints (2.7)', () => {
     expect(slot('a').invalidation).toBeNull();
   });
 
-  test('2.7: idle_replication_slot_timeout (18) ends unused slots at a checkpoint', () => {
+  test('idle_replication_slot_timeout (18) ends unused slots at a checkpoint', () => {
     const own = stage({ settings: { idle_replication_slot_timeout: 60 * SECOND }, version: 18 });
     const { slots, reserve, slot, checkpoint, run, write } = own;
     reserve('used');
@@ -232,7 +232,7 @@ describe('slots and checkpoints (2.7)', () => {
     [16, 'can no longer get changes from replication slot "a"'],
     [17, 'can no longer get changes from replication slot "a"'],
     [18, 'can no longer access replication slot "a"'],
-  ])('version %d: whoever asks for a lost logical slot hears: %s', (version, says) => {
+  ])('version %d: acquiring a lost logical slot fails with: %s', (version, says) => {
     const own = stage({ settings: { max_slot_wal_keep_size: 32 * MIB }, version });
     const slot = own.slots.create('a', 'logical');
     if (typeof slot === 'string') throw new Error(slot);
@@ -253,7 +253,7 @@ describe('slots and checkpoints (2.7)', () => {
       `${obsolete} idle time of 7s exceeds the configured "idle_replication_slot_timeout" ` +
         'duration of 1s',
     ],
-  ])('version %d with %j says: %s', (version, settings, says) => {
+  ])('version %d with %j logs: %s', (version, settings, says) => {
     const isIdle = Object.keys(settings).length > 0;
     const cap = isIdle ? {} : { max_slot_wal_keep_size: 32 * MIB };
     const own = stage({ settings: { ...cap, ...settings }, version });
@@ -270,7 +270,7 @@ describe('slots and checkpoints (2.7)', () => {
     [15, 'reserved', null],
     [17, 'unreserved', 'wal_removed'],
     [18, 'refused', 'wal_removed'],
-  ])('2.7: version %d: a lost physical slot that is used again is %s', (version, status, left) => {
+  ])('version %d: a lost physical slot that is used again is %s', (version, status, left) => {
     const own = stage({ settings: { max_slot_wal_keep_size: 32 * MIB }, version });
     const { slots, server, reserve, slot, write, checkpoint } = own;
     reserve('a');

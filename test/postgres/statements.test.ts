@@ -10,7 +10,7 @@ const LOOK = 'SELECT abalance FROM pgbench_accounts WHERE aid = 2';
 const insert = (aid: number) => `INSERT INTO pgbench_accounts VALUES (${aid}, 1, 0, '')`;
 
 describe('a write outside of a block', () => {
-  test('commits by itself: answered when it is flushed, one commit record each', () => {
+  test('autocommits with one commit record and is acknowledged after the flush', () => {
     const { log, server, world } = play({
       a: [
         [100, UPDATE],
@@ -22,7 +22,7 @@ describe('a write outside of a block', () => {
     expect(server.wal.flushed.value).toBe(server.wal.insertLsn);
   });
 
-  test('a row that is not there takes no transaction id, and so no commit', () => {
+  test('takes no transaction ID and needs no commit if the row is missing', () => {
     const none = UPDATE.replace('= 1', '= 999999').replace('aid = 1', 'aid = 999999');
     const { log, world } = play({ a: [[100, none]] });
     expect(log).toEqual(['100 a: complete']);
@@ -30,7 +30,7 @@ describe('a write outside of a block', () => {
   });
 });
 
-test('CHECKPOINT is answered when a checkpoint of its own is over', () => {
+test('CHECKPOINT returns when the checkpoint it requested completes', () => {
   const { log, world } = play({ a: [[100, 'CHECKPOINT']] });
   const flushes = 2; // the pages' files, then the record
   expect(log).toEqual([`${100 + (flushes * FSYNC) / MILLISECOND} a: complete`]);
@@ -52,7 +52,7 @@ describe('row locks', () => {
     MODES.map((held, i) => [asked, held, CONFLICTS[asked]![i]!]),
   );
 
-  test.each(cases)('FOR %s beside FOR %s waits: %s', (asked, held, waits) => {
+  test.each(cases)('FOR %s against FOR %s waits: %s', (asked, held, waits) => {
     const { log } = play({
       a: [
         [0, 'BEGIN'],
@@ -102,7 +102,7 @@ describe('DELETE and INSERT', () => {
     expect([heap.live, heap.rows.blockOf(0), heap.rows.blockOf(1)]).toEqual([99_999, -1, 0]);
   });
 
-  test('who waited for a deleted row finds nothing to change', () => {
+  test('a waiter on a deleted row finds nothing to change', () => {
     const { log, heap } = play({
       a: [
         [0, 'BEGIN'],
@@ -123,7 +123,7 @@ describe('DELETE and INSERT', () => {
     expect([heap.live, heap.updates]).toEqual([99_999, 1]);
   });
 
-  test('a key that is taken: 23505, or nothing with DO NOTHING; a new one is found', () => {
+  test('a duplicate key gives 23505, or no change with DO NOTHING; a new key is found', () => {
     const { log, heap } = play({
       a: [
         [0, insert(7)],
@@ -145,7 +145,7 @@ describe('DELETE and INSERT', () => {
     expect([heap.live, heap.updates]).toEqual([100_001, 1]);
   });
 
-  test('two insert the same key: the second waits, and fails if the first commits', () => {
+  test('a second insert of the same key waits, and fails if the first commits', () => {
     for (const [end, answer] of [
       ['END', '23505'],
       ['ROLLBACK', 'complete'],
@@ -178,7 +178,7 @@ describe('REPEATABLE READ', () => {
       b: others,
     }).log.find((line) => line.startsWith('50') && line.includes('a:'))!;
 
-  test('a row that was changed since the snapshot: 40001; READ COMMITTED goes on', () => {
+  test('a row changed since the snapshot gives 40001, but not under READ COMMITTED', () => {
     expect(late(REPEATABLE, [[100, UPDATE]])).toContain('40001');
     expect(late(REPEATABLE, [[100, DELETE]])).toContain('40001');
     expect(late('BEGIN', [[100, DELETE]])).toContain('complete');
@@ -196,7 +196,7 @@ describe('REPEATABLE READ', () => {
     expect(late(REPEATABLE, [[100, UPDATE.replace('aid = 1', 'aid = 3')]])).toContain('complete');
   });
 
-  test('it waits for a writer and then fails; a row lock fails alike', () => {
+  test('an update or row lock waits for a writer and then fails', () => {
     const open: Step[] = [
       [90, 'BEGIN'],
       [100, UPDATE],
@@ -208,7 +208,7 @@ describe('REPEATABLE READ', () => {
   });
 
   // PostgreSQL 15.18 and 18.6, by INSERTs of rows that refer to the one that was changed
-  test('FOR KEY SHARE passes an update that leaves the key alone, unless of a locked row', () => {
+  test('FOR KEY SHARE ignores an update that keeps the key, unless the row was locked', () => {
     const lock = 'SELECT * FROM pgbench_accounts WHERE aid = 1 FOR KEY SHARE';
     const locked: Step[] = [
       [90, 'BEGIN'],
@@ -221,7 +221,7 @@ describe('REPEATABLE READ', () => {
     expect(late(REPEATABLE, [[100, DELETE]], lock)).toContain('40001');
   });
 
-  test('nothing is remembered when nobody asks', () => {
+  test('no updates are recorded without a transaction snapshot', () => {
     const { server } = play({ a: [[0, UPDATE]] });
     expect(server.recentUpdates.size).toBe(0);
   });
@@ -241,7 +241,7 @@ describe('several rows', () => {
     expect([heap.live, heap.updates]).toEqual([100_000, 20 + 2 + 2]);
   });
 
-  test('a row that another has stops it there: rows before are locked, rows behind are not', () => {
+  test('a locked row blocks the statement, which has locked only the earlier rows', () => {
     const { log } = play({
       a: [
         [0, 'BEGIN'],
@@ -259,7 +259,7 @@ describe('several rows', () => {
     expect(at('b')).toBeGreaterThanOrEqual(500);
   });
 
-  test('a sequential scan looks at all pages: 45 ns a row, 100 ns a page', () => {
+  test('a sequential scan reads all pages at 45 ns per row and 100 ns per page', () => {
     const { log, heap } = play({
       a: [
         [0, LOOK],
@@ -273,7 +273,7 @@ describe('several rows', () => {
 });
 
 describe('settings of a transaction', () => {
-  test('SET LOCAL synchronous_commit = off is not waited for, up to the end', () => {
+  test('SET LOCAL synchronous_commit = off skips the flush wait for that transaction', () => {
     const { log } = play({
       a: [
         [0, 'BEGIN'],

@@ -7,19 +7,19 @@ import { type Client, settingsOf, World } from '../helpers/world.ts';
 const READ = 'SELECT abalance FROM pgbench_accounts WHERE aid = 1';
 const OTHER = 'UPDATE pgbench_tellers SET tbalance = tbalance + 1 WHERE tid = 1';
 
-/** Says these one after the other. */
+/** Sends these statements in order. */
 function* speak(client: Client, server: string, said: readonly string[]): Process {
   yield* client.connect([server]);
   for (const sql of said) yield* say(client, sql);
 }
 
-/** Look-ups of a read on both servers while a transaction with so many subtransactions runs. */
+/** The lookups of a read on both servers while a transaction with subtransactions runs. */
 function lookUps(subtransactions: number): number[] {
   const world = new World({ servers: [{ name: 'pg1' }, { name: 'pg2', of: 'pg1' }] });
   const steps = Array.from({ length: subtransactions }, () => ['SAVEPOINT s', UPDATE, 'RELEASE s']);
   world.play(speak(world.client('long'), 'pg1', ['BEGIN', ...steps.flat()]));
   world.sim.run(2 * SECOND);
-  world.play(speak(world.client('other'), 'pg1', [OTHER])); // else the author is in the future
+  world.play(speak(world.client('other'), 'pg1', [OTHER])); // otherwise the writer is beyond xmax
   world.sim.run(3 * SECOND);
   for (const name of ['pg1', 'pg2']) world.play(speak(world.client(name), name, [READ]));
   world.sim.run(4 * SECOND);
@@ -30,13 +30,13 @@ function lookUps(subtransactions: number): number[] {
 }
 
 describe('more than 64 subtransactions', () => {
-  test('7.1: 64 have room in a snapshot, 65 do not: four look-ups a row', () => {
+  test('64 fit in a snapshot, and 65 cause four lookups per row', () => {
     expect(lookUps(63)).toEqual([0, 0]);
     expect(lookUps(64)).toEqual([0, 4]); // WAL has announced them, and a standby keeps no others
     expect(lookUps(65)).toEqual([4, 4]);
   });
 
-  test('on a standby it lasts until all have ended that ran at the time', () => {
+  test('on a standby, overflow lasts until all transactions running then have ended', () => {
     const world = new World({ servers: [{ name: 'pg1' }, { name: 'pg2', of: 'pg1' }] });
     const steps = Array.from({ length: 70 }, () => ['SAVEPOINT s', UPDATE, 'RELEASE s']).flat();
     const long = world.client('long');
@@ -62,7 +62,7 @@ describe('more than 64 subtransactions', () => {
     expect(overflowed).toEqual([true, false]);
   });
 
-  test('32 pages hold 65,536 ids: one more, and a round through them finds none', () => {
+  test('32 pages hold 65,536 IDs; with one more page, a cyclic scan always misses', () => {
     const readsIn = (ids: number) => {
       const pages = new SubtransPages(new Simulation('1'), settingsOf({}, 16), 0);
       let reads = 0;
@@ -91,7 +91,7 @@ describe('more than 64 subtransactions', () => {
     expect([bank.use(5), bank.beginRead(32), bank.use(5)]).toEqual([true, true, false]);
   });
 
-  test('from version 17 on a 512th of shared buffers, 16 at least, in banks of 16', () => {
+  test('from version 17 the cache is 1/512 of shared buffers, in one or more banks of 16', () => {
     const pagesOf = (settings: Record<string, number>) =>
       new SubtransPages(new Simulation('1'), settingsOf(settings), 0);
     const buffers = (megabytes: number) =>

@@ -22,7 +22,7 @@ function transactionRecords(statements: readonly string[], settings = {}) {
   return Object.fromEntries(own.map(({ kind, records, bytes }) => [kind, [records, bytes]]));
 }
 
-describe('records of savepoints, as pg_waldump of PostgreSQL 15.18 has them', () => {
+describe('savepoint records match pg_waldump of PostgreSQL 15.18', () => {
   test('the commit record lists the ids: 34 bytes without, 46 for one, 50 for two', () => {
     expect(transactionRecords([update(1)])).toEqual({ 'Transaction/COMMIT': [1, 34] });
     const one = ['BEGIN', 'SAVEPOINT a', update(2), 'COMMIT'];
@@ -40,7 +40,7 @@ describe('records of savepoints, as pg_waldump of PostgreSQL 15.18 has them', ()
     });
   });
 
-  test('seventy of them: one record for standbys after 64, 67 aborts, three ids committed', () => {
+  test('70 savepoints give one assignment record, 67 aborts and three committed IDs', () => {
     const each = Array.from({ length: 70 }, (_, i) => [`SAVEPOINT s${i}`, update(i + 2)]).flat();
     const all = ['BEGIN', ...each, 'ROLLBACK TO s68', 'ROLLBACK TO s3', 'COMMIT'];
     const assignment = { 'Transaction/ASSIGNMENT': [1, 293] };
@@ -50,7 +50,7 @@ describe('records of savepoints, as pg_waldump of PostgreSQL 15.18 has them', ()
     expect(alone, 'without standbys').toEqual(others);
   });
 
-  test('ids are used up: each subtransaction that changes something takes one', () => {
+  test('each subtransaction that writes consumes an ID', () => {
     const { server } = play({
       a: inTurn(
         'BEGIN',
@@ -70,7 +70,7 @@ describe('records of savepoints, as pg_waldump of PostgreSQL 15.18 has them', ()
 });
 
 describe('what ROLLBACK TO undoes', () => {
-  test('changes since, and only those', () => {
+  test('only the changes since the savepoint', () => {
     const { heap } = play({
       a: inTurn(
         'BEGIN',
@@ -92,7 +92,7 @@ describe('what ROLLBACK TO undoes', () => {
     expect(heap.live).toBe(100_000 - 2);
   });
 
-  test('a released one is undone with the one around it', () => {
+  test('a released subtransaction, together with its parent', () => {
     const { heap } = play({
       a: inTurn(
         'BEGIN',
@@ -107,7 +107,7 @@ describe('what ROLLBACK TO undoes', () => {
     expect(heap.live).toBe(100_000);
   });
 
-  test('locks of rows: who waits for one of them goes on at once, others keep waiting', () => {
+  test('newer row locks, whose waiters resume while others keep waiting', () => {
     const { log } = play({
       a: [
         [0, 'BEGIN'],
@@ -126,7 +126,7 @@ describe('what ROLLBACK TO undoes', () => {
     expect(when('b')).toBe(600 + 2 * ms);
   });
 
-  test('an error ends the innermost only; the block goes on after ROLLBACK TO', () => {
+  test('an error aborts only the innermost, and the block continues after ROLLBACK TO', () => {
     const { log, heap } = play({
       a: inTurn(
         'BEGIN',
@@ -144,7 +144,7 @@ describe('what ROLLBACK TO undoes', () => {
     expect(heap.live).toBe(100_002);
   });
 
-  test('names: the innermost of equal ones; unknown ones and none at all are errors', () => {
+  test('the innermost savepoint of a name applies; unknown names are errors', () => {
     const { log, heap } = play({
       a: inTurn(
         'BEGIN',
@@ -163,14 +163,14 @@ describe('what ROLLBACK TO undoes', () => {
   });
 });
 
-describe('a row that somebody else has', () => {
+describe('a row locked by another transaction', () => {
   const holder = [
     [0, 'BEGIN'],
     [10, update(1)],
     [500, 'COMMIT'],
   ] as const;
 
-  test('NOWAIT is an error at once, SKIP LOCKED leaves it out, neither takes an id', () => {
+  test('NOWAIT fails at once and SKIP LOCKED skips it; neither takes an ID', () => {
     const { log, world } = play({
       a: holder,
       b: [[100, `${select(1, 'UPDATE')} NOWAIT`]],
@@ -180,13 +180,13 @@ describe('a row that somebody else has', () => {
     expect(world.events.committed.count, 'only the holder').toBe(1);
   });
 
-  test('a free row is theirs as without these words', () => {
+  test('both options lock a free row as usual', () => {
     const { world } = play({ a: inTurn(`${select(1, 'UPDATE')} NOWAIT`) });
     expect(world.events.committed.count).toBe(1);
   });
 });
 
-describe('INSERT ... ON CONFLICT, as pg_waldump of PostgreSQL 15.18 has it', () => {
+describe('INSERT ... ON CONFLICT matches pg_waldump of PostgreSQL 15.18', () => {
   const upsert = (aid: number) => `${insert(aid)} ON CONFLICT (aid) DO UPDATE SET abalance = 5`;
   const kinds = (statement: string) => {
     const { server } = play({ a: inTurn(statement) });
@@ -204,12 +204,12 @@ describe('INSERT ... ON CONFLICT, as pg_waldump of PostgreSQL 15.18 has it', () 
     }
   });
 
-  test('a row that is there is locked and updated, or left alone', () => {
+  test('an existing row is locked and updated, or left alone', () => {
     expect(kinds(upsert(1))).toEqual(['Heap/LOCK 54', expect.stringMatching(/^Heap.HOT_UPDATE/)]);
     expect(kinds(`${insert(1)} ON CONFLICT DO NOTHING`)).toEqual([]);
   });
 
-  test('it waits for whoever is inserting the same key', () => {
+  test('it waits for a concurrent insert of the same key', () => {
     const { log, heap } = play({
       a: [
         [0, 'BEGIN'],
@@ -223,7 +223,7 @@ describe('INSERT ... ON CONFLICT, as pg_waldump of PostgreSQL 15.18 has it', () 
   });
 });
 
-describe('a commit record that is in the log', () => {
+describe('an inserted commit record', () => {
   const remove = 'DELETE FROM pgbench_accounts WHERE aid = 1';
   const at = (when: number, act: (world: World) => void) => (world: World) => {
     world.sim.spawn(
@@ -235,14 +235,14 @@ describe('a commit record that is in the log', () => {
   };
   const server = (world: World) => world.instance('pg1').server;
 
-  test('stands when its process is ended before it has answered', () => {
+  test('stays committed if the backend is terminated before replying', () => {
     const stop = at(2.5, (world) => server(world).terminateBackends());
     const { world, heap } = play({ a: [[0, remove]] }, {}, {}, stop);
     expect(world.events.committed.count).toBe(1);
     expect(heap.live).toBe(99_999);
   });
 
-  test('stands after a crash if it was written, and is undone if it was not', () => {
+  test('survives a crash only if it was written', () => {
     const crash = (when: number) => {
       const played = play(
         { a: [[0, remove]] },

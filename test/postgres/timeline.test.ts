@@ -39,8 +39,8 @@ function randomTree(random: Random): { branch: Branch; end: number }[] {
   return heads;
 }
 
-describe('branches of history', () => {
-  test('contains and lastCommon as histories written out byte by byte', () => {
+describe('timelines', () => {
+  test('contains and lastCommon agree with byte-by-byte histories', () => {
     const random = new Random('timelines');
     for (let run = 0; run < 4000; run++) {
       const heads = randomTree(random);
@@ -67,7 +67,7 @@ describe('branches of history', () => {
     expect(contains(other, 200, unwritten, 101)).toBe(false);
   });
 
-  test('two servers that promote without seeing each other number their timelines alike', () => {
+  test('two servers promoted in isolation choose the same timeline number', () => {
     const history = new History();
     const old = history.begin('a');
     const one = history.fork(old, 100, 'b');

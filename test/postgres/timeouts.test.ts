@@ -6,7 +6,7 @@ import { ONE_WAY, World } from '../helpers/world.ts';
 
 type Words = readonly ('begin' | 'update' | 'commit' | 'select')[];
 
-/** A client that says some words and then nothing; what it hears next, and when. */
+/** A client that sends some statements and goes silent. Returns its next message and the time. */
 function silence(settings: Record<string, number>, words: Words, version = 17) {
   const world = new World({ servers: [{ name: 'pg1', settings, version }] });
   const client = world.client('a');
@@ -25,10 +25,10 @@ function silence(settings: Record<string, number>, words: Words, version = 17) {
   return { answer: client.answers.at(-1), after: heard - said, server, world };
 }
 
-/** The server has been waiting since it answered; its word takes as long to come. */
+/** The server has been waiting since its reply, and its error takes as long to arrive. */
 const FIVE = 5 * SECOND;
 
-describe('timeouts of idle sessions (7.5)', () => {
+describe('timeouts of idle sessions', () => {
   test('off by default: a silent client keeps its transaction, its lock and the horizon', () => {
     const { server, answer } = silence({}, ['begin', 'update']);
     expect(answer).toBe('complete');
@@ -49,7 +49,7 @@ describe('timeouts of idle sessions (7.5)', () => {
     expect(server.procArray.array.connections).toBe(0);
   });
 
-  test('it does not touch a session outside of a transaction', () => {
+  test('it does not affect a session outside a transaction', () => {
     const settings = { idle_in_transaction_session_timeout: FIVE };
     expect(silence(settings, ['begin', 'update', 'commit']).server.backends.size).toBe(1);
   });
@@ -69,12 +69,12 @@ describe('timeouts of idle sessions (7.5)', () => {
     expect(after).toBeGreaterThan(FIVE - 4 * ONE_WAY - MILLISECOND);
   });
 
-  test('of two the earlier fires', () => {
+  test('the earlier of two timeouts fires', () => {
     const settings = { transaction_timeout: FIVE, idle_in_transaction_session_timeout: SECOND };
     expect(silence(settings, ['begin', 'select']).answer).toBe('25P03');
   });
 
-  test('a client that speaks in time is never cut off', () => {
+  test('a client that sends in time is never disconnected', () => {
     const settings = { idle_in_transaction_session_timeout: SECOND, idle_session_timeout: SECOND };
     const world = new World({ servers: [{ name: 'pg1', settings }] });
     const client = world.client('a');
@@ -91,8 +91,8 @@ describe('timeouts of idle sessions (7.5)', () => {
   });
 });
 
-describe('7.5: client_connection_check_interval (14)', () => {
-  /** A client hangs up at 1.25 s while its statement waits for a row; when its backend is gone. */
+describe('client_connection_check_interval (14)', () => {
+  /** A client disconnects at 1.25 s during a row lock wait. Returns when its backend exits. */
   function hangsUp(settings: Record<string, number>, cut = false) {
     const world = new World({ servers: [{ name: 'pg1', settings }] });
     const [holder, waiter] = [world.client('a'), world.client('b')];
@@ -116,23 +116,23 @@ describe('7.5: client_connection_check_interval (14)', () => {
     return goneAt / MILLISECOND;
   }
 
-  test('off by default: the statement waits on for a client that is gone', () => {
+  test('off by default: the statement keeps waiting after its client disconnects', () => {
     expect(hangsUp({})).toBeLessThan(0);
   });
 
-  test('7.5: looked for in this interval, the session ends at the next look', () => {
+  test('the session ends at the next check after the disconnect', () => {
     expect(hangsUp({ client_connection_check_interval: 100 * MILLISECOND })).toBeCloseTo(1302, -1);
     expect(hangsUp({ client_connection_check_interval: 400 * MILLISECOND })).toBeCloseTo(1402, -1);
   });
 
-  test('7.5: a client that vanished without a word is not found so', () => {
+  test('the check does not detect a client that vanished silently', () => {
     const settings = { client_connection_check_interval: 100 * MILLISECOND };
     expect(hangsUp(settings, true)).toBeLessThan(0);
   });
 });
 
-describe('7.5: a client that vanishes in a transaction', () => {
-  /** Its path is cut so long after it has heard the answer; when its backend gives up. */
+describe('a client that vanishes in a transaction', () => {
+  /** Cuts the client's path a while after the reply. Returns when its backend gives up. */
   function vanishes(after: number) {
     const world = new World({ servers: [{ name: 'pg1' }] });
     const { server } = world.instance('pg1');
@@ -158,18 +158,18 @@ describe('7.5: a client that vanishes in a transaction', () => {
     return (goneAt - saidAt) / SECOND;
   }
 
-  test('7.5: tcp_keepalives_* 0, the kernel’s: found by 9 probes in 75 s after 7200 s', () => {
+  test('kernel keepalive defaults detect it after 7200 s and 9 probes 75 s apart', () => {
     expect(vanishes(SECOND)).toBeCloseTo(7_200 + 9 * 75, 0);
   });
 
-  test('7.5: with data that was never acknowledged: after 15 retransmissions, 15 min', () => {
+  test('unacknowledged data ends it after 15 retransmissions, in 15 min', () => {
     const doublings = 0.2 * (2 ** 10 - 1); // from 0.2 s up to 120 s, then six times 120 s
     expect(Math.abs(vanishes(0) - (doublings + 6 * 120))).toBeLessThan(5);
   });
 });
 
-describe('7.5: authentication_timeout', () => {
-  /** A connection on which a client says its first words, and then nothing. */
+describe('authentication_timeout', () => {
+  /** A connection on which the client sends its first messages and then goes silent. */
   function stranger(words: number, settings = {}) {
     const world = new World({ servers: [{ name: 'pg1', settings }] });
     const heard: [at: number, what: string][] = [];
@@ -200,27 +200,27 @@ describe('7.5: authentication_timeout', () => {
     return { heard, server };
   }
 
-  test('7.5: authentication_timeout, 60 s: who sends no startup packet is left', () => {
+  test('a client that sends no startup packet is dropped after 60 s', () => {
     const { heard, server } = stranger(0);
     expect(heard.map(([, what]) => what)).toEqual(['closed']);
     expect(heard[0]![0] / SECOND).toBeCloseTo(60, 1);
     expect(server.backends.size).toBe(0);
   });
 
-  test('7.5: who does not answer is told so: 57014', () => {
+  test('a client that does not authenticate gets 57014', () => {
     const { heard } = stranger(2, { authentication_timeout: FIVE });
     expect(heard.map(([, what]) => what)).toEqual(['57014', 'closed']);
     expect(heard[0]![0] / SECOND).toBeCloseTo(5, 1);
   });
 });
 
-describe('the price of a connection (C3)', () => {
-  test('about 1.8 ms until connected, 0.6 for the first select, 3.8 of processor time', () => {
+describe('the cost of a connection', () => {
+  test('about 1.8 ms to connect, 0.6 for the first select and 3.8 of CPU time', () => {
     const world = new World({ servers: [{ name: 'pg1' }], oneWay: () => 5_000 });
     const client = world.client('a');
     const took: number[] = [];
     const body = function* (): Process {
-      const scram = 3 * MILLISECOND; // the measured one was trusted
+      const scram = 3 * MILLISECOND; // measured with trust authentication
       yield* client.connect(['pg1']);
       took.push(world.sim.now - scram);
       const from = world.sim.now;

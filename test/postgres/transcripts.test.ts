@@ -4,8 +4,8 @@ import { Chronicle } from '../helpers/chronicle.ts';
 import { ONE_WAY, World, type WorldPlan } from '../helpers/world.ts';
 
 /*
- * Small runs written out, compared as they stand with the files in test/transcripts; `vitest -u`
- * writes them anew, to be read as a diff. Fsyncs take 2 ms and each way 1 ms unless said otherwise.
+ * Compares transcripts of small runs with the files in test/transcripts. `vitest -u` rewrites them;
+ * review the diff. Fsyncs take 2 ms and one-way delays 1 ms unless stated otherwise.
  */
 const FOLDER = new URL('../transcripts/', import.meta.url).pathname;
 

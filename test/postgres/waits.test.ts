@@ -12,12 +12,12 @@ import {
 } from '../../src/postgres/waits.ts';
 import { FLUSHED, FSYNC, ONE_WAY, World } from '../helpers/world.ts';
 
-/** The leader's system calls, the disk, and going on. */
+/** The leader's system calls, the disk and the wake-up. */
 
 const synchronous = { name: 'pg1', settings: { synchronous_standby_names: 'pg2' } };
 
 describe('wait events', () => {
-  test('each backend is in one state at a time: the shares add up to its life', () => {
+  test('each backend is in one state at a time, so the times add up to its lifetime', () => {
     const world = new World({ servers: [{ name: 'pg1' }] });
     const server = world.server('pg1');
     const born: number[] = [];
@@ -40,7 +40,7 @@ describe('wait events', () => {
     expect(sum).toBe(lived + born.reduce((a, at) => a + world.sim.now - at, 0));
   });
 
-  test('what a commit spends where', () => {
+  test('a commit’s time by wait event', () => {
     const world = new World({ servers: [synchronous, { name: 'pg2', of: 'pg1' }] });
     const { total } = world.server('pg1').waits;
     const first = world.client('a');
@@ -68,7 +68,7 @@ describe('wait events', () => {
     expect(total[CLIENT_READ]).toBeGreaterThan(0);
   });
 
-  test('those who find a flush under way wait for the lock, the leader for the disk', () => {
+  test('the flush leader waits for the disk, and later committers for the lock', () => {
     const world = new World({ servers: [{ name: 'pg1' }] });
     const { total } = world.server('pg1').waits;
     for (let i = 0; i < 4; i++) {
@@ -90,7 +90,7 @@ describe('wait events', () => {
     expect(total[WAL_WRITE_LOCK]).toBe(3 * (FLUSHED + wake + sleep) + 2 * FLUSHED - 600_000);
   });
 
-  test('commit_delay has no event up to version 18: the leader just does not work', () => {
+  test('commit_delay has no wait event up to version 18', () => {
     const settings = { commit_delay: SECOND / 1000, commit_siblings: 0 };
     const world = new World({ servers: [{ name: 'pg1', settings }] });
     const { total } = world.server('pg1').waits;

@@ -27,7 +27,7 @@ function machine(cores: number, costs: Partial<SwitchCosts> = {}) {
   const rules = { slice: MILLISECOND, delayZero: true };
   const all = { ...FREE_SWITCHING, ...costs };
   const cpu = new EevdfCores(sim, cores, rules, all, sim.random('cores'));
-  /** One who never sleeps; what he has had. */
+  /** A process that never sleeps, and the CPU time that it has received. */
   const hog = (role: Role = PROCESS, visit = 100 * MICROSECOND) => {
     const had = { time: 0 };
     const body = function* (): Process {
@@ -42,7 +42,7 @@ function machine(cores: number, costs: Partial<SwitchCosts> = {}) {
 }
 
 describe('against closed forms', () => {
-  test('one core that loses nothing is M/M/1, in whatever order it serves', () => {
+  test('one core without overheads is M/M/1, in any service order', () => {
     const { sim, cpu } = machine(1);
     const random = sim.random('arrivals');
     const [service, load] = [400 * MICROSECOND, 0.6];
@@ -67,7 +67,7 @@ describe('against closed forms', () => {
     expect([cpu.served, cpu.idle]).toEqual([work, 60 * SECOND - work]);
   });
 
-  test('it is fair by time, not by visits, and a thread of two has half a share', () => {
+  test('shares are fair by time, not by bursts, and one of two threads gets half', () => {
     const { sim, hog } = machine(1);
     const hogs = [hog(PROCESS, 10 * MICROSECOND), hog(PROCESS, MILLISECOND), hog(threadAmong(2))];
     sim.run(SECOND);
@@ -76,7 +76,7 @@ describe('against closed forms', () => {
   });
 });
 
-describe('which core', () => {
+describe('placement', () => {
   test('four hogs on one core and one on the other become three and two', () => {
     const { sim, hog } = machine(2);
     const hogs = Array.from({ length: 8 }, () => hog());
@@ -87,7 +87,8 @@ describe('which core', () => {
       return hogs.map(({ time }, i) => Math.round((time - before[i]!) / (25 * MILLISECOND)));
     };
     expect(new Set(shares(0))).toEqual(new Set([3]));
-    // they came by twos, one to each core: whom the first one's end speeds up shared its core
+    // they arrived in pairs, one per core: the process that the first exit speeds up shared its
+    // core
     sim.kill(hogs[0]!.process);
     const mates = shares(sim.now).flatMap((share, i) => (share === 4 ? [hogs[i]!] : []));
     expect(mates).toHaveLength(3);
@@ -96,7 +97,7 @@ describe('which core', () => {
     expect(after.sort()).toEqual([4, 4, 4, 6, 6]);
   });
 
-  test('processes that come and go leave no load behind: two who meet find a core each', () => {
+  test('exited processes leave no load, so two new ones each find a core', () => {
     const { sim, cpu } = machine(2);
     const brief = function* (): Process {
       yield cpu.serve(10 * MICROSECOND);
@@ -115,7 +116,7 @@ describe('which core', () => {
     expect(waited, 'only where all three meet').toBe(Math.floor(2_999 / 30));
   });
 
-  test('a core that has nothing to do takes one of two on another by the third tick', () => {
+  test('an idle core pulls one of two tasks from another core by the third tick', () => {
     const { sim, cpu, hog } = machine(2);
     const hogs = [hog(), hog(), hog()];
     sim.run(100 * MILLISECOND);
@@ -126,8 +127,8 @@ describe('which core', () => {
   });
 });
 
-describe('what is lost', () => {
-  /** The time that each of so many visits took, with a pause before each. */
+describe('overheads', () => {
+  /** The duration of each of several CPU bursts, with a pause before each. */
   function times(costs: Partial<SwitchCosts>, before: (cpu: EevdfCores) => number): number[] {
     const { sim, cpu } = machine(1, costs);
     const took: number[] = [];
@@ -145,7 +146,7 @@ describe('what is lost', () => {
     return took;
   }
 
-  test('an idle core has to wake up, one that goes straight on has not', () => {
+  test('an idle core must wake up, unlike one that continues immediately', () => {
     const costs = { wakeup: 15_000, wakeupWork: 9_000 };
     expect(times(costs, () => 20_000)).toEqual([25_000, 25_000, 25_000]);
     expect(times(costs, () => 0)).toEqual([10_000, 10_000, 10_000]);
@@ -163,7 +164,7 @@ describe('what is lost', () => {
     expect(times(costs, flushing(20_000))).toEqual(half);
   });
 
-  /** CPU time of a transaction in microseconds, where so many backends are asked in turn. */
+  /** CPU time per transaction in microseconds, when the backends are queried in turn. */
   function inTurn(backends: number, statements: number, microseconds: number): number {
     const { sim, cpu } = machine(1, { ...LINUX_SWITCHING, direct: 0 });
     const turns = { served: 0 };
@@ -197,7 +198,7 @@ describe('what is lost', () => {
   });
 });
 
-describe('what happens to a visit', () => {
+describe('a CPU burst', () => {
   function longVisit() {
     const { sim, cpu } = machine(2);
     const group = new ProcessGroup(sim);
@@ -211,7 +212,7 @@ describe('what happens to a visit', () => {
     return { sim, cpu, group, process, ended };
   }
 
-  test('it stops with its group, at the end of a slice', () => {
+  test('pauses with its group at the end of a slice', () => {
     const { sim, group, ended } = longVisit();
     group.freeze();
     sim.run(100 * MILLISECOND);
@@ -220,14 +221,14 @@ describe('what happens to a visit', () => {
     expect(ended.at).toBe(140 * MILLISECOND);
   });
 
-  test('it ends with its process', () => {
+  test('ends with its process', () => {
     const { sim, cpu, process } = longVisit();
     sim.kill(process);
     sim.run(SECOND);
     expect(cpu.served).toBe(10 * MILLISECOND);
   });
 
-  test('a machine of another size begins with empty queues, and its accounts go on', () => {
+  test('a resized host starts with empty queues and keeps its counters', () => {
     const { sim, cpu, group } = longVisit();
     group.kill();
     cpu.resize(8);
@@ -237,14 +238,14 @@ describe('what happens to a visit', () => {
     expect(cpu.offered).toBe(offered);
   });
 
-  test('who outlives the change is let go on, and finds the new cores', () => {
+  test('a process that survives a resize resumes on the new cores', () => {
     const { sim, cpu, ended } = longVisit();
     cpu.resize(1);
     sim.run(SECOND);
     expect(ended.at).toBe(49.5 * MILLISECOND);
   });
 
-  test('one that is cancelled leaves no process behind', () => {
+  test('leaves no process behind when cancelled', () => {
     const { sim, cpu } = machine(1);
     const body = function* (): Process {
       for (;;) {
@@ -257,7 +258,7 @@ describe('what happens to a visit', () => {
     expect(Array.from({ length: 1_000 }).filter((_, id) => sim.isAlive(id)).length).toBeLessThan(6);
   });
 
-  test('a stand-in queues for each new part, as whoever it plays would have', () => {
+  test('a stand-in queues as a new task for each burst', () => {
     const ends = [PROCESS, STAND_IN].map((role) => {
       const { sim, cpu, hog } = machine(1);
       const body = function* (): Process {
@@ -275,7 +276,7 @@ describe('what happens to a visit', () => {
     expect(ends[1]).toBeGreaterThan(100 * MICROSECOND);
   });
 
-  test('a process is told whether the core that it had last is taken', () => {
+  test('isOwnTaken reports whether the process’s last core is busy', () => {
     const { sim, cpu, hog } = machine(1);
     const told: boolean[] = [];
     const body = function* (): Process {
@@ -291,7 +292,7 @@ describe('what happens to a visit', () => {
     expect(told).toEqual([false, true]);
   });
 
-  test('work of others goes to an idle core, and holds up nobody', () => {
+  test('occupyAny uses an idle core and delays no process', () => {
     const { sim, cpu } = machine(2);
     const body = function* (): Process {
       yield cpu.serve(1_000);
@@ -304,7 +305,7 @@ describe('what happens to a visit', () => {
     expect(sim.now).toBe(2_000);
   });
 
-  test('what nobody waits for holds up who asked for it, and an instant can hold him up', () => {
+  test('occupy delays the caller’s next burst, as does notBefore', () => {
     const { sim, cpu } = machine(4);
     const ends: number[] = [];
     const body = function* (): Process {

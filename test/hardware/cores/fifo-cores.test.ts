@@ -15,10 +15,10 @@ import {
 
 const CACHES = { ...FREE_SWITCHING, refill: 1.5, halfWork: 250_000, mostRefill: 164_000 };
 
-/** A wake-up that is service from its beginning to its end. */
+/** A wake-up that is entirely CPU work. */
 const ALL_WORK = { wakeup: 15_000, wakeupWork: 15_000 };
 
-/** Sessions that serve, pause, and serve; visits a second and the cores afterwards. */
+/** Runs sessions that alternate bursts and pauses. Returns bursts per second and the cores. */
 function run(sessions: number, cores: number, costs: SwitchCosts, pause = 1_000, service = 10_000) {
   const sim = new Simulation();
   const cpu = new FifoCores(sim, cores, MILLISECOND, costs);
@@ -37,7 +37,7 @@ function run(sessions: number, cores: number, costs: SwitchCosts, pause = 1_000,
   return { visits, cpu, steps: sim.steps };
 }
 
-/** What one process loses in each of the visits of its story. */
+/** The overhead of each CPU burst of one process. */
 function losses(
   cores: number,
   costs: SwitchCosts,
@@ -58,8 +58,8 @@ function losses(
 
 type Visit = (duration: number, kind?: number) => undefined;
 
-describe('what cores lose between processes (7.4)', () => {
-  test('nothing is lost when nothing costs: a processor', () => {
+describe('switching overheads', () => {
+  test('without switch costs the cores are a plain processor', () => {
     const random = new Random('same');
     const leave = (make: (sim: Simulation) => Processor) => {
       const sim = new Simulation();
@@ -85,13 +85,13 @@ describe('what cores lose between processes (7.4)', () => {
     expect([cpu.switches, cpu.switchTime]).toEqual([0, 0]);
   });
 
-  test('who waits for a busy core pays the direct cost, once a visit', () => {
+  test('a process that waits for a busy core pays the direct cost once per burst', () => {
     const { visits, cpu } = run(4, 1, { ...FREE_SWITCHING, direct: 2_000 });
     expect(cpu.switchTime).toBe(2_000 * cpu.switches);
     expect(visits).toBeCloseTo(1e9 / 12_000, -3); // service and switch, the core always busy
   });
 
-  test('no more processes than cores: nobody pays it', () => {
+  test('there is no direct cost with no more processes than cores', () => {
     expect(run(8, 8, { ...FREE_SWITCHING, direct: 2_000 }).cpu.switches).toBe(0);
   });
 
@@ -105,22 +105,22 @@ describe('what cores lose between processes (7.4)', () => {
     expect(rates.at(-1)! / rates[best]!).toBeGreaterThan(0.4);
   });
 
-  test('a visit is one wake-up, whatever it loses', () => {
+  test('a burst takes one wake-up, whatever its overheads', () => {
     const { visits, steps } = run(16, 2, LINUX_SWITCHING);
     expect(steps / visits).toBeLessThan(2.01); // and one for the pause
   });
 });
 
 describe('cold caches', () => {
-  test.each([2, 17, 33, 257])('%d processes in turn: each fetches again by the law', (n) => {
+  test.each([2, 17, 33, 257])('%d processes in turn each pay the refill cost', (n) => {
     const { visits, cpu } = run(n, 1, CACHES);
-    const each = cpu.switchTime / (visits - n); // the first visit of each is free
+    const each = cpu.switchTime / (visits - n); // each process's first burst is free
     const others = (n - 1) * (10_000 + each);
     expect(each / ((10_000 * 1.5 * others) / (others + 250_000))).toBeCloseTo(1, 1);
     expect(visits / (1e9 / (10_000 + each))).toBeCloseTo(1, 1);
   });
 
-  test('what is lost grows with the work done, up to filling the cache', () => {
+  test('the refill cost grows with the work done, up to filling the cache', () => {
     const with257 = (service: number) =>
       run(257, 1, { ...CACHES, mostRefill: 20_000 }, 1_000, service);
     const each = ({ cpu, visits }: ReturnType<typeof run>) => cpu.switchTime / (visits - 257);
@@ -128,7 +128,7 @@ describe('cold caches', () => {
     expect(each(with257(100_000)) / 20_000).toBeCloseTo(1, 1);
   });
 
-  test('what a kind of visit needs was last touched by that kind', () => {
+  test('each kind of burst has its own cache footprint', () => {
     const { lost } = losses(1, CACHES, function* (visit) {
       yield visit(10_000, 1);
       yield visit(30_000, 2);
@@ -155,7 +155,7 @@ describe('cold caches', () => {
     expect(seen).toEqual([0, 0, 7_500, 7_500]);
   });
 
-  test('an idle core is woken, and has lost what so much work of others takes', () => {
+  test('an idle core pays the wake-up and loses idleWork of its cache', () => {
     const costs = { ...CACHES, wakeup: 15_000, wakeupWork: 15_000, idleWork: 250_000 };
     const { lost } = losses(1, costs, function* (visit, sim) {
       yield visit(10_000);
@@ -167,7 +167,7 @@ describe('cold caches', () => {
     expect(lost).toEqual([0, 15_000 + 7_500, 15_000 + 15_000]);
   });
 
-  test('once idle, all kinds of visits that follow are cold, each once', () => {
+  test('after idling, each kind of burst is cold once', () => {
     const costs = { ...CACHES, idleWork: 250_000 };
     const { lost } = losses(1, costs, function* (visit, sim) {
       yield visit(10_000, 1);
@@ -181,7 +181,7 @@ describe('cold caches', () => {
     expect(lost).toEqual([0, 0, 7_500, 7_500, 0, 0]);
   });
 
-  test('who goes straight on wakes no core, however many are idle', () => {
+  test('a process that continues immediately wakes no idle core', () => {
     const { lost } = losses(8, { ...FREE_SWITCHING, ...ALL_WORK }, function* (visit, sim) {
       yield sim.hold(5);
       yield visit(10_000);
@@ -203,7 +203,7 @@ describe('cold caches', () => {
 });
 
 describe('waking', () => {
-  test('while an idle core wakes up it idles, but for what is work', () => {
+  test('a waking core counts as idle except for wakeupWork', () => {
     const sim = new Simulation();
     const costs = { ...FREE_SWITCHING, wakeup: 15_000, wakeupWork: 9_000 };
     const cpu = new FifoCores(sim, 1, MILLISECOND, costs);
@@ -222,16 +222,16 @@ describe('waking', () => {
     expect(cpu.idle).toBe(10 * MILLISECOND - 100 * 19_000);
   });
 
-  test.each([1, 2, 8])('of %d busy cores the waker’s is another for all but one', (cores) => {
+  test.each([1, 2, 8])('on %d busy cores a wake-up crosses cores in all cases but one', (cores) => {
     const { visits, cpu } = run(64, cores, { ...FREE_SWITCHING, crossing: 4_000 });
     const each = (4_000 * (cores - 1)) / cores;
-    const idle = cores; // the first visits find a core that has just begun to be there
+    const idle = cores; // the first bursts find a core that has not idled yet
     expect(cpu.switchTime).toBeGreaterThanOrEqual((visits - idle) * each * 0.999);
     expect(cpu.switchTime).toBeLessThanOrEqual((visits + 64) * each);
     expect(visits / ((cores * 1e9) / (10_000 + each))).toBeCloseTo(1, 2);
   });
 
-  test('nobody wakes who goes straight on', () => {
+  test('a process that continues immediately pays no crossing cost', () => {
     const { lost } = losses(2, { ...FREE_SWITCHING, crossing: 4_000 }, function* (visit) {
       yield visit(10_000);
       yield visit(10_000);
@@ -240,14 +240,14 @@ describe('waking', () => {
   });
 });
 
-describe('against a naive twin that keeps lists of all visits', () => {
+describe('against a naive twin that records all bursts', () => {
   interface Done {
     readonly process: number;
     readonly kind: number;
     readonly total: number;
   }
 
-  /** Loss of a visit by adding up, one by one, what others had since. */
+  /** A burst's overhead, computed by summing other processes' bursts since its last one. */
   function naive(history: readonly Done[], next: Done, cores: number, costs: SwitchCosts): number {
     let others = 0;
     for (let i = history.length - 1; i >= 0; i--) {
@@ -261,7 +261,7 @@ describe('against a naive twin that keeps lists of all visits', () => {
     return 0;
   }
 
-  test.each([1, 2, 5])('each loss is the same, on %d cores', (cores) => {
+  test.each([1, 2, 5])('each overhead matches, on %d cores', (cores) => {
     const sim = new Simulation();
     const costs = { ...CACHES, mostRefill: 9_000 };
     const cpu = new FifoCores(sim, cores, MILLISECOND, costs);

@@ -9,7 +9,7 @@ import {
 import { Entity, RunQueue } from '../../../src/hardware/cores/run-queue.ts';
 import { MICROSECOND, MILLISECOND, SECOND } from '../../../src/kernel/index.ts';
 
-/** Queues in which so many have been runnable since 0; the first of each runs. */
+/** Queues with the given numbers of tasks runnable since time 0. The first of each runs. */
 function queuesOf(...runnable: number[]): RunQueue[] {
   return runnable.map((count) => {
     const queue = new RunQueue({ now: 0 }, { slice: MILLISECOND, delayZero: true });
@@ -20,7 +20,7 @@ function queuesOf(...runnable: number[]): RunQueue[] {
 }
 
 describe('select_idle_sibling', () => {
-  test('the target, else the former core, however busy the machine is', () => {
+  test('prefers the target, then the previous core, at any utilization', () => {
     const [busy, idle, other] = queuesOf(1, 0, 0) as [RunQueue, RunQueue, RunQueue];
     expect(idleNear([busy, idle, other], [other, idle], 1)).toBe(other);
     expect(idleNear([busy, idle, other], [busy, other], 1)).toBe(other);
@@ -32,7 +32,7 @@ describe('select_idle_sibling', () => {
     [0.35, 93],
     [0.65, 47],
     [0.85, 1],
-  ])('SIS_UTIL: at a utilization of %d it looks at %d of 112', (utilization, depth) => {
+  ])('SIS_UTIL: at a utilization of %d it scans %d of 112 cores', (utilization, depth) => {
     const finds = (place: number) => {
       const queues = queuesOf(...Array.from({ length: 112 }, (_, i) => (i === place ? 0 : 1)));
       return idleNear(queues, [queues[0]!], utilization) !== null;
@@ -48,7 +48,7 @@ describe('wake_affine', () => {
     return isDrawn(task, previous, waker, 2, SECOND);
   };
 
-  test('to a waker who is alone, or whose core has less to do without him', () => {
+  test('moves to a waker that is alone or whose core is otherwise less loaded', () => {
     expect([drawn(1, 0), drawn(3, 3), drawn(4, 2)]).toEqual([true, true, false]);
   });
 
@@ -59,13 +59,13 @@ describe('wake_affine', () => {
     expect(drawn(1, 0, task)).toBe(true);
     noteWakeup(task, b, 0);
     expect(drawn(1, 0, task)).toBe(false);
-    noteWakeup(task, b, 2 * SECOND); // half of it is forgotten
+    noteWakeup(task, b, 2 * SECOND); // half of it has decayed
     expect(drawn(1, 0, task)).toBe(true);
   });
 });
 
 describe('balancing', () => {
-  test('an idle core leaves who is cache-hot, unless it has failed twice', () => {
+  test('an idle core pulls a cache-hot task only after two failures', () => {
     const [queue] = queuesOf(2) as [RunQueue];
     const taken = (now: number, failures: number) => takenByIdle(queue, now, failures).length;
     const [hot, cold] = [499 * MICROSECOND, 500 * MICROSECOND];

@@ -15,7 +15,7 @@ function queueOf(weights: readonly number[], delayZero = true) {
 }
 
 describe('EEVDF on one core', () => {
-  test('nobody is further than a slice from a fluid server (the paper’s theorem 1)', () => {
+  test('every task stays within a slice of a fluid server (the paper’s theorem 1)', () => {
     const weights = [1024, 1024, 512, 2048, 256];
     const all = weights.reduce((sum, each) => sum + each);
     const { queue, tasks } = queueOf(weights);
@@ -33,7 +33,7 @@ describe('EEVDF on one core', () => {
     expect(worst).toBeGreaterThan(SLICE / 2);
   });
 
-  test('weighted lags add up to nothing, whoever comes and goes (lemma 2)', () => {
+  test('weighted lags sum to zero as tasks join and leave (lemma 2)', () => {
     const random = new Random('lags');
     const { queue, tasks } = queueOf([1024, 512, 1024, 1024, 512, 1024], false);
     let sleeps = 0;
@@ -54,7 +54,7 @@ describe('EEVDF on one core', () => {
     expect(sleeps).toBeGreaterThan(1_000);
   });
 
-  test('who sleeps while behind finds his lag again, though the mean moves when he joins', () => {
+  test('a task that sleeps while behind keeps its lag, though the mean moves on joining', () => {
     const { queue, tasks } = queueOf([1024, 1024, 1024]);
     queue.charge(SLICE);
     const second = queue.pick()!;
@@ -71,7 +71,7 @@ describe('EEVDF on one core', () => {
   test.each([
     [true, 0],
     [false, 200 * MICROSECOND],
-  ])('who sleeps while ahead stays until it is paid off; DELAY_ZERO %s: lag %d', (zero, lag) => {
+  ])('a task that sleeps while ahead stays queued; DELAY_ZERO %s: lag %d', (zero, lag) => {
     const { queue, tasks } = queueOf([1024, 1024], zero);
     const [sleeper, other] = tasks as [Entity, Entity];
     queue.charge(600 * MICROSECOND);
@@ -82,7 +82,7 @@ describe('EEVDF on one core', () => {
     expect([sleeper.state, sleeper.lag]).toEqual(['asleep', lag]);
   });
 
-  test('the kernel’s thread, which works for many, owes nothing', () => {
+  test('the kernel worker keeps no lag', () => {
     const { queue, tasks } = queueOf([1024, 1024]);
     tasks[0]!.isWorker = true;
     queue.charge(600 * MICROSECOND);
@@ -93,7 +93,7 @@ describe('EEVDF on one core', () => {
   test.each([
     [0, false],
     [10 * MICROSECOND, true],
-  ])('one who wakes %d ns behind preempts: %s (RUN_TO_PARITY)', (lag, preempts) => {
+  ])('a task that wakes %d ns behind preempts: %s (RUN_TO_PARITY)', (lag, preempts) => {
     const { queue } = queueOf([1024]);
     queue.charge(100 * MICROSECOND);
     queue.wake(Object.assign(new Entity(), { lag }));
@@ -101,7 +101,7 @@ describe('EEVDF on one core', () => {
   });
 });
 
-test('a load is half forgotten after 32 periods of 2^20 ns (pelt.c)', () => {
+test('load halves after 32 periods of 2^20 ns (pelt.c)', () => {
   const load = new DecayingMean();
   load.set(1024, 0);
   expect(load.at(32 * 2 ** 20)).toBeCloseTo(512, 6);

@@ -36,7 +36,7 @@ const MEASURED = `
 1350 b SELECT pg_advisory_unlock_all() 1350`;
 
 describe('advisory locks', () => {
-  test('of transactions and sessions, shared, tried and unlocked, as measured', () => {
+  test('transaction, session, shared, try and unlock calls behave as measured', () => {
     const plans: Record<string, Step[]> = { a: [], b: [], c: [] };
     const expected: string[] = [];
     for (const line of MEASURED.trim().split('\n')) {
@@ -54,7 +54,7 @@ describe('advisory locks', () => {
     expect(server.locks.table.size, 'a has 2 and 3').toBe(2);
   });
 
-  test('two in a circle are a deadlock; the end of a session frees what it had', () => {
+  test('a cycle of two is a deadlock, and ending a session releases its locks', () => {
     const lock = (key: number) => `SELECT pg_advisory_lock(${key})`;
     const a: Step[] = [
       [0, lock(1)],

@@ -24,7 +24,7 @@ const request: fc.Arbitrary<Request> = fc.record({
   mode: fc.constantFrom<LockMode>(1, 3, 4, 5, 7, 8),
 });
 
-/** A table in which nobody has looked for a deadlock yet. */
+/** A lock table on which no deadlock check has run yet. */
 function entangled(requests: readonly Request[]): LockOwner[] {
   const manager = new LockManager(new Simulation(), SETTINGS);
   const owners = Array.from({ length: 6 }, () => manager.enter(client()));
@@ -36,7 +36,7 @@ function entangled(requests: readonly Request[]): LockOwner[] {
 }
 
 describe('the deadlock check', () => {
-  test('4,000 random tables: its verdicts hold against all orders of all queues', () => {
+  test('verdicts on 4,000 random tables match a search of all queue orders', () => {
     const seen = { 'no deadlock': 0, soft: 0, hard: 0, 'hard by soft edges': 0 };
     const holds = (requests: readonly Request[]) => {
       const waiters = entangled(requests);
@@ -75,7 +75,7 @@ describe('the deadlock check', () => {
     expect(Math.min(...Object.values(seen)), JSON.stringify(seen)).toBeGreaterThan(20);
   });
 
-  test('a reversal that leads nowhere is taken back before the next is tried', () => {
+  test('a failed reversal is undone before the next is tried', () => {
     const waiters = entangled([
       { who: 0, relation: 1, mode: 8 },
       { who: 2, relation: 0, mode: 3 },
@@ -150,7 +150,7 @@ class Melee {
     return outcome;
   }
 
-  /** No circle may stand longer than deadlock_timeout after the last of it began to wait. */
+  /** No cycle may outlive deadlock_timeout after its last member began to wait. */
   private *watch(until: number): Process {
     while (this.sim.now < until) {
       yield this.sim.hold(25 * MILLISECOND);
@@ -175,8 +175,8 @@ class Melee {
   }
 }
 
-describe('deadlocks in time', () => {
-  test('40 melees: no circle outlives deadlock_timeout, and everybody comes to an end', () => {
+describe('deadlocks in running workloads', () => {
+  test('in 40 random workloads no cycle outlives deadlock_timeout and all finish', () => {
     let deadlocks = 0;
     let soft = 0;
     for (let run = 0; run < 40; run++) {

@@ -74,7 +74,7 @@ describe('the fast path', () => {
     expect([c.fastPath.count, locks.table.size]).toEqual([0, 0]);
   });
 
-  test('one that would have to wait, or gives up waiting, bars nobody afterwards', () => {
+  test('a strong request that fails or gives up no longer bars the fast path', () => {
     const { sim, locks, enter } = bench(15, { lock_timeout: SECOND / 2 });
     const [a, b] = [enter('a'), enter('b')];
     locks.lockRelation(a, 1, ACCESS_SHARE);
@@ -100,13 +100,13 @@ describe('the fast path', () => {
   });
 });
 
-describe('the room of the table', () => {
+describe('lock table capacity', () => {
   test('MaxBackends by version, from the defaults', () => {
     expect([15, 17, 18].map((v) => maxBackends(defaultSettings(v)))).toEqual([122, 122, 136]);
     expect(lockTableCapacity(defaultSettings(15))).toBe(64 * 122);
   });
 
-  test('a lock more than that is out of shared memory; one already there is not', () => {
+  test('a new lock beyond the capacity is out of shared memory; an existing one is not', () => {
     const { locks, enter } = bench();
     const owner = enter('a');
     const writer = enter('b');
@@ -121,7 +121,7 @@ describe('the room of the table', () => {
     expect(answer(room)).toBe('granted');
   });
 
-  test('two holders a lock on the average: a thousand partitions for all are too many', () => {
+  test('the limit of two holders per lock is exceeded when all lock 1,000 partitions', () => {
     const { locks, enter } = bench();
     const full = Array.from({ length: 30 }, (_, i) => {
       const owner = enter(`${i}`);
@@ -136,7 +136,7 @@ describe('the room of the table', () => {
 });
 
 describe('waiting', () => {
-  test('wait events: the first for the transaction, the second for the tuple and then it', () => {
+  test('the first waiter waits for the transaction, the second first for the tuple', () => {
     const { sim, locks, log, enter } = bench();
     const play = function* (name: string, from: number, until: number): Process {
       const owner = enter(name);
@@ -164,7 +164,7 @@ describe('waiting', () => {
     ]);
   });
 
-  test('once an update is committed, all follow the row and wait side by side', () => {
+  test('once an update commits, all waiters follow the row and wait concurrently', () => {
     const { sim, locks, log, enter } = bench();
     const play = function* (name: string, from: number, until: number): Process {
       const owner = enter(name);
@@ -195,7 +195,7 @@ describe('waiting', () => {
     expect([locks.rows.size, locks.table.size]).toEqual([0, 0]);
   });
 
-  test('key share beside no key update; the heir of a multixact keeps others out', () => {
+  test('key share coexists with no key update; the last multixact member still blocks', () => {
     const { locks, enter } = bench();
     const [a, b, c] = [enter('a'), enter('b'), enter('c')];
     expect(locks.lockRow(a, 5, FOR_NO_KEY_UPDATE)).toBe(true);
@@ -210,7 +210,7 @@ describe('waiting', () => {
     expect([locks.rows.size, locks.table.size]).toEqual([0, 0]);
   });
 
-  test('a holder that wants more keeps out those whom its first mode let in', () => {
+  test('a holder that upgrades blocks modes that its first mode allowed', () => {
     const { locks, enter } = bench();
     const [a, b] = [enter('a'), enter('b')];
     expect(locks.lockRow(a, 5, FOR_NO_KEY_UPDATE)).toBe(true);
@@ -219,7 +219,7 @@ describe('waiting', () => {
     expect(locks.lockRow(b, 5, FOR_KEY_SHARE)).toBe(false);
   });
 
-  test('an autovacuum in the way is told after deadlock_timeout, and only that one', () => {
+  test('only a blocking autovacuum is cancelled, after deadlock_timeout', () => {
     const { sim, locks, enter } = bench(15, { deadlock_timeout: 2 * SECOND });
     const told: string[] = [];
     const vacuum = enter('v', () => {
@@ -241,7 +241,7 @@ describe('waiting', () => {
     expect(told).toEqual(['v at 3', 'granted at 3']);
   });
 
-  test('extending a file is one at a time and no part of a deadlock', () => {
+  test('relation extension is serialized and exempt from deadlock detection', () => {
     const { sim, locks, log, enter } = bench();
     const play = function* (name: string, until: number): Process {
       const owner = enter(name);

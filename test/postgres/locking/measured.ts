@@ -1,7 +1,7 @@
 /*
- * Measured with PostgreSQL 15.18 on an otherwise idle machine, one psql a session, statements sent
- * at the given milliseconds of one transaction each: when each statement was answered. An answer
- * came 1 to 8 ms after the instant written here. deadlock_timeout was 1 s, as it is by default.
+ * Reply times measured on PostgreSQL 15.18 on an idle host. Each session was one psql with one
+ * transaction, sending statements at the given milliseconds. Replies came 1 to 8 ms after the times
+ * written here. deadlock_timeout was the default 1 s.
  */
 export interface Measured {
   readonly name: string;

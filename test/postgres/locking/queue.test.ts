@@ -16,7 +16,7 @@ interface Act {
   readonly act: 'request' | 'end' | 'interrupt' | 'kill';
 }
 
-/** Sessions that do as they are told; who waits is told nothing but to end. */
+/** Scripted sessions. A waiting session accepts no command except to end. */
 class Bench {
   readonly sim = new Simulation();
   readonly manager = new LockManager(this.sim, SETTINGS);
@@ -52,7 +52,7 @@ class Bench {
     this.sim.run(++this.now);
   }
 
-  /** Who holds what, and who waits for what in which order. */
+  /** The holders with their modes, and the waiters in queue order. */
   state() {
     const lock = this.manager.table.find('relation', 7);
     const held = this.owners.flatMap((owner, i) => {

@@ -13,14 +13,14 @@ interface Plan {
   readonly name: string;
   readonly starts: number;
   readonly rows: readonly number[];
-  /** Between two rows: as nobody takes two at one instant, nobody passes one who is waking up. */
+  /** The pause between two rows, so that no transaction overtakes a waiter that is waking up. */
   readonly pause: number;
   readonly holds: number;
-  /** When it is interrupted, if it is then still there. */
+  /** The time at which it is interrupted, if it is still running. */
   readonly interrupted: number | null;
 }
 
-/** One transaction: its rows one after the other, a while, and its end, however it comes. */
+/** One transaction: it locks its rows in order, holds them, and ends or is interrupted. */
 function* transaction(sim: Simulation, locks: LockManager, plan: Plan, log: string[]): Process {
   const owner = enter(locks);
   yield sim.holdUntil(plan.starts);
@@ -66,7 +66,7 @@ interface NaiveState {
   queuedAt: number;
 }
 
-/** The same rules instant by instant: a queue is whoever wants a row, in the order of coming. */
+/** A naive twin that applies the rules instant by instant, with queues in arrival order. */
 class Naive {
   readonly log: string[] = [];
   private readonly all: NaiveState[];
@@ -134,7 +134,7 @@ class Naive {
   }
 }
 
-/** Rows in ascending order, so that nobody waits in a circle; instants all different. */
+/** Rows are in ascending order, which rules out deadlocks, and all instants differ. */
 function randomPlans(sim: Simulation, run: number): Plan[] {
   const random = sim.random(`plans/${run}`);
   const count = random.integer(2, 8);
@@ -148,7 +148,7 @@ function randomPlans(sim: Simulation, run: number): Plan[] {
 }
 
 describe('row locks', () => {
-  test('a row goes from owner to owner in the order of coming', () => {
+  test('a row passes between owners in arrival order', () => {
     const plan = (name: string, starts: number): Plan => {
       return { name, starts, rows: [7], pause: 0, holds: 100, interrupted: null };
     };
@@ -164,7 +164,7 @@ describe('row locks', () => {
     expect([locks.waits, locks.rows.size, locks.table.size]).toEqual([3, 0, 0]);
   });
 
-  test('who is interrupted while waiting is passed over, and what it held goes on', () => {
+  test('an interrupted waiter is skipped and its locks are released', () => {
     const { log, locks } = play([
       { name: 'a', starts: 0, rows: [1], pause: 0, holds: 100, interrupted: null },
       { name: 'b', starts: 1, rows: [0, 1], pause: 0, holds: 100, interrupted: 50 },
@@ -184,7 +184,7 @@ describe('row locks', () => {
     expect(locks.rows.size).toBe(0);
   });
 
-  test('who is interrupted at the instant of being granted a row passes it on', () => {
+  test('a waiter interrupted at the instant of its grant passes the row on', () => {
     const { log, locks } = play([
       { name: 'a', starts: 0, rows: [1], pause: 0, holds: 100, interrupted: null },
       { name: 'b', starts: 1, rows: [1], pause: 0, holds: 100, interrupted: 100 },
@@ -205,7 +205,7 @@ describe('row locks', () => {
     }
   });
 
-  test('thousands of rows at a time, in chains of every length: the owners a Map has', () => {
+  test('the hash table agrees with a Map for thousands of rows', () => {
     const sim = new Simulation();
     const random = sim.random('rows');
     const locks = newManager(sim);

@@ -71,7 +71,7 @@ function modeOf(command: string): LockMode {
   return mode as LockMode;
 }
 
-/** Who was granted what at which millisecond, by the model. */
+/** The model's grants, with their sessions and times in milliseconds. */
 export function playScript(script: string, settings: Record<string, number> = {}): string[] {
   const sim = new Simulation();
   const manager = new LockManager(sim, { ...defaultSettings(15), ...settings });

@@ -9,7 +9,7 @@ import {
 import { PROC_ARRAY, PROC_ARRAY_GROUP_UPDATE } from '../../../src/postgres/waits.ts';
 import { World } from '../../helpers/world.ts';
 
-/** Reads per second of active sessions next to idle ones, which connect first and say nothing. */
+/** Reads per second of the active sessions, with idle sessions that connect first. */
 function readsPerSecond(version: number, active: number, idle: number, cores: number): number {
   const settings = { max_connections: 20_000 };
   const world = new World({
@@ -38,21 +38,24 @@ function readsPerSecond(version: number, active: number, idle: number, cores: nu
 
 const IDLE = new World({ servers: [{ name: 'pg1' }] }).server('pg1').waits.enter(1);
 
-describe('the price of idle connections (7.1; D115, D117)', () => {
-  test.each([1, 8, 48])('%d active sessions beside 10,000 idle ones: half or less in 13', (n) => {
-    const alone = readsPerSecond(13, n, 0, 8);
-    const crowded = readsPerSecond(13, n, 10_000, 8);
-    expect(crowded / alone).toBeLessThan(0.5);
-    expect(crowded).toBeGreaterThan(0);
-  });
+describe('the cost of idle connections', () => {
+  test.each([1, 8, 48])(
+    '%d active sessions with 10,000 idle ones: half the rate or less in 13',
+    (n) => {
+      const alone = readsPerSecond(13, n, 0, 8);
+      const crowded = readsPerSecond(13, n, 10_000, 8);
+      expect(crowded / alone).toBeLessThan(0.5);
+      expect(crowded).toBeGreaterThan(0);
+    },
+  );
 
-  test.each([1, 8, 48])('%d active sessions beside 10,000 idle ones: nearly flat since 14', (n) => {
+  test.each([1, 8, 48])('%d active sessions with 10,000 idle ones: nearly flat since 14', (n) => {
     const alone = readsPerSecond(14, n, 0, 8);
     const crowded = readsPerSecond(14, n, 10_000, 8);
     expect(crowded / alone).toBeGreaterThan(0.95);
   });
 
-  test('the published rates at 5,000 follow from those at 0 and 10,000 (P2.2)', () => {
+  test('the published rates at 5,000 follow from those at 0 and 10,000', () => {
     const time = (idle: number) => 1 / readsPerSecond(13, 8, idle, 8);
     const [none, some, many] = [time(0), time(5_000), time(10_000)];
     expect((some! - none!) / (many! - none!)).toBeCloseTo(0.5, 1);
@@ -91,8 +94,8 @@ function contended(version: number, connections: number, readers: number, writer
   return { commits, lock: procArray.lock, waits: server.waits.total, array: procArray.array };
 }
 
-describe('ProcArrayLock (7.2)', () => {
-  test('commits behind long snapshots form groups that one leader clears', () => {
+describe('ProcArrayLock', () => {
+  test('commits that wait for long snapshots form groups that one leader clears', () => {
     const { commits, lock, waits, array } = contended(13, 10_000, 10, 40);
     expect(commits).toBeGreaterThan(100);
     expect(lock.groups).toBeGreaterThan(3);
@@ -103,13 +106,13 @@ describe('ProcArrayLock (7.2)', () => {
     expect(array.xactCompletionCount).toBe(commits);
   });
 
-  test('readers whose snapshots overlap keep writers out: fewer commits the more they are', () => {
+  test('more readers with overlapping snapshots mean fewer commits', () => {
     const few = contended(13, 10_000, 2, 8).commits;
     const many = contended(13, 10_000, 50, 8).commits;
     expect(many).toBeLessThan(0.5 * few);
   });
 
-  test('since 14 a commit waits a fraction of that, and there are more of them', () => {
+  test('since 14 commits wait much less and their rate is higher', () => {
     const before = contended(13, 10_000, 10, 40);
     const since = contended(14, 10_000, 10, 40);
     const waited = ({ waits, commits }: typeof since) =>
@@ -121,7 +124,7 @@ describe('ProcArrayLock (7.2)', () => {
   test.each([
     [0, 400],
     [10_000, 5_400],
-  ])('connecting beside %d connections keeps the lock for %d ns', (connections, hold) => {
+  ])('connecting with %d other connections holds the lock for %d ns', (connections, hold) => {
     const sim = new Simulation();
     const array = new ProcArray(sim, 17);
     for (let i = 0; i < connections; i++) array.connect(new ProcEntry(i));
@@ -132,7 +135,7 @@ describe('ProcArrayLock (7.2)', () => {
     expect(lock.lock.exclusiveUntil).toBe(2 * hold);
   });
 
-  test('the commits of one flush wait for nobody: their holds lie end to end', () => {
+  test('commits of one flush do not wait, since their holds are consecutive', () => {
     const sim = new Simulation();
     const array = new ProcArray(sim, 17);
     const lock = new ProcArrayLock(sim, array, procArrayCosts(17));

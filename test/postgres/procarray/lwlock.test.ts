@@ -51,13 +51,13 @@ const sorted = (values: number[]) => values.sort((a, b) => a - b);
 const of = (all: readonly Request[], instants: number[], exclusive: boolean) =>
   instants.filter((_, i) => all[i]!.exclusive === exclusive);
 
-describe('a lightweight lock (7.2)', () => {
+describe('a lightweight lock', () => {
   test.each([
     ['rare', 5_000, 0.2],
     ['busy', 600, 0.2],
     ['writers only', 250, 1],
     ['one writer in a hundred', 150, 0.01],
-  ])('%s: granted when real holders and a real queue would have it', (seed, gap, writers) => {
+  ])('%s: grant times match a lock with real holders and a queue', (seed, gap, writers) => {
     const all = requests(seed, 3_000, gap, writers);
     const expected = reallyGranted(all);
     const { instants } = granted(all);
@@ -66,7 +66,7 @@ describe('a lightweight lock (7.2)', () => {
     expect(instants.filter((at, i) => at > all[i]!.at).length).toBeGreaterThan(5);
   });
 
-  test('crowded: seldom another of several sleepers is first; all wait as long', () => {
+  test('under contention the order rarely differs and the total wait is the same', () => {
     const all = requests('crowded', 20_000, 300, 0.1);
     const expected = reallyGranted(all);
     const { instants } = granted(all);
@@ -77,7 +77,7 @@ describe('a lightweight lock (7.2)', () => {
     expect(waited(instants) / waited(expected)).toBeCloseTo(1, 2);
   });
 
-  test('who finds it free costs no event', () => {
+  test('an uncontended request costs no event', () => {
     const all = requests('free', 1_000, 100_000, 0.5).filter(
       ({ at }, i, list) => i === 0 || at - list[i - 1]!.at > 1_000,
     );
@@ -93,7 +93,7 @@ describe('a lightweight lock (7.2)', () => {
     expect(granted(all).instants.slice(0, 100)).toEqual(readers.map(({ at }) => at));
   });
 
-  test('who was woken runs later, and finds that somebody was faster', () => {
+  test('a woken waiter can lose the race for the lock', () => {
     const clock = { now: 0 };
     const lock = new LWLock(clock, 5_000);
     expect(lock.exclusive(100)).toBe(0);
@@ -104,7 +104,7 @@ describe('a lightweight lock (7.2)', () => {
     expect(lock.exclusive(100)).toBe(10_101 - 5_100 + 5_000);
   });
 
-  test('a hold for which nobody waits follows the present ones', () => {
+  test('occupy appends a hold after the current ones', () => {
     const clock = { now: 10 };
     const lock = new LWLock(clock, 0);
     lock.shared(90);

@@ -23,7 +23,7 @@ function listed(list: OrderedXids): HeldXid[] {
 }
 
 describe('ordered xids', () => {
-  test('in any order of entering, leaving and replacing: a sorted array', () => {
+  test('matches a sorted array under random inserts, removals and replacements', () => {
     const random = new Random('ordered');
     const list = new OrderedXids();
     const naive = new NaiveXids();

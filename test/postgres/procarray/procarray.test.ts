@@ -167,7 +167,7 @@ describe('the ProcArray', () => {
     ['a', 13],
     ['b', 14],
     ['c', 17],
-  ])('horizons and visibility as by walking over all connections: seed %s, v%d', (seed, v) => {
+  ])('horizons and visibility match a scan of all connections: seed %s, v%d', (seed, v) => {
     const twins = new Twins(seed, v);
     for (let i = 0; i < 5_000; i++) {
       twins.step();
@@ -178,7 +178,7 @@ describe('the ProcArray', () => {
     else expect(twins.array.reusedSnapshots).toBe(0);
   });
 
-  test('what is kept about ended transactions grows with the horizon’s age only', () => {
+  test('state about ended transactions grows only with the horizon’s age', () => {
     const array = new ProcArray({ now: 0 }, 17);
     const old = new ProcEntry('old');
     old.isolation = 'repeatable read';

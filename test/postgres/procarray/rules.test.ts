@@ -7,7 +7,7 @@ import {
   ProcEntry,
 } from '../../../src/postgres/procarray/index.ts';
 
-/** A session that does what the test says while a writer commits after each of its deeds. */
+/** A scripted session. A separate writer commits after each of its actions. */
 function scene(isolation: Isolation = 'read committed', version = 17) {
   const clock = { now: 0 };
   const array = new ProcArray(clock, version);
@@ -31,7 +31,7 @@ function scene(isolation: Isolation = 'read committed', version = 17) {
   return { clock, array, session, writer, write, statement, isHeld };
 }
 
-describe('who holds the horizon (6.1)', () => {
+describe('holders of the horizon', () => {
   test('idle in transaction, READ COMMITTED, nothing written, no cursor: no', () => {
     const { statement, isHeld, array } = scene();
     statement();
@@ -39,7 +39,7 @@ describe('who holds the horizon (6.1)', () => {
     expect(array.holder()).toBeNull();
   });
 
-  test('the same with an id: yes, at its xid', () => {
+  test('idle in transaction with an ID: yes, at its xid', () => {
     const { array, session, statement, isHeld, clock } = scene();
     clock.now = 77;
     statement();
@@ -104,7 +104,7 @@ describe('who holds the horizon (6.1)', () => {
     expect(array.oldestNonRemovableXid()).toBe(array.nextXid);
   });
 
-  test('a restart rolls back what was running and forgets who was connected', () => {
+  test('a restart rolls back running transactions and drops all connections', () => {
     const { array, session, writer } = scene();
     const xid = array.assignXid(session);
     array.beginStatement(session);
@@ -161,7 +161,7 @@ describe('who holds the horizon (6.1)', () => {
     expect(array.oldestNonRemovableSharedXid()).toBe(other.xid);
   });
 
-  test('but a long writer elsewhere holds them through any snapshot here', () => {
+  test('a long writer in another database holds tables through any snapshot here', () => {
     const { array, session, isHeld } = scene();
     const other = new ProcEntry('other', 1);
     array.connect(other);
@@ -172,7 +172,7 @@ describe('who holds the horizon (6.1)', () => {
   });
 });
 
-describe('snapshots and ids (6.1, 7.1)', () => {
+describe('snapshots and ids', () => {
   test('READ COMMITTED sees what committed before each statement', () => {
     const { array, session, statement, write } = scene();
     statement();
@@ -210,7 +210,7 @@ describe('snapshots and ids (6.1, 7.1)', () => {
   test.each([
     [13, true],
     [14, false],
-  ])('v%d: a second snapshot with no writer ended between is new: %s', (version, isNew) => {
+  ])('v%d: a second snapshot with no commit in between is new: %s', (version, isNew) => {
     const { array, session, writer, write, statement } = scene('read committed', version);
     statement();
     array.assignXid(writer);

@@ -1,4 +1,4 @@
-/** SERIALIZABLE, against a real server's answers and against what the word means. */
+/** Validates SERIALIZABLE against a real server's answers and the definition of serializability. */
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
@@ -59,7 +59,7 @@ const RECORDED = readFileSync(new URL('./postgres-15.txt', import.meta.url), 'ut
   .filter((line) => /^(far|near)/.test(line))
   .map((line) => line.split('|') as [string, string, string, string]);
 
-describe('sixty schedules that PostgreSQL 15.18 was given', () => {
+describe('sixty schedules recorded on PostgreSQL 15.18', () => {
   test.each(RECORDED)('%s %s: %s', (where, number, steps, expected) => {
     const n = Number(number);
     const nearby = 61 * Math.floor((400 * n + 200) / 61) + 10;
@@ -94,7 +94,9 @@ function committed(actions: readonly Action[], answers: Map<number, Answer[]>): 
   return all;
 }
 
-/** Whether one has to come before another in a serial order: by a value read, missed, replaced. */
+/**
+ * Whether one transaction must precede another, by a write-read, read-write or write-write edge.
+ */
 function precedes(a: Committed, b: Committed): boolean {
   const meets = (x: ReadonlySet<number>, y: ReadonlySet<number>) => [...x].some((r) => y.has(r));
   if (a.committedAt <= b.snapshotAt) return meets(a.writes, b.reads) || meets(a.writes, b.writes);
@@ -102,7 +104,7 @@ function precedes(a: Committed, b: Committed): boolean {
   return meets(a.writes, b.writes) && a.committedAt < b.committedAt;
 }
 
-/** Whether there is a serial order: whoever nobody has to precede goes first, then the next. */
+/** Whether a serial order exists, by repeatedly removing a transaction with no predecessor. */
 function isSerializable(all: readonly Committed[]): boolean {
   let left = [...all];
   for (;;) {
@@ -119,7 +121,7 @@ const action = fc.record({
   row: fc.integer({ min: 0, max: 3 }),
 });
 
-/** A commit for each transaction, at places of its own among what comes after its last step. */
+/** Inserts each transaction's commit at a separate position after its last step. */
 const schedule = fc
   .tuple(fc.array(action, { minLength: 4, maxLength: 12 }), fc.infiniteStream(fc.nat()))
   .map(([actions, places]) => {
@@ -135,20 +137,20 @@ const schedule = fc
 const isFine = (actions: readonly Action[], level: string) =>
   isSerializable(committed(actions, run(actions, (row) => 1 + 25_000 * row, level).answers));
 
-describe('what commits', () => {
-  test('under SERIALIZABLE there is a serial order of it', () => {
+describe('committed transactions', () => {
+  test('have a serial order under SERIALIZABLE', () => {
     fc.assert(
       fc.property(schedule, (actions) => isFine(actions, 'SERIALIZABLE')),
       { seed: 41, numRuns: 150 },
     );
   });
 
-  test('under REPEATABLE READ there is not always one', () => {
+  test('do not always have a serial order under REPEATABLE READ', () => {
     const samples = fc.sample(schedule, { seed: 41, numRuns: 150 });
     expect(samples.filter((each) => !isFine(each, 'REPEATABLE READ')).length).toBeGreaterThan(5);
   });
 
-  test('write skew: each of two reads what the other changes; one of them fails', () => {
+  test('write skew fails one of the two transactions', () => {
     const actions = scheduleOf('0r0 0r1 1r0 1r1 0w0 1w1 0c 1c');
     expect(isFine(actions, 'REPEATABLE READ')).toBe(false);
     const { answers } = run(actions, (row) => 1 + 25_000 * row, 'SERIALIZABLE');
