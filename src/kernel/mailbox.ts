@@ -55,6 +55,15 @@ export class Mailbox<T> {
     this.ticket = this.sim.park(next < deadline ? next : deadline);
   }
 
+  /**
+   * The reader waits for a `nudge` or until the deadline, and leaves its messages for later.
+   * `receive` would return at once while one is unread. A new message may still wake it early.
+   */
+  waitForNudge(deadline: Nanoseconds = NEVER): undefined {
+    this.reader = this.sim.running;
+    this.ticket = this.sim.park(deadline);
+  }
+
   /** Wakes the reader if it waits here, with or without a message: something else wants it. */
   nudge(): boolean {
     return this.reader >= 0 && this.sim.wake(this.reader, this.ticket);

@@ -3,6 +3,7 @@ import type { ProcessGroup } from './group.ts';
 import { lengthened } from './lengthened.ts';
 import { Random } from './random.ts';
 import { Ring } from './ring.ts';
+import { CLOCK_CHECK_MASK, ClockWatch, StalledClockError } from './stalled-clock.ts';
 import { type Nanoseconds, NEVER } from './time.ts';
 import { Trace } from './trace.ts';
 
@@ -66,6 +67,8 @@ export class Simulation {
   private tickets = new Int32Array(1024);
   private flags = new Uint8Array(1024);
   private readonly free: ProcessId[] = [];
+  private readonly clockWatch = new ClockWatch();
+  private hasStalled = false;
 
   constructor(seed: string | number = 0) {
     this.seed = String(seed);
@@ -209,7 +212,7 @@ export class Simulation {
     if (timedOut) this.tickets[process]!++;
     this.running = process;
     this.timedOut = timedOut || (flags & MISSED_BY_TIME) !== 0;
-    this.steps++;
+    if ((++this.steps & CLOCK_CHECK_MASK) === 0) this.checkClock();
     const done = proceed.call(this.bodies[process]!).done;
     this.running = NOBODY;
     if (done || this.flags[process] !== 0) this.settle(process, done);
@@ -236,11 +239,26 @@ export class Simulation {
     if (!(flags & INTERRUPTED)) return false;
     this.running = process;
     this.timedOut = false;
-    this.steps++;
+    if ((++this.steps & CLOCK_CHECK_MASK) === 0) this.checkClock();
     const done = this.throwInto(this.bodies[process]!, this.interrupts[process]!);
     this.running = NOBODY;
     this.settle(process, done);
     return true;
+  }
+
+  /**
+   * Ends the run if the clock stands still. The next wait throws the error, so that its stack shows
+   * the process; replacing the methods keeps a test out of every wait. If no process waits again,
+   * the next check throws.
+   */
+  private checkClock(): void {
+    if (!this.clockWatch.hasStalled(this.now, this.steps, this.bodies.length)) return;
+    const fail = (): never => {
+      throw new StalledClockError(this.now);
+    };
+    if (this.hasStalled) fail();
+    this.hasStalled = true;
+    this.hold = this.holdUntil = this.park = fail;
   }
 
   private throwInto(body: Process, interrupt: Interrupt): boolean | undefined {

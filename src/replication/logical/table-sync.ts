@@ -59,7 +59,7 @@ export class StreamRole implements ApplyRole {
     table.lsn = Math.max(table.lsn, worker.received);
     own.nudge();
     while (isCatchingUp(table) && launcher.workerOf(subscription, table) === own) {
-      yield connection.inbox.receive(sim.now + POLL);
+      yield connection.inbox.waitForNudge(sim.now + POLL);
     }
   }
 }
@@ -88,7 +88,7 @@ export class TableRole implements ApplyRole {
     table.state = 'waiting';
     worker.launcher.workerOf(worker.subscription, null)?.nudge();
     while (table.state === 'waiting') {
-      yield worker.connection.inbox.receive(worker.server.context.sim.now + POLL);
+      yield worker.connection.inbox.waitForNudge(worker.server.context.sim.now + POLL);
     }
     return table.copiedLsn;
   }
