@@ -18,6 +18,7 @@ import { predefinedOf, scriptsOf } from './resolve/scripts.ts';
 const RUNS = 200;
 /** A statement that finds a row less often than this gets a warning. */
 const RARELY = 0.2;
+const MOST_LISTED = 3;
 
 export function statisticsWarnings(scenario: Scenario): Finding[] {
   const { plans, statistics } = scenario.workload;
@@ -42,7 +43,7 @@ export function statisticsWarnings(scenario: Scenario): Finding[] {
 }
 
 /** Tables that plans read or write, and those that new rows refer to; partitions as their root. */
-function usedTables({ catalog, statements, routines }: PlanAnswer): Set<CatalogTable> {
+export function usedTables({ catalog, statements, routines }: PlanAnswer): Set<CatalogTable> {
   const tables = new Map(catalog.tables.map((table) => [tableName(table), table]));
   const nodes = [...statements, ...(routines?.statements ?? [])].flatMap(({ generic }) =>
     nodesOf(generic),
@@ -80,10 +81,7 @@ function guesses({ catalog, facts }: PlanAnswer, table: CatalogTable): string[] 
     ginColumns(table, index, own).flatMap(({ isGiven, kind, source, elements, distinct }) => {
       if (isGiven || kind === 'scalar' || source === undefined) return [];
       const given = `elements: ${elements}, distinct_elements: ${Math.round(distinct)}`;
-      return [
-        `the size and WAL of the GIN index ${index.name} rest on a guess, ` +
-          `columns: {${source.name}: {${given}}}; give the real numbers`,
-      ];
+      return [{ index: index.name, column: `${source.name}: {${given}}` }];
     }),
   );
   const wide = uncompressed.map(
@@ -91,7 +89,22 @@ function guesses({ catalog, facts }: PlanAnswer, table: CatalogTable): string[] 
       `${name} is stored out of line (TOAST) and assumed not to compress; give its ` +
       `stored_width, which is avg(pg_column_size(${name}))`,
   );
-  return [...wide, ...indexed];
+  return indexed.length === 0 ? wide : [...wide, ginGuess(indexed)];
+}
+
+/** One warning for all GIN indexes of a table. */
+function ginGuess(guessed: readonly { index: string; column: string }[]): string {
+  const listed = (texts: readonly string[]) => {
+    const all = [...new Set(texts)];
+    const more = all.length - MOST_LISTED;
+    return all.slice(0, MOST_LISTED).join(', ') + (more > 0 ? ` and ${more} more` : '');
+  };
+  const names = guessed.map(({ index }) => index);
+  return (
+    `the size and WAL of the GIN ${new Set(names).size > 1 ? 'indexes' : 'index'} ` +
+    `${listed(names)} rest on a guess, ` +
+    `columns: {${listed(guessed.map(({ column }) => column))}}; give the real numbers`
+  );
 }
 
 /** Logical replication has rows of their width in the heap, without out-of-line values. */

@@ -2,7 +2,7 @@ import { isUsedOption } from '../postgres/heap/table-options.ts';
 import { connectionsForAll } from '../postgres/modelled-settings.ts';
 import { parseStandbyNames, priorityOf } from '../replication/standby-names.ts';
 import { scriptWarnings } from './lint-scripts.ts';
-import { statisticsWarnings } from './lint-statistics.ts';
+import { statisticsWarnings, usedTables } from './lint-statistics.ts';
 import type { ConnectTarget, FencingLayer, Scenario } from './model.ts';
 import type { Finding } from './problem.ts';
 import { explainedStatements } from './resolve/plans.ts';
@@ -188,7 +188,7 @@ function crowdedServers(scenario: Scenario): Finding[] {
 
 /** Queries find rows by them; their own pages, and what changes write to them, are left out. */
 function otherIndexes({ workload: { plans } }: Scenario): Finding[] {
-  const all = (plans?.catalog.tables ?? []).filter(({ parent }) => parent === null);
+  const all = plans === null ? [] : [...usedTables(plans)];
   const isModelled = (method: string) => method === 'btree' || method === 'gin';
   const others = all.flatMap(({ indexes }) => indexes.filter(({ method }) => !isModelled(method)));
   return others.map(({ name, method }) => ({

@@ -181,7 +181,9 @@ describe('what is not built is refused when it is to be run', () => {
 
   test('indexes that are no b-trees are told of, and run', () => {
     const gist = index('words', [2], ITEM_COLUMNS, { method: 'gist' });
-    const tables = [...ITEMS.tables, table('texts', ITEM_COLUMNS, [gist])];
+    const unused = table('texts', ITEM_COLUMNS, [{ ...gist, name: 'unused' }]);
+    const used = ITEMS.tables.map((each) => ({ ...each, indexes: [...each.indexes, gist] }));
+    const tables = [...used, unused];
     const planned = { ok: true as const, answer: { ...both(scan), catalog: { tables } } };
     expect(refusals(planned)).toEqual([]);
     const loaded = loadScenario(TEXT, { file: 's.yaml', plans: () => planned });
@@ -189,6 +191,7 @@ describe('what is not built is refused when it is to be run', () => {
       's.yaml:4:3: the index words: uses the gist access method, ' +
         'whose pages and WAL are not simulated',
     );
+    expect(JSON.stringify(loaded.ok && loaded.warnings)).not.toContain('index unused');
   });
 
   test('a queue whose rows are marked and not deleted is told of', () => {

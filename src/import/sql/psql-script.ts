@@ -4,7 +4,7 @@
  * SQL. So this file finds only the boundaries, by psql's rules (psqlscan.l), and Postgres's parser
  * reads each statement. Await `loadParser()` first.
  */
-import { type Node, nodeAs, type ParseError, parseSql } from './parser.ts';
+import { type Node, nodeAs, type ParseError, parseSql, scanSql } from './parser.ts';
 
 export interface ScriptStatement {
   readonly kind: 'sql';
@@ -18,6 +18,8 @@ export interface ScriptStatement {
   readonly error: ParseError | null;
   /** The lines after `COPY ... FROM stdin`, without the closing `\.`; otherwise null. */
   readonly copyData: string | null;
+  /** The next statement follows without a semicolon, as where two migration files were joined. */
+  readonly lacksSemicolon?: true;
 }
 
 export interface MetaCommand {
@@ -67,6 +69,11 @@ function readStatement(script: string, offset: number): Read {
   const text = script.slice(offset, textEnd);
   const parsed = parseSql(text);
   if (!parsed.ok) {
+    const first = unterminatedStatement(text, parsed.error.offset);
+    if (first !== null) {
+      const item = { kind: 'sql', ...first, offset, error: null, copyData: null } as const;
+      return { item: { ...item, lacksSemicolon: true }, end: offset + first.text.length };
+    }
     const error = { message: parsed.error.message, offset: offset + parsed.error.offset };
     return { item: { kind: 'sql', text, offset, node: null, error, copyData: null }, end: textEnd };
   }
@@ -76,6 +83,27 @@ function readStatement(script: string, offset: number): Read {
   const hasData = copy?.is_from === true && copy.filename === undefined;
   const { copyData, end } = hasData ? readData(script, textEnd) : { copyData: null, end: textEnd };
   return { item: { kind: 'sql', text, offset, node, error: null, copyData }, end };
+}
+
+/** The first word of a statement, at the start of a line. */
+const NEXT_STATEMENT =
+  /^(?:create|alter|drop|do|begin|commit|insert|update|delete|select|with|set|comment|grant)\b/i;
+
+/**
+ * Returns the complete statement that `text` has before the line of its syntax error, if that line
+ * starts another one. A migration tool sends each file by itself, so its last semicolon is optional.
+ */
+function unterminatedStatement(
+  text: string,
+  errorOffset: number,
+): { text: string; node: Node } | null {
+  const line = text.lastIndexOf('\n', errorOffset) + 1;
+  if (!NEXT_STATEMENT.test(text.slice(line, line + 10))) return null;
+  const before = text.slice(0, line);
+  const parsed = parseSql(before);
+  const tokens = scanSql(before);
+  if (!parsed.ok || !tokens.ok || parsed.value.length !== 1) return null;
+  return { text: before.slice(0, tokens.value.at(-1)!.end), node: parsed.value[0]!.node };
 }
 
 /** COPY data starts on the next line and ends at a line `\.` or at the end of the script. */

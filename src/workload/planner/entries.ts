@@ -15,6 +15,7 @@ import type { Expression } from '../sql/expression.ts';
 import type { Environment } from '../sql/functions.ts';
 import type { Value } from '../sql/values.ts';
 import { type Columns, type Condition, NO_COLUMNS, type Operand, operandOf } from './conditions.ts';
+import { parameterIn } from './parameters.ts';
 import type { PlannedIndex } from './world.ts';
 
 /** A part of an index, as shares of its entries. */
@@ -89,6 +90,9 @@ export function reachOf(
   const isChecked = other !== undefined || checksFurther(index, conditions, used);
   const unknown = other === undefined ? null : operandOf(other.text, parameters, columns);
   const skipped = skippedBy(index, conditions, equal.length, parameters, columns);
+  const isDrawn = index.columns.slice(0, equal.length).some(({ name }) => {
+    return parameterIn(of(name, ['='])!.text, parameters)?.draw?.source.kind === 'uniform';
+  });
   return (environment) => {
     let part: Part | undefined = { from: 0, share: 1 };
     for (const { operand, distinct, isBounded, runsOn } of equal) {
@@ -101,6 +105,10 @@ export function reachOf(
       part = { from: part.from + part.share * value.slot, share };
     }
     if (isPoint) return { kind: 'row', key: 1 + Math.floor(part.from * rows) };
+    // Independent draws rarely give a combination that exists, but applications ask for those.
+    if (isDrawn && rows >= 1 && part.share * rows < 1) {
+      part = { from: Math.floor(part.from * rows) / rows, share: 1 / rows };
+    }
     const { share: ofPrefix } = part;
     if (next !== undefined && hasRange) {
       const first = next.runsOn ? before : 0;

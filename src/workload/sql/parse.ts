@@ -16,6 +16,7 @@ import type { Command, Program, ReadTemplate, StatementCommand } from './program
 import { ResultReader, type ResultSource, type Stored } from './results.ts';
 import { ROUND_TRIP, sessionStatement } from './session-statements.ts';
 import { readStatement } from './sql.ts';
+import { chainedBegin } from './transaction-statements.ts';
 import { type Predefined, scaleOf, Variables } from './variables.ts';
 
 export type Parsed =
@@ -204,9 +205,23 @@ class ScriptParser {
     this.notifies ||= calls?.notifies === true || template.details?.effects?.notifies === true;
     const effects = calls?.effects ?? template.effects ?? null;
     const command: StatementCommand = { kind: 'statement', template, effects, storesResult: false };
-    this.add(place, command);
+    if (template.chains) this.addChained(place, command);
+    else this.add(place, command);
     this.stated.push({ command, tokens: tokens.all, source: template.source });
     if (!continues) this.endCompound();
+  }
+
+  /** AND CHAIN: the end of the transaction and the next BEGIN, in one round trip. */
+  private addChained(place: Token, end: StatementCommand): void {
+    if (followBlocks(this.commands).openedBy === null) {
+      throw new Refusal(place, 'AND CHAIN can only be used in a transaction block; add BEGIN');
+    }
+    const earlier = this.commands.flatMap((each) => ('template' in each ? each.template : []));
+    const isBatched = this.isCompound || this.pipeline !== null;
+    if (!isBatched) this.add(place, { kind: 'batch', does: 'start' });
+    this.add(place, end);
+    this.add(place, { ...end, template: chainedBegin(earlier) });
+    if (!isBatched) this.add(place, { kind: 'batch', does: 'end' });
   }
 
   private startCompound(at: Token): void {

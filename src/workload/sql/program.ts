@@ -13,6 +13,8 @@ export interface ReadTemplate extends Template {
   readonly effects?: EffectsFor;
   /** The tables that its result comes from; absent until Postgres has planned it. */
   readonly source?: ResultSource;
+  /** COMMIT or ROLLBACK with AND CHAIN. */
+  readonly chains?: true;
 }
 
 export interface StatementCommand {

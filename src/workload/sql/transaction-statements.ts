@@ -1,6 +1,7 @@
 /** BEGIN and the end of a transaction with their options, savepoints, and CHECKPOINT. */
 import type { TransactionSettings } from '../../postgres/statement.ts';
 import type { Token, Tokens } from './lexer.ts';
+import type { ReadTemplate } from './program.ts';
 import { PLAIN, type Template } from './template.ts';
 
 function of(verb: Template['verb'], settings: TransactionSettings | null): Template {
@@ -61,16 +62,28 @@ export function savepointStatement(
 }
 
 /** Behind COMMIT, END, ROLLBACK or ABORT. */
-export function endStatement(tokens: Tokens, verb: 'commit' | 'rollback'): Template {
+export function endStatement(tokens: Tokens, verb: 'commit' | 'rollback'): ReadTemplate {
   if (!tokens.skipWords('work')) tokens.skipWords('transaction');
   if (verb === 'rollback' && tokens.skipWords('to')) {
     return savepointStatement(tokens, 'rollback to');
   }
   tokens.skipWords('and', 'no', 'chain');
-  if (tokens.isWord('and'))
-    tokens.refuse('CHAIN is not supported; write BEGIN after the statement');
+  const chains = tokens.skipWords('and', 'chain');
   tokens.expectEnd('is not supported behind the end of a transaction');
-  return of(verb, null);
+  return chains ? { ...of(verb, null), chains } : of(verb, null);
+}
+
+/** The BEGIN that AND CHAIN implies after `earlier`: it keeps the modes of the last transaction. */
+export function chainedBegin(earlier: readonly Template[]): Template {
+  let modes: TransactionSettings = {};
+  for (const { verb, details } of earlier) {
+    if (verb === 'begin') modes = {};
+    const { isolation, readOnly, isForSession } = details?.settings ?? {};
+    if (isForSession) continue;
+    if (isolation !== undefined) modes = { ...modes, isolation };
+    if (readOnly !== undefined) modes = { ...modes, readOnly };
+  }
+  return of('begin', Object.keys(modes).length > 0 ? modes : null);
 }
 
 /** CHECKPOINT: an immediate one, for which the session waits. */

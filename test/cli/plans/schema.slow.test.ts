@@ -182,6 +182,22 @@ test('migrations run as they would on a server, and are gone afterwards', async 
   expect(tablesOf(await loaded('CREATE TYPE state AS (a int);'))).toEqual([]);
 });
 
+describe('a schema that was put together by hand', () => {
+  test('may lack the semicolon between two files, with a warning', async () => {
+    const answer = await loaded('CREATE TABLE a (x int)\n\nCREATE TABLE b (y int);');
+    expect(tablesOf(answer)).toEqual(['a', 'b']);
+    expect(warningsOf(answer)).toContain('a missing semicolon');
+  });
+
+  test('may define a function before its table', async () => {
+    const counter = 'CREATE FUNCTION n() RETURNS bigint LANGUAGE sql AS $$ SELECT x FROM a $$;';
+    expect(tablesOf(await loaded(`${counter} CREATE TABLE a (x bigint);`))).toEqual(['a']);
+    expect(await errorsOf('CREATE FUNCTION n() RETURNS bigint RETURN (SELECT x FROM a);')).toEqual([
+      expect.stringContaining('relation "a" does not exist'),
+    ]);
+  });
+});
+
 describe('an extension that PGlite lacks', () => {
   const SCHEMA = `CREATE EXTENSION postgis; CREATE EXTENSION vector WITH SCHEMA extensions;
     CREATE EXTENSION postgres_fdw; CREATE EXTENSION timescaledb;

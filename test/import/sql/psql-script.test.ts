@@ -10,6 +10,26 @@ import { splitScript } from '../../../src/import/sql/psql-script.ts';
 
 beforeAll(loadParser);
 
+describe('migration files that lack their last semicolon', () => {
+  test('end where a line starts the next statement', () => {
+    const script = 'DO $$ BEGIN END $$ -- one\n\n/* two */\nALTER TABLE a ADD b int\nDROP TABLE c;';
+    expect(splitScript(script)).toMatchObject([
+      { text: 'DO $$ BEGIN END $$', error: null, lacksSemicolon: true },
+      { text: 'ALTER TABLE a ADD b int', error: null, lacksSemicolon: true },
+      { text: 'DROP TABLE c;', error: null },
+    ]);
+  });
+
+  test.each([
+    'CREATE TABLE a (x int\nCREATE TABLE b (y int);',
+    'CREATE TABLE a (x int) CREATE TABLE b (y int);',
+    'ALTER TABLE a ADD x int\n  DROP y;',
+    'CREATE TABLE a (x int)\nPARTITON BY HASH (x);',
+  ])('do not excuse %s', (script) => {
+    expect(splitScript(script)).toMatchObject([{ node: null }]);
+  });
+});
+
 describe('a script is split where psql splits it', () => {
   test.each([
     ['CREATE TABLE a (x int); CREATE TABLE b (y int)', 2],

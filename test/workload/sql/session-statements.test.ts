@@ -23,6 +23,10 @@ describe('transaction modes and settings', () => {
     [`SET SESSION CHARACTERISTICS AS TRANSACTION READ ONLY; ${WRITE};`, '25006'],
     [`SET default_transaction_read_only TO on; BEGIN READ WRITE; ${WRITE}; END;`, 'ok'],
     [`BEGIN; SAVEPOINT a; SET TRANSACTION READ ONLY; ROLLBACK TO a; ${WRITE}; END;`, 'ok'],
+    [`BEGIN; ${WRITE}; COMMIT AND CHAIN; ${WRITE}; ROLLBACK AND CHAIN; SAVEPOINT a; END;`, 'ok'],
+    [`BEGIN READ ONLY; COMMIT AND CHAIN; ${WRITE}; END;`, '25006'],
+    [`BEGIN; SET TRANSACTION READ ONLY; ROLLBACK AND CHAIN; ${WRITE}; END;`, '25006'],
+    [`BEGIN; SET LOCAL statement_timeout = 10; COMMIT AND CHAIN; ${SLOW} END;`, 'ok'],
     ['BEGIN; DISCARD ALL; END;', '25001'],
     [`SET statement_timeout = '10ms'; ${SLOW}`, '57014'],
     [`\\set t 10\nSET statement_timeout = :t; ${SLOW}`, '57014'],
@@ -39,6 +43,15 @@ describe('transaction modes and settings', () => {
     ['SELECT pg_advisory_lock($1); SELECT pg_sleep($1); SELECT pg_advisory_unlock($1);', 'ok'],
   ])('%s ends with %s', (script, outcome) => {
     expect(runScript(script).outcomes).toEqual([outcome]);
+  });
+
+  test('AND CHAIN commits as COMMIT and BEGIN do, and needs a transaction block', () => {
+    const commits = (end: string) =>
+      runScript(`BEGIN; ${WRITE}; ${end}; ${WRITE}; END;`).acknowledgedCommits;
+    expect(commits('COMMIT AND CHAIN')).toBe(commits('COMMIT; BEGIN'));
+    expect(commits('ROLLBACK AND CHAIN')).toBe(1);
+    expect(() => loadScript('COMMIT AND CHAIN; END;')).toThrow('in a transaction block');
+    expect(() => loadScript('BEGIN; COMMIT AND CHAIN;')).toThrow('may leave open');
   });
 
   test('RESET restores the value of the connection options', () => {

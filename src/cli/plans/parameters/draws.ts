@@ -4,7 +4,7 @@ import type { Facts, TableFacts } from '../../../workload/planner/facts.ts';
 import { secondsOf } from '../../../workload/planner/moments.ts';
 import type { ParameterDraw } from '../../../workload/planner/parameters.ts';
 import { factsFor, wholeFacts } from '../../../workload/planner/partitions.ts';
-import { distinctValues } from '../../../workload/planner/tables.ts';
+import { distinctValues, knownDistinct } from '../../../workload/planner/tables.ts';
 import type { Comparison, Met, Use, Uses } from './uses.ts';
 import type { Clock } from './values.ts';
 
@@ -84,7 +84,9 @@ function nameOf({ source, column }: Met): string {
 
 function anyValue(met: Met, contents: Contents): Guess {
   const count = countOf(contents, met);
-  const note = `drawn from ${nameOf(met)} (${counted(count, 'value')})`;
+  const { table } = met.source;
+  const isAssumed = knownDistinct(table, met.column, factsOf(contents, table)) === null;
+  const note = `drawn from ${nameOf(met)} (${counted(count, 'value')}${isAssumed ? ' assumed' : ''})`;
   return { source: between(1, count), note };
 }
 
@@ -95,11 +97,12 @@ function counted(count: number, noun: string): string {
 function written({ role, isUpsert }: Use, met: Met, contents: Contents): Guess {
   const { table } = met.source;
   const place = table.columns.indexOf(met.column) + 1;
-  const isKey = table.indexes.some(
-    ({ unique, columns }) => unique && columns.length === 1 && columns[0] === place,
-  );
-  const isNew = isKey && role === 'inserted' && !isUpsert;
   const parent = parentOf(met, contents.catalog);
+  // A composite key is made new by its last column, unless that refers to another table.
+  const isKey = table.indexes.some(({ unique, columns }) => {
+    return unique && columns.at(-1) === place && (columns.length === 1 || parent === undefined);
+  });
+  const isNew = isKey && role === 'inserted' && !isUpsert;
   const { source, note } = anyValue(parent ?? met, contents);
   const written = isNew ? 'new' : 'stored';
   const isInKey = table.indexes.some(({ unique, columns }) => unique && columns.includes(place));

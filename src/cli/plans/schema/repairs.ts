@@ -16,6 +16,8 @@ export interface Repair {
   readonly warning?: readonly [subject: string, message: string];
 }
 
+const UNCHECKED = 'SET check_function_bodies = off;';
+
 /** Returns a repair for the error that `text`, the current form of `command`, raised. */
 export function repairFor(command: Command, text: string, error: ServerError): Repair | null {
   const [, kind, name = ''] =
@@ -38,6 +40,10 @@ export function repairFor(command: Command, text: string, error: ServerError): R
       "are ignored: all tables are on the server's data disk",
     ] as const;
     return edited === null ? null : { text: edited, warning };
+  }
+  // A dump whose SET lines were removed defines functions before the tables that they use.
+  if (error.code === '42P01' && nodeAs(command.node, 'CreateFunctionStmt') !== undefined) {
+    return text.startsWith(UNCHECKED) ? null : { text: `${UNCHECKED}${text}` };
   }
   const edited = error.message.includes('lz4 not supported') ? withoutLz4(text) : null;
   return edited === null ? null : { text: edited };

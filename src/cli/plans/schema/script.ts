@@ -158,6 +158,10 @@ class ScriptReader {
 
   private statement(item: ScriptStatement, node: Node): void {
     const { text, offset } = item;
+    if (item.lacksSemicolon) {
+      const why = 'is assumed here, and wherever else a line starts a new statement without one';
+      this.skip(offset + text.length, 'a missing semicolon', why);
+    }
     const kind = kindOf(node);
     const copy = nodeAs(node, 'CopyStmt');
     const values = nodeAs(nodeAs(node, 'InsertStmt')?.selectStmt, 'SelectStmt')?.valuesLists;

@@ -202,3 +202,27 @@ describe("pgbench's tables", () => {
     expect(loadScenario(scenario({ direct }, { direct: 1 }), { plans }).ok).toBe(true);
   });
 });
+
+describe('a composite key without statistics', () => {
+  const tables = {
+    schema: `CREATE TABLE runs (tenant text, flow text, run uuid, PRIMARY KEY (tenant, flow, run));
+      CREATE TABLE seen (tenant text, run text, a jsonb, b jsonb, PRIMARY KEY (tenant, run));
+      CREATE INDEX seen_a ON seen USING gin (a);
+      CREATE INDEX seen_b ON seen USING gin (b);`,
+    statistics: { runs: { rows: 4000 }, seen: { rows: 90_000 } },
+  };
+
+  test('has a row for the parameters of its first columns', async () => {
+    const script = 'DELETE FROM runs WHERE tenant = $1 AND flow = $2;';
+    const { metric, rowsOf, warnings } = await run(script, 'simple', tables);
+    expect((4000 - rowsOf('runs')) / metric('transactions.work.latency.count')).toBeCloseTo(1, 1);
+    expect(warnings).toContain('runs.tenant (200 values assumed)');
+  });
+
+  test('is new for ON CONFLICT DO NOTHING; the GIN indexes share one warning', async () => {
+    const script = 'INSERT INTO seen VALUES ($1, $2, $3, $4) ON CONFLICT DO NOTHING;';
+    const { metric, rowsOf, warnings } = await run(script, 'simple', tables);
+    expect(rowsOf('seen') - 90_000).toBe(metric('transactions.work.latency.count'));
+    expect(warnings).toContain('GIN indexes seen_a, seen_b rest on a guess');
+  });
+});
