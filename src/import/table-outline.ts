@@ -128,7 +128,7 @@ class Outliner implements SchemaOutline {
 
   private renameOrDrop(node: Node): void {
     const drop = nodeAs(node, 'DropStmt');
-    for (const object of drop?.removeType === 'OBJECT_TABLE' ? (drop.objects ?? []) : []) {
+    for (const object of isTable(drop?.removeType) ? (drop!.objects ?? []) : []) {
       const names = namesOf(nodeAs(object, 'List')?.items);
       this.tables.delete(tableKey(names.at(-2) ?? this.current, names.at(-1)!));
     }
@@ -136,7 +136,7 @@ class Outliner implements SchemaOutline {
     const table = this.find(rename?.relation);
     if (rename === undefined || table === undefined) return;
     const { renameType, subname, newname } = rename;
-    if (renameType === 'OBJECT_TABLE') {
+    if (isTable(renameType)) {
       this.tables.delete(tableKey(table.schema, table.name));
       table.name = newname!;
       this.tables.set(tableKey(table.schema, table.name), table);
@@ -146,6 +146,10 @@ class Outliner implements SchemaOutline {
       table.primaryKey = table.primaryKey.map((name) => (name === subname ? newname! : name));
     }
   }
+}
+
+function isTable(type: string | undefined): boolean {
+  return type === 'OBJECT_TABLE' || type === 'OBJECT_MATVIEW';
 }
 
 function typeOf({ typeName }: ColumnDef): string {

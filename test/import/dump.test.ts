@@ -20,6 +20,9 @@ ALTER TABLE public.patients OWNER TO secret_owner;
 CREATE TABLE public.visits (id integer NOT NULL, note text);
 CREATE TABLE public."Lab Results" (id integer NOT NULL);
 CREATE TABLE public.codes AS VALUES ('secret-4');
+CREATE TABLE public.chosen AS SELECT id, 'secret-25' AS tag FROM public.patients
+  WHERE name IN ($$secret-26$$, E'secret-27');
+CREATE TABLE public.born AS SELECT date 'secret-28' FROM public.patients;
 COMMENT ON TABLE public.patients IS 'secret-5';
 CREATE SERVER far FOREIGN DATA WRAPPER postgres_fdw OPTIONS (host 'secret-6');
 CREATE USER MAPPING FOR app SERVER far OPTIONS (user 'app', password 'secret-7');
@@ -66,6 +69,14 @@ describe('a dump', () => {
     for (const kept of ["DEFAULT 'east'", "RAISE NOTICE 'kept'", 'CREATE TYPE public.mood']) {
       expect(imported.schema).toContain(kept);
     }
+    expect(imported.schema).toContain('CREATE TABLE public.chosen AS SELECT id,');
+  });
+
+  test('gives no statistics for a materialized view that a migration drops', async () => {
+    const migrations = `CREATE TABLE a (id int);
+      CREATE MATERIALIZED VIEW totals AS SELECT count(*) FROM a;
+      DROP MATERIALIZED VIEW totals;`;
+    expect((await importTexts({ 'up.sql': migrations })).scenario).not.toContain('totals');
   });
 
   test('gives row counts and column aggregates, from data and from statistics', async () => {

@@ -2,7 +2,17 @@
  * Decides which statements of a dump go into the scenario's schema. This is an allowlist: a
  * statement of an unknown kind may hold data or a password, so it is left out.
  */
-import { findNodes, kindOf, type Node, type NodeKind, namesOf, nodeAs } from '../sql/parser.ts';
+import {
+  findNodes,
+  kindOf,
+  type Node,
+  type NodeKind,
+  namesOf,
+  nodeAs,
+  parseSql,
+  type SqlToken,
+  scanSql,
+} from '../sql/parser.ts';
 
 const DEFINITIONS: ReadonlySet<NodeKind> = new Set<NodeKind>([
   'AlterDomainStmt',
@@ -65,6 +75,21 @@ export function classify(node: Node, text: string): 'keep' | 'skip' | { ignored:
   return { ignored: categoryOf(kind) };
 }
 
+/**
+ * For CREATE TABLE AS, returns the text with NULL in place of each string, since a string may be a
+ * column's value and only the columns matter. Returns any other statement unchanged.
+ */
+export function withoutStrings(node: Node, text: string): string {
+  if (nodeAs(node, 'CreateTableAsStmt')?.objtype !== 'OBJECT_TABLE') return text;
+  const tokens = scanSql(text);
+  const strings = tokens.ok ? tokens.value.filter(({ kind }) => kind === 'SCONST') : [];
+  const edited = strings.reduceRight(
+    (sql, { start, end }) => `${sql.slice(0, start)} NULL${sql.slice(end)}`,
+    text,
+  );
+  return parseSql(edited).ok ? edited : text;
+}
+
 function categoryOf(kind: string): string {
   return CATEGORIES.find(([pattern]) => pattern.test(kind))?.[1] ?? 'other commands';
 }
@@ -81,7 +106,10 @@ function isConditionalDefinition(node: Node, text: string): boolean {
   if (rename !== undefined) return !/ROLE|DATABASE|POLICY/.test(rename.renameType ?? '');
   const created = nodeAs(node, 'CreateTableAsStmt');
   if (created !== undefined) {
-    return created.objtype === 'OBJECT_MATVIEW' || !/'|\$|\bVALUES\b/i.test(text);
+    if (created.objtype === 'OBJECT_MATVIEW') return true;
+    const tokens = scanSql(text);
+    const isData = ({ kind, text }: SqlToken) => kind.endsWith('CONST') && /['$]/.test(text);
+    return tokens.ok && !tokens.value.some((each) => isData(each) || /^values$/i.test(each.text));
   }
   const set = nodeAs(node, 'VariableSetStmt');
   if (set !== undefined) return SESSION_SETTINGS.includes(set.name ?? '');

@@ -6,7 +6,7 @@ import { loadParser, type Node, namesOf, nodeAs, type RangeVar } from '../sql/pa
 import { type ScriptStatement, scriptItems } from '../sql/psql-script.ts';
 import { figuresOf, tableKey } from '../workload.ts';
 import { cleanDefinition } from './clean-definition.ts';
-import { classify } from './definitions.ts';
+import { classify, withoutStrings } from './definitions.ts';
 import { addCopyData, addRestoredStatistics } from './dump-statistics.ts';
 
 /** Limits on the schema itself, which is loaded into an embedded Postgres for planning. */
@@ -85,13 +85,14 @@ class DumpReading {
       return;
     }
     this.countRows(node, copyData);
-    const verdict = classify(node, text);
+    const definition = withoutStrings(node, text);
+    const verdict = classify(node, definition);
     if (verdict === 'skip') return;
     if (verdict !== 'keep') {
       this.ignored.add(verdict.ignored);
       return;
     }
-    const sql = cleanDefinition(text, () => this.masked++).trimEnd();
+    const sql = cleanDefinition(definition, () => this.masked++).trimEnd();
     workload.schema.push({ source: this.file.name, sql: sql.endsWith(';') ? sql : `${sql};` });
     this.kept += 1;
     this.bytes += sql.length;
