@@ -1,13 +1,15 @@
 /** Warnings about statistics that are missing or guessed, and that results depend on. */
 import { type CatalogTable, tableName } from '../workload/planner/catalog.ts';
+import { columnsIn, conditionsOf } from '../workload/planner/conditions.ts';
 import { ginColumns, ginIndexes } from '../workload/planner/gin-keys.ts';
 import { missesOf } from '../workload/planner/misses.ts';
 import { tableFinder } from '../workload/planner/names.ts';
 import { factsFor, leavesOf, rootOf } from '../workload/planner/partitions.ts';
-import { nodesOf } from '../workload/planner/plan.ts';
+import { nodesOf, type PlanNode } from '../workload/planner/plan.ts';
 import type { PlanAnswer } from '../workload/planner/request.ts';
 import { sampledValues } from '../workload/planner/samples.ts';
 import { collectScripts } from '../workload/planner/scripts.ts';
+import { DEFAULT_DISTINCT, knownDistinct } from '../workload/planner/tables.ts';
 import { toastingOf } from '../workload/planner/toasting.ts';
 import type { Scenario } from './model.ts';
 import type { Finding } from './problem.ts';
@@ -18,6 +20,8 @@ import { predefinedOf, scriptsOf } from './resolve/scripts.ts';
 const RUNS = 200;
 /** A statement that finds a row less often than this gets a warning. */
 const RARELY = 0.2;
+/** Rows for one key of a join, from which an assumed distinct count gets a warning. */
+const MANY_ROWS = 100;
 const MOST_LISTED = 3;
 
 export function statisticsWarnings(scenario: Scenario): Finding[] {
@@ -34,6 +38,7 @@ export function statisticsWarnings(scenario: Scenario): Finding[] {
         : { path: ['workload', 'statistics', key] };
     const reasons = [
       ...missingRows(plans, table, hasNoRows),
+      ...assumedJoinColumns(plans, table),
       ...guesses(plans, table),
       ...unsentValues(scenario, plans, table),
     ];
@@ -68,6 +73,28 @@ function missingRows(plans: PlanAnswer, table: CatalogTable, hasNoRows: boolean)
     'has no row count and starts empty; give one under workload.statistics, such as ' +
       `${tableName(table)}: {rows: 1M}, or rows: 0 if it is empty`,
   ];
+}
+
+/** Columns by which a join looks up many rows only because their distinct count is unknown. */
+function assumedJoinColumns(plans: PlanAnswer, table: CatalogTable): string[] {
+  const own = factsFor(plans.catalog, plans.facts, table);
+  const isOfTable = (node: PlanNode) =>
+    node['Relation Name'] === table.name && (node.Schema ?? 'public') === table.schema;
+  const joined = plans.statements
+    .flatMap(({ generic }) => nodesOf(generic).filter(isOfTable))
+    .filter((node) => node['Plan Rows'] >= MANY_ROWS)
+    .flatMap((node) =>
+      conditionsOf(node['Index Cond'] ?? (node['Recheck Cond'] as string | undefined)),
+    )
+    .filter(({ operator, text }) => operator === '=' && columnsIn(text).length > 0);
+  return table.columns
+    .filter(({ name }) => joined.some(({ column }) => column === name))
+    .filter((column) => knownDistinct(table, column, own) === null)
+    .map(
+      ({ name }) =>
+        `${name} is assumed to have ${DEFAULT_DISTINCT} values, so a join finds ` +
+        `${Math.round((own?.rows ?? 0) / DEFAULT_DISTINCT)} rows for each; give its distinct count`,
+    );
 }
 
 /** What the models of TOAST and GIN had to assume about a table's values. */

@@ -147,7 +147,8 @@ export class PlannedStatements implements PlanHost {
     const { now } = this.server.context.sim;
     if (usage !== null) {
       usage.reads = reads - before.reads;
-      usage.hits = accesses - before.accesses - usage.reads;
+      // A scan that stops early has read ahead of the pages that it accessed.
+      usage.hits = Math.max(0, accesses - before.accesses - usage.reads);
       usage.partitions = partitions - before.partitions;
       usage.execution += now - before.parsedAt - (usage.planning - before.planning);
       if (usage.analyzed) usage.analyzed.time = now - before.at;

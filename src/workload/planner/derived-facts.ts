@@ -4,6 +4,7 @@
  * key implies. ANALYZE would have found these counts; without them the planner assumes 200.
  */
 import { pow } from '../../kernel/index.ts';
+import { caselessColumns } from './caseless.ts';
 import { type Catalog, type CatalogColumn, type CatalogTable, tableName } from './catalog.ts';
 import { type Facts, NO_FACTS, type TableFacts } from './facts.ts';
 import { columnFinder, tableFinder } from './names.ts';
@@ -95,7 +96,10 @@ class DistinctCounts {
 
   /** The number of distinct values of a column; null if nothing implies one. */
   of(table: CatalogTable, column: CatalogColumn): number | null {
-    return this.declared(table, column) ?? this.neededByKeys(table, column);
+    const declared = this.declared(table, column);
+    if (declared !== null) return declared;
+    if (!isNearlyUnique(table, column)) return this.neededByKeys(table, column);
+    return this.factsOf(table).rows || null;
   }
 
   /** The count that is given, or that the column's type, CHECK or foreign keys allow. */
@@ -153,6 +157,15 @@ class DistinctCounts {
     const own = factsFor(catalog, facts, table);
     return own ?? { rows: leavesOf(catalog, table).reduce(rowsOf, 0), columns: {} };
   }
+}
+
+/** Unique but for its case, or in a partial index such as one on the rows that are not deleted. */
+function isNearlyUnique(table: CatalogTable, column: CatalogColumn): boolean {
+  const place = table.columns.indexOf(column) + 1;
+  return table.indexes.some((index) => {
+    if (!index.unique || index.columns.length !== 1) return false;
+    return index.columns[0] === place || caselessColumns(index)[0] === column.name;
+  });
 }
 
 function least(limits: readonly (number | null)[], rows: number): number | null {

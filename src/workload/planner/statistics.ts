@@ -6,7 +6,9 @@
  * as any other, which is what `random(1, n)` draws; of other types only the count is told, unless
  * the scenario gives common values or a histogram.
  */
+
 import { Table, type TableDefinition } from '../../postgres/heap/relation.ts';
+import { caselessColumns } from './caseless.ts';
 import {
   type Catalog,
   type CatalogColumn,
@@ -92,19 +94,20 @@ function caselessCommand(
   index: CatalogIndex,
   facts: TableFacts,
 ): StatisticsCommand[] {
-  const name = / USING btree \((?:lower|upper)\(\(?"?([^"()]+)/.exec(index.definition)?.[1];
-  const column = table.columns.find((each) => each.name === name);
-  const distinct = column === undefined ? null : knownDistinct(table, column, facts);
-  if (distinct === null || facts.rows === 0) return [];
-  const pairs: Pair[] = [
-    ['schemaname', textOf(table.schema)],
-    ['relname', textOf(index.name)],
-    ['attnum', '1::smallint'],
-    ['inherited', 'false'],
-    ['n_distinct', `${distinct >= facts.rows ? -1 : distinct}::real`],
-  ];
-  const sql = `SELECT pg_restore_attribute_stats(${listed(pairs)}) AS done`;
-  return [{ sql, table: tableName(table), column: name! }];
+  return caselessColumns(index).flatMap((name, at) => {
+    const column = table.columns.find((each) => each.name === name);
+    const distinct = column === undefined ? null : knownDistinct(table, column, facts);
+    if (distinct === null || facts.rows === 0) return [];
+    const pairs: Pair[] = [
+      ['schemaname', textOf(table.schema)],
+      ['relname', textOf(index.name)],
+      ['attnum', `${at + 1}::smallint`],
+      ['inherited', 'false'],
+      ['n_distinct', `${distinct >= facts.rows ? -1 : distinct}::real`],
+    ];
+    const sql = `SELECT pg_restore_attribute_stats(${listed(pairs)}) AS done`;
+    return [{ sql, table: tableName(table), column: name! }];
+  });
 }
 
 function relationCommand(

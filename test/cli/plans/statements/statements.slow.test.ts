@@ -226,3 +226,36 @@ describe('a composite key without statistics', () => {
     expect(warnings).toContain('GIN indexes seen_a, seen_b rest on a guess');
   });
 });
+
+describe('columns without statistics', () => {
+  const tables = {
+    schema: `CREATE TABLE people (id bigint PRIMARY KEY, site int, mail text, gone date, note text);
+      CREATE UNIQUE INDEX ON people (mail) WHERE gone IS NULL;
+      CREATE INDEX ON people (site);
+      CREATE INDEX ON people (site, lower(mail));
+      CREATE TABLE posts (author bigint, body text);
+      CREATE INDEX ON posts (author);`,
+    statistics: { people: { rows: 50_000 }, posts: { rows: 100_000 } },
+  };
+
+  test('a partial unique index makes a lookup by lower() find one row', async () => {
+    const script = 'SELECT * FROM people WHERE site = $1 AND lower(mail) = $2;';
+    const { rows, warnings } = await run(script, 'simple', tables);
+    expect(rows()).toEqual([[1]]);
+    expect(warnings).toContain('people.mail (50,000 values)');
+  });
+
+  test('a join without a foreign key gets a warning', async () => {
+    const script = 'SELECT * FROM people JOIN posts ON author = id WHERE id = $1 + 0 OR id = $2;';
+    const { warnings } = await run(script, 'simple', tables);
+    expect(warnings).toContain('author is assumed to have 200 values, so a join finds 500 rows');
+  });
+
+  test('a scan that LIMIT stops behind its read-ahead has no negative hits', async () => {
+    const script = 'SELECT * FROM posts WHERE body <> $1 LIMIT 1;';
+    const statistics = { posts: { rows: 100_000_000 } };
+    const { metric } = await run(script, 'simple', { ...tables, statistics });
+    expect(metric('transactions.work.buffers_read.max')).toBeGreaterThan(1);
+    expect(metric('transactions.work.buffers_hit.min')).toBe(0);
+  });
+});
