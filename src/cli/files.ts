@@ -1,15 +1,8 @@
-import {
-  accessSync,
-  constants,
-  readdirSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import { basename, dirname, extname, isAbsolute, join, resolve, sep } from 'node:path';
 import type { FileText } from '../scenario/resolve/context.ts';
 import { nearest } from '../scenario/suggest.ts';
+import { whileBlocked } from './interrupt.ts';
 import type { Source } from './model.ts';
 import { readRegularFile, readStream } from './text-file.ts';
 
@@ -23,7 +16,7 @@ export function findScenario(name: string, folder: string): Found {
   const path = name === '-' || isFile(name) ? name : bundled.get(name.replace(/\.ya?ml$/, ''));
   if (path === undefined) return { ok: false, message: notFound(name, [...bundled.keys()]) };
   try {
-    const text = readStream(path === '-' ? STANDARD_INPUT : path);
+    const text = whileBlocked(() => readStream(path === '-' ? STANDARD_INPUT : path));
     return { ok: true, source: { file: path, text } };
   } catch (error) {
     return { ok: false, message: `${path}: ${reasonOf(error)}` };
@@ -75,53 +68,7 @@ function notFound(name: string, bundled: readonly string[]): string {
   return `${name}: no such file, and no bundled scenario of that name; ${hint}`;
 }
 
-/** Why a file could not be written, found before a long run rather than after; null if it can. */
-export function obstacleTo(path: string): string | null {
-  if (path.startsWith('--')) return `${path}: is an option, where the name of a file belongs`;
-  const folder = dirname(path);
-  if (isFolder(path)) return `${path}: is a folder`;
-  if (isFile(folder)) return `${path}: part of the path is not a folder`;
-  try {
-    accessSync(isDevice(path) ? path : folder, constants.W_OK);
-    return null;
-  } catch (error) {
-    return `${path}: ${reasonOf(error)}`;
-  }
-}
-
-/**
- * Writes beside the file and renames, so that nobody ever sees half of it; says what failed. A pipe
- * or a device (`/dev/null`) is written to and not replaced.
- */
-export function writeWhole(path: string, text: string): string | null {
-  const temporary = join(dirname(path), `.${basename(path)}.${process.pid}.tmp`);
-  try {
-    if (isDevice(path)) writeFileSync(path, text);
-    else {
-      writeFileSync(temporary, text);
-      renameSync(temporary, path);
-    }
-    return null;
-  } catch (error) {
-    discard(temporary);
-    return `${path}: ${reasonOf(error)}`;
-  }
-}
-
-function discard(path: string): void {
-  try {
-    rmSync(path, { force: true });
-  } catch {
-    // there is nothing more to be done about it
-  }
-}
-
-/** Something that is there and is neither a file nor a folder. */
-function isDevice(path: string): boolean {
-  return isFile(path) && !statSync(path).isFile();
-}
-
-/** Whether there is anything but a folder: a file, a pipe, a device. */
+/** Whether the path exists and is not a folder: a file, a pipe or a device. */
 export function isFile(path: string): boolean {
   return kindOf(path) === 'file';
 }
@@ -147,7 +94,8 @@ const REASONS: Readonly<Record<string, string>> = {
   EROFS: 'the file system is read-only',
 };
 
-function reasonOf(error: unknown): string {
+/** Describes a file system error in words. */
+export function reasonOf(error: unknown): string {
   const { code, message } = error as NodeJS.ErrnoException;
   return REASONS[code ?? ''] ?? message;
 }

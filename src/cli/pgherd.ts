@@ -12,6 +12,7 @@ import { starterScenario } from '../scenario/starter.ts';
 import type { Run } from '../scenario/variants.ts';
 import type { Subject } from '../testing/subject.ts';
 import { filesOf } from './files.ts';
+import { interruptibly } from './interrupt.ts';
 import type {
   ExplainedStatement,
   LoadedScenario,
@@ -43,7 +44,7 @@ async function load(
 ): Promise<LoadOutcome> {
   source.plans ??= new Map();
   const plans = new Plans(sources, source.plans);
-  const read = () => readWith(source, set, plans);
+  const read = () => interruptibly(() => readWith(source, set, plans));
   const loaded = read();
   if (!loaded.ok || !plans.areMissing) return loaded;
   await plans.make();
@@ -79,7 +80,7 @@ async function withUsage(scenario: Scenario): Promise<ExplainedStatement[]> {
   const seen = new Map<string, (StatementUsage | null)[]>();
   return explainedStatements(scenario).map((statement) => {
     const { transaction } = statement;
-    const usages = seen.get(transaction) ?? analyzed(scenario, transaction);
+    const usages = seen.get(transaction) ?? interruptibly(() => analyzed(scenario, transaction));
     seen.set(transaction, usages);
     return { ...statement, usage: usages.shift() ?? null };
   });
@@ -94,7 +95,7 @@ function planned(run: Run): PlannedRun {
     durationSeconds: toSeconds(run.scenario.duration),
     async refusals() {
       const { unbuilt } = await import('../scenario/build/unbuilt.ts');
-      return unbuilt(run.scenario).map((each) => run.locate(each));
+      return interruptibly(() => unbuilt(run.scenario)).map((each) => run.locate(each));
     },
     async causes(outages) {
       const { causesFor } = await import('../scenario/outage-causes.ts');
@@ -107,7 +108,8 @@ function planned(run: Run): PlannedRun {
     async look(view, seed, at, onProgress) {
       const { worldAt } = await import('../scenario/look.ts');
       const { VIEWS } = await import('../report/views/catalog.ts');
-      const world = worldAt(run, seed, at, (simulated) => onProgress(toSeconds(simulated)));
+      const advance = (simulated: number) => onProgress(toSeconds(simulated));
+      const world = interruptibly(() => worldAt(run, seed, at, advance));
       if ('refused' in world) return world;
       return VIEWS.find(({ name }) => name === view)!.look(world);
     },
@@ -115,7 +117,7 @@ function planned(run: Run): PlannedRun {
       const { Hunt, huntFindings } = await import('../testing/hunt.ts');
       const findings = huntFindings(run.scenario);
       if (findings.length > 0) return { refused: findings.map((each) => run.locate(each)) };
-      return new Hunt(run, seed);
+      return interruptibly(() => new Hunt(run, seed));
     },
     async attempt(trial) {
       const { subjectOf } = await import('../testing/hunt.ts');
@@ -125,11 +127,13 @@ function planned(run: Run): PlannedRun {
     async simulate(seed, onProgress, format = null) {
       const { simulate } = await import('../scenario/simulate.ts');
       const started = performance.now();
-      const outcome = simulate(run, {
-        seed,
-        history: format !== null,
-        onProgress: (simulated) => onProgress(toSeconds(simulated)),
-      });
+      const outcome = interruptibly(() =>
+        simulate(run, {
+          seed,
+          history: format !== null,
+          onProgress: (simulated) => onProgress(toSeconds(simulated)),
+        }),
+      );
       if ('refused' in outcome) return outcome;
       const machineSeconds = (performance.now() - started) / 1000;
       const { history, ...result } = { ...outcome, cost: { ...outcome.cost, machineSeconds } };

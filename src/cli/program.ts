@@ -9,7 +9,7 @@ import { type HuntOptions, huntCommand } from './commands/hunt.ts';
 import { addImport } from './commands/import.ts';
 import { addLookUps } from './commands/look-up.ts';
 import { type NewOptions, newCommand } from './commands/new.ts';
-import { type RunOptions, runCommand } from './commands/run.ts';
+import { MOST_RUNS, type RunOptions, runCommand } from './commands/run.ts';
 import { EXIT, type ExitStatus } from './exit.ts';
 import type { Io } from './io.ts';
 
@@ -154,7 +154,11 @@ function addRun(program: Command, io: Io, finish: (status: ExitStatus) => void):
     .addOption(new Option('--base-only', 'run only the base configuration').conflicts('variant'))
     .option('--set <path=value>', 'override a scenario value (repeatable)', collect)
     .option('--seed <n>', "override the scenario's random seed", wholeNumber(0))
-    .option('--seeds <n>', 'run with n consecutive seeds and summarize the results', wholeNumber(1))
+    .option(
+      '--seeds <n>',
+      'run with n consecutive seeds and summarize the results',
+      wholeNumber(1, MOST_RUNS),
+    )
     .option('--history <file>', 'write the read/write history for Jepsen (.edn or .json)');
   reporting(run).addHelpText('after', RUN_EXAMPLES);
   for (const flags of NOT_BUILT_OPTIONS) run.addOption(new Option(flags).hideHelp());
@@ -179,7 +183,7 @@ function addCompare(program: Command, io: Io, finish: (status: ExitStatus) => vo
     .argument('<file...>', 'scenario files, or names of bundled scenarios')
     .option('--set <path=value>', 'override a value in every scenario (repeatable)', collect)
     .option('--seed <n>', "the first seed (default: the first scenario's)", wholeNumber(0))
-    .option('--seeds <n>', 'number of seeds (default: 5)', wholeNumber(1));
+    .option('--seeds <n>', 'number of seeds (default: 5)', wholeNumber(1, MOST_RUNS));
   reporting(compare)
     .addHelpText('after', COMPARE_EXAMPLES)
     .action(async (files: string[], options: CompareOptions) =>
@@ -232,7 +236,7 @@ function addInsights(program: Command, io: Io, finish: (status: ExitStatus) => v
     .option('--variant <name>', 'use this variant instead of the base')
     .option('--set <path=value>', 'override a scenario value (repeatable)', collect)
     .option('--seed <n>', "override the scenario's random seed", wholeNumber(0))
-    .option('--seeds <n>', 'average the what-if results over n seeds', wholeNumber(1))
+    .option('--seeds <n>', 'average the what-if results over n seeds', wholeNumber(1, MOST_RUNS))
     .option('--jobs <n>', 'simulations to run in parallel (default: one per core)', wholeNumber(1))
     .option('--quiet', 'print no progress')
     .option('--plans', "print each statement's EXPLAIN plan instead")
@@ -317,10 +321,11 @@ function collect(value: string, before: string[] | undefined): string[] {
   return [...(before ?? []), value];
 }
 
-function wholeNumber(least: number): (text: string) => number {
+function wholeNumber(least: number, most = Number.MAX_SAFE_INTEGER): (text: string) => number {
   return (text) => {
     const value = Number(text);
-    if (/^\d+$/.test(text) && value >= least && Number.isSafeInteger(value)) return value;
+    if (value > most) throw new InvalidArgumentError(`The limit is ${most}.`);
+    if (/^\d+$/.test(text) && value >= least) return value;
     throw new InvalidArgumentError(`Expected an integer of at least ${least}.`);
   };
 }

@@ -8,11 +8,13 @@ const CLEAR = '\r\x1b[2K';
 export class StatusLine {
   private readonly output: Output;
   private readonly shown: boolean;
+  private readonly erase: string;
   private last = 0;
 
   constructor(output: Output, quiet: boolean) {
     this.output = output;
     this.shown = output.isTTY === true && !quiet;
+    this.erase = output.control?.(CLEAR) ?? CLEAR;
   }
 
   /** Redraws the line, at most ten times per second. */
@@ -21,12 +23,12 @@ export class StatusLine {
     const now = performance.now();
     if (this.last > 0 && now - this.last < PERIOD_MILLISECONDS) return;
     this.last = now;
-    this.output.write(CLEAR + line().slice(0, (this.output.columns || 80) - 1));
+    this.output.write(this.erase + line().slice(0, (this.output.columns || 80) - 1));
   }
 
   /** Erases the line before results are printed. */
   clear(): void {
-    if (this.shown && this.last > 0) this.output.write(CLEAR);
+    if (this.shown && this.last > 0) this.output.write(this.erase);
   }
 }
 

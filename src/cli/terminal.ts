@@ -13,5 +13,5 @@ export interface TerminalEnvironment {
 export function styleFor(output: Output, environment: TerminalEnvironment): Style {
   const width = Math.min(160, Math.max(60, (output.isTTY && output.columns) || WIDTH));
   const plain = !output.isTTY || Boolean(environment.NO_COLOR) || environment.TERM === 'dumb';
-  return plain ? plainStyle(width) : colourStyle(width);
+  return plain ? plainStyle(width) : colourStyle(width, output.control);
 }

@@ -9,7 +9,7 @@ import { changes } from './statement-rows.ts';
 export interface ResultRow {
   /** The statement certainly returned no row. */
   isEmpty: boolean;
-  /** The table's index and the number of the first row returned; -1 where the model does not know it. */
+  /** The table's index and the number of the first row returned; -1 if unknown. */
   relation: number;
   row: number;
 }

@@ -16,9 +16,10 @@ export function plainStyle(width = 100): Style {
   return { width, good: same, bad: same, doubtful: same, faint: same, strong: same };
 }
 
-/** ANSI colours (ECMA-48). */
-export function colourStyle(width = 100): Style {
-  const colour = (number: number) => (text: string) => `\x1b[${number}m${text}\x1b[0m`;
+/** ANSI colours (ECMA-48). `control` is applied to each escape sequence. */
+export function colourStyle(width = 100, control: (sequence: string) => string = same): Style {
+  const colour = (number: number) => (text: string) =>
+    control(`\x1b[${number}m`) + text + control('\x1b[0m');
   return {
     width,
     good: colour(32),

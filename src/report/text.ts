@@ -1,5 +1,6 @@
 import type { RunResult } from '../measure/result.ts';
 import { backlogLines, deadlockLines } from './backlog.ts';
+import { withEscapedControls } from './control-characters.ts';
 import { lengthsOf, warmupOf } from './lengths.ts';
 import type { Report } from './report.ts';
 import {
@@ -18,7 +19,8 @@ import { firstOfEach, verdictLines } from './verdicts.ts';
 const MOST_STORIES = 3;
 
 /** Renders the terminal report, with a blank line between sections. */
-export function renderText(report: Report, style: Style): string {
+export function renderText(given: Report, style: Style): string {
+  const report = withEscapedControls(given);
   const { runs } = report;
   if (runs.length === 0) return 'no runs\n';
   const first = firstOfEach(runs);

@@ -295,7 +295,7 @@ describe('the small commands', () => {
     const { status, err } = await pgherd(['run', 'alpha', '--json', '--quiet']);
     expect([status, err]).toEqual([
       2,
-      'pgherd: --quiet: is an option, where the name of a file belongs\n',
+      'pgherd: --quiet: is an option; a file name is expected here\n',
     ]);
     expect(existsSync('--quiet')).toBe(false);
   });

@@ -26,7 +26,7 @@ function evaluated(values: readonly (number | null)[], holdsFor = MINUTE) {
 describe('alerts (Prometheus: alerting rules)', () => {
   it('fires at the first evaluation at which it has held for so long', () => {
     const { events, metrics } = evaluated([1, 6, 7, 8, 9, 6, 6, 1]);
-    expect(events).toEqual(['90 behind fires', '120 behind is over']);
+    expect(events).toEqual(['90 behind fires', '120 behind is resolved']);
     expect(metrics).toEqual([1, 30, 90]);
   });
 

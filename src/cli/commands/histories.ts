@@ -1,7 +1,7 @@
 import { extname } from 'node:path';
 import type { HistoryFormat } from '../../report/history.ts';
-import { writeWhole } from '../files.ts';
 import type { FinishedRun } from '../model.ts';
+import { writeWhole } from '../output-files.ts';
 
 /** Chooses the format by extension: JSON for `.json`, otherwise Jepsen's EDN. */
 export function formatOf(file: string): HistoryFormat {
@@ -13,15 +13,20 @@ export function formatOf(file: string): HistoryFormat {
  * an error message, or null on success.
  */
 export function writeHistories(file: string, runs: readonly FinishedRun[]): string | null {
-  for (const { variant, seed, historyText } of runs) {
-    const failure = writeWhole(
-      runs.length === 1 ? file : fileFor(file, `${variant}-${seed}`),
-      historyText ?? '',
-    );
+  for (const [i, path] of historyFiles(file, runs).entries()) {
+    const failure = writeWhole(path, runs[i]!.historyText ?? '');
     if (failure !== null) return failure;
   }
   return null;
 }
+
+/** The files that `writeHistories` writes for these runs. */
+export function historyFiles(file: string, runs: readonly HistoryName[]): string[] {
+  if (runs.length === 1) return [file];
+  return runs.map(({ variant, seed }) => fileFor(file, `${variant}-${seed}`));
+}
+
+type HistoryName = Pick<FinishedRun, 'variant' | 'seed'>;
 
 /** Returns a run's file name, replacing unsafe characters in sweep point names. */
 function fileFor(file: string, run: string): string {

@@ -5,11 +5,13 @@ import type { Level } from '../../testing/exhaust.ts';
 import { explain } from '../../testing/replay.ts';
 import { type Found, LAW } from '../../testing/trial.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
-import { findScenario, obstacleTo, writeWhole } from '../files.ts';
+import { findScenario } from '../files.ts';
 import type { Io } from '../io.ts';
 import type { Hunt, LoadedScenario } from '../model.ts';
+import { collisionOf, inputsOf, isDevice, obstacleTo } from '../output-files.ts';
 import { type Ground, Searcher, type Stopped } from '../searcher.ts';
-import { commandLine } from './replay.ts';
+import { CounterexampleFile } from './counterexample.ts';
+import { commandLine, pathArgument } from './replay.ts';
 import { chooseRun } from './run.ts';
 
 export interface HuntOptions {
@@ -60,10 +62,26 @@ export async function huntCommand(file: string, options: HuntOptions, io: Io): P
     if (!options.quiet) io.stdout.write(nothingFound(hunt, next, calm.answer, options));
     return calm.answer.length > 0 ? EXIT.inconclusive : EXIT.held;
   }
+  const saved = new CounterexampleFile(options.out);
+  const save = (finding: Found) => {
+    const { invariant } = finding.violation;
+    const text = hunt.replayText(`${scenario.name}-${invariant}`, finding);
+    return { text, failure: saved.save(scenario.name, invariant, text) };
+  };
+  // Shrinking can take long or be killed. A pipe or a device gets only the final version.
+  if (options.out === undefined || !isDevice(options.out)) save(found);
   searcher.begin('shrinking', 0);
   const shrunk = await searcher.conduct(hunt.shrink(found));
   const smallest = 'answer' in shrunk ? shrunk.answer : found;
-  return handOver(smallest, hunt, scenario, options, io);
+  const { text, failure } = save(smallest);
+  if (failure !== null) {
+    io.stderr.write(`pgherd: ${failure}; printing the counterexample instead\n`);
+    io.stdout.write(text);
+  } else if (!options.quiet) {
+    const replay = commandLine(['pgherd', 'run', pathArgument(saved.path!)]);
+    io.stdout.write(`${explain(smallest)}\n\nto reproduce: ${replay}\n`);
+  }
+  return smallest.violation.invariant === LAW ? EXIT.programFault : EXIT.failed;
 }
 
 type Prepared =
@@ -80,6 +98,8 @@ async function prepare(file: string, options: HuntOptions, io: Io): Promise<Prep
   const set = options.set ?? [];
   const loaded = await io.model.load(source, set);
   if (!loaded.ok) return { ok: false, messages: loaded.problems.map(formatProblem) };
+  const collision = options.out ? collisionOf([options.out], inputsOf(source)) : null;
+  if (collision) return wrong(collision);
   const { scenario } = loaded;
   const chosen = chooseRun(scenario, options.variant ?? 'base');
   if (!chosen.ok) return wrong(chosen.message);
@@ -138,7 +158,7 @@ function explainStop(
   const tried = next - options.from;
   const replay = (runs: number) => {
     const { variant, seed, exhaustive, set = [] } = options;
-    const words = ['pgherd', 'hunt', file, ...(exhaustive ? ['--exhaustive'] : [])];
+    const words = ['pgherd', 'hunt', pathArgument(file), ...(exhaustive ? ['--exhaustive'] : [])];
     words.push('--from', `${next}`, ...(exhaustive ? [] : ['--runs', `${runs}`]));
     if (variant !== undefined) words.push('--variant', variant);
     if (seed !== undefined) words.push('--seed', `${seed}`);
@@ -154,25 +174,4 @@ function explainStop(
       `${stopped.message}\n  to reproduce: ${replay(1)}\n${stopped.stack}\n`,
   );
   return EXIT.programFault;
-}
-
-/** Writes the counterexample as a replay scenario and explains the violation. */
-function handOver(
-  found: Found,
-  hunt: Hunt,
-  scenario: LoadedScenario,
-  options: HuntOptions,
-  io: Io,
-): ExitStatus {
-  const { invariant } = found.violation;
-  const name = `${scenario.name}-${invariant}`;
-  const path = options.out ?? `${name}.yaml`;
-  const failure = writeWhole(path, hunt.replayText(name, found));
-  if (failure) {
-    io.stderr.write(`pgherd: ${failure}\n`);
-    return EXIT.badInput;
-  }
-  const replay = commandLine(['pgherd', 'run', path]);
-  if (!options.quiet) io.stdout.write(`${explain(found)}\n\nto reproduce: ${replay}\n`);
-  return invariant === LAW ? EXIT.programFault : EXIT.failed;
 }

@@ -1,9 +1,10 @@
 import { basename } from 'node:path';
 import { EXIT, type ExitStatus } from '../exit.ts';
-import { findScenario, isFile, obstacleTo, writeWhole } from '../files.ts';
+import { findScenario, isFile } from '../files.ts';
 import type { Io } from '../io.ts';
+import { obstacleTo, writeWhole } from '../output-files.ts';
 import { rebased } from '../rebase.ts';
-import { commandLine } from './replay.ts';
+import { commandLine, pathArgument } from './replay.ts';
 
 export interface NewOptions {
   from?: string;
@@ -26,7 +27,9 @@ export function newCommand(file: string | undefined, options: NewOptions, io: Io
     return refuse(`${file}: already exists; use --force to overwrite it`);
   const failure = obstacleTo(file) ?? writeWhole(file, text.text);
   if (failure) return refuse(failure);
-  io.stdout.write(`${file}: written; try \`${commandLine(['pgherd', 'run', file])}\`\n`);
+  io.stdout.write(
+    `${file}: written; try \`${commandLine(['pgherd', 'run', pathArgument(file)])}\`\n`,
+  );
   return EXIT.held;
 }
 

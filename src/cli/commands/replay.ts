@@ -1,3 +1,5 @@
+import { escapeControls } from '../../report/control-characters.ts';
+
 /** Returns the command that reproduces a single run. */
 export function replayCommand(
   file: string,
@@ -5,9 +7,14 @@ export function replayCommand(
   seed: number,
   options: { set?: string[] },
 ): { command: string; variant: string; seed: number } {
-  const words = ['pgherd', 'run', file, '--variant', variant, '--seed', String(seed)];
+  const words = ['pgherd', 'run', pathArgument(file), '--variant', variant, '--seed', String(seed)];
   for (const setting of options.set ?? []) words.push('--set', setting);
   return { command: commandLine(words), variant, seed };
+}
+
+/** Keeps a path that starts with a dash from being read as an option. */
+export function pathArgument(path: string): string {
+  return /^-./.test(path) ? `./${path}` : path;
 }
 
 /** Joins arguments into a shell command. */
@@ -15,7 +22,11 @@ export function commandLine(words: readonly string[]): string {
   return words.map(quoted).join(' ');
 }
 
-/** Quotes an argument for a POSIX shell if necessary. */
+/** Quotes an argument for a POSIX shell if necessary, with `$'...'` for control characters. */
 function quoted(word: string): string {
+  if (escapeControls(word) !== word) {
+    const bytes = [...Buffer.from(word)].map((byte) => `\\x${byte.toString(16).padStart(2, '0')}`);
+    return `$'${bytes.join('')}'`;
+  }
   return /^[\w./=,:@%+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

@@ -10,13 +10,15 @@ import type { Causes } from '../../scenario/outage-causes.ts';
 import { formatProblem, problemText } from '../../scenario/problem.ts';
 import { nearest } from '../../scenario/suggest.ts';
 import { EXIT, type ExitStatus, statusOf } from '../exit.ts';
-import { findScenario, obstacleTo, writeWhole } from '../files.ts';
+import { findScenario } from '../files.ts';
+import { interruptibly } from '../interrupt.ts';
 import type { Io } from '../io.ts';
 import type { LoadedScenario, Source } from '../model.ts';
+import { collisionOf, inputsOf, obstacleTo, writeWhole } from '../output-files.ts';
 import { Progress } from '../progress.ts';
 import type { Fault, Task, TaskOutcome } from '../tasks.ts';
 import { styleFor } from '../terminal.ts';
-import { formatOf, writeHistories } from './histories.ts';
+import { formatOf, historyFiles, writeHistories } from './histories.ts';
 import { replayCommand } from './replay.ts';
 
 export interface RunOptions {
@@ -31,6 +33,10 @@ export interface RunOptions {
   history?: string;
   quiet?: boolean;
 }
+
+/** Every run's result stays in memory, at 100 kB or more each. */
+export const MOST_RUNS = 1_000_000;
+const MANY_RUNS = 10_000;
 
 /** `pgherd run FILE`: runs the scenario, prints the report and returns the exit status. */
 export async function runCommand(file: string, options: RunOptions, io: Io): Promise<ExitStatus> {
@@ -73,8 +79,29 @@ export async function prepare(
   if (!loaded.ok) return { ok: false, messages: loaded.problems.map(formatProblem) };
   const chosen = choose(loaded.scenario, options);
   if (!chosen.ok) return wrong(chosen.message);
+  const count = chosen.runs.length * (options.seeds ?? 1);
+  if (count > MOST_RUNS) {
+    return wrong(`${count} runs exceed the limit of ${MOST_RUNS}; use fewer seeds or variants`);
+  }
+  if (count > MANY_RUNS && !options.quiet) {
+    warn(io, `the results of all ${count} runs are kept in memory, which may need several GB`);
+  }
   const tasks = tasksOf(loaded.scenario, chosen.runs, options);
+  const collision = collisionOf(outputsOf(loaded.scenario, tasks, options), inputsOf(found.source));
+  if (collision) return wrong(collision);
   return { ok: true, source: found.source, scenario: loaded.scenario, tasks };
+}
+
+/** The paths of all files that the options ask for. */
+function outputsOf(
+  { runs }: LoadedScenario,
+  tasks: readonly Task[],
+  options: RunOptions,
+): string[] {
+  const { json, html, history } = options;
+  const names = tasks.map(({ run, seed }) => ({ variant: runs[run]!.variant, seed }));
+  const histories = new Set(history ? historyFiles(history, names) : []);
+  return [...(json && json !== '-' ? [json] : []), ...(html ? [html] : []), ...histories];
 }
 
 export function refuse(messages: readonly string[], io: Io): ExitStatus {
@@ -180,7 +207,7 @@ function reportOf(
     scenario: { name, ...words, durationSeconds, warmupSeconds },
     runs,
     warned: scenario.warnings.map(problemText),
-    ...(options.seeds === undefined ? {} : { summary: summarize(runs) }),
+    ...(options.seeds === undefined ? {} : { summary: interruptibly(() => summarize(runs)) }),
   };
 }
 
@@ -222,7 +249,7 @@ export async function publish(
 /** Renders the HTML report, importing the chart code only when it is needed. */
 async function page(report: Report): Promise<string> {
   const { renderHtml } = await import('../../report/html/page.ts');
-  return renderHtml(report);
+  return interruptibly(() => renderHtml(report));
 }
 
 /** Prints an internal error with the command that reproduces it. */

@@ -6,8 +6,9 @@ import { ImportError } from '../../import/reader.ts';
 import { renderNotes } from '../../import/report.ts';
 import { printable } from '../../import/secrets.ts';
 import type { ImportOptions } from '../commands/import.ts';
-import { commandLine } from '../commands/replay.ts';
+import { commandLine, pathArgument } from '../commands/replay.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
+import { suspendHandler } from '../interrupt.ts';
 import type { Io } from '../io.ts';
 import { checkWith } from './check.ts';
 import { outputPaths, stemOf, writeAll } from './output.ts';
@@ -48,6 +49,8 @@ async function runImport(
   }
   const paths = output === '-' ? null : outputPaths(output, names, force);
   const schemaFile = paths && basename(paths.schema);
+  // Reading and parsing a large file blocks the event loop, and there is nothing to clean up yet.
+  const resume = names.length > 0 ? suspendHandler() : () => {};
   const files = names.map(readSource);
   if (sample !== null) io.stderr.write(`Measuring the load for ${sample} s...\n`);
   const { scenario, schema, notes, coverage } = await importScenario({
@@ -60,7 +63,8 @@ async function runImport(
     periodSeconds: period,
     interrupted: io.interrupted,
     check: checkWith(io.model, schemaFile),
-  });
+  }).finally(resume);
+  io.interrupted.throwIfAborted();
   if (paths === null) {
     io.stdout.write(scenario);
     io.stderr.write(renderNotes(notes, coverage));
@@ -76,5 +80,7 @@ async function runImport(
     .reverse()
     .join(' and ');
   io.stdout.write(renderNotes(notes, coverage));
-  io.stdout.write(`Wrote ${listed}; try \`${commandLine(['pgherd', 'run', output])}\`\n`);
+  io.stdout.write(
+    `Wrote ${listed}; try \`${commandLine(['pgherd', 'run', pathArgument(output)])}\`\n`,
+  );
 }

@@ -1,8 +1,9 @@
 /** Writes the files of an import: all of them or none, and never over a source. */
-import { fstatSync, renameSync, rmSync, statSync } from 'node:fs';
+import { renameSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { ImportError } from '../../import/reader.ts';
-import { isFile, obstacleTo, writeWhole } from '../files.ts';
+import { isFile } from '../files.ts';
+import { identityOf, obstacleTo, writeWhole } from '../output-files.ts';
 
 export interface OutputPaths {
   readonly scenario: string;
@@ -33,13 +34,6 @@ export function outputPaths(
     if (!force) throw new ImportError(path, 'exists; --force replaces it');
   }
   return paths;
-}
-
-/** The same for every name of a file, links included. */
-function identityOf(path: string): string | null {
-  if (path !== '-' && !isFile(path)) return null;
-  const { dev, ino } = path === '-' ? fstatSync(0) : statSync(path);
-  return `${dev}:${ino}`;
 }
 
 /** Writes all files under temporary names first, so that a full disk leaves the old ones whole. */

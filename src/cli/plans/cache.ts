@@ -21,7 +21,7 @@ import {
   type PlanRequest,
   requestText,
 } from '../../workload/planner/request.ts';
-import { writeWhole } from '../files.ts';
+import { writeWhole } from '../output-files.ts';
 
 /** Who plans: another version may plan otherwise. */
 export const PLANNER = 'PostgreSQL 18.6 (PGlite 0.5.16)';

@@ -38,7 +38,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     name: `${PREFIX}catalog_xmin_age`,
     kind: 'gauge',
     unit: 'count',
-    doc: 'age(catalog_xmin) of the slot, in transaction IDs; 0 for a physical slot.',
+    doc: 'The age of the slot’s catalog_xmin, in transaction IDs; 0 for a physical slot.',
   },
   {
     name: `${PREFIX}invalidated`,

@@ -7,7 +7,7 @@ export const subtransFamily: MetricFamily = {
       name: 'servers.<server>.subtrans.{hits,reads}',
       kind: 'number',
       unit: 'count',
-      doc: 'pg_subtrans lookups served from memory or read from disk (pg_stat_slru).',
+      doc: 'Lookups in pg_subtrans served from memory or read from disk (pg_stat_slru).',
     },
   ],
   measure: ({ instances }) => {

@@ -65,7 +65,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     'tables.<table>.xid_age',
     'gauge',
     'count',
-    'age(relfrozenxid) of the table, sampled together with its dead tuples.',
+    'The age of the table’s relfrozenxid, sampled together with its dead tuples.',
   ),
   metric(
     'tables.<table>.buffered_bytes',

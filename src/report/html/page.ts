@@ -2,7 +2,6 @@
  * Renders a report as a self-contained HTML page with no scripts, fonts or network requests. It has
  * the content of the text report, plus time-series charts and outage breakdowns.
  */
-import { Marked, type Tokens } from 'marked';
 import type { RunResult } from '../../measure/result.ts';
 import { lengthsOf, warmupOf } from '../lengths.ts';
 import type { Report } from '../report.ts';
@@ -11,8 +10,9 @@ import { pointNames } from '../tables.ts';
 import { formatCount } from '../units.ts';
 import { firstOfEach, INVARIANT_LABELS, outcomeOf, sides } from '../verdicts.ts';
 import { figures } from './figures.ts';
+import { lessonMarkup } from './lesson.ts';
 import { STYLE_SHEET } from './look.ts';
-import { type Content, escaped, html, Markup } from './markup.ts';
+import { type Content, html, Markup } from './markup.ts';
 import { outages } from './outages.ts';
 import { overTime } from './over-time.ts';
 import { COLOURS, type Shown, sign } from './shown.ts';
@@ -20,6 +20,9 @@ import { waits } from './waits.ts';
 
 const MOST_EVENTS = 200;
 const MOST_LOSSES = 50;
+
+/** No script, frame, form or network request, even if markup got past the sanitizer. */
+const POLICY = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
 
 export function renderHtml(report: Report): string {
   const { scenario, summary, version } = report;
@@ -32,11 +35,12 @@ export function renderHtml(report: Report): string {
     .map((each, i) => story(each, i === 0 || each.run.verdict !== 'held', title));
   const page = html`<!doctype html>
 <html lang="en"><head><meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="${new Markup(POLICY)}">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>${title}</title><style>${new Markup(STYLE_SHEET)}</style></head><body>
 <h1>${title}</h1>
 <p class="facts">${factsOf(report)}</p>
-${new Markup(MARKDOWN.parse(scenario.lesson ?? '', { async: false }))}
+${lessonMarkup(scenario.lesson ?? '')}
 ${figures(shown, summary)}
 ${summary ? html`<p class="why">The sections below show seed ${first[0]!.seed}.</p>` : null}
 ${overTime(shown)}
@@ -61,18 +65,6 @@ function factsOf(report: Report): string {
     ...warmupOf(report),
   ].join(', ');
 }
-
-/** Renders lessons with raw HTML escaped. Only http and https links are kept. */
-const MARKDOWN = new Marked({
-  renderer: {
-    html: ({ text }: Tokens.HTML | Tokens.Tag) => escaped(text),
-    link({ href, tokens }: Tokens.Link) {
-      const text = this.parser.parseInline(tokens);
-      return /^https?:/.test(href) ? `<a href="${escaped(href)}">${text}</a>` : text;
-    },
-    image: ({ text }: Tokens.Image) => escaped(text),
-  },
-});
 
 /** Whether a run has checks, events or losses to show. Most sweep points have none. */
 function hasStory({ run }: Shown): boolean {

@@ -26,7 +26,6 @@ export function resolveAddresses(
   const regions = new Set([...zones].map((zone) => network.zones.get(zone)?.region));
   const vip = naturalEntries(file.vip ?? {}).map(([name, given]): [string, VipSpec] => {
     const { interval = INTERVAL, takeover, zone } = given;
-    if (interval <= 0) findings.problem(['vip', name, 'interval'], 'must be greater than 0');
     if (zone !== undefined && !network.zones.has(zone))
       unknownName(context, ['vip', name, 'zone'], zone, 'a zone', network.zones.keys());
     if (regions.size > 1)

@@ -57,11 +57,8 @@ function resolveOf<K extends Kind>(kind: K, ground: Ground): BrainSpec {
 /** Three in the morning. */
 const RESPONSE = { kind: 'uniform', min: 10 * MINUTE, max: 30 * MINUTE } as const;
 
-function resolveOnCall({ context, hosts }: Ground, given: Given<'on_call'>): OnCallSpec {
+function resolveOnCall({ hosts }: Ground, given: Given<'on_call'>): OnCallSpec {
   const { interval = 15 * SECOND, for: holdsFor = MINUTE, response = RESPONSE } = given;
-  if (interval <= 0) {
-    context.findings.problem(['on_call', 'interval'], 'must be greater than 0');
-  }
   const zone = hosts.zone(['on_call'], given.zone);
   const machines = [{ use: 'monitoring', zone }];
   return { kind: 'on_call', machines, zone, interval, holdsFor, response };

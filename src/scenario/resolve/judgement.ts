@@ -95,7 +95,6 @@ export function resolveAlerts(context: Context, scope: MetricScope): Alert[] {
   return naturalEntries(context.file.alerts ?? {}).flatMap(([name, given]) => {
     const { when, for: holdsFor = 0, every = EVALUATION_INTERVAL } = given;
     const path = ['alerts', name, 'when'];
-    if (every <= 0) context.findings.problem(['alerts', name, 'every'], 'must be greater than 0');
     const parsed = parseComparison(when);
     if (parsed.ok) {
       checkGauges(context, path, parsed.comparison, scope);

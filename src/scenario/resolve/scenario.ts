@@ -11,6 +11,7 @@ import type { Context } from './context.ts';
 import { resolveFaults } from './faults.ts';
 import { resolveHardware } from './hardware.ts';
 import { Hosts } from './hosts.ts';
+import { checkIntervals } from './intervals.ts';
 import {
   resolveAlerts,
   resolveClaims,
@@ -37,6 +38,7 @@ export function resolveScenario(context: Context): Scenario {
   const { file } = context;
   const duration = file.duration ?? DURATION;
   checkTimes(context, duration);
+  checkIntervals(context, duration);
   const topology = resolveTopology(context);
   const faults = resolveFaults(context, topology, duration);
   return {

@@ -98,7 +98,7 @@ export class Bench {
     for (const change of changes.reverse()) {
       for (const record of change.records) changed.stamp(record, 2 * FIRST_LSN);
       if (!commits) changed.abort(change);
-      autovacuum.transactionEnded(changed, change.heap, commits);
+      autovacuum.transactionEnded(changed, change, commits);
     }
     procArray.array.endTransaction(entry, commits);
     procArray.array.disconnect(entry);

@@ -1,0 +1,60 @@
+/** Makes Ctrl-C end every command promptly, with exit status 130. */
+import { Script } from 'node:vm';
+import { isMainThread } from 'node:worker_threads';
+import { EXIT } from './exit.ts';
+
+/** How long a command may take to stop cleanly, such as to print how to resume a hunt. */
+const GRACE_MILLISECONDS = 600;
+
+let handler: (() => void) | null = null;
+
+/** Returns a signal that the first SIGINT aborts. A second one, or the grace period, exits. */
+export function interruptedBySignal(): AbortSignal {
+  const controller = new AbortController();
+  const exit = () => process.exit(EXIT.interrupted);
+  handler = () => {
+    if (controller.signal.aborted) exit();
+    setTimeout(exit, GRACE_MILLISECONDS).unref();
+    controller.abort();
+  };
+  process.on('SIGINT', handler);
+  return controller.signal;
+}
+
+const CALL = new Script('work()');
+
+/**
+ * Runs a long synchronous computation and exits if SIGINT arrives meanwhile. A signal handler alone
+ * would not run until the computation returned.
+ */
+export function interruptibly<Result>(work: () => Result): Result {
+  if (handler === null || !isMainThread) return work();
+  try {
+    return CALL.runInNewContext({ work }, { breakOnSigint: true, displayErrors: false }) as Result;
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === 'ERR_SCRIPT_EXECUTION_INTERRUPTED') process.exit(EXIT.interrupted);
+    throw error;
+  }
+}
+
+/**
+ * Gives SIGINT its default action until the returned function is called. The default action needs
+ * no JavaScript to run, and a shell also reports it as status 130.
+ */
+export function suspendHandler(): () => void {
+  const suspended = handler;
+  if (suspended === null) return () => {};
+  process.off('SIGINT', suspended);
+  return () => process.on('SIGINT', suspended);
+}
+
+/** Runs a system call that may block forever, such as a read from a pipe. */
+export function whileBlocked<Result>(call: () => Result): Result {
+  const resume = suspendHandler();
+  try {
+    return call();
+  } finally {
+    resume();
+  }
+}
