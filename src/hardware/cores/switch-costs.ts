@@ -92,7 +92,6 @@ export function refillOf(costs: SwitchCosts, service: Nanoseconds, others: numbe
  * on PostgreSQL 15.18, one EPYC (Zen 4) core, one client querying n backends in turn; server CPU
  * time, second lowest of 21 rounds:
  *
- *
  *     n                               1     2     4     8    16    32    64   128
  *     select by key, us            11.8  14.3  16.3  17.8  19.5  20.3  23.8  42.2
  *     asynchronous simple-update     67    77    84    92   102   137   190   213
