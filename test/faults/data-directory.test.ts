@@ -40,8 +40,8 @@ function clientsOf(made: FaultyWorld) {
   return heard;
 }
 
-describe('a data directory that somebody removes', () => {
-  it('serves who is there until the postmaster misses its lock file, within a minute', () => {
+describe('a removed data directory', () => {
+  it('serves existing sessions until the lock file check, within a minute', () => {
     const made = faultyWorld(1, true);
     const heard = clientsOf(made);
     play(made, fault('remove_data_directory', 10_000, null, PG1));
@@ -57,7 +57,7 @@ describe('a data directory that somebody removes', () => {
     expect(made.instance('pg1').server.state).toBe('crashed');
   });
 
-  it('ends the server by a PANIC when it wants the next segment of WAL', () => {
+  it('causes a PANIC when the server needs the next WAL segment', () => {
     const made = faultyWorld(1, true);
     const { server } = made.instance('pg1');
     play(made, fault('remove_data_directory', 1_000, null, PG1));
@@ -95,7 +95,7 @@ describe('a snapshot that is restored', () => {
     return { made, then, end, before, instance };
   };
 
-  it('comes back as fast as it is copied, as it was, on a timeline of its own', () => {
+  it('restores the server at the copy rate, on a new timeline', () => {
     const { instance, then, end, before } = restore(1e6);
     const { state, wal } = instance.server;
     expect(end).toBeGreaterThan(then);
@@ -103,7 +103,7 @@ describe('a snapshot that is restored', () => {
     expect([wal.branch.timeline, wal.branch.forkLsn]).toEqual([2, then]);
   });
 
-  it('needs one, and a server that is down', () => {
+  it('needs a snapshot and a stopped server', () => {
     const told = (...earlier: Parameters<typeof play>[1][]) => {
       const made = faultyWorld(1, true);
       play(made, ...earlier, fault('restore', 2_000, null, { ...PG1, bytesPerSecond: null }));

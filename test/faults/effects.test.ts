@@ -15,7 +15,7 @@ function closedAt(made: FaultyWorld, milliseconds: number): string[] {
 }
 
 describe('the network', () => {
-  it('a partition closes every way between sides, and none within a side', () => {
+  it('a partition closes every path between sides, and none within a side', () => {
     const made = faultyWorld();
     play(made, fault('partition', 10, 20, { sides: [[zone('a')], [zone('b'), zone('c')]] }));
     expect(closedAt(made, 9)).toEqual([]);
@@ -28,7 +28,7 @@ describe('the network', () => {
     ]);
   });
 
-  it('of three sides all are apart; a host on no side reaches everybody', () => {
+  it('three sides are all separated; a host on no side reaches every host', () => {
     const made = faultyWorld();
     play(made, fault('partition', 10, 10, { sides: [[zone('a')], [zone('b')], [zone('c')]] }));
     play(made, fault('partition', 30, 10, { sides: [[server('pg1')], [host('b')]] }));
@@ -36,7 +36,7 @@ describe('the network', () => {
     expect(closedAt(made, 35)).toEqual(['ab', 'ba']);
   });
 
-  it('two partitions that overlap: a way is open when neither lies across it', () => {
+  it('with overlapping partitions, a path is open only when neither crosses it', () => {
     const made = faultyWorld();
     play(
       made,
@@ -50,14 +50,14 @@ describe('the network', () => {
     expect(made.log).toEqual(['10 began 0', '20 began 1', '40 ended 0', '60 ended 1']);
   });
 
-  it('a cut closes one way', () => {
+  it('a cut closes one direction', () => {
     const made = faultyWorld();
     play(made, fault('cut', 10, 10, { from: [host('a')], to: [zone('b'), zone('c')] }));
     expect(closedAt(made, 15)).toEqual(['ab', 'ac']);
     expect(closedAt(made, 25)).toEqual([]);
   });
 
-  it('a slow network and packet loss change the ways that they name, and add up', () => {
+  it('a slow network and packet loss affect the named paths, and add up', () => {
     const made = faultyWorld();
     const [a, b, c] = made.hosts;
     const between = { from: [zone('a')], to: [zone('b')], bothWays: true };
@@ -89,7 +89,7 @@ describe('the network', () => {
   });
 });
 
-describe('machines', () => {
+describe('hosts', () => {
   it('lose power and boot; what starts at boot starts', () => {
     const made = faultyWorld();
     play(made, fault('power_off', 10.5, 20, { targets: [server('pg1')] }));
@@ -101,7 +101,7 @@ describe('machines', () => {
     expect(story(made)[0]).toBe('10.5 pg1 loses power for 20 ms');
   });
 
-  it('of a program may have others on them, and are called so', () => {
+  it('of a daemon may be shared, and are named as its host', () => {
     const store = { kind: 'store', store: 'etcd', member: 'a' } as const;
     const { begins } = findFault('power_off')!;
     const off = fault('power_off', 10, null, { targets: [store] });
@@ -157,10 +157,10 @@ describe('machines', () => {
   });
 });
 
-describe('the clock and the disk of a machine', () => {
+describe('the clock and disk of a host', () => {
   const targets = [host('a')];
 
-  it('a clock that jumps is set right; one that drifts only runs evenly again', () => {
+  it('a clock jump is corrected; a drift stops but keeps its offset', () => {
     const made = faultyWorld();
     play(made, fault('clock_jump', 10, 20, { targets, by: -5 * SECOND }));
     play(made, fault('clock_drift', 1_000, 1_000, { targets, ppm: 100 }));
@@ -184,7 +184,7 @@ describe('the clock and the disk of a machine', () => {
   it.each([
     ['iops', { iops: 10, throughputBytesPerSecond: null }],
     ['throughput', { iops: null, throughputBytesPerSecond: 100_000 }],
-  ])('a slow disk passes so much a second: %s', (_, limits) => {
+  ])('a slow disk is limited to a rate: %s', (_, limits) => {
     const made = faultyWorld();
     const as = { read: null, write: null, fsync: null, factor: 1 };
     play(made, fault('slow_disk', 10, 60_000, { targets, ...as, ...limits }));
@@ -213,7 +213,7 @@ describe('processes', () => {
     expect(story(made)).toContain('10.5 Patroni on pg1 crashes for 20 ms');
   });
 
-  it('are paused by themselves or with their machine, and go on when no fault holds them', () => {
+  it('are paused alone or with their host, and resume when no fault holds them', () => {
     const made = faultyWorld();
     play(
       made,
@@ -234,7 +234,7 @@ describe('processes', () => {
     expect(steps(55)[0]).toBe(16);
   });
 
-  it('a machine that two faults pause goes on after the last of them', () => {
+  it('a host paused by two faults resumes after the last one', () => {
     const made = faultyWorld();
     const targets = [host('a')];
     play(made, fault('pause', 10, 20, { targets }), fault('pause', 20, 30, { targets }));
@@ -245,7 +245,7 @@ describe('processes', () => {
     expect(states).toEqual(['paused', 'paused', 'up']);
   });
 
-  it('are restarted: ended and started at once where that is all there is to it', () => {
+  it('are killed and started at once if they have no graceful restart', () => {
     const made = faultyWorld();
     play(made, fault('restart', 10.5, null, { targets: [patroni('pg3')] }));
     made.sim.run(20 * MILLISECOND);
@@ -262,7 +262,7 @@ describe('processes', () => {
   });
 });
 
-describe('the catalogue', () => {
+describe('the catalog', () => {
   it('has each kind once, in order, with its doc', () => {
     const kinds = FAULTS.map(({ kind }) => kind);
     expect(kinds).toEqual([...new Set(kinds)].sort());
@@ -276,7 +276,7 @@ describe('the catalogue', () => {
     expect(FAULT_NAMES.filter((kind) => findFault(kind) === undefined)).toEqual([]);
   });
 
-  it('says why a fault cannot be played', () => {
+  it('explains why a fault cannot be injected', () => {
     const refusals = [
       fault('crash', 0, null, { targets: [zone('a')] }),
       fault('crash', 0, null, { targets: [{ kind: 'pgbouncer', pool: 'p' }] }),

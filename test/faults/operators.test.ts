@@ -24,15 +24,15 @@ describe('a slot that is dropped', () => {
     expect(told).toEqual(['1000 an operator drops slot pg9 on pg1']);
   });
 
-  it('stays if somebody streams through it, as Postgres says', () => {
+  it('stays while it is active, with Postgres’s error', () => {
     const { kept, left, told } = drop(true);
     expect(left).toBe(kept);
     expect(told[1]).toBe('1000 pg1: ERROR: replication slot "pg9" is active for PID 4711');
   });
 });
 
-describe('a machine that is off', () => {
-  it('is given no copy', () => {
+describe('a host that is off', () => {
+  it('gets no base backup', () => {
     const made = faultyWorld(2, true);
     const off = fault('power_off', 1_000, null, { targets: [server('pg2')] });
     play(made, off, fault('basebackup', 2_000, null, { server: 'pg2', options: {} }));
@@ -62,7 +62,7 @@ describe('a commit that waits for a standby which does not exist', () => {
     expect(instants).toEqual([5, 5, null]);
   });
 
-  it('goes on when synchronous_standby_names is emptied, not when it names another (4.4)', () => {
+  it('completes when synchronous_standby_names is emptied, not when it is changed', () => {
     const reload = (names: string) =>
       fault('reload', 5_000, null, { targets, settings: { synchronous_standby_names: names } });
     expect(['', 'noone'].map((names) => returnsAt(reload(names)))).toEqual([5, null]);

@@ -16,8 +16,8 @@ function unmanaged() {
   };
 }
 
-describe('a machine that becomes another one', () => {
-  it('is away behind a fast shutdown, and boots with other cores and memory', () => {
+describe('a resized host', () => {
+  it('goes down after a fast shutdown, and boots with the new cores and memory', () => {
     const made = unmanaged();
     const { host } = made.instance('pg1').server;
     const cores = host.cores;
@@ -49,7 +49,7 @@ describe('a machine that becomes another one', () => {
     expect(made.instance('pg2').server.wal.flushed.value).toBe(wal.flushed.value);
   });
 
-  it('boots at once if its time is over before its server has ended', () => {
+  it('boots at once if `for` ends before the shutdown does', () => {
     const made = unmanaged();
     const { host } = made.instance('pg1').server;
     play(made, fault('resize', 1_000, 0.001, { targets: [server('pg1')], ...BECOMES }));
@@ -60,7 +60,7 @@ describe('a machine that becomes another one', () => {
 });
 
 describe('a crash of one backend', () => {
-  it('does nothing where nobody is connected', () => {
+  it('does nothing without connections', () => {
     const made = faultyWorld(1, true);
     made.sim.run(SECOND);
     const program = new BackendProgram(made.instance('pg1').server);

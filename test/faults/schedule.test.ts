@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { MILLISECOND, type Process, SECOND } from '../../src/kernel/index.ts';
 import { fault, faultyWorld, host, patroni, play, server, story } from './fixtures.ts';
 
-describe('when', () => {
-  it('at a drawn instant: within its law, by the seed and the fault’s place alone', () => {
+describe('fault timing', () => {
+  it('a random time follows its distribution and depends only on seed and index', () => {
     const began = (seed: number, before: number) => {
       const made = faultyWorld(seed);
       const drawn = { kind: 'drawn', at: { kind: 'uniform', min: 1e9, max: 3e9 } } as const;
@@ -66,7 +66,7 @@ describe('when', () => {
     expect(story(made)).toEqual(['500 one-way partition: host a cannot reach host b for 1 min']);
   });
 
-  it('what the builder should have refused is a bug', () => {
+  it('an invalid fault that reaches the scheduler is an internal error', () => {
     const made = faultyWorld();
     expect(() => play(made, { ...fault('crash', 0, 1, { targets: [host('a')] }) })).toThrow(
       'faults.0: host a is not a process',

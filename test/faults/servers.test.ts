@@ -22,7 +22,7 @@ describe('Postgres servers without Patroni', () => {
     expect(streaming.sort()).toEqual(['pg2', 'pg3']);
   });
 
-  it('lose power with their machine and are started at its boot', () => {
+  it('lose power with their host and start when it boots', () => {
     const made = faultyWorld(1, true);
     play(made, fault('power_off', 1_000, 5_000, { targets: [server('pg1')] }));
     expect(statesAt(made, 5.9)).toEqual(['crashed', 'hot standby', 'hot standby']);
@@ -60,7 +60,7 @@ describe('Postgres servers without Patroni', () => {
     expect(notes.at(-1)).toBe('pg3: ERROR: recovery is not in progress');
   });
 
-  it('stopped ones answer nobody and go on where they were', () => {
+  it('do not respond while paused, and resume where they stopped', () => {
     const made = faultyWorld(1, true);
     play(made, fault('pause', 1_000, 3_000, { targets: [server('pg2')] }));
     made.sim.run(2 * SECOND + 1);

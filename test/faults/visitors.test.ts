@@ -16,13 +16,13 @@ describe('a storm of connections', () => {
     });
   };
 
-  it('comes evenly over its time, stays, and leaves', () => {
+  it('connects evenly over its interval, stays and disconnects', () => {
     const [half, ...rest] = storm(60);
     expect(Math.abs(half! - 30)).toBeLessThan(12); // 3 standard deviations
     expect(rest).toEqual([60, 60, 0]);
   });
 
-  it('of more than max_connections so many are in as ordinary users may be', () => {
+  it('beyond max_connections fills only the slots open to ordinary users', () => {
     expect(storm(150).slice(1)).toEqual([97, 97, 0]);
   });
 });
@@ -58,7 +58,7 @@ describe('a bulk load', () => {
     expect(Number.parseFloat(end) / 1000).toBeLessThan(2);
   });
 
-  it('leaves nothing that anybody sees if its time is over before', () => {
+  it('leaves no visible rows if it reaches its time limit', () => {
     const { rows, end } = load(4e6, 1_000);
     expect(rows).toBe(0);
     expect(end).toMatch(/ends after \d MB: rollback$/);

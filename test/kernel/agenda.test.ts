@@ -51,7 +51,7 @@ function drain(agenda: Agenda, naive: NaiveAgenda): string | null {
   return agenda.size === 0 ? null : 'is not empty';
 }
 
-describe('agenda', () => {
+describe('event queue', () => {
   test('does what a sorted array does, in 50,000 random cases', () => {
     const random = new Random('agenda');
     let removals = 0;
@@ -102,7 +102,7 @@ describe('agenda', () => {
     expect(agenda.size).toBe(0);
   });
 
-  test('what lies beyond 2^53 comes with the clock’s last instant, which ends all runs', () => {
+  test('times beyond 2^53 are clamped to the last instant', () => {
     const agenda = new Agenda();
     agenda.enter(2 * LAST, 1);
     agenda.enter(LAST - 1, 2);

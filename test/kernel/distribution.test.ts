@@ -71,7 +71,7 @@ describe.each(LAWS)('%s', (name, law, mean, variance) => {
     }
   });
 
-  test('scaled, it is the same law with longer durations', () => {
+  test('scaling keeps the shape and lengthens the durations', () => {
     const tripled = law.scaled(3);
     expect(tripled.mean / mean).toBeCloseTo(3, 5);
     for (const p of [0.01, 0.5, 0.999]) {

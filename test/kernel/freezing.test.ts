@@ -14,7 +14,7 @@ function world() {
 }
 
 describe('freeze and thaw', () => {
-  test('a timer that fires meanwhile is attended to at the thaw, as a time-out', () => {
+  test('a timer that fires while frozen is delivered at the thaw, as a timeout', () => {
     const { sim, journal, group } = world();
     const signal = new Signal(sim);
     function* waiter(): Process {
@@ -34,7 +34,7 @@ describe('freeze and thaw', () => {
     expect(journal.lines).toEqual(['50 deadline', '55 held 5']);
   });
 
-  test('a timer of later than the thaw is not moved', () => {
+  test('a timer due after the thaw is not moved', () => {
     const { sim, journal, group } = world();
     sim.spawn(journal.walker('w', [10]), group);
     sim.run(2);
@@ -45,7 +45,7 @@ describe('freeze and thaw', () => {
     expect(journal.lines).toEqual(['0 w starts', '10 w']);
   });
 
-  test('a signal that fires meanwhile is attended to at the thaw, as a wake-up', () => {
+  test('a signal that fires while frozen is delivered at the thaw, as a wake-up', () => {
     const { sim, journal, group } = world();
     const signal = new Signal(sim);
     function* waiter(): Process {
@@ -62,7 +62,7 @@ describe('freeze and thaw', () => {
     expect(journal.lines).toEqual(['50 woken']);
   });
 
-  test('who is spawned into a frozen group starts at the thaw', () => {
+  test('a process spawned into a frozen group starts at the thaw', () => {
     const { sim, journal, group } = world();
     group.freeze();
     sim.spawn(journal.walker('w', [1]), group);
@@ -91,7 +91,7 @@ describe('freeze and thaw', () => {
     expect(journal.lines).toEqual(['5 woken']);
   });
 
-  test('killed while frozen it stays dead; the next with its number is not frozen', () => {
+  test('a process killed while frozen stays dead; the next with its ID is not frozen', () => {
     const { sim, journal, group } = world();
     const process = sim.spawn(journal.walker('w', [10]), group);
     sim.run(5);

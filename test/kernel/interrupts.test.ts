@@ -132,7 +132,7 @@ describe('interrupt', () => {
     expect(journal.lines).toEqual(['4 p second', '24 p', '24 p finally']);
   });
 
-  test('of oneself or of nobody is without effect', () => {
+  test('has no effect on the running process or a dead one', () => {
     fresh();
     function* self(): Process {
       sim.interrupt(sim.running, new Interrupt('self'));
@@ -146,7 +146,7 @@ describe('interrupt', () => {
     expect(journal.lines).toEqual(['5 went on']);
   });
 
-  test('is not a time-out', () => {
+  test('is not a timeout', () => {
     fresh();
     const seen: boolean[] = [];
     function* waiter(): Process {
@@ -188,7 +188,7 @@ describe('kill', () => {
     expect(journal.lines).toEqual(['0 w starts', '0 heir starts', '1 w', '1 heir']);
   });
 
-  test('by itself lets the step end, and nothing after it', () => {
+  test('by the process itself lets only the current step finish', () => {
     fresh();
     function* suicide(): Process {
       yield sim.hold(5);
@@ -205,7 +205,7 @@ describe('kill', () => {
     expect(journal.lines).toEqual(['5 last words', '7 heir starts', '12 heir']);
   });
 
-  test('by itself after waking itself leaves nothing ready', () => {
+  test('by the process itself after a self-wake leaves nothing ready', () => {
     fresh();
     function* suicide(): Process {
       sim.wake(sim.running, sim.park());
@@ -241,7 +241,7 @@ describe('kill', () => {
     expect(alive()).toEqual([false, false, false]);
   });
 
-  test('an ended member is no longer of the group, whoever has its number now', () => {
+  test('an ended member leaves the group, even if its ID is reused', () => {
     fresh();
     const group = new ProcessGroup(sim);
     const member = sim.spawn(journal.walker('member', [1]), group);

@@ -16,7 +16,7 @@ function world() {
 }
 
 describe('mailbox', () => {
-  test('hands out in the order of arrival, equal instants in the order of sending', () => {
+  test('delivers in arrival order, with ties in sending order', () => {
     const { sim, log, mailbox } = world();
     sim.spawn(reading(sim, mailbox, log));
     sim.run(1);
@@ -66,7 +66,7 @@ describe('mailbox', () => {
     expect(log).toEqual(['5 nothing', '20 a', '60 b']);
   });
 
-  test('withdraws what is on its way, and only that', () => {
+  test('withdraws only messages in transit', () => {
     const { sim, log, mailbox } = world();
     for (const [text, at] of [
       ['a1', 1],

@@ -39,7 +39,7 @@ describe('processes', () => {
     expect(walk([0, 1, 2, 3, 7, 8, 8, 20, 100])).toEqual(walk([100]));
   });
 
-  test('holdUntil a past instant goes on now, after what is entered for now', () => {
+  test('holdUntil a past time resumes now, after entries already due', () => {
     const { sim, journal } = world();
     function* late(): Process {
       yield sim.hold(10);
@@ -79,7 +79,7 @@ describe('processes', () => {
     expect(journal.lines.at(-1)).toBe('6 w');
   });
 
-  test('the number of an ended process is given to the next', () => {
+  test('the ID of an ended process is reused', () => {
     const { sim, journal } = world();
     const first = sim.spawn(journal.walker('a', [1]));
     expect(sim.isAlive(first)).toBe(true);
@@ -167,7 +167,7 @@ describe('parking and waking', () => {
     expect(journal.lines).toEqual(['5 woken']);
   });
 
-  test('wakeAt only ever makes it earlier, and never needs the past', () => {
+  test('wakeAt only moves a wake-up earlier, and never into the past', () => {
     const { sim, journal } = world();
     const tickets: number[] = [];
     const process = sim.spawn(parker(sim, journal, tickets, [40, undefined, undefined]));

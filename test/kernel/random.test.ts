@@ -85,7 +85,7 @@ describe('random streams', () => {
     }
   });
 
-  test('belong to the seed and the path, and to nothing else', () => {
+  test('depend only on the seed and the path', () => {
     const draw = (seed: string | number, path: string) => {
       const random = new Simulation(seed).random(path);
       return [random.uniform(), random.uniform()];
@@ -131,7 +131,7 @@ describe('draws', () => {
     expect(Math.abs(beyond / N - tail) / Math.sqrt((tail * (1 - tail)) / N)).toBeLessThan(3);
   });
 
-  test('chance: never at 0, always at 1, else as often as it says', () => {
+  test('chance: never at 0, always at 1, otherwise at the given rate', () => {
     const random = new Random('chance');
     const N = 200_000;
     const hits = (p: number) => Array.from({ length: N }, () => random.chance(p)).filter(Boolean);

@@ -85,7 +85,7 @@ describe('station', () => {
     expect(station.visits).toBe(meter.arrivals);
   });
 
-  test('an occupied station tells when it will be free; nobody needs to wait for it', () => {
+  test('occupy returns the end time without waiting', () => {
     const sim = new Simulation();
     const station = new Station(sim, 1);
     sim.run(10);
@@ -99,13 +99,13 @@ describe('station', () => {
 });
 
 describe('processor', () => {
-  test('a visit of at most a slice is served like by a station', () => {
+  test('a job within one slice is served as by a plain station', () => {
     const visits = randomVisits(2_000, 'short');
     const left = departures((sim) => new Processor(sim, 2, 100), visits);
     expect(left).toEqual(naiveDepartures(2, visits));
   });
 
-  test('lets short visits pass between the slices of a long one', () => {
+  test('lets short jobs run between the slices of a long one', () => {
     const visits = [
       [0, 100],
       [1, 5],
@@ -116,7 +116,7 @@ describe('processor', () => {
     expect(left).toEqual([113, 15, 30, 63]);
   });
 
-  test('two long visits take turns and end within a slice of each other', () => {
+  test('two long jobs take turns and end within a slice of each other', () => {
     const left = departures(
       (sim) => new Processor(sim, 1, 10),
       [
@@ -135,7 +135,7 @@ describe('processor', () => {
     expect(last(30)).toBe(last(1_000));
   });
 
-  test('stops at the end of the slice when its visitor is gone', () => {
+  test('stops at the end of the slice when its process is gone', () => {
     const sim = new Simulation();
     const processor = new Processor(sim, 1, MILLISECOND);
     const group = new ProcessGroup(sim);
@@ -173,7 +173,7 @@ function naiveSharing(servers: number, visits: readonly (readonly [number, numbe
 }
 
 describe('processor sharing', () => {
-  test('textbook case: who comes shares, who leaves gives back', () => {
+  test('textbook case: arrivals share capacity and departures free it', () => {
     const visits = [
       [0, 10],
       [2, 4],
@@ -184,7 +184,7 @@ describe('processor sharing', () => {
     expect(left).toEqual([15, 11, 7]);
   });
 
-  test('nobody gets more than one server', () => {
+  test('no job gets more than one server', () => {
     const left = departures(
       (sim) => new SharingStation(sim, 4),
       [

@@ -17,7 +17,7 @@ function world() {
 }
 
 describe('signal', () => {
-  test('wakes all who wait, in the order of their coming, and nobody who comes after', () => {
+  test('wakes current waiters in arrival order, and no later ones', () => {
     const { sim, journal } = world();
     const signal = new Signal(sim);
     function* waiter(name: string, comes: number): Process {
@@ -44,7 +44,7 @@ describe('signal', () => {
     expect(journal.lines.slice(3)).toEqual(['11 a again', '11 b again', '11 c again']);
   });
 
-  test('not fired before the deadline, the deadline it is', () => {
+  test('times out if not fired before the deadline', () => {
     const { sim, journal } = world();
     const signal = new Signal(sim);
     function* waiter(deadline: number): Process {
@@ -59,7 +59,7 @@ describe('signal', () => {
     expect(journal.lines).toEqual(['5 deadline', '10 fired']);
   });
 
-  test('a million waits that time out leave no list behind, and lose nobody', () => {
+  test('a million timed-out waits leave no entries behind and lose no waiter', () => {
     const { sim } = world();
     const signal = new Signal(sim);
     let woken = 0;
@@ -116,7 +116,7 @@ describe('latch', () => {
     expect([latch.taken(), latch.taken(), latch.taken()]).toEqual([false, false, false]);
   });
 
-  test('skips who was interrupted or killed while waiting', () => {
+  test('skips waiters that were interrupted or killed', () => {
     const { sim, journal } = world();
     const latch = new Latch(sim);
     function* user(name: string): Process {
@@ -135,7 +135,7 @@ describe('latch', () => {
 });
 
 describe('watermark', () => {
-  test('releases exactly those whom it has reached, lowest first, equals in order', () => {
+  test('releases exactly the waiters it reaches, lowest first, ties in order', () => {
     const { sim, journal } = world();
     const mark = new Watermark(sim, 10);
     function* waiter(position: number, name: string): Process {
@@ -190,7 +190,7 @@ describe('watermark', () => {
     expect(waiting.size).toBe(0);
   });
 
-  test('abandoned, it wakes all without moving; with a deadline, none waits longer', () => {
+  test('abandon wakes all waiters without moving; deadlines are honoured', () => {
     const { sim, journal } = world();
     const mark = new Watermark(sim);
     function* waiter(position: number, deadline?: number): Process {

@@ -24,18 +24,18 @@ function evaluated(values: readonly (number | null)[], holdsFor = MINUTE) {
 }
 
 describe('alerts (Prometheus: alerting rules)', () => {
-  it('fires at the first evaluation at which it has held for so long', () => {
+  it('fires at the first evaluation after holding for the `for` duration', () => {
     const { events, metrics } = evaluated([1, 6, 7, 8, 9, 6, 6, 1]);
     expect(events).toEqual(['90 behind fires', '120 behind is resolved']);
     expect(metrics).toEqual([1, 30, 90]);
   });
 
-  it('begins anew when it did not hold once, or when there was no value', () => {
+  it('resets when the condition is false once, or has no value', () => {
     expect(evaluated([6, 6, 6, 6, 1, 6, 6, 6, 6]).events).toEqual([]);
     expect(evaluated([6, 6, 6, 6, null, 6, 6, 6, 6]).metrics).toEqual([0, 0, null]);
   });
 
-  it('fires at once where nothing is said of how long', () => {
+  it('fires at once without a `for` duration', () => {
     expect(evaluated([6, 1, 6], 0).metrics).toEqual([2, 15, 15]);
   });
 });

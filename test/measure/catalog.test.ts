@@ -19,13 +19,13 @@ function report(): ReadonlyMap<string, number | null> {
   return measures.finish().metrics;
 }
 
-describe('the catalogue', () => {
+describe('the catalog', () => {
   it('knows every metric that a run reports', () => {
     const unknown = [...report().keys()].filter((name) => !knownMetric(name, SUBJECTS));
     expect(unknown).toEqual([]);
   });
 
-  it('promises nothing that a run does not report', () => {
+  it('lists no metric that a run does not report', () => {
     const reported = report();
     const missing = metricNames(SUBJECTS).filter(
       (name) => !name.includes('<') && !reported.has(name),
@@ -53,7 +53,7 @@ describe('the catalogue', () => {
     expect(knownMetric('waits.LWLock.ProcArray')).toBe(true);
   });
 
-  it('says what each is, in words that end', () => {
+  it('describes each metric in full sentences', () => {
     expect(definitionOf('clients.app.outage.write')?.unit).toBe('seconds');
     expect(definitionOf('servers.pg1.replication.flush_lag.bytes.p99')?.unit).toBe('bytes');
     for (const { name, doc } of METRICS) expect(doc, name).toMatch(/^[A-Z].*\.$/);

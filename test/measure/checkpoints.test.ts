@@ -3,7 +3,7 @@ import { SECOND } from '../../src/kernel/index.ts';
 import { play } from './stage.ts';
 
 describe('checkpoints.duration', () => {
-  it('is each checkpoint that ends after the warm-up, its writing and its fsyncs', () => {
+  it('covers the write and sync time of each checkpoint that ends after the warm-up', () => {
     const { get } = play({ warmup: 10, duration: 100 }, (stage, measures) => {
       const { checkpointCompleted } = stage.postgres;
       stage.at(5);

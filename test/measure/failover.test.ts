@@ -25,7 +25,7 @@ function lostHost(stage: Stage): void {
 }
 
 describe('phases of a failover', () => {
-  it('add up from the fault to the first write that a client is told of', () => {
+  it('add up from the fault to the first acknowledged write', () => {
     const stage = new Stage({ victims: [[0]] });
     const measures = new Measures(stage.observed);
     lostHost(stage);
@@ -51,7 +51,7 @@ describe('phases of a failover', () => {
     }
   });
 
-  it('routing ends with the first way that leads to the new leader', () => {
+  it('routing ends when the first route points to the new leader', () => {
     const stage = new Stage({ victims: [[0]] });
     const measures = new Measures(stage.observed);
     const since = [null, 149, 146].map((at) => at && at * SECOND);
@@ -71,21 +71,21 @@ describe('phases of a failover', () => {
     expect(phases(measures.finish().metrics)).toEqual([22, 0.3, 0.7, 7, 0, 1, 31]);
   });
 
-  it('what is not over has no observation', () => {
+  it('an unfinished phase has no observation', () => {
     const stage = new Stage({ victims: [[0]] });
     const measures = new Measures(stage.observed);
     lostHost(stage);
     expect(phases(measures.finish().metrics)).toEqual([22, 0.3, 0.7, 0.4, null, null, null]);
   });
 
-  it('routing is over where nothing leads clients, though no write has come', () => {
+  it('without a router, routing ends even before any write', () => {
     const stage = new Stage({ victims: [[0]] });
     const measures = new Measures({ ...stage.observed, isProxied: false });
     lostHost(stage);
     expect(phases(measures.finish().metrics)).toEqual([22, 0.3, 0.7, 0.4, 0, null, null]);
   });
 
-  it('begins with the last renewal if no fault struck the leader since', () => {
+  it('start at the last renewal if no fault hit the leader since', () => {
     const stage = new Stage({ victims: [[0], [1]] });
     const measures = new Measures(stage.observed);
     stage.at(10).faults.began.emit(0);
@@ -97,7 +97,7 @@ describe('phases of a failover', () => {
     expect(phases(measures.finish().metrics).slice(0, 3)).toEqual([30, 0.1, 0.4]);
   });
 
-  it('a key that the agent gives up ends the detection', () => {
+  it('detection ends when the agent releases the key', () => {
     const stage = new Stage({ victims: [[0]] });
     const measures = new Measures(stage.observed);
     stage.at(50).ha.renewed.emit(0);
@@ -131,7 +131,7 @@ describe('what counts as a failover', () => {
     return ['failover.count', 'switchover.count', 'promotions.count'].map((n) => metrics.get(n));
   };
 
-  it('not a change that somebody asked for, but the one after it', () => {
+  it('not a requested switchover, but the change after it', () => {
     const stage = new Stage();
     const measures = new Measures(stage.observed);
     stage.at(10).ha.switchover.emit(0, 1);
@@ -151,7 +151,7 @@ describe('what counts as a failover', () => {
     expect(counts(stage, measures)).toEqual([0, 0, 0]);
   });
 
-  it('not a winner of the key whose fencing fails: it gives it back to who still leads', () => {
+  it('not a race winner that fails to fence and returns the key', () => {
     const stage = new Stage();
     const measures = new Measures(stage.observed);
     stage.at(12).ha.leaderKey.emit(1);
@@ -178,7 +178,7 @@ describe('split brain', () => {
     return [metrics.get('split_brain.duration'), metrics.get('split_brain.commits')];
   };
 
-  it('is the time with two primaries, whoever writes', () => {
+  it('is the time with two primaries, with or without writes', () => {
     const stage = new Stage();
     const measures = new Measures(stage.observed);
     stage.at(10).commit(0, 100);
@@ -192,7 +192,7 @@ describe('split brain', () => {
     expect(splitBrain(measures)).toEqual([5, 2]);
   });
 
-  it('goes on to the end, and begins anew with the end of the warm-up', () => {
+  it('lasts until the end of the run, and resets after the warm-up', () => {
     const stage = new Stage({ warmup: 50 });
     const measures = new Measures(stage.observed);
     stage.at(40).promote(1);
@@ -217,7 +217,7 @@ describe('split brain', () => {
     expect(splitBrain(measures)).toEqual([3, 0]);
   });
 
-  it('primaries of different clusters are none', () => {
+  it('does not count primaries of different clusters', () => {
     const stage = new Stage();
     const measures = new Measures({ ...stage.observed, clusterOf: [0, 1] });
     stage.at(10).promote(1);

@@ -41,7 +41,7 @@ describe('Gauge', () => {
     );
   });
 
-  it('does not see what lasted no time', () => {
+  it('ignores values held for no time', () => {
     const clock = { now: 0 };
     const gauge = new Gauge(clock, 3);
     clock.now = 10;
@@ -52,7 +52,7 @@ describe('Gauge', () => {
     expect(gauge.mean).toBe(3.5);
   });
 
-  it('forgets the warm-up but keeps its value', () => {
+  it('resets after the warm-up but keeps its value', () => {
     const clock = { now: 0 };
     const gauge = new Gauge(clock, 100);
     clock.now = 50;
@@ -76,7 +76,7 @@ describe('Gauge', () => {
 });
 
 describe('AgeGauge', () => {
-  it('rises with the clock: a sawtooth has a uniform law between 0 and its teeth', () => {
+  it('rises with the clock: a sawtooth is uniform between 0 and its peak', () => {
     const clock = { now: 0 };
     const age = new AgeGauge(clock);
     for (let tooth = 0; tooth < 50; tooth++) {

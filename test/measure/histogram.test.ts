@@ -79,7 +79,7 @@ describe('Histogram', () => {
     expect(weighted.summary()).toEqual(filled([5_000, 5_000, 5_000, 9_000, 9_000]).summary());
   });
 
-  it('spreads a rise evenly: quantiles of the uniform law', () => {
+  it('spreads a rise evenly, giving uniform quantiles', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 0, max: 1e6 }),

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { SECOND } from '../../src/kernel/index.ts';
 import { play } from './stage.ts';
 
-test('xmin_horizon: who held it holds it no more when his server has crashed', () => {
+test('xmin_horizon: a server crash clears the holder', () => {
   const { get } = play({ duration: 100 }, (stage) => {
     const { array } = stage.server(1).procArray;
     array.holder = () => ({ kind: 'backend', since: 5 * SECOND });

@@ -22,7 +22,7 @@ function judge(
 }
 
 describe('noSplitBrain', () => {
-  it('names both primaries and the instant at which the second was there', () => {
+  it('names both primaries and the time at which the second appeared', () => {
     const result = judge('noSplitBrain', (stage) => {
       stage.at(40).promote(1);
       stage.at(50).state(0, 'crashed');
@@ -32,7 +32,7 @@ describe('noSplitBrain', () => {
     expect(result).toMatchObject({ verdict: 'broken', at: 40, who: 'pg1 and pg2', why });
   });
 
-  it('is broken by a paused primary only once it goes on', () => {
+  it('is violated by a paused primary only once it resumes', () => {
     const result = judge('noSplitBrain', (stage) => {
       stage.server(0).group.frozen = true;
       stage.at(10).faults.began.emit(0);
@@ -63,7 +63,7 @@ describe('noAcknowledgedLoss', () => {
     stage.at(40).promote(1);
   };
 
-  it('names who was told of the first commit that is lost, and why', () => {
+  it('names the session and the cause of the first lost commit', () => {
     const result = judge('noAcknowledgedLoss', (stage) => failover(stage, 0), { warmup: 30 });
     expect(result).toMatchObject({ verdict: 'broken', at: 20, who: 'app/3' });
     expect(result.why).toContain('not on pg2 when it was promoted at 40 s');
@@ -73,7 +73,7 @@ describe('noAcknowledgedLoss', () => {
     expect(judge('noAcknowledgedLoss', (stage) => failover(stage, 1)).verdict).toBe('held');
   });
 
-  it('says nothing about a run without commits', () => {
+  it('is not observed in a run without commits', () => {
     expect(judge('noAcknowledgedLoss', () => {}).verdict).toBe('not observed');
   });
 });
@@ -115,7 +115,7 @@ describe('eventuallyWritable', () => {
     expect(result.why).toContain('the last fault was at 100 s; recovery should take at most 60 s');
   });
 
-  it('is not observed if the run ends before that, or nobody writes', () => {
+  it('is not observed if the run ends too early or has no writes', () => {
     const early = judge('eventuallyWritable', (stage) => {
       partition(stage);
       stage.at(150);
@@ -142,7 +142,7 @@ describe('boundedLag', () => {
     expect(result).toMatchObject({ verdict: 'broken', at: 90, who: 'pg2' });
   });
 
-  it('is broken by who catches up too late, though nothing was written meanwhile', () => {
+  it('is violated by a standby that catches up too late, even without new writes', () => {
     const result = judge('boundedLag', (stage) => {
       stage.at(80).flush(0, 1000);
       replay(stage, 95, 1000);
@@ -151,7 +151,7 @@ describe('boundedLag', () => {
     expect(result).toMatchObject({ verdict: 'broken', at: 90, who: 'pg2' });
   });
 
-  it('is due when the last fault has long been over, and not of whom one still strikes', () => {
+  it('applies only after recovery, and exempts servers with an active fault', () => {
     const steps = (stage: Stage) => {
       stage.at(1).faults.began.emit(0);
       stage.at(50).flush(0, 1000);
@@ -180,7 +180,7 @@ describe('noUnboundedSlot', () => {
     expect(result).toMatchObject({ verdict: 'broken', at: 7, who: 'slot gone on pg1', why });
   });
 
-  it('holds below it, and says nothing without a slot', () => {
+  it('holds below the limit, and is not observed without a slot', () => {
     const steps = (stage: Stage) => write(stage, 150 * 2 ** 20);
     expect(judge('noUnboundedSlot', steps, {}, 100 * 2 ** 20).verdict).toBe('held');
     expect(judge('noUnboundedSlot', () => {}).verdict).toBe('not observed');
@@ -188,14 +188,14 @@ describe('noUnboundedSlot', () => {
 });
 
 describe('guarantees of a session', () => {
-  it('readYourWrites is broken by a read without what was written, of oneself alone', () => {
+  it('readYourWrites is violated only by missing the session’s own write', () => {
     const own = history('p1 1-2 ax1', 'p1 3-4 rx', 'p2 5-6 rx1');
     expect(brokenGuarantee(own, 'own write unseen').first?.operation).toBe(own[1]);
     const other = history('p1 1-2 ax1', 'p2 3-4 rx', 'p1 5-6 rx1');
     expect(brokenGuarantee(other, 'own write unseen')).toEqual({ first: null, wasTried: true });
   });
 
-  it('monotonicReads is broken by who sees less than before', () => {
+  it('monotonicReads is violated by reading an older version than before', () => {
     const back = history('p1 1-2 ax1', 'p2 3-4 rx1', 'p2 5-6 rx', 'p1 7-8 rx1');
     expect(brokenGuarantee(back, 'went back').first?.operation).toBe(back[2]);
     expect(brokenGuarantee(back.slice(0, 2), 'went back').wasTried).toBe(false);

@@ -3,7 +3,7 @@ import { Trace } from '../../src/kernel/index.ts';
 import { BATCH, Journal } from '../../src/measure/journal.ts';
 
 test.each([[['server', 'lsn']], [['server', 'write', 'flush', 'replay']]])(
-  'a journal of %j tells each event of each server once and in order, full or asked',
+  'a journal of %j delivers each event once and in order, when full or read',
   (fields) => {
     const clock = { now: 0 };
     const topic = new Trace(clock).topic<number[]>('event', fields);

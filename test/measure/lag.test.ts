@@ -16,7 +16,7 @@ const mean = (values: number[]) => values.reduce((sum, value) => sum + value, 0)
 const p90 = (values: number[]) =>
   values.toSorted((a, b) => a - b)[Math.ceil((9 * values.length) / 10) - 1]!;
 
-test('a lag that is read in batches is what one sees who looks in each nanosecond', () => {
+test('lag computed in batches matches sampling every nanosecond', () => {
   const property = fc.property(fc.array(step, { minLength: 20, maxLength: 80 }), (steps) => {
     const clock = { now: 0 };
     const flushes = new TimedPositions(2);

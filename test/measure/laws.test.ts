@@ -24,7 +24,7 @@ function stream(stage: Stage, lsn: number): void {
   stage.postgres.replayed.emit(1, lsn);
 }
 
-describe('a run in order breaks no law', () => {
+describe('a correct run passes all consistency checks', () => {
   it('closed loop, replication, failover, return of the old primary', () => {
     const play = (stage: Stage) => {
       stage.transact(0, 1, 1, 2);
@@ -68,7 +68,7 @@ describe('a run in order breaks no law', () => {
   });
 });
 
-describe('each law finds its breach', () => {
+describe('each consistency check detects its violation', () => {
   it('invoked = acknowledged + failed + unknown + in flight', () => {
     const lost = (stage: Stage) => {
       stage.at(1).workload.invoked.emit(-1, 0);
@@ -165,14 +165,14 @@ describe('each law finds its breach', () => {
     expect(broken((stage) => play(stage.at(1)))).toEqual([`${sentence} at 1 s (1000000000 ns)`]);
   });
 
-  it('says how often the same breach came again', () => {
+  it('counts repeats of the same violation', () => {
     const play = (stage: Stage) => {
       for (let i = 1; i <= 3; i++) stage.at(i).postgres.replayed.emit(1, i);
     };
     expect(broken(play)[0]).toMatch(/, and 2 more times$/);
   });
 
-  it('a server that starts anew may flush less than before', () => {
+  it('a restarted server may have a lower flush position', () => {
     const play = (stage: Stage) => {
       stage.at(1).flush(0, 100);
       stage.at(2).crash(0, 60);
@@ -192,7 +192,7 @@ describe('each law finds its breach', () => {
     ]);
   });
 
-  it('waits fill connections', () => {
+  it('wait times add up to connected time', () => {
     const play = (missing: number) => (stage: Stage) => {
       stage.at(1).postgres.connections.emit(0, 2);
       stage.at(4).postgres.connections.emit(0, 1);
@@ -317,7 +317,7 @@ describe('each law finds its breach', () => {
     );
   });
 
-  it('acknowledged = durable + lost, by an acknowledgement that the ledger never heard of', () => {
+  it('acknowledged = durable + lost, with an acknowledgement missing from the ledger', () => {
     const stage = new Stage();
     stage.at(1).tell(0, 0);
     const measures = new Measures(stage.observed);

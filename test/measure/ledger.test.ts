@@ -43,7 +43,7 @@ describe('the ledger of acknowledged commits', () => {
     expect(report.survivors.map(({ name }) => name)).toEqual(['pg2']);
   });
 
-  it('does not call lost what only the crashed leader has, if nobody took over', () => {
+  it('does not count a crashed leader’s commits as lost if no server took over', () => {
     const stage = new Stage();
     const ledger = new Ledger(stage.observed);
     stage.replicate(1, 500);
@@ -54,7 +54,7 @@ describe('the ledger of acknowledged commits', () => {
     expect(ledger.report.survivors[0]!.name).toBe('pg1');
   });
 
-  it('tells commits of both sides of a split brain apart by who leads at the end', () => {
+  it('resolves the commits of a split brain by the final leader', () => {
     const stage = new Stage();
     const ledger = new Ledger(stage.observed);
     stage.at(50).commit(0, 1000);
@@ -75,7 +75,7 @@ describe('the ledger of acknowledged commits', () => {
     ]);
   });
 
-  it('tells what a former leader took when it had come back as a primary', () => {
+  it('explains commits on a former leader that came back as a primary', () => {
     const stage = new Stage();
     const ledger = new Ledger(stage.observed);
     stage.at(50).commit(0, 1000);
@@ -226,7 +226,7 @@ describe('against a naive twin', () => {
     );
   });
 
-  it('seconds of losses are those of the telling', () => {
+  it('losses carry their acknowledgement time', () => {
     const stage = new Stage();
     const ledger = new Ledger(stage.observed);
     stage.at(1.2345).insert(0, 100);

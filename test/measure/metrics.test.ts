@@ -48,7 +48,7 @@ describe('latency and throughput', () => {
     expect([get('latency.count'), get('latency.max'), get('throughput.tps')]).toEqual([1, 2, 0.1]);
   });
 
-  it('insists on being told of the end of the warm-up, at its instant', () => {
+  it('requires the warm-up to be ended at exactly its time', () => {
     const stage = new Stage({ warmup: 10 });
     const measures = new Measures(stage.observed);
     stage.at(11);
@@ -103,7 +103,7 @@ describe('outage and availability', () => {
     expect(get('availability.read')).toBeNull();
   });
 
-  it('goes on after a refusal, and to the end of the run', () => {
+  it('continues after a rejection, and to the end of the run', () => {
     const { get } = play({}, (stage) => {
       stage.transact(0, 1, 1, 2);
       stage.at(20).workload.connectionFailed.emit(0, failureIndex('08001 refused'));
@@ -135,7 +135,7 @@ describe('outage and availability', () => {
     expect(get('outage.write')).toBe(7);
   });
 
-  it('agrees with a naive twin that looks at every second', () => {
+  it('agrees with a naive twin that samples every second', () => {
     const event = fc.tuple(fc.integer({ min: 0, max: 3 }), fc.boolean());
     fc.assert(
       fc.property(fc.array(event, { minLength: 1, maxLength: 40 }), (events) => {
@@ -219,7 +219,7 @@ describe('servers', () => {
 });
 
 describe('replication lag', () => {
-  it('is the age of the oldest WAL that has not got so far, and how much it is', () => {
+  it('is the age and size of the WAL that has not reached each stage', () => {
     const { get, metrics } = play({ duration: 10 }, (stage) => {
       const { postgres } = stage;
       stage.at(2).flush(0, 100);
@@ -294,7 +294,7 @@ describe('replication lag', () => {
     );
   });
 
-  it('beside it what the upstream reports', () => {
+  it('also has the lag that the upstream reports', () => {
     const { get } = play({}, (stage) => {
       stage.at(1).postgres.lag.emit(1, 5 * SECOND, -1, 7 * SECOND);
     });
@@ -305,7 +305,7 @@ describe('replication lag', () => {
 });
 
 describe('waits and cost', () => {
-  it('shares of all backends’ time since the warm-up, what goes on at its end included', () => {
+  it('are shares of backend time since the warm-up, including waits in progress', () => {
     const { get } = play({ warmup: 10 }, (stage, measures) => {
       const { total } = stage.server(0).waits;
       total[CPU] = 8 * SECOND;

@@ -40,7 +40,7 @@ function play(text: string) {
 const total = ({ phases }: Outage) => phases.reduce((sum, { seconds }) => sum + seconds!, 0);
 
 describe('outages', () => {
-  test('a crash and a start: down for as long as the fault says, then recovery', () => {
+  test('a crash and restart: down for the fault’s duration, then recovery', () => {
     const { outages, metrics } = play(`${BASE}faults: [{at: 20s, crash: pg1, for: 7s}]\n`);
     expect(outages.map(({ kind, from, to, at }) => ({ kind, from, to, at }))).toEqual([
       { kind: 'restart', from: 'pg1', to: 'pg1', at: 20 },
@@ -53,7 +53,7 @@ describe('outages', () => {
     expect(Math.abs(metrics['outage.write']! - total(outages[0]!))).toBeLessThan(0.3);
   });
 
-  test('a lost machine: the phases of the failover, which add up to its total', () => {
+  test('a lost host: the failover phases add up to the total', () => {
     const { outages, metrics } = play(`${BASE}${PATRONI}faults: [{at: 15s, power_off: pg1}]\n`);
     expect(outages.map(({ kind, from, at }) => [kind, from, at])).toEqual([
       ['failover', 'pg1', 15],
@@ -84,7 +84,7 @@ describe('outages', () => {
 describe('outages without another leader', () => {
   const QUIET = BASE.replace('45s', '40s').replace('40/s', '20/s');
 
-  test('a leader that loses its store steps down, and leads again when it has it back', () => {
+  test('a leader that loses the DCS steps down, and leads again once it is back', () => {
     const hosts = ['e1', 'e2', 'e3'].map((name) => `${name}: {zone: a}`).join(', ');
     const members = ['e1', 'e2', 'e3'].map((name) => `{name: ${name}, host: ${name}}`).join(', ');
     const store = `hosts: {${hosts}}\netcd: {members: [${members}]}\n`;
@@ -113,7 +113,7 @@ describe('outages without another leader', () => {
     expect(causes.at(-1)!.down!.instead).toEqual([['postgresql.wal_sender_timeout=7s']]);
   });
 
-  test('clients of a virtual address need a tcp_user_timeout to leave a dead machine', () => {
+  test('clients of a virtual IP need tcp_user_timeout to leave a dead host', () => {
     const vip = 'vip: {db: {takeover: 1s}}\n';
     const clients = /connect: {[^}]*}/;
     const text = `${QUIET}${PATRONI}${vip}`.replace(clients, 'connect: vip.db');
@@ -125,7 +125,7 @@ describe('outages without another leader', () => {
     ]);
   });
 
-  test('who only reads has no part in how long there are no writes', () => {
+  test('read-only clients do not affect write downtime', () => {
     const reader = '    reader: {zone: a, run: look, connect: {hosts: all}}\n';
     const look = 'transactions: {look: {builtin: select-only}, ';
     const text = `${QUIET}${reader}${PATRONI}`.replace('transactions: {', look);
@@ -135,7 +135,7 @@ describe('outages without another leader', () => {
     expect(instead.flat()).toEqual([]); // the writers have all of it already
   });
 
-  test('behind HAProxy, who waits for the same server is not kept on an old primary', () => {
+  test('behind HAProxy, a wait for the same server is not blamed on an old primary', () => {
     const text = `${BASE}${PATRONI}haproxy: {zone: a, on-marked-down: shutdown-sessions}\n`;
     const loaded = loadScenario(text.replace(/connect: \{[^}]*\}/, 'connect: haproxy.primary'));
     if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
@@ -159,7 +159,7 @@ describe('outages without another leader', () => {
     expect(causes[0]!.reply!.instead).toEqual([['postgresql.synchronous_commit=local']]);
   });
 
-  test('commits wait where Patroni cannot ask for others, and say so', () => {
+  test('commits wait when Patroni cannot choose other standbys, and the cause says so', () => {
     const parts = 'faults: [{at: 5s, partition: [[a], [b, c]], for: 15s}]\n';
     const sync = PATRONI.replace('}', ', synchronous_mode: on}');
     const { outages, causes } = play(`${QUIET}${sync}fencing: none\n${parts}`);
@@ -170,7 +170,7 @@ describe('outages without another leader', () => {
     );
   });
 
-  test('clients stay with an old leader that nobody stops, and that is the reason given', () => {
+  test('clients stay on an unfenced old leader, and the cause says so', () => {
     const frozen = 'faults: [{at: 5s, pause: pg1.patroni, for: 30s}]\n';
     const { outages, causes } = play(`${QUIET}${PATRONI}${frozen}`);
     const servedUntil = expect.closeTo(35.0026, 3); // a look at the cluster, and it stops
@@ -190,7 +190,7 @@ describe('outages without another leader', () => {
     return { stage, outages: () => measures.finish().outages };
   }
 
-  test('nobody may lead, and nobody does to the end', () => {
+  test('no server is eligible, so there is no leader at the end', () => {
     const { stage, outages } = lost();
     stage.at(99);
     expect(outages()).toMatchObject([
@@ -202,7 +202,7 @@ describe('outages without another leader', () => {
     ]);
   });
 
-  test('nobody else may lead, and the old leader comes back and does', () => {
+  test('no other server is eligible, and the old leader returns', () => {
     const { stage, outages } = lost();
     stage.at(60).state(0, 'starting');
     stage.at(61).state(0, 'hot standby');
@@ -214,7 +214,7 @@ describe('outages without another leader', () => {
     expect(outage!.phases.map(({ seconds }) => seconds)).toEqual([22, 0.5, 22.5, 0.5, 0, 2.5]);
   });
 
-  test('a key that was lost before its server has been over for no time', () => {
+  test('a key lost before its server adds no expiry time', () => {
     const stage = new Stage({ servers: 3 });
     const measures = new Measures(stage.observed);
     stage.at(12).ha.renewed.emit(0);
@@ -229,7 +229,7 @@ describe('outages without another leader', () => {
     expect(phases.map(({ seconds }) => seconds)).toEqual([0, 0, 12, 1, 0, 1]);
   });
 
-  test('a leader whose lease nobody has ended takes its key up again', () => {
+  test('a leader whose expired key was not deleted reacquires it', () => {
     const stage = new Stage({ servers: 3 });
     const measures = new Measures(stage.observed);
     stage.at(12).ha.renewed.emit(0); // up to 42 s
@@ -243,7 +243,7 @@ describe('outages without another leader', () => {
     expect(phases.map(({ seconds }) => seconds)).toEqual([22, 18, 0, 3, 0, 1]);
   });
 
-  test('a new leader that was kept from leading says by what', () => {
+  test('names the rule that blocked the new leader at first', () => {
     const stage = new Stage({ servers: 3 });
     const measures = new Measures(stage.observed);
     stage.at(20).crash(0, 1000);
@@ -259,14 +259,14 @@ describe('outages without another leader', () => {
     expect([why, instead]).toEqual([expect.stringMatching(/^pg2 .* maintenance mode/), []]);
   });
 
-  test('a restart in order waits for no loop, and replays nothing', () => {
+  test('a clean restart waits for no HA loop and replays nothing', () => {
     const fault = 'faults: [{at: 8s, patronictl: {restart: pg1}}]\n';
     const { outages, causes } = play(`${QUIET}${PATRONI}${fault}`.replace('40s', '10s'));
     expect(outages).toMatchObject([{ kind: 'restart', shutDown: true }]);
     expect([causes[0]!.down!.instead, causes[0]!.recovery!.instead]).toEqual([[], []]);
   });
 
-  test('an agent that gives the key up needs a loop_wait, or its patience, and no ttl', () => {
+  test('releasing the key takes loop_wait or the agent’s timeout, not ttl', () => {
     const stage = new Stage({ victims: [[0]] });
     const measures = new Measures(stage.observed);
     stage.at(12).ha.renewed.emit(0);
@@ -287,7 +287,7 @@ describe('outages without another leader', () => {
     ]);
   });
 
-  test('commits wait for standbys no longer than their server takes writes', () => {
+  test('a wait for standbys ends when the server stops accepting writes', () => {
     const stage = new Stage();
     const measures = new Measures(stage.observed);
     stage.at(20).state(0, 'shutting down'); // and waits for its walsenders until 70 s
@@ -296,7 +296,7 @@ describe('outages without another leader', () => {
     expect(waits).toMatchObject([{ at: 15, phases: [{ name: 'reply', seconds: 5 }] }]);
   });
 
-  test('where nobody decides who leads, somebody promotes another server', () => {
+  test('a manual promotion without an HA manager', () => {
     const stage = new Stage({ managed: false });
     const measures = new Measures(stage.observed);
     stage.at(20).crash(0, 1000, true);
@@ -310,7 +310,7 @@ describe('outages without another leader', () => {
     expect(others).toEqual([]);
   });
 
-  test('a server that starts for ever restarts as long as it has its key', () => {
+  test('a server stuck in startup counts as restarting while it holds the key', () => {
     const stage = new Stage();
     const measures = new Measures(stage.observed);
     stage.at(20).crash(0, 1000);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { metric, play } from '../published/run.ts';
 
-test('the errors that are plotted are those that are counted, refused connections too', () => {
+test('plotted errors match counted errors, including refused connections', () => {
   const result = play(`
 duration: 10s
 warmup: 0s

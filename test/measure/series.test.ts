@@ -10,7 +10,7 @@ describe('Series', () => {
     expect(series.points(3 * SECOND)).toEqual({ t: [0, 1, 2], v: [100, 100, 100] });
   });
 
-  it('rates the last stretch by the part of it that was lived', () => {
+  it('computes the last interval’s rate over its elapsed part', () => {
     const series = new Series('rate', SECOND, 10);
     for (let i = 0; i < 150; i++) series.add(i * (SECOND / 100));
     expect(series.points(1.5 * SECOND).v).toEqual([100, 100]);

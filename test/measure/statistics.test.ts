@@ -56,7 +56,7 @@ describe("Student's t", () => {
     expect(studentProbability(studentQuantile(0.8, 13), 13)).toBeCloseTo(0.8, 12);
   });
 
-  it('tends to the normal law', () => {
+  it('tends to the normal distribution', () => {
     expect(studentQuantile(0.975, 1e6)).toBeCloseTo(1.959964, 4);
   });
 });

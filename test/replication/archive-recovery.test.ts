@@ -51,8 +51,8 @@ function load(world: World, from: number, segments: number, server = 'pg1'): voi
   world.play(body());
 }
 
-describe('archive recovery (4.2)', () => {
-  test('4.2: a standby that fell off comes back, one segment after the other', () => {
+describe('archive recovery', () => {
+  test('a standby that fell behind catches up segment by segment', () => {
     const { world, standby, primary } = cluster();
     world.at(SECOND, () => standby.stop());
     load(world, 2 * SECOND, 40);
@@ -73,7 +73,7 @@ describe('archive recovery (4.2)', () => {
     expect(each).toBeLessThan(1.05 * (LATENCY + COPY + replay));
   });
 
-  test('4.2: without restore_command it asks in vain', () => {
+  test('without restore_command the standby keeps retrying without success', () => {
     const { world, standby, primary } = cluster({ restore_command: '' });
     world.at(SECOND, () => standby.stop());
     load(world, 2 * SECOND, 40);
@@ -84,7 +84,7 @@ describe('archive recovery (4.2)', () => {
   });
 
   // 15.18: a segment and a history file in each round
-  test('4.2: while nobody streams it asks the archive every 5 s', () => {
+  test('a standby that is not streaming polls the archive every 5 s', () => {
     const { world, archive, primary } = cluster();
     world.at(10 * SECOND, () => primary.server.crash());
     world.sim.run(10.5 * SECOND);
@@ -94,7 +94,7 @@ describe('archive recovery (4.2)', () => {
   });
 
   // 15.18: 00000002.history, the next segment twice, 00000002.history, 00000001.history
-  test('4.6: a promotion calls restore_command five times', () => {
+  test('a promotion calls restore_command five times', () => {
     const { world, archive, standby } = cluster();
     let promotedAt = 0;
     world.events.promoted.observe((at) => {
@@ -107,7 +107,7 @@ describe('archive recovery (4.2)', () => {
     expect(promotedAt).toBe(10 * SECOND + 5 * LATENCY + copied);
   });
 
-  test('4.6: a standby that only reads the archive follows a promotion there', () => {
+  test('an archive-only standby follows a promotion through the archive', () => {
     const archive = new WalArchive(TARGET);
     const settings = { fsync: false, ...SMALL, archive_mode: 'on' };
     const world = new World({
@@ -141,7 +141,7 @@ describe('archive recovery (4.2)', () => {
     expect(behind('pg4')).toBeGreaterThan(4 * WAL_SEGMENT_BYTES);
   });
 
-  test('3.4: a standby that starts fetches again what it has since its restartpoint', () => {
+  test('a starting standby refetches WAL since its last restartpoint', () => {
     const { world, archive, standby, primary } = cluster({ max_wal_size: 1 << 30 });
     load(world, SECOND, 6);
     world.at(10 * SECOND, () => standby.server.crash());

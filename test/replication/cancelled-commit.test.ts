@@ -38,8 +38,8 @@ function warnings(world: World): [at: number, unreplicated: number][] {
   return told;
 }
 
-describe('a cancelled wait for standbys (4.4)', () => {
-  test('the commit stands on the primary alone, is visible there, and the client is warned', () => {
+describe('a cancelled wait for standbys', () => {
+  test('the commit is visible on the primary only, and the client gets a warning', () => {
     const world = pair();
     world.cut('pg1', 'pg2');
     const client = world.client('a');
@@ -60,7 +60,7 @@ describe('a cancelled wait for standbys (4.4)', () => {
     expect(world.instance('pg2').replay.position.value).toBeLessThan(client.commit.lsn);
   });
 
-  test('what comes during the flush ends the wait before it begins', () => {
+  test('a cancel during the local flush skips the wait', () => {
     const world = pair();
     const client = speaker(world, 'BEGIN', UPDATE);
     const body = function* (): Process {
@@ -74,7 +74,7 @@ describe('a cancelled wait for standbys (4.4)', () => {
     expect(client.commit.unreplicated).toBe(true);
   });
 
-  test('a statement fails with 57014, where it waits as well; who is idle notices nothing', () => {
+  test('a running or waiting statement fails with 57014; an idle session is unaffected', () => {
     const world = pair();
     const client = speaker(world, 'BEGIN', UPDATE);
     const other = world.client('b');
@@ -90,7 +90,7 @@ describe('a cancelled wait for standbys (4.4)', () => {
     expect(client.answers).toEqual(['complete', 'complete', 'complete']);
   });
 
-  test('statement_timeout does not end it: it is over when a commit begins (postgres.c)', () => {
+  test('statement_timeout does not apply, as it is disabled before commit (postgres.c)', () => {
     const world = pair();
     world.cut('pg1', 'pg2');
     const client = speaker(world, "SET statement_timeout = '100ms'", UPDATE);
@@ -99,7 +99,7 @@ describe('a cancelled wait for standbys (4.4)', () => {
   });
 });
 
-describe('who waits for an answer', () => {
+describe('a client waiting for a synchronous commit', () => {
   const hanging = (patience: { queryTimeout?: number; socketTimeout?: number }) => {
     const world = pair();
     world.at(SECOND, () => world.cut('pg1', 'pg2'));
@@ -111,7 +111,7 @@ describe('who waits for an answer', () => {
     return { late: log.filter(({ at }) => at > 1.1 * SECOND), told, world };
   };
 
-  test('forever, by default', () => {
+  test('waits forever by default', () => {
     expect(hanging({}).late).toEqual([]);
   });
 
@@ -122,7 +122,7 @@ describe('who waits for an answer', () => {
     expect(told.filter(([, unreplicated]) => unreplicated).length).toBe(3);
   });
 
-  test('socket_timeout hangs up: nobody knows, and the commit stands', () => {
+  test('socket_timeout disconnects: the outcome is unknown and the commit stands', () => {
     const { late, world } = hanging({ socketTimeout: SECOND });
     expect(late.map(({ what }) => what)).toEqual(['unknown']);
     expect(world.server('pg1').activeTransactions, 'it still waits').toBeGreaterThan(0);

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { MILLISECOND, SECOND } from '../../src/kernel/index.ts';
 import { COUNT, Pair, REPEATABLE, TELLER } from '../helpers/standby.ts';
 
-test('recovery_min_apply_delay takes the time of the primary’s clock by the standby’s', () => {
+test('recovery_min_apply_delay compares the primary’s timestamp with the standby’s clock', () => {
   const pair = new Pair({ recovery_min_apply_delay: 2 * SECOND });
   pair.standby.host.clock.step(1.5 * SECOND); // ahead: the commit seems older than it is
   pair.client('w', 'pg1', [[0, TELLER]]);
@@ -15,7 +15,7 @@ test('recovery_min_apply_delay takes the time of the primary’s clock by the st
   expect(seen).toEqual([2, 3]);
 });
 
-test('a standby’s clock that jumps forward uses up the grace of queries', () => {
+test('a forward clock jump on a standby uses up the conflict delay', () => {
   const cancelledAt = (jump: number) => {
     const pair = new Pair({ max_standby_streaming_delay: 30 * SECOND });
     pair.client('reader', 'pg2', [
@@ -31,7 +31,7 @@ test('a standby’s clock that jumps forward uses up the grace of queries', () =
   expect(cancelledAt(30 * SECOND)).toBeLessThan(5.1); // polls are a second apart at most
 });
 
-test('a primary’s clock that jumps beyond wal_sender_timeout ends the stream when it looks', () => {
+test('a clock jump beyond wal_sender_timeout on the primary ends the stream', () => {
   const pair = new Pair();
   const losses: number[] = [];
   const { world, primary } = pair;

@@ -54,8 +54,8 @@ const powerOff =
     for (const name of names) world.host(name).powerOff();
   };
 
-describe('the primary goes at each instant of a commit', () => {
-  test.each(GRID)('its process, %i ns after COMMIT was sent', (after) => {
+describe('the primary fails at each instant of a commit', () => {
+  test.each(GRID)('a crash %i ns after COMMIT was sent', (after) => {
     expect(fateOf('on', after, crash)).toEqual({
       here: after > ARRIVES, // written, if not flushed: the system has it
       there: after > FLUSHED,
@@ -63,7 +63,7 @@ describe('the primary goes at each instant of a commit', () => {
     });
   });
 
-  test.each(GRID)('its power, %i ns after COMMIT was sent', (after) => {
+  test.each(GRID)('a power loss %i ns after COMMIT was sent', (after) => {
     expect(fateOf('on', after, powerOff('pg1'))).toEqual({
       here: after > FLUSHED,
       there: after > FLUSHED,
@@ -73,7 +73,7 @@ describe('the primary goes at each instant of a commit', () => {
 });
 
 describe('both lose power', () => {
-  test.each(GRID)('on: who was told has it on both disks, %i ns after COMMIT', (after) => {
+  test.each(GRID)('on: an acknowledged commit is on both disks, %i ns after COMMIT', (after) => {
     expect(fateOf('on', after, powerOff('pg1', 'pg2'))).toEqual({
       here: after > FLUSHED,
       there: after > FLUSHED_THERE,
@@ -81,16 +81,19 @@ describe('both lose power', () => {
     });
   });
 
-  test.each(GRID)('remote_write: who was told may have it on one alone, %i ns', (after) => {
-    expect(fateOf('remote_write', after, powerOff('pg1', 'pg2'))).toEqual({
-      here: after > FLUSHED,
-      there: after > FLUSHED_THERE,
-      told: after > WRITTEN_THERE + ONE_WAY,
-    });
-  });
+  test.each(GRID)(
+    'remote_write: an acknowledged commit may be on one disk only, %i ns',
+    (after) => {
+      expect(fateOf('remote_write', after, powerOff('pg1', 'pg2'))).toEqual({
+        here: after > FLUSHED,
+        there: after > FLUSHED_THERE,
+        told: after > WRITTEN_THERE + ONE_WAY,
+      });
+    },
+  );
 });
 
-test('between its replay there and the answer a row is visible on the standby alone', () => {
+test('between replay and the acknowledgement, a row is visible on the standby only', () => {
   const seen: [boolean, boolean][] = [];
   for (const after of [FLUSHED_THERE - MILLISECOND / 2, FLUSHED_THERE + MILLISECOND / 2]) {
     fateOf('on', after, (world) => {

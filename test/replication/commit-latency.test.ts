@@ -60,7 +60,7 @@ const flushed = (name: string) => {
   return written(name) + flush + FSYNC[name]! + sleep + walReceiverReply;
 };
 
-describe('the latency of a commit is a sum (4.5)', () => {
+describe('the latency of a commit is a sum', () => {
   const only = (name: string, level: string): Commit => ({ names: name, level });
 
   test('off: neither disk', () => {
@@ -74,7 +74,7 @@ describe('the latency of a commit is a sum (4.5)', () => {
     }
   });
 
-  test.each(['near', 'far'])('on: local disk + round trip + disk of %s + processors', (name) => {
+  test.each(['near', 'far'])('on: local disk + round trip + disk of %s + CPU time', (name) => {
     expect(commitTime(only(name, 'on'))).toBe(LOCAL + flushed(name));
   });
 
@@ -82,7 +82,7 @@ describe('the latency of a commit is a sum (4.5)', () => {
     expect(commitTime(only(name, 'remote_write'))).toBe(LOCAL + written(name));
   });
 
-  test.each(['near', 'far'])('remote_apply: replay on %s is over before its reply', (name) => {
+  test.each(['near', 'far'])('remote_apply: %s replays before it replies', (name) => {
     const { redoWake, sleep, walReceiverReply } = DEFAULT_COSTS;
     expect(redoWake + REPLAY).toBeLessThan(sleep + walReceiverReply);
     expect(commitTime(only(name, 'remote_apply'))).toBe(LOCAL + flushed(name));
@@ -103,7 +103,7 @@ describe('the latency of a commit is a sum (4.5)', () => {
     );
   });
 
-  test('fewer connected than asked for: it blocks, the record is already on the standby', () => {
+  test('with too few standbys the commit blocks, although its record is replicated', () => {
     const stage = world({ names: 'FIRST 2 (near, far)', level: 'on', standbys: ['near'] });
     const client = stage.client('a');
     const body = function* (): Process {
@@ -122,7 +122,7 @@ describe('the latency of a commit is a sum (4.5)', () => {
 });
 
 describe('a hot row', () => {
-  test('its rate is one per hold of its lock, however many want it', () => {
+  test('commits once per lock hold time, however many sessions wait', () => {
     const stage = world({ names: 'near', level: 'on' });
     let done = 0;
     for (let i = 0; i < 8; i++) {

@@ -40,7 +40,7 @@ function vacuumed(version: number, horizon: number, freezeLimit: number) {
 }
 
 describe('conflict horizons', () => {
-  test('5: prune, freeze, all-visible and index deletes bear one', () => {
+  test('prune, freeze, all-visible and index delete records carry a horizon', () => {
     const visible = ['Heap2/VISIBLE', 50];
     expect(vacuumed(15, 60, 0)).toEqual([['Heap2/PRUNE', 50], visible]);
     expect(vacuumed(15, 60, 55), 'of all that is older').toEqual([
@@ -57,7 +57,7 @@ describe('conflict horizons', () => {
     expect(btree.deleteRecord(LEAF, 3, 15, 50).snapshotConflictHorizon).toBe(50);
   });
 
-  test('5: a vacuum of what nobody has ended conflicts with nobody', () => {
+  test('a vacuum that removes nothing causes no conflict', () => {
     expect(vacuumed(15, 50, 0), 'not removable yet').toEqual([]);
     const others = [
       heap.vacuumRecord(PAGE, 3, 15),
@@ -68,7 +68,7 @@ describe('conflict horizons', () => {
     expect(others.map((each) => each.snapshotConflictHorizon ?? 0)).toEqual([0, 0, 0, 0]);
   });
 
-  test('5: pruning and the cleaning of a leaf want the page for themselves', () => {
+  test('pruning and leaf cleanup need a cleanup lock', () => {
     const pruned = { redirected: 1, dead: 0, unused: 0 };
     const needs = [
       heap.pruneRecord(PAGE, pruned, 15),

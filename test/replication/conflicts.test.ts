@@ -43,9 +43,9 @@ const cursorOn = (query: string, at: number): Said[] => [
   [at + 2, 'FETCH 1 FROM c'],
 ];
 
-describe('snapshot conflicts (5)', () => {
+describe('snapshot conflicts', () => {
   // removed 0.07, FATAL and caught up 3.40
-  test('5: a removal of rows hits who has an xmin, whatever tables it has read', () => {
+  test('row removal cancels any query with an old xmin, whichever tables it reads', () => {
     const pair = new Pair(GRACE).client('idle', 'pg2', [...holding(), [6000, LOOK]]);
     const log = pair.removeVersions(100).watch(500).run(8000);
     const ended = timeOf(log, 'conflict: snapshot');
@@ -56,7 +56,7 @@ describe('snapshot conflicts (5)', () => {
   });
 
   // removed 0.44, ERROR 40001 3.50; the session goes on
-  test('5: a running statement fails with 40001, and its session goes on', () => {
+  test('a running statement fails with 40001 and its session survives', () => {
     const pair = new Pair(GRACE, SLOW).client('run', 'pg2', [
       [0, COUNT],
       [4000, LOOK],
@@ -69,7 +69,7 @@ describe('snapshot conflicts (5)', () => {
   });
 
   // caught up at once, the session answers
-  test('5: idle in a READ COMMITTED transaction there is no xmin, and nobody is hit', () => {
+  test('an idle READ COMMITTED transaction has no xmin and is not cancelled', () => {
     const steps: Said[] = [
       [0, 'BEGIN'],
       [10, COUNT],
@@ -82,7 +82,7 @@ describe('snapshot conflicts (5)', () => {
   });
 
   // updated 12 times with autovacuum off: FATAL
-  test('5: pruning by a reader of the primary conflicts, without any vacuum', () => {
+  test('pruning by a reader of the primary conflicts, without any vacuum', () => {
     const pair = new Pair(NONE).client('idle', 'pg2', [...holding(), [4000, LOOK]]);
     const updates = Array.from({ length: 200 }, (_, i): Said => [100 + 5 * i, TELLER]);
     const log = pair.client('writer', 'pg1', updates).run(5000);
@@ -91,7 +91,7 @@ describe('snapshot conflicts (5)', () => {
     expect(pair.primary.storage.tables[TELLERS]!.heap.prunedByQueries).toBeGreaterThan(0);
   });
 
-  test('5: plain inserts and updates never conflict, nor does the second pass of a vacuum', () => {
+  test('plain inserts and updates never conflict, nor does the second pass of a vacuum', () => {
     const pair = new Pair(NONE).client('idle', 'pg2', [...holding(), [4000, LOOK]]);
     const log = pair
       .client('writer', 'pg1', [
@@ -104,7 +104,7 @@ describe('snapshot conflicts (5)', () => {
   });
 
   // the session answers after its ROLLBACK
-  test('5: who has aborted, or is in no transaction, is let alone', () => {
+  test('aborted transactions and idle sessions are left alone', () => {
     const aborted: Said[] = [
       ...holding(),
       [50, 'RELEASE nothing'],
@@ -125,7 +125,7 @@ describe('snapshot conflicts (5)', () => {
   });
 
   // FATAL within the statement
-  test('5: in a subtransaction the session ends, also when a statement runs', () => {
+  test('in a subtransaction the session ends, also when a statement runs', () => {
     const steps: Said[] = [
       [0, REPEATABLE],
       [5, 'SAVEPOINT p'],
@@ -139,7 +139,7 @@ describe('snapshot conflicts (5)', () => {
 });
 
 // PostgreSQL 15.18 and 18.6, idle for 13 s: 784 and 1,232 bytes at its end, 0 after 0.4 s
-test('2.4: what VACUUM has logged is on its way soon, on an idle primary too', () => {
+test('WAL from VACUUM is sent promptly, even on an idle primary', () => {
   const pair = new Pair().client('writer', 'pg1', [[100, TELLER]]);
   const { world, primary } = pair;
   const pending = () => primary.wal.insertLsn - primary.wal.flushed.value;
@@ -155,9 +155,9 @@ test('2.4: what VACUUM has logged is on its way soon, on an idle primary too', (
   expect(pending()).toBe(0);
 });
 
-describe('locks and pins (5)', () => {
+describe('locks and pins', () => {
   // truncated 0.03; a query of the table that came at 1 s was answered at 3.03
-  test('5: an AccessExclusiveLock hits its holders, and queries wait behind replay', () => {
+  test('an AccessExclusiveLock cancels holders, and new queries queue behind replay', () => {
     const pair = new Pair(GRACE).client('holder', 'pg2', [
       [0, 'BEGIN'],
       [10, LOOK],
@@ -171,7 +171,7 @@ describe('locks and pins (5)', () => {
     expect(log.at(-1)).toBe('5998 holder: 40001');
   });
 
-  test('5: who looks twice for a lock stands in its queue once', () => {
+  test('requesting a lock twice queues it once', () => {
     const pair = new Pair(FOREVER).client('holder', 'pg2', [
       [0, 'BEGIN'],
       [10, LOOK],
@@ -189,7 +189,7 @@ describe('locks and pins (5)', () => {
     expect(looks).toEqual([false, false, true]);
   });
 
-  test('5: other tables are read meanwhile', () => {
+  test('other tables are read meanwhile', () => {
     const pair = new Pair(GRACE).client('holder', 'pg2', [
       [0, 'BEGIN'],
       [10, LOOK],
@@ -199,7 +199,7 @@ describe('locks and pins (5)', () => {
   });
 
   // it waited from 0.55 on; 40P01 at 1.56, counted as a deadlock and not as a conflict
-  test('5: a circle with replay is a deadlock after deadlock_timeout, with any delay', () => {
+  test('a lock cycle with replay is a deadlock after deadlock_timeout, with any delay', () => {
     const pair = new Pair(FOREVER);
     pair.client('dead', 'pg2', [
       [0, 'BEGIN'],
@@ -214,7 +214,7 @@ describe('locks and pins (5)', () => {
     expect(log.filter((line) => line.includes('conflict'))).toEqual([]);
   });
 
-  test('5: replay asks who is in its way to look for a deadlock', () => {
+  test('replay asks its blockers to check for a deadlock', () => {
     const pair = new Pair(FOREVER, {}, {});
     const late = { deadlock_timeout: SECOND };
     expect(pair.standby.settings.deadlock_timeout).toBe(late.deadlock_timeout);
@@ -231,7 +231,7 @@ describe('locks and pins (5)', () => {
   });
 
   // vacuumed 0.62, FATAL 3.73, caught up 3.88
-  test('5: redo of a pruned page waits for a cursor on it', () => {
+  test('redo of a pruned page waits for a cursor on it', () => {
     const pair = new Pair(GRACE).client('pinner', 'pg2', [
       ...cursorOn('SELECT * FROM pgbench_tellers', 50),
       [6000, LOOK],
@@ -245,7 +245,7 @@ describe('locks and pins (5)', () => {
   });
 
   // each by itself: one of the two columns of pg_stat_database_conflicts was 1, or all were 0
-  test('5: a cursor has a pin once it stands at a row, and as long as it does', () => {
+  test('a cursor pins a page while it is positioned on a row', () => {
     const scan = 'DECLARE c CURSOR FOR SELECT * FROM pgbench_tellers';
     const held = 'DECLARE c CURSOR WITH HOLD FOR SELECT * FROM pgbench_tellers';
     const cases: Record<string, readonly string[]> = {
@@ -275,9 +275,9 @@ describe('locks and pins (5)', () => {
   });
 });
 
-describe('the patience clock (5.1)', () => {
+describe('the standby conflict delay', () => {
   // removed 0.09 and 1.32, second began 2.33: first ended 3.26, second 3.27
-  test('5.1: the grace is one for all that comes while replay is behind', () => {
+  test('the whole backlog shares one delay while replay is behind', () => {
     const pair = new Pair(GRACE).client('first', 'pg2', holding());
     pair.client('second', 'pg2', holding(COUNT, 2000)).removeVersions(100).removeVersions(1300);
     const log = pair.watch(500).run(8000);
@@ -287,7 +287,7 @@ describe('the patience clock (5.1)', () => {
     expect(timeOf(log, 'caught up') - ended[1]!).toBeLessThan(50);
   });
 
-  test('5.1: once replay has caught up the grace is full again', () => {
+  test('the full delay is available again once replay has caught up', () => {
     const pair = new Pair(GRACE).client('first', 'pg2', holding());
     pair.client('second', 'pg2', holding(COUNT, 5000)).removeVersions(100).removeVersions(5100);
     const log = pair.run(12_000);
@@ -297,7 +297,7 @@ describe('the patience clock (5.1)', () => {
   });
 
   // with -1: its statement ended at 2 s, its transaction at 6; caught up 6.10
-  test('5.1: -1 waits as long as it takes, up to the end of the transaction', () => {
+  test('-1 waits until the transaction ends', () => {
     const steps: Said[] = [
       [0, 'BEGIN'],
       [10, COUNT],
@@ -314,7 +314,7 @@ describe('the patience clock (5.1)', () => {
     expect(log.filter((line) => line.includes('conflict'))).toEqual([]);
   });
 
-  test('5.1: replay is blocked meanwhile, WAL is received and flushed', () => {
+  test('replay is blocked meanwhile, WAL is received and flushed', () => {
     const pair = new Pair(FOREVER).client('idle', 'pg2', holding()).removeVersions(100);
     const writes = Array.from({ length: 100 }, (_, i): Said => [1000 + 10 * i, TELLER]);
     pair.client('writer', 'pg1', writes).run(4000);
@@ -324,7 +324,7 @@ describe('the patience clock (5.1)', () => {
     expect(sender!.apply).toBeLessThan(sender!.flush - 5000);
   });
 
-  test('5.1: what is read from pg_wal has max_standby_archive_delay', () => {
+  test('what is read from pg_wal has max_standby_archive_delay', () => {
     const delays = { ...FOREVER, max_standby_archive_delay: SECOND };
     const pair = new Pair(delays).client('idle', 'pg2', holding()).removeVersions(100);
     const log = pair.run(2000);

@@ -38,9 +38,9 @@ function pair(standby: Settings = {}, primary: Settings = {}) {
   return { world, log, session };
 }
 
-describe('conflicts about what is dropped (5)', () => {
+describe('conflicts with dropped objects', () => {
   // 15.18: FATAL at once though the grace was 3 s, also idle; the other database's session goes on
-  test('5: DROP DATABASE ends all its sessions, with no grace, and refuses new ones', () => {
+  test('DROP DATABASE terminates its sessions at once and rejects new ones', () => {
     const { world, log, session } = pair({ max_standby_streaming_delay: 3 * SECOND });
     session('idle', 'd', [LOOK]);
     session('working', 'd', [REPEATABLE, LOOK]);
@@ -64,7 +64,7 @@ describe('conflicts about what is dropped (5)', () => {
   });
 
   // 15.18: who has a wrong password is told so, and nothing of the database
-  test('that a database is gone, a client hears only after he has proved who he is', () => {
+  test('a client learns that a database is gone only after authentication', () => {
     const { world } = pair();
     const answers: string[] = [];
     const times: number[] = [];
@@ -82,7 +82,7 @@ describe('conflicts about what is dropped (5)', () => {
     expect(times[0]! / times[1]!).toBeCloseTo(1, 1);
   });
 
-  test('5: on the primary nobody may be connected to it', () => {
+  test('DROP DATABASE needs the database to be unused on the primary', () => {
     const { world } = pair();
     const client = world.client('user');
     const outcome: (string | number | null)[] = [];
@@ -98,7 +98,7 @@ describe('conflicts about what is dropped (5)', () => {
   });
 
   // 15.18: after the grace of 3 s, also those in READ COMMITTED; all of them counted
-  test('5: DROP TABLESPACE ends all transactions, if there are temporary files in it', () => {
+  test('DROP TABLESPACE ends all transactions, if there are temporary files in it', () => {
     for (const [open, ended] of [
       [1, ['5.0 conflict: tablespace', '5.0 rc: 40001']],
       [0, []],
@@ -127,7 +127,7 @@ function rounded(line: string): string {
   return `${(5 * Math.floor(Number(at) / 5)).toFixed(1)} ${rest.join(' ')}`;
 }
 
-describe('settings that a standby needs (5.3)', () => {
+describe('settings that a standby needs', () => {
   /** The primary is restarted with more connections; what the standby says. */
   function raised(version: number) {
     const world = new World({
@@ -156,7 +156,7 @@ describe('settings that a standby needs (5.3)', () => {
     'max_connections = 100 is a lower setting than on the primary server, where its value was 200';
 
   // 15.18: paused, WAL is received; no promotion; no start until it is raised
-  test('5.3: replay pauses for good, WAL goes on to come, and a start is refused', () => {
+  test('replay pauses, WAL keeps arriving, and a restart fails', () => {
     const { world, primary, standby, log } = raised(15);
     expect(primary.server.settings.max_connections).toBe(200);
     expect(log()).toContain(
@@ -180,7 +180,7 @@ describe('settings that a standby needs (5.3)', () => {
     expect(standby.replay.position.value).toBe(primary.server.wal.flushed.value);
   });
 
-  test('5.3: up to version 13 the standby ends', () => {
+  test('up to version 13 the standby exits', () => {
     const { standby, log } = raised(13);
     expect(standby.server.isRunning).toBe(false);
     // 13.23

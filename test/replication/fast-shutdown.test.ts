@@ -21,7 +21,7 @@ function shutdownWith(oneWay: Nanoseconds): Nanoseconds {
   return lastChangeAt - 2 * SECOND;
 }
 
-test.each([3, 20, 70])('a standby %d ms farther away holds it up for that way and back', (ms) => {
+test.each([3, 20, 70])('a standby %d ms farther away delays shutdown by a round trip', (ms) => {
   const added = shutdownWith((1 + ms) * MILLISECOND) - shutdownWith(MILLISECOND);
   expect(added).toBe(2 * ms * MILLISECOND);
 });

@@ -31,9 +31,9 @@ function horizonAt(pair: Pair, milliseconds: number) {
 const writes = (from: number, to: number): Said[] =>
   Array.from({ length: (to - from) / 100 }, (_, i) => [from + 100 * i, TELLER]);
 
-describe('hot_standby_feedback (5.2)', () => {
+describe('hot_standby_feedback', () => {
   // "500 are dead but not yet removable"; nobody is ended
-  test('5.2: what its queries may see the primary keeps, for all tables', () => {
+  test('the primary keeps rows that standby queries may see, in all tables', () => {
     const pair = new Pair(FEEDBACK).client('idle', 'pg2', [
       [0, REPEATABLE],
       [10, COUNT],
@@ -50,7 +50,7 @@ describe('hot_standby_feedback (5.2)', () => {
   });
 
   // moved 0.97 after the end of the query, of an interval of 2
-  test('5.2: the horizon is released an interval after the query at the latest', () => {
+  test('the horizon is released an interval after the query at the latest', () => {
     const steps: Said[] = [
       [0, REPEATABLE],
       [10, COUNT],
@@ -64,7 +64,7 @@ describe('hot_standby_feedback (5.2)', () => {
     expect(after.next - after.xmin, 'what was written since the last message').toBeLessThan(25);
   });
 
-  test('5.2: at most one message an interval, and one at the beginning', () => {
+  test('at most one message an interval, and one at the beginning', () => {
     const pair = new Pair(FEEDBACK);
     pair.client('writer', 'pg1', writes(100, 9000));
     const xmins = new Set<number>();
@@ -78,7 +78,7 @@ describe('hot_standby_feedback (5.2)', () => {
     expect(xmins.size).toBeGreaterThanOrEqual(4);
   });
 
-  test('5.2: off by default: nothing is held, and nothing is sent but once', () => {
+  test('off by default: one message is sent and nothing is held', () => {
     const pair = new Pair({ max_standby_streaming_delay: -1 });
     pair
       .client('idle', 'pg2', [
@@ -91,7 +91,7 @@ describe('hot_standby_feedback (5.2)', () => {
     expect(free.holder).toBeNull();
   });
 
-  test('5.2: without a slot it goes with the connection, with one it stays', () => {
+  test('the xmin survives a disconnect only with a slot', () => {
     const gone = (hasSlot: boolean) => {
       const pair = new Pair(FEEDBACK, { slot: hasSlot });
       pair.client('idle', 'pg2', [
@@ -109,7 +109,7 @@ describe('hot_standby_feedback (5.2)', () => {
     expect(gone(true).next - gone(true).xmin).toBeGreaterThan(80);
   });
 
-  test('5.2: a standby in the middle passes on the oldest', () => {
+  test('a cascading standby forwards the oldest xmin', () => {
     const settings = { ...FEEDBACK, autovacuum: false };
     const world = new World({
       servers: [
@@ -140,8 +140,8 @@ describe('hot_standby_feedback (5.2)', () => {
   });
 });
 
-describe('what a standby’s snapshots see (5.3)', () => {
-  test('5.3: ids run until their commit record is replayed, in the order of WAL', () => {
+describe('what a standby’s snapshots see', () => {
+  test('transactions are running until their commit is replayed, in WAL order', () => {
     const pair = new Pair();
     const writer = (name: string, from: number, to: number) =>
       pair.client(name, 'pg1', [
@@ -167,7 +167,7 @@ describe('what a standby’s snapshots see (5.3)', () => {
     ]);
   });
 
-  test('5.3: a promotion gives the ids on', () => {
+  test('a promoted standby continues the transaction IDs', () => {
     const pair = new Pair();
     pair.client('w', 'pg1', writes(0, 1000));
     pair.world.at(3 * SECOND, () => pair.primary.crash());
@@ -183,7 +183,7 @@ describe('what a standby’s snapshots see (5.3)', () => {
   test.each([
     [15, 2],
     [16, 30],
-  ])('5.2: without a status interval, version %i is so many ids behind: %i', (version, behind) => {
+  ])('without a status interval, the horizon of version %i lags by %i IDs', (version, behind) => {
     const pair = new Pair({ ...FEEDBACK, wal_receiver_status_interval: 0 }, { version });
     pair.client('writer', 'pg1', writes(0, 3000));
     const held = horizonAt(pair, 2950);

@@ -6,7 +6,7 @@ import { NaiveLag } from '../naive/lag-tracker.ts';
 const WRITE: LagKind = 0;
 const APPLY: LagKind = 2;
 
-describe('lag as the primary shows it (4.3)', () => {
+describe('lag as the primary shows it', () => {
   test('the time since the newest position that the standby has reached', () => {
     const lag = new LagTracker();
     lag.note(100, 1000);
@@ -25,7 +25,7 @@ describe('lag as the primary shows it (4.3)', () => {
     expect(lag.lagOf(APPLY, 150, 9000)).toBe(9000 - 1500);
   });
 
-  test('caught up, nothing is known; the next burst does not lean on old samples', () => {
+  test('a caught-up standby has no lag value, and the next burst ignores old samples', () => {
     const lag = new LagTracker();
     lag.note(100, 1000);
     expect(lag.lagOf(APPLY, 100, 1500)).toBe(500);
@@ -34,7 +34,7 @@ describe('lag as the primary shows it (4.3)', () => {
     expect(lag.lagOf(APPLY, 150, 1_000_500), 'as if the sample were reached now').toBe(500);
   });
 
-  test('write, flush and apply are read each for itself', () => {
+  test('write, flush and apply are tracked separately', () => {
     const lag = new LagTracker();
     lag.note(100, 1000);
     expect([0, 1, 2].map((kind) => lag.lagOf(kind as LagKind, 100, 1000 * (kind + 2)))).toEqual([
@@ -42,7 +42,7 @@ describe('lag as the primary shows it (4.3)', () => {
     ]);
   });
 
-  test('2,000 random conversations against the definition', () => {
+  test('matches the definition on 2,000 random message sequences', () => {
     const random = new Random('lag');
     for (let run = 0; run < 2000; run++) {
       const lag = new LagTracker();
@@ -68,7 +68,7 @@ describe('lag as the primary shows it (4.3)', () => {
     }
   });
 
-  test('8,191 samples wait; further ones take the place of the last', () => {
+  test('keeps 8,191 samples, then overwrites the last one', () => {
     const lag = new LagTracker();
     for (let i = 1; i <= 20_000; i++) lag.note(i, 10 * i);
     expect(lag.lagOf(APPLY, 8190, 200_000)).toBe(200_000 - 81_900);

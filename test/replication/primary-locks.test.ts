@@ -29,7 +29,7 @@ function waits(pair: Pair, instants: readonly number[], until: number): number[]
   });
 }
 
-describe('locks of the primary on its standby (5)', () => {
+describe('locks of the primary on its standby', () => {
   test.each([
     [`BEGIN, ${LOCK}, SAVEPOINT a, ${LOCK}; ROLLBACK TO a; COMMIT`, [1.7, 0.7, 0]],
     [`BEGIN, SAVEPOINT a, ${LOCK}; ROLLBACK TO a; COMMIT`, [0.7, 0, 0]],
@@ -41,13 +41,13 @@ describe('locks of the primary on its standby (5)', () => {
   });
 
   // its record came with the commit, 20 s later: nobody else had anything to flush
-  test('nobody hears of a lock as long as nobody else writes', () => {
+  test('a lock reaches the standby only once another session writes', () => {
     const pair = new Pair().client('locker', 'pg1', said(`BEGIN, ${LOCK}`));
     pair.run(18_000);
     expect(pair.standby.locks.holdersOf(ACCOUNTS)).toEqual([]);
   });
 
-  test('on a standby itself there are only the weak ones, within a block', () => {
+  test('a standby allows only weak locks, inside a transaction block', () => {
     const weak = `${LOCK} IN ROW EXCLUSIVE MODE`;
     const sql = `${LOCK}, ${weak}, BEGIN, ${weak}, ${LOCK} IN SHARE MODE, ROLLBACK`;
     const log = new Pair().client('reader', 'pg2', said(sql)).run(100);
@@ -76,7 +76,7 @@ describe('locks of the primary on its standby (5)', () => {
   });
 
   // LogStandbySnapshot at the backup's checkpoint tells of those that were taken before
-  test('a standby that is made anew has the lock, too', () => {
+  test('a rebuilt standby has the lock too', () => {
     const pair = new Pair().client('locker', 'pg1', [...said(`BEGIN, ${LOCK}`), [9000, 'COMMIT']]);
     const all = 'UPDATE pgbench_tellers SET tbalance = 1 WHERE tid BETWEEN 1 AND 10';
     const updates = Array.from({ length: 500 }, (_, i): Said => [i, all]);
@@ -92,7 +92,7 @@ describe('locks of the primary on its standby (5)', () => {
   });
 
   // pg_locks had it while the primary was down, and until the standby had found it again
-  test('a crash of the primary ends it once the primary is back', () => {
+  test('a crashed primary releases the lock once it is back', () => {
     const pair = new Pair().client('locker', 'pg1', said(`BEGIN, ${LOCK}`));
     const primary = pair.world.instance('pg1');
     pair.world.at(2 * SECOND, () => primary.server.crash());

@@ -30,7 +30,7 @@ function load(world: World, at: number, bytes: number): void {
   world.at(at, () => wal.requestFlush(wal.insert(bytes)));
 }
 
-describe('promotion (4.6)', () => {
+describe('promotion', () => {
   test('a caught-up standby copies a segment; its timeline begins where its WAL ended', () => {
     const { world, promotedAt, standby } = cluster();
     load(world, SECOND, 10_000);
@@ -87,7 +87,7 @@ describe('promotion (4.6)', () => {
     expect(took).toBeLessThan(1.02 * replay + 2 * FSYNC);
   });
 
-  test('with hot_standby off nobody reads before it', () => {
+  test('with hot_standby off, no reads are served before promotion', () => {
     const { world, standby } = cluster({ hot_standby: false });
     const answers: string[] = [];
     const body = function* (): Process {
@@ -119,7 +119,7 @@ describe('promotion (4.6)', () => {
     expect(client.commit.branch).toBe(standby.server.wal.branch);
   });
 
-  test('its own standbys go on with the new timeline; positions stay in order', () => {
+  test('cascading standbys follow the new timeline; positions stay in order', () => {
     const { world, standby } = cluster();
     const checked = watchPositions(world);
     load(world, SECOND, 5_000_000);
@@ -178,7 +178,7 @@ describe('promotion (4.6)', () => {
   test.each([
     [10_000, 'new timeline 2 forked off current database system timeline 1 before'],
     [20_000_000, "on timeline 1 is not in this server's history"],
-  ])('a standby that has %d bytes of its own is refused, and says why', (bytes, reason) => {
+  ])('a standby with %d diverged bytes is rejected, and logs why', (bytes, reason) => {
     const { world, standby } = cluster();
     world.at(SECOND, () => {
       const reopen = world.cut('pg1', 'pg2');
@@ -198,7 +198,7 @@ describe('promotion (4.6)', () => {
     expect(old.server.wal.branch.timeline).toBe(1);
   });
 
-  test('after a rewind and a second promotion commits wait for standbys anew', () => {
+  test('after a rewind and a second promotion, commits wait for standbys again', () => {
     const { world, standby } = cluster({ synchronous_standby_names: '*' });
     const first = world.instance('pg1');
     const client = world.client('a');
@@ -226,7 +226,7 @@ describe('promotion (4.6)', () => {
   });
 });
 
-describe('clean shutdown (4.6)', () => {
+describe('clean shutdown', () => {
   test('loses nothing: the primary waits for its standbys to flush the shutdown checkpoint', () => {
     const { world, standby } = cluster({ wal_keep_size: 64 * 2 ** 20 }); // what is not sent yet
     load(world, SECOND, 20_000_000);
@@ -240,7 +240,7 @@ describe('clean shutdown (4.6)', () => {
     expect(world.instance('pg1').divergedFrom(standby)).toBe(false);
   });
 
-  test('a standby that is silent holds it up until its walsender times out', () => {
+  test('a silent standby delays shutdown until its walsender times out', () => {
     const { world } = cluster();
     world.at(15 * SECOND, () => {
       world.cut('pg1', 'pg2');
@@ -252,7 +252,7 @@ describe('clean shutdown (4.6)', () => {
     expect(world.server('pg1').state).toBe('shut down');
   });
 
-  test('a standby stops without waiting for anybody', () => {
+  test('a standby stops without waiting', () => {
     const { world, standby } = cluster();
     world.at(SECOND, () => standby.stop());
     world.sim.run(SECOND + 50 * MILLISECOND);
@@ -262,7 +262,7 @@ describe('clean shutdown (4.6)', () => {
   });
 });
 
-describe('the end of a standby and those who wait for it (4.4)', () => {
+describe('commits waiting for a standby that fails', () => {
   const sync = { synchronous_standby_names: 'FIRST 1 (pg2, pg3)' };
 
   test('FIRST 1 (a, b): released when a’s walsender has ended and b next replies', () => {
@@ -290,7 +290,7 @@ describe('the end of a standby and those who wait for it (4.4)', () => {
     expect(world.server('pg3').wal.flushed.value).toBeGreaterThanOrEqual(lsn);
   });
 
-  test('a standby whose server crashes is gone in one way’s time, one without power is not', () => {
+  test('a standby crash is noticed after the one-way delay; a power loss is not', () => {
     for (const [ending, expected] of [
       ['crash', 0],
       ['power', 1],

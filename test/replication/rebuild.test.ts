@@ -68,7 +68,7 @@ describe('pg_basebackup', () => {
     expect(value).toBe(stage.primary.server.wal.flushed.value);
   });
 
-  test('a directory that is in use stays as it is, also if that came meanwhile', () => {
+  test('leaves a directory in use untouched, even if it came into use meanwhile', () => {
     const stage = cluster();
     const { world, primary, standby } = stage;
     const slow = backup(stage, { ...FAST, maxRate: 10 * MIB });
@@ -108,7 +108,7 @@ describe('pg_basebackup', () => {
     expect(outcome.error).toBeNull();
   });
 
-  test('a slot of its own keeps the WAL meanwhile, which goes along', () => {
+  test('a temporary slot retains the WAL that is streamed alongside', () => {
     const stage = cluster({ max_wal_size: 4 * WAL_SEGMENT_BYTES, min_wal_size: 32 * MIB });
     const { world, primary, standby } = stage;
     load(world, 'pg1', 2 * SECOND, 50, 3);
@@ -183,8 +183,8 @@ function diverged(settings: Settings = {}, version = 15, seconds = 2) {
   return { ...stage, outcome };
 }
 
-describe('pg_rewind (4.8)', () => {
-  test('4.8: takes away what is its own, copies pages and all of pg_wal, and follows', () => {
+describe('pg_rewind', () => {
+  test('discards diverged WAL, copies pages and all of pg_wal, and follows', () => {
     const { world, primary, standby, outcome } = diverged();
     world.sim.run(200 * SECOND);
     expect(outcome.error).toBeNull();
@@ -200,7 +200,7 @@ describe('pg_rewind (4.8)', () => {
     expect(primary.replay.position.value).toBe(standby.server.wal.flushed.value);
   });
 
-  test('4.8: needs checksums or wal_log_hints', () => {
+  test('needs checksums or wal_log_hints', () => {
     const { world, outcome } = diverged({ wal_log_hints: false });
     world.sim.run(100 * SECOND);
     expect(outcome.error).toBe(
@@ -211,7 +211,7 @@ describe('pg_rewind (4.8)', () => {
     expect(checked.error, 'initdb turns checksums on from 18 on').toBeNull();
   });
 
-  test('4.8: needs its own WAL since the last common checkpoint', () => {
+  test('needs the target’s WAL since the last common checkpoint', () => {
     const { world, outcome } = diverged({ wal_keep_size: 0 });
     world.sim.run(100 * SECOND);
     expect(outcome.error).toMatch(/^could not find previous WAL record at 0\/[0-9A-F]+$/);
@@ -221,7 +221,7 @@ describe('pg_rewind (4.8)', () => {
   test.each([
     [15, false],
     [16, true],
-  ])('4.8: version %d, before the checkpoint after a promotion: rewound %s', (version, does) => {
+  ])('version %d, before the checkpoint after a promotion: rewound %s', (version, does) => {
     const stage = diverged({}, version);
     stage.standby.checkpointedSincePromotion = false;
     stage.world.events.promoted.observe(() => {

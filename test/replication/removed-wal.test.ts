@@ -37,8 +37,8 @@ function absence(segments: number, changed: Record<string, number> = {}, slot = 
   return { world, standby, wal, lag, leftAt: leftAt.lsn };
 }
 
-describe('2.7: a standby whose WAL has been removed', () => {
-  test('2.7: its walsender ends with the error, again at each attempt', () => {
+describe('a standby whose WAL has been removed', () => {
+  test('its walsender ends with the error, again at each attempt', () => {
     const { standby, wal, leftAt, lag, world } = absence(40);
     const missing = segmentOf(leftAt);
     expect(missing).toBeLessThan(wal.segments.first);
@@ -52,17 +52,17 @@ describe('2.7: a standby whose WAL has been removed', () => {
     expect(world.instance('pg1').senders).toEqual([]);
   });
 
-  test('2.7: while no checkpoint has removed it, the standby catches up', () => {
+  test('while no checkpoint has removed it, the standby catches up', () => {
     const { standby, lag } = absence(4);
     expect([standby.receiver?.lastError, lag]).toEqual([null, 0]);
   });
 
-  test('2.7: wal_keep_size keeps it', () => {
+  test('wal_keep_size keeps it', () => {
     const { standby, lag } = absence(40, { wal_keep_size: 50 * WAL_SEGMENT_BYTES });
     expect([standby.receiver?.lastError, lag]).toEqual([null, 0]);
   });
 
-  test('2.7: a slot keeps it, and lets it go once the standby has it', () => {
+  test('a slot keeps it, and lets it go once the standby has it', () => {
     const { standby, lag, wal, world } = absence(40, {}, true);
     expect([standby.receiver?.lastError, lag]).toEqual([null, 0]);
     const kept = wal.segments.bytes;
@@ -72,7 +72,7 @@ describe('2.7: a standby whose WAL has been removed', () => {
     expect(wal.segments.bytes).toBeLessThanOrEqual(11 * WAL_SEGMENT_BYTES);
   });
 
-  test('2.7: max_slot_wal_keep_size caps what a slot keeps', () => {
+  test('max_slot_wal_keep_size caps what a slot keeps', () => {
     const { standby } = absence(40, { max_slot_wal_keep_size: 5 * WAL_SEGMENT_BYTES }, true);
     expect(standby.receiver?.lastError).toContain('has already been removed');
   });

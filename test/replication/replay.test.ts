@@ -41,8 +41,8 @@ function replayed(plan: { version?: number }, settings = {}, imaged = false) {
   return { reads: redo!.reads, prefetched: redo!.prefetched, took: (end - from) / FSYNC, pool };
 }
 
-describe('replay (4.7)', () => {
-  test('4.7: one process reads page after page up to version 14', () => {
+describe('replay', () => {
+  test('one process reads page after page up to version 14', () => {
     const { reads, took, pool } = replayed({ version: 14 });
     expect(reads).toBe(PAGES);
     expect(took).toBeGreaterThanOrEqual(PAGES);
@@ -50,7 +50,7 @@ describe('replay (4.7)', () => {
     expect(pool.dirty).toBe(PAGES);
   });
 
-  test('4.7: recovery_prefetch reads maintenance_io_concurrency pages at a time (15)', () => {
+  test('recovery_prefetch reads maintenance_io_concurrency pages at a time', () => {
     const { reads, prefetched, took } = replayed({ version: 15 });
     expect([reads, prefetched]).toEqual([PAGES, PAGES - 1]);
     expect(took).toBeGreaterThanOrEqual(PAGES / 11);
@@ -59,13 +59,13 @@ describe('replay (4.7)', () => {
     expect(replayed({ version: 18 }).took, '16 from 18 on').toBeLessThan((1.25 * PAGES) / 16);
   });
 
-  test('4.7: of an image no page is read', () => {
+  test('a full-page image needs no page read', () => {
     const { reads, took, pool } = replayed({ version: 14 }, {}, true);
     expect([reads, pool.dirty]).toEqual([0, PAGES]);
     expect(took).toBeLessThan(50);
   });
 
-  test('4.7: recovery_min_apply_delay holds up commits, and what comes after them', () => {
+  test('recovery_min_apply_delay holds up commits, and what comes after them', () => {
     const pair = new Pair({ recovery_min_apply_delay: 2 * SECOND });
     pair.client('w', 'pg1', [
       [0, TELLER],
@@ -82,7 +82,7 @@ describe('replay (4.7)', () => {
     expect(sender!.flush, 'received and flushed at once').toBe(pair.primary.wal.flushed.value);
   });
 
-  test('4.7: a promotion cuts the delay short', () => {
+  test('a promotion cuts the delay short', () => {
     const pair = new Pair({ recovery_min_apply_delay: 3600 * SECOND });
     pair.client('w', 'pg1', [[0, TELLER]]);
     pair.world.at(1.5 * SECOND, () => pair.primary.crash());
@@ -92,7 +92,7 @@ describe('replay (4.7)', () => {
     expect(pair.standby.wal.branch.forkLsn).toBe(pair.primary.wal.flushed.value);
   });
 
-  test('4.7: the same WAL is replayed again after a crash of the standby', () => {
+  test('the same WAL is replayed again after a crash of the standby', () => {
     const pair = new Pair();
     const writes = Array.from({ length: 80 }, (_, i): Said => [50 * i, TELLER]);
     pair.client('w', 'pg1', writes);
@@ -105,7 +105,7 @@ describe('replay (4.7)', () => {
     expect(array.oldestRunningXid).toBe(array.latestCompletedXid + 1);
   });
 
-  test('4.7: a former primary follows the branch of its standby from the fork on', () => {
+  test('a former primary follows the branch of its standby from the fork on', () => {
     const pair = new Pair({}, {}, {});
     const { world } = pair;
     pair.client('w', 'pg1', [[0, TELLER]]);
@@ -127,8 +127,8 @@ describe('replay (4.7)', () => {
   });
 });
 
-describe('what WAL tells (5.3)', () => {
-  test('5.3: known ids are those of a set from which what has ended is taken', () => {
+describe('WAL contents', () => {
+  test('known transaction IDs match a set with ended transactions removed', () => {
     const random = new Random('known');
     for (let run = 0; run < 10; run++) {
       const known = new KnownXids(3);
@@ -149,7 +149,7 @@ describe('what WAL tells (5.3)', () => {
     }
   });
 
-  test('readers get what a list would give them, over crashes and new branches', () => {
+  test('readers match a plain list across crashes and new timelines', () => {
     const random = new Random('contents');
     for (let run = 0; run < 40; run++) {
       const history = new History();

@@ -41,8 +41,8 @@ function play(settings: Partial<SemiSyncSettings>, cutAt: number, healAt: number
 const LOCAL = Math.round((2 * ONE_WAY + FSYNC) / MILLISECOND);
 const RECEIVED = Math.round((4 * ONE_WAY + FSYNC) / MILLISECOND);
 
-describe('semi-synchronous replication (14.4)', () => {
-  test('waits for receipt, for its time-out, then not at all until the replica is back', () => {
+describe('semi-synchronous replication', () => {
+  test('waits for receipt until the timeout, then stays off until the replica is back', () => {
     const { world, took, rule } = play({}, 1.5 * SECOND, 2.7 * SECOND);
     world.sim.run(3.2 * SECOND);
     expect(rule.isOn).toBe(false);
@@ -51,7 +51,7 @@ describe('semi-synchronous replication (14.4)', () => {
     expect(took).toEqual([RECEIVED, LOCAL + 300, LOCAL, RECEIVED, RECEIVED]);
   });
 
-  test('more replicas than there are: every commit until the time-out, and then none', () => {
+  test('with too few replicas, commits wait until the timeout and then stop waiting', () => {
     const two = { rpl_semi_sync_source_wait_for_replica_count: 2 };
     const { world, took } = play(two, 9 * SECOND, 9 * SECOND);
     world.sim.run(6 * SECOND);

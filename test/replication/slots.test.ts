@@ -30,8 +30,8 @@ function load(world: World, from: number, rate: number): void {
   world.play(body());
 }
 
-describe('who may stream (4.2)', () => {
-  test('4.2: no more than max_wal_senders, in Postgres’s words, until one is free', () => {
+describe('admission of standbys', () => {
+  test('rejects standbys beyond max_wal_senders until one is free', () => {
     const { world, second, third } = cluster({ max_wal_senders: 1 });
     world.sim.run(12 * SECOND);
     expect(third.receiver?.lastError).toBe(
@@ -42,7 +42,7 @@ describe('who may stream (4.2)', () => {
     expect(third.receiver?.connected).toBe(true);
   });
 
-  test('2.7: a slot that is not there is an error each 5 s, until somebody makes it', () => {
+  test('a missing slot is an error every 5 s until it is created', () => {
     const { world, primary, second } = cluster();
     second.primarySlotName = 'two';
     world.at(SECOND, () => second.follow(null));
@@ -55,7 +55,7 @@ describe('who may stream (4.2)', () => {
     expect(primary.slots.find('two')?.restartLsn).toBe(primary.server.wal.flushed.value);
   });
 
-  test('2.7: a slot serves one at a time', () => {
+  test('a slot serves one standby at a time', () => {
     const { world, primary, third } = cluster({}, true);
     third.primarySlotName = 'pg2';
     world.at(SECOND, () => third.follow(null));
@@ -65,11 +65,11 @@ describe('who may stream (4.2)', () => {
   });
 });
 
-describe('a slot that is lost (2.7)', () => {
+describe('a slot that is lost', () => {
   const capped = { max_slot_wal_keep_size: 32 * MIB };
 
   // 15.18: "terminating process 14654 to release replication slot", and then as below
-  test('2.7: its walsender is terminated, the standby told, and then asks in vain', () => {
+  test('its walsender is terminated, and the standby gets the error and keeps failing', () => {
     const { world, primary } = cluster(capped, true);
     const slow = world.host('pg2').disk.degrade({
       ...{ until: NEVER, factor: 2000, read: null, write: null, fsync: null },
@@ -92,7 +92,7 @@ describe('a slot that is lost (2.7)', () => {
   });
 
   // 15.18: with its receiver stopped the walsender hung, and with it the checkpoint, for 127 s
-  test('2.7: a walsender whose standby takes nothing hangs, and the checkpoint with it', () => {
+  test('a walsender whose standby is not reading hangs, and so does the checkpoint', () => {
     const { world, primary } = cluster({ ...capped, wal_sender_timeout: 0 }, true);
     load(world, SECOND, 20);
     world.at(2 * SECOND, () => {

@@ -25,7 +25,7 @@ describe('the time of the startup process', () => {
     expect(spent(pair)).toEqual({ 'Activity.RecoveryWalStream': 2000 });
   });
 
-  test('a snapshot in the way: from the record until the query has ended', () => {
+  test('a snapshot conflict lasts from the record until the query ends', () => {
     const pair = new Pair({ max_standby_streaming_delay: -1 });
     pair.client('report', 'pg2', [
       [0, REPEATABLE],
@@ -39,7 +39,7 @@ describe('the time of the startup process', () => {
     expect(rest['Activity.RecoveryWalStream']).toBeCloseTo(4000 - conflict!, -1);
   });
 
-  test('a table in use, and a commit that is held back', () => {
+  test('counts lock waits and apply delay', () => {
     const locked = new Pair({ max_standby_streaming_delay: -1 });
     locked.client('reader', 'pg2', [
       [0, 'BEGIN'],
@@ -53,7 +53,7 @@ describe('the time of the startup process', () => {
     expect(spent(delayed)['Timeout.RecoveryApplyDelay']).toBeGreaterThan(390);
   });
 
-  test('pages that are not there', () => {
+  test('counts page reads', () => {
     const start = { buffers: 'cold', osCache: 'cold' } as const;
     const pair = new Pair({}, { start, version: 14 });
     const { storage, wal } = pair.primary;
@@ -67,7 +67,7 @@ describe('the time of the startup process', () => {
     expect(spent(pair)['IO.DataFileRead']).toBe(2);
   });
 
-  test('a core that others use: what it waits beyond its own work', () => {
+  test('counts run queue delay on a busy core', () => {
     const pair = new Pair({}, { cores: 1 });
     const { host } = pair.standby;
     const busy = function* (): Process {
@@ -88,7 +88,7 @@ describe('the time of the startup process', () => {
     expect(time.coreDelay, 'nine slices of 0.75 ms').toBeGreaterThan(6 * MILLISECOND);
   });
 
-  test('behind, it gets as much of a core as anybody else, and replays at that rate', () => {
+  test('gets a fair share of a core while behind, and replays at that rate', () => {
     const others = 9;
     const pair = new Pair({}, { cores: 1, costs: { replayPerByte: 6 } });
     const { host, costs } = pair.standby;
@@ -109,7 +109,7 @@ describe('the time of the startup process', () => {
     expect(share).toBeLessThan(1.05 / (others + 1));
   });
 
-  test('of a server that is a primary now nothing is counted any more', () => {
+  test('stops counting after promotion', () => {
     const pair = new Pair();
     const { world } = pair;
     world.at(1.5 * SECOND, () => pair.primary.crash());

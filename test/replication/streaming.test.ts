@@ -24,7 +24,7 @@ function commits(world: World, instants: readonly number[], bytes = 100): void {
 const every = (gap: number, count: number) =>
   Array.from({ length: count }, (_, i) => SECOND + i * gap);
 
-describe('positions (4.1)', () => {
+describe('positions', () => {
   test('never out of order, on any event, under load, cuts and crashes', () => {
     const world = new World({
       servers: [
@@ -80,7 +80,7 @@ describe('positions (4.1)', () => {
   });
 });
 
-describe('replies (4.2)', () => {
+describe('replies', () => {
   /** What the primary learnt and when. */
   function replies(world: World) {
     const { senders } = world.instance('pg1');
@@ -101,7 +101,7 @@ describe('replies (4.2)', () => {
     return log;
   }
 
-  test('two a batch: the write acknowledgement before the fsync, the flush after it', () => {
+  test('two per batch: write before the fsync, flush after it', () => {
     const { world, primary } = pair();
     const log = replies(world);
     commits(world, [SECOND]);
@@ -119,7 +119,7 @@ describe('replies (4.2)', () => {
     expect(Math.abs(flush!.at - (flushed + back))).toBeLessThanOrEqual(10_000);
   });
 
-  test('one fsync covers what came while the last one ran', () => {
+  test('one fsync covers all WAL that arrived during the previous one', () => {
     const { world, standby } = pair({ fsync: false }, { fsync: 10 * MILLISECOND });
     commits(world, every(MILLISECOND, 1000));
     world.sim.run(3 * SECOND);
@@ -147,7 +147,7 @@ describe('replies (4.2)', () => {
     expect(sender.flush).toBe(primary.server.wal.flushed.value);
   });
 
-  test('with the interval 0 only what is asked for, so no write before its flush', () => {
+  test('with an interval of 0, replies are sent only on request', () => {
     const writesAhead = (settings: Record<string, number>) => {
       const { world, primary } = pair({}, { settings });
       const log = replies(world);
@@ -167,7 +167,7 @@ describe('replies (4.2)', () => {
   });
 });
 
-describe('time-outs (4.2)', () => {
+describe('timeouts', () => {
   /** The instants at which the primary lost a walsender and the standby its connection. */
   function losses(world: World) {
     const log: { at: number; what: string }[] = [];
@@ -188,7 +188,7 @@ describe('time-outs (4.2)', () => {
     return log;
   }
 
-  test('a vanished peer is given up after 60 s of silence, by both sides', () => {
+  test('both sides drop a vanished peer after 60 s of silence', () => {
     const { world } = pair();
     const log = losses(world);
     world.at(15 * SECOND, () => {
@@ -217,7 +217,7 @@ describe('time-outs (4.2)', () => {
     }
   });
 
-  test('time-outs of 0 never end anything', () => {
+  test('timeouts of 0 never end anything', () => {
     const { world } = pair(
       { wal_sender_timeout: 0 },
       { settings: { wal_receiver_timeout: 0, wal_receiver_status_interval: 0 } },
@@ -231,7 +231,7 @@ describe('time-outs (4.2)', () => {
     expect(log).toEqual([]);
   });
 
-  test('after a break the next attempt is at once, the further ones every 5 s', () => {
+  test('after a break the first retry is immediate, later ones every 5 s', () => {
     const { world, standby } = pair();
     const attempts: number[] = [];
     const upstream = world.instance('pg1');
@@ -250,7 +250,7 @@ describe('time-outs (4.2)', () => {
   });
 });
 
-describe('what was received last', () => {
+describe('the last WAL received', () => {
   test('is flushed and replayed although the connection ends with it', () => {
     const { world, standby } = pair({}, { fsync: 20 * MILLISECOND });
     commits(world, [SECOND, SECOND + 4 * MILLISECOND]);
@@ -261,7 +261,7 @@ describe('what was received last', () => {
     expect(standby.replay.position.value).toBe(wal.insertLsn);
   });
 
-  test('is flushed and replayed although the standby is told to follow nobody', () => {
+  test('is flushed and replayed although primary_conninfo is cleared', () => {
     const { world, standby } = pair({}, { fsync: 20 * MILLISECOND });
     commits(world, [SECOND]);
     world.at(SECOND + 5 * MILLISECOND, () => {

@@ -14,7 +14,7 @@ function named(text: string): StandbyNames {
   return parsed.value;
 }
 
-describe('which positions are released (4.4)', () => {
+describe('which positions are released', () => {
   const a = standby('a', 90, 50, 30);
   const b = standby('b', 80, 70, 20);
   const c = standby('c', 60, 40, 40);
@@ -33,12 +33,12 @@ describe('which positions are released (4.4)', () => {
     expect(releasedPositions(named(text), [a, b, c])).toEqual(expected);
   });
 
-  test('fewer candidates than are asked for: none', () => {
+  test('none with fewer candidates than required', () => {
     expect(releasedPositions(named('FIRST 2 (a, b)'), [a, c])).toBeNull();
     expect(releasedPositions(named('ANY 4 (a, b, c, d)'), [a, b, c])).toBeNull();
   });
 
-  test('who is catching up, or has reported no flush, does not count', () => {
+  test('a standby that is catching up or has reported no flush does not count', () => {
     const catching = { ...a, streaming: false };
     expect(releasedPositions(named('a'), [catching])).toBeNull();
     expect(releasedPositions(named('a, b'), [catching, b])).toEqual({
@@ -156,7 +156,7 @@ describe('waiting', () => {
     ]);
   });
 
-  test('emptying the setting releases all who wait, without a warning', () => {
+  test('emptying the setting releases all waiters without a warning', () => {
     const stage = new Stage();
     stage.sync.configure('a');
     stage.commit('one', 'on', 10);
@@ -168,7 +168,7 @@ describe('waiting', () => {
   });
 
   // 16.14 and 18.6: with no other writes up to wal_receiver_status_interval later
-  test('a new list releases nobody before the next reply', () => {
+  test('a new list releases no commit before the next reply', () => {
     const stage = new Stage();
     stage.sync.configure('a');
     stage.commit('one', 'on', 10);
@@ -182,7 +182,7 @@ describe('waiting', () => {
   });
 
   // 16.14: after six replies of a standby that is not listed the commit still waited
-  test('a reply of a standby that is not synchronous releases nobody', () => {
+  test('a reply from an asynchronous standby releases no commit', () => {
     const stage = new Stage();
     stage.sync.configure('FIRST 1 (a, b)');
     stage.commit('one', 'on', 10);
@@ -197,7 +197,7 @@ describe('waiting', () => {
     expect(stage.log).toEqual(['one confirmed at 20']);
   });
 
-  test('there is no time-out; the standby that is missing is waited for', () => {
+  test('commits wait for a missing standby without a timeout', () => {
     const stage = new Stage();
     stage.sync.configure('FIRST 2 (a, b)');
     stage.commit('one', 'on', 10);
@@ -207,7 +207,7 @@ describe('waiting', () => {
     expect(stage.log).toEqual([`one confirmed at ${2e15}`]);
   });
 
-  test('what was released is forgotten when the server stops, for positions may recur', () => {
+  test('released positions reset when the server stops, because LSNs may recur', () => {
     const stage = new Stage();
     stage.sync.configure('a');
     stage.reply(10, standby('a', 1000));

@@ -89,20 +89,20 @@ describe('every combination of faults', () => {
     expect(continued.size).toBe(1);
   });
 
-  it('says how many there are before it tries them', () => {
+  it('reports the number of schedules before trying them', () => {
     expect(levels.map(({ faults }) => faults)).toEqual([1, 2, 3]);
     const counts = levels.map(({ schedules }) => schedules);
     expect(counts).toEqual([1, 2, 3].map((count) => schedulesOf(count).length));
     expect(levels[0]!.next).toBe(levels[1]!.schedules);
   });
 
-  it('goes on where it was interrupted', () => {
+  it('resumes where it was interrupted', () => {
     const whole = levelsOf(duo(2)).tried;
     const rest = levelsOf(duo(2), 17).tried;
     expect(rest).toEqual([...whole.slice(0, 6), ...whole.slice(17)]);
   });
 
-  it('finds what takes two faults: nobody has a copy any more', () => {
+  it('finds a loss that needs two faults', () => {
     const hunt = duo(2);
     const found = conduct(
       hunt.exhaust(() => {}),
@@ -113,7 +113,7 @@ describe('every combination of faults', () => {
 });
 
 describe('a hunt', () => {
-  it('draws switchovers where somebody listens, whoever that is', () => {
+  it('draws switchovers under any HA manager', () => {
     const drawn = ['on_call: {zone: a}', 'repmgr: {}', 'patroni: {}'].filter((brain) => {
       const text = `
 network: {zones: {a: us-east-1}}
@@ -126,7 +126,7 @@ ${brain}`;
     expect(drawn).toEqual(['repmgr: {}', 'patroni: {}']);
   });
 
-  it('that goes on tries what it would have tried', () => {
+  it('tries the same schedules when it is resumed', () => {
     const hunt = duo(3);
     const from = (first: number, count: number) => triedBy(hunt.explore(first, count), () => []);
     expect([...from(0, 4), ...from(4, 5)]).toEqual(from(0, 9));

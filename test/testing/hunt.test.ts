@@ -43,7 +43,7 @@ function atMost(count: number, attempt: Hunt['subject']['attempt']): Hunt['subje
 }
 
 describe('a hunt in three nodes under Patroni', () => {
-  it('sets clocks, and says what fits nothing here', () => {
+  it('draws clock faults, and reports kinds without a valid target', () => {
     const hunted = 'faults: [clock_jump, clock_drift, reload]';
     const [run] = runsOf(text.replace(/^hunt:.*?^observe:/ms, `hunt: {${hunted}}\nobserve:`));
     const hunt = new Hunt(run!);
@@ -116,7 +116,7 @@ describe('pgherd hunt', () => {
     expect(out).toContain(`pgherd run ${path}`);
   });
 
-  it('does not say that a promise was kept if nothing happens that it is about', async () => {
+  it('does not report an unexercised invariant as held', async () => {
     const reads = 'workload.transactions.write.builtin=select-only';
     const promises = 'invariants=[noSplitBrain, noAcknowledgedLoss]';
     const faults = 'hunt={faults: [slow_disk], duration: 22s}';
@@ -128,13 +128,13 @@ describe('pgherd hunt', () => {
   });
 });
 
-describe('a broken law', () => {
+describe('a failed consistency check', () => {
   const hunt = huntIn('base');
   const violation = { invariant: LAW, at: 0, who: 'the simulator', why: 'a commit is missing' };
   const trial = { ...hunt.with([{ at: '1s', crash: 'pg2' }]), duration: 2e9 };
   const found: Found = { trial, violation, digest: '', events: [] };
 
-  it('is the simulator’s fault, and its replay keeps all promises in sight', () => {
+  it('is an internal error, and its replay keeps all invariants', () => {
     expect(explain(found)).toMatch(/^Internal error: .* a commit is missing\. Without/);
     const [{ scenario }] = runsOf(hunt.replayText('it', found)) as [(typeof runs)[number]];
     expect(scenario.invariants).toEqual(runs[0]!.scenario.invariants);

@@ -47,7 +47,7 @@ hunt: {faults: [{pause: [pg1.patroni, pg2.patroni]}]}
     expect(new Set(Object.values(invariants))).toEqual(new Set(INVARIANTS));
   });
 
-  it('refuses a promise that nothing here can break, and what is no promise', () => {
+  it('rejects unexercised invariants and values that are not invariants', () => {
     const reader = scenarioUnderTest(`
 servers: {pg1: {}}
 workload:
@@ -62,7 +62,7 @@ hunt: {faults: [crash]}
     expect(() => always(reader, wrong)).toThrow('choose from invariants.noSplit');
   });
 
-  it('draws every store and everybody who can lead', () => {
+  it('draws every DCS and HA manager', () => {
     const drawn = fc.sample(testing.arbitraryTopology(), { seed: 1, numRuns: 60 });
     const sections = new Set(drawn.flatMap((values) => Object.keys(values)));
     const leaders = ['patroni', 'on_call', 'pg_auto_failover', 'cloudnative_pg', 'repmgr'];

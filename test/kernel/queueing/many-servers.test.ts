@@ -58,9 +58,9 @@ const MMCK = [
   [950, 25, 40, 200, 9.052e-6, 949.9914, 50.58, 0.0532426, 0.949991],
 ] as const;
 
-describe('M/M/c/K: who finds K inside is refused (rows 1, 5 and 9 are Erlang B)', () => {
+describe('M/M/c/K: an arrival that finds K jobs is rejected (rows 1, 5 and 9 are Erlang B)', () => {
   test.each(MMCK)(
-    '%d arrivals, %d served by each of %i, room for %i',
+    '%d arrivals, %d served by each of %i, capacity %i',
     { timeout: TIMEOUT },
     (...row) => {
       const [

@@ -156,7 +156,7 @@ test(
   TIMEOUT,
 );
 
-describe('M/G/1 with processor sharing: E[S]/(1 - utilisation), whatever the law', () => {
+describe('M/G/1 with processor sharing: E[S]/(1 - utilisation) for any distribution', () => {
   test.each([MG1[0]!, MG1[1]!, MG1[2]!])(
     '%s',
     { timeout: TIMEOUT },

@@ -102,8 +102,8 @@ function randomGraph(random: Random): Successors[] {
   });
 }
 
-describe('against trying everything', () => {
-  test('1,000 random graphs: who hangs together, and the worst of their cycles', () => {
+describe('against brute force', () => {
+  test('1,000 random graphs: components and their worst cycles', () => {
     const random = new Random('cycles');
     const seen = new Set<string>();
     for (let run = 0; run < 1_000; run++) {
@@ -123,7 +123,7 @@ describe('against trying everything', () => {
     expect(seen.size).toBe(CYCLE_KINDS.length);
   });
 
-  test('500 random histories: who disagrees about the order of two rows', () => {
+  test('500 random histories: readers that disagree about the order of two rows', () => {
     const random = new Random('forks');
     let forks = 0;
     for (let run = 0; run < 500; run++) {
@@ -143,12 +143,12 @@ describe('against trying everything', () => {
   });
 });
 
-describe('reads out of time', () => {
-  test('a process that has seen more before has gone back', () => {
+describe('stale reads', () => {
+  test('a process that saw a newer version before has gone back', () => {
     expect(kindsIn('0-9 ax1', 'p7 1-2 rx1', 'p7 3-4 rx', 'rx1')).toEqual(['went back']);
   });
 
-  test('while the write is not acknowledged nobody has to see it', () => {
+  test('a read may miss a write that is not acknowledged yet', () => {
     expect(kindsIn('0-9 ax1', '1-2 rx1', '3-4 rx')).toEqual([]);
     expect(kindsIn('0-9 ax1', '1-2 rx1', '10-11 rx')).toEqual(['stale read']);
   });

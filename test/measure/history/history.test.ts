@@ -88,7 +88,7 @@ function lengthsByServers(run: Observed): Map<number, number[]> {
 }
 
 describe('the history of a run', () => {
-  test('is no part of it: the digest is the same', () => {
+  test('does not change the digest', () => {
     const run = lists('pg2');
     expect(play(run).digest).toBe((simulate(run) as RunResult).digest);
   });
@@ -111,7 +111,7 @@ describe('the history of a run', () => {
     expect(kindsOf(lists('pg2'))).toEqual(new Set(['G-nonadjacent', 'long fork', 'stale read']));
   });
 
-  test('with all reads on the primary there is nothing', () => {
+  test('with all reads on the primary there are no anomalies', () => {
     expect(kindsOf(lists('pg1'))).toEqual(new Set());
   });
 });
@@ -149,8 +149,8 @@ class Rows extends Stage {
   }
 }
 
-describe('who sees a commit when', () => {
-  test('on the primary from leaving the ProcArray on, on a standby from its replay on', () => {
+describe('commit visibility', () => {
+  test('starts on leaving the ProcArray on the primary, and at replay on a standby', () => {
     const rows = new Rows();
     rows.write(0, 10);
     rows.record(10, 100);
@@ -163,7 +163,7 @@ describe('who sees a commit when', () => {
     expect(rows.reads).toEqual([[], [1], [], [1]]);
   });
 
-  test('a crash before it was shown: all who come after recovery see it', () => {
+  test('a commit not yet visible at a crash is visible after recovery', () => {
     const rows = new Rows();
     rows.write(0, 10);
     rows.record(10, 100);
@@ -173,7 +173,7 @@ describe('who sees a commit when', () => {
     expect(rows.reads).toEqual([[1]]);
   });
 
-  test('a crash that takes its record: nobody sees it again, whatever is written there', () => {
+  test('a commit lost in a crash stays invisible, even if its LSN is reused', () => {
     const rows = new Rows();
     rows.write(0, 10);
     rows.record(10, 100);
@@ -188,7 +188,7 @@ describe('who sees a commit when', () => {
     expect(rows.reads).toEqual([[1], [2]]);
   });
 
-  test('a promoted standby goes on from what it has; the old primary with its own', () => {
+  test('a promoted standby and the old primary each continue their own history', () => {
     const rows = new Rows();
     for (const [xid, lsn] of [
       [10, 100],
@@ -216,7 +216,7 @@ describe('who sees a commit when', () => {
 });
 
 describe('operations', () => {
-  test('what is rolled back to a savepoint was never there; what all is, has failed', () => {
+  test('a savepoint rollback removes steps; a full rollback fails the operation', () => {
     const rows = new Rows();
     rows.write(0, 10, 1);
     rows.write(0, 10, 2);
@@ -235,7 +235,7 @@ describe('operations', () => {
     ]);
   });
 
-  test('who does not know what became of his operation goes on as another process', () => {
+  test('a session continues as a new process after an unknown outcome', () => {
     const rows = new Rows();
     rows.write(3, 10);
     rows.workload.unknown.emit(3, 1);

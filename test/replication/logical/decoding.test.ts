@@ -15,8 +15,8 @@ function large(pair: Subscribed, rows: number): Subscribed {
 
 const statisticsOf = (pair: Subscribed) => pair.logical('pub').logicalSlots.find('sub')!.statistics;
 
-describe('decoding (4.9)', () => {
-  test('one long transaction keeps WAL and catalogs for all', () => {
+describe('decoding', () => {
+  test('one long transaction retains WAL and catalog rows', () => {
     const pair = new Subscribed();
     const { slots } = pair.publisher;
     pair.say(0, 'pub', 'BEGIN', 'a').say(0, 'pub', insert(200_001), 'a');
@@ -50,7 +50,7 @@ describe('decoding (4.9)', () => {
     expect(pair.has('sub', ACCOUNTS, 200_900)).toBe(true);
   });
 
-  test('with streaming it is sent before, and applied once committed', () => {
+  test('with streaming, a transaction is sent early and applied once committed', () => {
     const plan = { publisher: { logical_decoding_work_mem: 65_536 } };
     const pair = large(new Subscribed({ ...plan, options: { streaming: 'on' } }), 900);
     pair.at(2.9, () => expect(pair.has('sub', ACCOUNTS, 200_001)).toBe(false));

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { SlotProgress } from '../../../src/replication/logical/slot-progress.ts';
 
-describe('how far a logical slot is (logical.c)', () => {
+describe('logical slot progress (logical.c)', () => {
   test('restart_lsn follows once a record of running transactions is confirmed', () => {
     const slot = new SlotProgress(100, 100, 5);
     slot.offerRestart(200, 150);
@@ -11,7 +11,7 @@ describe('how far a logical slot is (logical.c)', () => {
     expect(slot).toMatchObject({ restartLsn: 150, confirmedFlushLsn: 200 });
   });
 
-  test('as long as one candidate waits, no other takes its place', () => {
+  test('a pending candidate is not replaced', () => {
     const slot = new SlotProgress(100, 100, 5);
     slot.offerRestart(200, 150);
     slot.offerRestart(300, 250);
@@ -22,14 +22,14 @@ describe('how far a logical slot is (logical.c)', () => {
     expect(slot.restartLsn).toBe(250);
   });
 
-  test('what is confirmed already counts at once, for catalogs as well', () => {
+  test('an already confirmed record takes effect at once, also for catalog_xmin', () => {
     const slot = new SlotProgress(100, 500, 5);
     slot.offerRestart(200, 200);
     slot.offerXmin(200, 9);
     expect(slot).toMatchObject({ restartLsn: 200, catalogXmin: 9 });
   });
 
-  test('nothing goes back', () => {
+  test('positions never move backwards', () => {
     const slot = new SlotProgress(100, 500, 5);
     slot.confirm(300);
     slot.offerRestart(200, 50);

@@ -19,7 +19,7 @@ function plain(text: string): string {
   return text.replace(/ at LSN .*| \(INSERT for .*|(?<=to the publisher): .*/, '');
 }
 
-describe('as a pair of PostgreSQL does it', () => {
+describe('matches a pair of PostgreSQL servers', () => {
   for (const file of readdirSync(FOLDER).filter((name) => name.endsWith('.txt'))) {
     const transcript = readTranscript(readFileSync(FOLDER + file, 'utf8'));
     test(`${file}: ${transcript.about}`, () => {
