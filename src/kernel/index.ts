@@ -1,4 +1,4 @@
-/** The kernel. It does not know what is simulated; the README beside it says how it works. */
+/** The simulation kernel, which is independent of the domain. See README.md in this folder. */
 export { Agenda } from './agenda.ts';
 export { exp, ln, normalQuantile, pow } from './arithmetic.ts';
 export * from './distribution.ts';

@@ -8,8 +8,8 @@ interface Letter<T> {
 }
 
 /**
- * Messages on their way to one reader, in the order of arrival (equal instants in the order of
- * sending). A message costs no event of its own: the reader is woken when the next one arrives.
+ * Delayed messages for one reader, in arrival order, with ties in sending order. A message needs no
+ * event of its own: the reader is woken when the next one arrives.
  *
  * `const message = mailbox.take(); if (message === undefined) yield mailbox.receive(); else ...`
  */
@@ -17,7 +17,7 @@ export class Mailbox<T> {
   private readonly sim: Simulation;
   private first: Letter<T> | null = null;
   private last: Letter<T> | null = null;
-  /** A letter that has been read, for the next message: most mailboxes never need a second one. */
+  /** A list node kept for reuse. Most mailboxes never need a second one. */
   private spare: Letter<T> | null = null;
   private reader: ProcessId = -1;
   private ticket = 0;
@@ -26,7 +26,7 @@ export class Mailbox<T> {
     this.sim = sim;
   }
 
-  /** The message arrives at the given instant, or now if that is past. */
+  /** Sends a message that arrives at `at`, or now if that is in the past. */
   send(message: T, at: Nanoseconds = this.sim.now): void {
     const letter = this.letter(message, at);
     this.insert(letter);
@@ -36,7 +36,7 @@ export class Mailbox<T> {
     }
   }
 
-  /** The next message that has arrived, if one has. */
+  /** Takes the next message that has arrived; undefined if there is none. */
   take(): T | undefined {
     const letter = this.first;
     if (letter === null || letter.at > this.sim.now) return undefined;
@@ -64,12 +64,12 @@ export class Mailbox<T> {
     this.ticket = this.sim.park(deadline);
   }
 
-  /** Wakes the reader if it waits here, with or without a message: something else wants it. */
+  /** Wakes the reader without a message. Returns false if it was not waiting here. */
   nudge(): boolean {
     return this.reader >= 0 && this.sim.wake(this.reader, this.ticket);
   }
 
-  /** Takes out what has not arrived yet and satisfies the condition; returns it in order. */
+  /** Removes the undelivered messages that match `condition`, and returns them in order. */
   withdraw(condition: (message: T) => boolean): T[] {
     const withdrawn: T[] = [];
     let letter = this.first;

@@ -8,16 +8,16 @@ import { type Nanoseconds, NEVER } from './time.ts';
 import { Trace } from './trace.ts';
 
 /**
- * A process tells its story from top to bottom and yields only where simulated time may pass.
- * Whoever makes it wait (a hold, a resource, a signal) has arranged its wake-up before the `yield`,
- * which itself carries nothing.
+ * A process is a generator that yields wherever simulated time may pass. The primitive that it
+ * waits on (a hold, a resource, a signal) schedules the wake-up before the `yield`, which carries
+ * no value.
  */
 export type Process = Generator<undefined, void, undefined>;
 
-/** A process's small number; it is given to another process once this one has ended. */
+/** A small integer that identifies a process. It is reused after the process ends. */
 export type ProcessId = number;
 
-/** What a process finds thrown at its `yield` when it is interrupted there. */
+/** Thrown into a process at its `yield` when it is interrupted. */
 export class Interrupt {
   readonly reason: string;
   constructor(reason: string) {
@@ -26,35 +26,35 @@ export class Interrupt {
 }
 
 /**
- * The `next` of every generator. Each generator function has a prototype of its own, so looking it
- * up at each step would cost more than the call.
+ * The `next` method shared by all generators. Each generator function has its own prototype, so
+ * looking it up at every step would cost more than the call.
  */
 const proceed: Process['next'] = (function* (): Process {})().next;
 
 const NOBODY: ProcessId = -1;
 const STOP: ProcessId = 0; // the process that ends `run`
 const FROZEN = 1;
-const MISSED = 2; // its turn came while it was frozen
+const MISSED = 2; // it was due to run while frozen
 const MISSED_BY_TIME = 4;
 const INTERRUPTED = 8;
 const KILLED = 16;
-const INTERRUPTED_NEXT = 32; // interrupted after it had been woken: it takes that step first
+const INTERRUPTED_NEXT = 32; // interrupted after a wake-up; runs that step first
 
 /**
- * The clock, the agenda and the processes of one run.
+ * The clock, event queue and processes of one run.
  *
- * Every primitive *arranges* the wake-up of the running process and returns. Wake-ups in the future
- * go to the agenda; wake-ups at this instant go through a first-in-first-out ring, behind all that
- * were made ready before. Each time a process goes on its ticket changes, so an entry that it left
- * in a wait list (number, ticket) is void by itself: nothing has to be searched and removed.
+ * Every primitive schedules the running process's wake-up and returns. Future wake-ups go into the
+ * event queue; immediate ones go into a FIFO ready queue. A process's ticket changes whenever it
+ * resumes, so any (process, ticket) entry that it left in a wait list becomes stale by itself and
+ * never has to be searched for.
  */
 export class Simulation {
   now: Nanoseconds = 0;
-  /** The process whose step is being taken. */
+  /** The process that is currently running. */
   running: ProcessId = NOBODY;
-  /** True if the running process was resumed by the clock, false if somebody woke it. */
+  /** True if the running process was resumed by the clock, false if it was woken. */
   timedOut = false;
-  /** How many steps all processes have taken. */
+  /** The total number of process steps run. */
   steps = 0;
   readonly trace = new Trace(this);
   readonly seed: string;
@@ -74,12 +74,12 @@ export class Simulation {
     this.seed = String(seed);
   }
 
-  /** The random stream of a component, named by its path: streams are independent of each other. */
+  /** An independent random stream for the component at `path`. */
   random(path: string): Random {
     return new Random(`${this.seed}/${path}`);
   }
 
-  /** A process starts at this instant, after those already made ready. */
+  /** Starts a process at the current time, after those that are already ready. */
   spawn(body: Process, group: ProcessGroup | null = null): ProcessId {
     const process = this.free.pop() ?? this.bodies.length;
     if (process >= this.tickets.length) this.grow();
@@ -92,28 +92,28 @@ export class Simulation {
     return process;
   }
 
-  /** `yield sim.hold(d)`: the running process goes on after d. */
+  /** `yield sim.hold(d)` resumes the running process after d. */
   hold(duration: Nanoseconds): undefined {
     this.agenda.enter(this.now + duration, this.running);
   }
 
-  /** `yield sim.holdUntil(t)`: the running process goes on at t, or now if t is past. */
+  /** `yield sim.holdUntil(t)` resumes the running process at t, or now if t is in the past. */
   holdUntil(instant: Nanoseconds): undefined {
     this.agenda.enter(instant > this.now ? instant : this.now, this.running);
   }
 
-  /** The running process waits to be woken by its ticket, or until the deadline if one is given. */
+  /** Suspends the running process until it is woken or `deadline` passes. Returns its ticket. */
   park(deadline: Nanoseconds = NEVER): number {
     if (deadline !== NEVER) this.holdUntil(deadline);
     return this.tickets[this.running]!;
   }
 
-  /** Whether a process still waits where it left this ticket. */
+  /** Whether a process is still in the wait that issued this ticket. */
   isWaiting(process: ProcessId, ticket: number): boolean {
     return this.tickets[process] === ticket;
   }
 
-  /** Wakes a process if it still waits with this ticket; says whether it did. */
+  /** Wakes a process if its ticket is still valid. Returns whether it did. */
   wake(process: ProcessId, ticket: number): boolean {
     if (this.tickets[process] !== ticket) return false;
     this.tickets[process] = ticket + 1;
@@ -122,7 +122,7 @@ export class Simulation {
     return true;
   }
 
-  /** A process that waits with this ticket goes on at the given instant at the latest. */
+  /** Resumes a process no later than `instant`, if its ticket is still valid. */
   wakeAt(process: ProcessId, ticket: number, instant: Nanoseconds): void {
     if (this.tickets[process] !== ticket) return;
     if (this.agenda.isPending(process)) {
@@ -133,10 +133,9 @@ export class Simulation {
   }
 
   /**
-   * The process finds the interrupt thrown at the `yield` where it waits, at this instant; if it
-   * does not catch it, it ends. A wake-up it has already been given is not lost (it may own a latch
-   * by now): it takes that step first and finds the interrupt at the `yield` after it. Without
-   * effect on the running process itself.
+   * Throws `interrupt` into a process at the `yield` where it waits; uncaught, it ends the process.
+   * A wake-up already granted is not lost, since the process may own a latch by now: it runs that
+   * step and is interrupted at its next `yield`. Has no effect on the running process.
    */
   interrupt(process: ProcessId, interrupt: Interrupt): void {
     if (!this.bodies[process] || process === this.running) return;
@@ -153,7 +152,7 @@ export class Simulation {
     this.ready.push(process);
   }
 
-  /** The process is gone, as by SIGKILL: nothing of it runs any more, not even `finally`. */
+  /** Ends a process as SIGKILL does: none of its code runs again, not even `finally` blocks. */
   kill(process: ProcessId): void {
     if (!this.bodies[process]) return;
     if (process === this.running) this.flags[process]! |= KILLED;
@@ -163,7 +162,7 @@ export class Simulation {
     }
   }
 
-  /** Who has a number at the moment: it tells a process from one that had the number before. */
+  /** The generator that currently has this ID, which distinguishes it from earlier holders. */
   bodyOf(process: ProcessId): Process | null {
     return this.bodies[process] ?? null;
   }
@@ -172,7 +171,7 @@ export class Simulation {
     return this.bodyOf(process) !== null;
   }
 
-  /** A frozen process keeps its place in all queues, but takes no step until it is thawed. */
+  /** Freezes a process. It keeps its place in all queues but does not run until it is thawed. */
   freeze(process: ProcessId): void {
     this.flags[process]! |= FROZEN;
   }
@@ -183,7 +182,7 @@ export class Simulation {
     if (flags & MISSED) this.ready.push(process);
   }
 
-  /** Takes steps until the clock reaches the given instant. A run can go on with a later one. */
+  /** Runs until the clock reaches `until`. May be called again with a later time. */
   run(until: Nanoseconds): void {
     const { agenda, ready } = this;
     agenda.remove(STOP); // left there by a `stop` between runs
@@ -199,7 +198,7 @@ export class Simulation {
     }
   }
 
-  /** Ends the current `run` after what is ready at this instant. */
+  /** Ends the current `run` once the processes that are ready now have run. */
   stop(): void {
     this.agenda.remove(STOP);
     this.agenda.enter(this.now, STOP);
@@ -218,7 +217,7 @@ export class Simulation {
     if (done || this.flags[process] !== 0) this.settle(process, done);
   }
 
-  /** After a step: is it over, was it killed, or was it interrupted before it took the step? */
+  /** After a step, ends a finished or killed process, or delivers a deferred interrupt. */
   private settle(process: ProcessId, done: boolean | undefined): void {
     const flags = this.flags[process]!;
     if (done || flags & KILLED) this.end(process);
@@ -228,7 +227,7 @@ export class Simulation {
     }
   }
 
-  /** The rare cases: frozen (true: no step is taken) or interrupted (the step is taken here). */
+  /** Handles a frozen or interrupted process. Returns true if the normal step must be skipped. */
   private attend(process: ProcessId, flags: number, timedOut: boolean): boolean {
     if (flags & FROZEN) {
       this.flags[process] = flags | MISSED | (timedOut ? MISSED_BY_TIME : 0);
