@@ -8,7 +8,7 @@ import { type FaultyWorld, fault, faultyWorld, play, story } from './fixtures.ts
 
 const PG1 = { server: 'pg1' };
 
-/** A session that is there writes twice a second, and each second another one would come. */
+/** An existing session writes twice a second, and a new one tries to connect every second. */
 function clientsOf(made: FaultyWorld) {
   const heard: string[] = [];
   const visitor = () => new Visitor(made, made.clientHost('b'), made.sim.random('visitor'));
@@ -66,7 +66,7 @@ describe('a removed data directory', () => {
     made.sim.run(20 * SECOND);
     const why = 'could not create file "pg_wal/xlogtemp": No such file or directory';
     expect(server.panicReason).toBe(why);
-    expect(server.state).toBe('crashed'); // whoever starts it finds nothing to start
+    expect(server.state).toBe('crashed'); // a start finds no data directory
   });
 });
 

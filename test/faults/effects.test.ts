@@ -5,7 +5,7 @@ import { FAULT_NAMES } from '../../src/scenario/schema/faults.ts';
 import type { FaultyWorld } from './fixtures.ts';
 import { fault, faultyWorld, host, patroni, play, server, story, zone } from './fixtures.ts';
 
-/** The pairs of hosts between which nothing gets, as `ab`, at an instant in milliseconds. */
+/** The host pairs that cannot communicate, as `ab`, at a time in milliseconds. */
 function closedAt(made: FaultyWorld, milliseconds: number): string[] {
   made.sim.run(milliseconds * MILLISECOND);
   const { hosts, network } = made;

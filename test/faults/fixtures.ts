@@ -13,7 +13,7 @@ import { Instance } from '../../src/replication/instance.ts';
 import { world } from '../hardware/network-fixtures.ts';
 import { unimagedTables } from '../helpers/world.ts';
 
-/** A program that counts its steps, one each millisecond, and remembers what was done to it. */
+/** A daemon that takes one step per millisecond and records what was done to it. */
 export class Agent implements Program {
   readonly host: Host;
   readonly group;
@@ -64,7 +64,7 @@ export interface FaultyWorld extends FaultWorld {
   readonly agents: readonly Agent[];
   readonly switchovers: (string | null)[][];
   readonly ticks: Topic<number[]>;
-  /** What the trace says of faults: `instant began 0`. */
+  /** Fault events from the trace: `instant began 0`. */
   readonly log: string[];
 }
 
@@ -124,7 +124,7 @@ export const patroni = (name: string): FaultTarget => ({ kind: 'patroni', server
 
 type Given<K extends FaultKind> = Omit<FaultOf<K>, 'index' | 'start' | 'for' | 'kind'>;
 
-/** A fault at an instant, in milliseconds, perhaps for a time. */
+/** A fault at a time in milliseconds, with an optional duration. */
 export function fault<K extends FaultKind>(
   kind: K,
   at: number,
@@ -151,6 +151,6 @@ export function play(made: FaultyWorld, ...faults: readonly Fault[]): void {
   );
 }
 
-/** What the story says, with instants in milliseconds. */
+/** The event log, with times in milliseconds. */
 export const story = ({ sim }: FaultyWorld): string[] =>
   sim.trace.notes.map(({ at, text }) => `${at / MILLISECOND} ${text}`);

@@ -44,7 +44,7 @@ describe('a host that is off', () => {
 describe('a commit that waits for a standby which does not exist', () => {
   const targets = [server('pg1')];
 
-  /** When it returns. */
+  /** When the commit returns. */
   const returnsAt = (what: Fault) => {
     const made = faultyWorld(1, true);
     made.instance('pg1').syncRep.configure('nobody');

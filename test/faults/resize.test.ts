@@ -6,7 +6,7 @@ import { fault, faultyWorld, play, server } from './fixtures.ts';
 const GIGABYTE = 2 ** 30;
 const BECOMES = { hardware: 'large', cores: 16, memoryBytes: 64 * GIGABYTE };
 
-/** Three servers, managed by nobody. */
+/** Three servers without an HA manager. */
 function unmanaged() {
   const made = faultyWorld(1, true);
   return {

@@ -66,7 +66,7 @@ describe('Postgres servers without Patroni', () => {
     made.sim.run(2 * SECOND + 1);
     expect(made.instance('pg2').server.group.frozen).toBe(true);
     expect(made.hosts[1]!.state).toBe('up');
-    expect(made.agents[1]!.steps).toBe(2_000); // the agent beside it goes on
+    expect(made.agents[1]!.steps).toBe(2_000); // its agent keeps running
     expect(statesAt(made, 10)).toEqual(IN_SERVICE);
     expect(made.instance('pg2').server.group.frozen).toBe(false);
   });

@@ -5,7 +5,7 @@ import { NaiveAgenda } from '../naive/agenda.ts';
 const LAST = Number.MAX_SAFE_INTEGER;
 const PROCESSES = 24;
 
-/** Distances as they occur, and as they hurt: none, tiny, around a byte, any power of two. */
+/** Typical and awkward delays: zero, tiny, near a byte boundary, any power of two. */
 function distance(random: Random): number {
   const kind = random.integer(0, 9);
   if (kind < 2) return 0;
@@ -17,7 +17,7 @@ function distance(random: Random): number {
   return Math.min(LAST, power + random.integer(-2, 2));
 }
 
-/** One step on both; a sentence if they differ. */
+/** Runs one step on both queues. Returns a message if they differ. */
 function step(agenda: Agenda, naive: NaiveAgenda, random: Random): string | null {
   const process = random.integer(0, PROCESSES - 1);
   const dice = random.uniform();

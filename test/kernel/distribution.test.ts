@@ -15,7 +15,7 @@ const Z99 = 2.3263478740408408; // the standard normal quantile of 0.99
 const SAMPLES = [3_000, 1_000, 1_000, 2_000, 10_000, 7_000, 500, 4_000];
 const UNEVEN = SAMPLES.flatMap((sample) => [sample, 3 * sample, sample + 17]);
 
-/** Each law with the mean and variance that the textbook gives it. */
+/** Each distribution with its textbook mean and variance. */
 const LAWS: [string, Distribution, mean: number, variance: number][] = [
   ['constant', constant(12_345), 12_345, 0],
   ['uniform', uniform(2_000, 8_000), 5_000, (6_000 * 6_000) / 12],
@@ -25,7 +25,7 @@ const LAWS: [string, Distribution, mean: number, variance: number][] = [
   ['empirical', empirical(UNEVEN), ...momentsOf(UNEVEN)],
 ];
 
-/** Of a log-normal law with the given median and deviation of the logarithm. */
+/** The mean and variance of a log-normal distribution with the given median and sigma. */
 function logNormalMoments(median: number, sigma: number): [mean: number, variance: number] {
   const mean = median * Math.exp((sigma * sigma) / 2);
   return [mean, mean * mean * (Math.exp(sigma * sigma) - 1)];

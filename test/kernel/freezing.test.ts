@@ -98,7 +98,7 @@ describe('freeze and thaw', () => {
     group.freeze();
     sim.run(20);
     group.kill();
-    sim.freeze(process); // nobody there
+    sim.freeze(process); // no such process
     expect(sim.spawn(journal.walker('heir', [1]))).toBe(process);
     group.thaw();
     sim.run(30);

@@ -16,7 +16,7 @@ function fresh(): void {
   journal = new Journal(sim);
 }
 
-/** Holds, notes interrupts and goes on with the next hold; notes its `finally`. */
+/** Runs a series of holds, logging interrupts and its `finally` block. */
 function* patient(name: string, waits: number[]): Process {
   try {
     for (const wait of waits) {

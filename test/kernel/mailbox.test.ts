@@ -37,7 +37,7 @@ describe('mailbox', () => {
     mailbox.send('fast', 20);
     sim.run(100);
     expect(log).toEqual(['20 fast', '50 slow']);
-    expect(sim.steps).toBe(3); // no step in vain
+    expect(sim.steps).toBe(3); // no wasted step
   });
 
   test('does not hand out what has not arrived', () => {

@@ -111,7 +111,7 @@ describe('processes', () => {
 });
 
 describe('parking and waking', () => {
-  /** Parks again and again; notes whether the clock or somebody woke it. */
+  /** Parks repeatedly, and logs whether it timed out or was woken. */
   function* parker(
     sim: Simulation,
     journal: Journal,

@@ -14,7 +14,7 @@ import { PopulationMeter } from '../helpers/laws.ts';
 
 type Serving = { serve(duration: number): undefined };
 
-/** Visitors come at the given instants for the given services; returns when each one leaves. */
+/** Submits jobs with the given arrival and service times, and returns their departure times. */
 function departures(
   make: (sim: Simulation) => Serving,
   visits: readonly (readonly [comes: number, duration: number])[],
@@ -154,7 +154,7 @@ describe('processor', () => {
   });
 });
 
-/** Processor sharing by steps of one nanosecond: everybody present gets an equal part of each. */
+/** Processor sharing in steps of one nanosecond, each divided equally among the jobs present. */
 function naiveSharing(servers: number, visits: readonly (readonly [number, number])[]): number[] {
   const left: number[] = [];
   const remaining = visits.map(([, duration]) => duration);

@@ -179,7 +179,7 @@ describe('watermark', () => {
       for (let i = 0; i < 5_000; i++) {
         yield sim.hold(random.integer(1, 5));
         mark.advance(mark.value + random.integer(0, 8));
-        yield sim.hold(0); // those released have gone on
+        yield sim.hold(0); // released waiters have resumed
         for (const position of waiting.values()) if (position <= mark.value) wrong++;
       }
     }

@@ -3,7 +3,7 @@ import { MINUTE, SECOND } from '../../src/kernel/index.ts';
 import { Alerts } from '../../src/measure/alerts.ts';
 import { MetricSheet } from '../../src/measure/family.ts';
 
-/** What becomes of `lag > 5`, given the lag at each evaluation, every 15 s from 15 s on. */
+/** Evaluates `lag > 5` every 15 s, starting at 15 s, on the given lag values. */
 function evaluated(values: readonly (number | null)[], holdsFor = MINUTE) {
   const every = 15 * SECOND;
   const rule = {

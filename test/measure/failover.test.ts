@@ -12,7 +12,7 @@ function phases(metrics: ReadonlyMap<string, number | null>): (number | null)[] 
   });
 }
 
-/** Power off at 120 s after a renewal at 112 s, as mechanisms of a lost host compose it. */
+/** The events of a lost host: a key renewal at 112 s and a power loss at 120 s. */
 function lostHost(stage: Stage): void {
   stage.at(112).ha.renewed.emit(0);
   stage.at(119).commit(0, 1000);

@@ -7,7 +7,7 @@ import { SharedMeters } from '../../src/measure/shared-meters.ts';
 import { history } from './history/lists.ts';
 import { Stage, type StageOptions } from './stage.ts';
 
-/** What becomes of one invariant in a run that is played by hand; recovery takes 60 s at most. */
+/** The result of one invariant in a scripted run with a recovery bound of 60 s. */
 function judge(
   name: string,
   steps: (stage: Stage) => void,

@@ -4,7 +4,7 @@ import { Lag } from '../../src/measure/metrics/lag.ts';
 import { TimedPositions } from '../../src/measure/metrics/timed-positions.ts';
 import { metric, play } from '../published/run.ts';
 
-/** After a pause the primary flushes so much more, or the standby gets up to so much further. */
+/** After a pause, either the primary flushes more WAL or the standby advances. */
 const step = fc.record({
   pause: fc.nat(40),
   kind: fc.constantFrom('flush', 'arrival'),

@@ -3,7 +3,7 @@ import { SECOND } from '../../src/kernel/index.ts';
 import { Measures } from '../../src/measure/measures.ts';
 import { Stage, type StageOptions } from './stage.ts';
 
-/** Plays a run in which every core was idle all the time, and says which laws it broke. */
+/** Scripts a run with idle cores, and returns the consistency checks that failed. */
 function broken(play: (stage: Stage) => void, options: StageOptions = {}): string[] {
   const stage = new Stage(options);
   const measures = new Measures(stage.observed);
@@ -265,7 +265,7 @@ describe('each consistency check detects its violation', () => {
       stage.at(3);
     };
     expect(broken(play(101, 2, true))).toEqual([]);
-    expect(broken(play(100, 2, false))).toEqual([]); // it looks at nothing
+    expect(broken(play(100, 2, false))).toEqual([]); // it holds no snapshot
     expect(broken(play(100, 1, true))).toEqual([]); // from before the promotion
     const divided = (stage: Stage) => {
       stage.at(1).state(1, 'primary');

@@ -178,7 +178,7 @@ describe('asynchronous commits and crashes', () => {
   });
 });
 
-/** One step of a random history of three servers: who does what. */
+/** One step of a random history of three servers. */
 const step = fc.record({
   server: fc.integer({ min: 0, max: 2 }),
   what: fc.constantFrom('commit', 'commit', 'commit', 'replicate', 'promote', 'crash'),

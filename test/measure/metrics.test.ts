@@ -88,7 +88,7 @@ describe('outage and availability', () => {
   it('lasts from a success to the next while one was pending', () => {
     const { get } = play({}, (stage) => {
       stage.transact(0, 1, 1, 2);
-      stage.transact(0, 1, 10, 10.5); // nobody asked between 2 and 10
+      stage.transact(0, 1, 10, 10.5); // no requests between 2 and 10
       stage.at(11).workload.invoked.emit(0, 1);
       stage.at(12).workload.invoked.emit(4, 1);
       stage.at(13).workload.acknowledged.emit(4, 1, SECOND, SECOND);

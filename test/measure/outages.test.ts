@@ -173,7 +173,7 @@ describe('outages without another leader', () => {
   test('clients stay on an unfenced old leader, and the cause says so', () => {
     const frozen = 'faults: [{at: 5s, pause: pg1.patroni, for: 30s}]\n';
     const { outages, causes } = play(`${QUIET}${PATRONI}${frozen}`);
-    const servedUntil = expect.closeTo(35.0026, 3); // a look at the cluster, and it stops
+    const servedUntil = expect.closeTo(35.0026, 3); // it stops after polling the cluster
     expect(outages).toMatchObject([{ kind: 'failover', from: 'pg1', servedUntil }]);
     expect(causes[0]!.reconnect!.why).toMatch(/^pg1 kept running as a primary until 35\.\d+ s/);
     expect(causes[0]!.reconnect!.instead).toEqual([['fencing=watchdog']]);
@@ -219,7 +219,7 @@ describe('outages without another leader', () => {
     const measures = new Measures(stage.observed);
     stage.at(12).ha.renewed.emit(0);
     stage.at(42).ha.leaderKey.emit(-1);
-    stage.at(50).crash(0, 1000); // nobody has stopped it until then
+    stage.at(50).crash(0, 1000); // not stopped until then
     stage.at(60).state(0, 'starting');
     stage.at(61).state(0, 'hot standby');
     stage.at(62).ha.leaderKey.emit(0);

@@ -33,7 +33,7 @@ it('what is sampled adds up to what is counted over the whole run', () => {
   expect(wal / metrics['servers.main.wal.bytes']!).toBeCloseTo(1, 2);
   // a disk's share is that of the last second, which may hold a burst
   expect(Math.abs(near('servers.main.disk.utilization') / 4 - 1)).toBeLessThan(0.1);
-  // the standby is an ocean away, and the primary has nobody to be behind
+  // the standby is an ocean away, and the primary has no lag series
   const behind = integral(result, 'servers.far.replication.replay_lag.bytes', 4) / 4;
   const lag = metrics['servers.far.replication.replay_lag.bytes.mean']!;
   expect(Math.abs(behind / lag - 1)).toBeLessThan(0.1);

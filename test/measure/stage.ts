@@ -56,7 +56,7 @@ class StageHost {
   }
 }
 
-/** A server as plain numbers: a test says what happens to it. */
+/** A server as plain numbers that a test sets directly. */
 export class StageServer {
   readonly name: string;
   readonly index: number;
@@ -139,7 +139,7 @@ export class StageServer {
     };
   }
 
-  /** All of its WAL, on disk, ends here. */
+  /** Sets the end of its WAL, all of it flushed. */
   stand(lsn: number): void {
     this.wal.insertLsn = this.wal.written = this.wal.flushed.value = lsn;
   }
@@ -157,7 +157,7 @@ interface StageInstance {
   };
 }
 
-/** A startup process that has worked for a second whenever somebody looks. */
+/** A startup process that gains a second of CPU time on every sample. */
 class StageStartup {
   readonly total = new Float64Array(32);
   readonly wait = {
@@ -197,7 +197,7 @@ const TRANSACTIONS = [
   },
 ] as const;
 
-/** A run that a test plays by hand, in seconds. The first server is primary, others standbys. */
+/** A run that a test scripts in seconds. The first server is primary, the others standbys. */
 export class Stage {
   readonly clock = { now: 0 };
   readonly trace = new Trace(this.clock);
@@ -256,7 +256,7 @@ export class Stage {
     };
   }
 
-  /** A backend of the first server: what it looks at, and what settles the account of its waits. */
+  /** Adds a backend to the first server, with its snapshot state and wait accounting callback. */
   addBackend(entry: Partial<ObservedBackend['proc']['entry']>, settle = () => {}): void {
     const idle = { executing: false, hasTransactionSnapshot: false };
     const none = { snapshot: { xmin: 0 }, oldestSeen: { since: 0 } };
@@ -264,7 +264,7 @@ export class Stage {
     this.server(0).backends.push({ wait: { settle }, proc });
   }
 
-  /** A table of the first server, with what a test says of its rows. */
+  /** Adds a table with the given row counts to the first server. */
   addTable(name: string, heap: Partial<ObservedTable['heap']>): void {
     const none = { pages: 0, live: 0, dead: 0, inserted: 0, removed: 0, newestRemovedXid: 0 };
     const statistics = { deadInStatistics: 0, rowsPerPage: 1 };
@@ -280,7 +280,7 @@ export class Stage {
     return this.instances[index]!.server;
   }
 
-  /** The clock shows so many seconds; what a test says next happens then. */
+  /** Sets the clock for the steps that follow. */
   at(seconds: number): this {
     this.clock.now = Math.round(seconds * SECOND);
     return this;
@@ -305,7 +305,7 @@ export class Stage {
     this.postgres.flushed.emit(index, lsn);
   }
 
-  /** A commit on the server's branch, flushed there, of which the session is told now. */
+  /** Inserts, flushes and acknowledges a commit on the server's timeline. */
   commit(index: number, lsn: number, session = 0): void {
     this.insert(index, lsn);
     this.flush(index, lsn);
@@ -348,7 +348,7 @@ export class Stage {
   }
 }
 
-/** Plays a run by hand and measures it. */
+/** Runs a scripted run and measures it. */
 export function play(options: StageOptions, steps: (stage: Stage, measures: Measures) => void) {
   const stage = new Stage(options);
   const measures = new Measures(stage.observed);

@@ -38,7 +38,7 @@ function cluster(standby: Record<string, string | number> = {}, target = TARGET)
   return { world, archive, primary: world.instance('pg1'), standby: world.instance('pg2') };
 }
 
-/** So many segments from an instant on, at 100 MB/s. */
+/** Writes `segments` segments of WAL at 100 MB/s, starting at `from`. */
 function load(world: World, from: number, segments: number, server = 'pg1'): void {
   const { wal } = world.server(server);
   const body = function* (): Process {

@@ -11,7 +11,7 @@ function pair(settings: Record<string, string> = {}): World {
   return new World({ servers: [{ name: 'pg1', settings: names }, STANDBY] });
 }
 
-/** A client of pg1 that says these from the first second on, one after the other. */
+/** A client of pg1 that runs these statements in order, starting at second 1. */
 function speaker(world: World, ...said: readonly string[]): Client {
   const client = world.client('a');
   const body = function* (): Process {
@@ -29,7 +29,7 @@ function cancelAt(world: World, milliseconds: number): void {
   });
 }
 
-/** The commits that clients are told of, and whether with a warning. */
+/** Records acknowledged commits, and whether each had a warning. */
 function warnings(world: World): [at: number, unreplicated: number][] {
   const told: [number, number][] = [];
   world.workload.commitAcknowledged.observe((at, _, __, ___, unreplicated) => {

@@ -8,7 +8,7 @@ const GRID: readonly Nanoseconds[] = Array.from(
   (_, i) => i * (MILLISECOND / 2) + 0.25 * MILLISECOND,
 );
 
-/** COMMIT's way, the local disk, the way to the standby, its disk, and the ways back. */
+/** COMMIT's transit, the local flush, transit to the standby, its flush, and the replies. */
 const ARRIVES = ONE_WAY;
 const FLUSHED = ARRIVES + FSYNC;
 const WRITTEN_THERE = FLUSHED + ONE_WAY;
@@ -22,7 +22,7 @@ interface Fate {
   readonly told: boolean;
 }
 
-/** COMMIT is sent at the first second; the disturbance comes so long after that. */
+/** Sends COMMIT at second 1 and injects the failure `after` nanoseconds later. */
 function fateOf(level: string, after: Nanoseconds, disturb: (world: World) => void): Fate {
   const settings = { synchronous_standby_names: 'pg2', synchronous_commit: level };
   const servers = [

@@ -9,7 +9,7 @@ const COSTS = costsOf(DEFAULT_COSTS);
 const LOCAL_FSYNC = 2_100_000;
 const FSYNC: Record<string, number> = { near: 3_300_000, far: 500_000 };
 const DELAY: Record<string, number> = { near: 1 * MILLISECOND, far: 17 * MILLISECOND };
-/** Messages and processor; then who flushes: system calls, the disk, and going on. */
+/** Messages and CPU time; a flush adds system calls, the disk and the wake-up. */
 const UNFLUSHED = 2 * ONE_WAY + COSTS.statement('commit', true) + DEFAULT_COSTS.commit;
 const LOCAL = UNFLUSHED + DEFAULT_COSTS.flush + LOCAL_FSYNC + DEFAULT_COSTS.sleep;
 /** Update, commit, and what a page's header may add; at most three changes. */
@@ -49,7 +49,7 @@ function commitTime(plan: Commit): number {
   return took;
 }
 
-/** Turns of both processes and the round trip; then the backend, which slept meanwhile, goes on. */
+/** CPU time of both processes, the round trip, and the backend's wake-up. */
 const written = (name: string) => {
   const { walSender, walReceiver, walSenderReply, sleep } = DEFAULT_COSTS;
   return walSender + 2 * DELAY[name]! + walReceiver + walSenderReply + sleep;
@@ -137,7 +137,7 @@ describe('a hot row', () => {
       stage.play(body());
     }
     stage.sim.run(11 * SECOND);
-    // from getting the lock to releasing it: the answer to the update, COMMIT's way, T_commit
+    // the lock hold time: the update's reply, COMMIT's transit and the commit itself
     const hold = DEFAULT_COSTS.recheck + ONE_WAY + LOCAL - ONE_WAY + flushed('near');
     expect(done / 10 / (SECOND / hold)).toBeGreaterThan(0.99);
     expect(done / 10 / (SECOND / hold)).toBeLessThan(1.01);

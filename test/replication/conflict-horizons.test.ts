@@ -24,7 +24,7 @@ function changed(version: number) {
   return table.heap;
 }
 
-/** What a vacuum's first pass logs of the page, and what it conflicts with. */
+/** The records that a vacuum's first pass logs for the page, with their conflict horizons. */
 function vacuumed(version: number, horizon: number, freezeLimit: number) {
   const table = changed(version);
   const entry = table.changed.find(table.changed.block(0));

@@ -13,8 +13,8 @@ import {
 } from '../helpers/standby.ts';
 
 /*
- * A pair of PostgreSQL 15.18 servers was put through the same; what it did stands beside each test,
- * in seconds. Its grace was 3 s, too.
+ * The same cases were run on a pair of PostgreSQL 15.18 servers, also with a delay of 3 s. The
+ * measured times, in seconds, are noted above each test.
  */
 
 const GRACE = { max_standby_streaming_delay: 3 * SECOND };
@@ -36,7 +36,7 @@ const holding = (sql = COUNT, at = 0): Said[] => [
   [at + 10, sql],
 ];
 
-/** One row has been fetched; the transaction goes on. */
+/** A cursor that has fetched one row, in a transaction that stays open. */
 const cursorOn = (query: string, at: number): Said[] => [
   [at, 'BEGIN'],
   [at + 1, `DECLARE c CURSOR FOR ${query}`],
@@ -55,7 +55,7 @@ describe('snapshot conflicts', () => {
     expect(log.at(-1), 'FATAL, which it finds when it looks').toBe('5998 idle: 40001');
   });
 
-  // removed 0.44, ERROR 40001 3.50; the session goes on
+  // removed 0.44, ERROR 40001 3.50; the session survives
   test('a running statement fails with 40001 and its session survives', () => {
     const pair = new Pair(GRACE, SLOW).client('run', 'pg2', [
       [0, COUNT],
@@ -218,7 +218,7 @@ describe('locks and pins', () => {
     const pair = new Pair(FOREVER, {}, {});
     const late = { deadlock_timeout: SECOND };
     expect(pair.standby.settings.deadlock_timeout).toBe(late.deadlock_timeout);
-    // it waits long before replay does, and its own look finds nothing
+    // it waits long before replay does, and its own deadlock check finds nothing
     pair.client('dead', 'pg2', [
       [0, 'BEGIN'],
       [10, LOOK],

@@ -10,7 +10,7 @@ const LOOK = 'SELECT abalance FROM pgbench_accounts WHERE aid = 2';
 
 type Settings = Record<string, string | number | boolean>;
 
-/** A pair with an idle session of each database on the standby, and what they are told. */
+/** A pair with an idle standby session in each database, and the messages they receive. */
 function pair(standby: Settings = {}, primary: Settings = {}) {
   const world = new World({
     servers: [
@@ -39,7 +39,7 @@ function pair(standby: Settings = {}, primary: Settings = {}) {
 }
 
 describe('conflicts with dropped objects', () => {
-  // 15.18: FATAL at once though the grace was 3 s, also idle; the other database's session goes on
+  // 15.18: FATAL at once despite a 3 s delay, even if idle; other databases are unaffected
   test('DROP DATABASE terminates its sessions at once and rejects new ones', () => {
     const { world, log, session } = pair({ max_standby_streaming_delay: 3 * SECOND });
     session('idle', 'd', [LOOK]);
@@ -63,7 +63,7 @@ describe('conflicts with dropped objects', () => {
     ]);
   });
 
-  // 15.18: who has a wrong password is told so, and nothing of the database
+  // 15.18: a wrong password gets an authentication error that does not mention the database
   test('a client learns that a database is gone only after authentication', () => {
     const { world } = pair();
     const answers: string[] = [];
@@ -128,7 +128,7 @@ function rounded(line: string): string {
 }
 
 describe('settings that a standby needs', () => {
-  /** The primary is restarted with more connections; what the standby says. */
+  /** Restarts the primary with a higher max_connections, and captures the standby's log. */
   function raised(version: number) {
     const world = new World({
       servers: [

@@ -3,7 +3,7 @@ import { MILLISECOND, SECOND } from '../../src/kernel/index.ts';
 import { COUNT, Pair, REPEATABLE, type Said, TELLER, TELLERS } from '../helpers/standby.ts';
 import { World } from '../helpers/world.ts';
 
-/* What a pair of PostgreSQL 15.18 servers did stands beside each test, in seconds. */
+/* Measurements on a pair of PostgreSQL 15.18 servers are noted above each test, in seconds. */
 
 const FEEDBACK = {
   hot_standby_feedback: true,
@@ -12,7 +12,7 @@ const FEEDBACK = {
 };
 const LOOK = 'SELECT abalance FROM pgbench_accounts WHERE aid = 2';
 
-/** The oldest id that the primary keeps rows for, and who makes it do so, at an instant. */
+/** The primary's xmin horizon and its holder at a given time. */
 function horizonAt(pair: Pair, milliseconds: number) {
   const found = { xmin: 0, holder: null as string | null, kind: '', next: 0 };
   pair.world.at(SECOND + milliseconds * MILLISECOND, () => {
@@ -32,7 +32,7 @@ const writes = (from: number, to: number): Said[] =>
   Array.from({ length: (to - from) / 100 }, (_, i) => [from + 100 * i, TELLER]);
 
 describe('hot_standby_feedback', () => {
-  // "500 are dead but not yet removable"; nobody is ended
+  // "500 are dead but not yet removable"; no query is cancelled
   test('the primary keeps rows that standby queries may see, in all tables', () => {
     const pair = new Pair(FEEDBACK).client('idle', 'pg2', [
       [0, REPEATABLE],

@@ -3,9 +3,9 @@ import { type Process, SECOND } from '../../src/kernel/index.ts';
 import { ACCOUNTS, Pair, type Said, TELLER } from '../helpers/standby.ts';
 
 /*
- * What AccessExclusiveLocks of a primary do to readers of its standby. Measured with a pair of
- * PostgreSQL 15.18 servers: three readers came 0.3, 1.3 and 2.3 s after BEGIN, and what is written
- * here is how long each waited, in seconds; up to 0.07 s more were psql's.
+ * The effect of a primary's AccessExclusiveLocks on standby readers, measured on a pair of
+ * PostgreSQL 15.18 servers. Three readers started 0.3, 1.3 and 2.3 s after BEGIN. The figures are
+ * their waits in seconds, excluding up to 0.07 s spent in psql.
  */
 const LOCK = 'LOCK TABLE pgbench_accounts';
 const LOOK = 'SELECT abalance FROM pgbench_accounts WHERE aid = 1';
@@ -17,7 +17,7 @@ function said(text: string): Said[] {
     .flatMap((part, second) => part.split(', ').map((sql, i): Said => [1000 * second + i, sql]));
 }
 
-/** Since when the first reader of the standby who comes at each instant has waited, in seconds. */
+/** How long a standby reader that starts at each of these times waits, in seconds. */
 function waits(pair: Pair, instants: readonly number[], until: number): number[] {
   for (const at of instants) pair.client(`${at}`, 'pg2', [[at, LOOK]]);
   const log = pair.run(until);
@@ -40,7 +40,7 @@ describe('locks of the primary on its standby', () => {
     expect(waits(pair.client('writer', 'pg1', updates), [300, 1300, 2300], 2500)).toEqual(measured);
   });
 
-  // its record came with the commit, 20 s later: nobody else had anything to flush
+  // its record came with the commit 20 s later, as no other session flushed WAL
   test('a lock reaches the standby only once another session writes', () => {
     const pair = new Pair().client('locker', 'pg1', said(`BEGIN, ${LOCK}`));
     pair.run(18_000);
@@ -75,7 +75,7 @@ describe('locks of the primary on its standby', () => {
     expect(held(pair, [1.9, 4, 5.9, 6.1])).toEqual([1, 1, 1, 0]);
   });
 
-  // LogStandbySnapshot at the backup's checkpoint tells of those that were taken before
+  // LogStandbySnapshot at the backup's checkpoint logs locks taken earlier
   test('a rebuilt standby has the lock too', () => {
     const pair = new Pair().client('locker', 'pg1', [...said(`BEGIN, ${LOCK}`), [9000, 'COMMIT']]);
     const all = 'UPDATE pgbench_tellers SET tbalance = 1 WHERE tid BETWEEN 1 AND 10';

@@ -24,7 +24,7 @@ function cluster(settings = {}) {
   return { world, promotedAt, standby: world.instance('pg2') };
 }
 
-/** So much WAL on the primary, in pieces that flush for themselves. */
+/** Writes `bytes` of WAL on the primary, in separately flushed pieces. */
 function load(world: World, at: number, bytes: number): void {
   const { wal } = world.server('pg1');
   world.at(at, () => wal.requestFlush(wal.insert(bytes)));
@@ -283,7 +283,7 @@ describe('commits waiting for a standby that fails', () => {
     };
     world.play(body());
     world.sim.run(200 * SECOND);
-    // pg2 was last heard at second 10; pg3 reported the commit at 15 and then every 10 s
+    // pg2 last replied at second 10; pg3 reported the commit at 15 and then every 10 s
     expect(answered).toBeGreaterThan(75);
     expect(answered, 'or a little later: running transactions are logged').toBeLessThan(75.3);
     const { lsn } = client.commit;

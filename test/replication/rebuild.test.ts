@@ -23,7 +23,7 @@ function cluster(settings: Settings = {}, version = 15, bits = GIGABIT) {
   return { world, primary: world.instance('pg1'), standby: world.instance('pg2') };
 }
 
-/** So many MB a second on a server, for so long. */
+/** Writes WAL on a server at `rate` MB/s for `seconds`. */
 function load(world: World, server: string, from: number, rate: number, seconds: number): void {
   const { wal } = world.server(server);
   const body = function* (): Process {
@@ -37,7 +37,7 @@ function load(world: World, server: string, from: number, rate: number, seconds:
   world.play(body());
 }
 
-/** The standby is replaced by a copy at second 2; how that went. */
+/** Rebuilds the standby with a base backup at second 2, and records the outcome. */
 function backup(stage: ReturnType<typeof cluster>, options: BaseBackupOptions = FAST) {
   const { world, primary, standby } = stage;
   const outcome = { error: '' as string | null, took: 0 };
@@ -150,10 +150,10 @@ describe('pg_basebackup', () => {
   });
 });
 
-/** Without it the checkpoint at the end of a shutdown takes what pg_rewind would read. */
+/** Without this, the shutdown checkpoint removes the WAL that pg_rewind needs. */
 const KEEPS = { wal_keep_size: 1024 * MIB };
 
-/** pg1 is cut off, writes on for so many seconds at 20 MB/s, and is rewound to pg2 afterwards. */
+/** pg1 is cut off, keeps writing at 20 MB/s for `seconds`, and is then rewound to pg2. */
 function diverged(settings: Settings = {}, version = 15, seconds = 2) {
   const stage = cluster({ ...KEEPS, ...settings }, version);
   const { world, primary, standby } = stage;

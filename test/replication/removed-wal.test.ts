@@ -6,7 +6,7 @@ import { World } from '../helpers/world.ts';
 
 const SMALL = { max_wal_size: 10 * WAL_SEGMENT_BYTES, min_wal_size: 2 * WAL_SEGMENT_BYTES };
 
-/** The standby is cut off for twenty seconds, in which there are so many segments of WAL. */
+/** Cuts the standby off for twenty seconds while the primary writes `segments` segments. */
 function absence(segments: number, changed: Record<string, number> = {}, slot = false) {
   const settings = { fsync: false, ...SMALL, ...changed };
   const world = new World({

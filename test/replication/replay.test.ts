@@ -10,7 +10,7 @@ import { FSYNC } from '../helpers/world.ts';
 const COLD = { start: { buffers: 'cold', osCache: 'cold' } } as const;
 const PAGES = 400;
 
-/** Changes of so many pages at one instant; how long their replay took, in disk reads. */
+/** Changes many pages at once, and returns their replay time in units of a disk read. */
 function replayed(plan: { version?: number }, settings = {}, imaged = false) {
   const pair = new Pair(settings, { ...COLD, ...plan });
   const { primary, world } = pair;

@@ -17,7 +17,7 @@ function cluster(settings: Record<string, number> = {}, slot = false) {
   return { world, primary: primary!, second: second!, third: third! };
 }
 
-/** So many MB a second from an instant on. */
+/** Writes WAL at `rate` MB/s, starting at `from`. */
 function load(world: World, from: number, rate: number): void {
   const { wal } = world.server('pg1');
   const body = function* (): Process {

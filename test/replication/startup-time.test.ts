@@ -1,4 +1,4 @@
-/** What the startup process waits for (monitoring-stats, "Wait Events"), in wait events. */
+/** The startup process's wait events (monitoring-stats, "Wait Events"). */
 import { describe, expect, test } from 'vitest';
 import { MILLISECOND, type Nanoseconds, type Process, SECOND } from '../../src/kernel/index.ts';
 import { tablePage } from '../../src/postgres/heap/relation.ts';

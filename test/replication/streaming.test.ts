@@ -59,7 +59,7 @@ describe('positions', () => {
     const { wal } = world.server('pg1');
     world.events.sent.observe((_, __, lsn) => expect(lsn).toBeLessThanOrEqual(wal.flushed.value));
     world.at(SECOND, () => {
-      wal.insert(5000); // nobody asks for its flush
+      wal.insert(5000); // no flush is requested
     });
     world.sim.run(2 * SECOND);
     expect(world.server('pg2').wal.insertLsn).toBeLessThan(wal.insertLsn);
@@ -81,7 +81,7 @@ describe('positions', () => {
 });
 
 describe('replies', () => {
-  /** What the primary learnt and when. */
+  /** Records the replies that the primary receives, with their times. */
   function replies(world: World) {
     const { senders } = world.instance('pg1');
     const log: { at: number; write: number; flush: number; apply: number }[] = [];
@@ -196,7 +196,7 @@ describe('timeouts', () => {
     });
     world.sim.run(200 * SECOND);
     const at = (what: string) => log.find((each) => each.what === what)!.at / SECOND;
-    // the primary last heard the report of second 10, the standby the start of the stream
+    // the last messages were the report at second 10 and the start of the stream
     expect(at('walsender')).toBeGreaterThanOrEqual(70);
     expect(at('walsender')).toBeLessThan(70.1);
     expect(at('walreceiver')).toBeGreaterThanOrEqual(60);

@@ -86,7 +86,7 @@ describe('which positions are released', () => {
   });
 });
 
-/** Commits that wait at a level each for a position, and when they went on. */
+/** Commits that each wait for a position at some level, with a log of their release times. */
 class Stage {
   readonly sim = new Simulation();
   readonly standbys: Candidate[] = [];
@@ -105,7 +105,7 @@ class Stage {
     sim.spawn(body());
   }
 
-  /** All of them stand so, and each has said it. */
+  /** Sets the standbys' positions and delivers a reply from each. */
   reply(at: number, ...standbys: Candidate[]): void {
     this.sim.run(at);
     this.standbys.splice(0, this.standbys.length, ...standbys);

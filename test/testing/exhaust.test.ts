@@ -4,7 +4,7 @@ import type { Level } from '../../src/testing/exhaust.ts';
 import { type Hunt, scenarioUnderTest } from '../../src/testing/index.ts';
 import { conduct, type Search, type Trial, type Tried } from '../../src/testing/trial.ts';
 
-/** Two servers under Patroni, and somebody who removes data directories. */
+/** Two servers under Patroni, hunted with data directory removals. */
 const duo = (atMost: number) =>
   scenarioUnderTest(`
 name: duo
@@ -21,7 +21,7 @@ invariants: [eventuallyWritable]
 hunt: {faults: [{remove_data_directory: [pg1, pg2]}], at_most: ${atMost}}
 `);
 
-/** What a search tries, when nothing that it tries breaks anything. */
+/** The trials that a search runs if none of them fails. */
 function triedBy(search: Search<unknown>, eventsOf: (trial: Trial) => Tried['events']) {
   const tried: Trial[] = [];
   conduct(search, (trial) => {
@@ -53,7 +53,7 @@ function levelsOf(hunt: Hunt, from = 0) {
     hunt.exhaust((level) => levels.push(level), from),
     eventsOf,
   );
-  // what is tried ahead for the estimate comes first
+  // the sample for the estimate comes first
   const count = levels.reduce((sum, { schedules, settled }) => sum + schedules - settled, 0);
   return { levels, tried: all.slice(all.length - count).map(({ faults }) => faults) };
 }

@@ -27,7 +27,7 @@ function huntIn(variant: string): Hunt {
   return new Hunt(runs.find((run) => run.variant === variant)!);
 }
 
-/** What the text of a replay runs to. */
+/** Runs the text of a replay. */
 function replayed(text: string) {
   const [run] = runsOf(text);
   const result = simulate(run!);
@@ -35,7 +35,7 @@ function replayed(text: string) {
   return { scenario: run!.scenario, result };
 }
 
-/** Tries no more than so many, and calls the others sound: what is smallest by then has to do. */
+/** Runs at most `count` trials and treats the rest as passing, to bound shrinking. */
 function atMost(count: number, attempt: Hunt['subject']['attempt']): Hunt['subject']['attempt'] {
   let left = count;
   return (trial) =>
@@ -53,7 +53,7 @@ describe('a hunt in three nodes under Patroni', () => {
     expect(drawn).toMatch(/"ppm":\d+/);
   });
 
-  /** The first schedules that break a promise: `npm run hunts` has come to them. */
+  /** The first schedules that violate an invariant, as found by `npm run hunts`. */
   it.each([
     ['none', 6],
     ['frozen-agent', 0],
@@ -77,7 +77,7 @@ describe('a hunt in three nodes under Patroni', () => {
   });
 });
 
-/** Two servers and nobody who watches them. */
+/** Two servers without an HA manager. */
 const PAIR = `
 name: pair
 network: {zones: {a: us-east-1}}

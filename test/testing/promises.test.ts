@@ -5,13 +5,13 @@ import { always, eventually, invariants, scenarioUnderTest } from '../../src/tes
 /** What differs between runs of the same pair of servers. */
 interface Run {
   readonly faults?: readonly PlainFault[];
-  /** Who answers reads. */
+  /** The server that serves reads. */
   readonly reads?: string;
-  /** What the client does who is looked at; another one writes all the time. */
+  /** The mix of the client under test; another client writes all the time. */
   readonly does?: string;
-  /** The standby replays everything so much later. */
+  /** The standby's apply delay. */
   readonly delay?: string;
-  /** Of the invariant. */
+  /** The invariant's limit. */
   readonly limit?: string;
 }
 

@@ -7,8 +7,8 @@ const SECOND = 1_000_000_000;
 const MS = 1_000_000;
 
 /**
- * Batch service without a bound: whoever comes during a batch is served by the next, and a batch
- * starts at once when the server is idle. The form of a group commit: a watermark and a server.
+ * Unbounded batch service, as in group commit: arrivals during a batch are served by the next one,
+ * and a batch starts at once if the server is idle.
  */
 class BatchService {
   readonly sim = new Simulation();
@@ -89,7 +89,7 @@ describe('batch service', () => {
     expect(Math.abs(run.startsFromIdle.mean - idle)).toBeLessThan(error + 1e-5);
     expect(Math.abs(1 - run.busy / run.sim.now - idle)).toBeLessThan(error + 1e-5);
     run.meter.checkLittle();
-    // somebody is inside just when a batch is on its way
+    // the system is non-empty exactly while a batch runs
     const underway = run.meter.inside > 0 ? run.meter.busyArea - run.busy : 0;
     expect(underway).toBeLessThanOrEqual(length * MS);
     expectClose(run.busy + underway, run.meter.busyArea, 'batches = time with somebody inside');

@@ -108,7 +108,7 @@ describe('M/D/1: waits half as long as M/M/1', () => {
   });
 });
 
-// law, rate of arrivals, mean service, squared variation, Wq, W, seconds
+// distribution, arrival rate, mean service, squared variation, Wq, W, seconds
 const MG1: [string, number, number, number, number, number, Service][] = [
   ['Erlang-4', 50, 0.01, 0.25, 0.00625, 0.01625, erlang(4, 0.01)],
   ['Erlang-2', 50, 0.01, 0.5, 0.0075, 0.0175, erlang(2, 0.01)],

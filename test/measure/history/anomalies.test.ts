@@ -14,8 +14,8 @@ const kindsIn = (...texts: readonly string[]): string[] =>
   [...new Set(anomaliesIn(history(...texts)).map(({ kind }) => kind))].sort();
 
 /**
- * The histories by which Elle tests itself (jepsen-io/elle, test/elle/list_append_test.clj), with
- * what it says about each: `-item` is left away, since no history here has predicates.
+ * Elle's own test histories (jepsen-io/elle, test/elle/list_append_test.clj) with its verdicts. The
+ * `-item` suffix is omitted, since no history here has predicates.
  */
 describe('histories with a published verdict', () => {
   test.each([
@@ -37,7 +37,7 @@ describe('histories with a published verdict', () => {
     [
       'a write that nobody read comes last',
       ['ax1ay1', 'ax2ay2', 'ax3ay3', 'rx12', 'ry2'],
-      ['G0'], // and G-single: of what hangs together the worst is told
+      ['G0'], // also G-single, but only the worst is reported
     ],
     [
       'two reads that see two writes in opposite orders',
@@ -67,7 +67,7 @@ interface NaiveCycle {
   readonly path: readonly number[];
 }
 
-/** Every simple cycle, by trying all ways. */
+/** Every simple cycle, by trying all paths. */
 function naiveCycles(successors: readonly Successors[]): NaiveCycle[] {
   const cycles: NaiveCycle[] = [];
   const follow = (path: readonly number[], reasons: readonly number[]) => {

@@ -60,7 +60,7 @@ function play(run: Run) {
 const kindsOf = (run: Run) =>
   new Set(anomaliesIn(play(run).history!.operations).map((a) => a.kind));
 
-/** What each read sees, as the servers themselves answer at its instant: by session, in order. */
+/** The list length that each read sees according to the servers, per session and in order. */
 function lengthsByServers(run: Observed): Map<number, number[]> {
   const writers = new Map<number, number[]>();
   const commits = new Map<number, number>();
@@ -124,7 +124,7 @@ class Rows extends Stage {
     this.postgres.rows.changed.emit(server, session, row, xid);
   }
 
-  /** Its commit record ends at the position; nobody sees it yet. */
+  /** Inserts a commit record that ends at `lsn`, without making it visible. */
   record(xid: number, lsn: number, server = 0): void {
     const { wal } = this.server(server);
     wal.insertLsn = lsn;

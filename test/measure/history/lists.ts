@@ -1,9 +1,9 @@
 import type { Operation, Step } from '../../../src/measure/history/history.ts';
 
 /**
- * An operation in shorthand: `ax1` appends 1 to x, `ry12` has read [1, 2] of y, `ry` has found
- * nothing. Before it may stand what became of it (`fail`, `info`), who did it (`p2`), and from when
- * to when (`3-5`).
+ * Parses an operation in shorthand: `ax1` appends 1 to x, `ry12` reads [1, 2] from y, and `ry`
+ * reads nothing. Optional prefixes give the outcome (`fail`, `info`), the process (`p2`) and the
+ * start and end times (`3-5`).
  */
 export function operation(text: string, number: number): Operation {
   const words = text.split(' ');

@@ -6,7 +6,7 @@ const insert = (aid: number) =>
   `INSERT INTO pgbench_accounts (aid, bid, abalance) VALUES (${aid}, 1, 0)`;
 const update = (aid: number) => `UPDATE pgbench_accounts SET abalance = 1 WHERE aid = ${aid}`;
 
-/** One transaction of so many inserts, from key 200001 on. */
+/** One transaction that inserts `rows` rows, starting at key 200001. */
 function large(pair: Subscribed, rows: number): Subscribed {
   pair.say(0, 'pub', 'BEGIN', 'a');
   for (let i = 1; i <= rows; i++) pair.say(0, 'pub', insert(200_000 + i), 'a');

@@ -4,17 +4,17 @@ import { play } from '../../helpers/logical.ts';
 import { readTranscript } from '../../helpers/logical-transcript.ts';
 
 /*
- * Each was played on a pair of PostgreSQL 15.18 (`test/transcripts/logical/record.ts`), on a
- * machine of two cores that had much else to do: each start of a worker took up to 0.4 s there.
- * Before the first line there are two of them at most (a subscription's and a table's), then one
- * before each. What waits for the WAL writer depends on its phase, which is up to 0.2 s.
+ * The transcripts were recorded on a pair of PostgreSQL 15.18 servers
+ * (`test/transcripts/logical/record.ts`), on a busy two-core host where starting a worker took up
+ * to 0.4 s. At most two workers start before the first line (a subscription's and a table's), then
+ * one before each later line. Waits for the WAL writer vary by up to 0.2 s with its phase.
  */
 const FOLDER = new URL('../../transcripts/logical/', import.meta.url).pathname;
 const LATE = 0.4;
 const PHASE = 0.2;
 const SECONDS = 20;
 
-/** What does not depend on where it runs. */
+/** Strips the parts of a message that depend on the environment. */
 function plain(text: string): string {
   return text.replace(/ at LSN .*| \(INSERT for .*|(?<=to the publisher): .*/, '');
 }
