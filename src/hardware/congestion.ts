@@ -39,7 +39,7 @@ export class CongestionWindow {
   private threshold = Number.POSITIVE_INFINITY;
   private lostAt: Nanoseconds = 0;
   /** The end of recovery; earlier losses belong to the same congestion event. */
-  private mendedAt: Nanoseconds = 0;
+  private recoveryEndsAt: Nanoseconds = 0;
   /** W_max: the window at the last loss, where the curve is flat. */
   private plateau = 0;
   /** K: the seconds that the curve takes to reach `plateau`. */
@@ -67,7 +67,7 @@ export class CongestionWindow {
   admit(bytes: number, now: Nanoseconds): Nanoseconds {
     if (this.takes(bytes, now)) return now;
     this.room -= bytes / SEGMENT_BYTES; // queued data is coalesced into full packets
-    while (this.room < 0) this.goOn();
+    while (this.room < 0) this.nextRound();
     return this.roundBegan;
   }
 
@@ -78,9 +78,9 @@ export class CongestionWindow {
 
   /** Handles the loss of a packet sent at `at`, detected through later packets. */
   lost(at: Nanoseconds): void {
-    if (at < this.mendedAt) return; // one reduction per round trip
+    if (at < this.recoveryEndsAt) return; // one reduction per round trip
     this.shrink(at);
-    this.mendedAt = at + this.roundTrip;
+    this.recoveryEndsAt = at + this.roundTrip;
     this.room = Math.min(this.room, this.window);
   }
 
@@ -97,7 +97,7 @@ export class CongestionWindow {
   }
 
   /** Ends the round trip and carries the excess data into the next one. */
-  private goOn(): void {
+  private nextRound(): void {
     const { room, path, roundEnds } = this;
     const sent = Math.ceil(this.window) * SEGMENT_BYTES;
     if (path.loses(sent)) {

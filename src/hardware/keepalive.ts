@@ -24,18 +24,18 @@ export interface Probing {
 export function* probe(end: Probing): Generator<undefined, boolean, undefined> {
   const { sim, sender } = end;
   const { keepaliveIdle, keepaliveInterval } = sender.options;
-  let heard = heardAt(end);
-  let at = heard + keepaliveIdle;
+  let received = lastReceivedAt(end);
+  let at = received + keepaliveIdle;
   for (let probes = 0; ; ) {
     yield sim.holdUntil(at);
     while (sender.host.state === 'paused') yield sender.host.changed.wait();
     if (sender.gone || end.answersProbe()) return false;
     const latest = end.dataAt;
-    if (end.stalled || (latest > heard && latest <= sim.now)) {
-      heard = Math.max(heard, Math.min(latest, sim.now));
+    if (end.stalled || (latest > received && latest <= sim.now)) {
+      received = Math.max(received, Math.min(latest, sim.now));
       probes = 0;
-      at = (end.stalled ? sim.now : heard) + keepaliveIdle;
-    } else if (patienceEnds(sender.options, probes, sim.now - heard)) return true;
+      at = (end.stalled ? sim.now : received) + keepaliveIdle;
+    } else if (shouldGiveUp(sender.options, probes, sim.now - received)) return true;
     else {
       probes++;
       at += keepaliveInterval;
@@ -44,15 +44,15 @@ export function* probe(end: Probing): Generator<undefined, boolean, undefined> {
 }
 
 /** The time of the last data, acknowledgement or probe reply from the peer. */
-function heardAt({ sim, sender, dataAt, acknowledgedAt }: Probing): Nanoseconds {
+function lastReceivedAt({ sim, sender, dataAt, acknowledgedAt }: Probing): Nanoseconds {
   const { now } = sim;
-  const heard = Math.min(now, Math.max(dataAt, acknowledgedAt));
+  const received = Math.min(now, Math.max(dataAt, acknowledgedAt));
   const { keepaliveIdle } = sender.options;
-  return heard + Math.floor((now - heard) / keepaliveIdle) * keepaliveIdle;
+  return received + Math.floor((now - received) / keepaliveIdle) * keepaliveIdle;
 }
 
 /** Whether to give up. TCP_USER_TIMEOUT, if set, overrides the probe count. */
-function patienceEnds(options: SocketOptions, probes: number, silence: Nanoseconds): boolean {
+function shouldGiveUp(options: SocketOptions, probes: number, silence: Nanoseconds): boolean {
   const { userTimeout, keepaliveCount } = options;
   if (userTimeout > 0) return silence >= userTimeout && probes > 0;
   return probes >= keepaliveCount;

@@ -29,7 +29,7 @@ export type Reply<A> =
   | { readonly outcome: 'timed out' };
 
 /** A reply in flight. */
-interface Letter<A> {
+interface ReplyInFlight<A> {
   readonly reply: Reply<A>;
   readonly sent: Nanoseconds;
   /** The reply was lost when it was sent. */
@@ -53,7 +53,7 @@ export function* call<Q, A>(
   const back = network.path(service.host, from);
   const rto = RTO_MIN + roundTripOf(there, back);
   if (!(yield* transmit(network, there, deadline, rto))) return TIMED_OUT;
-  const answers = new Mailbox<Letter<A>>(sim);
+  const answers = new Mailbox<ReplyInFlight<A>>(sim);
   const answer = (reply: Reply<A>) => {
     const lost = !back.open || back.loses();
     const arrival = lost ? sim.now : back.leave(MESSAGE_BYTES) + back.draw();
@@ -66,12 +66,12 @@ export function* call<Q, A>(
   else if (service.group.frozen) sim.spawn(once(handle), service.group);
   else handle();
   for (;;) {
-    const letter = answers.take();
-    if (letter) {
-      if (!letter.lost && back.openSince(letter.sent)) return letter.reply;
-      yield sim.holdUntil(Math.min(deadline, letter.sent + rto));
+    const inFlight = answers.take();
+    if (inFlight) {
+      if (!inFlight.lost && back.openSince(inFlight.sent)) return inFlight.reply;
+      yield sim.holdUntil(Math.min(deadline, inFlight.sent + rto));
       const came = yield* transmit(network, back, deadline, 2 * rto);
-      return came && service.host.incarnation === incarnation ? letter.reply : TIMED_OUT;
+      return came && service.host.incarnation === incarnation ? inFlight.reply : TIMED_OUT;
     }
     if (sim.now >= deadline) return TIMED_OUT;
     yield answers.receive(deadline);

@@ -75,7 +75,7 @@ export class Stream<M> implements Traffic, Probing {
     if (this.sender.isMisled) this.refuse(leaves);
     else if (this.stalled) {
       this.backlog.push(packet);
-      if (this.lostAt !== null) this.tellOfLoss(this.lostAt, leaves);
+      if (this.lostAt !== null) this.scheduleFastRetransmit(this.lostAt, leaves);
     } else if (!path.open) {
       this.backlog.push(packet);
       this.stall(leaves);
@@ -84,7 +84,7 @@ export class Stream<M> implements Traffic, Probing {
       this.stall(leaves);
       this.lostAt = leaves;
       this.window?.lost(leaves);
-      if (bytes > SEGMENT_BYTES) this.tellOfLoss(leaves, leaves);
+      if (bytes > SEGMENT_BYTES) this.scheduleFastRetransmit(leaves, leaves);
     } else if (this.receiver.gone) this.refuse(leaves);
     else {
       this.drainedAt = leaves;
@@ -141,7 +141,7 @@ export class Stream<M> implements Traffic, Probing {
   }
 
   /** Stops watching the paths; also for the reverse stream if the peer has closed. */
-  forget(): void {
+  stopWatching(): void {
     this.unregister();
     if (this.receiver.closed) this.receiver.stream.unregister();
   }
@@ -264,7 +264,7 @@ export class Stream<M> implements Traffic, Probing {
   }
 
   /** A later packet's acknowledgement triggers a fast retransmit, at least RTT/4 after the loss. */
-  private tellOfLoss(lostAt: Nanoseconds, leaves: Nanoseconds): void {
+  private scheduleFastRetransmit(lostAt: Nanoseconds, leaves: Nanoseconds): void {
     const { path, reverse, roundTrip, sim } = this;
     if (!path.open || !reverse.open || path.loses()) return;
     const at = roundTrip + Math.max(leaves, lostAt + Math.round(roundTrip / 4));

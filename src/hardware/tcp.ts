@@ -114,7 +114,7 @@ export class Endpoint<M> {
     if (this.closed) return;
     if (!this.peer.closed && !this.lost) this.stream.send(null, 'closed', FIN_BYTES);
     this.closed = true;
-    if (this.peer.closed || this.lost) this.stream.forget();
+    if (this.peer.closed || this.lost) this.stream.stopWatching();
   }
 
   /**
@@ -225,7 +225,7 @@ export type ConnectResult<M> = Endpoint<M> | 'refused' | 'timed out';
  * retransmission, after one second. Measured on Linux 6.18 with no reply: 300 ms to 1 s ended after
  * 1.02 s, 1.5 s after 1.53 s, and 5 s after 5.02 s.
  */
-function patienceOf({ userTimeout }: SocketOptions, now: Nanoseconds): Nanoseconds {
+function connectDeadline({ userTimeout }: SocketOptions, now: Nanoseconds): Nanoseconds {
   return userTimeout > 0 ? now + Math.max(userTimeout, SECOND) : NEVER;
 }
 
@@ -244,7 +244,7 @@ export function* connect<M>(
     const listener = listenerOf();
     return listener?.isFull ? 'full' : listener !== undefined;
   };
-  const until = Math.min(deadline, patienceOf(client.options, network.sim.now));
+  const until = Math.min(deadline, connectDeadline(client.options, network.sim.now));
   const result = yield* handshake(network, client.host, to, listening, until);
   if (result !== 'connected') return result;
   const listener = listenerOf()!;

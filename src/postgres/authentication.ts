@@ -27,15 +27,15 @@ const REQUESTS = { none: [], password: [PASSWORD], scram: [SCRAM, SCRAM] } as co
 export function* authenticate(backend: Backend) {
   const { server, endpoint } = backend;
   const { sim } = server.context;
-  const { authentication_timeout: patience } = server.settings;
-  const startup = (yield* nextPacket(backend, sim.now + patience))?.message;
+  const { authentication_timeout: timeout } = server.settings;
+  const startup = (yield* nextPacket(backend, sim.now + timeout))?.message;
   if (startup?.type !== 'startup') return false;
   const proof = admit(backend, startup);
   if (typeof proof !== 'string') {
     endpoint.send(proof, RESULT_BYTES);
     return false;
   }
-  const giveUpAt = sim.now + patience;
+  const giveUpAt = sim.now + timeout;
   for (const request of REQUESTS[proof]) {
     endpoint.send(request, RESULT_BYTES);
     const answer = yield* nextPacket(backend, giveUpAt);

@@ -9,10 +9,10 @@ import type { Server } from './server.ts';
 import { isSince, type PostgresSettings } from './settings.ts';
 
 /** The error for a new connection, or null if the server accepts it. */
-export function refusalAtTheDoor(server: Server): ErrorResponse | null {
+export function connectionRejection(server: Server): ErrorResponse | null {
   const { state, settings, takesSessions, backends } = server;
   if (state === 'starting') return ERRORS.startingUp;
-  if (state === 'hot standby' && !settings.hot_standby) return takesNoReaders(settings);
+  if (state === 'hot standby' && !settings.hot_standby) return hotStandbyDisabled(settings);
   if (state === 'shutting down' || !takesSessions) return ERRORS.shuttingDown;
   return backends.size >= connectionsForAll(settings) ? allTaken(settings) : null;
 }
@@ -32,7 +32,7 @@ function reserved(whom: string): ErrorResponse {
 }
 
 /** The error from a standby with hot_standby = off. */
-function takesNoReaders(settings: PostgresSettings): ErrorResponse {
+function hotStandbyDisabled(settings: PostgresSettings): ErrorResponse {
   const what = isSince(settings, 14) ? 'not accepting connections' : 'starting up';
   return fatal('57P03', `the database system is ${what}`);
 }

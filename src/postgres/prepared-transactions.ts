@@ -10,7 +10,7 @@
  * PREPARED, the transaction stays finished here, whereas Postgres has it prepared again.
  */
 import type { Executor } from './executor.ts';
-import { handOver, takeAgain } from './locking/hand-over.ts';
+import { handOver, reacquireLocks } from './locking/hand-over.ts';
 import type { LockOwner } from './locking/lock-table.ts';
 import type { Lsn } from './lsn.ts';
 import { type ErrorResponse, errorOf } from './messages.ts';
@@ -56,7 +56,7 @@ interface Session {
   readonly proc: ProcSession;
 }
 
-const NOBODY = { lockWait: () => {} };
+const NO_CLIENT = { lockWait: () => {} };
 
 const HELD_CURSOR = errorOf(
   '0A000',
@@ -113,7 +113,7 @@ export class PreparedTransactions {
     const bytes = prepareBytes(gid, subtransactions, changes.indexesByTable);
     const lsn = server.wal.insert(bytes, 'Transaction/PREPARE');
     const about = { gid, xid, subtransactions, serializable, branch: server.wal.branch, lsn };
-    const holder = server.locks.enter(NOBODY);
+    const holder = server.locks.enter(NO_CLIENT);
     handOver(owner, holder);
     server.procArray.array.prepare(proc.entry, gid);
     const loggedLocks = transaction.handOver(lsn);
@@ -177,12 +177,12 @@ export class PreparedTransactions {
       each.changes.moveTo(changes);
       each.changes = changes;
       each.serializable = null;
-      each.owner = locks.enter(NOBODY);
+      each.owner = locks.enter(NO_CLIENT);
       const isOver = each.end !== null && has(each.end);
       if (!has(each) || isOver) this.settle(each, isOver && each.end!.commits);
       else {
         each.end = null;
-        takeAgain(locks, before, each.owner);
+        reacquireLocks(locks, before, each.owner);
         for (const relation of each.loggedLocks) locks.table.logged.set(relation, xid);
         procArray.array.recoverPrepared(gid, xid);
       }

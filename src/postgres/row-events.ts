@@ -51,7 +51,7 @@ export function tellChange(
   else changed.emit(index, session, idOf(table, row), xid);
 }
 
-export function tellUndone(
+export function emitUndone(
   { context, index }: Server,
   table: Table,
   { kind, row, xid }: HeapChange,

@@ -15,7 +15,7 @@ import type { BackgroundSession } from './background-session.ts';
 import { BackgroundWriterProcess } from './checkpoint/background-writer.ts';
 import { Checkpointer } from './checkpoint/checkpointer.ts';
 import { redo } from './checkpoint/crash-recovery.ts';
-import { refusalAtTheDoor } from './closed-doors.ts';
+import { connectionRejection } from './closed-doors.ts';
 import type { ServerContext } from './context.ts';
 import { type CostProfile, type Costs, costsOf, DEFAULT_COSTS } from './costs.ts';
 import { SERVER_STATES, type ServerState } from './events.ts';
@@ -136,7 +136,7 @@ export class Server implements Listener<WireMessage> {
     this.name = options.name;
     this.index = options.index;
     this.host = options.host;
-    this.settings = quickly(options.settings);
+    this.settings = withFastLookup(options.settings);
     this.parallel = new ParallelWorkers(workersOf(this.settings));
     this.archive = options.archive ?? null;
     this.group = options.host.newGroup();
@@ -203,7 +203,7 @@ export class Server implements Listener<WireMessage> {
 
   /** Starts the processes that only a primary runs. */
   startPrimaryProcesses(hasRunForLong = false): void {
-    this.procArray.array.goOnFrom(this.storage.database.nextXid);
+    this.procArray.array.continueFrom(this.storage.database.nextXid);
     this.prepared.recover();
     this.storage.begin();
     this.wal.start();
@@ -255,7 +255,7 @@ export class Server implements Listener<WireMessage> {
   shutDownCleanly(): void {
     this.group.kill();
     for (const endpoint of [...this.endpoints]) endpoint.close();
-    this.forget();
+    this.resetSharedState();
     this.enter('shut down');
   }
 
@@ -286,12 +286,12 @@ export class Server implements Listener<WireMessage> {
       this.checkpointer.crash();
       return; // a power failure also loses the OS cache
     }
-    this.forget();
+    this.resetSharedState();
     this.autovacuum.crash();
     this.enter('crashed');
   }
 
-  private forget(): void {
+  private resetSharedState(): void {
     for (const session of [...this.backends, ...this.workers]) session.lose();
     this.workers.clear();
     this.checkpointer.crash();
@@ -315,7 +315,7 @@ export class Server implements Listener<WireMessage> {
       const endpoint = this.accepted.take();
       if (endpoint === undefined) yield this.accepted.receive();
       else {
-        if (refusalAtTheDoor(this)) this.admit(endpoint);
+        if (connectionRejection(this)) this.admit(endpoint);
         else {
           yield this.host.cpu.serve(this.costs.fork, this.group);
           this.admit(endpoint);
@@ -326,7 +326,7 @@ export class Server implements Listener<WireMessage> {
 
   /** Forks a backend or rejects the connection. The server may have stopped during the fork. */
   private admit(endpoint: Endpoint<WireMessage>): void {
-    const refusal = refusalAtTheDoor(this);
+    const refusal = connectionRejection(this);
     if (!refusal) this.fork(endpoint);
     else {
       endpoint.send(refusal, RESULT_BYTES);
@@ -390,6 +390,6 @@ function storageOf(server: Server, options: ServerOptions): Storage {
  * Wraps the settings in an object that has them as its prototype. V8 stores an object with 400 keys
  * as a hash table unless it is a prototype, and some settings are read on hot paths.
  */
-function quickly(settings: PostgresSettings): PostgresSettings {
+function withFastLookup(settings: PostgresSettings): PostgresSettings {
   return Object.freeze(Object.create(settings));
 }

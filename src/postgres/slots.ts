@@ -123,7 +123,7 @@ export class ReplicationSlots implements Iterable<ReplicationSlot> {
   drop(name: string): string | null {
     const slot = this.acquirable(name);
     if (typeof slot === 'string') return slot;
-    this.forget(slot);
+    this.remove(slot);
     return null;
   }
 
@@ -148,7 +148,7 @@ export class ReplicationSlots implements Iterable<ReplicationSlot> {
   release(slot: ReplicationSlot): void {
     slot.owner = null;
     slot.inactiveSince = this.server.context.sim.now;
-    if (slot.isTemporary) this.forget(slot);
+    if (slot.isTemporary) this.remove(slot);
     else this.announce(slot);
     this.released.fire();
   }
@@ -205,7 +205,7 @@ export class ReplicationSlots implements Iterable<ReplicationSlot> {
           this.lose(slot, cause, first);
           changed = true;
         } else {
-          this.tellOfOwner(slot, slot.owner.pid);
+          this.logOwnerTermination(slot, slot.owner.pid);
           slot.owner.terminate();
           if (slot.owner !== null) yield this.released.wait();
         }
@@ -266,7 +266,7 @@ export class ReplicationSlots implements Iterable<ReplicationSlot> {
   }
 
   /** Logs the termination. A walsender blocked on an unresponsive standby stalls the checkpoint. */
-  private tellOfOwner(slot: ReplicationSlot, pid: number): void {
+  private logOwnerTermination(slot: ReplicationSlot, pid: number): void {
     const { context, name } = this.server;
     const what = `terminating process ${pid} to release replication slot "${slot.name}"`;
     context.sim.trace.note('slots', `${name}: ${what}; the checkpoint waits for it to exit`);
@@ -301,7 +301,7 @@ export class ReplicationSlots implements Iterable<ReplicationSlot> {
     return `invalidating obsolete replication slot "${slot.name}": the slot's ${detail}`;
   }
 
-  private forget(slot: ReplicationSlot): void {
+  private remove(slot: ReplicationSlot): void {
     this.slots.delete(slot.name);
     this.holdNothing(slot);
     this.computeRequired();

@@ -8,7 +8,7 @@ import type { Nanoseconds } from '../kernel/index.ts';
 import type { Table, TableChange } from './heap/relation.ts';
 import type { WalRecord } from './heap/wal-record.ts';
 import { rowId } from './locking/row-locks.ts';
-import { tellUndone } from './row-events.ts';
+import { emitUndone } from './row-events.ts';
 import type { Server } from './server.ts';
 import {
   CHANGED_BYTES,
@@ -32,7 +32,7 @@ export class TransactionChanges {
   /** CPU time to charge after the commit, once its locks are released. */
   due = 0;
   /** The number of changes already recorded for logical decoding. */
-  private told = 0;
+  private notedChanges = 0;
   private readonly server: Server;
 
   constructor(server: Server) {
@@ -67,8 +67,8 @@ export class TransactionChanges {
     moveAll(this.tables, other.tables);
     moveAll(this.newKeys, other.newKeys);
     moveAll(this.definitions, other.definitions);
-    other.told = this.told;
-    this.told = 0;
+    other.notedChanges = this.notedChanges;
+    this.notedChanges = 0;
   }
 
   /** The index count of each changed table. */
@@ -111,19 +111,22 @@ export class TransactionChanges {
   log(table: Table, records: readonly WalRecord[]): void {
     const { storage, wal } = this.server;
     storage.log(table, records);
-    if (wal.branch.decodable.isKept && this.told < this.changes.length) this.tell();
+    if (wal.branch.decodable.isKept && this.notedChanges < this.changes.length)
+      this.noteForDecoding();
   }
 
-  private tell(): void {
+  private noteForDecoding(): void {
     const { wal } = this.server;
-    wal.note(OF_TRANSACTION, this.changes[this.told]!.heap.xid);
-    for (; this.told < this.changes.length; this.told++) {
-      const { kind, row, changedBytes, changesIndexedColumn } = this.changeAt(this.told).heap;
-      const told = rowChangeKind(kind);
-      const { relation } = this.tables[this.told]!.definition;
+    wal.note(OF_TRANSACTION, this.changes[this.notedChanges]!.heap.xid);
+    for (; this.notedChanges < this.changes.length; this.notedChanges++) {
+      const { kind, row, changedBytes, changesIndexedColumn } = this.changeAt(
+        this.notedChanges,
+      ).heap;
+      const noteKind = rowChangeKind(kind);
+      const { relation } = this.tables[this.notedChanges]!.definition;
       const span = changesIndexedColumn ? CHANGED_INDEXED : CHANGED_BYTES;
-      if (told === ROW_UPDATED) wal.note(span, changedBytes);
-      if (told !== null) wal.note(told, rowOfRelation(relation, row));
+      if (noteKind === ROW_UPDATED) wal.note(span, changedBytes);
+      if (noteKind !== null) wal.note(noteKind, rowOfRelation(relation, row));
     }
   }
 
@@ -133,7 +136,7 @@ export class TransactionChanges {
     const rows = this.changes.filter(({ heap }) => rowChangeKind(heap.kind) !== null);
     wal.note(OF_TRANSACTION, xid);
     wal.note(ROWS_KEPT, rows.length);
-    this.told = kept;
+    this.notedChanges = kept;
   }
 
   /** Registers a DDL change, which becomes visible at commit. */
@@ -152,7 +155,7 @@ export class TransactionChanges {
       this.definitions = [];
     }
     if (this.changes.length === 0) return;
-    this.told = 0;
+    this.notedChanges = 0;
     const isWatched = this.isWatched();
     while (this.changes.length > 0) {
       const change = this.changes.pop()!;
@@ -173,10 +176,10 @@ export class TransactionChanges {
       this.newKeys.pop();
       xid = change.heap.xid;
       table.abort(change);
-      tellUndone(this.server, table, change.heap);
+      emitUndone(this.server, table, change.heap);
       this.server.autovacuum.transactionEnded(table, change, false);
     }
-    if (this.told > kept) this.takeBack(kept, xid);
+    if (this.notedChanges > kept) this.takeBack(kept, xid);
     for (const { undo } of this.definitions.splice(keptDefinitions).reverse()) undo();
   }
 

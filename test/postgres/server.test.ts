@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { MILLISECOND, type Process, SECOND } from '../../src/kernel/index.ts';
-import { refusalAtTheDoor } from '../../src/postgres/closed-doors.ts';
+import { connectionRejection } from '../../src/postgres/closed-doors.ts';
 import { DEFAULT_COSTS, SCRAM_CLIENT_TIME } from '../../src/postgres/costs.ts';
 import { ONE_WAY, World } from '../helpers/world.ts';
 
@@ -54,7 +54,7 @@ describe('connections', () => {
     const { world, server } = single({ max_connections: 6, ...settings }, version);
     crowd(world, 8);
     world.sim.run(SECOND);
-    expect(refusalAtTheDoor(server)).toMatchObject({ sqlstate: '53300', message });
+    expect(connectionRejection(server)).toMatchObject({ sqlstate: '53300', message });
   });
 
   test.each([
@@ -63,7 +63,7 @@ describe('connections', () => {
   ])('a standby of version %d with hot_standby off reports: %s', (version, message) => {
     const { server } = single({ hot_standby: false }, version);
     server.enter('hot standby');
-    expect(refusalAtTheDoor(server)).toMatchObject({ sqlstate: '57P03', message });
+    expect(connectionRejection(server)).toMatchObject({ sqlstate: '57P03', message });
   });
 
   test('a session that ends frees its slot', () => {

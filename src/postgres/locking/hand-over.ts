@@ -37,7 +37,7 @@ function replaceHolder(lock: RowLock<LockOwner>, from: LockOwner, to: LockOwner)
 }
 
 /** Reacquires the locks of `before` for `owner` in a restarted server's lock table. */
-export function takeAgain(locks: LockManager, before: LockOwner, owner: LockOwner): void {
+export function reacquireLocks(locks: LockManager, before: LockOwner, owner: LockOwner): void {
   for (const lock of before.rows) {
     const own = lock.holder === before ? lock : lock.others!.find((each) => each.owner === before)!;
     locks.lockRow(owner, lock.row, own.mode);

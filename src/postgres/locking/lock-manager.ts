@@ -202,13 +202,13 @@ export class LockManager {
     const { sim } = this;
     let checkAt = sim.now + this.deadlockTimeout;
     const giveUpAt = owner.lockTimeout > 0 ? sim.now + owner.lockTimeout : NEVER;
-    let lookAt = sim.now + this.checkInterval;
+    let clientCheckAt = sim.now + this.checkInterval;
     owner.process = sim.running;
     owner.client.lockWait(owner.waitLock!.kind);
     this.waits++;
     try {
       while (owner.waitLock !== null) {
-        owner.ticket = sim.park(Math.min(checkAt, giveUpAt, owner.cancelAt, lookAt));
+        owner.ticket = sim.park(Math.min(checkAt, giveUpAt, owner.cancelAt, clientCheckAt));
         yield;
         if (owner.waitLock !== null && (sim.now >= checkAt || owner.checksDeadlock)) {
           owner.checksDeadlock = false;
@@ -219,9 +219,9 @@ export class LockManager {
         if (sim.now >= giveUpAt && giveUpAt <= owner.cancelAt) {
           return this.fail(owner, 'lock timeout');
         }
-        if (sim.now >= lookAt) {
+        if (sim.now >= clientCheckAt) {
           if (owner.client.isGone?.()) owner.cancelAt = sim.now;
-          lookAt += this.checkInterval;
+          clientCheckAt += this.checkInterval;
         }
         if (sim.now >= owner.cancelAt) return this.fail(owner, 'cancelled');
       }

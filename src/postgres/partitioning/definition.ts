@@ -74,7 +74,7 @@ export function* changePartition(
   const wasPart = isPart(definer, command, index);
   yield* written(definer, command, index, wasPart);
   if (command.kind === 'detach concurrently') return yield* detachLater(definer, command, index);
-  return carriedOut(definer, command, index);
+  return applyAtCommit(definer, command, index);
 }
 
 /** The default partition, if it has not been detached. */
@@ -217,11 +217,11 @@ function* detachLater(definer: Definer, command: PartitionCommand, index: number
   const error = yield* lockAll(definer, locks);
   if (error !== null) return error;
   transaction.assignXid();
-  return carriedOut(definer, command, index);
+  return applyAtCommit(definer, command, index);
 }
 
 /** Registers the change to take effect at commit. */
-function carriedOut(definer: Definer, command: PartitionCommand, index: number): null {
+function applyAtCommit(definer: Definer, command: PartitionCommand, index: number): null {
   const { kind } = command;
   const { server, changes, transaction } = definer;
   const { partitions } = server.storage.database;

@@ -96,7 +96,7 @@ function* newestKey(definer: Definer, { partitions, defaultPartition }: Maintena
   let newest = Number.NEGATIVE_INFINITY;
   for (const each of [...partitions].reverse()) {
     if (!isThere(definer, each)) continue;
-    const error = yield* look(definer, each.index, each.hasKeyIndex);
+    const error = yield* readMaximum(definer, each.index, each.hasKeyIndex);
     if (error !== null) return error;
     if (tables[each.index]!.heap.live === 0) continue;
     newest = each.from;
@@ -105,14 +105,14 @@ function* newestKey(definer: Definer, { partitions, defaultPartition }: Maintena
   const isAttached = database.partitions.isAttached(defaultPartition ?? NONE, true);
   if (defaultPartition === null || !isAttached) return newest;
   const hasKeyIndex = partitions[0]?.hasKeyIndex === true;
-  const error = yield* look(definer, defaultPartition, hasKeyIndex);
+  const error = yield* readMaximum(definer, defaultPartition, hasKeyIndex);
   if (error !== null) return error;
   const rest = tables[defaultPartition]!;
   return Math.max(newest, database.partitions.strays.greatest(defaultPartition, rest) ?? newest);
 }
 
 /** SELECT max() of the key, which scans the whole table unless an index starts with the key. */
-function* look(definer: Definer, index: number, hasKeyIndex: boolean): Maintaining {
+function* readMaximum(definer: Definer, index: number, hasKeyIndex: boolean): Maintaining {
   const { server, owner, transaction } = definer;
   const request = server.locks.lockRelation(owner, index, ACCESS_SHARE);
   const outcome = yield* server.locks.finish(owner, request);

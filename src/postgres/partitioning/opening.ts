@@ -91,7 +91,7 @@ export class RelationCache {
   }
 
   /** Accesses these relations' files. Returns how many had been closed by LRU eviction. */
-  look({ locks, firstIndex, withoutRows }: OpenedRelations, mostFiles: number): number {
+  accessFiles({ locks, firstIndex, withoutRows }: OpenedRelations, mostFiles: number): number {
     const { lookedAt } = this;
     let closed = 0;
     for (let i = 0; i < locks.length; i++) {
@@ -149,7 +149,7 @@ function workOf({ server, relationCache }: Opener, opened: OpenedRelations): num
   const files = Number(settings['max_files_per_process']) - RESERVED_FILES;
   return (
     planningTime(planned, costs) +
-    relationCache.look(opened, files) * costs.furtherRow('fileOpened')
+    relationCache.accessFiles(opened, files) * costs.furtherRow('fileOpened')
   );
 }
 

@@ -35,18 +35,18 @@ export class KnownXids {
 
   /** xl_running_xacts: marks all older IDs as ended, with or without a record. */
   endBefore(xid: Xid): void {
-    while (this.oldest < xid) this.forget();
+    while (this.oldest < xid) this.dropOldest();
     if (this.newest < this.oldest) this.newest = this.oldest - 1;
     this.proceed();
   }
 
   private proceed(): void {
     while (this.oldest <= this.newest && this.ended[this.oldest & (this.ended.length - 1)] === 1) {
-      this.forget();
+      this.dropOldest();
     }
   }
 
-  private forget(): void {
+  private dropOldest(): void {
     this.ended[this.oldest & (this.ended.length - 1)] = 0;
     this.oldest++;
   }

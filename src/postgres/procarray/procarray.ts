@@ -72,7 +72,7 @@ export class ProcArray {
   }
 
   /** Continues ID assignment from `nextXid` on a new primary. */
-  goOnFrom(nextXid: Xid): void {
+  continueFrom(nextXid: Xid): void {
     this.known = null;
     if (nextXid <= this.nextXid) return;
     this.nextXid = nextXid;

@@ -114,7 +114,7 @@ export class PredicateLocks {
   end(own: SerializableTransaction, committed: boolean, hasWritten: boolean): void {
     this.running.delete(own);
     if (committed) this.commit(own, hasWritten);
-    else this.forget(own);
+    else this.discard(own);
     this.tidy();
   }
 
@@ -177,10 +177,10 @@ export class PredicateLocks {
     const past = this.finished.filter(({ committed }) => committed <= oldest);
     if (past.length === 0) return;
     this.finished = this.finished.filter(({ committed }) => committed > oldest);
-    for (const each of past) this.forget(each);
+    for (const each of past) this.discard(each);
   }
 
-  private forget(own: SerializableTransaction): void {
+  private discard(own: SerializableTransaction): void {
     const { locks, written } = this.traces.get(own)!;
     this.traces.delete(own);
     for (const { readers, target } of locks) {

@@ -90,7 +90,7 @@ describe('wraparound measures by xid age', () => {
     const bench = aged(0);
     bench.idleInTransaction();
     const { array } = bench.server.procArray;
-    array.goOnFrom(250 * M);
+    array.continueFrom(250 * M);
     bench.sim.run(60 * S);
     expect(bench.statistics[0]!.autovacuums).toBeGreaterThan(20);
     expect(age(bench)).toBeGreaterThan(249 * M);
