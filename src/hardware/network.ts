@@ -28,7 +28,7 @@ function anyOf(times: number, probability: number): number {
   return times === 1 ? probability : 1 - pow(1 - probability, times);
 }
 
-/** What the network is like between two hosts, in one direction. */
+/** The network conditions between two hosts, in one direction. */
 export interface PathConditions {
   /** The time from the sender's network card to the receiver's. */
   readonly delay: Distribution;

@@ -18,7 +18,7 @@ import { changes, keysOf, rowLockOf, rowOf } from './statement-rows.ts';
 
 export type Running<Result = null> = Generator<undefined, ErrorResponse | Result, undefined>;
 
-/** What one execution of a statement runs besides its own plan. */
+/** The routines that one execution of a statement runs besides its own plan. */
 export interface StatementRoutines {
   /** Functions that it calls, BEFORE STATEMENT triggers and the actions of rules. */
   before(runner: RoutineRunner): Running;

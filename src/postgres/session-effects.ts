@@ -1,5 +1,5 @@
 /**
- * What a statement does to its session rather than to tables: pg_sleep (misc.c), set_config,
+ * Effects of a statement on its session rather than on tables: pg_sleep (misc.c), set_config,
  * DISCARD ALL (discard.c) and NOTIFY (async.c: PreCommit_Notify).
  *
  * Left out: the delivery of notifications and the queue that holds them.

@@ -12,9 +12,9 @@ export const VISIT_KINDS = 7;
 export interface Role {
   /** Its scheduling weight; 1024 is nice 0. */
   readonly weight: number;
-  /** It stands in for many processes, so each burst counts as a different, sleeping task. */
+  /** The process stands in for many, so each burst counts as a different, sleeping task. */
   readonly standsIn: boolean;
-  /** It is a backend, one of many processes that run the same code. */
+  /** The process is a backend, one of many that run the same code. */
   readonly isBackend: boolean;
 }
 
