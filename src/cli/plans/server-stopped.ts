@@ -2,10 +2,12 @@
 export class ServerStopped extends Error {
   readonly detail = null;
   readonly hint: string;
+  readonly isTimeout: boolean;
 
-  constructor(message: string, hint: string) {
+  constructor(message: string, hint: string, isTimeout = false) {
     super(message);
     this.hint = hint;
+    this.isTimeout = isTimeout;
   }
 
   static crashed(): ServerStopped {
@@ -19,6 +21,7 @@ export class ServerStopped extends Error {
     return new ServerStopped(
       `this statement did not finish within ${seconds} s`,
       'Remove endless loops and bulk loads; give row counts in workload.statistics instead.',
+      true,
     );
   }
 }

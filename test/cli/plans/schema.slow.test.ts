@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { ask } from '../../../src/cli/plans/ask.ts';
 import type { PlanningServer } from '../../../src/cli/plans/pglite.ts';
 import { startPgliteThread } from '../../../src/cli/plans/pglite-thread.ts';
@@ -294,6 +294,23 @@ describe('errors', () => {
     const schema = 'CREATE TABLE t ();'.repeat(MOST_TABLES + 1);
     expect(await errorsOf(schema)).toEqual([expect.stringContaining(`limit is ${MOST_TABLES}`)]);
   });
+
+  test('PGHERD_SCHEMA_TIMEOUT sets the time limit of a statement', async () => {
+    const on = await startPgliteThread();
+    try {
+      vi.stubEnv('PGHERD_SCHEMA_TIMEOUT', '10min');
+      expect(await errorsOf('CREATE TABLE t ();', { on })).toEqual([
+        expect.stringContaining('PGHERD_SCHEMA_TIMEOUT is not a positive number'),
+      ]);
+      vi.stubEnv('PGHERD_SCHEMA_TIMEOUT', '0.5');
+      expect(await errorsOf('DO $$ BEGIN LOOP END LOOP; END $$;', { on })).toEqual([
+        expect.stringMatching(/within 0\.5 s.*set PGHERD_SCHEMA_TIMEOUT/s),
+      ]);
+    } finally {
+      vi.unstubAllEnvs();
+      await on.close();
+    }
+  }, 240_000);
 
   test('an endless loop and a crash are located, and the next request is answered', async () => {
     const on = await startPgliteThread(5);

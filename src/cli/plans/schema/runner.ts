@@ -12,9 +12,8 @@ import { createdBy, mentionsAny } from './objects.ts';
 import { isHarmless, repairFor } from './repairs.ts';
 import { qualified, withoutConcurrently } from './rewrite.ts';
 import type { Command, CountedRows, Section } from './script.ts';
+import { TIMEOUT_HINT, timeLimits } from './time-limits.ts';
 
-const STATEMENT_SECONDS = 20;
-const SCHEMA_SECONDS = 300;
 const MOST_ERRORS = 50;
 const MOST_REPAIRS = 100;
 
@@ -27,6 +26,7 @@ export class SchemaRunner {
   readonly missing = new MissingExtensions();
   /** Rows that were counted and not loaded, by the table's OID. */
   readonly counted = new Map<number, number>();
+  private readonly limits = timeLimits();
   private readonly session: PlanningSession;
   /** The whole schema runs inside pgherd's own transaction, which must not end. */
   private readonly isEnclosed: boolean;
@@ -48,7 +48,8 @@ export class SchemaRunner {
 
   async run(sections: readonly Section[]): Promise<void> {
     const { session } = this;
-    const deadline = performance.now() + SCHEMA_SECONDS * 1000;
+    const { schemaSeconds } = this.limits;
+    const deadline = performance.now() + schemaSeconds * 1000;
     for (const [index, { steps }] of sections.entries()) {
       if (index > 0) await session.must('RESET ALL');
       for (const step of steps) {
@@ -56,7 +57,10 @@ export class SchemaRunner {
         session.position = { at: SCHEMA, offset: step.offset };
         if (performance.now() > deadline) {
           const hint = 'Load a dump (pg_dump --schema-only) of the tables that the workload uses.';
-          throw new ServerStopped(`the schema did not load within ${SCHEMA_SECONDS} s`, hint);
+          throw new ServerStopped(
+            `the schema did not load within ${schemaSeconds} s`,
+            `${hint} ${TIMEOUT_HINT}`,
+          );
         }
         await (step.kind === 'run' ? this.command(step) : this.count(step));
       }
@@ -87,18 +91,27 @@ export class SchemaRunner {
     if (/^(Create|View|Define|Composite)/.test(kindOf(command.node))) this.isEmpty = false;
   }
 
+  /** Runs SQL of the schema within the time limit of one statement. */
+  private async query(sql: string): Promise<ServerAnswer> {
+    try {
+      return await this.session.server.query(sql, this.limits.statementSeconds);
+    } catch (thrown) {
+      if (!(thrown instanceof ServerStopped) || !thrown.isTimeout) throw thrown;
+      throw new ServerStopped(thrown.message, `${thrown.hint} ${TIMEOUT_HINT}`);
+    }
+  }
+
   /** Runs SQL so that an error leaves an open transaction usable. */
   private async execute(sql: string): Promise<ServerAnswer> {
     const { session } = this;
-    const { server } = session;
-    if (!this.inTransaction) return await server.query(sql, STATEMENT_SECONDS);
+    if (!this.inTransaction) return await this.query(sql);
     await session.must('SAVEPOINT pgherd');
-    const answer = await server.query(`${sql}\n;RELEASE pgherd`, STATEMENT_SECONDS);
+    const answer = await this.query(`${sql}\n;RELEASE pgherd`);
     if (answer.ok) return answer;
     await session.must('ROLLBACK TO pgherd; RELEASE pgherd');
     if (this.isEnclosed || !NEEDS_COMMIT.includes(answer.error.code ?? '')) return answer;
-    await server.query('COMMIT', STATEMENT_SECONDS);
-    const again = await server.query(sql, STATEMENT_SECONDS);
+    await this.query('COMMIT');
+    const again = await this.query(sql);
     await session.must('BEGIN');
     return again;
   }
@@ -107,7 +120,7 @@ export class SchemaRunner {
     const { kind = '', chain = false } = nodeAs(command.node, 'TransactionStmt')!;
     const begins = kind === 'TRANS_STMT_BEGIN' || kind === 'TRANS_STMT_START';
     if (this.isEnclosed || (begins && this.inTransaction)) return;
-    const answer = await this.session.server.query(command.text, STATEMENT_SECONDS);
+    const answer = await this.query(command.text);
     if (!answer.ok) {
       this.fail(command, command.text, answer.error);
       await this.session.must('ROLLBACK');
