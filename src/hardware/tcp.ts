@@ -56,6 +56,7 @@ export const LINUX_SOCKET: SocketOptions = {
 };
 
 const SYN_RETRIES = 6; // net.ipv4.tcp_syn_retries
+const SYN_LINEAR_TIMEOUTS = 4; // net.ipv4.tcp_syn_linear_timeouts, since Linux 6.5
 const FIN_BYTES = 40;
 const SMALL_QUEUE = MILLISECOND;
 /**
@@ -182,8 +183,8 @@ export type Handshake = 'connected' | 'refused' | 'timed out';
 
 /**
  * The client's side of the handshake. Returns 'connected' or 'refused' after one round trip, or
- * 'timed out' at the deadline or after the sixth SYN retry (SYNs at 0, 1, 3, 7, 15, 31 and 63 s,
- * giving up at 127 s; tcp(7), tcp_syn_retries). A full accept queue drops the SYN.
+ * 'timed out' at the deadline or after 131 s. SYNs are sent at 0, 1, 2, 3, 4, 5, 7, 11, 19, 35 and
+ * 67 s (Documentation/networking/ip-sysctl.rst). A full accept queue drops the SYN.
  */
 export function* handshake(
   network: Network,
@@ -197,7 +198,7 @@ export function* handshake(
   const back = network.path(to, from);
   let next = sim.now;
   let wait = SECOND;
-  for (let attempt = 0; attempt <= SYN_RETRIES; attempt++) {
+  for (let attempt = 0; attempt <= SYN_RETRIES + SYN_LINEAR_TIMEOUTS; attempt++) {
     const sent = sim.now;
     if (there.open && !there.loses()) {
       yield sim.holdUntil(Math.min(deadline, sent + there.draw()));
@@ -211,7 +212,7 @@ export function* handshake(
       }
     }
     next += wait;
-    wait *= 2;
+    if (attempt >= SYN_LINEAR_TIMEOUTS) wait *= 2;
     yield sim.holdUntil(Math.min(deadline, next));
     if (sim.now >= deadline) return 'timed out';
   }

@@ -3,7 +3,7 @@
  * load_balance_hosts=random, each with its own timeout; runs startup and authentication; and checks
  * target_session_attrs against the server's reported state.
  *
- * Modelled: one address per host, connect_timeout per host (1 s counts as 2), SCRAM's round trips
+ * Modelled: one address per host, connect_timeout per host, SCRAM's round trips
  * and client-side hashing, prefer-standby's second pass. The next host is tried after a refusal, a
  * timeout, 57P03 (cannot connect now) or an unsuitable server. Any other error, including a broken
  * connection, ends the whole attempt (observed with libpq 15.18; fe-connect.c:PQconnectPoll). Left
@@ -99,7 +99,7 @@ export function* open(
     for (const to of order) {
       const target = isAddress(to) ? to.lookUp(from) : to;
       const endpoint = new Endpoint(from, inbox, options.socket);
-      const timeout = connectTimeout > 0 ? Math.max(connectTimeout, 2 * SECOND) : NEVER;
+      const timeout = connectTimeout > 0 ? connectTimeout : NEVER;
       const until = Math.min(deadline, network.sim.now + timeout);
       const opened = yield* attempt(network, endpoint, target, until, startup);
       if ('failure' in opened) {
@@ -203,4 +203,12 @@ export function* cancel(network: Network, from: Host, { target, key }: Serving):
   if (result !== 'connected') return;
   yield network.sim.hold(network.path(from, host).draw());
   key.requestCancel();
+}
+
+/**
+ * The connect_timeout that libpq of this version applies. It takes whole seconds, and before
+ * version 17 it raises 1 s to 2 s (PostgreSQL 16 manual, section 34.1.2). 0 stays unlimited.
+ */
+export function effectiveConnectTimeout(given: Nanoseconds, version: number): Nanoseconds {
+  return given > 0 ? Math.max(given, version >= 17 ? SECOND : 2 * SECOND) : 0;
 }

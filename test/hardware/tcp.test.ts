@@ -58,9 +58,9 @@ describe('the handshake', () => {
     expect(ended).toEqual([[2 * DELAY_MS, 'refused']]);
   });
 
-  it('is given up after seven SYNs, 127 s, or at the deadline', () => {
+  it('is given up after eleven SYNs, 131 s, or at the deadline', () => {
     for (const [deadline, end] of [
-      [NEVER, 127_000],
+      [NEVER, 131_000],
       [4 * SECOND, 4_000],
     ] as const) {
       const here = world(['a', 'b']);
@@ -86,10 +86,12 @@ describe('the handshake', () => {
 
   it.each([
     [500, 1_000],
-    [1_001, 3_000],
-    [6_999, 7_000],
-    [20_000, 31_000],
-    [63_000, 63_000],
+    [1_001, 2_000],
+    [3_300, 4_000],
+    [5_001, 7_000],
+    [7_001, 11_000],
+    [20_000, 35_000],
+    [67_000, 67_000],
   ])('a path that opens after %i ms is found by the SYN at %i ms', (opens, syn) => {
     const here = world(['a', 'b']);
     const path = here.network.path(here.hosts[0]!, here.hosts[1]!);

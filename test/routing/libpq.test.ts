@@ -3,6 +3,7 @@ import { MILLISECOND, type Process, SECOND } from '../../src/kernel/index.ts';
 import { setReadOnly } from '../../src/postgres/read-only.ts';
 import {
   type ConnectionOptions,
+  effectiveConnectTimeout,
   TARGET_SESSION_ATTRS,
   type TargetSessionAttrs,
 } from '../../src/routing/libpq.ts';
@@ -187,17 +188,20 @@ describe('moving on to the next host', () => {
     expect(connect(['pg1'], options, both).answer).toBe('08001 timed out');
   });
 
-  test('a connect_timeout of 1 s counts as 2 s', () => {
+  test('a connect_timeout of 1 s counts as 2 s before version 17', () => {
     const direct = connect(['pg3']).took;
-    const { took } = connect(['pg1', 'pg3'], { connectTimeout: SECOND }, dark('pg1'));
-    expect(took).toBe(2 * SECOND + direct);
+    const took = (version) => {
+      const connectTimeout = effectiveConnectTimeout(SECOND, version);
+      return connect(['pg1', 'pg3'], { connectTimeout }, dark('pg1')).took - direct;
+    };
+    expect([took(16), took(17)]).toEqual([2 * SECOND, SECOND]);
   });
 
-  test('without one the kernel decides: after 127 s', () => {
+  test('without one the kernel decides: after 131 s', () => {
     const { took, server } = connect(['pg1', 'pg3'], { connectTimeout: 0 }, dark('pg1'));
     expect(server).toBe('pg3');
-    expect(took).toBeGreaterThan(127 * SECOND);
-    expect(took).toBeLessThan(127 * SECOND + 100 * MILLISECOND);
+    expect(took).toBeGreaterThan(131 * SECOND);
+    expect(took).toBeLessThan(131 * SECOND + 100 * MILLISECOND);
   });
 
   test('connect_timeout covers the authentication, too', () => {

@@ -18,7 +18,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     kind: 'gauge',
     unit: 'seconds',
     doc:
-      'now() - pg_last_xact_replay_timestamp() on this standby: the age of the last replayed ' +
+      'The value of now() - pg_last_xact_replay_timestamp(): the age of the last replayed ' +
       'commit. It grows while the primary is idle, even with no lag. 0 before the first ' +
       'replayed commit and while the server is primary.',
   },

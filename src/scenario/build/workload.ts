@@ -5,7 +5,11 @@ import { NEVER, SECOND } from '../../kernel/index.ts';
 import type { Instance } from '../../replication/instance.ts';
 import type { Address, Target } from '../../routing/address.ts';
 import type { FrontendName, Haproxy } from '../../routing/haproxy.ts';
-import type { ConnectionOptions, TargetSessionAttrs } from '../../routing/libpq.ts';
+import {
+  type ConnectionOptions,
+  effectiveConnectTimeout,
+  type TargetSessionAttrs,
+} from '../../routing/libpq.ts';
 import { type ReadReplica, ReadRouter } from '../../routing/read-routing.ts';
 import { ClientGroup, type WorkloadContext } from '../../workload/clients.ts';
 import { REREAD } from '../../workload/reread.ts';
@@ -23,14 +27,21 @@ export interface Destinations {
   readonly addresses: ReadonlyMap<string, Address>;
 }
 
+interface VersionedDestinations extends Destinations {
+  /** The clients' libpq is taken to have the version of the newest server. */
+  readonly libpqVersion: number;
+}
+
 export function buildClients(
   context: WorkloadContext,
   scenario: Scenario,
   hosts: ReadonlyMap<string, Host>,
-  destinations: Destinations,
+  targets: Destinations,
   scripts: ReadonlyMap<string, Script>,
 ): ClientGroup[] {
   const { routing: routes } = scenario;
+  const libpqVersion = Math.max(...[...scenario.servers.values()].map(({ version }) => version));
+  const destinations = { ...targets, libpqVersion };
   const reread = scripts.get(REREAD);
   let firstSession = 0;
   return [...scenario.workload.clients.values()].map((spec, index) => {
@@ -88,7 +99,7 @@ type Routes = Scenario['routing'];
 
 function connectionOptions(
   target: ConnectTarget,
-  to: Destinations,
+  to: VersionedDestinations,
   routes: Routes,
 ): ConnectionOptions {
   switch (target.kind) {
@@ -109,7 +120,7 @@ function connectionOptions(
         targetSessionAttrs: target.target_session_attrs as TargetSessionAttrs,
         loadBalanceHosts: target.load_balance_hosts === 'random',
         oneHostPerAttempt: target.one_host_per_attempt,
-        connectTimeout: target.connect_timeout ?? 0,
+        connectTimeout: effectiveConnectTimeout(target.connect_timeout ?? 0, to.libpqVersion),
         socket: socketOf(target),
       };
     case 'routing':

@@ -228,7 +228,8 @@ const libpq = section('a libpq connection', {
   ),
   connect_timeout: optional(
     libpqTime(1e9),
-    'the timeout for connecting to each host; a bare number is in s; default the TCP ' + 'timeout',
+    'the timeout for connecting to each host; a bare number is in s; default the TCP timeout. ' +
+      'At least 1s, or 2s if all servers are older than 17: libpq has the newest server’s version',
   ),
   tcp_user_timeout: optional(
     libpqTime(1e6),
