@@ -6,16 +6,16 @@ import * as pgherd from '../../src/index.ts';
 import { INVARIANTS } from '../../src/measure/invariants/catalog.ts';
 import * as testing from '../../src/testing/index.ts';
 
-const README = readFileSync(new URL('../../src/testing/README.md', import.meta.url), 'utf8');
+const GUIDE = readFileSync(new URL('../../docs/property-tests.md', import.meta.url), 'utf8');
 
 const { always, arbitraryFaults, invariants, scenarioUnderTest } = testing;
 
-describe('the examples of the README', () => {
+describe('the examples of the guide', () => {
   // the same schedules each time; other files share the module
   beforeAll(() => fc.configureGlobal({ seed: 1 }));
   afterAll(() => fc.resetConfigureGlobal());
 
-  const examples = [...README.matchAll(/```ts\n([\s\S]*?)```/g)].map(([, text]) => text!);
+  const examples = [...GUIDE.matchAll(/```ts\n([\s\S]*?)```/g)].map(([, text]) => text!);
   for (const example of examples) {
     const [, body] = example.split(/\n\n([\s\S]*)/) as [string, string];
     const tests: [string, () => void][] = [];
