@@ -6,7 +6,8 @@ const rendered = (markdown) => lessonMarkup(markdown).text;
 
 test('Markdown is rendered', () => {
   expect(rendered('a **b** `c < d` [e](https://example.org/?f&g)')).toBe(
-    '<p>a <strong>b</strong> <code>c &lt; d</code> <a href="https://example.org/?f&amp;g">e</a></p>\n',
+    '<p>a <strong>b</strong> <code>c &lt; d</code> ' +
+      '<a href="https://example.org/?f&amp;g">e</a></p>\n',
   );
   expect(rendered('| a |\n| - |\n| b |')).toContain('<td>b</td>');
 });
