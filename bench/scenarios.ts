@@ -64,9 +64,9 @@ async function runScenario(path: string): Promise<Outcome> {
 }
 
 /** The comparisons and invariants of a run. */
-function checksOf({ variant, observe, expect, invariants }: RunResult) {
+function checksOf({ variant, observe, slo = [], expect, invariants }: RunResult) {
   return [
-    ...[...observe, ...expect].map(({ text, left, holds }) => ({
+    ...[...observe, ...slo, ...expect].map(({ text, left, holds }) => ({
       passed: holds,
       text: `${variant}: ${text} is false, with ${left ?? 'no value'}`,
     })),

@@ -63,6 +63,7 @@ const ELSEWHERE: Readonly<Record<string, string>> = {
   postgresql: 'settings.md',
   invariants: 'invariants.md',
   observe: 'metrics.md',
+  slo: 'metrics.md',
   expect: 'metrics.md',
 };
 

@@ -12,7 +12,7 @@ import type { Estimate } from './statistics.ts';
 /** `inconclusive` means that a precondition in `observe` was not met. */
 export type Verdict = 'held' | 'failed' | 'inconclusive';
 
-/** The result of one `observe` or `expect` comparison. */
+/** The result of one `observe`, `slo` or `expect` comparison. */
 export interface ComparisonResult {
   /** The comparison as written in the scenario. */
   text: string;
@@ -135,6 +135,8 @@ export interface RunResult {
   /** Values by dotted name, in SI base units; null means no observations. */
   metrics: { readonly [name: string]: number | null };
   observe: ComparisonResult[];
+  /** Absent if the scenario has no `slo`. */
+  slo?: ComparisonResult[];
   expect: ComparisonResult[];
   claims: ClaimResult[];
   invariants: InvariantResult[];
@@ -158,5 +160,14 @@ export interface VariantSummary {
   metrics: { readonly [name: string]: Estimate };
   /** Variant minus base, paired by seed; absent for the base itself. */
   difference?: { readonly [name: string]: Estimate };
-  expect: { text: string; held: number; of: number }[];
+  /** Absent if the scenario has no `slo`. */
+  slo?: CheckSummary[];
+  expect: CheckSummary[];
+}
+
+/** A comparison that was true with `held` of `of` seeds. */
+export interface CheckSummary {
+  text: string;
+  held: number;
+  of: number;
 }

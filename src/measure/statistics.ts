@@ -12,6 +12,9 @@ export interface Estimate {
   low: number | null;
   high: number | null;
   n: number;
+  /** The smallest and the largest observation. */
+  min: number;
+  max: number;
 }
 
 export interface Interval {
@@ -33,10 +36,12 @@ export function estimate(
   // sum offsets from the first value, so that equal observations have an exact mean
   const [first] = values as [number];
   const mean = first + values.reduce((sum, value) => sum + (value - first), 0) / n;
-  if (n === 1) return { mean, low: null, high: null, n };
+  const min = values.reduce((least, value) => Math.min(least, value));
+  const max = values.reduce((most, value) => Math.max(most, value));
+  if (n === 1) return { mean, low: null, high: null, n, min, max };
   const squares = values.reduce((sum, value) => sum + (value - mean) * (value - mean), 0);
   const half = studentQuantile((1 + confidence) / 2, n - 1) * Math.sqrt(squares / (n - 1) / n);
-  return { mean, low: mean - half, high: mean + half, n };
+  return { mean, low: mean - half, high: mean + half, n, min, max };
 }
 
 /**

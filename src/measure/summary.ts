@@ -1,4 +1,4 @@
-import type { RunResult, VariantSummary } from './result.ts';
+import type { CheckSummary, ComparisonResult, RunResult, VariantSummary } from './result.ts';
 import { type Estimate, estimate, pairedDifference } from './statistics.ts';
 
 /** Summarizes runs over several seeds: one entry per variant, in order of first appearance. */
@@ -19,14 +19,20 @@ function summarizeVariant(own: RunResult[], base: RunResult[] | undefined): Vari
     variant: first.variant,
     set: first.set,
     metrics: estimates(own, (name) => estimate(own.map((run) => run.metrics[name] ?? null))),
-    expect: first.expect.map((comparison, index) => ({
-      text: comparison.text,
-      held: own.filter((run) => run.expect[index]?.holds === true).length,
-      of: own.length,
-    })),
+    ...(first.slo ? { slo: tally(own.map(({ slo = [] }) => slo)) } : {}),
+    expect: tally(own.map(({ expect }) => expect)),
   };
   if (base && base !== own) summary.difference = estimates(own, (name) => paired(base, own, name));
   return summary;
+}
+
+/** Counts the seeds with which each comparison was true, given one list of results per seed. */
+function tally(bySeed: readonly ComparisonResult[][]): CheckSummary[] {
+  return bySeed[0]!.map(({ text }, index) => ({
+    text,
+    held: bySeed.filter((results) => results[index]?.holds === true).length,
+    of: bySeed.length,
+  }));
 }
 
 function estimates(own: readonly RunResult[], of: (name: string) => Estimate | null) {

@@ -1,3 +1,4 @@
+import { checksOf } from '../measure/checks.ts';
 import type { RunResult } from '../measure/result.ts';
 import { metricsOf, parseComparison } from '../scenario/expression.ts';
 import { conditionName } from './sqlstates.ts';
@@ -104,7 +105,7 @@ export function figuresAsked(listed: readonly Figure[], runs: readonly RunResult
   const known = new Set(listed.map(({ metric }) => metric));
   const asked: Figure[] = [];
   for (const run of runs) {
-    for (const { text } of [...run.observe, ...run.expect]) {
+    for (const { text } of [...run.observe, ...checksOf(run)]) {
       const parsed = parseComparison(text);
       if (!parsed.ok) continue;
       for (const { name: metric } of metricsOf(parsed.comparison)) {

@@ -1,3 +1,4 @@
+import { isChecked } from '../measure/checks.ts';
 import type { RunResult, VariantSummary } from '../measure/result.ts';
 import type { Report } from './report.ts';
 
@@ -22,8 +23,10 @@ function runOf(run: RunResult): Record<string, unknown> {
     seed: run.seed,
     digest: run.digest,
     verdict: run.verdict,
+    checked: isChecked(run),
     metrics: sorted(run.metrics),
     observe: run.observe,
+    ...(run.slo ? { slo: run.slo } : {}),
     expect: run.expect,
     claims: run.claims,
     ...(run.invariants.length > 0 ? { invariants: run.invariants } : {}),
@@ -42,6 +45,7 @@ function summaryOf(summary: VariantSummary): Record<string, unknown> {
     set: summary.set,
     metrics: sorted(summary.metrics),
     ...(summary.difference ? { difference: sorted(summary.difference) } : {}),
+    ...(summary.slo ? { slo: summary.slo } : {}),
     expect: summary.expect,
   };
 }

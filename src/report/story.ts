@@ -1,8 +1,9 @@
 import type { RunEvent, RunResult } from '../measure/result.ts';
+import { listed } from '../scenario/problem.ts';
 import { longestOf } from './lengths.ts';
 import { marks, scale, sparkline } from './plot.ts';
 import { type Style, shorten, wrap } from './style.ts';
-import { pointNames } from './tables.ts';
+import { pointNames, shortNames } from './tables.ts';
 import { formatCount, formatSeconds, formatValue } from './units.ts';
 
 const THROUGHPUT = 'throughput.tps';
@@ -157,12 +158,19 @@ export function sampleLines(runs: readonly RunResult[], style: Style): string[] 
   );
 }
 
-/** Renders each warning not in `known` once, naming its variants unless it applies to all. */
+/** Renders the warnings of `runWarnings`. */
 export function warningLines(
   runs: readonly RunResult[],
   style: Style,
   known: readonly string[] = [],
 ): string[] {
+  return runWarnings(runs, known).flatMap((text) =>
+    wrap(`warning: ${text}`, style.width - 2, 4).map((line) => style.doubtful(`  ${line}`)),
+  );
+}
+
+/** Returns each warning not in `known` once, naming its variants unless it applies to all. */
+export function runWarnings(runs: readonly RunResult[], known: readonly string[]): string[] {
   const byText = new Map<string, Set<string>>();
   for (const run of runs) {
     for (const warning of run.warnings) {
@@ -172,11 +180,9 @@ export function warningLines(
     }
   }
   const all = new Set(runs.map((run) => run.variant)).size;
-  return [...byText].flatMap(([text, variants]) => {
-    const where = variants.size === all ? '' : ` (${[...variants].join(', ')})`;
-    return wrap(`warning: ${text}${where}`, style.width - 2, 4).map((line) =>
-      style.doubtful(`  ${line}`),
-    );
+  return [...byText].map(([text, variants]) => {
+    const where = variants.size === all ? '' : ` (${listed(shortNames([...variants]), 6)})`;
+    return text + where;
   });
 }
 

@@ -1,16 +1,34 @@
+import { checksOf, isChecked } from '../measure/checks.ts';
 import type { ComparisonResult, RunResult, Verdict } from '../measure/result.ts';
 import { parseComparison } from '../scenario/expression.ts';
+import { listed } from '../scenario/problem.ts';
 import { type Style, wrap } from './style.ts';
+import { shortNames } from './tables.ts';
 import { formatSeconds, formatValue, isNumber, type Unit, unitOfExpression } from './units.ts';
 
-export const SIGNS: Record<Verdict, string> = { held: '✓', failed: '✗', inconclusive: '?' };
+/** A verdict as it is displayed: a run without checks has not passed anything. */
+export type Standing = Verdict | 'not checked';
+
+export const SIGNS: Record<Standing, string> = {
+  held: '✓',
+  failed: '✗',
+  inconclusive: '?',
+  'not checked': '·',
+};
+
+/** Returns the displayed verdict of a variant's runs: the worst over its seeds. */
+export function standingOf(runs: readonly RunResult[]): Standing {
+  const verdict = worst(runs);
+  return verdict === 'held' && !runs.some(isChecked) ? 'not checked' : verdict;
+}
 
 export const INVARIANT_LABELS = {
   held: 'passed',
   broken: 'violated',
   'not observed': 'never exercised',
 } as const;
-const UNJUDGED = 'with no checks';
+/** More unchecked variants than this share one line. */
+const MOST_UNCHECKED = 4;
 
 /** Returns the first run (the first seed) of each variant. */
 export function firstOfEach(runs: readonly RunResult[]): RunResult[] {
@@ -20,20 +38,22 @@ export function firstOfEach(runs: readonly RunResult[]): RunResult[] {
 /** Renders each run's verdict, followed by the checks that did not pass. */
 export function verdictLines(runs: readonly RunResult[], style: Style): string[] {
   if (firstOfEach(runs).length < runs.length) return verdictsOverSeeds(runs, style);
-  const judged = runs.filter(
-    (run) => !isFine(run) || run.expect.length + run.invariants.length > 0,
-  );
-  const width = Math.max(0, ...judged.map((run) => run.variant.length));
-  const lines = judged.flatMap((run) => verdictOf(run, run.variant.padEnd(width), style));
-  const others = runs.length - judged.length;
-  if (others > 0)
-    lines.push(style.faint(`· ${others} ${others === 1 ? 'run' : 'runs'} ${UNJUDGED}`));
-  return lines;
+  const isPlain = (run: RunResult) => isFine(run) && !isChecked(run);
+  const unchecked = runs.filter(isPlain);
+  const isFolded = unchecked.length > MOST_UNCHECKED;
+  const shown = isFolded ? runs.filter((run) => !isPlain(run)) : runs;
+  const width = Math.max(0, ...shown.map((run) => run.variant.length));
+  const lines = shown.flatMap((run) => verdictOf(run, run.variant.padEnd(width), style));
+  if (!isFolded) return lines;
+  const names = listed(shortNames(unchecked.map((run) => run.variant)), MOST_UNCHECKED);
+  const text = `${SIGNS['not checked']} ${unchecked.length} runs not checked: ${names}`;
+  return [...lines, ...wrap(text, style.width, 4).map(style.faint)];
 }
 
 function verdictOf(run: RunResult, name: string, style: Style): string[] {
-  const head = `${coloured(run.verdict, SIGNS[run.verdict], style)} ${style.strong(name)}`;
-  const lines = [`${head}  ${coloured(run.verdict, outcomeOf(run), style)}`];
+  const standing = standingOf([run]);
+  const head = `${coloured(standing, SIGNS[standing], style)} ${style.strong(name)}`;
+  const lines = [`${head}  ${coloured(standing, outcomeOf(run), style)}`];
   for (const law of run.lawsBroken) {
     lines.push(...indented(`internal consistency check failed: ${law}`, style).map(style.bad));
   }
@@ -43,8 +63,11 @@ function verdictOf(run: RunResult, name: string, style: Style): string[] {
     lines.push(...indented(text, style).map(style.doubtful));
   }
   lines.push(...invariantLines(run, style));
-  for (const comparison of run.expect.filter(({ holds }) => !holds)) {
-    lines.push(...indented(`${comparison.text}: ${sides(comparison)}`, style).map(style.bad));
+  for (const comparison of checksOf(run).filter(({ holds }) => !holds)) {
+    const kind = run.slo?.includes(comparison) ? 'slo ' : '';
+    lines.push(
+      ...indented(`${kind}${comparison.text}: ${sides(comparison)}`, style).map(style.bad),
+    );
   }
   return lines;
 }
@@ -63,11 +86,13 @@ function invariantLines({ invariants }: RunResult, style: Style): string[] {
 }
 
 /** Summarizes a run's expectations and invariants: `passed (3 checks)`, `1 of 3 checks failed`. */
-export function outcomeOf({ verdict, expect, invariants }: RunResult): string {
+export function outcomeOf(run: RunResult): string {
+  const { verdict, invariants } = run;
+  const expect = checksOf(run);
   if (verdict === 'inconclusive') return verdict;
   const all = expect.length + invariants.length;
   const checks = `${all} ${all === 1 ? 'check' : 'checks'}`;
-  if (verdict === 'held') return all === 0 ? 'passed' : `passed (${checks})`;
+  if (verdict === 'held') return all === 0 ? 'not checked' : `passed (${checks})`;
   const failed =
     expect.filter(({ holds }) => !holds).length +
     invariants.filter((invariant) => invariant.verdict === 'broken').length;
@@ -81,11 +106,12 @@ function verdictsOverSeeds(runs: readonly RunResult[], style: Style): string[] {
   return variants.flatMap((variant) => {
     const own = runs.filter((run) => run.variant === variant);
     const held = own.filter(isFine).length;
-    const verdict = worst(own);
+    const verdict = standingOf(own);
     const sign = coloured(verdict, SIGNS[verdict], style);
-    const lines = [
-      `${sign} ${style.strong(variant.padEnd(width))}  passed with ${held} of ${own.length} seeds`,
-    ];
+    const outcome = own.some(isChecked)
+      ? `passed with ${held} of ${own.length} seeds`
+      : 'not checked';
+    const lines = [`${sign} ${style.strong(variant.padEnd(width))}  ${outcome}`];
     const [first, ...rest] = own.filter((run) => !isFine(run));
     if (first) {
       const [, ...reasons] = verdictOf(first, variant, style);
@@ -144,7 +170,8 @@ function indented(text: string, style: Style): string[] {
   return wrap(text, style.width - 4, 4).map((line) => `    ${line}`);
 }
 
-function coloured(verdict: Verdict, text: string, style: Style): string {
+function coloured(verdict: Standing, text: string, style: Style): string {
+  if (verdict === 'not checked') return style.faint(text);
   if (verdict === 'held') return style.good(text);
   return verdict === 'failed' ? style.bad(text) : style.doubtful(text);
 }

@@ -69,6 +69,8 @@ export interface Scenario {
   readonly faults: readonly Fault[];
   readonly observe: readonly Comparison[];
   readonly expect: readonly Comparison[];
+  /** Checks on the base, every variant and every sweep point. */
+  readonly slo: readonly Comparison[];
   readonly sweepExpect: readonly Comparison[];
   readonly claims: readonly Claim[];
   readonly invariants: readonly Promised[];

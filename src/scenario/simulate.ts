@@ -76,19 +76,25 @@ export function simulate(run: Run, options: SimulateOptions = {}): RunResult | R
   const { metrics } = measured;
   const observe = run.observe.map((each) => judge(each, metrics));
   const expect = run.expect.map((each) => judge(each, metrics));
+  const slo = scenario.slo.map((each) => judge(each, metrics));
+  const isChecked = slo.length + expect.length + measured.invariants.length > 0;
   return {
     variant: run.variant,
     title: run.title,
     set: run.set as Record<string, PlainValue>,
     seed,
     digest: sim.trace.digest,
-    verdict: verdictOf(observe, measured.invariants, expect),
+    verdict: verdictOf(observe, measured.invariants, [...slo, ...expect]),
     metrics: recordOf(metrics),
     observe,
+    ...(slo.length > 0 ? { slo } : {}),
     expect,
     claims: claimsOf(scenario, run.variant, metrics, observe),
     invariants: measured.invariants,
-    warnings: run.warnings.map(problemText),
+    warnings: [
+      ...run.warnings.map(problemText),
+      ...(isChecked ? [] : missedExpectations(run, metrics, history !== null)),
+    ],
     series: measured.series,
     events: eventsOf(sim.trace.notes, measured.alerts),
     outages: measured.outages,
@@ -112,10 +118,29 @@ function recordOf<T>(entries: ReadonlyMap<string, T>): Record<string, T> {
 
 /** Anomalies are looked for in the history of the operations, which most runs can do without. */
 function asksForAnomalies({ observe, expect, scenario }: Run): boolean {
-  const comparisons = [...observe, ...expect, ...scenario.claims.flatMap((claim) => claim.expect)];
-  return comparisons.some((each) =>
-    metricsOf(each).some(({ name }) => name.startsWith('anomalies.')),
-  );
+  const claimed = scenario.claims.flatMap((claim) => claim.expect);
+  return [...observe, ...scenario.slo, ...expect, ...claimed].some(namesAnomalies);
+}
+
+function namesAnomalies(comparison: Comparison): boolean {
+  return metricsOf(comparison).some(({ name }) => name.startsWith('anomalies.'));
+}
+
+/** Returns a warning for each of the base's expectations that an unchecked run would fail. */
+function missedExpectations(
+  { baseExpect = [] }: Run,
+  metrics: ReadonlyMap<string, number | null>,
+  hasHistory: boolean,
+): string[] {
+  return baseExpect
+    .filter((each) => hasHistory || !namesAnomalies(each))
+    .filter((each) => metricsOf(each).every(({ name }) => metrics.has(name)))
+    .filter((each) => !judge(each, metrics).holds)
+    .map(
+      ({ text }) =>
+        `not checked, but would fail the base's expectation ${text}; \`expect\` applies to the ` +
+        'base only, so list it under `slo` to check every run',
+    );
 }
 
 /** An alert as whoever evaluates it knows it. */

@@ -38,12 +38,12 @@ faults:
 
 observe:                          # if these do not occur, the run is inconclusive
   - failover.count == 1
-expect:                           # if these do not hold, the run fails
+slo:                              # the base and every variant must meet these
   - outage.write < 60s
 
 variants:
   synchronous:
     set: {patroni.synchronous_mode: on}
-    expect: [commits.lost == 0]
+    expect: [commits.lost == 0]   # checked in this variant only
 `;
 }

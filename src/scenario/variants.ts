@@ -28,6 +28,8 @@ export interface Run {
   readonly values: Readonly<Record<string, unknown>>;
   readonly observe: readonly Comparison[];
   readonly expect: readonly Comparison[];
+  /** The base's `expect`, for a variant or point. It only causes a warning in an unchecked run. */
+  readonly baseExpect?: readonly Comparison[];
   /** What is allowed in this run and yet probably not meant. */
   readonly warnings: readonly Problem[];
   /** A finding as a problem at its place in the file. */
@@ -42,7 +44,7 @@ export type Runs =
 /**
  * Every run of a scenario: the base, its variants in the order of the file, and the points of its
  * sweep. The base's `expect` is its own; its `observe` also holds for variants that have none.
- * Points have neither, but `sweep_expect`. Invariants hold everywhere.
+ * Points have neither, but `sweep_expect`. `slo` and invariants apply to every run.
  */
 export function expandRuns(
   document: ScenarioDocument,
@@ -54,7 +56,7 @@ export function expandRuns(
   const runs: Run[] = [baseRun(normalised, document)];
   const problems: Problem[] = [];
   const keep = (result: MadeRun) => {
-    if (result.ok) runs.push(result.run);
+    if (result.ok) runs.push({ ...result.run, baseExpect: scenario.expect });
     else problems.push(...result.problems);
   };
   for (const [name, variant] of Object.entries(variantsOf(document)))
@@ -109,7 +111,7 @@ function baseRun(made: Extract<Normalised, { ok: true }>, document: ScenarioDocu
 type MadeRun = { ok: true; run: Run } | { ok: false; problems: readonly Problem[] };
 
 /** Sections that decide about several runs, and cannot be changed for one of them. */
-const FIXED = new Set(['name', 'variants', 'sweep', 'sweep_expect', 'claims']);
+const FIXED = new Set(['name', 'variants', 'sweep', 'sweep_expect', 'claims', 'slo']);
 
 /** The document with the changes of one run; a point of a sweep may leave out what is not there. */
 function changed(

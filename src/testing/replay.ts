@@ -36,7 +36,7 @@ function shortened(events: readonly RunEvent[]): readonly RunEvent[] {
 const seconds = (t: number) => instant(Math.round(t * 1e9));
 
 /** Scenario keys that do not apply to a single replayed trial. */
-const LEFT_OUT = ['title', 'lesson', 'warmup', 'observe', 'expect', 'sweep_expect', 'hunt'];
+const LEFT_OUT = ['title', 'lesson', 'warmup', 'observe', 'slo', 'expect', 'sweep_expect', 'hunt'];
 
 /**
  * The text of a scenario that replays a trial with the same digest: `values` with the trial's

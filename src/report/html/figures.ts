@@ -67,7 +67,7 @@ function oriented(
 
 function ofRun({ run, name, colour }: Shown): Column {
   return {
-    head: html`${dot(colour)}${sign(run)} ${name}`,
+    head: html`${dot(colour)}${sign([run])} ${name}`,
     valueOf: (metric) => run.metrics[metric],
     textOf: (metric) => cell(run, metric),
   };
@@ -83,8 +83,8 @@ function overSeeds(shown: readonly Shown[], summary: readonly VariantSummary[]):
 }
 
 function headOf(shown: readonly Shown[], variant: string): Markup {
-  const { name, colour } = shown.find(({ run }) => run.variant === variant)!;
-  return html`${dot(colour)}${name}`;
+  const { run, name, colour } = shown.find(({ run }) => run.variant === variant)!;
+  return html`${dot(colour)}${sign([run])} ${name}`;
 }
 
 function chosen(

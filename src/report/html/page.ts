@@ -2,10 +2,11 @@
  * Renders a report as a self-contained HTML page with no scripts, fonts or network requests. It has
  * the content of the text report, plus time-series charts and outage breakdowns.
  */
+import { checksOf } from '../../measure/checks.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { lengthsOf, warmupOf } from '../lengths.ts';
 import type { Report } from '../report.ts';
-import { withoutRepetitions } from '../story.ts';
+import { runWarnings, withoutRepetitions } from '../story.ts';
 import { pointNames } from '../tables.ts';
 import { formatCount } from '../units.ts';
 import { firstOfEach, INVARIANT_LABELS, outcomeOf, sides } from '../verdicts.ts';
@@ -68,8 +69,8 @@ function factsOf(report: Report): string {
 
 /** Whether a run has checks, events or losses to show. Most sweep points have none. */
 function hasStory({ run }: Shown): boolean {
-  const { observe, expect, invariants, claims, events, losses, lawsBroken } = run;
-  return [observe, expect, invariants, claims, events, losses, lawsBroken].some(
+  const { observe, invariants, claims, events, losses, lawsBroken } = run;
+  return [observe, checksOf(run), invariants, claims, events, losses, lawsBroken].some(
     ({ length }) => length > 0,
   );
 }
@@ -78,15 +79,16 @@ function hasStory({ run }: Shown): boolean {
 function story({ run, name }: Shown, isOpen: boolean, known: string): Markup {
   const { title = '' } = run;
   const own = title === known || title === name ? '' : title;
-  const head = html`${sign(run)} <strong>${name}</strong> ${own} ${outcomeOf(run)}`;
+  const head = html`${sign([run])} <strong>${name}</strong> ${own} ${outcomeOf(run)}`;
   return html`<details${isOpen ? ' open' : ''}><summary>${head}</summary>
 ${run.lawsBroken.map((law) => html`<p class="bad">internal consistency check failed: ${law}</p>`)}
 ${comparisons(run)}${claims(run)}${events(run)}${losses(run)}</details>
 `;
 }
 
-function comparisons({ observe, expect, invariants }: RunResult): Markup {
-  const compared = [...observe, ...expect].map((each) =>
+function comparisons(run: RunResult): Markup {
+  const { observe, invariants } = run;
+  const compared = [...observe, ...checksOf(run)].map((each) =>
     row(judged(each.holds), html`<code>${each.text}</code>`, sides(each)),
   );
   const promises = invariants.map(({ name, verdict, why }) =>
@@ -139,7 +141,7 @@ function rest(all: number, shown: number): Markup | null {
 }
 
 function warnings({ runs, warned = [] }: Report): Markup | null {
-  const all = [...new Set([...warned, ...runs.flatMap((run) => run.warnings)])];
+  const all = [...new Set(warned), ...runWarnings(runs, warned)];
   if (all.length === 0) return null;
   return html`<h2>Warnings</h2><ul>${all.map((each) => html`<li>${each}</li>`)}</ul>`;
 }

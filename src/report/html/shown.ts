@@ -1,5 +1,5 @@
-import type { RunResult, Verdict } from '../../measure/result.ts';
-import { SIGNS } from '../verdicts.ts';
+import type { RunResult } from '../../measure/result.ts';
+import { SIGNS, type Standing, standingOf } from '../verdicts.ts';
 import { html, type Markup } from './markup.ts';
 
 /** Observable's categorical palette, which is distinguishable on white and on black. */
@@ -15,10 +15,17 @@ export interface Shown {
   readonly colour: string | null;
 }
 
-const CLASSES: Record<Verdict, string> = { held: 'good', failed: 'bad', inconclusive: 'doubtful' };
+const CLASSES: Record<Standing, string> = {
+  held: 'good',
+  failed: 'bad',
+  inconclusive: 'doubtful',
+  'not checked': 'why',
+};
 
-export function sign({ verdict }: RunResult): Markup {
-  return html`<span class="${CLASSES[verdict]}">${SIGNS[verdict]}</span>`;
+/** Renders the sign of a variant's verdict over the given runs. */
+export function sign(runs: readonly RunResult[]): Markup {
+  const standing = standingOf(runs);
+  return html`<span class="${CLASSES[standing]}" title="${standing}">${SIGNS[standing]}</span>`;
 }
 
 export function dot(colour: string | null): Markup | null {

@@ -138,6 +138,7 @@ function judgementOf(context: Context, named: Named, scope: MetricScope) {
   return {
     observe: resolveComparisons(context, ['observe'], file.observe, scope),
     expect: resolveComparisons(context, ['expect'], file.expect, scope),
+    slo: resolveComparisons(context, ['slo'], file.slo, scope),
     sweepExpect: resolveComparisons(context, ['sweep_expect'], file.sweep_expect, scope),
     claims: resolveClaims(context, scope),
     invariants: resolveInvariants(context),

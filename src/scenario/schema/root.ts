@@ -66,7 +66,10 @@ const variant = section('a variant', {
   ),
   'faults+': optional(z.array(z.unknown()), 'faults to inject in addition to those of the base'),
   observe: optional(comparisons, 'preconditions of this variant; default those of the base'),
-  expect: optional(comparisons, 'checks on this variant, which does not inherit those of the base'),
+  expect: optional(
+    comparisons,
+    "checks on this variant besides `slo`; it does not inherit the base's `expect`",
+  ),
 });
 
 /** Results and `--variant` use the name `base` for the scenario without variants. */
@@ -206,9 +209,14 @@ const checks = {
     'preconditions, as comparisons such as failover.count == 1; if one is false, the run ' +
       'is inconclusive. Variants inherit them',
   ),
+  slo: optional(
+    comparisons,
+    'checks on the base, every variant and every sweep point, as comparisons such as ' +
+      'latency.write.p99 < 20ms; a run in which one is false fails',
+  ),
   expect: optional(
     comparisons,
-    'checks on the base run, as comparisons such as latency.write.p99 < 20ms; if one is ' +
+    'checks on the base run only, as comparisons such as commits.lost > 0; if one is ' +
       'false, the run fails',
   ),
   claims: optional(
