@@ -18,7 +18,7 @@ class Storm {
   }
 
   /** One client: retries until it connects, then stays idle until the storm ends. */
-  *guest(number: number): Process {
+  *client(number: number): Process {
     const { world, fault } = this;
     const { sim } = world;
     const random = sim.random(`faults/${fault.index}/${number}`);
@@ -47,7 +47,7 @@ export const connectionStorm: FaultDefinition<'connection_storm'> = {
   ends: ({ count, server }) => `the ${count} extra clients of ${server} disconnect`,
   apply(world, fault) {
     const storm = new Storm(world, fault);
-    for (let i = 0; i < fault.count; i++) world.sim.spawn(storm.guest(i));
+    for (let i = 0; i < fault.count; i++) world.sim.spawn(storm.client(i));
     return () => storm.end();
   },
 };

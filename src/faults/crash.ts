@@ -12,7 +12,7 @@ export const crash: FaultDefinition<'crash'> = {
     oldest connection) makes the postmaster terminate all others and run crash recovery, unless
     restart_after_crash is off.`,
   refusal: ({ targets }) => processRefusal(targets.filter(({ kind }) => kind !== 'backend')),
-  strikesPrograms: true,
+  targetsProcesses: true,
   demands: ({ targets }) =>
     targets.some(({ kind }) => kind === 'patroni' || kind === 'agent')
       ? 'outside fencing'

@@ -15,7 +15,7 @@ export interface FaultDefinition<K extends FaultKind> {
   /** The reason this fault cannot be injected, or null. Checked when the run is built. */
   refusal?(fault: FaultOf<K>): string | null;
   /** The fault can target single processes, rather than only hosts or network links. */
-  readonly strikesPrograms?: true;
+  readonly targetsProcesses?: true;
   /**
    * What a cluster needs to survive this fault. By default a hunt draws only faults that the
    * cluster is equipped for. Omitted for faults that no cluster is expected to survive, such as

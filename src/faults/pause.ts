@@ -10,7 +10,7 @@ export const pause: FaultDefinition<'pause'> = {
     zone or client group, freezes whole virtual machines, which then answer nothing. On resume,
     any timeouts that passed in the meantime expire.`,
   refusal: ({ targets }) => unbuilt(targets),
-  strikesPrograms: true,
+  targetsProcesses: true,
   demands: () => 'outside fencing',
   begins: ({ targets }) => verb(targets, 'is paused', 'are paused'),
   ends: ({ targets }) => verb(targets, 'resumes', 'resume'),

@@ -13,7 +13,7 @@ export const restart: FaultDefinition<'restart'> = {
     if (fault.for !== null) return 'restart ends when the process is back; remove `for`';
     return processRefusal(fault.targets);
   },
-  strikesPrograms: true,
+  targetsProcesses: true,
   demands: () => 'nothing',
   begins: ({ targets }) => verb(targets, 'is restarted', 'are restarted'),
   ends: ({ targets }) => verb(targets, 'has been restarted', 'have been restarted'),

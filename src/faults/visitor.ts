@@ -60,17 +60,17 @@ export class Visitor {
       const { message } = packet;
       if (message?.type === 'complete') return null;
       const isOver = message?.type !== 'error' || message.fatal;
-      if (isOver) this.hangUp();
+      if (isOver) this.close();
       return message?.type === 'error' ? message.sqlstate : '08006';
     }
   }
 
   leave(): void {
     this.endpoint?.send(TERMINATE, STATEMENT_BYTES);
-    this.hangUp();
+    this.close();
   }
 
-  private hangUp(): void {
+  private close(): void {
     this.endpoint?.close();
     this.endpoint = null;
   }

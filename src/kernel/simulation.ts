@@ -31,7 +31,7 @@ export class Interrupt {
  */
 const proceed: Process['next'] = (function* (): Process {})().next;
 
-const NOBODY: ProcessId = -1;
+const NO_PROCESS: ProcessId = -1;
 const STOP: ProcessId = 0; // the process that ends `run`
 const FROZEN = 1;
 const MISSED = 2; // it was due to run while frozen
@@ -51,7 +51,7 @@ const INTERRUPTED_NEXT = 32; // interrupted after a wake-up; runs that step firs
 export class Simulation {
   now: Nanoseconds = 0;
   /** The process that is currently running. */
-  running: ProcessId = NOBODY;
+  running: ProcessId = NO_PROCESS;
   /** True if the running process was resumed by the clock, false if it was woken. */
   timedOut = false;
   /** The total number of process steps run. */
@@ -157,7 +157,7 @@ export class Simulation {
     if (!this.bodies[process]) return;
     if (process === this.running) this.flags[process]! |= KILLED;
     else {
-      this.ready.replace(process, NOBODY);
+      this.ready.replace(process, NO_PROCESS);
       this.end(process);
     }
   }
@@ -205,7 +205,7 @@ export class Simulation {
   }
 
   private resume(process: ProcessId, timedOut: boolean): void {
-    if (process === NOBODY) return;
+    if (process === NO_PROCESS) return;
     const flags = this.flags[process]!;
     if (flags !== 0 && this.attend(process, flags, timedOut)) return;
     if (timedOut) this.tickets[process]!++;
@@ -213,7 +213,7 @@ export class Simulation {
     this.timedOut = timedOut || (flags & MISSED_BY_TIME) !== 0;
     if ((++this.steps & CLOCK_CHECK_MASK) === 0) this.checkClock();
     const done = proceed.call(this.bodies[process]!).done;
-    this.running = NOBODY;
+    this.running = NO_PROCESS;
     if (done || this.flags[process] !== 0) this.settle(process, done);
   }
 
@@ -240,7 +240,7 @@ export class Simulation {
     this.timedOut = false;
     if ((++this.steps & CLOCK_CHECK_MASK) === 0) this.checkClock();
     const done = this.throwInto(this.bodies[process]!, this.interrupts[process]!);
-    this.running = NOBODY;
+    this.running = NO_PROCESS;
     this.settle(process, done);
     return true;
   }
@@ -270,7 +270,7 @@ export class Simulation {
   }
 
   private end(process: ProcessId): void {
-    if (this.flags[process]! & KILLED) this.ready.replace(process, NOBODY);
+    if (this.flags[process]! & KILLED) this.ready.replace(process, NO_PROCESS);
     this.agenda.remove(process);
     this.tickets[process]!++;
     this.groups[process]?.delete(process);

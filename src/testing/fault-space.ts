@@ -42,7 +42,7 @@ export class FaultSpace {
     const kinds = wanted.map(({ kind, targets }): Kind => {
       const shape = z.toJSONSchema(FAULT_KINDS[kind], { io: 'input', unrepresentable: 'any' });
       const places = zones.length > 1 ? [machines, zones] : [machines];
-      const usual = findFault(kind)?.strikesPrograms ? [programs, zones] : places;
+      const usual = findFault(kind)?.targetsProcesses ? [programs, zones] : places;
       const names = targets ? [targets] : usual;
       return { kind, shape: shape as ValueSchema, names, promised: faults === null };
     });

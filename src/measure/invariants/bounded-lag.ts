@@ -67,7 +67,8 @@ class ClusterLag {
     if (this.breach !== null || due < faults.last + run.recoveryBound) return;
     if (this.members.length > 1) this.judged++;
     const late = this.members.find(
-      (index) => index !== this.leader && this.replayed[index]! < lsn && !faults.isStruck(index),
+      (index) =>
+        index !== this.leader && this.replayed[index]! < lsn && !faults.hasActiveFault(index),
     );
     if (late === undefined) return;
     const { name } = run.instances[late]!.server;

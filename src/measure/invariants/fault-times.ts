@@ -7,16 +7,16 @@ export class FaultTimes {
   /** When a fault last started or ended; the start of the run if none has. */
   last: Nanoseconds;
   private happened = false;
-  private readonly strikes: Int32Array;
+  private readonly activeFaults: Int32Array;
 
   /** `changed` is called whenever a fault starts or ends. */
   constructor({ faults, clock, instances, faultVictims }: Observed, changed: () => void) {
     this.last = clock.now;
-    this.strikes = new Int32Array(instances.length);
+    this.activeFaults = new Int32Array(instances.length);
     const note = (by: number) => (at: Nanoseconds, fault: number) => {
       this.last = at;
       this.happened = true;
-      for (const server of faultVictims[fault] ?? []) this.strikes[server]! += by;
+      for (const server of faultVictims[fault] ?? []) this.activeFaults[server]! += by;
       changed();
     };
     faults.began.observe(note(1));
@@ -24,8 +24,8 @@ export class FaultTimes {
   }
 
   /** Whether an active fault affects the server. */
-  isStruck(server: number): boolean {
-    return this.strikes[server]! > 0;
+  hasActiveFault(server: number): boolean {
+    return this.activeFaults[server]! > 0;
   }
 
   /** A clause about the last fault, for violation messages. */
