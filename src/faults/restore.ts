@@ -1,4 +1,4 @@
-import { type Process, SECOND } from '../kernel/index.ts';
+import { MILLISECOND, type Process, SECOND } from '../kernel/index.ts';
 import type { Instance } from '../replication/instance.ts';
 import type { FaultDefinition } from './definition.ts';
 import type { FaultOf } from './fault.ts';
@@ -38,10 +38,14 @@ function* bringBack(
   if (!data.isEmpty) data.remove();
   const time = (lastSnapshot.bytes / (bytesPerSecond ?? BYTES_PER_SECOND)) * SECOND;
   yield sim.hold(Math.round(time));
+  if (!data.isEmpty) return say('restore failed because the data directory was rebuilt meanwhile');
   if (!server.host.disk.allocate(lastSnapshot.bytes)) return say('no space left for the copy');
   data.place(lastSnapshot);
-  say(`files restored after ${durationText(Math.round(time / SECOND) * SECOND)}`);
+  const unit = time < SECOND ? MILLISECOND : SECOND;
+  say(`files restored after ${durationText(Math.round(time / unit) * unit)}`);
+  data.restoringFrom = lastSnapshot.takenAt;
   yield* recover(instance);
+  data.restoringFrom = null;
 }
 
 /** Runs archive recovery to the end of WAL, then promotes. */
@@ -49,4 +53,5 @@ function* recover(instance: Instance): Generator<undefined, void, undefined> {
   instance.start('standby', null);
   while (instance.server.state === 'starting') yield instance.changed.wait();
   instance.promote();
+  while (instance.promoting) yield instance.changed.wait();
 }

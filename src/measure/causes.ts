@@ -24,10 +24,12 @@ export function forkCause(
 ): string {
   const own = kept.get(branch.index);
   const reign = chronicle.reignOn(branch, acknowledgedAt);
+  const promotion = own?.leftFor ? chronicle.promotions.get(own.leftFor.index) : undefined;
+  if (promotion && promotion.snapshotAt !== null && acknowledgedAt < promotion.at)
+    return restoreCause(promotion, promotion.snapshotAt);
   if (reign?.departure === 'lost power' && own && isOwnLoss(own, reign))
     return unsyncedCause(reign);
   if (own && !own.leftFor) return `beyond the end of the WAL of ${own.survivor.name}`;
-  const promotion = own?.leftFor ? chronicle.promotions.get(own.leftFor.index) : undefined;
   if (promotion) {
     return promotionCause(promotion, reign, acknowledgedAt);
   }
@@ -41,6 +43,11 @@ function isOwnLoss({ leftFor, survivor }: Kept, { server }: Reign): boolean {
 
 function unsyncedCause({ server, to }: Reign): string {
   return `fsync = off, still in the OS page cache when ${server.name} lost power at ${instant(to)}`;
+}
+
+function restoreCause({ server, at }: Promotion, snapshotAt: Nanoseconds): string {
+  const restored = `${server.name} was restored at ${instant(at)}`;
+  return `not recovered when ${restored} from its snapshot of ${instant(snapshotAt)}`;
 }
 
 /** Explains a commit lost because a promotion forked the timeline before its LSN. */

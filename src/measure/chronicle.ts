@@ -28,6 +28,8 @@ export interface Promotion {
   readonly predecessor: Reign | null;
   /** Bytes of WAL that the predecessor had beyond the fork point at that time. */
   readonly bytesNotReceived: number;
+  /** If the promotion ended a restore, when its snapshot was taken; otherwise null. */
+  readonly snapshotAt: Nanoseconds | null;
 }
 
 const PRIMARY = SERVER_STATES.indexOf('primary');
@@ -101,12 +103,14 @@ export class Chronicle {
 
   private promoted(at: Nanoseconds, index: number, branchIndex: number, forkLsn: Lsn): void {
     const branch = this.run.branches[branchIndex]!;
-    const { server } = this.run.instances[index]!;
+    const { server, data } = this.run.instances[index]!;
+    const snapshotAt = data?.restoringFrom ?? null;
     const predecessor = branch.parent ? this.reignOn(branch.parent, at) : null;
     const running = predecessor?.to === NEVER;
     const end = running ? predecessor.server.wal.insertLsn : (predecessor?.endLsn ?? forkLsn);
     const bytesNotReceived = Math.max(0, end - forkLsn);
-    this.promotions.set(branchIndex, { at, server, branch, predecessor, bytesNotReceived });
+    const promotion = { at, server, branch, predecessor, bytesNotReceived, snapshotAt };
+    this.promotions.set(branchIndex, promotion);
   }
 }
 

@@ -212,6 +212,8 @@ export interface ObservedStartup {
 /** A member of a replicated cluster with the walsenders that serve its standbys. */
 export interface ObservedInstance {
   readonly server: ObservedServer;
+  /** `restoringFrom` is the time of the snapshot that the server is being restored from. */
+  readonly data?: { readonly restoringFrom: Nanoseconds | null };
   readonly replay: {
     /** The replay position, if the server is a standby. */
     readonly position: { readonly value: Lsn };

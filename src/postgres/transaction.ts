@@ -250,7 +250,9 @@ export class Transaction {
     this.proc.assignXid();
     this.server.activeTransactions++;
     this.locks.assignTransactionId(this.owner);
-    this.server.storage.database.nextXid = this.xid + 1;
+    // In a split brain, the cluster's other primary may be further ahead.
+    const { database } = this.server.storage;
+    if (this.xid >= database.nextXid) database.nextXid = this.xid + 1;
     this.server.autovacuum.xidAssigned(this.xid);
   }
 
@@ -259,7 +261,7 @@ export class Transaction {
     const { ids, records } = subtransactions.assignXids();
     proc.assignSubxids(ids);
     const { database } = server.storage;
-    database.nextXid = proc.entry.lastSubxid + 1;
+    database.nextXid = Math.max(database.nextXid, proc.entry.lastSubxid + 1);
     database.authors ??= new Authors();
     if (server.settings.wal_level === 'minimal') return; // there can be no standbys
     for (let xid = server.procArray.array.nextXid - ids; xid <= proc.entry.lastSubxid; xid++) {

@@ -4,6 +4,7 @@
  *
  * Left out: replication slots. Neither tool copies them, and the server keeps the ones it had.
  */
+import type { Nanoseconds } from '../kernel/index.ts';
 import { PAGE_BYTES } from '../postgres/buffers/page.ts';
 import type { Lsn } from '../postgres/lsn.ts';
 import type { Branch } from '../postgres/timeline.ts';
@@ -26,7 +27,11 @@ export class DataDirectory {
   readonly transfers = new Set<{ close(): void }>();
   senders = 0;
   /** The volume's most recent snapshot, or null if none was taken. */
-  lastSnapshot: Snapshot | null = null;
+  lastSnapshot: (Snapshot & { readonly takenAt: Nanoseconds }) | null = null;
+  /** While the server recovers from a restored snapshot: when that was taken. Otherwise null. */
+  restoringFrom: Nanoseconds | null = null;
+  /** Changes when the files are removed or replaced, which invalidates any work on the old ones. */
+  generation = 0;
   private readonly instance: Instance;
 
   constructor(instance: Instance) {
@@ -39,6 +44,7 @@ export class DataDirectory {
     if (server.isRunning) throw new Error(`${server.name} runs: its data are in use`);
     if (!this.isEmpty) server.host.disk.release(this.bytes);
     this.isEmpty = true;
+    this.generation++;
   }
 
   /**
@@ -51,6 +57,7 @@ export class DataDirectory {
     host.disk.release(this.bytes);
     wal.segments.unlink(wal.insertLsn);
     this.isEmpty = true;
+    this.generation++;
   }
 
   /** Becomes a copy of `source`, with redo starting at `redoLsn`. */
@@ -63,16 +70,18 @@ export class DataDirectory {
 
   /** Takes a file system or cloud snapshot of the volume while the server runs. */
   takeSnapshot(): void {
-    const { wal, storage } = this.instance.server;
+    const { wal, storage, context } = this.instance.server;
     const { redoLsn, flushed, branch } = wal;
     const bytes = storage.database.pages * PAGE_BYTES;
-    if (!this.isEmpty) this.lastSnapshot = { redoLsn, end: flushed.value, branch, bytes };
+    if (this.isEmpty) return;
+    this.lastSnapshot = { redoLsn, end: flushed.value, branch, bytes, takenAt: context.sim.now };
   }
 
   /** Replaces the directory's contents with a snapshot. */
   place({ redoLsn, end, branch, bytes }: Snapshot): void {
     const { server, replay, source } = this.instance;
     this.isEmpty = false;
+    this.generation++;
     this.bytes = bytes;
     server.wal.replace(redoLsn, end, branch);
     const redo = replay.prepare();

@@ -54,7 +54,9 @@ export class RequiredParameters {
   read(): void {
     const { server, pending } = this;
     if (pending === null) return;
-    server.settings = Object.freeze(Object.assign(Object.create(server.settings), pending));
+    // Assignment would fail for a setting that the frozen prototype already has.
+    const changed = Object.getOwnPropertyDescriptors(pending);
+    server.settings = Object.freeze(Object.create(server.settings, changed));
     this.pending = null;
   }
 

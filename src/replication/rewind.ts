@@ -31,6 +31,8 @@ const DECODE_COST = 1.4;
 /** Heap pages covered by one free space map page and by one visibility map page. */
 const FREE_SPACE_PAGES = 4_000;
 const VISIBILITY_PAGES = 32_672;
+/** The error when the target's files were removed or replaced, before or during the rewind. */
+const NO_FILES = 'could not open target file: No such file or directory';
 
 type Working<T> = Generator<undefined, T, undefined>;
 
@@ -45,6 +47,8 @@ export function* rewind(instance: Instance, source: Instance): Working<string | 
   if (!from.settings.full_page_writes) {
     return `${named(settings, 'full_page_writes')} must be enabled in the source server`;
   }
+  if (instance.data.isEmpty) return NO_FILES;
+  const { generation } = instance.data;
   if (server.state === 'crashed') yield* instance.data.recover();
   if (!settings.data_checksums && !settings.wal_log_hints) {
     return 'target server needs to use either data checksums or "wal_log_hints = on"';
@@ -70,6 +74,8 @@ export function* rewind(instance: Instance, source: Instance): Working<string | 
     more: () => 0,
   });
   if (received === null) return 'server closed the connection unexpectedly'; // can be retried
+  if (instance.data.generation !== generation) return NO_FILES;
+  if (server.isRunning) return 'target server must be shut down cleanly';
   const diverged = wal.insertLsn - common;
   instance.data.adopt(source, checkpoint.redoLsn, instance.data.bytes);
   context.events.rebuilt.emit(server.index, 1, received, context.sim.now - began);

@@ -55,6 +55,7 @@ const DRAWS: Readonly<Partial<Record<ValueKind, Draw>>> = {
   duration: drawDuration,
   distribution: drawDuration,
   number: (choices) => scaled(choices, 2, 200),
+  factor: (choices) => scaled(choices, 2, 200),
   share: (choices) => `${scaled(choices, 1, 60)}%`,
   size: (choices) => `${scaled(choices, 1, 1024)}MB`,
   throughput: (choices) => `${scaled(choices, 1, 500)}MB/s`,

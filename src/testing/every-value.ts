@@ -10,6 +10,7 @@ const USUAL: Readonly<Partial<Record<ValueKind, string | number>>> = {
   duration: '500ms',
   distribution: '500ms',
   number: 20,
+  factor: 20,
   share: '30%',
   size: '100MB',
   throughput: '10MB/s',

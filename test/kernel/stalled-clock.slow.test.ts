@@ -34,7 +34,6 @@ describe('a clock that stands still', () => {
 
   test('is detected when each process spawns the next and none waits', () => {
     const sim = new Simulation();
-    // biome-ignore lint/correctness/useYield: the process must end without waiting
     function* link(): Process {
       sim.spawn(link());
     }

@@ -82,7 +82,8 @@ function withoutDcs(input: HaInput): Decision {
 }
 
 function sinceRenewal(input: HaInput): string {
-  if (input.lastRenewal === null) return '';
+  // A clock that was set back can put the last renewal in the future.
+  if (input.lastRenewal === null || input.lastRenewal > input.now) return '';
   return ` (last renewal ${Math.round(toSeconds(input.now - input.lastRenewal) * 10) / 10} s ago)`;
 }
 

@@ -118,7 +118,7 @@ export class MaintenanceProcess {
   assignXid(): void {
     const { procArray, storage } = this.server;
     this.proc.assignXid();
-    storage.database.nextXid = procArray.array.nextXid;
+    storage.database.nextXid = Math.max(storage.database.nextXid, procArray.array.nextXid);
   }
 
   /** Aborts the transaction. Its page changes remain. */

@@ -6,14 +6,20 @@
  * waits for the running transactions, then for those that began meanwhile. One open transaction
  * therefore blocks every new subscription. The snapshot lasts for the whole copy and holds back
  * dead row cleanup in all tables.
+ *
+ * The publisher's lock_timeout limits each wait for those transactions. The COPY is an ordinary SQL
+ * statement, so statement_timeout and transaction_timeout cancel it; replication commands are
+ * exempt from statement_timeout (walsender.c: exec_replication_command).
  */
 import type { Endpoint } from '../../hardware/tcp.ts';
 import { MILLISECOND } from '../../kernel/index.ts';
 import { BackgroundSession } from '../../postgres/background-session.ts';
 import { logStandbySnapshot } from '../../postgres/checkpoint/running-transactions.ts';
+import { ERRORS } from '../../postgres/errors.ts';
 import type { Table } from '../../postgres/heap/relation.ts';
 import type { Lsn } from '../../postgres/lsn.ts';
 import type { Server } from '../../postgres/server.ts';
+import type { ErrorResponse } from '../../postgres/statement.ts';
 import { eachPage } from '../../postgres/table-scan.ts';
 import { LogicalDecoder } from './decoder.ts';
 import type { LogicalSlot, LogicalSlots } from './logical-slots.ts';
@@ -45,6 +51,10 @@ export class TableSnapshot {
     const created = this.slots.create(name, server.wal.insertLsn, isFailover);
     if (typeof created === 'string') return created;
     const lsn = yield* consistentPoint(server);
+    if (lsn === null) {
+      this.slots.drop(name); // the slot is ephemeral until it has a consistent point
+      return ERRORS.lockTimeout.message;
+    }
     if (copies !== null) {
       this.table = server.storage.tables.find(({ definition: d }) => d.relation === copies)!;
       this.ranges = rangesOf(visibleRows(this.table, undecided(server, created, lsn)));
@@ -56,8 +66,8 @@ export class TableSnapshot {
     return lsn;
   }
 
-  /** COPY ... TO STDOUT: sends rows as the scan reaches them. */
-  *copy(endpoint: Endpoint<LogicalMessage>): Working {
+  /** COPY ... TO STDOUT: sends rows as the scan reaches them. Returns the error, or null. */
+  *copy(endpoint: Endpoint<LogicalMessage>): Working<ErrorResponse | null> {
     const { server, ranges } = this;
     const { host, group, costs, context } = server;
     const table = this.table!;
@@ -69,6 +79,7 @@ export class TableSnapshot {
     const most = Math.ceil(MOST_BYTES / table.definition.tupleBytes);
     let scanned = 0;
     const session = this.session!;
+    session.transaction.statementComes(session.transaction.session);
     yield* eachPage(session, table, account, null, function* () {
       const due = Math.floor(total * Math.min(1, ++scanned / pages) - parts.taken);
       if (due >= most) {
@@ -85,8 +96,10 @@ export class TableSnapshot {
       return session.transaction.cancellation === null;
     });
     if (account.due >= 1) yield host.cpu.serve(Math.round(account.due), group);
-    send(total - parts.taken, true);
+    const error = session.transaction.cancellation;
+    if (error === null) send(total - parts.taken, true);
     this.end();
+    return error;
 
     function send(rows: number, isLast: boolean): void {
       account.due += rows * perRow;
@@ -102,9 +115,12 @@ export class TableSnapshot {
   }
 }
 
-/** Logs up to three running-transactions records, waiting for open transactions in between. */
-function* consistentPoint(server: Server): Working<Lsn> {
-  const { wal, context, procArray } = server;
+/**
+ * Logs up to three running-transactions records, waiting for open transactions in between. Returns
+ * the last record's LSN, or null if the wait for one transaction exceeded lock_timeout.
+ */
+function* consistentPoint(server: Server): Working<Lsn | null> {
+  const { wal, context, procArray, settings } = server;
   const { array } = procArray;
   for (let phase = 1; ; phase++) {
     const { nextXid, oldestRunningXid } = array;
@@ -112,7 +128,13 @@ function* consistentPoint(server: Server): Working<Lsn> {
     wal.requestFlush(lsn);
     if (wal.flushed.below(lsn)) yield;
     if (oldestRunningXid >= nextXid || phase === 3) return lsn;
-    while (array.oldestRunningXid < nextXid) yield context.sim.hold(POLL);
+    while (array.oldestRunningXid < nextXid) {
+      const awaited = array.oldestRunningXid;
+      for (let waited = 0; array.oldestRunningXid === awaited; waited += POLL) {
+        if (settings.lock_timeout > 0 && waited >= settings.lock_timeout) return null;
+        yield context.sim.hold(POLL);
+      }
+    }
   }
 }
 

@@ -9,7 +9,13 @@
  * relation and type messages, which are sent once each.
  */
 import type { Endpoint, Packet } from '../../hardware/tcp.ts';
-import { Interrupt, type Mailbox, type Process } from '../../kernel/index.ts';
+import {
+  Interrupt,
+  type Mailbox,
+  type Nanoseconds,
+  NEVER,
+  type Process,
+} from '../../kernel/index.ts';
 import type { Lsn } from '../../postgres/lsn.ts';
 import type { Server } from '../../postgres/server.ts';
 import type { SlotOwner } from '../../postgres/slots.ts';
@@ -121,7 +127,7 @@ export class LogicalWalSender implements Candidate, SlotOwner {
       } else if (this.isTerminated) {
         this.refuse('terminating connection due to administrator command', 'FATAL');
         break;
-      } else if (sim.now >= this.watch.deadline) {
+      } else if (sim.now >= this.deadline) {
         if (!this.watch.tryPing()) {
           noteTimeout(this.owner.server, this.applicationName);
           break;
@@ -139,6 +145,11 @@ export class LogicalWalSender implements Candidate, SlotOwner {
     return this.slot!.isFailover ? Math.min(decodableLsn, heldByStandbys) : decodableLsn;
   }
 
+  /** wal_sender_timeout applies only while streaming (WalSndLoop), not between commands. */
+  private get deadline(): Nanoseconds {
+    return this.decoder === null ? NEVER : this.watch.deadline;
+  }
+
   /** WalSndDone. A walsender that is not streaming has nothing to wait for. */
   private get isDone(): boolean {
     return this.decoder === null || this.flush >= this.sent;
@@ -151,7 +162,7 @@ export class LogicalWalSender implements Candidate, SlotOwner {
       this.streaming = true;
       if (this.flush < sent && (this.write < sent || isStopping)) this.keepAlive(false);
     }
-    return this.inbox.receive(this.watch.deadline);
+    return this.inbox.receive(this.deadline);
   }
 
   private close(): void {
@@ -190,9 +201,10 @@ export class LogicalWalSender implements Candidate, SlotOwner {
         this.endpoint.send({ type: 'slot created', lsn: created }, messages.COMMAND_BYTES);
         return true;
       }
-      case 'copy':
-        yield* this.snapshot!.copy(this.endpoint);
-        return true;
+      case 'copy': {
+        const error = yield* this.snapshot!.copy(this.endpoint);
+        return error === null || this.refuse(error.message, error.fatal ? 'FATAL' : 'ERROR');
+      }
       case 'drop slot': {
         if (this.slot !== null) server.slots.release(this.slot.slot);
         this.slot = this.decoder = null;
