@@ -1,11 +1,11 @@
 /**
- * The public interface: from the text of a scenario to what came out of it.
+ * The public API: loads a scenario from text and simulates it.
  *
  *     const loaded = loadScenario(text);
  *     if (!loaded.ok) throw new Error(loaded.problems.map(formatProblem).join('\n'));
  *     for (const run of loaded.runs) console.log(simulate(run, { seed: 1 }));
  *
- * Nothing in here imports anything of Node's: it runs in a browser's worker as well.
+ * This entry point imports no Node modules, so it also runs in a web worker.
  */
 export type {
   ClaimResult,

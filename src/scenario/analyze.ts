@@ -1,7 +1,7 @@
 /**
- * EXPLAIN (ANALYZE, BUFFERS) in the simulator: each statement of a transaction is run once, by one
- * client alone, on the scenario's servers as they are at the beginning of a run. Branches of \\if
- * are all taken, one after the other; sleeps are left out.
+ * Simulated EXPLAIN (ANALYZE, BUFFERS). A single client runs each statement of a transaction once,
+ * on the scenario's servers in their initial state. Every branch of an \\if is taken in turn, and
+ * sleeps are skipped.
  */
 import { type Nanoseconds, SECOND } from '../kernel/index.ts';
 import type { StatementUsage } from '../postgres/statement.ts';
@@ -13,11 +13,11 @@ import { readScripts } from './build/scripts.ts';
 import { buildWorld } from './build/world.ts';
 import type { Scenario } from './model.ts';
 
-/** Simulated time in which a statement has to come to its end. */
+/** The simulated time within which a statement must finish. */
 const PATIENCE: Nanoseconds = 600 * SECOND;
 const VERBS = ['select', 'insert', 'update', 'delete', 'declare'];
 
-/** Of each planned statement of a transaction what it used, in order; null: it was not run. */
+/** Returns the resource usage of each planned statement, in order; null if it did not run. */
 export function analyzed(scenario: Scenario, transaction: string): (StatementUsage | null)[] {
   const parsed = readScripts(scenario, true).get(transaction);
   const groups = [...scenario.workload.clients.values()];
@@ -42,7 +42,7 @@ export function analyzed(scenario: Scenario, transaction: string): (StatementUsa
   return once.usages;
 }
 
-/** The statements of a script in the order of their text, each once. */
+/** Runs each statement of a script once, in source order. */
 class Once implements Execution {
   readonly usages: (StatementUsage | null)[] = [];
   isDone = false;
@@ -63,7 +63,7 @@ class Once implements Execution {
     return this;
   }
 
-  /** After an error it goes on behind the statement. */
+  /** After an error, execution resumes with the next statement. */
   start(): void {}
 
   next(): Step {
@@ -77,7 +77,8 @@ class Once implements Execution {
       if (command.kind !== 'statement') continue;
       const filled = fillIn(command.template, this.environment!, false);
       const { verb } = command.template;
-      const usage = verb === 'declare' ? null : filled?.usage; // it reads nothing itself
+      // the statement does not read any table itself
+      const usage = verb === 'declare' ? null : filled?.usage;
       if (VERBS.includes(verb)) this.usages.push(usage ?? null);
       if (filled === undefined) continue;
       if (filled.usage) filled.usage.analyzed = { nodes: [], time: 0 };

@@ -1,4 +1,4 @@
-/** What decides how long an outage takes where it is not Patroni that leads. */
+/** Explains the length of an outage under HA managers other than Patroni. */
 import { MINUTE, type Nanoseconds, SECOND } from '../kernel/time.ts';
 import type {
   AuroraSpec,
@@ -30,7 +30,7 @@ export function brainCauses(brain: BrainSpec | null): Causes {
 const STOPS =
   'the old primary shuts down cleanly: it ends its sessions and sends all WAL to its standbys';
 
-/** The same where somebody has asked for another leader; null: under Patroni. */
+/** Explains the phases of a switchover. `brain` is null under Patroni. */
 export function handOverCauses(brain: BrainSpec | null): Causes {
   const stops = { why: STOPS, instead: [] };
   const promotion = { why: 'the new primary starts a new timeline', instead: [] };
@@ -57,7 +57,7 @@ export function handOverCauses(brain: BrainSpec | null): Causes {
   }
 }
 
-/** A primary that is cut off has to stop before another one takes writes: both get shorter. */
+/** An isolated primary must stop before another takes writes, so shorten both timeouts. */
 const STOPS_SOONER = [
   'pg_auto_failover.network_partition_timeout=10s',
   'postgresql.wal_sender_timeout=10s',
@@ -129,7 +129,7 @@ function onCallCauses({ interval, holdsFor, response }: OnCallSpec): Causes {
   };
 }
 
-/** A lease has to outlive its renewal, and that a few attempts. */
+/** The lease must outlast the renewal deadline, which must allow for several retries. */
 const SHORT_LEASE = [
   'cloudnative_pg.primaryLease.leaseDurationSeconds=5',
   'cloudnative_pg.primaryLease.renewDeadlineSeconds=3',

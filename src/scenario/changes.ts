@@ -2,14 +2,14 @@ import { type ScenarioDocument, setValue } from './document.ts';
 import type { Problem } from './problem.ts';
 import { readYaml } from './yaml.ts';
 
-/** A document with the command line's changes made to it. */
+/** A document after command-line overrides, or the problems with them. */
 export type ChangedDocument =
   | { readonly ok: true; readonly document: ScenarioDocument }
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
 const OPTION = '--set';
 
-/** Makes the changes of `--set path=value`, in their order; a value is YAML, null removes. */
+/** Applies `--set path=value` options in order. Values are YAML; null removes a key. */
 export function applyOptions(
   document: ScenarioDocument,
   options: readonly string[],
@@ -23,7 +23,7 @@ export function applyOptions(
   return { ok: true, document: changed };
 }
 
-/** Makes one change; problems are located as `--set:1:column`. */
+/** Applies one override. Problems are located as `--set:1:column`. */
 export function applySet(document: ScenarioDocument, option: string): ChangedDocument {
   const equals = option.indexOf('=');
   if (equals < 1) return refused(option, 1, 'must have the form path=value');

@@ -1,4 +1,4 @@
-/** What decides when clients reach the new primary: what they connect through, and themselves. */
+/** Explains how long clients take to reach the new primary, from routing and client settings. */
 import { MILLISECOND, type Nanoseconds, NEVER, SECOND } from '../kernel/time.ts';
 import { mostOf } from './law.ts';
 import type { Scenario } from './model.ts';
@@ -6,10 +6,10 @@ import type { Cause, Causes, Settings } from './outage-causes.ts';
 import { waysOf } from './ways.ts';
 import type { ClientGroup, TransactionSpec } from './workload-model.ts';
 
-/** For a tcp_user_timeout: time for a few packets to be sent once more. */
+/** A short tcp_user_timeout that still allows a few retransmissions. */
 const PROMPT = 3 * SECOND;
 
-/** The most that `reconnect: 100ms` means, which is spread by half. */
+/** The upper bound of `reconnect: 100ms`, which has 50% jitter. */
 const SOON = 150 * MILLISECOND;
 
 export function clientCauses(scenario: Scenario): Causes {
@@ -33,14 +33,14 @@ function writersOf({ workload: { clients, transactions } }: Scenario): ClientGro
 
 const CHANGES = /\b(insert|update|delete|merge|copy|truncate)\b/i;
 
-/** An outage ends with the first write: who only reads has no part in that. */
+/** An outage ends with the first write, so read-only transactions do not affect it. */
 function mayWrite(transaction: TransactionSpec | undefined): boolean {
   if (transaction === undefined) return true;
   if (transaction.kind === 'builtin') return transaction.builtin !== 'select-only';
   return transaction.readOnly !== true && CHANGES.test(transaction.script);
 }
 
-/** What decides how long one group of clients looks for a new primary. */
+/** Explains how long one client group takes to find a new primary. */
 export function wayBack(scenario: Scenario, group: string): Cause {
   const clients = scenario.workload.clients.get(group)!;
   const causes = [
@@ -62,7 +62,7 @@ function whereTheyLook(group: ClientGroup): Cause {
   };
 }
 
-/** A name that still leads to the old primary leads to a standby, if that one is alive. */
+/** A stale name still resolves to the old primary, which may have rejoined as a standby. */
 function misledCauses({ name, connect, pool }: ClientGroup): Cause[] {
   const path = `workload.clients.${name}.connect`;
   const life = pool?.maxLifetime
@@ -78,7 +78,7 @@ function misledCauses({ name, connect, pool }: ClientGroup): Cause[] {
   return isAddress ? [{ why, instead: [[`${path}.target_session_attrs=read-write`]] }] : [];
 }
 
-/** Of every way that one of the groups takes; the quickest one ends the phase. */
+/** Explains the routing delay of every path that the groups use; the fastest ends the phase. */
 function routingCause(scenario: Scenario, groups: readonly ClientGroup[]): Cause | null {
   const { haproxy, dns, vip } = scenario;
   const ways = new Set(groups.flatMap(({ connect }) => waysOf(scenario, connect)));
@@ -134,7 +134,7 @@ const SERVICE: Cause = {
   instead: [],
 };
 
-/** Each of the settings that are longer than that, by itself. */
+/** Suggests lowering each setting that exceeds `to`, as separate alternatives. */
 function shorter(settings: Readonly<Record<string, Nanoseconds>>, to: Nanoseconds): Settings[] {
   return Object.entries(settings).flatMap(([path, value]) =>
     value > to ? [[`${path}=${seconds(to)}`]] : [],
@@ -155,7 +155,7 @@ function reconnectCause(scenario: Scenario, groups: readonly ClientGroup[]): Cau
   };
 }
 
-/** Of clients whose server comes back itself: HAProxy has marked it down, or has not yet. */
+/** Explains HAProxy's delay when the same server comes back, whether marked down or not. */
 export function returnCause(scenario: Scenario): Cause | null {
   if (!areProxied(scenario, writersOf(scenario))) return null;
   const { fall, rise, inter } = scenario.haproxy!.settings;
@@ -166,7 +166,7 @@ export function returnCause(scenario: Scenario): Cause | null {
   return { why, instead: shorter({ 'haproxy.inter': inter }, SECOND) };
 }
 
-/** Of those who write and know one server by its name, and not the one that takes writes. */
+/** Explains an outage of writers that connect directly to a server other than the primary. */
 export function lonelyCause(scenario: Scenario, leader: string): Cause | null {
   const lonely = writersOf(scenario).filter(
     ({ connect }) => connect.kind === 'server' && connect.server !== leader,
@@ -187,7 +187,7 @@ function knownByName(groups: readonly ClientGroup[]): Cause {
   };
 }
 
-/** Of a connection through HAProxy: to a dead machine, or to a standby that refuses writes. */
+/** Explains a connection that HAProxy keeps open to a dead host or to a read-only standby. */
 function proxiedCause(settings: NonNullable<Scenario['haproxy']>['settings']): Cause {
   const { fall, inter } = settings;
   if (settings['on-marked-down'] === 'none') {
@@ -202,7 +202,7 @@ function proxiedCause(settings: NonNullable<Scenario['haproxy']>['settings']): C
   return { why, instead: fall > 1 ? [['haproxy.fall=1']] : [] };
 }
 
-/** When a connection ends that nobody closes, by the most patient group. */
+/** Explains when a half-open connection times out, using the group with the longest timeout. */
 function silenceCause(groups: readonly ClientGroup[]): Cause {
   const waits = groups.flatMap(({ name, connect }) => {
     const path = `workload.clients.${name}.connect`;

@@ -1,11 +1,11 @@
-/** What decides how long commits wait when their synchronous standby is lost. */
+/** Explains how long commits wait when their synchronous standby is lost. */
 import { type Nanoseconds, SECOND } from '../kernel/time.ts';
 import type { Outage } from '../measure/result.ts';
 import { brainCauses } from './brain-causes.ts';
 import type { Scenario } from './model.ts';
 import type { Cause, Causes, Settings } from './outage-causes.ts';
 
-/** `choice`: until others are asked for; `reply`: until enough of them have answered. */
+/** `choice` lasts until other standbys are selected, `reply` until enough have acknowledged. */
 export function confirmationCauses(scenario: Scenario): Causes {
   const first = [...scenario.servers.values()].find(({ standbyOf }) => standbyOf === null);
   if (!first) return {};
@@ -29,7 +29,7 @@ function choiceCause({ patroni, brain }: Scenario, silence: Nanoseconds): Cause 
   };
 }
 
-/** Whether Patroni asked for no other standby while commits waited. */
+/** Whether Patroni selected no replacement standby while commits were waiting. */
 export function isUnanswered({ patroni }: Scenario, { kind, phases }: Outage): boolean {
   if (kind !== 'confirmation' || patroni === null) return false;
   return !patroni.settings.synchronous_mode_strict && !phases.some(({ name }) => name === 'choice');

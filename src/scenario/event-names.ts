@@ -1,4 +1,4 @@
-/** The names of the events that a fault can begin on (`when`). */
+/** Collects the names of the events that can trigger a fault (`when`). */
 import { FaultEvents } from '../faults/events.ts';
 import { HaEvents } from '../ha/events.ts';
 import { Trace } from '../kernel/index.ts';
@@ -15,7 +15,7 @@ class Declarations extends Trace {
   }
 }
 
-/** Those of subscriptions are only there if there are any. */
+/** Returns the event names. Subscription events exist only if there are subscriptions. */
 export function eventNames(hasSubscriptions: boolean): readonly string[] {
   const trace = new Declarations({ now: 0 });
   const always = [PostgresEvents, HaEvents, WorkloadEvents, FaultEvents];

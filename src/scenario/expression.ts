@@ -1,16 +1,16 @@
 import { LITERAL_UNITS, literalUnit } from './units.ts';
 
 /**
- * Comparisons over metrics, as they stand under `expect` and `observe`:
- * `transactions.fan_out.latency.p50 > 5 * transactions.by_key.latency.p50`. Numbers may have units
- * and count in SI base units, as metrics do. A minus between letters belongs to a name
- * (`servers.replica-1.wal.bytes`); as an operator it stands between spaces.
+ * Comparisons over metrics, as used in `expect` and `observe`: `transactions.fan_out.latency.p50 >
+ * 5 * transactions.by_key.latency.p50`. Numbers may have units and, like metrics, are converted to
+ * SI base units. A hyphen between letters is part of a name (`servers.replica-1.wal.bytes`);
+ * subtraction needs spaces around it.
  */
 export type Expression =
   | {
       readonly kind: 'number';
       readonly value: number;
-      /** As it was written; empty: none. */
+      /** The unit as written; empty if there is none. */
       readonly unit: string;
       readonly offset: number;
     }
@@ -25,7 +25,7 @@ export type Expression =
 
 export type Comparator = '<' | '<=' | '>' | '>=' | '==' | '!=';
 
-/** A comparison, and the text that it was read from. */
+/** A parsed comparison and its source text. */
 export interface Comparison {
   readonly text: string;
   readonly left: Expression;
@@ -33,14 +33,14 @@ export interface Comparison {
   readonly right: Expression;
 }
 
-/** What is wrong in a comparison, and how many characters into its text. */
+/** An error in a comparison, with its character offset. */
 export interface ExpressionError {
   readonly offset: number;
   readonly why: string;
   readonly nearest?: string | undefined;
 }
 
-/** How a comparison came out. A side without a value makes it not hold, and `why` says so. */
+/** The result of a comparison. It fails if either side has no value; `why` then explains. */
 export interface Outcome {
   readonly text: string;
   readonly left: number | null;
@@ -49,7 +49,7 @@ export interface Outcome {
   readonly why?: string;
 }
 
-/** Reads a comparison; whether its metrics exist is asked elsewhere. */
+/** Parses a comparison. Does not check that its metrics exist. */
 export function parseComparison(
   text: string,
 ):
@@ -61,7 +61,7 @@ export function parseComparison(
   return { ok: true, comparison };
 }
 
-/** The metrics that a comparison names, with where they stand. */
+/** Returns the metrics that a comparison refers to, with their offsets. */
 export function metricsOf(comparison: Comparison): { name: string; offset: number }[] {
   return [...metricsIn(comparison.left), ...metricsIn(comparison.right)];
 }
@@ -79,10 +79,10 @@ function metricsIn(expression: Expression): { name: string; offset: number }[] {
   }
 }
 
-/** The value of a metric; null or undefined if nothing was observed. */
+/** Looks up a metric. Returns null or undefined if it has no observations. */
 export type Metrics = (name: string) => number | null | undefined;
 
-/** Compares; a metric without observations, and a division by zero, have no value. */
+/** Evaluates a comparison. A metric without observations or a division by zero has no value. */
 export function evaluate(comparison: Comparison, metrics: Metrics): Outcome {
   const left = amountOf(comparison.left, metrics);
   const right = amountOf(comparison.right, metrics);
@@ -182,7 +182,7 @@ function tokenize(text: string): Token[] {
 const DEEPEST = 32;
 const ZERO: Expression = { kind: 'number', value: 0, unit: '', offset: 0 };
 
-/** Reads tokens by recursive descent; after the first error everything reads as zero. */
+/** A recursive descent parser. After the first error, every term parses as zero. */
 class Parser {
   error: ExpressionError | undefined;
   private readonly tokens: readonly Token[];
@@ -281,7 +281,7 @@ class Parser {
   }
 }
 
-/** 12 ms is 0.012 to the last bit, as if it had been written so. */
+/** Divides rather than multiplies by small units, so that 12 ms equals 0.012 exactly. */
 function scale(amount: number, size: number): number {
   return size > 0 && size < 1 ? amount / Math.round(1 / size) : amount * size;
 }

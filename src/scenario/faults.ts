@@ -1,2 +1,2 @@
-/** The faults of a scenario's schedule are those that can be played. */
+/** A scenario's faults use the fault injector's types. */
 export type { Fault, FaultStart, FaultTarget, Stretch } from '../faults/fault.ts';

@@ -1,4 +1,4 @@
-/** The scenario language: from a text to scenarios that can be run, or to what is wrong with it. */
+/** The scenario language: turns text into runnable scenarios or a list of problems. */
 
 export { analyzed } from './analyze.ts';
 export { applyOptions, applySet, type ChangedDocument } from './changes.ts';

@@ -3,7 +3,7 @@ import type { Finding, Path } from './problem.ts';
 import { type IssueHints, splitCandidates } from './schema/values.ts';
 import { nearest } from './suggest.ts';
 
-/** Says in the language's own words what the schema has found wrong. */
+/** Translates schema validation issues into messages in the scenario language's terms. */
 export function findingsOf(issues: readonly z.core.$ZodIssue[], base: Path = []): Finding[] {
   return issues.flatMap((issue) => findings(issue, base));
 }
@@ -24,12 +24,12 @@ function findings(issue: z.core.$ZodIssue, base: Path): Finding[] {
   }
 }
 
-/** Names that are told one by one where none is near. */
+/** The most names to list when there is no close match. */
 const MOST_LISTED = 60;
 
 function unknownKey(path: Path, key: string, message: string): Finding {
   const { why, told, candidates } = splitCandidates(message);
-  // of a variant, which changes paths under `set`
+  // a variant changes paths under `set`
   const isPath = key.includes('.') && candidates.includes('set');
   const near = isPath ? `set: {${key}: ...}` : nearest(key, candidates);
   const listed = near === undefined && told.length > 0 && told.length <= MOST_LISTED;
@@ -48,8 +48,8 @@ function customFinding(path: Path, issue: z.core.$ZodIssueCustom): Finding {
 }
 
 /**
- * Of the forms that a value may have, the one that was probably meant: the only one of the value's
- * own kind (a map, a text), else the one in which the trouble lies deepest.
+ * Reports the errors of the union member that was probably intended: the only one of the value's
+ * type (map, string), or else the one with the deepest error.
  */
 function unionFindings(issue: z.core.$ZodIssueInvalidUnion, path: Path): Finding[] {
   const forms = issue.errors.filter((errors) => !errors.some(isWrongKind));
@@ -58,7 +58,7 @@ function unionFindings(issue: z.core.$ZodIssueInvalidUnion, path: Path): Finding
   return findingsOf(best!, path);
 }
 
-/** A map of another kind names its kind otherwise: that is the least likely one. */
+/** Scores a union member. One with a mismatched discriminator is the least likely. */
 function score(errors: readonly z.core.$ZodIssue[]): number {
   const otherKind = errors.some((each) => each.code === 'invalid_value' && each.path.length > 0);
   return errors.length + (otherKind ? 100 : 0);

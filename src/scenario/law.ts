@@ -1,21 +1,21 @@
 /**
- * How long something takes, as plain data, and the distribution that a run draws from it. The type
- * is the hardware presets' own, so that a disk's kind and a scenario's value are interchangeable.
+ * A duration distribution as plain data. The type is shared with the hardware presets, so that
+ * preset and scenario values are interchangeable.
  */
 import { type DurationLaw, distributionOf } from '../hardware/presets/laws.ts';
 import type { Nanoseconds } from '../kernel/time.ts';
 
 export type { DurationLaw };
 
-/** The law as something that durations are drawn from. */
+/** Converts the plain data into a distribution that can be sampled. */
 export const toDistribution = distributionOf;
 
-/** A duration that is always the same. */
+/** Returns a constant duration. */
 export function constantLaw(value: Nanoseconds): DurationLaw {
   return { kind: 'constant', value };
 }
 
-/** A duration that the law hardly ever exceeds: not once in a thousand times. */
+/** Returns a duration that is exceeded in fewer than one draw in a thousand. */
 export function mostOf(law: DurationLaw): Nanoseconds {
   switch (law.kind) {
     case 'constant':
@@ -31,7 +31,7 @@ export function mostOf(law: DurationLaw): Nanoseconds {
   }
 }
 
-/** The shortest duration that the law can give. */
+/** Returns the shortest duration that the distribution can produce. */
 export function leastOf(law: DurationLaw): Nanoseconds {
   switch (law.kind) {
     case 'constant':

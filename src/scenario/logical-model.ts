@@ -1,21 +1,21 @@
 import type { Nanoseconds } from '../kernel/time.ts';
 import type { RowChangeKind } from '../postgres/wal/decodable.ts';
 
-/** A publication with its subscriptions, one at each subscriber. */
+/** A publication, with one subscription per subscriber. */
 export interface LogicalSpec {
   readonly name: string;
   readonly publisher: string;
   readonly subscribers: readonly string[];
-  /** Null: all tables. */
+  /** Null means all tables. */
   readonly tables: readonly string[] | null;
   readonly publish: readonly RowChangeKind[];
   /** Tables with REPLICA IDENTITY FULL. */
   readonly identityFull: readonly string[];
-  /** When CREATE SUBSCRIPTION is typed; null: it has been in service for long. */
+  /** When CREATE SUBSCRIPTION runs; null if the subscription exists from the start. */
   readonly starts: Nanoseconds | null;
-  /** The subscriber's tables are empty at first. */
+  /** Whether the subscriber's tables start empty and are copied. */
   readonly copiesData: boolean;
-  /** Null: as the subscriber's version has it. */
+  /** Null means the default of the subscriber's version. */
   readonly streaming: 'off' | 'on' | 'parallel' | null;
   readonly twoPhase: boolean;
   readonly synchronousCommit: string;
@@ -23,10 +23,10 @@ export interface LogicalSpec {
   readonly origin: 'any' | 'none';
   readonly connectTimeout: Nanoseconds;
   readonly isFailover: boolean;
-  /** How often a cluster manager copies the slot to standbys; null: nobody does. */
+  /** The interval at which an HA manager copies the slot to standbys; null if it does not. */
   readonly slotCopies: Nanoseconds | null;
-  /** How long after a promotion a missing slot is made anew; null: nobody does that. */
+  /** The delay from a promotion until a missing slot is recreated; null if it never is. */
   readonly slotRecreated: Nanoseconds | null;
-  /** When the publisher is shut down for good. */
+  /** When the publisher is permanently shut down. */
   readonly cutover: { readonly at: Nanoseconds; readonly setsSequences: boolean } | null;
 }

@@ -6,7 +6,7 @@ import type { Run } from './variants.ts';
 
 const STEPS = 100;
 
-/** The world of a run as it is at an instant, which is the same whether anybody measures it. */
+/** Simulates a run up to `at` and returns its world. Skipping measurement does not change it. */
 export function worldAt(
   run: Run,
   seed: number,

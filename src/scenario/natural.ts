@@ -1,6 +1,6 @@
 /**
- * Natural order of names: runs of digits compare as numbers, so pg2 stands before pg10. Everything
- * else compares by code unit, on every machine alike; equal numbers do too (pg01 before pg1).
+ * Compares names in natural order: digit runs compare numerically, so pg2 sorts before pg10. Other
+ * characters and ties (pg01 before pg1) compare by code unit, regardless of locale.
  */
 export function naturalCompare(left: string, right: string): number {
   const a = left.match(PARTS) ?? [];

@@ -11,7 +11,7 @@ import { scenarioSchema } from './schema/root.ts';
 
 const MOST_PROBLEMS = 50;
 
-/** One document as a scenario, without regard to its variants. */
+/** One document resolved into a scenario, ignoring its variants. */
 export type Normalised =
   | {
       readonly ok: true;
@@ -39,7 +39,7 @@ export function normalise(document: ScenarioDocument, options: ResolveOptions): 
   return { ok: true, scenario, warnings: [...expansion.warnings, ...all], values, locate };
 }
 
-/** A scenario that does not say what it is called is called as its file is. */
+/** Returns the default scenario name: the file name without directory or extension. */
 function nameOf(file: string): string {
   return file.replace(/^.*[\\/]/, '').replace(/\.ya?ml$/, '');
 }

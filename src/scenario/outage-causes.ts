@@ -1,6 +1,6 @@
 /**
- * What could be set to shorten an outage: for each of its phases the settings that decide how long
- * it takes, why, and values that are worth a try. `pgherd explain` runs the scenario with each.
+ * Explains one phase of an outage: the settings that determine its length, and alternative values
+ * that could shorten it. `pgherd explain` reruns the scenario with each alternative.
  */
 import { API_TIMEOUT } from '../ha/patroni/steps.ts';
 import { LEAST_TIMING as least } from '../ha/patroni-settings.ts';
@@ -14,19 +14,19 @@ import type { Scenario } from './model.ts';
 import { refusalCause } from './refusal-causes.ts';
 
 export interface Cause {
-  /** What decides the length of the phase, with the values that hold. */
+  /** What determines the length of the phase, with the current values. */
   readonly why: string;
-  /** Each is tried by itself; empty: no setting is worth a try. */
+  /** Alternatives to try separately; empty if no setting would help. */
   readonly instead: readonly Settings[];
 }
 
-/** What is set together, as a command line sets it: `path=value`. */
+/** Settings to apply together, each as `path=value`. */
 export type Settings = readonly string[];
 
 export type Causes = Readonly<Partial<Record<OutagePhase, Cause>>>;
 export type CausesByKind = Readonly<Record<Outage['kind'], Causes>>;
 
-/** The causes of each phase, for a scenario as it stands. */
+/** Returns the cause of each phase, for each kind of outage. */
 export function causesOf(scenario: Scenario): CausesByKind {
   const patroni = patroniCauses(scenario);
   const clients = clientCauses(scenario);
@@ -42,7 +42,7 @@ export function causesOf(scenario: Scenario): CausesByKind {
   };
 }
 
-/** The same for an outage that happened, with what is known of it alone. */
+/** Returns the causes of one observed outage, refined by its details. */
 export function causesFor(scenario: Scenario, outage: Outage): Causes {
   const causes: Partial<Record<OutagePhase, Cause>> = { ...causesOf(scenario)[outage.kind] };
   if (outage.kind === 'restart' && outage.shutDown) Object.assign(causes, RESTART_IN_ORDER);
@@ -65,7 +65,7 @@ function both(one: Cause, other: Cause | undefined): Cause {
   return { why: `${one.why}; ${other.why}`, instead: [...one.instead, ...other.instead] };
 }
 
-/** Of clients that the old leader served on after there was a new one. */
+/** Explains why the old primary kept serving clients after a new one was promoted. */
 function splitCause({ fencing }: Scenario, { from, servedUntil }: Outage): Cause {
   const why =
     `${from} kept running as a primary until ${servedUntil!.toFixed(3)} s, and its clients ` +
@@ -73,13 +73,13 @@ function splitCause({ fencing }: Scenario, { from, servedUntil }: Outage): Cause
   return { why, instead: fencing.includes('watchdog') ? [] : [['fencing=watchdog']] };
 }
 
-/** Somebody has asked for it. */
+/** The causes of a requested, clean restart. */
 const RESTART_IN_ORDER: Causes = {
   down: { why: 'Postgres ends its sessions and writes a checkpoint before it stops', instead: [] },
   recovery: { why: 'there is no WAL to replay after a clean shutdown', instead: [] },
 };
 
-/** Of a leader whose Postgres is gone, or its data, and whose agent lives and says so. */
+/** Explains the release of the leader key by a live agent that lost its Postgres or its data. */
 function releaseCause(scenario: Scenario, { phases, shutDown }: Outage): Cause {
   if (shutDown) {
     const why = 'the old primary shuts down cleanly and releases the leader key';
@@ -93,7 +93,7 @@ function releaseCause(scenario: Scenario, { phases, shutDown }: Outage): Cause {
   return { ...down, why: `${down.why}, and then released the leader key` };
 }
 
-/** Where nothing decides who leads. */
+/** Returns the causes for a cluster without an HA manager. */
 function byHand({ patroni, brain }: Scenario): Causes {
   if (patroni !== null || brain !== null) return {};
   return {
@@ -104,7 +104,7 @@ function byHand({ patroni, brain }: Scenario): Causes {
 function patroniCauses({ patroni, store, fencing }: Scenario): Causes {
   if (patroni === null) return {};
   const { ttl, loop_wait, retry_timeout } = patroni.settings;
-  // loop_wait and twice retry_timeout have to fit into the ttl
+  // loop_wait + 2 * retry_timeout must not exceed ttl
   const calm = Math.floor(least.ttl / 3 / SECOND) * SECOND;
   const shorter = [
     `patroni.ttl=${seconds(least.ttl)}`,
@@ -160,7 +160,7 @@ function raceCause(store: Scenario['store'], loopWait: Nanoseconds, half: Nanose
   };
 }
 
-/** Of a leader that its own agent has stopped. */
+/** Explains the outage of a primary that its own agent demoted. */
 function demotionCauses({ patroni, store, servers }: Scenario): Causes {
   if (patroni === null) return {};
   const { retry_timeout, failsafe_mode } = patroni.settings;
@@ -174,7 +174,7 @@ function demotionCauses({ patroni, store, servers }: Scenario): Causes {
     : { down, store: { why, instead: [['patroni.failsafe_mode=on']] } };
 }
 
-/** Of a server that has lost its standbys as well. */
+/** Explains the slow shutdown of a server that cannot reach its standbys. */
 function shutdownCause(silence: Nanoseconds): Cause {
   const why =
     'Postgres stops once its walsenders have sent all WAL; an unreachable standby delays this ' +
@@ -186,7 +186,7 @@ function shutdownCause(silence: Nanoseconds): Cause {
   };
 }
 
-/** Of a lease that nobody ends, since the store has lost too many of its members. */
+/** Explains a lease that cannot expire because the DCS has lost its quorum. */
 function majorityCauses({ store, network }: Scenario): Causes {
   if (store === null) return {};
   const { name, members } = store;
@@ -200,7 +200,7 @@ function majorityCauses({ store, network }: Scenario): Causes {
   return { expiry: { why, instead } };
 }
 
-/** Of a primary that has not come back, and whose key nobody else gets. */
+/** Explains the wait for a failed primary that keeps the leader key while it restarts. */
 function patienceCauses({ patroni }: Scenario): Causes {
   if (patroni === null) return {};
   const { primary_start_timeout: patience } = patroni.settings;

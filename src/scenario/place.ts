@@ -1,18 +1,18 @@
 import type { Path } from './problem.ts';
 import { nearest } from './suggest.ts';
 
-/** Why a value cannot be put, or taken away, where a path leads. */
+/** The reason why a value cannot be set or removed at a path. */
 export interface Obstacle {
   readonly why: string;
-  /** The whole path as it may have been meant. */
+  /** The full path that was probably intended. */
   readonly nearest?: string | undefined;
-  /** There is nothing to remove. */
+  /** True if there is no value to remove. */
   readonly isAbsent?: boolean;
 }
 
 type Node = Record<string | number, unknown>;
 
-/** Maps whose names are the author's: a part of something says nothing where that is missing. */
+/** Maps with user-defined keys. Setting a field of a missing entry is an error. */
 const COMPONENTS: Readonly<Record<string, string>> = {
   servers: 'a server',
   hosts: 'a host',
@@ -22,7 +22,7 @@ const COMPONENTS: Readonly<Record<string, string>> = {
   'workload.transactions': 'a transaction',
 };
 
-/** Puts a value there, on maps that are made where they are missing; null removes what is there. */
+/** Sets the value at `path`, creating missing parent maps. Null removes the value. */
 export function place(root: Node, path: Path, value: unknown): Obstacle | undefined {
   let node = root;
   for (const [i, step] of path.slice(0, -1).entries()) {
@@ -69,7 +69,7 @@ function noComponent(node: Node, path: Path, at: number): Obstacle | undefined {
   return { why, ...meant(node, path, at) };
 }
 
-/** The same path with the nearest name that is there. */
+/** Suggests the same path with the closest existing key at step `at`. */
 function meant(node: Node, path: Path, at: number): { nearest?: string } {
   const name = nearest(String(path[at]), Object.keys(node));
   return name === undefined ? {} : { nearest: path.with(at, name).join('.') };

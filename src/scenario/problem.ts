@@ -1,46 +1,46 @@
-/** Something wrong in a scenario, or worth a warning, and where it stands. */
+/** An error or warning in a scenario, with its location. */
 export interface Problem {
   readonly file: string;
-  /** Both count from 1; the column counts UTF-16 units, as editors do. */
+  /** Line and column are 1-based. The column counts UTF-16 code units, as editors do. */
   readonly line: number;
   readonly column: number;
-  /** What was found: `postgresql.shared_bufers`. */
+  /** The offending item, such as `postgresql.shared_bufers`. */
   readonly what: string;
-  /** Why it cannot stand: `is not a setting of PostgreSQL 18`. */
+  /** The reason, such as `is not a setting of PostgreSQL 18`. */
   readonly why: string;
-  /** The nearest right thing. */
+  /** The closest valid alternative. */
   readonly nearest?: string;
 }
 
-/** `file:line:column: what, why; did you mean ...` */
+/** Formats a problem with its location, reason and suggestion. */
 export function formatProblem(problem: Problem): string {
   const { file, line, column, what, why, nearest } = problem;
   const hint = nearest === undefined ? '' : `; did you mean ${nearest}?`;
   return `${file}:${line}:${column}: ${what}: ${why}${hint}`;
 }
 
-/** The same without its place. */
+/** Formats a problem without its location. */
 export function problemText({ what, why }: Problem): string {
   return `${what}: ${why}`;
 }
 
-/** The way from the top of a scenario to one of its values. */
+/** The keys and indexes from the root of a scenario to one of its values. */
 export type Path = readonly (string | number)[];
 
-/** A problem before it is known where its path stands in a file. */
+/** A problem whose path has not yet been mapped to a source location. */
 export interface Finding {
   readonly path: Path;
   readonly why: string;
   readonly nearest?: string | undefined;
-  /** What to call it, where the path does not say it well. */
+  /** A label to show instead of the path. */
   readonly what?: string | undefined;
   /** Whether to point at the key itself rather than at its value. */
   readonly atKey?: boolean | undefined;
-  /** Characters into the text of the value. */
+  /** The character offset within the value. */
   readonly offset?: number | undefined;
 }
 
-/** A path as one writes it in `set`: `servers.pg1.zone`. */
+/** Formats a path as `set` takes it: `servers.pg1.zone`. */
 export function pathText(path: Path): string {
   return path.length === 0 ? 'the scenario' : path.join('.');
 }
@@ -51,17 +51,17 @@ export function listed(names: readonly string[], most = 12): string {
   return names.slice(0, most).join(', ') + more;
 }
 
-/** Collects what is wrong while a scenario is resolved. */
+/** Collects errors and warnings while a scenario is resolved. */
 export class Findings {
   readonly problems: Finding[] = [];
   readonly warnings: Finding[] = [];
 
-  /** Something that makes the scenario unusable. */
+  /** Records an error that makes the scenario unusable. */
   problem(path: Path, why: string, more: Partial<Finding> = {}): void {
     this.problems.push({ path, why, ...more });
   }
 
-  /** Something that a reader of the results should know. */
+  /** Records a warning that affects how the results should be read. */
   warning(path: Path, why: string, more: Partial<Finding> = {}): void {
     this.warnings.push({ path, why, ...more });
   }

@@ -2,38 +2,38 @@ import type { Scheduler } from '../hardware/cores/cores.ts';
 import type { Nanoseconds } from '../kernel/time.ts';
 import type { CostProfile } from '../postgres/costs.ts';
 
-/** What `hardware.X.profile` says of a machine beyond its disk. */
+/** The contents of `hardware.X.profile`, apart from the disk. */
 export interface Profile {
   /** CPU times of Postgres's processes. */
   readonly costs: CostProfile;
-  /** One way between two processes of the machine, beside what they compute; null: the usual. */
+  /** One-way latency between local processes, excluding CPU time; null uses the default. */
   readonly loopbackDelay: Nanoseconds | null;
-  /** CPU times of Patroni and etcd, as a multiple of the usual ones. */
+  /** A multiplier for the default CPU times of Patroni and etcd. */
   readonly agentFactor: number;
   readonly processor: ProcessorProfile;
 }
 
-/** What the operating system's scheduler adds; null: not measured. */
+/** The overheads of the OS scheduler. Null means not measured. */
 export interface ProcessorProfile {
-  /** Null: `eevdf` where clients have threads, else `fifo`. */
+  /** Null selects `eevdf` if clients have threads, otherwise `fifo`. */
   readonly scheduler: Scheduler | null;
-  /** Of `eevdf`: who sleeps in a run queue saves up no lag. */
+  /** `eevdf` only: a task that sleeps on the run queue accumulates no positive lag. */
   readonly delayZero: boolean;
-  /** A core goes on with another process. */
+  /** The direct cost of a context switch. */
   readonly contextSwitch: Nanoseconds | null;
-  /** By which share a visit takes longer when nothing is left of it in its core's caches. */
+  /** The fraction by which a CPU burst takes longer when the core's caches are cold. */
   readonly cacheRefill: number | null;
-  /** Of `eevdf`: what backends evict of one another, as a multiple of the usual. */
+  /** `eevdf` only: a multiplier for the default cache eviction between backends. */
   readonly privateRefill: number | null;
-  /** A process is woken on a core that is idle. */
+  /** The latency of waking a process on an idle core. */
   readonly coreWakeup: Nanoseconds | null;
-  /** How much of that is processor time; null: all of it. */
+  /** The part of `coreWakeup` that is CPU time; null means all of it. */
   readonly coreWakeupWork: Nanoseconds | null;
-  /** Processor time of waking a process on another core that is busy. */
+  /** The CPU time needed to wake a process on another, busy core. */
   readonly crossing: Nanoseconds | null;
-  /** A core that was idle has lost as much of its caches as by so much work of others. */
+  /** The amount of other work that would cool a core's caches as much as going idle does. */
   readonly idleWork: Nanoseconds | null;
-  /** Service between two interruptions in the mean, and how long one takes. */
+  /** The mean CPU time between two interruptions. `interruption` is the length of one. */
   readonly interruptedEvery: Nanoseconds | null;
   readonly interruption: Nanoseconds | null;
 }

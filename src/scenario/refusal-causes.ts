@@ -1,4 +1,4 @@
-/** Why nobody leads: the rules that keep standbys from it, and how to lift them. */
+/** Explains a cluster without a leader: the rules that blocked promotion and how to lift them. */
 import { formatBytes } from '../ha/patroni/cluster.ts';
 import { RULE_TEXTS, type Rule } from '../ha/patroni/rules.ts';
 import type { Outage } from '../measure/result.ts';
@@ -7,7 +7,7 @@ import type { Cause, Settings } from './outage-causes.ts';
 
 type Refused = NonNullable<Outage['refused']>;
 
-/** How each rule is lifted that has a setting. */
+/** The settings that lift each rule, where there are any. */
 const LIFTED: Readonly<Partial<Record<Rule, (servers: readonly string[]) => Settings>>> = {
   nofailover: (servers) => servers.map((name) => `servers.${name}.tags.nofailover=false`),
   watchdog: () => ['patroni.watchdog.mode=automatic'],
@@ -17,7 +17,7 @@ const LIFTED: Readonly<Partial<Record<Rule, (servers: readonly string[]) => Sett
   timeline: () => ['patroni.check_timeline=off'],
 };
 
-/** Each rule with those whom it kept out, the last that was heard of each. */
+/** Lists each rule with the standbys that it blocked, using the last reason of each standby. */
 export function refusalCause({ patroni }: Scenario, refused: Refused): Cause {
   const rules = [...new Set(refused.map(({ rule }) => rule))];
   const settings: Readonly<Record<string, unknown>> = { ...patroni?.settings };

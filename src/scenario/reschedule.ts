@@ -8,18 +8,18 @@ import { resolveFaults } from './resolve/faults.ts';
 import { FaultTargets } from './resolve/targets.ts';
 import { faults as faultsSchema } from './schema/faults.ts';
 
-/** A fault as it stands in a scenario's file: `{at: '60s', crash: 'pg1', for: '20s'}`. */
+/** A fault as written in a scenario file: `{at: '60s', crash: 'pg1', for: '20s'}`. */
 export type PlainFault = { readonly [word: string]: unknown };
 
-/** The scenario with another schedule, or what is wrong with that. */
+/** The scenario with a new fault schedule, or the problems with that schedule. */
 export type Rescheduled =
   | { readonly ok: true; readonly scenario: Scenario }
   | { readonly ok: false; readonly findings: readonly Finding[] };
 
 /**
- * The same scenario with these faults instead of its own, and of this length. They are read as the
- * file's would be, so that a file with the same faults runs the same; that takes a tenth of a
- * millisecond, where reading the file anew takes a hundred times that.
+ * Returns the scenario with its faults and duration replaced. The faults are resolved as a file's
+ * would be, so a file with the same faults gives the same run. This takes about 0.1 ms; reloading
+ * the file takes a hundred times as long.
  */
 export function reschedule(
   scenario: Scenario,
@@ -35,12 +35,12 @@ export function reschedule(
   return { ok: true, scenario: { ...scenario, duration, faults: resolved } };
 }
 
-/** What faults can strike in a scenario, by the names that they have for it. */
+/** The possible fault targets of a scenario, by name. */
 export interface Strikable {
   readonly zones: readonly string[];
-  /** Each machine once. */
+  /** One name per host. */
   readonly machines: readonly string[];
-  /** Servers, agents, members, proxies. */
+  /** Servers, agents, DCS members and proxies. */
   readonly programs: readonly string[];
 }
 

@@ -1,8 +1,8 @@
 /**
- * The right name nearest to a wrong one, by edit distance with swaps of neighbours counted as one
- * edit (optimal string alignment). When nothing is near, as more than a third of the letters would
- * have to change: the only one that begins so (`auto` for `automatic`), the one that is the last of
- * several words (`option httpchk`), or undefined.
+ * Returns the candidate closest to `wrong` by edit distance, counting a transposition as one edit
+ * (optimal string alignment). If more than a third of the letters would have to change, falls back
+ * to the only candidate with that prefix (`auto` for `automatic`) or to the last of several words
+ * (`option httpchk`). Otherwise returns undefined.
  */
 export function nearest(wrong: string, candidates: Iterable<string>): string | undefined {
   if (wrong.length > 64) return undefined;
@@ -14,7 +14,7 @@ export function nearest(wrong: string, candidates: Iterable<string>): string | u
 function nearName(wrong: string, candidates: readonly string[]): string | undefined {
   const folded = fold(wrong);
   let best: string | undefined;
-  // a name of one letter is not near to every other
+  // keeps a one-letter name from matching every other one
   const most = Math.min(Math.max(1, Math.floor(folded.length / 3)), folded.length - 1);
   let bestDistance = most + 1;
   const longer: string[] = [];
@@ -31,14 +31,14 @@ function nearName(wrong: string, candidates: readonly string[]): string | undefi
   return best ?? (longer.length === 1 ? longer[0] : undefined);
 }
 
-/** Case and the choice between `-`, `_` and space are the commonest slips and cost nothing. */
+/** Ignores case and the difference between `-`, `_` and space, the most common typos. */
 function fold(name: string): string {
   return name.toLowerCase().replaceAll(/[-_ ]/g, '_');
 }
 
 /**
- * The number of insertions, deletions, replacements and swaps that turn one text into another; no
- * more is found out than that it is `most` or above.
+ * Counts the insertions, deletions, substitutions and transpositions between two strings. Stops
+ * early once the distance is known to be at least `most`.
  */
 export function editDistance(from: string, to: string, most = Number.POSITIVE_INFINITY): number {
   let before: number[] = [];

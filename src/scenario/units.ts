@@ -1,9 +1,8 @@
 import { MICROSECOND, MILLISECOND, MINUTE, SECOND } from '../kernel/time.ts';
 
 /**
- * How quantities are written in a scenario outside the tools' own settings: a number and a unit
- * without which it means nothing. Sizes count in powers of 1024, as Postgres's do; bandwidths of
- * networks, in bits, count in powers of 1000.
+ * Parses the quantities of a scenario, other than tool settings: a number with a required unit.
+ * Sizes use powers of 1024, as in Postgres; network bandwidths in bits use powers of 1000.
  */
 export type Parsed<T> =
   | { readonly ok: true; readonly value: T }
@@ -50,7 +49,7 @@ export const COUNT_UNITS: Units = { k: 1e3, K: 1e3, M: 1e6, B: 1e9 };
 
 type Units = Readonly<Record<string, number>>;
 
-/** A number at the head of a text, and what stands after it. */
+/** Matches a leading number and its suffix. */
 const QUANTITY = /^\s*([+-]?(?:\d[\d_]*\.?\d*|\.\d+)(?:[eE][+-]?\d+)?)\s*(\S*)\s*$/;
 /** A number with commas between its thousands. */
 const GROUPED = /^\s*[1-9]\d{0,2}(?:,\d{3})+(?![\d,])/;
@@ -131,7 +130,7 @@ function foldedUnit(amount: number, unit: string, units: Units): string | undefi
   return near === undefined ? undefined : `${amount}${near}`;
 }
 
-/** The unit that somebody meant who wrote `gb`, `G` or `minutes`; undefined if it is not there. */
+/** Guesses the unit intended by `gb`, `G` or `minutes`. Returns undefined if none matches. */
 export function unitMeant(unit: string, names: readonly string[]): string | undefined {
   const folded = unit.toLowerCase();
   const isMeant = (name: string) => [folded, `${folded}b`].includes(name.toLowerCase());
@@ -153,10 +152,10 @@ const LONG_NAMES: ReadonlyMap<string, string> = new Map(
   ),
 );
 
-/** Longest duration that a clock of whole nanoseconds counts exactly: 104 days. */
+/** The longest duration that is exact in whole nanoseconds: 104 days. */
 const LONGEST = Number.MAX_SAFE_INTEGER;
 
-/** `200ms`, `3min`: whole nanoseconds. */
+/** Parses a duration (`200ms`, `3min`) into whole nanoseconds. */
 export function parseDuration(raw: string | number): Parsed<number> {
   const parsed = parseCompound(raw) ?? parse(raw, TIME_UNITS, 'a duration', '30s');
   if (!parsed.ok) return parsed;
@@ -179,7 +178,7 @@ function parseCompound(raw: string | number): Parsed<number> | undefined {
   return { ok: true, value };
 }
 
-/** `8GB`: bytes. */
+/** Parses a size (`8GB`) into bytes. */
 export function parseSize(raw: string | number): Parsed<number> {
   const parsed = parse(raw, SIZE_UNITS, 'a size', '8GB');
   if (!parsed.ok) return parsed;
@@ -187,7 +186,7 @@ export function parseSize(raw: string | number): Parsed<number> {
   return { ok: true, value: Math.round(parsed.value) };
 }
 
-/** `10Gbit` or `500MB/s`: bits per second. */
+/** Parses a bandwidth (`10Gbit`, `500MB/s`) into bits per second. */
 export function parseBandwidth(raw: string | number): Parsed<number> {
   if (typeof raw === 'string' && /B(?:\/s|\/sec|ps)\s*$/.test(raw)) {
     const bytes = parseThroughput(raw);
@@ -196,7 +195,7 @@ export function parseBandwidth(raw: string | number): Parsed<number> {
   return parse(raw, BITS, 'a bandwidth', '10Gbit');
 }
 
-/** `500MB/s`: bytes per second. */
+/** Parses a throughput (`500MB/s`) into bytes per second. */
 export function parseThroughput(raw: string | number): Parsed<number> {
   const text = String(raw)
     .trim()
@@ -218,7 +217,7 @@ function perSecond(text: string): { nearest?: string } {
 
 const PER: Readonly<Record<string, number>> = { s: 1, min: 60, h: 3600, d: 86400 };
 
-/** `1500/s`, `2k/s`, `30/min`: per second. */
+/** Parses a rate (`1500/s`, `2k/s`, `30/min`) into events per second. */
 export function parseRate(raw: string | number): Parsed<number> {
   if (raw === 0 || raw === '0') return { ok: true, value: 0 };
   const text = String(raw)
@@ -237,7 +236,7 @@ function rateHint(raw: string | number): { nearest?: string } {
   return typeof raw === 'number' && raw > 0 ? { nearest: `${raw}/s` } : {};
 }
 
-/** `200M`, `1.5k`, 32: a number of things, not negative. */
+/** Parses a non-negative count (`200M`, `1.5k`, 32). */
 export function parseCount(raw: string | number): Parsed<number> {
   const quantity = split(raw);
   if (quantity === undefined) return { ok: false, why: 'is not a number such as 100, 20k or 3M' };
@@ -251,7 +250,7 @@ export function parseCount(raw: string | number): Parsed<number> {
   return { ok: true, value };
 }
 
-/** `50%` or 0.5: a share of one. */
+/** Parses a fraction (`50%`, 0.5). */
 export function parseFraction(raw: string | number): Parsed<number> {
   const quantity = split(raw);
   if (quantity === undefined || (quantity.unit !== '' && quantity.unit !== '%'))
@@ -269,7 +268,7 @@ const LITERALS: Units = {
   '%': 0.01,
   '': 1,
 };
-/** Units that may stand apart from their number: `20 ms`. */
+/** Units that may be separated from their number by a space: `20 ms`. */
 export const LITERAL_UNITS: readonly string[] = Object.keys(LITERALS).filter((unit) => unit !== '');
 const LITERAL_RATE = /^([A-Za-z%µ]*)\/(s|min|h)$/;
 
@@ -278,8 +277,8 @@ function inSeconds(units: Units): Units {
 }
 
 /**
- * A unit of a number in an expectation, in SI base units: seconds, bytes, counts, fractions.
- * `B` counts billions there, as in all counts. Undefined for what is no unit.
+ * Returns the size of a unit in an expectation, in SI base units (seconds, bytes, counts,
+ * fractions), or undefined if it is unknown. As in all counts, `B` means billions.
  */
 export function literalUnit(unit: string): number | undefined {
   if (Object.hasOwn(LITERALS, unit)) return LITERALS[unit];

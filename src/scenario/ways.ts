@@ -1,6 +1,6 @@
 import type { ConnectTarget, Scenario } from './model.ts';
 
-/** On which clients are led to the primary, by name: `haproxy.primary`, `dns.NAME`, `vip.NAME`. */
+/** Returns the endpoints that route a target to the primary, such as `haproxy.primary`. */
 export function waysOf(scenario: Scenario, connect: ConnectTarget): readonly string[] {
   switch (connect.kind) {
     case 'hosts':
@@ -19,7 +19,7 @@ export function waysOf(scenario: Scenario, connect: ConnectTarget): readonly str
   }
 }
 
-/** Those that any group of clients takes. */
+/** Returns the endpoints that any client group uses. */
 export function waysOfClients(scenario: Scenario): ReadonlySet<string> {
   const groups = [...scenario.workload.clients.values()];
   return new Set(groups.flatMap(({ connect }) => waysOf(scenario, connect)));

@@ -7,18 +7,18 @@ import type { PoolOptions } from '../workload/pool.ts';
 import type { DurationLaw } from './law.ts';
 import type { ConnectTarget } from './model.ts';
 
-/** What clients do: tables, transactions, and groups of clients that run them. */
+/** The tables, the transactions, and the client groups that run them. */
 export interface Workload {
-  /** DDL; null where pgbench's own schema is all there is. */
+  /** The DDL; null if the workload uses only pgbench's schema. */
   readonly schema: string | null;
-  /** What Postgres made of the schema; null without one, or if it has not been asked. */
+  /** Postgres's catalog and plans; null if there is no schema or it has not been planned. */
   readonly plans: PlanAnswer | null;
   readonly pgbench: Pgbench | null;
   /** The variables that scripts start with (`pgbench -D`). */
   readonly variables: Readonly<Record<string, number | boolean>>;
   readonly statistics: ReadonlyMap<string, TableStatistics>;
   readonly partitions: ReadonlyMap<string, Partitions>;
-  /** What now() is when the run begins; null: in the newest partition, however long it takes. */
+  /** The value of now() at the start; null keeps it in the newest partition for the whole run. */
   readonly now: Moment | null;
   /** Distribution column of a table under Citus; `reference` for a copy on every worker. */
   readonly distribute: ReadonlyMap<string, string>;
@@ -26,7 +26,7 @@ export interface Workload {
   readonly clients: ReadonlyMap<string, ClientGroup>;
 }
 
-/** What `pgbench -i` was told. */
+/** The options of `pgbench -i`. */
 export interface Pgbench {
   readonly scale: number;
   readonly partitions: number;
@@ -53,9 +53,9 @@ export interface ColumnStatistics {
   readonly distinctElements?: number;
   readonly nullFraction: number | null;
   readonly correlation: number | null;
-  /** Bounds of parts of equal size. */
+  /** The bounds of equal-frequency buckets. */
   readonly histogram: readonly string[];
-  /** Values with their shares; null shares where only the values were given. */
+  /** The most common values with their frequencies, which are null if not given. */
   readonly mostCommon: readonly { readonly value: string; readonly share: number | null }[];
 }
 
@@ -68,12 +68,12 @@ export interface PartitionRange {
 export type Partitions =
   | {
       readonly kind: 'range';
-      /** Each with its bounds, lower included; the last one ends at `to`. */
+      /** Lower bounds are inclusive. The last range ends at `to`. */
       readonly ranges: readonly PartitionRange[];
-      /** Those that may be made during the run; they are not there at the beginning. */
+      /** Partitions that do not exist at the start but may be created during the run. */
       readonly later: readonly PartitionRange[];
       readonly every: CalendarStep | number;
-      /** A default partition, TABLE_default. */
+      /** Whether there is a default partition, TABLE_default. */
       readonly hasDefault: boolean;
       readonly manager: PartitionManager | null;
     }
@@ -94,51 +94,51 @@ export type TransactionSpec =
       readonly kind: 'script';
       readonly name: string;
       readonly script: string;
-      /** It is written as `{script: ...}`. */
+      /** Whether the transaction is written as `{script: ...}`. */
       readonly isNested: boolean;
-      /** Null: decided by what its statements do. */
+      /** If null, this is inferred from the statements. */
       readonly readOnly: boolean | null;
     };
 
-/** Clients that do the same. */
+/** A group of identical clients. */
 export interface ClientGroup {
   readonly name: string;
   readonly zone: string;
-  /** Null: the clients cost nothing. */
+  /** Null if the clients run on a cost-free host. */
   readonly host: string | null;
-  /** Processor time per transaction, charged to the host. */
+  /** CPU time per transaction, charged to the host. */
   readonly cpu: DurationLaw | null;
-  /** Threads that share that work of all sessions, as pgbench -j; null: one for each session. */
+  /** The number of client threads, as in pgbench -j; null means one per session. */
   readonly threads: number | null;
-  /** Sessions. */
+  /** The number of sessions. */
   readonly count: number;
-  /** Open loop: arrivals per second of all sessions together; null: closed loop. */
+  /** Open loop: total arrivals per second. Null means closed loop. */
   readonly rate: number | null;
-  /** Closed loop: from an answer to the session's next transaction. */
+  /** Closed loop: the think time between a reply and the next transaction. */
   readonly think: DurationLaw | null;
-  /** Closed loop by the clock: from one transaction's start to the next one's. */
+  /** Paced closed loop: the interval between transaction starts. */
   readonly every: Nanoseconds | null;
   readonly run: readonly WeightedTransaction[];
   readonly connect: ConnectTarget;
   readonly connection: 'session' | 'per-transaction';
-  /** Null: a session keeps its connection until it breaks. */
+  /** If null, a session keeps its connection until it breaks. */
   readonly pool: PoolOptions | null;
   readonly protocol: 'simple' | 'extended' | 'prepared';
-  /** What `options` sets for its sessions (`-c name=value`). */
+  /** Session settings from `options` (`-c name=value`). */
   readonly settings: TransactionSettings | null;
-  /** Null: that of the tables. */
+  /** Null means the database that holds the tables. */
   readonly database: string | null;
-  /** How long a driver waits for a connection, whatever hosts are tried for it; 0: forever. */
+  /** The driver's timeout for connecting, across all hosts; 0 disables it. */
   readonly loginTimeout: Nanoseconds;
-  /** How long a driver waits for an answer until it cancels, and hangs up; 0: forever. */
+  /** The driver's timeouts for cancelling a query and for closing the socket; 0 disables them. */
   readonly queryTimeout: Nanoseconds;
   readonly socketTimeout: Nanoseconds;
   readonly starts: Nanoseconds;
-  /** Null: at the end of the run. */
+  /** Null means the end of the run. */
   readonly ends: Nanoseconds | null;
-  /** Probability with which a session reads at once what it just wrote. */
+  /** The probability that a session immediately reads back what it wrote. */
   readonly reread: number;
-  /** From a broken connection to the next attempt. */
+  /** The delay between a broken connection and the next attempt. */
   readonly reconnect: DurationLaw;
   readonly retry: RetryPolicy | null;
 }
@@ -149,9 +149,9 @@ export interface WeightedTransaction {
 }
 
 export interface RetryPolicy {
-  /** Attempts after the first. */
+  /** The number of retries after the first attempt. */
   readonly attempts: number;
   readonly wait: DurationLaw;
-  /** SQLSTATEs; empty: serialization failures and deadlocks, as pgbench has it. */
+  /** SQLSTATEs to retry. If empty, serialization failures and deadlocks, as in pgbench. */
   readonly on: readonly string[];
 }

@@ -17,26 +17,26 @@ import {
 import type { Finding, Path } from './problem.ts';
 
 /**
- * Reads YAML 1.2 into plain values and remembers where each stands. Whatever a scenario has no use
- * for is refused here, so that no text can make reading it expensive: tags, circular aliases,
- * names that occur twice, nesting deeper than 64 and files beyond the limits below.
+ * Parsed YAML 1.2: plain values with their source locations. To bound the cost of parsing, the
+ * reader rejects tags, circular aliases, duplicate keys, nesting deeper than 64 and files beyond
+ * the limits below.
  */
 export interface YamlSource {
   /** Strings, numbers, booleans, nulls, arrays and plain objects. */
   readonly value: unknown;
-  /** Whether the text has a value of that path. */
+  /** Whether the text has a value at `path`. */
   has(path: Path): boolean;
-  /** Where a finding stands, in characters from the start. */
+  /** Returns the character offset of a finding. */
   offsetOf(finding: Pick<Finding, 'path' | 'atKey' | 'offset'>): number;
 }
 
-/** A place in a text that cannot be read, and why. */
+/** A syntax error and its offset. */
 export interface YamlError {
   readonly offset: number;
   readonly why: string;
 }
 
-/** What reading comes to. */
+/** The result of parsing. */
 export type Read = { ok: true; source: YamlSource } | { ok: false; errors: readonly YamlError[] };
 
 const MOST_CHARACTERS = 4 * 1024 * 1024;
@@ -49,7 +49,7 @@ const MOST_ERRORS = 20;
 const OPTIONS = {
   version: '1.2',
   merge: false,
-  uniqueKeys: false, // quadratic there; the reader looks for them itself
+  uniqueKeys: false, // the library's check is quadratic, so the reader detects duplicates itself
   prettyErrors: false,
 } as const;
 
@@ -59,7 +59,7 @@ const OPTIONS = {
  */
 const AS_WRITTEN = /(?:^|\.)(?:version|log_file_mode|unix_socket_permissions|data_directory_mode)$/;
 
-/** Reads a text; errors are values, in the order of the text. `key` is what it is the value of. */
+/** Parses a text. Errors are returned in source order. `key` is the key that the text sets. */
 export function readYaml(text: string, key = ''): Read {
   const parsed = parseTokens(text);
   if (!parsed.ok) return { ok: false, errors: [parsed.error] };
@@ -102,8 +102,8 @@ function firstLine(message: string): string {
 }
 
 /**
- * The text as syntax, unless it is too much of it. The composer recurses and some steps look back,
- * so words and depth are counted before; lexer and parser do neither.
+ * Parses the text into a syntax tree, within limits. The composer recurses and some of its steps
+ * are quadratic, so tokens and depth are counted first; the lexer and parser are safe.
  */
 function parseTokens(
   text: string,
@@ -129,13 +129,13 @@ const OPENS = new Set(['[', '{']);
 const CLOSES = new Set([']', '}']);
 const INDICATORS = new Set(['-', '?', ':']);
 
-/** Follows how deep a stream of tokens can nest, never too low. */
+/** Tracks an upper bound on the nesting depth of a token stream. */
 class DepthGauge {
   private flow = 0;
   private run = 0;
   private literal = false;
 
-  /** Takes the next token; true if it may stand deeper than is allowed. */
+  /** Consumes a token. Returns true if it may exceed the depth limit. */
   exceededBy(token: string): boolean {
     if (this.literal) {
       this.literal = false; // the token after a unit separator is the text of a scalar
@@ -156,7 +156,7 @@ function isProperty(token: string): boolean {
   return token[0] === '&' || token[0] === '!' || token[0] === '*';
 }
 
-/** Turns a document's nodes into plain values and finds them again by path. */
+/** Converts a document's nodes into plain values and locates them by path. */
 class Reader implements YamlSource {
   value: unknown = null;
   private readonly document: Document.Parsed;
@@ -281,7 +281,7 @@ class Reader implements YamlSource {
     return Math.min(start + this.inner(node, offset), node?.range?.[1] ?? start);
   }
 
-  /** Quoted text begins after its quote, folded text is pointed at by its first character. */
+  /** Maps an offset within a scalar to the source. Folded text maps to its first character. */
   private inner(node: Node | null, offset: number | undefined): number {
     if (offset === undefined || !isScalar(node)) return 0;
     if (node.type === 'PLAIN') return offset;
@@ -351,7 +351,7 @@ function joinThousands(map: YAMLMap): void {
   map.items = kept;
 }
 
-/** Where a character of a block's value stands, from the block's `|` on: lines are indented. */
+/** Maps an offset in a block scalar to the source, from its `|`, allowing for indentation. */
 function innerOfBlock(text: string, start: number, value: string, offset: number): number {
   const lines = value.split('\n');
   const first = lines.findIndex((line) => line.trim() !== '');

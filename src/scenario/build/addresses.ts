@@ -1,4 +1,4 @@
-/** Names and virtual addresses that follow the primary, from a scenario. */
+/** Builds the DNS names and virtual IPs that follow the primary. */
 import type { Network } from '../../hardware/network.ts';
 import type { Instance } from '../../replication/instance.ts';
 import type { Address, Target } from '../../routing/address.ts';
@@ -8,7 +8,7 @@ import type { Scenario } from '../model.ts';
 import { firstPrimary } from '../resolve/routes.ts';
 import type { Cluster } from './cluster.ts';
 
-/** By what clients connect to: `dns.NAME`, `vip.NAME`. */
+/** Returns the addresses, keyed by connection target: `dns.NAME`, `vip.NAME`. */
 export function buildAddresses(
   network: Network,
   scenario: Scenario,

@@ -1,4 +1,4 @@
-/** Patroni's agents, one beside each server, from a scenario: the leader key is held. */
+/** Builds one Patroni agent per server. The primary's agent starts with the leader key. */
 import type { HaEvents } from '../../ha/events.ts';
 import { fencingBefore } from '../../ha/fencing/fence-agent.ts';
 import { PatroniAgent } from '../../ha/patroni/agent.ts';
@@ -53,7 +53,7 @@ export function buildAgents(
   return agents;
 }
 
-/** What the agents have published before the run begins. */
+/** Returns the cluster state that is already in the DCS when the run starts. */
 export function initialCluster(
   scenario: Scenario,
   instances: ReadonlyMap<string, Instance>,
@@ -64,7 +64,7 @@ export function initialCluster(
   return { members, leader, status: initialStatus(scenario, members, leader), sync };
 }
 
-/** With the slots that whoever leads next is to keep. */
+/** Returns the initial status key, including the slots that the next leader must retain. */
 function initialStatus(
   scenario: Scenario,
   members: readonly InitialMember[],
@@ -94,8 +94,8 @@ function initialMember(scenario: Scenario, { server }: Instance): InitialMember 
 }
 
 /**
- * The tags in a member key: what was set, and what the release knows. An absent priority is not an
- * explicit one.
+ * Returns the tags for a member key: those that are set and that this Patroni version supports. An
+ * unset priority differs from an explicit one.
  */
 export function publishedTags(tags: PatroniTags, behaviour: Behaviour): Tags {
   const { hasFailoverPriority, hasSyncPriority } = behaviour;
@@ -111,7 +111,7 @@ export function publishedTags(tags: PatroniTags, behaviour: Behaviour): Tags {
   };
 }
 
-/** In a synchronous mode the first standbys in natural order have been synchronous for long. */
+/** In synchronous mode, the first standbys in natural order start out synchronous. */
 function initialSync(
   scenario: Scenario,
   instances: ReadonlyMap<string, Instance>,

@@ -1,4 +1,4 @@
-/** Amazon's managed databases in service, from a scenario. */
+/** Builds running RDS and Aurora deployments. */
 import { Aurora, StorageFleet } from '../../ha/aws/aurora.ts';
 import { ControlPlane } from '../../ha/aws/control-plane.ts';
 import type { Deployment } from '../../ha/aws/deployment.ts';

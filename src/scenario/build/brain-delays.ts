@@ -1,4 +1,4 @@
-/** How long those who lead a cluster, and are not Patroni, may take to give it a primary again. */
+/** The worst-case failover delays of HA managers other than Patroni. */
 import type { HealthCheckSettings } from '../../ha/aws/settings.ts';
 import type { AutoFailoverSettings } from '../../ha/pg-auto-failover/settings.ts';
 import type { RepmgrSettings } from '../../ha/repmgr/settings.ts';
@@ -10,7 +10,7 @@ import type { Delay } from './recovery-bound.ts';
 /** connect_timeout of repmgrd's connections. */
 const ONE_TRY = 2 * SECOND;
 
-/** None for those who give no time, as a human does not. */
+/** Returns no delays for managers without a time bound, such as an on-call operator. */
 export function brainDelays(brain: BrainSpec | null): readonly Delay[] {
   switch (brain?.kind) {
     case 'pg_auto_failover':

@@ -1,4 +1,4 @@
-/** Who leads the cluster where it is not Patroni, from a scenario. */
+/** Builds the HA manager, for managers other than Patroni. */
 import type { Daemon } from '../../ha/daemon.ts';
 import type { HaEvents } from '../../ha/events.ts';
 import type { FenceAgent } from '../../ha/fencing/fence-agent.ts';
@@ -18,29 +18,29 @@ import { buildCloudNativePg } from './cloudnative-pg.ts';
 import { freeHostName } from './machines.ts';
 import { buildRepmgr } from './repmgr.ts';
 
-/** What a brain is built from. */
+/** The parts of the simulation that an HA manager is built on. */
 export interface BrainGround {
   readonly network: Network;
   readonly events: HaEvents;
   readonly leadership: Leadership;
   readonly hosts: ReadonlyMap<string, Host>;
-  /** In natural order of their names. */
+  /** In natural order of name. */
   readonly instances: ReadonlyMap<string, Instance>;
-  /** What fences a former primary, in the order of the layers. */
+  /** The agents that fence a former primary, in the order of the fencing layers. */
   readonly fenceAgents: readonly FenceAgent[];
 }
 
-/** What the rest of a world has to know of it. */
+/** The interface of an HA manager to the rest of the simulation. */
 export interface Brain {
-  /** It alone starts its servers: no service manager does, at boot or after a crash. */
+  /** If true, only the HA manager starts Postgres; no service manager does, even at boot. */
   readonly startsServers: boolean;
-  /** Restarts a server in its place, where it is its program's child; else anybody can. */
+  /** Restarts a server in place. Defined only if Postgres is a child of the manager's daemon. */
   readonly restart?: (server: string) => void;
-  /** Somebody asks for another leader; null: whom it finds fittest. */
+  /** Requests a switchover. If `to` is null, the manager picks the best candidate. */
   readonly switchOver?: (to: string | null) => void;
-  /** What it keeps pointed at servers, by what clients connect to. */
+  /** The endpoints that the manager maintains, keyed by connection target. */
   readonly addresses?: ReadonlyMap<string, Address>;
-  /** Its programs beside servers. */
+  /** The manager's per-server daemons. */
   readonly agents?: ReadonlyMap<string, Daemon>;
 }
 

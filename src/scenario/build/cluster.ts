@@ -1,4 +1,4 @@
-/** Servers and what manages them, from a scenario: a cluster in service. */
+/** A running cluster: the servers and the components that manage them. */
 import type { HaEvents } from '../../ha/events.ts';
 import { Leadership } from '../../ha/leadership.ts';
 import type { PatroniAgent } from '../../ha/patroni/agent.ts';
@@ -18,7 +18,7 @@ export interface Cluster {
   /** By name, in natural order. */
   readonly instances: ReadonlyMap<string, Instance>;
   readonly agents: ReadonlyMap<string, PatroniAgent>;
-  /** What leads where it is not Patroni, and whom it has lead. */
+  /** The HA manager, unless it is Patroni. `leadership` tracks the primary that it chose. */
   readonly brain: Brain | null;
   readonly leadership: Leadership | null;
   readonly store: ReadonlyMap<string, StoreMember>;

@@ -1,4 +1,4 @@
-/** What the faults of a scenario reach, and whom they strike. */
+/** The components that faults can affect. */
 
 import { BackendProgram } from '../../faults/backend-program.ts';
 import type { FaultTarget } from '../../faults/fault.ts';
@@ -47,7 +47,7 @@ export function faultWorld(scenario: Scenario, reach: Reach): FaultWorld {
   };
 }
 
-/** For each fault the servers that it strikes, by index. */
+/** Returns, for each fault, the indexes of the servers that it affects. */
 export function faultVictims(scenario: Scenario): number[][] {
   const servers = [...scenario.servers.values()];
   const struck = (targets: readonly FaultTarget[]) => {
@@ -57,7 +57,7 @@ export function faultVictims(scenario: Scenario): number[][] {
   return scenario.faults.map((fault) => struck(targetsOf(fault)));
 }
 
-/** Of a partition only the sides that are not the largest are struck. */
+/** Returns a fault's targets. For a partition these are all sides but the largest. */
 function targetsOf(fault: Fault): readonly FaultTarget[] {
   switch (fault.kind) {
     case 'partition':
@@ -92,7 +92,7 @@ function smallerSides(sides: readonly (readonly FaultTarget[])[]): (readonly Fau
   return smaller.length > 0 ? smaller : [...sides];
 }
 
-/** The machines of a target; of a zone also the free ones of clients and proxies. */
+/** Returns a target's hosts. A zone includes the cost-free hosts of clients and proxies. */
 export function hostNames(
   scenario: Scenario,
   target: FaultTarget,
@@ -121,7 +121,7 @@ export function hostNames(
   }
 }
 
-/** Everything that can be killed, by the name of its target. */
+/** Returns every process that can be killed, keyed by target name. */
 function programsOf({ cluster, haproxy }: Reach): Map<string, Program> {
   const managed = cluster.agents.size > 0 || cluster.brain?.startsServers === true;
   const programs = new Map<string, Program>();
@@ -153,7 +153,7 @@ function keyOf(target: FaultTarget): string {
   return `${target.kind} ${name}`;
 }
 
-/** Patroni can be restarted in order; what is off starts when its machine boots. */
+/** Wraps a daemon as a fault target that starts at boot. Patroni can also restart gracefully. */
 function killable(program: PatroniAgent | Daemon | StoreMember | Haproxy): Program {
   return {
     host: program.host,

@@ -1,4 +1,4 @@
-/** What fences machines from outside of their processes. */
+/** Builds external fencing: fence agents and watchdog devices. */
 import type { HaEvents } from '../../ha/events.ts';
 import type { FenceAgent } from '../../ha/fencing/fence-agent.ts';
 import { Stonith } from '../../ha/fencing/stonith.ts';
@@ -10,10 +10,10 @@ import { SECOND, type Simulation, toSeconds } from '../../kernel/index.ts';
 import type { Instance } from '../../replication/instance.ts';
 import type { Scenario } from '../model.ts';
 
-/** From a reset to the start of what starts at boot. */
+/** Time from a host reset until its services start. */
 export const BOOT_TIME = 60 * SECOND;
 
-/** What the winner of a leader race does before it promotes, in the order of the layers. */
+/** Builds the fence agents that a leader race winner runs, in order, before it promotes. */
 export function buildFenceAgents(
   network: Network,
   events: HaEvents,
@@ -43,7 +43,7 @@ export function buildFenceAgents(
   return agents;
 }
 
-/** With the layer `watchdog` each machine with a server has a device. */
+/** With the `watchdog` fencing layer, gives each server's host a watchdog device. */
 export function buildWatchdogs(
   sim: Simulation,
   events: HaEvents,

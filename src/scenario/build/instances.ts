@@ -1,4 +1,4 @@
-/** Postgres servers from a scenario, in service: loaded, standbys streaming. */
+/** Builds running Postgres servers, with their data loaded and their standbys streaming. */
 import type { Host } from '../../hardware/host.ts';
 import type { Simulation } from '../../kernel/index.ts';
 import { PAGE_BYTES } from '../../postgres/buffers/page.ts';
@@ -78,18 +78,18 @@ function commitAsMysql(instance: Instance, settings: SemiSyncSettings): void {
   server.synchronousReplication = semiSync;
 }
 
-/** Whether it can archive, or restore; the section says so for all servers. */
+/** Whether a server can archive or restore WAL. The `archive` section enables it for all. */
 function hasArchive({ archive }: Scenario, settings: PostgresSettings): boolean {
   const { archive_mode: mode, archive_command, restore_command } = settings;
   if (archive !== null || archive_command !== '' || settings['archive_library']) return true;
   return mode === 'off' && restore_command !== '';
 }
 
-/** The tables of a cluster, as its primary's settings make them. */
+/** Builds a cluster's tables, using the settings of its primary. */
 export function databaseOf(scenario: Scenario, { primary }: ServerSpec): Database {
   const spec = scenario.servers.get(primary)!;
   const { xidAge } = spec.start;
-  const isYoung = xidAge === 0; // what has aged since has been vacuumed, and not frozen
+  const isYoung = xidAge === 0; // older tables have been vacuumed but not frozen
   const tables = tablesOf(scenario, spec);
   const copied = copiedTables(scenario, primary);
   const database = new Database(
@@ -102,7 +102,7 @@ export function databaseOf(scenario: Scenario, { primary }: ServerSpec): Databas
   return database;
 }
 
-/** Those that a subscription is going to copy are empty at first. */
+/** Returns a test for the tables that a subscription will copy, which start out empty. */
 function copiedTables({ logical }: Scenario, subscriber: string): (table: string) => boolean {
   const publications = [...logical.values()].filter(
     ({ subscribers, copiesData }) => copiesData && subscribers.includes(subscriber),
@@ -110,7 +110,7 @@ function copiedTables({ logical }: Scenario, subscriber: string): (table: string
   return (table) => publications.some(({ tables }) => tables?.includes(table) ?? true);
 }
 
-/** One page cache for each machine with servers: what their shared memory leaves of it. */
+/** Builds one page cache per server host, sized to the memory that shared memory leaves. */
 function pageCaches(
   sim: Simulation,
   scenario: Scenario,
@@ -134,14 +134,14 @@ function pageCaches(
   return caches;
 }
 
-/** One of how many pages of a server is followed: a sample has `buffer_sample` of its pool. */
+/** Returns N such that one page in N is tracked, to cover `buffer_sample` bytes of the pool. */
 function sampledOneOf({ bufferSample }: Scenario, { shared_buffers }: PostgresSettings): number {
   if (bufferSample === 'off') return 1;
   if (bufferSample !== 'auto') return Math.max(1, Math.round(shared_buffers / bufferSample));
   return shared_buffers > LARGEST_FOLLOWED ? Math.round(shared_buffers / SAMPLE) : 1;
 }
 
-/** Shared buffers that are followed page by page unless the scenario says otherwise: 16 GB. */
+/** By default, buffer pools up to 16 GB are tracked page by page. */
 const LARGEST_FOLLOWED = 16 * 1024 * 1024 * 1024;
-/** Of larger ones so much is followed: 131,072 pages. */
+/** The sample size for larger pools: 131,072 pages. */
 const SAMPLE = 1024 * 1024 * 1024;

@@ -1,4 +1,4 @@
-/** What Postgres would refuse of publications and subscriptions, in its words, before the run. */
+/** Finds publications and subscriptions that Postgres would reject, with its error messages. */
 import { requiresLogical } from '../../replication/logical/logical-slots.ts';
 import type { LogicalSpec } from '../logical-model.ts';
 import type { Scenario, Server } from '../model.ts';

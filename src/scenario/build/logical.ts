@@ -1,4 +1,4 @@
-/** Publications, their slots, and subscriptions, from a scenario. */
+/** Builds publications, their slots, and subscriptions. */
 import { slotNameOf } from '../../ha/patroni/member-slots.ts';
 import type { Nanoseconds, Process, Simulation } from '../../kernel/index.ts';
 import type { ObservedLogical } from '../../measure/observed.ts';
@@ -22,7 +22,7 @@ import { agreedOptions } from './subscription-options.ts';
 
 type Instances = ReadonlyMap<string, Instance>;
 
-/** Null where nobody publishes anything: servers have nothing of this then. */
+/** Returns null, and adds nothing to the servers, if the scenario has no publications. */
 export function buildLogical(
   context: ServerContext,
   scenario: Scenario,
@@ -57,7 +57,7 @@ function publicationOf(spec: LogicalSpec, { server }: Instance): Publication {
   return publication;
 }
 
-/** Of several subscribers of a publication each has a subscription, and a slot, of its own name. */
+/** Names a subscription and its slot. With several subscribers, each gets a distinct name. */
 export function subscriptionName({ name, subscribers }: LogicalSpec, subscriber: string): string {
   return slotNameOf(subscribers.length === 1 ? name : `${name}_${subscriber}`);
 }
@@ -106,7 +106,7 @@ function clusterOf(scenario: Scenario, instances: Instances, name: string): Inst
   );
 }
 
-/** A primary is looked for among its whole cluster; a standby is asked itself. */
+/** For a primary publisher, lists its whole cluster; for a standby, only that server. */
 function connectionString(
   { connectTimeout }: LogicalSpec,
   publisher: Instance,
@@ -123,7 +123,7 @@ function connectionString(
   };
 }
 
-/** What becomes of the slot on a server that may be promoted. */
+/** Arranges for the slot to be synchronized, copied or recreated on a promotion candidate. */
 function keepSlot(
   { isFailover, slotCopies, slotRecreated }: LogicalSpec,
   slot: string,
@@ -141,7 +141,7 @@ function keepSlot(
   if (slotRecreated !== null) sim.spawn(recreateSlot(to, slot, slotRecreated));
 }
 
-/** The publisher stops, which takes until its subscribers have all; then they are on their own. */
+/** Shuts the publisher down, which waits for its subscribers, then detaches the subscription. */
 function* cutOver(
   { at, setsSequences }: NonNullable<LogicalSpec['cutover']>,
   publisher: Instance,

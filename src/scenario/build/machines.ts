@@ -1,4 +1,4 @@
-/** Hosts and the network between them, from a scenario. */
+/** Builds the hosts and the network between them. */
 import { LINUX_SWITCHING, type SwitchCosts } from '../../hardware/cores/switch-costs.ts';
 import { Disk } from '../../hardware/disk.ts';
 import { Host } from '../../hardware/host.ts';
@@ -18,13 +18,13 @@ import { naturalCompare } from '../natural.ts';
 import type { ProcessorProfile } from '../profile-model.ts';
 import { pathOf } from '../resolve/network.ts';
 
-/** What costs nothing lives on machines of its own, one for each zone and use. */
+/** Cost-free components run on oversized dedicated hosts, one per zone and purpose. */
 const FREE_CORES = 64;
 const TEBIBYTE = 1_099_511_627_776;
 
 export interface Machines {
   readonly network: Network;
-  /** All hosts by name; clients' and proxies' free ones as `clients@a`, `haproxy@a`. */
+  /** All hosts by name. Cost-free hosts have names such as `clients@a` and `haproxy@a`. */
   readonly hosts: ReadonlyMap<string, Host>;
 }
 
@@ -61,7 +61,7 @@ function freeHosts(scenario: Scenario): string[] {
   return [...names];
 }
 
-/** Where clients come from that a fault brings. */
+/** Returns the zones of the ad-hoc clients that faults create. */
 function visitorZones({ faults, servers, hosts }: Scenario): string[] {
   return faults.flatMap((fault) => {
     if (fault.kind === 'connection_storm') return [fault.zone];
@@ -70,7 +70,7 @@ function visitorZones({ faults, servers, hosts }: Scenario): string[] {
   });
 }
 
-/** The host on which a container runs; others run on themselves. */
+/** Returns the physical host of a container, or `name` itself for any other host. */
 function machineOf({ hosts }: Scenario, name: string): string {
   return hosts.get(name)?.host ?? name;
 }
@@ -102,14 +102,14 @@ function host(sim: Simulation, scenario: Scenario, name: string, index: number):
   });
 }
 
-/** A thread that serves many sessions would get one message done each time that it has queued. */
+/** Whether client threads run here. Under FIFO they would handle only one message per turn. */
 function hasThreads(scenario: Scenario, machine: string): boolean {
   return [...scenario.workload.clients.values()].some(
     ({ host, threads }) => threads && host !== null && machineOf(scenario, host) === machine,
   );
 }
 
-/** What was measured of the machine's scheduler, and the usual for the rest. */
+/** Returns the context switch costs: measured values where available, otherwise defaults. */
 function switchingOf(measured: ProcessorProfile): SwitchCosts {
   const { direct, refill, privateRefill, wakeup, crossing, idleWork } = LINUX_SWITCHING;
   const coreWakeup = measured.coreWakeup ?? wakeup;
@@ -126,7 +126,7 @@ function switchingOf(measured: ProcessorProfile): SwitchCosts {
   };
 }
 
-/** Both of them, or none. */
+/** Interruptions apply only if both their interval and their duration are given. */
 function interruptions({ interruptedEvery, interruption }: ProcessorProfile) {
   return interruptedEvery === null || interruption === null || interruptedEvery === 0
     ? { interruptedEvery: 0, interruption: 0 }
@@ -143,8 +143,8 @@ function pathConditions(scenario: Scenario, from: string, to: string): PathCondi
 }
 
 /**
- * Half of a round trip. Both ways are drawn independently; of a log-normal law each has the spread
- * that gives their sum the spread of the round trip.
+ * Returns the one-way delay. The two directions are drawn independently; for a log-normal
+ * distribution, each gets the spread that makes their sum match the round trip's spread.
  */
 function oneWay(rtt: DurationLaw): Distribution {
   const law = toDistribution(rtt);

@@ -1,4 +1,4 @@
-/** HAProxy, from a scenario: with Patroni its REST API tells the roles, else the file does. */
+/** Builds HAProxy. Roles come from Patroni's REST API, or without Patroni from the scenario. */
 import type { HaEvents } from '../../ha/events.ts';
 import { parseCheck, type RestCheck } from '../../ha/patroni/rest.ts';
 import type { Host } from '../../hardware/host.ts';
@@ -11,7 +11,7 @@ import type { Scenario } from '../model.ts';
 import type { Cluster } from './cluster.ts';
 import { freeHostName } from './machines.ts';
 
-/** Reading a message and writing it again: two system calls. */
+/** The cost of relaying one message: two system calls. */
 const RELAY_COST = 10 * MICROSECOND;
 
 export function buildHaproxy(
@@ -28,7 +28,8 @@ export function buildHaproxy(
   const isPrimary = ({ server }: Instance) => scenario.servers.get(server.name)!.standbyOf === null;
   const isBackup = ({ server }: Instance) => spec.backups.includes(server.name);
   const managed = cluster.agents.size > 0;
-  const forReplicas = parseCheck(spec.settings.httpchk!) as RestCheck; // the file has been read
+  // already validated when the scenario was loaded
+  const forReplicas = parseCheck(spec.settings.httpchk!) as RestCheck;
   const line = (instance: Instance, inService: boolean): HaproxyServerOptions => ({
     name: instance.server.name,
     index: instance.server.index,

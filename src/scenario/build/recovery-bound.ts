@@ -1,7 +1,6 @@
 /**
- * How long a cluster may take, once nothing is wrong any more, until writes succeed: the longest
- * way through its time-outs, one after the other. Invariants that are due `eventually` are held
- * against it.
+ * Bounds the time from the end of the last fault until writes succeed, as the longest chain of the
+ * cluster's timeouts. Invariants that must hold `eventually` use it as their deadline.
  */
 import { longestFencing } from '../../ha/fencing/stonith.ts';
 import { storeKind } from '../../ha/stores/catalog.ts';
@@ -10,9 +9,9 @@ import type { Haproxy, Patroni, Scenario, Store } from '../model.ts';
 import { brainDelays } from './brain-delays.ts';
 import { BOOT_TIME } from './fencing.ts';
 
-/** A stretch of the way. */
+/** One step in the chain of timeouts. */
 export interface Delay {
-  /** What is waited for, and the settings behind it. */
+  /** Describes the wait and the settings that determine it. */
   readonly what: string;
   readonly duration: Nanoseconds;
 }
@@ -32,9 +31,9 @@ export function recoveryDelays(scenario: Scenario): Delay[] {
   ];
 }
 
-/** Elections may fail, and start again after another time-out. */
+/** An election can fail and be retried after another timeout. */
 const ELECTIONS = 3;
-/** lessor.go looks for expired leases so often. */
+/** The interval at which etcd's lessor.go checks for expired leases. */
 const EXPIRY_CHECK = 500 * MILLISECOND;
 
 function failoverDelays({ settings }: Patroni, store: Store): Delay[] {
@@ -53,7 +52,7 @@ function failoverDelays({ settings }: Patroni, store: Store): Delay[] {
   ];
 }
 
-/** Machines that were reset last may have held the store's majority, or be all that is left. */
+/** The last hosts to be reset may be the DCS majority, or the only surviving servers. */
 function fencingDelays({ fencing, stonith }: Scenario): Delay[] {
   const fences = fencing.includes('stonith');
   const what = 'the old primary is fenced (power_wait, power_timeout)';
@@ -65,7 +64,7 @@ function fencingDelays({ fencing, stonith }: Scenario): Delay[] {
   ];
 }
 
-/** The service manager's pause, and crash recovery. */
+/** The service manager's restart delay, plus crash recovery. */
 function restartDelays(): Delay[] {
   return [{ what: 'Postgres is started again', duration: 10 * SECOND }];
 }

@@ -1,4 +1,4 @@
-/** A scenario's transactions as clients run them. */
+/** Turns a scenario's transactions into scripts that clients can run. */
 
 import type { TableDefinition } from '../../postgres/heap/relation.ts';
 import { withBatches } from '../../workload/columnar/definitions.ts';
@@ -16,7 +16,7 @@ import type { Finding } from '../problem.ts';
 import { plannedScripts } from '../resolve/pgbench-plans.ts';
 import { predefinedOf, scriptFindings, scriptsOf } from '../resolve/scripts.ts';
 
-/** Every script that clients run, read; on a schema of one's own by Postgres's plans. */
+/** Parses every script in use. Scripts on a user-defined schema use Postgres's plans. */
 export function readScripts(scenario: Scenario, asTrees = false): ReadonlyMap<string, Parsed> {
   const { transactions, plans, now, partitions } = scenario.workload;
   const predefined = predefinedOf(scenario.workload);
@@ -42,7 +42,7 @@ export function readScripts(scenario: Scenario, asTrees = false): ReadonlyMap<st
   return new Map([...read, ...compiled]);
 }
 
-/** Who looks after the partitions of which table. */
+/** Returns the partition manager of each table that has one. */
 function managersOf(partitions: Scenario['workload']['partitions']): PartitionManagers {
   return new Map(
     [...partitions].flatMap(([name, each]) => {
@@ -51,7 +51,7 @@ function managersOf(partitions: Scenario['workload']['partitions']): PartitionMa
   );
 }
 
-/** What keeps the scripts that clients run from being run. */
+/** Finds the problems that prevent the clients' scripts from running. */
 export function unbuiltScripts(scenario: Scenario): Finding[] {
   const { clients, transactions } = scenario.workload;
   const groups = [...clients.values()];
@@ -97,7 +97,7 @@ export function buildScripts(scenario: Scenario): Map<string, Script> {
   return scripts;
 }
 
-/** A script that nobody runs. */
+/** Returns a placeholder for a script that no client runs. */
 function unusable(name: string, index: number): Script {
   const execution = () => {
     throw new Error(`${name} cannot be run`);
@@ -105,7 +105,7 @@ function unusable(name: string, index: number): Script {
   return { name, index, writes: false, statements: 0, execution };
 }
 
-/** The tables of a cluster, as its primary's settings make them. */
+/** Returns a cluster's table definitions, using the settings of its primary. */
 export function tablesOf(
   { workload }: Scenario,
   { version, settings }: ServerSpec,

@@ -7,9 +7,11 @@ import type { Instance } from '../../replication/instance.ts';
 import type { Scenario, Server } from '../model.ts';
 
 /**
- * Slots that have been there for long: with `slot: true` or a primary_slot_name one on the
- * standby's upstream; under Patroni's use_slots one for each member that streams, on its upstream
- * and, from 4.0 on, on all that may lead; under CloudNativePG one for each standby on all others.
+ * Creates the slots that exist when the run starts:
+ * - With `slot: true` or primary_slot_name, one on the standby's upstream.
+ * - With Patroni's use_slots, one per streaming member on its upstream and, since 4.0, on every
+ *   promotion candidate.
+ * - With CloudNativePG, one per standby on every other server.
  */
 export function createSlots(scenario: Scenario, instances: ReadonlyMap<string, Instance>): void {
   const { patroni, servers, brain } = scenario;

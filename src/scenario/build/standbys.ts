@@ -1,6 +1,6 @@
 /**
- * A run begins on a cluster in service. What Postgres would not let come into service is refused
- * before the run, in its words, with the place to change.
+ * A run starts with a running cluster. Finds standbys that Postgres would not let start, and
+ * reports them with Postgres's message and the location of the setting.
  */
 import { insufficient } from '../../replication/required-parameters.ts';
 import type { Scenario, Server } from '../model.ts';

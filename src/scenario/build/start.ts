@@ -1,7 +1,7 @@
 /**
- * Settings that are right one by one, and with which together the postmaster ends at once
- * (postmaster.c:PostmasterMain): refused before the run, in its words. Left out: min_wal_size and
- * max_wal_size below two segments, which a server in service takes at a reload.
+ * Finds combinations of individually valid settings that make the postmaster exit at startup
+ * (postmaster.c:PostmasterMain), with Postgres's messages. Not checked: min_wal_size and
+ * max_wal_size below two segments, which a running server accepts on reload.
  */
 import { named } from '../../postgres/settings.ts';
 import type { Scenario, Server } from '../model.ts';

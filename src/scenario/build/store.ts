@@ -1,11 +1,11 @@
-/** The store that the agents keep their keys in, from a scenario. */
+/** Builds the DCS that the Patroni agents use. */
 import { behaviourOf } from '../../ha/patroni/versions.ts';
 import { storeKind } from '../../ha/stores/catalog.ts';
 import type { Store, StoreGround } from '../../ha/stores/store.ts';
 import type { Host } from '../../hardware/host.ts';
 import type { Scenario } from '../model.ts';
 
-/** What the scenario does not say. */
+/** The inputs of a DCS that do not come from the scenario. */
 type Surroundings = Pick<StoreGround<object>, 'network' | 'events' | 'cluster' | 'indexOf'>;
 
 export function buildStore(

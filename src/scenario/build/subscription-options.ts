@@ -1,11 +1,11 @@
 /**
- * What publisher and subscriber agree upon where their versions differ, as in an upgrade by logical
- * replication (worker.c: set_stream_options). CREATE SUBSCRIPTION is the subscriber's, and so are
- * its defaults; what the publisher is too old for is not asked of it, in silence.
+ * Negotiates subscription options across versions, as in an upgrade by logical replication
+ * (worker.c: set_stream_options). The subscriber's version decides the syntax and defaults of
+ * CREATE SUBSCRIPTION; options that the publisher is too old for are silently not requested.
  */
 import type { LogicalSpec } from '../logical-model.ts';
 
-/** Since which version CREATE SUBSCRIPTION has an option. */
+/** The version that introduced each CREATE SUBSCRIPTION option. */
 const SINCE = {
   streaming: 14,
   disable_on_error: 15,
@@ -13,13 +13,13 @@ const SINCE = {
   failover: 17,
 } as const;
 
-/** streaming = parallel, where it was a Boolean before; the default two versions later. */
+/** `streaming` was a Boolean until 16 added `parallel`, which became the default in 18. */
 const PARALLEL = 16;
 const PARALLEL_BY_DEFAULT = 18;
 
 type Streaming = 'off' | 'on' | 'parallel';
 
-/** What the options come to between a publisher and a subscriber of these major versions. */
+/** Returns the effective options for the given publisher and subscriber major versions. */
 export function agreedOptions(spec: LogicalSpec, publisher: number, subscriber: number) {
   const byDefault = subscriber >= PARALLEL_BY_DEFAULT ? 'parallel' : 'off';
   const wanted = spec.streaming ?? byDefault;
@@ -30,7 +30,7 @@ export function agreedOptions(spec: LogicalSpec, publisher: number, subscriber: 
   return { streaming, origin };
 }
 
-/** Options that a subscriber of this version does not know, each with its own words. */
+/** Returns the options that this subscriber version rejects, each with its error message. */
 export function unknownOptions(
   spec: LogicalSpec,
   subscriber: number,

@@ -1,6 +1,6 @@
 /**
- * What the language has and the simulator does not have yet. A run that needs it is refused, with
- * the place where it is asked for; a file that only contains it elsewhere is not.
+ * Finds what the scenario language accepts but the simulator cannot run. Only a run that needs such
+ * a feature is rejected, with its location; the file's other runs are unaffected.
  */
 import { faultRefusal } from '../../faults/catalog.ts';
 import { PAGE_BYTES } from '../../postgres/buffers/page.ts';
@@ -47,7 +47,7 @@ function servers(scenario: Scenario): Finding[] {
 
 const GIGABYTE = 1 << 30;
 
-/** Tables that do not fit on the disk cannot have been loaded; every server has a copy of them. */
+/** Checks that the tables fit on each disk. Every server holds a full copy. */
 function room(scenario: Scenario): Finding[] {
   const taken = new Map<string, number>();
   const findings: Finding[] = [];
@@ -67,8 +67,8 @@ function room(scenario: Scenario): Finding[] {
 }
 
 /**
- * Linux refuses a mapping larger than all of the memory (__vm_enough_memory, with overcommit_memory
- * at 0 and no swap), and the postmaster ends at once.
+ * Linux rejects a mapping larger than physical memory (__vm_enough_memory, with overcommit_memory =
+ * 0 and no swap), so the postmaster would exit at startup.
  */
 function sharedMemory(scenario: Scenario): Finding[] {
   return [...scenario.servers.values()].flatMap(({ name, group, host, settings }) => {
@@ -147,7 +147,7 @@ function faults(scenario: Scenario): Finding[] {
   });
 }
 
-/** Why a fault cannot be played in this scenario; null: it can. */
+/** Returns why a fault cannot be injected in this scenario, or null if it can. */
 export function refusalOf(scenario: Scenario, fault: Scenario['faults'][number]): string | null {
   const { patroni, brain } = scenario;
   const { kind } = fault;
@@ -163,7 +163,7 @@ export function refusalOf(scenario: Scenario, fault: Scenario['faults'][number])
   return missingTable(scenario, fault) ?? faultRefusal(fault);
 }
 
-/** A load wants a table that is there, and no partitioned one: those have no rows of their own. */
+/** A bulk load needs an existing table. A partitioned table has no storage, so it is rejected. */
 function missingTable(scenario: Scenario, fault: Scenario['faults'][number]): string | null {
   if (fault.kind !== 'bulk_load' || fault.table === null) return null;
   const { tables } = databaseOf(scenario, scenario.servers.get(fault.server)!);

@@ -1,4 +1,4 @@
-/** Client groups and what they connect to, from a scenario. */
+/** Builds the client groups and their connection targets. */
 import type { Host } from '../../hardware/host.ts';
 import { LINUX_SOCKET, type SocketOptions } from '../../hardware/tcp.ts';
 import { NEVER, SECOND } from '../../kernel/index.ts';
@@ -19,11 +19,11 @@ import type { ConnectTarget, LibpqTarget, Scenario } from '../model.ts';
 import type { ClientGroup as ClientGroupSpec } from '../workload-model.ts';
 import { freeHostName } from './machines.ts';
 
-/** What clients can connect to. */
+/** The endpoints that clients can connect to. */
 export interface Destinations {
   readonly instances: ReadonlyMap<string, Instance>;
   readonly haproxy: Haproxy | null;
-  /** What follows the primary, as `dns.NAME`, `vip.NAME`, `cloudnative_pg.rw`. */
+  /** Addresses that follow the primary: `dns.NAME`, `vip.NAME`, `cloudnative_pg.rw`. */
   readonly addresses: ReadonlyMap<string, Address>;
 }
 
@@ -130,7 +130,7 @@ function connectionOptions(
   }
 }
 
-/** Null: the group writes and reads in one place. */
+/** Returns the group's read/write router, or null if reads and writes use the same target. */
 function routerOf(
   { sim, network }: WorkloadContext,
   { name, connect, settings, database, loginTimeout }: ClientGroupSpec,
@@ -156,7 +156,7 @@ function routerOf(
   return new ReadRouter(sim, sim.random(`clients/${name}/routing`), options);
 }
 
-/** What a host of a connection string stands for. */
+/** Resolves a host name from a connection string. */
 function hostOf(name: string, { instances, haproxy, addresses }: Destinations): Target | Address {
   const instance = instances.get(name);
   if (instance) return targetOf(instance);
@@ -168,7 +168,7 @@ function targetOf({ server }: Instance): Target {
   return { host: server.host, listener: () => server.listener };
 }
 
-/** libpq sets keepalives unless told not to; unset times are the kernel's. */
+/** libpq enables keepalives by default; unset intervals use the kernel's defaults. */
 function socketOf(target: LibpqTarget): SocketOptions {
   return {
     userTimeout: target.tcp_user_timeout ?? 0,

@@ -1,4 +1,4 @@
-/** A whole simulated world from a scenario: everything in service, faults scheduled. */
+/** A complete simulated system, with all components running and the faults scheduled. */
 import { FaultEvents } from '../../faults/events.ts';
 import { scheduleFaults } from '../../faults/schedule.ts';
 import { HaEvents } from '../../ha/events.ts';
@@ -26,7 +26,7 @@ export interface World {
   readonly cluster: Cluster;
 }
 
-/** `own`: scripts in place of the scenario's. */
+/** Builds a scenario's world. If given, `own` replaces the scenario's scripts. */
 export function buildWorld(
   scenario: Scenario,
   seed: number,
@@ -80,8 +80,8 @@ export function buildWorld(
 }
 
 /**
- * Of the machines that the file names or a server has: a member of the store that was given no
- * machine is a small one, and not another of the databases'.
+ * Returns the prices of named hosts and server hosts. A DCS member without a host is assumed to run
+ * on a small machine and is not priced as another database host.
  */
 function monthlyPrices({ hosts, servers, brain }: Scenario): (number | null)[] {
   const withServer = new Set([...servers.values()].map(({ host }) => host));

@@ -4,12 +4,12 @@ import { naturalEntries } from '../natural.ts';
 import { type Context, unknownName } from './context.ts';
 import type { Servers } from './servers.ts';
 
-/** What a record lives that nobody has given another time (the usual of hosted zones). */
+/** The default TTL of a DNS record, as is common in hosted zones. */
 const TTL = 60 * SECOND;
-/** interval of vip-manager. */
+/** vip-manager's `interval` setting. */
 const INTERVAL = SECOND;
 
-/** Names and addresses that follow the primary. */
+/** Resolves the DNS records and virtual IPs. */
 export function resolveAddresses(
   context: Context,
   { servers }: Servers,

@@ -21,8 +21,8 @@ import { warnOfEach } from './settings.ts';
 type Given = Readonly<Record<string, unknown>>;
 
 /**
- * A tool's settings with its defaults under those of the file; a setting that has no default and
- * is not given is null. The caller names the interface that the facts describe.
+ * Merges a tool's given settings over its defaults. A setting with neither is null. The caller
+ * supplies the `Settings` type that the facts describe.
  */
 export function withDefaults<Settings>(
   facts: readonly SettingFact[],
@@ -41,7 +41,7 @@ function defaultOf(fact: SettingFact): SettingValue | null {
   return parsed.ok ? parsed.value : null;
 }
 
-/** Says of every setting in a list that it is known but unused. */
+/** Warns about each given setting that is recognized but not modelled. */
 export function warnUnused(
   context: Context,
   path: readonly string[],
@@ -61,12 +61,12 @@ export function warnUnused(
 
 const PATRONI_VERSION = '4.1.4';
 
-/** The same of what files of other tools say about the servers that they lead. */
+/** Hints for server settings that other tools keep in their own configuration files. */
 export const SERVERS_ELSEWHERE: Readonly<Record<string, string>> = {
   pg_hba: 'has no effect here; set servers.NAME.pg_hba',
 };
 
-/** Where the language has what patroni.yml says in its own place. */
+/** Hints for patroni.yml keys that belong elsewhere in a scenario. */
 const PATRONI_ELSEWHERE: Readonly<Record<string, string>> = {
   tags: 'has no effect here; set servers.NAME.tags',
   etcd3: 'has no effect here; use the top-level `etcd` section',
@@ -77,7 +77,7 @@ const PATRONI_ELSEWHERE: Readonly<Record<string, string>> = {
   pause: 'has no effect here; use the fault patronictl: pause',
 };
 
-/** Patroni with its settings as it would run with them. */
+/** Resolves the `patroni` section to the settings that Patroni would actually use. */
 export function resolvePatroni(context: Context): Patroni | null {
   const file = context.file.patroni;
   if (file === undefined) return null;
@@ -115,7 +115,7 @@ function warnUnusedPatroni(context: Context, file: NonNullable<Context['file']['
   warnUnused(context, ['patroni', 'watchdog'], watchdog, WATCHDOG_UNUSED);
 }
 
-/** A version as given, or the default where it is none. */
+/** Returns the given version, or the default if it is missing or invalid. */
 export function versionText(
   context: Context,
   path: string[],
@@ -144,8 +144,8 @@ export function resolveStonith(
 }
 
 /**
- * Under Patroni a leader whose lease runs out demotes itself, unless the file says `none`. repmgr's
- * promote_command can fence others; nobody else has a place for it.
+ * Under Patroni, a primary demotes itself when its lease expires, unless fencing is `none`. repmgr
+ * can fence through promote_command; the other HA managers have no such hook.
  */
 export function resolveFencing(context: Context): FencingLayer[] {
   const { fencing = [], patroni, repmgr } = context.file;

@@ -6,27 +6,27 @@ import type { Given, Ground } from './brains.ts';
 import { unknownName } from './context.ts';
 
 /**
- * How long "DB instance restarted" comes after "Multi-AZ instance failover started" in event logs
- * that users have published of primaries that had failed (github.com/xiangyuzeng,
- * network-routing-issue-report: 17 s; others 14, 26 and 30 s).
+ * The time from "Multi-AZ instance failover started" to "DB instance restarted" in published event
+ * logs of failed primaries (github.com/xiangyuzeng, network-routing-issue-report: 17 s; others 14,
+ * 26 and 30 s).
  */
 const ATTACHMENT = { kind: 'uniform', min: 14 * SECOND, max: 30 * SECOND } as const;
 /**
  * For a Multi-AZ instance only the total is documented: "failover times are typically 60-120
- * seconds" (RDS User Guide). What the steps that have a source leave of it is put down to noticing,
- * which takes 47 to 52 s with these looks.
+ * seconds" (RDS User Guide). The time that the sourced steps do not account for is attributed to
+ * detection, which takes 47 to 52 s with this threshold.
  */
 const LOOKS_AT_INSTANCE = { unreachable_threshold: 10 };
 /**
- * "DB instance restarted" comes 11 s after "Started cross AZ failover" where the AWS CLI Reference
- * shows events (docdb describe-events, the same storage). Clients of Aurora PostgreSQL were without
- * a writer for 10 to 16 s when one was asked for (zatoima.github.io, "Measuring Aurora PostgreSQL
- * Failover Time"), up to 5 s of which are the name's.
+ * In the AWS CLI Reference's sample events, "DB instance restarted" follows "Started cross AZ
+ * failover" by 11 s (docdb describe-events, the same storage). In a requested failover, Aurora
+ * PostgreSQL clients had no writer for 10 to 16 s (zatoima.github.io, "Measuring Aurora PostgreSQL
+ * Failover Time"), up to 5 s of which is due to DNS.
  */
 const RESTART = { kind: 'uniform', min: 7 * SECOND, max: 12 * SECOND } as const;
-/** What an Aurora instance gets if nobody says. */
+/** The default failover tier of an Aurora instance. */
 const TIER = 1;
-/** "Typically less than 10 minutes"; how much less nobody has published. */
+/** Documented as "typically less than 10 minutes"; no lower bound is published. */
 const HOST_REPLACEMENT = { kind: 'uniform', min: 5 * MINUTE, max: 10 * MINUTE } as const;
 const ZONES = 3;
 
@@ -78,7 +78,7 @@ function standbysOf({ servers }: Ground): string[] {
     .map(({ name }) => name);
 }
 
-/** In three zones; where there are fewer in the last one, which is the best without the writer. */
+/** Places the control plane in three zones. With fewer it uses the last, away from the writer. */
 function controlPlane(ground: Ground, given: Given<'rds'> | Given<'aurora'>, looks = {}) {
   const all = [...ground.zones];
   const zones = all.length < ZONES ? all.slice(-1) : all.slice(0, ZONES);

@@ -14,19 +14,19 @@ import { type Context, unknownName } from './context.ts';
 import type { Hosts } from './hosts.ts';
 import { resolveRepmgr } from './repmgr.ts';
 
-/** What the sections are looked up among. */
+/** The inputs needed to resolve an HA manager's section. */
 export interface Ground {
   readonly context: Context;
   readonly servers: ReadonlyMap<string, Server>;
   readonly hosts: Hosts;
-  /** Of the network. */
+  /** The network's zones. */
   readonly zones: Iterable<string>;
 }
 
 type Kind = BrainSpec['kind'];
 export type Given<K extends Kind> = NonNullable<ScenarioFile[K]>;
 
-/** How each section is read. */
+/** The resolver for each section. */
 const RESOLVERS: { readonly [K in Kind]: (ground: Ground, given: Given<K>) => BrainSpec } = {
   on_call: resolveOnCall,
   pg_auto_failover: resolveAutoFailover,
@@ -36,7 +36,7 @@ const RESOLVERS: { readonly [K in Kind]: (ground: Ground, given: Given<K>) => Br
   aurora: resolveAurora,
 };
 
-/** Who leads, if it is not Patroni: one section at most says it. */
+/** Resolves the HA manager, unless it is Patroni. A scenario may configure at most one. */
 export function resolveBrain(ground: Ground): BrainSpec | null {
   const { file, findings } = ground.context;
   const kinds = Object.keys(RESOLVERS) as Kind[];
@@ -54,7 +54,7 @@ function resolveOf<K extends Kind>(kind: K, ground: Ground): BrainSpec {
   return RESOLVERS[kind](ground, ground.context.file[kind]!);
 }
 
-/** Three in the morning. */
+/** The default response time of an operator who is paged at night. */
 const RESPONSE = { kind: 'uniform', min: 10 * MINUTE, max: 30 * MINUTE } as const;
 
 function resolveOnCall({ hosts }: Ground, given: Given<'on_call'>): OnCallSpec {
@@ -64,10 +64,10 @@ function resolveOnCall({ hosts }: Ground, given: Given<'on_call'>): OnCallSpec {
   return { kind: 'on_call', machines, zone, interval, holdsFor, response };
 }
 
-/** What `pg_autoctl create postgres` gives a node. */
+/** The default of `pg_autoctl create postgres`. */
 const CANDIDATE_PRIORITY = 50;
 
-/** The monitor has a machine of its own, unless the file names one. */
+/** The monitor gets a dedicated host unless the file names one. */
 function resolveAutoFailover(
   { context, servers, hosts }: Ground,
   given: Given<'pg_auto_failover'>,

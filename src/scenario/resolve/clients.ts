@@ -20,7 +20,7 @@ import { sessionSettings } from './session-options.ts';
 
 type ClientsFile = NonNullable<ScenarioFile['workload']['clients']>[string];
 
-/** The groups of clients, each with what it runs and what it connects to. */
+/** Resolves the client groups, with their transactions and connection targets. */
 export function resolveClients(
   context: Context,
   servers: Servers,
@@ -48,7 +48,7 @@ interface Resolver {
   readonly targets: Targets;
 }
 
-/** Spread by half around a second: from a broken connection to the next attempt. */
+/** The default delay before reconnecting: one second with 50% jitter. */
 const RECONNECT = { kind: 'uniform', min: SECOND / 2, max: (3 * SECOND) / 2 } as const;
 
 function clientGroup(resolver: Resolver, name: string, given: ClientsFile): ClientGroup {
@@ -81,7 +81,7 @@ function clientGroup(resolver: Resolver, name: string, given: ClientsFile): Clie
   };
 }
 
-/** Its transactions have a name of their own, which no other may have. */
+/** Resolves `reread`. Its transactions use a reserved name, which the file must not define. */
 function rereadOf({ context, transactions }: Resolver, path: Path, given: ClientsFile): number {
   const { reread = 0 } = given;
   if (reread > 0 && transactions.has(REREAD)) {
@@ -91,7 +91,7 @@ function rereadOf({ context, transactions }: Resolver, path: Path, given: Client
   return reread;
 }
 
-/** A plain time is spread by half; a distribution is taken as it is. */
+/** A plain duration gets 50% jitter; a distribution is used as given. */
 function reconnectOf(given: ClientsFile): ClientGroup['reconnect'] {
   const { reconnect } = given;
   if (reconnect === undefined) return RECONNECT;
@@ -156,7 +156,7 @@ function runOf(resolver: Resolver, path: Path, given: ClientsFile['run']): Weigh
   return weighted;
 }
 
-/** What a group runs that does not say it: pgbench's default, or the only script that there is. */
+/** Returns a group's default transactions: the file's only script, or pgbench's default. */
 export function usualRun({ transactions }: ScenarioFile['workload']): Record<string, unknown> {
   return transactions ?? { 'tpcb-like': {} };
 }

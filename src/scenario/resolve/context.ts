@@ -4,22 +4,22 @@ import { Findings, type Path } from '../problem.ts';
 import type { ScenarioFile } from '../schema/root.ts';
 import { nearest } from '../suggest.ts';
 
-/** What the parts of the resolver share: the file's values and the list of what is wrong. */
+/** The state shared by the resolvers: the file's values and the findings so far. */
 export interface Context {
   readonly file: ScenarioFile;
   readonly findings: Findings;
   readonly options: ResolveOptions;
 }
 
-/** What the language cannot know by itself. */
+/** Hooks for information from outside the scenario text. */
 export interface ResolveOptions {
-  /** Whether a metric can exist in a scenario; without it the language's own list decides. */
+  /** Checks whether a metric can exist in a scenario. Defaults to the built-in list. */
   readonly knownMetric?: ((name: string, scope: MetricScope) => MetricVerdict) | undefined;
   /** Reads a file that the scenario names; without it a scenario cannot name files. */
   readonly readFile?: ((file: string) => FileText) | undefined;
   /** Reads a hardware profile that is a file; `readFile` by default. */
   readonly readProfile?: ((file: string) => ProfileText) | undefined;
-  /** What Postgres answers about a schema; undefined: it has not been asked yet. */
+  /** Returns Postgres's answer to a plan request, or undefined if it is not available yet. */
   readonly plans?: ((request: PlanRequest) => Planned | undefined) | undefined;
 }
 
@@ -30,7 +30,7 @@ export type FileText =
   | { readonly ok: true; readonly text: string; readonly path?: string }
   | { readonly ok: false; readonly why: string };
 
-/** Whether a metric exists, and the nearest one that does. */
+/** Whether a metric exists and, if not, the closest name that does. */
 export type MetricVerdict =
   | { readonly known: true }
   | { readonly known: false; readonly nearest?: string | undefined };
@@ -40,19 +40,19 @@ export function contextOf(file: ScenarioFile, options: ResolveOptions): Context 
   return { file, findings: new Findings(), options };
 }
 
-/** The zones that a file names; without any there is one, which is called `a`. */
+/** Returns the zones that the file names. A file that names none gets one zone, `a`. */
 export function namedZones({ file }: Context): string[] {
   return Object.keys(file.network?.zones ?? {});
 }
 
-/** Where things are defined that a scenario can do without. */
+/** The optional section that defines each kind of name. */
 const SECTION_OF: Readonly<Record<string, string>> = {
   'a zone': 'network.zones',
   'a host': 'hosts',
   'a hardware entry': 'hardware',
 };
 
-/** Complains of a name that nothing has; `kind` is a phrase such as `a zone`. */
+/** Reports an undefined name. `kind` is a phrase such as `a zone`. */
 export function unknownName(
   context: Context,
   path: Path,

@@ -16,7 +16,7 @@ import { FaultTargets, type Named } from './targets.ts';
 
 type FaultFile = NonNullable<ScenarioFile['faults']>[number];
 
-/** The schedule of faults, in the order of the file, with every target looked up. */
+/** Resolves the fault schedule and its targets, in file order. */
 export function resolveFaults(context: Context, named: Named, duration: Nanoseconds): Fault[] {
   const targets = new FaultTargets(context, named);
   const zone = named.network.zones.keys().next().value ?? '';
@@ -59,10 +59,10 @@ function startOf(
 export interface FaultReader {
   readonly context: Context;
   readonly targets: FaultTargets;
-  /** Of the fault's own word: `faults.0.crash`. */
+  /** The path of the fault's kind key, such as `faults.0.crash`. */
   readonly path: Path;
   readonly given: FaultFile;
-  /** Where a fault begins that names no zone and needs one. */
+  /** The default zone for a fault that needs one. */
   readonly zone: string;
 }
 
@@ -318,7 +318,7 @@ function serverStrike(reader: FaultReader): Strike | null {
   return connectionStorm(reader, server);
 }
 
-/** The model's name of an event that is given as the scenario's version has it. */
+/** Translates a wait event name from the scenario's Postgres version to the model's name. */
 function waitEventOf({ context, path }: FaultReader, given: string): string | null {
   const version = Number(context.file.postgresql?.['version'] ?? DEFAULT_VERSION);
   const names = WAIT_EVENTS.map((event) => waitEventName(event, version).split('.')[1] ?? '');
@@ -335,7 +335,7 @@ function connectionStorm(reader: FaultReader, server: string): Strike | null {
   return zone === null ? null : { kind: 'connection_storm', server, count, over: over ?? 0, zone };
 }
 
-/** A clock may also jump back. */
+/** Resolves a clock jump, which may be negative. */
 function clockJump(reader: FaultReader): Strike {
   const { targets, path, given, context } = reader;
   const { target, by } = given.clock_jump!;

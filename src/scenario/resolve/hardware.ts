@@ -15,13 +15,13 @@ type DiskFile = Exclude<NonNullable<MachineFile['disk']>, string>;
 
 const GIB = 1024 * 1024 * 1024;
 
-/** What a machine is that nothing is said of: a small server with a drive of its own. */
+/** The default hardware: a small server with a local disk. */
 const DEFAULTS = { cores: 4, memoryBytes: 16 * GIB, networkBitsPerSecond: 10e9 };
 
-/** The name that such a machine goes by. */
+/** The name of the default hardware entry. */
 const DEFAULT_MACHINE = 'default';
 
-/** The machines of the file and the default one, each with every figure filled in. */
+/** Resolves the file's hardware entries and the default one, filling in every value. */
 export function resolveHardware(context: Context): Map<string, Machine> {
   const machines = new Map<string, Machine>();
   for (const [name, given] of naturalEntries(context.file.hardware ?? {}))
@@ -29,7 +29,7 @@ export function resolveHardware(context: Context): Map<string, Machine> {
   return machines;
 }
 
-/** The machine of whatever names none: the only one of the file, or the default. */
+/** Returns the named hardware. Without a name, returns the file's only entry or the default. */
 export function machineFor(
   context: Context,
   machines: ReadonlyMap<string, Machine>,
@@ -40,7 +40,7 @@ export function machineFor(
   return only !== undefined && second === undefined ? only : defaultMachine(context);
 }
 
-/** The machine of which nothing is said. */
+/** Returns the default hardware. */
 export function defaultMachine(context: Context): Machine {
   return machineOf(context, ['hardware', DEFAULT_MACHINE], DEFAULT_MACHINE, {});
 }
@@ -86,8 +86,8 @@ function instanceOf(context: Context, path: Path, name: string | undefined): Ins
 }
 
 /**
- * RDS rents out EC2's machines at a price of its own, whatever the scenario calls them. What Aurora
- * costs depends on how much its storage reads and writes, which is not simulated.
+ * Returns the RDS version of an EC2 instance type, which has its own price. Aurora's price depends
+ * on storage I/O, which is not simulated.
  */
 function managedOf({ file }: Context, instance: Instance | null): Instance | null {
   if (instance === null || file.aurora !== undefined) return null;
@@ -127,7 +127,7 @@ function diskOf(
   return { spec, kind, given };
 }
 
-/** What the file says itself goes before what a profile says. */
+/** Latencies given in the file override those of a profile. */
 function laws({ read, write, fsync }: DiskFile) {
   return { ...(read && { read }), ...(write && { write }), ...(fsync && { fsync }) };
 }
@@ -148,7 +148,7 @@ function kindOf(
   return findDisk('nvme')!;
 }
 
-/** RDS makes large volumes from four (`presets/rds.ts`); Patroni is not on RDS. */
+/** RDS stripes large volumes over four (`presets/rds.ts`). Patroni implies it is not RDS. */
 function warnOfStripes(context: Context, path: Path, { size, iops }: DiskFile): void {
   if ((size ?? 0) < 400 * GIB || iops !== undefined || context.file.patroni !== undefined) return;
   const why =
@@ -157,7 +157,7 @@ function warnOfStripes(context: Context, path: Path, { size, iops }: DiskFile): 
   context.findings.warning(path, why);
 }
 
-/** What the provider would refuse to sell is an error here too. */
+/** Rejects volume configurations that the provider does not offer. */
 function checkVolume(context: Context, path: Path, kind: DiskKind, given: DiskFile): void {
   const wanted = {
     sizeBytes: given.size ?? kind.defaultSizeBytes,

@@ -1,4 +1,4 @@
-/** pg_hba.conf as a server's text: TYPE DATABASE USER ADDRESS METHOD, where addresses are names. */
+/** The connection types of a pg_hba.conf line (TYPE DATABASE USER ADDRESS METHOD). */
 import { HBA_METHODS, type HbaLine } from '../../postgres/host-based-authentication.ts';
 import type { Network } from '../model.ts';
 import type { Path } from '../problem.ts';
@@ -6,7 +6,10 @@ import { type Context, unknownName } from './context.ts';
 
 const TYPES = ['host', 'hostssl', 'hostnossl', 'hostgssenc', 'hostnogssenc'];
 
-/** Null without a file: everybody may connect. Lines for local sockets and standbys are passed. */
+/**
+ * Parses pg_hba.conf, in which addresses are scenario names. Lines for local sockets and
+ * replication are skipped. Returns null, allowing all connections, if there is no text.
+ */
 export function hbaOf(
   context: Context,
   { zones }: Network,

@@ -4,14 +4,14 @@ import type { Path } from '../problem.ts';
 import { type Context, namedZones, unknownName } from './context.ts';
 import { defaultMachine, machineFor } from './hardware.ts';
 
-/** Where something says that it runs. */
+/** The placement keys of a component. */
 export interface Placement {
   readonly zone?: string | undefined;
   readonly hardware?: string | undefined;
   readonly host?: string | undefined;
 }
 
-/** The machines that run: those that the file names, and one for each thing that names none. */
+/** The hosts of a scenario: those in the file, plus one per component that names no host. */
 export class Hosts {
   private readonly context: Context;
   private readonly network: Network;
@@ -36,7 +36,7 @@ export class Hosts {
     return new Map([...this.hosts].sort(([a], [b]) => naturalCompare(a, b)));
   }
 
-  /** The host that a component names, or one of its own that has the component's name. */
+  /** Returns the host that a component names, or creates one named after the component. */
   place(path: Path, given: Placement, ownName: string): HostSpec {
     if (given.host !== undefined) return this.named(path, given, given.host);
     const taken = this.hosts.get(ownName);
@@ -58,7 +58,7 @@ export class Hosts {
     return zones.keys().next().value ?? 'a';
   }
 
-  /** A host that the file names; null, and a problem, if there is none of that name. */
+  /** Returns a host defined in the file, or reports a problem and returns null. */
   find(path: Path, name: string): HostSpec | null {
     const host = this.hosts.get(name);
     if (host !== undefined) return host;
@@ -82,7 +82,7 @@ export class Hosts {
     return { name, zone, machine: this.machine(path, given), host: name, named };
   }
 
-  /** Lies in the zone of its machine unless it says otherwise, as by `tc netem`. */
+  /** A container is in its host's zone unless it names another, as if set up with `tc netem`. */
   private container(name: string, given: Placement, on: string): HostSpec {
     const path = ['hosts', name];
     const host = this.find([...path, 'host'], on);

@@ -9,7 +9,7 @@ import type { Servers } from './servers.ts';
 
 type LogicalFile = NonNullable<ScenarioFile['logical']>[string];
 
-/** A standby that is to copy slots and cannot: Postgres says so in its log, and goes on without. */
+/** Warns about standbys that cannot synchronize slots. Postgres logs this and keeps running. */
 function warnOfSlots({ file, findings }: Context, { servers }: Servers, publisher: string): void {
   for (const { name, group, primary, standbyOf, slot, settings } of servers.values()) {
     if (standbyOf === null || primary !== servers.get(publisher)?.primary) continue;
@@ -24,7 +24,7 @@ function warnOfSlots({ file, findings }: Context, { servers }: Servers, publishe
   }
 }
 
-/** Publications with Postgres's defaults; whether tables exist is seen once they are made. */
+/** Resolves publications with Postgres's defaults. Table names are checked at build time. */
 export function resolveLogical(context: Context, known: Servers): Map<string, LogicalSpec> {
   const targets = new Targets(context, known);
   return new Map(

@@ -7,9 +7,9 @@ import { nearest } from '../suggest.ts';
 import type { Context } from './context.ts';
 
 /**
- * Zones, and round trip, bandwidth and loss between each two. The most specific entry wins: a pair
- * of zones, a zone and a region, a pair of regions, then `same-zone` and `same-region`, then what
- * is known of cloud regions.
+ * Resolves the zones and the round-trip time, bandwidth and loss between each pair. The most
+ * specific entry wins: a pair of zones, a zone and a region, a pair of regions, then `same-zone`
+ * and `same-region`, then the cloud region presets.
  */
 export function resolveNetwork(context: Context): Network {
   const zones = resolveZones(context);
@@ -22,16 +22,16 @@ export function resolveNetwork(context: Context): Network {
   return { zones, paths };
 }
 
-/** The language's defaults, as if they were written in the file. */
+/** The default round-trip times, treated as if they were written in the file. */
 const SAME_ZONE = 200 * MICROSECOND;
 const SAME_REGION = MILLISECOND;
 
-/** The key of what lies between two zones; their order does not matter. */
+/** Returns the key of the link between two zones, in either order. */
 export function pathKey(a: string, b: string): string {
   return naturalCompare(a, b) <= 0 ? `${a}~${b}` : `${b}~${a}`;
 }
 
-/** What lies between two zones of a network. */
+/** Returns the link between two zones. */
 export function pathOf(network: Network, a: string, b: string): NetworkPath {
   return network.paths.get(pathKey(a, b))!;
 }
@@ -48,7 +48,7 @@ function resolveZones(context: Context): Map<string, Zone> {
 
 type Kind = 'rtt' | 'bandwidth' | 'loss';
 
-/** Every key is a word of the language or a pair of known names, each pair given once. */
+/** Checks that every key is a keyword or a pair of known names, and that no pair repeats. */
 function checkKeys(context: Context, kind: Kind, zones: ReadonlyMap<string, Zone>): void {
   const regions = new Set([...zones.values()].map((zone) => zone.region));
   const known = [...zones.keys(), ...regions];

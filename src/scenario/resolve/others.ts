@@ -5,7 +5,7 @@ import type { Hosts } from './hosts.ts';
 import { Targets } from './routes.ts';
 import type { Servers } from './servers.ts';
 
-/** Looks up the names in sections that are read and checked, and not yet part of any model. */
+/** Checks the names in sections that are validated but not simulated. */
 export function checkOthers(
   context: Context,
   servers: Servers,

@@ -1,4 +1,4 @@
-/** What `workload.partitions` stands for: ranges with names, and who makes more of them. */
+/** Expands `workload.partitions` into named ranges and their partition managers. */
 import { SECOND } from '../../kernel/time.ts';
 import {
   type CalendarStep,
@@ -99,7 +99,7 @@ function momentOf(text: string): Moment {
   return parsed.value;
 }
 
-/** Up to where partitions may be made. */
+/** Returns the latest time for which partitions may be created during the run. */
 function endOfRun(
   { file }: Context,
   now: Moment | null,
@@ -114,7 +114,7 @@ function endOfRun(
 
 const DAY = 86_400;
 
-/** Who makes partitions while the run goes on: it has to be known when it begins. */
+/** Resolves the manager that creates partitions during the run. It needs a known start time. */
 function managerOf(
   context: Context,
   path: Path,

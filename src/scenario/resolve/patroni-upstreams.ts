@@ -6,9 +6,9 @@ import type { Context } from './context.ts';
 type Servers = ReadonlyMap<string, Server>;
 
 /**
- * Whom standbys follow where Patroni has been at work for long: the member that their tag
- * replicatefrom names, else the leader, whatever `standby_of` says. (With nostream they follow
- * nobody: they are the leader's standbys all the same, and get its WAL from the archive.)
+ * Sets each standby's upstream as in Patroni's steady state: the member named by its replicatefrom
+ * tag, or else the leader, regardless of `standby_of`. A nostream member counts as a standby of the
+ * leader but gets its WAL from the archive.
  */
 export function withPatroniUpstreams(context: Context, servers: Servers): Servers {
   const placed = [...servers].map(([name, server]): [string, Server] => {

@@ -4,15 +4,15 @@ import { adjustTimings } from '../../ha/patroni-settings.ts';
 import type { Path } from '../problem.ts';
 import type { Context } from './context.ts';
 
-/** Tags that came with a release. */
+/** Tags that only newer Patroni versions support. */
 const TAGS = [
   ['failover_priority', 'hasFailoverPriority'],
   ['sync_priority', 'hasSyncPriority'],
 ] as const;
 
 /**
- * The settings as a release of Patroni runs with them: its three timings adjusted, if it does that,
- * and whatever came after it ignored, which a warning says.
+ * Returns the effective settings for a Patroni version. Adjusts the three timing settings if that
+ * version does, and ignores newer settings with a warning.
  */
 export function settingsOf(
   context: Context,

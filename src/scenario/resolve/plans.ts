@@ -1,6 +1,6 @@
 /**
- * A workload on tables of one's own: what Postgres is to be asked about it, and what its errors say
- * at which place of the scenario. The asking itself is handed in (`ResolveOptions.plans`).
+ * Builds the plan request for a workload on a user-defined schema, and maps Postgres's errors to
+ * locations in the scenario. The caller supplies the planner (`ResolveOptions.plans`).
  */
 import type { PostgresSettings } from '../../postgres/settings.ts';
 import { formatMoment, type Moment } from '../../workload/calendar.ts';
@@ -49,7 +49,7 @@ interface Parts {
   readonly now: Moment | null;
 }
 
-/** What Postgres has planned of a scenario, statement by statement. */
+/** Returns each statement of a scenario with its Postgres plan. */
 export function explainedStatements({ workload }: Scenario) {
   const { plans, transactions } = workload;
   if (plans === null) return [];
@@ -62,7 +62,7 @@ export function explainedStatements({ workload }: Scenario) {
   return all.map((each, number) => ({ ...each, ...plans.statements[number]! }));
 }
 
-/** Postgres's answer; null if there is nothing to ask, nobody to ask, or something is wrong. */
+/** Returns Postgres's answer, or null if there is nothing to plan, no planner, or an error. */
 export function resolvePlans(context: Context, servers: Servers, parts: Parts): PlanAnswer | null {
   const { schema } = context.file.workload;
   if (schema === undefined) return resolvePgbenchPlans(context, servers, parts);
@@ -174,7 +174,7 @@ function requestOf(
   };
 }
 
-/** What the shorthand `workload.partitions` stands for. */
+/** Expands the `workload.partitions` shorthand into DDL commands. */
 function partitionCommands(table: string, partitions: Partitions, schema: string): string[] {
   const create = (name: string) =>
     `CREATE TABLE ${sqlName(name, schema)} PARTITION OF ${sqlName(table, schema)}`;
@@ -201,7 +201,7 @@ function partitionCommands(table: string, partitions: Partitions, schema: string
   }
 }
 
-/** Tables that are made during the run have their place from the beginning, and no rows. */
+/** Tables created during the run are planned from the start, with no rows. */
 function absentFacts(
   partitions: ReadonlyMap<string, Partitions>,
   created: readonly CommandText[],
@@ -213,7 +213,7 @@ function absentFacts(
   return Object.fromEntries(names.map((name) => [name, { rows: 0, columns: {}, isAbsent: true }]));
 }
 
-/** `now`: where queries ask for the time, partitions have no rows of the future. */
+/** Builds the table statistics. If `now` is given, partitions in the future have no rows. */
 function factsOf(
   statistics: ReadonlyMap<string, TableStatistics>,
   partitions: ReadonlyMap<string, Partitions>,
@@ -238,7 +238,7 @@ function columnFacts(column: ColumnStatistics) {
   return { distinct, width, nullFraction, correlation, common, histogram: [...histogram], ...more };
 }
 
-/** An error of Postgres, in its own words, where it belongs. */
+/** Reports a Postgres error verbatim at its location in the scenario. */
 function tell(context: Context, error: PlanError, scripts: ReadonlyMap<string, ReadScript>): void {
   const why = errorText(error);
   const { at, offset } = error;

@@ -1,4 +1,4 @@
-/** The pool of an application: HikariCP's defaults, and what it does not take. */
+/** Resolves an application's connection pool, with HikariCP's defaults and limits. */
 import { MINUTE, type Nanoseconds, SECOND, toSeconds } from '../../kernel/time.ts';
 import type { PoolOptions } from '../../workload/pool.ts';
 import type { Path } from '../problem.ts';
@@ -16,7 +16,7 @@ const DEFAULTS: PoolOptions = {
   connectionTimeout: 30 * SECOND,
 };
 
-/** HikariConfig.java: validateNumerics goes back to the default where a time is shorter. */
+/** HikariConfig.java: validateNumerics resets shorter values to their defaults. */
 const LEAST = [
   ['maxLifetime', 30 * SECOND],
   ['keepaliveTime', 30 * SECOND],
@@ -24,7 +24,7 @@ const LEAST = [
   ['connectionTimeout', SECOND / 4],
 ] as const;
 
-/** Null without one. */
+/** Returns the group's pool options, or null if it has no pool. */
 export function poolOf(
   { findings }: Context,
   path: Path,

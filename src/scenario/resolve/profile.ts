@@ -1,4 +1,4 @@
-/** A hardware profile, from the scenario or from a file of its own, over the defaults. */
+/** Resolves a hardware profile, inline or from a file, and merges it over the defaults. */
 import type { z } from 'zod';
 import type { DiskOptions } from '../../hardware/presets/index.ts';
 import { type CostProfile, DEFAULT_COSTS, type StatementCost } from '../../postgres/costs.ts';
@@ -16,7 +16,7 @@ type CostsFile = NonNullable<ProfileFile['costs']>;
 
 export interface Measured {
   readonly profile: Profile;
-  /** What it says of the disk. */
+  /** The profile's disk measurements. */
   readonly disk: DiskOptions;
 }
 
@@ -58,7 +58,7 @@ export function resolveProfile(
   };
 }
 
-/** The profile of a file; a problem stands where the scenario names it, and says where it is. */
+/** Loads a profile file. Problems are reported at the reference, with their profile location. */
 function fromFile(context: Context, path: Path, file: string): ProfileFile | null {
   const { findings, options } = context;
   const say = (why: string, nearest?: string) => findings.problem(path, why, { nearest });

@@ -9,13 +9,13 @@ const WITNESS = 'witness';
 /** priority and location in repmgr.conf. */
 const DEFAULTS: RepmgrNodeSettings = { priority: 100, location: 'default' };
 
-/** Each node has a repmgr.conf, and here there is one section for all. */
+/** Hints for per-node repmgr.conf settings, since the scenario has one section for all nodes. */
 const ELSEWHERE = {
   priority: 'has no effect here; set repmgr.nodes.NAME.priority',
   location: 'has no effect here; set repmgr.nodes.NAME.location',
 };
 
-/** There is a witness if the file says so, on a machine of its own unless it names one. */
+/** Resolves repmgr. The optional witness gets a dedicated host unless it names one. */
 export function resolveRepmgr(
   { context, servers, hosts }: Ground,
   given: NonNullable<ScenarioFile['repmgr']>,

@@ -21,13 +21,13 @@ import { type Context, unknownName } from './context.ts';
 import type { Hosts } from './hosts.ts';
 import type { Servers } from './servers.ts';
 
-/** Where the language has what haproxy.cfg says in another way. */
+/** Hints for haproxy.cfg keywords that are written differently in a scenario. */
 const HAPROXY_ELSEWHERE: Readonly<Record<string, string>> = {
   option:
     'has no effect here; put httpchk, redispatch, persist and allbackups directly under `haproxy`',
 };
 
-/** HAProxy where the file puts it; in a zone it costs nothing. */
+/** Resolves HAProxy. If it is placed in a zone rather than on a host, it is cost-free. */
 export function resolveHaproxy(context: Context, servers: Servers, hosts: Hosts): Haproxy | null {
   const given = context.file.haproxy;
   if (given === undefined) return null;
@@ -38,7 +38,7 @@ export function resolveHaproxy(context: Context, servers: Servers, hosts: Hosts)
   warnUnused(context, ['haproxy', 'global'], global, HAPROXY_GLOBAL_UNUSED);
   const settings = withDefaults<HaproxySettings>(HAPROXY_FACTS, {
     'spread-checks': global['spread-checks'],
-    ...ofSection({ ...defaults, maxconn: undefined }), // there it is that of a frontend
+    ...ofSection({ ...defaults, maxconn: undefined }), // there it applies to a frontend
     ...ofSection(given),
   });
   const check = parseCheck(settings.httpchk!);
@@ -76,7 +76,7 @@ interface HaproxyLines extends Readonly<Record<string, unknown>> {
   readonly 'default-server'?: object | undefined;
 }
 
-/** What its servers are given, unless the section itself says otherwise. */
+/** Merges `default-server` under the section's own settings. */
 function ofSection({ 'default-server': servers, ...own }: HaproxyLines) {
   return { ...servers, ...own };
 }
@@ -85,7 +85,7 @@ function clientLimit({ maxconn }: { readonly maxconn?: number | undefined }) {
   return maxconn === undefined ? undefined : { maxconn };
 }
 
-/** What all agents say, and whom it would leave without clients. */
+/** Validates the agent check reply, and checks whether it would take servers out of service. */
 function checkAgents(
   context: Context,
   line: string,
@@ -103,7 +103,7 @@ function checkAgents(
   context.findings.warning(path, why);
 }
 
-/** What an agent may say, and `idle%` for how idle its machine is. */
+/** Validates an agent reply. `idle%` stands for the host's idle CPU percentage. */
 export function checkAgentLine(context: Context, path: Path, line: string): void {
   const wrong = unknownWord(line.replaceAll(IDLE_SHARE, '1%'));
   if (wrong === undefined && line.trim() !== '') return;
@@ -139,7 +139,7 @@ function proxyPlace(
   return { zone: host?.zone ?? hosts.zone(path, given.zone), host: given.host };
 }
 
-/** PgBouncer's pools, each on a host of its own unless it names one. */
+/** Resolves the PgBouncer pools. Each gets a dedicated host unless it names one. */
 export function resolvePoolers(
   context: Context,
   servers: Servers,
@@ -158,7 +158,7 @@ export function resolvePoolers(
   );
 }
 
-/** Routes of reads and writes. */
+/** Resolves the read/write routes. */
 export function resolveRouting(context: Context, servers: Servers): ReadonlyMap<string, Route> {
   const targets = new Targets(context, servers);
   return new Map(
@@ -187,7 +187,7 @@ function readYourWrites(given: ReadYourWrites): Route['readYourWrites'] {
   return { kind: given ?? 'none' };
 }
 
-/** The first server, in natural order, that is nobody's standby. */
+/** Returns the first server, in natural order, that is not a standby. */
 export function firstPrimary(servers: ReadonlyMap<string, Server>): string {
   const primary = [...servers.values()].find((server) => server.standbyOf === null);
   return primary?.name ?? servers.keys().next().value ?? '';
@@ -204,7 +204,7 @@ const ENDPOINT =
 
 const SECTIONS = ['pgbouncer', 'routing', 'proxysql', 'dns', 'vip'] as const;
 
-/** Reads what clients, poolers and routes connect to. */
+/** Resolves the connection targets of clients, poolers and routes. */
 export class Targets {
   private readonly context: Context;
   private readonly known: Servers;
@@ -214,7 +214,7 @@ export class Targets {
     this.known = servers;
   }
 
-  /** One name: a server, a group, or a section's component with a dot. */
+  /** Resolves one name: a server, a group, or `section.component`. */
   read(path: Path, text: string): ConnectTarget {
     const members = this.known.groups.get(text);
     if (members !== undefined)
@@ -249,13 +249,13 @@ export class Targets {
     return { kind, name };
   }
 
-  /** Whether a section that could be connected to is missing. */
+  /** Whether `section` is a valid kind of target that the file does not define. */
   private isAbsent(section: string): boolean {
     const sections = ['haproxy', ...SECTIONS, ...Object.keys(BRAIN_ADDRESSES)];
     return sections.includes(section) && !(section in this.context.file);
   }
 
-  /** What whoever leads the cluster keeps pointed at its servers. */
+  /** Returns the endpoints that the HA manager maintains. */
   private services(): string[] {
     const { file } = this.context;
     return Object.entries(BRAIN_ADDRESSES).flatMap(([section, names]) =>
@@ -265,7 +265,7 @@ export class Targets {
     );
   }
 
-  /** Everything that can be connected to, for suggestions. */
+  /** Returns all valid target names, for suggestions. */
   private names(): string[] {
     const { file } = this.context;
     const components = SECTIONS.flatMap((section) =>
@@ -275,7 +275,7 @@ export class Targets {
     return [...this.known.groups.keys(), ...frontends, ...this.services(), ...components];
   }
 
-  /** The servers that a name stands for. */
+  /** Returns the servers that a name refers to. */
   servers(path: Path, name: string): readonly string[] {
     const members = this.known.groups.get(name);
     if (members !== undefined) return members;
@@ -283,7 +283,7 @@ export class Targets {
     return [];
   }
 
-  /** A host of a connection string: servers, or the name of what leads to one. */
+  /** Resolves one host of a connection string to servers or to an endpoint name. */
   private hosts(path: Path, name: string): readonly string[] {
     const [section, own] = name.split('.');
     const found = own === undefined ? undefined : this.component(section!, own);
@@ -292,7 +292,7 @@ export class Targets {
     return isAddress ? [name] : this.servers(path, name);
   }
 
-  /** A connection string with several hosts, as libpq takes it. */
+  /** Resolves a multi-host libpq connection string. */
   libpq(path: Path, given: LibpqFile): LibpqTarget {
     const all = given.hosts.length === 1 && given.hosts[0] === 'all';
     const isAll = all && !this.known.groups.has('all');

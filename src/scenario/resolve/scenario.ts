@@ -31,8 +31,8 @@ import { resolveWorkload } from './workload.ts';
 const DURATION = 60 * SECOND;
 
 /**
- * Looks up every name, applies every default and checks what no single value can show. Problems go
- * to the context; with any there the result is not to be used.
+ * Resolves all names, applies defaults and checks constraints across values. Problems are added to
+ * the context; if there are any, the result must not be used.
  */
 export function resolveScenario(context: Context): Scenario {
   const { file } = context;

@@ -4,7 +4,7 @@ import { type Finding, type Path, pathText } from '../problem.ts';
 import { nearest } from '../suggest.ts';
 import type { TransactionSpec } from '../workload-model.ts';
 
-/** What is wrong in a script, at its place in the scenario. */
+/** Maps a script's problems to their locations in the scenario. */
 export function scriptFindings(path: Path, problems: readonly ScriptProblem[]): Finding[] {
   return problems.map(({ offset, token, why, candidates }) => {
     const what = `${pathText(path)}: ${token}`;

@@ -30,7 +30,7 @@ import {
 
 type ServerFile = ScenarioFile['servers'][string];
 
-/** With MySQL's defaults. */
+/** Resolves semi-synchronous replication settings, with MySQL's defaults. */
 function semiSyncOf({ mysql }: ServerFile): SemiSyncSettings | null {
   if (mysql === undefined) return null;
   return {
@@ -41,14 +41,14 @@ function semiSyncOf({ mysql }: ServerFile): SemiSyncSettings | null {
   };
 }
 
-/** The servers with `replicas` written out, and what each name of the file stands for. */
+/** The servers with `replicas` expanded, and the servers that each name refers to. */
 export interface Servers {
   readonly servers: ReadonlyMap<string, Server>;
   readonly groups: ReadonlyMap<string, readonly string[]>;
   readonly version: number;
 }
 
-/** Looks up what servers name, settles their settings and finds the head of each cluster. */
+/** Resolves the servers' references and settings, and finds the primary of each cluster. */
 export function resolveServers(context: Context, network: Network, hosts: Hosts): Servers {
   const groups = groupsOf(context);
   const version = versionOf(context, ['postgresql'], context.file.postgresql) ?? DEFAULT_VERSION;
@@ -71,14 +71,14 @@ export function resolveServers(context: Context, network: Network, hosts: Hosts)
   return { servers: withPrimaries(context, placed, circular), groups, version };
 }
 
-/** What whoever manages the servers sets in their configuration, if the file does not. */
+/** Returns the Postgres settings that the HA manager applies unless the file overrides them. */
 function parametersOf(file: ScenarioFile): Readonly<Record<string, SettingValue>> {
   if (file.patroni) return PATRONI_PARAMETERS;
   if (file.pg_auto_failover) return AUTO_FAILOVER_PARAMETERS;
   return file.cloudnative_pg ? CLOUDNATIVE_PG_PARAMETERS : {};
 }
 
-/** Patroni and CloudNativePG start every server with hot_standby on, whatever is written. */
+/** Patroni and CloudNativePG force hot_standby on, regardless of the configured value. */
 function heeded(context: Context, path: Path, settings: Readonly<Record<string, SettingValue>>) {
   const { patroni, cloudnative_pg: operator } = context.file;
   const { hot_standby: takesReaders } = settings;
@@ -100,7 +100,7 @@ interface Resolver {
 
 const MOST_SERVERS = 2000;
 
-/** Each name with the servers that it stands for; a name that two would have is an error. */
+/** Maps each name to its servers. Duplicate names are an error. */
 function groupsOf(context: Context): Map<string, readonly string[]> {
   const groups = new Map<string, readonly string[]>();
   const taken = new Set(Object.keys(context.file.servers));
@@ -167,7 +167,7 @@ function serversOf(resolver: Resolver, name: string, given: ServerFile): Server[
   }));
 }
 
-/** A standby is a copy: if its file names no version, it has that of whom it follows. */
+/** A standby without an explicit version inherits the version of its upstream. */
 function upstreamVersion({ context, version }: Resolver, given: ServerFile): number {
   const { servers } = context.file;
   const way = new Set<string>();
@@ -179,7 +179,7 @@ function upstreamVersion({ context, version }: Resolver, given: ServerFile): num
   return version;
 }
 
-/** Servers without settings of their own share those of all. */
+/** Servers without overrides share one settings object. */
 function settingsOf(
   resolver: Resolver,
   version: number,
@@ -250,7 +250,7 @@ export function checkSyncNames(
   context.findings.problem([...path, 'synchronous_standby_names'], why, { offset });
 }
 
-/** Follows each standby to its primary; standbys in a circle are an error, because of a key. */
+/** Finds each standby's primary. A replication cycle is reported as an error at `key`. */
 function withPrimaries(
   context: Context,
   servers: ReadonlyMap<string, Server>,

@@ -4,10 +4,10 @@ import type { Path } from '../problem.ts';
 import type { Context } from './context.ts';
 import { DEFAULT_VERSION, readSettings } from './settings.ts';
 
-/** One setting as a server's command line has it: `-c name=value` or `--name=value`. */
+/** Matches one command-line setting: `-c name=value` or `--name=value`. */
 const OPTION = /\s*(?:-c\s*|--)([A-Za-z_][\w.-]*)=((?:\\.|[^\s\\])*)/y;
 
-/** libpq's `options`, which the server reads as its command line (PGOPTIONS). */
+/** Parses libpq's `options` (PGOPTIONS), which the server treats as command-line arguments. */
 export function sessionSettings(
   context: Context,
   path: Path,

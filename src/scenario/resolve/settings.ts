@@ -31,7 +31,7 @@ export function isModelledSetting(name: string): boolean {
   return Object.hasOwn(MODELLED, name) || FOR_PLANS.has(name);
 }
 
-/** What is bought with safety: the price is not simulated, and whoever switches it off is told. */
+/** Warnings for settings that trade safety for speed, where the risk is not simulated. */
 const NOT_LOST: Readonly<Record<string, string>> = {
   fsync:
     'a power loss is simulated as losing WAL, but the page corruption that it also causes is not',
@@ -43,7 +43,7 @@ type Raw = Readonly<Record<string, string | number | boolean>>;
 
 const NEWEST = POSTGRES_VERSIONS.at(-1)!;
 
-/** The version that a section names; the newest one if it names none. */
+/** Returns the Postgres version that a section specifies, or undefined if it has none. */
 export function versionOf(context: Context, path: Path, raw: Raw | undefined): number | undefined {
   const { version: given } = raw ?? {};
   if (given === undefined) return undefined;
@@ -57,12 +57,12 @@ export function versionOf(context: Context, path: Path, raw: Raw | undefined): n
   return NEWEST;
 }
 
-/** The newest version, which a scenario has by default. */
+/** The default is the newest version. */
 export const DEFAULT_VERSION = NEWEST;
 
 /**
- * One section of GUCs, read as `postgresql.conf` is. Unknown names are errors, known ones that the
- * model does not use are warnings. Formulas are left to `formulaSettings`.
+ * Parses a section of GUCs as `postgresql.conf` would. Unknown names are errors, and unmodelled
+ * ones are warnings. Formulas are handled by `formulaSettings`.
  */
 export function readSettings(
   context: Context,
@@ -221,11 +221,11 @@ export function invalidValue(
   };
 }
 
-/** What was merged lately: some 360 settings, and most servers of all variants have the same. */
+/** Caches recent merges: there are about 360 settings, and most servers share the same values. */
 const merged = new Map<string, PostgresSettings>();
 const MOST_MERGED = 50;
 
-/** The defaults of a version under the settings of the file, the server's own last. */
+/** Merges layers of settings over a version's defaults. Later layers win. */
 export function mergeSettings(
   version: number,
   layers: readonly Readonly<Record<string, SettingValue>>[],

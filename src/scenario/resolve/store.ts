@@ -4,7 +4,7 @@ import { versionText, warnUnused, withDefaults } from './availability.ts';
 import { type Context, namedZones, unknownName } from './context.ts';
 import type { Hosts } from './hosts.ts';
 
-/** What `patroni.yml` says of the way to its store. */
+/** Hints for the `patroni.yml` keys that give the address of the DCS. */
 const CLIENT_ELSEWHERE = Object.fromEntries(
   ['host', 'hosts', 'url'].map((each) => [
     each,
@@ -12,7 +12,7 @@ const CLIENT_ELSEWHERE = Object.fromEntries(
   ]),
 );
 
-/** The store that agents keep their keys in, with its members placed; etcd if nothing is said. */
+/** Resolves the DCS and places its members. The default is etcd. */
 export function resolveStore(
   context: Context,
   network: Network,
@@ -39,7 +39,7 @@ export function resolveStore(
   return { name, version, settings, members: membersOf(context, name, network, servers, hosts) };
 }
 
-/** What the store has against its settings, or against the agents' ttl. */
+/** Reports settings, or a Patroni ttl, that the DCS would reject. */
 function object(
   { file, findings }: Context,
   name: StoreName,
@@ -106,7 +106,7 @@ function memberZone(
   return hosts.zone(path, undefined);
 }
 
-/** Three members, in as many zones as there are. */
+/** The default is three members, spread over the available zones. */
 function defaultMembers(network: Network): MemberFile[] {
   const zones = [...network.zones.keys()];
   return [0, 1, 2].map((i) => ({ zone: zones[i % zones.length]! }));

@@ -19,7 +19,7 @@ export type Named = Pick<
   | 'workload'
 >;
 
-/** Reads what faults strike: one name can stand for several targets where it is a group's. */
+/** Resolves fault targets. A group name expands to several targets. */
 export class FaultTargets {
   private readonly context: Context;
   private readonly named: Named;
@@ -29,7 +29,7 @@ export class FaultTargets {
     this.named = named;
   }
 
-  /** Targets of a fault that strikes machines or processes, or (`zonesFirst`) the network. */
+  /** Resolves the targets of a host or process fault or, with `zonesFirst`, a network fault. */
   read(path: Path, names: readonly string[], zonesFirst = false): FaultTarget[] {
     return names.flatMap((name, i) => {
       const found = this.lookUp(name, zonesFirst);
@@ -53,7 +53,7 @@ export class FaultTargets {
     return null;
   }
 
-  /** Where a fault's clients come from. */
+  /** Resolves the zone of a fault's clients. */
   zone(path: Path, name: string): string | null {
     const { zones } = this.named.network;
     if (zones.has(name)) return name;
@@ -61,7 +61,7 @@ export class FaultTargets {
     return null;
   }
 
-  /** A server whose machine can change. */
+  /** Resolves a server whose hardware can be changed. */
   resizable(path: Path, name: string): string | null {
     const server = this.server(path, name);
     const host = this.named.hosts.get(this.named.servers.get(server ?? '')?.host ?? '');
@@ -70,7 +70,7 @@ export class FaultTargets {
     return null;
   }
 
-  /** A machine of the section `hardware`. */
+  /** Resolves an entry of the `hardware` section. */
   machine(path: Path, name: string): Machine | null {
     const { hardware } = this.named;
     const found = hardware.get(name);
@@ -120,7 +120,7 @@ export class FaultTargets {
     return undefined;
   }
 
-  /** What can be struck, by the names that faults have for it. */
+  /** Returns the names of all possible fault targets. */
   names(): string[] {
     const { network, groups, store, pgbouncer, patroni, brain, hosts, haproxy } = this.named;
     const servers = [...groups.keys()];

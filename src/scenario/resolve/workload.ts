@@ -90,7 +90,7 @@ function resolveTransactions(context: Context): Map<string, TransactionSpec> {
   return transactions;
 }
 
-/** Scripts on pgbench's tables run without a planner; others are in `plans.ts`. */
+/** Checks a script on pgbench's tables. `plans.ts` checks scripts on user-defined schemas. */
 function checkScript({ file, findings, options }: Context, path: Path, script: string): void {
   if (file.workload.schema !== undefined) return;
   const hasPlanner = options.plans !== undefined;
@@ -99,8 +99,8 @@ function checkScript({ file, findings, options }: Context, path: Path, script: s
 }
 
 /**
- * A workload's own transactions and the builtins that its clients run beside them, as `pgbench -f`
- * goes with `-b`. Tables of one's own are none for builtins.
+ * Returns the user-defined transactions plus the built-in ones that clients run, like `pgbench -f`
+ * with `-b`. Built-in scripts are not available on a user-defined schema.
  */
 function transactionsOf(workload: WorkloadFile): NonNullable<WorkloadFile['transactions']> {
   const { clients = {}, transactions: own, schema } = workload;
@@ -113,7 +113,7 @@ function transactionsOf(workload: WorkloadFile): NonNullable<WorkloadFile['trans
   return { ...Object.fromEntries(builtins.map((builtin) => [builtin, { builtin }])), ...own };
 }
 
-/** Without a schema of one's own there are pgbench's tables, of scale 1 if nothing is said. */
+/** Without a user-defined schema, the workload uses pgbench's tables, by default at scale 1. */
 function resolvePgbench(
   context: Context,
   transactions: ReadonlyMap<string, TransactionSpec>,
