@@ -8,8 +8,10 @@
  * entries of a correlated index point to adjacent rows; those of other indexes point to scattered
  * rows, always the same row for a given entry.
  *
- * Left out: bitmaps that exceed work_mem and become lossy, and entries of dead rows in the range.
+ * Left out: bitmaps that exceed work_mem and become lossy, the heap pages of dead rows between
+ * live ones, and the order of a backward scan, which returns the first rows of its range.
  */
+import { deadAtFront, passDeadEntries } from './dead-entries.ts';
 import { type Table, tablePage } from './heap/relation.ts';
 import type { Server } from './server.ts';
 import { HeapReads } from './storage/heap-reads.ts';
@@ -30,6 +32,10 @@ export interface Access {
   readonly entries: number;
   /** The scan covers the whole index, including entries added since planning. */
   readonly isWhole?: boolean;
+  /** If a LIMIT has cut `entries`: the length of the whole range; infinity for the whole index. */
+  readonly unlimited?: number;
+  /** The scan starts at the end of its range, as for max() or ORDER BY ... DESC. */
+  readonly isBackward?: boolean;
   /** Without an index: the number of distinct values, assigned to rows round-robin. */
   readonly values?: number;
   /** Present if the matching entries are not adjacent. */
@@ -100,12 +106,21 @@ export function rowOfEntry(table: Table, index: number, position: number): numbe
   return rows > 0 ? table.scatteredRow(position) : position;
 }
 
+/** The entry at which a scan ends. The `dead` entries at its start do not count for a LIMIT. */
+function endOfScan({ heap }: Table, { from, entries, unlimited }: Access, dead: number): number {
+  if (unlimited === undefined || dead === 0) return entries;
+  return Math.min(dead + entries, unlimited, heap.nextRow - Math.floor(from));
+}
+
 /** The rows of a scan, in the order of the entries. */
 export function* rowsOf(table: Table, access: Access): Generator<number> {
   const { index, from, entries, values, further = [] } = access;
   if (index < 0) yield* spreadRows(table, entries, from, values);
-  for (let i = 0; i < entries && index >= 0; i++)
-    yield rowOfEntry(table, index, positionOf(access, i));
+  else {
+    const first = access.unlimited === undefined ? 0 : deadAtFront(table, access);
+    const end = endOfScan(table, access, first);
+    for (let i = first; i < end; i++) yield rowOfEntry(table, index, positionOf(access, i));
+  }
   for (const each of further) yield* rowsOf(table, each);
 }
 
@@ -200,12 +215,16 @@ class IndexScan {
     const { table, access, each } = this;
     if (access.scan === 'bitmap') return yield* this.readBitmap(yield* this.collect());
     let last = -1;
-    let isAtFront = Math.floor(access.from) <= table.front.below && isInOrder(table, access.index);
-    const walk = this.walk(isAtFront ? this.skipFront() : 0);
+    const dead = deadAtFront(table, access);
+    if (dead > 0 || (access.isBackward && isInOrder(table, access.index))) {
+      passDeadEntries(this.scanner, table, access, this.account, dead);
+    }
+    let isAtFront = Math.floor(access.from) <= table.front.end && isInOrder(table, access.index);
+    const walk = this.walk(dead);
     for (let row = yield* walk.next(); row >= 0; row = yield* walk.next()) {
       const block = table.heap.rows.blockOf(row);
       if (block < 0) continue;
-      if (isAtFront) this.passFront(row);
+      if (isAtFront && !access.skip) table.front.end = Math.max(table.front.end, row);
       isAtFront = false;
       if (access.scan !== 'index only' || !this.isVisible(block)) {
         if (block !== last) yield* this.readHeap(block);
@@ -213,29 +232,12 @@ class IndexScan {
       }
       if (each !== null && !(yield* each(row))) return false;
     }
-    if (this.scanner.transaction.cancellation !== null) return false;
-    if (isAtFront) this.passFront(Math.floor(access.from) + access.entries);
-    return true;
-  }
-
-  /** Charges for deleted rows at the start of the index; returns the first entry after them. */
-  private skipFront(): number {
-    const { below, end } = this.table.front;
-    const { costs } = this.scanner.server;
-    const ofRow = costs.furtherRow('staleEntry') + costs.furtherRow('staleVersion');
-    this.account.due += (end - below) * ofRow;
-    return end;
-  }
-
-  private passFront(row: number): void {
-    const { procArray, inRecovery } = this.scanner.server;
-    const { array } = procArray;
-    if (!inRecovery) this.table.front.pass(row, array.oldestNonRemovableXid(), array.nextXid);
+    return this.scanner.transaction.cancellation === null;
   }
 
   *collect(): Generator<undefined, number[]> {
     const rows: number[] = [];
-    const walk = this.walk();
+    const walk = this.walk(0);
     for (let row = yield* walk.next(); row >= 0; row = yield* walk.next()) {
       if (this.table.heap.rows.blockOf(row) >= 0) rows.push(row);
     }
@@ -243,15 +245,16 @@ class IndexScan {
   }
 
   /**
-   * Descends the index and walks its leaves, skipping entries before position `first`. `next`
+   * Descends the index and walks its leaves, skipping the `dead` first entries. `next`
    * returns each entry's row, or -1 at the end.
    */
-  private walk(first = 0) {
+  private walk(dead: number) {
     const { table, access, account } = this;
     const { transaction, server } = this.scanner;
     const ofRow = server.costs.furtherRow('select');
     if (access.skip) return this.skipping(access.skip);
     const tree = table.indexes[access.index]!;
+    const end = endOfScan(table, access, dead);
     const scan = this;
     let leaf = -1;
     let i = -1;
@@ -259,9 +262,9 @@ class IndexScan {
       *next(): Generator<undefined, number> {
         if (i < 0) {
           yield* scan.descend();
-          i = Math.max(0, first - Math.floor(access.from)) - 1;
+          i = dead - 1;
         }
-        if (++i >= access.entries) return -1;
+        if (++i >= end) return -1;
         if (account.due >= SLICE) yield scan.spend();
         if (transaction.cancellation !== null) return -1;
         const position = Math.floor(access.from) + i;

@@ -25,6 +25,7 @@ import { IdleClient } from './idle-client.ts';
 import type { LockClient, LockKind, LockOwner } from './locking/lock-table.ts';
 import { BackendMemory } from './memory.ts';
 import { ParentSearch } from './parents.ts';
+import { PlanCache } from './plan-cache.ts';
 import type { ProcSession } from './procarray/index.ts';
 import type { ConflictReason } from './recovery-conflict.ts';
 import { refusalOf } from './refusal.ts';
@@ -82,6 +83,7 @@ export class Backend implements LockClient {
   private mapsAt = 1;
   private readonly sort: StatementSort;
   private readonly parents = new ParentSearch(this);
+  private readonly plans = new PlanCache();
   private readonly client = new IdleClient();
   readonly owner: LockOwner;
   readonly transaction: Transaction;
@@ -125,7 +127,7 @@ export class Backend implements LockClient {
         } else if (packet?.ending || packet?.message?.type === 'terminate') return;
         else if (packet?.message?.type === 'batch') this.batch = new BatchReader(packet.message);
         else {
-          const statement = batched ?? (packet!.message as Statement);
+          const statement = this.withPlan(batched ?? (packet!.message as Statement));
           this.client.speaks();
           if (statement.usage !== null) this.executor.planned.account(null);
           transaction.statementComes(statement.session);
@@ -173,6 +175,13 @@ export class Backend implements LockClient {
       this.exit();
       yield host.cpu.serve(costs.backendExit, group);
     }
+  }
+
+  /** Chooses a prepared statement's plan. A statement in an aborted transaction is not planned. */
+  private withPlan(statement: Statement): Statement {
+    const { planning, prepared } = statement;
+    if (planning === undefined || !prepared || this.transaction.isAborted) return statement;
+    return this.plans.choose(statement, planning);
   }
 
   private finish(statement: Statement) {
@@ -357,6 +366,7 @@ export class Backend implements LockClient {
       this.fail(error);
       return 'nothing';
     }
+    if (statement.usage !== null) this.executor.heldLocks.begin(statement);
     if (statement.details?.cursor) return 'the rest';
     switch (statement.verb) {
       case 'begin':
@@ -400,6 +410,7 @@ export class Backend implements LockClient {
   /** Completes a statement: aborts on error, and autocommits outside a transaction block. */
   private executed(error: ErrorResponse | null, verb: Verb): Rest {
     const { inBlock, hasXid, serializable, notifies } = this.transaction;
+    if (this.executor.heldLocks.usage !== null) this.executor.heldLocks.end();
     if (error) this.fail(error);
     else if (verb === 'commit') return this.commit();
     else if (!inBlock && (hasXid || notifies || serializable !== null)) return this.commit();

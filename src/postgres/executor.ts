@@ -19,6 +19,7 @@ import { executeCompound, isCompound } from './foreign-keys.ts';
 import { plannedAnew } from './grown-table.ts';
 import type { InsertTarget } from './heap/insert-page.ts';
 import type { Table, TableChange, TablePage, TableRead } from './heap/relation.ts';
+import { HeldLocks } from './locking/held-locks.ts';
 import type { LockManager, LockRequest } from './locking/lock-manager.ts';
 import type { RowLockMode } from './locking/lock-modes.ts';
 import type { LockOwner } from './locking/lock-table.ts';
@@ -85,6 +86,7 @@ export class Executor implements RowChanger {
   /** Accrued CPU time for page copies, full-page images and page faults. */
   private owed = 0;
   readonly planned: PlannedStatements;
+  readonly heldLocks: HeldLocks;
   /** The current transaction's changes. */
   readonly changes: TransactionChanges;
   /** Per table the page into which the backend inserts (rd_smgr's target block). */
@@ -103,6 +105,7 @@ export class Executor implements RowChanger {
   constructor(backend: PlanBackend) {
     const { server, owner, transaction, wait, memory, proc } = backend;
     this.planned = new PlannedStatements(backend, this);
+    this.heldLocks = new HeldLocks(owner);
     this.server = server;
     this.locks = server.locks;
     this.owner = owner;
@@ -122,6 +125,7 @@ export class Executor implements RowChanger {
     this.owed = 0;
     if (details !== null && isCompound(details)) return false;
     this.planned.count(statement);
+    if (this.heldLocks.usage !== null) this.heldLocks.open(statement);
     this.obstacle = 'relation lock';
     const mode = tableLockOf(statement);
     this.request = this.locks.lockRelation(this.owner, relation.index, mode);
@@ -194,9 +198,10 @@ export class Executor implements RowChanger {
       const row = rowId(statement.relation!.index, statement.key);
       const outcome = yield* locks.waitForRow(owner, row, rowLockOf(statement)!);
       if (outcome !== 'granted') return lockError(outcome, server, this.transaction);
+      const { members } = locks.rows;
       yield server.host.cpu.serve(server.costs.recheck, server.group);
       if (hasMoved(this, statement)) return ERRORS.movedAway;
-      if (!this.change(statement)) this.obstacle = 'error';
+      if (!this.changeLocked(statement, members)) this.obstacle = 'error';
     }
     if (this.obstacle === 'error') return this.error;
     if (this.obstacle !== 'processor') {
@@ -279,10 +284,16 @@ export class Executor implements RowChanger {
     }
     this.transaction.assignXid();
     if (mode !== null && !locks.lockRow(owner, row, mode)) return 'row lock';
-    const members = mode === null ? 1 : locks.rows.members;
-    if (!this.change(statement)) return 'error';
-    if (members > 1) this.work = withMultixact(this.work, members);
-    return null;
+    return this.changeLocked(statement, mode === null ? 1 : locks.rows.members) ? null : 'error';
+  }
+
+  /** Like `change`. A row with more than one locker (`members`) first needs a new multixact. */
+  private changeLocked(statement: Statement, members: number): boolean {
+    if (members === 1) return this.change(statement);
+    this.error = this.server.autovacuum.createMultixact(members);
+    if (this.error !== null || !this.change(statement)) return false;
+    this.work = withMultixact(this.work, members);
+    return true;
   }
 
   /** Whether the row was deleted after the snapshot, which is also a conflict. */

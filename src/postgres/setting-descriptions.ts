@@ -106,6 +106,11 @@ export const SETTING_DESCRIPTIONS: Readonly<Record<string, string>> = {
   vacuum_freeze_min_age: 'the transaction ID age from which a vacuum freezes rows',
   vacuum_freeze_table_age: 'the table age from which a vacuum scans all unfrozen pages',
   vacuum_failsafe_age: 'the table age from which a vacuum skips its delays and index cleanup',
+  vacuum_multixact_freeze_min_age: 'the age from which a vacuum removes multixacts from rows',
+  vacuum_multixact_freeze_table_age:
+    'the multixact age of a table from which a vacuum scans all unfrozen pages',
+  vacuum_multixact_failsafe_age:
+    'the multixact age of a table from which a vacuum skips its delays and index cleanup',
   vacuum_max_eager_freeze_failure_rate:
     'the share of pages that a vacuum may scan without freezing them before it stops eager ' +
     'scanning',

@@ -13,6 +13,7 @@ import type { Routing } from './partitioning/routing.ts';
 import type { RowKey } from './partitioning/strays.ts';
 import type { NodeUsage } from './plan/node-usage.ts';
 import type { QueryPlan } from './plan/plan-work.ts';
+import type { StatementPlanning } from './plan-cache.ts';
 import type { Isolation } from './procarray/entry.ts';
 import type { ResultRow } from './result-row.ts';
 import type { StatementRoutines } from './routines.ts';
@@ -157,6 +158,8 @@ export interface StatementUsage {
   reads: number;
   /** The number of partitions scanned. */
   partitions: number;
+  /** The relation locks that the backend held at the statement's end. */
+  locks: number;
   /** Time from the planner's first lock to the finished plan, including catalog reads. */
   planning: Nanoseconds;
   /** Time from the end of planning to the reply, excluding message handling. */
@@ -183,6 +186,8 @@ export interface Statement {
   readonly details: StatementDetails | null;
   /** Null if usage is not collected. */
   readonly usage: StatementUsage | null;
+  /** Present if the statement has plans, of which the server chooses one. */
+  readonly planning?: StatementPlanning;
   /** The sending session's number across all client groups; used only for measurement. */
   session: number;
 }

@@ -5,6 +5,7 @@ const NAMES = new Map(
 08007 transaction_resolution_unknown
 0A000 feature_not_supported
 22000 data_exception
+23502 not_null_violation
 23503 foreign_key_violation
 23505 unique_violation
 23514 check_violation

@@ -172,6 +172,9 @@ export interface StartState {
   readonly osCache: 'warm' | 'cold';
   /** Transaction ids given out since the tables were last frozen; its primary's counts. */
   readonly xidAge: number;
+  /** The multixact IDs and members in use; absent if not given. */
+  readonly multixactAge?: number;
+  readonly multixactMembers?: number;
   /** Present if no page needs a full-page image until the first checkpoint. */
   readonly areImagesLogged?: true;
 }

@@ -21,6 +21,8 @@ export class WorkloadEvents {
   readonly used: Topic<[transaction: number, hits: number, reads: number, partitions: number]>;
   /** How long its statements took to plan and to execute. */
   readonly timed: Topic<[transaction: number, planning: number, execution: number]>;
+  /** The most relation locks that the transaction held after any of its statements. */
+  readonly locked = new Detail<[transaction: number, locks: number]>();
   /** The commit behind an acknowledged transaction that wrote. */
   readonly commitAcknowledged: Topic<
     [session: number, branch: number, lsn: number, unreplicated: number]
@@ -109,6 +111,7 @@ export const FAILURES = [
   '42704',
   '42710',
   'P0001',
+  '23502',
 ] as const;
 
 export type Failure = (typeof FAILURES)[number];

@@ -129,11 +129,12 @@ export class Session {
     connections.closeAll();
   }
 
-  private use({ hits, reads, partitions, planning, execution }: StatementUsage): void {
-    this.used ??= { hits: 0, reads: 0, partitions: 0, planning: 0, execution: 0 };
+  private use({ hits, reads, partitions, locks, planning, execution }: StatementUsage): void {
+    this.used ??= { hits: 0, reads: 0, partitions: 0, locks: 0, planning: 0, execution: 0 };
     this.used.hits += hits;
     this.used.reads += reads;
     this.used.partitions += partitions;
+    this.used.locks = Math.max(this.used.locks, locks);
     this.used.planning += planning;
     this.used.execution += execution;
   }
@@ -316,6 +317,7 @@ export class Session {
       const { hits, reads, partitions, planning, execution } = used;
       events.used.emit(script.index, hits, reads, partitions);
       events.timed.emit(script.index, planning, execution);
+      events.locked.emit(script.index, used.locks);
     }
     events.acknowledged.emit(this.number, script.index, sim.now - since, sim.now - began);
     this.pool?.returned();

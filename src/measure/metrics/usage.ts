@@ -21,6 +21,10 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     'partitions_scanned',
     'Partitions accessed by the statements of an acknowledged transaction.',
   ),
+  metric(
+    'locks',
+    'The most relation locks (tables and indexes, as in pg_locks) that a transaction held.',
+  ),
   metric('buffers_hit', 'Shared buffer hits of a transaction’s statements.'),
   metric('buffers_read', 'Pages read into shared buffers by a transaction’s statements.'),
   metric(
@@ -34,6 +38,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
 
 class Usage {
   readonly partitions = new Histogram();
+  readonly locks = new Histogram();
   readonly hits = new Histogram();
   readonly reads = new Histogram();
   readonly planning = new Histogram();
@@ -53,6 +58,10 @@ class UsageMeter {
       cell.hits.record(hits);
       cell.reads.record(reads);
     });
+    run.workload.locked.observe((transaction, locks) => {
+      this.cells[transaction] ??= new Usage();
+      this.cells[transaction].locks.record(locks);
+    });
     run.workload.timed.observe((_, transaction, planning, execution) => {
       this.cells[transaction] ??= new Usage();
       this.cells[transaction].planning.record(planning);
@@ -66,8 +75,10 @@ class UsageMeter {
 
   report(sheet: MetricSheet): void {
     for (const { name, index } of this.run.transactions) {
-      const { partitions, hits, reads, planning, execution } = this.cells[index] ?? new Usage();
+      const { partitions, locks, hits, reads, planning, execution } =
+        this.cells[index] ?? new Usage();
       sheet.distribution(`transactions.${name}.partitions_scanned`, partitions, 1);
+      sheet.distribution(`transactions.${name}.locks`, locks, 1);
       sheet.distribution(`transactions.${name}.buffers_hit`, hits, 1);
       sheet.distribution(`transactions.${name}.buffers_read`, reads, 1);
       sheet.distribution(`transactions.${name}.planning_time`, planning, 1e-9);

@@ -19,6 +19,7 @@ import type { Server } from '../server.ts';
 import type { ErrorResponse } from '../statement.ts';
 import { analyzeTable } from './analyze.ts';
 import { LazyVacuum, type VacuumCommand, type VacuumReport } from './lazy-vacuum.ts';
+import { multixactRefusal, requestsVacuum } from './multixact-limits.ts';
 import { isWorthNoting, vacuumNote } from './note.ts';
 import { MaintenanceProcess } from './process.ts';
 import { TableCounters } from './statistics.ts';
@@ -36,6 +37,9 @@ export class Autovacuum {
   /** Counters by table index. */
   readonly statistics: readonly TableCounters[];
   readonly limits: XidLimits;
+  /** Statements that failed for lack of a multixact ID or of members. */
+  multixactRefusals = 0;
+  private readonly version: number;
   private readonly byRelation: TableCounters[] = [];
   /** Running workers, in start order. */
   workers: AutovacuumWorker[] = [];
@@ -51,8 +55,8 @@ export class Autovacuum {
     for (const [index, { definition }] of storage.tables.entries()) {
       this.byRelation[definition.relation] = this.statistics[index]!;
     }
-    const version = storage.tables[0]?.heap.definition.version ?? 0;
-    this.limits = new XidLimits(settings.autovacuum_freeze_max_age, version);
+    this.version = storage.tables[0]?.heap.definition.version ?? 0;
+    this.limits = new XidLimits(settings.autovacuum_freeze_max_age, this.version);
     this.workerLeft = new Signal(server.context.sim);
   }
 
@@ -116,18 +120,35 @@ export class Autovacuum {
 
   /** Past autovacuum_freeze_max_age, assigning an xid starts a worker even with autovacuum off. */
   xidAssigned(xid: number): void {
-    if (!this.limits.passed(xid)) return;
+    if (this.limits.passed(xid)) this.requestWorker();
+  }
+
+  /** Creates a multixact for a row with `members` lockers. Returns the error if it cannot. */
+  createMultixact(members: number): ErrorResponse | null {
+    const { storage, settings, procArray } = this.server;
+    const { multixacts } = storage.database;
+    const error = multixactRefusal(multixacts, members, this.version);
+    const maxAge = settings.autovacuum_multixact_freeze_max_age;
+    if (error !== null || requestsVacuum(multixacts, members, maxAge)) this.requestWorker();
+    if (error === null) multixacts.create(members, procArray.array.nextXid);
+    else this.multixactRefusals++;
+    return error;
+  }
+
+  /** PMSIGNAL_START_AUTOVAC_LAUNCHER. A running launcher keeps to its naptime. */
+  private requestWorker(): void {
     if (!this.server.settings.autovacuum && this.workers.length === 0) this.startWorker();
   }
 
   /** vac_update_datfrozenxid. */
   updateLimits(): void {
-    const { catalog, partitions } = this.server.storage.database;
+    const { catalog, partitions, multixacts } = this.server.storage.database;
     let oldest = Number.POSITIVE_INFINITY;
     for (const [index, { relfrozenxid }] of catalog.entries()) {
       if (!partitions.isDropped(index)) oldest = Math.min(oldest, relfrozenxid);
     }
     this.limits.set(oldest);
+    multixacts.truncate([...catalog.keys()].filter((index) => !partitions.isDropped(index)));
   }
 
   /** Runs VACUUM [ANALYZE] in a separate process. Returns null if it did not get the lock. */

@@ -13,6 +13,7 @@ import { needsImage, type RegisteredBlock } from '../heap/wal-record.ts';
 import type { Server } from '../server.ts';
 import { type CatalogEntry, estimatedRows } from './catalog.ts';
 import { HEAP_PAGE, INDEX_PAGE } from './costs.ts';
+import { isMultixactFailsafe, multixactCutoffs } from './multixact-limits.ts';
 import { PageWork, shifted } from './page-work.ts';
 import type { MaintenanceProcess } from './process.ts';
 import { CostThrottle, type ThrottleSource } from './throttle.ts';
@@ -58,6 +59,8 @@ export class LazyVacuum {
   private readonly plan: Vacuum;
   private readonly freezing: ReturnType<typeof freezeSettings>;
   private readonly isAggressive: boolean;
+  /** The table's relminmxid if the vacuum skips no unfrozen page. */
+  private readonly multixactCutoff: number;
   private isFailsafe = false;
   private nextFailsafeCheck = 0;
   private began: Nanoseconds = 0;
@@ -85,7 +88,13 @@ export class LazyVacuum {
     const { nextXid } = server.procArray.array;
     const { relfrozenxid } = storage.database.catalog[index]!;
     const cutoffs = freezeCutoffs(this.freezing, { horizon, nextXid, relfrozenxid }, version);
-    this.isAggressive = cutoffs.isAggressive || command.readsAll === true;
+    const { multixacts } = storage.database;
+    const oldestNeeded = multixacts.oldestNeeded(server.procArray.array.oldestRunningXid, nextXid);
+    const vacuum = { table: index, version, oldestNeeded, freezesAll: command.freeze === true };
+    const ofMultixacts = multixactCutoffs(multixacts, settings, vacuum);
+    this.multixactCutoff = ofMultixacts.cutoff;
+    this.isAggressive =
+      cutoffs.isAggressive || ofMultixacts.isAggressive || command.readsAll === true;
     this.plan = this.makePlan(horizon, cutoffs);
   }
 
@@ -201,7 +210,11 @@ export class LazyVacuum {
     const { procArray, storage } = this.server;
     const { relfrozenxid } = storage.database.catalog[this.index]!;
     if (this.isFailsafe) return;
-    if (!isFailsafe(this.freezing, procArray.array.nextXid - relfrozenxid)) return;
+    const multixactAge = storage.database.multixacts.ageOf(this.index);
+    const isDue =
+      isFailsafe(this.freezing, procArray.array.nextXid - relfrozenxid) ||
+      isMultixactFailsafe(this.server.settings, multixactAge);
+    if (!isDue) return;
     this.isFailsafe = true;
     this.work.throttle.isOff = true;
     if (failsafeDropsRing(this.table.heap.definition.version)) this.work.ring = null;
@@ -221,6 +234,9 @@ export class LazyVacuum {
     entry.relallfrozen = table.heap.visibility.pagesWith(ALL_FROZEN, pages);
     if (summary.relfrozenxid !== null && summary.relfrozenxid > entry.relfrozenxid) {
       entry.relfrozenxid = summary.relfrozenxid;
+    }
+    if (summary.relfrozenxid !== null) {
+      server.storage.database.multixacts.advance(this.index, this.multixactCutoff);
     }
     if (differs(before, entry)) server.wal.insert(CATALOG_ROW_BYTES, 'Heap/INPLACE');
     const counters = server.autovacuum.statistics[this.index]!;

@@ -13,6 +13,7 @@ import { SHARE_UPDATE_EXCLUSIVE } from '../locking/lock-modes.ts';
 import { analyzeTable } from './analyze.ts';
 import type { Autovacuum } from './autovacuum.ts';
 import { LazyVacuum } from './lazy-vacuum.ts';
+import { forcedVacuumAge } from './multixact-limits.ts';
 import { MaintenanceProcess } from './process.ts';
 import type { ThrottleSource } from './throttle.ts';
 import { autovacuumSettings, costDelay, costSettings, hasOwnThrottle } from './vacuum-settings.ts';
@@ -75,17 +76,24 @@ export class AutovacuumWorker {
     const { heap, definition } = storage.tables[index]!;
     const { options } = definition;
     const counters = statistics[index]!;
+    const { multixacts, partitions } = storage.database;
     const table = {
       reltuples,
       deadTuples: counters.deadTuples,
       insertedSinceVacuum: counters.insertedSinceVacuum,
       modifiedSinceAnalyze: counters.modifiedSinceAnalyze,
       frozenXidAge: procArray.array.nextXid - relfrozenxid,
-      multixactAge: 0,
+      multixactAge: partitions.isDropped(index) ? 0 : multixacts.ageOf(index),
       unfrozenShare: relpages > 0 ? 1 - Math.min(1, relallfrozen / relpages) : 1,
     };
     const { version } = heap.definition;
-    const needs = autovacuumNeeds(table, autovacuumSettings(settings, options), version);
+    const maxAge = forcedVacuumAge(multixacts, settings.autovacuum_multixact_freeze_max_age);
+    const own = autovacuumSettings(settings, options);
+    const needs = autovacuumNeeds(
+      table,
+      { ...own, autovacuum_multixact_freeze_max_age: maxAge },
+      version,
+    );
     return definition.isToast ? { ...needs, analyze: false } : needs;
   }
 

@@ -4,7 +4,7 @@
  * Warnings follow. At 3 million xids before wraparound (1 million up to version 13), no more xids
  * are assigned until a vacuum advances the oldest relfrozenxid.
  *
- * Left out: multixacts, and a standby's own view of the limits.
+ * Left out: a standby's own view of the limits.
  */
 import { type ErrorResponse, errorOf } from '../messages.ts';
 

@@ -10,7 +10,7 @@ import type { Lsn } from '../lsn.ts';
 import { type ExtraWork, noExtraWork } from '../toast/extra-work.ts';
 import { chunksOf, Toast, type ToastedColumn } from '../toast/toast.ts';
 import { ChangedColumns } from './changed-columns.ts';
-import { DeadFront } from './dead-front.ts';
+import { DeadFront, DeadTail } from './dead-front.ts';
 import { Heap } from './heap.ts';
 import type {
   Actor,
@@ -118,6 +118,7 @@ export class Table {
   readonly hasExtras: boolean;
   columns = new ChangedColumns();
   readonly front = new DeadFront();
+  readonly tail = new DeadTail();
   /**
    * The position of the key's sequence. Null means that it is ahead of all rows, because it
    * generated all their keys. Rows applied by a subscription neither use nor advance it.
@@ -200,7 +201,7 @@ export class Table {
   /** Inserts a row. Pass `row` if the statement gives the key; that row must not be live. */
   insert(xid: number, horizon: number, target: InsertTarget, row?: number): TableChange {
     const heap = this.heap.insert(xid, target, row);
-    this.front.enter(heap.row);
+    this.noteLive(heap.row);
     const reads: TablePage[] = [];
     this.readHeap(reads, heap.tried);
     reads.push(tablePage(this.definition.relation, heap.newBlock));
@@ -217,7 +218,7 @@ export class Table {
   /** Copies as many of `rows` as fit on one page. Returns their number and the combined change. */
   copy(rows: number, xid: number, target: InsertTarget, first?: number) {
     const { rows: placed, change: heap } = this.heap.copy(rows, xid, target, first);
-    this.front.enter(heap.row);
+    this.noteLive(heap.row);
     const reads: TablePage[] = [];
     this.readHeap(reads, heap.tried);
     reads.push(tablePage(this.definition.relation, heap.newBlock));
@@ -312,7 +313,7 @@ export class Table {
   abort(change: TableChange): void {
     const { kind, row, hot, xid } = change.heap;
     this.heap.abort(change.heap);
-    if (kind === 'delete') this.front.enter(row);
+    if (kind === 'delete') this.noteLive(row);
     if (change.extra !== undefined) this.abortExtras(change.extra);
     if (kind === 'lock' || hot) return;
     if (kind !== 'update') for (const gin of this.gins) gin.countDead(kind === 'insert' ? 1 : -1);
@@ -322,6 +323,11 @@ export class Table {
       if (kind !== 'insert') index.unmarkDead(position, xid);
       if (kind !== 'delete') index.markDead(position, 0);
     });
+  }
+
+  private noteLive(row: number): void {
+    this.front.enter(row);
+    this.tail.enter(row);
   }
 
   private abortExtras({ chunks, undo }: ExtraWork): void {

@@ -42,6 +42,18 @@ export class FastPathSlots {
     this.used = new Uint8Array(groups);
   }
 
+  /** The locks held here, counting each mode of a relation. */
+  get locks(): number {
+    let locks = 0;
+    for (let group = 0; group < this.groups && this.count > 0; group++) {
+      const first = group * SLOTS_PER_GROUP;
+      for (let slot = first; slot < first + this.used[group]!; slot++) {
+        for (let modes = this.modes[slot]!; modes !== 0; modes &= modes - 1) locks++;
+      }
+    }
+    return locks;
+  }
+
   /** Whether the relation is locked in this mode here. */
   holds(relation: number, mode: LockMode): boolean {
     return (this.maskOf(relation) & (1 << mode)) !== 0;

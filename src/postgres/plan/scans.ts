@@ -23,8 +23,8 @@ export function* runSequential(run: PlanRunner, node: SequentialNode, sink: Sink
   const ofPage = versions * run.server.costs.furtherRow('scanned');
   const filtered = node.share < 1 ? versions * run.server.costs.furtherRow('filtered') : 0;
   const blocks = node.isParallel ? run.shared?.blocksOf(node.number, heap.pages) : undefined;
-  const mean = heap.live / Math.max(1, heap.pages);
   const nextRow = rowsByPage(table);
+  const nextLive = liveRowsOf(table);
   const only = node.only && rowsByBlock(table, node.only(run.slots, run.plan.values));
   return yield* eachPage(run, table, run.account, blocks ?? null, function* (block) {
     run.account.due += ofPage + filtered;
@@ -43,17 +43,35 @@ export function* runSequential(run: PlanRunner, node: SequentialNode, sink: Sink
       }
       return true;
     }
-    const rows = run.whole(node.number, mean * node.share);
+    const live = liveOn(table, block);
+    const rows = run.whole(node.number, live * node.share);
     if (!node.isNamed && !node.detoasting) return rows === 0 || (yield* sink(rows));
     setTable(run, node);
     for (let i = 0; i < rows; i++) {
-      const row = nextRow(block, (i + 0.5) / rows);
+      const row = nextLive(nextRow(block, (i + 0.5) / rows));
       if (node.detoasting) yield* fetchKept(run, node, row);
       run.slots[node.slot] = node.first + row;
       if (!(yield* sink(1))) return false;
     }
     return true;
   });
+}
+
+/** The live rows on a page. A LIMIT therefore reads on past pages that hold only dead ones. */
+function liveOn({ heap: { changed } }: Table, block: number): number {
+  const entry = changed.find(block);
+  return entry < 0 ? changed.loadedRows(block) : changed.live(entry);
+}
+
+/** Replaces a row among the deleted ones at the table's start with the next row after them. */
+function liveRowsOf({ front, heap }: Table): (row: number) => number {
+  front.follow(heap);
+  let next = front.end;
+  if (next === 0) return (row) => row;
+  return (row) => {
+    next = Math.max(row, next) + 1;
+    return next - 1;
+  };
 }
 
 /** Groups the matching rows by heap block. */

@@ -10,6 +10,7 @@ import { type CatalogEntry, catalogEntry } from '../autovacuum/catalog.ts';
 import type { CompressedChunk } from '../columnar/chunk.ts';
 import type { IndexRecord } from '../commands/steps.ts';
 import { Table, type TableDefinition } from '../heap/relation.ts';
+import { Multixacts } from '../multixacts.ts';
 import { CatalogPages } from '../partitioning/catalog-pages.ts';
 import { PartitionStates } from '../partitioning/states.ts';
 import type { PreparedTransaction } from '../prepared-transactions.ts';
@@ -45,6 +46,7 @@ export class Database {
   readonly prepared = new Map<string, PreparedTransaction>();
   /** An xid above all those in the pages. A new primary continues from here. */
   nextXid = 3;
+  readonly multixacts = new Multixacts();
 
   constructor(definitions: readonly TableDefinition[]) {
     const tables = definitions.map((definition) => new Table(definition));
@@ -69,8 +71,11 @@ export class Database {
 
   /** Gives a table new contents, and its TOAST table with it. */
   replace(index: number, table: Table): void {
+    const { multixacts } = this;
     this.tables[index] = table;
+    multixacts.advance(index, multixacts.nextId);
     if (table.toast === null) return;
+    multixacts.advance(this.toastOf(index), multixacts.nextId);
     this.tables[this.toastOf(index)] = table.toast.table;
     this.catalog[this.toastOf(index)] = catalogEntry(table.toast.table);
   }

@@ -24,6 +24,7 @@ import { bindParameters } from './parameters.ts';
 import { keyColumnOf, leavesOf } from './partitions.ts';
 import { nodesOf, type PlanNode } from './plan.ts';
 import { keptPlan, type PlanCacheSettings } from './plan-cache.ts';
+import { haveSameShape, planSourceOf } from './plan-source.ts';
 import { pruningOf } from './pruning.ts';
 import { firstTable, type QueryContext, queryOf } from './query.ts';
 import { reachesOf } from './reaches.ts';
@@ -67,8 +68,18 @@ function compiled(
   if (simple.relation === null) return compiler.refuse(sent, 'a cursor without a table');
   const checks = foreignKeyChecks(world, statement, plans.generic);
   const isKept = kept === plans.generic;
+  const source = planSourceOf(world, {
+    generic: plans.generic,
+    custom: sent,
+    kept,
+    template: prepared,
+    mode: settings.mode,
+    hasParameters: statement.parameters.length > 0 && plans.custom.length > 0,
+  });
   const rows: Rows = {
     kind: 'planned',
+    planning: { source, custom: null },
+    differs: isKept && (simple.rows.kind === 'pruned' || !haveSameShape(sent, kept)),
     simple: simple.rows,
     prepared: isKept ? keptRows(prepared.rows) : prepared.rows,
   };
@@ -372,7 +383,8 @@ class Compiler implements QueryContext {
     const about = { rows: all, before, estimate: scan['Plan Rows'], bounded };
     const reach = reachesOf(index, conditions, parameters, about);
     const kind = KINDS[node['Node Type'] as keyof typeof KINDS];
-    const rows: Rows = { kind: 'reach', index: index.number, scan: kind, reach, limit };
+    const order = scan['Scan Direction'] === 'Backward' && { isBackward: true };
+    const rows: Rows = { kind: 'reach', index: index.number, scan: kind, reach, limit, ...order };
     const detoasting = detoastingOf(this.root, node, table);
     if (detoasting === null) return [{ table, rows, details: {} }];
     // The executor fetches out-of-line values for one row; for more it takes a tree.

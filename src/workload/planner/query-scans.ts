@@ -79,7 +79,11 @@ export class ScanCompiler {
         }
         const kind = KINDS[node['Node Type'] as keyof typeof KINDS];
         const reaches = this.reaches(table, node, kind, rows);
-        return { kind: 'index', ...common, kept, reaches };
+        if (node['Scan Direction'] !== 'Backward')
+          return { kind: 'index', ...common, kept, reaches };
+        const backward: Reaches = (slots, values) =>
+          reaches(slots, values).map((access) => ({ isBackward: true, ...access }));
+        return { kind: 'index', ...common, kept, reaches: backward };
       }
     }
   }

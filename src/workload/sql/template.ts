@@ -3,6 +3,7 @@ import type { ForeignKeyCheck } from '../../postgres/foreign-keys.ts';
 import type { Opens } from '../../postgres/partitioning/opening.ts';
 import type { RoutedPartition, Routing } from '../../postgres/partitioning/routing.ts';
 import type { PlanValues, QueryPlan } from '../../postgres/plan/plan-work.ts';
+import type { StatementPlanning } from '../../postgres/plan-cache.ts';
 import type { StatementRoutines } from '../../postgres/routines.ts';
 import type {
   Keys,
@@ -71,7 +72,14 @@ export type Rows =
       readonly routing: RowRouting | null;
     }
   /** By the plan for these values, or by that of prepared statements. */
-  | { readonly kind: 'planned'; readonly simple: Rows; readonly prepared: Rows };
+  | {
+      readonly kind: 'planned';
+      readonly simple: Rows;
+      readonly prepared: Rows;
+      readonly planning?: StatementPlanning;
+      /** The custom plan does other work than the plan that is kept. */
+      readonly differs?: boolean;
+    };
 
 /** Rows by an index that leads to them. */
 export interface IndexedRows {
@@ -80,6 +88,7 @@ export interface IndexedRows {
   /** One for each key of a list. */
   readonly reach: readonly ReachOf[];
   readonly limit: number | null;
+  readonly isBackward?: boolean;
 }
 
 /** What a foreign key wants of the rows of a statement, with its values. */
@@ -135,6 +144,7 @@ export function fillIn(
   const environment = template.draw === undefined ? given : template.draw(given);
   const { checks, routines } = template;
   let filled = withValues(template, environment, prepared);
+  filled &&= withPlanning(filled, template, environment);
   if (routines !== undefined && filled !== undefined) {
     const details = { ...(filled.details ?? PLAIN), routines: routines(environment) };
     filled = { ...filled, details };
@@ -145,8 +155,18 @@ export function fillIn(
   return { ...filled, details: { ...(filled.details ?? PLAIN), foreignKeys } };
 }
 
+/** Adds what the server needs to choose between a custom plan and the generic one. */
+function withPlanning(filled: Statement, template: Template, environment: Environment): Statement {
+  const { rows } = template;
+  if (rows.kind !== 'planned' || rows.planning === undefined) return filled;
+  if (!filled.prepared || !rows.differs) return { planning: rows.planning, ...filled };
+  const own = { ...environment, variables: [...environment.variables] };
+  const custom = () => withValues(template, own, false);
+  return { planning: { source: rows.planning.source, custom }, ...filled };
+}
+
 function noUsage(): StatementUsage {
-  return { hits: 0, reads: 0, partitions: 0, planning: 0, execution: 0 };
+  return { hits: 0, reads: 0, partitions: 0, locks: 0, planning: 0, execution: 0 };
 }
 
 function withValues(
@@ -322,7 +342,7 @@ function valuesOf({ random, variables }: Environment): PlanValues {
  * scan may leave out the row's page, so it is one of entries in any case.
  */
 function reachedBy(
-  { reach, index, scan, limit }: IndexedRows,
+  { reach, index, scan, limit, isBackward }: IndexedRows,
   details: StatementDetails,
   environment: Environment,
 ): [number, StatementDetails] | undefined {
@@ -338,7 +358,10 @@ function reachedBy(
     const { from, entries, skip } = entriesOf(each);
     const wanted = Math.min(entries, left);
     left -= wanted;
-    return { index, scan, from, entries: wanted, ...(skip && { skip }) };
+    const access = { index, scan, from, entries: wanted, ...(skip && { skip }) };
+    if (limit === null || wanted === 0) return access;
+    const unlimited = each.kind === 'entries' && each.isWhole ? Number.POSITIVE_INFINITY : entries;
+    return { unlimited, isBackward: isBackward === true, ...access };
   });
   const access = { ...all[0]!, further: all.slice(1) };
   return [NO_KEY, { ...details, rows: 'entries', access }];
