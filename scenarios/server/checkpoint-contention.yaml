@@ -39,14 +39,14 @@ variants:
   half:
     title: The default up to version 13
     set: {postgresql.checkpoint_completion_target: 0.5}
-    expect: [latency.write.p99 < 8ms, servers.main.checkpoints.write_time < 45]
+    expect: [latency.write.p99 < 8ms, servers.main.checkpoints.write_time < 45s]
 
 claims:
   - id: D4
     says: Commits flush WAL, and the checkpointer writes the changed pages later
     source: common advice
     expect:                            # 27 s out of 30, while commits continue
-      - servers.main.checkpoints.write_time > 26
+      - servers.main.checkpoints.write_time > 26s
       - servers.main.wal.flushes > 0.5 * commits.acknowledged
       - latency.write.p99 < 8ms
   - id: D6

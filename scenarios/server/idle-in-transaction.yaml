@@ -38,9 +38,9 @@ workload:
     report: {zone: a, count: 1, run: forgotten, starts: 5s, ends: 6s, think: 60s, connect: main}
 
 observe:
-  - servers.main.xmin_horizon.age.max > 0
+  - servers.main.xmin_horizon.age.max > 0s
 expect:                                              # each update leaves a dead version
-  - servers.main.xmin_horizon.age.max > 19
+  - servers.main.xmin_horizon.age.max > 19s
   - servers.main.tables.pgbench_tellers.dead_tuples.max > 0.95 * 400 * 20
   - transactions.forgotten.errors == 0
 
@@ -53,7 +53,7 @@ variants:
         SELECT abalance FROM pgbench_accounts WHERE aid = 1;
         \sleep 20 s
         COMMIT;
-    expect: [servers.main.xmin_horizon.age.max < 1]
+    expect: [servers.main.xmin_horizon.age.max < 1s]
   repeatable-read:
     title: Idle after a SELECT in REPEATABLE READ, which keeps its snapshot
     set:
@@ -62,12 +62,12 @@ variants:
         SELECT abalance FROM pgbench_accounts WHERE aid = 1;
         \sleep 20 s
         COMMIT;
-    expect: [servers.main.xmin_horizon.age.max > 19]
+    expect: [servers.main.xmin_horizon.age.max > 19s]
   timeout:
     title: idle_in_transaction_session_timeout = 2s
     set: {postgresql.idle_in_transaction_session_timeout: 2s}
     expect:
-      - servers.main.xmin_horizon.age.max < 3
+      - servers.main.xmin_horizon.age.max < 3s
       - servers.main.tables.pgbench_tellers.dead_tuples.max < 400 * 3
       - transactions.forgotten.errors.25P03 == 1
   twice-the-machine:
@@ -80,7 +80,7 @@ claims:
     says: A session idle in transaction pins its snapshot, and all tables in the database bloat
     source: common advice
     expect:
-      - servers.main.xmin_horizon.age.max > 19
+      - servers.main.xmin_horizon.age.max > 19s
       - servers.main.tables.pgbench_tellers.dead_tuples.max > 0.95 * 400 * 20
   - id: D112
     says: Fix the timeouts; a bigger instance does not help
@@ -91,4 +91,4 @@ claims:
     says: An open transaction prevents vacuuming away recently-dead tuples that may be visible only to it
     source: PostgreSQL 18 manual, section 19.11.1, idle_in_transaction_session_timeout
     variant: timeout
-    expect: [servers.main.xmin_horizon.age.max < 3]
+    expect: [servers.main.xmin_horizon.age.max < 3s]

@@ -64,6 +64,12 @@ export interface ExplainedStatement {
 
 export interface PlannedRun {
   variant: string;
+  /** Other names that select this run. */
+  aliases?: readonly string[];
+  /** All warnings about this run, including those that it shares with the base. */
+  warnings?: readonly Problem[];
+  /** The primary's synchronous_standby_names at the start. */
+  standbyNames?: string;
   /** The variant's seed and duration, which may override the scenario's. */
   seed: number;
   durationSeconds: number;

@@ -89,8 +89,12 @@ async function withUsage(scenario: Scenario): Promise<ExplainedStatement[]> {
 /** Wall-clock time is measured here, because the simulator must not read the real clock. */
 function planned(run: Run): PlannedRun {
   let subject: Subject | null = null;
+  const primary = [...run.scenario.servers.values()].find(({ standbyOf }) => standbyOf === null);
   return {
     variant: run.variant,
+    aliases: run.aliases ?? [],
+    warnings: run.warnings,
+    standbyNames: primary?.settings.synchronous_standby_names ?? '',
     seed: run.scenario.seed,
     durationSeconds: toSeconds(run.scenario.duration),
     async refusals() {

@@ -13,6 +13,8 @@ export class Demand {
   private longestFrom: Nanoseconds = 0;
   /** Since when clients have been waiting for a success; -1 if none is waiting. */
   private missingSince: Nanoseconds = -1;
+  /** The time of the last request or rejection. */
+  private triedAt: Nanoseconds = 0;
 
   ask(at: Nanoseconds): void {
     this.pending++;
@@ -22,6 +24,7 @@ export class Demand {
   /** Records a rejection that happened outside a transaction, such as a failed connection. */
   miss(at: Nanoseconds): void {
     if (this.missingSince < 0) this.missingSince = at;
+    this.triedAt = at;
   }
 
   succeed(at: Nanoseconds, latency: Nanoseconds): void {
@@ -47,6 +50,13 @@ export class Demand {
     this.acknowledged = this.attempts = this.slowest = 0;
     this.longest = -1;
     if (this.missingSince >= 0) this.missingSince = at;
+  }
+
+  /** How long clients have now gone without a success; 0 if they have stopped trying. */
+  currentOutage(now: Nanoseconds): Nanoseconds {
+    if (this.missingSince < 0) return 0;
+    const lasted = now - this.missingSince;
+    return this.pending > 0 || now - this.triedAt <= lasted / 2 ? lasted : 0;
   }
 
   /** The longest interval without a success so far; null if nothing was attempted. */

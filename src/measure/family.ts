@@ -1,4 +1,4 @@
-import type { Nanoseconds } from '../kernel/time.ts';
+import { type Nanoseconds, SECOND } from '../kernel/time.ts';
 import type { GaugeSummary } from './gauge.ts';
 import type { Histogram } from './histogram.ts';
 import type { Observed } from './observed.ts';
@@ -43,11 +43,18 @@ export interface MetricFamily {
 /** Collects a run's metrics by dotted name. A null value means no observations. */
 export class MetricSheet {
   readonly values = new Map<string, number | null>();
+  /** Latency metrics that are higher if stalled transactions count with their age so far. */
+  readonly withUnfinished = new Map<string, number>();
   /** How long the run was observed after its warm-up. */
   readonly elapsed: Nanoseconds;
 
   constructor(elapsed: Nanoseconds) {
     this.elapsed = elapsed;
+  }
+
+  /** A shorter wait at the end of the run is not taken for a stall. */
+  get shortestStall(): Nanoseconds {
+    return Math.min(SECOND, this.elapsed / 2);
   }
 
   put(name: string, value: number | null): void {

@@ -19,6 +19,8 @@ import { SharedMeters } from './shared-meters.ts';
 export interface Measured {
   /** Values by dotted name, in SI base units; null means no observations. */
   readonly metrics: ReadonlyMap<string, number | null>;
+  /** See `MetricSheet.withUnfinished`. */
+  readonly withUnfinished: ReadonlyMap<string, number>;
   readonly series: { [name: string]: SeriesPoints };
   readonly ledger: LedgerReport;
   /** The first commits lost after the warm-up. */
@@ -123,6 +125,7 @@ export class Measures {
     const { failovers } = this.shared;
     return {
       metrics: sheet.values,
+      withUnfinished: sheet.withUnfinished,
       series: this.overTime.points(),
       ledger,
       losses: [...ledger.losses],

@@ -134,6 +134,11 @@ export interface RunResult {
   verdict: Verdict;
   /** Values by dotted name, in SI base units; null means no observations. */
   metrics: { readonly [name: string]: number | null };
+  /**
+   * Lower bounds for the latency metrics that are higher if stalled transactions count with their
+   * age at the end of the run. Present only if an outage lasted to the end.
+   */
+  withUnfinished?: { readonly [name: string]: number };
   observe: ComparisonResult[];
   /** Absent if the scenario has no `slo`. */
   slo?: ComparisonResult[];

@@ -1,3 +1,4 @@
+import { type BusyShare, busyShares } from '../measure/busy-time.ts';
 import type { Outage, RunResult } from '../measure/result.ts';
 import { pairedDifference } from '../measure/statistics.ts';
 import type { Cause, Causes } from '../scenario/outage-causes.ts';
@@ -6,7 +7,7 @@ import { formatSeconds, formatValue } from './units.ts';
 
 const BAR = 24;
 const MOST_WAITS = 8;
-/** Wait events with a smaller share of backend time are not listed. */
+/** Wait events with a smaller share of the busy time are not listed. */
 const LEAST_WAIT = 0.005;
 
 /** The result of one outage across several seeds. */
@@ -148,20 +149,51 @@ function said(totals: readonly (number | null)[]): string {
   return `${formatSeconds(mean)}${of}`;
 }
 
-/** Renders the share of client backend time spent in each wait event. */
-export function waitLines(run: RunResult, style: Style): string[] {
-  const shares = Object.entries(run.metrics).flatMap(([name, share]) =>
-    name.startsWith('waits.') && (share ?? 0) >= LEAST_WAIT ? [{ name, share: share! }] : [],
-  );
+/**
+ * Renders each wait event's share of the time in which client backends were not idle, and explains
+ * the largest. `standbyNames` is the scenario's synchronous_standby_names, if it sets any.
+ */
+export function waitLines({ metrics }: RunResult, style: Style, standbyNames = ''): string[] {
+  const shares = busyShares(metrics).filter(({ share }) => share >= LEAST_WAIT);
   if (shares.length === 0) return [];
-  shares.sort((a, b) => b.share - a.share);
+  const notes = [mainCost(shares[0]!, standbyNames), ...idleInTransaction(metrics)];
   return [
-    style.strong('  client backend time by wait event'),
-    ...shares.slice(0, MOST_WAITS).map(({ name, share }) => {
+    style.strong('  client backend time by wait event, without idle time'),
+    ...shares.slice(0, MOST_WAITS).map(({ event, share }) => {
       const bar = '█'.repeat(Math.round(share * BAR));
-      const label = name.slice('waits.'.length).padEnd(28);
       const shown = formatValue(share, 'fraction').padStart(7);
-      return `    ${label} ${shown}  ${style.faint(bar)}`.trimEnd();
+      return `    ${event.padEnd(28)} ${shown}  ${style.faint(bar)}`.trimEnd();
     }),
+    ...wrap(notes.join(' '), style.width - 4).map((line) => `    ${line}`),
+  ];
+}
+
+const MEANINGS: readonly (readonly [RegExp, string])[] = [
+  [/^CPU$/, 'running on a CPU or waiting for one'],
+  [/^IPC\.SyncRep$/, 'commits waiting for the synchronous standby'],
+  [/^(IO\.Wal|LWLock\.WALWrite)/i, 'commits waiting for the WAL flush'],
+  [/^Lock\.(transactionid|tuple)$/, 'waiting for row locks'],
+  [/^Lock\.relation$/, 'waiting for table locks'],
+  [/^IO\.(DataFileRead|Aio)/, 'reading data from disk'],
+];
+
+function mainCost({ event }: BusyShare, standbyNames: string): string {
+  const [, meaning = `waiting in ${event}`] = MEANINGS.find(([each]) => each.test(event)) ?? [];
+  const isNamed = event === 'IPC.SyncRep' && standbyNames !== '';
+  const which = isNamed ? ` (synchronous_standby_names = '${standbyNames}')` : '';
+  return `The main cost is ${meaning}${which}.`;
+}
+
+/** Notes when backends waited longer for their clients inside transactions than they were busy. */
+function idleInTransaction(metrics: RunResult['metrics']): string[] {
+  const total = (state: string) =>
+    Object.keys(metrics)
+      .filter((name) => name.endsWith(`.connections.${state}`))
+      .reduce((sum, name) => sum + (metrics[name] ?? 0), 0);
+  const ratio = total('idle_in_transaction') / total('active');
+  if (!(ratio > 1)) return [];
+  return [
+    `Backends were idle in transaction, waiting for the client, ${formatValue(ratio, 'count')} ` +
+      'times as long as they were busy.',
   ];
 }

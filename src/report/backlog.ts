@@ -1,3 +1,4 @@
+import { busyShares } from '../measure/busy-time.ts';
 import type { RunResult } from '../measure/result.ts';
 import { type Style, wrap } from './style.ts';
 import { formatValue } from './units.ts';
@@ -61,10 +62,8 @@ function isBehind(metrics: RunResult['metrics'], clients: string): boolean {
 
 /** Describes the largest wait event, or returns an empty string if there is none. */
 function heldUpBy(metrics: RunResult['metrics']): string {
-  const waits = Object.entries(metrics).filter(([name]) => name.startsWith('waits.'));
-  const [longest] = waits.sort(([, a], [, b]) => (b ?? 0) - (a ?? 0));
-  if (!longest?.[1]) return '';
-  const [name, share] = longest;
-  const event = name.slice('waits.'.length);
-  return `; backends spent ${formatValue(share, 'fraction')} of their time in ${event}`;
+  const [main] = busyShares(metrics);
+  if (main === undefined) return '';
+  const share = formatValue(main.share, 'fraction');
+  return `; backends spent ${share} of their busy time in ${main.event}`;
 }

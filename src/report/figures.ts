@@ -3,40 +3,57 @@ import type { RunResult } from '../measure/result.ts';
 import { metricsOf, parseComparison } from '../scenario/expression.ts';
 import { conditionName } from './sqlstates.ts';
 import { shorten } from './style.ts';
-import { formatValue, unitOf } from './units.ts';
 
 const MOST_ASKED = 12;
 const MOST_ERRORS = 3;
 const LONGEST_CONDITION = 30;
 
+/** Names of figures that are derived for the table; no check can use them. */
+export const DERIVED = {
+  cpu: 'highest.cpu.utilization',
+  disk: 'highest.disk.utilization',
+  lag: 'highest.replay_lag',
+  subscriptionLag: 'highest.subscription_lag',
+  conflicts: 'total.recovery_conflicts',
+  subscriptionConflicts: 'total.subscription_conflicts',
+  unfinished: 'total.stalled',
+  busiest: 'busiest.utilization',
+} as const;
+
 /** A labelled metric in the results table. */
 export interface Figure {
   label: string;
   metric: string;
+  /** The column head when each run has a row; null leaves the figure out of that layout. */
+  short: string | null;
   /** `always` shows the row even if it is zero; `if any` needs a nonzero value in some run. */
   shown: 'always' | 'if any';
 }
 
-const figure = (label: string, metric: string, shown: Figure['shown'] = 'if any'): Figure => ({
-  label,
-  metric,
-  shown,
-});
+const figure = (
+  label: string,
+  metric: string,
+  short: string | null = null,
+  shown: Figure['shown'] = 'if any',
+): Figure => ({ label, metric, short, shown });
 
 export const KEY_FIGURES: readonly Figure[] = [
-  figure('throughput', 'throughput.tps', 'always'),
-  figure('read latency, median', 'latency.read.p50'),
-  figure('read latency, 99th percentile', 'latency.read.p99'),
-  figure('write latency, median', 'latency.write.p50'),
-  figure('write latency, 99th percentile', 'latency.write.p99'),
-  figure('client errors', 'errors'),
-  figure('commits acknowledged', 'commits.acknowledged', 'always'),
-  figure('  lost', 'commits.lost', 'always'),
+  figure('throughput', 'throughput.tps', 'tps', 'always'),
+  figure('read latency, median', 'latency.read.p50', 'read p50'),
+  figure('read latency, 99th percentile', 'latency.read.p99', 'read p99'),
+  figure('write latency, median', 'latency.write.p50', 'write p50'),
+  figure('write latency, 99th percentile', 'latency.write.p99', 'write p99'),
+  figure('unfinished transactions', DERIVED.unfinished, 'unfinished'),
+  figure('client errors', 'errors', 'errors'),
+  figure('commits acknowledged', 'commits.acknowledged', null, 'always'),
+  figure('  lost', 'commits.lost', 'lost', 'always'),
   figure('  not yet replicated', 'commits.unreplicated'),
   figure('commits with unknown outcome', 'commits.unknown'),
   figure('  actually committed', 'commits.phantom'),
-  figure('write downtime (RTO)', 'outage.write'),
+  figure('write downtime (RTO)', 'outage.write', 'outage'),
+  figure('  still down at the end, for', 'outage.write.ongoing', 'still down'),
   figure('read downtime', 'outage.read'),
+  figure('  still down at the end, for', 'outage.read.ongoing', 'reads down'),
   figure('failovers', 'failover.count'),
   figure('  failure detection', 'failover.detection.mean'),
   figure('  lease expiry', 'failover.expiry.mean'),
@@ -46,23 +63,52 @@ export const KEY_FIGURES: readonly Figure[] = [
   figure('  reconnecting', 'failover.reconnect.mean'),
   figure('  crash to first commit', 'failover.total.mean'),
   figure('switchovers', 'switchover.count'),
-  figure('split brain (two primaries)', 'split_brain.duration'),
+  figure('split brain (two primaries)', 'split_brain.duration', 'split brain'),
   figure('  commits during split brain', 'split_brain.commits'),
-  figure('stale reads', 'reads.stale'),
+  figure('stale reads', 'reads.stale', 'stale', 'always'),
   figure('  share of reads', 'reads.stale_fraction'),
-  figure('monthly cost', 'cost.monthly'),
+  figure('max replay lag', DERIVED.lag, 'max lag', 'always'),
+  figure('recovery conflicts', DERIVED.conflicts, 'conflicts', 'always'),
+  figure('max subscription lag', DERIVED.subscriptionLag, 'sub. lag', 'always'),
+  figure('subscription conflicts', DERIVED.subscriptionConflicts, 'sub. conflicts', 'always'),
+  figure('CPU utilization', DERIVED.cpu, 'CPU', 'always'),
+  figure('disk I/O utilization', DERIVED.disk, 'disk', 'always'),
+  figure('busiest resource', DERIVED.busiest, 'busiest'),
+  figure('monthly cost', 'cost.monthly', 'cost/month'),
 ];
 
-type Measured = readonly { readonly metrics: RunResult['metrics'] }[];
-
-/** Returns the rows of the wide table: the key figures plus the most common SQLSTATEs. */
-export function keyFigures(runs: Measured): Figure[] {
-  return KEY_FIGURES.flatMap((each) =>
-    each.metric === 'errors' ? [each, ...commonestErrors(runs)] : [each],
+/**
+ * Returns the figures to show for runs that include the derived metrics: the key figures that have
+ * values, the commonest errors, and every metric that a check or claim names.
+ */
+export function figuresOf(runs: readonly RunResult[]): Figure[] {
+  const asked = askedMetrics(runs);
+  const hasPromotions = runs.some(({ metrics }) => metrics['promotions.count']);
+  const key = KEY_FIGURES.flatMap((each): Figure[] => {
+    const isAsked = asked.has(each.metric);
+    const isTopic = isAsked || (hasPromotions && each.metric === 'split_brain.duration');
+    const short = each.short ?? (isAsked ? each.metric : null);
+    const own: Figure = isTopic ? { ...each, short, shown: 'always' } : each;
+    return each.metric === 'errors' ? [own, ...commonestErrors(runs, asked)] : [own];
+  });
+  const others = [...asked]
+    .filter((metric) => !key.some((each) => each.metric === metric))
+    .slice(0, MOST_ASKED)
+    .map((metric) => figure(metric, metric, metric, 'always'));
+  return [...key, ...others].filter(({ metric, shown }) =>
+    runs.some((run) => {
+      const value = run.metrics[metric] ?? null;
+      return value !== null && (shown === 'always' || value !== 0);
+    }),
   );
 }
 
-function commonestErrors(runs: Measured): Figure[] {
+/** Returns the figures of the layout with one row per run, under their short labels. */
+export function narrowFigures(figures: readonly Figure[]): Figure[] {
+  return figures.flatMap((each) => (each.short === null ? [] : [{ ...each, label: each.short }]));
+}
+
+function commonestErrors(runs: readonly RunResult[], asked: ReadonlySet<string>): Figure[] {
   const counts = new Map<string, number>();
   for (const { metrics } of runs) {
     for (const [name, count] of Object.entries(metrics)) {
@@ -72,52 +118,21 @@ function commonestErrors(runs: Measured): Figure[] {
   const commonest = [...counts].sort(([, a], [, b]) => b - a).slice(0, MOST_ERRORS);
   return commonest.map(([metric]) => {
     const condition = conditionName(metric.slice('errors.'.length));
-    return figure(`  ${shorten(condition, LONGEST_CONDITION)}`, metric);
+    const short = asked.has(metric) ? metric : null;
+    return figure(`  ${shorten(condition, LONGEST_CONDITION)}`, metric, short);
   });
 }
 
-/** The columns of the narrow table, which has one row per run. */
-export const NARROW_FIGURES: readonly Figure[] = [
-  figure('tps', 'throughput.tps', 'always'),
-  figure('read p50', 'latency.read.p50'),
-  figure('read p99', 'latency.read.p99'),
-  figure('write p50', 'latency.write.p50'),
-  figure('write p99', 'latency.write.p99'),
-  figure('errors', 'errors'),
-  figure('lost', 'commits.lost'),
-  figure('outage', 'outage.write'),
-  figure('stale', 'reads.stale'),
-  figure('cost/month', 'cost.monthly'),
-];
-
-/** Drops figures that have no value to show in any of the runs. */
-export function figuresFor(figures: readonly Figure[], runs: Measured): Figure[] {
-  return figures.filter(({ metric, shown }) =>
-    runs.some((run) => {
-      const value = run.metrics[metric] ?? null;
-      return value !== null && (shown === 'always' || value !== 0);
-    }),
-  );
-}
-
-/** Returns the metrics used by the scenario's checks that are not in `listed`. */
-export function figuresAsked(listed: readonly Figure[], runs: readonly RunResult[]): Figure[] {
-  const known = new Set(listed.map(({ metric }) => metric));
-  const asked: Figure[] = [];
-  for (const run of runs) {
-    for (const { text } of [...run.observe, ...checksOf(run)]) {
-      const parsed = parseComparison(text);
-      if (!parsed.ok) continue;
-      for (const { name: metric } of metricsOf(parsed.comparison)) {
-        if (known.has(metric) || !(metric in run.metrics)) continue;
-        known.add(metric);
-        asked.push(figure(metric, metric, 'always'));
-      }
-    }
-  }
-  return asked.slice(0, MOST_ASKED);
-}
-
-export function cell(run: { metrics: RunResult['metrics'] }, metric: string): string {
-  return formatValue(run.metrics[metric], unitOf(metric));
+/** Returns the metrics that the runs' preconditions, checks and claims name. */
+function askedMetrics(runs: readonly RunResult[]): Set<string> {
+  const comparisons = runs.flatMap((run) => [
+    ...run.observe,
+    ...checksOf(run),
+    ...run.claims.flatMap((claim) => claim.expect),
+  ]);
+  const names = [...new Set(comparisons.map(({ text }) => text))].flatMap((text) => {
+    const parsed = parseComparison(text);
+    return parsed.ok ? metricsOf(parsed.comparison).map(({ name }) => name) : [];
+  });
+  return new Set(names);
 }

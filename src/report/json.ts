@@ -1,3 +1,4 @@
+import { busiestResource } from '../measure/busiest.ts';
 import { isChecked } from '../measure/checks.ts';
 import type { RunResult, VariantSummary } from '../measure/result.ts';
 import type { Report } from './report.ts';
@@ -25,6 +26,8 @@ function runOf(run: RunResult): Record<string, unknown> {
     verdict: run.verdict,
     checked: isChecked(run),
     metrics: sorted(run.metrics),
+    ...(run.withUnfinished ? { withUnfinished: sorted(run.withUnfinished) } : {}),
+    busiest: busiestResource(run.metrics),
     observe: run.observe,
     ...(run.slo ? { slo: run.slo } : {}),
     expect: run.expect,

@@ -1,149 +1,66 @@
 import type { RunResult, VariantSummary } from '../measure/result.ts';
-import type { Estimate } from '../measure/statistics.ts';
-import {
-  cell,
-  type Figure,
-  figuresAsked,
-  figuresFor,
-  keyFigures,
-  NARROW_FIGURES,
-} from './figures.ts';
+import { narrowFigures } from './figures.ts';
+import { type ResultTable, resultTables } from './result-table.ts';
 import { type Style, shorten, table, wrap } from './style.ts';
-import { formatValue, unitOf } from './units.ts';
 
 const GAP = 2;
+/** The room for a run's name when each run has a row. */
+const LONGEST_NAME = 32;
+
+type Rows = readonly (readonly string[])[];
 
 /**
  * Renders the key figures with one column per variant. If that is too wide, renders one row per
- * variant with fewer figures.
+ * variant with fewer figures. Columns that do not fit continue in another table below.
  */
 export function figureTable(runs: readonly RunResult[], style: Style): string[] {
-  const figures = figuresOf(runs);
-  if (figures.length === 0) return [];
+  const [result] = resultTables(runs);
+  if (result === undefined) return [];
   const variants = runs.map((run) => run.variant);
-  const names = pointNames(variants);
-  const rows = [
-    [sweptPaths(variants), ...names],
-    ...figures.map(({ label, metric }) => [label, ...runs.map((run) => cell(run, metric))]),
-  ];
-  if (widthOf(rows) <= style.width) return table(rows, style);
-  return narrowTable(runs, names, style);
+  const [corner, names] = [sweptPaths(variants), pointNames(variants)];
+  const wide = rowsOf(result, [corner, ...names]);
+  if (widthOf(wide) <= style.width) return table(wide, style);
+  const figures = narrowFigures(result.figures);
+  const room = Math.max(LONGEST_NAME, Math.floor(style.width / 3));
+  const rows = result.columns.map((column, i) => [
+    shorten(names[i]!, room),
+    ...figures.map(({ metric }) => column.cell(metric)),
+  ]);
+  return blocks([[shorten(corner, room), ...figures.map(({ label }) => label)], ...rows], style);
 }
 
-/** Returns the key figures that have values, plus the metrics used by the scenario's checks. */
-export function figuresOf(runs: readonly RunResult[]): Figure[] {
-  const key = keyFigures(runs);
-  return figuresFor([...key, ...figuresAsked(key, runs)], runs);
+/** Renders means over seeds with 95 % intervals, their extremes, and differences from the base. */
+export function summaryTable(
+  runs: readonly RunResult[],
+  summary: readonly VariantSummary[],
+  style: Style,
+): string[] {
+  return resultTables(runs, summary).flatMap((result) => {
+    const { title, columns } = result;
+    const head = title === null ? [] : ['', ...wrap(title, style.width - 2).map((l) => `  ${l}`)];
+    const names = shortNames(columns.map(({ variant }) => variant));
+    return [...head, ...blocks(rowsOf(result, ['', ...names]), style)];
+  });
 }
 
-function narrowTable(runs: readonly RunResult[], names: readonly string[], style: Style): string[] {
-  const figures = figuresFor([...NARROW_FIGURES, ...figuresAsked(NARROW_FIGURES, runs)], runs);
-  const body = runs.map((run) => figures.map(({ metric }) => cell(run, metric)));
-  const head = figures.map(({ label }) => label);
-  for (;;) {
-    const rest = widthOf([head, ...body]) + GAP;
-    const room = Math.max(...names.map((name) => name.length));
-    const width = style.width - rest - GAP;
-    if (room <= width || width >= 24 || head.length <= 1) {
-      const first = names.map((name) => shorten(name, Math.max(8, width)));
-      const swept = shorten(sweptPaths(runs.map((run) => run.variant)), Math.max(8, width));
-      return table([[swept, ...head], ...body.map((row, i) => [first[i]!, ...row])], style);
-    }
-    head.pop();
-    for (const row of body) row.pop();
-  }
+function rowsOf({ figures, columns }: ResultTable, head: readonly string[]): Rows {
+  const cellsOf = (metric: string) => columns.map((column) => column.cell(metric));
+  return [head, ...figures.map(({ label, metric }) => [label, ...cellsOf(metric)])];
 }
 
-/** Renders means over seeds with 95 % intervals, then paired differences from the base. */
-export function summaryTable(summary: readonly VariantSummary[], style: Style): string[] {
+/** Renders the rows as several tables, each as wide as fits and with the first column repeated. */
+function blocks(rows: Rows, style: Style): string[] {
+  const part = (from: number, to: number) => rows.map((row) => [row[0]!, ...row.slice(from, to)]);
+  const count = rows[0]!.length;
   const lines: string[] = [];
-  const means = summary.map(({ metrics }) => ({ metrics: meansOf(metrics) }));
-  const figures = figuresFor(keyFigures(means), means);
-  const columns = summary.map(
-    ({ variant, metrics }): Column => ({
-      name: variant,
-      cell: ({ metric }) => withInterval(metrics[metric], metric),
-    }),
-  );
-  lines.push(...blocks(figures, columns, style));
-  const differences = differencesIn(summary, figures);
-  if (differences === null) return lines;
-  lines.push('', ...wrap(differences.title, style.width - 2).map((line) => `  ${line}`));
-  lines.push(...blocks(differences.figures, differences.columns, style));
-  return lines;
-}
-
-interface Column {
-  name: string;
-  cell(figure: Figure): string;
-}
-
-/** Returns the table of differences from the first variant, or null if there is only one. */
-export function differencesIn(summary: readonly VariantSummary[], figures: readonly Figure[]) {
-  const differing = summary.filter(({ difference }) => difference);
-  if (differing.length === 0) return null;
-  const base = summary.find(({ difference }) => !difference)?.variant;
-  const from = base === 'base' ? 'the base' : base;
-  const columns = differing.map(
-    ({ variant, difference }): Column => ({
-      name: variant,
-      cell: ({ metric }) => changed(difference?.[metric], metric),
-    }),
-  );
-  return {
-    title: `differences from ${from}, paired by seed (* significant at the 95 % level)`,
-    columns,
-    figures: figures.filter(({ metric }) =>
-      differing.some(({ difference }) => (difference?.[metric]?.mean ?? 0) !== 0),
-    ),
-  };
-}
-
-/** Renders the columns as several tables, each as wide as fits. */
-function blocks(figures: readonly Figure[], columns: readonly Column[], style: Style): string[] {
-  const lines: string[] = [];
-  for (let from = 0; from < columns.length; ) {
+  for (let from = 1; from < count; ) {
     let to = from + 1;
-    while (
-      to < columns.length &&
-      widthOf(rowsOf(figures, columns.slice(from, to + 1))) <= style.width
-    ) {
-      to++;
-    }
-    if (from > 0) lines.push('');
-    lines.push(...table(rowsOf(figures, columns.slice(from, to)), style));
+    while (to < count && widthOf(part(from, to + 1)) <= style.width) to++;
+    if (from > 1) lines.push('');
+    lines.push(...table(part(from, to), style));
     from = to;
   }
   return lines;
-}
-
-function rowsOf(figures: readonly Figure[], columns: readonly Column[]): string[][] {
-  return [
-    ['', ...shortNames(columns.map(({ name }) => name))],
-    ...figures.map((figure) => [figure.label, ...columns.map((column) => column.cell(figure))]),
-  ];
-}
-
-export function meansOf(metrics: VariantSummary['metrics']): Record<string, number> {
-  const means: Record<string, number> = {};
-  for (const name of Object.keys(metrics)) means[name] = metrics[name]!.mean;
-  return means;
-}
-
-export function withInterval(estimate: Estimate | undefined, metric: string): string {
-  if (!estimate) return '-';
-  const unit = unitOf(metric);
-  const mean = formatValue(estimate.mean, unit);
-  if (estimate.high === null) return mean;
-  const half = estimate.high - estimate.mean;
-  return `${mean} ± ${half === 0 ? '0' : formatValue(half, unit)}`;
-}
-
-function changed(estimate: Estimate | undefined, metric: string): string {
-  if (!estimate) return '-';
-  const { low, high } = estimate;
-  const clear = low !== null && high !== null && (low > 0 || high < 0);
-  return `${estimate.mean > 0 ? '+' : ''}${withInterval(estimate, metric)}${clear ? ' *' : '  '}`;
 }
 
 function widthOf(rows: readonly (readonly string[])[]): number {

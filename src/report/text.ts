@@ -27,12 +27,12 @@ export function renderText(given: Report, style: Style): string {
   const sections = [
     header(report, style),
     verdictLines(runs, style),
-    report.summary ? summaryTable(report.summary, style) : figureTable(runs, style),
+    report.summary ? summaryTable(runs, report.summary, style) : figureTable(runs, style),
+    warningLines(runs, style, report.warned),
     [...backlogLines(first, style), ...deadlockLines(first, style)],
     throughputPlot(first, style),
     ...storiesOf(first, style),
     sampleLines(runs, style),
-    warningLines(runs, style, report.warned),
     footer(report, style),
   ];
   const shown = sections.filter((lines) => lines.length > 0);

@@ -1,3 +1,4 @@
+import { definitionOf } from '../measure/catalog.ts';
 import type { Expression } from '../scenario/expression.ts';
 
 /** The display unit of a metric. Values are in SI base units, and the name implies the unit. */
@@ -11,7 +12,7 @@ export type Unit =
   | 'dollars'
   | 'count';
 
-/** The first matching pattern gives a metric's unit. The default is a count. */
+/** The first matching pattern gives a metric's unit. The default is that of its definition. */
 const UNITS: readonly (readonly [RegExp, Unit])[] = [
   [/\.count$/, 'count'],
   [/(^|\.)throughput\./, 'per second'],
@@ -30,7 +31,12 @@ const UNITS: readonly (readonly [RegExp, Unit])[] = [
 ];
 
 export function unitOf(metric: string): Unit {
-  return UNITS.find(([pattern]) => pattern.test(metric))?.[1] ?? 'count';
+  return UNITS.find(([pattern]) => pattern.test(metric))?.[1] ?? definedUnit(metric);
+}
+
+function definedUnit(metric: string): Unit {
+  const unit = definitionOf(metric)?.unit ?? 'count';
+  return unit === 'bytes/s' ? 'bytes per second' : unit === '1/s' ? 'per second' : unit;
 }
 
 /** Returns the unit of an expression. A ratio or product of two metrics is a plain count. */

@@ -1,9 +1,7 @@
 import { checksOf, isChecked } from '../measure/checks.ts';
 import type { ComparisonResult, RunResult, Verdict } from '../measure/result.ts';
 import { parseComparison } from '../scenario/expression.ts';
-import { listed } from '../scenario/problem.ts';
 import { type Style, wrap } from './style.ts';
-import { shortNames } from './tables.ts';
 import { formatSeconds, formatValue, isNumber, type Unit, unitOfExpression } from './units.ts';
 
 /** A verdict as it is displayed: a run without checks has not passed anything. */
@@ -45,9 +43,7 @@ export function verdictLines(runs: readonly RunResult[], style: Style): string[]
   const width = Math.max(0, ...shown.map((run) => run.variant.length));
   const lines = shown.flatMap((run) => verdictOf(run, run.variant.padEnd(width), style));
   if (!isFolded) return lines;
-  const names = listed(shortNames(unchecked.map((run) => run.variant)), MOST_UNCHECKED);
-  const text = `${SIGNS['not checked']} ${unchecked.length} runs not checked: ${names}`;
-  return [...lines, ...wrap(text, style.width, 4).map(style.faint)];
+  return [...lines, style.faint(`${SIGNS['not checked']} ${unchecked.length} runs not checked`)];
 }
 
 function verdictOf(run: RunResult, name: string, style: Style): string[] {

@@ -116,6 +116,44 @@ function between(left: Expression, right: Expression): ExpressionError | undefin
   };
 }
 
+/** Sizes below this many bytes were probably meant in a larger unit. */
+const FEW_BYTES = 10_000;
+
+/** Finds numbers without a unit that probably do not mean what their author intended. */
+export function findMissingUnits({ left, right }: Comparison): ExpressionError[] {
+  const terms = [...termsOf(left), ...termsOf(right)];
+  const measured = terms.find((term) => metricIn(term) && dimensionOf(term) !== null);
+  if (measured === undefined) return [];
+  return terms.flatMap((term) => {
+    if (term.kind !== 'number' || term.unit !== '' || term.value === 0) return [];
+    const why = readingOf(term.value, measured);
+    return why === null ? [] : [{ offset: term.offset, why: `${term.value} has no unit, ${why}` }];
+  });
+}
+
+/** Rounds to a whole number and separates thousands: `6,000`. */
+function grouped(value: number): string {
+  return value.toFixed(0).replace(/\B(?=(\d{3})+$)/g, ',');
+}
+
+/** The operands of a sum or difference, without their signs. */
+function termsOf(expression: Expression): Expression[] {
+  if (expression.kind === 'negated') return termsOf(expression.of);
+  if (expression.kind !== 'arithmetic' || !'+-'.includes(expression.operator)) return [expression];
+  return [...termsOf(expression.left), ...termsOf(expression.right)];
+}
+
+/** Says how a bare number is read beside `measured`; null if there is no doubt. */
+function readingOf(value: number, measured: Expression): string | null {
+  if (kindOf(dimensionOf(measured)!) === kindOf(DURATION))
+    return `so it means ${value} s; write ${value}s or ${value}ms`;
+  const unit = measured.kind === 'metric' ? unitOfMetric(measured.name) : undefined;
+  if (unit === 'fraction' && value > 1)
+    return `so it means ${grouped(100 * value)} %; write ${value}%`;
+  if ((unit !== 'bytes' && unit !== 'bytes/s') || value >= FEW_BYTES) return null;
+  return `so it means ${value} ${unit}; add a unit, as in ${value}${unit.replace('bytes', 'MB')}`;
+}
+
 /** Plain numbers also count rates and dollars: `throughput.tps > 10k`. */
 function isAlike(a: Dimension, b: Dimension): boolean {
   if (a.every((power, i) => power === b[i])) return true;

@@ -67,6 +67,12 @@ export function setValue(
   return { ok: true, document: { ...document, value: changed, changes }, patches };
 }
 
+/** Returns the value at a dotted path, or undefined if there is none. */
+export function valueOfTarget({ value }: ScenarioDocument, target: string): unknown {
+  const path = splitPath(value, target);
+  return typeof path === 'string' ? undefined : valueAt(value, path);
+}
+
 /** The keys of a `postgresql` section that hold many settings. */
 const PASTED: readonly string[] = ['file', 'conf', 'parameters'];
 

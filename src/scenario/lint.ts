@@ -1,6 +1,7 @@
 import { isUsedOption } from '../postgres/heap/table-options.ts';
 import { connectionsForAll } from '../postgres/modelled-settings.ts';
 import { parseStandbyNames, priorityOf } from '../replication/standby-names.ts';
+import { ignoredKeys } from './lint-ignored.ts';
 import { scriptWarnings } from './lint-scripts.ts';
 import { statisticsWarnings, usedTables } from './lint-statistics.ts';
 import type { ConnectTarget, FencingLayer, Scenario } from './model.ts';
@@ -16,6 +17,7 @@ export function lint(scenario: Scenario, file: ScenarioFile): Finding[] {
     ...nobodyLeft(scenario),
     ...fencingWithoutPatroni(scenario, file),
     ...unusedAvailability(scenario, file),
+    ...ignoredKeys(file),
     ...auroraStorage(scenario),
     ...crowdedServers(scenario),
     ...disksFullOfWal(scenario),

@@ -1,6 +1,7 @@
 import { applyOptions } from './changes.ts';
 import { documentOf, lineStartsOf, position, type ScenarioDocument } from './document.ts';
 import { unusedThroughout } from './lint.ts';
+import { unmeasuredMetrics } from './lint-metrics.ts';
 import type { Scenario } from './model.ts';
 import { inTextOrder, normalise } from './normalise.ts';
 import type { Problem } from './problem.ts';
@@ -56,6 +57,18 @@ export function loadScenario(given: string, options: LoadOptions = {}): Loaded {
   return loadDocument(documentOf(file, text, yaml.source), options);
 }
 
+/** Adds a warning for each metric that the run's checks name and the run does not measure. */
+function withMetricWarnings(run: Run): Run {
+  const { scenario } = run;
+  const checked = [
+    ...unmeasuredMetrics(scenario, ['observe'], run.observe),
+    ...unmeasuredMetrics(scenario, ['slo'], scenario.slo),
+    ...unmeasuredMetrics(scenario, [run.kind === 'point' ? 'sweep_expect' : 'expect'], run.expect),
+  ];
+  const added = checked.map((each) => run.locate(each));
+  return { ...run, warnings: [...run.warnings, ...added] };
+}
+
 /** Applies the command line's changes to a document and checks the result. */
 export function loadDocument(unchanged: ScenarioDocument, options: LoadOptions = {}): Loaded {
   const changed = applyOptions(unchanged, options.set ?? []);
@@ -67,8 +80,8 @@ export function loadDocument(unchanged: ScenarioDocument, options: LoadOptions =
   if (!runs.ok) return runs;
   const scenarios = runs.runs.map((run) => run.scenario);
   const unused = unusedThroughout(base.scenario, scenarios).map((each) => base.locate(each));
-  const warnings = inTextOrder([...base.warnings, ...unused]);
-  const [first, ...others] = runs.runs;
+  const [first, ...others] = runs.runs.map(withMetricWarnings);
+  const warnings = inTextOrder([...base.warnings, ...unused, ...first!.warnings]);
   const { scenario } = base;
   return { ok: true, scenario, runs: [{ ...first!, warnings }, ...others], document, warnings };
 }

@@ -1,4 +1,5 @@
 import { knownMetric as isMeasured } from '../measure/catalog.ts';
+import { guessesFor } from './metric-synonyms.ts';
 import type { MetricVerdict } from './resolve/context.ts';
 import { nearest } from './suggest.ts';
 
@@ -126,6 +127,8 @@ export function knownMetric(name: string, scope: MetricScope): MetricVerdict {
   const names = namesOf(scope);
   const parts = name.split('.');
   if (COMPILED.some(({ segments }) => matches(segments, parts, names))) return { known: true };
+  const guess = guessesFor(name, scope.servers).find((each) => isMeasured(each, scope));
+  if (guess !== undefined) return { known: false, nearest: guess };
   const candidates = COMPILED.flatMap(({ segments }) => instances(segments, parts, names));
   const longer = candidates.find((each) => each.startsWith(`${name}.`));
   return { known: false, nearest: nearest(name, candidates) ?? longer };

@@ -15,6 +15,7 @@ import type {
   RunResult,
   Verdict,
 } from '../measure/result.ts';
+import { stillDownWarnings } from '../measure/still-down.ts';
 import { unbuilt } from './build/unbuilt.ts';
 import { buildWorld } from './build/world.ts';
 import { type Comparison, evaluate, metricsOf } from './expression.ts';
@@ -76,7 +77,10 @@ export function simulate(run: Run, options: SimulateOptions = {}): RunResult | R
   const { metrics } = measured;
   const observe = run.observe.map((each) => judge(each, metrics));
   const expect = run.expect.map((each) => judge(each, metrics));
-  const slo = scenario.slo.map((each) => judge(each, metrics));
+  const record = recordOf(metrics);
+  const stillDown = stillDownWarnings(record, measured.outages);
+  const raised = stillDown.length > 0 ? measured.withUnfinished : new Map<string, number>();
+  const slo = scenario.slo.map((each) => judge(each, metrics, raised));
   const isChecked = slo.length + expect.length + measured.invariants.length > 0;
   return {
     variant: run.variant,
@@ -85,7 +89,8 @@ export function simulate(run: Run, options: SimulateOptions = {}): RunResult | R
     seed,
     digest: sim.trace.digest,
     verdict: verdictOf(observe, measured.invariants, [...slo, ...expect]),
-    metrics: recordOf(metrics),
+    metrics: record,
+    ...(raised.size > 0 ? { withUnfinished: recordOf(raised) } : {}),
     observe,
     ...(slo.length > 0 ? { slo } : {}),
     expect,
@@ -93,6 +98,7 @@ export function simulate(run: Run, options: SimulateOptions = {}): RunResult | R
     invariants: measured.invariants,
     warnings: [
       ...run.warnings.map(problemText),
+      ...stillDown,
       ...(isChecked ? [] : missedExpectations(run, metrics, history !== null)),
     ],
     series: measured.series,
@@ -155,11 +161,16 @@ function eventsOf(notes: readonly Note[], alerts: readonly RunEvent[]): RunEvent
   return alerts.length === 0 ? events : [...events, ...alerts].sort((a, b) => a.t - b.t);
 }
 
+/** Evaluates a comparison, taking a metric's value from `raised` if it is there. */
 function judge(
   comparison: Comparison,
   metrics: ReadonlyMap<string, number | null>,
+  raised?: ReadonlyMap<string, number>,
 ): ComparisonResult {
-  const { text, left, right, holds, why } = evaluate(comparison, (name) => metrics.get(name));
+  const { text, left, right, holds, why } = evaluate(
+    comparison,
+    (name) => raised?.get(name) ?? metrics.get(name),
+  );
   return { text, left, right, holds, ...(why === undefined ? {} : { reason: why }) };
 }
 

@@ -27,10 +27,16 @@ export function sweepPoints(
   return {
     ok: true,
     points: points.map((point) => ({
-      name: point.map(([path, value]) => `${path}=${valueText(value)}`).join(','),
+      name: pointName(Object.fromEntries(point)),
       values: Object.fromEntries(point),
     })),
   };
+}
+
+/** Names a point by its values: `path=value,...`. */
+export function pointName(values: SweepPoint['values']): string {
+  const parts = Object.entries(values).map(([path, value]) => `${path}=${valueText(value)}`);
+  return parts.join(',');
 }
 
 /** A value as it reads in the name of a point. */

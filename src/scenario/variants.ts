@@ -1,4 +1,5 @@
 import type { Patch } from 'immer';
+import { applyOptions } from './changes.ts';
 import {
   appendValues,
   Locator,
@@ -9,14 +10,17 @@ import {
 import type { Comparison } from './expression.ts';
 import type { Scenario } from './model.ts';
 import { type Normalised, normalise } from './normalise.ts';
-import type { Finding, Path, Problem } from './problem.ts';
+import { maskedOptions, overriddenPaths, withValuesOf } from './overrides.ts';
+import { type Finding, type Path, type Problem, problemText } from './problem.ts';
 import type { ResolveOptions } from './resolve/context.ts';
-import { sweepPoints } from './sweep.ts';
+import { pointName, sweepPoints } from './sweep.ts';
 
 /** One scenario to simulate: the base, one of its variants or a point of its sweep. */
 export interface Run {
   /** `base`, the variant's name, or `path=value,...`. */
   readonly variant: string;
+  /** Names in the file of the sweep points that `--set` has turned into this one. */
+  readonly aliases?: readonly string[];
   readonly kind: 'base' | 'variant' | 'point';
   readonly title: string;
   /** What was set, by path; null removed it. */
@@ -36,6 +40,9 @@ export interface Run {
   readonly locate: (finding: Finding) => Problem;
 }
 
+/** `set` has the command line's changes, which the document already includes. */
+type Options = ResolveOptions & { readonly set?: readonly string[] };
+
 /** The runs, or what is wrong with some variant or point. */
 export type Runs =
   | { readonly ok: true; readonly runs: readonly Run[] }
@@ -49,7 +56,7 @@ export type Runs =
 export function expandRuns(
   document: ScenarioDocument,
   normalised: Extract<Normalised, { ok: true }>,
-  options: ResolveOptions,
+  options: Options,
 ): Runs {
   const { scenario } = normalised;
   const base = plainDocument(document);
@@ -59,16 +66,33 @@ export function expandRuns(
     if (result.ok) runs.push({ ...result.run, baseExpect: scenario.expect });
     else problems.push(...result.problems);
   };
-  for (const [name, variant] of Object.entries(variantsOf(document)))
-    keep(variantRun(base, scenario, name, variant, options));
+  for (const [name, variant] of Object.entries(variantsOf(document))) {
+    const make = (changes: RunChanges) =>
+      variantRun(base, scenario, name, variant, changes, options);
+    keep(withOptions(base, variant.set ?? {}, options, ['variants', name, 'set'], make));
+  }
   const { sweep } = document.value;
   const points = sweepPoints(sweep as Record<string, unknown[]> | undefined);
   if (!points.ok) {
     const problem = new Locator(document).problem({ path: ['sweep'], why: points.why });
     return { ok: false, problems: [problem] };
   }
-  for (const point of points.points)
-    keep(pointRun(base, scenario, point.name, point.values, options));
+  const aliasesOf = new Map<string, string[]>();
+  for (const point of points.points) {
+    const result = withOptions(base, point.values, options, ['sweep'], (changes) =>
+      pointRun(base, scenario, changes, options),
+    );
+    if (!result.ok || overriddenPaths(point.values, options.set ?? []).length === 0) {
+      keep(result);
+      continue;
+    }
+    // Points that differed only in an overridden path are now the same run.
+    const known = aliasesOf.get(result.run.variant);
+    const aliases = known ?? [];
+    aliases.push(point.name);
+    aliasesOf.set(result.run.variant, aliases);
+    if (!known) keep({ ok: true, run: { ...result.run, aliases } });
+  }
   return problems.length > 0 ? { ok: false, problems: unique(problems) } : { ok: true, runs };
 }
 
@@ -110,13 +134,51 @@ function baseRun(made: Extract<Normalised, { ok: true }>, document: ScenarioDocu
 
 type MadeRun = { ok: true; run: Run } | { ok: false; problems: readonly Problem[] };
 
+/** The changes of a variant or sweep point. */
+interface RunChanges {
+  readonly set: Readonly<Record<string, unknown>>;
+  /** Paths of `set` that are left as the base has them. */
+  readonly overridden: readonly string[];
+  /** `--set` options to apply after `set`. */
+  readonly again: readonly string[];
+}
+
+/**
+ * Makes a run in which `--set` wins over the run's own changes, which are written at `at`. If that
+ * run is invalid, its own changes win instead. Either way the run gets a warning.
+ */
+function withOptions(
+  base: ScenarioDocument,
+  set: RunChanges['set'],
+  { set: options = [] }: Options,
+  at: Path,
+  make: (changes: RunChanges) => MadeRun,
+): MadeRun {
+  const overridden = overriddenPaths(set, options);
+  const again = maskedOptions(set, options);
+  const own = { set, overridden: [], again: [] };
+  if (overridden.length + again.length === 0) return make(own);
+  const preferred = make({ set: withValuesOf(base, set, overridden), overridden, again });
+  const result = preferred.ok ? preferred : make(own);
+  if (!result.ok) return result;
+  const why = preferred.ok
+    ? 'is overridden by --set'
+    : `is kept, because --set makes this run invalid: ${problemText(preferred.problems[0]!)}`;
+  const outer = Object.keys(set).filter((key) => maskedOptions({ [key]: set[key] }, again).length);
+  const locator = new Locator(base);
+  const added = [...overridden, ...(preferred.ok ? [] : outer)].map((target) =>
+    locator.problem({ path: [...at, target], why, atKey: true }),
+  );
+  return { ok: true, run: { ...result.run, warnings: [...result.run.warnings, ...added] } };
+}
+
 /** Sections that decide about several runs, and cannot be changed for one of them. */
 const FIXED = new Set(['name', 'variants', 'sweep', 'sweep_expect', 'claims', 'slo']);
 
 /** The document with the changes of one run; a point of a sweep may leave out what is not there. */
 function changed(
   base: ScenarioDocument,
-  set: Readonly<Record<string, unknown>>,
+  { set, overridden, again }: RunChanges,
   originOf: (target: string) => Path,
   isPoint = false,
 ): { ok: true; document: ScenarioDocument; patches: Patch[] } | { ok: false; problems: Problem[] } {
@@ -124,6 +186,7 @@ function changed(
   const patches: Patch[] = [];
   const problems: Problem[] = [];
   for (const [target, value] of Object.entries(set)) {
+    if (overridden.includes(target)) continue;
     const path = originOf(target);
     const result: SetResult = FIXED.has(target.split('.')[0]!)
       ? { ok: false, why: 'cannot be changed per variant or sweep point' }
@@ -135,7 +198,9 @@ function changed(
       problems.push(new Locator(base).problem({ ...result, path, atKey: true }));
     }
   }
-  return problems.length > 0 ? { ok: false, problems } : { ok: true, document, patches };
+  if (problems.length > 0) return { ok: false, problems };
+  const result = applyOptions(document, again);
+  return result.ok ? { ...result, patches } : { ok: false, problems: [...result.problems] };
 }
 
 function variantRun(
@@ -143,11 +208,12 @@ function variantRun(
   baseScenario: Scenario,
   name: string,
   variant: VariantFile,
+  changes: RunChanges,
   options: ResolveOptions,
 ): MadeRun {
   const at = ['variants', name];
-  const set = variant.set ?? {};
-  const result = changed(base, set, (target) => [...at, 'set', target]);
+  const { set } = changes;
+  const result = changed(base, changes, (target) => [...at, 'set', target]);
   if (!result.ok) return result;
   const patches = [...result.patches];
   let { document } = result;
@@ -201,16 +267,17 @@ function judgement(key: string, comparisons: unknown): Record<string, unknown> {
 function pointRun(
   base: ScenarioDocument,
   baseScenario: Scenario,
-  name: string,
-  set: Readonly<Record<string, unknown>>,
+  changes: RunChanges,
   options: ResolveOptions,
 ): MadeRun {
+  const { set } = changes;
+  const name = pointName(set);
   const originOf = (target: string) => {
     const values = (base.source.value as { sweep?: Record<string, unknown[]> }).sweep;
     const index = values?.[target]?.indexOf(set[target]) ?? -1;
     return index < 0 ? ['sweep', target] : ['sweep', target, index];
   };
-  const result = changed(base, set, originOf, true);
+  const result = changed(base, changes, originOf, true);
   if (!result.ok) return result;
   const { observe: _, expect: __, ...value } = result.document.value;
   const made = normalise({ ...result.document, value }, options);

@@ -57,7 +57,8 @@ describe('pgherd explain', () => {
     )!;
     const sooner = await metricsOf('haproxy.inter=1s');
     expect(Number(other)).toBeCloseTo(sooner['failover.total.max']!, 1);
-    expect(out).toMatch(/client backend time by wait event\n {4}Client.ClientRead +9\d/);
+    expect(out).toMatch(/client backend time by wait event, without idle time\n {4}\S+ +\d/);
+    expect(out).not.toContain('Client.ClientRead');
   });
 
   test('a primary that nobody replaces is away all the same', async () => {

@@ -72,7 +72,7 @@ describe('estimate', () => {
   });
 
   it('has no interval for one observation and nothing for none', () => {
-    expect(estimate([4])).toEqual({ mean: 4, low: null, high: null, n: 1 });
+    expect(estimate([4])).toEqual({ mean: 4, low: null, high: null, n: 1, min: 4, max: 4 });
     expect(estimate([])).toBeNull();
     expect(estimate([null, null])).toBeNull();
     expect(estimate([null, 2, 4])!.n).toBe(2);
@@ -81,7 +81,7 @@ describe('estimate', () => {
   it('is as narrow as can be where all observations are equal', () => {
     const same = 0.00159;
     for (let n = 2; n < 20; n++)
-      expect(estimate(Array(n).fill(same))).toEqual({ mean: same, low: same, high: same, n });
+      expect(estimate(Array(n).fill(same))).toMatchObject({ mean: same, low: same, high: same, n });
   });
 
   it('covers the true mean in 95 of 100 repetitions', () => {
@@ -99,7 +99,7 @@ describe('estimate', () => {
   it('compares pairs: what both runs share cancels', () => {
     const base = [100, 200, 300, 400];
     const found = pairedDifference(base, [101, 201, 301, 401])!;
-    expect(found).toEqual({ mean: 1, low: 1, high: 1, n: 4 });
+    expect(found).toEqual({ mean: 1, low: 1, high: 1, n: 4, min: 1, max: 1 });
     expect(pairedDifference([1, null, 3], [2, 5, null])).toMatchObject({ mean: 1, n: 1 });
   });
 });

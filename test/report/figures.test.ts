@@ -1,24 +1,27 @@
 import { describe, expect, it } from 'vitest';
-import { figuresAsked, figuresFor, KEY_FIGURES, NARROW_FIGURES } from '../../src/report/figures.ts';
+import { DERIVED, figuresOf, KEY_FIGURES, narrowFigures } from '../../src/report/figures.ts';
 import { knownMetric } from '../../src/scenario/index.ts';
 import { compared, run } from './fixtures.ts';
 
 const scope = { servers: [], transactions: [], clients: [], pools: [], members: [], alerts: [] };
 
 describe('figures', () => {
-  it.each([...KEY_FIGURES, ...NARROW_FIGURES])('$metric is a metric of the language', (figure) => {
+  const derived: string[] = Object.values(DERIVED);
+  const measured = KEY_FIGURES.filter(({ metric }) => !derived.includes(metric));
+
+  it.each(measured)('$metric is a metric of the language', (figure) => {
     expect(knownMetric(figure.metric, scope)).toEqual({ known: true });
   });
 
   it('are left out where no run has anything to say', () => {
-    const metrics = { 'throughput.tps': 0, 'reads.stale': 0, 'outage.write': null };
-    const shown = figuresFor(KEY_FIGURES, [run({ metrics }), run({ metrics })]);
+    const metrics = { 'throughput.tps': 0, errors: 0, 'outage.write': null };
+    const shown = figuresOf([run({ metrics }), run({ metrics })]);
     expect(shown.map(({ metric }) => metric)).toEqual(['throughput.tps']);
   });
 
   it('say in every table that clients saw errors', () => {
-    for (const figures of [KEY_FIGURES, NARROW_FIGURES])
-      expect(figuresFor(figures, [run({ metrics: { errors: 9731 } })])[0]!.metric).toBe('errors');
+    const wide = figuresOf([run({ metrics: { errors: 9731 } })]);
+    for (const figures of [wide, narrowFigures(wide)]) expect(figures[0]!.metric).toBe('errors');
   });
 
   it('include what the scenario itself asks about', () => {
@@ -27,7 +30,8 @@ describe('figures', () => {
       observe: [compared('waits.IPC.SyncRep > 0.5', 0.5, 0.5, false)],
       expect: [compared('servers.pg1.wal.bytes / throughput.tps < 9', 5, 9, true)],
     });
-    expect(figuresAsked(KEY_FIGURES, [asked, asked]).map(({ metric }) => metric)).toEqual([
+    expect(figuresOf([asked, asked]).map(({ metric }) => metric)).toEqual([
+      'throughput.tps',
       'waits.IPC.SyncRep',
       'servers.pg1.wal.bytes',
     ]);

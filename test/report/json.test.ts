@@ -13,7 +13,9 @@ describe('the JSON report', () => {
       'seed',
       'digest',
       'verdict',
+      'checked',
       'metrics',
+      'busiest',
       'observe',
       'expect',
       'claims',
@@ -59,7 +61,7 @@ describe('the JSON report', () => {
     expect(first.metrics.a.high).toBeCloseTo(2 + 4.3027 / Math.sqrt(3), 4);
     expect(first.expect).toEqual([{ text: 'a > 1', held: 2, of: 3 }]);
     expect(first.difference).toBeUndefined();
-    expect(second.difference).toEqual({ a: { mean: 1, low: 1, high: 1, n: 3 } });
-    expect(second.metrics.b).toEqual({ mean: 5, low: 5, high: 5, n: 2 });
+    expect(second.difference).toEqual({ a: { mean: 1, low: 1, high: 1, n: 3, min: 1, max: 1 } });
+    expect(second.metrics.b).toEqual({ mean: 5, low: 5, high: 5, n: 2, min: 5, max: 5 });
   });
 });

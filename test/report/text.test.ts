@@ -103,7 +103,7 @@ describe('the text report', () => {
     expect(said).toEqual([
       '  base, web: overloaded; transactions arrive faster than they complete. Median latency ' +
         'is 5.32 s, of which 210 ms is execution and the rest is queueing for a free client; ' +
-        'backends spent 88 % of their time in IO.DataFileRead',
+        'backends spent 88 % of their busy time in IO.DataFileRead',
     ]);
   });
 

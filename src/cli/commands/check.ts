@@ -1,8 +1,9 @@
 import { shortNames } from '../../report/tables.ts';
-import { formatProblem } from '../../scenario/problem.ts';
+import { formatProblem, listed, problemText } from '../../scenario/problem.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import { findScenario } from '../files.ts';
 import type { Io } from '../io.ts';
+import type { LoadedScenario } from '../model.ts';
 
 const MOST_NAMES = 8;
 
@@ -20,6 +21,20 @@ export async function checkCommand(
   return status;
 }
 
+/** Returns each warning that the base does not have once, with the runs that have it. */
+function variantWarnings({ runs, warnings: ofBase }: LoadedScenario): string[] {
+  const known = new Set(ofBase.map(problemText));
+  const variantsOf = new Map<string, string[]>();
+  for (const { variant, warnings = [] } of runs) {
+    for (const warning of warnings.filter((each) => !known.has(problemText(each)))) {
+      const text = formatProblem(warning);
+      if (!variantsOf.has(text)) variantsOf.set(text, []);
+      variantsOf.get(text)!.push(variant);
+    }
+  }
+  return [...variantsOf].map(([text, names]) => `${text} (in ${listed(shortNames(names), 3)})`);
+}
+
 async function checkOne(file: string, set: readonly string[], io: Io): Promise<boolean> {
   const found = findScenario(file, io.scenarios);
   if (!found.ok) {
@@ -33,6 +48,7 @@ async function checkOne(file: string, set: readonly string[], io: Io): Promise<b
   }
   const { runs, warnings } = loaded.scenario;
   for (const warning of warnings) io.stderr.write(`warning: ${formatProblem(warning)}\n`);
+  for (const warning of variantWarnings(loaded.scenario)) io.stderr.write(`warning: ${warning}\n`);
   const refusals = new Set<string>(); // report an error shared by several runs once
   for (const run of runs) {
     for (const problem of await run.refusals()) refusals.add(formatProblem(problem));

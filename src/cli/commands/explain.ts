@@ -2,12 +2,12 @@ import { availableParallelism } from 'node:os';
 import type { RunResult } from '../../measure/result.ts';
 import { type Alternative, alternativeLines, lengthOf, waitLines } from '../../report/autopsy.ts';
 import { backlogLines, deadlockLines } from '../../report/backlog.ts';
-import { eventLines, lossLines } from '../../report/story.ts';
+import { eventLines, lossLines, warningLines } from '../../report/story.ts';
 import { type Style, wrap } from '../../report/style.ts';
 import { formatValue } from '../../report/units.ts';
 import type { Settings } from '../../scenario/outage-causes.ts';
+import { overriddenPaths } from '../../scenario/overrides.ts';
 import { formatProblem } from '../../scenario/problem.ts';
-import { nearest } from '../../scenario/suggest.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import { findScenario } from '../files.ts';
 import type { Io } from '../io.ts';
@@ -16,6 +16,7 @@ import { Progress } from '../progress.ts';
 import type { TaskOutcome } from '../tasks.ts';
 import { styleFor } from '../terminal.ts';
 import { type Delay, lateDelays, lateGroups, outageDelays } from './delays.ts';
+import { chooseRun } from './run.ts';
 
 export interface ExplainOptions {
   variant?: string;
@@ -52,11 +53,12 @@ export async function explainCommand(
   if (typeof runs === 'string') return refuse(runs);
   const delays = await delaysOf(runs[0]!, loaded.scenario.runs[place]!);
   const tried = distinct(delays.flatMap(({ instead }) => instead));
-  const others = await inquiry.run(tried.map((set) => inVariant(set, runs[0]!)));
+  const others = await inquiry.run(tried.map((set) => inVariant(set, runs[0]!, options.set ?? [])));
   if (io.interrupted.aborted) return EXIT.interrupted;
   const alternatives = tried.map((set, i) => ({ set, runs: resultsOf(others[i]!) }));
   const style = styleFor(io.stdout, io.env);
-  const lines = explained(runs, delays, alternatives, style);
+  const { standbyNames = '' } = loaded.scenario.runs[place]!;
+  const lines = explained(runs, delays, alternatives, standbyNames, style);
   io.stdout.write(`${[...lessonLines(loaded.scenario, style), ...lines].join('\n')}\n`);
   return EXIT.held;
 }
@@ -84,14 +86,14 @@ function lessonLines({ lesson = '' }: LoadedScenario, style: Style): string[] {
 }
 
 /** Returns the variant's index in the list of runs, or an error message. */
-function placeOf({ runs }: LoadedScenario, wanted: string | undefined): number | string {
-  const names = runs.map(({ variant }) => variant);
-  if (wanted === undefined) return Math.max(0, names.indexOf('base'));
-  const place = names.indexOf(wanted);
-  if (place >= 0) return place;
-  const guess = nearest(wanted, names);
-  const hint = guess ? `did you mean ${guess}?` : `available variants: ${names.join(', ')}`;
-  return `--variant ${wanted}: the scenario has no such variant; ${hint}`;
+function placeOf(scenario: LoadedScenario, wanted: string | undefined): number | string {
+  if (wanted === undefined)
+    return Math.max(
+      0,
+      scenario.runs.findIndex((run) => run.variant === 'base'),
+    );
+  const chosen = chooseRun(scenario, wanted);
+  return chosen.ok ? chosen.run : chosen.message;
 }
 
 /** Reruns one variant with different settings and the same seeds. */
@@ -166,10 +168,15 @@ function resultsOf(outcomes: readonly TaskOutcome[]): RunResult[] | string {
   return results.length > 0 ? results : 'pgherd: nothing was run';
 }
 
-/** Redirects overrides into the variant where the variant's own values would mask them. */
-function inVariant(settings: Settings, { variant, set }: RunResult): Settings {
+/**
+ * Redirects overrides of a variant's own values into the variant, because the base may lack their
+ * section. One that competes with the user's `--set` stays as it is and wins by coming later.
+ */
+function inVariant(settings: Settings, { variant, set }: RunResult, given: Settings): Settings {
   return settings.map((setting) => {
-    const steps = setting.slice(0, setting.indexOf('=')).split('.');
+    const target = setting.slice(0, setting.indexOf('='));
+    if (overriddenPaths({ [target]: true }, given).length > 0) return setting;
+    const steps = target.split('.');
     const isOwn = steps.some((_, i) => set[steps.slice(0, i + 1).join('.')] !== undefined);
     return isOwn ? `variants.${variant}.set.${setting}` : setting;
   });
@@ -184,6 +191,7 @@ function explained(
   runs: readonly RunResult[],
   delays: readonly Delay[],
   tried: readonly Tried[],
+  standbyNames: string,
   style: Style,
 ): string[] {
   const run = runs[0]!;
@@ -206,7 +214,8 @@ function explained(
   sections.push(
     lossLines(run, style),
     [...backlogLines([run], style), ...deadlockLines([run], style)],
-    waitLines(run, style),
+    waitLines(run, style, standbyNames),
+    warningLines([run], style),
   );
   return sections
     .filter((lines) => lines.length > 0)
@@ -221,7 +230,7 @@ function unexplained({ outages, metrics }: RunResult, style: Style): string[] {
   if (outages.length > 0 && longest <= known + 1) return [];
   const text =
     `longest gap between writes: ${formatValue(longest, 'seconds')} (not caused by a missing ` +
-    'primary or by waiting for synchronous standbys)';
+    `primary${metrics['waits.IPC.SyncRep'] ? '' : ' or by waiting for synchronous standbys'})`;
   return wrap(text, style.width - 2).map((line) => `  ${line}`);
 }
 

@@ -155,7 +155,9 @@ export function chooseRun(
   wanted: string,
 ): { ok: true; run: number } | { ok: false; message: string } {
   const names = scenario.runs.map((run) => run.variant);
-  const run = names.indexOf(wanted);
+  const run = scenario.runs.findIndex(
+    ({ variant, aliases }) => variant === wanted || aliases?.includes(wanted),
+  );
   if (run >= 0) return { ok: true, run };
   const guess = nearest(wanted, names);
   const hint = guess ? `did you mean ${guess}?` : `available variants: ${names.join(', ')}`;

@@ -4,10 +4,12 @@ import {
   type MetricFamily,
   type MetricSheet,
   type Scope,
+  SUFFIXES,
   scopesOf,
   underScopes,
 } from '../family.ts';
 import { Histogram } from '../histogram.ts';
+import type { InFlight } from '../in-flight.ts';
 import { groupsOfSessions, type Observed } from '../observed.ts';
 
 const DEFINITIONS: readonly MetricDefinition[] = [
@@ -39,6 +41,16 @@ const DEFINITIONS: readonly MetricDefinition[] = [
   },
 ];
 
+const SESSIONS: MetricDefinition = {
+  name: 'clients.<clients>.sessions',
+  kind: 'number',
+  unit: 'count',
+  doc: 'The number of sessions in a client group, which limits its concurrent transactions.',
+};
+
+/** The statistics that a stalled transaction can raise. */
+const RAISED = SUFFIXES.distribution.filter((suffix) => suffix !== 'min' && suffix !== 'count');
+
 /**
  * The latencies of one transaction type in one client group; every scope is merged from these. Most
  * transactions do not queue, so their latency equals their service time and is stored once.
@@ -60,9 +72,11 @@ class Cell {
 class LatencyMeter {
   private readonly run: Observed;
   private readonly cells: (Cell | undefined)[] = [];
+  private readonly inFlight: InFlight;
 
-  constructor(run: Observed) {
+  constructor(run: Observed, inFlight: InFlight) {
     this.run = run;
+    this.inFlight = inFlight;
     const groupOf = groupsOfSessions(run.groups);
     const width = run.transactions.length;
     const { cells } = this;
@@ -83,6 +97,8 @@ class LatencyMeter {
 
   report(sheet: MetricSheet): void {
     for (const scope of scopesOf(this.run)) this.reportScope(sheet, scope);
+    for (const { options } of this.run.groups)
+      sheet.put(`clients.${options.name}.sessions`, options.sessions);
   }
 
   private reportScope(sheet: MetricSheet, scope: Scope): void {
@@ -111,11 +127,38 @@ class LatencyMeter {
     sheet.distribution(`${prefix}latency.read`, read!, 1e-9);
     sheet.distribution(`${prefix}latency.write`, write!, 1e-9);
     sheet.distribution(`${prefix}latency.service`, service!, 1e-9);
+    if (!this.addStalled(scope, sheet.shortestStall, all!, [read!, write!])) return;
+    putRaised(sheet, `${prefix}latency`, all!);
+    putRaised(sheet, `${prefix}latency.read`, read!);
+    putRaised(sheet, `${prefix}latency.write`, write!);
+  }
+
+  /** Records the age of each transaction in flight for at least `least`; false if none is. */
+  private addStalled(scope: Scope, least: number, all: Histogram, byKind: Histogram[]): boolean {
+    const { clock, transactions } = this.run;
+    const before = all.count;
+    this.inFlight.forEach((group, transaction, since) => {
+      if (clock.now - since < least || (scope.group ?? group) !== group) return;
+      if ((scope.transaction ?? transaction) !== transaction) return;
+      all.record(clock.now - since);
+      byKind[Number(transactions[transaction]!.writes)]!.record(clock.now - since);
+    });
+    return all.count > before;
+  }
+}
+
+/** Notes the statistics of `histogram` that exceed those on the sheet. */
+function putRaised(sheet: MetricSheet, name: string, histogram: Histogram): void {
+  const summary = histogram.summary(1e-9);
+  for (const suffix of RAISED) {
+    const value = summary[suffix as keyof typeof summary] ?? 0;
+    const metric = `${name}.${suffix}`;
+    if (value > (sheet.values.get(metric) ?? 0)) sheet.withUnfinished.set(metric, value);
   }
 }
 
 /** Throughput and latency. */
 export const latencyFamily: MetricFamily = {
-  metrics: underScopes(DEFINITIONS),
-  measure: (run) => new LatencyMeter(run),
+  metrics: [...underScopes(DEFINITIONS), SESSIONS],
+  measure: (run, shared) => new LatencyMeter(run, shared.inFlight),
 };

@@ -15,6 +15,23 @@ const DEFINITIONS: readonly MetricDefinition[] = ['', 'clients.<clients>.'].flat
       'the run. Measured over all clients, or over one group under `clients.`.',
   },
   {
+    name: `${prefix}outage.{read,write}.ongoing`,
+    kind: 'number' as const,
+    unit: 'seconds' as const,
+    doc:
+      'How long clients had been trying without a success when the run ended. 0 if that is ' +
+      'less than a second, or less than three times the median service time of their slowest ' +
+      'transaction type.',
+  },
+  {
+    name: `${prefix}unfinished`,
+    kind: 'number' as const,
+    unit: 'count' as const,
+    doc:
+      'Transactions that were running or waiting for a session when the run ended. The ' +
+      'latency metrics leave them out.',
+  },
+  {
     name: `${prefix}availability.{read,write}`,
     kind: 'number' as const,
     unit: 'fraction' as const,
@@ -23,6 +40,9 @@ const DEFINITIONS: readonly MetricDefinition[] = ['', 'clients.<clients>.'].flat
       'as an attempt if it has already taken longer than every acknowledged one.',
   },
 ]);
+
+/** A gap of this many median service times is an outage rather than a slow transaction. */
+const TIMES_USUAL = 3;
 
 /** Keeps a pair of `Demand`s (reads, then writes) for all clients, followed by a pair per group. */
 class OutageMeter {
@@ -63,11 +83,27 @@ class OutageMeter {
       const prefix = prefixes[place >> 1]!;
       const kind = place & 1 ? 'write' : 'read';
       const outage = demand.longestOutage(now);
+      const ongoing = this.ongoing(sheet, place);
+      sheet.put(`${prefix}outage.${kind}.ongoing`, outage === null ? null : ongoing);
+      if (kind === 'write')
+        sheet.put(`${prefix}unfinished`, this.demands[place - 1]!.pending + demand.pending);
       const attempts = demand.attempts + stuck[place]!;
       sheet.put(`${prefix}outage.${kind}`, outage === null ? null : toSeconds(outage.lasted));
       const availability = attempts === 0 ? null : demand.acknowledged / attempts;
       sheet.put(`${prefix}availability.${kind}`, availability);
     });
+  }
+
+  /** The seconds of a demand's outage in progress, or 0. Needs the latencies on the sheet. */
+  private ongoing(sheet: MetricSheet, place: number): number {
+    const { clock, transactions, groups } = this.run;
+    const lasted = this.demands[place]!.currentOutage(clock.now);
+    if (lasted < sheet.shortestStall) return 0;
+    const mix = groups[(place >> 1) - 1]?.options.mix.map(({ script }) => script) ?? transactions;
+    const usual = mix
+      .filter(({ writes }) => Number(writes) === (place & 1))
+      .map(({ name }) => sheet.values.get(`transactions.${name}.latency.service.p50`) ?? 0);
+    return toSeconds(lasted) >= TIMES_USUAL * Math.max(0, ...usual) ? toSeconds(lasted) : 0;
   }
 
   private observe({ workload, groups }: Observed): void {

@@ -42,14 +42,14 @@ export function renderHtml(report: Report): string {
 <h1>${title}</h1>
 <p class="facts">${factsOf(report)}</p>
 ${lessonMarkup(scenario.lesson ?? '')}
-${figures(shown, summary)}
+${figures(shown, report)}
+${warnings(report)}
 ${summary ? html`<p class="why">The sections below show seed ${first[0]!.seed}.</p>` : null}
 ${overTime(shown)}
 ${waits(shown)}
 ${outages(shown, report.causes)}
 ${stories.length > 0 ? html`<h2>Checks and events</h2>` : null}
 ${stories}
-${warnings(report)}
 <footer>pgherd ${version}. The same scenario, seed and version give the same results everywhere.
 </footer></body></html>
 `;

@@ -25,7 +25,8 @@ const CLASSES: Record<Standing, string> = {
 /** Renders the sign of a variant's verdict over the given runs. */
 export function sign(runs: readonly RunResult[]): Markup {
   const standing = standingOf(runs);
-  return html`<span class="${CLASSES[standing]}" title="${standing}">${SIGNS[standing]}</span>`;
+  const title = standing === 'held' ? 'passed' : standing;
+  return html`<span class="${CLASSES[standing]}" title="${title}">${SIGNS[standing]}</span>`;
 }
 
 export function dot(colour: string | null): Markup | null {

@@ -2,13 +2,12 @@
  * Draws client backend time by wait event, with one bar per variant and one colour per event. Time
  * spent waiting for the client is excluded.
  */
+import { busyShares } from '../../measure/busy-time.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { formatValue } from '../units.ts';
 import { html, type Markup } from './markup.ts';
 import { COLOURS, dot, type Shown } from './shown.ts';
 
-const PREFIX = 'waits.';
-const IDLE = 'waits.Client.ClientRead';
 /** Events below this share in every variant are grouped as "others". */
 const LEAST = 0.02;
 /** The minimum share of a bar at which an event is labelled. */
@@ -41,11 +40,7 @@ export function waits(shown: readonly Shown[]): Markup | null {
 
 /** Returns each wait event's share of non-idle time. */
 function sharesOf({ metrics }: RunResult): Shares {
-  const busy = Object.entries(metrics).flatMap(([name, share]) =>
-    name.startsWith(PREFIX) && name !== IDLE && share ? [[name, share] as const] : [],
-  );
-  const all = busy.reduce((sum, [, share]) => sum + share, 0);
-  return new Map(busy.map(([name, share]) => [name.slice(PREFIX.length), share / all]));
+  return new Map(busyShares(metrics).map(({ event, share }) => [event, share]));
 }
 
 function barOf(shares: Shares, events: readonly { name: string; colour: string }[]): Markup {

@@ -3,7 +3,7 @@ import { familyOfGauge } from '../../measure/catalog.ts';
 import { findInvariant, INVARIANTS } from '../../measure/invariants/catalog.ts';
 import type { InvariantDefinition } from '../../measure/invariants/invariant.ts';
 import type { Promised } from '../../measure/invariants/watches.ts';
-import { findWrongUnit } from '../dimensions.ts';
+import { findMissingUnits, findWrongUnit } from '../dimensions.ts';
 import { type Comparison, metricsOf, parseComparison } from '../expression.ts';
 import { knownMetric, type MetricScope } from '../metric-names.ts';
 import type { Alert, Claim, Hunt, HuntedKind } from '../model.ts';
@@ -60,6 +60,8 @@ function checkMetrics(
 }
 
 function checkUnits({ findings }: Context, path: Path, comparison: Comparison): void {
+  for (const { why, offset } of findMissingUnits(comparison))
+    findings.warning(path, why, { offset, what: quoted(comparison.text) });
   const wrong = findWrongUnit(comparison);
   if (wrong === undefined) return;
   findings.problem(path, wrong.why, { offset: wrong.offset, what: quoted(comparison.text) });

@@ -251,11 +251,11 @@ const libpq = section('a libpq connection', {
   ),
   sslmode: optional(
     word('disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'),
-    'whether to use TLS, which adds round trips to connecting; default prefer',
+    'accepted with a warning: the cost of TLS is not simulated; default prefer',
   ),
   sslnegotiation: optional(
     word('postgres', 'direct'),
-    '`direct` starts TLS without asking first, which saves a round trip; default postgres',
+    'accepted with a warning: the cost of TLS is not simulated; default postgres',
   ),
 });
 

@@ -1,0 +1,173 @@
+/** The content of the results table, which the text and HTML reports lay out. */
+import { busiestResource } from '../measure/busiest.ts';
+import type { RunResult, VariantSummary } from '../measure/result.ts';
+import type { Estimate } from '../measure/statistics.ts';
+import { summarize } from '../measure/summary.ts';
+import { DERIVED, type Figure, figuresOf } from './figures.ts';
+import { formatValue, unitOf } from './units.ts';
+
+/** One run, or one variant over all seeds. */
+export interface Column {
+  readonly variant: string;
+  readonly runs: readonly RunResult[];
+  /** The value or its mean; null without observations. */
+  value(metric: string): number | null;
+  cell(metric: string): string;
+}
+
+export interface ResultTable {
+  /** Null for the main table. */
+  readonly title: string | null;
+  readonly figures: readonly Figure[];
+  readonly columns: readonly Column[];
+}
+
+/**
+ * Returns the main table. Given a summary, it has means, and is followed by the extremes over the
+ * seeds and the differences from the base.
+ */
+export function resultTables(
+  given: readonly RunResult[],
+  summary?: readonly VariantSummary[],
+): ResultTable[] {
+  const runs = given.map(withDerived);
+  const figures = figuresOf(runs);
+  const tables = summary
+    ? overSeeds(runs, figures, summary)
+    : [{ title: null, figures, columns: runs.map(columnOfRun) }];
+  return tables.filter((table) => table.figures.length > 0);
+}
+
+/** Adds the `DERIVED` metrics, and counts stalled transactions in the latencies. */
+function withDerived(run: RunResult): RunResult {
+  const { metrics } = run;
+  // A replaced primary lags by as long as it is down, which says nothing about replication.
+  const replaced = run.outages.flatMap(({ from, to }) =>
+    to === from ? [] : [`servers.${from}.replication.replay_lag.max`],
+  );
+  const names = Object.keys(metrics).filter(
+    (name) => metrics[name] !== null && !replaced.includes(name),
+  );
+  const over = (pattern: RegExp, combine: (a: number, b: number) => number) => {
+    const values = names.filter((name) => pattern.test(name)).map((name) => metrics[name]!);
+    return values.length === 0 ? null : values.reduce((a, b) => combine(a, b));
+  };
+  const add = (a: number, b: number) => a + b;
+  const conflicts = over(/^servers\.[^.]+\.conflicts\./, add);
+  const derived = {
+    [DERIVED.cpu]: over(/^servers\.[^.]+\.cpu\.utilization$/, Math.max),
+    [DERIVED.disk]: over(/^servers\.[^.]+\.disk\.utilization$/, Math.max),
+    [DERIVED.lag]: over(/^servers\.[^.]+\.replication\.replay_lag\.max$/, Math.max),
+    [DERIVED.subscriptionLag]: over(/^subscriptions\.[^.]+\.lag\.max$/, Math.max),
+    [DERIVED.conflicts]: conflicts || standbysHaveSessions(metrics, names) ? conflicts : null,
+    [DERIVED.subscriptionConflicts]: over(/^subscriptions\.[^.]+\.conflicts\./, add),
+    [DERIVED.unfinished]: run.withUnfinished ? (metrics['unfinished'] ?? null) : 0,
+    [DERIVED.busiest]: busiestResource(metrics)?.utilization ?? null,
+  };
+  return { ...run, metrics: { ...metrics, ...run.withUnfinished, ...derived } };
+}
+
+/** Whether a standby served reads, without which there can be no recovery conflict. */
+function standbysHaveSessions(metrics: RunResult['metrics'], names: readonly string[]): boolean {
+  const LAG = 'replication.replay_lag.max';
+  if (!metrics['throughput.read']) return false;
+  return names.some((name) => name.endsWith(LAG) && metrics[name.replace(LAG, 'connections.max')]);
+}
+
+function columnOfRun(run: RunResult): Column {
+  const value = (metric: string) => run.metrics[metric] ?? null;
+  const cell = (metric: string) =>
+    qualified([run], metric, formatValue(value(metric), unitOf(metric)));
+  return { variant: run.variant, runs: [run], value, cell };
+}
+
+/** Adds the resource's name to its utilization, and marks a lower bound. */
+function qualified(runs: readonly RunResult[], metric: string, text: string): string {
+  if (text === '-') return text;
+  if (metric === DERIVED.busiest) {
+    const names = runs.flatMap(({ metrics }) => busiestResource(metrics)?.resource ?? []);
+    const distinct = [...new Set(names)];
+    return `${distinct.length > 2 ? 'varies' : distinct.join(' or ')} ${text}`;
+  }
+  return runs.some((run) => isLowerBound(run, metric)) ? `≥ ${text}` : text;
+}
+
+/** Whether the value would have been higher had the run lasted to the end of its outage. */
+function isLowerBound({ metrics, withUnfinished }: RunResult, metric: string): boolean {
+  if (withUnfinished?.[metric] !== undefined) return true;
+  const [, kind] = /^(?:latency|outage)\.(read|write)(?:\.p\d+)?$/.exec(metric) ?? [];
+  return kind !== undefined && (metrics[`outage.${kind}.ongoing`] ?? 0) > 0;
+}
+
+function overSeeds(
+  runs: readonly RunResult[],
+  figures: readonly Figure[],
+  given: readonly VariantSummary[],
+): ResultTable[] {
+  const base = given.some(({ difference }) => difference)
+    ? given.find(({ difference }) => !difference)?.variant
+    : undefined;
+  const shownOnly = runs.map((run) => ({
+    ...run,
+    metrics: Object.fromEntries(figures.map(({ metric }) => [metric, run.metrics[metric] ?? null])),
+  }));
+  const summary = summarize(shownOnly, base);
+  const runsOf = new Map(summary.map(({ variant }) => [variant, [] as RunResult[]]));
+  for (const run of runs) runsOf.get(run.variant)!.push(run);
+  const columns = (
+    part: 'metrics' | 'difference',
+    format: (estimate: Estimate, metric: string, own: readonly RunResult[]) => string,
+  ) =>
+    summary.flatMap(({ variant, [part]: estimates }): Column[] => {
+      if (!estimates) return [];
+      const own = runsOf.get(variant)!;
+      const value = (metric: string) => estimates[metric]?.mean ?? null;
+      const cell = (metric: string) =>
+        estimates[metric] ? format(estimates[metric], metric, own) : '-';
+      return [{ variant, runs: own, value, cell }];
+    });
+  const where = (test: (each: VariantSummary, metric: string) => boolean) =>
+    figures.filter(
+      ({ metric }) => metric !== DERIVED.busiest && summary.some((each) => test(each, metric)),
+    );
+  const from = base === 'base' ? 'the base' : base;
+  return [
+    { title: null, figures, columns: columns('metrics', meanCell) },
+    {
+      title: 'minimum to maximum over the seeds',
+      figures: where(({ metrics }, metric) => metrics[metric]?.min !== metrics[metric]?.max),
+      columns: columns('metrics', rangeCell),
+    },
+    {
+      title: `differences from ${from}, paired by seed (* significant at the 95 % level)`,
+      figures: where(({ difference }, metric) => (difference?.[metric]?.mean ?? 0) !== 0),
+      columns: columns('difference', differenceCell),
+    },
+  ];
+}
+
+function meanCell(estimate: Estimate, metric: string, runs: readonly RunResult[]): string {
+  const isBusiest = metric === DERIVED.busiest;
+  const text = isBusiest ? formatValue(estimate.mean, 'fraction') : withInterval(estimate, metric);
+  return qualified(runs, metric, text);
+}
+
+function rangeCell({ min, max }: Estimate, metric: string, runs: readonly RunResult[]): string {
+  const [least, most] = [min, max].map((value) => formatValue(value, unitOf(metric)));
+  const upper = qualified(runs, metric, most!);
+  return least === most ? upper : `${least} to ${upper}`;
+}
+
+function differenceCell(estimate: Estimate, metric: string): string {
+  const { low, high } = estimate;
+  const clear = low !== null && high !== null && (low > 0 || high < 0);
+  return `${estimate.mean > 0 ? '+' : ''}${withInterval(estimate, metric)}${clear ? ' *' : '  '}`;
+}
+
+function withInterval(estimate: Estimate, metric: string): string {
+  const unit = unitOf(metric);
+  const mean = formatValue(estimate.mean, unit);
+  if (estimate.high === null) return mean;
+  const half = estimate.high - estimate.mean;
+  return `${mean} ± ${half === 0 ? '0' : formatValue(half, unit)}`;
+}

@@ -1,0 +1,38 @@
+/** Warns of keys that the schema accepts and the simulation does not use. */
+import type { Finding, Path } from './problem.ts';
+import type { ScenarioFile } from './schema/root.ts';
+
+const NO_EFFECT = 'is recognized but not modelled, so it has no effect';
+const NO_TLS = `${NO_EFFECT}: connections are simulated without the cost of TLS`;
+
+/** Dotted paths, in which `*` stands for any name, each with its warning. */
+const IGNORED: Readonly<Record<string, string>> = {
+  'workload.clients.*.connect.sslmode': NO_TLS,
+  'workload.clients.*.connect.sslnegotiation': NO_TLS,
+  'routing.*.writes.sslmode': NO_TLS,
+  'routing.*.writes.sslnegotiation': NO_TLS,
+  'workload.pgbench.foreign_keys': `${NO_EFFECT}; to simulate foreign keys, use workload.schema`,
+  'workload.pgbench.partition_method': NO_EFFECT,
+  'workload.distribute': NO_EFFECT,
+  'vip.*.zone': NO_EFFECT,
+  'zookeeper.initLimit': NO_EFFECT,
+  'consul.performance.leave_drain_time': NO_EFFECT,
+  'consul.performance.grpc_keepalive_interval': NO_EFFECT,
+  'consul.performance.grpc_keepalive_timeout': NO_EFFECT,
+  'cloudnative_pg.replicationSlots.synchronizeReplicas': NO_EFFECT,
+};
+
+/** Returns a warning for each ignored key. The tools' lists of unused settings warn elsewhere. */
+export function ignoredKeys(file: ScenarioFile): Finding[] {
+  return Object.entries(IGNORED).flatMap(([pattern, why]) =>
+    pathsIn(file, pattern.split('.')).map((path) => ({ path, why, atKey: true })),
+  );
+}
+
+function pathsIn(node: unknown, [step, ...rest]: readonly string[]): Path[] {
+  if (step === undefined) return node === undefined ? [] : [[]];
+  if (typeof node !== 'object' || node === null) return [];
+  return Object.entries(node)
+    .filter(([key]) => step === '*' || key === step)
+    .flatMap(([key, child]) => pathsIn(child, rest).map((path) => [key, ...path]));
+}
