@@ -54,9 +54,7 @@ export function* executeCompound(executor: PartsExecutor, statement: Statement):
       : lockError(outcome, server, transaction);
   }
   if (vacuum !== null) return yield* vacuumTables(executor, vacuum);
-  if (tableCommand !== null) {
-    return yield* executeTableCommand(executor, tableCommand, statement.relation!.index);
-  }
+  if (tableCommand !== null) return yield* executeTableCommand(executor, statement);
   if (foreignKeys.length === 0) return yield* openAndExecute(executor, statement);
   const from = executor.changes.count;
   const bare = { ...statement, details: { ...statement.details!, foreignKeys: [] } };

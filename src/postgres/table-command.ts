@@ -1,98 +1,151 @@
 /**
- * LOCK TABLE, and the forms of ALTER TABLE that do not rewrite rows (lockcmds.c; tablecmds.c:
- * AlterTableGetLockLevel, ATRewriteTables). Each is quick, but first waits for conflicting lock
- * holders. Later requests queue behind it, including readers if it wants ACCESS EXCLUSIVE.
- *
- * Models each form's lock mode, the table scan under that lock to validate a constraint, catalog
- * WAL records and full-page images, and logging ACCESS EXCLUSIVE for standbys.
- *
- * Left out: the effect of a new column or constraint on other statements, and their replanning;
- * evaluating a CHECK per row (a fifth of the scan); VALIDATE's lookups in another table; table
- * rewrites and index builds.
+ * Runs LOCK TABLE, DDL and maintenance statements, which are compiled into steps
+ * (`commands/steps.ts`). See `commands/README.md`.
  */
-import { MICROSECOND, SECOND } from '../kernel/index.ts';
-import type { ColumnChange } from './heap/changed-columns.ts';
+import { gatherStatistics } from './autovacuum/analyze.ts';
+import { MaintenanceProcess } from './autovacuum/process.ts';
+import { costDelay } from './autovacuum/vacuum-settings.ts';
 import {
-  ACCESS_EXCLUSIVE,
-  LOCK_MODE_NAMES,
-  type LockMode,
-  ROW_EXCLUSIVE,
-} from './locking/lock-modes.ts';
-import type { CatalogChange } from './partitioning/catalog-pages.ts';
-import type { Definer } from './partitioning/definition.ts';
-import { lockError } from './partitioning/opening.ts';
-import type { Server } from './server.ts';
-import { ERRORS, type ErrorResponse } from './statement.ts';
-import { scanTable } from './table-scan.ts';
+  commitUnlessInBlock,
+  createIndex,
+  dropIndex,
+  reindex,
+  renameIndex,
+} from './commands/indexes.ts';
+import { lockTable } from './commands/locks.ts';
+import { moveTable, rewriteTable, truncateTable } from './commands/rewrite.ts';
+import type { Scan, Step } from './commands/steps.ts';
+import {
+  CommandFailure,
+  type CommandRunner,
+  exists,
+  type Running,
+  Work,
+  writeCatalog,
+} from './commands/work.ts';
+import { ROW_EXCLUSIVE } from './locking/lock-modes.ts';
+import { errorOf } from './messages.ts';
+import { changePartition } from './partitioning/definition.ts';
+import type { PartsExecutor } from './partitioning/parts.ts';
+import { ERRORS, type ErrorResponse, type Statement } from './statement.ts';
 
-/** A LOCK TABLE or ALTER TABLE on the statement's table. */
 export interface TableCommand {
-  readonly lock: LockMode;
-  /** False for NOWAIT. */
-  readonly waits: boolean;
-  /** The catalog change of an ALTER TABLE; null for LOCK TABLE. */
-  readonly change: CatalogChange | null;
-  /** Whether the command scans the whole table. */
-  readonly scans: boolean;
-  /** Null if the columns do not change. */
-  readonly columns: ColumnChange | null;
+  readonly steps: readonly Step[];
+  /** The command's name if it cannot run inside a transaction block; otherwise null. */
+  readonly outsideBlock: string | null;
 }
 
-/** CPU time of an ALTER in a transaction block (psql's \timing, minimum of several runs, 15.18). */
-const ALTER_TIME = 110 * MICROSECOND;
+const NULL_VALUES = errorOf('23502', 'column of relation contains null values');
 
-/** Executes the command, excluding its commit. Returns the error, or null on success. */
+/** Executes the command, excluding its last commit. Returns the error, or null on success. */
 export function* executeTableCommand(
-  definer: Definer,
-  { lock, waits, change, scans, columns }: TableCommand,
-  index: number,
-): Generator<undefined, ErrorResponse | null, undefined> {
-  const { server, owner, transaction } = definer;
-  const { locks, costs, host, group, storage } = server;
-  if (server.inRecovery && lock > ROW_EXCLUSIVE) return ERRORS.lockInRecovery;
-  if (change === null && !transaction.inBlock) return ERRORS.lockOutsideBlock;
-  if (waits) {
-    const error = yield* waitForTable(definer, lock, index);
-    if (error !== null) return error;
-  } else if (!locks.tryLockRelation(owner, index, lock)) return ERRORS.relationLocked;
-  if (lock === ACCESS_EXCLUSIVE) transaction.logLock(index);
-  if (change === null) return null;
-  if (scans) yield* scanTable(definer, storage.tables[index]!);
-  if (transaction.cancellation !== null) return transaction.cancellation;
-  transaction.assignXid();
-  const images = storage.database.catalogPages.change(server.wal, change, index);
-  if (columns !== null) {
-    const table = storage.tables[index]!;
-    definer.changes.define(() => table.columns.change(columns, server.wal.insertLsn));
+  executor: PartsExecutor,
+  statement: Statement,
+): Running<ErrorResponse | null> {
+  const { transaction, proc } = executor;
+  const command = statement.details!.tableCommand!;
+  const refusal = refusalOf(executor, statement, command);
+  if (refusal !== null) return refusal;
+  if (statement.verb !== 'lock' && !proc.entry.executing) {
+    const isNew = !proc.entry.hasTransactionSnapshot;
+    proc.beginStatement();
+    transaction.takesSnapshot(isNew);
   }
-  yield host.cpu.serve(ALTER_TIME + Math.round(images * costs.fullPageImage), group);
-  return null;
+  try {
+    for (const step of command.steps) yield* runStep(executor, statement, step);
+    return null;
+  } catch (thrown) {
+    if (!(thrown instanceof CommandFailure)) throw thrown;
+    return thrown.response;
+  }
 }
 
-/** Acquires the table lock and logs waits of at least deadlock_timeout, like log_lock_waits. */
-function* waitForTable({ server, owner, transaction }: Definer, lock: LockMode, index: number) {
-  const { locks, context, settings, storage, name } = server;
-  const began = context.sim.now;
-  const request = locks.lockRelation(owner, index, lock);
-  const holder = request === 'wait' && lock === ACCESS_EXCLUSIVE ? holderOf(server, index) : '';
-  const outcome = yield* locks.finish(owner, request);
-  const waited = context.sim.now - began;
-  if (waited >= settings.deadlock_timeout) {
-    const what = `${LOCK_MODE_NAMES[lock]} on ${storage.tables[index]!.definition.name}`;
-    const wait = `waited ${(waited / SECOND).toFixed(1)} s for ${what}`;
-    const behind = `requests queued behind it: ${locks.waitersFor(index)}`;
-    context.sim.trace.note('lock', `${name}: ${wait}; ${holder}${behind}`);
+function refusalOf(
+  { server, transaction }: CommandRunner,
+  { verb }: Statement,
+  { steps, outsideBlock }: TableCommand,
+): ErrorResponse | null {
+  if (verb === 'lock') {
+    const isStrong = steps.some((step) => step.kind === 'lock' && step.mode > ROW_EXCLUSIVE);
+    if (server.inRecovery && isStrong) return ERRORS.lockInRecovery;
+    return transaction.inBlock ? null : ERRORS.lockOutsideBlock;
   }
-  return outcome === 'granted' ? null : lockError(outcome, server, transaction);
+  // REFRESH MATERIALIZED VIEW has the verb of its query.
+  if (verb === 'select' && (server.inRecovery || transaction.isReadOnly)) return ERRORS.readOnly;
+  if (outsideBlock === null || !transaction.inBlock) return null;
+  return errorOf('25001', `${outsideBlock} cannot run inside a transaction block`);
 }
 
-/** Describes the lock holder with the oldest transaction; empty if no backend holds the lock. */
-function holderOf({ locks, backends }: Server, index: number): string {
-  const owners = locks.holdersOf(index);
-  const [oldest] = [...backends]
-    .filter(({ owner }) => owners.includes(owner))
-    .sort((a, b) => a.transaction.startedAt - b.transaction.startedAt);
-  if (oldest === undefined) return '';
-  const since = (oldest.transaction.startedAt / SECOND).toFixed(3);
-  return `held by backend ${oldest.proc.entry.own.name}, in a transaction since ${since} s; `;
+function* runStep(runner: PartsExecutor, statement: Statement, step: Step): Running {
+  if (step.kind === 'lock') return yield* lockTable(runner, step, step.mode, step.nowait);
+  if ('isPart' in step && !exists(runner, step)) return;
+  const { server, changes } = runner;
+  switch (step.kind) {
+    case 'catalog':
+      return yield* writeCatalog(runner, step.change, step.table);
+    case 'columns': {
+      const { columns } = server.storage.tables[step.table]!;
+      return changes.define(() => columns.change(step.change, server.wal.insertLsn));
+    }
+    case 'commit':
+      return yield* commitUnlessInBlock(runner);
+    case 'scan':
+      return yield* validateRows(runner, step);
+    case 'rewrite':
+      return yield* rewriteTable(runner, step);
+    case 'truncate':
+      return yield* truncateTable(runner, step.table, step.restartsIdentity);
+    case 'move':
+      return yield* moveTable(runner, step.table);
+    case 'analyze':
+      return yield* analyze(runner, step.table);
+    case 'create index':
+      return yield* createIndex(runner, step);
+    case 'drop index':
+      return yield* dropIndex(runner, step);
+    case 'rename index':
+      return yield* renameIndex(runner, step);
+    case 'reindex':
+      return yield* reindex(runner, step);
+    case 'drop table':
+      return check(yield* changePartition(runner, step.command, step.table));
+    case 'query': {
+      const query = { ...statement, details: { ...statement.details!, tableCommand: null } };
+      return check(runner.begin(query) ? null : yield* runner.finish(query));
+    }
+    case 'compare': {
+      const work = new Work(runner, step.table);
+      yield* work.scan(server.storage.tables[step.table]!, work.timeOf('diffed'));
+      return yield* work.finish();
+    }
+  }
+}
+
+function check(error: ErrorResponse | null): void {
+  if (error !== null) throw new CommandFailure(error);
+}
+
+/** Checks a constraint against all rows. A foreign key is checked with a hash join. */
+function* validateRows(runner: CommandRunner, step: Scan): Running {
+  const { storage, costs } = runner.server;
+  const table = storage.tables[step.table]!;
+  if (step.wantsNoRows && table.heap.live > 0) throw new CommandFailure(NULL_VALUES);
+  const work = new Work(runner, step.table);
+  for (const each of table.heap.live > 0 ? (step.references ?? []) : []) {
+    if (!exists(runner, each)) continue;
+    yield* work.scan(storage.tables[each.table]!, costs.furtherRow('hashBuilt'));
+  }
+  yield* work.scan(table, step.references === undefined ? 0 : costs.furtherRow('hashProbed'));
+  yield* work.finish();
+}
+
+function* analyze(runner: CommandRunner, index: number): Running {
+  const { server, transaction, changes } = runner;
+  const { settings } = server;
+  const throttle = { limit: () => settings.vacuum_cost_limit, delay: costDelay(settings, false) };
+  const process = new MaintenanceProcess(server, false, runner);
+  const report = yield* gatherStatistics(process, index, throttle);
+  if (report === null) throw new CommandFailure(transaction.cancellation ?? ERRORS.adminShutdown);
+  changes.define(report);
+  yield* writeCatalog(runner, 'attribute', index);
 }

@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
 import { ChangedColumns } from '../../src/postgres/heap/changed-columns.ts';
-import { LOCK_MODE_NAMES } from '../../src/postgres/locking/lock-modes.ts';
 import { play, type Step, statementOf } from '../helpers/sql.ts';
 
 /*
@@ -119,43 +118,13 @@ describe('LOCK TABLE and ALTER TABLE', () => {
     expect(slow.images).toBe(quick.images);
   });
 
-  test('the forms of ALTER TABLE are read: their lock, and whether they look at the rows', () => {
-    const read = (change: string) => {
-      const command = statementOf(`ALTER TABLE pgbench_accounts ${change}`).details!.tableCommand!;
-      return `${LOCK_MODE_NAMES[command.lock]}${command.scans ? ', all rows' : ''}`;
-    };
-    expect(read('ALTER abalance SET NOT NULL')).toBe('AccessExclusiveLock, all rows');
-    expect(read('ALTER COLUMN abalance DROP NOT NULL')).toBe('AccessExclusiveLock');
-    expect(read('ALTER COLUMN abalance DROP DEFAULT')).toBe('AccessExclusiveLock');
-    expect(read('ALTER abalance SET DEFAULT 0')).toBe('AccessExclusiveLock');
-    expect(read('ADD price numeric(10, 2)')).toBe('AccessExclusiveLock');
-    expect(read('VALIDATE CONSTRAINT c')).toBe('ShareUpdateExclusiveLock, all rows');
-    expect(read('SET (fillfactor = 90)')).toBe('ShareUpdateExclusiveLock');
-  });
-
   test.each([
-    [
-      'ALTER TABLE pgbench_accounts ALTER bid SET NOT NULL, DROP filler',
-      'use one action per ALTER TABLE',
-    ],
-    ['LOCK pgbench_accounts, pgbench_tellers', 'LOCK TABLE name [IN mode MODE] [NOWAIT]'],
     [
       'LOCK TABLE pgbench_accounts IN WRITE MODE',
       'is not a lock mode; expected one of ACCESS SHARE, ROW SHARE',
     ],
-    [
-      'ALTER TABLE pgbench_accounts ADD a int, ADD b int',
-      'is not supported; use one action per ALTER TABLE',
-    ],
-    [
-      'ALTER TABLE pgbench_accounts ADD UNIQUE (bid)',
-      'is not supported; only CHECK constraints are',
-    ],
-    ['ALTER TABLE pgbench_accounts ADD id bigserial', 'it would rewrite the table'],
-    [
-      'ALTER TABLE pgbench_accounts ALTER bid TYPE bigint',
-      'DEFAULT, NOT NULL and STATISTICS can be set',
-    ],
+    ['ALTER TABLE pgbench_accounts ADD a', 'expected a type'],
+    ['ALTER TABLE pgbench_accounts INHERIT x', 'is not supported in ALTER TABLE'],
     ['ALTER TABLE pgbench_acounts DROP bid', 'is not a table; expected one of pgbench_accounts'],
   ])('%s is refused', (sql, why) => {
     expect(() => statementOf(sql)).toThrow(why);

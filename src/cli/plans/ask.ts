@@ -15,6 +15,7 @@ import {
 import { quoted } from '../../workload/planner/statistics.ts';
 import { fillStatistics } from './fill-statistics.ts';
 import type { PlanningServer } from './pglite.ts';
+import { withViewQueries } from './refresh.ts';
 import { readRoutineCatalog } from './routines/catalog.ts';
 import { RoutinePlanner } from './routines/planner.ts';
 import { planWithRoutines } from './routines/script-statement.ts';
@@ -40,10 +41,11 @@ export async function ask(server: PlanningServer, request: PlanRequest): Promise
   }
 }
 
-async function answer(session: PlanningSession, request: PlanRequest): Promise<Planned> {
+async function answer(session: PlanningSession, given: PlanRequest): Promise<Planned> {
   const { errors, warnings } = session;
-  const schema = await loadSchema(session, request);
+  const schema = await loadSchema(session, given);
   if (schema === null) return failure(session);
+  const request = await withViewQueries(session, given);
   const { catalog } = schema;
   const facts = await fillStatistics(session, catalog, request, schema.dumped);
   await configure(session, request);

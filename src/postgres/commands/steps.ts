@@ -86,13 +86,21 @@ export interface Rewrite extends Target {
   readonly kind: 'rewrite';
   /**
    * `compact` and `cluster` log whole pages and keep recently dead rows. `alter` logs each row.
-   * `unlogged` logs nothing.
+   * So does `refresh`, whose rows come from a query. `unlogged` logs nothing.
    */
-  readonly how: 'compact' | 'cluster' | 'alter' | 'unlogged';
+  readonly how: 'compact' | 'cluster' | 'alter' | 'refresh' | 'unlogged';
   /** CLUSTER: whether the rows have to be sorted. */
   readonly sorts?: boolean;
-  /** By column, the bytes that it adds to a row. */
-  readonly widens?: ReadonlyMap<string, number>;
+  readonly widens?: readonly Widening[];
+}
+
+/** A column that is added, or whose type changes. */
+export interface Widening {
+  /** The column and its type, so that a repeated statement widens the rows only once. */
+  readonly name: string;
+  /** The bytes that a row gains, after its end is padded to a multiple of `align`. */
+  readonly bytes: number;
+  readonly align: number;
 }
 
 export interface Scan extends Target {

@@ -62,8 +62,8 @@ export interface TableDefinition extends Omit<HeapDefinition, 'isIndexed'> {
   /** Its TOAST table, if any values are out of line. */
   readonly toast?: { readonly table: TableDefinition; readonly columns: readonly ToastedColumn[] };
   readonly isToast?: boolean;
-  /** By column, the bytes that ALTER TABLE has added to `tupleBytes`. */
-  readonly widenedBy?: ReadonlyMap<string, number>;
+  /** The changes of columns by ALTER TABLE that `tupleBytes` includes. */
+  readonly widenedBy?: readonly string[];
 }
 
 /** The relation numbers of a table's files: its heap, its indexes and its TOAST table. */

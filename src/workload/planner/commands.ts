@@ -1,6 +1,6 @@
 /**
  * The commands of a script that change which partitions a table has: CREATE TABLE ... PARTITION OF,
- * ALTER TABLE ... ATTACH and DETACH PARTITION, DROP TABLE (gram.y). Postgres is told of partitions
+ * ALTER TABLE ... ATTACH and DETACH PARTITION (gram.y). Postgres is told of partitions
  * that scripts create when it is asked for plans, so that it plans with them. Tables that are
  * attached have to be in the schema, as tables of their own:
  * `CREATE TABLE orders_2025_02 (LIKE orders INCLUDING ALL)`.
@@ -11,7 +11,7 @@ import type {
 } from '../../postgres/partitioning/command.ts';
 import type { Token, Tokens } from '../sql/lexer.ts';
 import { Refusal } from '../sql/problem.ts';
-import { readAlteration, readTable, type TableCommandText } from '../sql/table-commands.ts';
+import { readTable } from '../sql/table-commands.ts';
 import { PLAIN, type Template } from '../sql/template.ts';
 import { takesKey } from './bounds.ts';
 import { type CatalogTable, tableName } from './catalog.ts';
@@ -23,8 +23,7 @@ import type { PlannedTable, PlannedWorld } from './world.ts';
 export interface CommandText {
   readonly kind: PartitionCommandKind;
   readonly place: Token;
-  /** Null: DROP TABLE. */
-  readonly parent: Token | null;
+  readonly parent: Token;
   readonly table: Token;
   /** CREATE, ATTACH: `FOR VALUES ...` or `DEFAULT`, as the catalog would have it. */
   readonly bound: string | null;
@@ -34,16 +33,25 @@ export interface CommandText {
 
 const CONCURRENTLY_SINCE = 14;
 
+/** Whether the statement is CREATE TABLE ... PARTITION OF, or ATTACH or DETACH PARTITION. */
+function changesPartitions({ all }: Tokens): boolean {
+  const words = all.map(({ kind, value }) => (kind === 'name' ? value : '?')).join(' ');
+  const name = '(if (not )?exists )?(only )?\\S+( \\? \\S+)?';
+  const forms = `create table ${name} partition of|alter table ${name} (attach|detach) partition`;
+  return new RegExp(`^(${forms}) `).test(words);
+}
+
 /** Reads a command if one begins here. */
-export function readCommand(tokens: Tokens): CommandText | TableCommandText | null {
+export function readCommand(tokens: Tokens): CommandText | null {
   const place = tokens.next;
-  if (tokens.skipWords('drop', 'table')) return readDrop(tokens, place);
+  if (!changesPartitions(tokens)) return null;
   if (tokens.skipWords('create', 'table')) return readCreate(tokens, place);
-  if (!tokens.skipWords('alter', 'table')) return null;
-  skipIfExists(tokens);
+  tokens.skipWords('alter', 'table');
+  tokens.skipWords('if', 'exists');
+  tokens.skipWords('only');
   const parent = readTable(tokens);
   const isAttach = tokens.skipWords('attach', 'partition');
-  if (!isAttach && !tokens.skipWords('detach', 'partition')) return readAlteration(tokens, parent);
+  if (!isAttach) tokens.skipWords('detach', 'partition');
   const table = readTable(tokens);
   if (isAttach) return { kind: 'attach', place, parent, table, bound: readBound(tokens) };
   const isConcurrent = tokens.skipWords('concurrently');
@@ -55,24 +63,9 @@ export function readCommand(tokens: Tokens): CommandText | TableCommandText | nu
 function readCreate(tokens: Tokens, place: Token): CommandText {
   const ifExists = tokens.skipWords('if', 'not', 'exists');
   const table = readTable(tokens);
-  if (!tokens.skipWords('partition', 'of')) {
-    return tokens.refuse('is not supported; supported syntax: CREATE TABLE ... PARTITION OF');
-  }
+  tokens.skipWords('partition', 'of');
   const parent = readTable(tokens);
   return { kind: 'create', place, parent, table, bound: readBound(tokens), ifExists };
-}
-
-function readDrop(tokens: Tokens, place: Token): CommandText {
-  const ifExists = skipIfExists(tokens);
-  const table = readTable(tokens);
-  const cascades = tokens.skipWords('cascade');
-  tokens.skipWords('restrict');
-  tokens.expectEnd('is not supported; DROP TABLE takes a single table');
-  return { kind: 'drop', place, parent: null, table, bound: null, ifExists, cascades };
-}
-
-function skipIfExists(tokens: Tokens): boolean {
-  return tokens.skipWords('if', 'exists');
 }
 
 function readBound(tokens: Tokens): string {
@@ -94,7 +87,7 @@ export function commandTemplate(text: CommandText, world: PlannedWorld): Templat
   }
   const table = tableNamed(text.table, world);
   const { relation } = plannedTable(text.table, world);
-  const parent = text.parent === null ? world.parentOf(table) : tableNamed(text.parent, world);
+  const parent = tableNamed(text.parent, world);
   const command = commandOf(text, table, parent, world);
   const details = { ...PLAIN, command };
   return { verb: 'alter', relation, rows: { kind: 'none' }, details };

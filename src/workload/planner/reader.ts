@@ -5,13 +5,14 @@
  */
 import { advisoryStatement } from '../sql/advisory-locks.ts';
 import { cursorStatement, declared, readDeclaration } from '../sql/cursors.ts';
+import { DDL_WORDS, readDdl } from '../sql/ddl/read.ts';
+import { type Schema, ScriptSchema, UNREAD_SCHEMA } from '../sql/ddl/schema.ts';
 import type { Names } from '../sql/expression.ts';
 import type { Lexed, Tokens } from '../sql/lexer.ts';
 import { type Parsed, parseScript, type StatementReader } from '../sql/parse.ts';
 import { preparedStatement } from '../sql/prepared-transactions.ts';
 import type { ReadTemplate } from '../sql/program.ts';
 import { SESSION_WORDS } from '../sql/session-statements.ts';
-import { readLock, type TableCommandText } from '../sql/table-commands.ts';
 import { PLAIN, type Rows, type Template } from '../sql/template.ts';
 import { transactionStatement } from '../sql/transaction-statements.ts';
 import { readVacuum, type VacuumText } from '../sql/vacuum.ts';
@@ -20,10 +21,11 @@ import { type CommandText, readCommand } from './commands.ts';
 import { type CopyText, readCopy } from './copy.ts';
 import { type JobText, readJob } from './jobs.ts';
 import { lexStatement } from './lex.ts';
+import { readPlannedRefresh } from './refresh.ts';
 import { leadingWord, type PlannedStatement, plannedStatement } from './statements.ts';
 
-/** What is no statement for the planner: a change of partitions or of a table, LOCK, VACUUM. */
-export type UtilityText = CommandText | TableCommandText | VacuumText;
+/** What is no statement for the planner: a change of partitions, or a plain VACUUM. */
+export type UtilityText = CommandText | VacuumText;
 
 /** What becomes of each statement, in the order of the script; a refusal is thrown. */
 export type Compile = (statement: PlannedStatement, number: number) => ReadTemplate;
@@ -74,10 +76,12 @@ class PlannedReader implements StatementReader {
   readonly commands: CommandText[] = [];
   private readonly compile: Compile;
   private readonly others: CompileOthers;
+  private readonly schema: ScriptSchema;
 
   constructor(compile: Compile, others: CompileOthers) {
     this.compile = compile;
     this.others = others;
+    this.schema = new ScriptSchema(others.schema);
   }
 
   lex(text: string, from: number): Lexed {
@@ -90,11 +94,21 @@ class PlannedReader implements StatementReader {
       transactionStatement(tokens) ??
       advisoryStatement(tokens, names);
     if (control !== null) return control;
-    const command = readCommand(tokens) ?? readLock(tokens) ?? readVacuum(tokens);
+    const command = readCommand(tokens);
     if (command !== null) {
-      if (command.kind !== 'vacuum' && command.kind !== 'table command')
-        this.commands.push(command);
+      this.commands.push(command);
       return this.others.command(command);
+    }
+    const ddl = readDdl(tokens, this.schema);
+    if (ddl !== null) return ddl;
+    const vacuum = readVacuum(tokens);
+    if (vacuum !== null) return this.others.command(vacuum);
+    const refresh = readPlannedRefresh(tokens, this.schema);
+    if (refresh !== null) {
+      const { statement, around } = refresh;
+      const own = around(statement && this.compile(statement, this.count++));
+      if (statement !== null) this.statements.set(own, statement);
+      return own;
     }
     const job = readJob(tokens);
     if (job !== null) return this.others.job(job);
@@ -104,7 +118,9 @@ class PlannedReader implements StatementReader {
     if (fetched !== null) return { ...fetched, rows: COUNTED };
     const cursor = readDeclaration(tokens);
     if (!tokens.isWord(...PLANNABLE) && !tokens.isSymbol('(')) {
-      const words = [...PLANNABLE, ...SESSION_WORDS].map((word) => word.toUpperCase());
+      const words = [...PLANNABLE, ...SESSION_WORDS, ...DDL_WORDS].map((word) =>
+        word.toUpperCase(),
+      );
       const why = `is not a supported statement; supported: ${words.join(', ')}, COPY`;
       return tokens.refuse(`${why}, cursors and transaction control`, words);
     }
@@ -119,6 +135,7 @@ class PlannedReader implements StatementReader {
 
 /** What becomes of commands that Postgres does not plan. */
 export interface CompileOthers {
+  readonly schema: Schema;
   readonly command: (command: UtilityText) => Template;
   readonly job: (job: JobText) => Template;
   readonly copy: (copy: CopyText) => Template;
@@ -128,7 +145,12 @@ const alter = (): Template => {
   return { verb: 'alter', relation: null, rows: { kind: 'none' }, details: PLAIN };
 };
 const insert = (): Template => ({ ...alter(), verb: 'insert' });
-const PLACEHOLDERS: CompileOthers = { command: alter, job: alter, copy: insert };
+const PLACEHOLDERS: CompileOthers = {
+  schema: UNREAD_SCHEMA,
+  command: alter,
+  job: alter,
+  copy: insert,
+};
 
 const VERBS = {
   insert: 'insert',

@@ -2,12 +2,12 @@
 import type { Moment } from '../calendar.ts';
 import type { Parsed } from '../sql/parse.ts';
 import { Refusal } from '../sql/problem.ts';
-import { tableCommandTemplate } from '../sql/table-commands.ts';
 import type { Template } from '../sql/template.ts';
 import type { Predefined } from '../sql/variables.ts';
-import { commandTemplate, plannedTable } from './commands.ts';
+import { commandTemplate } from './commands.ts';
 import { templateOf } from './compile.ts';
 import { copyTemplate } from './copy.ts';
+import { ddlSchema } from './ddl-schema.ts';
 import { jobTemplate } from './jobs.ts';
 import type { PartitionManagers } from './managers.ts';
 import type { PlanCacheSettings } from './plan-cache.ts';
@@ -47,6 +47,7 @@ export function compileScripts(
   const commands = scripts.flatMap(({ text }) => readScript(text, predefined).commands);
   const world = new PlannedWorld(answer, version, now, commands, managers);
   const routines = new RoutineLibrary(answer.routines, world, settings);
+  const schema = ddlSchema(world);
   let first = 0;
   const compiled = new Map<string, Parsed>();
   for (const { name, text } of scripts) {
@@ -66,6 +67,7 @@ export function compileScripts(
         };
       },
       {
+        schema,
         command: (command) => utilityTemplate(command, world),
         job: (job) => jobTemplate(job, world),
         copy: (copy) => routines.attachToCopy(copyTemplate(copy, world), copy),
@@ -79,6 +81,5 @@ export function compileScripts(
 
 function utilityTemplate(command: UtilityText, world: PlannedWorld): Template {
   if (command.kind === 'vacuum') return vacuumTemplate(command, world);
-  if (command.kind !== 'table command') return commandTemplate(command, world);
-  return tableCommandTemplate(command, plannedTable(command.table, world).relation);
+  return commandTemplate(command, world);
 }

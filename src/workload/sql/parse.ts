@@ -10,6 +10,7 @@ import { type BlockStates, followBlocks } from './blocks.ts';
 import { readCalls } from './calls.ts';
 import { type Expression, ExpressionParser, type Names } from './expression.ts';
 import { commandEnd, type Lexed, lex, skipBlank, type Token, Tokens } from './lexer.ts';
+import { pgbenchScriptSchema } from './maintenance.ts';
 import { pgbenchSource } from './pgbench-results.ts';
 import { Refusal, type ScriptProblem, warningAt } from './problem.ts';
 import type { Command, Program, ReadTemplate, StatementCommand } from './program.ts';
@@ -30,10 +31,11 @@ export interface StatementReader {
 }
 
 function pgbenchStatements(scale: number): StatementReader {
+  const schema = pgbenchScriptSchema(scale);
   return {
     lex: (text, from) => lex(text, from, 'sql'),
     read: (tokens, names) => {
-      const template = readStatement(tokens, names);
+      const template = readStatement(tokens, names, schema);
       return { ...template, source: pgbenchSource(template, scale) };
     },
   };

@@ -12,9 +12,10 @@ import {
 import type { StatementDetails } from '../../postgres/statement.ts';
 import { advisoryStatement } from './advisory-locks.ts';
 import { cursorStatement, declaredScan, readDeclaration } from './cursors.ts';
+import { DDL_WORDS } from './ddl/read.ts';
 import { type Expression, ExpressionParser, type Names } from './expression.ts';
 import type { Token, Tokens } from './lexer.ts';
-import { maintenanceStatement } from './maintenance.ts';
+import { maintenanceStatement, pgbenchScriptSchema } from './maintenance.ts';
 import { preparedStatement } from './prepared-transactions.ts';
 import { Refusal } from './problem.ts';
 import { SESSION_WORDS, sessionStatement } from './session-statements.ts';
@@ -51,20 +52,22 @@ const OTHERS = [
   'FETCH',
   'CLOSE',
   'PREPARE TRANSACTION',
-  'LOCK',
-  'VACUUM',
-  ...['CREATE', 'ALTER', 'DROP', 'REINDEX', 'CLUSTER', 'TRUNCATE', 'ANALYZE', 'COMMENT', 'GRANT'],
+  ...DDL_WORDS.filter((word) => word !== 'REFRESH'),
 ];
 const SUPPORTED = [...STATEMENTS.keys()].map((word) => word.toUpperCase()).concat(OTHERS);
 
 /** Reads one statement; refuses what is not supported. */
-export function readStatement(tokens: Tokens, names: Names): Template {
+export function readStatement(
+  tokens: Tokens,
+  names: Names,
+  schema = pgbenchScriptSchema(),
+): Template {
   const own =
     sessionStatement(tokens, names) ??
     advisoryStatement(tokens, names) ??
     cursorStatement(tokens) ??
     preparedStatement(tokens, names) ??
-    maintenanceStatement(tokens);
+    maintenanceStatement(tokens, schema);
   if (own !== null) return own;
   const cursor = readDeclaration(tokens);
   if (cursor !== null) return declaredScan(tokens, cursor, readStatement(tokens, names));

@@ -1,6 +1,6 @@
 /**
  * VACUUM in scripts, with its options in brackets or, as of old, in order (gram.y: VacuumStmt). Of
- * a partitioned table all partitions are vacuumed, without a name all tables. FULL is refused;
+ * a partitioned table all partitions are vacuumed, without a name all tables. FULL is in `ddl/`;
  * options that change nothing here (VERBOSE, PARALLEL ...) are taken and left.
  */
 import type { VacuumOptions } from '../../postgres/autovacuum/autovacuum.ts';
@@ -38,6 +38,7 @@ const OPTIONS: Readonly<Record<string, (options: Options, value: string, isOn: b
     index_cleanup: (options, value, isOn) => {
       options.indexCleanup = value === 'auto' ? 'auto' : isOn ? 'on' : 'off';
     },
+    full: () => {},
     verbose: () => {},
     parallel: () => {},
     process_toast: () => {},
@@ -53,8 +54,6 @@ export function readVacuum(tokens: Tokens): VacuumText | null {
   const options: Options = {};
   if (tokens.isSymbol('(')) inBrackets(tokens, options);
   else {
-    if (tokens.isWord('full'))
-      tokens.refuse('is not supported; supported: FREEZE, VERBOSE and ANALYZE');
     if (tokens.skipWords('freeze')) options.freeze = true;
     tokens.skipWords('verbose');
     if (tokens.skipWords('analyze')) options.analyze = true;

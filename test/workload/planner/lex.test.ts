@@ -46,7 +46,7 @@ describe('what Postgres gets of a script', () => {
   });
 
   test.each([
-    ['ANALYZE t;', 'ANALYZE', 'is not a supported statement'],
+    ['LOAD t;', 'LOAD', 'is not a supported statement'],
     ['SELECT * FROM t WHERE i = :k;', ':k', 'is not set'],
     ["SELECT 'open;", "'", 'unterminated'],
   ])('%s', (script, token, why) => {

@@ -208,7 +208,6 @@ describe('CREATE TABLE ... PARTITION OF', () => {
   });
 
   test.each([
-    ['CREATE TABLE x (id int);', /supported syntax: CREATE TABLE ... PARTITION OF/],
     ["SELECT partman.partition_data_proc('ev');", /use SELECT partman.run_maintenance\(TABLE\)/],
     [MAINTAIN, /has no premake in workload.partitions/],
     ["SELECT compress_chunk('ev_1');", /SELECT compress_chunk\(c\) FROM show_chunks/],

@@ -138,13 +138,10 @@ describe('VACUUM as a statement', () => {
     expect(cancelled.looks.at(-1)!.ages[0]).toBe(1000);
   });
 
-  test.each([
-    ['VACUUM FULL ev_0;', 'FULL'],
-    ['VACUUM (FULL) ev_0;', 'FULL'],
-  ])('%s is refused at %s', (script, at) => {
-    const loaded = load({ scripts: [script] });
-    expect(loaded.ok).toBe(false);
-    if (!loaded.ok) expect(formatProblem(loaded.problems[0]!)).toContain(at);
+  test('FULL, in either syntax, rewrites the tables that it names', () => {
+    const { failures, server } = run({ scripts: ['VACUUM FULL ev_0;', 'VACUUM (FULL) ev;'] });
+    expect(failures).toEqual([]);
+    expect(server.wal.counts.of('Heap/FPI').records).toBe(3 * 541);
   });
 
   test('a table that is not there is refused', () => {
@@ -161,8 +158,10 @@ describe('LOCK TABLE and ALTER TABLE of tables of one’s own', () => {
     expect(server.storage.pool.accesses).toBe(541);
   });
 
-  test('a partitioned table is refused: its partitions would be locked, too', () => {
-    const lock = () => run({ scripts: ['BEGIN; LOCK TABLE ev; END;'] });
-    expect(lock).toThrow('s0 cannot be run');
+  test('a partitioned table is locked with its partitions', () => {
+    const { failures } = run({
+      scripts: ['BEGIN; LOCK TABLE ev;\n\\sleep 2 s\nEND;', 'BEGIN; LOCK TABLE ev_1 NOWAIT; END;'],
+    });
+    expect(failures).toEqual(['55P03']);
   });
 });

@@ -1,0 +1,188 @@
+/**
+ * Commands that give a table new files: VACUUM FULL and CLUSTER (cluster.c), a rewriting ALTER
+ * TABLE (tablecmds.c: ATRewriteTable), REFRESH MATERIALIZED VIEW, SET TABLESPACE and TRUNCATE.
+ * The old table stays intact until the commit, so a rollback only has to put it back.
+ */
+import { catalogEntry } from '../autovacuum/catalog.ts';
+import { PAGE_BYTES } from '../buffers/page.ts';
+import type { RewrittenContents } from '../heap/heap-change.ts';
+import { insertRecord } from '../heap/heap-records.ts';
+import { KeptRows } from '../heap/kept-rows.ts';
+import { relationsOf, Table, type TableDefinition, tablePage } from '../heap/relation.ts';
+import { unlinkFiles } from '../partitioning/unlinking.ts';
+import { TRUNCATED } from '../wal/contents.ts';
+import { buildGin, buildTree } from './index-build.ts';
+import type { Rewrite } from './steps.ts';
+import { type CommandRunner, type Running, Work, writeCatalog } from './work.ts';
+
+/** htup_details.h: MaxHeapTupleSize, and the tuple header. */
+const WIDEST_TUPLE = 8160;
+const NARROWEST_TUPLE = 24;
+
+export function* rewriteTable(runner: CommandRunner, step: Rewrite): Running {
+  const { storage, wal, procArray } = runner.server;
+  const { table: index, how } = step;
+  const work = new Work(runner, index);
+  yield* writeCatalog(runner, 'constraint', index);
+  const old = storage.tables[index]!;
+  const { heap } = old;
+  const keepsDead = how === 'compact' || how === 'cluster';
+  if (keepsDead) {
+    const horizon = procArray.array.oldestNonRemovableXid();
+    for (let i = 0; i < heap.changed.count; i++) heap.prune(heap.changed.entryAt(i), horizon);
+  }
+  const contents = { kept: heap.rows.liveRows(), live: heap.live, nextRow: heap.nextRow };
+  const dead = keepsDead ? heap.dead : 0;
+  const table = successorOf(runner, old, widened(old.definition, step), { ...contents, dead });
+  const relations = relationsOf(old.definition);
+  for (const relation of relations) wal.note(TRUNCATED, tablePage(relation, 0));
+  yield* copyHeap(work, old, table, step);
+  const isLogged = how !== 'unlogged';
+  if (old.toast !== null) {
+    yield* copyHeap(work, old.toast.table, table.toast!.table, { how: isLogged ? 'alter' : how });
+  }
+  install(runner, index, table, unlinkFiles(runner.server, index).time);
+  for (const relation of relations) storage.pool.drop(storage.fileOf(relation));
+  for (const each of [table, ...(table.toast === null ? [] : [table.toast.table])]) {
+    for (const [number, definition] of each.definition.indexes.entries()) {
+      if (!each.indexes[number]!.isDropped) yield* buildTree(work, each, definition, isLogged);
+    }
+  }
+  for (const gin of table.gins) if (!gin.isDropped) yield* buildGin(work, table, gin, isLogged);
+}
+
+/** Applies changes of column widths. Repeating a change does not widen the rows again. */
+function widened(definition: TableDefinition, { widens }: Rewrite): TableDefinition {
+  if (widens === undefined) return definition;
+  let { tupleBytes } = definition;
+  const widenedBy = [...(definition.widenedBy ?? [])];
+  for (const { name, bytes, align } of widens) {
+    if (widenedBy.includes(name)) continue;
+    widenedBy.push(name);
+    tupleBytes = Math.ceil(tupleBytes / align) * align + bytes;
+  }
+  tupleBytes = Math.min(WIDEST_TUPLE, Math.max(NARROWEST_TUPLE, tupleBytes));
+  return { ...definition, tupleBytes, widenedBy };
+}
+
+function successorOf(
+  { server, transaction }: CommandRunner,
+  old: Table,
+  definition: TableDefinition,
+  contents: Omit<RewrittenContents, 'xid' | 'lsn'>,
+): Table {
+  const table = new Table(definition, {
+    xid: transaction.xid,
+    lsn: server.wal.insertLsn,
+    ...contents,
+  });
+  table.columns = old.columns;
+  table.sequence = old.sequence;
+  table.hasAlteredIndexes = old.hasAlteredIndexes;
+  table.front.below = table.front.end = contents.kept.first ?? contents.nextRow;
+  for (const [at, tree] of table.indexes.entries()) tree.isDropped = old.indexes[at]!.isDropped;
+  for (const [at, gin] of table.gins.entries()) gin.isDropped = old.gins[at]!.isDropped;
+  return table;
+}
+
+/** Reads the old heap and writes the new one, page by page. */
+function* copyHeap(
+  work: Work,
+  old: Table,
+  { heap }: Table,
+  { how, sorts }: Pick<Rewrite, 'how' | 'sorts'>,
+): Running {
+  const { relation, tupleBytes } = heap.definition;
+  const isByPage = how === 'compact' || how === 'cluster';
+  let written = 0;
+  function* writeUpTo(end: number): Running {
+    for (; written < end; written++) {
+      const rows = heap.changed.loadedRows(written);
+      work.due += rows * work.timeOf(isByPage ? 'copied' : 'inserted');
+      if (isByPage) work.logImage(relation, written, heap.usedBytesOf(written), true);
+      else if (how !== 'unlogged') {
+        // A standby has the page in its buffers from the first insert on.
+        const record = insertRecord({ ...heap.image(written), isNew: true }, tupleBytes);
+        for (let i = 0; i < rows && work.log(record); i++) work.due += work.timeOf('logged');
+      }
+      yield* work.write(relation, written);
+    }
+  }
+  if (sorts) {
+    yield* work.scan(old, 0);
+    yield* work.sort(heap.live, tupleBytes, tupleBytes, false);
+  } else if (how !== 'refresh') {
+    // Both files have one number in the page cache, so writing must not overtake reading.
+    const share = Math.min(1, heap.pages / Math.max(1, old.heap.pages));
+    yield* work.scan(old, 0, (block) => writeUpTo(Math.floor((block + 1) * share)));
+  }
+  yield* writeUpTo(heap.pages);
+  if (isByPage) yield* work.sync(relation);
+  else {
+    const { storage } = work.runner.server;
+    storage.unsynced.add(storage.fileOf(relation));
+    yield* work.finish();
+  }
+}
+
+/** Puts `table` in place for this transaction. `unlinking` is the CPU time due after its commit. */
+function install(runner: CommandRunner, index: number, table: Table, unlinking: number): void {
+  const { storage, autovacuum, procArray } = runner.server;
+  const { database } = storage;
+  const places = [index, database.toastOf(index)].filter((place) => place >= 0);
+  const old = database.tables[index]!;
+  const before = places.map((place) => {
+    const { liveTuples, deadTuples } = autovacuum.statistics[place]!;
+    return { entry: database.catalog[place]!, liveTuples, deadTuples };
+  });
+  database.replace(index, table);
+  for (const place of places) {
+    const { heap } = database.tables[place]!;
+    database.catalog[place] = {
+      ...catalogEntry(database.tables[place]!),
+      reltuples: heap.live,
+      relpages: heap.pages,
+      relallfrozen: 0,
+      relfrozenxid: Math.min(runner.transaction.xid, procArray.array.oldestNonRemovableXid()),
+    };
+    autovacuum.statistics[place]!.rewritten(heap, heap.live, heap.dead);
+  }
+  const undo = () => {
+    database.replace(index, old);
+    places.forEach((place, at) => {
+      const { entry, liveTuples, deadTuples } = before[at]!;
+      database.catalog[place] = entry;
+      autovacuum.statistics[place]!.rewritten(database.tables[place]!.heap, liveTuples, deadTuples);
+    });
+  };
+  runner.changes.define(() => storage.files.follow(index), unlinking, undo);
+}
+
+/** TRUNCATE. Keys go on where they were, unless the statement restarts their sequence. */
+export function* truncateTable(runner: CommandRunner, index: number, restarts: boolean): Running {
+  const { server } = runner;
+  yield* writeCatalog(runner, 'column', index);
+  const old = server.storage.tables[index]!;
+  const nextRow = restarts ? 0 : old.heap.nextRow;
+  const contents = { kept: new KeptRows(), live: 0, dead: 0, nextRow };
+  const table = successorOf(runner, old, old.definition, contents);
+  if (restarts) table.sequence = null;
+  const { time, remove } = unlinkFiles(server, index);
+  remove();
+  install(runner, index, table, time);
+}
+
+/** SET TABLESPACE copies the heap and its TOAST table block by block, bloat included. */
+export function* moveTable(runner: CommandRunner, index: number): Running {
+  const work = new Work(runner, index);
+  const table = runner.server.storage.tables[index]!;
+  yield* writeCatalog(runner, 'attribute', index);
+  for (const each of table.toast === null ? [table] : [table, table.toast.table]) {
+    const { relation } = each.definition;
+    yield* work.scan(each, 0, (block) => {
+      work.logImage(relation, block, PAGE_BYTES, true);
+      return work.write(relation, block);
+    });
+    yield* work.sync(relation);
+  }
+}

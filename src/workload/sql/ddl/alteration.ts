@@ -1,0 +1,83 @@
+/**
+ * What the actions of one ALTER TABLE add up to (tablecmds.c: ATController): the strongest of their
+ * locks, at most one pass over the rows, then index builds and foreign key checks.
+ */
+import type { Rewrite, Widening } from '../../../postgres/commands/steps.ts';
+import type { ColumnChange } from '../../../postgres/heap/changed-columns.ts';
+import { type LockMode, SHARE_UPDATE_EXCLUSIVE } from '../../../postgres/locking/lock-modes.ts';
+import type { CatalogChange } from '../../../postgres/partitioning/catalog-pages.ts';
+import type { Tokens } from '../lexer.ts';
+import type { Command } from './command.ts';
+import type { SchemaTable } from './schema.ts';
+
+export class Alteration {
+  readonly command: Command;
+  readonly tokens: Tokens;
+  readonly table: SchemaTable;
+  change: CatalogChange = 'attribute';
+  /** Whether a constraint must be checked against all rows. */
+  scans = false;
+  /** A NOT NULL column without a default is added. */
+  wantsNoRows = false;
+  rewrite: Rewrite['how'] | null = null;
+  moves = false;
+  readonly widens: Widening[] = [];
+  readonly columnChanges: ColumnChange[] = [];
+  private mode: LockMode = SHARE_UPDATE_EXCLUSIVE;
+  private readonly others: (readonly [SchemaTable, LockMode])[] = [];
+  private readonly deferred: (() => void)[] = [];
+
+  constructor(command: Command, table: SchemaTable) {
+    this.command = command;
+    this.tokens = command.tokens;
+    this.table = table;
+  }
+
+  needs(mode: LockMode): void {
+    if (mode > this.mode) this.mode = mode;
+  }
+
+  lockOther(table: SchemaTable, mode: LockMode): void {
+    this.others.push([table, mode]);
+  }
+
+  /** `addSteps` is called after the steps of the locks and the rewrite have been added. */
+  later(addSteps: () => void): void {
+    this.deferred.push(addSteps);
+  }
+
+  validateAgainst({ leaves: references }: SchemaTable): void {
+    this.later(() => {
+      for (const leaf of this.table.leaves) {
+        this.command.steps.push({ kind: 'scan', references, ...leaf });
+      }
+    });
+  }
+
+  /** Scans, unless the column or a valid CHECK already rules out nulls. */
+  setNotNull(name: string): void {
+    const { columns, constraints } = this.table;
+    const column = columns.get(name);
+    const isProven = constraints.some(({ notNull, isValid }) => isValid && notNull === name);
+    this.scans ||= !isProven && !column?.notNull;
+    if (column !== undefined) columns.set(name, { ...column, notNull: true });
+  }
+
+  /** Adds the statement's steps to the command. */
+  finish(): void {
+    const { command, table, rewrite: how, widens, wantsNoRows } = this;
+    const { steps } = command;
+    command.lock(table, this.mode);
+    for (const [other, mode] of this.others) command.lock(other, mode);
+    for (const leaf of table.leaves) {
+      if (wantsNoRows || (this.scans && how === null)) {
+        steps.push({ kind: 'scan', wantsNoRows, ...leaf });
+      }
+      if (how !== null) steps.push({ kind: 'rewrite', how, widens, ...leaf });
+      else if (this.moves) steps.push({ kind: 'move', ...leaf });
+      for (const change of this.columnChanges) steps.push({ kind: 'columns', change, ...leaf });
+    }
+    for (const addSteps of this.deferred) addSteps();
+    command.catalog(this.change, table);
+  }
+}

@@ -1,0 +1,132 @@
+/** What DDL statements need to know of the tables: pgbench's, or those of a user's schema. */
+import type { IndexName, IndexRecord, Target } from '../../../postgres/commands/steps.ts';
+import type { PartitionCommand } from '../../../postgres/partitioning/command.ts';
+import type { Relation } from '../../../postgres/statement.ts';
+
+export interface SchemaColumn {
+  /** As format_type writes it. */
+  readonly type: string;
+  /** The mean stored width and the alignment, in bytes. */
+  readonly bytes: number;
+  readonly align: number;
+  /** Distinct values: infinite if unique, null if unknown. */
+  readonly distinct: number | null;
+  /** Whether the rows are stored in the order of this column. */
+  readonly isAscending: boolean;
+  readonly notNull: boolean;
+}
+
+export interface SchemaIndex {
+  readonly name: string;
+  readonly columns: readonly string[];
+  readonly isAscending: boolean;
+  /** Null for an index that the script creates. */
+  readonly record: IndexRecord | null;
+}
+
+export interface SchemaConstraint {
+  /** Null if it is unknown, as for the schema's CHECK constraints. */
+  readonly name: string | null;
+  /** For a foreign key, the referenced table. */
+  readonly references?: string;
+  /** For `CHECK (column IS NOT NULL)`, the column. */
+  readonly notNull?: string;
+  isValid: boolean;
+}
+
+/** One script's view of a table, which its statements update as they are read. */
+export interface SchemaTable {
+  readonly name: string;
+  /** The table and its partitions. Empty for a table that the script creates. */
+  readonly locks: readonly Target[];
+  /** Those of `locks` that hold rows. */
+  readonly leaves: readonly Target[];
+  readonly isPartitioned: boolean;
+  readonly columns: Map<string, SchemaColumn>;
+  indexes: SchemaIndex[];
+  constraints: SchemaConstraint[];
+}
+
+export interface Schema {
+  /** Any table with rows, as the subject of statements that name none. */
+  readonly relation: Relation | null;
+  /** The names of all tables; null before the schema has been read, when any name is accepted. */
+  readonly names: readonly string[] | null;
+  /** Returns a new object on each call. */
+  table(name: string): SchemaTable | undefined;
+  /** The name of the table that has this index. */
+  tableOfIndex(name: string): string | undefined;
+  /** The tables with a foreign key to this one. */
+  referencing(name: string): readonly string[];
+  /** How to drop a table with rows; null where that needs the planner's catalog. */
+  dropCommand(name: string, ifExists: boolean, cascades: boolean): PartitionCommand | null;
+}
+
+export const UNREAD_SCHEMA: Schema = {
+  relation: null,
+  names: null,
+  table: () => undefined,
+  tableOfIndex: () => undefined,
+  referencing: () => [],
+  dropCommand: () => null,
+};
+
+/** A schema with the changes that the earlier statements of one script have made. */
+export class ScriptSchema {
+  readonly base: Schema;
+  private readonly tables = new Map<string, SchemaTable>();
+
+  constructor(base: Schema) {
+    this.base = base;
+  }
+
+  table(name: string): SchemaTable | undefined {
+    const table = this.tables.get(name) ?? this.base.table(name);
+    if (table === undefined) return this.base.names === null ? this.create(name) : undefined;
+    this.tables.set(name, table);
+    return table;
+  }
+
+  /** Registers a table that has no rows in the model. */
+  create(name: string): SchemaTable {
+    const table = { name, locks: [], leaves: [], isPartitioned: false, columns: new Map() };
+    return this.alias(name, { ...table, indexes: [], constraints: [] });
+  }
+
+  alias(name: string, table: SchemaTable): SchemaTable {
+    this.tables.set(name, table);
+    return table;
+  }
+
+  /** The table of an index that the schema has or the script has created. */
+  tableOfIndex(name: string): SchemaTable | undefined {
+    const has = ({ indexes }: SchemaTable) => indexes.some((index) => index.name === name);
+    const original = this.base.tableOfIndex(name);
+    const table = [...this.tables.values()].find(has);
+    return table ?? (original === undefined ? undefined : this.table(original));
+  }
+
+  indexName(name: string): IndexName {
+    const original = this.base.tableOfIndex(name);
+    const indexes = original === undefined ? [] : this.base.table(original)!.indexes;
+    return { name, inSchema: indexes.find((index) => index.name === name)?.record ?? null };
+  }
+
+  /** The names of the tables with a foreign key to `table`. */
+  referencing(table: SchemaTable): string[] {
+    const refers = ({ constraints }: SchemaTable) =>
+      constraints.some(({ references }) => references === table.name);
+    const names = new Set([...this.base.referencing(table.name), ...this.tables.keys()]);
+    return [...names].filter((name) => refers(this.table(name)!));
+  }
+}
+
+/** Qualifies the name of an index or constraint with its table's schema. */
+export function inSchemaOf({ name: table }: Pick<SchemaTable, 'name'>, name: string): string {
+  return table.slice(0, table.lastIndexOf('.') + 1) + name;
+}
+
+/** The column of a CHECK that says only that it is not null. */
+export function notNullColumn(check: string): string | undefined {
+  return /^check[\s(]*"?([^\s"()]+)"? is not null[\s)]*$/i.exec(check)?.[1];
+}

@@ -1,0 +1,85 @@
+/** Column types: their widths, and which changes of type leave the stored values as they are. */
+import type { Token } from '../lexer.ts';
+import type { SchemaColumn } from './schema.ts';
+
+const ALIASES: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    smallint: ['int2', 'smallserial', 'serial2'],
+    integer: ['int', 'int4', 'serial', 'serial4'],
+    bigint: ['int8', 'bigserial', 'serial8'],
+    real: ['float4'],
+    'double precision': ['float', 'float8'],
+    boolean: ['bool'],
+    numeric: ['decimal'],
+    varchar: ['character varying', 'char varying'],
+    character: ['char', 'bpchar'],
+    varbit: ['bit varying'],
+    timestamp: ['timestamp without time zone'],
+    timestamptz: ['timestamp with time zone'],
+    time: ['time without time zone'],
+  }).flatMap(([name, aliases]) => aliases.map((alias) => [alias, name] as const)),
+);
+
+/** Bytes and alignment of the types of fixed length. */
+const FIXED = new Map<string, readonly [number, number]>([
+  ['boolean', [1, 1]],
+  ['smallint', [2, 2]],
+  ...['integer', 'real', 'date'].map((name) => [name, [4, 4]] as const),
+  ...['bigint', 'double precision', 'money', 'time', 'timestamp', 'timestamptz'].map(
+    (name) => [name, [8, 8]] as const,
+  ),
+  ['uuid', [16, 1]],
+  ['interval', [16, 8]],
+]);
+
+/** lsyscache.c: get_typavgwidth, for a type of which nothing is known. */
+export const UNKNOWN_BYTES = 32;
+
+/** Types whose modifier is a limit that can be raised without touching the values. */
+const LIMITED = ['varchar', 'varbit', 'numeric', 'time', 'timestamp', 'timestamptz', 'interval'];
+
+function parse(type: string) {
+  const modifiers = /\(([\d,\s]+)\)/.exec(type)?.[1]?.split(',').map(Number) ?? [];
+  const words = type.replace(/\(.*?\)/, ' ').replace(/^(pg_catalog|public)\s*\.\s*/, '');
+  const [base = '', ...dimensions] = words.split('[').map((each) => each.trim());
+  const name = base.replace(/\s+/g, ' ').replaceAll('"', '');
+  return { name: (ALIASES.get(name) ?? name) + (dimensions.length > 0 ? '[]' : ''), modifiers };
+}
+
+export function typeText(tokens: readonly Token[]): string {
+  return tokens.map(({ value }) => value).join(' ');
+}
+
+/** A column of this type; `before` is the column that it replaces. */
+export function columnOfType(type: string, before?: SchemaColumn): SchemaColumn {
+  const { name } = parse(type);
+  const kept = before !== undefined && !FIXED.has(parse(before.type).name) ? before.bytes : null;
+  const [bytes, align] = FIXED.get(name) ?? [kept ?? (name === 'numeric' ? 8 : UNKNOWN_BYTES), 1];
+  return { distinct: null, isAscending: false, notNull: false, ...before, type, bytes, align };
+}
+
+/** Whether only the time zone differs, which needs no rewrite if TimeZone is UTC. */
+export function changesTimeZone(from: string, to: string): boolean {
+  return String([parse(from).name, parse(to).name].sort()) === 'timestamp,timestamptz';
+}
+
+/** tablecmds.c: ATColumnChangeRequiresRewrite. */
+export function needsRewrite(from: string, to: string): boolean {
+  const [old, next] = [parse(from), parse(to)];
+  if (old.name !== next.name && !changesTimeZone(from, to)) {
+    const change = `${old.name} ${next.name}`;
+    const isSameBytes = ['varchar text', 'text varchar', 'cidr inet', 'xml text'].includes(change);
+    return !isSameBytes || next.modifiers.length > 0;
+  }
+  if (String(old.modifiers) === String(next.modifiers)) return false;
+  if (!LIMITED.includes(old.name)) return true;
+  if (next.modifiers.length === 0) return false;
+  const isTime = old.name.startsWith('time') || old.name === 'interval';
+  const [limit = isTime ? 6 : Number.POSITIVE_INFINITY, scale = 0] = old.modifiers;
+  return next.modifiers[0]! < limit || (next.modifiers[1] ?? 0) !== scale;
+}
+
+/** nbtree README: equal values of these types may differ, so their entries are never merged. */
+export function isDeduplicated(type: string): boolean {
+  return !/^(numeric|jsonb|real|double precision)$|\[\]$|range$/.test(parse(type).name);
+}
