@@ -8,6 +8,7 @@ import { costFamily } from './metrics/cost.ts';
 import { errorFamily } from './metrics/errors.ts';
 import { failoverFamily } from './metrics/failover.ts';
 import { latencyFamily } from './metrics/latency.ts';
+import { multixactFamily } from './metrics/multixacts.ts';
 import { openTransactionFamily } from './metrics/open-transactions.ts';
 import { outageFamily } from './metrics/outage.ts';
 import { patroniFamily } from './metrics/patroni.ts';
@@ -47,6 +48,7 @@ export const FAMILIES: readonly MetricFamily[] = [
   serverFamily,
   procArrayFamily,
   tableFamily,
+  multixactFamily,
   replicationFamily,
   redundancyFamily,
   replayAgeFamily,

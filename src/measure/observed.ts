@@ -148,6 +148,7 @@ export interface ObservedServer {
     readonly database: {
       /** The cluster-wide value; a standby's own view lags behind it. */
       readonly nextXid: number;
+      readonly multixacts: Readonly<Record<'age' | 'members' | 'nextId' | 'nextOffset', number>>;
       /** By table index. */
       readonly catalog: readonly { readonly relfrozenxid: number }[];
       readonly partitions: { isAttached(table: number, inSchema: boolean): boolean };
@@ -179,6 +180,7 @@ export interface ObservedServer {
       readonly vacuumedPages: number;
     }[];
     readonly limits: { readonly refusals: number };
+    readonly multixactRefusals: number;
   };
   /** Temporary files created beyond work_mem, and the pages written to them. */
   readonly temporary: { readonly files: number; readonly pages: number };

@@ -88,8 +88,8 @@ function hasArchive({ archive }: Scenario, settings: PostgresSettings): boolean 
 /** Builds a cluster's tables, using the settings of its primary. */
 export function databaseOf(scenario: Scenario, { primary }: ServerSpec): Database {
   const spec = scenario.servers.get(primary)!;
-  const { xidAge } = spec.start;
-  const isYoung = xidAge === 0; // older tables have been vacuumed but not frozen
+  const { xidAge, multixactAge = 0, multixactMembers = 0 } = spec.start;
+  const isYoung = xidAge + multixactAge + multixactMembers === 0; // older tables have been vacuumed but not frozen
   const tables = tablesOf(scenario, spec);
   const copied = copiedTables(scenario, primary);
   const database = new Database(
@@ -99,6 +99,7 @@ export function databaseOf(scenario: Scenario, { primary }: ServerSpec): Databas
     }),
   );
   database.nextXid += xidAge;
+  database.multixacts.startWith(multixactAge, multixactMembers);
   return database;
 }
 

@@ -190,11 +190,17 @@ function settingsOf(
 }
 
 function startOf(context: Context, given: ServerFile): Server['start'] {
-  const { buffers, os_cache, xid_age, full_page_images } = {
+  const { buffers, os_cache, xid_age, multixact_age, multixact_members, full_page_images } = {
     ...context.file.start,
     ...given.start,
   };
-  const start = { buffers: buffers ?? 'warm', osCache: os_cache ?? 'warm', xidAge: xid_age ?? 0 };
+  const start = {
+    buffers: buffers ?? 'warm',
+    osCache: os_cache ?? 'warm',
+    xidAge: xid_age ?? 0,
+    ...(multixact_age && { multixactAge: multixact_age }),
+    ...(multixact_members && { multixactMembers: multixact_members }),
+  };
   return full_page_images === 'logged' ? { areImagesLogged: true, ...start } : start;
 }
 

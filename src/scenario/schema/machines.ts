@@ -213,6 +213,14 @@ const start = section('start', {
     count(0, 2_147_000_000),
     'the age of the oldest unfrozen transaction ID; default 0',
   ),
+  multixact_age: optional(
+    count(0, 2_147_483_647),
+    'the age of the oldest multixact ID in use; default 0, or a twentieth of `multixact_members`',
+  ),
+  multixact_members: optional(
+    count(0, 4_294_967_295),
+    'the multixact members in use, of at most 4,294,914,944; default twice `multixact_age`',
+  ),
 });
 
 export { start };
