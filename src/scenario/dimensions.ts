@@ -4,13 +4,13 @@ import type { Comparison, Expression, ExpressionError } from './expression.ts';
 import { COUNT_UNITS, SIZE_UNITS, TIME_UNITS } from './units.ts';
 
 /**
- * Whether the two sides of a comparison can be compared: `outage.write < 60GB` cannot. A metric has
- * the unit of its definition, and a number the one that is written behind it; products and
- * quotients have what follows (`cpu.utilization / throughput.tps` is a duration). A number without
- * a unit, and a metric that nothing measures yet, go with everything.
+ * Dimensional analysis of comparisons, which rejects `outage.write < 60GB`. A metric has the unit
+ * of its definition and a literal has its suffix. Products and quotients derive theirs
+ * (`cpu.utilization / throughput.tps` is a duration). Unitless numbers and unmeasured metrics match
+ * any dimension.
  */
 
-/** Powers of seconds, bytes and dollars. */
+/** Exponents of seconds, bytes and dollars. */
 type Dimension = readonly [seconds: number, bytes: number, dollars: number];
 
 const NUMBER: Dimension = [0, 0, 0];
@@ -36,7 +36,7 @@ const WORDS: readonly (readonly [Dimension, string])[] = [
   [NUMBER, 'a plain number'],
 ];
 
-/** What is measured in an expression; null: it goes with everything. */
+/** Returns the dimension of an expression, or null if it matches any. */
 function dimensionOf(expression: Expression): Dimension | null {
   switch (expression.kind) {
     case 'number':
@@ -52,7 +52,7 @@ function dimensionOf(expression: Expression): Dimension | null {
   }
 }
 
-/** An alert names a gauge without its suffix. */
+/** An alert refers to a gauge without its suffix. */
 function unitOfMetric(name: string): MetricDefinition['unit'] | undefined {
   const definition = definitionOf(name) ?? definitionOf(`${name}.end`);
   return definition?.kind === 'distribution' && name.endsWith('.count')
@@ -82,15 +82,15 @@ function ofArithmetic({
   const [c, d] = [a ?? ofFactor(left), b ?? ofFactor(right)];
   if (c === null || d === null) return null;
   const product = [c[0] + sign * d[0], c[1] + sign * d[1], c[2] + sign * d[2]] as const;
-  return kindOf(product) === undefined ? null : product; // bytes at 6.1ns each are a duration
+  return kindOf(product) === undefined ? null : product; // bytes times 6.1ns per byte is a duration
 }
 
-/** In a product a number without a unit is one; of an unknown metric nothing follows. */
+/** In a product, a unitless number is dimensionless; an unknown metric stays unknown. */
 function ofFactor(expression: Expression): Dimension | null {
   return metricIn(expression) === undefined ? NUMBER : null;
 }
 
-/** What is compared or added that cannot be, with its place; undefined: nothing. */
+/** Finds a comparison or sum of incompatible units. Returns undefined if there is none. */
 export function findWrongUnit({ left, right }: Comparison): ExpressionError | undefined {
   return within(left) ?? within(right) ?? between(left, right);
 }
@@ -154,14 +154,14 @@ function readingOf(value: number, measured: Expression): string | null {
   return `so it means ${value} ${unit}; add a unit, as in ${value}${unit.replace('bytes', 'MB')}`;
 }
 
-/** Plain numbers also count rates and dollars: `throughput.tps > 10k`. */
+/** Plain numbers also match rates and dollars: `throughput.tps > 10k`. */
 function isAlike(a: Dimension, b: Dimension): boolean {
   if (a.every((power, i) => power === b[i])) return true;
   const isNumber = [a, b].some((each) => each.every((power) => power === 0));
   return isNumber && [a, b].every(([seconds, bytes]) => seconds <= 0 && bytes === 0);
 }
 
-/** `commits.lost < 5%`: of how many? */
+/** Detects a percentage compared with a count, as in `commits.lost < 5%`. */
 function isShareOfThings(literal: Expression, metric: Expression): boolean {
   if (literal.kind !== 'number' || literal.unit !== '%' || metric.kind !== 'metric') return false;
   return unitOfMetric(metric.name) !== 'fraction';
@@ -169,7 +169,7 @@ function isShareOfThings(literal: Expression, metric: Expression): boolean {
 
 type Leaf = Extract<Expression, { kind: 'number' | 'metric' }>;
 
-/** The first number with a unit. */
+/** Returns the first number that has a unit. */
 function literalIn(expression: Expression): Leaf | undefined {
   return leavesOf(expression).find((leaf) => leaf.kind === 'number' && leaf.unit !== '');
 }

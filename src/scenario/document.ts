@@ -6,22 +6,22 @@ import type { YamlSource } from './yaml.ts';
 
 enablePatches();
 
-/** A scenario's plain values with the changes made to them, and where each of them was written. */
+/** A scenario's plain values after overrides, with the source location of each. */
 export interface ScenarioDocument {
   readonly file: string;
   readonly text: string;
   readonly source: YamlSource;
-  /** The values with all changes; a map. */
+  /** The top-level map, with all changes applied. */
   readonly value: Readonly<Record<string, unknown>>;
-  /** Changes in the order in which they were made. */
+  /** The changes, in the order applied. */
   readonly changes: readonly Change[];
 }
 
 /** A value that was set after the file was read. */
 export interface Change {
-  /** The value's place in the scenario. */
+  /** The value's path in the scenario. */
   readonly path: Path;
-  /** Where it was written: a path in the file, or a column of an option. */
+  /** The source of the change: a path in the file, or a column of an option. */
   readonly origin: Origin;
 }
 
@@ -29,18 +29,18 @@ export type Origin =
   | { readonly kind: 'file'; readonly path: Path }
   | { readonly kind: 'option'; readonly name: string; readonly column: number };
 
-/** The file as it was read. */
+/** Returns the document for an unmodified file. */
 export function documentOf(file: string, text: string, source: YamlSource): ScenarioDocument {
   const value = source.value as Record<string, unknown>;
   return { file, text, source, value, changes: [] };
 }
 
-/** Why a change cannot be made. */
+/** The changed document, or the reason why the change failed. */
 export type SetResult =
   | { readonly ok: true; readonly document: ScenarioDocument; readonly patches: readonly Patch[] }
   | ({ readonly ok: false } & Obstacle);
 
-/** Changes one value; null removes it. Maps on the way to it are made where they are missing. */
+/** Sets one value, creating missing parent maps. Null removes the value. */
 export function setValue(
   unchanged: ScenarioDocument,
   target: string,
@@ -60,7 +60,7 @@ export function setValue(
       (section as Record<string, unknown>)[key] = null;
     else obstacle = place(draft as Record<string, unknown>, path, value);
   });
-  // what an earlier change has removed may be removed again
+  // removing a value that an earlier change removed is not an error
   if (obstacle?.isAbsent && document.source.has(path)) return { ok: true, document, patches: [] };
   if (obstacle !== undefined) return { ok: false, ...obstacle };
   const changes = [...document.changes, { path, origin }];
@@ -103,7 +103,7 @@ function withTextAsMap(document: ScenarioDocument, path: Path): ScenarioDocument
   };
 }
 
-/** Appends to a list, as `faults+` does; entries are located where they were written. */
+/** Appends to a list, as `faults+` does. The entries keep their source locations. */
 export function appendValues(
   document: ScenarioDocument,
   list: string,
@@ -126,8 +126,8 @@ const FORBIDDEN = new Set(['__proto__', 'constructor', 'prototype']);
 const MOST_STEPS = 32;
 
 /**
- * A path's steps. Steps are separated by dots; where a map has a name with dots in it
- * (`citus.shard_count`), the longest such name is one step. So is the name of a setting.
+ * Splits a path at its dots. A setting name is one step even if it contains dots
+ * (`citus.shard_count`), and so is the longest matching dotted key of a map.
  */
 function splitPath(root: unknown, target: string): (string | number)[] | string {
   const parts = target.split('.');
@@ -160,7 +160,7 @@ function childOf(node: unknown, step: string): unknown {
   return (node as Record<string, unknown>)[step];
 }
 
-/** Finds where the values of a document were written, and words what is wrong with them. */
+/** Maps the paths of a document to source locations. */
 export class Locator {
   private readonly document: ScenarioDocument;
   private readonly lineStarts: readonly number[];
@@ -170,7 +170,7 @@ export class Locator {
     this.lineStarts = lineStartsOf(document.text);
   }
 
-  /** The finding as a problem at its place. */
+  /** Returns the finding as a problem with its source location. */
   problem(finding: Finding): Problem {
     const { path, why } = finding;
     const what = finding.what ?? pathText(path);
@@ -187,13 +187,13 @@ export class Locator {
     return { file: this.document.file, ...position(this.lineStarts, offset), what, why, ...hint };
   }
 
-  /** For a map that is not in the file: the change that made it on its way. */
+  /** For a map that is not in the file, returns the change that created it implicitly. */
   private makerOf(path: Path): Change | undefined {
     if (this.document.source.has(path)) return undefined;
     return this.document.changes.findLast((change) => startsWith(change.path, path));
   }
 
-  /** The last change that set the value at a path, or something that contains it. */
+  /** Returns the last change that set the value at `path` or one of its ancestors. */
   private changeOf(path: Path): Change | undefined {
     return this.document.changes.findLast((change) => startsWith(path, change.path));
   }
@@ -204,14 +204,14 @@ export function startsWith(path: Path, head: Path): boolean {
   return head.length <= path.length && head.every((step, i) => String(step) === String(path[i]));
 }
 
-/** Where each line of a text begins. */
+/** Returns the offset of the start of each line. */
 export function lineStartsOf(text: string): number[] {
   const starts = [0];
   for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1)) starts.push(at + 1);
   return starts;
 }
 
-/** Line and column of a character, both from 1. */
+/** Returns the 1-based line and column of an offset. */
 export function position(
   lineStarts: readonly number[],
   offset: number,

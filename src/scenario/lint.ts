@@ -9,7 +9,7 @@ import type { Finding } from './problem.ts';
 import { explainedStatements } from './resolve/plans.ts';
 import type { ScenarioFile } from './schema/root.ts';
 
-/** What is allowed and yet probably not meant. */
+/** Finds configurations that are valid but probably unintended. */
 export function lint(scenario: Scenario, file: ScenarioFile): Finding[] {
   return [
     ...syncNamesWithoutStandby(scenario),
@@ -29,7 +29,7 @@ export function lint(scenario: Scenario, file: ScenarioFile): Finding[] {
   ];
 }
 
-/** What the file names and none of its runs has a use for. */
+/** Finds definitions that none of the file's runs uses. */
 export function unusedThroughout(base: Scenario, runs: readonly Scenario[]): Finding[] {
   const machines = new Set(runs.flatMap(machinesOf));
   const transactions = new Set(
@@ -61,14 +61,14 @@ export function unusedThroughout(base: Scenario, runs: readonly Scenario[]): Fin
   ];
 }
 
-/** What clients connect to, by themselves, on a route or through a pooler. */
+/** Returns the connection targets of clients, routes and poolers. */
 function targetsOf({ workload, routing, pgbouncer }: Scenario): ConnectTarget[] {
   const routed = [...routing.values()].map(({ writes }) => writes);
   const pooled = [...pgbouncer.values()].map(({ target }) => target);
   return [...[...workload.clients.values()].map(({ connect }) => connect), ...routed, ...pooled];
 }
 
-/** What stands before servers, as a connection string names it. */
+/** Returns the names that a target refers to, as a connection string would write them. */
 function addressesOf(to: ConnectTarget): readonly string[] {
   if (to.kind === 'hosts') return to.hosts;
   if (to.kind === 'haproxy') return [`haproxy.${to.frontend}`];
@@ -82,7 +82,7 @@ function machinesOf({ hosts, faults }: Scenario): string[] {
   return [...[...hosts.values()].map((host) => host.machine.name), ...resized];
 }
 
-/** A primary that waits for more standbys than it has by these names hangs at its first commit. */
+/** A primary hangs on its first commit if too few standbys match synchronous_standby_names. */
 function syncNamesWithoutStandby(scenario: Scenario): Finding[] {
   const servers = [...scenario.servers.values()];
   const publishers = new Set([...scenario.logical.values()].map(({ publisher }) => publisher));
@@ -100,7 +100,7 @@ function syncNamesWithoutStandby(scenario: Scenario): Finding[] {
   });
 }
 
-/** A server in service has as many segments as max_wal_size allows, written to or to be reused. */
+/** A running server keeps up to max_wal_size of WAL segments, written or recycled. */
 function disksFullOfWal({ servers, hosts }: Scenario): Finding[] {
   return [...servers.values()].flatMap(({ name, group, host, settings }) => {
     const { sizeBytes } = hosts.get(host)!.machine.disk;
@@ -120,7 +120,7 @@ function faultsInWarmup(scenario: Scenario): Finding[] {
     }));
 }
 
-/** Whoever was in a zone that has gone sees no end of it, whatever takes over elsewhere. */
+/** Warns if a zone failure also takes out the clients or proxy, so no failover is observed. */
 function nobodyLeft({ faults, workload, haproxy }: Scenario): Finding[] {
   const groups = [...workload.clients.values()];
   return faults.flatMap((fault) => {
@@ -145,7 +145,7 @@ function fencingWithoutPatroni(scenario: Scenario, file: ScenarioFile): Finding[
   return [{ path: ['fencing'], why }];
 }
 
-/** Settings of a fence agent that fences nobody, and a store in which nobody keeps anything. */
+/** Warns about STONITH settings without STONITH fencing, and about a DCS without Patroni. */
 function unusedAvailability({ patroni, fencing, store }: Scenario, file: ScenarioFile): Finding[] {
   const findings: Finding[] = [];
   if (file.stonith && !fencing.includes('stonith')) {
@@ -162,7 +162,7 @@ function unusedAvailability({ patroni, fencing, store }: Scenario, file: Scenari
   return findings;
 }
 
-/** Whoever compares latencies would take them for Aurora's. */
+/** Warns that the simulated latencies are not those of Aurora's storage. */
 function auroraStorage({ brain }: Scenario): Finding[] {
   if (brain?.kind !== 'aurora') return [];
   const why =
@@ -171,7 +171,7 @@ function auroraStorage({ brain }: Scenario): Finding[] {
   return [{ path: ['aurora'], why, atKey: true }];
 }
 
-/** More sessions than connections: most would be refused. */
+/** Warns if the sessions exceed the connection limit, so that some would be rejected. */
 function crowdedServers(scenario: Scenario): Finding[] {
   const sessions = new Map<string, number>();
   for (const group of scenario.workload.clients.values()) {
@@ -188,7 +188,7 @@ function crowdedServers(scenario: Scenario): Finding[] {
   });
 }
 
-/** Queries find rows by them; their own pages, and what changes write to them, are left out. */
+/** Queries use these indexes, but their pages and maintenance writes are not modelled. */
 function otherIndexes({ workload: { plans } }: Scenario): Finding[] {
   const all = plans === null ? [] : [...usedTables(plans)];
   const isModelled = (method: string) => method === 'btree' || method === 'gin';
@@ -201,7 +201,7 @@ function otherIndexes({ workload: { plans } }: Scenario): Finding[] {
   }));
 }
 
-/** `SET state = 'done' ... WHERE state = 'new'`: no values are kept, so it goes on for ever. */
+/** Column values are not stored, so `SET state = 'done' WHERE state = 'new'` always matches. */
 function rowsFoundAgain(scenario: Scenario): Finding[] {
   const update = /^\s*UPDATE\b.*?\bSET\b(.*?)\bWHERE\b(.*)/is;
   return explainedStatements(scenario).flatMap(({ transaction, sql }) => {
@@ -221,13 +221,13 @@ function rowsFoundAgain(scenario: Scenario): Finding[] {
   });
 }
 
-/** Columns and the constants that stand behind them and an equals sign. */
+/** Returns the `column = constant` pairs in a piece of SQL. */
 function comparedIn(sql: string): [column: string, value: string][] {
   const found = sql.matchAll(/([a-z_][\w$]*)\s*=\s*('[^']*'|\d+|true|false)(?![\w.])/gi);
   return [...found].map(([, column, value]) => [column!.toLowerCase(), value!]);
 }
 
-/** Storage parameters (CREATE TABLE ... WITH) are told of as settings are. */
+/** Warns about unmodelled storage parameters (CREATE TABLE ... WITH), as for settings. */
 function unusedOptions({ workload: { plans } }: Scenario): Finding[] {
   const given = (plans?.catalog.tables ?? []).flatMap(({ options }) => Object.keys(options ?? {}));
   const unused = [...new Set(given)].filter((name) => !isUsedOption(name));

@@ -9,30 +9,30 @@ import type { ResolveOptions } from './resolve/context.ts';
 import { expandRuns, type Run } from './variants.ts';
 import { readYaml } from './yaml.ts';
 
-/** How a scenario is to be read. */
+/** Options for loading a scenario. */
 export interface LoadOptions extends ResolveOptions {
-  /** The name that problems give to the text. */
+  /** The file name to show in problems. */
   readonly file?: string;
   /** Changes from the command line, each `path=value`. */
   readonly set?: readonly string[];
 }
 
-/** A scenario that can be run, or everything that keeps it from being one. */
+/** A runnable scenario, or all the problems that prevent it from running. */
 export type Loaded =
   | {
       readonly ok: true;
       readonly scenario: Scenario;
-      /** The base, the variants in the order of the file, the points of the sweep. */
+      /** The base run, then the variants in file order, then the sweep points. */
       readonly runs: readonly Run[];
-      /** The values of the file, from which variants and sweeps are made. */
+      /** The file's values, from which variants and sweeps are derived. */
       readonly document: ScenarioDocument;
       readonly warnings: readonly Problem[];
     }
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
 /**
- * Reads a scenario and checks all of it, its variants and the points of its sweep included. Never
- * throws, whatever the text; problems are in the order of the text.
+ * Parses and validates a scenario, including its variants and sweep points. Never throws, whatever
+ * the text. Problems are returned in source order.
  */
 export function loadScenario(given: string, options: LoadOptions = {}): Loaded {
   // The YAML parser does not take a lone CR for a line end.

@@ -4,12 +4,11 @@ import type { MetricVerdict } from './resolve/context.ts';
 import { nearest } from './suggest.ts';
 
 /**
- * The names of metrics: what `measure` measures, and what the language page names beside it, so
- * that a scenario about something not built yet can be read. A pattern's segments are words,
- * choices (`{sent,write}`) or names of the scenario: `<server>`, `<transaction>`, `<clients>`,
- * `<pool>`, `<sqlstate>`, `<table>`, `<slot>`, `<event>`. A pattern that ends in `.*` stands for a
- * distribution or a gauge over time, which has the suffixes below; one that ends in `.?` may stand
- * with or without them.
+ * Metric name patterns: the metrics of `measure`, plus names reserved for features that are not
+ * simulated, so that scenarios using those still parse. A segment is a word, a choice
+ * (`{sent,write}`) or a placeholder: `<server>`, `<transaction>`, `<clients>`, `<pool>`,
+ * `<sqlstate>`, `<table>`, `<slot>`, `<event>`. A trailing `.*` marks a distribution or gauge,
+ * which needs one of the suffixes below; with a trailing `.?` the suffix is optional.
  */
 const PATTERNS: readonly string[] = [
   'throughput.{tps,read,write}',
@@ -86,7 +85,7 @@ const PATTERNS: readonly string[] = [
   'alerts.<alert>.{fired,duration,first_at}',
 ];
 
-/** What is measured for all, for a transaction and for a group of clients. */
+/** Expands patterns into their overall, per-transaction and per-client-group forms. */
 function underScopes(...patterns: string[]): string[] {
   return ['', 'transactions.<transaction>.', 'clients.<clients>.'].flatMap((scope) =>
     patterns.map((pattern) => scope + pattern),
@@ -121,7 +120,7 @@ type Segment = (part: string) => boolean;
 
 const COMPILED = PATTERNS.map((pattern) => ({ pattern, segments: pattern.split(/\.(?![^{]*})/) }));
 
-/** Whether a metric can exist in a scenario, and the nearest one that can. */
+/** Checks whether a metric can exist in a scenario, and otherwise suggests the closest name. */
 export function knownMetric(name: string, scope: MetricScope): MetricVerdict {
   if (isMeasured(name, scope)) return { known: true };
   const names = namesOf(scope);
@@ -166,7 +165,7 @@ function segmentTest(segment: string, names: Names): Segment {
   return (part) => free.test(part);
 }
 
-/** The words that a segment allows; undefined where it is free. */
+/** Returns the words that a segment allows, or undefined if it allows any. */
 function wordsOf(segment: string, names: Names): readonly string[] | undefined {
   if (segment.startsWith('<')) return names.get(segment.slice(1, -1));
   const choice = /^(.*)\{(.*)\}(.*)$/.exec(segment);
@@ -174,7 +173,7 @@ function wordsOf(segment: string, names: Names): readonly string[] | undefined {
   return choice[2]!.split(',').map((word) => choice[1]! + word + choice[3]!);
 }
 
-/** The pattern's names that are nearest to a wrong one, one for each choice of words. */
+/** Instantiates a pattern as close to a misspelled name as possible, once per choice. */
 function instances(segments: readonly string[], wrong: readonly string[], names: Names): string[] {
   let made = [''];
   for (const [i, segment] of segments.entries()) {

@@ -21,10 +21,10 @@ import type { ScenarioFile } from './schema/root.ts';
 import type { Workload } from './workload-model.ts';
 
 /**
- * A scenario with everything looked up and every default applied: plain data, the same for files
- * that say the same. Times are nanoseconds, sizes bytes, rates per second, shares between 0 and 1.
- * Maps are in natural order of their names (pg2 before pg10), in which components are created.
- * Settings of the tools keep the tools' names.
+ * A resolved scenario: plain data with all names looked up and all defaults applied, so that
+ * equivalent files give equal values. Times are in nanoseconds, sizes in bytes, rates per second
+ * and fractions between 0 and 1. Maps are in natural order of name (pg2 before pg10), which is also
+ * the order in which components are created. Tool settings keep their upstream names.
  */
 export interface Scenario {
   readonly name: string;
@@ -35,24 +35,24 @@ export interface Scenario {
   readonly duration: Nanoseconds;
   readonly warmup: Nanoseconds;
   readonly network: Network;
-  /** Named machines of the file. */
+  /** The file's named hardware entries. */
   readonly hardware: ReadonlyMap<string, Machine>;
-  /** Every machine that runs, named by the file or made for one server, pooler or member. */
+  /** Every host, whether named in the file or created for a server, pooler or DCS member. */
   readonly hosts: ReadonlyMap<string, HostSpec>;
   readonly postgresVersion: number;
-  /** How much of a pool is followed page by page, in bytes; `auto`: 1 GB of those above 16 GB. */
+  /** Bytes of each buffer pool to track page by page. `auto` samples 1 GB of pools above 16 GB. */
   readonly bufferSample: 'auto' | 'off' | number;
   readonly servers: ReadonlyMap<string, Server>;
-  /** Servers that a name stands for: each server for itself, and X for X-1..X-N. */
+  /** The servers that each name refers to: a server's own name, or X for X-1..X-N. */
   readonly groups: ReadonlyMap<string, readonly string[]>;
-  /** Where finished WAL segments go, on servers that archive; null: the file does not say. */
+  /** The destination of archived WAL segments; null if the file specifies none. */
   readonly archive: ArchiveTarget | null;
   readonly patroni: Patroni | null;
-  /** Who leads where it is not Patroni; null: nobody. */
+  /** The HA manager; null if there is none or it is Patroni. */
   readonly brain: BrainSpec | null;
-  /** The store that agents keep their keys in. */
+  /** The DCS that the Patroni agents use. */
   readonly store: Store | null;
-  /** What keeps a former leader from writing; none of it without Patroni. */
+  /** The mechanisms that stop a former primary from writing. */
   readonly fencing: readonly FencingLayer[];
   readonly stonith: StonithSpec;
   readonly haproxy: Haproxy | null;
@@ -62,10 +62,10 @@ export interface Scenario {
   readonly vip: ReadonlyMap<string, VipSpec>;
   /** Publications, each with its subscriptions. */
   readonly logical: ReadonlyMap<string, LogicalSpec>;
-  /** Sections that are read and checked, and not yet part of any model. */
+  /** Sections that are validated but not simulated. */
   readonly other: OtherSections;
   readonly workload: Workload;
-  /** In the order of the file. */
+  /** In file order. */
   readonly faults: readonly Fault[];
   readonly observe: readonly Comparison[];
   readonly expect: readonly Comparison[];
@@ -79,24 +79,26 @@ export interface Scenario {
 }
 
 /**
- * `lease`: its agent demotes it when it cannot renew the leader key; `watchdog`: the machine is
- * reset if nobody feeds its device; `stonith`, `storage`: before somebody else promotes, the
- * machine is switched off and on, or its volume is taken away.
+ * A fencing mechanism:
+ * - `lease`: the agent demotes its server when it cannot renew the leader key.
+ * - `watchdog`: the host is reset if its watchdog device is not fed.
+ * - `stonith`: the host is power-cycled before another server is promoted.
+ * - `storage`: the host's volume is detached before another server is promoted.
  */
 export type FencingLayer = 'lease' | 'watchdog' | 'stonith' | 'storage';
 
 export interface StonithSpec {
   readonly settings: StonithSettings;
-  /** Servers that are given the controller of another one. */
+  /** Servers that are mapped to another server's power controller. */
   readonly hostMap: ReadonlyMap<string, string>;
-  /** The share of calls that a controller does not answer. */
+  /** The fraction of calls that a controller does not answer. */
   readonly silence: number;
 }
 
-/** Zones and what lies between each two of them. */
+/** The zones and the links between them. */
 export interface Network {
   readonly zones: ReadonlyMap<string, Zone>;
-  /** Every unordered pair, also of a zone with itself, by `pathKey`. */
+  /** One link per unordered pair of zones, including a zone with itself, keyed by `pathKey`. */
   readonly paths: ReadonlyMap<string, NetworkPath>;
 }
 
@@ -108,28 +110,28 @@ export interface Zone {
 export interface NetworkPath {
   readonly zones: readonly [string, string];
   readonly rtt: DurationLaw;
-  /** Of one direction; null: only the hosts' own limits. */
+  /** Per direction; null if only the hosts' own limits apply. */
   readonly bandwidthBitsPerSecond: number | null;
-  /** Share of packets lost, each direction. */
+  /** The fraction of packets lost in each direction. */
   readonly loss: number;
 }
 
-/** What a machine is. */
+/** The hardware of a host. */
 export interface Machine {
   readonly name: string;
   readonly instance: Instance | null;
-  /** What was measured of it, or is usual. */
+  /** Measured costs, or the defaults. */
   readonly profile: Profile;
   readonly cores: number;
-  /** Hardware threads that share a core: 2 where a vCPU is half of one. */
+  /** Hardware threads per core: 2 if a vCPU is a hyperthread. */
   readonly threadsPerCore: 1 | 2;
   readonly memoryBytes: number;
   readonly networkBitsPerSecond: number;
   readonly networkBurstBitsPerSecond: number;
   readonly disk: DiskSpec;
-  /** US dollars a month, instance and volume; null if nothing tells it. */
+  /** US dollars per month for the instance and volume; null if unknown. */
   readonly priceMonthly: number | null;
-  /** The same of a managed database's server (`rds`, `aurora`). */
+  /** The monthly price as a managed database server (`rds`, `aurora`). */
   readonly managedPriceMonthly: number | null;
 }
 
@@ -137,29 +139,29 @@ export interface HostSpec {
   readonly name: string;
   readonly zone: string;
   readonly machine: Machine;
-  /** The host that it runs on; its own name unless it is a container. */
+  /** The physical host; the same as `name` unless this is a container. */
   readonly host: string;
-  /** False for a host that was made for a single server, pooler or member. */
+  /** False for a host created implicitly for one server, pooler or DCS member. */
   readonly named: boolean;
 }
 
 export interface Server {
   readonly name: string;
-  /** The X of X-1..X-N; null for a server of its own. */
+  /** The X of X-1..X-N; null for a single server. */
   readonly group: string | null;
   readonly zone: string;
   readonly host: string;
   readonly standbyOf: string | null;
-  /** The primary at the head of its cluster; itself if it is one. */
+  /** The primary of this server's cluster, which may be the server itself. */
   readonly primary: string;
   readonly storage: Storage;
-  /** Streams through a physical slot on its upstream. */
+  /** Whether the server streams through a physical slot on its upstream. */
   readonly slot: boolean;
-  /** What `synchronous_standby_names` knows it by. */
+  /** The name that `synchronous_standby_names` matches. */
   readonly applicationName: string;
-  /** Its commits wait by MySQL's rule; null: by Postgres's. */
+  /** MySQL semi-synchronous commit settings; null for Postgres's behaviour. */
   readonly semiSync: SemiSyncSettings | null;
-  /** pg_hba.conf; null: everybody may connect. */
+  /** The pg_hba.conf rules; null allows all connections. */
   readonly hba: readonly HbaLine[] | null;
   readonly tags: PatroniTags;
   readonly settings: PostgresSettings;
@@ -170,7 +172,7 @@ export interface Server {
 export interface StartState {
   readonly buffers: 'warm' | 'cold';
   readonly osCache: 'warm' | 'cold';
-  /** Transaction ids given out since the tables were last frozen; its primary's counts. */
+  /** Transaction ids assigned since the tables were last frozen. Standbys use the primary's. */
   readonly xidAge: number;
   /** The multixact IDs and members in use; absent if not given. */
   readonly multixactAge?: number;
@@ -191,7 +193,7 @@ export interface Store {
   readonly name: StoreName;
   readonly version: string;
   readonly members: readonly StoreMember[];
-  /** Those of its kind. */
+  /** The settings specific to this kind of DCS. */
   readonly settings: object;
 }
 
@@ -203,14 +205,14 @@ export interface StoreMember {
 
 export interface Haproxy {
   readonly zone: string;
-  /** Null: it costs nothing. */
+  /** Null if HAProxy runs on a cost-free host. */
   readonly host: string | null;
   readonly settings: HaproxySettings;
-  /** Servers that have `backup` on their lines, behind both ports. */
+  /** The servers marked `backup`, in both backends. */
   readonly backups: readonly string[];
-  /** What `weight` on their lines says; 1 where there is none, and nobody is sent where it is 0. */
+  /** Each server's `weight` (default 1). A server with weight 0 receives no connections. */
   readonly weights: ReadonlyMap<string, number>;
-  /** The line that the agent of each server answers; null: nobody is asked. */
+  /** The reply of each server's agent check; null if there is no agent check. */
   readonly agentLine: string | null;
 }
 
@@ -226,7 +228,7 @@ export interface Pooler {
 export interface Route {
   readonly name: string;
   readonly writes: ConnectTarget;
-  /** Servers, in the order of the file. */
+  /** Servers, in file order. */
   readonly reads: readonly string[];
   readonly balance: 'random' | 'round-robin' | 'nearest' | 'least-lag';
   readonly readYourWrites:
@@ -236,22 +238,22 @@ export interface Route {
   readonly maxLag: Nanoseconds | null;
 }
 
-/** A name in the DNS. */
+/** A DNS record. */
 export interface DnsSpec {
-  /** The server that it names for good; null: whoever is primary. */
+  /** The fixed target server; null if the record follows the primary. */
   readonly target: string | null;
   readonly ttl: Nanoseconds;
   readonly resolverCache: Nanoseconds;
   readonly update: Nanoseconds;
 }
 
-/** An address that moves with the primary. */
+/** A virtual IP that moves with the primary. */
 export interface VipSpec {
   readonly interval: Nanoseconds;
   readonly takeover: Nanoseconds;
 }
 
-/** What a client, a pooler or a route connects to. */
+/** The connection target of a client, pooler or route. */
 export type ConnectTarget =
   | { readonly kind: 'server'; readonly server: string }
   | { readonly kind: 'group'; readonly group: string; readonly servers: readonly string[] }
@@ -261,18 +263,18 @@ export type ConnectTarget =
   | { readonly kind: 'proxysql'; readonly name: string }
   | { readonly kind: 'dns'; readonly name: string }
   | { readonly kind: 'vip'; readonly name: string }
-  /** What `BRAIN_ADDRESSES` lists: `cloudnative_pg.rw`. */
+  /** An endpoint listed in `BRAIN_ADDRESSES`, such as `cloudnative_pg.rw`. */
   | { readonly kind: 'service'; readonly name: string }
   | LibpqTarget;
 
-/** A connection string with libpq's names; null: libpq's default, which is not to bound it. */
+/** A connection string, with libpq's parameter names. Null means libpq's default: no limit. */
 export interface LibpqTarget {
   readonly kind: 'hosts';
-  /** Servers, and what leads to one (`haproxy.PORT`, `dns.NAME`), as libpq tries them in order. */
+  /** Servers and endpoints (`haproxy.PORT`, `dns.NAME`), in the order that libpq tries them. */
   readonly hosts: readonly string[];
   readonly target_session_attrs: string;
   readonly load_balance_hosts: 'disable' | 'random';
-  /** Not libpq's: of a program that goes through its hosts by itself. */
+  /** Not a libpq parameter: models an application that iterates over the hosts itself. */
   readonly one_host_per_attempt: boolean;
   readonly connect_timeout: Nanoseconds | null;
   readonly tcp_user_timeout: Nanoseconds | null;
@@ -284,17 +286,17 @@ export interface LibpqTarget {
   readonly sslnegotiation: 'postgres' | 'direct';
 }
 
-/** A statement of a book, vendor or post, as data. */
+/** A claim from a book, vendor or article, in testable form. */
 export interface Claim {
   readonly id: string;
   readonly says: string;
   readonly source: string;
-  /** The variant that it speaks of; null for the base. */
+  /** The variant that the claim refers to; null for the base run. */
   readonly variant: string | null;
   readonly expect: readonly Comparison[];
 }
 
-/** A rule that is evaluated at intervals while the scenario runs; it names gauges as they are. */
+/** A rule that is evaluated periodically during a run, on the current values of gauges. */
 export interface Alert {
   readonly name: string;
   readonly when: Comparison;
@@ -302,19 +304,19 @@ export interface Alert {
   readonly every: Nanoseconds;
 }
 
-/** What a hunt may draw: what the topology promises to survive. */
+/** The faults that a hunt may draw: those that the topology should survive. */
 export interface Hunt {
-  /** Null: what the topology promises by itself. */
+  /** Null derives the fault kinds from the topology. */
   readonly faults: readonly HuntedKind[] | null;
-  /** Faults in one schedule. */
+  /** The maximum number of faults in one schedule. */
   readonly atMost: number;
-  /** Of one schedule, recovery included; null: as long as it takes. */
+  /** The length of one run, including recovery; null means as long as needed. */
   readonly duration: Nanoseconds | null;
 }
 
 export interface HuntedKind {
   readonly kind: FaultKind;
-  /** What it may strike; null: whatever it can. */
+  /** The allowed targets; null allows every applicable target. */
   readonly targets: readonly string[] | null;
 }
 

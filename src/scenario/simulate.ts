@@ -1,6 +1,6 @@
 /**
- * One run of a scenario, from its world to its verdict: laws of the simulator first, then what had
- * to happen (`observe`), then what was expected.
+ * Runs a scenario and computes its verdict: first the simulator's consistency checks, then the
+ * preconditions (`observe`), then the expectations.
  */
 import { type Nanoseconds, type Note, toSeconds } from '../kernel/index.ts';
 import type { AlertRule } from '../measure/alerts.ts';
@@ -24,17 +24,17 @@ import { type Problem, problemText } from './problem.ts';
 import type { Run } from './variants.ts';
 
 export interface SimulateOptions {
-  /** Defaults to the scenario's. */
+  /** Defaults to the scenario's seed. */
   readonly seed?: number;
-  /** Hears now and then how far the run has come. */
+  /** Called periodically with the simulated time reached. */
   readonly onProgress?: (simulated: Nanoseconds) => void;
-  /** Ends the run early, for checks of the digest. */
+  /** Ends the run early, for digest checks. */
   readonly until?: Nanoseconds;
-  /** Has all that sessions read and wrote handed back: `result.history`. */
+  /** Returns all reads and writes of the sessions in `result.history`. */
   readonly history?: boolean;
 }
 
-/** The run needs what is not built yet. */
+/** Returned if the run needs a feature that is not simulated. */
 export interface Refused {
   readonly refused: readonly Problem[];
 }
@@ -42,8 +42,8 @@ export interface Refused {
 const PROGRESS_STEPS = 200;
 
 /**
- * Simulates one of a scenario's runs: `simulate(loaded.runs[0])`, after `loadScenario`.
- * Throws a TypeError if it is given anything else, which only JavaScript can do.
+ * Simulates one run of a scenario: `simulate(loaded.runs[0])`, after `loadScenario`. Throws a
+ * TypeError for any other argument, which can happen only in untyped JavaScript.
  */
 export function simulate(run: Run, options: SimulateOptions = {}): RunResult | Refused {
   if (!run?.scenario || !run.locate) {
@@ -115,14 +115,14 @@ export function simulate(run: Run, options: SimulateOptions = {}): RunResult | R
   };
 }
 
-/** `Object.fromEntries`, made for a thousand names and more: a dictionary to V8 from the start. */
+/** Like `Object.fromEntries`, but starts in V8's dictionary mode, which suits thousands of keys. */
 function recordOf<T>(entries: ReadonlyMap<string, T>): Record<string, T> {
   const record: Record<string, T> = Object.create(null);
   for (const [name, value] of entries) record[name] = value;
   return Object.setPrototypeOf(record, Object.prototype);
 }
 
-/** Anomalies are looked for in the history of the operations, which most runs can do without. */
+/** Whether the run checks for anomalies, which requires recording the operation history. */
 function asksForAnomalies({ observe, expect, scenario }: Run): boolean {
   const claimed = scenario.claims.flatMap((claim) => claim.expect);
   return [...observe, ...scenario.slo, ...expect, ...claimed].some(namesAnomalies);
@@ -149,13 +149,13 @@ function missedExpectations(
     );
 }
 
-/** An alert as whoever evaluates it knows it. */
+/** Converts an alert into the rule that the measurement layer evaluates. */
 function ruleOf({ name, when, holdsFor, every }: Alert): AlertRule {
   const gauges = metricsOf(when).map((metric) => metric.name);
   return { name, gauges, for: holdsFor, every, holds: (shows) => evaluate(when, shows).holds };
 }
 
-/** What happened once, alerts among it. */
+/** Merges the run's one-off events with its alert events. */
 function eventsOf(notes: readonly Note[], alerts: readonly RunEvent[]): RunEvent[] {
   const events = notes.map(({ at, kind, text }) => ({ t: toSeconds(at), kind, text }));
   return alerts.length === 0 ? events : [...events, ...alerts].sort((a, b) => a.t - b.t);

@@ -1,11 +1,11 @@
 /** A point of a sweep: a value for every swept path. */
 export interface SweepPoint {
-  /** `path=value,...`, in the order of the file. */
+  /** `path=value,...`, in file order. */
   readonly name: string;
   readonly values: Readonly<Record<string, unknown>>;
 }
 
-/** The points, or why there are none. */
+/** The sweep's points, or the reason why it is invalid. */
 export type SweepPoints =
   | { readonly ok: true; readonly points: readonly SweepPoint[] }
   | { readonly ok: false; readonly why: string };
@@ -39,7 +39,7 @@ export function pointName(values: SweepPoint['values']): string {
   return parts.join(',');
 }
 
-/** A value as it reads in the name of a point. */
+/** Formats a value for the name of a point. */
 export function valueText(value: unknown): string {
   if (typeof value === 'string') return value;
   return JSON.stringify(value) ?? String(value);

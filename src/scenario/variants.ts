@@ -23,35 +23,35 @@ export interface Run {
   readonly aliases?: readonly string[];
   readonly kind: 'base' | 'variant' | 'point';
   readonly title: string;
-  /** What was set, by path; null removed it. */
+  /** The overridden values, by path; null means removed. */
   readonly set: Readonly<Record<string, unknown>>;
-  /** What differs from the base's file, as immer tells it. */
+  /** The differences from the base file, as immer patches. */
   readonly patches: readonly Patch[];
   readonly scenario: Scenario;
-  /** The values of a file that says this run and no other, and names no other file. */
+  /** The values of a self-contained file that describes only this run. */
   readonly values: Readonly<Record<string, unknown>>;
   readonly observe: readonly Comparison[];
   readonly expect: readonly Comparison[];
   /** The base's `expect`, for a variant or point. It only causes a warning in an unchecked run. */
   readonly baseExpect?: readonly Comparison[];
-  /** What is allowed in this run and yet probably not meant. */
+  /** Warnings about valid but probably unintended configuration. */
   readonly warnings: readonly Problem[];
-  /** A finding as a problem at its place in the file. */
+  /** Maps a finding to its source location. */
   readonly locate: (finding: Finding) => Problem;
 }
 
 /** `set` has the command line's changes, which the document already includes. */
 type Options = ResolveOptions & { readonly set?: readonly string[] };
 
-/** The runs, or what is wrong with some variant or point. */
+/** The runs, or the problems in any variant or sweep point. */
 export type Runs =
   | { readonly ok: true; readonly runs: readonly Run[] }
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
 /**
- * Every run of a scenario: the base, its variants in the order of the file, and the points of its
- * sweep. The base's `expect` is its own; its `observe` also holds for variants that have none.
- * Points have neither, but `sweep_expect`. `slo` and invariants apply to every run.
+ * Expands a scenario into its runs: the base, the variants in file order, and the sweep points. The
+ * base's `expect` applies only to the base; variants without an `observe` inherit the base's.
+ * Points use `sweep_expect` instead. `slo` and invariants apply to every run.
  */
 export function expandRuns(
   document: ScenarioDocument,
@@ -109,7 +109,7 @@ function variantsOf(document: ScenarioDocument): Readonly<Record<string, Variant
   return (variants ?? {}) as Record<string, VariantFile>;
 }
 
-/** The document without what speaks of several runs at once. */
+/** Returns the document without the sections that describe several runs. */
 function plainDocument(document: ScenarioDocument): ScenarioDocument {
   const { variants, sweep, claims, ...value } = document.value;
   return { ...document, value };
@@ -172,10 +172,10 @@ function withOptions(
   return { ok: true, run: { ...result.run, warnings: [...result.run.warnings, ...added] } };
 }
 
-/** Sections that decide about several runs, and cannot be changed for one of them. */
+/** Sections that apply to all runs and cannot be overridden for one. */
 const FIXED = new Set(['name', 'variants', 'sweep', 'sweep_expect', 'claims', 'slo']);
 
-/** The document with the changes of one run; a point of a sweep may leave out what is not there. */
+/** Applies one run's overrides. A sweep point may remove a value that is already absent. */
 function changed(
   base: ScenarioDocument,
   { set, overridden, again }: RunChanges,
@@ -239,12 +239,12 @@ function variantRun(
   };
 }
 
-/** Name and claims are the file's: a claim says itself which of the runs it is judged by. */
+/** Keeps the base's name and claims, since each claim names the run that it applies to. */
 function ofBase(scenario: Scenario, { name, claims }: Scenario): Scenario {
   return { ...scenario, name, claims };
 }
 
-/** A variant's own `observe` and `expect`; of the base it keeps `observe` alone. */
+/** Applies a variant's `observe` and `expect`. Only `observe` is inherited from the base. */
 function withJudgement(
   document: ScenarioDocument,
   at: Path,
@@ -309,7 +309,7 @@ function inVariant(name: string, problems: readonly Problem[]): MadeRun {
 
 const MOST_PROBLEMS = 50;
 
-/** One problem for each place, though several points of a sweep may have it. */
+/** Removes duplicate problems, which several sweep points may report. */
 function unique(problems: readonly Problem[]): Problem[] {
   const seen = new Map<string, Problem>();
   for (const each of problems) {

@@ -1,4 +1,4 @@
-/** What was read, or why it cannot be. */
+/** A parsed value, or the reason why parsing failed. */
 type Parsed<Value> =
   | { readonly ok: true; readonly value: Value }
   | { readonly ok: false; readonly why: string };
@@ -22,7 +22,7 @@ const STEPS: Readonly<Record<string, CalendarStep>> = {
   year: { months: 12, days: 0, seconds: 0 },
 };
 
-/** `1 month`, `2 weeks`. */
+/** Parses a step such as `1 month` or `2 weeks`. */
 export function parseStep(text: string): Parsed<CalendarStep> {
   const match = text.length <= 64 ? STEP.exec(text) : null;
   if (match === null) return { ok: false, why: 'is not a step such as 1 month or 2 weeks' };
@@ -43,7 +43,7 @@ export interface Moment {
 
 const DATE = /^(\d{4})-(\d{2})-(\d{2})(?:[ T](\d{2}):(\d{2})(?::(\d{2}))?)?(?:Z|\+00)?$/;
 
-/** `2024-01-01` or `2024-01-01 12:30`. */
+/** Parses `2024-01-01` or `2024-01-01 12:30`. */
 export function parseMoment(text: string): Parsed<Moment> {
   const match = DATE.exec(text.trim());
   const why = 'is not a date such as 2024-01-31';
@@ -56,7 +56,7 @@ export function parseMoment(text: string): Parsed<Moment> {
   return { ok: true, value: { days: dayNumber(year!, month!, day!), seconds } };
 }
 
-/** The moment `times` steps after another; a day that the month lacks becomes its last. */
+/** Adds `times` steps to a moment. A day beyond the end of the month becomes its last day. */
 export function stepsAfter(moment: Moment, step: CalendarStep, times: number): Moment {
   const { year, month, day } = civil(moment.days);
   const months = year * 12 + (month - 1) + step.months * times;
@@ -71,7 +71,7 @@ export function isBefore(a: Moment, b: Moment): boolean {
   return a.days < b.days || (a.days === b.days && a.seconds < b.seconds);
 }
 
-/** As Postgres prints it: the date, and the time unless it is midnight. */
+/** Formats a moment as Postgres does: the date, plus the time unless it is midnight. */
 export function formatMoment(moment: Moment): string {
   const { year, month, day } = civil(moment.days);
   const date = `${pad(year, 4)}-${pad(month, 2)}-${pad(day, 2)}`;
@@ -80,7 +80,7 @@ export function formatMoment(moment: Moment): string {
   return `${date} ${pad(hours, 2)}:${pad(Math.floor(rest / 60), 2)}:${pad(rest % 60, 2)}`;
 }
 
-/** The end of a partition's name: `2024_01` for months, `2024_01_08` for shorter steps. */
+/** Returns a partition name suffix: `2024_01` for months, `2024_01_08` for shorter steps. */
 export function partitionSuffix(moment: Moment, step: CalendarStep): string {
   const { year, month, day } = civil(moment.days);
   if (step.seconds > 0)
@@ -108,8 +108,8 @@ function isLeap(year: number): boolean {
 }
 
 /**
- * Days since 1970-01-01. Years are counted from March, so that the leap day ends them, and 400 of
- * them have 146,097 days.
+ * Returns the days since 1970-01-01. Years are counted from March, so that the leap day comes last;
+ * 400 years have 146,097 days.
  */
 function dayNumber(year: number, month: number, day: number): number {
   const y = month <= 2 ? year - 1 : year;

@@ -1,10 +1,8 @@
 /**
- * Groups of clients. In an open loop transactions arrive at a rate, whatever becomes of those
- * before them, and queue for a free session, the one idle longest first. In a closed loop each
- * session thinks, runs a transaction, thinks again.
- *
- * Kept: arrivals as a Poisson process, latency from the arrival, sessions that connect again after
- * a failure, retries (`retry.ts`). Left out: several statements in one message.
+ * Client groups. In an open loop, transactions arrive as a Poisson process, regardless of earlier
+ * ones, and queue for the session that has been idle longest. Latency is measured from the arrival.
+ * In a closed loop, each session alternates between thinking and running a transaction. Sessions
+ * reconnect after a failure and may retry (`retry.ts`).
  */
 import type { Host } from '../hardware/host.ts';
 import type { Network } from '../hardware/network.ts';
@@ -32,36 +30,36 @@ export interface ClientGroupOptions {
   readonly index: number;
   readonly host: Host;
   readonly sessions: number;
-  /** The number of the group's first session over all groups. */
+  /** The global number of the group's first session. */
   readonly firstSession: number;
-  /** Arrivals per second; null: a closed loop. */
+  /** Arrivals per second; null for a closed loop. */
   readonly rate: number | null;
   readonly think: Distribution | null;
-  /** In place of `think` and `reconnect`: a session is up at these intervals, and else idle. */
+  /** Runs each session at this fixed interval, replacing `think` and `reconnect`. */
   readonly every?: Nanoseconds | null;
   readonly mix: readonly { readonly script: Script; readonly weight: number }[];
-  /** Where they connect to; behind a router, where they write. */
+  /** The connection target. With a router, this is the target for writes. */
   readonly connection: ConnectionOptions;
   readonly router?: ReadRouter | null;
   readonly connectionPerTransaction: boolean;
-  /** Null: who has a connection keeps it until it breaks. */
+  /** If null, a session keeps its connection until it breaks. */
   readonly pool?: PoolOptions | null;
   readonly prepared: boolean;
-  /** How long a driver waits for an answer until it cancels the statement; never, if not given. */
+  /** The driver cancels a statement after this long without a reply. No timeout by default. */
   readonly queryTimeout?: Nanoseconds;
-  /** And until it closes the connection. */
+  /** The driver closes the connection after this long without a reply. */
   readonly socketTimeout?: Nanoseconds;
   readonly starts: Nanoseconds;
   readonly ends: Nanoseconds;
-  /** How long a session waits after a failed or broken connection, spread by half. */
+  /** The delay after a failed or broken connection. */
   readonly reconnect: Distribution;
   /** CPU time of the client per transaction, charged to its host. */
   readonly cpu: Distribution | null;
-  /** Threads that share this time of all sessions; null: each session is a process of its own. */
+  /** The number of threads that serve the sessions; null means one process per session. */
   readonly threads: number | null;
-  /** How often a session reads what it has just written, and as which transaction. */
+  /** The probability that a session reads back its write, and the transaction that does so. */
   readonly reread?: { readonly probability: number; readonly script: Script } | null;
-  /** When a transaction is tried again; never, if not given. */
+  /** The retry policy. By default, transactions are not retried. */
   readonly retry?: Retrying | null;
 }
 
@@ -101,12 +99,12 @@ export class ClientGroup {
     if (options.rate !== null) context.sim.spawn(this.arrivals(SECOND / options.rate));
   }
 
-  /** Arrivals that no session has taken yet. */
+  /** The number of arrivals that no session has taken yet. */
   get queueLength(): number {
     return this.waiting.length;
   }
 
-  /** The transaction that a session starts or that arrives. */
+  /** Draws the next transaction from the weighted mix. */
   drawScript(): Script {
     let at = this.random.uniform() * this.totalWeight;
     for (const { script, weight } of this.options.mix) {
@@ -116,18 +114,18 @@ export class ClientGroup {
     return this.options.mix[this.options.mix.length - 1]!.script;
   }
 
-  /** The oldest arrival, if one waits. */
+  /** Removes and returns the oldest waiting arrival, if any. */
   takeArrival(): Arrival | undefined {
     return this.waiting.shift();
   }
 
-  /** The running session has nothing to do: it will be woken when it is its turn, or then. */
+  /** Parks the running session until there is an arrival for it, or until `until`. */
   becomeIdle(until?: Nanoseconds): undefined {
     const { sim } = this.context;
     this.idle.push({ process: sim.running, ticket: sim.park(until) });
   }
 
-  /** Who has been idle longest, and is so still. */
+  /** Returns the session that has been idle longest, skipping those that have since woken. */
   private nextIdle() {
     const { sim } = this.context;
     let next = this.idle.shift();
@@ -154,7 +152,7 @@ export class ClientGroup {
     this.dismissIdle();
   }
 
-  /** It is over: who is idle hangs up, as the others do after their transaction. */
+  /** Wakes idle sessions so that they disconnect. Busy ones do so after their transaction. */
   private dismissIdle(): void {
     for (let next = this.idle.shift(); next; next = this.idle.shift()) {
       this.context.sim.wake(next.process, next.ticket);

@@ -1,8 +1,8 @@
 /**
- * A session's connections: one, or with a route one to each server that it has needed so far, of
- * which one is in use. And a driver's patience: after `query_timeout` it asks the server to cancel
- * the statement (JDBC's setQueryTimeout), after `socket_timeout` it hangs up, and then nobody knows
- * what became of a commit.
+ * A session's connections: just one, or with a route one per server used so far, of which one is
+ * active. Also models the driver's timeouts. After `query_timeout` it asks the server to cancel the
+ * statement (JDBC's setQueryTimeout). After `socket_timeout` it closes the connection, which leaves
+ * the outcome of a commit unknown.
  */
 import type { Endpoint, Packet } from '../hardware/tcp.ts';
 import { Mailbox, type Nanoseconds, NEVER, type Random } from '../kernel/index.ts';
@@ -15,7 +15,7 @@ import { statement } from './script.ts';
 
 interface Connection {
   readonly options: ConnectionOptions;
-  /** Attempts in vain so far, and connections that broke. */
+  /** The number of failed attempts and broken connections so far. */
   failed: number;
   endpoint: Endpoint<WireMessage> | null;
   serving: Serving | null;
@@ -23,11 +23,11 @@ interface Connection {
 
 const TERMINATE: WireMessage = { type: 'terminate' };
 
-/** How a statement went that went well. */
+/** The outcome of a successful statement. */
 export const WELL = '';
 
 export class Connections {
-  /** What the server in use has last told of its replay. */
+  /** The replay position that the active server last reported. */
   replayed: Lsn = 0;
   private readonly inbox: Mailbox<Packet<WireMessage>>;
   private readonly all: readonly Connection[];
@@ -49,7 +49,7 @@ export class Connections {
     this.used = this.all[0]!;
   }
 
-  /** Whether the one in use is open. */
+  /** Whether the active connection is open. */
   get isOpen(): boolean {
     return this.used.endpoint !== null;
   }
@@ -58,7 +58,7 @@ export class Connections {
     this.used = this.all[place]!;
   }
 
-  /** Opens the one in use; returns why not, or null. */
+  /** Opens the active connection. Returns the failure, or null on success. */
   *open(): Generator<undefined, string | null, undefined> {
     const { inbox, random, used } = this;
     const { network } = this.context;
@@ -84,18 +84,18 @@ export class Connections {
     this.used.endpoint!.send(message, statements * STATEMENT_BYTES);
   }
 
-  /** An empty query, to see whether anybody answers before a time is over. */
+  /** Sends an empty query to check that the server replies within the timeout. */
   ask(patience: Nanoseconds): void {
     this.send(statement('set', null, 0, this.options.prepared));
     this.hangsUpAt = this.context.sim.now + patience;
   }
 
-  /** `yield connections.wait()`: until there is something to hear, or patience is at an end. */
+  /** `yield connections.wait()` blocks until a message arrives or a timeout expires. */
   wait(): undefined {
     this.inbox.receive(Math.min(this.cancelsAt, this.hangsUpAt));
   }
 
-  /** How the statement went that was sent: `WELL`, or the failure; null: there is no answer yet. */
+  /** Returns the outcome of the last statement, or null if no reply has arrived yet. */
   hear(): string | null {
     for (let packet = this.inbox.take(); packet; packet = this.inbox.take()) {
       const { endpoint, message, ending } = packet;
@@ -132,7 +132,7 @@ export class Connections {
     this.hangUp();
   }
 
-  /** A server that is not in use has ended its connection. */
+  /** Drops an inactive connection that its server has closed. */
   private forget(endpoint: Endpoint<WireMessage>): void {
     const connection = this.all.find((each) => each.endpoint === endpoint);
     if (connection === undefined) return;
@@ -140,14 +140,14 @@ export class Connections {
     connection.endpoint = null;
   }
 
-  /** Closes the one in use without a word. */
+  /** Closes the active connection without sending Terminate. */
   hangUp(): void {
     this.cancelsAt = this.hangsUpAt = NEVER;
     this.used.endpoint?.close();
     this.used.endpoint = null;
   }
 
-  /** Ends all sessions. */
+  /** Sends Terminate on all connections and closes them. */
   closeAll(): void {
     for (const connection of this.all) {
       connection.endpoint?.send(TERMINATE, STATEMENT_BYTES);
@@ -157,7 +157,7 @@ export class Connections {
   }
 }
 
-/** All hosts, or the one whose turn it is: the next one after each failure. */
+/** Returns the hosts to try: all of them, or a single one that advances after each failure. */
 function nextOptions(connection: Connection): ConnectionOptions {
   const { options } = connection;
   if (!options.oneHostPerAttempt) return options;

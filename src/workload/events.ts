@@ -1,38 +1,38 @@
 import type { Topic, Trace } from '../kernel/index.ts';
 import { Detail } from '../postgres/detail.ts';
 
-/** What clients let the world observe. A session is numbered over all groups. */
+/** The trace events that clients emit. Sessions are numbered across all groups. */
 export class WorkloadEvents {
-  /** A transaction wants to run: in an open loop its arrival, else its start. */
+  /** A transaction was requested: its arrival in an open loop, otherwise its start. */
   readonly invoked: Topic<[session: number, transaction: number]>;
-  /** A session has taken the oldest arrival of its open loop, which has waited so long. */
+  /** A session took the oldest open-loop arrival, which had queued for `waited`. */
   readonly began: Topic<[session: number, transaction: number, waited: number]>;
-  /** It has been answered; latency since the arrival, service since its start. */
+  /** A transaction succeeded. `latency` counts from its arrival, `service` from its start. */
   readonly acknowledged: Topic<
     [session: number, transaction: number, latency: number, service: number]
   >;
-  /** It has failed, with an error of the server or of the connection (index of FAILURES). */
+  /** A transaction failed with a server or connection error (an index into FAILURES). */
   readonly failed: Topic<[session: number, transaction: number, failure: number]>;
-  /** It has failed with an error after which it is tried once more. */
+  /** A transaction failed and will be retried. */
   readonly retried: Topic<[session: number, transaction: number]>;
-  /** The connection broke between COMMIT and its answer: nobody knows. */
+  /** The connection broke between COMMIT and its reply, so the outcome is unknown. */
   readonly unknown: Topic<[session: number, transaction: number]>;
-  /** What its statements on tables of the user's own have used of their server. */
+  /** The server resources that a transaction's statements used on user-defined tables. */
   readonly used: Topic<[transaction: number, hits: number, reads: number, partitions: number]>;
-  /** How long its statements took to plan and to execute. */
+  /** The planning and execution time of a transaction's statements. */
   readonly timed: Topic<[transaction: number, planning: number, execution: number]>;
   /** The most relation locks that the transaction held after any of its statements. */
   readonly locked = new Detail<[transaction: number, locks: number]>();
-  /** The commit behind an acknowledged transaction that wrote. */
+  /** The commit record of an acknowledged write transaction. */
   readonly commitAcknowledged: Topic<
     [session: number, branch: number, lsn: number, unreplicated: number]
   >;
-  /** The commit behind an unknown one; branch -1: the server never inserted its record. */
+  /** The commit record of an unknown outcome. `branch` is -1 if no record was inserted. */
   readonly commitUnknown: Topic<[session: number, branch: number, lsn: number]>;
-  /** A session has a connection to a server again, or an attempt failed. */
+  /** A session connected to a server, or failed to. */
   readonly connected: Topic<[session: number]>;
   readonly connectionFailed: Topic<[session: number, failure: number]>;
-  /** A session has heard that a transaction of the database is over; a script may have several. */
+  /** A session learned that a database transaction ended. A script may contain several. */
   readonly settled = new Detail<[session: number]>();
   /** An arrival waits because no session is free. */
   readonly queued: Topic<[group: number, waiting: number]>;
@@ -64,7 +64,7 @@ export class WorkloadEvents {
   }
 }
 
-/** SQLSTATEs, and what a driver reports under 08 where the server said nothing. */
+/** SQLSTATEs, plus the class 08 errors that a driver reports when the server sends none. */
 export const FAILURES = [
   '25006',
   '25P02',

@@ -1,9 +1,9 @@
 /**
- * pgbench's tables and builtin scripts (pgbench.c): accounts, tellers and branches in the
- * proportion 100,000 : 10 : 1 per unit of scale, and a history without a key.
+ * pgbench's tables and built-in scripts (pgbench.c): 100,000 accounts, 10 tellers and 1 branch per
+ * unit of scale, and a history table without a key.
  *
- * Kept: the statements of each builtin in their order, keys drawn uniformly, the tables with their
- * rows' sizes and their primary keys. Scripts of one's own are in `sql/`.
+ * The model has pgbench's statement order, uniformly drawn keys, row sizes and primary keys.
+ * User-defined scripts are in `sql/`.
  */
 import type { TableDefinition, TableIndexDefinition } from '../postgres/heap/relation.ts';
 import type { Relation } from '../postgres/statement.ts';
@@ -16,13 +16,13 @@ import {
   statement,
 } from './script.ts';
 
-/** Tuples with their headers: 23 bytes, a byte for nulls where a filler is one, alignment to 8. */
-const ACCOUNTS_TUPLE = 24 + 4 + 4 + 4 + 85; // char(84) with its length
+/** Tuple sizes, with a 23-byte header plus null bitmap or padding, aligned to 8 bytes. */
+const ACCOUNTS_TUPLE = 24 + 4 + 4 + 4 + 85; // char(84) with its length byte
 const BRANCHES_TUPLE = 24 + 4 + 4;
 const TELLERS_TUPLE = 24 + 4 + 4 + 4;
 const HISTORY_TUPLE = 24 + 4 + 4 + 4 + 4 + 8;
 
-/** A balance is an int; adding up to 5,000 to it changes its lower bytes, and its sign at times. */
+/** A balance is an int. Adding up to 5,000 changes its low bytes, and sometimes its sign. */
 const BALANCE_BYTES = 3;
 
 function relation(index: number, name: string, ...changedColumns: string[]): Relation {
@@ -34,10 +34,10 @@ export const BRANCHES = relation(1, 'pgbench_branches', 'bbalance');
 export const TELLERS = relation(2, 'pgbench_tellers', 'tbalance');
 export const HISTORY = relation(3, 'pgbench_history');
 
-/** From this version on `pgbench -i` loads its accounts by COPY ... FREEZE. */
+/** Since this version, `pgbench -i` loads the accounts with COPY ... FREEZE. */
 const COPY_FREEZE = 15;
 
-/** The tables as `pgbench -i` leaves them, vacuumed; in the order of the relations' numbers. */
+/** Returns the vacuumed tables that `pgbench -i` creates, in order of relation number. */
 export function pgbenchTables(
   scale: number,
   version: number,
@@ -70,7 +70,7 @@ export function pgbenchTables(
 export const BUILTINS = ['tpcb-like', 'simple-update', 'select-only'] as const;
 export type Builtin = (typeof BUILTINS)[number];
 
-/** A builtin script on tables of the given scale, under the name that a scenario gives it. */
+/** Returns a built-in script for the given scale, under the scenario's name for it. */
 export function builtinScript(
   name: string,
   index: number,
@@ -107,7 +107,7 @@ class SelectOnly implements Execution {
   }
 }
 
-/** tpcb-like, and simple-update, which leaves tellers and branches out. */
+/** Runs tpcb-like, or simple-update, which skips tellers and branches. */
 class TpcB implements Execution {
   private at = 0;
   private account = 0;

@@ -1,57 +1,58 @@
 /**
- * An application's pool of connections, by the rules of HikariCP (HikariPool.java: getConnection,
- * createPoolEntry, MaxLifetimeTask, KeepaliveTask, PoolEntryCreator; HikariConfig.java; 7.0).
+ * An application's connection pool, modelled on HikariCP 7.0 (HikariPool.java: getConnection,
+ * createPoolEntry, MaxLifetimeTask, KeepaliveTask, PoolEntryCreator; HikariConfig.java).
  *
- * Who wants a connection gets one that has not passed its life, and that answers an empty query if
- * it was idle for more than 500 ms; else the pool makes a new one, again and again, until
- * connectionTimeout. A life is maxLifetime less a random part of it, so that not all end together.
- * What an error says ends a connection only if it begins with 08 or is 57P01 to 57P03: a server
- * that has become a standby answers every question, refuses every write, and is kept.
+ * A borrower gets a connection that is within its lifetime and, if idle for more than 500 ms,
+ * answers an empty query. Otherwise the pool keeps trying to connect until connectionTimeout. A
+ * lifetime is maxLifetime minus a random part, so that connections do not all expire together. An
+ * error evicts a connection only if its SQLSTATE is in class 08 or 57P01 to 57P03. A connection to
+ * a server that has become a standby therefore passes validation, fails every write, and stays in
+ * the pool.
  *
- * Kept: that. A session has a connection of its own here, and with a rate the one that has been
- * idle longest is next. Left out: HikariCP prefers the connection that the thread had last, and has
- * one more made for whoever waits while a dead one is replaced; minimumIdle below the size.
+ * Here each session has its own connection, and an open loop uses the one idle longest. Not
+ * modelled: HikariCP's preference for a thread's last connection, the extra connection that it
+ * opens for waiters while replacing a dead one, and a minimumIdle below the pool size.
  */
 import { MILLISECOND, type Nanoseconds, NEVER, type Random, SECOND } from '../kernel/index.ts';
 import type { Simulation } from '../kernel/simulation.ts';
 import type { Connections } from './connections.ts';
 
 export interface PoolOptions {
-  /** 0: a connection lives for as long as it works. */
+  /** 0 means no limit. */
   readonly maxLifetime: Nanoseconds;
-  /** Up to one part in so many of maxLifetime is taken away. */
+  /** A lifetime is shortened by up to maxLifetime divided by this factor. */
   readonly lifeTimeVarianceFactor: number;
-  /** How often an idle connection is tried; 0: never. */
+  /** The interval at which an idle connection is validated; 0 disables this. */
   readonly keepaliveTime: Nanoseconds;
-  /** How long a connection may take to show that it lives. */
+  /** The timeout for validating a connection. */
   readonly validationTimeout: Nanoseconds;
-  /** How long a transaction waits for a connection, from its arrival on. */
+  /** How long a transaction waits for a connection, counted from its arrival. */
   readonly connectionTimeout: Nanoseconds;
 }
 
 /** com.zaxxer.hikari.aliveBypassWindowMs */
 const TRUSTED_FOR = 500 * MILLISECOND;
-/** Of keepaliveTime up to one part in so many is taken away. */
+/** keepaliveTime is shortened by up to keepaliveTime divided by this factor. */
 const KEEPALIVE_VARIANCE = 5;
 const FIRST_PAUSE = 10 * MILLISECOND;
 const LONGEST_PAUSE = 5 * SECOND;
 
 type Working<T = void> = Generator<undefined, T, undefined>;
 
-/** The place of one session's connection in the pool. */
+/** The pool entry that holds one session's connection. */
 export class PoolEntry {
-  /** When its connection has lived for long enough, and when it is tried next. */
+  /** When the connection expires. `triedAt` is the time of its next keepalive. */
   private endsAt: Nanoseconds = NEVER;
   private triedAt: Nanoseconds = NEVER;
   private heartbeat: Nanoseconds = NEVER;
   private usedAt: Nanoseconds = Number.NEGATIVE_INFINITY;
-  /** Connections that it has had so far. */
+  /** The number of connections opened so far. */
   opened = 0;
   private readonly sim: Simulation;
   private readonly connections: Connections;
   private readonly options: PoolOptions;
   private readonly random: Random;
-  /** The pool has been in use for long when the run begins: its connections have any age. */
+  /** Whether the pool predates the run, in which case its connections start at random ages. */
   private readonly isUnderWay: boolean;
 
   constructor(
@@ -68,7 +69,7 @@ export class PoolEntry {
     this.isUnderWay = isUnderWay;
   }
 
-  /** When there is something to do for the connection while nobody uses it. */
+  /** The time at which the idle connection next needs maintenance. */
   get dueAt(): Nanoseconds {
     return Math.min(this.endsAt, this.triedAt);
   }
@@ -77,12 +78,12 @@ export class PoolEntry {
     return !this.connections.isOpen || this.sim.now >= this.dueAt;
   }
 
-  /** A transaction gives it back. */
+  /** Records that a transaction returned the connection. */
   returned(): void {
     this.usedAt = this.sim.now;
   }
 
-  /** For a transaction that has arrived at an instant: null, or why there is no connection. */
+  /** Borrows the connection for a transaction. Returns the failure, or null on success. */
   *borrow(arrivedAt: Nanoseconds): Working<string | null> {
     const { sim, connections } = this;
     const deadline = arrivedAt + this.options.connectionTimeout;
@@ -99,7 +100,7 @@ export class PoolEntry {
     return null;
   }
 
-  /** Nobody wants it now: it is replaced if it has to be, or tried. Returns why it is not open. */
+  /** Replaces or validates the idle connection as needed. Returns the failure, or null. */
   *keep(): Working<string | null> {
     const { sim, connections } = this;
     if (sim.now >= this.endsAt) connections.closeAll();
@@ -133,7 +134,7 @@ export class PoolEntry {
     return this.less(maxLifetime, lifeTimeVarianceFactor);
   }
 
-  /** Of a life that somebody meets: longer ones are met more often, and anywhere in them. */
+  /** Draws the remaining lifetime of an existing connection, weighting longer lifetimes more. */
   private restOfLife(): Nanoseconds {
     const { maxLifetime, lifeTimeVarianceFactor } = this.options;
     const shortest = 1 - 1 / lifeTimeVarianceFactor;

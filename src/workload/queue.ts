@@ -1,4 +1,4 @@
-/** A first-in-first-out queue of objects, a ring that grows by doubling. */
+/** A FIFO queue, implemented as a ring buffer that doubles when full. */
 export class Queue<T> {
   private items: (T | undefined)[] = new Array(16);
   private head = 0;

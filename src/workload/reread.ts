@@ -1,17 +1,17 @@
 /**
- * Sessions that look at what they have just written: with the probability `reread` the transaction
- * after a write reads, at once, the row that it changed. That is the first row that its script
- * named by a key; keys that the server gives are not known to the client.
+ * Read-your-writes checks: with probability `reread`, a write is followed at once by a transaction
+ * that reads the changed row. This is the first row that the script changed by key; the client does
+ * not know server-generated keys.
  */
 import type { Random } from '../kernel/index.ts';
 import type { Relation, Statement } from '../postgres/statement.ts';
 import { changes } from '../postgres/statement-rows.ts';
 import { type Execution, type Script, type Step, statement } from './script.ts';
 
-/** The name of such transactions. */
+/** The transaction name of these reads. */
 export const REREAD = 'reread';
 
-/** Stands among the transactions of a workload; each session has an execution of its own. */
+/** Returns a placeholder in the workload's script list. Each session has its own execution. */
 export function rereadScript(index: number): Script {
   const execution = () => {
     throw new Error('only sessions that have written reread');
@@ -33,19 +33,19 @@ export class Reread implements Execution {
     this.prepared = prepared;
   }
 
-  /** A statement of the present transaction was answered. */
+  /** Records a completed statement of the current transaction. */
   note({ verb, relation, key }: Statement): void {
     if (this.relation !== null || relation === null || key <= 0 || !changes(verb)) return;
     this.relation = relation;
     this.key = key;
   }
 
-  /** The transaction was acknowledged: whether the next one is to read its row. */
+  /** After an acknowledged transaction, decides whether the next one reads its row back. */
   isNext(): boolean {
     return this.relation !== null && this.random.chance(this.probability);
   }
 
-  /** Another transaction begins. */
+  /** Resets the state for a new transaction. */
   forget(): void {
     this.relation = null;
   }

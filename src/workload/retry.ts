@@ -1,27 +1,26 @@
 /**
- * Transactions that are tried again, as pgbench does with --max-tries: after an error that may not
- * come a second time, in a new transaction. The latency counts from the first attempt. An outcome
- * that nobody knows is never tried again. Left out: pgbench's random numbers are the same again,
- * here they are new ones.
+ * Retries transactions after transient errors, like pgbench's --max-tries. Latency counts from the
+ * first attempt. A transaction with an unknown outcome is never retried. Unlike pgbench, which
+ * replays the same random numbers, a retry here draws new ones.
  */
 import type { Distribution, Random } from '../kernel/index.ts';
 
 export interface Retrying {
-  /** Attempts after the first. */
+  /** The number of retries after the first attempt. */
   readonly attempts: number;
-  /** From the error to the next attempt. */
+  /** The delay between an error and the next attempt. */
   readonly wait: Distribution;
-  /** SQLSTATEs; empty: serialization failures and deadlocks. */
+  /** SQLSTATEs to retry. If empty, serialization failures and deadlocks. */
   readonly on: readonly string[];
 }
 
 const WORTH_ANOTHER_TRY = ['40001', '40P01'];
 
-/** One session's attempts at its present transaction. */
+/** Tracks one session's attempts at its current transaction. */
 export class Attempts<Transaction> {
-  /** What is to be tried again; null: nothing. */
+  /** The transaction to retry, or null. */
   pending: Transaction | null = null;
-  /** Of the present transaction, the first not counted. */
+  /** The number of retries of the current transaction so far. */
   again = 0;
   private readonly policy: Retrying | null;
   private readonly random: Random;
@@ -31,7 +30,7 @@ export class Attempts<Transaction> {
     this.random = random;
   }
 
-  /** What is to be tried again, if anything, is taken up. */
+  /** Removes and returns the transaction to retry, or null if there is none. */
   take(): Transaction | null {
     const { pending } = this;
     if (pending === null) this.again = 0;
@@ -39,7 +38,7 @@ export class Attempts<Transaction> {
     return pending;
   }
 
-  /** The transaction has failed: whether it is to be tried again. */
+  /** Records a failure and returns whether the transaction will be retried. */
   retries(transaction: Transaction, failure: string): boolean {
     const { policy } = this;
     if (policy === null || this.again >= policy.attempts) return false;

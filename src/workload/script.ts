@@ -13,15 +13,15 @@ import {
 export interface Script {
   readonly name: string;
   readonly index: number;
-  /** Whether it changes anything: decides which latencies count as writes. */
+  /** Whether the script modifies data, which makes its latency count as write latency. */
   readonly writes: boolean;
-  /** How many it has: the client's own work is spread over them. */
+  /** The number of statements, over which the client's CPU time is spread. */
   readonly statements: number;
-  /** A place for a session to run the script in, one time after the other. */
+  /** Creates the state with which one session runs the script repeatedly. */
   execution(client: ScriptClient): Execution;
 }
 
-/** Who runs a script. */
+/** The session that runs a script. */
 export interface ScriptClient {
   /** The session's number in its group, `:client_id` for scripts. */
   readonly number: number;
@@ -30,16 +30,15 @@ export interface ScriptClient {
 }
 
 /**
- * What a client has to do next: send a statement or a batch and wait for the answer, or sleep for
- * a time (a number).
- * Null: the script is at its end. `no value`: an expression has none (a division by
- * zero, a variable that is not set), where pgbench gives the client up.
+ * A client's next action: send a statement or batch and wait for the reply, or sleep (a number).
+ * Null marks the end of the script. `no value` means that an expression failed (division by zero,
+ * an unset variable), which would abort the client in pgbench.
  */
 export type Step = Statement | Batch | Nanoseconds | null | 'no value';
 
-/** A script as one session runs it: each message is drawn when its turn comes. */
+/** One session's execution of a script. Each message is generated when it is needed. */
 export interface Execution {
-  /** Begins once more from the top. */
+  /** Restarts the script from the top. */
   start(): void;
   next(): Step;
 }

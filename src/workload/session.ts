@@ -1,7 +1,7 @@
 /**
- * One client session: it keeps a connection (behind a route one to each server that it needs), runs
- * transactions one after the other, and finds out what became of each: acknowledged, failed, or
- * unknown because the connection broke between COMMIT and its answer.
+ * One client session. It holds a connection (with a route, one per server used), runs transactions
+ * in sequence, and reports each outcome: acknowledged, failed, or unknown because the connection
+ * broke between COMMIT and its reply.
  */
 import type { Distribution, Nanoseconds, Process, Random } from '../kernel/index.ts';
 import type { Batch } from '../postgres/batch.ts';
@@ -18,30 +18,30 @@ import { type Execution, type Script, statement } from './script.ts';
 import type { ClientThread } from './thread.ts';
 import { Ticks } from './ticks.ts';
 
-/** What the client reports where its script has no value to go on with. */
+/** The failure that a client reports when an expression in its script has no value. */
 const NO_VALUE = '22000 script';
 
 export class Session {
-  /** Its number over all groups. */
+  /** The session's number across all groups. */
   readonly number: number;
   private readonly group: ClientGroup;
   private readonly random: Random;
   private readonly thread: ClientThread | null;
   private readonly connections: Connections;
-  /** It connects when it knows what for. */
+  /** Whether the session delays connecting until it knows its next transaction. */
   private readonly connectsLater: boolean;
   private readonly pool: PoolEntry | null;
   private readonly ticks: Ticks | null = null;
   private readonly ownWrites: OwnWrites;
   private readonly reread: Reread | null = null;
-  /** Its next transaction reads what it has just written. */
+  /** Whether the next transaction reads back the last write. */
   private rereadsNext = false;
-  /** The statement that waits for its answer, and how the script ended if not well. */
+  /** The statement that awaits a reply. `failure` is the script's error, if any. */
   private statement: Statement | null = null;
   private failure: string | null = null;
-  /** What the transaction's statements have used; null: nothing that is counted. */
+  /** The resources that the transaction's statements used; null if none are counted. */
   private used: StatementUsage | null = null;
-  /** Between BEGIN and its end. */
+  /** Whether the session is inside a transaction block. */
   private inBlock = false;
   private readonly executions: Execution[] = [];
   private readonly index: number;
@@ -53,7 +53,7 @@ export class Session {
     const { every, starts } = group.options;
     this.group = group;
     this.index = index;
-    // `| 0`: to V8 a whole sum may be a double, and each statement would be remade to hold one
+    // `| 0` stops V8 from storing the sum as a double, which would reshape every statement
     this.number = (group.options.firstSession + index) | 0;
     this.random = sim.random(`clients/${group.options.name}/${index}`);
     this.thread = group.threads[index % group.threads.length] ?? null;
@@ -88,7 +88,7 @@ export class Session {
       let began = sim.now;
       const time = cpu ? cpu.draw(this.random) : 0;
       const ofStatement = Math.round(time / arrival.script.statements);
-      const beginning = ofStatement >> 1; // sending it, as much as reading its answer
+      const beginning = ofStatement >> 1; // sending a statement costs as much as reading its reply
       if (time > 0 && !thread) yield host.cpu.serve(time);
       else if (thread) {
         yield thread.begin(index);
@@ -120,7 +120,7 @@ export class Session {
       const since = thread && rate === null ? began : arrival.at;
       if (this.failure === null) this.acknowledged(arrival, since, began);
       else yield* this.failed(arrival);
-      if (this.failure === NO_VALUE) break; // pgbench gives the client up
+      if (this.failure === NO_VALUE) break; // pgbench would abort the client
       if (connectionPerTransaction) connections.closeAll();
       if ((think || this.ticks) && !this.rereadsNext && this.attempts.pending === null)
         yield this.pause(think);
@@ -139,7 +139,7 @@ export class Session {
     this.used.execution += execution;
   }
 
-  /** What it does next; undefined: nothing has arrived. */
+  /** Returns the next transaction, or undefined if none has arrived. */
   private next(): Arrival | undefined {
     const { rate, reread } = this.group.options;
     if (this.rereadsNext) {
@@ -151,7 +151,8 @@ export class Session {
 
   private start(script: Script): Arrival {
     const { sim, events } = this.group.context;
-    const isLater = this.thread !== null && this.group.options.rate === null; // at its turn
+    // reported when the thread starts the transaction
+    const isLater = this.thread !== null && this.group.options.rate === null;
     if (!isLater) events.invoked.emit(this.number, script.index);
     return { at: sim.now, script };
   }
@@ -164,7 +165,7 @@ export class Session {
     return arrival;
   }
 
-  /** False: it failed, was counted, and the time until the next attempt has passed. */
+  /** Connects. On failure, reports it, waits out the reconnect delay and returns false. */
   private *connect(arrival: Arrival | null = null) {
     const { events } = this.group.context;
     const { reconnect } = this.group.options;
@@ -180,7 +181,7 @@ export class Session {
     return false;
   }
 
-  /** Sees to its connection while there is nothing else to do. */
+  /** Maintains the pooled connection while the session is idle. */
   private *keep() {
     const { events } = this.group.context;
     const had = this.pool!.opened;
@@ -191,7 +192,7 @@ export class Session {
     yield this.pause(this.group.options.reconnect);
   }
 
-  /** Until its next tick, or as long as a law says. */
+  /** Sleeps until the next tick, or for a time drawn from the distribution. */
   private pause(law: Distribution | null): undefined {
     const { sim } = this.group.context;
     const { ends } = this.group.options;
@@ -199,7 +200,7 @@ export class Session {
     else sim.hold(law!.draw(this.random));
   }
 
-  /** Takes a connection from the pool; false: there was none in time, and it has failed. */
+  /** Borrows a pooled connection. On timeout, fails the transaction and returns false. */
   private *borrow(arrival: Arrival) {
     const { events } = this.group.context;
     const { think } = this.group.options;
@@ -214,7 +215,7 @@ export class Session {
     return false;
   }
 
-  /** Chooses the server for a transaction, and connects if need be; false: it has failed. */
+  /** Chooses a server and connects if needed. Returns false if the transaction failed. */
   private *reach(arrival: Arrival) {
     if (this.pool !== null) return yield* this.borrow(arrival);
     const { connections, ownWrites } = this;
@@ -233,7 +234,7 @@ export class Session {
     return connections.isOpen || (yield* this.connect(arrival));
   }
 
-  /** Asks a replica whether it has what the session wrote last. */
+  /** Asks a replica whether it has replayed the session's last write. */
   private *hasReplayed(place: number) {
     const { connections, ownWrites } = this;
     connections.send(statement('replay position', null, 0, this.group.options.prepared));
@@ -275,7 +276,7 @@ export class Session {
     return !this.connections.isOpen && this.failure?.startsWith('08') === true;
   }
 
-  /** Whether the server has answered, or never will; `failure` tells how that went. */
+  /** Whether the statement has finished, by reply or by error. Sets `failure` to the outcome. */
   private answered(): boolean {
     const told = this.connections.hear();
     if (told === null) return false;
@@ -283,7 +284,7 @@ export class Session {
     return true;
   }
 
-  /** The script's execution, which the session keeps for all its transactions. */
+  /** Returns the script's execution, which the session reuses for all its transactions. */
   private executionOf({ index, execution, writes }: Script): Execution {
     const { random } = this;
     if (writes) this.reread?.forget();
@@ -293,7 +294,7 @@ export class Session {
     return this.executions[index];
   }
 
-  /** The statement was answered: its commit, if it came to one, is known. */
+  /** Handles a successful reply, including the commit if the statement made one. */
   private completed(statement: Statement): void {
     const { verb, commit, usage } = statement;
     const { events, sim } = this.group.context;
@@ -324,7 +325,7 @@ export class Session {
     if (this.reread !== null && script.writes) this.rereadsNext = this.reread.isNext();
   }
 
-  /** Reports what became of the transaction, and gets the session fit for the next one. */
+  /** Reports a failed transaction and prepares the session for the next one. */
   private *failed(arrival: Arrival) {
     const { sim, events } = this.group.context;
     const { prepared, reconnect } = this.group.options;
@@ -345,7 +346,7 @@ export class Session {
     if (retries) yield sim.hold(this.attempts.drawWait());
   }
 
-  /** What waits for another attempt when the group ends has failed. */
+  /** Fails a transaction that is still waiting for a retry when the group ends. */
   private givesUp(): void {
     const { pending } = this.attempts;
     if (pending === null) return;

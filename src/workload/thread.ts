@@ -1,40 +1,39 @@
 /**
- * A thread of a client program that serves many sessions: pgbench -j, a driver's event loop.
+ * A client thread that serves many sessions, as in pgbench -j or a driver's event loop.
  *
- * Kept: pgbench's passes over its sessions, in the order of their numbers (pgbench.c:threadRun).
- * One reads the answers that are there when it looks (poll) and sends the sessions' next
- * statements; whose transaction has ended begins the next one in a pass of its own, which comes
- * before the thread looks again. pgbench's latency is from the one turn to the other: what a
- * session waits between its transactions is in no latency.
+ * Like pgbench (pgbench.c:threadRun), it makes passes over its sessions in numeric order. One pass
+ * reads the replies that poll found and sends those sessions' next statements. Sessions whose
+ * transaction ended start the next one in a separate pass, before the next poll. pgbench measures
+ * latency between these two passes, so the wait between transactions is not counted.
  *
- * Having sent a statement it looks for the answer at once (advanceConnectionState). If the backend
- * has taken its core, the answer is there when it has one again, and it goes on with the same
- * session while all others wait: on a machine that it shares with its server some transactions take
- * a twentieth of the mean, and others three times as long. That takes a profile with `loopback: 0`,
- * as a Unix socket has it: a message that is some time on its way finds the thread further on.
+ * After sending a statement, the thread checks for the reply at once (advanceConnectionState). If
+ * the backend preempted it, the reply is ready when it gets the core back, and it continues with
+ * the same session while the others wait. So when client and server share a host, some transactions
+ * take a twentieth of the mean latency and others three times the mean. This needs a profile with
+ * `loopback: 0`, as for a Unix socket; with any delay, the thread has moved on.
  */
 import { type Cores, type Role, threadAmong } from '../hardware/cores/cores.ts';
 import type { Nanoseconds, Process, ProcessId, Simulation } from '../kernel/index.ts';
 
-/** What it does, as kinds of visits of a core: reading answers, beginning, and having a core. */
+/** The kinds of CPU burst: reading replies, starting a transaction, and waiting for a core. */
 const ANSWERED = 0;
 const BEGINNING = 1;
 const LOOKING = 2;
 
 /**
- * What a message costs it that it does not have to poll for, as a share of what others do: pgbench
- * 15.18 on the core of its backend took 6.1 and 6.4 us a message where that always preempted it,
- * 8.6 and 8.8 where it never did (select-only, simple-update; medians of 20 in turns).
+ * The relative cost of a message that needs no poll. pgbench 15.18, sharing a core with its
+ * backend, took 6.1 and 6.4 us per message when always preempted, and 8.6 and 8.8 us when never
+ * preempted (select-only, simple-update; medians of 20 interleaved runs).
  */
 const WITHOUT_POLL = 0.71;
 
-/** What a session wants of it. */
+/** A session's request for the thread's time. */
 interface Turn {
   readonly session: number;
   readonly process: ProcessId;
   readonly ticket: number;
   readonly duration: Nanoseconds;
-  /** What of it is for polling. */
+  /** The part of `duration` spent polling. */
   readonly polling: number;
 }
 
@@ -42,13 +41,13 @@ export class ClientThread {
   private readonly sim: Simulation;
   private readonly cpu: Cores;
   private readonly role: Role;
-  /** By session: those with an answer to read, and those that begin a transaction. */
+  /** Pending requests by session: to read a reply (`answered`) or start a transaction. */
   private readonly answered = new Map<number, Turn>();
   private readonly beginning = new Map<number, Turn>();
   private process: ProcessId = -1;
   private idleTicket = -1;
 
-  /** One of so many threads of its program. */
+  /** `threads` is the total number of threads in the client process. */
   constructor(sim: Simulation, cpu: Cores, threads = 1) {
     this.sim = sim;
     this.cpu = cpu;
@@ -60,14 +59,14 @@ export class ClientThread {
   }
 
   /**
-   * `yield thread.serve(n, d, whole)`: session n, which runs, goes on when the thread has worked d
-   * for it. `whole` is the work for the message whose answer it reads; 0 if it reads none.
+   * `yield thread.serve(n, d, whole)` resumes session n once the thread has worked for time d on
+   * it. `whole` is the total work for the message whose reply it reads, or 0 if it reads none.
    */
   serve(session: number, duration: Nanoseconds, whole: Nanoseconds = 0): undefined {
     this.ask(this.answered, session, duration, whole * (1 - WITHOUT_POLL));
   }
 
-  /** `yield thread.begin(n)`: session n goes on when it is its turn to begin a transaction. */
+  /** `yield thread.begin(n)` resumes session n when it is its turn to start a transaction. */
   begin(session: number): undefined {
     this.ask(this.beginning, session, 0, 0);
   }

@@ -1,11 +1,11 @@
 import type { Nanoseconds } from '../kernel/index.ts';
 
 /**
- * When a periodic job begins, such as a heartbeat: at each tick. If one takes longer, the next
- * begins at once, and in place of all that were due meanwhile.
+ * Schedules a periodic job, such as a heartbeat. If a run overshoots its interval, the next starts
+ * immediately and replaces all the missed ticks.
  */
 export class Ticks {
-  /** The tick that comes next, or for which the job is under way. */
+  /** The next tick, or the tick of the run in progress. */
   current: Nanoseconds;
   private readonly interval: Nanoseconds;
 
@@ -14,7 +14,7 @@ export class Ticks {
     this.interval = interval;
   }
 
-  /** The job is over: when the next one begins. */
+  /** Ends the current run and returns the start time of the next. */
   next(now: Nanoseconds): Nanoseconds {
     const passed = Math.floor((now - this.current) / this.interval);
     this.current += this.interval * Math.max(1, passed);

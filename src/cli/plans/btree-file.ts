@@ -1,7 +1,7 @@
 /**
- * The first pages of a b-tree that is as high as a large one and has no entries: a metapage, a root
- * and one page of each level below it down to an empty leaf (access/nbtree.h, storage/bufpage.h).
- * The planner reads the height from the metapage, and may walk down to look for the greatest key.
+ * Builds the first pages of an empty b-tree with the height of a large one: a metapage, a root, and
+ * one page per level down to an empty leaf (access/nbtree.h, storage/bufpage.h). The planner reads
+ * the height from the metapage, and may descend the tree to find the largest key.
  */
 const PAGE_BYTES = 8192;
 const HEADER_BYTES = 24;
@@ -15,12 +15,12 @@ const LEAF = 1;
 const ROOT = 2;
 const META = 8;
 
-/** An inner page's first tuple has no key: its header alone, which says so. */
+/** The first tuple of an internal page has no key, only a header that marks it as such. */
 const PIVOT_BYTES = 8;
 const ALTERNATIVE_TID = 0x2000;
 const NORMAL_POINTER = 1;
 
-/** `height`: levels above the leaves. Block 0 is the metapage, block 1 the root. */
+/** Returns the pages, with `height` levels above the leaf. Block 0 is the metapage, 1 the root. */
 export function btreePages(height: number): Uint8Array {
   const file = new Uint8Array((height + 2) * PAGE_BYTES);
   const page = (block: number) => new DataView(file.buffer, block * PAGE_BYTES, PAGE_BYTES);

@@ -1,12 +1,11 @@
 /**
- * Plans that were made before, on disk: those of the bundled scenarios come with the package, those
- * of one's own are kept where programs keep what they can make again (XDG Base Directory
- * Specification; `~/Library/Caches`, `%LOCALAPPDATA%`). A file is named by a hash of the request
- * and of who plans; one that cannot be read counts as missing.
+ * The on-disk plan cache. Plans for the bundled scenarios ship with the package; others go in the
+ * user's cache directory (XDG Base Directory Specification, `~/Library/Caches` or
+ * `%LOCALAPPDATA%`). Each file is named by a hash of the request and the planner version. An
+ * unreadable file counts as a cache miss.
  *
- * Beside the answer stands a hash of its text. Where it fits, the file is as it was written, and
- * needs no look at each node of each plan, which would take longer than all else that a start from
- * the cache does.
+ * Each file includes a hash of its answer. If it matches, the file is unmodified and skips
+ * validation of every plan node, which would otherwise dominate startup time.
  */
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync } from 'node:fs';
@@ -23,15 +22,15 @@ import {
 } from '../../workload/planner/request.ts';
 import { writeWhole } from '../output-files.ts';
 
-/** Who plans: another version may plan otherwise. */
+/** The planner version is part of the key, because another version may plan differently. */
 export const PLANNER = 'PostgreSQL 18.6 (PGlite 0.5.16)';
 
-/** Plans that come with the package. */
+/** The directory of the plans that ship with the package. */
 export const SHIPPED = fileURLToPath(new URL('../../../scenarios/plans', import.meta.url));
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Where plans of one's own are kept. */
+/** Returns the user's plan cache directory. */
 export function cacheFolder(env: Environment, platform: string, home = homedir()): string {
   const { XDG_CACHE_HOME: xdg, LOCALAPPDATA: local } = env;
   const base = xdg?.startsWith('/')
@@ -44,20 +43,20 @@ export function cacheFolder(env: Environment, platform: string, home = homedir()
   return join(base, 'pgherd', 'plans');
 }
 
-/** The name under which the answer to a request is kept. */
+/** Returns the cache key of a request. */
 export function planKey(request: PlanRequest): string {
   const text = `${PLANNER}\n${requestText(request)}`;
   return createHash('sha256').update(text).digest('hex').slice(0, 32);
 }
 
-/** What a file begins with: the hash of what stands between this and the last bracket. */
+/** A file starts with the hash of its body, which extends to the closing brace. */
 const HEAD = '{"sha256":"';
 const HASH_LENGTH = 64;
 const MIDDLE = '","answer":';
 const END = '}\n';
 const BODY = HEAD.length + HASH_LENGTH + MIDDLE.length;
 
-/** A file's whole text. */
+/** Returns the text of a cache file. */
 export function planFile(answer: PlanAnswer): string {
   const body = JSON.stringify(answer);
   return `${HEAD}${hashOf(Buffer.from(body))}${MIDDLE}${body}${END}`;
@@ -67,7 +66,7 @@ function hashOf(text: Buffer): string {
   return createHash('sha256').update(text).digest('hex');
 }
 
-/** The answer of a file that is as it was written; undefined: it is not. */
+/** Returns a file's answer if its hash matches, otherwise undefined. */
 function answerIn(file: Buffer): PlanAnswer | undefined {
   const head = file.toString('latin1', 0, BODY);
   if (!head.startsWith(HEAD) || !head.endsWith(MIDDLE)) return undefined;
@@ -77,7 +76,7 @@ function answerIn(file: Buffer): PlanAnswer | undefined {
   return answer.format === PLAN_FORMAT ? answer : undefined;
 }
 
-/** Looks in one folder after the other. */
+/** Returns the answer from the first folder that has it. */
 export function readPlans(folders: readonly string[], key: string): PlanAnswer | undefined {
   for (const folder of folders) {
     try {
@@ -87,19 +86,19 @@ export function readPlans(folders: readonly string[], key: string): PlanAnswer |
       const parsed = answerSchema.safeParse(JSON.parse(file.toString('utf8')));
       if (parsed.success) return parsed.data;
     } catch {
-      // it is not there, or is no JSON
+      // the file is missing or is not JSON
     }
   }
   return undefined;
 }
 
-/** Answers with the plans that come with the package. */
+/** Looks a request up in the plans that ship with the package. */
 export function shippedPlans(request: PlanRequest): Planned | undefined {
   const answer = readPlans([SHIPPED], planKey(request));
   return answer && { ok: true, answer };
 }
 
-/** Keeps an answer; what failed, or null. */
+/** Writes an answer to the cache. Returns an error message, or null on success. */
 export function writePlans(folder: string, key: string, answer: PlanAnswer): string | null {
   try {
     mkdirSync(folder, { recursive: true });

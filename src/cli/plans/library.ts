@@ -1,10 +1,10 @@
 /**
- * `pgherd/plans`, for Node: what the command line does for a scenario with tables of its own, which
- * Postgres has to plan before it can run.
+ * `pgherd/plans`, for Node: obtains the Postgres plans that a scenario with a user-defined schema
+ * needs before it can run, as the command line does.
  *
  *     const loaded = loadScenario(text, { plans: await plansFor(text) });
  *
- * A scenario that names other files is loaded by its path:
+ * Load a scenario that refers to other files by its path:
  *
  *     const loaded = await loadScenarioFile('shop/scenario.yaml');
  */
@@ -27,8 +27,8 @@ export async function loadScenarioFile(path: string, options: LoadOptions = {}):
 }
 
 /**
- * Plans of all runs of a scenario, from the user's cache or else from PGlite. `options` are those
- * that `loadScenario` will be given, such as `readFile` and `set`.
+ * Returns the plans for all runs of a scenario, from the user's cache or from PGlite. Pass the same
+ * `options` as to `loadScenario`, such as `readFile` and `set`.
  */
 export async function plansFor(
   text: string,

@@ -1,20 +1,20 @@
 /**
- * PGlite as the Postgres that plans: version 18 in WebAssembly, with its data directory in memory.
- * A file there can be as long as one likes without having contents, so that the planner, which asks
- * the file system for the size of a table, sees the large one (plancat.c: estimate_rel_size).
- * SQL that runs in it sees only that file system and cannot start programs.
+ * Uses PGlite (Postgres 18 in WebAssembly, with an in-memory data directory) as the planner. The
+ * planner gets a table's size from the file system (plancat.c: estimate_rel_size), and these files
+ * can report any length without holding data, so empty tables look large. SQL that runs in PGlite
+ * sees only this file system and cannot start programs.
  */
 import type { PGlite } from '@electric-sql/pglite';
 import { btreePages } from './btree-file.ts';
 import { contribExtensions } from './contrib.ts';
 import { ServerStopped } from './server-stopped.ts';
 
-/** What an error of Postgres says. */
+/** The fields of a Postgres error. */
 export interface ServerError {
   readonly message: string;
   readonly detail: string | null;
   readonly hint: string | null;
-  /** Characters into the query, from 0; -1: nowhere in particular. */
+  /** The 0-based character offset in the query, or -1 if there is none. */
   readonly position: number;
   /** The SQLSTATE. */
   readonly code?: string;
@@ -24,7 +24,7 @@ export type ServerAnswer =
   | { readonly ok: true; readonly rows: readonly Record<string, unknown>[] }
   | { readonly ok: false; readonly error: ServerError };
 
-/** A Postgres that can be asked, and whose files can be made to seem large. */
+/** A Postgres server that plans queries and whose file sizes can be faked. */
 export interface PlanningServer {
   /** `PostgreSQL 18.6 (PGlite 0.5.16)`. */
   readonly version: string;
@@ -33,7 +33,7 @@ export interface PlanningServer {
    * crashes or, where it runs in a thread, takes longer than `seconds`.
    */
   query(sql: string, seconds?: number): Promise<ServerAnswer>;
-  /** `height`: of a b-tree above its leaves; null for other files. */
+  /** Fakes a file's size. `height` is a b-tree's levels above its leaves; null for other files. */
   resize(file: string, pages: number, height: number | null): void;
   /** Drops the database, so that the next query finds a new one. */
   discard?(): Promise<void>;
@@ -41,10 +41,10 @@ export interface PlanningServer {
 }
 
 const PAGE_BYTES = 8192;
-/** Pages of a segment: 1 GB. */
+/** Pages per 1 GB segment. */
 const SEGMENT = 131_072;
 
-/** The part of Emscripten's file system in memory that is used here. */
+/** The subset of Emscripten's in-memory file system that is used here. */
 interface MemoryFiles {
   writeFile(path: string, data: Uint8Array): void;
   lookupPath(path: string): { readonly node: { usedBytes: number } };

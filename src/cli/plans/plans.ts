@@ -1,17 +1,16 @@
 /**
- * The plans of one scenario: from the disk if they were made before, else from Postgres, which is
- * started for what is missing and for nothing else. A scenario is read twice where it is: once to
- * know what to ask, and once with the answers.
+ * Provides a scenario's plans from the cache, starting Postgres only for missing ones. In that case
+ * the scenario is loaded twice: once to collect the requests, and again with the answers.
  */
 import type { Planned, PlanRequest } from '../../workload/planner/request.ts';
 import { cacheFolder, planKey, readPlans, SHIPPED, writePlans } from './cache.ts';
 import type { PlanningServer } from './pglite.ts';
 
-/** Where plans are looked for, and who makes them. */
+/** The plan caches and the planner to fall back on. */
 export interface PlanSources {
-  /** Folders to read, the first one first. */
+  /** The folders to search, in order. */
   readonly folders: readonly string[];
-  /** The folder into which new plans go. */
+  /** The folder that new plans are written to. */
   readonly keep: string;
   start(): Promise<PlanningServer>;
 }
@@ -26,7 +25,7 @@ export function usualSources(): PlanSources {
   };
 }
 
-/** Answers that are known, by key: threads that run the same scenario are given them. */
+/** Answers by cache key. They are passed to worker threads that run the same scenario. */
 export type KnownPlans = Map<string, Planned>;
 
 export class Plans {
@@ -39,7 +38,7 @@ export class Plans {
     this.known = known;
   }
 
-  /** The answer if there is one; otherwise the request is remembered. */
+  /** Returns the cached answer, or records the request as missing and returns undefined. */
   readonly lookUp = (request: PlanRequest): Planned | undefined => {
     const key = planKey(request);
     const found = this.known.get(key);
@@ -54,12 +53,12 @@ export class Plans {
     return planned;
   };
 
-  /** Whether anything was looked up in vain. */
+  /** Whether any lookup missed the cache. */
   get areMissing(): boolean {
     return this.missing.size > 0;
   }
 
-  /** Asks Postgres for everything that was looked up in vain. Errors are answers too. */
+  /** Asks Postgres for all missing plans. Errors are recorded as answers too. */
   async make(): Promise<void> {
     const { ask } = await import('./ask.ts');
     const server = await this.sources.start();

@@ -16,7 +16,7 @@ import { parseDuration, parseSize } from '../units.ts';
 import type { Context } from './context.ts';
 import { FaultTargets, type Named } from './targets.ts';
 
-/** Reads a list of comparisons and asks of each metric whether it can exist. */
+/** Parses a list of comparisons and checks that each metric can exist. */
 export function resolveComparisons(
   context: Context,
   path: Path,
@@ -67,7 +67,7 @@ function checkUnits({ findings }: Context, path: Path, comparison: Comparison): 
   findings.problem(path, wrong.why, { offset: wrong.offset, what: quoted(comparison.text) });
 }
 
-/** What the scenario claims, with unique ids. */
+/** Resolves the scenario's claims and checks that their ids are unique. */
 export function resolveClaims(context: Context, scope: MetricScope): Claim[] {
   const ids = new Set<string>();
   return (context.file.claims ?? []).map((given, i) => {
@@ -89,10 +89,10 @@ function checkVariant(context: Context, path: Path, variant: string): void {
   context.findings.problem(path, why, { nearest: nearest(variant, ['base', ...names]) });
 }
 
-/** What Prometheus takes if nobody says how often to evaluate. */
+/** Prometheus's default evaluation interval. */
 const EVALUATION_INTERVAL = MINUTE;
 
-/** Alerts, in natural order of their names; what they look at has to have a value at any time. */
+/** Resolves the alerts, in natural order. They may use only metrics with a current value. */
 export function resolveAlerts(context: Context, scope: MetricScope): Alert[] {
   return naturalEntries(context.file.alerts ?? {}).flatMap(([name, given]) => {
     const { when, for: holdsFor = 0, every = EVALUATION_INTERVAL } = given;
@@ -120,7 +120,7 @@ function checkGauges(context: Context, path: Path, when: Comparison, scope: Metr
   checkUnits(context, path, when);
 }
 
-/** The invariants with their limits, each known to exist. */
+/** Resolves the invariants and their limits, rejecting unknown names. */
 export function resolveInvariants(context: Context): Promised[] {
   return (context.file.invariants ?? []).flatMap((given, i) => {
     const path = ['invariants', i];
@@ -154,10 +154,10 @@ function limitOf(
   return limit.default;
 }
 
-/** Faults in one schedule, if the file does not say. */
+/** The default maximum number of faults in one schedule. */
 export const FAULTS_AT_MOST = 3;
 
-/** What a hunt may draw, in the order of the file. */
+/** Resolves the faults that a hunt may draw, in file order. */
 export function resolveHunt(context: Context, named: Named): Hunt | null {
   const { hunt } = context.file;
   if (hunt === undefined) return null;

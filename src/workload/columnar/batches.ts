@@ -1,58 +1,58 @@
 /**
- * What a batch of a compressed chunk looks like: a row with the values of the segment-by columns,
- * the number of rows, the least and greatest value of the order-by column, and each other column
- * compressed. Columns are moved out to TOAST, the longest first, until the row is as short as
- * `toast_tuple_target` says, which TimescaleDB sets to 128 (tsl/src/compression/create.c).
+ * Computes the size of a batch in a compressed chunk. A batch is one row with the segment-by
+ * values, the row count, the minimum and maximum of the order-by column, and every other column
+ * compressed. Columns move to TOAST, longest first, until the row fits `toast_tuple_target`, which
+ * TimescaleDB sets to 128 (tsl/src/compression/create.c).
  *
- * How long the columns are is found out, not assumed: a batch of the rows that the statistics tell
- * of is made and compressed by the codecs. Values are as the planner has them: `distinct` of them,
- * each as frequent as any other; floating point in tenths; those that ascend do so in irregular
- * steps; times are regular where there are no more different ones than rows of a segment, else they
- * come as accidents do. Left out: values that follow from those before them, which compress better.
+ * Column sizes come from running the codecs on a batch generated from the statistics. A column has
+ * `distinct` equally frequent values. Floating-point values are multiples of 0.1, and ascending
+ * values rise in irregular steps. Timestamps are regular if there are no more distinct ones than
+ * rows in a segment; otherwise they form a Poisson process. Not modelled: values that correlate
+ * with their predecessors, which compress better.
  */
 import { Random } from '../../kernel/index.ts';
 import { deltaDeltaBytes, dictionaryBytes, gorillaBytes } from './codecs.ts';
 
-/** A column as its values are told. */
+/** The statistics of a column. */
 export interface BatchColumn {
   readonly name: string;
   readonly kind: 'whole' | 'floating' | 'other';
-  /** Bytes of a value that is not compressed. */
+  /** The uncompressed size of a value, in bytes. */
   readonly width: number;
-  /** Different values among the rows of a chunk; null: as many as rows. */
+  /** Distinct values in a chunk; null if every row differs. */
   readonly distinct: number | null;
   readonly ascends: boolean;
 }
 
-/** How the rows of a chunk are put into batches. */
+/** Describes how a chunk's rows are grouped into batches. */
 export interface BatchLayout {
   /** Bytes of the segment-by values. */
   readonly segmentBytes: number;
   readonly columns: readonly BatchColumn[];
-  /** Of those the one in whose order the rows are. */
+  /** The column by which the rows are ordered. */
   readonly orderBy: string;
-  /** From the first to the last time in a chunk, in microseconds. */
+  /** The time range of a chunk, in microseconds. */
   readonly span: number;
 }
 
-/** The tuples of a batch, TOAST's included, and how long they are in the mean. */
+/** The number of tuples in a batch, including TOAST tuples, and their mean size. */
 export interface BatchSize {
   readonly tuples: number;
   readonly tupleBytes: number;
 }
 
-/** A batch is full (compression.h: TARGET_COMPRESSED_BATCH_SIZE). */
+/** The rows in a full batch (compression.h: TARGET_COMPRESSED_BATCH_SIZE). */
 export const BATCH_ROWS = 1_000;
 
 const TUPLE_HEAD = 24;
 const COUNT_AND_EDGES = 4 + 8 + 8;
 const TOAST_TARGET = 128;
 const TOAST_POINTER = 18;
-/** heaptoast.h: TOAST_MAX_CHUNK_SIZE, and a chunk's head with its id, number and length. */
+/** heaptoast.h: TOAST_MAX_CHUNK_SIZE. A chunk's header holds its id, number and length. */
 const TOAST_CHUNK = 1_996;
 const TOAST_CHUNK_HEAD = 24 + 4 + 4 + 4;
 
-/** `segmentRows`: rows of one segment in the whole chunk. */
+/** Returns a batch's size. `segmentRows` is the number of rows per segment in the chunk. */
 export function batchSize(layout: BatchLayout, rows: number, segmentRows: number): BatchSize {
   const random = new Random('columnar/batch');
   const sizes = layout.columns.map((column) =>
@@ -78,7 +78,7 @@ interface Batch {
   readonly random: Random;
 }
 
-/** One column of a batch, compressed. */
+/** Returns the compressed size of one column of a batch. */
 export function columnBytes(column: BatchColumn, layout: BatchLayout, batch: Batch): number {
   const values = valuesOf(column, layout, batch);
   switch (column.kind) {
@@ -105,11 +105,11 @@ function valuesOf(
   });
 }
 
-/** Rows of others between two of a segment, and values of a column of which nothing is known. */
+/** Assumed values: the rows between two of one segment, and an unknown column's cardinality. */
 const SOME = 100;
 const MANY = 1e9;
 
-/** In microseconds, `gap` apart in the mean. */
+/** Generates timestamps in microseconds, with a mean spacing of `gap`. */
 function timesOf(
   rows: number,
   gap: number,

@@ -1,18 +1,18 @@
 /**
- * How long a column's values of one batch are when they are compressed, by TimescaleDB's algorithms
- * and the layouts of its own headers (tsl/src/compression/algorithms): differences of differences
- * for whole numbers and times, XOR with the value before for floating point (Pelkonen and others,
- * Gorilla, 2015), a dictionary for everything else, or the values one after the other if that is
- * shorter. Left out: nulls; what pglz makes of an array or a dictionary's items.
+ * Computes the compressed size of one column of a batch, with TimescaleDB's algorithms and header
+ * layouts (tsl/src/compression/algorithms): delta-of-delta for integers and timestamps, XOR with
+ * the previous value for floating point (Pelkonen et al., Gorilla, 2015), and for other types a
+ * dictionary or, if shorter, a plain array. Not modelled: nulls, and pglz compression of arrays and
+ * dictionary items.
  */
 import { simple8bBytes } from './simple8b.ts';
 
-/** Of all but dictionaries: varlena, algorithm, flags, the last value and another field. */
+/** The header of non-dictionary codecs: varlena, algorithm, flags, last value, one more field. */
 const HEAD = 24;
 const DICTIONARY_HEAD = 16;
 const ARRAY_HEAD = 16;
 
-/** Whole numbers, also times in microseconds. */
+/** Returns the size of integers, or timestamps in microseconds, under delta-of-delta encoding. */
 export function deltaDeltaBytes(values: readonly number[]): number {
   let last = 0;
   let lastDelta = 0;
@@ -26,12 +26,12 @@ export function deltaDeltaBytes(values: readonly number[]): number {
   return HEAD + simple8bBytes(encoded);
 }
 
-/** A new window is opened when the one in use would waste more bits than this. */
+/** Gorilla opens a new window when the current one would waste more bits than this. */
 const MOST_WASTED = 12;
 const LEADING_BITS = 6;
 const WORD_BITS = 64;
 
-/** Floating point of 8 bytes. */
+/** Returns the size of 8-byte floating-point values under Gorilla encoding. */
 export function gorillaBytes(values: readonly number[]): number {
   const [changed, opened, widths]: [number[], number[], number[]] = [[], [], []];
   let bits = 0;
@@ -62,24 +62,24 @@ export function gorillaBytes(values: readonly number[]): number {
   return HEAD + lists + bucketBytes(LEADING_BITS * widths.length) + bucketBytes(bits);
 }
 
-/** Values that are numbers of a dictionary's items, each so many bytes long. */
+/** Returns the size of values that index a dictionary of `width`-byte items. */
 export function dictionaryBytes(values: readonly number[], width: number): number {
   const items = new Set(values).size;
   const dictionary = DICTIONARY_HEAD + simple8bBytes(values) + arrayBytes(items, width);
   return Math.min(dictionary, arrayBytes(values.length, width));
 }
 
-/** Values one after the other, with their sizes, which are all the same. */
+/** Returns the size of a plain array of equal-width values, including their lengths. */
 function arrayBytes(count: number, width: number): number {
   return ARRAY_HEAD + simple8bBytes(new Array<number>(count).fill(width)) + count * width;
 }
 
-/** Bits in words of 64. */
+/** Returns the bytes needed to store `bits` in 64-bit words. */
 function bucketBytes(bits: number): number {
   return 8 * Math.ceil(bits / WORD_BITS);
 }
 
-/** The high and the low half of a number of 64 bits. */
+/** The high and low halves of a 64-bit number. */
 type Bits = readonly [high: number, low: number];
 
 const VIEW = new DataView(new ArrayBuffer(8));
@@ -89,7 +89,7 @@ function bitsOf(value: number): Bits {
   return [VIEW.getUint32(0), VIEW.getUint32(4)];
 }
 
-/** Zeros before the first one and behind the last one. */
+/** Counts the leading and trailing zero bits. */
 function windowOf([high, low]: Bits): { leading: number; trailing: number } {
   const leading = high !== 0 ? Math.clz32(high) : 32 + Math.clz32(low);
   const trailing = low !== 0 ? trailingZeros(low) : 32 + trailingZeros(high);

@@ -1,4 +1,4 @@
-/** The tables of a hypertable's batches, one beside each chunk, from what the schema tells. */
+/** Defines the table of compressed batches that accompanies each chunk of a hypertable. */
 import type { ColumnarDefinition } from '../../postgres/columnar/chunk.ts';
 import { relationsOf, type TableDefinition } from '../../postgres/heap/relation.ts';
 import { type Moment, parseMoment } from '../calendar.ts';
@@ -10,7 +10,7 @@ import { builtIndexes, knownDistinct, orderOf, storedTables } from '../planner/t
 import { averageWidth } from '../planner/widths.ts';
 import { type BatchColumn, type BatchLayout, batchSize } from './batches.ts';
 
-/** The chunks of hypertables that are compressed, and their batches' tables behind all others. */
+/** Marks the chunks of compressed hypertables, and appends their batch tables to the list. */
 export function withBatches(
   definitions: readonly TableDefinition[],
   catalog: Catalog,
@@ -33,7 +33,7 @@ export function withBatches(
   return all;
 }
 
-/** Without rows, until the chunk is compressed; then its tuples are as long as they have to be. */
+/** Defines a batch table, which is empty until its chunk is compressed and sets its tuple size. */
 function batchesTable(chunk: TableDefinition, relation: number): TableDefinition {
   const index = {
     name: `${chunk.name}_batches_idx`,
@@ -56,10 +56,10 @@ function batchesTable(chunk: TableDefinition, relation: number): TableDefinition
   };
 }
 
-/** A segment and a time, or TOAST's id and number. */
+/** The key size: a segment and a timestamp, or a TOAST id and sequence number. */
 const INDEX_KEY = 16;
 
-/** Postgres assumes so many where nothing is known. */
+/** Postgres's default estimate of distinct values. */
 const DEFAULT_DISTINCT = 200;
 
 function columnarOf(
@@ -141,7 +141,7 @@ function distinctOf(
   return column === undefined ? null : knownDistinct(root, column, own);
 }
 
-/** From the beginning of a chunk to its end, in microseconds. */
+/** Returns the time range of a chunk, in microseconds. */
 function spanOf(table: CatalogTable): number {
   const range = rangeOf(table);
   if (range === null) return 0;

@@ -1,10 +1,10 @@
-/** The bounds of partitions, as the catalog writes them: which keys they have. */
+/** Tests keys against partition bounds, as the catalog prints them. */
 import { type Nanoseconds, SECOND } from '../../kernel/time.ts';
 import type { RowKey } from '../../postgres/partitioning/strays.ts';
 import { type Moment, parseMoment } from '../calendar.ts';
 import { hashBound, hashRemainder } from './hash-partition.ts';
 
-/** A moment as an instant of the run. */
+/** Converts a timestamp bound to simulated time. */
 export function instantOf(text: string, now: Moment | null): Nanoseconds {
   if (text === 'MINVALUE') return Number.NEGATIVE_INFINITY;
   if (text === 'MAXVALUE') return Number.POSITIVE_INFINITY;
@@ -19,7 +19,7 @@ export function rangeTexts(bound: string): readonly [string, string] | null {
   return found === null ? null : [found[1]!, found[2]!];
 }
 
-/** Whether a partition has a number. */
+/** Returns a test for whether a bound accepts a number. */
 export function takesNumber(bound: string): (value: number) => boolean {
   const range = rangeTexts(bound);
   if (range !== null) {
@@ -54,7 +54,7 @@ export function listTexts(bound: string): string[] {
   return list.split(/,\s*/).map((each) => each.replace(/^'|'$/g, '').replaceAll("''", "'"));
 }
 
-/** Whether the bounds of a command have a row's key. */
+/** Returns a test for whether a command's bound accepts a row's key. */
 export function takesKey(bound: string, now: Moment | null): (key: RowKey) => boolean {
   const [from = '', to = ''] = rangeTexts(bound) ?? [];
   if (now !== null && (parseMoment(from).ok || parseMoment(to).ok)) {

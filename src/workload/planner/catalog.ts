@@ -1,14 +1,14 @@
 /**
- * What Postgres made of a schema: tables, columns and indexes, as its own catalogs have them. The
- * question is one query; the answer is plain data that is kept with the plans.
+ * A schema's tables, columns and indexes, read from Postgres's catalogs with a single query. The
+ * result is plain data that is cached with the plans.
  */
 import { z } from 'zod';
 
 const column = z.object({
   name: z.string(),
-  /** As format_type writes it: `character varying(40)`. */
+  /** As format_type prints it: `character varying(40)`. */
   type: z.string(),
-  /** pg_attribute.attlen: bytes; -1 for values of their own length. */
+  /** pg_attribute.attlen, in bytes; -1 for variable-length types. */
   length: z.number(),
   /** pg_attribute.attalign: c, s, i, d for 1, 2, 4, 8 bytes. */
   align: z.enum(['c', 's', 'i', 'd']),
@@ -29,12 +29,12 @@ const index = z.object({
   primary: z.boolean(),
   /** The access method. */
   method: z.string(),
-  /** The path of its first file in the data directory; null in what is kept. */
+  /** The path of its first file in the data directory; null in cached answers. */
   file: z.string().nullable(),
   fillfactor: z.number().nullable(),
-  /** Columns of the key by their places in the table, from 1; 0 for an expression. */
+  /** The key columns' 1-based positions in the table; 0 for an expression. */
   columns: z.array(z.number()),
-  /** What each column of the index is stored as, those of INCLUDE too. */
+  /** The storage type of each index column, including INCLUDE columns. */
   stored: z.array(column.pick({ type: true, length: true, align: true, modifier: true })),
   predicate: z.string().nullable(),
   definition: z.string(),
@@ -45,14 +45,14 @@ const action = z.enum(['a', 'r', 'c', 'n', 'd']);
 
 const foreignKey = z.object({
   name: z.string(),
-  /** The table that it refers to. */
+  /** The referenced table. */
   table: z.object({ schema: z.string(), name: z.string() }),
-  /** Columns by their places, here and there. */
+  /** The positions of the referencing and the referenced columns. */
   columns: z.array(z.number()),
   referenced: z.array(z.number()),
   onDelete: action,
   onUpdate: action,
-  /** Not NOT VALID. */
+  /** False if the constraint is NOT VALID. */
   isValid: z.boolean(),
 });
 
@@ -61,21 +61,21 @@ const table = z.object({
   name: z.string(),
   /** pg_class.relkind: r for a table or a materialized view, p for a partitioned table. */
   kind: z.enum(['r', 'p']),
-  /** The partitioned table that it is a part of, with its schema. */
+  /** The partitioned table that this is a partition of. */
   parent: z.object({ schema: z.string(), name: z.string() }).nullable(),
   /** `FOR VALUES FROM (...) TO (...)`. */
   bound: z.string().nullable(),
-  /** Of a partitioned table: `RANGE (created)`. */
+  /** The key of a partitioned table, such as `RANGE (created)`. */
   partitionKey: z.string().nullable(),
   file: z.string().nullable(),
   fillfactor: z.number().nullable(),
-  /** pg_class.reloptions; plans of before do not have it. */
+  /** pg_class.reloptions; absent from older cached plans. */
   options: z.record(z.string(), z.string()).nullish(),
   columns: z.array(column),
   indexes: z.array(index),
-  /** Its foreign keys, those of the partitioned table included. */
+  /** The foreign keys, including those inherited from the partitioned table. */
   references: z.array(foreignKey),
-  /** Its CHECK constraints that are valid. */
+  /** The validated CHECK constraints. */
   checks: z.array(z.string()).optional(),
 });
 
@@ -87,7 +87,7 @@ export type CatalogColumn = CatalogTable['columns'][number];
 export type CatalogForeignKey = z.output<typeof foreignKey>;
 export type CatalogIndex = CatalogTable['indexes'][number];
 
-/** What is kept of a catalog: the same for the same schema, whatever ran before it. */
+/** Removes file paths, so that the cached catalog depends only on the schema. */
 export function withoutFiles({ tables }: Catalog): Catalog {
   return {
     tables: tables.map((one) => {
@@ -97,7 +97,7 @@ export function withoutFiles({ tables }: Catalog): Catalog {
   };
 }
 
-/** A table's name as a scenario writes it: with its schema unless that is `public`. */
+/** Returns a table's name as a scenario writes it: schema-qualified unless in `public`. */
 export function tableName({ schema, name }: Pick<CatalogTable, 'schema' | 'name'>): string {
   return schema === 'public' ? name : `${schema}.${name}`;
 }
@@ -122,13 +122,13 @@ const COLUMNS = `(SELECT coalesce(json_agg(json_build_object('name', a.attname, 
 const STORED = `(SELECT json_agg(json_build_object(${STORAGE}) ORDER BY a.attnum)
     FROM pg_attribute a WHERE a.attrelid = c.oid)`;
 
-/** Columns by their place among those that are there: a dropped one has a number and no place. */
+/** Numbers the columns by position among live ones, since dropped columns keep their attnum. */
 const KEY = `(SELECT json_agg((SELECT count(*) FROM pg_attribute p WHERE p.attrelid = i.indrelid
       AND p.attnum BETWEEN 1 AND k.number AND NOT p.attisdropped) ORDER BY k.place)
     FROM unnest(i.indkey::int2[]) WITH ORDINALITY k (number, place)
     WHERE k.place <= i.indnkeyatts)`;
 
-/** The primary key comes first, other unique indexes before the rest. */
+/** Orders the primary key first, then other unique indexes, then the rest. */
 const INDEXES = `(SELECT coalesce(json_agg(json_build_object('name', c.relname,
       'unique', i.indisunique, 'primary', i.indisprimary, 'method', m.amname,
       'file', pg_relation_filepath(c.oid), 'fillfactor', ${FILLFACTOR},
@@ -145,7 +145,7 @@ function places(relation: string, numbers: string): string {
     FROM unnest(${numbers}) WITH ORDINALITY k (number, place))`;
 }
 
-/** Without those that it has for each partition of the table that it refers to. */
+/** Excludes the constraints that Postgres adds for each partition of the referenced table. */
 const REFERENCES = `(SELECT coalesce(json_agg(json_build_object('name', f.conname,
       'table', (SELECT json_build_object('schema', fn.nspname, 'name', fc.relname)
         FROM pg_class fc JOIN pg_namespace fn ON fn.oid = fc.relnamespace
@@ -166,7 +166,7 @@ const PARENT = `(SELECT json_build_object('schema', pn.nspname, 'name', p.relnam
     JOIN pg_namespace pn ON pn.oid = p.relnamespace
     WHERE h.inhrelid = c.oid AND c.relispartition)`;
 
-/** Asks for the catalog: one row with one column, tables in the order in which they were made. */
+/** Returns the catalog as a single value, with tables in creation order. */
 export const CATALOG_QUERY = `SELECT json_build_object('tables', coalesce(json_agg(
     json_build_object('schema', n.nspname, 'name', c.relname,
       'kind', CASE c.relkind WHEN 'p' THEN 'p' ELSE 'r' END,

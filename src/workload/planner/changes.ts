@@ -1,7 +1,7 @@
 /**
- * ModifyTable and LockRows as nodes of a tree (`../../postgres/plan/changes.ts`): what the row at
- * hand leads to. INSERT makes a new row of each, UPDATE, DELETE and FOR UPDATE go by the slot of
- * their table, MERGE by the row that the join condition leads to.
+ * Compiles ModifyTable and LockRows into plan tree nodes (`../../postgres/plan/changes.ts`) that
+ * map the current row to row changes. INSERT creates a row per input row. UPDATE, DELETE and FOR
+ * UPDATE use their table's slot. MERGE uses the row that the join condition matches.
  */
 import type { PlanLock, RowChange, Slots } from '../../postgres/plan/plan-work.ts';
 import type { Relation, StatementDetails } from '../../postgres/statement.ts';
@@ -27,19 +27,19 @@ export type Changes = (
   isThere: (relation: Relation, key: number) => boolean,
 ) => readonly RowChange[];
 
-/** Rows that have been found are changed where they are. */
+/** Rows that a scan has already found are changed without another lookup. */
 const FOUND: StatementDetails = {
   ...PLAIN,
   access: { index: -1, scan: 'index', from: 0, entries: 0 },
 };
 
-/** The columns of the source's rows, as they are with parameters in place of values. */
+/** Returns the source's output columns from the generic plan, with parameters for values. */
 function sourceOutput(node: PlanNode, context: QueryContext): readonly string[] {
   const [source] = childrenOf(context.generalOf(node));
   return source?.Output ?? [];
 }
 
-/** Texts that have to have values when a row is changed. */
+/** Returns the expressions that must be evaluated to change a row. */
 export function changeTexts(node: PlanNode, context: QueryContext): readonly string[] {
   const { Operation: operation } = node;
   if (node['Node Type'] !== 'ModifyTable') return [];
@@ -50,7 +50,7 @@ export function changeTexts(node: PlanNode, context: QueryContext): readonly str
   return matters ? sourceOutput(node, context) : [];
 }
 
-/** The tables whose rows a plan changes or locks. */
+/** Returns the locks on the tables whose rows a plan changes or locks. */
 export function locksOf(root: PlanNode, context: QueryContext): PlanLock[] {
   const locks = nodesOf(root).flatMap((node): PlanLock[] => {
     if (node['Node Type'] === 'LockRows') {
@@ -74,12 +74,12 @@ export function locksOf(root: PlanNode, context: QueryContext): PlanLock[] {
   return locks.filter(isFirst);
 }
 
-/** Whether a scan is of the table that a ModifyTable changes. */
+/** Whether a scan reads the target table of a ModifyTable. */
 function isTarget(scan: PlanNode, { Alias: alias }: PlanNode, context: QueryContext): boolean {
   return context.baseOf(scan) === alias;
 }
 
-/** The scans whose rows a LockRows locks. */
+/** Returns the scans whose rows a LockRows node locks. */
 export function lockedScans(node: PlanNode, context: QueryContext): PlanNode[] {
   const of = rowLocksOf(context.statement)?.of ?? null;
   const below = (each: PlanNode): PlanNode[] => [each, ...childrenOf(each).flatMap(below)];
@@ -90,7 +90,7 @@ export function lockedScans(node: PlanNode, context: QueryContext): PlanNode[] {
   });
 }
 
-/** The aliases of tables whose rows a node changes or locks. */
+/** Returns the aliases of the tables whose rows a node changes or locks. */
 export function changedAliases(node: PlanNode, context: QueryContext): readonly string[] {
   if (node['Node Type'] === 'LockRows') {
     return lockedScans(node, context).map((scan) => context.baseOf(scan));
@@ -99,7 +99,7 @@ export function changedAliases(node: PlanNode, context: QueryContext): readonly 
   return isChange ? [node.Alias ?? ''] : [];
 }
 
-/** What a row means for each of the tables of a LockRows. */
+/** Compiles a LockRows node, which locks the current row of each of its tables. */
 export function locking(node: PlanNode, context: QueryContext, columns: PlanColumns): Changes {
   const locks = rowLocksOf(context.statement);
   if (locks === null) return context.refuse(node);
@@ -109,7 +109,7 @@ export function locking(node: PlanNode, context: QueryContext, columns: PlanColu
   return (slots) => rows.flatMap((of) => of(slots, 'select', () => details));
 }
 
-/** The change of the row in a table's slot, whichever partition it is in. */
+/** Builds the change of the row in a table's slot, in whichever partition holds it. */
 function rowAt(alias: string, node: PlanNode, context: QueryContext, columns: PlanColumns) {
   const slot = columns.slotOf(alias);
   const tableSlot = columns.tableSlotOf(alias);
@@ -142,7 +142,7 @@ function rowAt(alias: string, node: PlanNode, context: QueryContext, columns: Pl
   };
 }
 
-/** What a row means for a ModifyTable. */
+/** Compiles the row changes of a ModifyTable node. */
 export function modifying(node: PlanNode, context: QueryContext, columns: PlanColumns): Changes {
   switch (node.Operation) {
     case 'Insert':
@@ -237,7 +237,7 @@ function arbitersIn(leaf: CatalogTable, root: CatalogTable, node: PlanNode): Pla
 const MERGE_SINCE = 15;
 const EQUAL = /("[^"]+"|\w+)\.("[^"]+"|\w+) = ("[^"]+"|\w+)\.("[^"]+"|\w+)/g;
 
-/** What the columns of MERGE's target are compared with, in whichever node does it. */
+/** Returns the conditions on the columns of MERGE's target, from any node of the plan. */
 function mergeConditions(node: PlanNode, context: QueryContext): Condition[] {
   const own = (alias: string) => alias.replaceAll('"', '') === node.Alias;
   return nodesOf(node).flatMap((each) => {
@@ -256,8 +256,8 @@ function mergeConditions(node: PlanNode, context: QueryContext): Condition[] {
 }
 
 /**
- * Of several WHENs of a kind the first one without a condition is taken, as nothing is known of the
- * values that conditions are about; else the first one.
+ * Compiles MERGE. Column values are unknown, so among WHEN clauses of one kind it takes the first
+ * unconditional one, or else the first.
  */
 function merging(node: PlanNode, context: QueryContext, columns: PlanColumns): Changes {
   const { statement, world } = context;
@@ -290,7 +290,7 @@ function merging(node: PlanNode, context: QueryContext, columns: PlanColumns): C
   };
 }
 
-/** The key of the row that MERGE's source meets; 0: none. */
+/** Computes the key of the target row that MERGE's source row matches; 0 if none does. */
 function foundBy(
   node: PlanNode,
   table: PlannedTable,

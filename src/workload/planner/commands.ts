@@ -19,13 +19,13 @@ import { parentOf, partitionsOf } from './partitions.ts';
 import { referringTo } from './references.ts';
 import type { PlannedTable, PlannedWorld } from './world.ts';
 
-/** A command as it is written. */
+/** A parsed command. */
 export interface CommandText {
   readonly kind: PartitionCommandKind;
   readonly place: Token;
   readonly parent: Token;
   readonly table: Token;
-  /** CREATE, ATTACH: `FOR VALUES ...` or `DEFAULT`, as the catalog would have it. */
+  /** For CREATE and ATTACH: `FOR VALUES ...` or `DEFAULT`, as the catalog would print it. */
   readonly bound: string | null;
   readonly ifExists?: boolean;
   readonly cascades?: boolean;
@@ -41,7 +41,7 @@ function changesPartitions({ all }: Tokens): boolean {
   return new RegExp(`^(${forms}) `).test(words);
 }
 
-/** Reads a command if one begins here. */
+/** Parses a command, or returns null if none starts here. */
 export function readCommand(tokens: Tokens): CommandText | null {
   const place = tokens.next;
   if (!changesPartitions(tokens)) return null;
@@ -78,7 +78,7 @@ function readBound(tokens: Tokens): string {
   return words.join(' ').replaceAll('( ', '(').replaceAll(' )', ')').replaceAll(' ,', ',');
 }
 
-/** The command as the simulator executes it; a table that is not in the schema is refused. */
+/** Compiles a command for the simulator. Rejects tables that are not in the schema. */
 export function commandTemplate(text: CommandText, world: PlannedWorld): Template {
   const { kind, place } = text;
   if (kind === 'detach concurrently' && world.version < CONCURRENTLY_SINCE) {
@@ -93,7 +93,7 @@ export function commandTemplate(text: CommandText, world: PlannedWorld): Templat
   return { verb: 'alter', relation, rows: { kind: 'none' }, details };
 }
 
-/** A table with rows of its own. */
+/** Looks up a table that stores rows. */
 export function plannedTable(name: Token, world: PlannedWorld): PlannedTable {
   const table = tableNamed(name, world);
   const planned = world.tables.find(({ catalog }) => catalog === table);
@@ -138,13 +138,13 @@ export function commandOf(
   };
 }
 
-/** A CHECK that names all values of the bounds is taken to imply them. */
+/** A CHECK constraint that mentions every value of the bound is assumed to imply it. */
 function impliesBound({ checks = [] }: CatalogTable, bound: string): boolean {
   const values = (bound.match(/'[^']*'|\b\d+\b/g) ?? []).map((each) => each.replaceAll("'", ''));
   return values.length > 0 && checks.some((check) => values.every((each) => check.includes(each)));
 }
 
-/** Values without a limit, or with one beyond a page's quarter, may need it (needs_toast_table). */
+/** Unbounded values, or those above a quarter page, may need TOAST (needs_toast_table). */
 function isToasted({ length, type, modifier }: CatalogTable['columns'][number]): boolean {
   return length === -1 && !(modifier > 0 && modifier < 2_000) && type !== 'inet';
 }

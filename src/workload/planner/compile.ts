@@ -1,12 +1,12 @@
 /**
- * Makes of a statement's plans what the simulator executes: one table, or the partitions of one,
- * read by an index scan, an index-only scan, a bitmap of one index or a sequential scan, with
- * LIMIT, row locks and one aggregate over all rows; INSERT of VALUES; UPDATE and DELETE of what
- * such a scan finds. A SELECT that is more than that becomes a tree (`query.ts`). Everything else
- * is refused at the statement with the name of the node that is not built.
+ * Compiles a statement's plans into a template that the simulator executes. Simple statements are
+ * handled here: an index, index-only, single-index bitmap or sequential scan of one table or its
+ * partitions, with LIMIT, row locks and one ungrouped aggregate; INSERT ... VALUES; and UPDATE or
+ * DELETE over such a scan. Other plans become trees (`query.ts`). An unsupported node is reported
+ * at the statement, by name.
  *
- * Clients of the simple protocol send values, so they get the custom plan; prepared statements get
- * what plancache.c (choose_custom_plan) would settle on after five executions.
+ * Simple-protocol clients send literal values, so they get the custom plan. Prepared statements get
+ * the plan that plancache.c (choose_custom_plan) settles on after five executions.
  */
 import type { StatementDetails, Verb } from '../../postgres/statement.ts';
 import { Refusal } from '../sql/problem.ts';
@@ -87,12 +87,12 @@ function compiled(
   return withOpens(whole, world, sent, { plan: kept, rows: prepared, isKept });
 }
 
-/** A plan that is kept locks all partitions, those too that its values prune. */
+/** A cached plan locks all partitions, including those that its values prune. */
 function keptRows(rows: Rows): Rows {
   return rows.kind === 'pruned' ? { ...rows, opens: null } : rows;
 }
 
-/** On partitions: what the plan opens, as it is sent and as it is kept. */
+/** Adds the partitions that the plan opens, for the custom plan and for the cached plan. */
 function withOpens(
   template: Template,
   world: PlannedWorld,
@@ -126,7 +126,7 @@ class Compiler implements QueryContext {
   generalised: (condition: Condition) => Condition = (condition) => condition;
 
   private readonly settings: PlanCacheSettings;
-  /** The key by whose bounds the partition was chosen that is being compiled. */
+  /** The partition key whose bounds selected the partition being compiled. */
   private bounded: string | null = null;
   /** The plan that is being compiled. */
   private root: PlanNode;
@@ -153,7 +153,7 @@ class Compiler implements QueryContext {
     return this.simple(plan) ?? this.query(plan);
   }
 
-  /** What reads or changes one table, or the same of several partitions; null: it is more. */
+  /** Compiles a simple statement on one table or its partitions. Returns null for other plans. */
   private simple(plan: PlanNode): Template | null {
     const nodes = nodesOf(plan);
     if (nodes.some((node) => node['Subplan Name'] !== undefined)) return null;
@@ -169,7 +169,7 @@ class Compiler implements QueryContext {
     }
   }
 
-  /** SKIP LOCKED with LIMIT: a row that is left out does not count. */
+  /** Detects SKIP LOCKED with LIMIT, where skipped rows do not count towards the limit. */
   private locksUpToLimit(nodes: readonly PlanNode[]): boolean {
     const has = (kind: string) => nodes.some((node) => node['Node Type'] === kind);
     if (!has('LockRows') || !has('Limit')) return false;
@@ -194,7 +194,7 @@ class Compiler implements QueryContext {
     return nodes.some((node) => ['Limit', 'LockRows', 'ModifyTable'].includes(node['Node Type']));
   }
 
-  /** A plan of many nodes. */
+  /** Compiles a plan into a tree of nodes. */
   query(plan: PlanNode): Template {
     const nodes = nodesOf(plan);
     const change = nodes.find((node) => node['Node Type'] === 'ModifyTable');
@@ -210,7 +210,7 @@ class Compiler implements QueryContext {
     return this.of('select', table, tree, locks ? (rowLocksOf(this.statement)?.details ?? {}) : {});
   }
 
-  /** What a plan finds, in the partitions that the values of each execution lead to. */
+  /** Compiles a plan's scan over the partitions that each execution's values select. */
   private found(
     plan: PlanNode,
     verb: Verb,
@@ -236,7 +236,7 @@ class Compiler implements QueryContext {
     return { ...all, relation: parts[0]!.relation, rows: { kind: 'pruned', parts, choose, opens } };
   }
 
-  /** One statement, or the same for each of several partitions. */
+  /** Builds one statement, or one per partition. */
   private each(
     found: readonly Found[],
     verb: Verb,
@@ -307,7 +307,7 @@ class Compiler implements QueryContext {
     return this.of('insert', table, isOne ? { kind: 'none' } : { kind: 'new', count }, {});
   }
 
-  /** New rows of a partitioned table, each to where its key belongs. */
+  /** Compiles an INSERT that routes each row to the partition for its key. */
   private routed(plan: PlanNode, root: CatalogTable, count: number): Template {
     const at = root.columns.findIndex(({ name }) => name === keyColumnOf(root));
     const [source] = this.generic.Plans ?? [];
@@ -321,7 +321,7 @@ class Compiler implements QueryContext {
     return this.of('insert', table, { kind: 'routed', routing, count }, {});
   }
 
-  /** `limit`: rows after which nobody asks for more. */
+  /** Compiles the scans under a node. The consumer reads at most `limit` rows. */
   private read(node: PlanNode, limit: number | null): Found[] {
     const [below] = node.Plans ?? [];
     switch (node['Node Type']) {
@@ -396,7 +396,7 @@ class Compiler implements QueryContext {
     return [{ table, rows, details: { fetchedValues } }];
   }
 
-  /** The node of the generic plan that has the same table and does the same. */
+  /** Returns the generic plan's node with the same table and operation. */
   generalOf(node: PlanNode): PlanNode {
     const { Alias, Operation, 'Node Type': kind, 'Relation Name': relation } = node;
     const isSame = (each: PlanNode) =>
@@ -437,7 +437,7 @@ const KINDS = {
 
 const VERBS = { Insert: 'insert', Update: 'update', Delete: 'delete', Merge: 'update' } as const;
 
-/** A partition, where a partitioned table stands for all of them. */
+/** Returns the first partition of a table, as a representative of all of them. */
 function firstLeaf(world: PlannedWorld, root: CatalogTable | undefined): PlannedTable | undefined {
   const [leaf] = root === undefined ? [] : leavesOf(world.catalog, root);
   return world.tables.find(({ catalog }) => catalog === leaf);

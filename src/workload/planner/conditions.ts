@@ -1,8 +1,8 @@
 /**
- * Conditions as EXPLAIN writes them (ruleutils.c: `((t.id >= $1) AND (t.id <= ($1 + 99)))`): which
- * column is compared with what. What is compared can be a number, an expression of parameters, or
- * something whose value only Postgres knows: of that it is known that equal parameters give equal
- * values, and no more.
+ * Parses conditions as EXPLAIN prints them (ruleutils.c: `((t.id >= $1) AND (t.id <= ($1 + 99)))`)
+ * into comparisons of a column with an operand. An operand is a number, an expression over
+ * parameters, or an opaque value that only Postgres can compute. For an opaque value, the model
+ * knows only that equal parameters give equal values.
  */
 import { constantOf, type Expression, ExpressionParser, type Names } from '../sql/expression.ts';
 import type { Environment } from '../sql/functions.ts';
@@ -16,25 +16,25 @@ export interface Condition {
   readonly column: string;
   /** Of the column's table, where the plan names it. */
   readonly alias?: string;
-  /** `=`, `<`, `>=` ...; `= ANY` for a list; `?` for what is none of these. */
+  /** `=`, `<`, `>=` and so on; `= ANY` for a list; `?` for any other operator. */
   readonly operator: string;
-  /** The other side, as Postgres writes it. */
+  /** The operand, as Postgres prints it. */
   readonly text: string;
 }
 
-/** The parts of a condition; those that do not compare a column with something have none. */
+/** Splits a condition into comparisons, dropping parts that do not compare a column. */
 export function conditionsOf(text: string | undefined): Condition[] {
   if (text === undefined) return [];
   const { tokens } = lexStatement(text, 0);
   return conjuncts(tokens.slice(0, -1)).flatMap((part) => comparison(part, text));
 }
 
-/** What a scan compares. */
+/** Returns a scan's index conditions and filters. */
 export function conditionsOfNode(node: PlanNode): Condition[] {
   return [node['Index Cond'], node.Filter].flatMap((text) => conditionsOf(text));
 }
 
-/** The parts between ANDs, each without the brackets around it. */
+/** Splits at top-level ANDs and strips the enclosing parentheses. */
 function conjuncts(tokens: readonly Token[]): (readonly Token[])[] {
   const inner = unwrapped(tokens);
   const parts: Token[][] = [[]];
@@ -63,7 +63,7 @@ function unwrapped(tokens: readonly Token[]): readonly Token[] {
 
 const OPERATORS = ['=', '<', '<=', '>', '>=', '<>', '!='];
 
-/** A column as another type: `(t.name)::text`. */
+/** Matches a column with a cast: `(t.name)::text`. */
 const AS_TYPE = /^\(((?:"[^"]+"|\w+)\.)?("[^"]+"|\w+)\)::(?:text|bpchar|bigint|integer|numeric)$/;
 
 function comparison(tokens: readonly Token[], text: string): Condition[] {
@@ -84,7 +84,7 @@ function comparison(tokens: readonly Token[], text: string): Condition[] {
   return alias === undefined ? found : found.map((each) => ({ ...each, alias }));
 }
 
-/** Where the operator is, behind a name with dots or a column as another type. */
+/** Returns the index of the operator that follows a qualified name or a cast column. */
 function operatorIn(tokens: readonly Token[], text: string): number {
   if (tokens[0]?.text !== '(') {
     return tokens.findIndex(({ text: word }, i) => i % 2 === 1 && word !== '.');
@@ -122,23 +122,23 @@ function compared(
   ];
 }
 
-/** The value of one side of a condition when a statement is executed. */
+/** The value of one side of a condition at execution time. */
 export type Operand =
   | { readonly kind: 'number'; readonly expression: Expression }
-  /** A place between 0 and 1 that is the same for the same parameters. */
+  /** A position between 0 and 1 that is the same for equal parameters. */
   | { readonly kind: 'opaque'; readonly place: (environment: Environment) => number };
 
-/** Columns of other tables, whose rows are at hand; undefined: there is no such column. */
+/** Looks up a column in the current row of another table; undefined if there is none. */
 export type Columns = (alias: string, column: string) => ColumnValue | undefined;
 
-/** Opaque: equal numbers are equal values, and no more is known. */
+/** If opaque, the numbers stand for values and only their equality is meaningful. */
 export type ColumnValue = Expression & { readonly isOpaque?: boolean };
 
 export const NO_COLUMNS: Columns = () => undefined;
 
 const COLUMN = /("(?:[^"]|"")+"|[A-Za-z_][\w$]*)\.("(?:[^"]|"")+"|[A-Za-z_][\w$]*)/g;
 
-/** The columns that a text names, by the names of their tables. */
+/** Returns the columns that an expression refers to, with their table aliases. */
 export function columnsIn(text: string): (readonly [alias: string, column: string])[] {
   return [...named(text).matchAll(COLUMN)].map(([, alias, column]) => [
     plain(alias!),
@@ -146,7 +146,7 @@ export function columnsIn(text: string): (readonly [alias: string, column: strin
   ]);
 }
 
-/** What an InitPlan has found, as if it were a table's: `"InitPlan 1".col1`. */
+/** Rewrites an InitPlan result as if it were a table's column: `"InitPlan 1".col1`. */
 function named(text: string): string {
   return text.replace(/\((InitPlan \d+)\)\.(col\d+)/g, '"$1".$2');
 }
@@ -155,7 +155,7 @@ function plain(name: string): string {
   return name.startsWith('"') ? name.slice(1, -1).replaceAll('""', '"') : name;
 }
 
-/** What the text is with these parameters. */
+/** Compiles an expression into an operand over the given parameters. */
 export function operandOf(
   text: string,
   parameters: readonly Expression[],
@@ -186,7 +186,7 @@ const TYPE =
 /** A parameter stands for the n-th value in whatever type it is cast to. */
 const PARAMETER_CASTS = new RegExp(`(\\$\\d+\\)*)(?:${TYPE})`, 'g');
 
-/** Casts of numbers change nothing of their value, as far as keys go. */
+/** Compiles a numeric expression, ignoring numeric casts, which do not change a key. */
 function numberOf(text: string, parameters: readonly Expression[]): Expression | null {
   const simple = text
     .replace(PARAMETER_CASTS, '$1')
@@ -206,10 +206,7 @@ function numberOf(text: string, parameters: readonly Expression[]): Expression |
   }
 }
 
-/**
- * The elements of a list as `= ANY` has it: of an array that is written out, or of a constructor;
- * null: it is something else.
- */
+/** Returns the elements of an `= ANY` array literal or constructor, or null for anything else. */
 export function elementsOf(list: string): string[] | null {
   let inner = list;
   for (let before = ''; inner !== before; ) {
@@ -225,7 +222,7 @@ export function elementsOf(list: string): string[] | null {
   return built === null ? null : splitAtCommas(built[1]!);
 }
 
-/** The parts of a list, as they are written. */
+/** Splits a list at its top-level commas. */
 export function splitAtCommas(list: string): string[] {
   const parts: string[] = [''];
   let depth = 0;
@@ -243,7 +240,7 @@ export function splitAtCommas(list: string): string[] {
 const FNV_PRIME = 0x01000193;
 const FNV_BASIS = 0x811c9dc5;
 
-/** Of a text a number in [0, 1), by FNV-1a and a last mixing. */
+/** Hashes a string to [0, 1), using FNV-1a and a final mixing step. */
 export function fraction(text: string): number {
   let hash = FNV_BASIS;
   for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), FNV_PRIME);

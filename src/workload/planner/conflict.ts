@@ -1,9 +1,9 @@
 /**
- * INSERT ... ON CONFLICT on a table of one's own: which row has the new one's key already, by the
- * values that the plan puts into the columns of the arbiter index (execIndexing.c). A value that is
- * made anew (a sequence, a random uuid) meets no row; one that only Postgres knows meets some row.
- * Of several columns there are more combinations than rows: as many of them meet one as rows there
- * are for each, the same ones each time.
+ * INSERT ... ON CONFLICT on a user-defined table: finds the conflicting row from the values that
+ * the plan puts in the arbiter index's columns (execIndexing.c). A freshly generated value (a
+ * sequence, a random uuid) never conflicts, and an opaque value conflicts with an arbitrary row. A
+ * multi-column key has more combinations than rows, so a fixed subset of them conflicts, in
+ * proportion to the number of rows.
  */
 import type { StatementDetails } from '../../postgres/statement.ts';
 import type { Environment } from '../sql/functions.ts';
@@ -18,14 +18,14 @@ import type { PlannedIndex, PlannedTable } from './world.ts';
 
 const FRESH = /(nextval|gen_random_uuid|uuidv[47]|uuid_generate_v4|clock_timestamp)\(/;
 
-/** What a new row meets. */
+/** The conflict that a new row runs into. */
 export interface Conflict {
-  /** The key of the row that is there; 0: the new one's is its own. Undefined: it has no value. */
+  /** The conflicting row's key; 0 if there is no conflict; undefined if a value is missing. */
   readonly key: (environment: Environment) => number | undefined;
   readonly details: Partial<StatementDetails>;
 }
 
-/** ON CONFLICT of a table without a unique index. */
+/** A table without a unique index never has a conflict. */
 const NOTHING_TO_MEET: Conflict = { key: () => 0, details: {} };
 
 function isUnique({ catalog }: PlannedTable): boolean {
@@ -81,7 +81,7 @@ function isNew(text: string, { parameters }: PlannedStatement): boolean {
   return parameterIn(text, parameters)?.draw?.written === 'new';
 }
 
-/** Whether there is a row of this combination of values. */
+/** Builds a test for whether a row with this combination of values exists. */
 function taken(
   { columns: key }: PlannedIndex,
   conditions: readonly Condition[],
@@ -103,9 +103,9 @@ function taken(
 }
 
 /**
- * The row of an INSERT that gives its key itself, as a number: who has that key already is in its
- * way (_bt_check_unique), and those who refer to it will find it. Null: its key is made for it, has
- * several columns, or is known to Postgres alone.
+ * Returns the row of an INSERT with an explicit numeric key. It conflicts with an existing row of
+ * that key (_bt_check_unique), and foreign key checks can find it. Returns null if the key is
+ * generated, has several columns, or is opaque.
  */
 export function givenKey(
   statement: PlannedStatement,
@@ -130,7 +130,7 @@ export function givenKey(
   });
 }
 
-/** The same for one row of VALUES. */
+/** Converts the conflict of one VALUES row into the rows to access. */
 export function rowsOfConflict({ key }: Pick<Conflict, 'key'>): Rows {
   const value = (environment: Environment) => {
     const found = key(environment);

@@ -1,14 +1,14 @@
 /**
- * Constants that are no numbers (`name = 'alice'`). Which row has such a value nobody says; that
- * other names are other rows is certain, also in a table of two. So the constants that statements
- * compare a column with are numbered, and take its values in turn.
+ * Non-numeric constants (`name = 'alice'`). The row that has such a value is unknown, but different
+ * constants must select different rows, even in a table of two. So the constants compared with a
+ * column are numbered and assigned to its values in turn.
  */
 import { type Condition, conditionsOfNode, elementsOf, type Operand } from './conditions.ts';
 import { nodesOf, type PlanNode } from './plan.ts';
 
 const CONSTANT = /^'((?:[^']|'')*)'(?:::[\w\s]+(?:\(\d+\))?)?$/;
 
-/** By column the numbers of its constants, in the order of their texts. */
+/** Numbers the constants of each column, in text order. */
 export class Constants {
   private readonly columns = new Map<string, readonly string[]>();
 
@@ -22,7 +22,7 @@ export class Constants {
     for (const [column, texts] of found) this.columns.set(column, [...texts].sort());
   }
 
-  /** The operand; a constant with the place that it has among so many values of the column. */
+  /** Gives a constant operand its position among the column's `distinct` values. */
   placed(operand: Operand, { column, text }: Condition, distinct: number): Operand {
     if (operand.kind === 'number') return operand;
     const constant = CONSTANT.exec(text)?.[1];
@@ -34,7 +34,7 @@ export class Constants {
   }
 }
 
-/** Of a plan in which nothing is compared. */
+/** The constants of a plan without comparisons. */
 export const NO_CONSTANTS = new Constants([]);
 
 function constantsIn({ operator, text }: Condition): string[] {

@@ -1,6 +1,6 @@
 /**
- * COPY in scripts: `COPY orders (account, total) FROM STDIN ROWS 10000`, where ROWS says how many
- * rows come, a number or a variable, as there is no data. Nothing is planned.
+ * COPY in scripts: `COPY orders (account, total) FROM STDIN ROWS 10000`. There is no data, so ROWS
+ * gives the row count, as a number or a variable. COPY is not planned.
  */
 import { constantOf, type Expression, ExpressionParser, type Names } from '../sql/expression.ts';
 import type { Token, Tokens } from '../sql/lexer.ts';
@@ -13,13 +13,13 @@ import { leavesOf } from './partitions.ts';
 import { routingOf } from './routing.ts';
 import type { PlannedWorld } from './world.ts';
 
-/** A COPY as it is written. */
+/** A parsed COPY statement. */
 export interface CopyText {
   readonly table: Token;
   readonly count: Expression;
 }
 
-/** Reads a COPY if one begins here. */
+/** Parses a COPY statement, or returns null if none starts here. */
 export function readCopy(tokens: Tokens, names: Names): CopyText | null {
   if (!tokens.skipWords('copy')) return null;
   const table = readTable(tokens);
@@ -45,13 +45,13 @@ function readCount(tokens: Tokens, names: Names): Expression {
   return new ExpressionParser(tokens, names, true).operand();
 }
 
-/** A list in brackets: which columns there are, or options. */
+/** Skips a parenthesized list of columns or options. */
 function skipBrackets(tokens: Tokens): void {
   if (!tokens.skipSymbol('(')) return;
   while (!tokens.isAtEnd && !tokens.skipSymbol(')')) tokens.take();
 }
 
-/** Rows of a partitioned table all go to one partition: the newest, that of the time, or any. */
+/** Compiles COPY. All rows go to one partition: the newest, the current, or a random one. */
 export function copyTemplate({ table, count }: CopyText, world: PlannedWorld): Template {
   const found = world.catalog.tables.find((each) => tableName(each) === table.value);
   const names = world.catalog.tables.map(tableName);

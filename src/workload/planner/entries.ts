@@ -1,12 +1,12 @@
 /**
- * Which entries of an index a scan reads, for the values of one execution. Columns that are
- * compared for equality narrow the index to the entries of one key; a range on the next column
- * narrows it further. A column's values are numbered from 1 to as many as there are, in their
- * order, each as frequent as any other; a number is its own place, any other value has one of its
- * own. Where a bound of a range is no number, the planner's estimate says how many entries follow;
- * and so it does where something other than a column is compared (`lower(name)`), or in another
- * way (LIKE). Where the index has unconstrained columns before a compared one, the entries that
- * match are spread over the whole range, and the scan has to skip between them.
+ * Determines which index entries a scan reads for the values of one execution. Equality conditions
+ * narrow the index to one key, and a range on the next column narrows it further.
+ *
+ * A column's distinct values are numbered from 1 in sort order and are equally frequent. A number
+ * is its own position; any other value is hashed to one. The planner's estimate gives the number of
+ * entries if a range bound is not numeric, or if the condition uses an expression (`lower(name)`)
+ * or another operator (LIKE). If unconstrained columns precede a compared one, the matching entries
+ * are spread over the whole range and the scan skips between them.
  */
 
 import type { Skip } from '../../postgres/access.ts';
@@ -18,20 +18,20 @@ import { type Columns, type Condition, NO_COLUMNS, type Operand, operandOf } fro
 import { parameterIn } from './parameters.ts';
 import type { PlannedIndex } from './world.ts';
 
-/** A part of an index, as shares of its entries. */
+/** A range of an index, in fractions of its entries. */
 interface Part {
   readonly from: number;
   readonly share: number;
 }
 
-/** What a scan reads: the row of a unique key, or entries. Undefined: a parameter has no value. */
+/** The part of an index that a scan reads: the row of a unique key, or a range of entries. */
 export type Reach =
   | { readonly kind: 'row'; readonly key: number }
   | {
       readonly kind: 'entries';
       readonly from: number;
       readonly entries: number;
-      /** Nothing is compared: it is the whole index. */
+      /** True if there is no condition, so the scan reads the whole index. */
       readonly isWhole: boolean;
       readonly skip?: Skip;
     };
@@ -45,16 +45,16 @@ interface Bounds {
 
 const NOWHERE: Reach = { kind: 'row', key: 0 };
 
-/** What a scan is about. */
+/** The context of a scan. */
 export interface Scanned {
   readonly rows: number;
-  /** Keys of one row each begin behind this number (a partition's). */
+  /** In a partition, unique keys start after this number. */
   readonly before?: number;
-  /** Rows that the planner expects of the scan. */
+  /** The planner's row estimate for the scan. */
   readonly estimate: number;
-  /** The partition key, if its bounds have led here: whatever its value is, it is here. */
+  /** The partition key, if pruning selected this partition; its value is then within the bounds. */
   readonly bounded?: string | null;
-  /** Of other tables in the plan. */
+  /** The columns of other tables in the plan. */
   readonly columns?: Columns;
 }
 
@@ -164,7 +164,7 @@ function shareOf(operand: Operand, environment: Environment): number {
   return (hashOf(0, numberOf(operand.expression.value(environment)) || 0) >>> 0) / 0x1_0000_0000;
 }
 
-/** Whether there are conditions on columns of the index behind those that narrow it. */
+/** Whether there are conditions on index columns after those that narrow the range. */
 function checksFurther(
   { columns }: PlannedIndex,
   conditions: readonly Condition[],
@@ -175,9 +175,9 @@ function checksFurther(
 }
 
 interface Place {
-  /** The number itself. */
+  /** The value, if it is a number. */
   readonly key: number | null;
-  /** As a share of the column's values that lie below; null: it is none of them. */
+  /** The fraction of the column's values that are smaller; null if the value does not occur. */
   readonly slot: number | null;
 }
 
@@ -201,14 +201,14 @@ function placeOf(
   return { key: value, slot: value >= 1 && value <= count ? (value - 1) / count : null };
 }
 
-/** Null is equal to nothing; a boolean is one of two values. Undefined: there is no value. */
+/** Converts null to NaN, which equals nothing, and a boolean to one of two numbers. */
 function numberOf(value: Value): number | undefined {
   if (value === undefined) return undefined;
   if (value === null) return Number.NaN;
   return typeof value === 'boolean' ? (value ? 2 : 1) : Number(value);
 }
 
-/** So many values of a column, which begin behind the first. */
+/** A column's `distinct` values, which start after `first`. */
 interface Values {
   readonly distinct: number;
   readonly first: number;
@@ -237,7 +237,7 @@ function ranged(
   return { from: part.from + free * at, share };
 }
 
-/** The share of values below a bound: those less than it, or up to it; NaN: none are. */
+/** Returns the fraction of values below a bound, exclusive or inclusive; NaN if none match. */
 function edge(
   operand: Operand,
   isBelow: boolean,

@@ -1,17 +1,17 @@
-/** What a scenario says of its tables' contents (`workload.statistics`), as plain data. */
+/** The table contents that a scenario declares (`workload.statistics`), as plain data. */
 import { z } from 'zod';
 
 const column = z.object({
-  /** Different values; null: not said. */
+  /** The number of distinct values; null if not given. */
   distinct: z.number().nullable(),
-  /** Mean bytes of a value as pg_stats.avg_width has it. */
+  /** The mean size of a value in bytes, as in pg_stats.avg_width. */
   width: z.number().nullable(),
   nullFraction: z.number().nullable(),
-  /** Between the order of values and that of rows. */
+  /** The correlation between value order and row order. */
   correlation: z.number().nullable(),
-  /** The most common values, each with its share. */
+  /** The most common values, with their frequencies. */
   common: z.array(z.object({ value: z.string(), share: z.number() })),
-  /** Values that divide the others into parts of equal size. */
+  /** The bounds that divide the other values into equal-frequency buckets. */
   histogram: z.array(z.string()),
   /** Mean bytes of a value after compression. */
   storedWidth: z.number().optional(),
@@ -25,9 +25,9 @@ const table = z.object({
   columns: z.record(z.string(), column),
   /** The size of its TOAST table. */
   toastBytes: z.number().optional(),
-  /** It is not there until somebody creates it. */
+  /** True if the table does not exist until it is created during the run. */
   isAbsent: z.boolean().optional(),
-  /** Of partitions by time: up to when rows have come. */
+  /** For time partitions: the timestamp of the latest row. */
   until: z.string().optional(),
 });
 
@@ -35,7 +35,7 @@ export const factsSchema = z.record(z.string(), table);
 
 export type ColumnFacts = z.output<typeof column>;
 export type TableFacts = z.output<typeof table>;
-/** By the table's name. */
+/** Keyed by table name. */
 export type Facts = z.output<typeof factsSchema>;
 
 export const NO_FACTS: ColumnFacts = {

@@ -1,10 +1,10 @@
 /**
- * Which rows the filter of a sequential scan lets through (execScan.c), where a statement changes
- * or locks them. Postgres reads a table of a few pages whole, whatever indexes it has; which rows
- * it finds does not depend on that, and so it is asked of the index that has the compared columns
- * in front. Where no index tells, the values of a column that is compared for equality, or with a
- * list, have their rows in turn, all over the table. Left out: other comparisons of columns that no
- * index begins with. Of those as many rows as the planner expects are taken, whatever the value.
+ * Determines which rows pass a sequential scan's filter (execScan.c) when a statement changes or
+ * locks them. Postgres scans a small table whole despite its indexes, but finds the same rows, so
+ * the model identifies them through an index that starts with the compared columns. Without such an
+ * index, the values of a column compared by equality or with a list are assigned to the rows
+ * round-robin. For other comparisons on unindexed columns, the planner's estimated number of rows
+ * is taken, regardless of the value.
  */
 import type { Expression } from '../sql/expression.ts';
 import type { Environment } from '../sql/functions.ts';
@@ -14,11 +14,11 @@ import type { Scanned } from './entries.ts';
 import { reachesOf } from './reaches.ts';
 import type { PlannedIndex, PlannedTable } from './world.ts';
 
-/** Operators that tell which rows: of one value, or of each of a list. */
+/** The operators that select the rows of one value or of a list of values. */
 export const EQUAL = ['=', '= ANY'];
 const RANGES = ['<', '<=', '>', '>='];
 
-/** Null: no index tells. */
+/** Returns the matching rows by way of an index, or null if no index applies. */
 export function filteredRows(
   table: PlannedTable,
   conditions: readonly Condition[],
@@ -38,7 +38,7 @@ export function filteredRows(
   return { index: index.number, scan: 'index', reach, limit };
 }
 
-/** The rows of a column's value, or of each in a list; null: none is known that must be equal. */
+/** Returns the rows of a column's value or list, or null if there is no equality condition. */
 export function dealtRows(
   table: PlannedTable,
   conditions: readonly Condition[],
@@ -69,7 +69,7 @@ function placeOf(operand: Operand, distinct: number, environment: Environment): 
   return Number.isFinite(value) ? (((value % distinct) + distinct) % distinct) / distinct : 0;
 }
 
-/** The one that has most of the columns in front. */
+/** Returns the index with the longest prefix of the given columns. */
 export function bestIndex(
   { indexes }: PlannedTable,
   columns: readonly string[],

@@ -1,14 +1,14 @@
 /**
- * What foreign keys make of a statement (ri_triggers.c): of each row that is inserted, or whose
- * reference is changed, a look-up of the row that it refers to; of each row that is deleted, or
- * whose key is changed, a look for those that refer to it, or their deletion or change.
+ * The foreign key checks that a statement triggers (ri_triggers.c). Inserting a row or changing its
+ * reference looks up the referenced row. Deleting a row or changing its key looks for the
+ * referencing rows, or deletes or updates them.
  *
- * What a row refers to is known as far as the statement's text and parameters tell: numbers are
- * rows (`entries.ts`), anything else is some row that is there. A row refers to the same one for
- * good as far as its column's values tell: they are numbered, and as many as `distinct` says.
+ * References come from the statement's text and parameters: a number identifies a row
+ * (`entries.ts`), and any other value refers to an arbitrary existing row. An existing row always
+ * refers to the same row, derived from its column's `distinct` numbered values.
  *
- * The index that these queries use is not asked for: it is that of the key, and on the other side
- * the one whose first columns are those of the foreign key, else all rows are read.
+ * Postgres does not plan these queries. They use the referenced key's index and, on the referencing
+ * side, an index that starts with the foreign key's columns or else a full scan.
  */
 import type { ForeignKeyCheck } from '../../postgres/foreign-keys.ts';
 import { FOR_KEY_SHARE } from '../../postgres/locking/lock-modes.ts';
@@ -30,7 +30,7 @@ import type { PlannedStatement } from './statements.ts';
 import { changedColumns } from './words.ts';
 import type { PlannedTable, PlannedWorld } from './world.ts';
 
-/** What the checks of a change are, in the order in which Postgres makes them. */
+/** Returns the checks of a change, in the order that Postgres runs them. */
 export function foreignKeyChecks(
   world: PlannedWorld,
   statement: PlannedStatement,
@@ -57,7 +57,7 @@ export function foreignKeyChecks(
   ];
 }
 
-/** Of rows that COPY puts into a table, of whose values nothing is known. */
+/** Returns the checks for rows loaded by COPY, whose values are unknown. */
 export function checksOfCopy(world: PlannedWorld, table: CatalogTable): CheckFor[] {
   const own = referencesOf(world).filter(({ of }) => of === table);
   return own.map((each) =>
@@ -70,7 +70,7 @@ export function checksOfCopy(world: PlannedWorld, table: CatalogTable): CheckFor
   );
 }
 
-/** What the statement puts into each column, as EXPLAIN writes it; of a column without: default. */
+/** Returns the expression assigned to each column, as EXPLAIN prints it, including defaults. */
 function valueTexts(
   statement: PlannedStatement,
   plan: PlanNode,
@@ -90,7 +90,7 @@ function valueTexts(
 
 type KeyOf = (environment: Environment) => Value | 'any';
 
-/** The value of a column of the foreign key. */
+/** Compiles the value of one foreign key column. */
 function keyColumn(text: string | undefined, { parameters }: PlannedStatement): KeyOf {
   if (text === undefined) return () => 'any';
   if (/^\(*NULL(::[\w ]+)?\)*$/.test(text)) return () => null;
@@ -100,7 +100,7 @@ function keyColumn(text: string | undefined, { parameters }: PlannedStatement): 
     : () => 'any';
 }
 
-/** Of a row that refers to another one: it has to be there, and stays. */
+/** Builds the check that a referenced row exists, which also locks that row. */
 function lookUpCheck(
   world: PlannedWorld,
   { of, to, referenced }: Reference,
@@ -121,7 +121,7 @@ function lookUpCheck(
   });
 }
 
-/** Of a row that others may refer to: it has gone, or has another key. */
+/** Builds the check that runs when a referenced row is deleted or its key changes. */
 function whenGone(
   world: PlannedWorld,
   { of, to, columns, referenced, key }: Reference,
@@ -150,7 +150,7 @@ function whenGone(
   return { kind, relations, refuses, isPlanned: of.kind === 'p', statementFor };
 }
 
-/** What follows when rows are deleted because those are that they refer to. */
+/** Returns the further checks that a cascaded delete triggers. */
 function checksBelow(world: PlannedWorld, table: CatalogTable): (() => ForeignKeyCheck)[] {
   const all = referencesOf(world);
   const from = referencesTo(world, all, table, () => true);
@@ -170,7 +170,7 @@ function relationsOf(world: PlannedWorld, table: CatalogTable): number[] {
   return leavesOf(world.catalog, table).map((leaf) => tableOf(world, leaf).definition.relation);
 }
 
-/** What is done with the rows that have these values in a foreign key's columns. */
+/** Builds the statement for the rows that have these values in the foreign key's columns. */
 type Finder = (
   values: readonly (Value | 'any')[],
   random: Environment['random'] | null,
@@ -218,7 +218,7 @@ function finder(
   };
 }
 
-/** The query on one table: through an index that has the columns, or over all rows. */
+/** Builds the query on one table, using an index on the columns or else a full scan. */
 function leafPlan(
   table: PlannedTable,
   columns: readonly string[],
@@ -252,8 +252,8 @@ function leafPlan(
 }
 
 /**
- * The partitions that may have a row: by the bounds if the foreign key has the partition key, else
- * all. Of a key that no partition takes there is no row, whichever is looked at.
+ * Selects the partitions that may hold a row: by bounds if the foreign key includes the partition
+ * key, otherwise all. A key that no partition accepts matches no row.
  */
 function partitionChooser(
   table: CatalogTable,

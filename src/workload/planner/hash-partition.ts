@@ -1,8 +1,8 @@
 /**
- * Which partition by HASH a whole number goes to: Postgres's own hash (hashfn.c:
- * hash_bytes_uint32_extended, Jenkins' lookup3; hashfunc.c: hashint8extended) with the seed of
- * partitioning, combined as for one column (partbounds.c: compute_partition_hash_value). It is not
- * the raw remainder of the value. Left out: other types.
+ * Computes the HASH partition of an integer, with Postgres's hash function (hashfn.c:
+ * hash_bytes_uint32_extended, Jenkins' lookup3; hashfunc.c: hashint8extended) and partitioning
+ * seed, combined as for a single column (partbounds.c: compute_partition_hash_value). Other key
+ * types are not modelled.
  */
 const SEED_HIGH = 0x7a5b2236; // partition.h: HASH_PARTITION_SEED
 const SEED_LOW = 0x7996dcfd;
@@ -11,7 +11,7 @@ const COMBINE = 0x49a0f4dd15e5a8e3n; // hashfn.h: hash_combine64
 
 const rotated = (x: number, by: number) => (x << by) | (x >>> (32 - by));
 
-/** The hash of 32 bits, as a number of 64. */
+/** Returns the 64-bit hash of a 32-bit value. */
 function hash32(value: number): bigint {
   let [a, b, c] = mixed((BASIS + SEED_HIGH) | 0, (BASIS + SEED_LOW) | 0, BASIS | 0);
   a = (a + value) | 0;
@@ -42,7 +42,7 @@ function mixed(first: number, second: number, third: number): [number, number, n
   return [a, b, c];
 }
 
-/** The remainder by a modulus that a whole number's hash has; any width. */
+/** Returns the hash of an integer of any width, modulo `modulus`. */
 export function hashRemainder(value: bigint, modulus: number): number {
   const low = Number(BigInt.asUintN(32, value));
   const high = Number(BigInt.asUintN(32, value >> 32n));
@@ -54,15 +54,15 @@ export function hashRemainder(value: bigint, modulus: number): number {
 
 const HASH_BOUND = /modulus (\d+), remainder (\d+)/i;
 
-/** Which number's hash a partition takes; null: it is no partition by HASH. */
+/** Parses a HASH partition bound. Returns null for other bounds. */
 export function hashBound(bound: string): { modulus: number; remainder: number } | null {
   const found = HASH_BOUND.exec(bound);
   return found && { modulus: Number(found[1]), remainder: Number(found[2]) };
 }
 
 /**
- * Finds the place of a number's partition by one hash, however many partitions there are. Null:
- * not all of them have the same modulus.
+ * Returns a function that finds a number's partition index with a single hash, or null if the
+ * partitions have different moduli.
  */
 export function placeByHash(bounds: readonly string[]): ((value: number) => number) | null {
   const hashes = bounds.map(hashBound);

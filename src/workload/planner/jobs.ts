@@ -1,9 +1,8 @@
 /**
- * Functions of extensions in scripts: pg_partman's
- * `SELECT partman.run_maintenance('public.events')` or `CALL partman.run_maintenance_proc()`, and
- * TimescaleDB's
- * `SELECT compress_chunk(c) FROM show_chunks('conditions', older_than => INTERVAL '14 days') c`.
- * What they are to do is said by `workload.partitions`.
+ * Extension functions in scripts: pg_partman's `SELECT partman.run_maintenance('public.events')` or
+ * `CALL partman.run_maintenance_proc()`, and TimescaleDB's `SELECT compress_chunk(c) FROM
+ * show_chunks('conditions', older_than => INTERVAL '14 days') c`. `workload.partitions` configures
+ * their behaviour.
  */
 import { type Nanoseconds, SECOND } from '../../kernel/time.ts';
 import type { MaintainedPartition } from '../../postgres/partitioning/maintenance.ts';
@@ -18,19 +17,19 @@ import type { PartitionManager } from './managers.ts';
 import { keyColumnOf, partitionsOf, rangeOf } from './partitions.ts';
 import type { PlannedWorld } from './world.ts';
 
-/** A call as it is written. */
+/** A parsed call. */
 export interface JobText {
   readonly kind: 'maintenance' | 'compression';
   readonly place: Token;
-  /** Null: every table of the kind. */
+  /** Null means every table that the extension manages. */
   readonly table: Token | null;
-  /** Chunks that ended before so long are compressed. */
+  /** Chunks that ended longer ago than this are compressed. */
   readonly olderThan: Nanoseconds;
 }
 
 const CALLS = /^(?:select|call) partman \. run_maintenance(?:_proc)? \( (?:('[^']*') )?\)$/i;
 
-/** Reads a call if one begins here. */
+/** Parses a call, or returns null if none starts here. */
 export function readJob(tokens: Tokens): JobText | null {
   const place = tokens.next;
   const { value } = tokens.following;
@@ -83,7 +82,7 @@ function plainName(name: string): string {
   return name.startsWith('public.') ? name.slice('public.'.length) : name;
 }
 
-/** The call as the simulator executes it. */
+/** Compiles a call for the simulator. */
 export function jobTemplate(text: JobText, world: PlannedWorld): Template {
   const { place, table, kind } = text;
   const manages = (manager: PartitionManager) =>
@@ -146,7 +145,7 @@ function compression(root: CatalogTable, { olderThan }: JobText, world: PlannedW
   return { verb: 'alter', relation, rows: { kind: 'none' }, details: { ...PLAIN, job } };
 }
 
-/** The one index of the table of batches, which nobody else can lock. */
+/** The batch table's only index needs no lock id, since no other session can lock it. */
 const NO_LOCK = -1;
 
 function maintained(
@@ -177,7 +176,7 @@ function hasKeyIndex(root: CatalogTable, { columns, indexes }: CatalogTable): bo
   return indexes.some((index) => index.method === 'btree' && index.columns[0] === place);
 }
 
-/** When a partition that ends at this moment is older than the retention. */
+/** Returns the time at which a partition with this upper bound exceeds the retention period. */
 function expiryOf(
   end: string,
   { retention }: Extract<PartitionManager, { kind: 'partman' }>,

@@ -1,4 +1,4 @@
-/** Rows without a table: VALUES and functions, how many rows they give and what these have. */
+/** Row sources without a table (VALUES and functions): their row counts and column values. */
 import type { PlanValues, Slots } from '../../postgres/plan/plan-work.ts';
 import type { Expression } from '../sql/expression.ts';
 import type { Environment } from '../sql/functions.ts';
@@ -7,12 +7,12 @@ import type { PlanNode } from './plan.ts';
 import type { QueryContext } from './query.ts';
 import { valuesLists } from './words.ts';
 
-/** Rows of a leaf when it is executed. */
+/** Computes a leaf's row count at execution time. */
 export type RowCount = (slots: Slots, values: PlanValues) => number;
 
 const SERIES = /^(?:pg_catalog\.)?generate_series\((.*)\)$/s;
 
-/** The call as it is with parameters, where the plan has values. */
+/** Returns the function call from the generic plan, with parameters in place of values. */
 function callOf(node: PlanNode, context: QueryContext): string {
   return String(context.generalOf(node)['Function Call'] ?? '');
 }
@@ -23,7 +23,7 @@ interface Series {
   readonly step: Expression | null;
 }
 
-/** Of a series of whole numbers its bounds; null: it is another function, or of another type. */
+/** Returns the bounds of an integer generate_series, or null for any other function or type. */
 function seriesOf(node: PlanNode, context: QueryContext): Series | null {
   const found = SERIES.exec(callOf(node, context));
   if (found === null) return null;
@@ -51,7 +51,7 @@ export function rowCountOf(node: PlanNode, context: QueryContext): RowCount {
   };
 }
 
-/** A column of a leaf's rows: a number where that is known, else something that is its own. */
+/** Returns a leaf's column: a number if it is known, otherwise an opaque value per row. */
 export function leafColumn(
   node: PlanNode,
   slot: number,

@@ -1,6 +1,6 @@
 /**
- * The words of SQL as a statement for Postgres has them (scan.l): anything at all, of which only
- * names, quotes, variables and the end matter here. What is wrong, Postgres will say.
+ * A permissive lexer for statements that Postgres plans (scan.l). Only names, quotes, variables and
+ * the end of the statement matter here; Postgres reports any syntax errors.
  */
 import { type Lexed, skipBlank, type Token, type TokenKind } from '../sql/lexer.ts';
 import { Refusal } from '../sql/problem.ts';
@@ -18,7 +18,7 @@ const WORDS: readonly (readonly [TokenKind, RegExp])[] = [
   ['symbol', /[^\s\w'"]/y],
 ];
 
-/** The tokens of the statement that begins here, up to its semicolon or a backslash. */
+/** Returns the tokens of the statement at `from`, up to its semicolon or a backslash. */
 export function lexStatement(text: string, from: number): Lexed {
   const tokens: Token[] = [];
   let at = skipBlank(text, from, 'sql');

@@ -1,31 +1,31 @@
-/** Who looks after the partitions of a table, beside the scripts of a scenario. */
+/** The extension that manages a table's partitions. */
 import type { CalendarStep } from '../calendar.ts';
 
 export type PartitionManager =
-  /** pg_partman, whose `run_maintenance` makes partitions ahead and drops old ones. */
+  /** pg_partman, whose `run_maintenance` creates future partitions and drops old ones. */
   | {
       readonly kind: 'partman';
-      /** Partitions beyond the one that is written to. */
+      /** The number of partitions to create ahead of the current one. */
       readonly premake: number;
-      /** What ended so long ago goes; null: nothing does. */
+      /** Partitions that ended longer ago than this are removed; null keeps them all. */
       readonly retention: CalendarStep | null;
-      /** It is detached only, and stays as a table (`retention_keep_table`). */
+      /** Whether expired partitions are detached rather than dropped (`retention_keep_table`). */
       readonly keepsTables: boolean;
     }
-  /** TimescaleDB, which makes a chunk when a row needs it. */
+  /** TimescaleDB, which creates a chunk when a row needs one. */
   | {
       readonly kind: 'hypertable';
-      /** Null: its chunks are not compressed. */
+      /** Null if chunks are not compressed. */
       readonly compression: Compression | null;
     };
 
 /** `ALTER TABLE ... SET (timescaledb.compress, ...)`. */
 export interface Compression {
-  /** Columns, each value of which has batches of its own. */
+  /** Each value of these columns gets separate batches. */
   readonly segmentBy: readonly string[];
-  /** The column in whose order the rows of a batch are. */
+  /** The column that orders the rows within a batch. */
   readonly orderBy: string;
 }
 
-/** By the name of the partitioned table. */
+/** Keyed by the name of the partitioned table. */
 export type PartitionManagers = ReadonlyMap<string, PartitionManager>;

@@ -1,8 +1,8 @@
 /**
- * Moments as Postgres writes them in conditions: a constant, and what is added to it or taken away,
- * `('2024-01-01 00:00:00'::timestamp without time zone + (($1)::double precision * '1
- * day'::interval))`. Seconds since 1970 in UTC. Left out: months, which have no length of their
- * own, functions, and what the time zone of a session would change.
+ * Evaluates timestamp expressions in plan conditions, in seconds since 1970 UTC: a constant plus or
+ * minus intervals, as in `('2024-01-01 00:00:00'::timestamp without time zone + (($1)::double
+ * precision * '1 day'::interval))`. Not supported: months, whose length varies, functions, and
+ * session time zones.
  */
 import { parseMoment } from '../calendar.ts';
 import type { Expression } from '../sql/expression.ts';
@@ -10,12 +10,12 @@ import type { Environment } from '../sql/functions.ts';
 import { operandOf } from './conditions.ts';
 import { parameterIn } from './parameters.ts';
 
-/** Undefined: a parameter has no value, or none that is a number. */
+/** Returns undefined if a parameter is missing or not numeric. */
 export type Seconds = (environment: Environment) => number | undefined;
 
 interface MomentValue {
   readonly of: Seconds;
-  /** Numbers that are added to it are days. */
+  /** If true, a plain number added to the value counts days. */
   readonly isDate: boolean;
 }
 
@@ -28,12 +28,12 @@ const UNITS: Readonly<Record<string, number>> = {
   days: DAY,
 };
 
-/** Null: the text is no moment that can be followed. */
+/** Compiles a timestamp expression. Returns null if it is not supported. */
 export function momentOf(text: string, parameters: readonly Expression[]): Seconds | null {
   return moment(text, parameters)?.of ?? null;
 }
 
-/** The seconds of a constant of a bound, `2024-01-01 00:00:00+00`; NaN if it is none. */
+/** Converts a bound such as `2024-01-01 00:00:00+00` to seconds; NaN if it is not a timestamp. */
 export function secondsOf(text: string): number {
   const parsed = parseMoment(text);
   return parsed.ok ? parsed.value.days * DAY + parsed.value.seconds : Number.NaN;
@@ -66,7 +66,7 @@ function moment(text: string, parameters: readonly Expression[]): MomentValue | 
   return { of, isDate: base.isDate };
 }
 
-/** `days`: a number alone counts days. */
+/** Compiles a duration. If `days` is true, a plain number counts days. */
 function durationOf(
   text: string,
   parameters: readonly Expression[],
@@ -95,7 +95,7 @@ function numberOf(text: string, parameters: readonly Expression[], unit: number)
   };
 }
 
-/** `1 day`, `01:30:00`, `2 days 12:00:00`. */
+/** Parses an interval such as `1 day`, `01:30:00` or `2 days 12:00:00` into seconds. */
 function intervalOf(text: string): number | null {
   const words = INTERVAL.exec(text)?.[1]?.split(' ');
   if (words === undefined) return null;
@@ -114,7 +114,7 @@ function intervalOf(text: string): number | null {
   return seconds;
 }
 
-/** Without the brackets around all of it. */
+/** Strips the parentheses that enclose the whole text. */
 function unwrapped(text: string): string {
   const inner = text.trim();
   if (!inner.startsWith('(')) return inner;
@@ -122,7 +122,7 @@ function unwrapped(text: string): string {
   return end === inner.length - 1 ? unwrapped(inner.slice(1, -1)) : inner;
 }
 
-/** At the last of these operators that stands in no brackets and no quotes. */
+/** Splits at the last of these operators that is outside parentheses and quotes. */
 function split(text: string, operators: readonly string[]) {
   const depth = depths(text);
   for (let i = text.length - 2; i > 0; i--) {
@@ -134,7 +134,7 @@ function split(text: string, operators: readonly string[]) {
   return null;
 }
 
-/** How many brackets are open behind each character; within quotes one more. */
+/** Returns the nesting depth after each character. Quotes add one level. */
 function depths(text: string): number[] {
   let depth = 0;
   let quoted = false;

@@ -1,6 +1,6 @@
 /**
- * Which relations a plan on partitions opens, by the ids of their locks: tables have the numbers of
- * their relations, partitioned tables and indexes those behind.
+ * Determines which relations a plan on partitions opens, by lock id. Tables use their relation
+ * numbers; partitioned tables and indexes get the ids after those.
  */
 import type { OpenedRelations, PlannedRelations } from '../../postgres/partitioning/opening.ts';
 import type { CatalogTable } from './catalog.ts';
@@ -11,13 +11,13 @@ import type { PlannedTable, PlannedWorld } from './world.ts';
 
 const NOBODY = -1;
 
-/** Of a plan on a plain table that was kept. */
+/** A cached plan on a plain table opens nothing extra. */
 export const NOTHING_OPENED: OpenedRelations = {
   ...{ locks: [], owners: [], firstIndex: 0, withoutRows: 0, tables: 0 },
   planned: null,
 };
 
-/** What a plan on partitions opens, or has to compare on a plain table; null: neither. */
+/** Returns the partitions that a plan opens or a plain table's range probes; otherwise null. */
 export function openedBy(
   world: PlannedWorld,
   plan: PlanNode,
@@ -45,7 +45,7 @@ function scannedBy(world: PlannedWorld, plan: PlanNode): PlannedTable[] {
   });
 }
 
-/** What a plan made for its values opens: these of a table's partitions with their indexes. */
+/** Returns the relations that a custom plan opens: the given partitions and their indexes. */
 export function openedForValues(
   world: PlannedWorld,
   plan: PlanNode | null,
@@ -58,7 +58,7 @@ export function openedForValues(
   return { ...relationsOf(world, parents, all, null), planned };
 }
 
-/** On plain tables nothing more is locked, but what bounds a range is looked up. */
+/** On a plain table nothing more is locked, but the planner looks up the bounds of a range. */
 function compared(world: PlannedWorld, plan: PlanNode, isKept: boolean): OpenedRelations | null {
   const scan = nodesOf(plan).find((node) => world.tableOf(node) !== undefined);
   const table = scan && world.tableOf(scan)?.catalog;
@@ -68,7 +68,7 @@ function compared(world: PlannedWorld, plan: PlanNode, isKept: boolean): OpenedR
   return planned.ranges === 0 ? null : { ...nothing, planned };
 }
 
-/** What of it has to be planned: partitions are alike, so that the first scan tells for all. */
+/** Returns the planning work. Partitions are alike, so the first scan represents them all. */
 function plannedOf(
   plan: PlanNode | null,
   parents: readonly CatalogTable[],
@@ -100,7 +100,7 @@ function plannedOf(
   };
 }
 
-/** `used`: of indexes only these. */
+/** Lists the relations to lock. If `used` is given, only those indexes are included. */
 function relationsOf(
   { lockIds, catalog, tables }: PlannedWorld,
   parents: readonly CatalogTable[],
@@ -122,7 +122,7 @@ function relationsOf(
   return { locks, owners, ...kinds, tables: parents.length + leaves.length };
 }
 
-/** The partitioned tables above a partition, the topmost first. */
+/** Returns the partitioned ancestors of a partition, root first. */
 export function ancestorsOf({ catalog }: PlannedWorld, leaf: CatalogTable): CatalogTable[] {
   const above: CatalogTable[] = [];
   for (let up = parentOf(catalog, leaf); up !== undefined; up = parentOf(catalog, up))
@@ -130,7 +130,7 @@ export function ancestorsOf({ catalog }: PlannedWorld, leaf: CatalogTable): Cata
   return above;
 }
 
-/** Whether partitions of the plan are left out when it is executed. */
+/** Whether the plan prunes partitions at execution time. */
 function removesSubplans(plan: PlanNode): boolean {
   return nodesOf(plan).some((each) => Number(each['Subplans Removed'] ?? 0) > 0);
 }
@@ -146,7 +146,7 @@ function inOrder(
   return [...leaves].sort((a, b) => ids.get(a)! - ids.get(b)!);
 }
 
-/** The ids of locks: tables first, then what has no rows, and the indexes of all. */
+/** Assigns lock ids: stored tables first, then relations without storage, then all indexes. */
 export function lockIdsOf(
   stored: readonly CatalogTable[],
   all: readonly CatalogTable[],

@@ -1,22 +1,19 @@
 /**
- * Partitions: which tables are parts of which, what is in each of them, and where a new row goes
- * (partbounds.c, execPartition.c).
+ * The partition hierarchy and the statistics of each partition (partbounds.c, execPartition.c).
  *
- * A partitioned table's rows are shared out evenly among its partitions without statistics of their
- * own. Rows whose key comes in
- * the order of time go to the last partition of a range, all others to any of them alike: the
- * values themselves are Postgres's, and are not computed here. A default partition has no rows
- * unless its own statistics say so. Where a new row goes is in `routing.ts`.
+ * A partitioned table's rows are divided evenly among the partitions that have no statistics of
+ * their own. A default partition is empty unless its statistics say otherwise. `routing.ts` chooses
+ * the partition for a new row.
  */
 import { type Catalog, type CatalogTable, tableName } from './catalog.ts';
 import { type Facts, NO_FACTS, type TableFacts } from './facts.ts';
 
-/** The partitions of a table, in the order in which they were made. */
+/** Returns a table's partitions, in creation order. */
 export function partitionsOf(catalog: Catalog, table: CatalogTable): readonly CatalogTable[] {
   return treeOf(catalog).parts.get(table) ?? [];
 }
 
-/** What a partition is a part of. */
+/** Returns the parent of a partition. */
 export function parentOf(catalog: Catalog, table: CatalogTable): CatalogTable | undefined {
   return treeOf(catalog).parents.get(table);
 }
@@ -37,7 +34,7 @@ interface Tree {
 
 const TREES = new WeakMap<Catalog, Tree>();
 
-/** Found once for each catalog: there may be thousands of partitions. */
+/** Returns the hierarchy, cached per catalog because there may be thousands of partitions. */
 function treeOf(catalog: Catalog): Tree {
   const known = TREES.get(catalog);
   if (known !== undefined) return known;
@@ -57,26 +54,26 @@ function treeOf(catalog: Catalog): Tree {
   return tree;
 }
 
-/** All tables with rows of their own that are parts of a table. */
+/** Returns the leaf partitions of a table, or the table itself if it is not partitioned. */
 export function leavesOf(catalog: Catalog, table: CatalogTable): readonly CatalogTable[] {
   if (table.kind === 'r') return [table];
   return partitionsOf(catalog, table).flatMap((each) => leavesOf(catalog, each));
 }
 
-/** The column by which a table is partitioned, if it is one alone. */
+/** Returns the partition key column, or null if the key is not a single column. */
 export function keyColumnOf({ partitionKey }: CatalogTable): string | null {
   const found = /^(?:RANGE|LIST|HASH) \("?([^",()]+)"?\)$/.exec(partitionKey ?? '');
   return found?.[1] ?? null;
 }
 
-/** The bounds of a range of one column, as their texts; null for other bounds. */
+/** Returns the bounds of a single-column range as text, or null for other bounds. */
 export function rangeOf({ bound }: CatalogTable): readonly [from: string, to: string] | null {
   const found = /^FOR VALUES FROM \('?([^',)]+)'?\) TO \('?([^',)]+)'?\)$/.exec(bound ?? '');
   if (found === null || found[1] === 'MINVALUE' || found[2] === 'MAXVALUE') return null;
   return [found[1]!, found[2]!];
 }
 
-/** What is known of a table's contents, of a partition also by what it is a part of. */
+/** Returns a table's statistics. A partition without its own derives them from its parent. */
 export function factsFor(
   catalog: Catalog,
   facts: Facts,
@@ -105,13 +102,13 @@ export function factsFor(
   };
 }
 
-/** Whether a partition begins after the last row. Times of one form are in order as texts are. */
+/** Whether a partition starts after the last row. Timestamps of one format sort as text. */
 function isLater(table: CatalogTable, until: string | undefined): boolean {
   const range = rangeOf(table);
   return until !== undefined && range !== null && range[0] > until;
 }
 
-/** Bounds of a histogram that ends where the rows do. */
+/** Truncates histogram bounds at the last row. */
 function upTo(until: string | undefined, bounds: readonly string[]): string[] {
   const past = bounds.filter((bound) => until === undefined || bound < until);
   return until === undefined || past.length === bounds.length ? [...bounds] : [...past, until];
@@ -119,7 +116,7 @@ function upTo(until: string | undefined, bounds: readonly string[]): string[] {
 
 const SHARERS = new WeakMap<Facts, Map<CatalogTable, number>>();
 
-/** How many partitions share the rows of a table; counted once, as there may be thousands. */
+/** Counts the partitions that share a table's rows. Cached, as there may be thousands. */
 function sharers(catalog: Catalog, facts: Facts, parent: CatalogTable): number {
   const counts = SHARERS.get(facts) ?? new Map<CatalogTable, number>();
   SHARERS.set(facts, counts);
@@ -135,9 +132,7 @@ function sharers(catalog: Catalog, facts: Facts, parent: CatalogTable): number {
   return count;
 }
 
-/**
- * Rows in the partitions before each one: a key that ascends through the whole table begins there.
- */
+/** Counts the rows before each partition, which is where an ascending key starts in it. */
 export function rowsBefore(catalog: Catalog, facts: Facts): ReadonlyMap<CatalogTable, number> {
   const totals = new Map<CatalogTable, number>();
   const before = new Map<CatalogTable, number>();
@@ -151,7 +146,7 @@ export function rowsBefore(catalog: Catalog, facts: Facts): ReadonlyMap<CatalogT
   return before;
 }
 
-/** What is known of a partitioned table as a whole: its key runs over all ranges. */
+/** Returns the statistics of a whole partitioned table, whose key spans all ranges. */
 export function wholeFacts(catalog: Catalog, facts: Facts, table: CatalogTable): TableFacts {
   const own = facts[tableName(table)] ?? { rows: 0, columns: {} };
   const key = keyColumnOf(table);

@@ -1,18 +1,18 @@
-/** Which of a prepared statement's plans is kept (plancache.c). */
+/** Chooses between the generic and custom plans of a prepared statement (plancache.c). */
 import { nodesOf, type PlanNode } from './plan.ts';
 import type { StatementPlans } from './request.ts';
 
-/** What of the server decides between a generic plan and custom ones. */
+/** The server settings that affect the choice of plan. */
 export interface PlanCacheSettings {
   readonly mode: string;
   readonly cpuOperatorCost: number;
-  /** Every SELECT as a tree, whose nodes can be looked at one by one. */
+  /** Compiles every SELECT as a tree, so that its nodes can be inspected individually. */
   readonly asTrees?: boolean;
   /** enable_partition_pruning. */
   readonly prunes?: boolean;
 }
 
-/** plancache.c: what planning is taken to cost beside executing, for each relation and once. */
+/** plancache.c: the assumed planning cost in operator costs, per relation plus one. */
 const PLANNING = 1000;
 
 /** plancache.c:choose_custom_plan, for a session that has executed the statement often. */

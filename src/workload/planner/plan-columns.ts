@@ -1,8 +1,8 @@
 /**
- * What the names in a plan's conditions stand for: tables have a slot for the row at hand; the
- * columns of subqueries and WITHs are followed down to the tables that they come from; what a
- * recursive query or an InitPlan has found is kept as numbers, in slots of its own; of rows without
- * a table (VALUES, functions) the slot has which one it is.
+ * Resolves the column names in a plan's conditions to slots. Each table has a slot for its current
+ * row. Columns of subqueries and CTEs are traced to their base tables. Results of recursive queries
+ * and InitPlans are stored as numbers in dedicated slots. For VALUES and functions, the slot holds
+ * the row number.
  */
 import type { Slots } from '../../postgres/plan/plan-work.ts';
 import type { Expression } from '../sql/expression.ts';
@@ -26,23 +26,23 @@ const LEAVES = ['Values Scan', 'Function Scan', 'Table Function Scan'];
 type Source =
   | { readonly kind: 'table'; readonly slot: number; readonly table: PlannedTable }
   | { readonly kind: 'leaf'; readonly slot: number; readonly node: PlanNode }
-  /** A subquery or a WITH: the node whose columns they are. */
+  /** A subquery or CTE, with the node that produces its columns. */
   | { readonly kind: 'output'; readonly scan: PlanNode; readonly child: PlanNode }
   | { readonly kind: 'kept'; readonly kept: KeptColumns; readonly scan: PlanNode };
 
-/** Columns whose values are kept in slots of their own. */
+/** Columns whose values are stored in dedicated slots. */
 export interface KeptColumns {
-  /** By the place of the column: where its value is. */
+  /** Maps each column's position to its slot. */
   readonly slots: Map<number, number>;
-  /** Whose columns they are: one node, or the two terms of a recursive query. */
+  /** The nodes that produce the columns: one node, or both terms of a recursive query. */
   readonly terms: readonly PlanNode[];
 }
 
 export class PlanColumns {
-  /** Slots that somebody asks for. */
+  /** The slots that some expression reads. */
   readonly wanted = new Set<number>();
   readonly ctes = new Map<string, PlanNode>();
-  /** Slots so far. */
+  /** The number of slots allocated so far. */
   count = 0;
   private readonly sources = new Map<string, Source>();
   private readonly recursions = new Map<PlanNode, { cte: KeptColumns; work: KeptColumns }>();
@@ -63,31 +63,31 @@ export class PlanColumns {
     }
   }
 
-  /** Makes the columns that a text names be there when it is evaluated. */
+  /** Ensures that the columns in an expression are available when it is evaluated. */
   want(text: string, own: string | null = null): void {
     for (const [alias, column] of columnsIn(text)) if (alias !== own) this.wants(alias, column);
   }
 
-  /** The same for the row of a table. */
+  /** Ensures that a table's current row is available. */
   wantRow(alias: string): void {
     const slot = this.slotOf(alias);
     if (slot >= 0) this.wanted.add(slot);
   }
 
-  /** The slot of a table or a leaf; -1: it has none. */
+  /** Returns the slot of a table or leaf, or -1 if it has none. */
   slotOf(alias: string | undefined): number {
     const source = this.sources.get(alias ?? '');
     return source?.kind === 'table' || source?.kind === 'leaf' ? source.slot : -1;
   }
 
-  /** The slot of what tells the partitions of one table apart. */
+  /** Returns the slot that identifies a table's current partition, or -1. */
   tableSlotOf(alias: string): number {
     return this.tableSlots.get(alias) ?? -1;
   }
 
   readonly tableSlots = new Map<string, number>();
 
-  /** The slots below a node that somebody asks for. */
+  /** Returns the slots below a node that some expression reads. */
   namedUnder(node: PlanNode): number[] {
     const found = new Set<number>();
     for (const each of nodesOf(node)) {
@@ -114,12 +114,12 @@ export class PlanColumns {
     return this.recursions.get(node)!;
   }
 
-  /** What of an InitPlan's first row is asked for. */
+  /** Returns the columns that are needed from an InitPlan's first row. */
   initialOf(node: PlanNode): KeptColumns | undefined {
     return this.initial.get(node);
   }
 
-  /** The value of a column of a node's result, as a number; NaN: none, or none that is known. */
+  /** Compiles an output column of a node to a number, which is NaN if null or unknown. */
   valueOf(node: PlanNode, place: number): (slots: Slots, environment: object) => number {
     const text = node.Output?.[place];
     const { parameters } = this.context.statement;
@@ -157,7 +157,7 @@ export class PlanColumns {
     return undefined;
   };
 
-  /** What of a node has to have a value when it is executed. */
+  /** Returns the expressions of a node that must be evaluated at execution time. */
   private textsOf(node: PlanNode): readonly string[] {
     const { 'Index Cond': index, 'Cache Key': key, 'TID Cond': tid, Filter: filter } = node;
     const texts = [index, key, tid, node['Node Type'] === 'WorkTable Scan' ? filter : undefined];
@@ -234,7 +234,7 @@ export class PlanColumns {
     }
   }
 
-  /** A column of a recursive query is kept for the whole and for the next round. */
+  /** Allocates a column's slot. A recursive query needs one for its result and its work table. */
   private keep(kept: KeptColumns, place: number): void {
     if (place < 0 || kept.slots.has(place)) return;
     const recursion = [...this.recursions.values()].find(
@@ -249,7 +249,7 @@ export class PlanColumns {
     for (const term of kept.terms) this.want(term.Output?.[place] ?? '');
   }
 
-  /** Which column of a kept result a name is: `col2` of an InitPlan, or by the scan's own list. */
+  /** Returns a column's position in a stored result, from `colN` or the scan's output list. */
   private placeIn({ kept, scan }: Extract<Source, { kind: 'kept' }>, column: string): number {
     const numbered = /^col(\d+)$/.exec(column)?.[1];
     if (this.initial.has(scan) && numbered !== undefined) return Number(numbered) - 1;
@@ -274,12 +274,12 @@ export class PlanColumns {
   }
 }
 
-/** What a number in a slot stands for. */
+/** Returns an expression that maps the number in a slot to a value. */
 function inSlot(slot: number, value: (number: number) => number | null): Expression {
   return { isConstant: false, value: ({ slots }) => value(slots?.[slot] ?? -1) };
 }
 
-/** The name of a column behind that of its table; of anything else nothing. */
+/** Returns the column name of a possibly qualified reference, otherwise undefined. */
 function lastName(text: string): string | undefined {
   const last = columnsIn(text).at(-1);
   if (last === undefined) return /^\w+$/.test(text) ? text : undefined;

@@ -1,4 +1,4 @@
-/** Plans as EXPLAIN (VERBOSE, FORMAT JSON) writes them: what is read of each node, and the rest. */
+/** The output of EXPLAIN (VERBOSE, FORMAT JSON). Fields that are not listed are passed through. */
 import { z } from 'zod';
 
 const own = z.looseObject({
@@ -38,7 +38,7 @@ const own = z.looseObject({
 
 type Own = z.output<typeof own>;
 
-/** A node of a plan, with Postgres's own names. */
+/** A plan node, with Postgres's field names. */
 export interface PlanNode extends Own {
   Plans?: PlanNode[] | undefined;
 }
@@ -49,26 +49,24 @@ const node: z.ZodType<PlanNode> = own.extend({
   },
 }) as z.ZodType<PlanNode>;
 
-/** What one EXPLAIN answers: a list with one plan, unless a rule has made more of the query. */
+/** The result of one EXPLAIN: a list of one plan, unless a rule added more queries. */
 export const explainSchema = z.array(z.looseObject({ Plan: node })).length(1);
 
 export const planSchema = node;
 
-/** All nodes, each before those below it. */
+/** Returns all nodes in pre-order. */
 export function nodesOf(plan: PlanNode): PlanNode[] {
   return [plan, ...(plan.Plans ?? []).flatMap(nodesOf)];
 }
 
-/** The nodes whose rows a node takes, subplans left out. */
+/** Returns a node's input nodes, excluding subplans. */
 export function childrenOf({ Plans: plans = [] }: PlanNode): readonly PlanNode[] {
   return plans.filter(
     (each) => !['InitPlan', 'SubPlan', 'Unused'].includes(each['Parent Relationship'] ?? ''),
   );
 }
 
-/**
- * What makes two plans the same but for values and estimates: kinds of nodes, tables, indexes.
- */
+/** Returns a plan's node types, tables and indexes, ignoring values and estimates. */
 export function shapeOf(plan: PlanNode): string {
   const { 'Node Type': kind, Operation, 'Index Name': index, Alias } = plan;
   const below = (plan.Plans ?? []).map(shapeOf).join(' ');

@@ -1,23 +1,23 @@
 /**
- * What time it is for the planner. A query that asks for rows since `now() - interval '1 hour'`
- * means other partitions on each day on which it is planned; of a run `workload.now` says the day.
- * Where it is not given, it is the last second of the newest partition, into which rows without a
- * known time go as well (`routing.ts`).
+ * Fixes the planner's clock. A query for rows since `now() - interval '1 hour'` selects different
+ * partitions depending on when it is planned, so `workload.now` sets the time. The default is the
+ * last second of the newest partition, which also receives rows without a known time
+ * (`routing.ts`).
  */
 import { formatMoment, type Moment, parseMoment } from '../calendar.ts';
 import type { StatementRequest } from './request.ts';
 
 const FUNCTIONS = /\b(now|(transaction|statement|clock)_timestamp)\s*\(\s*\)/i;
 const WORDS = /\b(CURRENT_TIMESTAMP|CURRENT_DATE|LOCALTIMESTAMP)\b/gi;
-/** Rows that are only inserted are planned alike at all times. */
+/** Plain inserts are planned the same way at any time. */
 const LOOKS = /\b(SELECT|WHERE|USING)\b/i;
 const ROUTINE_BODY = /(\$(?:[A-Za-z_]\w*)?\$)[\s\S]*?\1/g;
 const UPPER_BOUND = /\bTO\s*\(\s*'([^']+)'/gi;
-/** Without any partition of times: some moment, the same on all days. */
+/** An arbitrary fixed date, used if there are no time partitions. */
 const SOME_DAY: Moment = { days: 20_089, seconds: 0 }; // 2025-01-01
 const DAY = 86_400;
 
-/** Null: no statement's plan depends on it. */
+/** Returns the time to plan at, or null if no plan depends on it. */
 export function planningMoment(
   statements: readonly StatementRequest[],
   given: Moment | null,
@@ -40,7 +40,7 @@ function lastSecond(definitions: string): Moment | null {
   return { days: Math.floor(last / DAY), seconds: last % DAY };
 }
 
-/** The words of SQL that are no functions, by the function; errors are where they were. */
+/** Replaces SQL's time keywords with function calls, padded to preserve error positions. */
 export function withClock(sql: string): string {
   return sql.replace(WORDS, (word) => CALLS[word.toUpperCase()]!.padEnd(word.length));
 }
@@ -51,7 +51,7 @@ const CALLS: Readonly<Record<string, string>> = {
   LOCALTIMESTAMP: 'now()::timestamp',
 };
 
-/** Functions that are found before those of the system, and are planned as those are. */
+/** Returns commands that shadow the system's time functions, with the same planner behaviour. */
 export function clockCommands(moment: string): string[] {
   const names = ['now', 'transaction_timestamp', 'statement_timestamp', 'clock_timestamp'];
   const how = 'LANGUAGE sql STABLE PARALLEL SAFE SECURITY DEFINER COST 1';

@@ -1,12 +1,10 @@
 /**
- * Which partitions a statement reads for the values of each execution (partprune.c). Postgres is
- * asked for the plan of one sample; its conditions on the partition key, with parameters in place
- * of the sample's values, say which partitions other values lead to, and there the same is done
- * with the index of the same columns.
+ * Determines which partitions each execution of a statement reads (partprune.c). Postgres plans one
+ * sample. Its conditions on the partition key, with parameters in place of the sample's values,
+ * select the partitions for other values, which are scanned the same way with the matching index.
  *
- * Kept: a key that is one whole number, compared with numbers, or a moment (`moments.ts`). Left
- * out: keys of text that are parameters, for which the sample's partitions stand; partitions below
- * a join.
+ * The key must be a single integer or timestamp (`moments.ts`). Not pruned: text keys compared with
+ * parameters, which use the sample's partitions, and partitions below a join.
  */
 import type { Expression } from '../sql/expression.ts';
 import type { Environment } from '../sql/functions.ts';
@@ -23,13 +21,13 @@ import { nodesOf, type PlanNode } from './plan.ts';
 import { builtIndexes } from './tables.ts';
 import type { PlannedTable, PlannedWorld } from './world.ts';
 
-/** Partitions of one table, a plan for each of them, and which of them an execution reads. */
+/** A table's partitions, a plan for each, and a function that selects among them. */
 export interface Pruning {
   readonly leaves: readonly PlannedTable[];
   readonly plans: readonly PlanNode[];
-  /** The column. */
+  /** The partition key column. */
   readonly key: string;
-  /** By their places; undefined: a parameter has no value. */
+  /** Returns the indexes of the selected partitions, or undefined if a parameter has no value. */
   readonly choose: (environment: Environment) => readonly number[] | undefined;
 }
 
@@ -39,7 +37,7 @@ interface KeyCondition {
   readonly value: (environment: Environment) => Value;
 }
 
-/** Null: whatever the values, the plan's partitions are those that are read. */
+/** Builds the pruning of a plan. Returns null if the partitions do not depend on the values. */
 export function pruningOf(
   world: PlannedWorld,
   plan: PlanNode,
@@ -73,7 +71,7 @@ function areAll<Item>(items: readonly (Item | null)[]): items is readonly Item[]
   return items.every((each) => each !== null);
 }
 
-/** Null: none has a parameter, or one is no number. */
+/** Compiles the conditions. Returns null if none has a parameter or any is not numeric. */
 function keyConditions(
   conditions: readonly Condition[],
   parameters: readonly Expression[],
@@ -94,7 +92,8 @@ function keyConditions(
 type Test = (values: readonly number[]) => boolean;
 
 function testOf(leaf: CatalogTable, conditions: readonly KeyCondition[]): Test | null {
-  if (leaf.bound === 'DEFAULT') return () => false; // only where no other is, see chooser
+  // selected only if no other partition is; see chooser
+  if (leaf.bound === 'DEFAULT') return () => false;
   const [from, to] = (rangeOf(leaf) ?? []).map(edgeOf);
   const isRange = from !== undefined && Number.isFinite(from);
   const takes = takesNumber(leaf.bound ?? '');
@@ -104,13 +103,13 @@ function testOf(leaf: CatalogTable, conditions: readonly KeyCondition[]): Test |
   return (values) => values.every((value, i) => meets(conditions[i]!.operator, value, from, to!));
 }
 
-/** A number of a bound, or the seconds of a moment. */
+/** Converts a bound to a number, using seconds for a timestamp. */
 function edgeOf(text: string): number {
   const number = Number(text);
   return Number.isNaN(number) ? secondsOf(text) : number;
 }
 
-/** Whether something from one bound up to another may compare so; that it is whole is not used. */
+/** Whether any value in [from, to) can satisfy the comparison, treating values as continuous. */
 function meets(operator: string, value: number, from: number, to: number): boolean {
   switch (operator) {
     case '<':
@@ -125,7 +124,7 @@ function meets(operator: string, value: number, from: number, to: number): boole
   }
 }
 
-/** The places of the partitions that may have rows for these values of the conditions. */
+/** Builds a function that returns the indexes of the partitions that may match the values. */
 function placesOf(
   leaves: readonly PlannedTable[],
   tests: readonly Test[],
@@ -138,7 +137,7 @@ function placesOf(
   return (values) => tests.flatMap((test, place) => (test(values) ? [place] : []));
 }
 
-/** `rest`: the default partition, which is read where no other has the values. */
+/** Builds the selector. `rest` is the default partition, read if no other has the values. */
 function chooser(
   places: (values: readonly number[]) => readonly number[],
   conditions: readonly KeyCondition[],
@@ -153,7 +152,7 @@ function chooser(
   };
 }
 
-/** The plan with one partition alone: its own scan if it is in the plan, else as the first one. */
+/** Returns the plan for one partition, using its own scan if present or else the first scan. */
 function planFor(
   plan: PlanNode,
   scans: readonly PlanNode[],
@@ -167,7 +166,7 @@ function planFor(
   return scan === null ? null : withScan(plan, scan);
 }
 
-/** The node for another partition; null: it has no such index. */
+/** Retargets a node to another partition. Returns null if that has no matching index. */
 function renamed(node: PlanNode, leaf: CatalogTable, sample: CatalogTable): PlanNode | null {
   const below = (node.Plans ?? []).map((each) => renamed(each, leaf, sample));
   if (!areAll(below)) return null;
@@ -191,10 +190,10 @@ function counterpart(name: string, leaf: CatalogTable, sample: CatalogTable): Ca
   return builtIndexes(leaf).find(same) ?? null;
 }
 
-/** The Append with its scans, or the one scan there is, replaced by one scan. */
+/** Replaces a plan's Append, or its only scan, with the given scan. */
 function withScan(plan: PlanNode, scan: PlanNode): PlanNode {
   if (plan['Relation Name'] !== undefined && plan['Node Type'] !== 'ModifyTable') return scan;
-  // what is left out when it is executed was planned all the same
+  // partitions pruned at execution time were still planned
   const isPlanned = plan['Subplans Removed'] !== undefined;
   if (plan['Node Type'] === 'Append') return isPlanned ? { ...plan, Plans: [scan] } : scan;
   const [first] = plan.Plans ?? [];

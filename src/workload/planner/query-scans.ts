@@ -1,4 +1,4 @@
-/** Scans of a tree: which rows of which table, by which index. */
+/** Compiles the scan nodes of a plan tree: their table, index and rows. */
 import type {
   BitmapNode,
   PlanValues,
@@ -41,7 +41,7 @@ export class ScanCompiler {
     this.number = number;
   }
 
-  /** `divisor`: processes that a parallel scan's rows are estimated for. */
+  /** Compiles a scan. `divisor` is the number of processes that a parallel estimate assumes. */
   scan(node: PlanNode, divisor: number): PlanWork {
     const table = this.context.tableOf(node);
     const { relation, before: first } = table;
@@ -88,7 +88,7 @@ export class ScanCompiler {
     }
   }
 
-  /** The rows that a filter leaves, by a unique key or by the value of a column. */
+  /** Returns the rows that pass a filter on a unique key or a column value. */
   private only(table: PlannedTable, node: PlanNode, rows: number): Reaches | null {
     const conditions = conditionsOf(node.Filter).map((each) => this.context.generalised(each));
     const byKey = this.onlyOfKey(table, node, conditions);
@@ -118,7 +118,7 @@ export class ScanCompiler {
     return this.reaches(table, { ...node, ...found }, 'index', 1);
   }
 
-  /** Rows by their ctid, which a row at hand or an InitPlan has. */
+  /** Compiles a lookup by ctid, which comes from a current row or an InitPlan. */
   private places(node: PlanNode): RowsNode['rows'] {
     const found = /ctid = (?:ANY \()?(.+?)\)+$/.exec(node['TID Cond'] ?? '');
     const text = found?.[1] ?? '';
@@ -132,7 +132,7 @@ export class ScanCompiler {
     };
   }
 
-  /** The slot of an array that an InitPlan makes; -1: it is none. */
+  /** Returns the slot of an array that an InitPlan produces, or -1 if the text is not one. */
   private listOf(text: string): number {
     const [found] = columnsIn(text);
     const node = nodesOf(this.root).find((each) => each['Subplan Name'] === found?.[0]);
@@ -142,7 +142,7 @@ export class ScanCompiler {
     return this.columns.initialOf(node)?.slots.get(place) ?? -1;
   }
 
-  /** What an index finds that is no b-tree. */
+  /** Compiles a scan of an index that is not a b-tree. */
   private someRows(table: PlannedTable, node: PlanNode, expected: number): BitmapNode {
     const { parameters } = this.context.statement;
     const text = `${node['Index Name']} ${this.context.generalOf(node)['Index Cond'] ?? ''}`;
@@ -212,13 +212,13 @@ export class ScanCompiler {
   }
 }
 
-/** What stands for the elements of a list that an InitPlan has made, one after the other. */
+/** Returns the column reference that iterates over the elements of an InitPlan's array. */
 function listElement(text: string): string {
   const [found] = columnsIn(text);
   return found === undefined ? text : `"${found[0]}".${found[1]}`;
 }
 
-/** Whether the index of a node is a b-tree, whose pages there are. */
+/** Whether a node's index is a b-tree with simulated pages. */
 function hasTree({ indexes }: PlannedTable, { 'Index Name': name }: PlanNode): boolean {
   return indexes.some(({ definition }) => definition.name === name);
 }

@@ -1,7 +1,7 @@
 /**
- * Makes of a plan a tree that backends run (`../../postgres/plan`): joins, sorts, groups,
- * parallel scans, changes of rows. Nodes keep their places in the order of EXPLAIN, tables get
- * slots for the row at hand, those of partitions the one of their table.
+ * Compiles a plan into a tree that backends execute (`../../postgres/plan`), with joins, sorts,
+ * aggregates, parallel scans and row changes. Nodes are numbered in EXPLAIN order. Each table gets
+ * a slot for its current row, which its partitions share.
  */
 import type {
   InitialPlan,
@@ -25,19 +25,19 @@ import { recursiveNode, workTableNode } from './recursive.ts';
 import type { PlannedStatement } from './statements.ts';
 import type { PlannedTable, PlannedWorld } from './world.ts';
 
-/** What the compiler of statements does for its trees. */
+/** The services that the statement compiler provides to the tree compiler. */
 export interface QueryContext {
   readonly statement: PlannedStatement;
   readonly world: PlannedWorld;
   /** enable_partition_pruning. */
   readonly prunes: boolean;
   tableOf(node: PlanNode): PlannedTable;
-  /** The table of a node, which may have partitions. */
+  /** Returns a node's table, which may be partitioned. */
   rootOf(node: PlanNode): CatalogTable | undefined;
   generalised(condition: Condition): Condition;
-  /** The same node of the plan for whatever values. */
+  /** Returns the corresponding node of the generic plan. */
   generalOf(node: PlanNode): PlanNode;
-  /** The alias of a scan's table, without a partition's number. */
+  /** Returns the alias of a scan's table, without the partition suffix. */
   baseOf(scan: PlanNode): string;
   refuse(node: PlanNode, what?: string): never;
 }
@@ -48,14 +48,14 @@ export function queryOf(plan: PlanNode, context: QueryContext): QueryTree {
   return new QueryCompiler(plan, context).tree();
 }
 
-/** The first table of a plan, which its statement is said to be about. */
+/** Returns the first table of a plan, to which the statement is attributed. */
 export function firstTable(plan: PlanNode, context: QueryContext): PlannedTable | null {
   const node = nodesOf(plan).find((each) => each['Relation Name'] !== undefined);
   return node === undefined ? null : context.tableOf(node);
 }
 
 const PASSES = ['Subquery Scan', 'WindowAgg', 'ProjectSet', 'Hash'];
-/** costsize.c: get_parallel_divisor: a leader's time goes to its workers. */
+/** costsize.c: get_parallel_divisor: the share of the leader's time that each worker takes. */
 const LEADER_SHARE = 0.3;
 
 class QueryCompiler {
@@ -64,7 +64,7 @@ class QueryCompiler {
   private readonly scans: ScanCompiler;
   private readonly root: PlanNode;
   private readonly context: QueryContext;
-  /** Processes that a parallel scan's rows are estimated for. */
+  /** The number of processes that a parallel scan's row estimate assumes. */
   private divisor = 1;
   /** Node numbers that are in use. */
   private count: number;
@@ -90,7 +90,7 @@ class QueryCompiler {
     return { root, slots: this.columns.count, nodes: this.count, locks };
   }
 
-  /** Changes in a WITH that nobody reads are made as well (execMain.c: ExecPostprocessPlan). */
+  /** Unreferenced data-modifying CTEs still run (execMain.c: ExecPostprocessPlan). */
   private unread(): PlanNode[] {
     const read = new Set(nodesOf(this.root).map((node) => node['CTE Name']));
     const isUnread = ([name, { 'Node Type': kind }]: readonly [string, PlanNode]) =>
@@ -106,7 +106,7 @@ class QueryCompiler {
     return this.columns.namedUnder(node);
   }
 
-  /** A node with its subplans: those that are run once, and those that each row needs. */
+  /** Compiles a node with its InitPlans, which run once, and its per-row SubPlans. */
   private of(node: PlanNode): PlanWork {
     const plans = node.Plans ?? [];
     const related = (kind: string) => plans.filter((p) => p['Parent Relationship'] === kind);
@@ -209,7 +209,7 @@ class QueryCompiler {
     };
   }
 
-  /** Rows without a table. */
+  /** Compiles a row source that has no table. */
   private leaf(node: PlanNode): PlanWork {
     const kinds = ['Result', 'Values Scan', 'Function Scan', 'Table Function Scan'];
     if (!kinds.includes(node['Node Type'])) return this.context.refuse(node);
@@ -255,7 +255,7 @@ class QueryCompiler {
     return workTableNode(node, this.number(node), recursion, columns, context);
   }
 
-  /** A WITH that is used twice is read once. */
+  /** Compiles a CTE scan. A CTE that is referenced twice is evaluated once. */
   private cteScan(node: PlanNode): PlanWork {
     const cte = this.columns.ctes.get(node['CTE Name'] ?? '');
     if (cte === undefined) return this.context.refuse(node);

@@ -1,4 +1,4 @@
-/** Which parts of an index a scan reads, lists of keys included. */
+/** Determines the index ranges that a scan reads, including those for lists of keys. */
 import type { Expression } from '../sql/expression.ts';
 import { type Condition, elementsOf } from './conditions.ts';
 import { type ReachOf, reachOf, type Scanned } from './entries.ts';
@@ -12,7 +12,7 @@ function keysIn(array: string): string[] {
   return elementsOf(array) ?? Array.from({ length: UNKNOWN_LENGTH }, (_, i) => `${array}[${i}]`);
 }
 
-/** One for each key of a list, or combination of several. */
+/** Returns one range per key in a list, or per combination of keys from several lists. */
 export function reachesOf(
   index: PlannedIndex,
   conditions: readonly Condition[],

@@ -1,7 +1,7 @@
 /**
- * Reads the scripts of a workload whose statements Postgres plans. At first there are no plans: the
- * statements are collected, and what a session would send with them. With Postgres's answer every
- * statement becomes what the simulator executes.
+ * Parses the scripts whose statements Postgres plans. The first pass only collects the statements
+ * and their parameters. With Postgres's answer, a second pass compiles each statement for the
+ * simulator.
  */
 import { advisoryStatement } from '../sql/advisory-locks.ts';
 import { cursorStatement, declared, readDeclaration } from '../sql/cursors.ts';
@@ -27,21 +27,21 @@ import { leadingWord, type PlannedStatement, plannedStatement } from './statemen
 /** What is no statement for the planner: a change of partitions, or a plain VACUUM. */
 export type UtilityText = CommandText | VacuumText;
 
-/** What becomes of each statement, in the order of the script; a refusal is thrown. */
+/** Compiles each statement, in script order. Throws if a statement is rejected. */
 export type Compile = (statement: PlannedStatement, number: number) => ReadTemplate;
 
-/** A script, and its statements for Postgres by what they became. */
+/** A parsed script, with its planned statements keyed by template. */
 export interface ReadScript {
   readonly parsed: Parsed;
   readonly statements: ReadonlyMap<Template, PlannedStatement>;
-  /** Statements for Postgres, those that were refused too. */
+  /** The number of statements for Postgres, including rejected ones. */
   readonly count: number;
-  /** What changes the partitions of tables. */
+  /** The commands that change partitions. */
   readonly commands: readonly CommandText[];
 }
 
 const NONE: Rows = { kind: 'none' };
-/** What a statement without a plan of its own reads counts as well. */
+/** Counts the reads of a statement that has no plan of its own. */
 const COUNTED: Rows = { kind: 'planned', simple: NONE, prepared: NONE };
 
 const PLANNABLE = [
@@ -57,7 +57,7 @@ const PLANNABLE = [
   'do',
 ];
 
-/** Without `compile` the statements are only collected. */
+/** Parses a script. Without `compile`, the statements are only collected. */
 export function readScript(
   text: string,
   predefined: Predefined,
@@ -133,7 +133,7 @@ class PlannedReader implements StatementReader {
   }
 }
 
-/** What becomes of commands that Postgres does not plan. */
+/** The compilers for commands that Postgres does not plan. */
 export interface CompileOthers {
   readonly schema: Schema;
   readonly command: (command: UtilityText) => Template;
@@ -159,7 +159,7 @@ const VERBS = {
   merge: 'update',
 } as const;
 
-/** Says whether the script writes, and no more. */
+/** Returns a template that records only whether the statement writes. */
 function placeholder(statement: PlannedStatement): Template {
   const word = leadingWord(statement);
   const verb = VERBS[word as keyof typeof VERBS] ?? 'select';

@@ -1,4 +1,4 @@
-/** WITH RECURSIVE as nodes of a tree: what is kept of the rows of each round, and who reads it. */
+/** Compiles WITH RECURSIVE into tree nodes: the columns stored per iteration, and their readers. */
 import type {
   KeptColumn,
   PlanWork,
@@ -60,7 +60,7 @@ const TESTS = new Map<string, (a: number, b: number) => boolean>([
   ['<>', (a, b) => a !== b],
 ]);
 
-/** A filter that compares numbers, as `depth < 5`; null: there is none, or another. */
+/** Compiles a numeric filter such as `depth < 5`. Returns null for any other filter, or none. */
 function filterOf(
   node: PlanNode,
   columns: PlanColumns,

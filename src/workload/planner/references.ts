@@ -1,4 +1,4 @@
-/** The foreign keys of a schema: who refers to whom. */
+/** Finds the foreign key relationships between a schema's tables. */
 import type { CatalogForeignKey, CatalogTable } from './catalog.ts';
 import { ancestorsOf } from './opens.ts';
 import { leavesOf } from './partitions.ts';
@@ -34,7 +34,7 @@ export function referencesOf(world: PlannedWorld): readonly Reference[] {
   return all;
 }
 
-/** Those to a table, or to what it is a part of; of partitioned tables not each partition's too. */
+/** Returns the foreign keys to a table or its ancestors, once per partitioned referencing table. */
 export function referencesTo(
   { catalog }: PlannedWorld,
   all: readonly Reference[],
@@ -55,7 +55,7 @@ function sameKey({ key }: Reference, { table, columns }: CatalogForeignKey): boo
   return key.table.name === table.name && String(key.columns) === String(columns);
 }
 
-/** Who refers to a table that may leave, or to what it is a part of; to whom it refers itself. */
+/** Returns the tables that refer to a partition or its ancestors, and those that it refers to. */
 export function referringTo(world: PlannedWorld, leaf: CatalogTable) {
   const above = new Set([leaf, ...ancestorsOf(world, leaf)]);
   const all = referencesTo(world, referencesOf(world), leaf).filter(({ to }) => above.has(to));

@@ -1,6 +1,6 @@
 /**
- * What Postgres is asked about a workload, and what it answered: plain data, so that a request can
- * be a key and an answer can be kept. Equal requests have equal texts.
+ * A workload's plan request and Postgres's answer. Both are plain data, so that the request can be
+ * a cache key and the answer can be cached. Equal requests serialize to equal text.
  */
 import { z } from 'zod';
 import { catalogSchema } from './catalog.ts';
@@ -18,42 +18,42 @@ export const MOST_TABLES = 5000;
 
 /** One statement of a transaction. */
 export interface StatementRequest {
-  /** With `$1`, `$2` ... where the script has variables. */
+  /** The SQL, with `$1`, `$2` ... in place of the script's variables. */
   readonly sql: string;
-  /** Types of the parameters; empty: Postgres finds them, as in the extended protocol. */
+  /** The parameter types. If empty, Postgres infers them, as in the extended protocol. */
   readonly types: readonly string[];
-  /** Values of the parameters, as a run of the script gave them, for custom plans. */
+  /** Parameter values sampled from runs of the script, for custom plans. */
   readonly samples: readonly (readonly (string | null)[])[];
   /** `$1` to `$open` were written so and have no values; variables are numbered after them. */
   readonly open?: number;
-  /** It is the query of a cursor. */
+  /** Set if this is the query of a cursor. */
   readonly isCursor?: true;
 }
 
 export interface PlanRequest {
   readonly format: number;
   readonly schema: string;
-  /** Commands that make partitions, behind the schema. */
+  /** The commands that create partitions, run after the schema. */
   readonly partitions: readonly { readonly table: string; readonly sql: string }[];
   readonly facts: Facts;
-  /** The server's version, by which tables and indexes are laid out. */
+  /** The simulated server's version, which determines the layout of tables and indexes. */
   readonly version: number;
-  /** Settings of the planner, as SET takes them, in order of name. */
+  /** The planner settings, in SET syntax, sorted by name. */
   readonly settings: readonly (readonly [name: string, value: string])[];
   readonly statements: readonly StatementRequest[];
-  /** What now() is, where a plan depends on it. */
+  /** The value of now(), if any plan depends on it. */
   readonly now?: string;
 }
 
-/** A request as one text: what plans are kept under. */
+/** Serializes a request, for use as a cache key. */
 export function requestText(request: PlanRequest): string {
   return JSON.stringify(request);
 }
 
 const statement = z.object({
-  /** For whatever values. */
+  /** The generic plan. */
   generic: planSchema,
-  /** One for each sample. */
+  /** One custom plan per sample. */
   custom: z.array(planSchema),
   /** How each parameter gets its value; absent if all are the script's numbers. */
   parameters: z.array(parameterSchema).optional(),
@@ -68,7 +68,7 @@ const warning = z.object({
     z.object({ kind: z.literal('statement'), index: z.number() }),
     z.object({ kind: z.literal('statistics'), table: z.string(), column: z.string().nullable() }),
   ]),
-  /** UTF-16 units into the schema or the statement; -1: no particular position. */
+  /** The offset in the schema or statement, in UTF-16 units; -1 if there is none. */
   offset: z.number(),
   /** The start of the sentence, such as `the trigger audit`. */
   subject: z.string(),
@@ -80,7 +80,7 @@ export type PlanWarning = z.output<typeof warning>;
 
 export const answerSchema = z.object({
   format: z.literal(PLAN_FORMAT),
-  /** Who planned: `PostgreSQL 18.6 (PGlite 0.5.16)`. */
+  /** The planner's version, such as `PostgreSQL 18.6 (PGlite 0.5.16)`. */
   planner: z.string(),
   catalog: catalogSchema,
   facts: factsSchema,
@@ -98,7 +98,7 @@ export interface StatementPlans {
   readonly effects?: Effects | undefined;
 }
 
-/** What Postgres did not take, in its own words. */
+/** An error that Postgres reported. */
 export interface PlanError {
   readonly at:
     | { readonly kind: 'schema' }
@@ -106,7 +106,7 @@ export interface PlanError {
     | { readonly kind: 'statement'; readonly index: number }
     | { readonly kind: 'statistics'; readonly table: string; readonly column: string | null }
     | { readonly kind: 'settings'; readonly name: string };
-  /** Characters (UTF-16 units) into the schema or the statement; -1: Postgres does not say. */
+  /** The offset in the schema or statement, in UTF-16 units; -1 if Postgres gave none. */
   readonly offset: number;
   readonly message: string;
   readonly detail: string | null;
@@ -117,7 +117,7 @@ export type Planned =
   | { readonly ok: true; readonly answer: PlanAnswer }
   | { readonly ok: false; readonly errors: readonly PlanError[] };
 
-/** The error as psql shows it. */
+/** Formats an error as psql does. */
 export function errorText({ message, detail, hint }: PlanError): string {
   const more = [detail && `DETAIL:  ${detail}`, hint && `HINT:  ${hint}`].filter(Boolean);
   return [`ERROR:  ${message}`, ...more].join('\n');

@@ -1,8 +1,8 @@
 /**
- * Which partition a row of an INSERT is for, as far as its key is known before it is sent: whole
- * numbers and constants by the bounds of ranges, lists and hashes; the time by the clock of the run
- * (`workload.now`), or to the newest partition without one. Of any other key no more is known than
- * that it fits: it goes to any partition alike, but not to the default one.
+ * Routes an inserted row to its partition, if its key is known before the statement is sent.
+ * Integers and constants are matched against range, list and hash bounds. The current time follows
+ * the run's clock (`workload.now`), or goes to the newest partition without one. Any other key is
+ * assumed to fit, and goes to a random partition other than the default.
  */
 import { type Nanoseconds, SECOND } from '../../kernel/time.ts';
 import type { ChunkMaker } from '../../postgres/partitioning/chunks.ts';
@@ -25,8 +25,8 @@ import { changedColumns } from './words.ts';
 import type { PlannedTable, PlannedWorld } from './world.ts';
 
 /**
- * The partitions whose bounds have the row's key, by the values of an execution: one, unless
- * scripts put one in another's place. Null: nothing is known of the key.
+ * Returns the partitions whose bounds accept the row's key: just one, unless scripts replace one
+ * partition with another. Returns null if the key is unknown.
  */
 export type ChoosePartition = (
   environment: Environment,
@@ -34,7 +34,7 @@ export type ChoosePartition = (
 
 export interface RowRouting extends Routing {
   readonly choose: ChoosePartition | null;
-  /** By the clock: how long before now. */
+  /** For keys based on the clock: the offset before now. */
   readonly before?: (environment: Environment) => Nanoseconds;
 }
 
@@ -46,7 +46,7 @@ interface Bounded {
 
 const NOW = /^(now|statement_timestamp|clock_timestamp|transaction_timestamp)\(\)|^CURRENT_TIME/;
 
-/** `keyText`: what the row has in the column of the key, as EXPLAIN writes it. */
+/** Builds a table's routing. `written` is the row's key expression, as EXPLAIN prints it. */
 export function routingOf(
   world: PlannedWorld,
   root: CatalogTable,
@@ -85,7 +85,7 @@ function routedBy(text: string, root: CatalogTable, parameters: readonly Express
   return draw.type === 'time' ? 'now()' : null;
 }
 
-/** Of a hypertable: how its chunks are made. */
+/** For a hypertable, describes how its chunks are created. */
 function chunksOf(world: PlannedWorld, root: CatalogTable): { readonly chunks?: ChunkMaker } {
   if (world.managers.get(tableName(root))?.kind !== 'hypertable') return {};
   const leaves = leavesOf(world.catalog, root);
@@ -97,7 +97,7 @@ function chunksOf(world: PlannedWorld, root: CatalogTable): { readonly chunks?: 
   return { chunks: { hypertable: world.lockIds.get(root)!, commands: new Map(commands) } };
 }
 
-/** Where the rows of an UPDATE go that sets the partition key; null: it does not. */
+/** Routes the rows of an UPDATE that sets the partition key. Returns null for other updates. */
 export function movesOf(
   world: PlannedWorld,
   plan: PlanNode,
@@ -113,7 +113,7 @@ export function movesOf(
   return routingOf(world, root, outputsOf(generic)?.[at] ?? null, statement.parameters);
 }
 
-/** What is set, in the order of the table's columns: the same in each scan below an UPDATE. */
+/** Returns an UPDATE's new values in column order. They are the same in each of its scans. */
 function outputsOf(plan: PlanNode): readonly string[] | null {
   const scan = nodesOf(plan).find(({ Output: output }) => {
     return Array.isArray(output) && output.some((text) => /\.ctid$|^ctid$/.test(String(text)));
@@ -126,7 +126,7 @@ function isKnown(text: string): boolean {
   return /^\(*\$\d|^\(*'|^-?\d/.test(text);
 }
 
-/** The partitions of a table, and the tables that scripts attach to it. */
+/** Returns a table's partitions, plus the tables that scripts attach to it. */
 function boundedOf(world: PlannedWorld, root: CatalogTable): Bounded[] {
   const tableOf = (leaf: CatalogTable) => world.tables.find(({ catalog }) => catalog === leaf)!;
   const leaves = leavesOf(world.catalog, root);
@@ -150,7 +150,7 @@ function routed({ table, isPart, bound }: Bounded, now: Moment | null): RoutedPa
   return { relation, isPart, from: instantOf(from, now), to: instantOf(to, now) };
 }
 
-/** By the value of a whole number, or of a constant; null if neither is known. */
+/** Builds the routing for an integer or constant key. Returns null for any other key. */
 function chooser(
   text: string,
   parts: readonly Bounded[],
@@ -177,7 +177,7 @@ function chooser(
   return () => ({ given: relations, key });
 }
 
-/** A moment as an instant of the run, where it is known when that begins. */
+/** Converts a timestamp constant to simulated time, if the run's start time is known. */
 function keyOf(constant: string, now: Moment | null): RowKey {
   return now !== null && parseMoment(constant).ok ? instantOf(constant, now) : constant;
 }
@@ -185,7 +185,7 @@ function keyOf(constant: string, now: Moment | null): RowKey {
 const AGO = /^\(now\(\) - '([^']+)'::interval\)$/;
 const TIMES_AGO = /^\(now\(\) - \(\(?(\$\d+)\)?(?:::double precision)? \* '([^']+)'::interval\)\)$/;
 
-/** `now() - interval '3 days'`, also with a number of them that is drawn. */
+/** Compiles `now() - interval '3 days'`, including intervals multiplied by a parameter. */
 function timeBefore(
   text: string,
   parameters: readonly Expression[],
@@ -200,7 +200,7 @@ function timeBefore(
   return (environment) => Math.round(Number(operand.expression.value(environment)) * length);
 }
 
-/** `3 days`, `02:00:00`, `1 day 00:00:10`, as Postgres writes them; a month is none of them. */
+/** Parses `3 days`, `02:00:00` or `1 day 00:00:10`, as Postgres prints them, but not months. */
 export function intervalOf(text: string): Nanoseconds | null {
   const found = /^(?:(\d+) days?)?\s*(?:(\d+):(\d\d):(\d\d(?:\.\d+)?))?$/.exec(text);
   if (found === null || text === '') return null;

@@ -1,4 +1,4 @@
-/** The locks of rows that FOR UPDATE and the like take. */
+/** The row lock mode of each locking clause, such as FOR UPDATE. */
 import {
   FOR_KEY_SHARE,
   FOR_NO_KEY_UPDATE,
@@ -17,7 +17,7 @@ const MODES = new Map<string, RowLockMode>([
   ['key share', FOR_KEY_SHARE],
 ]);
 
-/** What a statement's locking clause says, and of which tables; null: nothing that is known. */
+/** Returns the mode and tables of a statement's locking clause, or null if none is recognized. */
 export function rowLocksOf(statement: PlannedStatement) {
   const { strength, of, locked } = rowLockWords(statement);
   const rowLock = MODES.get(strength);

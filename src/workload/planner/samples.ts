@@ -1,6 +1,6 @@
 /**
- * Values for custom plans: a script is run a few times with a stream of its own, and what its
- * variables are at each statement is what Postgres is shown.
+ * Samples parameter values for custom plans, by running a script a few times on a separate random
+ * stream and recording its variables at each statement.
  */
 import { Random } from '../../kernel/index.ts';
 import type { Environment } from '../sql/functions.ts';
@@ -10,12 +10,12 @@ import { isTrue, type Value } from '../sql/values.ts';
 import type { StatementRequest } from './request.ts';
 import type { PlannedStatement } from './statements.ts';
 
-/** Plans of one statement that are asked for. */
+/** The number of custom plans to request per statement. */
 const SAMPLES = 3;
-/** Runs of a script in search of statements behind an \if. */
+/** The maximum number of script runs, to reach statements inside an \if. */
 const RUNS = 20;
 
-/** One request for each statement, in the order of the script. */
+/** Returns one request per statement, in script order. */
 export function statementRequests(
   program: Program,
   statements: ReadonlyMap<Template, PlannedStatement>,
@@ -75,7 +75,7 @@ function sampleRun(
 
 const LARGEST_INTEGER = 2_147_483_647n;
 
-/** What a literal of these values would be (scan.l, parse_node.c:make_const). */
+/** Returns the type that a literal of these values would get (scan.l, parse_node.c:make_const). */
 function typeOf(values: readonly Value[]): string {
   const given = values.filter((value) => value !== null && value !== undefined);
   if (given.length === 0) return 'unknown';

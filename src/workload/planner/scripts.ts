@@ -1,4 +1,4 @@
-/** The scripts of a workload, before Postgres was asked and with its answer. */
+/** Collects a workload's scripts for planning, and compiles them with Postgres's answer. */
 import type { Moment } from '../calendar.ts';
 import type { Parsed } from '../sql/parse.ts';
 import { Refusal } from '../sql/problem.ts';
@@ -23,7 +23,7 @@ export interface NamedScript {
   readonly text: string;
 }
 
-/** The scripts as they are read without plans, by name. */
+/** Parses the scripts without plans. Returns them by name. */
 export function collectScripts(
   scripts: readonly NamedScript[],
   predefined: Predefined,
@@ -32,8 +32,8 @@ export function collectScripts(
 }
 
 /**
- * The scripts as the simulator executes them, by name. What is not built is a problem of the
- * script. The answer is that to a request with the statements of these scripts in this order.
+ * Compiles the scripts for the simulator and returns them by name. Unsupported statements become
+ * script problems. `answer` must come from a request for these scripts, in this order.
  */
 export function compileScripts(
   scripts: readonly NamedScript[],

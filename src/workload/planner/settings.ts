@@ -1,7 +1,7 @@
-/** The settings that the planner reads, as a server has them and as SET takes them. */
+/** Converts a server's planner settings to SET syntax. */
 import { findSetting, measureOf, type PostgresSettings } from '../../postgres/settings.ts';
 
-/** Version 18's, without what no plan that is built depends on (JIT, GEQO's parameters). */
+/** Version 18's planner settings, except those that no simulated plan needs (JIT, GEQO tuning). */
 export const PLANNER_SETTINGS: readonly string[] = [
   'constraint_exclusion',
   'cpu_index_tuple_cost',
@@ -51,7 +51,7 @@ export const PLANNER_SETTINGS: readonly string[] = [
   'work_mem',
 ];
 
-/** How prepared statements choose their plans, which is decided here and not asked for. */
+/** The simulator applies this setting itself, so it is not part of the request. */
 export const PLAN_CACHE_MODE = 'plan_cache_mode';
 
 const VERSION_THAT_PLANS = 18;
@@ -61,9 +61,9 @@ const KILOBYTE = 1024;
 export const PLANNER_WORK_MEM_LIMIT = 2 * 1024 * 1024 * KILOBYTE;
 
 /**
- * Each with its value. What a version cannot switch (`enable_memoize` before 14) it cannot do
- * either, so it is off; others keep their defaults. Left out: what has no switch in version 18, as
- * that it reads `a = 1 OR a = 2` from an index at once.
+ * Returns each planner setting with its value. A feature that the simulated version lacks
+ * (`enable_memoize` before 14) is switched off; other missing settings keep their defaults. Version
+ * 18 features without a switch stay on, such as one index scan for `a = 1 OR a = 2`.
  */
 export function plannerSettings(settings: PostgresSettings): (readonly [string, string])[] {
   return PLANNER_SETTINGS.flatMap((name) => {

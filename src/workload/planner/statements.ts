@@ -1,6 +1,6 @@
 /**
- * The statements of a script as Postgres gets them: the text with `$1`, `$2` ... in place of
- * variables, and the way back from a place in it to the place in the script.
+ * Prepares a script's statements for Postgres, replacing variables with `$1`, `$2` ..., and maps
+ * offsets in the result back to the script.
  */
 import { constantOf, type Expression, type Names } from '../sql/expression.ts';
 import type { Token, Tokens } from '../sql/lexer.ts';
@@ -10,25 +10,25 @@ import { quotedVariables, type Replacement } from './quoted-variables.ts';
 /** A statement that Postgres plans. */
 export interface PlannedStatement {
   readonly sql: string;
-  /** What its parameters are, `$1` first. */
+  /** The parameter expressions, starting with `$1`. */
   readonly parameters: readonly Expression[];
   /** The highest `$n` that the script itself has; variables are numbered after it. */
   readonly open?: number;
   readonly tokens: readonly Token[];
-  /** Where it begins in the script. */
+  /** The statement's offset in the script. */
   readonly offset: number;
   readonly shifts: readonly Shift[];
-  /** Of a DECLARE: it is planned for its first rows, and without parallel workers. */
+  /** Set for DECLARE, whose query is planned for its first rows and without parallel workers. */
   readonly isCursor?: true;
 }
 
-/** From this place of the statement on, so much further in the script than in the statement. */
+/** From offset `from` in the statement onwards, script offsets are larger by `by`. */
 interface Shift {
   readonly from: number;
   readonly by: number;
 }
 
-/** Takes a statement's tokens; the same variable is the same parameter. */
+/** Consumes a statement's tokens. Repeated uses of a variable share one parameter. */
 export function plannedStatement(tokens: Tokens, text: string, names: Names): PlannedStatement {
   const taken: Token[] = [];
   while (!tokens.isAtEnd) taken.push(tokens.take());
@@ -89,7 +89,7 @@ function isKnown(names: Names, token: Token): boolean {
   }
 }
 
-/** The place in the script of a place in the statement; -1: of its beginning. */
+/** Maps a statement offset to a script offset. -1 maps to the start of the statement. */
 export function placeInScript({ shifts, offset }: PlannedStatement, place: number): number {
   if (place < 0) return offset;
   let by = offset;
@@ -97,7 +97,7 @@ export function placeInScript({ shifts, offset }: PlannedStatement, place: numbe
   return place + by;
 }
 
-/** The word that says what the statement does; of WITH the change that it makes, if any. */
+/** Returns a statement's command keyword. For WITH, that of its data modification, if any. */
 export function leadingWord({ tokens }: PlannedStatement): string {
   const words = tokens.map(({ kind, value }) => (kind === 'name' ? value : ''));
   const [first = ''] = words;

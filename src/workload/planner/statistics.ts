@@ -1,10 +1,10 @@
 /**
- * How Postgres is made to believe that an empty schema is full: the sizes of its files, and what
- * ANALYZE would have found (pg_restore_relation_stats, pg_restore_attribute_stats of version 18).
+ * Makes an empty schema look populated to the planner, by faking file sizes and the statistics that
+ * ANALYZE would find (version 18's pg_restore_relation_stats, pg_restore_attribute_stats).
  *
- * Whole numbers with a known count of values are taken to run from 1 to that count, each as common
- * as any other, which is what `random(1, n)` draws; of other types only the count is told, unless
- * the scenario gives common values or a histogram.
+ * An integer column with a known distinct count is assumed to be uniform from 1 to that count,
+ * matching `random(1, n)`. Other types get only the distinct count, unless the scenario gives
+ * common values or a histogram.
  */
 
 import { Table, type TableDefinition } from '../../postgres/heap/relation.ts';
@@ -23,23 +23,23 @@ import { builtIndexes, knownDistinct, orderOf, storedTables } from './tables.ts'
 import { toastingOf } from './toasting.ts';
 import { averageWidth } from './widths.ts';
 
-/** A file that is to seem so large. */
+/** The size that a file should appear to have. */
 export interface FileSize {
-  /** In the data directory. */
+  /** The path relative to the data directory. */
   readonly file: string;
   readonly pages: number;
   /** Levels above the leaves, for a b-tree with entries. */
   readonly height: number | null;
 }
 
-/** A command that tells statistics, and of which column of which table they are. */
+/** A command that sets statistics, with the table and column that it applies to. */
 export interface StatisticsCommand {
   readonly sql: string;
   readonly table: string;
   readonly column: string | null;
 }
 
-/** The files of the tables and their indexes, as long as the simulator's own. */
+/** Returns the file sizes of the tables and indexes, matching the simulator's own. */
 export function fileSizes(catalog: Catalog, definitions: readonly TableDefinition[]): FileSize[] {
   return storedTables(catalog).flatMap((table, at) => {
     const { heap, indexes, gins } = new Table(definitions[at]!);
@@ -55,7 +55,7 @@ export function fileSizes(catalog: Catalog, definitions: readonly TableDefinitio
   });
 }
 
-/** Everything that has to be told of a schema's contents. */
+/** Returns the commands that set all the statistics of a schema. */
 export function statisticsCommands(
   catalog: Catalog,
   facts: Facts,
@@ -158,7 +158,7 @@ function columnCommand(
   return [{ sql, table: tableName(table), column: column.name }];
 }
 
-/** ANALYZE keeps so many common values, and bounds of so many parts (default_statistics_target). */
+/** The common values and histogram buckets that ANALYZE keeps (default_statistics_target). */
 const TARGET = 100;
 
 /**
@@ -191,7 +191,7 @@ function valuesOf(column: CatalogColumn, facts: ColumnFacts, count: number): Pai
   return pairs;
 }
 
-/** Bounds of equal parts of the whole numbers from 1 to `count`. */
+/** Returns histogram bounds that divide the integers from 1 to `count` evenly. */
 function evenBounds(count: number): string[] {
   const parts = Math.min(TARGET, Math.floor(count) - 1);
   return Array.from({ length: parts + 1 }, (_, i) => {
@@ -205,7 +205,7 @@ function listed(pairs: readonly Pair[]): string {
   return pairs.map(([name, value]) => `'${name}', ${value}`).join(', ');
 }
 
-/** A literal of SQL, of no type yet. */
+/** Quotes text as an untyped SQL literal. */
 export function quoted(text: string): string {
   const escaped = text.replaceAll("'", "''");
   return text.includes('\\') ? `E'${escaped.replaceAll('\\', '\\\\')}'` : `'${escaped}'`;
@@ -215,7 +215,7 @@ function textOf(value: string): string {
   return `${quoted(value)}::text`;
 }
 
-/** An array's text, each element in quotes. */
+/** Formats an array literal, quoting each element. */
 function array(values: readonly string[]): string {
   return `{${values.map((each) => `"${each.replace(/(["\\])/g, '\\$1')}"`).join(',')}}`;
 }

@@ -1,11 +1,11 @@
 /**
- * The tables of a schema as the simulator makes them: rows, widths, indexes, and in which order the
- * keys of an index come in. Keys ascend where a sequence, an identity or the time makes them, or
- * where the statistics say that the order of values is that of the rows; everything else (uuids,
- * hashes, references to other tables) is spread over the whole index.
+ * Builds the simulator's table definitions from a schema: rows, widths, indexes, and the order in
+ * which index keys arrive. Keys ascend if they come from a sequence, an identity or the clock, or
+ * if the statistics correlate them with row order. Other keys (uuids, hashes, references to other
+ * tables) are spread over the whole index.
  *
- * Left out: correlations between none and full, partial indexes' share of the rows, and access
- * methods other than b-trees and GIN.
+ * Not modelled: intermediate correlations, the selectivity of partial indexes, and access methods
+ * other than b-tree and GIN.
  */
 import type { TableDefinition, TableIndexDefinition } from '../../postgres/heap/relation.ts';
 import { tableOptions } from '../../postgres/heap/table-options.ts';
@@ -22,7 +22,7 @@ import { factsFor, keyColumnOf, parentOf, partitionsOf } from './partitions.ts';
 import { toastDefinition, toastingOf } from './toasting.ts';
 import { keyBytes, tupleBytes } from './widths.ts';
 
-/** What depends on the server. */
+/** The options that depend on the server. */
 export interface TableOptions {
   readonly version: number;
   readonly isLogical: boolean;
@@ -33,7 +33,7 @@ export interface TableOptions {
 const PENDING_LIMIT = 4 * 1024 * 1024;
 const HEAP_FILLFACTOR = 100;
 const INDEX_FILLFACTOR = 90;
-/** From here on values are taken to be in the order of the rows, below to be in none. */
+/** A column with at least this correlation counts as ordered; any other counts as random. */
 const ORDERED = 0.9;
 /** selfuncs.h: DEFAULT_NUM_DISTINCT. */
 export const DEFAULT_DISTINCT = 200;
@@ -44,12 +44,12 @@ const ASCENDING = new RegExp(
 );
 const RANDOM = /(gen_random_uuid|uuidv4|uuid_generate_v4|random|md5)\(/;
 
-/** The tables with rows of their own, numbered as their relations are. */
+/** Returns the tables that store rows, in order of relation number. */
 export function storedTables({ tables }: Catalog): readonly CatalogTable[] {
   return tables.filter(({ kind }) => kind === 'r');
 }
 
-/** Indexes of a kind that is built, in the order in which the simulator numbers them. */
+/** Returns a table's b-tree indexes, in the simulator's order. */
 export function builtIndexes({ indexes }: CatalogTable): readonly CatalogIndex[] {
   return indexes.filter(({ method }) => method === 'btree');
 }
@@ -102,7 +102,9 @@ function partitionFacts(catalog: Catalog, facts: Facts, table: CatalogTable) {
   };
 }
 
-/** Of partitions by time the newest is used most, the one before it half as much, and so on. */
+/**
+ * Returns a time partition's access weight: highest for the newest, halving with each older one.
+ */
 function heatOf(catalog: Catalog, facts: Facts, table: CatalogTable): number {
   const parent = parentOf(catalog, table);
   if (parent === undefined || !goesToLast(catalog, facts, parent)) return 1;
@@ -150,7 +152,7 @@ function isAscending(
   return column !== undefined && orderOf(table, column, facts) === 'ascending';
 }
 
-/** The order in which a column's values come. */
+/** Returns the order in which a column's values arrive. */
 export function orderOf(
   table: CatalogTable,
   column: CatalogColumn,
@@ -164,7 +166,7 @@ export function orderOf(
   return isNumber && isKeyAlone(table, column) ? 'ascending' : 'none';
 }
 
-/** A whole number that is the primary key by itself is loaded in its order. */
+/** An integer column that is the whole primary key is loaded in key order. */
 function isKeyAlone(table: CatalogTable, column: CatalogColumn): boolean {
   const place = table.columns.indexOf(column) + 1;
   return table.indexes.some(({ primary, columns }) => {
@@ -172,7 +174,7 @@ function isKeyAlone(table: CatalogTable, column: CatalogColumn): boolean {
   });
 }
 
-/** Different values of a column, as far as something tells; else as many as Postgres assumes. */
+/** Returns a column's distinct count if it is known, or else Postgres's default estimate. */
 export function distinctValues(
   table: CatalogTable,
   column: CatalogColumn,
@@ -182,7 +184,7 @@ export function distinctValues(
   return Math.min(rows, knownDistinct(table, column, facts) ?? DEFAULT_DISTINCT);
 }
 
-/** The same where it is known: said, unique, drawn without repetition, or two by its type. */
+/** Returns a column's distinct count if it is given, unique, generated or boolean; else null. */
 export function knownDistinct(
   table: CatalogTable,
   column: CatalogColumn,
@@ -200,7 +202,7 @@ export function knownDistinct(
   return column.type === 'boolean' ? 2 : null;
 }
 
-/** Different combinations of the first columns of an index, taken to be independent. */
+/** Counts the distinct combinations of an index's leading columns, assuming independence. */
 export function distinctKeys(
   table: CatalogTable,
   columns: readonly number[],

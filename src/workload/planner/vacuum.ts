@@ -5,7 +5,7 @@ import { tableName } from './catalog.ts';
 import { leavesOf } from './partitions.ts';
 import type { PlannedWorld } from './world.ts';
 
-/** The VACUUM as the simulator executes it; a table that is not in the schema is refused. */
+/** Compiles VACUUM for the simulator. Rejects tables that are not in the schema. */
 export function vacuumTemplate(text: VacuumText, world: PlannedWorld): Template {
   const { catalog, lockIds, tables } = world;
   const named = text.tables.flatMap((name) => {

@@ -1,20 +1,20 @@
 /**
- * How wide rows and index entries are (heaptuple.c: heap_compute_data_size; lsyscache.c:
- * get_typavgwidth; format_type.c: type_maximum_size). A value of a fixed length has it; of others
- * the mean is what the statistics say, else what Postgres assumes without any.
+ * Computes the widths of rows and index entries (heaptuple.c: heap_compute_data_size; lsyscache.c:
+ * get_typavgwidth; format_type.c: type_maximum_size). Variable-length values use the mean width
+ * from the statistics, or else Postgres's default estimate.
  *
- * Kept: alignment, the null bitmap, one byte of length for values up to 126 bytes. Values that are
- * compressed or moved out of line get their widths in `toasting.ts`.
+ * The model includes alignment, the null bitmap, and the one-byte header of values up to 126 bytes.
+ * `toasting.ts` computes the widths of compressed and out-of-line values.
  */
 import type { CatalogColumn, CatalogIndex, CatalogTable } from './catalog.ts';
 import type { ColumnFacts, TableFacts } from './facts.ts';
 
 const ALIGNMENTS = { c: 1, s: 2, i: 4, d: 8 } as const;
 const TUPLE_HEADER_BYTES = 23;
-/** lsyscache.c: what a value takes of which nothing is known, and beyond which it is less full. */
+/** lsyscache.c: the assumed width of an unknown value. Wider types are assumed partly filled. */
 const UNKNOWN_WIDTH = 32;
 const VARLENA_HEADER_BYTES = 4;
-/** Up to here the length of a value takes one byte, and the value is not aligned. */
+/** Values up to this size have a one-byte header and are not aligned. */
 const LONGEST_SHORT = 127;
 
 type Stored = Pick<CatalogColumn, 'type' | 'length' | 'align' | 'modifier'>;
@@ -23,7 +23,7 @@ function aligned(bytes: number, to: number): number {
   return Math.ceil(bytes / to) * to;
 }
 
-/** The mean width of a value with its length word, in bytes (pg_stats.avg_width). */
+/** Returns the mean width of a value in bytes, including its header (pg_stats.avg_width). */
 export function averageWidth(column: Stored, facts: ColumnFacts | undefined): number {
   if (column.length > 0) return column.length;
   if (facts?.width != null) return facts.width;
@@ -33,7 +33,7 @@ export function averageWidth(column: Stored, facts: ColumnFacts | undefined): nu
   return Math.floor(UNKNOWN_WIDTH + (Math.min(most, 1_000) - UNKNOWN_WIDTH) / 2);
 }
 
-/** type_maximum_size: of char(n) and varchar(n) in an encoding of four bytes a character. */
+/** type_maximum_size, assuming four bytes per character for char(n) and varchar(n). */
 function maximumSize({ type, modifier }: Stored): number {
   if (modifier < 0) return -1;
   if (type.startsWith('numeric')) return numericSize((modifier - 4) >> 16);
@@ -41,7 +41,7 @@ function maximumSize({ type, modifier }: Stored): number {
   return type.startsWith('character') ? 4 * characters + VARLENA_HEADER_BYTES : -1;
 }
 
-/** numeric.c: numeric_maximum_size: digits of base 10,000, of which the first may be cut. */
+/** numeric.c: numeric_maximum_size: base-10,000 digits, of which the first may be partial. */
 function numericSize(precision: number): number {
   return 8 + 2 * Math.floor((precision + 6) / 4);
 }
@@ -59,7 +59,7 @@ export function storedWidth(column: Stored, facts: ColumnFacts | undefined): num
   return characters + (characters < LONGEST_SHORT ? 1 : VARLENA_HEADER_BYTES);
 }
 
-/** Where a column's bytes are in a row, behind the tuple's header; `end` excluded. */
+/** A column's byte range in a row, after the tuple header. `end` is exclusive. */
 export interface ColumnPlace {
   readonly start: number;
   readonly end: number;
@@ -77,12 +77,12 @@ function places(columns: readonly Stored[], factsOf: (at: number) => ColumnFacts
   });
 }
 
-/** Where a table's columns are in a mean row. */
+/** Returns the byte range of each column in an average row. */
 export function columnPlaces(table: CatalogTable, facts: TableFacts | undefined): ColumnPlace[] {
   return places(table.columns, (at) => facts?.columns[table.columns[at]!.name]);
 }
 
-/** A mean row with its header, not aligned at its end (t_len), in whole bytes. */
+/** Returns the size of an average row with its header, without trailing padding (t_len). */
 export function tupleBytes(table: CatalogTable, facts: TableFacts | undefined): number {
   const hasNulls = table.columns.some(({ name }) => (facts?.columns[name]?.nullFraction ?? 0) > 0);
   const bitmap = hasNulls ? Math.ceil(table.columns.length / 8) : 0;
@@ -90,7 +90,7 @@ export function tupleBytes(table: CatalogTable, facts: TableFacts | undefined): 
   return header + Math.round(columnPlaces(table, facts).at(-1)?.end ?? 0);
 }
 
-/** The key of a mean index entry, columns of INCLUDE with it, in whole bytes. */
+/** Returns the key size of an average index entry in whole bytes, with INCLUDE columns. */
 export function keyBytes(
   table: CatalogTable,
   index: CatalogIndex,

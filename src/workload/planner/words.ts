@@ -1,4 +1,4 @@
-/** What plans do not tell and the words of a statement do: columns that are set, locks of rows. */
+/** Extracts from a statement's tokens what its plan omits, such as SET columns and row locks. */
 import type { Token } from '../sql/lexer.ts';
 import { splitAtCommas } from './conditions.ts';
 import { lexStatement } from './lex.ts';
@@ -8,8 +8,8 @@ const isWord = (token: Token | undefined, ...words: string[]) =>
   token?.kind === 'name' && words.includes(token.value);
 
 /**
- * The columns that an UPDATE sets: `SET a = ..., (b, c) = ...`. Of several in one statement that of
- * the table, else that of ON CONFLICT or MERGE.
+ * Returns the columns that an UPDATE sets: `SET a = ..., (b, c) = ...`. If there are several SET
+ * clauses, uses the one for `table`, or else that of ON CONFLICT or MERGE.
  */
 export function changedColumns({ tokens }: PlannedStatement, table?: string): string[] {
   const columns: string[] = [];
@@ -29,7 +29,7 @@ export function changedColumns({ tokens }: PlannedStatement, table?: string): st
   return columns;
 }
 
-/** Where the UPDATE of a table begins. */
+/** Returns the index of the token that starts the UPDATE of a table. */
 function updateOf(tokens: readonly Token[], table: string | undefined): number {
   const named = tokens.findIndex((token, i) => {
     if (!isWord(token, 'update')) return false;
@@ -43,11 +43,11 @@ function updateOf(tokens: readonly Token[], table: string | undefined): number {
   return Math.max(0, other);
 }
 
-/** FOR UPDATE and the like. */
+/** A locking clause, such as FOR UPDATE. */
 export interface RowLockWords {
   /** `update`, `no key update`, `share`, `key share`. */
   readonly strength: string;
-  /** Behind OF; null: all tables of the query. */
+  /** The tables after OF; null means all tables in the query. */
   readonly of: readonly string[] | null;
   readonly locked: 'wait' | 'error' | 'skip';
 }
@@ -72,7 +72,7 @@ export function rowLockWords({ tokens }: PlannedStatement): RowLockWords {
   return { strength: strength ?? '', of, locked };
 }
 
-/** The rows of VALUES, each a list of texts, with `$1` ... in place of variables. */
+/** Returns the expressions of each VALUES row, with `$1` ... in place of variables. */
 export function valuesLists({ sql }: PlannedStatement): string[][] {
   const { tokens } = lexStatement(sql, 0);
   const at = tokens.findIndex((token) => isWord(token, 'values'));
@@ -89,14 +89,14 @@ export function valuesLists({ sql }: PlannedStatement): string[][] {
   return lists;
 }
 
-/** Whether it is UNION ALL that joins the terms of WITH RECURSIVE. */
+/** Whether the terms of WITH RECURSIVE are joined by UNION ALL. */
 export function recursesWithAll({ tokens }: PlannedStatement): boolean {
   const start = tokens.findIndex((token) => isWord(token, 'recursive'));
   const union = tokens.findIndex((token, i) => i > start && isWord(token, 'union'));
   return isWord(tokens[union + 1], 'all');
 }
 
-/** What MERGE does of rows that meet one, and of those that do not. */
+/** One WHEN clause of a MERGE. */
 export interface MergeAction {
   readonly kind: 'matched' | 'not matched' | 'by source';
   readonly isConditional: boolean;
@@ -124,7 +124,7 @@ export function mergeActions({ tokens }: PlannedStatement): MergeAction[] {
   return actions;
 }
 
-/** What stands behind LIMIT and OFFSET of the statement itself, where that is a number. */
+/** Returns the top-level LIMIT and OFFSET, if they are numbers. */
 export function limitWords({ tokens }: PlannedStatement): {
   readonly limit: number | null;
   readonly offset: number | 'unknown';

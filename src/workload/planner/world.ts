@@ -1,4 +1,4 @@
-/** The tables that statements are about, as the planner names them and the simulator has them. */
+/** Connects the tables that plans name to the simulator's table definitions. */
 import { hashOf } from '../../postgres/buffers/page.ts';
 import type { TableDefinition, TableIndexDefinition } from '../../postgres/heap/relation.ts';
 import { FOR_UPDATE } from '../../postgres/locking/lock-modes.ts';
@@ -25,22 +25,22 @@ import { builtIndexes, distinctValues, orderOf, storedTables, tableDefinitions }
 import { toastingOf } from './toasting.ts';
 import { columnPlaces } from './widths.ts';
 
-/** An index with what plans need to know of it. */
+/** An index, with the information that plans need. */
 export interface PlannedIndex {
-  /** Among the table's. */
+  /** The index's position among the table's indexes. */
   readonly number: number;
   readonly definition: TableIndexDefinition;
   readonly unique: boolean;
-  /** Of the key; without a name: an expression. */
+  /** The key columns. An expression has no name. */
   readonly columns: readonly IndexColumn[];
   readonly constants: Constants;
 }
 
 export interface IndexColumn {
   readonly name: string | null;
-  /** Different values, in a partition those of the whole table. */
+  /** The distinct count. For a partition, this is the count of the whole table. */
   readonly distinct: number;
-  /** Each row has its own: in the next partition they go on where they end in this one. */
+  /** True if the values are unique and continue from one partition to the next. */
   readonly runsOn: boolean;
   /** Its type has skip support: a skip scan can compute the next value. */
   readonly isDiscrete?: boolean;
@@ -48,27 +48,27 @@ export interface IndexColumn {
 
 const DISCRETE = /^(smallint|integer|bigint|oid|boolean|date|timestamp.*|uuid)$/;
 
-/** What is said of an UPDATE by the columns that it sets. */
+/** The statement details that follow from the columns that an UPDATE sets. */
 type UpdateDetails = Pick<
   StatementDetails,
   'changedIndexes' | 'changedColumns' | 'changedBytes' | 'changedValues' | 'rowLock'
 >;
 
-/** Values of a hash. */
+/** The number of possible hash values. */
 const HASHES = 0x1_0000_0000;
 
-/** A table with what plans need to know of it. */
+/** A table, with the information that plans need. */
 export class PlannedTable {
   readonly catalog: CatalogTable;
   readonly definition: TableDefinition;
   readonly relation: Relation;
-  /** Rows of the partitions before it, where keys run on from one to the next. */
+  /** The number of rows in earlier partitions, for keys that continue across partitions. */
   readonly before: number;
   readonly indexes: readonly PlannedIndex[];
-  /** What its columns are compared with. */
+  /** The constants that statements compare its columns with. */
   readonly constants: Constants;
   private readonly facts: TableFacts | undefined;
-  /** Of the table that it is a part of; its own if it is none. */
+  /** The statistics of the parent table, or the table's own if it is not a partition. */
   private readonly whole: TableFacts | undefined;
 
   constructor(
@@ -99,7 +99,7 @@ export class PlannedTable {
     return this.catalog.columns.find((each) => each.name === name);
   }
 
-  /** From the first to the last byte of a mean row that a change of these columns touches. */
+  /** Returns the span of bytes in an average row that a change of these columns touches. */
   changedBytes(names: readonly string[]): number {
     const places = columnPlaces(this.catalog, toastingOf(this.catalog, this.facts).inline);
     const changed = places.filter((_, at) => names.includes(this.catalog.columns[at]!.name));
@@ -108,7 +108,7 @@ export class PlannedTable {
     return Math.ceil(changed.reduce((most, { end }) => Math.max(most, end), 0) - start);
   }
 
-  /** The indexes that have one of these columns, in an expression or a predicate too. */
+  /** Returns the indexes that use any of these columns, even in an expression or predicate. */
   indexesWith(names: readonly string[]): number[] {
     return builtIndexes(this.catalog).flatMap((index, number) => {
       const columns = this.indexes[number]!.columns.map(({ name }) => name);
@@ -141,9 +141,8 @@ export class PlannedTable {
   }
 
   /**
-   * What an UPDATE of these columns means for its rows: the lock is the strongest if a foreign key
-   * could refer to one of them (relcache.c: INDEX_ATTR_BITMAP_KEY), so that rows that refer to
-   * them have to wait.
+   * Describes an UPDATE of these columns. It takes the strongest row lock if a foreign key could
+   * refer to one of them (relcache.c: INDEX_ATTR_BITMAP_KEY), which blocks referencing rows.
    */
   updateOf(names: readonly string[]): UpdateDetails {
     const isKey = this.indexes.some(({ unique, columns }, number) => {
@@ -163,9 +162,9 @@ export class PlannedTable {
   }
 
   /**
-   * What a column's value in a row is, as a number from 1 on; `row` counts from the first partition
-   * on. Unique values are in the order of rows, others ascend with them or are in no order. Null
-   * for the share of the rows that has no value.
+   * Returns a function from a row number (counted from the first partition) to the column's value,
+   * a number from 1. Unique values follow row order; others ascend or are unordered. The function
+   * returns null for the column's null fraction.
    */
   valueOf(name: string): ((row: number) => number | null) | undefined {
     if (name === 'ctid') return (row) => row + 1;
@@ -188,14 +187,14 @@ export class PlannedTable {
     return (row) => 1 + Math.floor(((hashOf(salt, row) >>> 0) / HASHES) * distinct);
   }
 
-  /** How many values a column has. */
+  /** Returns a column's number of distinct values. */
   distinct(name: string): number {
     const column = this.column(name);
     if (column === undefined) return 1;
     return Math.max(1, distinctValues(this.catalog, column, this.facts));
   }
 
-  /** Values that come again in other partitions are those of the whole table. */
+  /** Values that repeat across partitions use the distinct count of the whole table. */
   private valuesOf(column: CatalogColumn): Omit<IndexColumn, 'name'> {
     const { catalog, facts, whole } = this;
     const all = distinctValues(catalog, column, whole);
@@ -225,17 +224,17 @@ function mentions(definition: string, name: string): boolean {
   return words.includes(name);
 }
 
-/** All tables of an answer, for a server of this version. */
+/** All tables of a plan answer, laid out for one server version. */
 export class PlannedWorld {
   readonly tables: readonly PlannedTable[];
   readonly catalog: Catalog;
-  /** Of the locks of tables and indexes. */
+  /** The lock ids of tables and indexes. */
   readonly lockIds: ReadonlyMap<object, number>;
   readonly facts: Facts;
   readonly version: number;
-  /** What now() is when the run begins. */
+  /** The value of now() at the start of the run. */
   readonly now: Moment | null;
-  /** What scripts change of partitions. */
+  /** The partition changes that scripts make. */
   readonly commands: readonly CommandText[];
   readonly managers: PartitionManagers;
   private readonly named: ReadonlyMap<string, CatalogTable>;
@@ -270,12 +269,12 @@ export class PlannedWorld {
     this.planned = new Map(this.tables.map((each) => [each.catalog, each]));
   }
 
-  /** The table of a node, partitioned ones included. */
+  /** Returns the catalog table that a node names, which may be partitioned. */
   namedIn({ Schema: schema, 'Relation Name': name }: PlanNode): CatalogTable | undefined {
     return this.named.get(`${schema ?? 'public'}.${name}`);
   }
 
-  /** What is known of the whole that a partition is a part of, unless it has facts of its own. */
+  /** Returns the statistics of a partition's parent, unless the partition has its own. */
   private whole(table: CatalogTable): TableFacts | undefined {
     const { catalog, facts } = this;
     const parent = facts[tableName(table)] === undefined ? parentOf(catalog, table) : undefined;
@@ -286,7 +285,7 @@ export class PlannedWorld {
     return parentOf(this.catalog, table);
   }
 
-  /** The tables whose rows a statement finds or changes, with each protocol's plan. */
+  /** Returns the tables whose rows a statement reads or changes. */
   tablesIn({ relation, rows }: Pick<Template, 'relation' | 'rows'>): readonly PlannedTable[] {
     if (rows.kind === 'planned') return this.tablesIn({ relation, rows: rows.simple });
     if (rows.kind === 'parts' || rows.kind === 'pruned')
@@ -294,13 +293,13 @@ export class PlannedWorld {
     return relation === null ? [] : [this.tables[relation.index]!];
   }
 
-  /** The table of a node of a plan. */
+  /** Returns the table of a plan node. */
   tableOf(node: PlanNode): PlannedTable | undefined {
     const table = this.namedIn(node);
     return table === undefined ? undefined : this.planned.get(table);
   }
 
-  /** What plans know of a table with rows. */
+  /** Returns the planning information of a table that stores rows. */
   plannedOf(table: CatalogTable): PlannedTable | undefined {
     return this.planned.get(table);
   }

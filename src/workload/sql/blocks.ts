@@ -1,16 +1,16 @@
 import { endsBlock } from '../../postgres/statement-rows.ts';
 import type { Command } from './program.ts';
 
-/** How a script may leave its session. */
+/** The transaction state in which a script can end. */
 export interface BlockStates {
-  /** The BEGIN of a transaction that may still be open at the end; null: there is none. */
+  /** The BEGIN of a transaction that may still be open at the end, or null. */
   readonly openedBy: number | null;
 }
 
-/** Nothing is known to reach a command: no way leads there. */
+/** Marks a command that no path reaches. */
 const UNREACHED = undefined;
 
-/** Follows a script's ways, which only go forward, through its transaction blocks. */
+/** Tracks transaction blocks along every path through a script. Jumps only go forward. */
 export function followBlocks(commands: readonly Command[]): BlockStates {
   const before: (number | null | undefined)[] = new Array(commands.length + 1).fill(UNREACHED);
   const reach = (at: number, openedBy: number | null) => {

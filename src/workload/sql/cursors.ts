@@ -1,4 +1,4 @@
-/** DECLARE, FETCH and CLOSE: a query that is read in portions. */
+/** Parses DECLARE, FETCH and CLOSE. */
 import type { CursorCommand } from '../../postgres/cursors.ts';
 import type { Tokens } from './lexer.ts';
 import { Refusal } from './problem.ts';
@@ -11,7 +11,7 @@ function of(verb: 'fetch' | 'close', command: Partial<CursorCommand>): Template 
   return { verb, relation: null, rows: { kind: 'none' }, details };
 }
 
-/** FETCH or CLOSE if one begins here. */
+/** Parses FETCH or CLOSE, or returns null if neither starts here. */
 export function cursorStatement(tokens: Tokens): Template | null {
   if (tokens.skipWords('fetch')) {
     const rows = readCount(tokens);
@@ -26,7 +26,7 @@ export function cursorStatement(tokens: Tokens): Template | null {
   return of('close', { name });
 }
 
-/** Only forward: NEXT, a number, ALL, each with or without FORWARD; nothing is one row. */
+/** Parses a forward fetch count: NEXT, a number or ALL, with optional FORWARD. The default is 1. */
 function readCount(tokens: Tokens): number {
   if (tokens.skipWords('next')) return 1;
   const back = ['prior', 'first', 'last', 'absolute', 'relative', 'backward'];
@@ -44,7 +44,7 @@ function readName(tokens: Tokens): string {
   return tokens.expectName('a cursor name').value;
 }
 
-/** DECLARE up to the query, if one begins here. */
+/** Parses DECLARE up to its query, or returns null if none starts here. */
 export function readDeclaration(tokens: Tokens): CursorCommand | null {
   if (!tokens.skipWords('declare')) return null;
   const name = readName(tokens);
@@ -59,12 +59,12 @@ export function readDeclaration(tokens: Tokens): CursorCommand | null {
   return { ...NO_COMMAND, name, isHeld, isForwardOnly };
 }
 
-/** The cursor of a query that was read as a plan. */
+/** Returns the template of a cursor over a planned query. */
 export function declared(query: Template, cursor: CursorCommand): Template {
   return { ...query, verb: 'declare', details: { ...(query.details ?? PLAIN), cursor } };
 }
 
-/** One of pgbench's tables is read whole, as nobody has planned the query. */
+/** A cursor on a pgbench table scans the whole table, because its query is not planned. */
 export function declaredScan(tokens: Tokens, cursor: CursorCommand, query: Template): Template {
   const { relation, rows, details } = query;
   if (relation === null || rows.kind !== 'all' || details !== null) {

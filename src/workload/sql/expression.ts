@@ -1,6 +1,6 @@
 /**
- * pgbench's expressions (exprparse.y), read into functions: everything that does not depend on a
- * variable or on chance is evaluated when it is read.
+ * Compiles pgbench's expressions (exprparse.y) into functions. Subexpressions without variables or
+ * randomness are evaluated at parse time.
  */
 import { type Environment, FUNCTIONS, type PgbenchFunction } from './functions.ts';
 import type { Token, Tokens } from './lexer.ts';
@@ -11,13 +11,13 @@ import { integer, isTrue, type Operator, operate, type Value } from './values.ts
 export interface Expression {
   readonly isConstant: boolean;
   readonly value: (environment: Environment) => Value;
-  /** The number of the variable that it is, if it is no more than that. */
+  /** The variable's number, if the expression is just a variable. */
   readonly variable?: number;
 }
 
-/** Where names of variables lead. */
+/** Resolves variable names. */
 export interface Names {
-  /** Its value, or a refusal. */
+  /** Returns the variable's expression. Throws if the variable is unknown. */
   variable(token: Token): Expression;
   has?(name: string): boolean;
   /** The functions that can be called, if they are not pgbench's. */
@@ -30,7 +30,7 @@ export function constantOf(value: Value): Expression {
 
 const NO_ENVIRONMENT = { variables: [] } as unknown as Environment;
 
-/** One operation on parts: computed at once where all of them are constant. */
+/** Builds an operation over subexpressions, folding it if they are all constant. */
 function combine(parts: readonly Expression[], value: Expression['value']): Expression {
   if (!parts.every(({ isConstant }) => isConstant)) return { isConstant: false, value };
   return constantOf(value(NO_ENVIRONMENT));
@@ -40,11 +40,11 @@ const COMPARISONS = ['<', '<=', '>', '>=', '=', '<>', '!='];
 const BITWISE = ['|', '#', '&', '<<', '>>'];
 const DEEPEST = 100;
 
-/** Reads expressions from a command's tokens. */
+/** Parses expressions from a command's tokens. */
 export class ExpressionParser {
   private readonly tokens: Tokens;
   private readonly names: Names;
-  /** In SQL functions are the server's, which nothing here evaluates. */
+  /** In SQL, functions belong to the server and are not evaluated here. */
   private readonly isSql: boolean;
   private depth = 0;
 
@@ -54,7 +54,7 @@ export class ExpressionParser {
     this.isSql = isSql;
   }
 
-  /** The whole of it, AND, OR and comparisons included. */
+  /** Parses a full expression, including AND, OR and comparisons. */
   expression(): Expression {
     if (++this.depth > DEEPEST) this.tokens.refuse(`is nested more than ${DEEPEST} levels deep`);
     let left = this.conjunction();
@@ -63,7 +63,7 @@ export class ExpressionParser {
     return left;
   }
 
-  /** What stands on one side of a comparison. */
+  /** Parses one operand of a comparison. */
   operand(): Expression {
     if (++this.depth > DEEPEST) this.tokens.refuse(`is nested more than ${DEEPEST} levels deep`);
     const operand = this.binary(BITWISE, () => this.sum());
@@ -93,7 +93,7 @@ export class ExpressionParser {
     });
   }
 
-  /** IS NULL and its like bind more loosely than comparisons. */
+  /** IS NULL and similar tests bind more loosely than comparisons. */
   private tested(): Expression {
     const of = this.comparison();
     const { tokens } = this;
@@ -242,7 +242,7 @@ function is(of: Expression, what: Value, isNegated: boolean): Expression {
   });
 }
 
-/** AND and OR leave out their right side where the left one decides, and know three values. */
+/** AND and OR short-circuit and use three-valued logic. */
 function both(left: Expression, right: Expression): Expression {
   return logical(left, right, false);
 }

@@ -6,12 +6,12 @@ import { permute } from './permute.ts';
 import { exponential, gaussian, uniform, zipfian } from './random.ts';
 import { integer, operate, toDouble, toInteger, type Value } from './values.ts';
 
-/** What an expression can ask for while it is evaluated. */
+/** The state available to an expression during evaluation. */
 export interface Environment {
   readonly random: Random;
-  /** Values of variables, by the number that the script gives them. */
+  /** The variables' values, indexed by their number in the script. */
   readonly variables: readonly Value[];
-  /** While a plan is run: of each of its tables the row at hand. */
+  /** While a plan runs, the current row of each of its tables. */
   readonly slots?: Float64Array;
   /** The result that `\gset` reads; `place`, in [0, 1), picks a row where none is known. */
   readonly result?: (ResultRow & { readonly place: number }) | undefined;
@@ -23,11 +23,11 @@ export interface PgbenchFunction {
   /** Whether the same arguments may give another value. */
   readonly isRandom: boolean;
   readonly apply: (values: readonly Value[], random: Random) => Value;
-  /** Of a random one: what it draws with these arguments, which are looked at once. */
+  /** For a random function: validates the arguments once and returns a sampler. */
   readonly bind?: (values: readonly Value[]) => (random: Random) => Value;
 }
 
-/** Arguments are neither null nor missing: pgbench's functions are strict. */
+/** Defines a strict function: `apply` never receives null or missing arguments. */
 function fixed(
   least: number,
   most: number,
@@ -45,7 +45,7 @@ function ofDouble(apply: (x: number) => number): PgbenchFunction {
 
 type Draw = (random: Random, low: bigint, size: number, parameter: number) => bigint;
 
-/** The most values among which `Random` can choose without gaps, far above any table. */
+/** The largest range that `Random` covers without gaps, far larger than any table. */
 const LARGEST_RANGE = 9_007_199_254_740_992;
 
 const nothing = () => undefined;
@@ -67,7 +67,7 @@ function drawn(draw: Draw, least: number, most: number): PgbenchFunction {
   return { least: count, most: count, isRandom: true, apply, bind };
 }
 
-/** `greatest` and `least`: a double as soon as one of the arguments is. */
+/** `greatest` and `least` return a double if any argument is a double. */
 function extreme(isBetter: '>' | '<'): PgbenchFunction {
   return fixed(1, Number.POSITIVE_INFINITY, (values) => {
     const isDouble = values.some((value) => typeof value === 'number');
@@ -80,7 +80,7 @@ function extreme(isBetter: '>' | '<'): PgbenchFunction {
   });
 }
 
-/** As with `pgbench -D default_seed=0`, which otherwise draws one for each run. */
+/** As with `pgbench -D default_seed=0`. By default, pgbench picks a new seed for each run. */
 const DEFAULT_SEED = 0n;
 
 function hashed(hash: (value: bigint, seed: bigint) => bigint): PgbenchFunction {
@@ -92,7 +92,7 @@ function hashed(hash: (value: bigint, seed: bigint) => bigint): PgbenchFunction 
   });
 }
 
-/** C's pow: signs and zeros by hand, as the kernel's takes positive numbers. */
+/** C's pow. Signs and zeros are handled here, since the kernel's pow needs a positive base. */
 function power(x: number, y: number): number {
   if (y === 0 || x === 1) return 1;
   if (x > 0) return pow(x, y);

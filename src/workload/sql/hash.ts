@@ -7,7 +7,7 @@ const MURMUR_SHIFT = 47n;
 
 const unsigned = (value: bigint) => BigInt.asUintN(64, value);
 
-/** Fowler, Noll and Vo's hash of the eight bytes, lowest first. */
+/** The FNV-1a hash of the eight bytes, least significant first. */
 export function fnv1a(value: bigint, seed: bigint): bigint {
   let rest = unsigned(value);
   let result = unsigned(FNV_OFFSET ^ unsigned(seed));
@@ -18,7 +18,7 @@ export function fnv1a(value: bigint, seed: bigint): bigint {
   return BigInt.asIntN(64, result);
 }
 
-/** Appleby's MurmurHash2 of one word of eight bytes. */
+/** The MurmurHash2 hash of one eight-byte word. */
 export function murmur2(value: bigint, seed: bigint): bigint {
   let result = unsigned(seed) ^ unsigned(8n * MURMUR_FACTOR);
   let k = unsigned(unsigned(value) * MURMUR_FACTOR);

@@ -1,22 +1,22 @@
-/** The words of scripts: of SQL (scan.l) and of pgbench's expressions (exprscan.l) alike. */
+/** The lexer for both SQL (scan.l) and pgbench's expressions (exprscan.l). */
 import { Refusal, type ScriptProblem, warningAt } from './problem.ts';
 
 export type TokenKind = 'name' | 'integer' | 'double' | 'text' | 'variable' | 'symbol' | 'end';
 
 export interface Token {
   readonly kind: TokenKind;
-  /** As it is written. */
+  /** The source text. */
   readonly text: string;
-  /** A name in small letters, a variable without its colon, a text without its quotes. */
+  /** A name in lower case, a variable without its colon, or a string without its quotes. */
   readonly value: string;
-  /** Characters into the script. */
+  /** The character offset in the script. */
   readonly offset: number;
 }
 
-/** What ends a command: a semicolon or a backslash, or the end of the line. */
+/** SQL ends at a semicolon or backslash; a meta command ends at the end of the line. */
 export type CommandKind = 'sql' | 'meta';
 
-/** The tokens of a command, with one of kind `end` behind the last, and where it stopped. */
+/** A command's tokens, terminated by an `end` token, and the offset where it ends. */
 export interface Lexed {
   readonly tokens: readonly Token[];
   readonly end: number;
@@ -42,7 +42,7 @@ function match(pattern: RegExp, text: string, at: number): string | undefined {
   return pattern.exec(text)?.[0];
 }
 
-/** Skips blanks and comments; in a meta command no line break and no comment. */
+/** Skips whitespace and comments. In a meta command, skips neither newlines nor comments. */
 export function skipBlank(text: string, from: number, kind: CommandKind): number {
   let at = from;
   for (;;) {
@@ -59,7 +59,7 @@ export function skipBlank(text: string, from: number, kind: CommandKind): number
   }
 }
 
-/** Where a command that cannot be read ends. */
+/** Returns the end offset of a command that failed to parse. */
 export function commandEnd(text: string, from: number, kind: CommandKind): number {
   const stop = kind === 'meta' ? /(?<!\\)\r?\n/g : /[;\\]/g;
   stop.lastIndex = from;
@@ -68,7 +68,7 @@ export function commandEnd(text: string, from: number, kind: CommandKind): numbe
   return found[0] === '\\' ? found.index : found.index + found[0].length;
 }
 
-/** The tokens of the command that begins here. */
+/** Returns the tokens of the command that starts at `from`. */
 export function lex(text: string, from: number, kind: CommandKind): Lexed {
   const tokens: Token[] = [];
   let at = skipBlank(text, from, kind);
@@ -104,7 +104,7 @@ function meaningOf(kind: TokenKind, text: string): string {
   return text.startsWith('"') ? text.slice(1, -1) : text.toLowerCase();
 }
 
-/** Walks over the tokens of a command. */
+/** A cursor over the tokens of a command. */
 export class Tokens {
   readonly warnings: ScriptProblem[] = [];
   private at = 0;
@@ -131,7 +131,7 @@ export class Tokens {
     return this.next.kind === 'end';
   }
 
-  /** The first of all its tokens, taken or not, of which this is true. */
+  /** Returns the first matching token, including those already consumed. */
   find(isWanted: (token: Token) => boolean): Token | undefined {
     return this.tokens.find(isWanted);
   }
@@ -167,7 +167,7 @@ export class Tokens {
     return this.next.kind === 'symbol' && symbols.includes(this.next.text);
   }
 
-  /** Takes these words if they stand here one after the other. */
+  /** Consumes these words if they come next, in order. */
   skipWords(...words: string[]): boolean {
     for (let i = 0; i < words.length; i++) {
       const token = this.tokens[Math.min(this.at + i, this.tokens.length - 1)]!;

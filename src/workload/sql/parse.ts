@@ -1,7 +1,7 @@
 /**
- * Reads a script: SQL statements, each up to its semicolon, and pgbench's commands, each a line
- * that begins with a backslash (psqlscan.l, pgbench.c: ParseScript, process_backslash_command).
- * What is wrong in one command does not keep the next from being read.
+ * Parses a script: SQL statements, which end at a semicolon, and pgbench meta commands, which are
+ * lines that start with a backslash (psqlscan.l, pgbench.c: ParseScript,
+ * process_backslash_command). After an error, parsing resumes with the next command.
  */
 
 import { MICROSECOND, MILLISECOND, SECOND } from '../../kernel/index.ts';
@@ -24,7 +24,7 @@ export type Parsed =
   | { readonly ok: true; readonly program: Program }
   | { readonly ok: false; readonly problems: readonly ScriptProblem[] };
 
-/** How statements of SQL are read: those on pgbench's tables here, others with Postgres's help. */
+/** Parses SQL statements: directly on pgbench's tables, or with Postgres's plans. */
 export interface StatementReader {
   lex(text: string, from: number): Lexed;
   read(tokens: Tokens, names: Names, text: string): ReadTemplate;
@@ -55,10 +55,10 @@ export function parseScript(
 
 const MOST_PROBLEMS = 10;
 
-/** An \if that waits for its \endif. */
+/** An \if whose \endif has not been seen yet. */
 interface OpenIf {
   readonly token: Token;
-  /** The jump to the next branch, while there is one to fill in. */
+  /** The jump to the next branch, while its target is still unknown. */
   pending: Extract<Command, { kind: 'unless' }> | null;
   /** Jumps from the ends of branches. */
   readonly exits: Extract<Command, { kind: 'jump' }>[];
@@ -97,7 +97,7 @@ class ScriptParser {
   private readonly warnings: ScriptProblem[] = [];
   private readonly text: string;
   private readonly commands: Command[] = [];
-  /** Where each command stands. */
+  /** The first token of each command. */
   private readonly places: Token[] = [];
   private readonly variables: Variables;
   private readonly open: OpenIf[] = [];
@@ -157,7 +157,7 @@ class ScriptParser {
     };
   }
 
-  /** Reads one command; returns where the next one may begin. */
+  /** Parses one command and returns the offset after it. */
   private command(at: number, isMeta: boolean): number {
     const kind = isMeta ? 'meta' : 'sql';
     const from = isMeta ? at + 1 : at;
@@ -352,7 +352,7 @@ class ScriptParser {
     this.add(token, { kind: 'set', variable, expression });
   }
 
-  /** A variable whose expression cannot be read is there all the same. */
+  /** Parses an expression. `onRefusal` lets the variable be declared even if parsing fails. */
   private expression(tokens: Tokens, onRefusal: () => void = () => {}): Expression {
     try {
       return new ExpressionParser(tokens, this.variables).expression();
@@ -399,7 +399,7 @@ class ScriptParser {
     this.add(token, command);
   }
 
-  /** \elif, \else and \endif: the branch before ends here. */
+  /** Handles \elif, \else and \endif, which end the previous branch. */
   private branch(word: string, tokens: Tokens, token: Token): void {
     const open = this.open.at(-1);
     if (open === undefined) throw new Refusal(token, 'has no matching \\if');
@@ -419,7 +419,7 @@ class ScriptParser {
     }
   }
 
-  /** pgbench gives a client up that ends in the middle of a transaction. */
+  /** pgbench aborts a client whose script ends inside a transaction. */
   private checkBlocks(): void {
     const ends: BlockStates = followBlocks(this.commands);
     if (ends.openedBy === null) return;

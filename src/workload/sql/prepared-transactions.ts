@@ -1,14 +1,14 @@
-/** PREPARE TRANSACTION, COMMIT PREPARED and ROLLBACK PREPARED, each with a name in quotes. */
+/** Parses PREPARE TRANSACTION, COMMIT PREPARED and ROLLBACK PREPARED, with a quoted name. */
 import type { Expression, Names } from './expression.ts';
 import type { Environment } from './functions.ts';
 import type { Token, Tokens } from './lexer.ts';
 import { Refusal } from './problem.ts';
 import { PLAIN, type Template } from './template.ts';
 
-/** Names are shorter than this (twophase.c: GIDSIZE). */
+/** Names must be shorter than this (twophase.c: GIDSIZE). */
 const MOST_CHARACTERS = 200;
 
-/** Reads one of them if it begins here. */
+/** Parses one of these statements, or returns null if none starts here. */
 export function preparedStatement(tokens: Tokens, names: Names): Template | null {
   const verb = verbOf(tokens);
   if (verb === null) return null;
@@ -26,7 +26,7 @@ function verbOf(tokens: Tokens) {
   return tokens.skipWords('rollback', 'prepared') ? 'rollback prepared' : null;
 }
 
-/** pgbench puts values into quotes as well (assignVariables); what it does not know stays. */
+/** pgbench substitutes variables inside quotes too (assignVariables), leaving unknown names. */
 function withVariables(token: Token, names: Names): (environment: Environment) => string {
   const parts = token.value.split(/(:\w+)/).map((part) => variableIn(part, token, names) ?? part);
   return (environment) =>

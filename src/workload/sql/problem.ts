@@ -1,17 +1,17 @@
-/** What is wrong in a script, and where. */
+/** An error in a script, with its location. */
 export interface ScriptProblem {
-  /** Characters into the script. */
+  /** The character offset in the script. */
   readonly offset: number;
-  /** The token at which it was found. */
+  /** The offending token. */
   readonly token: string;
   readonly why: string;
-  /** Right words, of which the nearest may have been meant. */
+  /** Valid words from which to suggest the closest. */
   readonly candidates: readonly string[];
 }
 
 /**
- * Thrown at the first thing in a command that cannot stand, and caught where commands are read
- * (`parse.ts`), which goes on with the next one. It never leaves this folder.
+ * Thrown at the first error in a command. `parse.ts` catches it and continues with the next
+ * command, so callers of the parser never see it.
  */
 export class Refusal extends Error implements ScriptProblem {
   readonly offset: number;

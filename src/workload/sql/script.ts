@@ -1,4 +1,4 @@
-/** Runs a script that has been read: a counter over its commands, for one session at a time. */
+/** Interprets a parsed script, with one program counter per session. */
 import { type Nanoseconds, NEVER } from '../../kernel/index.ts';
 import { batchOf } from '../../postgres/batch.ts';
 import type { Statement } from '../../postgres/statement.ts';
@@ -9,7 +9,7 @@ import type { Program, StatementCommand } from './program.ts';
 import { fillIn, PLAIN } from './template.ts';
 import { isTrue, toInteger, type Value } from './values.ts';
 
-/** A script of one's own under the name that a scenario gives it; `readOnly` overrules it. */
+/** Returns a user-defined script. `readOnly` overrides what its statements imply. */
 export function sqlScript(
   name: string,
   index: number,
@@ -37,7 +37,7 @@ class ProgramExecution implements Execution {
   private at = 0;
   private readonly program: Program;
   private readonly prepared: boolean;
-  /** They keep their values from one execution to the next, as pgbench's do. */
+  /** Variables keep their values between executions, as in pgbench. */
   private readonly variables: Value[];
   private environment: Environment;
   /** The statements of the open batch, between its sync points; null outside of one. */

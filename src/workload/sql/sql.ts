@@ -1,6 +1,6 @@
 /**
- * The statements of SQL that run without a planner: by the primary key of one of pgbench's tables,
- * or over all of a table (gram.y has the rest). Everything else is refused where it stands.
+ * Parses the SQL that runs without a planner: statements on a pgbench table, by primary key or over
+ * the whole table (a subset of gram.y). Anything else is rejected at its location.
  */
 import {
   FOR_KEY_SHARE,
@@ -56,7 +56,7 @@ const OTHERS = [
 ];
 const SUPPORTED = [...STATEMENTS.keys()].map((word) => word.toUpperCase()).concat(OTHERS);
 
-/** Reads one statement; refuses what is not supported. */
+/** Parses one statement. Throws if it is not supported. */
 export function readStatement(
   tokens: Tokens,
   names: Names,
@@ -81,7 +81,7 @@ export function readStatement(
   return read(new StatementParser(tokens, names));
 }
 
-/** Words that stand for values, not columns. */
+/** Keywords that denote values rather than columns. */
 const VALUES = ['null', 'true', 'false', 'default', 'current_timestamp', 'current_date'];
 
 const SELECT_ENDS =
@@ -116,7 +116,7 @@ class StatementParser {
     return of('select', table, rows, { ...order, ...lock });
   }
 
-  /** ORDER BY columns: a sort, unless the index by which the rows are found has their order. */
+  /** Parses ORDER BY, which needs a sort unless the scanned index provides the order. */
   private order(table: SqlTable, named: readonly Token[], rows: Rows): Partial<StatementDetails> {
     const { tokens } = this;
     const columns: Token[] = [];
@@ -182,7 +182,7 @@ class StatementParser {
     return token;
   }
 
-  /** The columns of an INSERT: those named, or the table's. */
+  /** Parses an INSERT's column list, which defaults to all columns. */
   private columns(table: SqlTable): string[] {
     const { tokens } = this;
     if (!tokens.skipSymbol('(')) return table.columns.map(({ name }) => name);
@@ -193,7 +193,7 @@ class StatementParser {
     return columns;
   }
 
-  /** One row of VALUES; its key, or a key that means nothing. */
+  /** Parses one VALUES row. Returns its key, or a dummy key if it has none. */
   private row(columns: readonly string[], keyAt: number) {
     const { tokens } = this;
     const start = tokens.next;
@@ -258,7 +258,7 @@ class StatementParser {
     return rows;
   }
 
-  /** `key = value`, `key BETWEEN first AND last`, `key IN (values)`. */
+  /** Parses `key = value`, `key BETWEEN first AND last` or `key IN (values)`. */
   private where(table: SqlTable): Rows {
     const { tokens } = this;
     const column = this.qualified(table);
@@ -287,7 +287,7 @@ class StatementParser {
     return rows;
   }
 
-  /** A column with or without its table's name before it. */
+  /** Parses an optionally qualified column name. */
   private qualified(table: SqlTable): Token {
     const { tokens } = this;
     const isQualified = tokens.following.text === '.';
@@ -316,7 +316,7 @@ class StatementParser {
     return tokens.refuse('expected UPDATE, NO KEY UPDATE, SHARE or KEY SHARE');
   }
 
-  /** A list of values whose evaluation changes nothing here: the names that occur in it. */
+  /** Skips a list of values that do not affect the simulation. Returns the names in it. */
   private list(stops: readonly string[]): Token[] {
     const named = this.value(stops);
     while (this.tokens.skipSymbol(',')) named.push(...this.value(stops));
@@ -361,7 +361,7 @@ class StatementParser {
   }
 }
 
-/** What makes the statement fail whenever it is executed, in Postgres's words; null: nothing. */
+/** Returns Postgres's error if the statement would always fail at this token, otherwise null. */
 function failureOf({ kind, text, value }: Token, { next, following }: Tokens): string | null {
   const isZero = ['integer', 'double'].includes(next.kind) && Number(next.text) === 0;
   if (isZero && (text === '/' || text === '%')) return 'division by zero';
@@ -400,7 +400,7 @@ function checkColumn(token: Token, table: SqlTable | null): void {
   throw new Refusal(token, why, names);
 }
 
-/** A balance changes in its lower bytes; several columns from the first to the last of them. */
+/** A balance changes only its low bytes. Several columns count from the first to the last. */
 function changedBytes(table: SqlTable, changed: readonly Token[]): number {
   const columns = changed.map((token) => table.columns.find(({ name }) => name === token.value)!);
   if (columns.length === 1 && columns[0]!.name.endsWith('balance')) {

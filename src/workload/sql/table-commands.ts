@@ -6,7 +6,7 @@ import {
 } from '../../postgres/locking/lock-modes.ts';
 import type { Token, Tokens } from './lexer.ts';
 
-/** The words of each mode: ACCESS SHARE, ROW SHARE ... */
+/** The SQL name of each lock mode: ACCESS SHARE, ROW SHARE ... */
 const MODES = LOCK_MODE_NAMES.map((name) =>
   name
     .replace(/Lock$/, '')

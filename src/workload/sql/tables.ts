@@ -5,7 +5,7 @@ import { ACCOUNTS, BRANCHES, HISTORY, TELLERS } from '../pgbench.ts';
 import type { Token } from './lexer.ts';
 import { Refusal } from './problem.ts';
 
-/** Where a column's bytes are in a row, behind the tuple's header; `end` excluded. */
+/** A column's byte range in a row, after the tuple header. `end` is exclusive. */
 export interface Column {
   readonly name: string;
   readonly start: number;
@@ -19,7 +19,7 @@ export interface SqlTable {
   readonly columns: readonly Column[];
 }
 
-/** Columns with their widths; a char(n) has a byte of length up to 126 characters, and no gaps. */
+/** Lays out the columns. A char(n) of up to 126 characters has a length byte and no padding. */
 function table(
   relation: Relation,
   key: string | null,
@@ -62,7 +62,7 @@ export const TABLES: readonly SqlTable[] = [
   ]),
 ];
 
-/** One of them by its name; another name is refused. */
+/** Looks up a pgbench table by name. Throws for any other name. */
 export function tableOf(name: Token): SqlTable {
   const found = TABLES.find(({ relation }) => relation.name === name.value);
   if (found !== undefined) return found;

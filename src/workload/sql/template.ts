@@ -22,21 +22,21 @@ import type { Environment } from './functions.ts';
 import type { ScriptProblem } from './problem.ts';
 import type { Value } from './values.ts';
 
-/** Rows of a column without an index: its values have them in turn. */
+/** The rows selected by an unindexed column, whose values are assigned to rows round-robin. */
 export interface Dealt {
   readonly values: number;
-  /** The first row of each value that is wanted, as a share of the way to its next one. */
+  /** The first row of each selected value, as a fraction of the gap between its rows. */
   readonly from: readonly number[];
 }
 
 const ANY_VALUE: Dealt = { values: 1, from: [0] };
 
-/** Which rows a statement is about, by values of the table's key. */
+/** The rows that a statement accesses. */
 export type Rows =
   | { readonly kind: 'none' }
   /**
-   * `count`: of which so many are changed, where it is not all of them; `kept`: which ones, as an
-   * index has them; `dealt`: which ones, where none has.
+   * A full scan that changes `count` rows, if not all. `kept` identifies them by an index, and
+   * `dealt` by an unindexed column.
    */
   | {
       readonly kind: 'all';
@@ -47,31 +47,31 @@ export type Rows =
   | { readonly kind: 'one'; readonly key: Expression }
   | { readonly kind: 'range'; readonly first: Expression; readonly last: Expression }
   | { readonly kind: 'list'; readonly keys: readonly Expression[] }
-  /** So many rows of which nothing is known, for an INSERT. */
+  /** `count` new rows with unknown values, for an INSERT. */
   | { readonly kind: 'new'; readonly count: number }
-  /** What a scan of an index reads, up to a number of rows. */
+  /** The rows that an index scan reads, up to a limit. */
   | ({ readonly kind: 'reach' } & IndexedRows)
-  /** What a whole plan finds. */
+  /** The rows that a plan tree produces. */
   | { readonly kind: 'plan'; readonly plan: Omit<QueryPlan, 'values'> }
-  /** The same for several partitions. */
+  /** One statement per partition. */
   | { readonly kind: 'parts'; readonly parts: readonly Template[] }
-  /** Those of the parts that these values lead to, and what such a plan opens. */
+  /** The partitions that the values select, and the relations that this opens. */
   | {
       readonly kind: 'pruned';
       readonly parts: readonly Template[];
       readonly choose: (environment: Environment) => readonly number[] | undefined;
-      /** Null: the plan is kept, and opens the same whatever it prunes. */
+      /** Null for a cached plan, which opens the same relations whatever it prunes. */
       readonly opens: ((chosen: readonly number[]) => Opens) | null;
     }
   /** New rows of a partitioned table. */
   | { readonly kind: 'routed'; readonly routing: RowRouting; readonly count: number }
-  /** COPY of so many rows. */
+  /** COPY of `count` rows. */
   | {
       readonly kind: 'copy';
       readonly count: Expression;
       readonly routing: RowRouting | null;
     }
-  /** By the plan for these values, or by that of prepared statements. */
+  /** The rows under the custom plan (`simple`) and the prepared statement's plan. */
   | {
       readonly kind: 'planned';
       readonly simple: Rows;
@@ -81,28 +81,28 @@ export type Rows =
       readonly differs?: boolean;
     };
 
-/** Rows by an index that leads to them. */
+/** Rows located through an index. */
 export interface IndexedRows {
   readonly index: number;
   readonly scan: Access['scan'];
-  /** One for each key of a list. */
+  /** One range per key in a list. */
   readonly reach: readonly ReachOf[];
   readonly limit: number | null;
   readonly isBackward?: boolean;
 }
 
-/** What a foreign key wants of the rows of a statement, with its values. */
+/** Builds a foreign key check from an execution's values. */
 export type CheckFor = (environment: Environment) => ForeignKeyCheck;
 
-/** A statement of SQL with places for the values of variables. */
+/** A SQL statement with placeholders for the values of variables. */
 export interface Template {
   readonly verb: Verb;
   readonly relation: Relation | null;
   readonly rows: Rows;
-  /** Null for a statement without anything special about it, when it is about one row. */
+  /** Null for a plain single-row statement. */
   readonly details: StatementDetails | null;
   readonly checks?: readonly CheckFor[];
-  /** An UPDATE of the partition key: where rows go, by the values of an execution. */
+  /** Routes the rows of an UPDATE that sets the partition key. */
   readonly moves?: RowRouting;
   /** Draws the values of `$1` ... for one execution, and returns the environment with them. */
   readonly draw?: (environment: Environment) => Environment;
@@ -121,7 +121,7 @@ export { PLAIN };
 /** No row has this key. */
 const NO_KEY = 0;
 
-/** The key that a value stands for: null and fractions are no row's. Undefined: no value. */
+/** Converts a value to a key. Null and fractions match no row; a missing value is undefined. */
 function keyOf(value: Value): number | undefined {
   if (value === undefined || typeof value === 'boolean') return undefined;
   if (value === null) return NO_KEY;
@@ -129,13 +129,13 @@ function keyOf(value: Value): number | undefined {
   return Number.isSafeInteger(key) ? key : NO_KEY;
 }
 
-/** A bound: fractions count, null makes the range empty. */
+/** Converts a value to a range bound. Fractions are kept, and null makes the range empty. */
 function boundOf(value: Value): number | undefined {
   if (value === undefined || typeof value === 'boolean') return undefined;
   return value === null ? Number.NaN : Number(value);
 }
 
-/** The statement with its values; undefined if one of them has none. */
+/** Instantiates a template with its values. Returns undefined if a value is missing. */
 export function fillIn(
   template: Template,
   given: Environment,
@@ -254,7 +254,7 @@ function copiedDetails(
   return { ...own, rows: { kind: 'copy', count: Math.max(0, Math.round(count)) } };
 }
 
-/** The statement on the one partition, or what is executed on several. */
+/** Instantiates a statement on the partitions that remain after pruning. */
 function prunedParts(
   { parts: all, choose, opens: opensOf }: Extract<Rows, { kind: 'pruned' }>,
   details: StatementDetails,
@@ -279,7 +279,7 @@ function ownDetails(
   return { ...(details ?? PLAIN), movesTo: routingFor(moves, environment) };
 }
 
-/** Of a key whose value is known, where the row belongs; of another, any partition alike. */
+/** Routes rows by their key if it is known, otherwise to a random partition. */
 export function routedDetails(
   { routing, count }: Pick<Extract<Rows, { kind: 'routed' }>, 'routing' | 'count'>,
   environment: Environment,
@@ -321,7 +321,7 @@ function spread(
   return { ...details, rows: 'all', access: { ...first!, further } };
 }
 
-/** So many rows in all, of one value or several. */
+/** Spreads `count` rows over the selected values. */
 export function spreadFrom({ from: places, values }: Dealt, count: number): Access[] {
   const entries = count / places.length;
   return places.map((from) => ({ index: -1, scan: 'index', from, entries, values }));
@@ -332,14 +332,14 @@ function rowsFor(rows: Rows, prepared: boolean): Exclude<Rows, { kind: 'planned'
   return rowsFor(prepared ? rows.prepared : rows.simple, prepared);
 }
 
-/** A plan is executed while the session waits, but its variables are the session's. */
+/** Copies the session's variables, since the plan runs later, while the session waits. */
 function valuesOf({ random, variables }: Environment): PlanValues {
   return { environment: { random, variables: [...variables] }, lists: new Map() };
 }
 
 /**
- * Key and details of a statement on these rows; undefined: a parameter has no value. An index-only
- * scan may leave out the row's page, so it is one of entries in any case.
+ * Returns the key and details of a statement on these rows, or undefined if a parameter has no
+ * value. An index-only scan may skip the heap page, so it is always expressed as entries.
  */
 function reachedBy(
   { reach, index, scan, limit, isBackward }: IndexedRows,
@@ -367,13 +367,13 @@ function reachedBy(
   return [NO_KEY, { ...details, rows: 'entries', access }];
 }
 
-/** Entries of an index: the one of a key, none of a key that is no row's. */
+/** Returns the index entries of a range: one for an existing key, none for a missing key. */
 export function entriesOf(reach: Reach): Pick<Access, 'from' | 'entries' | 'skip'> {
   if (reach.kind === 'entries') return reach;
   return { from: Math.max(0, reach.key - 1), entries: reach.key >= 1 ? 1 : 0 };
 }
 
-/** Equal keys of a list are looked up once (nodeIndexscan.c: ExecIndexEvalArrayKeys). */
+/** Duplicate keys in a list are looked up once (nodeIndexscan.c: ExecIndexEvalArrayKeys). */
 export function distinctReaches(found: readonly Reach[]): readonly Reach[] {
   const starts = found.map(entriesOf).map(({ from, skip }) => from + (skip?.offset ?? 0));
   return found.filter((_, i) => starts.indexOf(starts[i]!) === i);
@@ -385,7 +385,7 @@ function rangeOf(first: number, last: number) {
   return { kind: 'range', first: Math.ceil(first), last: Math.floor(last) } as const;
 }
 
-/** Whether the answer may be that of a commit: COMMIT's, or that of a write outside of a block. */
+/** Whether the statement may commit: a COMMIT, or a write outside a transaction block. */
 function mayCommit({ verb, details, writes }: Template): boolean {
   if (writes) return true;
   if (verb === 'select') return (details?.rowLock ?? null) !== null;

@@ -1,4 +1,4 @@
-/** BEGIN and the end of a transaction with their options, savepoints, and CHECKPOINT. */
+/** Parses transaction control statements with their options, savepoints, and CHECKPOINT. */
 import type { TransactionSettings } from '../../postgres/statement.ts';
 import type { Token, Tokens } from './lexer.ts';
 import type { ReadTemplate } from './program.ts';
@@ -9,7 +9,7 @@ function of(verb: Template['verb'], settings: TransactionSettings | null): Templ
   return { verb, relation: null, rows: { kind: 'none' }, details };
 }
 
-/** A statement that begins, ends or sets up a transaction; null: it is another one. */
+/** Parses a statement that begins, ends or configures a transaction. Returns null for others. */
 export function transactionStatement(tokens: Tokens): Template | null {
   if (tokens.skipWords('begin') || tokens.skipWords('start')) return beginStatement(tokens);
   if (tokens.skipWords('commit') || tokens.skipWords('end')) return endStatement(tokens, 'commit');
@@ -48,7 +48,7 @@ export function transactionModes(tokens: Tokens): TransactionSettings | null {
   return Object.keys(modes).length > 0 ? modes : null;
 }
 
-/** Behind SAVEPOINT, RELEASE [SAVEPOINT] or ROLLBACK TO [SAVEPOINT]: its name. */
+/** Parses the name after SAVEPOINT, RELEASE [SAVEPOINT] or ROLLBACK TO [SAVEPOINT]. */
 export function savepointStatement(
   tokens: Tokens,
   verb: 'savepoint' | 'release' | 'rollback to',
@@ -61,7 +61,7 @@ export function savepointStatement(
   return { verb, relation: null, rows: { kind: 'none' }, details: { ...PLAIN, savepoint } };
 }
 
-/** Behind COMMIT, END, ROLLBACK or ABORT. */
+/** Parses the rest of COMMIT, END, ROLLBACK or ABORT. */
 export function endStatement(tokens: Tokens, verb: 'commit' | 'rollback'): ReadTemplate {
   if (!tokens.skipWords('work')) tokens.skipWords('transaction');
   if (verb === 'rollback' && tokens.skipWords('to')) {
@@ -86,7 +86,7 @@ export function chainedBegin(earlier: readonly Template[]): Template {
   return of('begin', Object.keys(modes).length > 0 ? modes : null);
 }
 
-/** CHECKPOINT: an immediate one, for which the session waits. */
+/** CHECKPOINT requests an immediate checkpoint and waits for it. */
 export function checkpointStatement(tokens: Tokens): Template {
   tokens.expectEnd('is not supported behind CHECKPOINT');
   return of('checkpoint', null);

@@ -9,18 +9,18 @@ import type { Token, Tokens } from './lexer.ts';
 import { readTable } from './table-commands.ts';
 import { PLAIN, type Template } from './template.ts';
 
-/** A VACUUM as it is written. */
+/** A parsed VACUUM statement. */
 export interface VacuumText {
   readonly kind: 'vacuum';
   readonly place: Token;
   readonly options: VacuumOptions;
-  /** None: all. */
+  /** Empty means all tables. */
   readonly tables: readonly Token[];
 }
 
 type Options = { -readonly [Name in keyof VacuumOptions]: VacuumOptions[Name] };
 
-/** In brackets, by name: what follows from its value. */
+/** The handlers of the parenthesized options, by name. */
 const OPTIONS: Readonly<Record<string, (options: Options, value: string, isOn: boolean) => void>> =
   {
     freeze: (options, _, isOn) => {
@@ -47,7 +47,7 @@ const OPTIONS: Readonly<Record<string, (options: Options, value: string, isOn: b
 
 const OFF = ['off', 'false', '0', 'no'];
 
-/** Reads a VACUUM if one begins here. */
+/** Parses VACUUM, or returns null if it does not start here. */
 export function readVacuum(tokens: Tokens): VacuumText | null {
   const place = tokens.next;
   if (!tokens.skipWords('vacuum')) return null;
@@ -82,7 +82,7 @@ function inBrackets(tokens: Tokens, options: Options): void {
   tokens.expectSymbol(')');
 }
 
-/** The VACUUM as the simulator executes it, of these tables; `first`: the first of them. */
+/** Compiles a VACUUM of `tables`. `first` is the relation of the first one. */
 export function vacuumOf(
   { options }: VacuumText,
   first: Relation,

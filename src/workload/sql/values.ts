@@ -1,20 +1,20 @@
 /**
- * Values of pgbench's expressions and what its operators do with them (pgbench.c:
- * evalStandardFunc): integers of 64 bits, doubles, booleans and null. An integer is a bigint and a
- * double is a number, so that a value tells its type. Where pgbench stops with an error (an
- * overflow, a division by zero, a boolean among numbers) there is no value: undefined.
+ * The values and operators of pgbench's expressions (pgbench.c: evalStandardFunc): 64-bit integers,
+ * doubles, booleans and null. An integer is a bigint and a double is a number, so a value carries
+ * its type. Undefined stands for a pgbench error (overflow, division by zero, a boolean used as a
+ * number).
  */
 export type Value = bigint | number | boolean | null | undefined;
 
 const LEAST = -(1n << 63n);
 const MOST = (1n << 63n) - 1n;
 
-/** An integer if it is one of 64 bits. */
+/** Returns the integer, or undefined if it overflows 64 bits. */
 export function integer(value: bigint): Value {
   return value < LEAST || value > MOST ? undefined : value;
 }
 
-/** coerceToInt: doubles are rounded, halves to the even one. */
+/** coerceToInt: rounds doubles, with ties to even. */
 export function toInteger(value: Value): Value {
   if (typeof value === 'bigint') return value;
   if (typeof value !== 'number' || !Number.isFinite(value)) return undefined;
@@ -34,7 +34,7 @@ export function toDouble(value: Value): number | undefined {
   return typeof value === 'bigint' ? Number(value) : undefined;
 }
 
-/** What an `\if` makes of a value (valueTruth): false for null, true for all numbers but zero. */
+/** The truth value for `\if` (valueTruth): false for null and zero, true for other numbers. */
 export function isTrue(value: Value): boolean {
   return typeof value === 'boolean' ? value : value != null && Number(value) !== 0;
 }
@@ -57,7 +57,7 @@ export type Operator =
   | '<<'
   | '>>';
 
-/** An operator on two values; null if either is. */
+/** Applies a binary operator. Returns null if either operand is null. */
 export function operate(operator: Operator, left: Value, right: Value): Value {
   if (left === undefined || right === undefined) return undefined;
   if (left === null || right === null) return null;
@@ -106,7 +106,7 @@ function onIntegers(operator: Operator, a: bigint, b: bigint): Value {
     case '#':
       return a ^ b;
     case '<<':
-      return BigInt.asIntN(64, a << (b & 63n)); // as C compilers for x86-64 have it
+      return BigInt.asIntN(64, a << (b & 63n)); // masks the shift count, as x86-64 does
     case '>>':
       return a >> (b & 63n);
     default:
