@@ -169,3 +169,15 @@ export const PATRONI_PARAMETERS = {
   wal_keep_size: 128 * 1024 * 1024,
   wal_log_hints: true,
 } as const;
+
+/** CMDLINE_OPTIONS: Patroni replaces a value below `least` with its default, `fallback`. */
+export const PATRONI_MINIMUMS: Readonly<
+  Record<string, { readonly least: number; readonly fallback: number; readonly unit?: 'MB' }>
+> = {
+  max_connections: { least: 25, fallback: 100 },
+  max_wal_senders: { least: 3, fallback: 10 },
+  wal_keep_size: { least: 16, fallback: 128, unit: 'MB' },
+  max_locks_per_transaction: { least: 32, fallback: 64 },
+  max_replication_slots: { least: 4, fallback: 10 },
+  max_worker_processes: { least: 2, fallback: 8 },
+};

@@ -1,7 +1,8 @@
 /**
  * Fast shutdown (postmaster.c: PostmasterStateMachine; xlog.c: ShutdownXLOG). Sessions end,
  * walsenders enter the stopping state, and the shutdown checkpoint is written. The postmaster exits
- * once every streaming standby has received that checkpoint.
+ * once every streaming standby has received that checkpoint and the archiver has finished its last
+ * cycle, which includes the segment that was current.
  */
 import { MILLISECOND, type Process } from '../kernel/index.ts';
 import type { Instance } from './instance.ts';
@@ -20,6 +21,8 @@ export function* shutDown(instance: Instance): Process {
   while (server.backends.size + server.workers.size > 0) yield sim.hold(STOPPING_POLL);
   while (instance.logical?.stopSenders()) yield changed.wait(sim.now + POLL);
   if (instance.senders.length > 0) yield sim.hold(STOPPING_POLL);
+  server.wal.isClosing = wasPrimary;
+  if (wasPrimary && server.settings.archive_mode !== 'off') server.wal.switchSegment();
   yield* checkpointer.finished(checkpointer.request('shutdown'));
   if (wasPrimary) {
     const end = server.wal.insertLsn;
@@ -29,6 +32,8 @@ export function* shutDown(instance: Instance): Process {
   instance.stopReceiver();
   yield* instance.received.flush();
   instance.closeSenders();
+  for (const sender of instance.senders) sender.terminate();
+  yield* server.wal.archiver.stop(!wasPrimary);
   if (wasPrimary) checkpointer.follow(server.wal.insertLsn);
   server.shutDownCleanly();
 }

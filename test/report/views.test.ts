@@ -35,12 +35,33 @@ describe('pg_stat_replication', () => {
     ['FIRST 1 (b, a)', { a: 'potential', b: 'sync', c: 'async' }],
     ['FIRST 2 (b, a)', { a: 'sync', b: 'sync', c: 'async' }],
     ['ANY 1 (a, b)', { a: 'quorum', b: 'quorum', c: 'async' }],
+    ['*', { a: 'sync', b: 'potential', c: 'potential' }],
+    ['2 (c, *)', { a: 'sync', b: 'potential', c: 'sync' }],
     ['', { a: 'async', b: 'async', c: 'async' }],
   ])('says who is synchronous by %j', (names, expected) => {
     const rows = look(WITH_STANDBYS(names), 'pg_stat_replication', 1);
     const states = rows.map((row) => [row['application_name'], row['sync_state']]);
     expect(Object.fromEntries(states)).toEqual(expected);
     expect(rows.map((row) => row['state'])).toEqual(['streaming', 'streaming', 'streaming']);
+  });
+
+  it.each([
+    ['FIRST 1 (b, a)', ['2', '1', '0']],
+    ['ANY 1 (b, a)', ['1', '1', '0']],
+  ])('has the priorities of %j', (names, expected) => {
+    const rows = look(WITH_STANDBYS(names), 'pg_stat_replication', 1);
+    expect(rows.map((row) => row['sync_priority'])).toEqual(expected);
+  });
+
+  it('never shows a cascaded standby as synchronous', () => {
+    const cascade = WITH_STANDBYS('')
+      .replace(
+        'b: {standby_of: main',
+        "b: {standby_of: main, postgresql: {synchronous_standby_names: '*'}",
+      )
+      .replace('c: {standby_of: main', 'c: {standby_of: b');
+    const rows = look(cascade, 'pg_stat_replication', 1, 'b');
+    expect(rows).toMatchObject([{ sync_priority: '0', sync_state: 'async' }]);
   });
 });
 
@@ -79,6 +100,16 @@ describe('who waits', () => {
     expect(waiting.map((row) => row['locktype']).sort()).toEqual(['transactionid', 'tuple']);
   });
 
+  it('pg_locks has the locks of a transaction that blocks no other', () => {
+    const rows = look(CONTENDED, 'pg_locks', 0.5);
+    const columns = ['locktype', 'relation', 'mode', 'granted', 'fastpath'];
+    expect(rows.map((row) => columns.map((name) => row[name]))).toEqual([
+      ['relation', 'pgbench_branches', 'RowExclusiveLock', 't', 't'],
+      ['transactionid', '', 'ExclusiveLock', 't', 'f'],
+      ['virtualxid', '', 'ExclusiveLock', 't', 't'],
+    ]);
+  });
+
   it('pg_stat_activity has what each does, and for how long', () => {
     const [oldest, ...others] = look(CONTENDED, 'pg_stat_activity', 3);
     expect(oldest).toMatchObject({ application_name: 'first/1', state: 'idle in transaction' });
@@ -100,9 +131,20 @@ faults: [{at: 10s, power_off: x}]
 `;
   const roles = (seconds: number) =>
     look(scenario, 'patronictl list', seconds, 'cluster').map((row) => row['Role']);
+  expect(roles(0.001)).toEqual(['Leader', 'Replica', 'Replica']);
   expect(roles(9)).toEqual(['Leader', 'Replica', 'Replica']);
   expect(roles(15)).toEqual(['Replica', 'Replica']);
   expect(roles(50).sort()).toEqual(['Leader', 'Replica']);
+});
+
+it.each([
+  ['on', ['Leader', 'Sync Standby', 'Replica']],
+  ['quorum', ['Leader', 'Quorum Standby', 'Quorum Standby']],
+])('patronictl list has the roles of synchronous_mode: %s from the start', (mode, expected) => {
+  const scenario = `${WITH_STANDBYS('').replace('  c: {standby_of: main}\n', '')}
+patroni: {synchronous_mode: ${mode}}`;
+  const [a, b, main] = look(scenario, 'patronictl list', 0.001, 'cluster');
+  expect([main, a, b].map((row) => row!['Role'])).toEqual(expected);
 });
 
 it('writes intervals as Postgres does', () => {

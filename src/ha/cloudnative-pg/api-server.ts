@@ -27,6 +27,8 @@ export interface PodState {
   readonly isReady: boolean;
   /** The label cnpg.io/instanceRole, which services select on. */
   readonly role: Role;
+  /** True from an exit for lack of WAL disk space until the pod is ready or exits otherwise. */
+  readonly isDiskFull?: boolean;
 }
 
 /** The `status` of the Cluster and its pods, as one value that is replaced on every change. */
@@ -72,7 +74,8 @@ export class Objects {
   changePod(name: string, change: Partial<PodState>): void {
     const before = this.state.pods.get(name)!;
     const after = { ...before, ...change };
-    if (after.isReady === before.isReady && after.role === before.role) return;
+    const isSame = after.isReady === before.isReady && after.role === before.role;
+    if (isSame && !after.isDiskFull === !before.isDiskFull) return;
     this.change({ pods: new Map(this.state.pods).set(name, after) });
   }
 }

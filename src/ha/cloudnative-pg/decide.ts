@@ -21,6 +21,8 @@ export interface Pod {
   readonly isReady: boolean;
   /** Null if the instance manager did not reply or Postgres is not running. */
   readonly status: InstanceStatus | null;
+  /** True if the instance manager last exited because it had no disk space for WAL. */
+  readonly isDiskFull?: boolean;
 }
 
 /** The synchronous_standby_names that the primary last reported (FailoverQuorum). */
@@ -44,6 +46,8 @@ export type Decision =
   | { readonly kind: 'nothing'; readonly why: string }
   | { readonly kind: 'look again'; readonly after: Nanoseconds; readonly why: string }
   | { readonly kind: 'wait for failoverDelay' }
+  /** No failover while any instance has a full disk (ensureNoFailoverOnFullDisk). */
+  | { readonly kind: 'wait for disk space'; readonly pod: string }
   /** Stop the primary. `to` is null while standbys are still receiving WAL from it. */
   | { readonly kind: 'fail over'; readonly to: string | null };
 
@@ -73,6 +77,8 @@ function unclear({ primary, pods }: Situation): Decision | null {
   if (pods.filter(({ status }) => status?.isPrimary).length > 1) {
     return later(5, 'a former primary has not yet switched to its new role');
   }
+  const full = pods.find(({ isDiskFull }) => isDiskFull);
+  if (full !== undefined) return { kind: 'wait for disk space', pod: full.name };
   const ready = pods.filter(({ isReady }) => isReady);
   if (ready.length > 0 && ready.every(({ status }) => status === null)) {
     return later(10, 'no ready instance responds');

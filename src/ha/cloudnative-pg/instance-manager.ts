@@ -6,13 +6,14 @@
  * The manager exits when Postgres does, and the kubelet restarts both. A former primary waits for
  * the new one, is rewound, and follows it. Standbys stream from the endpoint of the -rw service. On
  * SIGTERM, new sessions are rejected and existing ones get smartShutdownTimeout to finish. Left
- * out: plugins, certificates, WAL archives, replica clusters, the duration of the manager's
+ * out: plugins, certificates, replica clusters, the duration of the manager's
  * queries.
  */
 import type { Host } from '../../hardware/host.ts';
 import type { Network } from '../../hardware/network.ts';
 import { call, type Service } from '../../hardware/service.ts';
 import { type Nanoseconds, type Process, SECOND, Signal } from '../../kernel/index.ts';
+import { WAL_SEGMENT_BYTES } from '../../postgres/lsn.ts';
 import type { Instance } from '../../replication/instance.ts';
 import {
   drained,
@@ -35,11 +36,15 @@ import type {
 } from './settings.ts';
 import { SlotKeeper } from './slots.ts';
 import { sameQuorum, standbyNames } from './standby-names.ts';
+import type { Behaviour } from './versions.ts';
 
 /** The liveness probe's timeout for the API server (probes/cache.go). */
 const API_SERVER_TIMEOUT = SECOND / 2;
+/** Stands for the growing back-off after a failed reconcile. */
+const ARCHIVE_RETRY = 5 * SECOND;
 
 export interface ManagerOptions {
+  readonly behaviour: Behaviour;
   readonly settings: CloudNativePgSettings;
   readonly isolationCheck: IsolationCheckSettings;
   readonly readiness: ProbeSettings;
@@ -58,6 +63,8 @@ export class InstanceManager implements Service<null, InstanceStatus | null> {
   /** Fires when the manager and Postgres have exited. */
   readonly exited: Signal;
   listening = true;
+  /** True if the last exit had MissingWALDiskSpaceExitCode. */
+  exitedForFullDisk = false;
   private isTerminating = false;
   private isRestarting = false;
   /** True if the data directory has no standby.signal. */
@@ -176,6 +183,7 @@ export class InstanceManager implements Service<null, InstanceStatus | null> {
     const { informer, instance, name } = this;
     const { sim } = this.network;
     while (!(yield* informer.refresh())) yield sim.hold(SECOND);
+    if (this.lacksWalSpace) yield* this.exit('not enough disk space for WAL to start Postgres');
     if (!this.isPrimaryData) {
       yield* started(instance, 'standby', this.primaryBehindService() ?? instance.upstream);
       return;
@@ -190,9 +198,24 @@ export class InstanceManager implements Service<null, InstanceStatus | null> {
     }
     const primary = this.peers.get(informer.state.currentPrimary)!;
     while (primary.server.state !== 'primary') yield sim.hold(SECOND);
+    if (this.options.behaviour.archivesBeforeRewind) yield* this.archiveBacklog();
     const error = yield* rejoined(instance, primary, { rewind: true, copy: false });
     if (error === null) this.isPrimaryData = false;
     else yield* this.exit(`pg_rewind: ${error}`);
+  }
+
+  /** Retries until a former primary's WAL is archived, so a broken archive blocks its rejoining. */
+  private *archiveBacklog(): Waiting {
+    const { archiver } = this.instance.server.wal;
+    if (yield* archiver.archiveBacklog()) return;
+    this.log('cannot rejoin until its remaining WAL is archived');
+    do yield this.network.sim.hold(ARCHIVE_RETRY);
+    while (!(yield* archiver.archiveBacklog()));
+  }
+
+  /** CheckHasDiskSpaceForWAL, which runs before Postgres starts and after it exits. */
+  private get lacksWalSpace(): boolean {
+    return this.options.behaviour.stopsOnFullDisk && !this.host.disk.hasRoom(WAL_SEGMENT_BYTES);
   }
 
   /** Returns the delay until the next reconcile, or null to wait for a change. */
@@ -269,6 +292,7 @@ export class InstanceManager implements Service<null, InstanceStatus | null> {
     if (why !== undefined) this.log(why);
     if (this.lease?.isHeld) yield* this.lease.release();
     this.listening = false;
+    this.exitedForFullDisk = this.lacksWalSpace;
     this.exited.fire();
     this.group.kill();
     yield;

@@ -28,6 +28,8 @@ type Probes = Pick<ManagerOptions, 'readiness' | 'liveness'>;
 
 export class Kubelet {
   private isReady = true;
+  /** True if the container is not ready and its last exit code was for a full disk. */
+  private isDiskFull = false;
   private backOff: Nanoseconds = 0;
   private startedAt: Nanoseconds;
   private readonly network: Network;
@@ -66,6 +68,7 @@ export class Kubelet {
     const { group } = this.daemon;
     const { readiness, liveness } = this.probes;
     this.isReady = begins === 'in service';
+    this.isDiskFull = false;
     host.spawn(this.sendHeartbeats(this.phase(begins, HEARTBEAT_PERIOD)), group);
     host.spawn(this.probeReadiness(this.phase(begins, readiness.periodSeconds)), group);
     host.spawn(this.probeLiveness(this.phase(begins, liveness.periodSeconds)), group);
@@ -73,7 +76,7 @@ export class Kubelet {
     for (;;) {
       yield manager.exited.wait();
       yield sim.hold(Math.round(this.random.uniform() * RELIST_PERIOD));
-      yield* this.setReady(false);
+      yield* this.setReady(false, manager.exitedForFullDisk);
       const hasRunForLong = sim.now - this.startedAt > 2 * LONGEST_BACK_OFF;
       if (hasRunForLong) this.backOff = 0;
       yield sim.hold(this.backOff + CONTAINER_START_TIME);
@@ -104,12 +107,13 @@ export class Kubelet {
     const { name } = this.manager;
     yield* this.api.request(this.host, (objects) => {
       objects.heartbeats.set(name, sim.now);
-      objects.changePod(name, { isReady: this.isReady });
+      objects.changePod(name, { isReady: this.isReady, isDiskFull: this.isDiskFull });
     });
   }
 
-  private *setReady(isReady: boolean): Waiting {
-    if (this.isReady === isReady) return;
+  private *setReady(isReady: boolean, isDiskFull = this.isDiskFull && !isReady): Waiting {
+    if (this.isReady === isReady && this.isDiskFull === isDiskFull) return;
+    this.isDiskFull = isDiskFull;
     this.isReady = isReady;
     yield* this.reportStatus();
   }

@@ -18,6 +18,7 @@ import type { InstanceManager } from './instance-manager.ts';
 
 /** The connection timeout. Once connected, the real operator waits 10 s for the reply. */
 const CONNECT_TIMEOUT = 2 * SECOND;
+const FULL_DISK_RETRY = 10 * SECOND;
 const PENDING = 'pending';
 
 export class Operator {
@@ -105,6 +106,12 @@ export class Operator {
   private carryOut(decision: Decision, primary: string, pods: readonly Pod[]): Nanoseconds | null {
     const { objects } = this.api;
     if (decision.kind === 'look again') return decision.after;
+    if (decision.kind === 'wait for disk space') {
+      this.log(
+        `not enough disk space on ${decision.pod}; no failover until the volume is enlarged`,
+      );
+      return FULL_DISK_RETRY;
+    }
     if (decision.kind === 'wait for failoverDelay') {
       this.failingSince ??= this.network.sim.now;
       return SECOND;
@@ -136,7 +143,8 @@ export class Operator {
     const { network, managers, api } = this;
     const { sim } = network;
     const found: Pod[] = managers.map(({ name }) => {
-      return { name, isReady: pods.get(name)!.isReady, status: null };
+      const { isReady, isDiskFull = false } = pods.get(name)!;
+      return { name, isReady, isDiskFull, status: null };
     });
     const answered = new Signal(sim);
     const deadline = sim.now + CONNECT_TIMEOUT;

@@ -139,7 +139,11 @@ export const CLUSTER_POSTGRESQL_UNUSED: readonly string[] = [
 
 /** Parameters that the operator sets on each server (pkg/postgres/configuration.go). */
 export const CLOUDNATIVE_PG_PARAMETERS = {
+  archive_timeout: 300_000_000_000,
   max_replication_slots: 32,
+  max_worker_processes: 32,
+  restart_after_crash: false,
+  wal_level: 'logical',
   wal_keep_size: 512 * 1024 * 1024,
   wal_log_hints: true,
   wal_sender_timeout: 5_000_000_000,

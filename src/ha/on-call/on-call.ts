@@ -129,6 +129,8 @@ export class OnCall {
     for (const [name, status] of answers) {
       const other = instances.get(name)!;
       if (name === chosen || status?.role !== 'standby') continue;
+      const upstream = other.upstream && answers.get(other.upstream.server.name);
+      if (upstream?.role === 'standby') continue; // a cascade whose upstream is still there
       const follow = () => other.follow(instance);
       yield* command(this.network, host, other.server.host, follow, sim.now + TIMEOUT);
     }

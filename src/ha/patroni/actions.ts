@@ -202,6 +202,7 @@ export class Actions {
     const source = this.instanceOf(leader);
     if (!source) return;
     yield* stopped(this.agent.instance);
+    yield* instance.server.wal.archiver.archiveBacklog(); // _archive_ready_wals ignores failures
     const { state } = source.server;
     const error = state === 'primary' ? yield* instance.rewind(source) : 'it is not a primary';
     if (error !== null) memory.rewindFailed = true;

@@ -33,7 +33,7 @@ import { Executor } from './executor.ts';
 import { Failsafe } from './failsafe.ts';
 import { inputOf } from './input.ts';
 import type { Interpreter } from './interpreter.ts';
-import { syncSlots, wantedSlots } from './member-slots.ts';
+import { dropSlotsWithStaleXmin, syncSlots, wantedSlots } from './member-slots.ts';
 import { Memory } from './memory.ts';
 import { Publication } from './publication.ts';
 import { RestApi } from './rest-api.ts';
@@ -326,7 +326,9 @@ export class PatroniAgent {
     const isPrimary = server.state === 'primary';
     if (executor.action !== null && executor.action !== 'promote') return;
     if (!settings.use_slots || (!isPrimary && server.state !== 'hot standby')) return;
-    const wanted = wantedSlots({ me: this.name, isPrimary, ...options }, view);
+    const owner = { me: this.name, isPrimary, ...options };
+    const wanted = wantedSlots(owner, view);
+    dropSlotsWithStaleXmin(slots, wanted, owner, view, this.behaviour);
     const end = isPrimary ? server.wal.flushed.value : replay.position.value;
     syncSlots(slots, wanted, end, { mayDrop: !this.isPaused, behaviour: this.behaviour });
   }

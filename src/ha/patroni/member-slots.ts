@@ -11,6 +11,7 @@
  */
 import type { Nanoseconds } from '../../kernel/index.ts';
 import type { Lsn } from '../../postgres/lsn.ts';
+import { NO_XID } from '../../postgres/procarray/ordered-xids.ts';
 import type { ReplicationSlots } from '../../postgres/slots.ts';
 import type { PatroniSettings } from '../patroni-settings.ts';
 import { type ClusterView, isNofailover, type Member, type Tags } from './cluster.ts';
@@ -106,6 +107,26 @@ export function syncSlots(
     } else if (!isActive && slot.owner === null && slot.restartLsn > 0 && lsn > slot.restartLsn) {
       slots.advance(name, lsn, end);
     }
+  }
+}
+
+/**
+ * Drops the members' slots that hold an xmin although no standby should stream through them, so
+ * that `syncSlots` recreates them without one. The slots of absent members are left alone.
+ */
+export function dropSlotsWithStaleXmin(
+  slots: ReplicationSlots,
+  wanted: ReadonlyMap<string, WantedSlot>,
+  { me, isPrimary }: Pick<SlotOwnerView, 'me' | 'isPrimary'>,
+  view: ClusterView,
+  behaviour: Pick<Behaviour, 'dropsSlotsWithXmin' | 'keepsXminDuringFailover'>,
+): void {
+  const isFailingOver = view.leader === null || (view.leader.name === me && !isPrimary);
+  if (!behaviour.dropsSlotsWithXmin || (behaviour.keepsXminDuringFailover && isFailingOver)) return;
+  for (const slot of [...slots]) {
+    if (slot.xmin.xid === NO_XID || wanted.get(slot.name)?.isActive !== false) continue;
+    const isOfMember = [...view.members.keys()].some((name) => slotNameOf(name) === slot.name);
+    if (isOfMember) slots.drop(slot.name);
   }
 }
 

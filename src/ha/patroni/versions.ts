@@ -62,10 +62,27 @@ export const CHANGES = {
     source: 'quorum.py, global_config.py',
     doc: 'synchronous_mode: quorum is supported; previously the value was treated as off',
   },
+  allowsNoHintLogging: {
+    since: ['4.0.0'],
+    source: 'postgresql/config.py:CMDLINE_OPTIONS',
+    doc: 'wal_log_hints can be turned off',
+  },
   keepsMemberSlots: {
     since: ['4.0.0'],
     source: 'dcs/__init__.py:_build_retain_slots',
     doc: 'the slot of an absent member is kept for member_slots_ttl after its key expires',
+  },
+  dropsSlotsWithXmin: {
+    since: ['4.0.2'],
+    source: 'postgresql/slots.py:_ensure_physical_slots',
+    doc:
+      "a member's slot that has an xmin but no standby to move it is recreated; previously a " +
+      "former leader's slots held back vacuum on the new primary through hot_standby_feedback",
+  },
+  keepsXminDuringFailover: {
+    since: ['4.0.5'],
+    source: 'postgresql/slots.py:sync_replication_slots',
+    doc: 'slots with an xmin are kept while there is no leader, and on the leader until promotion',
   },
   keepsFormerLeadersSlot: {
     since: ['4.0.5'],

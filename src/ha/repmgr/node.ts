@@ -46,6 +46,8 @@ export class Node implements Service<string | null, NodeStatus> {
   readonly instance: Instance | null;
   /** The node that this one follows; null on the primary. */
   upstream: Node | null = null;
+  /** True if the upstream is registered as a standby. Such a node takes no part in elections. */
+  isCascaded = false;
   isActive = true;
   /** True if repmgrd is paused and only monitors. */
   isPaused = false;

@@ -1,12 +1,12 @@
 /**
  * The repmgrd daemon on each server and on the witness (repmgrd-physical.c). On a standby it polls
  * the primary, retries for a while if there is no reply, and then holds an election. On the primary
- * it only checks that standbys are still connected.
+ * it only checks that standbys are still connected. A cascaded standby polls its own upstream, and
+ * follows the primary if that upstream fails.
  *
  * A former primary that comes back stays a primary, and no other node is notified. All waits
  * advance in one-second steps, as with sleep(). Left out: per-node copies of repmgr.nodes (the
- * model has one table); cascading standbys, which keep their upstream; failover_validation_command;
- * the run time of scripts.
+ * model has one table); failover_validation_command; the run time of scripts.
  */
 import type { Network } from '../../hardware/network.ts';
 import { type Process, SECOND } from '../../kernel/index.ts';
@@ -59,6 +59,7 @@ export class Repmgrd {
     for (;;) {
       const { role, instance } = this.node;
       this.node.isActive = role !== 'starting';
+      if (role === 'primary') this.node.isCascaded = false;
       if (role === 'primary') yield* this.watchStandbys(instance!);
       else if (role !== 'starting') yield* this.watchPrimary();
       yield sim.hold(interval);
@@ -79,10 +80,12 @@ export class Repmgrd {
     if (isUp(status)) {
       this.isDegraded = false;
       node.upstreamSeenAt = this.cluster.network.sim.now;
+      if (status.role === 'primary') node.isCascaded = false;
+      if (node.isCascaded) return;
       if (status.role !== 'primary') yield* this.lookForPrimary();
       else if (node.upstream!.instance === leadership.leader) leadership.renew();
     } else if (!this.isDegraded && node.upstream !== null) yield* this.reconnect(node.upstream);
-    else if (this.maySwitch) yield* this.lookForPrimary();
+    else if (this.maySwitch && !node.isCascaded) yield* this.lookForPrimary();
   }
 
   /** Whether this node may switch upstream by itself: a witness always, a standby if automatic. */
@@ -108,7 +111,15 @@ export class Repmgrd {
       }
     }
     if (node.role === 'witness') yield* this.awaitPrimary(upstream);
+    else if (node.isCascaded) yield* this.leaveFailedStandby();
     else yield* this.failOver(upstream);
+  }
+
+  /** Follows the registered primary, if it responds (do_upstream_standby_failover). */
+  private *leaveFailedStandby(): Waiting {
+    const { nodes, leadership } = this.cluster;
+    if (this.maySwitch) yield* this.follow(nodes.find((n) => n.instance === leadership.leader)!);
+    else this.isDegraded = true;
   }
 
   private *failOver(primary: Node): Waiting {
@@ -255,6 +266,7 @@ export class Repmgrd {
     this.log(`follows ${primary.name}`);
     instance?.follow(primary.instance);
     this.node.upstream = primary;
+    this.node.isCascaded = false;
   }
 
   private *ask(node: Node, notice: string | null = null): Waiting<NodeStatus | null> {

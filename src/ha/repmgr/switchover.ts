@@ -1,12 +1,12 @@
 /**
  * `repmgr standby switchover --siblings-follow`, run on the standby to be promoted. Every repmgrd
  * is paused, the primary checkpoints and shuts down cleanly, and the standby is promoted once it
- * has all the WAL. The former primary then rejoins and the other standbys follow
+ * has all the WAL. The former primary then rejoins and its other standbys follow
  * (repmgr-action-standby.c: do_standby_switchover).
  *
- * The switchover does not start while an active node is unreachable. If it aborts halfway, nothing
- * is undone: the primary stays down and every repmgrd stays paused. Left out: the many other
- * preliminary checks.
+ * The switchover does not start while an active node is unreachable or the primary's archiver is
+ * far behind. If it aborts halfway, nothing is undone: the primary stays down and every repmgrd
+ * stays paused. Left out: the many other preliminary checks.
  */
 import type { Network } from '../../hardware/network.ts';
 import { MINUTE, SECOND } from '../../kernel/index.ts';
@@ -22,6 +22,8 @@ const SSH_TIMEOUT = 15 * MINUTE;
 /** shutdown_check_timeout and wal_receive_check_timeout, as numbers of polls a second apart. */
 const SHUTDOWN_CHECKS = 60;
 const RECEIVE_CHECKS = 30;
+/** archive_ready_critical: the most WAL segments that may be waiting to be archived. */
+const CRITICAL_BACKLOG = 128;
 
 export interface Cluster {
   readonly network: Network;
@@ -48,6 +50,10 @@ export class Switchover {
     const { leadership } = this.cluster;
     const nodes = yield* this.reachableNodes();
     if (nodes === null) return;
+    if (former.instance!.server.wal.archiver.backlog > CRITICAL_BACKLOG) {
+      const why = `the number of pending archive files on ${former.name} is critical`;
+      return this.cluster.network.sim.trace.note('repmgrd', `switchover refused: ${why}`);
+    }
     for (const node of nodes) node.isPaused = true;
     const end = yield* this.stopPrimary();
     if (end === null || !(yield* this.hasReceived(end))) return;
@@ -57,9 +63,10 @@ export class Switchover {
     to.upstream = null;
     yield* this.onPrimary(() => rejoining(former.instance!, next));
     for (const node of nodes) {
-      if (node !== to) node.upstream = to;
-      if (node !== to && node !== former) node.instance?.follow(next);
       node.isPaused = false;
+      if (node === to || node.isCascaded) continue;
+      node.upstream = to;
+      if (node !== former) node.instance?.follow(next);
     }
   }
 

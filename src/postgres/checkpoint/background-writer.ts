@@ -68,7 +68,7 @@ export class BackgroundWriterProcess {
   private logSnapshot(): void {
     const { context, wal, inRecovery, settings } = this.server;
     const { now } = context.sim;
-    if (inRecovery || settings.wal_level === 'minimal') return;
+    if (inRecovery || wal.isClosing || settings.wal_level === 'minimal') return;
     if (now < this.lastSnapshotAt + LOG_SNAPSHOT_INTERVAL) return;
     if (wal.lastImportantLsn <= this.lastSnapshotLsn) return;
     this.lastSnapshotLsn = logStandbySnapshot(this.server);

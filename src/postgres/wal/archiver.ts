@@ -6,7 +6,7 @@
  * minute has passed. Unarchived segments stay in pg_wal without limit. It runs on a primary, and on
  * a standby with `archive_mode = always`. Without a command, nothing is archived and all WAL is
  * retained, as in Postgres. archive_timeout is handled in `wal.ts`. Left out: the .partial copy of
- * the segment in which timelines fork, backup history files, and the last cycle at shutdown.
+ * the segment in which timelines fork, and backup history files.
  */
 import { type Process, SECOND, Signal } from '../../kernel/index.ts';
 import type { ServerContext } from '../context.ts';
@@ -40,6 +40,8 @@ export class Archiver {
   private readonly context: ServerContext;
   private latched = false;
   private latch: Signal;
+  /** Fires when the process exits; null unless a shutdown is waiting for it. */
+  private exited: Signal | null = null;
 
   constructor(
     context: ServerContext,
@@ -108,21 +110,49 @@ export class Archiver {
 
   *run(): Process {
     const { sim } = this.context;
+    this.exited = null;
     for (;;) {
+      const exited = this.exited as Signal | null;
       this.latched = false;
-      yield* this.copyAll();
+      yield* this.copyAll(ATTEMPTS);
+      if (exited !== null) return exited.fire();
       if (!this.latched) yield this.latch.wait(sim.now + REST);
     }
   }
 
-  /** pgarch_ArchiverCopyLoop: until nothing is left, or one file has failed too often. */
-  private *copyAll(): Generator<undefined, void, undefined> {
+  /**
+   * Waits for the archiver's last cycle at a clean shutdown (SIGUSR2 in pgarch_MainLoop). A slow
+   * command delays the shutdown for the whole backlog; a failing one only for its retries.
+   */
+  *stop(onStandby: boolean): Generator<undefined, void, undefined> {
+    if (!this.hasWork || (onStandby && !this.always)) return;
+    this.exited = new Signal(this.context.sim);
+    this.latched = true;
+    this.latch.fire();
+    yield this.exited.wait();
+  }
+
+  /**
+   * Archives the backlog of a stopped server, as HA managers do before pg_rewind. Returns false at
+   * the first failure.
+   */
+  *archiveBacklog(): Generator<undefined, boolean, undefined> {
+    if (this.hasWork) yield* this.copyAll(1);
+    return !this.hasWork;
+  }
+
+  private get hasWork(): boolean {
+    return this.runs && this.backlog + this.histories.length > 0;
+  }
+
+  /** pgarch_ArchiverCopyLoop: until nothing is left, or one file has failed `attempts` times. */
+  private *copyAll(attempts: number): Generator<undefined, void, undefined> {
     const archive = this.archive!;
     for (;;) {
       const [history] = this.histories;
       const segment = this.archivedSegment + 1;
       if (history === undefined && segment > this.finishedSegment) return;
-      if (!(yield* this.copy(history === undefined ? WAL_SEGMENT_BYTES : 0))) return;
+      if (!(yield* this.copy(history === undefined ? WAL_SEGMENT_BYTES : 0, attempts))) return;
       this.archived++;
       if (history !== undefined) archive.storeHistory(this.histories.shift()!);
       else {
@@ -134,7 +164,7 @@ export class Archiver {
   }
 
   /** Archives one file, with retries. Returns false if all attempts failed. */
-  private *copy(bytes: number): Generator<undefined, boolean, undefined> {
+  private *copy(bytes: number, attempts: number): Generator<undefined, boolean, undefined> {
     const { sim } = this.context;
     const archive = this.archive!;
     for (let attempt = 1; ; attempt++) {
@@ -142,7 +172,7 @@ export class Archiver {
       yield sim.hold(archive.duration(succeeds ? bytes : 0));
       if (succeeds) return true;
       this.failed++;
-      if (attempt === ATTEMPTS) return false;
+      if (attempt === attempts) return false;
       yield sim.hold(PAUSE);
     }
   }

@@ -44,6 +44,8 @@ export class Wal {
   redoLsn: Lsn;
   /** While `redoLsn` equals this, all pages count as already imaged; -1 to disable. */
   imagedRedoLsn: Lsn = -1;
+  /** True from the start of a primary's shutdown checkpoint: no timer writes WAL after that. */
+  isClosing = false;
   records = 0;
   /** WAL inserted, images, alignment and page headers included. */
   bytes = 0;
@@ -110,6 +112,7 @@ export class Wal {
   /** Starts a primary's WAL processes: the flusher, the walwriter and the archive_timeout timer. */
   start(): void {
     const { host, group, settings } = this.owner;
+    this.isClosing = false;
     host.spawn(this.writing.flusher(), group);
     host.spawn(this.walWriter.run(), group);
     if (settings.archive_timeout > 0) host.spawn(this.switches(), group);
@@ -396,7 +399,7 @@ export class Wal {
     for (;;) {
       yield sim.hold(timeout);
       const important = this.lastImportantLsn;
-      if (important <= this.lastSwitchLsn) continue;
+      if (important <= this.lastSwitchLsn || this.isClosing) continue;
       this.switchSegment();
       this.markUnimportant(important);
     }

@@ -1,9 +1,5 @@
 import { sessionName } from '../../measure/observed.ts';
 import type { Backend } from '../../postgres/backend.ts';
-import { LOCK_MODE_NAMES } from '../../postgres/locking/lock-modes.ts';
-import type { Lock, LockOwner } from '../../postgres/locking/lock-table.ts';
-import { partsOfRowId } from '../../postgres/locking/row-locks.ts';
-import type { Server } from '../../postgres/server.ts';
 import { CLIENT_READ, CLIENT_READ_IN_TRANSACTION, CPU } from '../../postgres/waits.ts';
 import type { World } from '../../scenario/build/world.ts';
 import { interval, ofServers } from './view.ts';
@@ -38,35 +34,4 @@ function stateOf({ wait, transaction }: Backend): string {
 /** Returns the age of the backend's transaction, or -1 if it is idle. */
 function ageOf(backend: Backend, { sim }: World): number {
   return backend.wait.is(CLIENT_READ) ? -1 : sim.now - backend.transaction.startedAt;
-}
-
-export const pgLocks = ofServers(
-  'pg_locks',
-  'locks that a session is waiting for, and their holders',
-  ['locktype', 'relation', 'pid', 'application_name', 'mode', 'granted'],
-  ({ server }, world) => {
-    const backends = new Map([...server.backends].map((backend) => [backend.owner, backend]));
-    const awaited = new Set([...server.locks.owners].flatMap(({ waitLock }) => waitLock ?? []));
-    const rowOf = (lock: Lock, owner: LockOwner, mode: number, granted: 't' | 'f') => {
-      const backend = backends.get(owner);
-      const session = backend?.transaction.session ?? -1;
-      const name = backend ? sessionName(world.observed.groups, session) : 'background process';
-      const pid = String(backend?.process ?? '');
-      return [lock.kind, relationOf(lock, server), pid, name, LOCK_MODE_NAMES[mode]!, granted];
-    };
-    return [...awaited].flatMap((lock) => [
-      ...[...lock.holders].flatMap(([owner, mask]) =>
-        LOCK_MODE_NAMES.flatMap((_, mode) =>
-          (mask & (1 << mode)) === 0 ? [] : [rowOf(lock, owner, mode, 't')],
-        ),
-      ),
-      ...lock.queue.map((owner) => rowOf(lock, owner, owner.waitMode, 'f')),
-    ]);
-  },
-);
-
-function relationOf({ kind, id }: Lock, { storage }: Server): string {
-  if (kind !== 'relation' && kind !== 'tuple') return '';
-  const relation = kind === 'tuple' ? partsOfRowId(id).relation : id;
-  return storage.tables[relation]?.definition.name ?? '';
 }

@@ -1,4 +1,5 @@
-import { pgLocks, pgStatActivity } from './activity.ts';
+import { pgStatActivity } from './activity.ts';
+import { pgLocks } from './locks.ts';
 import { patronictlList } from './patronictl.ts';
 import { pgReplicationSlots, pgStatReplication } from './replication.ts';
 import { pgStatUserTables } from './tables.ts';

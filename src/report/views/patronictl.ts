@@ -1,4 +1,6 @@
+import type { PatroniAgent } from '../../ha/patroni/agent.ts';
 import { viewOf } from '../../ha/patroni/postgres-view.ts';
+import { priorityOf } from '../../replication/standby-names.ts';
 import type { View } from './view.ts';
 
 const MEGABYTE = 1024 * 1024;
@@ -15,19 +17,17 @@ export const patronictlList: View = {
     if (agents.size === 0) return [];
     const members = [...agents.values()].filter(({ alive }) => alive);
     const ends = members.map(({ instance }) => instance.server.wal.flushed.value);
-    const leaders = members.flatMap((agent, i) => (agent.leads ? [ends[i]!] : []));
+    const leaders = members.flatMap((agent, i) => (leads(agent) ? [ends[i]!] : []));
     const rows = members.map((agent) => {
       const { state, role, replayedLsn, replicationState, timeline } = viewOf(
         agent.instance,
         agent,
       );
       const isReplica = role === 'replica';
-      const isSync = agent.view?.sync.standbys.includes(agent.name) === true;
-      const replica = isSync ? 'Sync Standby' : 'Replica';
       const lag = Math.max(0, ...leaders) - replayedLsn;
       return [
         agent.name,
-        agent.leads ? 'Leader' : replica,
+        leads(agent) ? 'Leader' : standbyRole(agent, members),
         state === 'running' && isReplica ? (replicationState ?? state) : state,
         String(timeline ?? ''),
         isReplica && leaders.length > 0 ? String(Math.round(Math.max(0, lag) / MEGABYTE)) : '',
@@ -36,3 +36,19 @@ export const patronictlList: View = {
     return [{ title: 'cluster', rows: [HEAD, ...rows] }];
   },
 };
+
+/** An agent has no view before its first cycle, but may already hold the leader key. */
+function leads(agent: PatroniAgent): boolean {
+  return agent.view === null ? agent.lastRenewal !== null : agent.leads;
+}
+
+function standbyRole(agent: PatroniAgent, members: readonly PatroniAgent[]): string {
+  const { view, name, instance, settings } = agent;
+  if (settings.synchronous_mode === 'off') return 'Replica';
+  const names = members.find(leads)?.instance.syncRep.names;
+  const isSync = view
+    ? view.sync.standbys.includes(name)
+    : names != null && priorityOf(names, instance.applicationName) > 0;
+  if (!isSync) return 'Replica';
+  return settings.synchronous_mode === 'quorum' ? 'Quorum Standby' : 'Sync Standby';
+}

@@ -2,6 +2,7 @@ import { formatLsn, type Lsn } from '../../postgres/lsn.ts';
 import { NO_XID, type Xid } from '../../postgres/procarray/ordered-xids.ts';
 import type { Instance } from '../../replication/instance.ts';
 import { priorityOf } from '../../replication/standby-names.ts';
+import type { Candidate } from '../../replication/sync-rep.ts';
 import { WalSender } from '../../replication/walsender.ts';
 import { interval, ofServers } from './view.ts';
 
@@ -16,29 +17,33 @@ export const pgStatReplication = ofServers(
     ...['replay_lag', 'sync_priority', 'sync_state'],
   ],
   (instance) =>
-    instance.senders.flatMap((sender) => {
-      if (!(sender instanceof WalSender)) return [];
-      const state = sender.streaming ? 'streaming' : sender.sent > 0 ? 'catchup' : 'startup';
-      const positions = [sender.sent, sender.write, sender.flush, sender.apply].map(lsn);
-      const lag = sender.replayLag > 0 ? interval(sender.replayLag) : '';
-      return [[sender.applicationName, state, ...positions, lag, ...syncOf(instance, sender)]];
+    instance.senders.map((sender) => {
+      const isPhysical = sender instanceof WalSender;
+      const sent = isPhysical ? sender.sent : 0;
+      const hasStarted = Math.max(sent, sender.write) > 0;
+      const state = sender.streaming ? 'streaming' : hasStarted ? 'catchup' : 'startup';
+      const positions = [sent, sender.write, sender.flush, sender.apply].map(lsn);
+      const lag = isPhysical && sender.replayLag > 0 ? interval(sender.replayLag) : '';
+      return [sender.applicationName, state, ...positions, lag, ...syncOf(instance, sender)];
     }),
 );
 
-/** sync_priority and sync_state (walsender.c: pg_stat_get_wal_senders). */
-function syncOf({ syncRep: { names }, senders }: Instance, sender: WalSender): [string, string] {
-  const priorityIn = (each: WalSender) =>
-    names === null || each.flush === 0 ? 0 : priorityOf(names, each.applicationName);
-  const priority = priorityIn(sender);
-  if (names === null || priority === 0) return ['0', 'async'];
-  if (names.method === 'any') return [String(priority), 'quorum'];
-  const isOther = (each: object): each is WalSender => each instanceof WalSender && each !== sender;
-  const ahead = senders.filter(isOther).filter((each) => {
-    const theirs = priorityIn(each);
-    return each.streaming && theirs > 0 && theirs < priority;
-  });
-  const isChosen = sender.streaming && ahead.length < names.count;
-  return [String(priority), isChosen ? 'sync' : 'potential'];
+/**
+ * sync_priority and sync_state (walsender.c: pg_stat_get_wal_senders). Standbys of equal priority
+ * rank in the order of their walsenders, and a cascaded standby is never synchronous.
+ */
+function syncOf({ syncRep, senders, server }: Instance, sender: Candidate): [string, string] {
+  const names = server.inRecovery ? null : syncRep.names;
+  if (names === null) return ['0', 'async'];
+  const priorityIn = ({ flush, applicationName }: Candidate) =>
+    flush === 0 ? 0 : priorityOf(names, applicationName);
+  if (priorityIn(sender) === 0) return ['0', 'async'];
+  if (names.method === 'any') return ['1', sender.streaming ? 'quorum' : 'potential'];
+  const chosen: readonly Candidate[] = senders
+    .filter((each) => each.streaming && priorityIn(each) > 0)
+    .sort((a, b) => priorityIn(a) - priorityIn(b))
+    .slice(0, names.count);
+  return [String(priorityIn(sender)), chosen.includes(sender) ? 'sync' : 'potential'];
 }
 
 export const pgReplicationSlots = ofServers(

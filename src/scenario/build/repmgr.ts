@@ -15,7 +15,9 @@ export function buildRepmgr(ground: BrainGround, spec: RepmgrSpec): Brain {
   const of = new Map(nodes.map((node) => [node.instance, node]));
   const primary = of.get(leadership.leader)!;
   for (const node of nodes) {
-    if (node !== primary) node.upstream = of.get(node.instance?.upstream ?? primary.instance)!;
+    if (node === primary) continue;
+    node.upstream = of.get(node.instance?.upstream ?? primary.instance)!;
+    node.isCascaded = node.upstream !== primary;
   }
   const cluster = { network, leadership, settings: spec.settings, nodes, fenceAgents };
   const agents = new Map(nodes.map((node) => [node.name, new Repmgrd(cluster, node).daemon]));

@@ -15,14 +15,13 @@ import {
   SYNCHRONOUS_FACTS,
   type SynchronousSettings,
 } from '../../ha/cloudnative-pg/settings.ts';
+import { type Behaviour, behaviourOf, SINCE } from '../../ha/cloudnative-pg/versions.ts';
 import type { CloudNativePgSpec } from '../brain-model.ts';
 import { SERVERS_ELSEWHERE, versionText, warnUnused, withDefaults } from './availability.ts';
 import type { Given, Ground } from './brains.ts';
 import type { Context } from './context.ts';
 
 const VERSION = '1.30';
-/** The first with a lease that a primary has to hold. */
-const LEASE_SINCE = 30;
 
 export function resolveCloudNativePg(
   { context, hosts, servers }: Ground,
@@ -35,21 +34,45 @@ export function resolveCloudNativePg(
   warnUnused(context, at, postgresql, CLUSTER_POSTGRESQL_UNUSED, SERVERS_ELSEWHERE);
   const settings = withDefaults<CloudNativePgSettings>(CLOUDNATIVE_PG_FACTS, given);
   const { readiness = {}, liveness = {} } = given.probes ?? {};
-  const { isolationCheck = {} } = liveness;
+  const behaviour = behaviourOf(versionText(context, [...path, 'version'], given.version, VERSION));
   const { periodSeconds } = withDefaults<ProbeSettings>(PROBE_FACTS, liveness);
   const failureThreshold = Math.ceil(settings.livenessProbeTimeout / periodSeconds);
   return {
     kind: 'cloudnative_pg',
     switchesOver: true,
     host: hosts.place(path, given, 'kubernetes').name,
+    behaviour,
     settings,
-    isolationCheck: withDefaults<IsolationCheckSettings>(ISOLATION_CHECK_FACTS, isolationCheck),
+    isolationCheck: isolationCheckOf(context, behaviour, liveness.isolationCheck),
     readiness: withDefaults<ProbeSettings>(PROBE_FACTS, readiness),
     liveness: withDefaults<ProbeSettings>(PROBE_FACTS, liveness, { failureThreshold }),
-    primaryLease: leaseOf(context, path, given),
+    primaryLease: leaseOf(context, behaviour, path, given),
     slots: slotsOf(given),
-    synchronous: synchronousOf(context, path, given, servers.size - 1),
+    synchronous: synchronousOf(context, behaviour, path, given, servers.size - 1),
   };
+}
+
+/** Warns that the chosen version does not have a key yet. */
+function warnTooOld(
+  { findings }: Context,
+  keys: readonly string[],
+  change: keyof Behaviour,
+  effect = 'it is ignored',
+): void {
+  const why = `requires CloudNativePG 1.${SINCE[change]}; in this version ${effect}`;
+  findings.warning(['cloudnative_pg', ...keys], why, { atKey: true });
+}
+
+function isolationCheckOf(
+  context: Context,
+  behaviour: Behaviour,
+  given: Readonly<Record<string, unknown>> = {},
+): IsolationCheckSettings {
+  const defaults = { enabled: behaviour.checksIsolationByDefault };
+  const check = withDefaults<IsolationCheckSettings>(ISOLATION_CHECK_FACTS, given, defaults);
+  if (behaviour.hasIsolationCheck || !check.enabled) return check;
+  warnTooOld(context, ['probes', 'liveness', 'isolationCheck'], 'hasIsolationCheck');
+  return { ...check, enabled: false };
 }
 
 /** Null: it has none. */
@@ -63,13 +86,13 @@ function slotsOf({ replicationSlots = {} }: Given<'cloudnative_pg'>): SlotSettin
 /** Null before it came. */
 function leaseOf(
   context: Context,
+  behaviour: Behaviour,
   path: string[],
   given: Given<'cloudnative_pg'>,
 ): PrimaryLeaseSettings | null {
   const { findings } = context;
   const at = [...path, 'primaryLease'];
-  const version = versionText(context, [...path, 'version'], given.version, VERSION);
-  if (Number(version.split('.')[1] ?? LEASE_SINCE) < LEASE_SINCE) {
+  if (!behaviour.hasPrimaryLease) {
     if (given.primaryLease) findings.problem(at, `requires version ${VERSION}`, { atKey: true });
     return null;
   }
@@ -84,7 +107,8 @@ function leaseOf(
 }
 
 function synchronousOf(
-  { findings }: Context,
+  context: Context,
+  behaviour: Behaviour,
   path: string[],
   { postgresql }: Given<'cloudnative_pg'>,
   standbys: number,
@@ -93,7 +117,20 @@ function synchronousOf(
   const settings = withDefaults<SynchronousSettings>(SYNCHRONOUS_FACTS, postgresql.synchronous);
   if (settings.number > standbys) {
     const at = [...path, 'postgresql', 'synchronous', 'number'];
-    findings.problem(at, `exceeds the number of other instances (${standbys})`);
+    context.findings.problem(at, `exceeds the number of other instances (${standbys})`);
   }
-  return settings;
+  const keys = ['postgresql', 'synchronous'];
+  if (!behaviour.hasSynchronous) {
+    warnTooOld(context, keys, 'hasSynchronous', 'it is simulated as in 1.24');
+  }
+  let { dataDurability, failoverQuorum } = settings;
+  if (dataDurability !== 'required' && !behaviour.hasDataDurability) {
+    warnTooOld(context, [...keys, 'dataDurability'], 'hasDataDurability');
+    dataDurability = 'required';
+  }
+  if (failoverQuorum && !behaviour.hasFailoverQuorum) {
+    warnTooOld(context, [...keys, 'failoverQuorum'], 'hasFailoverQuorum');
+    failoverQuorum = false;
+  }
+  return { ...settings, dataDurability, failoverQuorum };
 }

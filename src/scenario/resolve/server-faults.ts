@@ -2,6 +2,7 @@
 import { REQUIRED_PARAMETERS } from '../../replication/required-parameters.ts';
 import type { Fault } from '../faults.ts';
 import type { FaultReader, Strike } from './faults.ts';
+import { withManagerOverrides } from './managed-settings.ts';
 import { checkSyncNames } from './servers.ts';
 import { DEFAULT_VERSION, readSettings, versionOf } from './settings.ts';
 
@@ -24,7 +25,8 @@ export function reconfigured(
   const at = [...path, 'postgresql'];
   const common = context.file.postgresql;
   const version = versionOf(context, ['postgresql'], common) ?? DEFAULT_VERSION;
-  const settings: Settings = readSettings(context, at, written.postgresql, version);
+  const read = readSettings(context, at, written.postgresql, version);
+  const settings: Settings = kind === 'restart' ? withManagerOverrides(context, at, read) : read;
   for (const name of Object.keys(settings)) {
     if (CHANGEABLE[kind].includes(name)) continue;
     const ways = Object.entries(CHANGEABLE).map(([way, names]) => `${names.join(', ')} by ${way}`);

@@ -95,7 +95,7 @@ export const CLOUDNATIVE_PG: Descriptions = {
   smartShutdownTimeout: 'the part of stopDelay in which existing sessions may continue',
   livenessProbeTimeout: 'how long the liveness probe may fail before the pod is restarted',
   nodeMonitorGracePeriod: 'how long a Kubernetes node may be silent before it counts as not ready',
-  enabled: 'whether the isolation check runs',
+  enabled: 'whether the isolation check runs; off by default before version 1.27',
   requestTimeout: 'the timeout of a request to another instance',
   connectionTimeout: 'the timeout of connecting to another instance',
   periodSeconds: 'how often the probe runs',
