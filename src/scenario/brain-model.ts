@@ -6,82 +6,81 @@ import type { Nanoseconds } from '../kernel/time.ts';
 import type { DurationLaw } from './law.ts';
 
 /**
- * Who leads the cluster where it is not Patroni, with its settings, as the scenario's section of
- * that name has them. A new one is a type here, a line in `resolve/brains.ts`, one in
- * `build/brains.ts`, and its section in `schema/`.
+ * An HA manager other than Patroni, with the settings from its scenario section. To add one, add a
+ * type here, an entry in `resolve/brains.ts` and `build/brains.ts`, and a section in `schema/`.
  */
 export type BrainSpec = BrainNeeds &
   (OnCallSpec | AutoFailoverSpec | CloudNativePgSpec | RepmgrSpec | RdsSpec | AuroraSpec);
 
-/** What it wants of a world beside its own section. */
+/** The resources and capabilities that an HA manager declares besides its settings. */
 export interface BrainNeeds {
-  /** Machines that cost nothing, one for each use and zone. */
+  /** Cost-free hosts to create, one per purpose and zone. */
   readonly machines?: readonly { readonly use: string; readonly zone: string }[];
-  /** Servers on whose machines no Postgres runs when all is well. */
+  /** Servers on which Postgres is not running in normal operation. */
   readonly idle?: readonly string[];
-  /** Its program beside each server, as faults name it: `pg1.repmgrd`. */
+  /** The name of its per-server daemon, as used in fault targets such as `pg1.repmgrd`. */
   readonly agent?: string;
-  /** The fault `switchover` has somebody who listens. */
+  /** Whether it supports the `switchover` fault. */
   readonly switchesOver?: boolean;
 }
 
-/** Names that clients can connect to, `SECTION.NAME`, which whoever leads keeps pointed. */
+/** The endpoints (`SECTION.NAME`) that each HA manager maintains for clients. */
 export const BRAIN_ADDRESSES: Readonly<Record<string, readonly string[]>> = {
   cloudnative_pg: ['rw', 'ro', 'r'],
 };
 
-/** A human who is paged. */
+/** An on-call operator who is paged and fails over by hand. */
 export interface OnCallSpec extends BrainNeeds {
   readonly kind: 'on_call';
-  /** Where monitoring runs. */
+  /** The zone where monitoring runs. */
   readonly zone: string;
   readonly interval: Nanoseconds;
   readonly holdsFor: Nanoseconds;
   readonly response: DurationLaw;
 }
 
-/** pg_auto_failover: a monitor, and a keeper beside each server. */
+/** pg_auto_failover: a monitor, and a keeper on each server. */
 export interface AutoFailoverSpec extends BrainNeeds {
   readonly kind: 'pg_auto_failover';
   /** The host of the monitor. */
   readonly monitor: string;
   readonly settings: AutoFailoverSettings;
-  /** For each server. */
+  /** Settings by server name. */
   readonly nodes: ReadonlyMap<string, NodeSettings>;
 }
 
 export interface NodeSettings {
-  /** 0: it is never promoted. */
+  /** A node with priority 0 is never promoted. */
   readonly candidatePriority: number;
-  /** Commits may wait for it. */
+  /** Whether the node can be a synchronous standby. */
   readonly replicationQuorum: boolean;
 }
 
-/** The operator of CloudNativePG in a Kubernetes cluster whose nodes have one server each. */
+/** The CloudNativePG operator, in a Kubernetes cluster with one server per node. */
 export interface CloudNativePgSpec extends BrainNeeds, ManagerOptions {
   readonly kind: 'cloudnative_pg';
   /** The host of the API server and the operator. */
   readonly host: string;
 }
 
-/** repmgr: a repmgrd beside each server, and a witness if there is one. */
+/** repmgr: a repmgrd on each server, and an optional witness. */
 export interface RepmgrSpec extends BrainNeeds {
   readonly kind: 'repmgr';
   /** The host of the witness. */
   readonly witness: string | null;
   readonly settings: RepmgrSettings;
-  /** In the order of their ids, the witness last. */
+  /** Ordered by node id, with the witness last. */
   readonly nodes: ReadonlyMap<string, RepmgrNodeSettings>;
 }
 
 export interface RepmgrNodeSettings {
-  /** 0: it is never promoted. */
+  /** A node with priority 0 is never promoted. */
   readonly priority: number;
-  /** Nobody is promoted by a node that sees nobody in the primary's location. */
+  /** A node does not fail over if it sees no other node in the primary's location. */
   readonly location: string;
 }
 
-/** Amazon's control plane, with a machine in each of these zones. */
+/** The AWS control plane, with one host in each of `zones`. */
 interface AwsSpec extends BrainNeeds {
   readonly zones: readonly string[];
   readonly health: HealthCheckSettings;
@@ -91,7 +90,7 @@ export interface RdsSpec extends AwsSpec {
   readonly kind: 'rds';
   /** Multi-AZ DB instance or Multi-AZ DB cluster. */
   readonly deployment: 'instance' | 'cluster';
-  /** From the decision to the start of Postgres on the other copy of the volume. */
+  /** Time from the failover decision until Postgres starts on the volume's other copy. */
   readonly attachment: DurationLaw;
 }
 
@@ -99,10 +98,10 @@ export interface AuroraSpec extends AwsSpec {
   readonly kind: 'aurora';
   /** Failover tiers, 0 to 15, of each server. */
   readonly tiers: ReadonlyMap<string, number>;
-  /** From the decision until a reader has restarted and takes writes. */
+  /** Time from the failover decision until a reader has restarted as the writer. */
   readonly restart: DurationLaw;
-  /** From the loss of a writer that has no reader to a new machine. */
+  /** Time to replace the host of a failed writer that has no reader. */
   readonly hostReplacement: DurationLaw;
-  /** Where its storage nodes are. */
+  /** The zones of the storage nodes. */
   readonly storageZones: readonly string[];
 }

@@ -17,7 +17,7 @@ const explain = (...words: string[]) => command('explain', ...words);
 const light = fileURLToPath(new URL('../determinism/failover-light.yaml', import.meta.url));
 const setting = (...settings: string[]) => settings.flatMap((one) => ['--set', one]);
 
-/** What the scenario comes to with these settings. */
+/** Runs the scenario with these settings. */
 async function metricsOf(...settings: string[]): Promise<Record<string, number>> {
   const set = setting(...settings);
   const { out } = await command('run', light, '--base-only', '--json', '-', ...set);
@@ -39,14 +39,14 @@ describe('pgherd explain', () => {
     expect(simulated).toMatch(/^\d+\.\d{3} ms, shared hit=\d+( read=\d+)?\n$/);
   });
 
-  test('--plans claims no time for a statement that takes too long', async () => {
+  test('--plans shows no time for a statement that times out', async () => {
     const slow = ['hardware.db.disk.read=700s', 'start={os_cache: cold, buffers: cold}'];
     const set = slow.flatMap((one) => ['--set', one]);
     const { out } = await explain('index-cliff', '--plans', ...set);
     expect(out).toMatch(/\n {4}Simulated: stopped before completion\n$/);
   });
 
-  test('a failover by its phases, and what it would have been by running that', async () => {
+  test('breaks a failover into phases and simulates each alternative', async () => {
     const { status, out } = await explain(light);
     expect(status).toBe(0);
     const [, lasted] =
@@ -61,7 +61,7 @@ describe('pgherd explain', () => {
     expect(out).not.toContain('Client.ClientRead');
   });
 
-  test('a primary that nobody replaces is away all the same', async () => {
+  test('reports an outage when no standby replaces the primary', async () => {
     const set = setting('faults=[{at: 2s, power_off: pg1}]', 'duration=4s');
     const { out } = await explain(light, ...set);
     expect(out).toMatch(
@@ -70,7 +70,7 @@ describe('pgherd explain', () => {
     expect(out).toMatch(/detection +ongoing\n +the leader key expires ttl/);
   });
 
-  test('clients whom HAProxy leaves with the old primary are later than the others', async () => {
+  test('reports clients that HAProxy leaves on the old primary as recovering later', async () => {
     const handOver = ['faults=[{at: 2s, switchover: pg2}]', 'duration=14s', 'haproxy.inter=1s'];
     const { out } = await explain(light, ...setting(...handOver, 'lesson=What is to be seen.'));
     expect(out).toMatch(/^ {2}What is to be seen\.\n\n {2}events in/);

@@ -14,8 +14,8 @@ async function problemsOf(text: string, set: string[] = []): Promise<string[]> {
   return loaded.ok ? [] : loaded.problems.map(formatProblem);
 }
 
-describe('the model of the command line', () => {
-  it('has a starter scenario that is right, without warnings', async () => {
+describe("the command line's model", () => {
+  it('has a valid starter scenario without warnings', async () => {
     const loaded = await model.load({ file: 'my.yaml', text: model.starter('my') }, []);
     expect(loaded).toMatchObject({
       ok: true,
@@ -32,7 +32,7 @@ describe('the model of the command line', () => {
     expect(loaded).toMatchObject({ scenario: { seed: 9, durationSeconds: 60 } });
   });
 
-  it('says where a scenario is wrong and what would be right', async () => {
+  it('locates an error in a scenario and suggests a fix', async () => {
     const wrong = model.starter('my').replace('max_connections', 'max_conections');
     const line = wrong.split('\n').findIndex((each) => each.includes('max_conections')) + 1;
     const [problem] = await problemsOf(wrong);

@@ -53,7 +53,7 @@ describe('the process', () => {
     expect(await finished(child)).toEqual({ status: 3, out: '', err: '' });
   });
 
-  it('ends with 130 on an interrupt, with nothing half written', async () => {
+  it('exits with 130 on an interrupt and leaves no partial output', async () => {
     const started = join(folder, 'started');
     const file = scenario(`runs: {base: {takes: 60000, touches: ${started}}}`);
     const child = start(['run', file, '--json', join(folder, 'out.json')]);
@@ -64,7 +64,7 @@ describe('the process', () => {
     expect(readdirSync(folder)).toEqual(['it.yaml', 'started']);
   });
 
-  it('is quiet when its reader goes away', async () => {
+  it('exits quietly when its output pipe closes', async () => {
     const variants = Array.from({ length: 400 }, (_, i) => `v${i}: {}`).join(', ');
     const child = start(['run', scenario(`runs: {${variants}}`), '--json', '-']);
     const ended = finished(child);
@@ -72,7 +72,7 @@ describe('the process', () => {
     expect((await ended).err).toBe('');
   });
 
-  it('needs no terminal to refuse bad input', async () => {
+  it('rejects bad input without a terminal', async () => {
     const { status, out, err } = await finished(start(['run', 'no-such-scenario']));
     expect([status, out]).toEqual([2, '']);
     expect(err).toContain('no such file, and no bundled scenario of that name');

@@ -21,11 +21,11 @@ async function load(profile: string | null) {
 }
 
 describe('a hardware profile in a file', () => {
-  test('is looked for beside the scenario', async () => {
+  test('is resolved relative to the scenario', async () => {
     expect(await load('{"costs": {"message": "5us"}}')).toEqual([]);
   });
 
-  test('its problems and its absence are told where the scenario names it', async () => {
+  test('reports errors and a missing file at the reference in the scenario', async () => {
     const at = '/scenario.yaml:2:35: hardware.m.profile: ';
     expect(await load('{"costs": {"message": "5 apples"}}')).toEqual([
       expect.stringContaining(`${at}mine.json:1: costs.message: `),

@@ -19,7 +19,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** Writes a scenario of the stub's and answers with its path. */
+/** Writes a stub scenario and returns its path. */
 function scenario(text: string, name = 'it.yaml'): string {
   const path = join(folder, name);
   writeFileSync(path, text);
@@ -33,7 +33,7 @@ async function pgherd(words: string[], fields: Partial<StubIo> = {}) {
 }
 
 describe('compare', () => {
-  it('sets scenarios side by side, and says what differs from the first', async () => {
+  it('shows scenarios side by side, with their differences from the first', async () => {
     const small = scenario('{name: small, runs: {base: {tps: 100}}}', 'small.yaml');
     const large = scenario('{name: large, runs: {base: {tps: 150}, other: {}}}', 'large.yaml');
     const { status, out, err } = await pgherd(['compare', small, large, '--seeds', '3']);
@@ -42,7 +42,7 @@ describe('compare', () => {
     expect(out).toMatch(/differences from small[\s\S]*throughput +\+50/);
   });
 
-  it('refuses what would not be told apart, and warns of runs that are not as long', async () => {
+  it('rejects indistinguishable scenarios and warns about different durations', async () => {
     const one = scenario('{name: one, duration: 20, runs: {base: {}}}', 'one.yaml');
     const other = scenario('{name: one, runs: {base: {}}}', 'other.yaml');
     const twice = await pgherd(['compare', one, other]);
@@ -67,7 +67,7 @@ describe('at', () => {
     expect(err).toContain(why);
   });
 
-  it('goes as far as the variant does, not its base', async () => {
+  it('uses the duration of the variant, not of its base', async () => {
     const file = scenario('{duration: 10, runs: {base: {}, long: {duration: 30}}}');
     const { err } = await pgherd(['at', file, '31s', 'pg_locks', '--variant', 'long']);
     expect(err).toContain('the run ends at 30 s');
@@ -133,7 +133,7 @@ describe('bad input', () => {
     expect(status).toBe(2);
   });
 
-  it('names file, line and column of what is wrong in a scenario', async () => {
+  it('gives the file, line and column of an error in a scenario', async () => {
     const file = scenario('runs: {base: {}}');
     const { status, err, out } = await pgherd(['run', file, '--set', 'wrong.name=1']);
     expect(err).toBe(`${file}:3:5: wrong.name: is no setting; did you mean right?\n`);
@@ -142,7 +142,7 @@ describe('bad input', () => {
 });
 
 describe('run', () => {
-  it('reports every run of the file, in its order', async () => {
+  it('reports every run of the file in order', async () => {
     const { out, err } = await pgherd(['run', 'alpha']);
     expect(out).toContain('alpha: Three variants that all hold');
     expect(out).toMatch(/base +slow +fast\n +throughput +107\/s +57\/s +207\/s/);
@@ -155,7 +155,7 @@ describe('run', () => {
     expect((await pgherd(['run', 'alpha', '--base-only'])).out).toContain('variant base, seed 7');
   });
 
-  it('writes JSON alone to standard output', async () => {
+  it('writes only JSON to standard output', async () => {
     const { out, err } = await pgherd(['run', 'alpha', '--json', '-', '--set', 'a.b=1']);
     const document = JSON.parse(out);
     expect(document).toMatchObject({ pgherd: '1.2.3', scenario: 'alpha' });
@@ -169,7 +169,7 @@ describe('run', () => {
     expect(err).toBe('');
   });
 
-  it('writes a JSON file whole, the same bytes as standard output', async () => {
+  it('writes a complete JSON file, identical to standard output', async () => {
     const file = join(folder, 'out.json');
     const { out } = await pgherd(['run', 'alpha', '--json', file, '--quiet']);
     expect(out).toBe('');
@@ -177,14 +177,14 @@ describe('run', () => {
     expect(readdirSync(folder).filter((name) => name.endsWith('.tmp'))).toEqual([]);
   });
 
-  it('writes a page for a browser, beside the table', async () => {
+  it('writes an HTML page as well as the table', async () => {
     const file = join(folder, 'report.html');
     const { out } = await pgherd(['run', 'alpha', '--html', file]);
     expect(out).toContain('alpha');
     expect(readFileSync(file, 'utf8')).toMatch(/^<!doctype html>[\s\S]*<\/html>\n$/);
   });
 
-  it('writes the history of a run; of several each to a file of its own', async () => {
+  it('writes the history of each run to a separate file', async () => {
     const file = join(folder, 'history.json');
     await pgherd(['run', 'alpha', '--variant', 'slow', '--history', file, '--quiet']);
     expect(readFileSync(file, 'utf8')).toBe('slow 7 as json');
@@ -197,7 +197,7 @@ describe('run', () => {
     expect(statSync('/dev/null').isFile()).toBe(false);
   });
 
-  it('gives each variant the seed that it sets; several seeds are the same for all', async () => {
+  it('gives each variant its own seed; multiple seeds are shared by all variants', async () => {
     const file = scenario('runs:\n  base: {}\n  unlucky: {seed: 3}\n');
     const seedsOf = async (...words: string[]) => {
       const { out } = await pgherd(['run', file, '--json', '-', ...words]);
@@ -210,7 +210,7 @@ describe('run', () => {
     expect(out).toContain('2 variants, seeds 7 and 3, ');
   });
 
-  it('runs seeds one after another, judges each and sums them up', async () => {
+  it('runs, judges and summarizes multiple seeds', async () => {
     const words = ['run', 'alpha', '--seed', '10', '--seeds', '3', '--json', '-'];
     const document = JSON.parse((await pgherd(words)).out);
     expect(document.runs.map((run: { digest: string }) => run.digest)).toEqual(
@@ -229,7 +229,7 @@ describe('run', () => {
     expect((await pgherd(['run', file, '--quiet'])).err).toBe('');
   });
 
-  it('explains a fault of the program and how to see it again', async () => {
+  it('explains an internal error and how to reproduce it', async () => {
     const file = scenario('runs: {base: {}, "a b": {throws: heap is empty}, c: {throws: no}}');
     const { status, out, err } = await pgherd(['run', file, '--set', 'x=1', '--seeds', '2']);
     expect([status, out]).toEqual([70, '']);
@@ -240,7 +240,7 @@ describe('run', () => {
     expect(err).not.toContain('RangeError: no');
   });
 
-  it('runs what it can when a variant needs something that is not built yet', async () => {
+  it('completes the other runs when a variant needs an unsupported feature', async () => {
     const file = scenario('runs: {base: {}, neon: {refused: storage.neon}, last: {}}');
     const { status, out, err } = await pgherd(['run', file, '--seeds', '2']);
     expect(err).toBe('it.yaml:2:9: storage.neon: is not implemented\n');
@@ -250,7 +250,7 @@ describe('run', () => {
     expect([alone.status, alone.out]).toEqual([2, '']);
   });
 
-  it('reports what a broken law was and how to see it again', async () => {
+  it('reports a failed consistency check and how to reproduce it', async () => {
     const file = scenario('runs: {base: {broken: acknowledged 7 = durable 5 + lost 1}}');
     const { out, err } = await pgherd(['run', file]);
     expect(out).toContain('internal consistency check failed: acknowledged 7');
@@ -260,7 +260,7 @@ describe('run', () => {
 });
 
 describe('the terminal', () => {
-  it('gets progress on standard error, taken away before the results', async () => {
+  it('gets progress on standard error, cleared before the results', async () => {
     const { err } = await pgherd(['run', 'alpha'], { stderr: new Recorder(true) });
     expect(err).toContain('0 of 3 runs, 16 %');
     expect(err.endsWith('\r\x1b[2K')).toBe(true);
@@ -279,19 +279,19 @@ describe('the terminal', () => {
 });
 
 describe('the small commands', () => {
-  it('check says what a file would run, for all files', async () => {
+  it('check lists the runs of every file', async () => {
     const { out, status } = await pgherd(['check', 'alpha', 'beta']);
     expect(out).toMatch(/alpha\.yaml: valid, 3 runs: base, slow, fast\n.*beta.*valid, 1 run: base/);
     expect(status).toBe(0);
   });
 
-  it('check says once what runs would be refused for', async () => {
+  it('check reports once why runs would be rejected', async () => {
     const file = scenario('runs: {base: {refused: storage.neon}, b: {refused: storage.neon}}');
     const { status, out, err } = await pgherd(['check', file]);
     expect([status, out, err]).toEqual([2, '', 'it.yaml:2:9: storage.neon: is not implemented\n']);
   });
 
-  it('an option is not taken for the name of a file', async () => {
+  it('an option is not mistaken for a file name', async () => {
     const { status, err } = await pgherd(['run', 'alpha', '--json', '--quiet']);
     expect([status, err]).toEqual([
       2,
@@ -310,7 +310,7 @@ describe('the small commands', () => {
     expect(JSON.parse((await pgherd(['schema'])).out)).toMatchObject({ type: 'object' });
   });
 
-  it('new writes a scenario that runs, and replaces none unasked', async () => {
+  it('new writes a runnable scenario and does not overwrite a file unless asked', async () => {
     const file = join(folder, 'mine.yaml');
     expect((await pgherd(['new', file])).out).toBe(
       `${file}: written; try \`pgherd run ${file}\`\n`,
@@ -326,7 +326,7 @@ describe('the small commands', () => {
     expect((await pgherd(['new'])).out).toContain('name: my-cluster');
   });
 
-  it('help and version are no errors', async () => {
+  it('help and version exit successfully', async () => {
     const help = await pgherd(['--help']);
     expect(help.status).toBe(0);
     expect(help.out).toContain('Examples:');

@@ -5,7 +5,7 @@ import type { LoadOutcome, Model, PlannedRun } from '../../src/cli/model.ts';
 import { inlineExecutor } from '../../src/cli/tasks.ts';
 import type { RunResult, Verdict } from '../../src/measure/result.ts';
 
-/** A model whose scenarios say what their runs shall come to. */
+/** A stub model whose scenarios specify their own results. */
 export const stubModel: Model = {
   load: async (source, set) => load(source.file, source.text, set),
   schema: () => ({ $schema: 'https://json-schema.org/draft/2020-12/schema', type: 'object' }),
@@ -17,17 +17,17 @@ const SEED = 7;
 interface StubRun {
   seed?: number;
   tps?: number;
-  /** Its own, in seconds. */
+  /** The run's duration, in seconds. */
   duration?: number;
   verdict?: Verdict;
   broken?: string;
   throws?: string;
   refused?: string;
-  /** A file that is made when the run has begun. */
+  /** A file that is created when the run starts. */
   touches?: string;
-  /** Milliseconds of the machine's time: so that later tasks end earlier. */
+  /** Wall-clock milliseconds, used to make later tasks finish first. */
   takes?: number;
-  /** The seeds of trials that break a promise; the lower a seed, the longer its trial takes. */
+  /** The seeds of trials that violate an invariant. Lower seeds take longer. */
   breaksAt?: number[];
 }
 

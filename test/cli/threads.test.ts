@@ -27,7 +27,7 @@ function namesOf(outcomes: TaskOutcome[]): string[] {
 }
 
 describe('threads', () => {
-  it('give the same results in the same order, however many there are', async () => {
+  it('give the same results in the same order for any thread count', async () => {
     const runs = '{"a": {"takes": 80}, "b": {"takes": 1}, "c": {}, "d": {"takes": 5}}';
     const expected = await inlineExecutor(stubModel)(job(runs, 1), hooks());
     for (const jobs of [1, 2, 3, 9]) {
@@ -35,7 +35,7 @@ describe('threads', () => {
     }
   });
 
-  it('carry the whole command: JSON for one job and for four is the same', async () => {
+  it('produce the same JSON for one job and for four', async () => {
     const json = async (jobs: string) => {
       const io = stubIo({ execute });
       await runProgram(['run', 'alpha', '--seeds', '2', '--jobs', jobs, '--json', '-'], io);
@@ -46,7 +46,7 @@ describe('threads', () => {
     expect(await json('4')).toBe(alone);
   });
 
-  it('stop at the first fault in the order of the tasks, not in time', async () => {
+  it('stop at the first internal error in task order, not time order', async () => {
     const late = '{"throws": "late", "takes": 60}';
     const runs = `{"a": {"takes": 60}, "b": ${late}, "c": {"throws": "early"}, "d": {}}`;
     for (const jobs of [1, 3]) {
@@ -55,7 +55,7 @@ describe('threads', () => {
     }
   });
 
-  it('end a hunt with the first trial that breaks a promise, and serve the next list', async () => {
+  it('end a hunt at the first trial that violates an invariant, then serve the next list', async () => {
     const source = { file: 'x.yaml', text: 'runs: {"a": {"breaksAt": [5, 7]}}' };
     const trial = { duration: 1, faults: [], sessions: {}, invariant: null };
     const tasks = Array.from({ length: 9 }, (_, seed) => {
@@ -70,7 +70,7 @@ describe('threads', () => {
     }
   });
 
-  it('are gone soon after an interrupt', async () => {
+  it('exit soon after an interrupt', async () => {
     const controller = new AbortController();
     const { done, ...rest } = hooks(controller.signal);
     const started = job('{"a": {"takes": 60000}, "b": {"takes": 60000}}', 2);

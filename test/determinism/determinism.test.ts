@@ -16,7 +16,7 @@ const SECONDS = 1;
 const PATIENCE = 240_000;
 const known = new Map<string, Fingerprint[]>();
 
-/** What this version of Node makes of the files, asked once. */
+/** Returns this Node version's fingerprints of the files, computed once. */
 function here(seconds: number, files: readonly string[]): Fingerprint[] {
   const key = files.join();
   const prints = known.get(key) ?? fingerprints('this', seconds, files);
@@ -24,7 +24,7 @@ function here(seconds: number, files: readonly string[]): Fingerprint[] {
   return prints;
 }
 
-/** Another process agrees on every run of the files; a disagreement names its first event. */
+/** Checks that another process agrees on every run, and reports the first differing event. */
 function agree(b: Node, seconds: number, files: readonly string[]): void {
   const left = here(seconds, files);
   const right = fingerprints(b, seconds, files);

@@ -1,11 +1,11 @@
 /**
- * Prints the digests of scenarios as JSON, to be compared between processes and versions of Node:
+ * Prints scenario digests as JSON, for comparison across processes and Node versions:
  *
  *     node test/determinism/digests.ts SECONDS FILE...
  *     node test/determinism/digests.ts SECONDS --events FROM TO VARIANT FILE
  *
- * With each digest come marks, the digest after every 400 events, by which the first 400 that
- * differ are found; `--events` then prints those.
+ * Each digest comes with marks, the digest after every 400 events, which locate the first block
+ * that differs. `--events` then prints that block.
  */
 import { readFileSync } from 'node:fs';
 import { parse, stringify } from 'yaml';
@@ -34,7 +34,7 @@ export interface Fingerprint {
   readonly marks: readonly string[];
 }
 
-/** The base alone: variants and points differ in values. */
+/** Only the base run, since variants and points differ only in values. */
 function runsOf(file: string): readonly Run[] {
   const { variants, sweep, sweep_expect, claims, ...base } = parse(readFileSync(file, 'utf8'));
   const loaded = loadScenario(stringify(base), { file, plans: shippedPlans });
@@ -50,8 +50,8 @@ function worldOf({ scenario }: Run): World {
 }
 
 /**
- * So many seconds; less of them where so much happens that a difference would have shown, and more
- * where a scenario begins with too few events for a mark.
+ * Simulates the given seconds: fewer for a busy scenario, where a difference would show early, and
+ * more for one that starts with too few events for a mark.
  */
 function play(sim: World['sim'], { scenario }: Run, seconds: number): void {
   const { duration } = scenario;

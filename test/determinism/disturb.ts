@@ -2,12 +2,12 @@ import type { Host } from '../../src/hardware/host.ts';
 import { type Nanoseconds, SECOND } from '../../src/kernel/time.ts';
 import type { World } from '../../src/scenario/build/world.ts';
 
-/** When the planted fault strikes. */
+/** When the planted nondeterminism takes effect. */
 export const DISTURBED_AT: Nanoseconds = 3 * SECOND;
 
 /**
- * A planted fault of repeatability: from this instant on the first server's disk has answered one
- * request more, and its random stream has moved on by one draw.
+ * Plants nondeterminism: the first server's disk serves one extra request, which advances its
+ * random stream by one draw.
  */
 export function disturb({ sim, observed }: World): void {
   const { disk } = observed.instances[0]!.server.host as Host;

@@ -11,14 +11,14 @@ import { firstDifference } from './witness.ts';
 const LIGHT_RUNS = runsOf(textOf(LIGHT));
 const ASYNC = `${ROOT}scenarios/failover/async-failover.yaml`;
 
-describe('the same run again', () => {
+describe('repeating a run', () => {
   it.each(LIGHT_RUNS)('twice in one process, $variant: every figure is the same', (run) => {
     const first = simulate(run);
     expect('digest' in first).toBe(true);
     expect(simulate(run)).toEqual(first);
   });
 
-  it('another seed is another run', () => {
+  it('a different seed gives a different run', () => {
     const [base] = LIGHT_RUNS as [(typeof LIGHT_RUNS)[number]];
     const options = { until: 2 * SECOND };
     const [first, second] = [4, 5].map((seed) => simulate(base, { ...options, seed }));
@@ -40,13 +40,13 @@ describe('the same run again', () => {
 });
 
 describe('observing changes nothing', () => {
-  it.each(LIGHT_RUNS)('metrics and laws on and off, $variant', (run) => {
+  it.each(LIGHT_RUNS)('metrics and consistency checks on and off, $variant', (run) => {
     const result = simulate(run);
     expect(result).toHaveProperty('digest', digestOf(run, run.scenario.duration));
   });
 });
 
-describe('the way in which a scenario is written', () => {
+describe('the notation of a scenario', () => {
   const until = { light: 12 * SECOND, async: 2 * SECOND };
 
   it.each([
@@ -73,8 +73,8 @@ describe('the way in which a scenario is written', () => {
   });
 });
 
-describe('a planted fault', () => {
-  it('one more draw in a process of its own is named by the first event that differs', () => {
+describe('planted nondeterminism', () => {
+  it('an extra random draw in another process is traced to the first differing event', () => {
     const seconds = 4;
     const [here] = fingerprints('this', seconds, [LIGHT]);
     const [there] = fingerprints('disturbed', seconds, [LIGHT]);

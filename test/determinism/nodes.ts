@@ -9,12 +9,12 @@ const NODES = fileURLToPath(new URL('./nodes/', import.meta.url));
 const MARK_EVERY = 400;
 
 /**
- * A way to run TypeScript: this Node with a loader, or a newer one that needs none; `disturbed` is
- * this one with a planted fault (`disturb.ts`).
+ * A way to run TypeScript: this Node with a loader, or a newer one that needs none. `disturbed` is
+ * this Node with planted nondeterminism (`disturb.ts`).
  */
 export type Node = 'this' | 'disturbed' | 'node-22' | 'node-24';
 
-/** Brings the other versions of Node, once, as npm's package `node`. */
+/** Installs the other Node versions once, from the npm package `node`. */
 export function installNodes(): void {
   if (existsSync(`${NODES}node_modules/node-24/bin/node`)) return;
   execFileSync('npm', ['ci', '--no-audit', '--no-fund'], { cwd: NODES, stdio: 'pipe' });
@@ -38,7 +38,7 @@ export function fingerprints(node: Node, seconds: number, files: readonly string
   return output(node, [`${seconds}`, ...files]) as Fingerprint[];
 }
 
-/** In words: the first event in which two processes differ; null if they agree. */
+/** Describes the first event in which two processes differ; null if they agree. */
 export function divergence(
   a: Node,
   b: Node,

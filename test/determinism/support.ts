@@ -20,7 +20,7 @@ export function runsOf(text: string): readonly Run[] {
   return loaded.runs;
 }
 
-/** The digest of a run up to an instant, with nobody observing it. */
+/** Returns the digest of a run up to a given time, without observers. */
 export function digestOf({ scenario }: Run, until: Nanoseconds): string {
   const { sim } = buildWorld(scenario, scenario.seed);
   sim.run(until);
@@ -39,7 +39,7 @@ function opposite(value: unknown): unknown {
   return Object.fromEntries(entries.map(([key, inner]) => [key, opposite(inner)]));
 }
 
-/** Other spellings of the same quantities: the next smaller unit. */
+/** Maps each unit to the next smaller one. */
 const SMALLER: Readonly<Record<string, readonly [factor: number, unit: string]>> = {
   min: [60, 's'],
   s: [1000, 'ms'],
@@ -54,7 +54,7 @@ export interface Respelt {
   readonly changes: readonly string[];
 }
 
-/** The same file with every quantity in the next smaller unit, wherever one stands by itself. */
+/** Rewrites every standalone quantity in the file in the next smaller unit. */
 export function respelt(text: string): Respelt {
   const changes: string[] = [];
   const respell = (value: unknown): unknown => {

@@ -7,7 +7,7 @@ interface Seen {
   readonly words: string;
 }
 
-/** Every event of a run, in the words of `digests.ts`. */
+/** Returns every event of a run, in the format of `digests.ts`. */
 function eventsOf({ scenario }: Run, until: Nanoseconds, change: (world: World) => void): Seen[] {
   const world = buildWorld(scenario, scenario.seed);
   const { sim } = world;
@@ -21,7 +21,7 @@ function eventsOf({ scenario }: Run, until: Nanoseconds, change: (world: World) 
   return seen;
 }
 
-/** The naive way to find where two runs part: all events of both, compared from the first on. */
+/** Finds where two runs diverge by comparing all their events in order. */
 export function firstDifference(run: Run, until: Nanoseconds, change: (world: World) => void) {
   const left = eventsOf(run, until, () => {});
   const right = eventsOf(run, until, change);

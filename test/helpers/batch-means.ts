@@ -1,13 +1,13 @@
 /**
- * The mean of a correlated sequence and its standard error, by batch means: the sequence, less a
- * tenth of warm-up, is cut into 30 long batches whose means are as good as independent.
+ * Estimates the mean of a correlated sequence and its standard error by batch means. After a 10%
+ * warm-up, the sequence is cut into 30 long batches whose means are nearly independent.
  */
 export class BatchMeans {
   private static readonly BATCHES = 30;
   count = 0;
   private readonly batchLength: number;
   private readonly sums = new Float64Array(BatchMeans.BATCHES);
-  private batch = -1; // the warm-up comes before the first
+  private batch = -1; // the warm-up precedes the first batch
   private left: number;
 
   constructor(expectedCount: number) {
@@ -35,8 +35,8 @@ export class BatchMeans {
   }
 
   /**
-   * The same less what chance did to something else whose mean is known: a regression on that,
-   * batch by batch (Lavenberg and Welch, "A perspective on the use of control variables", 1981).
+   * Batch means with a control variate: regresses each batch on a quantity with a known mean
+   * (Lavenberg and Welch, "A perspective on the use of control variables", 1981).
    */
   controlledBy(control: BatchMeans, exactly: number): Estimate {
     const { means } = this;

@@ -5,13 +5,13 @@ import type { Client, World } from './world.ts';
 
 const WIDTH = 95;
 
-/** What happened in a small world as a text: each event, each word of a client, with its time. */
+/** A text log of a small simulation: every event and client message, with its time. */
 export class Chronicle {
   private readonly lines: string[] = [];
   private readonly world: World;
   private readonly since: number;
 
-  /** Instants count from the given one, in milliseconds; what was before is not told. */
+  /** Times are in milliseconds from the given start. Earlier events are omitted. */
   constructor(world: World, since: number) {
     this.world = world;
     this.since = since;
@@ -29,7 +29,7 @@ export class Chronicle {
     this.line(this.world.sim.now, text);
   }
 
-  /** Has the client say something and writes down when it did and what it heard. */
+  /** Sends a client's statement, and logs its time and reply. */
   *say(client: Client, verb: Parameters<Client['say']>[0], key = 0) {
     const row = verb === 'update' ? ` of row ${key}` : '';
     this.note(`client ${client.name} sends ${verb}${row}`);
@@ -38,7 +38,7 @@ export class Chronicle {
     return answer;
   }
 
-  /** The chronicle under a paragraph that says what it shows. */
+  /** Returns the log, preceded by a paragraph that describes it. */
   text(about: string): string {
     return `${wrapped(about)}\n\n${this.lines.join('\n')}\n`;
   }

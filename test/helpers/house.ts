@@ -1,6 +1,6 @@
 import { importsOf, lineOf, type SourceFile } from './source.ts';
 
-/** The storeys of the house, lowest first: a folder imports from its own storey and from below. */
+/** The layers of the codebase, lowest first. A folder imports only from its layer and below. */
 export const STOREYS: readonly (readonly string[])[] = [
   ['kernel'],
   ['hardware'],
@@ -20,17 +20,17 @@ export const storeyOf = (folder: string): number =>
 
 const upTo = (folder: string) => STOREYS.slice(0, storeyOf(folder) + 1).flat();
 
-/** What is simulated: it may not know that somebody measures it. */
+/** The simulated system, which must not depend on the code that measures it. */
 export const MODEL_FOLDERS = upTo('faults');
-/** Where a run is computed: the same bits on every machine, in a browser too. */
+/** The folders that compute a run, which must give the same bits on every host and in a browser. */
 export const DETERMINISTIC_FOLDERS = upTo('scenario');
 
-/** `kernel` for `src/kernel/time.ts`; null for what is not in a folder of `src`. */
+/** Returns `kernel` for `src/kernel/time.ts`, or null for a path outside the folders of `src`. */
 export function folderOf(path: string): string | null {
   return /^src\/([^/]+)\//.exec(path)?.[1] ?? null;
 }
 
-/** One sentence for each import that goes upwards, or sideways against another one. */
+/** Returns a message for each import that goes upwards or forms a cycle within a layer. */
 export function layeringFaults(files: readonly SourceFile[]): string[] {
   const faults: string[] = [];
   const sideways = new Map<string, string>();
@@ -65,7 +65,7 @@ interface Ban {
   readonly instead: string;
 }
 
-/** What would make a run depend on the machine, with what to write instead. */
+/** Constructs that would make a run depend on the host, with their replacements. */
 const UNREPEATABLE: readonly Ban[] = [
   { pattern: /\bDate\b/g, instead: 'simulated time, `sim.now`' },
   { pattern: /(?<![.\w])performance\.\w+/g, instead: 'simulated time, `sim.now`' },
@@ -96,7 +96,7 @@ const UNREPEATABLE: readonly Ban[] = [
   },
 ];
 
-/** What nobody may leave in a file, wherever it is. */
+/** Patterns that are forbidden in every file. */
 const UNFINISHED: readonly Ban[] = [
   {
     pattern: /\b(?:test|it|describe|suite)(?:\.\w+)*\.(?:only|skip|todo)\b/g,
@@ -105,13 +105,13 @@ const UNFINISHED: readonly Ban[] = [
   { pattern: /\bas any\b|\bas unknown as any\b/g, instead: 'the type it has' },
 ];
 
-/** The same, looked for in comments and strings as well. */
+/** Forbidden patterns that are also checked in comments and strings. */
 const UNFINISHED_TEXT: readonly Ban[] = [
   { pattern: /@ts-(?:ignore|nocheck|expect-error)/g, instead: 'code that the compiler accepts' },
   { pattern: /\b(?:TO[D]O|FIX[M]E|XX[X])\b/g, instead: 'the work done, or a line in Left out' },
 ];
 
-/** Words of the subject, which the kernel must not know. */
+/** Domain terms that must not appear in the kernel. */
 const SUBJECT: readonly Ban[] = [
   {
     pattern: new RegExp(

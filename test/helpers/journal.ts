@@ -1,6 +1,6 @@
 import type { Process, Simulation } from '../../src/kernel/index.ts';
 
-/** What happened when, as lines `instant text`: the form in which small runs are compared. */
+/** A log of `instant text` lines, used to compare small runs. */
 export class Journal {
   readonly lines: string[] = [];
   private readonly sim: Simulation;

@@ -2,8 +2,8 @@ import { expect } from 'vitest';
 import type { Simulation, Station } from '../../src/kernel/index.ts';
 
 /**
- * Measures a population from outside, by its arrivals and departures alone: the area under N(t),
- * the time sums of those inside, and how many of c servers must have been busy.
+ * Measures a population from its arrivals and departures alone: the area under N(t), the total time
+ * spent inside, and how many of c servers must have been busy.
  */
 export class PopulationMeter {
   arrivals = 0;
@@ -14,8 +14,8 @@ export class PopulationMeter {
   busyArea = 0;
   inside = 0;
   private since: number;
-  private sojourns = 0; // of those who left
-  private entries = 0; // the instants of arrival of those inside, added up
+  private sojourns = 0; // summed over departed customers
+  private entries = 0; // the sum of the arrival times of the customers inside
   private readonly start: number;
   private readonly sim: Simulation;
   private readonly servers: number;
@@ -56,7 +56,7 @@ export class PopulationMeter {
     return this.busyArea / (this.servers * this.time);
   }
 
-  /** Little's law: area under N(t) = time spent inside, by those who left and those who did not. */
+  /** Little's law: the area under N(t) equals the time spent inside by all customers so far. */
   checkLittle(): void {
     this.integrate();
     expect(this.arrivals, 'arrived = departed + inside').toBe(this.departures + this.inside);
@@ -64,7 +64,7 @@ export class PopulationMeter {
     expectClose(this.area, spent, "Little's law: area under N(t) = sum of sojourn times");
   }
 
-  /** The station's own account of its servers against what the population says about them. */
+  /** Checks the station's own busy time against the one that the population implies. */
   checkStation(station: Station): void {
     this.integrate();
     expect(station.served + station.idle, 'busy + idle = servers x time').toBe(
@@ -81,16 +81,16 @@ export class PopulationMeter {
   }
 }
 
-/** Equal to 1e-9 of their size: what is left to the rounding of long sums. */
+/** Checks equality to a relative 1e-9, which allows for rounding in long sums. */
 export function expectClose(got: number, expected: number, law: string): void {
   const size = Math.max(Math.abs(got), Math.abs(expected), 1);
   expect(Math.abs(got - expected) / size, `${law}: ${got} and ${expected}`).toBeLessThan(1e-9);
 }
 
 /**
- * Within three standard errors, and within a share of the exact value. Of 180 comparisons one is
- * outside by chance (Student's t, 29 degrees of freedom), but streams are fixed by their names:
- * what has passed once can fail only by a change of what is simulated.
+ * Checks that a value is within three standard errors and a relative tolerance of the exact one.
+ * One comparison in 180 fails by chance (Student's t, 29 degrees of freedom), but the random
+ * streams are fixed, so a passing test can fail only if the simulation changes.
  */
 export function expectEstimate(
   what: string,

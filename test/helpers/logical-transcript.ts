@@ -1,9 +1,9 @@
 /**
- * Transcripts of logical replication: what is done to a publisher and its subscriber, and when, and
- * below a line what came of it on a real pair (`test/transcripts/logical/record.ts`).
+ * Logical replication transcripts: timed actions on a publisher and its subscriber, followed by the
+ * results from a real pair of servers (`test/transcripts/logical/record.ts`).
  */
 
-/** Something that is done, in seconds after the start. */
+/** An action, timed in seconds after the start. */
 export interface Step {
   readonly at: number;
   readonly what:
@@ -16,7 +16,7 @@ export interface Step {
     | 'start'
     | 'create subscription';
   readonly server: 'pub' | 'sub';
-  /** Of a server's sessions; the nameless one is a client like any other. */
+  /** The session on the server. The unnamed session is an ordinary client. */
   readonly session: string;
   readonly sql: string;
 }
@@ -24,12 +24,12 @@ export interface Step {
 export interface Transcript {
   readonly about: string;
   readonly steps: readonly Step[];
-  /** Keys of pgbench_accounts whose arrival is noted. */
+  /** The keys of pgbench_accounts whose arrival is logged. */
   readonly watched: readonly number[];
-  /** Without it the subscription has been there for long. */
+  /** If absent, the subscription exists from the start. */
   readonly createdAt: number | null;
   readonly disableOnError: boolean;
-  /** What came of it: seconds, and Postgres's words. */
+  /** The results: times in seconds, and Postgres's messages. */
   readonly log: readonly (readonly [at: number, text: string])[];
 }
 

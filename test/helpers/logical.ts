@@ -19,7 +19,7 @@ import { type Client, type ServerPlan, World } from './world.ts';
 
 type Settings = Record<string, number | boolean | string>;
 
-/** What is said happens so long after the run's beginning: no worker has just been started. */
+/** Actions start this long into the run, so that no worker has only just started. */
 const START = 10 * SECOND;
 const ACCOUNTS = 0;
 
@@ -46,7 +46,7 @@ export interface Plan {
   readonly tables?: readonly string[];
 }
 
-/** A publisher `pub` and a subscriber `sub`, each a cluster of its own, and what clients say. */
+/** A publisher `pub` and a subscriber `sub`, each a separate cluster, with scripted clients. */
 export class Subscribed {
   readonly world: World;
   readonly subscription: Subscription;
@@ -102,13 +102,13 @@ export class Subscribed {
     return this.world.server('sub');
   }
 
-  /** Does it in seconds after the start. */
+  /** Schedules an action, in seconds after the start. */
   at(at: number, action: () => void): this {
     this.world.at(START + at * SECOND, action);
     return this;
   }
 
-  /** A client of a server says something; those of the same session one after the other. */
+  /** Sends a statement from a client. Statements of one session run in sequence. */
   say(at: number, server: 'pub' | 'sub', sql: string, session = ''): this {
     const name = session === '' ? server : `${server} ${session}`;
     const steps = this.clients.get(name) ?? [];
@@ -117,7 +117,7 @@ export class Subscribed {
     return this;
   }
 
-  /** Notes when the subscriber has a row of pgbench_accounts, from a transaction that has ended. */
+  /** Logs when a committed row of pgbench_accounts reaches the subscriber. */
   watch(key: number): this {
     const { world } = this;
     const note = () => this.note(`row ${key}`);
@@ -163,7 +163,7 @@ export class Subscribed {
     while (logicalSlots.drop('sub') !== null) yield this.world.sim.hold(MILLISECOND);
   }
 
-  /** Runs for so many seconds after the start; what was noted, with the subscriber's log. */
+  /** Runs for the given seconds after the start. Returns the notes and the subscriber's log. */
   run(until: number): readonly (readonly [at: number, text: string])[] {
     const { world } = this;
     for (const [name, steps] of this.clients) {
@@ -184,7 +184,7 @@ export class Subscribed {
       if (client.endpoint === null) yield* client.connect([server]);
       let answer = yield* say(client, read(sql));
       if (answer === '57P01') {
-        yield* client.connect([server]); // it has been told while it was idle
+        yield* client.connect([server]); // a message arrived while the client was idle
         answer = yield* say(client, read(sql));
       }
       if (answer !== 'complete') this.note(`${name}: ${client.error}`);
@@ -196,14 +196,14 @@ export class Subscribed {
   }
 }
 
-/** All rows of a table without a key are one here. */
+/** All rows of a table without a key count as one here. */
 function read(sql: string) {
   const [, verb] = /^(UPDATE|DELETE FROM) pgbench_history/.exec(sql) ?? [];
   if (verb === undefined) return statementOf(sql);
   return statement(verb === 'UPDATE' ? 'update' : 'delete', HISTORY, 1, true);
 }
 
-/** What comes of a transcript here. */
+/** Simulates a transcript and returns its results. */
 export function play(transcript: Transcript): Subscribed {
   const { steps, watched, createdAt, disableOnError } = transcript;
   const pair = new Subscribed({ options: { disableOnError }, isLate: createdAt !== null });

@@ -8,7 +8,7 @@ import { formatProblem, loadScenario, type Scenario } from '../../src/scenario/i
 import { FAILURES } from '../../src/workload/events.ts';
 import type { Planned, PlanRequest } from '../../src/workload/planner/request.ts';
 
-/** One client that runs a transaction once, at its time, or each so often. */
+/** A client that runs a transaction once at a given time, or periodically. */
 export interface Runner {
   readonly run: string;
   readonly at?: string;
@@ -28,7 +28,7 @@ export interface Played {
   readonly settings?: object;
 }
 
-/** The scenario as it would be written. */
+/** Returns the scenario's text. */
 export function textOf(played: Played): string {
   const { schema, partitions, statistics, now, transactions, clients, seconds, settings } = played;
   const groups = clients.map(({ run, at = '0s', every = '1h', count = 1 }, i) => {
@@ -55,7 +55,7 @@ export function textOf(played: Played): string {
   });
 }
 
-/** Runs it, and says what became of it. */
+/** Runs the scenario and returns its results. */
 export async function play(postgres: PlanningServer, played: Played) {
   const scenario = await planned(postgres, textOf(played));
   const { sim, observed } = buildWorld(scenario, 1);
@@ -77,10 +77,10 @@ export async function play(postgres: PlanningServer, played: Played) {
     server,
     failures,
     acknowledged,
-    /** The longest of each transaction, in seconds, by the order of their names. */
+    /** The maximum latency of each transaction, in seconds, ordered by name. */
     seconds: (transaction: number) => latencies[transaction]! / SECOND,
     table: (name: string) => tables[numberOf(name)]!,
-    /** Whether there is such a partition by now. */
+    /** Whether the partition currently exists. */
     isAttached: (name: string) => {
       const number = numberOf(name);
       return number >= 0 && database.partitions.isAttached(number, true);

@@ -4,8 +4,8 @@ import { type PlanningServer, startPglite } from '../../src/cli/plans/pglite.ts'
 let server: PlanningServer;
 
 /**
- * A PGlite for the tests of a file; the function returned gives it to them. Its start takes seconds
- * and every question is rolled back, so all files of a process ask the same one.
+ * Returns a getter for a shared PGlite. It takes seconds to start and every request is rolled back,
+ * so all test files in a process use the same one.
  */
 export function planningServer(): () => PlanningServer {
   beforeAll(async () => {

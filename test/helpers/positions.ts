@@ -2,8 +2,8 @@ import { expect } from 'vitest';
 import type { World } from './world.ts';
 
 /**
- * Holds at each event of replication: replay <= flush <= write on a standby, write there <= sent
- * <= flush <= write <= insert on its upstream. Counts the checks.
+ * Checks at every replication event that replay <= flush <= write on a standby, and that the
+ * standby's write <= sent <= flush <= write <= insert on its upstream. Counts the checks.
  */
 export function watchPositions(world: World): { count: number } {
   const checked = { count: 0 };

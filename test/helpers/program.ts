@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 
-/** The program as it is shipped, compiled; `compile.ts` sees to it that it is today's. */
+/** The compiled program, as shipped. `compile.ts` keeps it up to date. */
 export const DIST = new URL('../../dist/', import.meta.url);
 
 /** The entry of the command line: what `npx pgherd` starts. */

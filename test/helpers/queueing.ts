@@ -21,33 +21,33 @@ export interface OpenQueue {
   /** Poisson arrivals per unit of time. */
   readonly arrivalRate: number;
   readonly servers: number;
-  /** Draws a service in nanoseconds. */
+  /** Draws a service time in nanoseconds. */
   readonly service: (random: Random) => number;
   readonly customers: number;
-  /** Work that comes per server and unit of time, exactly: estimates are better if it is known. */
+  /** The exact offered load per server, which improves the estimates if known. */
   readonly load?: number;
   readonly discipline?: Discipline;
-  /** Refuse who finds this many inside. */
+  /** Arrivals that find this many customers inside are rejected. */
   readonly capacity?: number;
-  /** The share of customers who will be let in, at least. */
+  /** A lower bound on the fraction of customers admitted. */
   readonly admitted?: number;
-  /** Count how many sojourns are longer than this, or waits than that and than 0 (in units). */
+  /** Thresholds for counting long sojourns and long waits, in time units. */
   readonly sojournBound?: number;
   readonly waitBound?: number;
 }
 
 /**
- * The standard error of the mean wait, as a share of it, that n customers leave in heavy traffic.
- * It is sqrt(2 (1 + cv2) / n) / (1 - rho) (Whitt, "Planning queueing simulations", 1989), and half
- * of its square comes from a load that was not quite rho, which is known and taken off.
+ * The relative standard error of the mean wait of n customers in heavy traffic: sqrt(2 (1 + cv2) /
+ * n) / (1 - rho) (Whitt, "Planning queueing simulations", 1989). Half of the variance comes from
+ * the load differing from rho, which is known and removed.
  */
 function heavyTrafficError(rho: number, squaredVariation: number, n: number): number {
   return Math.sqrt((1 + squaredVariation) / n) / (1 - rho);
 }
 
 /**
- * Enough customers for a third of a percent, and no more than time has. Where few have to wait at
- * all, those few must be many enough.
+ * Returns enough customers for an error of a third of a percent, within the time budget. If few
+ * customers wait at all, the run must include enough of them.
  */
 export function customersFor(rho: number, squaredVariation: number): number {
   const relative = heavyTrafficError(rho, squaredVariation, 1) / (rho > 0.9 ? 0.01 : 0.0033);
@@ -57,8 +57,8 @@ export function customersFor(rho: number, squaredVariation: number): number {
 }
 
 /**
- * How far from the exact value a run may be: 1 % up to a utilisation of 0.9, 3 % above, and where
- * not even four million customers can know it so well, three standard errors.
+ * The tolerance: 1% up to a utilisation of 0.9 and 3% above, or three standard errors if even four
+ * million customers cannot reach that precision.
  */
 export function shareFor(rho: number, squaredVariation: number): number {
   const error = heavyTrafficError(rho, squaredVariation, customersFor(rho, squaredVariation));
@@ -66,8 +66,8 @@ export function shareFor(rho: number, squaredVariation: number): number {
 }
 
 /**
- * Customers come, are served by one of the kernel's stations, and go. Each is a process of its own;
- * every run is held to the operational laws before its numbers are looked at.
+ * Simulates one of the kernel's stations, with one process per customer. Every run is checked
+ * against the operational laws before its results are used.
  */
 export class OpenQueueRun {
   readonly longSojourns: BatchMeans;
@@ -77,7 +77,7 @@ export class OpenQueueRun {
   private readonly sojourns: BatchMeans;
   private readonly waits: BatchMeans;
   private readonly waiting: BatchMeans;
-  /** Work less the time that could have done it, by customer. */
+  /** Per customer, the work brought minus the service capacity since the last arrival. */
   private readonly excess: BatchMeans;
   private readonly queue: OpenQueue;
   private readonly sim = new Simulation();
@@ -85,7 +85,7 @@ export class OpenQueueRun {
   private readonly place: Station | SharingStation | Latch;
   private readonly discipline: Discipline;
   private work = 0;
-  /** Customers that have come, those that were refused included. */
+  /** The number of arrivals, including rejected ones. */
   private came = 0;
 
   constructor(queue: OpenQueue) {
@@ -116,7 +116,7 @@ export class OpenQueueRun {
     return this.estimate(this.waits);
   }
 
-  /** Of customers who waited at all. */
+  /** Counts only customers that waited. */
   get anyWait(): Estimate {
     return this.estimate(this.waiting);
   }
@@ -188,7 +188,7 @@ export class OpenQueueRun {
     if (this.discipline === 'station') this.meter.checkStation(this.place);
   }
 
-  /** When all have left, the servers were busy for just the work that was brought. */
+  /** After all customers have left, the servers' busy time equals the work brought. */
   private checkWork(): void {
     expect(this.meter.inside).toBe(0);
     // under processor sharing each departure is rounded up to a whole nanosecond

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, normalize, relative, sep } from 'node:path';
 
-/** A source file as the house rules see it. */
+/** A source file, as the tidiness checks see it. */
 export interface SourceFile {
   /** From the project's root, with slashes: `src/kernel/time.ts`. */
   readonly path: string;
@@ -36,7 +36,7 @@ export function pathsUnder(...folders: string[]): string[] {
 
 const COMMENT = /\/\/.*|\/\*[\s\S]*?\*\//;
 const STRING = /'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"/;
-/** A slash begins a regular expression where no operand stands before it. */
+/** A slash starts a regular expression unless it follows an operand. */
 const NO_OPERAND = /(?<=(?:[(,=:[&|?{};+]|(?<![\w)\]])!|\breturn|=>)\s*)/;
 const PATTERN = /\/(?:\\.|\[(?:\\.|[^\]\\\n])*\]|[^/\\\n[])+\/[a-z]*/;
 const BRACE = /`|\$\{|[{}]/;
@@ -45,7 +45,7 @@ const TOKEN = new RegExp(
   'y',
 );
 
-/** Replaces comments, and strings if asked, by as many blanks; code inside templates stays. */
+/** Blanks out comments, and optionally strings. Code inside template literals stays. */
 function blanked(text: string, strings: boolean): string {
   let out = '';
   const nesting: ('{' | '`')[] = [];
@@ -108,8 +108,8 @@ export interface FunctionLength {
 const CONTROL = /^(?:\} )?(?:if|for|while|switch|catch|else|do|try|finally|class|with)\b/;
 
 /**
- * The functions of a formatted file: a head that ends in `{`, up to the next closing brace with the
- * indentation of the head. Blocks of `describe` are chapters, not functions.
+ * Finds the functions of a formatted file: a header that ends in `{`, up to the next closing brace
+ * with the same indentation. `describe` blocks do not count as functions.
  */
 export function functionsOf(file: SourceFile): FunctionLength[] {
   const lines = file.code.split('\n');

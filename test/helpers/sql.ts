@@ -7,7 +7,7 @@ import { readStatement } from '../../src/workload/sql/sql.ts';
 import { fillIn } from '../../src/workload/sql/template.ts';
 import { type Client, ONE_WAY, type ServerPlan, World } from './world.ts';
 
-/** What a client says, and when: in milliseconds after the first second. */
+/** A client's statements, each timed in milliseconds after the first second. */
 export type Step = readonly [at: number, sql: string | Statement];
 
 export const UPDATE = 'UPDATE pgbench_accounts SET abalance = abalance + 1 WHERE aid = 1';
@@ -21,14 +21,14 @@ export function statementOf(sql: string): Statement {
   return fillIn(template, ENVIRONMENT, true)!;
 }
 
-/** Says one statement and hears the answer. */
+/** Sends one statement and waits for the reply. */
 export function* say(client: Client, sql: string | Statement) {
   const statement = typeof sql === 'string' ? statementOf(sql) : sql;
   client.endpoint!.send(statement, STATEMENT_BYTES);
   return yield* client.hear();
 }
 
-/** Clients of pg1 who say their statements in time; the log tells when each was answered. */
+/** Runs clients of pg1 that send their statements on schedule, and logs each reply's time. */
 export function converse(world: World, plans: Record<string, readonly Step[]>): string[] {
   const log: string[] = [];
   const body = function* (client: Client, steps: readonly Step[]): Process {
@@ -44,7 +44,7 @@ export function converse(world: World, plans: Record<string, readonly Step[]>): 
   return log;
 }
 
-/** A server and its clients for ten seconds; `disturb` may do something to them meanwhile. */
+/** Runs a server and its clients for ten seconds. `disturb` can inject a fault meanwhile. */
 export function play(
   plans: Record<string, readonly Step[]>,
   settings = {},

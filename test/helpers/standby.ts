@@ -6,22 +6,22 @@ import { LOCKED, UNLOCKED } from '../../src/postgres/wal/contents.ts';
 import { say } from './sql.ts';
 import { type Client, ONE_WAY, type ServerPlan, World } from './world.ts';
 
-/** What a client of a server says, and when: in milliseconds after the first second. */
+/** A client's statements, each timed in milliseconds after the first second. */
 export type Said = readonly [at: number, sql: string | Statement];
 
 export const COUNT = 'SELECT count(*) FROM pgbench_accounts';
 export const TELLER = 'UPDATE pgbench_tellers SET tbalance = tbalance + 1 WHERE tid = 1';
 export const REPEATABLE = 'BEGIN ISOLATION LEVEL REPEATABLE READ';
 
-/** Tables by their places. */
+/** Tables by index. */
 export const ACCOUNTS = 0;
 export const TELLERS = 2;
 
 type Settings = Record<string, number | boolean | string>;
 
 /**
- * A primary without autovacuum, and a standby; what happens is noted in milliseconds after the
- * first second: answers to clients, whom replay has ended, when the standby has caught up.
+ * A primary without autovacuum, and a standby. Logs replies to clients, sessions that replay
+ * terminated, and standby catch-up, in milliseconds after the first second.
  */
 export class Pair {
   readonly world: World;
@@ -48,7 +48,7 @@ export class Pair {
     return this.world.server('pg2');
   }
 
-  /** A client says these, each when its time has come and the one before is answered. */
+  /** Sends each statement at its time, but not before the previous one is answered. */
   client(name: string, server: string, steps: readonly Said[]): this {
     const { world } = this;
     const log = (answer: string) => this.note(world.sim.now - 2 * ONE_WAY, `${name}: ${answer}`);
@@ -66,8 +66,8 @@ export class Pair {
   }
 
   /**
-   * Changes a row of the tellers and vacuums them: row versions go that were just seen, or, if the
-   * vacuum is later, such that nobody has seen who came in between.
+   * Updates a teller row and vacuums the table. This removes row versions that were just visible
+   * or, with a later vacuum, versions that no snapshot taken in between could see.
    */
   removeVersions(at: number, vacuumAt = at): this {
     const { world } = this;
@@ -100,7 +100,7 @@ export class Pair {
     return this;
   }
 
-  /** Notes when the standby has replayed what the primary has flushed, from an instant on. */
+  /** Logs when the standby has replayed all that the primary flushed, from a given time on. */
   watch(from: number): this {
     const { world } = this;
     const noteAt = () => this.note(world.sim.now, 'caught up');
@@ -115,7 +115,7 @@ export class Pair {
     return this;
   }
 
-  /** Runs for so many milliseconds after the first second; returns the log. */
+  /** Runs for the given milliseconds after the first second, and returns the log. */
   run(until: number): string[] {
     this.world.sim.run(SECOND + until * MILLISECOND);
     return this.log;

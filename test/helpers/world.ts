@@ -36,14 +36,14 @@ import { commitRecord, statement } from '../../src/workload/script.ts';
 
 /** Each flush takes this long unless a test says otherwise. */
 export const FSYNC = 2 * MILLISECOND;
-/** A flush of one page: its leader's system calls, the disk, and the leader's going on. */
+/** The time to flush one page: the leader's system calls, the disk, and the leader's wake-up. */
 export const FLUSHED = DEFAULT_COSTS.flush + FSYNC + DEFAULT_COSTS.sleep;
-/** A flush that copies what lies between two positions: pages beyond one take the processor. */
+/** The time to flush the WAL between two positions. Pages after the first add CPU time. */
 export function flushOf(from: Lsn, to: Lsn): Nanoseconds {
   const pages = Math.ceil(to / WAL_PAGE_BYTES) - Math.floor(from / WAL_PAGE_BYTES);
   return FLUSHED + (pages - 1) * DEFAULT_COSTS.walPageWrite;
 }
-/** From a flush that others waited for to the next one: its leader is woken and gets a core. */
+/** The gap between a contended flush and the next, while the next leader wakes and gets a core. */
 export const HANDOVER = DEFAULT_COSTS.wake + DEFAULT_COSTS.sleep;
 /** From any host to any other. */
 export const ONE_WAY = 1 * MILLISECOND;
@@ -58,11 +58,11 @@ export interface ServerPlan {
   readonly cores?: number;
   readonly archive?: WalArchive | null;
   readonly diskBytes?: number;
-  /** What its disk streams, beside the time of each request; all at once if not given. */
+  /** The disk's throughput, in addition to its latency; unlimited by default. */
   readonly bytesPerSecond?: number;
   /** Streams through a slot of its own name on its upstream. */
   readonly slot?: boolean;
-  /** What is in memory at the beginning; warm if not given. */
+  /** The initial cache state; warm by default. */
   readonly start?: StorageStart;
   /** CPU times; the defaults where not given. */
   readonly costs?: Partial<CostProfile>;
@@ -74,16 +74,16 @@ export interface WorldPlan {
   readonly servers: readonly ServerPlan[];
   readonly clientHosts?: readonly string[];
   readonly oneWay?: (from: string, to: string) => Nanoseconds;
-  /** Drawn anew for each message; in the place of `oneWay`. */
+  /** Drawn for each message; replaces `oneWay`. */
   readonly delay?: (from: string, to: string) => Distribution;
   readonly seed?: string;
-  /** Of every machine; unlimited if not given. */
+  /** Applies to every host; unlimited by default. */
   readonly nicBitsPerSecond?: number;
-  /** Of the tables; by default there is room on their pages. */
+  /** Applies to the tables; by default their pages have free space. */
   readonly fillfactor?: number;
 }
 
-/** A disk on which every request takes as long as any other, and that serves many at a time. */
+/** A disk with constant latency that serves many requests at a time. */
 export function constantDisk(
   sim: Simulation,
   name: string,
@@ -114,7 +114,7 @@ export function settingsOf(
   return { ...defaultSettings(version), ...changed } as PostgresSettings;
 }
 
-/** Hosts with constant delays, servers on them in service, and what they let the world observe. */
+/** A test world: hosts with constant delays, running servers, and their trace events. */
 export class World {
   readonly sim: Simulation;
   readonly network: Network;
@@ -193,7 +193,7 @@ export class World {
     return { host: this.host(name), listener: () => this.server(name).listener };
   }
 
-  /** Closes all paths between two hosts, or opens them again. */
+  /** Cuts or restores all links between two hosts. */
   cut(a: string, b: string): () => void {
     const paths = [
       this.network.path(this.host(a), this.host(b)),
@@ -209,7 +209,7 @@ export class World {
     return new Client(this, name, this.host(host));
   }
 
-  /** Something that is done at an instant. */
+  /** Schedules an action. */
   at(instant: Nanoseconds, action: () => void): void {
     const { sim } = this;
     const process = function* (): Process {
@@ -225,15 +225,15 @@ export class World {
   }
 }
 
-/** What a client was told at last: an SQLSTATE, how the connection ended, or that all is well. */
+/** A client's last outcome: an SQLSTATE, the way its connection ended, or success. */
 export type Answer = 'complete' | (string & {});
 
-/** A client that says what a test has it say, one statement at a time. */
+/** A client that sends a test's statements, one at a time. */
 export class Client {
   readonly name: string;
   endpoint: Endpoint<WireMessage> | null = null;
   readonly answers: Answer[] = [];
-  /** What the last error said. */
+  /** The message of the last error. */
   error = '';
   /** The fate of its last commit, as the simulator knows it. */
   commit: CommitRecord = commitRecord();
@@ -248,7 +248,7 @@ export class Client {
     this.inbox = new Mailbox<Packet<WireMessage>>(world.sim);
   }
 
-  /** Connects; the failure, or `complete`. */
+  /** Connects. Returns the failure, or `complete`. */
   *connect(targets: readonly string[], options: Partial<ConnectionOptions> = {}) {
     const { world } = this;
     const all: ConnectionOptions = {
@@ -288,7 +288,7 @@ export class Client {
     }
   }
 
-  /** BEGIN, an update of one row, COMMIT; the answer to the last that was said. */
+  /** Runs BEGIN, a single-row update and COMMIT. Returns the reply to the last statement sent. */
   *write(key: number): Generator<undefined, Answer, undefined> {
     for (const verb of ['begin', 'update', 'commit'] as const) {
       const answer = yield* this.say(verb, key);
@@ -307,7 +307,7 @@ export class Client {
   }
 }
 
-/** pgbench's tables, with room on their pages; images only after the first checkpoint. */
+/** pgbench's tables, with free space on their pages. Full-page images start after a checkpoint. */
 export function unimagedTables(
   version = 18,
   fillfactor = 50,

@@ -1,4 +1,4 @@
-/** What `Agenda` must do, in the plainest way: one sorted array, new entries behind equals. */
+/** A reference event queue for `Agenda`: one sorted array, with new entries after equal ones. */
 export class NaiveAgenda {
   now = 0;
   private readonly entries: { instant: number; process: number }[] = [];

@@ -1,6 +1,6 @@
 /**
- * The buffer pool as the rules of section 1 read, with objects, arrays and a Map: slow and plain.
- * Buffers are numbered as in the real thing, so that both must agree on which one goes.
+ * A simple, slow reference buffer pool (bufmgr.c, freelist.c) using objects, arrays and a Map.
+ * Buffers are numbered as in the real implementation, so both must choose the same victims.
  */
 export interface NaiveRing {
   readonly bulkRead: boolean;

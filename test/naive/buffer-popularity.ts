@@ -42,9 +42,10 @@ export class AliasTable {
 }
 
 /**
- * The hit rate in the steady state of a cache of `size` pages, from the chance that a page with so
- * many expected references in one characteristic time is in it: that time is the one for which the
- * chances add up to the size. Popularities fall; from the thousandth on, 25 count as one.
+ * Returns the steady-state hit rate of a cache of `size` pages, given the probability that a page
+ * is cached as a function of its expected references per characteristic time. That time is chosen
+ * so that the probabilities sum to the size. Popularities are in descending order; after the first
+ * thousand, pages are grouped by 25.
  */
 export function hitRate(
   popularity: Float64Array,
@@ -76,9 +77,10 @@ export const che = (references: number): number => 1 - exp(-references);
 export const fifo = (references: number): number => references / (1 + references);
 
 /**
- * PostgreSQL's sweep, with `references` expected in one round of the hand. A visit finds min(5,
- * u + Poisson) of the u that the last one left; at 0 the page goes, else the visit takes 1. With E
- * rounds from coming (with a count of 1) to going, the page is there for E of E + 1 / references.
+ * PostgreSQL's clock sweep, with `references` expected per revolution. The hand finds a usage count
+ * of min(5, u + Poisson), where u is what it left last time. It evicts at 0 and otherwise
+ * decrements. If a page stays E revolutions after loading (with a count of 1), it is cached for a
+ * fraction E / (E + 1 / references) of the time.
  */
 export function postgresSweep(references: number): number {
   const poisson = [exp(-references)];
@@ -100,7 +102,7 @@ export function postgresSweep(references: number): number {
   return rounds / (rounds + 1 / references);
 }
 
-/** Gauss and Jordan, on rows with the right side as their last number. */
+/** Gauss-Jordan elimination, with the right-hand side as the last number of each row. */
 function solve(rows: number[][]): number[] {
   for (let i = 0; i < rows.length; i++) {
     const pivot = rows[i]!;

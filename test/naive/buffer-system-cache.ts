@@ -1,4 +1,4 @@
-/** Linux's two lists of file pages with arrays, heads first: slow and plain. */
+/** A simple, slow reference for Linux's two lists of file pages, as arrays with the head first. */
 interface CachedPage {
   readonly page: number;
   referenced: boolean;
@@ -27,7 +27,7 @@ export class NaiveSystemCache {
     (this.find(page) ?? this.bringIn(page)).dirty = true;
   }
 
-  /** Writes back the dirty pages of some: the ones that reclaim met go to the inactive tail. */
+  /** Writes back the given dirty pages. Those that reclaim has seen move to the inactive tail. */
   writeBack(chosen: (page: number) => boolean): number[] {
     const dirty = [...this.active, ...this.inactive]
       .filter((cached) => cached.dirty && chosen(cached.page))

@@ -1,6 +1,6 @@
 /**
- * A heap by its definition: every page a list of line pointers, every version an object, chains
- * followed pointer by pointer. Slow and plain; the population of pages must agree with it exactly.
+ * A simple, slow reference heap: each page is a list of line pointers, each version an object, and
+ * chains are followed pointer by pointer. The page population must match it exactly.
  */
 
 interface Version {
@@ -28,7 +28,7 @@ export interface NaivePage {
 interface Home {
   page: number;
   pointer: number;
-  /** Pages of versions left behind, with their transactions, that no scan has marked dead. */
+  /** The pages and transactions of old versions that no scan has marked dead. */
   stale: { page: number; xid: number }[];
 }
 

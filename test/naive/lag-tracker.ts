@@ -4,10 +4,9 @@ interface Sample {
 }
 
 /**
- * Replication lag by its definition, over a list of all samples: the time since the newest sample
- * that a report passed; if it passed none, the time since the instant on the straight line between
- * the sample before it and the one after; if it has never fallen behind since it caught up, the
- * time since the sample after it.
+ * A reference for replication lag, over a list of all samples. Lag is the time since the newest
+ * sample that a report passed. If it passed none, the time is interpolated between the samples
+ * before and after it. If the standby had caught up, it is the time since the next sample.
  */
 export class NaiveLag {
   private readonly samples: Sample[] = [];

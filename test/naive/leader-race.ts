@@ -2,8 +2,8 @@ import type { SyncState } from '../../src/ha/patroni/cluster.ts';
 import type { Answers } from '../../src/ha/patroni/decision.ts';
 
 /**
- * The second step of the leader race, as set operations over whole lists: written from the rules
- * of mechanisms 10.3, not from the code that it is held against.
+ * A reference for the second step of Patroni's leader race, as set operations over whole lists. It
+ * was written from Patroni's rules, independently of the code that it checks.
  */
 export function naiveHealthiest(
   me: string,

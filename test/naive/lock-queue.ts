@@ -1,6 +1,6 @@
 /**
- * One lock with its queue, written as the manual and proc.c's comments tell it: lists of pairs,
- * searched from the beginning each time. `conflicts(a, b)` is the conflict table.
+ * A reference lock and wait queue, following the manual and proc.c's comments: lists of pairs that
+ * are searched linearly. `conflicts(a, b)` is the conflict table.
  */
 export interface Request {
   readonly owner: string;
@@ -25,14 +25,14 @@ export class NaiveLock {
     return this.enqueue(request);
   }
 
-  /** Everything of an owner goes: what it holds, and its place in the queue. */
+  /** Releases an owner's locks and removes it from the queue. */
   release(owner: string): void {
     this.held = this.held.filter((each) => each.owner !== owner);
     this.queue = this.queue.filter((each) => each.owner !== owner);
     this.goOn();
   }
 
-  /** Who can be granted: compatible with what others hold, and with all who stay before it. */
+  /** Grants the waiters that conflict with no holder and no waiter ahead of them. */
   private goOn(): void {
     const staying: Request[] = [];
     for (const waiter of this.queue) {

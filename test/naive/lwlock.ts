@@ -45,7 +45,7 @@ export class NaiveLWLock {
   }
 }
 
-/** Comes, gets the lock, tells when, holds it, and releases it. */
+/** Acquires the lock, records the time, holds it and releases it. */
 export function* visit(
   sim: Simulation,
   lock: NaiveLWLock,

@@ -1,8 +1,8 @@
 import type { Random } from '../../src/kernel/index.ts';
 
 /**
- * The ProcArray as Postgres describes it: every question walks over all connections, and a snapshot
- * copies the set of running ids.
+ * A reference ProcArray: every query walks all connections, and a snapshot copies the set of
+ * running ids.
  */
 export interface NaiveProc {
   readonly database: number;

@@ -1,6 +1,6 @@
 import type { VoteResult } from '../../src/ha/raft/index.ts';
 
-/** Every index from the highest down, and for each all voters counted. */
+/** Tries every index from the highest down, counting all voters for each. */
 export function naiveCommittedIndex(acknowledged: readonly number[]): number {
   for (let index = Math.max(...acknowledged); index > 0; index--) {
     let have = 0;
@@ -10,7 +10,7 @@ export function naiveCommittedIndex(acknowledged: readonly number[]): number {
   return 0;
 }
 
-/** All ways in which the missing votes can still fall: won or lost if they all agree. */
+/** Enumerates all outcomes of the missing votes. The vote is decided if they all agree. */
 export function naiveVoteResult(votes: readonly (boolean | undefined)[]): VoteResult {
   const missing = votes.indexOf(undefined);
   if (missing < 0) {

@@ -1,7 +1,7 @@
 import { CONFLICTS } from '../../src/postgres/locking/lock-modes.ts';
 import type { Lock, LockOwner } from '../../src/postgres/locking/lock-table.ts';
 
-/** Who waits for whom, drawn anew each time it is asked for. */
+/** A reference wait-for graph, rebuilt on every query. */
 export type Orders = ReadonlyMap<Lock, readonly LockOwner[]>;
 
 const AS_THEY_STAND: Orders = new Map();
@@ -22,7 +22,7 @@ export function allEdges(waiter: LockOwner, orders: Orders = AS_THEY_STAND): Loc
   return [...hardEdges(waiter), ...soft];
 }
 
-/** Whether somebody waits for himself in the end. */
+/** Whether the graph has a cycle. */
 export function isInCycle(
   start: LockOwner,
   edges: (waiter: LockOwner) => readonly LockOwner[],
@@ -44,7 +44,7 @@ export function permutations<T>(items: readonly T[]): T[][] {
   );
 }
 
-/** Every way in which all queues could stand. */
+/** Enumerates every ordering of all queues. */
 export function allOrders(locks: readonly Lock[]): Orders[] {
   let orders: Map<Lock, LockOwner[]>[] = [new Map()];
   for (const lock of locks) {

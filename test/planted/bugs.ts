@@ -1,21 +1,21 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-/** A bug of one line, as a patch says it. */
+/** A one-line bug, described by a patch. */
 export interface Bug {
   readonly name: string;
-  /** What is wrong with it. */
+  /** A description of the bug. */
   readonly story: string;
-  /** Where it is looked for: a scenario of `clusters`. */
+  /** The scenario in `clusters` that is searched for it. */
   readonly cluster: string;
-  /** What finds it, in which of the schedules drawn there; null: nobody has looked yet. */
+  /** The check and the schedule that find it; null if it has not been searched for yet. */
   readonly found: { readonly by: string; readonly schedule: number } | null;
-  /** From the root of the project. */
+  /** Relative to the project root. */
   readonly path: string;
-  /** From 1; where the line has moved it is found by its text. */
+  /** 1-based. If the line has moved, it is found by its text. */
   readonly line: number;
   readonly before: string;
-  /** Null: the line is gone. */
+  /** Null if the bug deletes the line. */
   readonly after: string | null;
 }
 
@@ -42,7 +42,7 @@ export function readBugs(): Bug[] {
   });
 }
 
-/** Writes down in a patch what has found its bug. */
+/** Records in a patch what found its bug. */
 export function record({ name }: Bug, { by, schedule }: NonNullable<Bug['found']>): void {
   const path = `${FOLDER}${name}.patch`;
   const text = readFileSync(path, 'utf8').replace(/^(found by|schedule): .*\n/gm, '');

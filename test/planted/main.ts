@@ -1,6 +1,6 @@
 /**
- * `npm run planted`: looks for each bug in up to 200 schedules and prints what finds it and when.
- * Words are names of bugs, or beginnings of them; `--record` writes what was found into patches.
+ * `npm run planted` searches up to 200 schedules for each bug and prints what finds it and when.
+ * Arguments are bug names or prefixes. `--record` writes the findings into the patches.
  */
 import { readBugs, record } from './bugs.ts';
 import { PlantedBugs } from './planted.ts';

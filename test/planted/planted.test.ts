@@ -4,7 +4,7 @@ import { PlantedBugs, type Verdict } from './planted.ts';
 
 const planted = await PlantedBugs.of(readBugs());
 
-/** What becomes of the same schedules when nothing is planted; several bugs share them. */
+/** The outcomes of the schedules without bugs, which several bugs share. */
 const sound = new Map<string, Verdict>();
 
 function withoutBugs(cluster: string, schedule: number): Verdict {
@@ -13,7 +13,7 @@ function withoutBugs(cluster: string, schedule: number): Verdict {
   return sound.get(key)!;
 }
 
-describe('planted bugs are found in their schedules, which are sound without them', () => {
+describe('each planted bug is found by its schedule, which passes without it', () => {
   it('are at least 40', () => {
     expect(planted.bugs.length).toBeGreaterThanOrEqual(40);
   });

@@ -35,11 +35,11 @@ function planting(bugs: readonly Bug[]): Plugin {
 
 interface Planted {
   readonly program: typeof Program;
-  /** From now on this bug is there, by its place in the list; -1: none. */
+  /** Activates the bug with this index; -1 activates none. */
   plant(bug: number): void;
 }
 
-/** The simulator with all bugs in it, none of them planted yet. */
+/** The simulator with all bugs compiled in and none active. */
 async function compile(bugs: readonly Bug[]): Promise<Planted> {
   const program = `${ROOT}test/planted/program.ts`;
   const plant = `export { plant } from '${SWITCH_MODULE}';`;
@@ -55,10 +55,10 @@ async function compile(bugs: readonly Bug[]): Promise<Planted> {
   return exported.exports as Planted;
 }
 
-/** What became of a schedule: what was broken, or null. */
+/** A schedule's outcome: the violated check, or null. */
 export type Verdict = { readonly by: string; readonly why: string } | null;
 
-/** A line of the model has changed: the bug needs a new one. */
+/** The patched source line has changed, so the bug's patch needs updating. */
 function requireLine(bug: Bug): void {
   const lines = readFileSync(ROOT + bug.path, 'utf8').split('\n');
   if (placeOf(lines, bug) >= 0) return;
@@ -67,7 +67,7 @@ function requireLine(bug: Bug): void {
 
 interface Ground {
   readonly hunt: Program.Hunt;
-  /** What strikes in every schedule, beside the faults that are drawn. */
+  /** Faults that every schedule includes, besides those drawn at random. */
   readonly faults: ReturnType<Program.Hunt['trial']>['faults'];
 }
 

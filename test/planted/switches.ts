@@ -1,14 +1,14 @@
 /**
- * All bugs in one program, each behind a switch of its own (Untch, Offutt and Harrold, "Mutation
- * analysis using mutant schemata", 1993): it is compiled once, and one process tries one bug after
- * the other. A line is taken apart no further than needed to say both of its forms as one.
+ * Compiles all bugs into one program, each behind its own switch (Untch, Offutt and Harrold,
+ * "Mutation analysis using mutant schemata", 1993), so that one process can try them in turn. Each
+ * line is split only as far as needed to express both of its forms.
  */
 import type { Bug } from './bugs.ts';
 
-/** What the switched lines ask: the number of the bug that is there now. */
+/** The expression that switched lines read: the number of the active bug. */
 export const SWITCH = 'plantedBug';
 
-/** The text of a file with its bugs in it, by their numbers; without those whose line is gone. */
+/** Returns a file's text with its bugs inserted, omitting those whose line no longer exists. */
 export function withSwitches(text: string, bugs: ReadonlyMap<number, Bug>): string {
   const lines = text.split('\n');
   for (const [number, bug] of bugs) {
@@ -18,14 +18,14 @@ export function withSwitches(text: string, bugs: ReadonlyMap<number, Bug>): stri
   return lines.join('\n');
 }
 
-/** The line with the bug's text that is nearest to where the patch has it; -1: there is none. */
+/** Returns the matching line closest to the patch's line number, or -1 if there is none. */
 export function placeOf(lines: readonly string[], { line, before }: Bug): number {
   const places = lines.flatMap((text, i) => (text === before ? [i] : []));
   const [nearest] = places.sort((a, b) => Math.abs(a + 1 - line) - Math.abs(b + 1 - line));
   return nearest ?? -1;
 }
 
-/** Beginnings and ends between which stands an expression; what is captured has to be the same. */
+/** Patterns that enclose an expression. Their captures must match in both forms of the line. */
 const AROUND_EXPRESSIONS = [
   /^(\s*(?:const|let) [^=]+ = )(.*)(;)$/,
   /^(\s*return )(.*)(;)$/,

@@ -13,18 +13,18 @@ describe('figures', () => {
     expect(knownMetric(figure.metric, scope)).toEqual({ known: true });
   });
 
-  it('are left out where no run has anything to say', () => {
+  it('are omitted if no run has a value', () => {
     const metrics = { 'throughput.tps': 0, errors: 0, 'outage.write': null };
     const shown = figuresOf([run({ metrics }), run({ metrics })]);
     expect(shown.map(({ metric }) => metric)).toEqual(['throughput.tps']);
   });
 
-  it('say in every table that clients saw errors', () => {
+  it('show client errors in every table', () => {
     const wide = figuresOf([run({ metrics: { errors: 9731 } })]);
     for (const figures of [wide, narrowFigures(wide)]) expect(figures[0]!.metric).toBe('errors');
   });
 
-  it('include what the scenario itself asks about', () => {
+  it('include the metrics that the scenario checks', () => {
     const asked = run({
       metrics: { 'servers.pg1.wal.bytes': 5, 'waits.IPC.SyncRep': 0.5, 'throughput.tps': 1 },
       observe: [compared('waits.IPC.SyncRep > 0.5', 0.5, 0.5, false)],

@@ -1,7 +1,7 @@
 import type { ComparisonResult, RunResult } from '../../src/measure/result.ts';
 import type { Report } from '../../src/report/report.ts';
 
-/** A throughput that stands still from `from` to `to` seconds of a run of 180. */
+/** A throughput series that drops to zero from `from` to `to` seconds of a 180 s run. */
 function throughput(level: number, from: number, to: number): (number | null)[] {
   return Array.from({ length: 60 }, (_, i) => {
     const t = i * 3;

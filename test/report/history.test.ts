@@ -10,7 +10,7 @@ const recorded = {
 } as unknown as OperationHistory;
 
 /** Read without a complaint by elle.list-append (elle 0.2). */
-test('EDN as Jepsen writes it: an operation a line, in the order of time', () => {
+test('Jepsen-style EDN: one operation per line, in time order', () => {
   expect(renderHistory(recorded, 'edn')).toBe(
     `\
 {:index 0, :time 5, :type :invoke, :process 1, :f :txn, :value [[:append "t/x" 3] [:r "t/y" nil]]}
@@ -24,7 +24,7 @@ test('EDN as Jepsen writes it: an operation a line, in the order of time', () =>
   );
 });
 
-test('JSON: the same as an array', () => {
+test('JSON: the same operations as an array', () => {
   const events = JSON.parse(renderHistory(recorded, 'json'));
   expect(events).toHaveLength(7);
   expect(events[5]).toEqual({

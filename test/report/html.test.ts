@@ -4,7 +4,7 @@ import { chart } from '../../src/report/html/chart.ts';
 import { renderHtml } from '../../src/report/html/page.ts';
 import { base, failover, run, sync } from './fixtures.ts';
 
-/** Rewritten by `vitest -u`; looked at in a browser before it is kept. */
+/** Regenerate with `vitest -u`, and check the page in a browser before committing. */
 const golden = (name: string) => `golden/${name}.html`;
 
 const drawing = (v: (number | null)[], unit: 'seconds' | 'per second' | 'fraction') =>
@@ -27,12 +27,12 @@ const heightsOf = (svg: string) => {
 };
 
 describe('the page', () => {
-  it('has the figures, the run over time, its outages and its story', async () => {
+  it('has the figures, time series, outages and events', async () => {
     const page = renderHtml(failover).replace(/<style>[\s\S]*<\/style>/, '');
     await expect(page).toMatchFileSnapshot(golden('failover'));
   });
 
-  it('needs nothing beside it, and takes what a scenario says for text', () => {
+  it('is self-contained and escapes scenario text', () => {
     const scenario = {
       ...failover.scenario,
       title: '<script>alert(1)</script>',
@@ -44,7 +44,7 @@ describe('the page', () => {
     expect(page).toContain('<a href="https://postgresql.org">that</a>');
   });
 
-  it('says of each phase of an outage what decides its length', () => {
+  it('explains the length of each outage phase', () => {
     const phases = [
       { name: 'detection' as const, seconds: 30 },
       { name: 'promotion' as const, seconds: 10 },
@@ -57,7 +57,7 @@ describe('the page', () => {
     expect(page).toMatch(/detection<\/td><td>30 s<\/td><td>the lease</);
   });
 
-  it('divides the time of client backends, but for what they waited for their clients', () => {
+  it('breaks down client backend time, excluding waits for the client', () => {
     const waits = { 'waits.Client.ClientRead': 0.5, 'waits.CPU': 0.1, 'waits.IPC.SyncRep': 0.4 };
     const page = renderHtml({ ...failover, runs: [run({ metrics: waits })] });
     expect(page).toMatch(/flex:0\.8000 [^>]*>IPC\.SyncRep 80 %<.*flex:0\.2000 [^>]*>CPU 20 %</);
@@ -80,7 +80,7 @@ describe('the page', () => {
     expect(page).toContain('<td>+102/s ± 2.48/s *</td>');
   });
 
-  it('gives a point of a sweep a row, and no story where there is none', () => {
+  it('gives each sweep point a row, and omits an empty event list', () => {
     const points = Array.from({ length: 12 }, (_, i) => {
       const metrics = { 'throughput.tps': 100 * (i + 1) };
       return run({ variant: `clients=${i + 1}`, metrics });
@@ -92,19 +92,19 @@ describe('the page', () => {
 });
 
 describe('a chart', () => {
-  it('has the height that a value has between 0 and the top', () => {
+  it('scales values between 0 and the top', () => {
     const [full, half, none] = heightsOf(drawing([200, 100, 0, 200], 'per second'));
     expect(none! - full!).toBeGreaterThan(100);
     expect(half! - full!).toBeCloseTo(none! - half!, 0);
   });
 
-  it('shows how busy something is of all that there is', () => {
+  it('shows utilization against full capacity', () => {
     const [low] = heightsOf(drawing([0.01, 0.01], 'fraction'));
     const [high] = heightsOf(drawing([1, 1], 'fraction'));
     expect(low! - high!).toBeGreaterThan(100);
   });
 
-  it('has round times below it', () => {
+  it('labels the time axis with round values', () => {
     const labels = drawing(Array(3600).fill(1), 'seconds').matchAll(/middle">([^<]*)</g);
     const times = [...labels].map(([, label]) => label);
     expect(times).toHaveLength(13);
@@ -115,7 +115,7 @@ describe('a chart', () => {
     expect(drawing([1, null, 1], 'seconds')).toMatch(/d="M[^M]+M[^M]+" stroke/);
   });
 
-  it('steps by powers of ten where times are far apart', () => {
+  it('uses a log scale when times differ widely', () => {
     const heights = heightsOf(drawing([0.001, 0.001, 0.01, 0.1, 1], 'seconds'));
     const steps = heights.slice(1).map((y, i) => heights[i]! - y);
     expect(steps).toHaveLength(3);

@@ -4,7 +4,7 @@ import { renderJson } from '../../src/report/json.ts';
 import { base, failover, run, sync } from './fixtures.ts';
 
 describe('the JSON report', () => {
-  it('has the shape of the reference, in its order', () => {
+  it('has the documented fields, in order', () => {
     const document = JSON.parse(renderJson(failover));
     expect(Object.keys(document)).toEqual(['pgherd', 'scenario', 'runs']);
     expect(Object.keys(document.runs[0])).toEqual([
@@ -32,7 +32,7 @@ describe('the JSON report', () => {
     });
   });
 
-  it('says nothing of the machine, so that the bytes depend on the seed only', () => {
+  it('contains nothing about the host, so its bytes depend only on the seed', () => {
     const slower = { ...base, cost: { ...base.cost, machineSeconds: 99 } };
     const reversed = Object.fromEntries(Object.entries(base.metrics).reverse());
     const again = { ...failover, runs: [{ ...slower, metrics: reversed }, sync] };
@@ -45,7 +45,7 @@ describe('the JSON report', () => {
     expect(document.runs[0].metrics).toEqual({ 'latency.read.p50': null });
   });
 
-  it('summarises seeds: means, intervals, paired differences, how often each held', () => {
+  it('summarises seeds: means, intervals, paired differences and pass counts', () => {
     const runs = [1, 2, 3].flatMap((seed) => [
       run({
         seed,

@@ -4,7 +4,7 @@ import { plainStyle } from '../../src/report/style.ts';
 import { renderText } from '../../src/report/text.ts';
 import { base, failover, run } from './fixtures.ts';
 
-describe('a variant that runs for a third of the time of its base', () => {
+describe('a variant with a third of the duration of its base', () => {
   const points = (seconds: number) => ({
     t: Array.from({ length: 12 }, (_, i) => (i * seconds) / 12),
     v: Array.from({ length: 12 }, (_, i) => 100 + i),
@@ -18,14 +18,14 @@ describe('a variant that runs for a third of the time of its base', () => {
   const short = { ...lasting('short', 20), set: { duration: '20s', warmup: '1s' } };
   const report = { ...failover, runs: [short, lasting('long', 60)] };
 
-  it('has a third of the plot in a terminal, whose head tells both', () => {
+  it('fills a third of the terminal plot, whose heading gives both durations', () => {
     const text = renderText(report, plainStyle(100));
     const widths = [...text.matchAll(/^ {2}(?:short|long) +([▁-█]+)$/gm)].map(([, bars]) => bars!);
     expect(widths.map(({ length }) => length)).toEqual([24, 72]);
     expect(text).toContain('20 s to 60 s simulated each, warm-up excluded');
   });
 
-  it('ends there on the page, where each instant tells of both what they had then', () => {
+  it('ends early on the page, where each tooltip shows the values of both runs at that time', () => {
     const page = renderHtml(report);
     const ends = [...page.matchAll(/L([\d.]+),[\d.]+" stroke/g)].map(([, x]) => Number(x) - 76);
     expect(ends[0]! / ends[1]!).toBeCloseTo(1 / 3, 2);

@@ -11,7 +11,7 @@ const scan = node('Seq Scan', onItems);
 const actual = (text: string) => [...text.matchAll(/\(actual[^)]*\)|\(never.*\)/g)].map(String);
 
 describe('what EXPLAIN (ANALYZE, BUFFERS) adds', () => {
-  test('times with the nodes below, means of the loops; buffers are sums', () => {
+  test('times include child nodes and are means per loop; buffers are totals', () => {
     const loop = node('Nested Loop', { Plans: [scan, { ...scan }] });
     const text = renderPlan(loop, [
       { ...NOTHING, loops: 1, rows: 6, time: 1e6, startup: 5e5 },
@@ -30,7 +30,7 @@ describe('what EXPLAIN (ANALYZE, BUFFERS) adds', () => {
     ]);
   });
 
-  test('the time of workers counts below their Gather, and not above it', () => {
+  test('worker time counts below the Gather node but not above it', () => {
     const gather = node('Gather', { Plans: [scan] });
     const text = renderPlan(gather, [
       { ...NOTHING, loops: 1, rows: 9, time: 1e6, workersLaunched: 2 },
@@ -44,7 +44,7 @@ describe('what EXPLAIN (ANALYZE, BUFFERS) adds', () => {
     expect(text).toContain('Buffers: temp read=7 written=7');
   });
 
-  test('a node that was not reached', () => {
+  test('a node that was never executed', () => {
     expect(actual(renderPlan(scan, [NOTHING]))).toEqual(['(never executed)']);
   });
 });

@@ -4,11 +4,11 @@ import { marks, peak, scale, sparkline } from '../../src/report/plot.ts';
 const points = (v: (number | null)[]) => ({ t: v.map((_, i) => i), v });
 
 describe('sparkline', () => {
-  it('has eight heights, a blank for nothing and a dot for unknown', () => {
+  it('has eight heights, a blank for zero and a dot for unknown', () => {
     expect(sparkline(points([0, 1, 2, 3, 4, 5, 6, 7, 8, null]), 10, 8)).toBe(' ▁▂▃▄▅▆▇█·');
   });
 
-  it('keeps an outage visible that is shorter than a column', () => {
+  it('shows an outage that is shorter than one column', () => {
     const v = Array.from({ length: 400 }, (_, i) => (i === 123 ? 0 : 10));
     const line = sparkline(points(v), 40, 10);
     expect(line).toHaveLength(40);
@@ -28,7 +28,7 @@ describe('sparkline', () => {
 });
 
 describe('marks', () => {
-  it('stand under their instants and nowhere outside', () => {
+  it('appear under their times and stay within the plot', () => {
     expect(marks([0, 50, 99.9, 100, -1], 100, 10)).toBe('▲    ▲   ▲');
   });
 });
@@ -36,17 +36,17 @@ describe('marks', () => {
 describe('scale', () => {
   const steady = Array.from({ length: 100 }, () => 1000);
 
-  it('is the common peak where the load is even', () => {
+  it('is the common peak under even load', () => {
     const all = [points(steady), points(steady.map((value) => value * 1.5))];
     expect(scale(all)).toEqual({ top: 1500, peak: 1500 });
   });
 
-  it('cuts a burst off that would flatten everything else', () => {
+  it('clips a burst that would flatten everything else', () => {
     const burst = points([...steady.slice(5), 5000, 5000, 5000, 5000, 5000]);
     expect(scale([burst])).toEqual({ top: 2000, peak: 5000 });
   });
 
-  it('is 0 where there is nothing', () => {
+  it('is 0 without data', () => {
     expect(scale([points([null, null])])).toEqual({ top: 0, peak: 0 });
     expect(scale([])).toEqual({ top: 0, peak: 0 });
   });

@@ -47,11 +47,11 @@ function overSeeds(): Report {
 }
 
 describe('the text report', () => {
-  it('sets variants side by side, with what failed, what happened and what was lost', async () => {
+  it('shows variants side by side, with failures, events and lost commits', async () => {
     await expect(renderText(failover, plainStyle(100))).toMatchFileSnapshot(golden('failover'));
   });
 
-  it('lets vacuums give way where there is not room for all that happened', () => {
+  it('drops vacuum events first when there are too many events', () => {
     const happened = (kind: string, count: number, from: number) =>
       Array.from({ length: count }, (_, i) => ({ t: from + i, kind, text: `${kind} ${i}` }));
     const shownOf = (events: RunResult['events']) => {
@@ -70,7 +70,7 @@ describe('the text report', () => {
     expect(shownOf(routine)).toEqual(routine.map(({ text }) => text));
   });
 
-  it('says once how often something happened over and over, but every fault', () => {
+  it('collapses repeated events into a count, but lists every fault', () => {
     const again = (kind: string, text: string) =>
       Array.from({ length: 5 }, (_, i) => ({ t: 10 + i, kind, text }));
     const events = [...again('conflict', 'pg2: canceled'), ...again('fault', 'pg1 crashes')];
@@ -80,7 +80,7 @@ describe('the text report', () => {
     expect(text.match(/pg1 crashes/g)).toHaveLength(5);
   });
 
-  it('says whose latency is the length of a queue, and what backends did meanwhile', () => {
+  it('flags latency caused by queueing, and shows what backends were doing', () => {
     const served = (latency: number, service: number) => ({
       'clients.web.latency.p50': latency,
       'clients.web.latency.service.p50': service,
@@ -107,7 +107,7 @@ describe('the text report', () => {
     ]);
   });
 
-  it('says that deadlocks hold everybody up, where they do', () => {
+  it('reports when deadlocks stall the clients', () => {
     const locked = (transactionid: number, deadlocks: number) => ({
       ...{ 'waits.Lock.transactionid': transactionid, 'waits.Lock.tuple': 0.1 },
       'errors.40P01': deadlocks,
@@ -125,7 +125,7 @@ describe('the text report', () => {
     ]);
   });
 
-  it('counts the commonest errors by what Postgres calls them', () => {
+  it('counts the most common errors under their Postgres names', () => {
     const metrics = { errors: 1772, 'errors.25006': 1770, 'errors.40001': 0, 'errors.57P01': 2 };
     const text = renderText({ ...failover, runs: [run({ metrics })] }, plainStyle(100));
     expect(text.match(/client errors.*\n.*\n.*/)![0].split(/\s{2,}/)).toEqual([
@@ -134,7 +134,7 @@ describe('the text report', () => {
     ]);
   });
 
-  it('tells an outage that did not end from one that did not happen', () => {
+  it('distinguishes an ongoing outage from no outage', () => {
     const lines = (totals: (number | null)[], lost = 0) =>
       alternativeLines(
         { totals: [Infinity], lost: 0 },
@@ -147,7 +147,7 @@ describe('the text report', () => {
     expect(lines([30], 7)).toBe('with a=1: 30 s instead of no recovery, and 7 commits lost');
   });
 
-  it('does not take for a difference what chance can be', () => {
+  it('does not report a difference that could be chance', () => {
     const change = (...totals: number[]) => {
       const before = { totals: [30, 34, 38, 33, 36], lost: 0 };
       const lines = alternativeLines(before, [{ set: ['a=1'], totals, lost: 0 }], plainStyle(100));
@@ -163,7 +163,7 @@ describe('the text report', () => {
     await expect(renderText(sweep(), plainStyle(100))).toMatchFileSnapshot(golden('sweep'));
   });
 
-  it('takes seeds together, with intervals and paired differences', async () => {
+  it('aggregates seeds, with intervals and paired differences', async () => {
     await expect(renderText(overSeeds(), plainStyle(100))).toMatchFileSnapshot(golden('seeds'));
   });
 
@@ -175,14 +175,14 @@ describe('the text report', () => {
     }
   });
 
-  it('says the same in colour as without', () => {
+  it('has the same text with and without colour', () => {
     const escapes = new RegExp(`${String.fromCharCode(27)}\\[\\d+m`, 'g');
     const coloured = renderText(failover, colourStyle(100));
     expect(coloured).toMatch(escapes);
     expect(coloured.replace(escapes, '')).toBe(renderText(failover, plainStyle(100)));
   });
 
-  it('names a broken law before anything else about the run', () => {
+  it('reports a failed consistency check first', () => {
     const broken = run({ lawsBroken: ['acknowledged = durable + lost: 7 = 5 + 1'] });
     const text = renderText({ ...failover, runs: [broken] }, plainStyle(100));
     expect(text).toContain('internal consistency check failed: acknowledged = durable + lost');
@@ -205,7 +205,7 @@ describe('the text report', () => {
     );
   });
 
-  it('counts the time of runs that went on side by side once', () => {
+  it('counts the time of parallel runs once', () => {
     const text = renderText({ ...failover, elapsedSeconds: 2 }, plainStyle(400));
     expect(text).toContain('in 2 s of real time: 180,000 transactions/s');
     expect(text).toContain('6 min simulated, 180 times real time');

@@ -10,7 +10,7 @@ import {
 } from '../../src/report/units.ts';
 import { parseComparison } from '../../src/scenario/expression.ts';
 
-describe('numbers for people', () => {
+describe('number formatting', () => {
   it.each([
     [0, '0 s'],
     [3.2e-8, '32 ns'],

@@ -38,7 +38,7 @@ describe('pg_stat_replication', () => {
     ['*', { a: 'sync', b: 'potential', c: 'potential' }],
     ['2 (c, *)', { a: 'sync', b: 'potential', c: 'sync' }],
     ['', { a: 'async', b: 'async', c: 'async' }],
-  ])('says who is synchronous by %j', (names, expected) => {
+  ])('shows the synchronous standbys for %j', (names, expected) => {
     const rows = look(WITH_STANDBYS(names), 'pg_stat_replication', 1);
     const states = rows.map((row) => [row['application_name'], row['sync_state']]);
     expect(Object.fromEntries(states)).toEqual(expected);
@@ -65,7 +65,7 @@ describe('pg_stat_replication', () => {
   });
 });
 
-it('pg_replication_slots shows who streams through a slot', () => {
+it('pg_replication_slots shows the standby that uses a slot', () => {
   const [slot, ...others] = look(WITH_STANDBYS(''), 'pg_replication_slots', 1);
   expect(others).toEqual([]);
   expect(slot).toMatchObject({ slot_name: 'a', active: 't', wal_status: 'reserved' });
@@ -89,8 +89,8 @@ workload:
     later: {count: 2, starts: 1s, run: want, connect: main}
 `;
 
-describe('who waits', () => {
-  it('pg_locks has the holder and those behind it', () => {
+describe('waiting sessions', () => {
+  it('pg_locks shows the holder and the waiters', () => {
     const rows = look(CONTENDED, 'pg_locks', 3);
     const granted = rows.filter((row) => row['granted'] === 't');
     expect(granted.map((row) => row['application_name'])).toContain('first/1');
@@ -110,7 +110,7 @@ describe('who waits', () => {
     ]);
   });
 
-  it('pg_stat_activity has what each does, and for how long', () => {
+  it('pg_stat_activity shows the state of each session and its duration', () => {
     const [oldest, ...others] = look(CONTENDED, 'pg_stat_activity', 3);
     expect(oldest).toMatchObject({ application_name: 'first/1', state: 'idle in transaction' });
     expect(oldest!['now() - xact_start']).toMatch(/^00:00:02\.9/);

@@ -9,7 +9,7 @@ const SEGMENT = 16 * MIB;
 /** pgbench's tables at scale 10: accounts and their index, branches and tellers with theirs. */
 const DATA = (16_394 + 2_745 + 2 * (1 + 2)) * 8192;
 
-/** A primary alone that writes 6 MB/s, most of it images; its WAL is archived, or not. */
+/** A single primary that writes 6 MB/s of WAL, mostly full-page images, with optional archiving. */
 function run(more: string, settings = '') {
   const text = `
 name: x
@@ -29,7 +29,7 @@ ${more}`;
   return result.metrics;
 }
 
-test('the section is read: defaults, and times at which the command fails', () => {
+test('parses the section: defaults, and the times at which the command fails', () => {
   const read = (section: string) => load(minimal(section)).runs[0]!.scenario.archive;
   expect(read('')).toBeNull();
   expect(read('archive: {}')).toMatchObject({ latency: 0.1 * SECOND, bytesPerSecond: 100e6 });
@@ -44,7 +44,7 @@ test('the section is read: defaults, and times at which the command fails', () =
   expect(problems(minimal('archive: {speed: 3}')).join()).toContain('speed');
 });
 
-test('segments are archived, old ones go, the disk is used no further', () => {
+test('segments are archived and old ones removed, so disk usage stays flat', () => {
   const metrics = run('archive: {throughput: 100MB/s, latency: 100ms}');
   const written = Math.floor(metrics['servers.main.wal.bytes']! / SEGMENT);
   expect(written).toBeGreaterThan(5);
@@ -59,7 +59,7 @@ test('segments are archived, old ones go, the disk is used no further', () => {
   expect(data).toBeLessThan(1.5 * DATA + history);
 });
 
-test('an archive that fails fills the disk: PANIC, and nothing works any more', () => {
+test('failing archiving fills the disk and causes a PANIC', () => {
   const metrics = run('archive: {fails: [{at: 0s}]}\nsize: 256MB');
   expect(metrics['servers.main.archiver.archived']).toBe(0);
   expect(metrics['servers.main.archiver.failed']).toBeGreaterThan(5);
@@ -72,7 +72,7 @@ test('an archive that fails fills the disk: PANIC, and nothing works any more', 
   expect(metrics['outage.write']).toBeGreaterThan(5);
 });
 
-test('disk_full for a while: an outage that ends with it', () => {
+test('a temporary disk_full causes an outage that ends with the fault', () => {
   const metrics = run('faults: [{at: 5s, disk_full: main, for: 20s}]', ', wal_recycle: off');
   expect(metrics['outage.write']).toBeGreaterThan(10);
   expect(metrics['outage.write']).toBeLessThan(30);

@@ -9,8 +9,8 @@ import { load, minimal, problems, warnings } from './support.ts';
 
 const S = 1_000_000_000;
 
-describe('who leads where it is not Patroni', () => {
-  test('a human has monitoring that looks every 15 s, and answers within 10 to 30 minutes', () => {
+describe('HA managers other than Patroni', () => {
+  test('on-call monitoring polls every 15 s, and the operator responds in 10 to 30 minutes', () => {
     expect(load(minimal('on_call: {}')).scenario.brain).toEqual({
       kind: 'on_call',
       machines: [{ use: 'monitoring', zone: 'a' }],
@@ -21,7 +21,7 @@ describe('who leads where it is not Patroni', () => {
     });
   });
 
-  test('pg_auto_failover has a monitor on a machine of its own, and its own defaults', () => {
+  test('pg_auto_failover has a dedicated monitor host and its own defaults', () => {
     const { scenario } = load(
       minimal('pg_auto_failover: {nodes: {pg1: {candidate_priority: 60}}}'),
     );
@@ -69,7 +69,7 @@ describe('who leads where it is not Patroni', () => {
     expect(scenario.hosts.has('witness')).toBe(true);
   });
 
-  test('a Multi-AZ instance has a standby without Postgres, Aurora storage in three zones', () => {
+  test('a Multi-AZ instance has an idle standby, and Aurora has storage in three zones', () => {
     const pair = minimal('rds: {}', '{pg1: {}, pg2: {standby_of: pg1}}');
     expect(load(pair).scenario.brain).toMatchObject({ deployment: 'instance', idle: ['pg2'] });
     const zones = 'network: {zones: {a: r, b: r, c: r}}';
@@ -86,7 +86,7 @@ describe('who leads where it is not Patroni', () => {
     'cloudnative_pg: {}',
     'rds: {}',
     'network: {zones: {a: r, b: r, c: r}}\naurora: {}',
-  ])('what is said to shorten an outage under %s can be set', (brain) => {
+  ])('the suggestions to shorten an outage under %s are valid settings', (brain) => {
     const text = minimal(brain, '{pg1: {}, pg2: {standby_of: pg1}}');
     const { scenario, document } = load(text);
     if (!brain.startsWith('on_call')) expect(brainDelays(scenario.brain).length).toBeGreaterThan(0);
@@ -99,7 +99,7 @@ describe('who leads where it is not Patroni', () => {
     }
   });
 
-  test('what keeps everybody from leading under Patroni can be set otherwise', () => {
+  test('the Patroni rules that block every promotion can be lifted by settings', () => {
     const section = 'patroni: {synchronous_mode: on}\netcd: {members: [a]}';
     const zones = 'network: {zones: {a: r, b: r, c: r}}';
     const text = minimal(
@@ -127,7 +127,7 @@ describe('who leads where it is not Patroni', () => {
     }
   });
 
-  test('nobody leads under pg_auto_failover because of its guard, if it has one', () => {
+  test('pg_auto_failover blames its guard, if it has one, when no standby is promoted', () => {
     const insteadOf = (settings: string) =>
       causesOf(load(minimal(`pg_auto_failover: {${settings}}`)).scenario).vacancy.race!.instead;
     expect(insteadOf('')).toEqual([['pg_auto_failover.guard_data_loss=false']]);
@@ -144,7 +144,7 @@ describe('who leads where it is not Patroni', () => {
     expect(insteadOf('cloudnative_pg: {smartShutdownTimeout: 0}')).not.toContainEqual(hurry);
   });
 
-  test('an outage is said to last by the store and the names that clients have to wait for', () => {
+  test('an outage is attributed to the DCS and the names that clients depend on', () => {
     const { expiry } = causesOf(load(minimal('patroni: {}\netcd: {}')).scenario).failover;
     expect(expiry!.why).toMatch(/^etcd takes/);
     const text = `dns: {db: {ttl: 1min, update: 20s}}
@@ -162,7 +162,7 @@ workload: {clients: {app: {connect: dns.db}, jobs: {connect: {hosts: [dns.db]}}}
     expect(taken!.instead).toEqual([['vip.db.interval=1s'], ['vip.db.takeover=1s']]);
   });
 
-  test('who leads the servers has hot_standby on in them', () => {
+  test('the HA manager forces hot_standby on', () => {
     const text = (section: string) => minimal(`${section}postgresql: {hot_standby: off}`);
     const on = (section: string) => load(text(section)).scenario.servers.get('pg1')!.settings;
     expect(on('').hot_standby).toBe(false);
@@ -170,7 +170,7 @@ workload: {clients: {app: {connect: dns.db}, jobs: {connect: {hosts: [dns.db]}}}
     expect(warnings(text('patroni: {}\n')).join()).toContain('Patroni always turns it on');
   });
 
-  test('clients that know one server, and not the one that takes writes, are told of all', () => {
+  test('clients pinned to a server other than the primary are advised to list all servers', () => {
     const text = `servers: {pg1: {}, pg2: {standby_of: pg1}}
 patroni: {}
 workload: {clients: {app: {connect: pg1}, reports: {connect: pg2, run: select-only}}}`;
@@ -187,7 +187,7 @@ workload: {clients: {app: {connect: pg1}, reports: {connect: pg2, run: select-on
     expect(back.reconnect!.why).not.toContain('configured to connect only to');
   });
 
-  test('HAProxy as it comes leaves clients with the old primary, unless it is told', () => {
+  test('by default, HAProxy leaves clients on the old primary', () => {
     const text = (settings: string) => minimal(`patroni: {}\nhaproxy: {${settings}}`);
     const insteadOf = (settings: string) =>
       causesOf(load(text(settings)).scenario).switchover.reconnect!.instead;
@@ -216,12 +216,12 @@ workload: {clients: {app: {connect: pg1}, reports: {connect: pg2, run: select-on
       'cloudnative_pg: {postgresql: {synchronous: {number: 3}}}',
       'exceeds the number of other instances \\(\\d\\)',
     ],
-  ])('%s is refused, at its place', (text, why) => {
+  ])('%s is rejected at its location', (text, why) => {
     expect(problems(minimal(text)).join()).toMatch(new RegExp(`:\\d+:\\d+: .*${why}`));
   });
 });
 
-test('who connects to rds by its name is told of its endpoint', () => {
+test('connecting to rds by name suggests its endpoint', () => {
   const servers = 'servers: {a: {}, b: {standby_of: a}}\nrds: {}\n';
   expect(problems(`${servers}workload: {clients: {x: {connect: rds.w}}}`)).toEqual([
     expect.stringMatching(

@@ -3,7 +3,7 @@ import { Random } from '../../src/kernel/random.ts';
 import { loadScenario } from '../../src/scenario/index.ts';
 import { examples, strays } from './support.ts';
 
-// The parser of YAML asks the environment at each token whether to log it: a copy answers faster.
+// The YAML parser reads the environment for every token, and a plain copy is faster to read.
 process.env = { ...process.env };
 
 const FRAGMENTS = [
@@ -22,7 +22,7 @@ const FRAGMENTS = [
   ],
 ];
 
-/** One small accident: a cut, a stray fragment, a copied piece, a changed word, swapped lines. */
+/** Applies one small mutation: a cut, a stray fragment, a copy, a changed word or swapped lines. */
 function damage(text: string, random: Random): string {
   const at = random.integer(0, text.length);
   const fragment = FRAGMENTS[random.integer(0, FRAGMENTS.length - 1)]!;
@@ -51,8 +51,8 @@ function damage(text: string, random: Random): string {
 }
 
 describe('20,000 damaged examples', () => {
-  // Sweeps are left away, since each of their points is checked as a scenario of its own, and three
-  // times of four variants too, for the same reason.
+  // Removes sweeps, since each point is checked as a separate scenario, and for the same reason
+  // removes variants three times out of four.
   const without = (section: string) => {
     const block = new RegExp(`\\n${section}:\\n(?: .*\\n)*`);
     return (text: string) => text.replace(block, '\n');
@@ -61,7 +61,7 @@ describe('20,000 damaged examples', () => {
   const bases = single.map(without('variants'));
   const texts = [...single, ...bases, ...bases, ...bases].map(without('lesson'));
 
-  test.each([0, 1, 2, 3])('never throw and have their problems inside them (part %d)', (part) => {
+  test.each([0, 1, 2, 3])('never throw, and report problems within the text (part %d)', (part) => {
     const random = new Random(`damage/${part}`);
     let refused = 0;
     for (let i = 0; i < 5_000; i++) {

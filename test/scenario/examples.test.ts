@@ -13,7 +13,7 @@ describe('the examples of the language', () => {
     expect(runs.ok).toBe(true);
   });
 
-  test('async-failover says what it says of servers, network and machines', () => {
+  test('async-failover resolves its servers, network and hardware', () => {
     const { scenario } = load(examples.get('async-failover.yaml')!);
     expect(scenario).toMatchObject({
       seed: 42,
@@ -39,7 +39,7 @@ describe('the examples of the language', () => {
     expect(scenario.hosts.get('pg1')!.machine).toMatchObject({ cores: 4, disk: { kind: 'gp3' } });
   });
 
-  test('async-failover says what it says of routes, clients and faults', () => {
+  test('async-failover resolves its routes, clients and faults', () => {
     const { scenario } = load(examples.get('async-failover.yaml')!);
     expect(scenario.haproxy!.settings).toMatchObject({
       inter: 3 * S,
@@ -89,7 +89,7 @@ describe('the examples of the language', () => {
     ]);
   });
 
-  test('a variant differs from the base in what it sets and nothing else', () => {
+  test('a variant differs from the base only in what it sets', () => {
     const { document } = load(examples.get('async-failover.yaml')!);
     const runs = loadDocument(document);
     if (!runs.ok) throw new Error('does not expand');
@@ -113,7 +113,7 @@ describe('the examples of the language', () => {
     expect(sync!.observe.map((each) => each.text)).toEqual(['failover.count == 1']);
   });
 
-  test('durability-gradient sweeps the cross product in the order of the file', () => {
+  test('durability-gradient sweeps the cross product in file order', () => {
     const { document } = load(examples.get('durability-gradient.yaml')!);
     const runs = loadDocument(document);
     if (!runs.ok) throw new Error('does not expand');

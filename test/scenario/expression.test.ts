@@ -53,14 +53,14 @@ describe('comparisons', () => {
     expect(outcome(text, metrics)).toEqual({ text, left: 16, right: 15, holds: true });
   });
 
-  test('a minus inside a name belongs to it, one between spaces subtracts', () => {
+  test('a hyphen inside a name is part of it; one between spaces subtracts', () => {
     const metrics = { 'servers.replica-1.wal.bytes': 7, a: 3, b: 1 };
     expect(outcome('servers.replica-1.wal.bytes == 7', metrics).holds).toBe(true);
     expect(outcome('a - b == 2', metrics).holds).toBe(true);
     expect(outcome('a -b == 2', metrics).holds).toBe(true);
   });
 
-  test('a metric without observations makes it not hold, and it says so', () => {
+  test('a metric without observations fails the comparison, with an explanation', () => {
     const none = outcome('reads.stale < 5', { 'reads.stale': null });
     expect(none).toMatchObject({ left: null, right: 5, holds: false });
     expect(none.why).toBe('reads.stale has no samples in this run');
@@ -72,7 +72,7 @@ describe('comparisons', () => {
     expect(outcome('1 / a > 0', { a: 0 }).why).toContain('division by zero');
   });
 
-  test('names are found with their places', () => {
+  test('metric names are found with their offsets', () => {
     const parsed = parseComparison('2 * aa.b < -cc');
     if (!parsed.ok) throw new Error('does not parse');
     expect(metricsOf(parsed.comparison)).toEqual([
@@ -81,7 +81,7 @@ describe('comparisons', () => {
     ]);
   });
 
-  test('a unit may stand apart from its number', () => {
+  test('a unit may be separated from its number', () => {
     const metrics = { a: 0.02, b: 3 };
     for (const text of ['a == 20 ms', 'a == 2 %', 'b == 180 /min', 'a <= 0.5 MB/s + b'])
       expect(outcome(text, metrics), text).toMatchObject({ holds: true });
@@ -120,7 +120,7 @@ describe('expectations in a scenario', () => {
     ['servers.pg.wal.bytes > 0', 'servers.pg1.wal.bytes'],
     ['transactions.tcpb-like.latency.p50 > 0', 'transactions.tpcb-like.latency.p50'],
     ['clients.apps.outage.write < 1s', 'clients.app.outage.write'],
-  ])('%s names an unknown metric; %s is near', (text, near) => {
+  ])('%s names an unknown metric; %s is suggested', (text, near) => {
     expect(problems(minimal(`expect: ["${text}"]`))).toEqual([
       expect.stringMatching(new RegExp(`^x\\.yaml:3:11: .*did you mean ${near}\\?$`)),
     ]);
@@ -146,13 +146,13 @@ describe('expectations in a scenario', () => {
       'latency',
       'a rate, such as 100/s, and latency.p99 is a duration',
     ],
-  ])('%s compares what cannot be compared', (text, wrong, why) => {
+  ])('%s compares incompatible units', (text, wrong, why) => {
     const told = problems(minimal(`expect: ["${text}"]`));
     expect(told).toEqual([expect.stringContaining(why)]);
     expect(told[0]).toContain(`x.yaml:3:${11 + text.indexOf(wrong)}: `);
   });
 
-  test('units go through products and quotients; plain numbers go with all', () => {
+  test('units propagate through products and quotients; plain numbers match any unit', () => {
     const fine = [
       ...['outage.write < 60', 'throughput.tps > 1k', 'latency.count > 1M', 'cost.monthly < 2k'],
       ...['commits.lost < 43s * 40/s', 'servers.pg1.cpu.utilization * 4 / throughput.tps < 50us'],
@@ -166,7 +166,7 @@ describe('expectations in a scenario', () => {
     expect(problems(alert('servers.pg1.disk.used > 1min')).join()).toContain('"min" is for');
   });
 
-  test('every metric of the language page is known', () => {
+  test('every documented metric is known', () => {
     const names = [
       ...['throughput.tps', 'latency.p99', 'latency.read.mean', 'latency.service.write.p999'],
       ...['transactions.tpcb-like.errors.40001', 'clients.app.commits.acknowledged'],
@@ -180,12 +180,12 @@ describe('expectations in a scenario', () => {
     load(minimal(`expect: [${names.map((name) => `${name} >= 0`).join(', ')}]`));
   });
 
-  test('the beginning of a name is told how it goes on', () => {
+  test('an incomplete name gets a suggested completion', () => {
     const told = problems(minimal('expect: [cost < 3, outage < 1s]')).join();
     expect(told).toMatch(/did you mean cost\.monthly\?.*did you mean outage\.write\?/);
   });
 
-  test('whatever is measured may be expected', () => {
+  test('every measured metric can be used in an expectation', () => {
     const named = { servers: ['pg1'], transactions: ['tpcb-like'], clients: ['app'] };
     const subjects = { ...named, alerts: ['late'] };
     const scope = { ...subjects, pools: [], members: [] };
@@ -211,7 +211,7 @@ describe('expectations in a scenario', () => {
     ]);
   });
 
-  test('an invariant may have a limit of its own', () => {
+  test('an invariant may have its own limit', () => {
     const { invariants } = load(minimal('invariants: [boundedLag: 5s]')).scenario;
     expect(invariants).toEqual([{ name: 'boundedLag', limit: 5e9 }]);
     const [usual] = load(minimal('invariants: [boundedLag]')).scenario.invariants;
@@ -233,7 +233,7 @@ describe('expectations in a scenario', () => {
     expect(problems(twice).join()).toContain('another claim already has the id A');
   });
 
-  test('the examples name no metric that is unknown', () => {
+  test('the examples use only known metrics', () => {
     for (const text of examples.values()) load(text);
   });
 });

@@ -52,7 +52,7 @@ describe('extreme quantities are refused, or run', () => {
     }
   });
 
-  test('as it stands, clients commit', () => {
+  test('clients commit in the unmodified scenario', () => {
     const loaded = loadScenario(scenarioWith('', ''));
     if (!loaded.ok) throw new Error(loaded.problems[0]!.why);
     const result = simulate(loaded.runs[0]!, { until: 15 * MILLISECOND });

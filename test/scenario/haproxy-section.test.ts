@@ -23,7 +23,7 @@ test('times are written as in haproxy.cfg, where m is a minute', () => {
   expect(settings).toMatchObject({ 'timeout client': 1800 * S, inter: 3 * S });
 });
 
-test('default-server and the section defaults hold where haproxy itself says nothing', () => {
+test('default-server and the defaults section apply unless haproxy overrides them', () => {
   const settingsOf = (text: string) =>
     load(minimal(`haproxy: {${text}}`)).scenario.haproxy!.settings;
   const line = 'default-server: check inter 5s fall 2 on-marked-down shutdown-sessions';
@@ -60,7 +60,7 @@ test('HAProxy’s stick table is written as in haproxy.cfg', () => {
   );
 });
 
-test('agents answer in HAProxy’s words, and faults may have them say something else', () => {
+test('agents reply in HAProxy’s syntax, and faults can change the reply', () => {
   const fault = (says: string) => `faults: [{at: 1s, agent_check: {target: pg1, says: ${says}}}]`;
   const asked = 'haproxy: {agent-check: up ready idle%}';
   expect(load(minimal(`${asked}\n${fault('drain')}`)).scenario.faults[0]).toMatchObject({

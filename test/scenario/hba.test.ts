@@ -23,7 +23,7 @@ describe('pg_hba.conf', () => {
     expect(typeof proof === 'string' ? null : proof.message).toBe(told);
   });
 
-  // What PostgreSQL 15.18 asked for first: nothing, cleartext, MD5 or SASL, by the stored password.
+  // The first request of PostgreSQL 15.18 for each stored password: none, cleartext, MD5 or SASL.
   test.each([
     { method: 'trust', version: 18, exchanges: 0, hashing: 0 },
     { method: 'password', version: 18, exchanges: 1, hashing: 0 },
@@ -31,7 +31,7 @@ describe('pg_hba.conf', () => {
     { method: 'md5', version: 14, exchanges: 2, hashing: 3 },
     { method: 'scram-sha-256', version: 18, exchanges: 2, hashing: 3 },
     { method: null, version: 18, exchanges: 2, hashing: 3 },
-  ])('$method in version $version takes $exchanges round trips more', (row) => {
+  ])('$method in version $version takes $exchanges extra round trips', (row) => {
     const { method, version, exchanges, hashing } = row;
     const result = play(`
 duration: 1s

@@ -7,7 +7,7 @@ type Schema = { readonly [key: string]: unknown };
 
 const root = scenarioJsonSchema() as Schema;
 
-/** The keywords of JSON Schema that the generated one uses, in the plainest way. */
+/** A minimal validator for the JSON Schema keywords that the generated schema uses. */
 function errors(schema: Schema | boolean, value: unknown, at = ''): string[] {
   if (typeof schema === 'boolean') return schema ? [] : [`${at}: not allowed`];
   if (typeof schema['$ref'] === 'string') return errors(definition(schema['$ref']), value, at);
@@ -64,7 +64,7 @@ function memberErrors(schema: Schema, value: Record<string, unknown>, at: string
 }
 
 describe('the JSON Schema', () => {
-  test.each([...examples.keys()])('%s has the structure that it describes', (name) => {
+  test.each([...examples.keys()])('%s matches the schema', (name) => {
     expect(errors(root, parse(examples.get(name)!))).toEqual([]);
   });
 
@@ -75,7 +75,7 @@ describe('the JSON Schema', () => {
     ['an unknown fault', '{servers: {pg1: {}}, workload: {}, faults: [{at: 1s, explode: pg1}]}'],
     ['a wrong word', '{servers: {pg1: {}}, workload: {}, fencing: nothing}'],
     ['a list for a map', '{servers: [], workload: {}}'],
-  ])('%s has not', (_, text) => {
+  ])('%s does not match', (_, text) => {
     expect(errors(root, parse(text))).not.toEqual([]);
   });
 

@@ -3,8 +3,8 @@ import { examples, load, minimal, problems } from './support.ts';
 
 const S = 1_000_000_000;
 
-describe('everything is optional but servers and a workload', () => {
-  test('the smallest scenario is a sensible one', () => {
+describe('only servers and a workload are required', () => {
+  test('the smallest scenario has sensible defaults', () => {
     const { scenario, warnings: found } = load(minimal());
     expect(found).toEqual([]);
     expect(scenario).toMatchObject({ seed: 1, duration: 60 * S, warmup: 0, fencing: [] });
@@ -33,7 +33,7 @@ describe('everything is optional but servers and a workload', () => {
     expect(problems('servers: {pg1: {}}\nworkload: {}').join()).toContain('client group');
   });
 
-  test('Patroni without a store gets an etcd of three members', () => {
+  test('Patroni without a DCS gets a three-member etcd', () => {
     const { scenario } = load(minimal('patroni: {}\nnetwork: {zones: {a: x, b: x}}'));
     expect(scenario.store?.name).toBe('etcd');
     expect(scenario.store!.members).toEqual([
@@ -53,7 +53,7 @@ describe('order never depends on the file', () => {
     expect([...scenario.hosts.keys()]).toEqual(['pg1', 'pg2', 'pg10']);
   });
 
-  test('hosts: all is natural order, a list keeps its own', () => {
+  test('hosts: all uses natural order, and a list keeps its order', () => {
     const servers = '{pg10: {}, pg2: {}}';
     const connect = (hosts: string) =>
       load(
@@ -95,7 +95,7 @@ name: "same"
 });
 
 describe('servers', () => {
-  test('replicas: N makes X-1..X-N, and X stands for all of them', () => {
+  test('replicas: N creates X-1..X-N, and X refers to all of them', () => {
     const { scenario } = load(`
 servers: {pg1: {}, replica: {standby_of: pg1, replicas: 11}}
 routing: {app: {writes: pg1, reads: [replica, pg1]}}
@@ -114,7 +114,7 @@ workload:
     });
   });
 
-  test('cascading standbys know the primary at the head', () => {
+  test('cascading standbys resolve to their primary', () => {
     const { scenario } = load(minimal('', '{a: {}, b: {standby_of: a}, c: {standby_of: b}}'));
     expect(scenario.servers.get('c')).toMatchObject({ standbyOf: 'b', primary: 'a' });
   });
@@ -145,7 +145,7 @@ workload:
     expect(found[0]).toMatch(/^x\.yaml:1:\d+: servers\./);
   });
 
-  test('a circle is told once for each standby in it, as standby_of', () => {
+  test('a standby_of cycle is reported once for each standby in it', () => {
     for (const more of ['', 'patroni: {}'])
       expect(problems(minimal(more, '{a: {standby_of: b}, b: {standby_of: a}, c: {}}'))).toEqual([
         expect.stringContaining('x.yaml:1:27: servers.a.standby_of: a follows b follows a'),
@@ -156,7 +156,7 @@ workload:
     ['12', 13],
     ['19beta1', 18],
     ['latest', 18],
-  ])('version %s is told the nearest one that is modelled', (version, near) => {
+  ])('version %s gets the nearest modelled version as a suggestion', (version, near) => {
     expect(problems(minimal(`postgresql: {version: ${version}}`)).join()).toContain(
       `did you mean ${near}?`,
     );
@@ -168,7 +168,7 @@ workload:
     expect(scenario.servers.get('pg2')!.tags).toMatchObject({ nofailover: false });
   });
 
-  test('whatever names the same host shares its machine', () => {
+  test('components that name the same host share its hardware', () => {
     const { scenario } = load(
       `
 hosts: {box: {zone: a, hardware: big}}
@@ -235,7 +235,7 @@ describe('network', () => {
     expect([...paths.keys()]).toEqual(['a~a', 'a~b', 'a~c', 'b~b', 'b~c', 'c~c']);
   });
 
-  test('the most specific entry wins, in whichever order the pair is written', () => {
+  test('the most specific entry wins, in either order of the pair', () => {
     const paths = network(
       '{zones: {a: x, b: x, c: y}, ' +
         'rtt: {same-region: 3ms, y~x: 20ms, c~a: 10ms, same-zone: 0.1ms}, ' +
@@ -263,14 +263,14 @@ describe('network', () => {
 });
 
 describe('pgbench’s builtins', () => {
-  test('a group that names none runs pgbench’s default, whatever others run', () => {
+  test('a group without run uses pgbench’s default, whatever other groups run', () => {
     const text = 'servers: {pg1: {}}\nworkload: {clients: {app: {}, more: {run: select-only}}}';
     expect(load(text).scenario.workload.clients.get('app')!.run).toEqual([
       { transaction: 'tpcb-like', weight: 1 },
     ]);
   });
 
-  test('builtins go with scripts of one’s own, as pgbench’s -b and -f do', () => {
+  test('builtins can be mixed with user scripts, like pgbench’s -b and -f', () => {
     const own = 'transactions: {mine: "SELECT 1 FROM pgbench_branches WHERE bid = 1;"}';
     const clients = 'clients: {app: {run: {mine: 1, tpcb-like: 2}}}';
     const { workload } = load(`servers: {pg1: {}}\nworkload: {${own}, ${clients}}`).scenario;

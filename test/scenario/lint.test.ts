@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { minimal, problems, warnings } from './support.ts';
 
-describe('what is probably not meant is a warning', () => {
-  test('a proxy that nobody uses', () => {
+describe('likely mistakes produce warnings', () => {
+  test('an unused proxy', () => {
     const connect = (to: string) =>
       warnings(`servers: {pg1: {}}\nhaproxy: {}\nworkload: {clients: {app: {connect: ${to}}}}`);
     expect(connect('pg1').join()).toContain('haproxy: no client connects to it');
@@ -79,7 +79,7 @@ describe('what is probably not meant is a warning', () => {
     ]);
   });
 
-  test('a machine that a variant alone runs on is used, and nothing is said of it', () => {
+  test('a host that only a variant uses gets no warning', () => {
     const variant = 'variants: {big: {set: {servers.pg1.hardware: x}}}';
     const told = warnings(minimal(`hardware: {x: {}, y: {}}\n${variant}`));
     expect(told).toEqual(['x.yaml:3:19: hardware.y: nothing runs on it']);

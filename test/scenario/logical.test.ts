@@ -9,7 +9,7 @@ const scenario = (logical: string, pg1 = '{postgresql: {wal_level: logical}}') =
   `workload: {clients: {app: {connect: pg1}}}\nlogical: {feed: ${logical}}\n`;
 
 describe('logical: publications and subscriptions', () => {
-  test('defaults are Postgres’s', () => {
+  test('defaults match Postgres', () => {
     const { logical } = load(scenario('{publisher: pg1, subscribers: sub}')).scenario;
     expect(logical.get('feed')).toMatchObject({
       subscribers: ['sub'],
@@ -43,19 +43,21 @@ describe('logical: publications and subscriptions', () => {
       '{publisher: pg1, subscribers: sub, two_phase: on}',
       'two-phase commit is not implemented for subscriptions',
     ],
-  ])('%s is refused when it is to run', (logical, why) => {
+  ])('%s is rejected at run time', (logical, why) => {
     const findings = unbuilt(load(scenario(logical)).scenario);
     expect(findings.map((each) => each.why).join()).toContain(why);
   });
 
-  test('what a version does not have', () => {
+  test('features that a version lacks', () => {
     const old = '{postgresql: {wal_level: logical, version: 15}}';
     const text = scenario('{publisher: pg1, subscribers: sub, failover: on}', old);
     const [finding] = unbuilt(load(text).scenario).filter(({ path }) => path[0] === 'logical');
     expect(finding).toMatchObject({ path: ['logical', 'feed', 'failover'] });
   });
 
-  /** The last version whose CREATE SUBSCRIPTION refuses an option, in its words: 13.23 to 18.6. */
+  /**
+   * The last version whose CREATE SUBSCRIPTION rejects an option, with its message (13.23 to 18.6).
+   */
   test.each([
     ['streaming: on', 13, 'unrecognized subscription parameter: "streaming"'],
     ['streaming: parallel', 15, 'streaming requires a Boolean value'],
@@ -76,24 +78,27 @@ describe('logical: publications and subscriptions', () => {
   });
 });
 
-/** What 17.10 and 18.6 write into a standby's log, and have no copy of the slot then. */
+/** The messages that 17.10 and 18.6 log on a standby that cannot synchronize the slot. */
 test.each([
   ['slot: true, ', '', '"hot_standby_feedback" to be enabled'],
   ['', 'hot_standby_feedback: on, ', '"primary_slot_name" to be set'],
   ['slot: true, ', 'hot_standby_feedback: on, ', null],
-])('a standby with {%s%s...} copies slots, or says why not', (slot, feedback, says) => {
-  const settings = `{${feedback}wal_level: logical, sync_replication_slots: on}`;
-  const text = scenario('{publisher: pg1, subscribers: sub, failover: on}').replace(
-    'pg2: {',
-    `pg2: {${slot}postgresql: ${settings}, `,
-  );
-  const loaded = load(text);
-  const why = says === null ? [] : [expect.stringContaining(says)];
-  expect(loaded.warnings.map((each) => each.why)).toEqual(why);
-  const { instances } = buildWorld(loaded.scenario, 1).observed;
-  const standby = instances.find(({ server }) => server.name === 'pg2')!;
-  expect(standby.server.slots.find('feed') !== undefined).toBe(says === null);
-});
+])(
+  'a standby with {%s%s...} synchronizes slots, or warns why it cannot',
+  (slot, feedback, says) => {
+    const settings = `{${feedback}wal_level: logical, sync_replication_slots: on}`;
+    const text = scenario('{publisher: pg1, subscribers: sub, failover: on}').replace(
+      'pg2: {',
+      `pg2: {${slot}postgresql: ${settings}, `,
+    );
+    const loaded = load(text);
+    const why = says === null ? [] : [expect.stringContaining(says)];
+    expect(loaded.warnings.map((each) => each.why)).toEqual(why);
+    const { instances } = buildWorld(loaded.scenario, 1).observed;
+    const standby = instances.find(({ server }) => server.name === 'pg2')!;
+    expect(standby.server.slots.find('feed') !== undefined).toBe(says === null);
+  },
+);
 
 /** START_REPLICATION's options in the publisher's log, by versions of publisher and subscriber. */
 test.each([
@@ -105,7 +110,7 @@ test.each([
   [18, 17, 'off'],
   [18, 16, 'off'],
 ] as const)(
-  'streaming of a publisher %d and a subscriber %d is %s',
+  'streaming between publisher %d and subscriber %d is %s',
   (publisher, sub, streaming) => {
     const { scenario: one } = load(scenario('{publisher: pg1, subscribers: sub}'));
     expect(agreedOptions(one.logical.get('feed')!, publisher, sub).streaming).toBe(streaming);

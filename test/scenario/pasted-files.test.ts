@@ -4,7 +4,7 @@ import { load, minimal, problems, warnings } from './support.ts';
 const S = 1_000_000_000;
 const UNUSED = 'is recognized but not modelled';
 
-/** What files of running systems have beside what a simulation goes by. */
+/** Real configuration files contain many keys that the simulation does not use. */
 describe('sections pasted from a running system', () => {
   test.each([
     ['patroni', 'thread_pool_size: 5', UNUSED],
@@ -30,7 +30,7 @@ describe('sections pasted from a running system', () => {
     );
   });
 
-  test('what is misspelt is found among all, and told are those with an effect', () => {
+  test('a misspelling is matched against all keys, but only effective ones are listed', () => {
     expect(problems(minimal('etcd: {log-output: x}')).join()).toContain(
       'did you mean log-outputs?',
     );

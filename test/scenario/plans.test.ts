@@ -33,14 +33,14 @@ function problems(planned: Planned, text = TEXT): string[] {
   return loaded.ok ? [] : loaded.problems.map(formatProblem);
 }
 
-describe('errors of Postgres stand where they were made', () => {
+describe('Postgres errors are located at their source', () => {
   test('in the schema', () => {
     const offset = 'CREATE TABLE items (\n  '.length;
     const [problem] = problems(refusing({ kind: 'schema' }, { offset, hint: 'Do it right.' }));
     expect(problem).toBe('s.yaml:6:7: workload.schema: ERROR:  it is wrong\nHINT:  Do it right.');
   });
 
-  test('in a statement, behind a variable too', () => {
+  test('in a statement, even after a variable', () => {
     // scripts are in natural order of their names: change, look
     const sql = 'SELECT * FROM items\n WHERE id = $1 AND state = 1';
     const at = { kind: 'statement', index: 1 };
@@ -58,7 +58,7 @@ describe('errors of Postgres stand where they were made', () => {
     );
   });
 
-  test('in a variant that has another schema, once', () => {
+  test('once, in a variant with a different schema', () => {
     const text = `${TEXT}variants: {other: {set: {workload.schema: CREATE TABEL x}}}\n`;
     const plans = ({ schema }: PlanRequest): Planned =>
       schema.includes('TABEL')
@@ -70,7 +70,7 @@ describe('errors of Postgres stand where they were made', () => {
     ]);
   });
 
-  test('names in statistics are those of the schema', () => {
+  test('names in statistics must exist in the schema', () => {
     const planned = { ok: true as const, answer: answer([]) };
     expect(problems(planned, TEXT.replace('owner:', 'ownr:'))).toEqual([
       's.yaml:9:33: workload.statistics.items.columns.ownr: is not a column of items; ' +
@@ -82,7 +82,7 @@ describe('errors of Postgres stand where they were made', () => {
     ]);
   });
 
-  test('a script that cannot be read is not planned', () => {
+  test('a script that does not parse is not planned', () => {
     const asked: PlanRequest[] = [];
     const plans = (request: PlanRequest) => {
       asked.push(request);
@@ -97,7 +97,7 @@ describe('errors of Postgres stand where they were made', () => {
   });
 });
 
-describe('what is asked', () => {
+describe('the plan request', () => {
   const requestOf = (text: string) => {
     const asked: PlanRequest[] = [];
     loadScenario(text, {
@@ -109,7 +109,7 @@ describe('what is asked', () => {
     return asked[0]!;
   };
 
-  test('is the schema, the statistics, the planner’s settings and the statements', () => {
+  test('contains the schema, statistics, planner settings and statements', () => {
     const text = TEXT.replace('{zone: a}', '{zone: a, postgresql: {work_mem: 64MB, version: 15}}');
     const { facts, settings, version, statements } = requestOf(text);
     expect(facts['items']).toMatchObject({ rows: 1e6, columns: { owner: { distinct: 20_000 } } });
@@ -125,7 +125,7 @@ describe('what is asked', () => {
     ]);
   });
 
-  test('and the commands that the shorthand for partitions stands for', () => {
+  test('contains the commands that the partitions shorthand expands to', () => {
     const commands = (partitions: string) =>
       requestOf(
         TEXT.replace('  statistics:', `  partitions: {items: ${partitions}}\n  statistics:`),
@@ -144,13 +144,13 @@ describe('what is asked', () => {
     ]);
   });
 
-  test('does not depend on what plans do not depend on', () => {
+  test('omits everything that does not affect plans', () => {
     const more = TEXT.replace('count: 1', 'count: 9').replace('{zone: a}', '{zone: a, slot: true}');
     expect(requestOf(`seed: 7\n${more}`)).toEqual(requestOf(TEXT));
   });
 });
 
-describe('what is not built is refused when it is to be run', () => {
+describe('unsupported features are rejected at run time', () => {
   const refusals = (planned: Planned | undefined) => {
     const loaded = loadScenario(TEXT, { file: 's.yaml', plans: () => planned });
     if (!loaded.ok) throw new Error(loaded.problems.map(formatProblem).join('\n'));
@@ -170,7 +170,7 @@ describe('what is not built is refused when it is to be run', () => {
     ]);
   });
 
-  test('a node that is not built, at its statement, if somebody runs it', () => {
+  test('an unsupported plan node, at its statement, if a client runs it', () => {
     expect(refusals({ ok: true, answer: both(join, scan) })).toEqual([
       expect.stringMatching(
         /^s\.yaml:13:7: workload\.transactions\.look: SELECT: Foreign Scan is not implemented; /,
@@ -179,7 +179,7 @@ describe('what is not built is refused when it is to be run', () => {
     expect(refusals({ ok: true, answer: both(scan, join) })).toEqual([]);
   });
 
-  test('indexes that are no b-trees are told of, and run', () => {
+  test('indexes other than b-trees run with a warning', () => {
     const gist = index('words', [2], ITEM_COLUMNS, { method: 'gist' });
     const unused = table('texts', ITEM_COLUMNS, [{ ...gist, name: 'unused' }]);
     const used = ITEMS.tables.map((each) => ({ ...each, indexes: [...each.indexes, gist] }));
@@ -194,7 +194,7 @@ describe('what is not built is refused when it is to be run', () => {
     expect(JSON.stringify(loaded.ok && loaded.warnings)).not.toContain('index unused');
   });
 
-  test('a queue whose rows are marked and not deleted is told of', () => {
+  test('a queue whose rows are marked rather than deleted gets a warning', () => {
     const planned = { ok: true as const, answer: both(scan) };
     const told = (change: string) => {
       const text = TEXT.replace('SET state = 1 WHERE id = 1', change);
@@ -208,7 +208,7 @@ describe('what is not built is refused when it is to be run', () => {
     expect(told('SET state = 2 WHERE id = 1')).not.toContain('selects rows by');
   });
 
-  test('storage parameters that nothing uses are told of', () => {
+  test('unmodelled storage parameters get a warning', () => {
     const options = { user_catalog_table: 'true', autovacuum_enabled: 'off' };
     const tables = [...ITEMS.tables, { ...table('texts', ITEM_COLUMNS, []), options }];
     const answered = { ...both(scan), catalog: { tables } };

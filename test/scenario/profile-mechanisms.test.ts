@@ -2,9 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { loadScenario } from '../../src/scenario/load.ts';
 import { simulate } from '../../src/scenario/simulate.ts';
 
-/*
- * What single values of a hardware profile do to a run, against what they mean.
- */
+/* Checks that each value of a hardware profile has its documented effect on a run. */
 
 interface Plan {
   readonly builtin: 'select-only' | 'simple-update';
@@ -52,8 +50,8 @@ function run(plan: Plan): Readonly<Record<string, number>> {
 
 const SECONDS = 5;
 
-describe('values of a profile', () => {
-  test('flush_in_kernel: cores are busy with each flush so long, and nobody waits for it', () => {
+describe('hardware profile values', () => {
+  test('flush_in_kernel adds CPU time to each flush without delaying it', () => {
     const work = (flush_in_kernel: string) => {
       const warm = { cache_refill: 0 }; // or it would cool the others' caches
       const costs = { flush_in_kernel };
@@ -66,7 +64,7 @@ describe('values of a profile', () => {
     expect((with40.busy - without.busy) / with40.flushes / 40e-6).toBeCloseTo(1, 1);
   });
 
-  test('disk_read: each read of the disk takes so much processor time beside the device', () => {
+  test('disk_read adds CPU time to each disk read', () => {
     const small = { postgresql: { shared_buffers: '1MB' }, memory: '300MB', scale: 50 };
     const latency = (disk_read: string) => {
       const metrics = run({ builtin: 'select-only', costs: { disk_read }, ...small });
@@ -80,7 +78,7 @@ describe('values of a profile', () => {
     expect(longer / (with200.reads * 200e-6)).toBeCloseTo(1, 1);
   });
 
-  test('interruptions leave the mean as it was, and lengthen one transaction in so many', () => {
+  test('interruptions keep the mean and lengthen the expected share of transactions', () => {
     const of = (processor: Record<string, unknown>) =>
       run({ builtin: 'select-only', cores: 1, processor });
     const undisturbed = of({});
@@ -96,7 +94,7 @@ describe('values of a profile', () => {
   });
 });
 
-test('sizes of a table and its index apart: 1,640 and 276 pages as PostgreSQL makes them', () => {
+test('table and index sizes match PostgreSQL: 1,640 and 276 pages', () => {
   const metrics = run({ builtin: 'select-only' });
   const of = (name: string) => metrics[`servers.pg1.tables.pgbench_accounts.${name}.end`];
   expect(of('heap_bytes')).toBe(1640 * 8192);
@@ -104,7 +102,7 @@ test('sizes of a table and its index apart: 1,640 and 276 pages as PostgreSQL ma
   expect(of('bytes')).toBe((1640 + 276) * 8192);
 });
 
-test('pgbench’s latency leaves out what a session waits between its transactions', () => {
+test('pgbench’s latency excludes the wait between transactions', () => {
   const crowd = { count: 16, threads: 1, cpu: '40us' };
   const metrics = run({ builtin: 'select-only', client: crowd });
   const inFlight = metrics['throughput.tps']! * metrics['latency.mean']!;
@@ -114,8 +112,8 @@ test('pgbench’s latency leaves out what a session waits between its transactio
   expect(inFlight).toBeLessThan(12);
 });
 
-describe('page faults of a young backend', () => {
-  /** Faults of one backend in so many selects, by what a millisecond for each adds to its time. */
+describe('page faults of a new backend', () => {
+  /** Counts one backend's page faults over a number of selects, by charging 1 ms for each. */
   function faults(postgresql: Record<string, unknown>) {
     const client = { starts: '1s', rate: '260/s', protocol: 'prepared' };
     const plan = { builtin: 'select-only', scale: 20, client, postgresql } as const;
@@ -127,7 +125,7 @@ describe('page faults of a young backend', () => {
   }
 
   // PostgreSQL 15.18 took 1,670 in 1,300 selects, where the index lay together in shared buffers
-  test('two pages a select, anywhere among 32,787 of the table and 5,486 of its index', () => {
+  test('two pages per select, among 32,787 table pages and 5,486 index pages', () => {
     const { selects, faults: taken } = faults({ shared_buffers: '1GB' });
     const stretches = (32_787 + 5_486) / 8;
     const touched = stretches * (1 - Math.exp((-2 * selects) / stretches));

@@ -38,7 +38,7 @@ describe('hardware.X.profile', () => {
     expect(profile.loopbackDelay).toBeNull();
   });
 
-  test('a profile changes what it names and nothing else', () => {
+  test('a profile changes only the values that it names', () => {
     const { profile, disk, cores } = machine(`{cores: 2, profile: {loopback: 0, disk:
       {fsync: {samples: [90us, 110us]}, queue_depth: 3, stream: 2GB/s},
       costs: {message: 7us, redo_per_byte: 2.5, statements: {update: {execute: 9us}}}}}`);
@@ -56,13 +56,13 @@ describe('hardware.X.profile', () => {
     expect([disk.queueDepth, disk.streamBytesPerSecond]).toEqual([3, 2 * 1024 ** 3]);
   });
 
-  test('what the machine says of its disk goes before the profile', () => {
+  test('the disk settings of the hardware entry override the profile', () => {
     const { disk } = machine('{disk: {fsync: 5ms}, profile: {disk: {fsync: 1ms, write: 2ms}}}');
     expect(disk.fsync).toEqual({ kind: 'constant', value: 5_000 * MICROSECOND });
     expect(disk.write).toEqual({ kind: 'constant', value: 2_000 * MICROSECOND });
   });
 
-  test('a run takes as long as the profile says: round trips of one session, all of it CPU', () => {
+  test('one CPU-bound session takes the time that the profile specifies', () => {
     const loaded = load(`{cores: 2, profile: {loopback: 0,
       costs: {message: 30us, statements: {select: {execute: 70us}}}}}`);
     if (!loaded.ok) throw new Error(loaded.problems.map(formatProblem).join('\n'));
@@ -72,14 +72,14 @@ describe('hardware.X.profile', () => {
     expect(result.metrics['latency.read.p99']).toBeCloseTo(100e-6, 6);
   });
 
-  test('mistakes are found where they stand', () => {
+  test('errors are reported at their location', () => {
     expect(problems('{profile: {costs: {mesage: 4us}}}')).toEqual([
       expect.stringMatching(/^scenario.yaml:1:\d+: .*mesage.*did you mean message\?$/),
     ]);
     expect(problems('{profile: {costs: {redo_per_byte: -1}}}')[0]).toContain('negative');
   });
 
-  test('costs of pages are taken without a warning', () => {
+  test('page costs are accepted without a warning', () => {
     const loaded = load(
       '{profile: {costs: {page_hit: 1us, page_read: 2us, full_page_image: 3us}}}',
     );
@@ -93,7 +93,7 @@ describe('a profile in a file', () => {
     return { ok: true, text } as const;
   };
 
-  test('YAML or JSON, read by whoever has files', () => {
+  test('is read as YAML or JSON through readFile', () => {
     for (const text of ['{"costs": {"flush": "60us"}}', 'costs:\n  flush: 60us\n']) {
       expect(machine('{profile: my.json}', reader(text)).profile.costs.flush).toBe(60_000);
     }

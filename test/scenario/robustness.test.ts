@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest';
 import { loadScenario } from '../../src/scenario/index.ts';
 import { examples, load, minimal, problems, strays } from './support.ts';
 
-describe('a file that breaks off', () => {
+describe('a truncated file', () => {
   test.each(['split-brain.yaml', 'fan-out.yaml'])(
-    '%s, cut at every byte, is a scenario or has problems inside it',
+    '%s, cut at every byte, either loads or has problems within the text',
     (name) => {
       const bytes = new TextEncoder().encode(examples.get(name)!);
       let whole = 0;
@@ -37,7 +37,7 @@ describe('hostile YAML', () => {
     expect(problems(bomb(12)).join()).toContain('too many values once aliases are expanded');
   });
 
-  test('an alias may be used, and points at where it stands', () => {
+  test('an alias is allowed and is located where it appears', () => {
     const text = minimal(
       'network: {zones: {a: x, b: x}, rtt: {same-zone: &t 1ms, same-region: *t}}',
     );
@@ -59,13 +59,13 @@ describe('hostile YAML', () => {
     ['nothing', '', 'a scenario is a map of sections'],
     ['a list', '- a', 'a scenario is a map of sections'],
     ['a tab for indentation', 'a:\n\tb: 1', 'Tabs are not allowed'],
-  ])('%s is refused with its place', (_, text, why) => {
+  ])('%s is rejected with its location', (_, text, why) => {
     const found = problems(text);
     expect(found[0]).toMatch(/^x\.yaml:\d+:\d+: /);
     expect(found.join()).toContain(why);
   });
 
-  test('names of built-in properties are ordinary wrong names', () => {
+  test('built-in property names are treated as ordinary unknown names', () => {
     for (const name of ['constructor', 'toString', 'hasOwnProperty', 'valueOf'])
       expect(problems(minimal(`${name}: 1`))).toEqual([
         expect.stringContaining(

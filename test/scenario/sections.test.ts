@@ -4,7 +4,7 @@ import { load, minimal, problems, warnings } from './support.ts';
 
 const S = 1_000_000_000;
 
-describe('what stands between clients and servers', () => {
+describe('routing between clients and servers', () => {
   const connect = (text: string, more = '') =>
     `servers: {pg1: {}, pg2: {standby_of: pg1}}\n` +
     `workload: {clients: {app: {connect: ${text}}}}\n${more}`;
@@ -80,7 +80,7 @@ describe('what stands between clients and servers', () => {
 });
 
 describe('Patroni and etcd', () => {
-  test('Patroni adjusts its timings as its code does, and a warning says so', () => {
+  test('Patroni adjusts its timings as upstream does, with a warning', () => {
     const text = minimal('patroni: {ttl: 20, loop_wait: 10, retry_timeout: 10}');
     expect(load(text).scenario.patroni!.settings).toMatchObject({
       ttl: 20 * S,
@@ -110,7 +110,7 @@ describe('Patroni and etcd', () => {
     expect(problems(minimal(line)).join()).toContain(why);
   });
 
-  test('a member that lives alone has a host of its own', () => {
+  test('a standalone DCS member gets its own host', () => {
     const { scenario } = load(
       minimal('network: {zones: {a: x, b: x}}\netcd: {members: [a, b, {name: third, zone: b}]}'),
     );
@@ -121,7 +121,7 @@ describe('Patroni and etcd', () => {
     ]);
   });
 
-  test('sections of patroni.yml that say nothing to a simulation are warnings', () => {
+  test('irrelevant sections of patroni.yml produce warnings', () => {
     expect(
       warnings(minimal('patroni: {scope: batman, postgresql: {use_pg_rewind: true}}')),
     ).toEqual([
@@ -138,7 +138,7 @@ describe('Patroni and etcd', () => {
     ],
     ['repmgr: {promote_command: repmgr standby promote}', 'promote_command: is recognized but'],
     ['repmgr: {priority: 50}', 'set repmgr.nodes.NAME.priority'],
-  ])('%s is known, and does nothing', (line, why) => {
+  ])('%s is recognized and has no effect', (line, why) => {
     expect(warnings(minimal(line))).toEqual([expect.stringContaining(why)]);
   });
 });
@@ -165,7 +165,7 @@ describe('workload', () => {
     expect(transactions.get('r')).toMatchObject({ builtin: 'select-only', readOnly: true });
   });
 
-  test('without transactions of its own it has the builtins that its clients run', () => {
+  test('without user-defined transactions, the builtins that clients run are defined', () => {
     const names = (text: string) => [
       ...load(`servers: {pg1: {}}\nworkload:\n  clients: ${text}`).scenario.workload.transactions,
     ];
@@ -208,7 +208,7 @@ describe('workload', () => {
     expect(problems(clients(text)).join()).toContain(why);
   });
 
-  test('a builtin next to a schema of one’s own needs pgbench’s tables', () => {
+  test('a builtin alongside a user-defined schema needs pgbench’s tables', () => {
     const text = 'servers: {p: {}}\nworkload: {schema: "CREATE TABLE t ()", clients: {a: {}}}';
     expect(problems(text).join()).toContain('needs the pgbench tables');
   });
@@ -229,7 +229,7 @@ describe('settings of PostgreSQL', () => {
     ['server_version: 18', 'is read-only and cannot be set'],
     ['synchronous_standby_names: "FIRST 0 (a)"', 'must be greater than zero'],
     ['synchronous_standby_names: "FIRST 2 (a, b"', 'expected FIRST n (names)'],
-  ])('%s is refused with its place', (text, why) => {
+  ])('%s is rejected with its location', (text, why) => {
     const found = problems(minimal(`postgresql: {${text}}`));
     expect(found.join()).toContain(why);
     expect(found[0]).toMatch(/^x\.yaml:3:\d+: postgresql\./);
@@ -244,7 +244,7 @@ describe('settings of PostgreSQL', () => {
     );
   });
 
-  test('the server’s own win over those of all', () => {
+  test('per-server settings override global ones', () => {
     const { scenario } = load(
       'postgresql: {max_connections: 200, shared_buffers: 1GB}\n' +
         'servers: {a: {postgresql: {max_connections: 300}}, b: {recovery_min_apply_delay: 1h}}\n' +
@@ -287,7 +287,7 @@ faults: [${text}]`;
     expect(targets('etcd.b')).toHaveLength(1);
   });
 
-  test('every kind is read', () => {
+  test('every kind is parsed', () => {
     const kinds = [
       ...['crash: pg1', 'power_off: pg1', 'pause: pg1', 'restart: pg1', 'disk_full: pg1'],
       ...['partition: [[a], [b]]', 'cut: {from: a, to: b}', 'zone_outage: a', 'switchover: r-1'],
@@ -313,7 +313,7 @@ faults: [${text}]`;
     expect(scenario.faults.at(-1)).toMatchObject({ kind: 'zone_outage', targets: region });
   });
 
-  test('one whose drawn time may lie after the run is warned of', () => {
+  test('a fault whose random start may be after the run gets a warning', () => {
     const told = (at: string) => warnings(faults(`{at: ${at}, crash: pg1}`)).join();
     expect(told('{min: 59s, max: 500s}')).toMatch(
       /^x\.yaml:5:15: .*after the end of the run at 60 s/,
@@ -322,7 +322,7 @@ faults: [${text}]`;
     expect(told('{min: 1s, max: 59s}') + told('{mean: 5s}')).toBe('');
   });
 
-  test('one may end after the run, one that starts after it is an error', () => {
+  test('a fault may end after the run but may not start after it', () => {
     expect(one('{at: 59s, pause: pg1, for: 1h}').for).toBe(3600 * S);
     expect(problems(faults('{at: 60s, crash: pg1}'))).toEqual([
       expect.stringMatching(
@@ -368,13 +368,13 @@ describe('fencing is one layer or several', () => {
     expect(load(minimal(`patroni: {}\nfencing: ${text}`)).scenario.fencing).toEqual(layers);
   });
 
-  test('with the lease and without it is a contradiction', () => {
+  test('combining lease with none is an error', () => {
     const text = minimal('patroni: {}\nfencing: [none, lease]');
     expect(problems(text).join()).toContain('lists both lease and none');
   });
 });
 
-test('a scenario that does not say what it is called is called as its file is', () => {
+test('a scenario without a name is named after its file', () => {
   const nameOf = (file: string, text: string) => {
     const loaded = loadScenario(text, { file });
     return loaded.ok && loaded.scenario.name;
@@ -383,12 +383,12 @@ test('a scenario that does not say what it is called is called as its file is', 
   expect(nameOf('shops/my.yaml', minimal('name: other'))).toBe('other');
 });
 
-test('where no name is near, all are told', () => {
+test('without a close match, all valid names are listed', () => {
   const told = problems(minimal('faults: [{at: 1s, kill: pg1}]')).join();
   expect(told).toMatch(/kill: is not a kind of fault; expected one of .*crash, power_off, /);
 });
 
-test('a problem is one line with file, line, column, what, why and the nearest right thing', () => {
+test('a problem is one line with file, line, column, item, reason and suggestion', () => {
   const loaded = loadScenario(minimal('postgresql: {shared_bufers: 8GB}'), { file: 'a/b.yaml' });
   if (loaded.ok) throw new Error('loads');
   expect(loaded.problems).toEqual([

@@ -16,7 +16,7 @@ const read = (name: string, raw: string | number | boolean, version = 18) => {
   return parsed.ok ? parsed.value : parsed.why;
 };
 
-describe('values are read as postgresql.conf is', () => {
+describe('values are parsed as in postgresql.conf', () => {
   test.each([
     ['shared_buffers', '8GB', 8 * 1024 ** 3],
     ['shared_buffers', 16384, 128 * 1024 ** 2], // bare numbers count pages of 8 kB
@@ -69,7 +69,7 @@ describe('values are read as postgresql.conf is', () => {
 });
 
 describe('the table of settings', () => {
-  test('every default can be read and lies within its own range', () => {
+  test('every default parses and is within its range', () => {
     for (const version of POSTGRES_VERSIONS)
       for (const name of settingNames(version)) {
         const fact = findSetting(name, version)!;
@@ -89,7 +89,7 @@ describe('the table of settings', () => {
     }
   });
 
-  test('what a modelled setting measures is what the table says', () => {
+  test('modelled settings have the units that the table gives', () => {
     for (const [name, measure] of Object.entries(MODELLED))
       expect([name, measureOf(findSetting(name, 18)!)]).toEqual([name, measure]);
   });
@@ -115,12 +115,12 @@ describe('the table of settings', () => {
     expect(defaultSettings(13).transaction_timeout).toBe(0);
   });
 
-  /** As servers of 13.23, 14.23, 16.14, 17.10 and 18.6 say in pg_settings. */
+  /** The values in pg_settings of 13.23, 14.23, 16.14, 17.10 and 18.6. */
   test.each([
     ['wal_compression', 'lz4', 14, 15],
     ['io_combine_limit', '1MB', 17, 18],
     ['maintenance_work_mem', '64kB', 16, 17],
-  ])('%s = %s is refused by %d and taken by %d', (name, raw, before, after) => {
+  ])('%s = %s is rejected by %d and accepted by %d', (name, raw, before, after) => {
     expect(findSetting(name, before)).toBeDefined();
     expect(parseSetting(findSetting(name, before)!, raw).ok).toBe(false);
     expect(parseSetting(findSetting(name, after)!, raw).ok).toBe(true);
@@ -135,7 +135,7 @@ describe('the table of settings', () => {
 test.each([
   [16, 'WALSync', 'WalSync'],
   [17, 'WalSync', 'WALSync'],
-])('cancel_queries waits for events by the names of version %d', (version, name, other) => {
+])('cancel_queries uses the wait event names of version %d', (version, name, other) => {
   const text = (event: string) =>
     minimal(
       `postgresql: {version: ${version}}\n` +

@@ -24,7 +24,7 @@ function run(warmup: string, until?: number) {
   return { ...result, heard };
 }
 
-test('the warm-up ends at its instant wherever the steps of the progress lie', () => {
+test('the warm-up ends on time regardless of the progress steps', () => {
   const whole = run('0s');
   const half = run('1s');
   const last = run('1.999s'); // within the last of 200 steps
@@ -36,7 +36,7 @@ test('the warm-up ends at its instant wherever the steps of the progress lie', (
   expect(new Set([whole.digest, half.digest, last.digest]).size).toBe(1);
 });
 
-test('progress goes up to the end, which an early one moves', () => {
+test('progress advances to the end, including an early end', () => {
   const whole = run('0s').heard;
   expect(whole.slice(0, 2).map((at) => at / SECOND)).toEqual([0.01, 0.02]);
   expect(whole.every((at, i) => i === 0 || at > whole[i - 1]!)).toBe(true);
@@ -45,7 +45,7 @@ test('progress goes up to the end, which an early one moves', () => {
   expect(run('0s', SECOND).digest).not.toBe(run('0s').digest);
 });
 
-test('what is not a run is refused by name', () => {
+test('an argument that is not a run is rejected with a clear message', () => {
   const loaded = loadScenario(TEXT.replace('WARMUP', '0s'), { file: 'x.yaml' });
   expect(() => simulate(loaded as never)).toThrow(/one run of a scenario: .*runs\[0\]/);
   expect(() => simulate(undefined as never)).toThrow(/one run of a scenario/);
@@ -67,7 +67,7 @@ claims:
   expect(judged).toEqual([['D1 holds'], ['D2 holds']]);
 });
 
-test('two primaries under Patroni are no cluster, and may have been meant as one', () => {
+test('two primaries under Patroni are flagged as a likely mistake', () => {
   const loaded = loadScenario(
     'servers: {pg1: {}, pg2: {}}\npatroni: {}\nworkload: {clients: {app: {}}}',
   );
@@ -75,7 +75,7 @@ test('two primaries under Patroni are no cluster, and may have been meant as one
   expect(JSON.stringify(refused)).toMatch(/servers\.pg2.*and so is pg1; add standby_of: pg1 if/);
 });
 
-test('tables that the disk has no room for are refused where their server stands', () => {
+test('tables that do not fit on the disk are rejected at their server', () => {
   const text = TEXT.replace('WARMUP', '0s');
   const sized = (size: string) => {
     const loaded = loadScenario(text.replace('nvme', `nvme, size: ${size}`), { file: 'x.yaml' });
@@ -91,7 +91,7 @@ test('tables that the disk has no room for are refused where their server stands
   expect('refused' in sized('2GB')).toBe(false);
 });
 
-test('a server whose shared_buffers its machine has no memory for does not start', () => {
+test('a server whose shared_buffers exceed its memory does not start', () => {
   const small = TEXT.replace('WARMUP', '0s').replace(
     'hardware:',
     'postgresql: {shared_buffers: 99GB}\nhardware:',
@@ -101,7 +101,7 @@ test('a server whose shared_buffers its machine has no memory for does not start
   expect(JSON.stringify(refused)).toMatch(/could not map anonymous shared memory: [^"]* 99\.0 GB/);
 });
 
-/** What `postgres -D data -c ...` says, 15.18, 16.14 and 17.10. */
+/** The messages of `postgres -D data -c ...` in 15.18, 16.14 and 17.10. */
 test.each([
   ['wal_level: minimal', 'WAL streaming (max_wal_senders > 0) requires wal_level "replica" or '],
   ['wal_level: minimal, max_wal_senders: 0', null],
@@ -142,7 +142,7 @@ test.each([
   else expect(result).toMatchObject({ refused: [{ why: expect.stringContaining(says) }] });
 });
 
-test('a month costs what the machines of servers cost, wherever the store has its members', () => {
+test('the monthly cost covers the server hosts, wherever the DCS members run', () => {
   const loaded = loadScenario(`
 hardware: {db: {instance: db.r6g.large}}
 network: {zones: {a: us-east-1, b: us-east-1, c: us-east-1}}
@@ -156,7 +156,7 @@ workload: {clients: {app: {rate: 1/s}}}
   expect(result && 'metrics' in result && result.metrics['cost.monthly']).toBeCloseTo(2 * each, 6);
 });
 
-test('a managed database costs what its provider takes, whatever the machine is called', () => {
+test('a managed database uses its provider’s price, whatever the hardware is named', () => {
   const monthly = (leader: string) => {
     const loaded = loadScenario(`
 hardware: {db: {instance: r6g.large, disk: {kind: gp3, size: 100GB}}, app: {instance: r6g.large}}
@@ -176,7 +176,7 @@ workload: {clients: {app: {rate: 1/s, host: shop}}}
   expect(monthly('aurora: {}')).toBeNull();
 });
 
-test('start.xid_age: tables that were last frozen so many transactions ago (6.6)', () => {
+test('start.xid_age sets the age of the tables in transactions', () => {
   const aged = (age: string) => {
     const start = `start: {xid_age: ${age}}\npostgresql: {autovacuum_naptime: 1s}`;
     const text = `${TEXT.replace('WARMUP', '0s').replace('scale: 10', 'scale: 1')}${start}\n`;
@@ -209,7 +209,7 @@ test('a standby’s tables are as old as its primary’s: vacuum freezes them fo
   expect(age('other')).toBe(age('main'));
 });
 
-test('slot: true keeps the WAL of a standby that is away; without it, it cannot come back', () => {
+test('slot: true retains WAL for an absent standby, which cannot rejoin without it', () => {
   const away = (slot: boolean) => {
     const text = `
 name: x
@@ -254,7 +254,7 @@ workload: {clients: {app: {count: 4, rate: 200/s, run: tpcb-like, connect: main}
   expect(bytes('other') / bytes('main')).toBeCloseTo(1, 1);
 });
 
-test('a standby has the version of whom it follows, and cannot have another one', () => {
+test('a standby inherits its upstream’s version and cannot have a different one', () => {
   const load = (own: string) => {
     const servers = `{pg1: {postgresql: {version: 17}}, pg2: {standby_of: pg1${own}}}`;
     const loaded = loadScenario(`servers: ${servers}\nworkload: {clients: {app: {connect: pg1}}}`);

@@ -8,7 +8,7 @@ import {
 
 const folder = new URL('./examples/', import.meta.url);
 
-/** The files that are part of the language, by name. */
+/** The example scenarios of the language, by name. */
 export const examples: ReadonlyMap<string, string> = new Map(
   readdirSync(folder)
     .sort()
@@ -38,7 +38,7 @@ export function warnings(text: string): string[] {
   return load(text).warnings.map(formatProblem);
 }
 
-/** Whether every problem and warning of a text stands inside it, in lines and columns. */
+/** Whether every problem and warning has a line and column within the text. */
 export function strays(text: string, loaded: Loaded): string[] {
   const lines = text.split('\n');
   const found = loaded.ok ? loaded.warnings : loaded.problems;

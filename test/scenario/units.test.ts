@@ -121,7 +121,7 @@ describe('calendar steps are UTC', () => {
     }
   });
 
-  test('a month after the 31st ends on the last day, as interval arithmetic has it', () => {
+  test('a month after the 31st ends on the last day, as in interval arithmetic', () => {
     const from = parseMoment('2024-01-31');
     const month = parseStep('1 month');
     if (!from.ok || !month.ok) throw new Error('does not parse');
@@ -131,14 +131,14 @@ describe('calendar steps are UTC', () => {
     expect(days).toEqual(['2024-02-29', '2024-03-31', '2024-04-30', '2025-02-28']);
   });
 
-  test('what is no date is refused', () => {
+  test('invalid dates are rejected', () => {
     for (const text of ['2024-02-30', '2024-13-01', 'yesterday', '2024-1-1', '2024-01-01 25:00'])
       expect(parseMoment(text).ok).toBe(false);
   });
 });
 
 describe('natural order and nearest names', () => {
-  test('pg2 stands before pg10, and order is total', () => {
+  test('pg2 sorts before pg10, and the order is total', () => {
     const names = ['pg10', 'pg2', 'pg1', 'pg', 'pg01', 'a', 'pg2-1', 'pg2-10', 'pg2-9', 'B'];
     const sorted = [...names].sort(naturalCompare);
     expect(sorted).toEqual([
@@ -158,7 +158,7 @@ describe('natural order and nearest names', () => {
         expect(Math.sign(naturalCompare(a, b))).toBe(-Math.sign(naturalCompare(b, a)) + 0);
   });
 
-  test('edit distance against the definition', () => {
+  test('edit distance matches its definition', () => {
     const naive = (a: string, b: string): number => {
       if (a === '' || b === '') return a.length + b.length;
       const same = a[0] === b[0] ? 0 : 1;
@@ -180,7 +180,7 @@ describe('natural order and nearest names', () => {
     }
   });
 
-  test('a slip is repaired, a stranger is not', () => {
+  test('a typo gets a suggestion, an unrelated word does not', () => {
     expect(nearest('shared_bufers', ['shared_buffers', 'temp_buffers'])).toBe('shared_buffers');
     expect(nearest('Shared-Buffers', ['shared_buffers'])).toBe('shared_buffers');
     expect(nearest('elephant', ['shared_buffers'])).toBeUndefined();

@@ -26,7 +26,7 @@ variants:
 sweep: {workload.clients.app.count: [1, 2], seed: [3]}
 `);
 
-  test('the base, its variants in the order of the file, and the points of its sweep', () => {
+  test('the base, the variants in file order, then the sweep points', () => {
     expect(runsOf(text).map(({ variant, kind }) => `${kind} ${variant}`)).toEqual([
       'base base',
       'variant quiet',
@@ -37,7 +37,7 @@ sweep: {workload.clients.app.count: [1, 2], seed: [3]}
     ]);
   });
 
-  test('the base’s expect belongs to the base; its observe holds unless there is another', () => {
+  test('expect applies only to the base; observe is inherited unless overridden', () => {
     const [base, quiet, own] = runsOf(text);
     expect([texts(base!.observe), texts(base!.expect)]).toEqual([
       ['throughput.tps > 1'],
@@ -50,38 +50,38 @@ sweep: {workload.clients.app.count: [1, 2], seed: [3]}
     ]);
   });
 
-  test('what one changes stands under set', () => {
+  test('a variant’s changes must be under set', () => {
     expect(problems(minimal('variants: {x: {seed.y: 3}}')).join()).toContain(
       'is not a setting of a variant; did you mean set: {seed.y: ...}?',
     );
   });
 
-  test('each run knows all that is to be warned of, the base as well', () => {
+  test('each run, including the base, carries all its warnings', () => {
     const { runs } = load(minimal('postgresql: {fsync: off}\nvariants: {x: {set: {seed: 2}}}'));
     for (const { warnings } of runs)
       expect(warnings.map(({ what }) => what)).toEqual(['postgresql.fsync']);
   });
 
-  test('none of them is called as the scenario without variants is', () => {
+  test('no variant may use the name of the base run', () => {
     expect(problems(minimal('variants: {base: {}}'))).toEqual([
       'x.yaml:3:12: variants.base: is reserved for the scenario without variants; ' +
         'choose another name',
     ]);
   });
 
-  test('points have sweep_expect alone; a point equal to the base is run too', () => {
+  test('points use only sweep_expect; a point equal to the base still runs', () => {
     const points = runsOf(text).filter((run) => run.kind === 'point');
     for (const point of points)
       expect([texts(point.observe), texts(point.expect)]).toEqual([[], ['throughput.tps > 2']]);
     expect(points[0]!.scenario.workload).toEqual(runsOf(text)[0]!.scenario.workload);
   });
 
-  test('invariants hold everywhere', () => {
+  test('invariants apply to every run', () => {
     const promised = { name: 'noSplitBrain', limit: 0 };
     for (const run of runsOf(text)) expect(run.scenario.invariants).toEqual([promised]);
   });
 
-  test('patches are what differs', () => {
+  test('patches list the differences from the base', () => {
     const [base, quiet, own, more] = runsOf(text);
     expect(base!.patches).toEqual([]);
     expect(quiet).toMatchObject({
@@ -93,7 +93,7 @@ sweep: {workload.clients.app.count: [1, 2], seed: [3]}
     expect(base!.scenario.faults).toHaveLength(1);
   });
 
-  test('null removes, and a path makes the maps on its way', () => {
+  test('null removes a value, and a path creates missing maps', () => {
     const [base, less, pooled] = runsOf(
       minimal(
         `
@@ -161,7 +161,7 @@ variants:
     ['a bad fault', 'v: {faults+: [{at: 1s, crash: x}]}', /^x\.yaml:5:\d+: faults\.0\.crash/],
     ['a bad expectation', 'v: {expect: [a = 1]}', /^x\.yaml:5:18: .*did you mean ==/],
     ['an unknown key', 'v: {sets: {}}', /did you mean set\?/],
-  ])('%s is refused at its place', (_, variant, expected) => {
+  ])('%s is rejected at its location', (_, variant, expected) => {
     const found = problems(minimal(`seed: 1\nvariants:\n  ${variant}`));
     expect(found).toHaveLength(1);
     expect(found[0]).toMatch(expected);
@@ -169,7 +169,7 @@ variants:
 });
 
 describe('sweeps', () => {
-  test('the last path varies fastest, as the file is read', () => {
+  test('the last path varies fastest', () => {
     const names = runsOf(minimal('sweep: {seed: [1, 2], duration: [1s, 2s]}')).map(
       (run) => run.variant,
     );
@@ -226,7 +226,7 @@ describe('--set path=value', () => {
     expect(found.join()).toContain(why);
   });
 
-  test('can be asked for alone', () => {
+  test('can be applied on its own', () => {
     const { document } = load(minimal());
     const changed = applySet(document, 'seed=7');
     expect(changed.ok && changed.document.value).toMatchObject({ seed: 7 });

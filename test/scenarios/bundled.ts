@@ -9,10 +9,10 @@ import { type SimulateOptions, simulate } from '../../src/scenario/simulate.ts';
 import { digestOf } from '../determinism/support.ts';
 
 const FOLDER = fileURLToPath(new URL('../../scenarios/', import.meta.url));
-/** Points of a sweep are judged in full by `npm run scenarios` alone. */
+/** Only `npm run scenarios` runs sweep points at full length. */
 const CUT = 300 * MILLISECOND;
 
-/** Runs that take more than some 1.5 s, with the simulated seconds of them that are played here. */
+/** Runs that take more than about 1.5 s, with the simulated seconds to run here. */
 export type Long = Readonly<Record<string, number>>;
 
 interface Bundled {
@@ -37,12 +37,12 @@ function resultOf(run: Run, options: SimulateOptions = {}): RunResult {
   return outcome;
 }
 
-/** Plays all of a folder: bases and variants once, the long ones and the points cut short. */
+/** Tests every scenario in a folder. Long runs and sweep points are shortened. */
 export function judgeFolder(folder: string, long: Long): void {
   const runs = runsOf(folder);
   const whole = runs.filter(({ name, run }) => run.kind !== 'point' && long[name] === undefined);
 
-  describe('in full: held, and within the laws', () => {
+  describe('full length: expectations and consistency checks pass', () => {
     it.each(whole)('$name', ({ run }) => {
       const { verdict, observe, expect: expected, lawsBroken } = resultOf(run);
       expect([...observe, ...expected].filter(({ holds }) => !holds)).toEqual([]);
@@ -52,7 +52,7 @@ export function judgeFolder(folder: string, long: Long): void {
     });
   });
 
-  describe('cut short: within the laws, and their beginning is the same unobserved', () => {
+  describe('shortened: consistency checks pass, and observing does not change the start', () => {
     it.each(Object.entries(long))('%s', (name, seconds) => {
       const { run } = runs.find((each) => each.name === name)!;
       const until = seconds * SECOND;
@@ -65,7 +65,7 @@ export function judgeFolder(folder: string, long: Long): void {
     });
   });
 
-  describe('points of sweeps, cut short: within the laws, and no two the same', () => {
+  describe('shortened sweep points: consistency checks pass, and all points differ', () => {
     const points = runs.filter(({ run }) => run.kind === 'point');
     const early = new Map<string, string>();
 
@@ -76,7 +76,7 @@ export function judgeFolder(folder: string, long: Long): void {
       early.set(name, result.digest);
     });
 
-    it('all are runs of their own', () => {
+    it('all points give distinct runs', () => {
       const all = [...early.values()];
       const isAlone = (digest: string) => all.indexOf(digest) === all.lastIndexOf(digest);
       const digests = points.map(({ name, run }) => {

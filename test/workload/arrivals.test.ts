@@ -7,7 +7,7 @@ import { clients, SELECT, WRITE } from './fixtures.ts';
 const COSTS = costsOf(DEFAULT_COSTS);
 
 const SERVICE = 2 * ONE_WAY + COSTS.statement('select', true);
-/** A snapshot visits two connections, 0.5 ns each; later ones are the same once more. */
+/** A snapshot scans two connections at 0.5 ns each; later snapshots reuse it. */
 const VISIT = 1;
 
 function single(settings = {}): World {
@@ -33,7 +33,7 @@ describe('an open loop', () => {
     expect(Math.abs(square - 2), 'second moment of an exponential').toBeLessThan(0.1);
   });
 
-  test('latency counts from the arrival, service from the start: against a queue by hand', () => {
+  test('latency counts from arrival and service from start, matching a hand-computed queue', () => {
     const world = single();
     const arrivals: number[] = [];
     const latencies: number[] = [];
@@ -80,7 +80,7 @@ describe('an open loop', () => {
     expect(repeats / order.length, 'round and round while none is busy').toBeGreaterThan(0.95);
   });
 
-  test('at the end everybody hangs up, idle or not', () => {
+  test('every session disconnects at the end, idle or not', () => {
     const world = single();
     clients(world, { sessions: 5, rate: 3, ends: 5 * SECOND });
     world.sim.run(4 * SECOND);
@@ -108,7 +108,7 @@ describe('an open loop', () => {
 });
 
 describe('a closed loop', () => {
-  test('runs, thinks, runs: n sessions make n / (think + service) a second', () => {
+  test('n sessions complete n / (think + service) transactions per second', () => {
     const world = single();
     let done = 0;
     world.workload.acknowledged.observe((at) => {
@@ -120,7 +120,7 @@ describe('a closed loop', () => {
     expect(Math.abs(done - (10 * 4 * SECOND) / (think + SERVICE))).toBeLessThanOrEqual(4);
   });
 
-  test('it arrives when it starts: latency is service', () => {
+  test('a transaction arrives when it starts, so latency equals service time', () => {
     const world = single();
     world.workload.acknowledged.observe((_, __, ___, latency, service) => {
       expect(latency).toBe(service);
@@ -130,7 +130,7 @@ describe('a closed loop', () => {
     expect(world.workload.acknowledged.count).toBeGreaterThan(100);
   });
 
-  test('with a connection for each transaction nothing stays open', () => {
+  test('with a connection per transaction, none stays open', () => {
     const world = single();
     let highest = 0;
     world.events.connections.observe((_, __, count) => {

@@ -64,7 +64,7 @@ export interface Outcome {
   readonly what: string;
 }
 
-/** What becomes of each transaction, in words. */
+/** Logs the outcome of each transaction. */
 export function outcomes(world: World): Outcome[] {
   const log: Outcome[] = [];
   const { workload } = world;

@@ -8,7 +8,7 @@ import { clients, outcomes, WRITE } from './fixtures.ts';
 
 const WRITES = [{ script: WRITE, weight: 1 }];
 
-/** One session that writes, a fault, and what its transactions came to. */
+/** Runs one writing session through a fault and returns its transaction outcomes. */
 function play(plan: WorldPlan, until: number, fault: (world: World) => void, options = {}) {
   const world = new World(plan);
   const log = outcomes(world);
@@ -21,8 +21,8 @@ function play(plan: WorldPlan, until: number, fault: (world: World) => void, opt
 
 const single: WorldPlan = { servers: [{ name: 'pg1' }] };
 
-describe('what becomes of a transaction', () => {
-  test('every error that a server can answer is one that is counted', () => {
+describe('transaction outcomes', () => {
+  test('every error that a server can send is counted', () => {
     const { connectionLost, ...heard } = ERRORS;
     expect(connectionLost.sqlstate, 'which nobody hears').toBe('08006');
     const all = Object.values(heard).map(({ sqlstate }) => failureIndex(sqlstate));
@@ -31,7 +31,7 @@ describe('what becomes of a transaction', () => {
     expect(() => failureIndex('00000')).toThrow();
   });
 
-  test('each transaction comes to one end, and a session has one at a time', () => {
+  test('each transaction has one outcome, and a session runs one at a time', () => {
     const open = Array<number>(20).fill(0);
     const { world } = play(
       single,
@@ -86,7 +86,7 @@ describe('what becomes of a transaction', () => {
     expect(kinds).toEqual(['acknowledged', 'failed 08006 closed']);
   });
 
-  test('unknown: it breaks between COMMIT and the answer; the record may be there or not', () => {
+  test('unknown: the connection breaks between COMMIT and its reply, with or without a record', () => {
     const breakAt = (when: (world: World, at: number) => void) => {
       const fates: [branch: number, kept: boolean][] = [];
       const { kinds } = play(single, 3 * SECOND, (world) => {
@@ -115,7 +115,7 @@ describe('what becomes of a transaction', () => {
     ).toEqual([[0, false]]);
   });
 
-  test('a shutdown in the middle: 57P01 says that nothing was committed, after COMMIT too', () => {
+  test('a shutdown mid-transaction: 57P01 means nothing was committed, even after COMMIT', () => {
     let committed = 0;
     const { kinds, world } = play(
       single,
@@ -140,8 +140,8 @@ describe('what becomes of a transaction', () => {
   });
 });
 
-describe('after a break', () => {
-  test('a session connects again after its pause until it can', () => {
+describe('after a broken connection', () => {
+  test('a session keeps reconnecting after its delay until it succeeds', () => {
     const { world, log } = play(single, 10 * SECOND, (w) => {
       w.at(2 * SECOND, () => w.server('pg1').crash());
       w.at(5 * SECOND, () => w.instance('pg1').start('primary', null));
@@ -175,7 +175,7 @@ describe('after a break', () => {
   });
 });
 
-test('a program that goes through its hosts by itself tries one at each attempt', () => {
+test('a client that iterates over its hosts tries one per attempt', () => {
   const world = new World({ servers: [{ name: 'pg1' }, { name: 'pg2', of: 'pg1' }] });
   const log = outcomes(world);
   clients(world, {
@@ -197,7 +197,7 @@ test('a program that goes through its hosts by itself tries one at each attempt'
   expect(first!.at).toBeLessThan(150 * MILLISECOND);
 });
 
-test('when its connection breaks it goes on with the next host, as the client of V11 did', () => {
+test('after a broken connection it continues with the next host', () => {
   const world = new World({ servers: [{ name: 'pg1' }, { name: 'pg2', of: 'pg1' }] });
   const log = outcomes(world);
   clients(world, {

@@ -60,7 +60,7 @@ describe('pgbench’s builtins', () => {
     }
   });
 
-  test('each execution has a commit record of its own', () => {
+  test('each execution has its own commit record', () => {
     const records = [draw('tpcb-like'), draw('tpcb-like')].map((all) => all.at(-1)!.commit);
     expect(records[0]).not.toBe(records[1]);
     expect(records[0]).toEqual({ branch: null, lsn: 0, unreplicated: false });

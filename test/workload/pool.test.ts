@@ -24,7 +24,7 @@ const plain = (targets: readonly (Target | Address)[]) => ({
 });
 
 describe('maxLifetime', () => {
-  it('renews connections at n / mean life, evenly from the beginning', () => {
+  it('replaces connections at a steady rate of n / mean lifetime from the start', () => {
     const world = new World({ servers: [{ name: 'pg1' }] });
     const minutes = Array<number>(10).fill(0);
     world.workload.connected.observe((at) => {
@@ -40,7 +40,7 @@ describe('maxLifetime', () => {
     expect(Math.max(...minutes)).toBeLessThan(1.4 * expected);
   });
 
-  it('is what frees an application from a primary that has become a standby', () => {
+  it('moves an application off a primary that has become a standby', () => {
     const world = new World({ servers: [{ name: 'pg1' }, { name: 'pg2', of: 'pg1' }] });
     let name = 'pg2'; // the record changes after a minute; pg2 takes no writes all the time
     const record: Address = {
@@ -67,7 +67,7 @@ describe('maxLifetime', () => {
   });
 });
 
-describe('a connection that was idle is tried before it is lent', () => {
+describe('an idle connection is validated before it is borrowed', () => {
   const restarted = (idle: number, pool: PoolOptions | null) => {
     const world = new World({ servers: [{ name: 'pg1' }] });
     const log = outcomes(world);
@@ -79,7 +79,7 @@ describe('a connection that was idle is tried before it is lent', () => {
     return log.filter(({ what }) => what !== 'acknowledged').map(({ what }) => what);
   };
 
-  it('so that the application hears nothing of a restart', () => {
+  it('so the application does not notice a restart', () => {
     expect(restarted(3 * SECOND, POOL)).toEqual([]);
     expect(restarted(3 * SECOND, null)).toEqual(['failed 08006 closed']);
   });
@@ -89,7 +89,7 @@ describe('a connection that was idle is tried before it is lent', () => {
   });
 });
 
-it('who gets no connection within connectionTimeout is told so', () => {
+it('a transaction without a connection fails after connectionTimeout', () => {
   const world = new World({ servers: [{ name: 'pg1' }] });
   const log = outcomes(world);
   clients(world, {

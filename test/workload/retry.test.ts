@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { constant, Random } from '../../src/kernel/index.ts';
 import { Attempts, type Retrying } from '../../src/workload/retry.ts';
 
-/** A transaction that fails so each time: how often it is tried. */
+/** Counts the attempts of a transaction that always fails with the given error. */
 function tries(policy: Partial<Retrying> | null, failure: string): number {
   const all = policy && { attempts: 3, wait: constant(0), on: [], ...policy };
   const attempts = new Attempts<string>(all, new Random('retry'));
@@ -15,14 +15,14 @@ function tries(policy: Partial<Retrying> | null, failure: string): number {
   return times;
 }
 
-test('as often as it says, after the errors that pgbench tries again', () => {
+test('retries the configured number of times, after the errors that pgbench retries', () => {
   expect(tries({}, '40001')).toBe(4);
   expect(tries({ attempts: 1 }, '40P01')).toBe(2);
   expect(tries({}, '23505')).toBe(1);
   expect(tries(null, '40001')).toBe(1);
 });
 
-test('after the errors that are named, and no others', () => {
+test('retries only after the listed errors', () => {
   expect(tries({ on: ['23505', '08006'] }, '08006 reset')).toBe(4);
   expect(tries({ on: ['23505'] }, '40001')).toBe(1);
 });

@@ -9,7 +9,7 @@ import { FREE_SWITCHING } from '../../src/hardware/cores/switch-costs.ts';
 import { MILLISECOND, type Process, Random, Simulation } from '../../src/kernel/index.ts';
 import { ClientThread } from '../../src/workload/thread.ts';
 
-/** A thread on a machine that loses nothing. */
+/** A thread on a host without scheduling overhead. */
 function threadOn(cores: number) {
   const sim = new Simulation();
   const rules = { slice: MILLISECOND, delayZero: true };
@@ -36,7 +36,7 @@ function ask(asks: readonly { readonly at: number; readonly time: number }[], co
 }
 
 describe('a thread that serves many sessions (pgbench -j)', () => {
-  test('against a naive queue: one after the other', () => {
+  test('serves sessions one at a time, like a naive queue', () => {
     const random = new Random('asks');
     let at = 0;
     const asks = Array.from({ length: 400 }, () => {
@@ -58,12 +58,12 @@ describe('a thread that serves many sessions (pgbench -j)', () => {
     expect(Math.max(...ask(asks, 8).served)).toBe(50_000);
   });
 
-  test('answers that are there when it looks are read by the sessions’ numbers', () => {
+  test('replies found by a poll are read in session order', () => {
     const asks = [3, 2, 1, 0].map((at) => ({ at, time: 1_000 }));
     expect(ask(asks).served).toEqual([2_000, 3_000, 4_000, 1_000]);
   });
 
-  test('transactions begin in a pass of their own, before it looks for answers again', () => {
+  test('transactions start in a separate pass, before the next poll', () => {
     const { sim, thread } = threadOn(1);
     const turns: string[] = [];
     const session = function* (name: string, number: number): Process {
@@ -79,7 +79,7 @@ describe('a thread that serves many sessions (pgbench -j)', () => {
     };
     for (const [i, name] of ['a', 'b', 'c'].entries()) sim.spawn(session(name, i));
     sim.run(MILLISECOND);
-    // Only a was there when it looked first; then b and c, who had to wait until a had begun.
+    // The first poll finds only a. Then come b and c, which had to wait until a had begun.
     expect(turns).toEqual([
       ...['a ends 1000', 'a begins 1000'],
       ...['b ends 3000', 'c ends 4000'],
@@ -88,7 +88,7 @@ describe('a thread that serves many sessions (pgbench -j)', () => {
     ]);
   });
 
-  test('an answer that is there once it has sent is read at once, and without a poll', () => {
+  test('a reply that is ready right after sending is read without a poll', () => {
     const { sim, thread } = threadOn(1);
     const ends: string[] = [];
     const session = function* (name: string, number: number, messages: number): Process {
@@ -104,7 +104,7 @@ describe('a thread that serves many sessions (pgbench -j)', () => {
   });
 });
 
-test('16 clients of pgbench on two cores are within the targets of the measurement', () => {
+test('16 pgbench clients on two cores match the measurement within its targets', () => {
   const folder = join(import.meta.dirname, '../../bench/fidelity/data');
   const points = v1.points(folder, calibrate(readCalibrationData(folder)));
   const point = points.find(({ name }) => /^select-only.* 16 clients/.test(name))!;

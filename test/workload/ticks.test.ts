@@ -21,7 +21,7 @@ describe('a periodic job', () => {
     expect(begun.slice(1)).toEqual(begun.slice(1).map((_, i) => SECOND + (i + 1) * EVERY));
   });
 
-  test('one that takes longer holds up the next, which stands for all that were due', () => {
+  test('an overrun delays the next run, which replaces all missed ticks', () => {
     const world = new World({ servers: [{ name: 'pg1' }] });
     const begun = beginnings(world);
     clients(world, { every: EVERY, starts: SECOND, cpu: constant(250 * MILLISECOND) });
@@ -31,7 +31,7 @@ describe('a periodic job', () => {
     for (const gap of gaps) expect(gap).toBeCloseTo(250, -1);
   });
 
-  test('sessions that start with the run have ticks of their own', () => {
+  test('sessions that start with the run have independent ticks', () => {
     const world = new World({ servers: [{ name: 'pg1' }] });
     const begun = beginnings(world);
     clients(world, { sessions: 20, every: EVERY });

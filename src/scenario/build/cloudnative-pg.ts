@@ -1,4 +1,4 @@
-/** CloudNativePG in service: every pod ready, the first primary leading. */
+/** Builds a running CloudNativePG cluster, with every pod ready. */
 import { ApiServer, type PodState } from '../../ha/cloudnative-pg/api-server.ts';
 import { InstanceManager } from '../../ha/cloudnative-pg/instance-manager.ts';
 import { Kubelet } from '../../ha/cloudnative-pg/kubelet.ts';

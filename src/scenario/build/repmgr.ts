@@ -4,7 +4,7 @@ import { Switchover } from '../../ha/repmgr/switchover.ts';
 import type { RepmgrSpec } from '../brain-model.ts';
 import type { Brain, BrainGround } from './brains.ts';
 
-/** A node's id is its place in the natural order of names, the witness the last. */
+/** Builds repmgr. Node ids follow the natural order of names, with the witness last. */
 export function buildRepmgr(ground: BrainGround, spec: RepmgrSpec): Brain {
   const { network, leadership, hosts, instances, fenceAgents } = ground;
   const nodes = [...spec.nodes].map(([name, settings], id) => {

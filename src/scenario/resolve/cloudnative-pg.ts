@@ -75,7 +75,7 @@ function isolationCheckOf(
   return { ...check, enabled: false };
 }
 
-/** Null: it has none. */
+/** Returns the slot settings, or null if replication slots are disabled. */
 function slotsOf({ replicationSlots = {} }: Given<'cloudnative_pg'>): SlotSettings | null {
   const { highAvailability = {} } = replicationSlots;
   const facts = [...REPLICATION_SLOTS_FACTS, ...HA_SLOTS_FACTS];
@@ -83,7 +83,7 @@ function slotsOf({ replicationSlots = {} }: Given<'cloudnative_pg'>): SlotSettin
   return slots.enabled ? slots : null;
 }
 
-/** Null before it came. */
+/** Returns the primary lease settings, or null for versions without the lease. */
 function leaseOf(
   context: Context,
   behaviour: Behaviour,

@@ -1,4 +1,4 @@
-/** Faults that are an operator's work on one server: other settings, DROP, a base backup. */
+/** Faults that model an operator's work on one server: new settings, DROP, a base backup. */
 import { REQUIRED_PARAMETERS } from '../../replication/required-parameters.ts';
 import type { Fault } from '../faults.ts';
 import type { FaultReader, Strike } from './faults.ts';
@@ -8,13 +8,13 @@ import { DEFAULT_VERSION, readSettings, versionOf } from './settings.ts';
 
 type Settings = NonNullable<Extract<Fault, { kind: 'restart' }>['settings']>;
 
-/** What takes effect in a run, and by which of the two. */
+/** The settings that can change during a run, by reload or by restart. */
 const CHANGEABLE: Readonly<Record<'reload' | 'restart', readonly string[]>> = {
   reload: ['synchronous_standby_names'],
   restart: REQUIRED_PARAMETERS,
 };
 
-/** Programs as they are, or one server with other settings. */
+/** Resolves a reload or restart: of processes unchanged, or of one server with new settings. */
 export function reconfigured(
   { context, targets, path, given }: FaultReader,
   kind: 'reload' | 'restart',

@@ -65,7 +65,7 @@ async function plans(...statements: StatementRequest[]) {
 const errorsOf = (planned: Planned) =>
   planned.ok ? [] : planned.errors.map((error) => ({ ...error, text: errorText(error) }));
 
-/** Kinds of nodes and the index, as EXPLAIN's text form names them. */
+/** Returns the node types and the index, as EXPLAIN's text format names them. */
 function outline(plan: PlanNode): string {
   return nodesOf(plan)
     .map((node) => [node['Node Type'], node['Index Name'] ?? ''].join(' ').trim())
@@ -73,8 +73,8 @@ function outline(plan: PlanNode): string {
 }
 
 /**
- * What PostgreSQL 15.18 says of the same table with a million real rows, loaded in order, owner and
- * state drawn uniformly, REINDEXed, VACUUMed and ANALYZEd.
+ * The plans of PostgreSQL 15.18 for the same table with a million real rows, loaded in order with
+ * uniform owner and state, after REINDEX, VACUUM and ANALYZE.
  */
 const REAL: readonly (readonly [sql: string, given: string[], outline: string, cost: number])[] = [
   ['SELECT * FROM items WHERE id = $1', ['5000'], 'Index Scan items_pkey', 8.44],
@@ -114,8 +114,8 @@ const REAL: readonly (readonly [sql: string, given: string[], outline: string, c
   ],
 ];
 
-describe('plans of an empty database that is told to be full', () => {
-  test('are those of a real server with real rows, to 2.5 % of their cost', async () => {
+describe('plans for an empty database with faked statistics', () => {
+  test('match those of a real, populated server to within 2.5% of cost', async () => {
     const answers = await plans(...REAL.map(([sql, given]) => statement(sql, given)));
     for (const [i, [sql, , expected, cost]] of REAL.entries()) {
       const plan = answers[i]!.custom[0]!;
@@ -124,7 +124,7 @@ describe('plans of an empty database that is told to be full', () => {
     }
   });
 
-  test('a look-up costs a descent through as many levels as the index has', async () => {
+  test('a lookup costs one descent through all levels of the index', async () => {
     const cost = async (rows: number) => {
       const facts = { items: { ...FACTS.items, rows } };
       const statements = [statement('SELECT id FROM items WHERE id = $1', ['5'])];
@@ -160,7 +160,7 @@ describe('plans of an empty database that is told to be full', () => {
     expect(cursor!.generic.Filter).toBe('(items.owner < $1)');
   });
 
-  test('partitions are pruned by Postgres, and known by their bounds', async () => {
+  test('Postgres prunes partitions, which are identified by their bounds', async () => {
     const schema = `CREATE TABLE logs (
       id bigint GENERATED ALWAYS AS IDENTITY, owner int NOT NULL, created date NOT NULL,
       PRIMARY KEY (id, created)) PARTITION BY RANGE (created);`;
@@ -183,7 +183,7 @@ describe('plans of an empty database that is told to be full', () => {
       nodesOf(plan).flatMap(({ 'Relation Name': name }) => (name === undefined ? [] : [name]));
     expect(tables(pruned!)).toEqual(['logs_2']);
     expect(tables(all!)).toEqual(['logs_1', 'logs_2', 'logs_3']);
-    // a whole month is all of its partition's rows, as far as a histogram of two bounds can tell
+    // a whole month selects all rows of its partition, as estimated from a two-bound histogram
     expect(month!['Plan Rows']).toBeGreaterThan(95_000);
     const wrong = partitions.map((each) => ({
       ...each,
@@ -196,7 +196,7 @@ describe('plans of an empty database that is told to be full', () => {
     });
   });
 
-  test('settings of the planner are the server’s', async () => {
+  test('the planner uses the server’s settings', async () => {
     const statements = [statement('SELECT * FROM items WHERE id = $1', ['5'])];
     const settings = [
       ['enable_indexscan', 'off'],
@@ -206,14 +206,14 @@ describe('plans of an empty database that is told to be full', () => {
     expect(planned.ok && outline(planned.answer.statements[0]!.custom[0]!)).toBe('Seq Scan');
   });
 
-  test('nothing is left of one workload for the next', async () => {
+  test('one workload leaves no state behind for the next', async () => {
     const first = JSON.stringify(await plans(statement('SELECT * FROM items')));
     expect(JSON.stringify(await plans(statement('SELECT * FROM items')))).toBe(first);
     const planned = await ask(server(), request([], { schema: '', facts: {} }));
     expect(planned.ok && planned.answer.catalog.tables).toEqual([]);
   });
 
-  test('who plans is who the names of kept plans say', () => {
+  test('the planner version matches the one in the cache keys', () => {
     expect(server().version).toBe(PLANNER);
   });
 });
@@ -246,7 +246,7 @@ describe('plans in EXPLAIN’s text form', () => {
   });
 });
 
-describe('errors are Postgres’s own, where it says', () => {
+describe('Postgres errors are reported at their position', () => {
   test('in the schema, at the character', async () => {
     const schema = `${SCHEMA}-- é\nCREATE TABLE x (a int,\n  PRIMARY KEY (b));\n`;
     const [error] = errorsOf(await ask(server(), request([], { schema })));
@@ -257,7 +257,7 @@ describe('errors are Postgres’s own, where it says', () => {
     });
   });
 
-  test('in the schema, at the command where it names no character', async () => {
+  test('in the schema, at the command if Postgres gives no position', async () => {
     const table = 'CREATE TABLE d (id int PRIMARY KEY, at date) PARTITION BY RANGE (at)';
     const [error] = errorsOf(await ask(server(), request([], { schema: `${SCHEMA}\n${table};` })));
     expect(error!.offset).toBe(SCHEMA.length + 1);
@@ -268,7 +268,7 @@ describe('errors are Postgres’s own, where it says', () => {
     );
   });
 
-  test('in statements, each of them', async () => {
+  test('in every failing statement', async () => {
     const sql = 'SELECT ownr FROM items WHERE id = $1';
     const wrong = [statement(sql, ['5']), statement('SELECT 1'), statement('SELEC 1')];
     const errors = errorsOf(await ask(server(), request(wrong)));

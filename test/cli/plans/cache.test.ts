@@ -63,8 +63,8 @@ async function digest(sources: PlanSources): Promise<string> {
   return outcome.digest;
 }
 
-describe('plans that were made before', () => {
-  it('are not made again, and give the same run to the last bit', async () => {
+describe('cached plans', () => {
+  it('are reused and give a bit-identical run', async () => {
     const sources = counted();
     const first = await digest(sources);
     const [file] = readdirSync(folder);
@@ -77,7 +77,7 @@ describe('plans that were made before', () => {
     expect(readFileSync(join(folder, file!), 'utf8')).toBe(kept);
   });
 
-  it('count as none where their text was changed, and need no hash to be read', async () => {
+  it('are ignored if modified, and can be read without a hash', async () => {
     const sources = counted();
     await digest(sources);
     const [file] = readdirSync(folder);
@@ -92,7 +92,7 @@ describe('plans that were made before', () => {
     writeFileSync(join(folder, file!), kept);
   });
 
-  it('are what Postgres answers today', async () => {
+  it('match the current answer of Postgres', async () => {
     const asked: PlanRequest[] = [];
     const plans = (request: PlanRequest) => {
       asked.push(request);
@@ -129,7 +129,7 @@ describe('plans that were made before', () => {
   });
 });
 
-describe('the folder of the cache', () => {
+describe('the cache folder', () => {
   it.each([
     [{ XDG_CACHE_HOME: '/x' }, 'linux', '/x/pgherd/plans'],
     [{ XDG_CACHE_HOME: 'x' }, 'linux', '/home/me/.cache/pgherd/plans'],

@@ -7,7 +7,7 @@ import { planningServer } from '../../helpers/planning-server.ts';
 
 const server = planningServer();
 
-/** Which partitions a query reads, each with the rows that are expected. */
+/** Returns the partitions that a query reads, with their estimated rows. */
 async function scanned(condition: string, now?: string) {
   const requests: PlanRequest[] = [];
   const text = JSON.stringify({
@@ -31,12 +31,12 @@ async function scanned(condition: string, now?: string) {
   });
 }
 
-test('now() is the time of the scenario, whatever day it is', async () => {
+test('now() is the scenario time, regardless of the real date', async () => {
   const day = "at > now() - interval '1 day'";
-  // a million rows a month up to June; 12 hours of it are over
+  // a million rows per month until June, of which 12 hours have passed
   expect(await scanned(day, '2025-06-01 12:00')).toEqual([
     ['05', expect.closeTo(1_000_000 / 62, -4)],
-    ['06', 990_000], // the planner takes 99 % where all of a histogram fits
+    ['06', 990_000], // the planner estimates 99% if the whole histogram matches
     ['07', 1],
   ]);
   const [[first] = []] = await scanned('at >= CURRENT_DATE');

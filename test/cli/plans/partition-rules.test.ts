@@ -6,7 +6,7 @@ import { planningServer } from '../../helpers/planning-server.ts';
 
 const server = planningServer();
 
-/** A scenario with this schema, loaded with a Postgres that answers. */
+/** Loads a scenario with this schema, using a live planner. */
 async function load(schema: string, version = 18) {
   const text = JSON.stringify({
     duration: '1s',
@@ -37,7 +37,7 @@ CREATE TABLE orders_1 PARTITION OF orders FOR VALUES FROM ('2025-01-01') TO ('20
 const WITHOUT_KEY = `CREATE TABLE pay (id bigint PRIMARY KEY, ordered bigint);
 ALTER TABLE pay ADD FOREIGN KEY (ordered) REFERENCES orders (id);`;
 
-describe('rules of partitioned tables are Postgres’s errors, at the schema', () => {
+describe('partitioning rules are reported as Postgres errors in the schema', () => {
   test.each([
     [
       'a primary key without the partition key',
@@ -69,19 +69,16 @@ describe('rules of partitioned tables are Postgres’s errors, at the schema', (
 ${ORDERS}ALTER TABLE orders ADD COLUMN customer bigint;
 ALTER TABLE orders ADD FOREIGN KEY (customer) REFERENCES customers NOT VALID;`;
 
-  test.each([13, 15, 17])(
-    'version %i: NOT VALID is not for partitioned tables',
-    async (version) => {
-      const { problems } = await load(NOT_VALID, version);
-      expect(problems).toHaveLength(1);
-      // as version 15.18 says it
-      const text = 'on partitioned table "orders" referencing relation "customers"';
-      expect(problems[0]).toContain(`ERROR:  cannot add NOT VALID foreign key ${text}`);
-      expect(problems[0]).toContain('This feature is not yet supported on partitioned tables.');
-    },
-  );
+  test.each([13, 15, 17])('version %i rejects NOT VALID on partitioned tables', async (version) => {
+    const { problems } = await load(NOT_VALID, version);
+    expect(problems).toHaveLength(1);
+    // the message of version 15.18
+    const text = 'on partitioned table "orders" referencing relation "customers"';
+    expect(problems[0]).toContain(`ERROR:  cannot add NOT VALID foreign key ${text}`);
+    expect(problems[0]).toContain('This feature is not yet supported on partitioned tables.');
+  });
 
-  // 13.23, 14.23, 15.18, 16.14 and 17.10 on the left, and the next one takes it
+  // 13.23, 14.23, 15.18, 16.14 and 17.10 reject these; the next version accepts them
   test.each([
     [13, 'a text COMPRESSION pglz', 'version 13 does not support COMPRESSION'],
     [14, 'a int UNIQUE NULLS NOT DISTINCT', 'version 14 does not support NULLS NOT DISTINCT'],
@@ -94,7 +91,7 @@ ALTER TABLE orders ADD FOREIGN KEY (customer) REFERENCES customers NOT VALID;`;
     [17, 'a int, b int GENERATED ALWAYS AS (a * 2)', 'version 17 does not support a virtual'],
     [17, 'a int CHECK (a > 0) NOT ENFORCED', 'version 17 does not support NOT ENFORCED'],
     [17, 'a uuid DEFAULT uuidv7()', 'function uuidv7() does not exist'],
-  ])('version %i does not take %s', async (version, columns, message) => {
+  ])('version %i rejects %s', async (version, columns, message) => {
     const schema = `CREATE TABLE t (id int PRIMARY KEY, ${columns});`;
     const { problems } = await load(schema, version);
     expect(problems).toHaveLength(1);
@@ -102,7 +99,7 @@ ALTER TABLE orders ADD FOREIGN KEY (customer) REFERENCES customers NOT VALID;`;
     expect((await load(schema, version + 1)).problems).toEqual([]);
   });
 
-  test('what only looks new is taken by version 13', async () => {
+  test('version 13 accepts syntax that only looks newer', async () => {
     const schema = `CREATE TABLE t (id int PRIMARY KEY, -- virtual, not enforced
       storage text DEFAULT 'nulls not distinct', virtual boolean, enforced boolean, a int,
       b int GENERATED ALWAYS AS (a * 2) STORED);
@@ -110,11 +107,11 @@ ALTER TABLE orders ADD FOREIGN KEY (customer) REFERENCES customers NOT VALID;`;
     expect((await load(schema, 13)).problems).toEqual([]);
   });
 
-  test('since version 18 it is', async () => {
+  test('version 18 accepts it', async () => {
     expect((await load(NOT_VALID, 18)).problems).toEqual([]);
   });
 
-  test('a foreign key to a partitioned table with its key is fine in all of them', async () => {
+  test('every version accepts a foreign key that includes the partition key', async () => {
     const schema = `${ORDERS}CREATE TABLE pay (id bigint PRIMARY KEY, ordered bigint, day date,
       FOREIGN KEY (ordered, day) REFERENCES orders ON DELETE CASCADE);`;
     for (const version of [13, 18]) expect((await load(schema, version)).problems).toEqual([]);

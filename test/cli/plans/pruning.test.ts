@@ -27,7 +27,7 @@ ${parts(6, (i) => `IN (${i}, ${i + 10})`)}`;
 
 const VALUES = [0, 1, 7, 10, 29, 30, 31, 59, 60, 123, 240, 330, 359, 360, 1000, -1, 15, 5];
 
-/** The statement planned by Postgres for each value, and compiled for the first of them. */
+/** Plans the statement in Postgres for each value, and compiles it for the first. */
 async function planned(schema: string, sql: string, settings: [string, string][] = []) {
   const samples = VALUES.map((value) => [String(value)]);
   const answer = await ask(server(), {
@@ -53,7 +53,7 @@ function templateOf(answer: PlanAnswer, sql: string, mode: string, prunes = true
   return command.template;
 }
 
-/** The partitions that a statement is about, by their numbers. */
+/** Returns the numbers of the partitions that a statement accesses. */
 function partitionsOf({ details, relation }: Statement): number[] {
   const list = details?.rows === 'parts' ? details.parts.map((part) => part.relation) : [relation];
   return list.map((each) => Number(each!.name.replace('orders_', ''))).sort((a, b) => a - b);
@@ -66,7 +66,7 @@ const statementFor = (template: Template, value: number, prepared: boolean) =>
     prepared,
   )!;
 
-describe('partitions are pruned by values as Postgres prunes them', () => {
+describe('partitions are pruned by value, as in Postgres', () => {
   test.each([
     ['hash, =', HASH, 'SELECT * FROM orders WHERE customer = :v'],
     ['range, =', RANGE, 'SELECT * FROM orders WHERE day = :v AND customer = 5'],
@@ -90,7 +90,7 @@ describe('partitions are pruned by values as Postgres prunes them', () => {
     }
   });
 
-  test('locks: of the plan for a value its partition’s, of the kept one all', async () => {
+  test('a custom plan locks one partition, a cached plan locks all', async () => {
     const sql = 'SELECT * FROM orders WHERE customer = :v';
     const answer = await planned(HASH, sql);
     const template = templateOf(answer, sql, 'force_generic_plan');
@@ -106,7 +106,7 @@ describe('partitions are pruned by values as Postgres prunes them', () => {
     expect(new Set(partitions.flat()).size).toBeGreaterThan(8);
   });
 
-  test('with enable_partition_pruning off all are read, as in version 10', async () => {
+  test('with enable_partition_pruning off, all partitions are read, as in version 10', async () => {
     const sql = 'SELECT * FROM orders WHERE customer = :v';
     const answer = await planned(HASH, sql, [['enable_partition_pruning', 'off']]);
     const template = templateOf(answer, sql, 'force_generic_plan', false);

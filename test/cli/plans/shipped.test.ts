@@ -10,13 +10,13 @@ import { simulate } from '../../../src/scenario/simulate.ts';
 import type { PlanRequest } from '../../../src/workload/planner/request.ts';
 
 /**
- * Plans of the bundled scenarios are compared with what they ask for; `UPDATE=1` makes them anew
- * with PGlite, to be read as a diff.
+ * Checks the shipped plans against the bundled scenarios' requests. `UPDATE=1` regenerates them
+ * with PGlite; review the diff.
  */
 const { UPDATE } = process.env;
 const FOLDER = fileURLToPath(new URL('../../../scenarios/', import.meta.url));
 
-/** Everything that the bundled scenarios ask Postgres, by key. */
+/** Returns all plan requests of the bundled scenarios, by key. */
 function requests(): Map<string, PlanRequest> {
   const wanted = new Map<string, PlanRequest>();
   const plans = (request: PlanRequest) => {
@@ -31,7 +31,7 @@ function requests(): Map<string, PlanRequest> {
   return wanted;
 }
 
-test('every bundled scenario has its plans, and there are no others', async () => {
+test('the shipped plans are exactly those of the bundled scenarios', async () => {
   const wanted = requests();
   if (UPDATE) await makeAll(wanted);
   expect(wanted.size).toBeGreaterThan(0);
@@ -40,7 +40,7 @@ test('every bundled scenario has its plans, and there are no others', async () =
   for (const key of wanted.keys()) expect(readPlans([SHIPPED], key), key).toBeDefined();
 });
 
-test('a program gets the plans of a scenario with tables of its own, and can run it', async () => {
+test('a program can get the plans for a user-defined schema and run the scenario', async () => {
   const text = readFileSync(`${FOLDER}partitions/year-of-events.yaml`, 'utf8');
   const folders = { folders: [SHIPPED], keep: '' };
   const start = () => Promise.reject(new Error('there is nothing to plan'));

@@ -23,8 +23,8 @@ const FACTS = {
 };
 
 /**
- * Nodes of what 13.23, 14.23, 15.18, 16.14, 17.10 and 18.6 planned on such tables, up to a version
- * and after it, with max_parallel_workers_per_gather = 0 and without the nodes named first.
+ * The plan nodes that 13.23, 14.23, 15.18, 16.14, 17.10 and 18.6 chose for such tables, up to and
+ * after a given version, with max_parallel_workers_per_gather = 0 and the listed nodes off.
  */
 const MEASURED = [
   [
@@ -70,7 +70,7 @@ async function planOf(sql: string, version: number, without: readonly string[]) 
   return nodes.map((node) => node['Node Type']).join(', ');
 }
 
-test.each(MEASURED)('without %j, %s: %d has one plan, the next version another', async (...row) => {
+test.each(MEASURED)('without %j, %s: the plan changes after version %d', async (...row) => {
   const [without, sql, last, before, after] = row;
   expect(await planOf(sql, last, without)).toBe(before);
   expect(await planOf(sql, last + 1, without)).toBe(after);

@@ -15,7 +15,7 @@ const of = <Value>(count: number, value: (i: number) => Value) =>
 const words = (count: number) => 8 + 8 * (count + Math.ceil(count / 16));
 
 describe('Simple-8b', () => {
-  test('a run of one number is a word, however long', () => {
+  test('a run of one number takes one word, however long', () => {
     expect(simple8bBytes(of(1000, () => 0))).toBe(words(1));
     expect(simple8bBytes(of(1000, () => 123_456))).toBe(words(1));
   });
@@ -34,12 +34,12 @@ describe('Simple-8b', () => {
     expect(simple8bBytes(values)).toBe(words(Math.ceil(960 / inWord)));
   });
 
-  test('a wide number costs the narrow ones around it little', () => {
+  test('a wide number adds little to the narrow ones around it', () => {
     const values = of(641, (i) => (i === 320 ? 2 ** 40 : i % 2));
     expect(simple8bBytes(values)).toBe(words(5 + 1 + 5));
   });
 
-  test('as many words as an encoder in C made of the same law', () => {
+  test('the word count matches a C encoder on the same distribution', () => {
     // 1,000 of 0 to 399, differences of differences: 176 words, one seed of another generator
     const random = new Random('simple8b');
     const counts = of(20, () => {
@@ -52,12 +52,12 @@ describe('Simple-8b', () => {
 });
 
 describe('columns', () => {
-  test('times at equal intervals are a head and three words, whatever they are', () => {
+  test('evenly spaced timestamps take a header and three words', () => {
     // the first time, the first difference, and a run of nothing
     expect(deltaDeltaBytes(of(1000, (i) => 7e14 + i * 1e7))).toBe(24 + words(3));
   });
 
-  test('a difference that changes is twice its size, or one less below zero', () => {
+  test('zig-zag encoding doubles a change in the delta, minus one if negative', () => {
     const between = (change: number) => simple8bBytes(of(64, () => 2 * Math.abs(change)));
     const steady = deltaDeltaBytes(of(66, (i) => i));
     const growing = deltaDeltaBytes(of(66, (i) => (i * (i + 1)) / 2));
@@ -66,13 +66,13 @@ describe('columns', () => {
     expect(growing - steady).toBeLessThanOrEqual(16);
   });
 
-  test('floating point that stays as it is: a bit for the first, none for the rest', () => {
+  test('a constant float is stored only once', () => {
     const bytes = gorillaBytes(of(1000, () => 20.5));
     // head, tags, windows and widths in a word or two each, one window of 6 bits, one number
     expect(bytes).toBe(24 + words(2) + words(1) + words(1) + 8 + 8);
   });
 
-  test('tenths that have nothing to do with one another keep 5.8 of 8 bytes, and tags', () => {
+  test('independent multiples of 0.1 take 5.8 of 8 bytes, plus tags', () => {
     const random = new Random('gorilla');
     const bytes = gorillaBytes(of(1000, () => random.integer(0, 399) / 10));
     // 5.78 bytes of XOR by an encoder in C; 1 and 2 bits of tags, and new windows with their widths
@@ -80,7 +80,7 @@ describe('columns', () => {
     expect(bytes / 1000).toBeLessThan(7);
   });
 
-  test('few different texts are numbers of a dictionary, many are one after the other', () => {
+  test('few distinct strings use a dictionary, many use a plain array', () => {
     const few = dictionaryBytes(
       of(1000, (i) => i % 4),
       20,
@@ -110,13 +110,13 @@ describe('batches', () => {
     return tuples * tupleBytes;
   };
 
-  test('a full one is a row and what is in TOAST; a small one is mostly heads', () => {
+  test('a full batch is one row plus TOAST; a small one is mostly headers', () => {
     expect(batchSize(layout, 1000, 1000).tuples).toBe(2); // 56 bytes of times stay in the row
     expect(bytesOf(1000) / 1000).toBeLessThan(2);
     expect(bytesOf(10) / 10).toBeGreaterThan(10);
   });
 
-  test('accidental times keep their bits, regular ones none', () => {
+  test('random timestamps keep their bits, regular ones compress away', () => {
     const accidental = { ...layout, columns: [column('time', 'whole', null)] };
     const regular = { ...layout, columns: [column('time', 'whole', 1000)] };
     const [a, b] = [accidental, regular].map((each) => {

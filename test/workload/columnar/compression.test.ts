@@ -30,7 +30,7 @@ describe('batches of a chunk', () => {
     expect(batchCount(chunk) * rowsOfBatch(chunk)).toBeCloseTo(rows);
   });
 
-  test('which of them a scan is about', () => {
+  test('the batches that a scan reads', () => {
     const { chunk } = compressedChunk(DEFINITION, 1_000_000); // ten batches of each segment
     const scan = (index: number, from: number, entries: number) =>
       wantedBatches(chunk, DEFINITION, { index, scan: 'index', from, entries }, 1_000_000);
@@ -41,7 +41,7 @@ describe('batches of a chunk', () => {
     expect(wantedBatches(chunk, DEFINITION, null, 1_000_000)).toEqual({ first: 0, count: 1000 });
   });
 
-  test('rows that come late touch as many as Cardenas says', () => {
+  test('late rows touch the number of batches given by Cardenas’s formula', () => {
     for (const [batches, rows] of [
       [200, 100],
       [1000, 50],
@@ -61,7 +61,7 @@ const CHUNK = 'c_2025_01_01_000000';
 const COMPRESS = `SELECT compress_chunk(c) FROM
   show_chunks('c', older_than => INTERVAL '1 second') c;`;
 
-/** Two chunks of 60,000 rows, 100 devices each; it is the second one's second when it begins. */
+/** Two chunks of 60,000 rows and 100 devices each. The run starts within the second chunk. */
 function base(transactions: Record<string, string>, clients: Played['clients']): Played {
   return {
     schema: `CREATE TABLE c (time timestamptz NOT NULL DEFAULT now(), device int NOT NULL,
@@ -99,7 +99,7 @@ const run = (transactions: Record<string, string>, clients: Played['clients']) =
 const once = { run: 'a_compress', at: '1500ms' };
 
 describe('compress_chunk', () => {
-  test('turns rows into batches: the chunk is empty, its batches are there', async () => {
+  test('moves the rows of a chunk into batches', async () => {
     const { failures, table, compressed } = await run({ a_compress: COMPRESS }, [once]);
     expect(failures).toEqual([]);
     expect(table(CHUNK).heap.live).toBe(0);
@@ -110,7 +110,7 @@ describe('compress_chunk', () => {
     expect(compressed('c_2025_01_01_000001')).toBeUndefined(); // it is not older yet
   });
 
-  test('lets readers read, and keeps writers waiting', async () => {
+  test('allows readers and blocks writers', async () => {
     const read = 'SELECT count(*) FROM c;';
     const late = "INSERT INTO c (time, device, value) VALUES (now() - interval '3 seconds', 1, 1);";
     const slow = `BEGIN; ${COMPRESS}\n\\sleep 1 s\nROLLBACK;`;
@@ -127,7 +127,7 @@ describe('compress_chunk', () => {
     expect(table(`${CHUNK}_compressed`).heap.live).toBe(0);
   });
 
-  test('a second time puts late rows into their batches, which are written anew', async () => {
+  test('a second call merges late rows into their batches, which are rewritten', async () => {
     const late = "INSERT INTO c (time, device, value) VALUES (now() - interval '3 seconds', 1, 1);";
     const { failures, table, compressed } = await run({ a_compress: COMPRESS, b_late: late }, [
       once,
@@ -145,11 +145,11 @@ describe('compress_chunk', () => {
   });
 });
 
-describe('statements on what is compressed', () => {
+describe('statements on compressed chunks', () => {
   const device = 'device = 17';
   const time = "time < '2025-01-01 00:00:01'";
 
-  test('a query of one device reads its batch, of all it reads all', async () => {
+  test('a query for one device reads its batch; a query for all reads every batch', async () => {
     const one = `SELECT * FROM c WHERE ${device} AND ${time};`;
     const all = `SELECT device, max(value) FROM c WHERE ${time} GROUP BY device;`;
     const { server, failures, table } = await run(
@@ -174,7 +174,7 @@ describe('statements on what is compressed', () => {
     expect(await pages(one)).toBeLessThanOrEqual(tree + 2 + 2);
   });
 
-  test('an UPDATE takes the batch apart and changes the rows', async () => {
+  test('an UPDATE decompresses the batch and changes the rows', async () => {
     const update = `UPDATE c SET value = 1 WHERE ${device} AND ${time};`;
     const { failures, table, compressed } = await run({ a_compress: COMPRESS, b_update: update }, [
       once,
@@ -190,7 +190,7 @@ describe('statements on what is compressed', () => {
     expect(live + dead).toBe(100 * dead);
   });
 
-  test('a DELETE of all of it goes up to 100,000 rows: then it is 53400', async () => {
+  test('a full DELETE fails with 53400 after 100,000 rows', async () => {
     const statement = `DELETE FROM c WHERE ${time};`;
     const small = await run({ a_compress: COMPRESS, b_delete: statement }, [
       once,

@@ -8,12 +8,12 @@ import type { PlanNode } from '../../../src/workload/planner/plan.ts';
 import { answer, column, index, node, table } from './fixtures.ts';
 
 /**
- * Changes by plans of several nodes against PostgreSQL 15.18: buffers by EXPLAIN (ANALYZE,
- * BUFFERS), records by pg_get_wal_stats (pg_walinspect), full_page_writes off, in a session that
- * had looked at both tables. `source` has 100,000 rows (id, owner, amount) with a primary key and
- * an index of the owner, of whom there are 1000; `target` and `loaded` have the same columns and a
- * primary key. Loaded, vacuumed and frozen; hash and merge joins, bitmaps and sequential scans
- * disabled.
+ * Compares changes by multi-node plans with PostgreSQL 15.18: buffers from EXPLAIN (ANALYZE,
+ * BUFFERS) and records from pg_get_wal_stats (pg_walinspect), with full_page_writes off, in a
+ * session that had already read both tables. `source` has 100,000 rows (id, owner, amount), a
+ * primary key and an index on its 1000 owners. `target` and `loaded` have the same columns and a
+ * primary key. The tables were loaded, vacuumed and frozen. Hash and merge joins, bitmap scans and
+ * sequential scans were disabled.
  */
 const columns = (key: object = {}) => [
   column('id', key),
@@ -104,8 +104,8 @@ const near = (found: number, measured: number, share: number) =>
 const sum = (records: Played['records'], ...kinds: string[]) =>
   kinds.reduce((all, kind) => all + (records[kind]?.[0] ?? 0), 0);
 
-describe('as PostgreSQL 15.18 did it', () => {
-  test('INSERT ... SELECT of 1000 rows behind 1000 others', () => {
+describe('compared with PostgreSQL 15.18', () => {
+  test('INSERT ... SELECT of 1000 rows after 1000 existing ones', () => {
     const plan = modify('Insert', 'target', range('source', 1001, 2000));
     const { records, accesses, tables } = play('INSERT INTO target SELECT 1', plan, 1000);
     // 995 Heap/INSERT and 5 +INIT of 67 bytes, 997 INSERT_LEAF of 64, 3 splits

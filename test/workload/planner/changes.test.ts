@@ -68,18 +68,18 @@ describe('changes of rows that a join finds', () => {
     `UPDATE items SET state = 1 FROM (VALUES ${list}) v (id) WHERE v.id = items.id;`;
   const plan = modify('Update', loop(values(2), byKey('(items.id = "*VALUES*".column1)')));
 
-  test('are made of each row once, however often it is found', () => {
+  test('apply to each row once, however often it is found', () => {
     expect(play(sql('(5), (9)'), [plan]).heap!.updates).toBe(2);
     expect(play(sql('(5), (5)'), [plan]).heap!.updates).toBe(1);
   });
 
-  test('are those of the key that the filter of a sequential scan names', () => {
+  test('apply to the key in the filter of a sequential scan', () => {
     const scan = node('Seq Scan', { ...onItems, Filter: '((items.id = 7) AND (items.state = 5))' });
     const { heap } = play('DELETE FROM items;', [modify('Delete', loop(values(1), scan))]);
     expect([heap!.live, heap!.rows.blockOf(6)]).toEqual([ROWS - 1, -1]);
   });
 
-  test('are those of each key in a list, also on one page', () => {
+  test('apply to each key in a list, even on one page', () => {
     const scan = (filter: string) =>
       node('Seq Scan', { ...onItems, 'Plan Rows': 2, Filter: filter });
     const gone = (filter: string) => {
@@ -98,7 +98,7 @@ describe('changes of rows that a join finds', () => {
     expect([heap!.live, heap!.dead]).toEqual([ROWS, 2]);
   });
 
-  test('leave out values without a row', () => {
+  test('skip values that match no row', () => {
     expect(play(sql(`(5), (${ROWS + 5})`), [plan]).heap!.updates).toBe(1);
   });
 });
@@ -142,7 +142,7 @@ describe('changes by a column without an index', () => {
 });
 
 describe('INSERT', () => {
-  test('of several rows meets those that are there', () => {
+  test('of several rows conflicts with existing rows', () => {
     const plan = {
       ...modify('Insert', { ...values(3), Output: ['"*VALUES*".column1', 'x', '1', '1'] }),
       'Conflict Resolution': 'NOTHING',
@@ -164,7 +164,7 @@ describe('INSERT', () => {
     expect(play(sql, [modify('Insert', series)]).heap!.live).toBe(ROWS + 9);
   });
 
-  test('of what a DELETE returns', () => {
+  test('of the rows that a DELETE returns', () => {
     const gone = {
       ...modify('Delete', byOwner()),
       ...{ 'Parent Relationship': 'InitPlan', 'Subplan Name': 'CTE gone', Output: ['items.id'] },
@@ -174,13 +174,13 @@ describe('INSERT', () => {
       'WITH gone AS (DELETE FROM items RETURNING id) INSERT INTO items SELECT * FROM gone;';
     const { heap, records } = play(sql, [modify('Insert', gone, read)]);
     expect([records!.get('Heap/DELETE'), heap!.live]).toEqual([50, ROWS]);
-    // and a DELETE of whose rows nobody takes any is made all the same
+    // a DELETE runs even if its returned rows are never read
     const alone = modify('Insert', gone, values(1));
     expect(play(sql, [alone]).heap!.live).toBe(ROWS - 50 + 1);
   });
 });
 
-test('MERGE updates the rows that are met, and inserts for the others', () => {
+test('MERGE updates matched rows and inserts the others', () => {
   const join = node('Hash Join', {
     ...{ 'Join Type': 'Left', 'Plan Rows': 3, 'Hash Cond': '("*VALUES*".column1 = items.id)' },
     Plans: [values(3), above('Hash', ROWS, node('Seq Scan', { ...onItems, 'Plan Rows': ROWS }))],
@@ -202,7 +202,7 @@ describe('FOR UPDATE SKIP LOCKED', () => {
   const limit = above('Limit', 3, locks, { Output: ['items.id'] });
   const words = 'FOR UPDATE SKIP LOCKED';
 
-  test('with LIMIT goes on until it has as many rows as are wanted', () => {
+  test('with LIMIT continues until it has enough rows', () => {
     const sql = `BEGIN;\nSELECT id FROM items LIMIT 3 ${words};\n\\sleep 500 ms\nEND;`;
     // four clients at a time, each with three rows of its own
     expect(play(sql, [limit], 4).records!.get('Heap/LOCK')).toBe(12);
@@ -254,18 +254,18 @@ describe('WITH RECURSIVE', () => {
   /** A descent of three levels and a row. */
   const LOOKUP = 4;
 
-  test('looks up what the round before has found, as long as its filter says', () => {
+  test('looks up the rows of the previous iteration while its filter passes', () => {
     const { accesses } = play(sql, [plan(1000, { Filter: '(r_1.depth < 4)' })]);
     expect(accesses).toBe(5 * LOOKUP);
   });
 
-  test('ends where nothing comes, at what the planner expects, or behind ten rounds', () => {
+  test('ends when no rows remain, at the planner’s estimate, or after ten iterations', () => {
     expect(play(sql, [plan(1000)]).accesses).toBe(11 * LOOKUP);
-    // the row that is too many has been looked up
+    // one row beyond the limit is looked up
     expect(play(sql, [plan(3)]).accesses).toBe(4 * LOOKUP);
   });
 
-  test('of UNION leaves out what was there before', () => {
+  test('with UNION drops rows that were already found', () => {
     const same = plan(1000);
     const [union] = same.Plans!;
     const again = { ...union!.Plans![1]!, Output: ['r_1.id', 'r_1.depth'] };
@@ -288,7 +288,7 @@ describe('COPY', () => {
     ['COPY items FROM STDIN;', 'expected ROWS and a row count'],
     ["COPY items FROM '/tmp/x' ROWS 5;", 'expected FROM STDIN'],
     ['COPY others FROM STDIN ROWS 5;', 'is not a table in the schema'],
-  ])('%s is refused at its place', (script, why) => {
+  ])('%s is rejected at its location', (script, why) => {
     expect(play(script, []).problems[0]).toMatch(/^s:1:/);
     expect(play(script, []).problems[0]).toContain(why);
   });

@@ -103,7 +103,7 @@ function run(options: Options) {
 const DETACH = 'ALTER TABLE ev DETACH PARTITION ev_0;';
 
 describe('commands on partitions', () => {
-  test('DETACH and DROP: the files are gone, with few kB of WAL', () => {
+  test('DETACH and DROP remove the files and write a few kB of WAL', () => {
     const { server, partitions, failures } = run({
       commands: { detach: DETACH, drop: 'DROP TABLE ev_0;' },
       starts: { drop: '2s' },
@@ -125,7 +125,7 @@ describe('commands on partitions', () => {
     expect(write / SECOND).toBeGreaterThan(0.9); // from 1 s to the end of the reader's transaction
   });
 
-  test('CONCURRENTLY waits for him as well, and nobody waits behind it', () => {
+  test('CONCURRENTLY also waits for the reader but blocks no other session', () => {
     const concurrent = 'ALTER TABLE ev DETACH PARTITION ev_0 CONCURRENTLY;';
     const { latencies, failures, partitions } = run({
       commands: { detach: concurrent },
@@ -137,7 +137,7 @@ describe('commands on partitions', () => {
     expect(latencies[2]! / SECOND).toBeGreaterThan(0.9);
   });
 
-  test('but not in a block, and not before version 14', () => {
+  test('CONCURRENTLY is rejected in a transaction block and before version 14', () => {
     const concurrent = 'ALTER TABLE ev DETACH PARTITION ev_0 CONCURRENTLY;';
     const { failures } = run({ commands: { detach: `BEGIN; ${concurrent} END;` } });
     expect(failures).toEqual(['25001']);
@@ -157,7 +157,7 @@ describe('commands on partitions', () => {
     expect(server.storage.tables[3]!.heap.live).toBeGreaterThan(100_000);
   });
 
-  test('ATTACH scans the table, unless a CHECK says what the bounds say', () => {
+  test('ATTACH scans the table unless a CHECK implies the bounds', () => {
     const attach = 'ALTER TABLE ev ATTACH PARTITION ev_3 FOR VALUES FROM (300) TO (400);';
     const scanned = run({ commands: { x_attach: attach } });
     const checked = run({
@@ -170,7 +170,7 @@ describe('commands on partitions', () => {
     expect(saved / SECOND).toBeLessThan(0.008);
   });
 
-  test('what is gone cannot be dropped again, and what is no partition not be detached', () => {
+  test('a dropped table cannot be dropped again, and a non-partition cannot be detached', () => {
     const { failures } = run({
       commands: { drop: 'DROP TABLE ev_0;', again: 'DROP TABLE ev_0;', detach: DETACH },
       starts: { again: '2s', detach: '2s' },

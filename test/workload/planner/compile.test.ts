@@ -40,7 +40,7 @@ const same = (generic: PlanNode, custom = generic): StatementPlans => ({
 });
 
 describe('plans become statements', () => {
-  test('an index scan of a unique key: the row, by that index', () => {
+  test('an index scan of a unique key reads the row through that index', () => {
     const plans = same(byKey('(items.id = $1)'), byKey('(items.id = 42)'));
     const step = firstStep('SELECT * FROM items WHERE id = :i', plans);
     expect(step).toMatchObject({ verb: 'select', key: 42, details: { rows: null, rowLock: null } });
@@ -62,7 +62,7 @@ describe('plans become statements', () => {
     );
   });
 
-  // what a statement is about does not depend on its plan: a small table is read whole
+  // the affected rows do not depend on the plan, which scans a small table whole
   test.each([
     ['(items.id = $1)', [42]],
     ['((items.id = $1) AND (items.state = 5))', [42]],
@@ -77,7 +77,7 @@ describe('plans become statements', () => {
     expect(keysOf(step, { definition, heap: { nextRow: 100 } } as unknown as Table)).toEqual(keys);
   });
 
-  test('LIMIT cuts entries off, FOR UPDATE locks', () => {
+  test('LIMIT truncates the entries, and FOR UPDATE locks', () => {
     const scan = node('Index Scan', {
       ...onItems,
       'Index Name': 'items_owner_idx',
@@ -110,7 +110,7 @@ describe('plans become statements', () => {
     expect(step.commit).not.toBeNull();
   });
 
-  test('bytes that change are from the first to the last column that is set', () => {
+  test('changed bytes span from the first to the last column that is set', () => {
     const plans = same(modify('Update', byKey('(items.id = $1)')));
     const bytes = (columns: string) =>
       firstStep(`UPDATE items SET ${columns} WHERE id = :i`, plans).details!.changedBytes;
@@ -123,7 +123,7 @@ describe('plans become statements', () => {
   test.each([
     ["(items.id = ANY ('{7,9,7}'::bigint[]))", [6, 8]],
     ['(items.id = ANY (ARRAY[$1, ($1 + 1), $1]))', [41, 42]],
-  ])('a list of keys is one entry for each key, equal ones once: %s', (condition, from) => {
+  ])('a list of keys reads one entry per distinct key: %s', (condition, from) => {
     const plans = same(modify('Update', byKey(condition)));
     const { access, rows } = firstStep('UPDATE items SET state = :i', plans).details!;
     expect(rows).toBe('entries');
@@ -136,7 +136,7 @@ describe('plans become statements', () => {
     ['NOTHING', '$1', 42, { onConflict: 'nothing', isKeyGiven: true, changedIndexes: [] }],
     ['UPDATE', '($1 + 1)', 43, { onConflict: 'update', changedIndexes: [2], changedBytes: 4 }],
     ['UPDATE', "nextval('items_id_seq'::regclass)", 0, { onConflict: 'update' }],
-  ])('ON CONFLICT DO %s meets the row of %s', (resolution, value, key, details) => {
+  ])('ON CONFLICT DO %s conflicts with the row of %s', (resolution, value, key, details) => {
     const source = node('Result', { Output: [value, 'gen_random_uuid()', '5', '6'] });
     const plan = {
       ...modify('Insert', source),
@@ -200,7 +200,7 @@ describe('values for custom plans', () => {
     return statementRequests(parsed.program, statements, 'x');
   };
 
-  test('are what the script draws, the same each time, with the types of literals', () => {
+  test('are drawn by the script, are repeatable, and have the types of literals', () => {
     const text = '\\set i random(1, 100)\n\\set f 0.5\n\\set l 3000000000\nSELECT :i, :f, :l, :i;';
     const [only] = requests(text);
     expect(only!.types).toEqual(['integer', 'numeric', 'bigint']);
@@ -213,7 +213,7 @@ describe('values for custom plans', () => {
     expect(requests(text)).toEqual([only]);
   });
 
-  test('are found behind an \\if, and none where it is never true', () => {
+  test('are sampled inside an \\if, unless it is never true', () => {
     const text =
       '\\set i random(1, 2)\n\\if :i = 2\nSELECT :i;\n\\else\nSELECT 0;\n\\endif\n' +
       '\\if :i = 3\nSELECT :i;\n\\endif\n';

@@ -45,7 +45,7 @@ describe('conditions as EXPLAIN writes them', () => {
   });
 });
 
-describe('the other side of a condition', () => {
+describe('the operand of a condition', () => {
   const number = (text: string, ...values: Value[]) => {
     const operand = operandOf(text, given(...values));
     return operand.kind === 'number' ? operand.expression.value(environment) : 'opaque';
@@ -72,7 +72,7 @@ describe('the other side of a condition', () => {
     expect(number(text, 7n)).toBe('opaque');
   });
 
-  test('what only Postgres can compute is the same for the same parameters', () => {
+  test('an opaque value is the same for the same parameters', () => {
     const place = (value: Value) => {
       const operand = operandOf('(md5(($1)::text))::uuid', given(value));
       return operand.kind === 'opaque' ? operand.place(environment) : Number.NaN;
@@ -102,13 +102,13 @@ describe('the entries that a scan reads', () => {
     expect(reach(pkey, '(id = $1)', [undefined])).toBeUndefined();
   });
 
-  test('a key that is no number has a row of its own', () => {
+  test('a non-numeric key maps to its own row', () => {
     const rows = [1n, 2n, 3n].map((each) => reach(key, '(key = md5($1))', [each]));
     expect(new Set(rows.map((each) => JSON.stringify(each))).size).toBe(3);
     expect(reach(key, '(key = md5($1))', [1n])).toEqual(rows[0]);
   });
 
-  test('all keys of a column together are all rows, each once', () => {
+  test('the keys of a column cover every row exactly once', () => {
     let next = 0;
     for (let value = 1n; value <= 20_000n; value++) {
       const found = reach(owner, '(owner = $1)', [value])!;
@@ -134,7 +134,7 @@ describe('the entries that a scan reads', () => {
     expect(range('(id >= $1)', null)).toMatchObject({ entries: 0 });
   });
 
-  test('others are as long as the planner expects; at the end if nothing bounds them there', () => {
+  test('other ranges use the planner’s estimate, and lie at the end if unbounded there', () => {
     expect(reach(key, '(key >= now())', [], 5_000)).toMatchObject({
       from: ROWS - 5_000,
       entries: 5_000,
@@ -143,7 +143,7 @@ describe('the entries that a scan reads', () => {
   });
 });
 
-test('constants have values of their own, also where there are only two', () => {
+test('different constants get different values, even if the column has only two', () => {
   const scan = (filter: string) => node('Seq Scan', { ...onItems, Filter: filter });
   const filters = [`(name = 'bob'::text)`, `((name)::text = ANY ('{carol,alice}'::text[]))`];
   const constants = new Constants(filters.map(scan));

@@ -22,9 +22,9 @@ function run(more: Partial<Played>) {
   return play(postgres(), { ...base, ...more });
 }
 
-/** SQLSTATEs and words as PostgreSQL 15.18 answered the same statements. */
+/** The SQLSTATEs and messages are those of PostgreSQL 15.18 for the same statements. */
 describe('a default partition', () => {
-  test('takes what no other does, and a partition for it is refused: 23514', async () => {
+  test('takes unmatched rows, after which a partition for them fails with 23514', async () => {
     const { failures, table } = await run({
       transactions: { a_one: insert(1), b_seven: insert(7), c_attach: ATTACH },
       clients: [
@@ -39,7 +39,7 @@ describe('a default partition', () => {
     expect(ERRORS.defaultViolated.message).toMatch(/^updated partition constraint for default/);
   });
 
-  test('also by CREATE TABLE PARTITION OF; what was rolled back is in nobody’s way', async () => {
+  test('the same holds for CREATE TABLE PARTITION OF; rolled-back rows do not conflict', async () => {
     const create = 'CREATE TABLE m_8 PARTITION OF m FOR VALUES IN (8);';
     const clients = [
       { run: 'a_eight', at: '1s' },
@@ -66,7 +66,7 @@ describe('a default partition', () => {
     expect(Math.abs(records - 128)).toBeLessThanOrEqual(4);
   });
 
-  test('rows that are deleted or moved where they belong are in nobody’s way', async () => {
+  test('rows that were deleted or moved do not conflict', async () => {
     const { failures, table } = await run({
       transactions: {
         a_seven: insert(7),
@@ -100,7 +100,7 @@ describe('a default partition', () => {
     expect(seconds(2)).toBeLessThan(0.1);
   });
 
-  test('all of it is read under the lock of the new partition', async () => {
+  test('is scanned in full under the lock of the new partition', async () => {
     const statistics = { m: { rows: 0 }, m_d: { rows: 1_000_000 } };
     const create = 'CREATE TABLE m_8 PARTITION OF m FOR VALUES IN (8);';
     const transactions = { a_create: create, b_one: insert(1) };
@@ -110,7 +110,7 @@ describe('a default partition', () => {
     ];
     const { seconds, failures } = await run({ statistics, transactions, clients });
     expect(failures).toEqual([]);
-    // a million versions at 45 ns, and their pages: nobody gets at the table meanwhile
+    // a million versions at 45 ns, plus their pages, during which the table is locked
     expect(seconds(0)).toBeGreaterThan(0.045);
     expect(seconds(1)).toBeGreaterThan(0.04);
   });
@@ -121,7 +121,7 @@ describe('an UPDATE of the partition key', () => {
   const statistics = { m: { rows: 0 }, m_1: { rows: 1000 }, m_2: { rows: 1000 }, m_d: { rows: 0 } };
   const MOVE = 'UPDATE m SET region = 2 WHERE id = 500 AND region = 1;';
 
-  test('deletes here and inserts there, with the records of pg_waldump 15.18', async () => {
+  test('is a delete and an insert, with the records that pg_waldump 15.18 shows', async () => {
     const { server, table, failures } = await run({
       schema: SEVERAL,
       statistics,
@@ -173,7 +173,7 @@ describe('an UPDATE of the partition key', () => {
     expect(table('m_2').heap.live).toBe(1001);
   });
 
-  test('that is rolled back leaves the row to who waited', async () => {
+  test('that is rolled back leaves the row to the waiter', async () => {
     const { failures, table } = await run({
       schema: SEVERAL,
       statistics,

@@ -45,7 +45,7 @@ const modify = (Operation: string, ...Plans: PlanNode[]) =>
 const levels = (table: Table, index: number) => table.indexes[index]!.levels.length;
 
 describe('pages that a statement uses', () => {
-  test('an index scan of a unique key: one of each level, and the row’s', () => {
+  test('an index scan of a unique key reads one page per level and the heap page', () => {
     const plan = scan('Index Scan', 'items_pkey', '(items.id = $1)');
     const { accesses, table, done } = run('SELECT * FROM items WHERE id = :i', plan);
     expect(done).toBeGreaterThan(300);
@@ -53,15 +53,15 @@ describe('pages that a statement uses', () => {
     expect(accesses).toBeCloseTo(4, 1);
   });
 
-  test('an index-only scan leaves the table alone where all is visible', () => {
+  test('an index-only scan skips the heap if all pages are visible', () => {
     const plan = scan('Index Only Scan', 'items_owner_idx', '(items.owner = $1)');
     const { accesses, table } = run('SELECT owner FROM items WHERE owner = :i', plan);
-    // now and then the 50 entries go on on the next leaf
+    // the 50 entries sometimes continue on the next leaf
     const leaves = 50 / (FACTS.items.rows / table.indexes[2]!.leaves!.pages);
     expect(Math.abs(accesses - (levels(table, 2) + leaves))).toBeLessThan(0.05);
   });
 
-  test('50 rows in no order are on 50 pages; a bitmap reads a page once', () => {
+  test('50 unordered rows are on 50 pages; a bitmap scan reads each page once', () => {
     const owner = '(items.owner = $1)';
     const sql = 'SELECT * FROM items WHERE owner = :i';
     const plain = run(sql, scan('Index Scan', 'items_owner_idx', owner));
@@ -84,7 +84,7 @@ describe('pages that a statement uses', () => {
     expect(accesses).toBeCloseTo(table.heap.pages, 1);
   });
 
-  test('an insert goes down every index, and to the end of the table', () => {
+  test('an insert descends every index and appends to the table', () => {
     const { accesses, table, done } = run('INSERT INTO items', modify('Insert', node('Result')));
     expect(accesses).toBeCloseTo(1 + levels(table, 0) + levels(table, 1) + levels(table, 2), 1);
     expect(table.heap.live).toBe(FACTS.items.rows + done);
@@ -106,14 +106,14 @@ describe('changes', () => {
   const byKey = scan('Index Scan', 'items_pkey', '(items.id = $1)');
   const update = modify('Update', byKey);
 
-  test('of a column without an index are HOT where there is room', () => {
+  test('of an unindexed column are HOT if the page has free space', () => {
     const sql = 'UPDATE items SET state = state + 1 WHERE id = :i';
     const { table, done } = run(sql, update, 1_000_000, 50);
     expect([table.heap.updates, table.heap.hotUpdates]).toEqual([done, done]);
     expect(table.indexes.map(({ entries }) => entries)).toEqual([1e6, 1e6, 1e6]);
   });
 
-  test('of a column with an index never are, and every index gets an entry', () => {
+  test('of an indexed column are never HOT, and every index gets an entry', () => {
     const sql = 'UPDATE items SET owner = 5 WHERE id = :i';
     const { table, done } = run(sql, update, 1_000_000, 50);
     expect([table.heap.updates, table.heap.hotUpdates]).toEqual([done, 0]);

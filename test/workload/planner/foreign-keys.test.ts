@@ -71,7 +71,7 @@ const remove = (id: number) =>
 const INSERT = (id: number) => `INSERT INTO orders (customer) VALUES (${id});`;
 const DELETE = (id: number) => `DELETE FROM customers WHERE id = ${id};`;
 
-/** What each script has added to WAL, in records by kind, and how it failed. */
+/** Returns each script's WAL records by kind, and its errors. */
 function run(options: Options) {
   const { scripts, plans } = options;
   const named = scripts.map((script, i) => [`s${i}`, script] as const);
@@ -139,13 +139,13 @@ describe('a row that refers to another', () => {
     expect(accesses - without.accesses).toBe(3);
   });
 
-  test('not twice in one transaction: the second finds it locked', () => {
+  test('does not lock it twice in one transaction', () => {
     const scripts = [`BEGIN; ${INSERT(77)} ${INSERT(77)} END;`];
     const plans = [insert("'77'::bigint"), insert("'77'::bigint")];
     expect(run({ key: foreignKey(), scripts, plans }).added).toEqual([[2, 0, 1, 0, 0]]);
   });
 
-  test('beside another who has it: a multixact', () => {
+  test('creates a multixact if another transaction holds the lock', () => {
     const held = `BEGIN; ${INSERT(77)}\n\\sleep 2 s\nEND;`;
     const plans = [insert("'77'::bigint"), insert("'77'::bigint")];
     const { added } = run({ key: foreignKey(), scripts: [held, INSERT(77)], plans });
@@ -155,7 +155,7 @@ describe('a row that refers to another', () => {
     ]);
   });
 
-  test('which is not there: 23503, and nothing stays', () => {
+  test('fails with 23503 and is rolled back if the parent is missing', () => {
     const plans = [insert("'900000'::bigint")];
     const { failures, server } = run({ key: foreignKey(), scripts: [INSERT(900_000)], plans });
     expect(failures).toEqual(['23503']);
@@ -176,7 +176,7 @@ describe('a row that refers to another', () => {
   });
 
   // PostgreSQL 15.18 and 18.6: the second INSERT waits for the first, then fails with 23505
-  test('finds one that was inserted with a key of its own, which nobody else can have', () => {
+  test('finds a parent inserted with an explicit key, which cannot be inserted twice', () => {
     const source = node('Result', { Output: ["'100500'::bigint", "'x'::text"] });
     const customer = node('ModifyTable', {
       ...at('customers'),
@@ -213,7 +213,7 @@ describe('a row that others refer to', () => {
     expect(server.storage.tables[0]!.heap.live).toBe(100_000);
   });
 
-  test('may go when nobody does: DELETE and no more', () => {
+  test('can be deleted with no extra WAL if no row refers to it', () => {
     const scripts = [DELETE(90_001)];
     const { added, failures } = run({ key: foreignKey(), scripts, plans: [remove(90_001)] });
     expect(failures).toEqual([]);
@@ -230,7 +230,7 @@ describe('a row that others refer to', () => {
     expect(more).toBeLessThan(7);
   });
 
-  test('CASCADE takes them along, SET NULL changes them', () => {
+  test('CASCADE deletes the referencing rows, and SET NULL updates them', () => {
     const plans = [remove(5)];
     const scripts = [DELETE(5)];
     const cascade = run({ key: foreignKey({ onDelete: 'c' }), scripts, plans });
@@ -242,7 +242,7 @@ describe('a row that others refer to', () => {
     expect(setNull.server.storage.tables[1]!.heap.updates).toBe(2);
   });
 
-  test('waits as long as somebody has a new order for it under way', () => {
+  test('waits while another transaction is inserting an order for it', () => {
     const held = `BEGIN; ${INSERT(90_001)}\n\\sleep 2 s\nEND;`;
     const scripts = [held, DELETE(90_001)];
     const plans = [insert("'90001'::bigint"), remove(90_001)];
@@ -262,13 +262,13 @@ describe('partitions that others refer to', () => {
     expect(server.storage.database.partitions.isAttached(0, true)).toBe(true);
   });
 
-  test('are if none does, with the referring table locked against all until then', () => {
+  test('are detached if no row does, with the referencing table locked exclusively', () => {
     const { failures, server } = run({ ...parts, scripts: [`${gone} customers_3;`] });
     expect(failures).toEqual([]);
     expect(server.storage.database.partitions.isAttached(3, true)).toBe(false);
   });
 
-  test('the look for them reads the referring table', () => {
+  test('the check scans the referencing table', () => {
     const scripts = [`${gone} customers_3;`];
     const referred = run({ ...parts, scripts });
     const alone = run({ ...parts, key: null, scripts });
@@ -276,7 +276,7 @@ describe('partitions that others refer to', () => {
     expect(referred.accesses - alone.accesses).toBeGreaterThanOrEqual(pages[0]! + pages[1]!);
   });
 
-  test('are not dropped while they are partitions: 2BP01, but detached ones are', () => {
+  test('cannot be dropped until they are detached: 2BP01', () => {
     expect(run({ ...parts, scripts: ['DROP TABLE customers_3;'] }).failures).toEqual(['2BP01']);
     const both = [`${gone} customers_3;`, 'DROP TABLE customers_3;'];
     const { failures, server } = run({ ...parts, scripts: both });
@@ -284,7 +284,7 @@ describe('partitions that others refer to', () => {
     expect(server.storage.database.partitions.isDropped(3)).toBe(true);
   });
 
-  test('a table that is referred to by itself is dropped with CASCADE alone', () => {
+  test('a table that is referenced directly can be dropped only with CASCADE', () => {
     const whole = { key: foreignKey(), plans: [] };
     expect(run({ ...whole, scripts: ['DROP TABLE customers;'] }).failures).toEqual(['2BP01']);
     expect(run({ ...whole, scripts: ['DROP TABLE customers CASCADE;'] }).failures).toEqual([]);
@@ -314,7 +314,7 @@ test('a dropped table refers to nothing any more', () => {
   expect(dropped.added[1]).toEqual([0, 1, 0, 0, 0]);
 });
 
-test('rows that COPY puts in refer to some that are there, each looked up', () => {
+test('each row that COPY loads looks up an existing parent', () => {
   const copy = 'COPY orders (customer) FROM STDIN ROWS 500;';
   const { added, failures } = run({ key: foreignKey(), scripts: [copy], plans: [] });
   expect(failures).toEqual([]);

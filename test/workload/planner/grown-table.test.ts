@@ -3,7 +3,7 @@ import { formatProblem, loadScenario } from '../../../src/scenario/index.ts';
 import { simulate } from '../../../src/scenario/simulate.ts';
 import { answer, FACTS, node, onItems } from './fixtures.ts';
 
-/** So many rows come into a small table; then a client looks some up by their key. */
+/** Inserts rows into a small table, then has a client look some up by key. */
 function look(rows: number, costs: Readonly<Record<string, number>> = {}) {
   const text = JSON.stringify({
     duration: '4s',
@@ -33,7 +33,7 @@ function look(rows: number, costs: Readonly<Record<string, number>> = {}) {
   return { pages, hits: result.metrics['transactions.get.buffers_hit.p50'] };
 }
 
-test('a table of few pages is read whole; once it has grown, rows are found by the index', () => {
+test('a small table is scanned whole; once it has grown, the index is used', () => {
   const small = look(100);
   expect(small.pages).toBeGreaterThan(1);
   expect(small.hits).toBe(small.pages);
@@ -42,7 +42,7 @@ test('a table of few pages is read whole; once it has grown, rows are found by t
   expect(grown.hits).toBe(3); // two levels of the index, and the row's page
 });
 
-test('which is cheaper goes by the costs that the server has set', () => {
+test('the choice depends on the server’s cost settings', () => {
   const farPages = { random_page_cost: 300 };
   const whole = look(20_000, farPages);
   expect(whole.hits).toBe(whole.pages);

@@ -3,7 +3,7 @@ import { lexStatement } from '../../../src/workload/planner/lex.ts';
 import { readScript } from '../../../src/workload/planner/reader.ts';
 import { placeInScript } from '../../../src/workload/planner/statements.ts';
 
-describe('what Postgres gets of a script', () => {
+describe('the SQL that a script sends to the planner', () => {
   const statementsIn = (text: string) => {
     const { parsed, statements } = readScript(text, 1);
     if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
@@ -28,7 +28,7 @@ describe('what Postgres gets of a script', () => {
     );
   });
 
-  test('a place in it is a place in the script', () => {
+  test('statement offsets map to script offsets', () => {
     const script =
       '\\set account random(1, 10)\n  SELECT nme FROM t WHERE i = :account AND wrng = 1;';
     const [only] = statementsIn(script);
@@ -38,7 +38,7 @@ describe('what Postgres gets of a script', () => {
     expect(placeInScript(only!, -1)).toBe(script.indexOf('SELECT'));
   });
 
-  test('BEGIN, COMMIT and SET are not for Postgres', () => {
+  test('BEGIN, COMMIT and SET are not planned', () => {
     const all = statementsIn(
       'BEGIN; SET LOCAL lock_timeout = 5; SELECT 1; SAVEPOINT s; UPDATE t SET x = 1; END;',
     );

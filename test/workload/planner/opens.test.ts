@@ -11,8 +11,8 @@ import { compileScripts } from '../../../src/workload/planner/scripts.ts';
 import { answer, bigint, column, index, node, table } from './fixtures.ts';
 
 /**
- * Held against pg_locks of PostgreSQL 15.18: twelve monthly partitions, a primary key and an index
- * on `customer`; relation locks of a transaction with one statement.
+ * Validated against pg_locks of PostgreSQL 15.18: the relation locks of a one-statement transaction
+ * on twelve monthly partitions with a primary key and an index on `customer`.
  */
 const MONTHS = 12;
 const COLUMNS = [column('id', bigint), column('ts'), column('customer')];
@@ -78,14 +78,14 @@ describe('relations that a plan opens', () => {
     expect(new Set(simple.locks).size).toBe(37);
   });
 
-  test('a kept plan locks what it prunes when it is executed, and the index it reads', () => {
+  test('a cached plan locks the partitions that it prunes at execution, and its index', () => {
     const generic = { ...node('Append', { Plans: [scan(3, '$1')] }), 'Subplans Removed': 11 };
     const { prepared } = opensOf(everywhere, generic, scan(3, '7'));
     expect(prepared.locks).toHaveLength(14);
     expect(prepared.planned).toBeNull();
   });
 
-  test('DELETE without the key opens all, INSERT the table and where the row goes', () => {
+  test('DELETE without the key opens all partitions, INSERT only the table and its target', () => {
     const plan = modify('Delete', all(MONTHS, '$1'));
     const deleted = opensOf('DELETE FROM ev WHERE customer = :c', plan, plan);
     expect(deleted.simple.locks).toHaveLength(37);
@@ -124,8 +124,8 @@ function asleep(months: number, settings: Record<string, string | number>, count
   return { inTable: server.locks.table.size, server, memory: backend!.memory.bytes, observed };
 }
 
-describe('what is opened', () => {
-  test('16 locks go by the fast path up to version 17, the others to the shared table', () => {
+describe('opening relations', () => {
+  test('up to version 17, 16 locks use the fast path and the rest the shared table', () => {
     expect(asleep(MONTHS, { version: 15 }).inTable).toBe(37 - 16);
   });
 
@@ -135,7 +135,7 @@ describe('what is opened', () => {
     expect(asleep(MONTHS, { version: 18, max_locks_per_transaction: 1024 }).inTable).toBe(0);
   });
 
-  test('when the table is full that is error 53200', () => {
+  test('a full lock table causes error 53200', () => {
     const settings = { version: 15, max_connections: 10, max_locks_per_transaction: 10 };
     const room = { ...settings, max_worker_processes: 0, max_wal_senders: 0 };
     // 10 * (10 connections + 3 autovacuum workers + the launcher) = 140 entries for 200 * 3 + 1
@@ -145,7 +145,7 @@ describe('what is opened', () => {
     expect(observed.workload.acknowledged.count).toBe(0);
   });
 
-  test('the backend keeps what it has read of the catalogs: 32 kB for each partition', () => {
+  test('the backend caches 32 kB of catalog data per partition', () => {
     const few = asleep(10, { version: 15 }).memory;
     const many = asleep(110, { version: 15 }).memory;
     expect(many - few).toBeCloseTo(100 * 32_000, -4);

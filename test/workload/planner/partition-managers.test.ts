@@ -48,7 +48,7 @@ describe('partman.run_maintenance', () => {
     expect(Math.abs(records - 99 - 24)).toBeLessThan(5);
   });
 
-  test('without a row that is newer it makes none, however late it is', async () => {
+  test('creates no partitions without a newer row, however late it runs', async () => {
     const partitions = { ev: { ...RANGE, premake: 1, default: false } };
     const clients = [writer, job('500ms'), job('3s'), job('4s'), job('5s')];
     const found = await play(postgres(), base({ partitions, clients }));
@@ -58,7 +58,7 @@ describe('partman.run_maintenance', () => {
     expect(found.failures.length).toBeGreaterThan(150); // four seconds of one each 20 ms
   });
 
-  test('fails with 23514 once the default partition has rows of what it would make', async () => {
+  test('fails with 23514 once the default partition has rows for a new partition', async () => {
     const partitions = { ev: { ...RANGE, premake: 1 } };
     const clients = [writer, job('500ms'), job('3s'), job('4s')];
     const found = await play(postgres(), base({ partitions, clients }));
@@ -67,7 +67,7 @@ describe('partman.run_maintenance', () => {
     expect(found.table('ev_default').heap.live).toBeGreaterThan(150);
   });
 
-  test('retires what has ended for so long: detached, and dropped if it is not kept', async () => {
+  test('detaches expired partitions, and drops them unless they are kept', async () => {
     for (const keeps of [true, false]) {
       const own = { premake: 3, default: false, retention: '2 seconds' };
       const partitions = { ev: { ...RANGE, ...own, retention_keep_table: keeps } };
@@ -92,7 +92,7 @@ describe('partman.run_maintenance', () => {
     ['two seconds later', 17, [2.5, 13, 14.5, 16.5], 24],
     ['when it comes back after 17 s: no further', 18, [2.5, 17], 16],
     ['nor ever', 22, [2.5, 17, 18, 19, 20, 21], 16],
-  ])('ends as pg_partman’s own ended, %s', async (_, seconds, calls, end) => {
+  ])('matches the real pg_partman, %s', async (_, seconds, calls, end) => {
     const own = { from: midnight(0), to: midnight(8), every: '2 seconds' };
     const partitions = { ev: { ...own, premake: 3, default: false } };
     const clients = [{ ...writer, every: '100ms' }, ...calls.map((at) => job(`${at * 1000}ms`))];
@@ -102,7 +102,7 @@ describe('partman.run_maintenance', () => {
     expect(new Set(found.failures)).toEqual(new Set(['23514'])); // from 10 s on
   });
 
-  test('needs premake, and the time', () => {
+  test('needs premake and a start time', () => {
     const problemsOf = (played: Played) => {
       const loaded = loadScenario(textOf(played), { plans: () => undefined });
       return loaded.ok ? [] : loaded.problems.map(formatProblem);
@@ -119,7 +119,7 @@ describe('chunks of a hypertable', () => {
   const CHUNKS = { ev: { from: midnight(0), to: midnight(1), chunk_time_interval: '1 second' } };
   const partitions = CHUNKS;
 
-  test('come with the first row of each interval, once, whoever else needs them', async () => {
+  test('are created once, by the first row of each interval', async () => {
     const clients = [{ run: 'a_place', every: '2ms', count: 20 }];
     const found = await play(postgres(), base({ partitions, clients, seconds: 4 }));
     expect(found.failures).toEqual([]);
@@ -134,7 +134,7 @@ describe('chunks of a hypertable', () => {
     expect(records / 3).toBeLessThan(103);
   });
 
-  test('who waited for the same chunk does not hold up others behind it', async () => {
+  test('sessions that waited for the same chunk do not block each other', async () => {
     const slow = `BEGIN; ${PLACE}\n\\sleep 1 s\nEND;`;
     const transactions = { a_first: slow, b_same: slow, c_old: PLACE };
     const clients = [
@@ -149,7 +149,7 @@ describe('chunks of a hypertable', () => {
     expect(found.table(part(1)).heap.live).toBe(6);
   });
 
-  test('a chunk that was rolled back is made by the next one', async () => {
+  test('a chunk that was rolled back is created by the next insert', async () => {
     const transactions = { a_undone: `BEGIN; ${PLACE} ROLLBACK;`, b_place: PLACE };
     const clients = [
       { run: 'a_undone', at: '1100ms' },
@@ -161,7 +161,7 @@ describe('chunks of a hypertable', () => {
     expect(found.table(part(1)).heap.live).toBe(1);
   });
 
-  test('late rows go where their time is', async () => {
+  test('late rows go to the chunk for their time', async () => {
     const late = "INSERT INTO ev (at) VALUES (now() - interval '2 seconds');";
     const found = await play(
       postgres(),
@@ -177,7 +177,7 @@ describe('chunks of a hypertable', () => {
 });
 
 describe('CREATE TABLE ... PARTITION OF', () => {
-  test('waits for readers, and everybody waits behind it', async () => {
+  test('waits for readers and blocks every later session', async () => {
     const schema = `${EVENTS} CREATE TABLE ev_a PARTITION OF ev FOR VALUES FROM
       ('2025-01-01 00:00:00') TO ('2025-01-01 00:00:01');`;
     const create = `CREATE TABLE ev_b PARTITION OF ev
@@ -202,7 +202,7 @@ describe('CREATE TABLE ... PARTITION OF', () => {
       seconds: 5,
     });
     expect(found.seconds(1)).toBeGreaterThan(1.4); // ACCESS EXCLUSIVE, behind the reader
-    expect(found.seconds(2)).toBeGreaterThan(0.9); // and everybody behind it
+    expect(found.seconds(2)).toBeGreaterThan(0.9); // and it blocks all later sessions
     expect(found.failures).toEqual(['42P01']);
     expect(found.isAttached('ev_b')).toBe(false);
   });
@@ -211,7 +211,7 @@ describe('CREATE TABLE ... PARTITION OF', () => {
     ["SELECT partman.partition_data_proc('ev');", /use SELECT partman.run_maintenance\(TABLE\)/],
     [MAINTAIN, /has no premake in workload.partitions/],
     ["SELECT compress_chunk('ev_1');", /SELECT compress_chunk\(c\) FROM show_chunks/],
-  ])('what is not built is refused: %s', async (sql, why) => {
+  ])('unsupported commands are rejected: %s', async (sql, why) => {
     const played = base({
       partitions: { ev: RANGE },
       transactions: { a: sql },

@@ -40,7 +40,7 @@ function months(created: string | null, key = 'RANGE (created)') {
 
 const FACTS = { logs: { rows: 3_000, columns: { owner: { ...NO_FACTS, distinct: 100 } } } };
 
-describe('what is in a partition', () => {
+describe('partition contents', () => {
   const catalog = months('now()');
   const [root, first, second, third] = catalog.tables;
 
@@ -76,11 +76,11 @@ describe('what is in a partition', () => {
     ["FOR VALUES IN ('a', 'b')", null],
     ['FOR VALUES WITH (modulus 4, remainder 0)', null],
     ['DEFAULT', null],
-  ])('%s is from and to %j', (bound, expected) => {
+  ])('%s has the bounds %j', (bound, expected) => {
     expect(rangeOf({ ...first!, bound })).toEqual(expected);
   });
 
-  test('the newest is used most, where time decides; else all alike', () => {
+  test('the newest time partition is used most; other partitions are used equally', () => {
     const heat = (key: string) =>
       tableDefinitions(months('now()', key), FACTS, { version: 18, isLogical: false }).map(
         (each) => each.heat,
@@ -158,13 +158,13 @@ describe('statements on partitions', () => {
     Plans: [node('Result')],
   });
 
-  test('new rows go to the newest partition where time decides', () => {
+  test('new rows go to the newest partition if the key is a time', () => {
     const [step] = steps('INSERT INTO logs', [insert]);
     const { how, partitions } = step!.details!.routing!;
     expect([how, partitions.map(({ relation }) => relation.index)]).toEqual(['newest', [0, 1, 2]]);
   });
 
-  test('and to any of them alike where it does not', () => {
+  test('new rows go to a random partition otherwise', () => {
     const all = steps('INSERT INTO logs', [insert], months(null, 'HASH (owner)'), 3_000);
     const given = all.map(({ details }) => details!.routing!.given![0]!.index);
     const counts = [0, 1, 2].map((i) => given.filter((each) => each === i).length);

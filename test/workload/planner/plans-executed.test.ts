@@ -69,7 +69,7 @@ const above = (kind: string, rows: number, below: PlanNode, more = {}) =>
 const COUNT = { Strategy: 'Plain' };
 
 describe('nodes above a scan', () => {
-  test('a count reads every page once, and takes what PostgreSQL 15 took by row', () => {
+  test('a count reads every page once and takes the per-row time of PostgreSQL 15', () => {
     // the node between them makes a tree of it
     const { accesses, table, seconds } = run(
       above('Aggregate', 1, above('Subquery Scan', ROWS, seq()), COUNT),
@@ -103,7 +103,7 @@ describe('nodes above a scan', () => {
     expect(accesses).toBeCloseTo(Math.ceil(300 / table.heap.rowsPerPage), 1);
   });
 
-  test('a hash aggregate within hash_mem writes nothing, with too many groups it does', () => {
+  test('a hash aggregate spills to disk only if its groups exceed hash_mem', () => {
     const grouped = (groups: number) =>
       above('Aggregate', groups, seq({ 'Plan Width': 8 }), { Strategy: 'Hashed' });
     expect(run(grouped(1000)).temporaryBytes).toBe(0);
@@ -196,14 +196,14 @@ describe('parallel plans', () => {
     expect(accesses).toBeCloseTo(table.heap.pages, 0);
   });
 
-  test('as many as max_parallel_workers leaves; none: the leader does it alone', () => {
+  test('workers are limited by max_parallel_workers; with none, the leader runs alone', () => {
     const alone = run(gathered, { max_parallel_workers: 0 });
     expect(alone.accesses).toBeCloseTo(alone.table.heap.pages, 0);
     expect(alone.seconds).toBeLessThan(0.02);
   });
 });
 
-test('ON CONFLICT DO NOTHING of a row that is there reads it, and writes nothing', () => {
+test('ON CONFLICT DO NOTHING reads an existing row and writes nothing', () => {
   const plan = {
     ...node('ModifyTable', {
       ...{ ...onItems, Operation: 'Insert' },

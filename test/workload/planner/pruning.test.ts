@@ -40,7 +40,7 @@ interface Given {
   readonly where: string;
 }
 
-/** Executions of a statement with `:k` drawn anew for each. */
+/** Executes a statement repeatedly, with a new random `:k` each time. */
 function executions({ catalog, generic, custom, mode = 'force_custom_plan', set, where }: Given) {
   const facts = { t: { rows: 4_000, columns: { c: { ...NO_FACTS, distinct: 100 } } } };
   const given = { ...answer([{ generic, custom: [custom ?? generic] }]), catalog, facts };
@@ -61,7 +61,7 @@ function executions({ catalog, generic, custom, mode = 'force_custom_plan', set,
   });
 }
 
-/** The partitions that an execution looks into, by their numbers. */
+/** Returns the numbers of the partitions that an execution scans. */
 function partsOf({ relation, details }: Statement): number[] {
   if (details!.rows !== 'parts') return [relation!.index];
   return details!.parts.map((part) => part.relation!.index);
@@ -79,7 +79,7 @@ const DRAWN = () => {
 };
 
 describe('which partitions a value reaches', () => {
-  test('ranges of numbers: the one that has it, with its own index and locks', () => {
+  test('numeric ranges: the matching partition, with its own index and locks', () => {
     const catalog = tables('RANGE (k)', HUNDREDS);
     const all = executions({ catalog, generic: scan('(t.k = $1)'), where: 'k = :k' });
     const keys = DRAWN();
@@ -93,7 +93,7 @@ describe('which partitions a value reaches', () => {
     expect(new Set(all.flatMap(partsOf)).size).toBe(4);
   });
 
-  test('from one value to another: all that lie between', () => {
+  test('a range of values reads every partition in between', () => {
     const catalog = tables('RANGE (k)', HUNDREDS);
     const generic = scan('((t.k >= $1) AND (t.k < ($1 + 100)))');
     const all = executions({ catalog, generic, where: 'k >= :k AND k < :k + 100' });
@@ -105,7 +105,7 @@ describe('which partitions a value reaches', () => {
     });
   });
 
-  test('no partition has it: none is looked into, and the default one if there is one', () => {
+  test('an unmatched value reads only the default partition, if there is one', () => {
     const far = { generic: scan('(t.k = $1)'), where: 'k = :k', set: '\\set k random(500, 600)' };
     const without = executions({ catalog: tables('RANGE (k)', HUNDREDS), ...far });
     expect(new Set(without.flatMap(partsOf)).size).toBe(0);
@@ -114,7 +114,7 @@ describe('which partitions a value reaches', () => {
     expect(new Set(executions({ catalog, ...far }).flatMap(partsOf))).toEqual(new Set([4]));
   });
 
-  test('hashes by Postgres’s own function, lists by their values', () => {
+  test('hash partitions use Postgres’s hash function, list partitions their values', () => {
     const hashes = [0, 1, 2, 3].map((i) => `FOR VALUES WITH (modulus 4, remainder ${i})`);
     const generic = scan('(t.k = $1)');
     const keys = DRAWN();
@@ -136,7 +136,7 @@ describe('which partitions a value reaches', () => {
     [`('2024-01-01 00:00:00'::timestamp without time zone + (${days} * '1 day'::interval))`],
     [`('2024-01-01'::date + $1)`],
     [`((${noon} + ('24:00:00'::interval * ${days})) + '12:00:00'::interval)`],
-  ])('moments: k = %s', (text) => {
+  ])('timestamps: k = %s', (text) => {
     const months = ['2024-01-01', '2024-02-01', '2024-03-01', '2024-04-01', '2025-04-01'];
     const bounds = [0, 1, 2, 3].map(
       (i) => `FOR VALUES FROM ('${months[i]} 00:00:00+00') TO ('${months[i + 1]} 00:00:00+00')`,
@@ -149,7 +149,7 @@ describe('which partitions a value reaches', () => {
     });
   });
 
-  test('a kept plan locks all partitions and executes one', () => {
+  test('a cached plan locks all partitions and scans one', () => {
     const generic = { ...node('Append', { Plans: [scan('(t.k = $1)')] }), 'Subplans Removed': 3 };
     const catalog = tables('RANGE (k)', HUNDREDS);
     const mode = 'force_generic_plan';
@@ -164,7 +164,7 @@ describe('which partitions a value reaches', () => {
     });
   });
 
-  test('a condition that cannot be followed: the plan’s own partitions stand for all', () => {
+  test('an unsupported condition uses the plan’s own partitions for all values', () => {
     const generic = scan('(t.k = some_function($1))');
     const catalog = tables('RANGE (k)', HUNDREDS);
     const all = executions({ catalog, generic, where: 'k = some_function(:k)' });

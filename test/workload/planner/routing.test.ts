@@ -8,8 +8,8 @@ import { routingOf } from '../../../src/workload/planner/routing.ts';
 import { PlannedWorld } from '../../../src/workload/planner/world.ts';
 import { answer, column, table } from './fixtures.ts';
 
-describe('partitions by hash, as PostgreSQL 15.18 has them', () => {
-  test('modulus 4: where 1 to 40 and others are', () => {
+describe('hash partitioning matches PostgreSQL 15.18', () => {
+  test('modulus 4: the partitions of 1 to 40 and other values', () => {
     const values = [-7n, -1n, ...Array.from({ length: 40 }, (_, i) => BigInt(i + 1))];
     const all = [...values, 5_000_000_000n, 9_000_000_001n];
     expect(all.map((value) => hashRemainder(value, 4)).join('')).toBe(
@@ -17,7 +17,7 @@ describe('partitions by hash, as PostgreSQL 15.18 has them', () => {
     );
   });
 
-  test('100,000 in a row are spread as there', () => {
+  test('100,000 consecutive values have the same distribution', () => {
     const counts = [0, 0, 0, 0];
     for (let i = 1; i <= 100_000; i++) counts[hashRemainder(BigInt(i), 4)]!++;
     expect(counts).toEqual([25_126, 24_978, 24_971, 24_925]);
@@ -61,12 +61,12 @@ describe('where a new row goes', () => {
     expect(found).toEqual(['logs_0', 'logs_0', 'logs_1', 'logs_2']);
   });
 
-  test('a month that is missing is nobody’s without a default partition', () => {
+  test('a missing month has no target without a default partition', () => {
     const clock = routing('clock', 'now()', BOUNDS.slice(0, 1));
     expect([of(clock, 0), of(clock, 10)]).toEqual(['logs_0', null]);
   });
 
-  test('what has been detached takes no rows, what has been attached does', () => {
+  test('a detached table takes no rows, and an attached one does', () => {
     const states = new PartitionStates();
     const newest = routing('', 'now()');
     expect(of(newest, 0, states)).toBe('logs_1');
@@ -78,7 +78,7 @@ describe('where a new row goes', () => {
     expect(of(newest, 0, states)).toBe('logs_1');
   });
 
-  test('a constant goes where the bounds say', () => {
+  test('a constant is routed by the bounds', () => {
     const chosen = (text: string, bounds = BOUNDS, key = 'RANGE (created)') =>
       routing('', text, bounds, key).choose!({ random: new Random('x'), variables: [] })!.given.map(
         ({ name }) => name,

@@ -54,7 +54,7 @@ function load({ scripts, settings = {}, xidAge = 1000 }: Options) {
   return loadScenario(text, { plans: () => ({ ok: true, answer: given }) });
 }
 
-/** What each script has made of the pages that vacuums have read, records of WAL, and ages. */
+/** Returns each script's vacuumed pages, WAL records and table ages. */
 function run(options: Options) {
   const loaded = load(options);
   if (!loaded.ok) throw new Error(loaded.problems.map(formatProblem).join('\n'));
@@ -88,7 +88,7 @@ function run(options: Options) {
  * nothing; VACUUM (DISABLE_PAGE_SKIPPING) reads 541 again.
  */
 describe('VACUUM as a statement', () => {
-  test('FREEZE reads what is not frozen once, then the visibility map alone', () => {
+  test('FREEZE reads unfrozen pages once, and afterwards only the visibility map', () => {
     const freeze = 'VACUUM (FREEZE) ev_0;';
     const scripts = [freeze, freeze, 'VACUUM (DISABLE_PAGE_SKIPPING) ev_0;'];
     const { looks, failures } = run({ scripts });
@@ -105,24 +105,24 @@ describe('VACUUM as a statement', () => {
     expect(looks[3]!.ages).toEqual([0, 1000]);
   });
 
-  test('without FREEZE, of a table whose pages are all visible, the last page', () => {
+  test('without FREEZE, reads only the last page of an all-visible table', () => {
     const { looks } = run({ scripts: ['VACUUM ev_0;'] });
     expect(looks[1]!.pages).toEqual([1, 0]);
     expect(looks[1]!.ages).toEqual([1000, 1000]);
   });
 
-  test('of a partitioned table all partitions, without a name all tables', () => {
+  test('covers all partitions of a partitioned table, and all tables without a name', () => {
     expect(run({ scripts: ['VACUUM FREEZE ev;'] }).looks[1]!.pages).toEqual([541, 541]);
     expect(run({ scripts: ['VACUUM FREEZE;'] }).looks[1]!.pages).toEqual([541, 541]);
   });
 
-  test('not in a transaction block', () => {
+  test('is rejected in a transaction block', () => {
     const { failures, looks } = run({ scripts: ['BEGIN; VACUUM ev_0; END;'] });
     expect(failures).toEqual(['25001']);
     expect(looks[1]!.pages).toEqual([0, 0]);
   });
 
-  test('naps as vacuum_cost_delay says, and ends by statement_timeout', () => {
+  test('sleeps for vacuum_cost_delay and is cancelled by statement_timeout', () => {
     const naps = { vacuum_cost_delay: '20ms' };
     // 541 pages found, their free space, made dirty: 22 each, naps of 21 ms at 210: some 57
     const slow = run({ scripts: ['VACUUM FREEZE ev_0;'], settings: naps });
@@ -144,12 +144,12 @@ describe('VACUUM as a statement', () => {
     expect(server.wal.counts.of('Heap/FPI').records).toBe(3 * 541);
   });
 
-  test('a table that is not there is refused', () => {
+  test('an unknown table is rejected', () => {
     expect(() => run({ scripts: ['VACUUM nothing;'] })).toThrow();
   });
 });
 
-describe('LOCK TABLE and ALTER TABLE of tables of one’s own', () => {
+describe('LOCK TABLE and ALTER TABLE on user-defined tables', () => {
   test('a CHECK reads the whole table under its lock', () => {
     const { failures, server } = run({
       scripts: ['BEGIN; LOCK TABLE ev_1; ALTER TABLE ev_0 ADD CHECK (id > 0); COMMIT;'],

@@ -10,8 +10,8 @@ import { simulate } from '../../../src/scenario/simulate.ts';
 import type { Planned, PlanRequest } from '../../../src/workload/planner/request.ts';
 
 /**
- * Schemas and statements after the documentation of well-known applications: each loads, runs and
- * keeps the laws. Their plans are kept beside them; `UPDATE=1` makes them anew with PGlite.
+ * Schemas and statements modelled on the documentation of well-known applications. Each must load,
+ * run and pass the consistency checks. `UPDATE=1` regenerates their plans with PGlite.
  */
 const { UPDATE } = process.env;
 const FOLDER = fileURLToPath(new URL('.', import.meta.url));
@@ -47,7 +47,7 @@ async function makeAll(): Promise<void> {
 
 if (UPDATE) await makeAll();
 
-test('there are twenty schemas, each with six statements at least', () => {
+test('there are twenty schemas, each with at least six statements', () => {
   expect(FILES).toHaveLength(20);
   const keys = FILES.map((file) => {
     let key = '';
@@ -61,7 +61,7 @@ test('there are twenty schemas, each with six statements at least', () => {
   expect(readdirSync(PLANS).sort()).toEqual(keys.sort());
 });
 
-describe('what applications send is planned, runs, and keeps the laws', () => {
+describe('application statements are planned, run, and pass the consistency checks', () => {
   test.each(FILES)('%s', (file) => {
     const { scenario, runs } = load(file, kept);
     const outcome = simulate(runs[0]!);

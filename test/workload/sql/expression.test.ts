@@ -26,7 +26,7 @@ function shown(value: Value): string {
 }
 
 describe('expressions', () => {
-  test.each(PGBENCH_VALUES)('%s is %s, as pgbench has it', (text, expected) => {
+  test.each(PGBENCH_VALUES)('%s is %s, as in pgbench', (text, expected) => {
     const ours = shown(evaluate(text));
     const [kind, number] = expected.split(' ');
     if (kind !== 'double' || !Number.isFinite(Number(number))) expect(ours).toBe(expected);
@@ -50,7 +50,7 @@ describe('expressions', () => {
     'random_zipfian(1, 10, 1.0)',
     'random_exponential(1, 10, 0)',
     'int(1e30)',
-  ])('%s has no value, where pgbench gives the client up', (text) => {
+  ])('%s has no value, where pgbench aborts the client', (text) => {
     expect(evaluate(text)).toBeUndefined();
   });
 });

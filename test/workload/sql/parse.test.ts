@@ -42,7 +42,7 @@ const words = (all: Step[]) =>
       : step,
   );
 
-describe('what a script does', () => {
+describe('script execution', () => {
   test('tpcb-like as pgbench writes it', () => {
     const verbs = words(steps(TPCB)).map((each) => String(each).replace(/ \d+$/, ''));
     expect(verbs).toEqual([
@@ -56,7 +56,7 @@ describe('what a script does', () => {
     ]);
   });
 
-  test('\\if takes one branch, variables are computed in turn, sleeps are times', () => {
+  test('\\if takes one branch, variables are set in order, and sleeps become delays', () => {
     const text = `\\set n :client_id * 10 -- 1
 \\if :n < 5
 SELECT 1;
@@ -101,7 +101,7 @@ SELECT count(*) FROM pgbench_branches; COMMIT`);
     expect(names).toEqual([undefined, 'a3:b', 'a3:b']);
   });
 
-  test('a script without a value to go on with', () => {
+  test('a script whose expression has no value', () => {
     expect(steps('\\set x 1 / (:client_id - 3)\nSELECT 1;')).toEqual(['no value']);
   });
 });
@@ -145,7 +145,7 @@ const REFUSED: readonly (readonly [string, string, RegExp])[] = [
   ['', 'the script', /no statement/],
 ];
 
-describe('what is refused', () => {
+describe('rejected scripts', () => {
   test.each(REFUSED)('%j at %j', (text, token, why) => {
     const parsed = parseScript(text, 1);
     const problems = parsed.ok ? [] : parsed.problems;
@@ -154,7 +154,7 @@ describe('what is refused', () => {
     if (token !== 'the script') expect(text.startsWith(token, problems[0]!.offset)).toBe(true);
   });
 
-  test('each wrong command is told, at its line and column of the file', () => {
+  test('each invalid command is reported at its line and column', () => {
     const file = `duration: 10s
 network: {zones: {a: us-east-1}}
 hardware: {db: {cores: 1, memory: 4GB, disk: nvme}}
@@ -182,7 +182,7 @@ workload:
     ]);
   });
 
-  test('no damage makes it throw, and problems stand within the text', () => {
+  test('damaged scripts never throw, and their problems are located within the text', () => {
     const edit = fc.record({
       at: fc.nat(TPCB.length),
       cut: fc.nat(12),
