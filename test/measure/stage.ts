@@ -92,6 +92,7 @@ export class StageServer {
     tables: [] as ObservedTable[],
     database: {
       nextXid: 3,
+      multixacts: { age: 0, members: 0, nextId: 0, nextOffset: 0 },
       catalog: [],
       partitions: { isAttached: () => true },
       compressed: new Map(),
@@ -108,7 +109,7 @@ export class StageServer {
     sampled: null,
     written: { checkpointer: 0, bgwriter: 0, backend: 0 },
   };
-  readonly autovacuum = { statistics: [], limits: { refusals: 0 } };
+  readonly autovacuum = { statistics: [], limits: { refusals: 0 }, multixactRefusals: 0 };
   readonly temporary = { files: 0, pages: 0 };
   lockWaits = 0;
   slots: Observed['instances'][number]['server']['slots'] = {

@@ -20,7 +20,10 @@ const SCANS = {
 const OTHERS = {
   oldest: 'DELETE FROM jobs WHERE id BETWEEN 1 AND 6000;',
   newest: 'DELETE FROM jobs WHERE id BETWEEN 14001 AND 20000;',
-  hold: 'BEGIN ISOLATION LEVEL REPEATABLE READ;\nSELECT * FROM jobs WHERE id = 1;\n\\sleep 9 s\nCOMMIT;',
+  hold: `BEGIN ISOLATION LEVEL REPEATABLE READ;
+    SELECT * FROM jobs WHERE id = 1;
+    \\sleep 9 s
+    COMMIT;`,
   vacuum: 'VACUUM jobs;',
 };
 

@@ -50,7 +50,7 @@ async function locksByExecution(sql: string, postgresql: object = {}, client: ob
   return locks;
 }
 
-test('the sixth execution builds the generic plan and locks every partition and index', async () => {
+test('the sixth execution builds the generic plan and locks every partition', async () => {
   expect(await locksByExecution(BY_DAY)).toEqual([5, 5, 5, 5, 5, 49, 13, 13]);
 });
 

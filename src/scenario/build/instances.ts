@@ -89,7 +89,8 @@ function hasArchive({ archive }: Scenario, settings: PostgresSettings): boolean 
 export function databaseOf(scenario: Scenario, { primary }: ServerSpec): Database {
   const spec = scenario.servers.get(primary)!;
   const { xidAge, multixactAge = 0, multixactMembers = 0 } = spec.start;
-  const isYoung = xidAge + multixactAge + multixactMembers === 0; // older tables have been vacuumed but not frozen
+  // Aged tables have been vacuumed, but not frozen.
+  const isYoung = xidAge + multixactAge + multixactMembers === 0;
   const tables = tablesOf(scenario, spec);
   const copied = copiedTables(scenario, primary);
   const database = new Database(
