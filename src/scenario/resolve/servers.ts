@@ -1,6 +1,4 @@
-import { CLOUDNATIVE_PG_PARAMETERS } from '../../ha/cloudnative-pg/settings.ts';
-import { PATRONI_PARAMETERS, type PatroniTags } from '../../ha/patroni-settings.ts';
-import { AUTO_FAILOVER_PARAMETERS } from '../../ha/pg-auto-failover/settings.ts';
+import type { PatroniTags } from '../../ha/patroni-settings.ts';
 import { SECOND } from '../../kernel/time.ts';
 import {
   findSetting,
@@ -19,6 +17,12 @@ import type { ScenarioFile } from '../schema/root.ts';
 import { type Context, unknownName } from './context.ts';
 import { hbaOf } from './hba.ts';
 import type { Hosts } from './hosts.ts';
+import {
+  managerDefaults,
+  withManagerOverrides,
+  withoutCascades,
+  withPrimaryLimits,
+} from './managed-settings.ts';
 import { withPatroniUpstreams } from './patroni-upstreams.ts';
 import {
   DEFAULT_VERSION,
@@ -53,8 +57,8 @@ export function resolveServers(context: Context, network: Network, hosts: Hosts)
   const groups = groupsOf(context);
   const version = versionOf(context, ['postgresql'], context.file.postgresql) ?? DEFAULT_VERSION;
   const written = readSettings(context, ['postgresql'], context.file.postgresql, version);
-  const given = heeded(context, ['postgresql'], written);
-  const common = { ...parametersOf(context.file), ...given };
+  const given = withManagerOverrides(context, ['postgresql'], written);
+  const common = { ...managerDefaults(context.file), ...given };
   checkSyncNames(context, ['postgresql'], common);
   const shared = mergeSettings(version, [common]);
   const resolver = { context, network, hosts, groups, version, common, shared };
@@ -65,27 +69,12 @@ export function resolveServers(context: Context, network: Network, hosts: Hosts)
   const servers = new Map(made.map((server) => [server.name, server]));
   const headed = withPrimaries(context, servers, ['standby_of']);
   const isWrong = context.findings.problems.length > 0;
-  if (context.file.patroni === undefined || isWrong) return { servers: headed, groups, version };
-  const placed = withPatroniUpstreams(context, headed);
+  if (isWrong) return { servers: headed, groups, version };
+  const managed = withPrimaryLimits(context, withoutCascades(context, headed));
+  if (context.file.patroni === undefined) return { servers: managed, groups, version };
+  const placed = withPatroniUpstreams(context, managed);
   const circular = ['tags', 'replicatefrom'];
   return { servers: withPrimaries(context, placed, circular), groups, version };
-}
-
-/** Returns the Postgres settings that the HA manager applies unless the file overrides them. */
-function parametersOf(file: ScenarioFile): Readonly<Record<string, SettingValue>> {
-  if (file.patroni) return PATRONI_PARAMETERS;
-  if (file.pg_auto_failover) return AUTO_FAILOVER_PARAMETERS;
-  return file.cloudnative_pg ? CLOUDNATIVE_PG_PARAMETERS : {};
-}
-
-/** Patroni and CloudNativePG force hot_standby on, regardless of the configured value. */
-function heeded(context: Context, path: Path, settings: Readonly<Record<string, SettingValue>>) {
-  const { patroni, cloudnative_pg: operator } = context.file;
-  const { hot_standby: takesReaders } = settings;
-  if (takesReaders !== false || !(patroni || operator)) return settings;
-  const why = `has no effect: ${patroni ? 'Patroni' : 'CloudNativePG'} always turns it on`;
-  context.findings.warning([...path, 'hot_standby'], why, { atKey: true });
-  return { ...settings, hot_standby: true };
 }
 
 interface Resolver {
@@ -135,9 +124,9 @@ function serversOf(resolver: Resolver, name: string, given: ServerFile): Server[
   const own = [...path, 'postgresql'];
   const version = versionOf(context, own, given.postgresql) ?? upstreamVersion(resolver, given);
   const written = readSettings(context, own, given.postgresql, version);
-  const settings = heeded(context, own, written);
+  const settings = withManagerOverrides(context, own, written);
   checkSyncNames(context, own, settings);
-  const delay = applyDelay(context, path, given);
+  const delay = withManagerOverrides(context, path, applyDelay(context, path, given));
   const sections = [
     [['postgresql'], context.file.postgresql],
     [own, given.postgresql],
