@@ -70,7 +70,7 @@ function deltaBytes(frequency: number, rowsPerPage: number): number {
   return 1 + firstOnPage * (toNextPage - 1);
 }
 
-/** The inner pages above so many leaves, level by level from the lowest. */
+/** Returns the number of internal pages on each level above `leaves` leaves, lowest first. */
 export function innerLevels(leaves: number, fanout: number): number[] {
   const levels: number[] = [];
   for (let pages = leaves; pages > 1; levels.push(pages)) pages = Math.ceil(pages / fanout);

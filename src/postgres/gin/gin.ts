@@ -262,7 +262,7 @@ export class Gin {
     work.records.push(records.updateMetaRecord(meta, tail, 0));
   }
 
-  /** Inserts the keys of so many rows into the trees, each distinct key once (ginEntryInsert). */
+  /** Inserts the keys of `rows` rows into the trees, each distinct key once (ginEntryInsert). */
   private merge(rows: number, work: GinWork): void {
     this.rows += rows;
     this.sizes = this.measure();
@@ -371,12 +371,12 @@ function postingPages({ keys, leaves }: ClassSize): number {
   return Math.ceil(keys * (leaves + sum(innerLevels(leaves, POSTING_FANOUT))));
 }
 
-/** How many of a class's distinct keys occur in so many rows. */
+/** Returns the expected number of a class's distinct keys that occur in `rows` rows. */
 function keysIn(distinct: number, perRow: number, rows: number): number {
   return distinct * (1 - pow(1 - Math.min(1, perRow / distinct), rows));
 }
 
-/** How many of so many places are hit by so many random throws. */
+/** Returns the expected number of distinct `places` hit by `throws` uniform draws. */
 function hitAmong(places: number, throws: number): number {
   return places === 0 ? 0 : places * (1 - exp(-throws / places));
 }

@@ -24,7 +24,7 @@ export interface ToastedColumn {
   readonly isCompressed: boolean;
 }
 
-/** The number of chunks that the values of so many rows have. */
+/** Returns the number of TOAST chunks that `rows` rows need. */
 export function chunksOf(columns: readonly ToastedColumn[], rows: number): number {
   return columns.reduce((sum, { chunks, share }) => sum + chunks * Math.floor(rows * share), 0);
 }

@@ -1,9 +1,8 @@
 /**
- * The commands of a script that change which partitions a table has: CREATE TABLE ... PARTITION OF,
- * ALTER TABLE ... ATTACH and DETACH PARTITION (gram.y). Postgres is told of partitions
- * that scripts create when it is asked for plans, so that it plans with them. Tables that are
- * attached have to be in the schema, as tables of their own:
- * `CREATE TABLE orders_2025_02 (LIKE orders INCLUDING ALL)`.
+ * Script commands that change a table's partitions: CREATE TABLE ... PARTITION OF, and ALTER TABLE
+ * ... ATTACH and DETACH PARTITION (gram.y). The plan request includes partitions that scripts
+ * create, so that Postgres plans with them. A table to be attached must exist in the schema as a
+ * standalone table: `CREATE TABLE orders_2025_02 (LIKE orders INCLUDING ALL)`.
  */
 import type {
   PartitionCommand,

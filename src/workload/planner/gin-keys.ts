@@ -29,7 +29,7 @@ export interface GinColumn {
   readonly classes: readonly KeyClass[];
 }
 
-/** Guesses: bytes of a value for each element, and distinct elements for so many in all. */
+/** Guesses by kind: bytes per element, and distinct elements given the `total` of all rows. */
 const GUESSES: Record<Kind, { bytes: number; distinct: (total: number) => number }> = {
   jsonb: { bytes: 28, distinct: (total) => total / 10 },
   'jsonb paths': { bytes: 28, distinct: (total) => total / 10 },

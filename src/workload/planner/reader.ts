@@ -24,7 +24,7 @@ import { lexStatement } from './lex.ts';
 import { readPlannedRefresh } from './refresh.ts';
 import { leadingWord, type PlannedStatement, plannedStatement } from './statements.ts';
 
-/** What is no statement for the planner: a change of partitions, or a plain VACUUM. */
+/** A utility statement, which is not planned: a partition change or a plain VACUUM. */
 export type UtilityText = CommandText | VacuumText;
 
 /** Compiles each statement, in script order. Throws if a statement is rejected. */

@@ -1,7 +1,7 @@
 /**
- * VACUUM in scripts, with its options in brackets or, as of old, in order (gram.y: VacuumStmt). Of
- * a partitioned table all partitions are vacuumed, without a name all tables. FULL is in `ddl/`;
- * options that change nothing here (VERBOSE, PARALLEL ...) are taken and left.
+ * Parses VACUUM, with parenthesized or legacy options (gram.y: VacuumStmt). A partitioned table
+ * means all its partitions, and no name means all tables. FULL is handled in `ddl/`. Options
+ * without an effect on the model (VERBOSE, PARALLEL ...) are accepted and ignored.
  */
 import type { VacuumOptions } from '../../postgres/autovacuum/autovacuum.ts';
 import type { Relation } from '../../postgres/statement.ts';
