@@ -3,7 +3,7 @@ import type { Scenario } from './model.ts';
 import type { Finding } from './problem.ts';
 import { scriptFindings } from './resolve/scripts.ts';
 
-/** What the model ignores or guesses in the scripts of a workload, at its line and column. */
+/** Returns warnings about the parts of scripts that the model ignores or guesses. */
 export function scriptWarnings(scenario: Scenario): Finding[] {
   return [...readScripts(scenario)].flatMap(([name, parsed]) => {
     const spec = scenario.workload.transactions.get(name);

@@ -97,7 +97,7 @@ function assumedJoinColumns(plans: PlanAnswer, table: CatalogTable): string[] {
     );
 }
 
-/** What the models of TOAST and GIN had to assume about a table's values. */
+/** Lists the assumptions that the TOAST and GIN models made about a table's values. */
 function guesses({ catalog, facts }: PlanAnswer, table: CatalogTable): string[] {
   const own = factsFor(catalog, facts, table);
   const uncompressed = toastingOf(table, own).columns.filter(({ name, isCompressed, rawBytes }) => {

@@ -55,7 +55,7 @@ describe('threads', () => {
     }
   });
 
-  it('end a hunt at the first trial that violates an invariant, then serve the next list', async () => {
+  it('end a hunt at the first violation, then serve the next list', async () => {
     const source = { file: 'x.yaml', text: 'runs: {"a": {"breaksAt": [5, 7]}}' };
     const trial = { duration: 1, faults: [], sessions: {}, invariant: null };
     const tasks = Array.from({ length: 9 }, (_, seed) => {

@@ -25,7 +25,7 @@ describe('a variant with a third of the duration of its base', () => {
     expect(text).toContain('20 s to 60 s simulated each, warm-up excluded');
   });
 
-  it('ends early on the page, where each tooltip shows the values of both runs at that time', () => {
+  it('ends early on the page, where each tooltip shows both runs at that time', () => {
     const page = renderHtml(report);
     const ends = [...page.matchAll(/L([\d.]+),[\d.]+" stroke/g)].map(([, x]) => Number(x) - 76);
     expect(ends[0]! / ends[1]!).toBeCloseTo(1 / 3, 2);

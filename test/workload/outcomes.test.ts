@@ -86,7 +86,7 @@ describe('transaction outcomes', () => {
     expect(kinds).toEqual(['acknowledged', 'failed 08006 closed']);
   });
 
-  test('unknown: the connection breaks between COMMIT and its reply, with or without a record', () => {
+  test('unknown: the connection breaks after COMMIT is sent, with or without a record', () => {
     const breakAt = (when: (world: World, at: number) => void) => {
       const fates: [branch: number, kept: boolean][] = [];
       const { kinds } = play(single, 3 * SECOND, (world) => {

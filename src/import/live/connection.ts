@@ -9,7 +9,7 @@ const STATEMENT_TIMEOUT_MS = 30_000;
 /** Reading a definition waits behind DDL on its table; nothing should queue behind the import. */
 const LOCK_TIMEOUT_MS = 2_000;
 
-/** A query failed; the rest of the import goes on without its result. */
+/** A query failed; the import continues without its result. */
 export class QueryError extends Error {
   /** The SQLSTATE; empty if the connection failed. */
   readonly code: string;

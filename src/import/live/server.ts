@@ -1,4 +1,4 @@
-/** Imports a live server. Each part that cannot be read becomes a warning; the others go on. */
+/** Imports a live server. A part that cannot be read becomes a warning, and the rest continue. */
 import type { Draft } from '../draft.ts';
 import { addSettingRow, type SettingRow } from '../settings-readers.ts';
 import { loadParser } from '../sql/parser.ts';

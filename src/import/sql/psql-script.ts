@@ -91,7 +91,7 @@ const NEXT_STATEMENT =
 
 /**
  * Returns the complete statement that `text` has before the line of its syntax error, if that line
- * starts another one. A migration tool sends each file by itself, so its last semicolon is optional.
+ * starts another one. A migration tool sends each file alone, so its last semicolon is optional.
  */
 function unterminatedStatement(
   text: string,

@@ -87,7 +87,7 @@ class UsageMeter {
   }
 }
 
-/** What transactions have used of shared buffers, and how many partitions they saw. */
+/** Measures the shared buffers and partitions that transactions used. */
 export const usageFamily: MetricFamily = {
   metrics: DEFINITIONS,
   measure: (run) => new UsageMeter(run),

@@ -8,7 +8,7 @@ import type { PartitionCommand } from '../partitioning/command.ts';
 export interface Target {
   /** The id of its lock, which for a table with rows is also its index in the database. */
   readonly table: number;
-  /** It was reached through its partitioned table, and is skipped unless it is attached. */
+  /** True if reached through its partitioned table, in which case it is skipped unless attached. */
   readonly isPart: boolean;
 }
 
@@ -116,7 +116,7 @@ export type Step =
   /** Writes catalog rows about a table. */
   | { readonly kind: 'catalog'; readonly table: number; readonly change: CatalogChange }
   | (Target & { readonly kind: 'columns'; readonly change: ColumnChange })
-  /** Outside a transaction block, commits and goes on in a new transaction. */
+  /** Outside a transaction block, commits and starts a new transaction. */
   | { readonly kind: 'commit' }
   | (Target & { readonly kind: 'truncate'; readonly restartsIdentity: boolean })
   | (Target & { readonly kind: 'analyze' | 'move' })

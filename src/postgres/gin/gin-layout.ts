@@ -16,7 +16,7 @@ export interface KeyClass {
   readonly keyBytes: number;
 }
 
-/** What a class takes in an index of a given number of rows. */
+/** The space that a class takes in an index with a given number of rows. */
 export interface ClassSize {
   readonly keys: number;
   /** Row pointers of one key, and the bytes of one of them. */

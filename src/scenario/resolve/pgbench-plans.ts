@@ -19,7 +19,7 @@ export function plannedScripts(
   return hasSchema ? scripts : scripts.filter(({ text }) => !parseScript(text, predefined).ok);
 }
 
-/** What is wrong with a script on pgbench's tables, as far as is known before planning. */
+/** Returns the problems of a script on pgbench's tables that can be found before planning. */
 export function pgbenchScriptProblems(
   text: string,
   predefined: Predefined,
@@ -37,7 +37,7 @@ export function pgbenchScriptProblems(
   );
 }
 
-/** The tables in the order of `pgbenchTables`, which the simulator goes on using. */
+/** Returns the DDL, in the order of `pgbenchTables`, whose definitions the simulator still uses. */
 export function pgbenchSchema(fillfactor: number): string {
   const options = `WITH (fillfactor = ${fillfactor})`;
   return [

@@ -95,7 +95,7 @@ function isTooLong(context: Context, schema: string): boolean {
   return true;
 }
 
-/** The same for the scripts on pgbench's tables that the built-in compiler cannot read. */
+/** Plans the scripts on pgbench's tables that the built-in compiler cannot parse. */
 function resolvePgbenchPlans(context: Context, servers: Servers, given: Parts): PlanAnswer | null {
   const { workload } = context.file;
   const predefined = predefinedOf(workload);

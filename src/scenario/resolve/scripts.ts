@@ -12,7 +12,7 @@ export function scriptFindings(path: Path, problems: readonly ScriptProblem[]): 
   });
 }
 
-/** What scripts start with; from a resolved workload, or from the file's section. */
+/** Returns the predefined variables, from a resolved workload or from the file's section. */
 export function predefinedOf(workload: {
   readonly pgbench?: { readonly scale?: number | undefined } | null | undefined;
   readonly variables?: Readonly<Record<string, number | boolean>> | undefined;

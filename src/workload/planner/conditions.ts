@@ -14,7 +14,7 @@ import type { PlanNode } from './plan.ts';
 /** A comparison of a column with a value. */
 export interface Condition {
   readonly column: string;
-  /** Of the column's table, where the plan names it. */
+  /** The alias of the column's table, if the plan names it. */
   readonly alias?: string;
   /** `=`, `<`, `>=` and so on; `= ANY` for a list; `?` for any other operator. */
   readonly operator: string;

@@ -23,7 +23,7 @@ function inQuotes(part: string): string {
   return `"${part.replaceAll('"', '""')}"`;
 }
 
-/** What a written name may mean, the most literal reading first. */
+/** Returns the possible readings of a name, most literal first. */
 function readings(written: string): string[] {
   return [written, partsOf(written, (part) => part).join('.'), partsOf(written, folded).join('.')];
 }

@@ -22,7 +22,9 @@ export const parameterSchema = z.object({
   type: z.enum(['time', 'other']).optional(),
   /** `new`: written to a unique key that no row has yet. `stored`: written to any other column. */
   written: z.enum(['new', 'stored']).optional(),
-  /** It is passed to a routine, whose statements draw it from the columns that it meets there. */
+  /**
+   * Set if the parameter is passed to a routine, whose statements draw it from their own columns.
+   */
   isArgument: z.literal(true).optional(),
   /** For times: value n is `first + (n - 1) * step` seconds after 1970. */
   clock: z.object({ first: z.number(), step: z.number() }).optional(),

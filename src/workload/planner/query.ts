@@ -287,7 +287,7 @@ class QueryCompiler {
     return (bound) => {
       if (own.kind !== 'sort' || !Number.isFinite(bound)) return own;
       if (node['Node Type'] !== 'Incremental Sort') return { ...own, bound };
-      // It reads to the end of the last group that is wanted, and one row to see that end.
+      // Reads to the end of the last group needed, plus one row to detect that end.
       const group = groupRows(node);
       const rows = Math.ceil(bound / group) * group + 1;
       const { below, named } = own;

@@ -8,7 +8,7 @@ import { PLAIN } from '../sql/template.ts';
 import type { PlannedStatement } from './statements.ts';
 
 export interface Refresh {
-  /** What the planner is asked; null for WITH NO DATA. */
+  /** The statement to plan; null for WITH NO DATA. */
   readonly statement: PlannedStatement | null;
   /** The statement's template, given that of the view's query. */
   readonly around: (query: ReadTemplate | null) => ReadTemplate;

@@ -15,7 +15,7 @@ const POINTER = 18;
 const CHUNK = 1996;
 /** A chunk's tuple header, chunk_id, chunk_seq and length word. */
 const CHUNK_HEADER = 36;
-/** Of the size of a TOAST table, roughly the fraction that is values. */
+/** The approximate fraction of a TOAST table's size that is payload. */
 const PAYLOAD = 0.85;
 
 /** An out-of-line column with the stored bytes of one value. */

@@ -1,4 +1,4 @@
-/** Calls of pg_sleep, pg_notify and set_config, wherever they stand in a query. */
+/** Finds calls of pg_sleep, pg_notify and set_config anywhere in a query. */
 import { MICROSECOND, MILLISECOND, MINUTE, NEVER, SECOND } from '../../kernel/index.ts';
 import type { SessionEffects } from '../../postgres/session-effects.ts';
 import { constantOf, type Expression, type Names } from './expression.ts';
@@ -16,7 +16,7 @@ export type EffectsFor = (environment: Environment) => SessionEffects | undefine
 interface Call {
   readonly name: Token;
   readonly given: readonly Token[][];
-  /** Its first and last token, by index. */
+  /** The indexes of the call's first and last tokens. */
   readonly from: number;
   readonly to: number;
 }

@@ -1,4 +1,4 @@
-/** What giving a setting a value means for the model, for SET, RESET and set_config alike. */
+/** Maps a setting's new value to its effect on the model, for SET, RESET and set_config. */
 import type { Isolation } from '../../postgres/procarray/entry.ts';
 import { SESSION_SETTINGS } from '../../postgres/session-settings.ts';
 import {

@@ -54,7 +54,7 @@ export function closingBracket(tokens: readonly Token[], open: number): number {
   return -1;
 }
 
-/** Whether the tokens have a `$1`, whose value the statement does not tell. */
+/** Whether the tokens contain a parameter such as `$1`, whose value is unknown. */
 export function hasParameter(tokens: readonly Token[]): boolean {
   return tokens.some(({ text }) => /^\$\d*$/.test(text));
 }

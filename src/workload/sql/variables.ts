@@ -4,7 +4,7 @@ import type { Token } from './lexer.ts';
 import { Refusal } from './problem.ts';
 import type { Value } from './values.ts';
 
-/** What is set before a script runs; a number alone is the scale of pgbench's tables. */
+/** The variables defined before a script runs. A plain number is the pgbench scale. */
 export type Predefined =
   | number
   | { readonly scale: number; readonly variables: ReadonlyMap<string, Value> };

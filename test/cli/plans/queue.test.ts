@@ -35,7 +35,7 @@ workload:
 variants: {alone: {set: {workload.clients.idle: null}}}
 `;
 
-test('a worker takes jobs added during the run; an old snapshot makes it scan past dead rows', async () => {
+test('a worker takes new jobs; an old snapshot makes it scan past dead rows', async () => {
   const known = new Map<string, Planned>();
   const requests = new Map<string, PlanRequest>();
   const plans = (request: PlanRequest) => {

@@ -39,7 +39,7 @@ describe('a default partition', () => {
     expect(ERRORS.defaultViolated.message).toMatch(/^updated partition constraint for default/);
   });
 
-  test('the same holds for CREATE TABLE PARTITION OF; rolled-back rows do not conflict', async () => {
+  test('likewise for CREATE TABLE PARTITION OF; rolled-back rows do not conflict', async () => {
     const create = 'CREATE TABLE m_8 PARTITION OF m FOR VALUES IN (8);';
     const clients = [
       { run: 'a_eight', at: '1s' },

@@ -29,7 +29,7 @@ export interface Bound {
   readonly draws: readonly ParameterDraw[];
   /** Commands that give the planner statistics that fit the samples. */
   readonly statistics: readonly string[];
-  /** What was guessed, for a warning; empty if nothing that matters. */
+  /** The guesses to warn about; empty if none matters. */
   readonly guesses: string;
 }
 

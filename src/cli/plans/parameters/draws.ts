@@ -19,7 +19,7 @@ const DEFAULT_NOW = '2025-01-01';
 export interface Contents {
   readonly catalog: Catalog;
   readonly facts: Facts;
-  /** What now() is, as in the request. */
+  /** The value of now(), as in the request. */
   readonly now: string | undefined;
   /** The numbers of the statement's parameters that it passes to user-defined functions. */
   readonly routineArguments?: ReadonlySet<number>;
@@ -86,7 +86,8 @@ function anyValue(met: Met, contents: Contents): Guess {
   const count = countOf(contents, met);
   const { table } = met.source;
   const isAssumed = knownDistinct(table, met.column, factsOf(contents, table)) === null;
-  const note = `drawn from ${nameOf(met)} (${counted(count, 'value')}${isAssumed ? ' assumed' : ''})`;
+  const values = `${counted(count, 'value')}${isAssumed ? ' assumed' : ''}`;
+  const note = `drawn from ${nameOf(met)} (${values})`;
   return { source: between(1, count), note };
 }
 

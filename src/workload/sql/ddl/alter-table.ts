@@ -1,4 +1,4 @@
-/** ALTER TABLE and the lock that each of its actions needs (tablecmds.c: AlterTableGetLockLevel). */
+/** ALTER TABLE and the lock that each action needs (tablecmds.c: AlterTableGetLockLevel). */
 import { ACCESS_EXCLUSIVE, SHARE_ROW_EXCLUSIVE } from '../../../postgres/locking/lock-modes.ts';
 import { Alteration } from './alteration.ts';
 import { readAddColumn, readAlterColumn, readDropColumn, readRenameColumn } from './columns.ts';

@@ -13,8 +13,10 @@ const CLAUSES = [
   ...['generated', 'collate', 'storage', 'compression'],
 ];
 
-const VOLATILE =
-  /^(random(_normal)?|gen_random_\w+|uuid_generate_v[14](mc)?|uuidv[47]|clock_timestamp|timeofday|nextval)$/;
+const VOLATILE = new RegExp(
+  '^(random(_normal)?|gen_random_\\w+|uuid_generate_v[14](mc)?|uuidv[47]' +
+    '|clock_timestamp|timeofday|nextval)$',
+);
 
 /** Functions, and words before a parenthesis, that give one value for all rows. */
 const CONSTANT = [
@@ -79,7 +81,7 @@ export function readAddColumn(alteration: Alteration): void {
   });
 }
 
-/** Whether a default is evaluated for each row. Functions are VOLATILE unless declared otherwise. */
+/** Whether a default is evaluated per row. Functions are VOLATILE unless declared otherwise. */
 function isVolatile({ tokens }: Alteration, value: readonly Token[]): boolean {
   const calls = value.filter(({ kind }, at) => kind === 'name' && value[at + 1]?.text === '(');
   if (calls.some((call) => VOLATILE.test(call.value))) return true;

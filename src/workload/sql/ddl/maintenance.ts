@@ -101,8 +101,8 @@ export function readTruncate(command: Command, place: Token): void {
       const other = schema.table(name)!;
       if (other.locks.length === 0 || isCovered(other)) continue;
       if (!cascades) {
-        const why = `cannot empty ${table.name}, which ${name} references; list both or add CASCADE`;
-        throw new Refusal(place, why);
+        const why = `cannot empty ${table.name}, which ${name} references`;
+        throw new Refusal(place, `${why}; list both or add CASCADE`);
       }
       tables.add(other);
     }
