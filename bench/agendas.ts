@@ -11,7 +11,9 @@ interface Pending {
   removeFirst(): number;
 }
 
-/** The hold model: of n pending entries the first is removed and entered again, later. */
+/**
+ * The classic hold model: removes the earliest of `pending` events and reschedules it for later.
+ */
 function holdModel(agenda: Pending, pending: number): () => number {
   const random = new Random(`hold ${pending}`);
   for (let process = 0; process < pending; process++) {

@@ -8,15 +8,17 @@ const GIB_BUFFERS = 131_072;
 const ACCESSES = 1_000_000;
 const ROUNDS = 5;
 
-type Law = 'uniform' | 'skewed';
+type Skew = 'uniform' | 'skewed';
 
-/** So many blocks: all equally likely, or falling as the power -3/4 of their rank. */
-function blocksBy(law: Law, blocks: number, count: number): Int32Array {
+/**
+ * Draws `count` block numbers: uniform, or with a probability that falls as rank to the power -3/4.
+ */
+function blocksBy(skew: Skew, blocks: number, count: number): Int32Array {
   let state = 1;
   return Int32Array.from({ length: count }, () => {
     state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
     const u = state / 0x1_0000_0000;
-    return Math.floor((law === 'uniform' ? u : u * u * u * u) * blocks);
+    return Math.floor((skew === 'uniform' ? u : u * u * u * u) * blocks);
   });
 }
 
@@ -30,17 +32,17 @@ function time(task: () => void): number {
   return median(rounds);
 }
 
-/** What an access takes, the share of hits, and the memory of the model. */
+/** The time per access, the hit ratio, and the memory that the model uses. */
 type Measured = readonly [nanoseconds: number, hits: number, bytes: number];
 
-/** Accesses of a warm pool whose relation is so many times as large as the pool. */
-function accesses(gigabytes: number, ratio: number, law: Law): Measured {
+/** Times accesses to a warm pool whose relation is `ratio` times as large as the pool. */
+function accesses(gigabytes: number, ratio: number, skew: Skew): Measured {
   const pool = new BufferPool(gigabytes * GIB_BUFFERS);
   const blocks = Math.floor(pool.size * ratio);
   pool.warm(Float64Array.from({ length: Math.min(blocks, pool.size) }, (_, i) => pageOf(7, i)));
-  const asked = blocksBy(law, blocks, 5 * pool.size + (ROUNDS + 1) * ACCESSES);
+  const asked = blocksBy(skew, blocks, 5 * pool.size + (ROUNDS + 1) * ACCESSES);
   let next = 0;
-  while (next < 5 * pool.size) pool.load(pageOf(7, asked[next++]!)); // counts settle
+  while (next < 5 * pool.size) pool.load(pageOf(7, asked[next++]!)); // let the usage counts settle
   const [hits, reads] = [pool.hits, pool.reads];
   const nanoseconds = time(() => {
     for (let i = 0; i < ACCESSES; i++) pool.load(pageOf(7, asked[next++]!));
@@ -64,7 +66,7 @@ function systemCache(gigabytes: number, ratio: number): Measured {
   return [nanoseconds, share, cache.bytes];
 }
 
-/** What an access of the pool and of the system's cache costs, with the memory of each. */
+/** Times an access to the buffer pool and to the OS page cache, and reports their memory. */
 export async function buffers(): Promise<Row[]> {
   const rows: Row[] = [];
   const add = (what: string, [nanoseconds, hits, bytes]: Measured) => {
@@ -72,15 +74,15 @@ export async function buffers(): Promise<Row[]> {
     rows.push({ what: label, nanoseconds, per: 'access' });
   };
   for (const gigabytes of [0.125, 16]) {
-    for (const law of ['uniform', 'skewed'] as const) {
+    for (const skew of ['uniform', 'skewed'] as const) {
       for (const ratio of [1, 2, 16]) {
-        add(`${gigabytes} GiB pool, ${law}`, accesses(gigabytes, ratio, law));
+        add(`${gigabytes} GiB pool, ${skew}`, accesses(gigabytes, ratio, skew));
       }
     }
   }
   for (const gigabytes of [1, 16]) {
     for (const ratio of [1, 2]) {
-      add(`${gigabytes} GiB of the system's cache`, systemCache(gigabytes, ratio));
+      add(`${gigabytes} GiB of OS page cache`, systemCache(gigabytes, ratio));
     }
   }
   return rows;

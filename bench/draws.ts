@@ -4,7 +4,7 @@ import { compare } from './timing.ts';
 
 const DRAWS = 100_000;
 
-const LAWS: [string, (random: Random) => number][] = [
+const DISTRIBUTIONS: [string, (random: Random) => number][] = [
   ['uniform number', (random) => random.uniform()],
   ['whole number', (random) => random.integer(1, 1_000)],
   ['exponential by logarithm', (random) => random.exponential(1e6)],
@@ -13,13 +13,13 @@ const LAWS: [string, (random: Random) => number][] = [
   ['empirical, 1,000 samples', drawing(empirical(Array.from({ length: 1_000 }, (_, i) => i * i)))],
 ];
 
-function drawing(law: { draw(random: Random): number }): (random: Random) => number {
-  return (random) => law.draw(random);
+function drawing(distribution: { draw(random: Random): number }): (random: Random) => number {
+  return (random) => distribution.draw(random);
 }
 
 export async function draws(): Promise<Row[]> {
   const rows: Row[] = [];
-  for (const [what, draw] of LAWS) {
+  for (const [what, draw] of DISTRIBUTIONS) {
     const random = new Random(what);
     const [nanoseconds] = await compare(DRAWS, [
       () => {

@@ -5,7 +5,7 @@ import { lostCommitFigures } from './figures/lost-commits.ts';
 
 const SEEDS = 200;
 
-/** `npm run bench -- figures`: what the project promises of its results, and what they are. */
+/** `npm run bench -- figures`: checks latencies, losses and failover times against theory. */
 export function figures(): void {
   const parts = [
     () => commitLatencyFigures(),

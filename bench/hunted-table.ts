@@ -2,32 +2,33 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import type { Hunt } from '../src/cli/model.ts';
 
-/** How far the hunt under one kind of fencing has come. */
+/** The progress of the hunt for one kind of fencing. */
 export interface Row {
   readonly fencing: string;
-  /** Tried, from the first on. */
+  /** The number of schedules tried so far. */
   readonly schedules: number;
   /** The invariant and the number of the schedule that broke it, or `none`. */
   readonly broken: string;
-  /** Of what the first schedules run to: another model or scenario has another one. */
+  /** A hash of the first runs, which changes with the model or the scenario. */
   readonly fingerprint: string;
-  /** The project's commits that they were tried with. */
+  /** The commits with which the schedules were tried. */
   readonly commits: readonly string[];
 }
 
-const HEAD = `# Hunted schedules
+const HEAD = `# Fault hunts
 
-Schedules of faults drawn for \`scenarios/failover/hunted-cluster.yaml\` by \`npm run hunts\`: up to
-three of crash, power_off, partition, cut, packet_loss and slow_disk, under \`watchdog\` and
-\`stonith\` also frozen agents and machines. Each schedule is a safety phase of 100 s under faults;
-then all are undone and writes have to go on. With none broken among n, the share of schedules that
-break a promise is below 3 / n at a confidence of 95 % (Hanley and Lippman-Hand, 1983).
+Written by \`npm run hunts\`, which tries random fault schedules on
+\`scenarios/failover/hunted-cluster.yaml\`. A schedule has up to three of crash, power_off,
+partition, cut, packet_loss and slow_disk; with \`watchdog\` and \`stonith\` fencing it may also
+pause agents and hosts. After 100 s all faults are healed, and writes must resume. If none of n
+schedules violates an invariant, fewer than 3 / n do, with 95% confidence (Hanley and Lippman-Hand,
+1983). The figures hold for the commits named; the fingerprint changes when the model does.
 
-| fencing | schedules | broken | fewer than 1 in | fingerprint | commits |
+| Fencing | Schedules | Violations | Fewer than 1 in | Fingerprint | Commits |
 | --- | --: | --- | --: | --- | --- |
 `;
 
-/** The first schedules are tried for it. */
+/** The number of schedules in a fingerprint. */
 const TRIED = 10;
 
 export function fingerprintOf(hunt: Hunt): string {
@@ -45,7 +46,7 @@ export function huntedTable(rows: readonly Row[]): string {
   return HEAD + lines.join('');
 }
 
-/** The rows of a report; those that it lacks have not begun. */
+/** Reads the rows of a report. A missing row starts at zero schedules. */
 export function readRows(report: string, fencings: readonly string[]): Row[] {
   const text = existsSync(report) ? readFileSync(report, 'utf8') : '';
   return fencings.map((fencing) => {

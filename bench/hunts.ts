@@ -1,9 +1,8 @@
 /**
- * `npm run hunts`: goes on with the hunts in `hunted-cluster`, up to 20,000 schedules under each
- * kind of fencing that promises one primary, and keeps their table in reports/hunts.md. They take
- * turns, so that all come equally far, and the table is written after each turn: a hunt that is
- * interrupted goes on from there. `--batch=N`: schedules in one turn; `--turns=N`: ends after so
- * many.
+ * `npm run hunts` tries up to 20,000 fault schedules on `hunted-cluster` for each kind of fencing
+ * that guarantees a single primary, and records the progress in reports/hunts.md. The kinds take
+ * turns and the table is written after each turn, so an interrupted hunt resumes from there.
+ * `--batch=N` sets the schedules per turn, and `--turns=N` stops after N turns.
  */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -46,7 +45,7 @@ const io = {
 const runOf = (fencing: string) => runs.findIndex(({ variant }) => variant === VARIANTS[fencing]);
 const huntOf = async (fencing: string) => (await runs[runOf(fencing)]!.hunt(seed)) as Hunt;
 
-/** Begins anew where the model or the scenario is no longer the one that was hunted. */
+/** Resumes a hunt, or restarts it if the model or the scenario has changed. */
 async function resumed(row: Row): Promise<Row> {
   const fingerprint = fingerprintOf(await huntOf(row.fencing));
   if (fingerprint !== row.fingerprint) {
@@ -55,7 +54,7 @@ async function resumed(row: Row): Promise<Row> {
   return { ...row, commits: [...new Set([...row.commits, commit])] };
 }
 
-async function goOn(row: Row, batch: number): Promise<Row> {
+async function huntBatch(row: Row, batch: number): Promise<Row> {
   const count = Math.min(batch, GOAL - row.schedules);
   if (count === 0 || row.broken !== 'none') return row;
   const hunt = await huntOf(row.fencing);
@@ -76,7 +75,7 @@ const rows = await Promise.all(before.map(resumed));
 const isOpen = ({ schedules, broken }: Row) => schedules < GOAL && broken === 'none';
 for (let turns = option('turns', GOAL); turns > 0 && rows.some(isOpen); turns--) {
   for (const [i, row] of rows.entries()) {
-    rows[i] = await goOn(row, option('batch', 500));
+    rows[i] = await huntBatch(row, option('batch', 500));
     writeFileSync(REPORT, huntedTable(rows));
   }
 }

@@ -6,10 +6,10 @@ const KIBIBYTE = 1024;
 const SIZES = [64, 256, 1024].map((size) => size * KIBIBYTE);
 const ROUNDS = 5;
 /**
- * A byte of the largest text, which has 16 times the bytes of the smallest, may cost so much more:
- * it falls out of caches and its garbage has to be collected. A quadratic law would cost 16 times.
+ * Loading counts as linear if a byte of the largest text costs at most this many times a byte of
+ * the smallest. Cache misses and garbage collection add some cost; quadratic growth would give 16.
  */
-const TARGET = 8;
+const LINEAR_RATIO = 8;
 
 const filled = (piece: string) => (size: number) =>
   piece.repeat(Math.ceil(size / piece.length)).slice(0, size);
@@ -19,7 +19,7 @@ const lines = (head: string, line: (i: number) => string) => (size: number) => {
   return text;
 };
 
-/** Nonsense of a given size: what a slip, a wrong file or an attacker would hand in. */
+/** Generators of invalid input of a given size, such as a typo or a wrong file would produce. */
 const KINDS: readonly (readonly [what: string, of: (size: number) => string])[] = [
   ['opening brackets', filled('[')],
   ['dashes', filled('- ')],
@@ -35,7 +35,7 @@ const KINDS: readonly (readonly [what: string, of: (size: number) => string])[] 
   ['comparisons', lines('expect:\n', () => '  - a.b < 1\n')],
 ];
 
-/** What reading a text of no meaning costs a byte: as much in a large text as in a small one. */
+/** Times the rejection of invalid input per byte, which should not grow with the size. */
 export async function loading(): Promise<Row[]> {
   return KINDS.flatMap(([what, of]) => {
     const costs = SIZES.map((size) => nanosecondsPerByte(of(size)));
@@ -43,7 +43,7 @@ export async function loading(): Promise<Row[]> {
     return costs.map((nanoseconds, i): Row => {
       const kind = `${SIZES[i]! / KIBIBYTE} KiB of ${what}`;
       if (i === 0) return { what: kind, nanoseconds, per: 'byte' };
-      const verdict = nanoseconds / smallest <= TARGET ? 'linear' : `ABOVE ${TARGET}`;
+      const verdict = nanoseconds / smallest <= LINEAR_RATIO ? 'linear' : 'not linear';
       return { what: `${kind} (${verdict})`, nanoseconds, per: 'byte', to: smallest };
     });
   });
@@ -55,7 +55,7 @@ function nanosecondsPerByte(text: string): number {
     const started = performance.now();
     const { ok } = loadScenario(text);
     times.push(performance.now() - started);
-    if (ok) throw new Error('nonsense has been taken for a scenario');
+    if (ok) throw new Error('invalid input was accepted as a scenario');
   }
   return (Math.min(...times) * 1e6) / text.length;
 }

@@ -7,14 +7,16 @@ import { poolHits } from './pool-hits.ts';
 import { processes } from './processes.ts';
 import { wholeRuns } from './run.ts';
 import { schedules } from './schedules.ts';
+import { writeSpeedReport } from './speed-report.ts';
 import { standbys } from './standbys.ts';
 import { starting } from './starting.ts';
 import { statements } from './statements.ts';
 import { type Row, table } from './table.ts';
 
 /**
- * `npm run bench`: what things cost, as a table; `-- run`, `-- loading` and so on, one part of it;
- * `-- figures`: what the project promises of its results. Nothing is timed in the tests.
+ * `npm run bench` times the simulator and prints a table; `-- run`, `-- loading` and so on select
+ * parts. `-- report` times the parts that matter to users and writes reports/speed.md. `-- figures`
+ * checks simulated results against theory. The tests time nothing.
  */
 const PARTS: Record<string, () => Promise<Row[]>> = {
   processes,
@@ -30,11 +32,13 @@ const PARTS: Record<string, () => Promise<Row[]>> = {
   statements,
 };
 
+const COMMANDS = ['figures', 'report'];
+
 const wanted = process.argv.slice(2);
-const unknown = wanted.find((name) => name !== 'figures' && !PARTS[name]);
+const unknown = wanted.find((name) => !COMMANDS.includes(name) && !PARTS[name]);
 if (unknown !== undefined) {
-  const known = [...Object.keys(PARTS), 'figures'].join(', ');
-  process.stderr.write(`there is no part ${unknown}; there are ${known}\n`);
+  const known = [...Object.keys(PARTS), ...COMMANDS].join(', ');
+  process.stderr.write(`unknown part ${unknown}; use one of ${known}\n`);
   process.exitCode = 2;
 } else {
   const chosen = wanted.length > 0 ? wanted : Object.keys(PARTS);
@@ -42,4 +46,5 @@ if (unknown !== undefined) {
   for (const name of chosen) rows.push(...((await PARTS[name]?.()) ?? []));
   if (rows.length > 0) process.stdout.write(table(rows));
   if (wanted.includes('figures')) figures();
+  if (wanted.includes('report')) process.stdout.write(`${await writeSpeedReport()}\n`);
 }

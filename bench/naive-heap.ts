@@ -1,6 +1,5 @@
 /**
- * What most would write for an agenda: a binary heap of objects, ordered by instant and then by a
- * sequence number.
+ * A textbook event queue: a binary heap of objects, ordered by time and then by sequence number.
  */
 export class NaiveHeap {
   now = 0;

@@ -6,10 +6,8 @@ import type { Row } from './table.ts';
 const BUFFERS = 2_097_152;
 const ACCESSES = 1_000_000;
 const ROUNDS = 9;
-const HIT_TARGET_NANOSECONDS = 100;
-const MEMORY_TARGET_BYTES = 300e6;
 
-/** Processor time of a task for each access: the fastest round, which was disturbed least. */
+/** Returns the CPU nanoseconds per access of the fastest round, which was disturbed least. */
 function fastest(task: () => void): number {
   let best = Number.POSITIVE_INFINITY;
   for (let round = 0; round < ROUNDS; round++) {
@@ -25,7 +23,7 @@ function draw(state: number): number {
   return (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
 }
 
-/** Pages drawn alike among all that the pool holds, each found and its use counted. */
+/** Times hits on pages drawn uniformly from the whole pool. */
 function randomHits(pool: BufferPool, pages: Float64Array): number {
   let state = 1;
   let found = 0;
@@ -45,7 +43,9 @@ function randomHits(pool: BufferPool, pages: Float64Array): number {
   return all - only;
 }
 
-/** Look-ups by a key: root, one of 1,000 inner pages, one of 300,000 leaves, a page of the heap. */
+/**
+ * Times key lookups: the root, one of 1,000 inner pages, one of 300,000 leaves, and a heap page.
+ */
 function lookUps(pool: BufferPool, index: number, heap: number): number {
   let state = 1;
   return fastest(() => {
@@ -61,7 +61,7 @@ function lookUps(pool: BufferPool, index: number, heap: number): number {
   });
 }
 
-/** The pool holding so many pages of one relation, with what came to memory by it, in bytes. */
+/** Returns a pool filled with `pages`, and the bytes of memory that it takes. */
 function warmed(pages: Float64Array): { pool: BufferPool; resident: number } {
   globalThis.gc?.();
   const before = process.memoryUsage();
@@ -74,9 +74,7 @@ function warmed(pages: Float64Array): { pool: BufferPool; resident: number } {
   return { pool, resident: Math.max(arrays, after.rss - before.rss) };
 }
 
-const verdict = (value: number, target: number) => (value <= target ? 'within' : 'ABOVE');
-
-/** What a hit of a pool of 16 GB costs, and its memory: of neighbours, and of scattered pages. */
+/** Times hits in a 16 GB pool and reports its memory, for adjacent and for scattered pages. */
 export async function poolHits(): Promise<Row[]> {
   const near = Float64Array.from({ length: BUFFERS }, (_, i) => pageOf(7, i));
   const { pool, resident } = warmed(near);
@@ -86,17 +84,15 @@ export async function poolHits(): Promise<Row[]> {
   const scattered = warmed(far);
   const megabytes = (bytes: number) => `${(bytes / 1e6).toFixed(0)} MB`;
   const per = 'access';
-  const memory = (bytes: number) => `${megabytes(bytes)}, ${verdict(bytes, MEMORY_TARGET_BYTES)}`;
-  const hit = (nanoseconds: number) => verdict(nanoseconds, HIT_TARGET_NANOSECONDS);
   return [
     {
-      what: `16 GB pool, full (${memory(resident)} 300 MB): a page at random (${hit(random)} 100)`,
+      what: `16 GB pool, adjacent pages (${megabytes(resident)}): random hits`,
       nanoseconds: random,
       per,
     },
-    { what: `the same: pages of look-ups by key (${hit(keyed)} 100)`, nanoseconds: keyed, per },
+    { what: '16 GB pool, adjacent pages: key lookups', nanoseconds: keyed, per },
     {
-      what: `no two pages neighbours (${memory(scattered.resident)} 300 MB): at random`,
+      what: `16 GB pool, scattered pages (${megabytes(scattered.resident)}): random hits`,
       nanoseconds: randomScattered(scattered.pool),
       per,
     },

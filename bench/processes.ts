@@ -6,11 +6,11 @@ import { TransactionProcesses } from './transaction-processes.ts';
 import type { Workload } from './workload.ts';
 
 const PIECE = 200 * MILLISECOND;
-/** Generators may cost so much more than the same by hand: the model is written in them. */
-const TARGET = 1.7;
 
-/** Walks on by one piece at each call; the number returned stands for all that has happened. */
-function walk(workload: Workload): () => number {
+/**
+ * Returns a task that advances the workload by one interval and returns a checksum of its outcome.
+ */
+function advancing(workload: Workload): () => number {
   let until = 0;
   return () => {
     until += PIECE;
@@ -22,14 +22,13 @@ function walk(workload: Workload): () => number {
 export async function processes(): Promise<Row[]> {
   const steps = new TransactionOpcodes().advance(PIECE).steps;
   const [byHand, generators] = await compare(steps, [
-    walk(new TransactionOpcodes()),
-    walk(new TransactionProcesses()),
+    advancing(new TransactionOpcodes()),
+    advancing(new TransactionProcesses()),
   ]);
-  const verdict = generators! / byHand! <= TARGET ? 'within' : 'ABOVE';
   return [
-    { what: 'transaction by opcodes, by hand', nanoseconds: byHand!, per: 'step' },
+    { what: 'transaction as a hand-written state machine', nanoseconds: byHand!, per: 'step' },
     {
-      what: `transaction by generators (${verdict} the target of ${TARGET})`,
+      what: 'transaction as generator processes',
       nanoseconds: generators!,
       per: 'step',
       to: byHand!,

@@ -1,7 +1,7 @@
 /**
- * The worker behind `bench/run.ts`: plays `async-failover` as `pgherd run` plays it, with the
- * package's own files, in a thread with the command line's nursery. The world alone and the whole
- * run take turns, so that a slow minute of the machine hits both.
+ * The worker of `bench/run.ts`. It runs `async-failover` as `pgherd run` does: from the built
+ * package, in a thread with the CLI's heap settings. Runs with and without measurement alternate,
+ * so that a slow period of the host affects both.
  */
 import { readFileSync } from 'node:fs';
 import { performance } from 'node:perf_hooks';
@@ -12,7 +12,7 @@ import { built } from './built.ts';
 const ROUNDS = 12;
 const FILE = new URL('../scenarios/failover/async-failover.yaml', import.meta.url);
 
-/** What one kind of run cost, in the machine's seconds, round by round. */
+/** The wall-clock seconds of each round, without and with measurement, and the size of the run. */
 export interface Rounds {
   readonly bare: readonly number[];
   readonly measured: readonly number[];
@@ -46,7 +46,7 @@ function base(): Run {
   return loaded.runs.find(({ variant }) => variant === 'base')!;
 }
 
-function playBare({ scenario }: Run) {
+function runBare({ scenario }: Run) {
   const started = performance.now();
   const { sim, observed } = buildWorld(scenario, scenario.seed);
   sim.run(scenario.duration);
@@ -56,8 +56,8 @@ function playBare({ scenario }: Run) {
   return { seconds, digest, transactions, events, steps: sim.steps };
 }
 
-/** The machine's seconds; what is measured must not change what happens. */
-function playMeasured(run: Run, expectedDigest: string): number {
+/** Returns the wall-clock seconds of a measured run. Throws if measuring changed the digest. */
+function runMeasured(run: Run, expectedDigest: string): number {
   const started = performance.now();
   const result = simulate(run);
   const seconds = (performance.now() - started) / 1000;
@@ -71,12 +71,12 @@ function rounds(): Rounds {
   const run = base();
   const bare: number[] = [];
   const measured: number[] = [];
-  let world = playBare(run);
-  playMeasured(run, world.digest); // the compiler warms up
+  let world = runBare(run);
+  runMeasured(run, world.digest); // JIT warm-up
   for (let round = 0; round < ROUNDS; round++) {
-    world = playBare(run);
+    world = runBare(run);
     bare.push(world.seconds);
-    measured.push(playMeasured(run, world.digest));
+    measured.push(runMeasured(run, world.digest));
   }
   const { transactions, events, steps } = world;
   const simulatedSeconds = run.scenario.duration / 1e9;

@@ -1,16 +1,12 @@
 /**
- * What a whole run costs: the base of `async-failover`, with all metrics and laws on, against the
- * same world with nobody looking, both played by `rounds.ts`. Of each the fastest round counts,
- * which was disturbed least.
+ * Times a whole run: `async-failover` at 1,000 transactions a second, with and without metrics and
+ * consistency checks. `rounds.ts` does the runs. The fastest round counts, because it was disturbed
+ * least.
  */
 import { once } from 'node:events';
 import { startThread } from '../src/cli/threads.ts';
 import type { Rounds } from './rounds.ts';
 import type { Row } from './table.ts';
-
-/** Machine time of a transaction with everything on, and what of it measuring may take. */
-const TARGET_NANOSECONDS = 5000;
-const TARGET_SHARE = 0.1;
 
 export async function wholeRuns(): Promise<Row[]> {
   const worker = startThread(new URL('./rounds.ts', import.meta.url));
@@ -25,31 +21,28 @@ function rowsOf({ bare, measured, transactions, events, steps, simulatedSeconds 
   const share = (whole - world) / whole;
   const per = 'transaction';
   const nanoseconds = (seconds: number) => (seconds * 1e9) / transactions;
-  const verdict = nanoseconds(whole) <= TARGET_NANOSECONDS ? 'within' : 'ABOVE';
-  const shareVerdict = share <= TARGET_SHARE ? 'within' : 'ABOVE';
   const each = (count: number) => (count / transactions).toFixed(1);
   const rate = Math.round(transactions / whole).toLocaleString('en');
   const ratio = (simulatedSeconds / whole).toFixed(0);
-  const target = `${TARGET_NANOSECONDS / 1000} us`;
   return [
     {
-      what: `async-failover, bare world (${each(steps)} steps, ${each(events)} events each)`,
+      what: `async-failover, unmeasured (${each(steps)} steps, ${each(events)} events each)`,
       nanoseconds: nanoseconds(world),
       per,
     },
     {
-      what: `async-failover, metrics and laws on (${verdict} the target of ${target})`,
+      what: 'async-failover, with metrics and checks',
       nanoseconds: nanoseconds(whole),
       per,
       to: nanoseconds(world),
     },
     {
-      what: `measuring: ${(100 * share).toFixed(1)}% of a run (${shareVerdict} the target of 10%)`,
+      what: `measuring: ${(100 * share).toFixed(1)}% of a run`,
       nanoseconds: nanoseconds(whole) * share,
       per,
     },
     {
-      what: `a step; ${rate} transactions/s, ${ratio} simulated seconds a second`,
+      what: `one step; ${rate} transactions/s, ${ratio} simulated seconds per second`,
       nanoseconds: (whole * 1e9) / steps,
       per: 'step',
     },

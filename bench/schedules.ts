@@ -1,7 +1,6 @@
 /**
- * What it takes to hunt: 1,000 schedules of three nodes under Patroni, 180 simulated seconds each
- * (faults, then all is healed and writes have to go on) at 10 writes a second, by the built program
- * in as many threads as there are cores.
+ * Times a hunt: 1,000 fault schedules on three Patroni nodes, each of 180 simulated seconds at 10
+ * writes a second, run by the built program with one thread per core.
  */
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -11,7 +10,6 @@ import { built } from './built.ts';
 import type { Row } from './table.ts';
 
 const SCHEDULES = 1000;
-const TARGET_SECONDS = 60;
 const SET = ['workload.clients.app.rate=10/s', 'hunt.duration=180s'];
 
 export async function schedules(): Promise<Row[]> {
@@ -34,9 +32,6 @@ export async function schedules(): Promise<Row[]> {
   const outcomes = await execute({ source, set: SET, tasks, jobs }, hooks);
   const seconds = (performance.now() - began) / 1000;
   if (outcomes.length < SCHEDULES) throw new Error(JSON.stringify(outcomes.at(-1)));
-  const verdict = seconds <= TARGET_SECONDS ? 'within' : 'ABOVE';
-  const what =
-    `${SCHEDULES} schedules of 180 s in ${seconds.toFixed(1)} s on ${jobs} cores ` +
-    `(${verdict} the target of ${TARGET_SECONDS} s)`;
+  const what = `${SCHEDULES} schedules of 180 s in ${seconds.toFixed(1)} s on ${jobs} cores`;
   return [{ what, nanoseconds: (seconds * 1e9) / SCHEDULES, per: 'schedule' }];
 }

@@ -1,11 +1,10 @@
 /**
- * The worker behind `bench/standbys.ts`: a primary under a load of writes with one standby and with
- * sixteen, by the package's own files.
+ * The worker of `bench/standbys.ts`: a primary under write load with one standby and with sixteen,
+ * run from the built package.
  *
- * Whole runs take turns, round by round. Lags and losses are a few per cent, to be told on machines
- * whose speed changes by a third from one second to the next: so the world alone and the world with
- * those meters are under way together, in turns of a sixtieth of their way, from the building of
- * the world to the last metric. Of each turn the median of the rounds counts.
+ * Whole runs alternate round by round. Measuring lag and loss costs a few percent, on hosts whose
+ * speed varies by a third from second to second. So the runs with and without those meters advance
+ * together in 60 alternating turns, and each turn's median over the rounds counts.
  */
 import { performance } from 'node:perf_hooks';
 import { parentPort } from 'node:worker_threads';
@@ -13,7 +12,7 @@ import type { Run } from '../src/scenario/index.ts';
 import { built } from './built.ts';
 import { median } from './timing.ts';
 
-/** Rounds in which the compiler is at work, and those that count. */
+/** Rounds for JIT warm-up, and measured rounds. */
 const WARMING_ROUNDS = 3;
 const ROUNDS = 21;
 const TURNS = 60;
@@ -21,9 +20,9 @@ const TURNS = 60;
 export interface StandbyRounds {
   readonly standbys: number;
   readonly transactions: number;
-  /** The machine's seconds for a run with all metrics and laws, round by round. */
+  /** Wall-clock seconds of each round, with all metrics and consistency checks. */
   readonly whole: readonly number[];
-  /** The machine's seconds that lags and losses add to the world alone. */
+  /** Wall-clock seconds that the lag and loss meters add to an unmeasured run. */
   readonly ofLags: number;
 }
 
@@ -64,7 +63,7 @@ workload:
   return loaded.runs[0]!;
 }
 
-/** The world, turn by turn; `measures`: somebody keeps account of lags and losses. */
+/** Runs the simulation, yielding after each turn. `measures` adds the lag and loss meters. */
 function* turnsOf({ scenario }: Run, measures: boolean) {
   const { sim, observed } = buildWorld(scenario, scenario.seed);
   const shared = new SharedMeters(observed, null);
@@ -81,13 +80,15 @@ function* turnsOf({ scenario }: Run, measures: boolean) {
   return ledger?.report;
 }
 
-function seconds(play: () => unknown): number {
+function seconds(task: () => unknown): number {
   const started = performance.now();
-  play();
+  task();
   return (performance.now() - started) / 1000;
 }
 
-/** What the meters add to each turn. The two alternate, so that both find caches equally cold. */
+/**
+ * Returns the seconds that the meters add to each turn. The order alternates to even out caching.
+ */
 function addedByLags(run: Run, round: number): number[] {
   const isFirst = round % 2 === 0;
   const [first, second] = [turnsOf(run, isFirst), turnsOf(run, !isFirst)];
@@ -97,7 +98,7 @@ function addedByLags(run: Run, round: number): number[] {
   });
 }
 
-/** By run, what a task gave in each round that counts. */
+/** Returns the task's results in the measured rounds, for each run. */
 function inRounds<T>(runs: readonly Run[], task: (run: Run, round: number) => T): T[][] {
   const length = WARMING_ROUNDS + ROUNDS;
   const all = Array.from({ length }, (_, round) => runs.map((run) => task(run, round)));

@@ -1,6 +1,6 @@
 /**
- * What standbys cost: sixteen of them against one, and what of a run it takes to keep account of
- * their lags and of every commit that may be lost. Both are played by `standbys-rounds.ts`.
+ * Times sixteen standbys against one, and the share of a run spent on measuring lag and lost
+ * commits. `standbys-rounds.ts` does the runs.
  */
 import { once } from 'node:events';
 import { startThread } from '../src/cli/threads.ts';
@@ -8,17 +8,14 @@ import type { StandbyRounds } from './standbys-rounds.ts';
 import type { Row } from './table.ts';
 import { median } from './timing.ts';
 
-const TARGET_RATIO = 4;
-const TARGET_PERCENT = 5;
-
 export async function standbys(): Promise<Row[]> {
   const worker = startThread(new URL('./standbys-rounds.ts', import.meta.url));
   const [[one, sixteen]]: [readonly StandbyRounds[]] = (await once(worker, 'message')) as never;
   await worker.terminate();
   const ratio = median(sixteen!.whole.map((seconds, round) => seconds / one!.whole[round]!));
   return [
-    { what: 'a write with 1 standby, metrics and laws on', ...costOf(one!) },
-    { what: `with 16: ${judged(ratio, TARGET_RATIO, ' times')}`, ...costOf(sixteen!) },
+    { what: 'a write with 1 standby, with metrics and checks', ...costOf(one!) },
+    { what: `with 16 standbys: ${ratio.toFixed(2)} times as much`, ...costOf(sixteen!) },
     ...[one!, sixteen!].map(ofLags),
   ];
 }
@@ -26,13 +23,8 @@ export async function standbys(): Promise<Row[]> {
 function ofLags(rounds: StandbyRounds): Row {
   const { standbys, whole } = rounds;
   const percent = (100 * rounds.ofLags) / median(whole);
-  const what = `lags and losses with ${standbys}: ${judged(percent, TARGET_PERCENT, '%')}`;
+  const what = `measuring lag and loss with ${standbys}: ${percent.toFixed(2)}% of a run`;
   return { what, ...costOf(rounds, percent / 100) };
-}
-
-function judged(value: number, target: number, unit: string): string {
-  const verdict = value <= target ? 'within' : 'ABOVE';
-  return `${value.toFixed(2)}${unit} (${verdict} the target of ${target}${unit})`;
 }
 
 function costOf({ whole, transactions }: StandbyRounds, share = 1) {

@@ -1,8 +1,7 @@
 /**
- * What it takes until a scenario of 500 partitions and ten statements can begin: the first time,
- * when PGlite plans it, and from the plans that were kept then. Each time in a process of its own,
- * on the built program, with a cache of its own; of starts from the cache the fastest counts, which
- * was disturbed least.
+ * Times loading a scenario with 500 partitions and ten statements: first with PGlite planning it,
+ * then from the plan cache. Each load is a new process of the built program, with a private cache.
+ * The fastest cached load counts.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -14,8 +13,6 @@ import type { Row } from './table.ts';
 const PROGRAM = fileURLToPath(new URL('../dist/cli/main.js', import.meta.url));
 const MODEL = new URL('../dist/cli/pgherd.js', import.meta.url).href;
 const ROUNDS = 9;
-const COLD_TARGET_SECONDS = 10;
-const WARM_TARGET_SECONDS = 0.3;
 
 const STATEMENTS = [
   "SELECT id FROM events WHERE customer = :c AND day >= '2024-06-01' AND day < '2024-07-01'",
@@ -56,7 +53,7 @@ const SCENARIO = {
   },
 };
 
-/** Reads the scenario as the program does, once its modules are there. */
+/** A script that times loading the scenario, without the time to import the modules. */
 const READ = `
   import { readFileSync } from 'node:fs';
   const { model } = await import('${MODEL}');
@@ -75,17 +72,15 @@ export async function starting(): Promise<Row[]> {
     const warm = rounds(() => secondsOf(folder, [PROGRAM, 'check', file]).wall);
     const own = ['--input-type=module', '-e', READ, file];
     const read = rounds(() => Number(secondsOf(folder, own).printed));
-    const verdict = (seconds: number, target: number) =>
-      `${seconds <= target ? 'within' : 'ABOVE'} the target of ${target} s`;
     const row = (what: string, seconds: number): Row => ({
       what: `500 partitions, ten statements: ${what}`,
       nanoseconds: seconds * 1e9,
       per: 'start',
     });
     return [
-      row(`planned cold, program included (${verdict(cold, COLD_TARGET_SECONDS)})`, cold),
-      row(`read from the cache (${verdict(read, WARM_TARGET_SECONDS)})`, read),
-      row('the same, program included', warm),
+      row('pgherd check, planning with PGlite', cold),
+      row('loading from the plan cache', read),
+      row('pgherd check, from the plan cache', warm),
     ];
   } finally {
     rmSync(folder, { recursive: true });

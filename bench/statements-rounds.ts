@@ -1,8 +1,7 @@
 /**
- * The worker behind `bench/statements.ts`: plays one server with 64 sessions that say one statement
- * after the other, with all metrics and laws on, by the package's own files and in a thread with
- * the command line's nursery. V8's profiler watches first, from before anything is compiled, so
- * that it knows what was inlined where; rounds are timed when it is gone.
+ * The worker of `bench/statements.ts`. It runs one server with 64 closed-loop sessions and all
+ * metrics and consistency checks, from the built package. V8's profiler runs first, from before
+ * anything is compiled, so that it can attribute inlined code; rounds are timed after it stops.
  */
 import { type Profiler, Session } from 'node:inspector';
 import { performance } from 'node:perf_hooks';
@@ -11,20 +10,19 @@ import type { Run } from '../src/scenario/index.ts';
 
 const ROUNDS = 6;
 /**
- * Simulated seconds of a round. Updates run longer, so that not most of them are the first ones of
- * their pages, which are logged with an image.
+ * Simulated seconds per round. Updates run longer, so that most of them write no full-page image.
  */
 const DURATION = { select: 5, update: 10 } as const;
 
 export type StatementKind = keyof typeof DURATION;
 
-/** What one kind of statement cost. */
+/** The cost of one kind of statement. */
 export interface StatementRounds {
   readonly kind: StatementKind;
-  /** Machine time of a statement in nanoseconds, round by round. */
+  /** Wall-clock nanoseconds per statement, for each round. */
   readonly nanoseconds: readonly number[];
   readonly statements: number;
-  /** Share of the profiled time by folder under src, or what V8 itself did. */
+  /** Shares of the profiled time, by folder under src or activity of V8. */
   readonly shares: readonly (readonly [subsystem: string, share: number])[];
 }
 
@@ -63,8 +61,8 @@ workload:
   return loaded.runs[0]!;
 }
 
-/** Statements that a run played; a law that broke would be a fault of the program. */
-function play(run: Run): number {
+/** Simulates the run and returns its number of statements. Throws if a consistency check fails. */
+function countStatements(run: Run): number {
   const result = simulate(run);
   if ('refused' in result) throw new Error(result.refused.map(({ why }) => why).join('\n'));
   if (result.lawsBroken.length > 0) throw new Error(result.lawsBroken.join('\n'));
@@ -78,11 +76,11 @@ function profiled(session: Session, task: () => void): Profiler.Profile {
   session.post('Profiler.stop', (_, stopped) => {
     profile = stopped.profile;
   });
-  if (profile === null) throw new Error('the profiler has nothing to say');
+  if (profile === null) throw new Error('the profiler returned no profile');
   return profile;
 }
 
-/** `postgres/wal`, `kernel`: of postgres its folders, of others the storey. */
+/** Names a call frame's folder: `postgres/wal` inside postgres, and the top level elsewhere. */
 function subsystemOf({ url, functionName }: Profiler.ProfileNode['callFrame']): string {
   const [, path] = /\/dist\/(.+)$/.exec(url) ?? [];
   if (path === undefined) {
@@ -109,16 +107,16 @@ function sharesOf({ nodes, samples = [], timeDeltas = [] }: Profiler.Profile) {
   return shares.sort((a, b) => b[1] - a[1]);
 }
 
-/** Of each kind of statement the shares of its time, once what it runs is compiled. */
-function watched(kinds: readonly StatementKind[]) {
+/** Profiles each kind of statement after a warm-up run, and returns its time shares. */
+function profiles(kinds: readonly StatementKind[]) {
   const session = new Session();
   session.connect();
   session.post('Profiler.enable');
   session.post('Profiler.setSamplingInterval', { interval: 200 });
   const shares = kinds.map((kind) => {
     const run = runOf(kind);
-    play(run);
-    return sharesOf(profiled(session, () => play(run)));
+    countStatements(run);
+    return sharesOf(profiled(session, () => countStatements(run)));
   });
   session.disconnect();
   return shares;
@@ -126,17 +124,17 @@ function watched(kinds: readonly StatementKind[]) {
 
 function timed(kind: StatementKind) {
   const run = runOf(kind);
-  let statements = play(run); // the compiler warms up
+  let statements = countStatements(run); // JIT warm-up
   const nanoseconds: number[] = [];
   for (let round = 0; round < ROUNDS; round++) {
     const started = performance.now();
-    statements = play(run);
+    statements = countStatements(run);
     nanoseconds.push(((performance.now() - started) * 1e6) / statements);
   }
   return { kind, nanoseconds, statements };
 }
 
 const KINDS = ['select', 'update'] as const;
-const shares = watched(KINDS);
+const shares = profiles(KINDS);
 const rounds = KINDS.map((kind, i): StatementRounds => ({ ...timed(kind), shares: shares[i]! }));
 parentPort?.postMessage(rounds);

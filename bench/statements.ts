@@ -1,15 +1,13 @@
 /**
- * What a simulated statement costs: a select by key, and an update of one row that commits by
- * itself, each against its target; and which folders under src the time goes to, by a processor
- * profile. Of the rounds the fastest counts, which was disturbed least, as in `run.ts`.
+ * Times a simulated select by key and a single-row autocommit update, and splits the time by source
+ * folder with a CPU profile. The fastest round counts, because it was disturbed least.
  */
 import { once } from 'node:events';
 import { startThread } from '../src/cli/threads.ts';
-import type { StatementKind, StatementRounds } from './statements-rounds.ts';
+import type { StatementRounds } from './statements-rounds.ts';
 import type { Row } from './table.ts';
 import { median } from './timing.ts';
 
-const TARGET_NANOSECONDS: Readonly<Record<StatementKind, number>> = { select: 2000, update: 4000 };
 const SMALLEST_SHARE = 0.005;
 
 export async function statements(): Promise<Row[]> {
@@ -21,11 +19,8 @@ export async function statements(): Promise<Row[]> {
 
 function rowsOf({ kind, nanoseconds, statements: count, shares }: StatementRounds): Row[] {
   const best = Math.min(...nanoseconds);
-  const target = TARGET_NANOSECONDS[kind];
-  const verdict = best <= target ? 'within' : 'ABOVE';
   const rounds = `${count.toLocaleString('en')} a round, median ${Math.round(median(nanoseconds))}`;
-  const result = `${rounds}; ${verdict} ${target / 1000} us`;
-  const what = `${kind}, 64 sessions, laws and metrics on (${result})`;
+  const what = `${kind}, 64 sessions, with metrics and checks (${rounds})`;
   const parts = shares.filter(([, share]) => share >= SMALLEST_SHARE);
   const rest = shares.reduce((sum, [, share]) => sum + share, 0) - sumOf(parts);
   return [

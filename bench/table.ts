@@ -1,7 +1,7 @@
 export interface Row {
   readonly what: string;
   readonly nanoseconds: number;
-  /** What the time is for: one step, one draw. */
+  /** The unit of work, such as a step or a draw. */
   readonly per: string;
   /** The time of the row that this one is compared with. */
   readonly to?: number;
@@ -15,4 +15,19 @@ export function table(rows: readonly Row[]): string {
       return `${what.padEnd(width)}  ${nanoseconds.toFixed(1).padStart(8)} ns/${per}${ratio}\n`;
     })
     .join('');
+}
+
+const UNITS = [
+  [1e9, 's'],
+  [1e6, 'ms'],
+  [1e3, 'µs'],
+] as const;
+
+/** The rows as a Markdown table, with three significant digits in a fitting unit. */
+export function markdownTable(rows: readonly Row[]): string {
+  const lines = rows.map(({ what, nanoseconds, per }) => {
+    const [size, unit] = UNITS.find(([least]) => nanoseconds >= least) ?? [1, 'ns'];
+    return `| ${what} | ${Number((nanoseconds / size).toPrecision(3))} ${unit} per ${per} |\n`;
+  });
+  return `| Benchmark | Time |\n| --- | --- |\n${lines.join('')}`;
 }

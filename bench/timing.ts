@@ -3,9 +3,9 @@ import { Bench } from 'tinybench';
 const ROUNDS = 7;
 
 /**
- * Nanoseconds per operation of several tasks that each do `operations` of them per call. The tasks
- * take turns, round by round, so that a slow minute of the machine hits all alike; the median of
- * the rounds counts. All must return the same at the same call: they do the same work.
+ * Returns the nanoseconds per operation of tasks that each do `operations` of them per call. The
+ * tasks alternate, so that a slow period of the host affects all alike, and the median round
+ * counts. Throws if the tasks return different values, since they must do the same work.
  */
 export async function compare(
   operations: number,

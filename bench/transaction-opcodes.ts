@@ -7,7 +7,7 @@ const FLUSHER = 1;
 const FIRST_SESSION = 2;
 const PROCESSES = FIRST_SESSION + SESSIONS;
 
-// Where a process goes on: the session ...
+// The points at which a session resumes.
 const BEGIN = 0;
 const ON_CPU = 1;
 const OFF_CPU = 2;
@@ -17,11 +17,13 @@ const IN_LOG = 5;
 const COMMIT = 6;
 const REPLY = 7;
 const END = 8;
-// ... and the flusher.
+// The points at which the flusher resumes.
 const COLLECT = 9;
 const FLUSHED = 10;
 
-/** The same workload by hand: a switch over opcodes and arrays, with nothing that it can spare. */
+/**
+ * The workload of `workload.ts` as a hand-written state machine over typed arrays: the baseline.
+ */
 export class TransactionOpcodes implements Workload {
   readonly outcome: Outcome = { completed: 0, latencySum: 0, steps: 0 };
   private readonly random = new Random(SEED);

@@ -1,11 +1,11 @@
 /**
- * A transaction-like workload for timing the kernel: 64 sessions, each in a loop of 4 processors
- * shared by all, 3 pages (95% hits of 1 us, misses of 100 us), a latch for 2 us, a group commit of
- * 0.1 to 1 ms and a network round trip. Two implementations walk the same sample path, so that
- * their results must be equal and only the time they take differs.
+ * A transaction-like workload for timing the kernel. Each of 64 sessions loops over a CPU burst on
+ * 4 shared cores, 3 pages (95% hits of 1 us, misses of 100 us), a latch held for 2 us, a group
+ * commit of 0.1 to 1 ms and a network round trip. Both implementations follow the same sample path,
+ * so their results must be equal and only their speed differs.
  */
 export interface Workload {
-  /** Walks on to an instant of simulated time; the outcome covers the walk from its start. */
+  /** Advances to the simulated time `until`, and returns the outcome since the start. */
   advance(until: number): Outcome;
 }
 

@@ -1,4 +1,4 @@
-/** What the errors would be without a mechanism: the same scenarios with a few values changed. */
+/** Ablations: the same scenarios with one mechanism or calibrated value removed. */
 import type { ScenarioFile } from './experiment.ts';
 
 export interface Ablation {
@@ -16,7 +16,7 @@ function at(scenario: ScenarioFile, path: string): unknown {
     .reduce<unknown>((value, key) => (value as Values | undefined)?.[key], scenario);
 }
 
-const whereThereIs =
+const ifPresent =
   (path: string, ...changes: string[]) =>
   (scenario: ScenarioFile) =>
     at(scenario, path) === undefined ? null : changes;
@@ -25,8 +25,8 @@ const PROFILE = 'hardware.box.profile';
 
 export const ABLATIONS: readonly Ablation[] = [
   {
-    name: 'clients on cores of their own, at no cost',
-    changes: whereThereIs(
+    name: 'clients that use no CPU',
+    changes: ifPresent(
       'workload.clients.pgbench.host',
       'workload.clients.pgbench.host=null',
       'workload.clients.pgbench.cpu=null',
@@ -35,58 +35,52 @@ export const ABLATIONS: readonly Ablation[] = [
   },
   {
     name: 'a process for each client instead of two threads for all',
-    changes: whereThereIs(
+    changes: ifPresent(
       'workload.clients.pgbench.threads',
       'workload.clients.pgbench.threads=null',
       `${PROFILE}.processor.scheduler=eevdf`,
     ),
   },
   {
-    name: 'the same with one queue for all cores (`fifo`, as scenarios have it by default)',
-    changes: whereThereIs(
-      'workload.clients.pgbench.threads',
-      'workload.clients.pgbench.threads=null',
-    ),
+    name: 'the same with the default `fifo` scheduler',
+    changes: ifPresent('workload.clients.pgbench.threads', 'workload.clients.pgbench.threads=null'),
   },
   {
-    name: 'DELAY_ZERO on, as Linux has it by default',
-    changes: whereThereIs(
-      'workload.clients.pgbench.threads',
-      `${PROFILE}.processor.delay_zero=true`,
-    ),
+    name: 'DELAY_ZERO on, the Linux default',
+    changes: ifPresent('workload.clients.pgbench.threads', `${PROFILE}.processor.delay_zero=true`),
   },
   {
     name: 'no page faults (huge pages)',
-    changes: whereThereIs('workload.clients.pgbench', 'postgresql.huge_pages=on'),
+    changes: ifPresent('workload.clients.pgbench', 'postgresql.huge_pages=on'),
   },
   {
     name: 'caches that stay warm',
-    changes: whereThereIs(
+    changes: ifPresent(
       `${PROFILE}.processor.cache_refill`,
       `${PROFILE}.processor.cache_refill=0`,
       `${PROFILE}.processor.private_refill=0`,
     ),
   },
   {
-    name: 'CPU costs by default instead of calibrated',
-    changes: whereThereIs(`${PROFILE}.costs`, `${PROFILE}.costs=null`),
+    name: 'default CPU costs',
+    changes: ifPresent(`${PROFILE}.costs`, `${PROFILE}.costs=null`),
   },
   {
     name: 'a preset drive (nvme) instead of the measured disk',
-    changes: whereThereIs(`${PROFILE}.disk`, `${PROFILE}.disk=null`),
+    changes: ifPresent(`${PROFILE}.disk`, `${PROFILE}.disk=null`),
   },
   { name: 'no stalls: every flush takes the median', changes: medianFlush },
   {
     name: 'no flushes (fsync off)',
-    changes: whereThereIs('workload.clients.pgbench', 'postgresql.fsync=off'),
+    changes: ifPresent('workload.clients.pgbench', 'postgresql.fsync=off'),
   },
   {
     name: 'a loopback interface of 15 us between client and server',
-    changes: whereThereIs('workload.clients.pgbench.host', `${PROFILE}.loopback=15us`),
+    changes: ifPresent('workload.clients.pgbench.host', `${PROFILE}.loopback=15us`),
   },
   {
-    name: 'waking and switching by default instead of calibrated',
-    changes: whereThereIs(`${PROFILE}.processor`, `${PROFILE}.processor=null`),
+    name: 'default wake-up and context switch costs',
+    changes: ifPresent(`${PROFILE}.processor`, `${PROFILE}.processor=null`),
   },
   {
     name: 'no full-page images',

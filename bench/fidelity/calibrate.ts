@@ -1,11 +1,11 @@
 /**
- * The hardware profile of the machine that was measured, from C1 to C3 alone: the disk's laws, the
- * CPU time of each step of server and client, the price of waking an idle core, of losing one's
- * caches, and of a connection. Each value says how it was derived, for the report.
+ * Derives the measured host's hardware profile from C1 to C3 alone: the disk's latency
+ * distributions, the CPU time of each server and client step, and the costs of waking an idle core,
+ * of cold CPU caches and of a connection. Each value records its derivation for the report.
  *
- * A statement that is sent costs a message; what C2b measures of whole transactions are sums of
- * messages, executions and a commit, so that the parts follow by differences. BEGIN, the insertion
- * into pgbench_history and COMMIT always occur together: their sum is split as the defaults are.
+ * C2b measures whole transactions, which are sums of messages, executions and a commit, so the
+ * parts follow from differences. BEGIN, the insert into pgbench_history and COMMIT always occur
+ * together; their sum is split in the proportions of the defaults.
  */
 import { DEFAULT_COSTS } from '../../src/postgres/costs.ts';
 import type { CalibrationData } from './calibration-data.ts';
@@ -108,8 +108,8 @@ function serverCosts(data: CalibrationData) {
           value(
             'costs.flush_in_kernel',
             inKernel,
-            'C2b same core: foreign_cpu_cores with synchronous_commit on less off, by the flush ' +
-              '(from 28 and 0 in the two workloads: read by ticks of the clock)',
+            'C2b same core: foreign_cpu_cores with synchronous_commit on less off, per flush ' +
+              '(the mean of 28 and 0 in the two workloads, counted in clock ticks)',
           ),
         ]),
     ...connection.derived,
@@ -162,7 +162,7 @@ function processorCosts(data: CalibrationData) {
   const { refill, idleWork } = cachesOf(data);
   return {
     processor: {
-      delay_zero: false, // as machines of the measured one's make are booted
+      delay_zero: false, // as on a similar host; unknown for the measured one
       context_switch: us(0),
       cache_refill: refill,
       core_wakeup: us(latency),
@@ -235,7 +235,7 @@ function clientCost(data: CalibrationData) {
   return { message, derived: [value('client, per statement', message, how)] };
 }
 
-/** A backend's time for a prepared SELECT, as in C2b, where Patroni's times hold as they stand. */
+/** The CPU time of a prepared SELECT on the host where Patroni's default times were measured. */
 const SELECT_BESIDE_AGENTS_MICROSECONDS = 23;
 
 function agentFactor(data: CalibrationData): Derived {
@@ -247,7 +247,7 @@ function agentFactor(data: CalibrationData): Derived {
   };
 }
 
-/** A connection's CPU time, shared between its steps as the defaults are. */
+/** A connection's CPU time, split between its steps in the proportions of the defaults. */
 function connectionCost({ c3 }: CalibrationData, statement: number) {
   const points = c3?.points.filter((each) => each.clients === 1 && each.transport === 'unix') ?? [];
   if (points.length === 0) return { costs: {}, derived: [] };
@@ -269,10 +269,10 @@ function connectionCost({ c3 }: CalibrationData, statement: number) {
 }
 
 /**
- * C1 to C3 have no standby: what its processes and its walsender cost was measured on another
- * server (`src/postgres/costs.ts`) and is scaled by an asynchronous simple-update. Like its
- * statements they come once a transaction, with everybody else in between; a SELECT that is
- * repeated in a tight loop tells nothing of that.
+ * C1 to C3 have no standby. The costs of the replication processes were measured on another server
+ * (`src/postgres/costs.ts`) and are scaled by an asynchronous simple-update. Like its statements
+ * they run once per transaction with other work in between, so a SELECT in a tight loop would be
+ * the wrong scale.
  */
 function standbyCosts(simpleUpdate: number) {
   const { message, statements, commit } = DEFAULT_COSTS;
@@ -307,7 +307,7 @@ function standbyCosts(simpleUpdate: number) {
   };
 }
 
-/** What full-page images add just after a checkpoint, where C2 has pairs of the same repeat. */
+/** The CPU time of a full-page image in us, from C2; null if C2 has no comparable runs. */
 function imageCost({ c2 }: CalibrationData): number | null {
   const points = c2?.points.filter(({ transport }) => transport === 'unix') ?? [];
   const costs = points.flatMap((after) => {
@@ -327,7 +327,7 @@ function imageCost({ c2 }: CalibrationData): number | null {
   return costs.length === 0 ? null : Math.max(0, slopeThroughOrigin(costs));
 }
 
-/** Twice the delay, and what the proxy itself took in C1 at the nearest delay. */
+/** Twice the delay plus the proxy's own overhead, from C1's ping-pong at the nearest delay. */
 function roundTrip({ c1 }: CalibrationData, oneWay: number): number {
   const measured = Object.entries(c1.delay_proxy_pingpong_rtt ?? {}).flatMap(
     ([name, { p50_us }]) => {

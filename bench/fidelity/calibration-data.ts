@@ -1,4 +1,6 @@
-/** The measurements that the simulator is given: C1 to C3, and nothing of what it is to predict. */
+/**
+ * Reads the calibration measurements, C1 to C3. The experiments to be predicted are not read here.
+ */
 import { join } from 'node:path';
 import { z } from 'zod';
 import { BadMeasurements, has, meta, percentiles, readMeasurements } from './measurements.ts';
@@ -82,7 +84,9 @@ export interface CalibrationData {
   readonly c3: z.output<typeof c3> | null;
 }
 
-/** C1 and C2b are needed; without C2 images and without C3 connections keep their defaults. */
+/**
+ * C1 and C2b are required. Without C2 or C3, full-page images or connections keep their defaults.
+ */
 export function readCalibrationData(folder: string): CalibrationData {
   return {
     folder,
@@ -93,7 +97,7 @@ export function readCalibrationData(folder: string): CalibrationData {
   };
 }
 
-/** Something that the calibration cannot do without, and that a file does not have. */
+/** The error for a required measurement that a file lacks. */
 export function missingFrom({ folder }: CalibrationData, name: string, why: string) {
   const file = join(folder, `${name}.json`);
   return new BadMeasurements([{ file, line: 1, column: 1, what: 'the file', why }]);

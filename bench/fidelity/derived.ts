@@ -1,4 +1,4 @@
-/** Values that are derived from measurements, and how they are told. */
+/** Values derived from measurements, with their derivation for the report. */
 
 /** A value of the profile, in microseconds unless its unit says otherwise. */
 export interface Derived {
@@ -8,7 +8,7 @@ export interface Derived {
   readonly how: string;
 }
 
-/** A time as a profile has it. */
+/** Formats microseconds as a duration for a profile. */
 export const us = (value: number) => `${Math.max(0, Math.round(value * 1000))}ns`;
 
 export function value(name: string, microseconds: number, how: string): Derived {

@@ -1,16 +1,15 @@
-/** The disk's laws and the CPU time of what is asked of it, from C1's loops and C2b's commits. */
+/** Derives the disk's latency distributions and CPU costs from C1's loops and C2b's commits. */
 import { DEFAULT_COSTS } from '../../src/postgres/costs.ts';
 import { type CalibrationData, type LatencyTest, missingFrom } from './calibration-data.ts';
 import { us, value } from './derived.ts';
 import { samplesOf } from './latency-law.ts';
-import { amongOthers, cooled, flushCpu, goingOn, onIdleCore, pinned, wakeup } from './pinned.ts';
+import { amongOthers, cooled, flushCpu, onIdleCore, pinned, resumeTime, wakeup } from './pinned.ts';
 import { mean } from './statistics.ts';
 
 /**
- * The flush of the drive's cache, of which the kernel has one under way at a time. A direct write
- * of 8 kB took 45 to 53 us on a like machine, with fdatasync behind it 90 to 96. Two processes that
- * wrote and synced files of their own took 1.4 to 1.6 times as long as one alone there; this
- * explains 1.15 of it.
+ * The share of an fsync that flushes the drive's cache, which the kernel serializes. On a similar
+ * host a direct 8 kB write took 45 to 53 us, and 90 to 96 with fdatasync. Two processes syncing
+ * separate files took 1.4 to 1.6 times as long as one; this share explains 1.15 of that.
  */
 const FLUSH_SHARE = 0.5;
 
@@ -26,10 +25,10 @@ export function meansOf(data: CalibrationData, name: string): number[] {
   return means.length > 0 ? means : [DEFAULT_COSTS.pageRead / 1000];
 }
 
-/** What a profile says of the disk, and the CPU time of a read; null: part of the device's. */
+/** The profile's disk, and the CPU time of a read (null if it is part of the device's latency). */
 export function diskLaws(data: CalibrationData) {
-  const fsync = fsyncLaw(data);
-  const read = readLaw(data);
+  const fsync = fsyncLatency(data);
+  const read = readLatency(data);
   const stream = streamRate(data, 'seqread_1M_odirect', read.wholeMicroseconds);
   const written = streamRate(data, 'seqwrite_1M_odirect', read.wholeMicroseconds);
   return {
@@ -55,11 +54,11 @@ export function diskLaws(data: CalibrationData) {
 }
 
 /**
- * A commit's wait in Postgres is the leader's system calls, the device, and the wake-up of a core
- * that has gone idle. C1's loop has its own system calls in it; what C2b measures of the whole
- * shifts its law to what is left for the device.
+ * A commit waits for the leader's system calls, the device, and the wake-up of an idle core. C1's
+ * loop includes its own system calls, so its distribution is shifted to the part of C2b's commit
+ * time that is left for the device.
  */
-function fsyncLaw(data: CalibrationData) {
+function fsyncLatency(data: CalibrationData) {
   const longer = (workload: string) =>
     pinned(data, workload, 'p50', 'same', 'on') - pinned(data, workload, 'p50');
   const measured = mean(
@@ -71,7 +70,7 @@ function fsyncLaw(data: CalibrationData) {
   const loops = testsOf(data, 'overwrite8k_fdatasync');
   if (loops.length === 0) throw missingFrom(data, 'C1', 'no test is overwrite8k_fdatasync');
   const loop = samplesOf(loops);
-  const shift = measured - loop[loop.length >> 1]! - flushCpu(data) - goingOn(data);
+  const shift = measured - loop[loop.length >> 1]! - flushCpu(data) - resumeTime(data);
   return {
     samples: loop.map((each) => Math.max(0, each + shift)),
     derived: [
@@ -86,14 +85,14 @@ function fsyncLaw(data: CalibrationData) {
   };
 }
 
-/** The device's part of a read, and how many it works on at a time if it was what bounded them. */
-function readLaw(data: CalibrationData) {
+/** The device's part of a read, and its queue depth if the device limited the IOPS. */
+function readLatency(data: CalibrationData) {
   const reads = testsOf(data, 'randread8k_odirect_qd1');
   const whole = reads.length > 0 ? samplesOf(reads) : [0];
   const cpu = readCpu(data);
   const alone = cpu === null ? 0 : onIdleCore(data, cpu) + wakeup(data);
   const read = whole.map((each) => Math.max(0, each - alone));
-  const law = reads.length > 0 ? { read: { samples: read.map(us) } } : {};
+  const latency = reads.length > 0 ? { read: { samples: read.map(us) } } : {};
   const how = 'C1: randread8k_odirect_qd1';
   const wholeMicroseconds = mean(whole);
   if (cpu !== null) {
@@ -103,7 +102,7 @@ function readLaw(data: CalibrationData) {
       value('costs.disk_read', cpu, bound),
       value('disk.read, mean', mean(read), less),
     ];
-    return { cpu, disk: law, derived, wholeMicroseconds };
+    return { cpu, disk: latency, derived, wholeMicroseconds };
   }
   const most = Math.max(0, ...data.c1.tests.map(({ iops }) => iops ?? 0));
   const depth = Math.max(1, Math.round((most * wholeMicroseconds) / 1e6));
@@ -111,18 +110,16 @@ function readLaw(data: CalibrationData) {
     value('disk.read, mean', wholeMicroseconds, how),
     { name: 'disk.queue_depth', value: depth, unit: '', how: 'C1: highest IOPS x one read' },
   ];
-  const disk = { ...law, ...(most > 0 ? { queue_depth: depth } : {}) };
+  const disk = { ...latency, ...(most > 0 ? { queue_depth: depth } : {}) };
   return { cpu, disk, derived, wholeMicroseconds };
 }
 
-/** No kernel spends more on a read; with more than that for each, the device was the limit. */
+/** The most CPU time a kernel spends on a read, in us. Beyond it, the device was the limit. */
 const LONGEST_READ_CPU = 50;
 
 /**
- * CPU time of a read with warm caches, if it was the cores that bounded the highest rate of reads:
- * what all of them had for each, of which the other threads' reads in turn cooled a part. The
- * device alone would bound it at so low a number of requests at a time that it would be a disk
- * with arms.
+ * CPU time of a read with warm caches, if CPU limited the highest IOPS: the core time per read,
+ * less the cost of evictions by the other threads. Null if the device was the limit.
  */
 function readCpu(data: CalibrationData): number | null {
   const tests = data.c1.tests.filter(({ iops }) => iops !== undefined);

@@ -1,4 +1,4 @@
-/** What an experiment is for the harness: points, each a scenario and what was measured of it. */
+/** An experiment is a list of points, each a scenario with its measurements. */
 import type { Calibration } from './calibrate.ts';
 import type { Meta } from './measurements.ts';
 import type { Measured, Predicted } from './row.ts';
@@ -12,32 +12,29 @@ export interface Point {
   readonly name: string;
   readonly measured: Measured;
   readonly scenario: ScenarioFile;
-  /** Metrics without which the run would mean nothing: of mechanisms that may not be built yet. */
+  /** Metrics that must exist for the point to be simulated. */
   readonly needs: readonly string[];
-  /** Runs with as many seeds, whose predictions are averaged. */
+  /** The number of seeds; their predictions are averaged. */
   readonly seeds: number;
   /** Why there is no scenario for it yet. */
   readonly missing?: string;
   predict(metrics: Metrics): Predicted;
-  /** Metrics whose repeats are to lie where 90% of the runs do; `in_range` is how many do. */
+  /** Metrics whose repeats should lie in the 90% range of the runs; `in_range` is their share. */
   readonly ranged?: readonly string[];
 }
 
 export interface Experiment {
   readonly name: string;
   readonly title: string;
-  /** What differs between the measurement and the scenario, for the report. */
+  /** Differences between the measurement and the scenario, for the report. */
   readonly differences: readonly string[];
-  /**
-   * Each so manieth point is also run without each mechanism, where the experiment is about
-   * resources; 0: none.
-   */
+  /** Every nth point is also run with each ablation; 0 means none. */
   readonly ablatedEvery: number;
   /** The points of its file in this directory. */
   points(folder: string, calibration: Calibration): Point[];
 }
 
-/** The machine of the measurements, with its profile: clients and servers share it. */
+/** The measured host with its calibrated profile. Clients and servers share it. */
 export function machine(meta: Meta, calibration: Calibration): Record<string, unknown> {
   const cores = Number(/(\d+) vCPU/.exec(meta.hardware ?? '')?.[1] ?? 2);
   const memory = Number(/(\d+) GB RAM/.exec(meta.hardware ?? '')?.[1] ?? 24);
@@ -57,6 +54,6 @@ export function tables(meta: Meta): Record<string, unknown> {
 
 /** CPU time of pgbench for one transaction. */
 export function clientCpu(builtin: string, statements: number, calibration: Calibration): string {
-  if (!statements) throw new Error(`${builtin} is no script of pgbench's`);
+  if (!statements) throw new Error(`${builtin} is not a built-in pgbench script`);
   return `${Math.round(statements * calibration.clientMessage * 1000)}ns`;
 }

@@ -1,9 +1,10 @@
-/** Everything that `npm run fidelity` computes, from a directory of measurements to rows. */
+/** Runs the experiments of a directory of measurements and returns their rows. */
 import { readdirSync } from 'node:fs';
 import { naturalCompare } from '../../src/scenario/natural.ts';
 import { ABLATIONS } from './ablations.ts';
 import { type Calibration, calibrate } from './calibrate.ts';
 import { readCalibrationData } from './calibration-data.ts';
+import { plainDisk, withDefaults } from './defaults.ts';
 import type { Experiment, Point } from './experiment.ts';
 import { EXPERIMENTS } from './experiments/index.ts';
 import { BadMeasurements, has } from './measurements.ts';
@@ -12,10 +13,12 @@ import { type Row, withNoiseFloor } from './row.ts';
 
 export interface Options {
   readonly folder: string;
-  /** Names of experiments; null: all that the directory has. */
+  /** Names of experiments; null selects all in the directory. */
   readonly only: readonly string[] | null;
   readonly ablations: boolean;
-  /** Hears what is being run, and how much of all is done. */
+  /** Use default settings instead of the calibrated profile; there are no ablations then. */
+  readonly defaults: boolean;
+  /** Called before each run, with the number of runs done and their total. */
   readonly onProgress: (what: string, done: number, of: number) => void;
 }
 
@@ -27,7 +30,7 @@ export interface AblationResult {
 export interface ExperimentResult {
   readonly experiment: Experiment;
   readonly rows: readonly Row[];
-  /** Why points have no prediction: reason by point. */
+  /** The reason for each point that has no prediction. */
   readonly refused: ReadonlyMap<string, string>;
   readonly ablations: readonly AblationResult[];
 }
@@ -42,13 +45,19 @@ export interface Fidelity {
 /** Throws `BadMeasurements` for a directory that cannot be used. */
 export function measureFidelity(options: Options): Fidelity {
   const { folder } = options;
-  const calibration = calibrate(readCalibrationData(folder));
+  const data = readCalibrationData(folder);
+  const calibration = calibrate(data);
+  const disk = plainDisk(data);
   const plans = chosen(options).map((experiment) => ({
     experiment,
-    points: experiment.points(folder, calibration),
+    points: experiment
+      .points(folder, calibration)
+      .map((point) => (options.defaults ? withDefaults(point, disk) : point)),
   }));
   const ablated = ({ experiment, points }: Plan) =>
-    options.ablations ? points.filter((_, i) => i % experiment.ablatedEvery === 0) : [];
+    options.ablations && !options.defaults
+      ? points.filter((_, i) => i % experiment.ablatedEvery === 0)
+      : [];
   const of = plans.reduce((sum, plan) => {
     return sum + plan.points.length + ablated(plan).length * ABLATIONS.length;
   }, 0);
@@ -69,7 +78,7 @@ function chosen({ folder, only }: Options): Experiment[] {
   return only.map((wanted) => {
     const found = EXPERIMENTS.find(({ name }) => name === wanted);
     const known = EXPERIMENTS.map(({ name }) => name).join(', ');
-    if (!found) throw unusable(wanted, `is no experiment that has scenarios; there is ${known}`);
+    if (!found) throw unusable(wanted, `is not an experiment; use one of ${known}`);
     if (!present.includes(found)) throw unusable(folder, `has no ${wanted}.json`);
     return found;
   });
@@ -104,7 +113,7 @@ function resultOf(
     if (outcome.refused !== null) refused.set(point.name, outcome.refused);
     return outcome.rows;
   });
-  // ablations are many, and coarse: of a point that is a mean of runs they play the first
+  // Ablations are many and coarse, so they use one seed.
   const runnable = ablated.filter(({ name }) => !refused.has(name));
   const ablations = ABLATIONS.flatMap(({ name, changes }): AblationResult[] => {
     const changed = runnable.flatMap((point) => {

@@ -1,7 +1,7 @@
 /**
- * A law of latencies from the quantiles of a measured loop, as samples that are each equally
- * likely: between two quantiles latencies lie evenly. Beyond the last one are the stalls, up to the
- * longest that was seen, which came once: they grow with a power of their rarity.
+ * Turns the quantiles of a measured loop into equally likely latency samples. Latencies are uniform
+ * between two quantiles. Beyond the last quantile they follow a power law up to the maximum, which
+ * was seen once.
  */
 import type { LatencyTest } from './calibration-data.ts';
 import { mean } from './statistics.ts';
@@ -23,8 +23,8 @@ const QUANTILES = [
 
 /** Ten thousand latencies in microseconds, ascending; repeats of a test are averaged by rank. */
 export function samplesOf(tests: readonly LatencyTest[]): number[] {
-  const laws = tests.map(samplesOfOne);
-  return Array.from({ length: SAMPLES }, (_, i) => mean(laws.map((law) => law[i]!)));
+  const repeats = tests.map(samplesOfOne);
+  return Array.from({ length: SAMPLES }, (_, i) => mean(repeats.map((samples) => samples[i]!)));
 }
 
 function samplesOfOne(test: LatencyTest): number[] {

@@ -1,8 +1,11 @@
 /**
- * `npm run fidelity`: predicts each experiment of the measurements from the calibration alone and
- * compares. The whole report goes to reports/fidelity.md; a part of it (`--only V1,V5`) or that of
- * other measurements (`--data DIR`, files as in bench/fidelity/data) to standard output.
- * `--json FILE` writes the rows too. Exit status: 0 done, hits and misses alike; 2 bad input.
+ * `npm run fidelity`: simulates each measured experiment, with the calibrated profile and with
+ * default settings, and writes the summary to reports/fidelity.md.
+ *
+ * `--only V1,V5`, `--data DIR` (measurements laid out as in bench/fidelity/data) and `--defaults`
+ * (default settings instead of the profile) print the detailed report instead. `--json FILE` also
+ * writes the rows: the calibrated ones, unless `--defaults` is given. The exit status is 0 whether
+ * or not targets are met, and 2 for bad input.
  */
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -12,17 +15,20 @@ import { formatProblem } from '../../src/scenario/problem.ts';
 import { type Fidelity, measureFidelity } from './harness.ts';
 import { BadMeasurements } from './measurements.ts';
 import { reportOf } from './report.ts';
+import { summaryOf } from './summary.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const DATA = resolve(ROOT, 'bench/fidelity/data');
 const REPORT = resolve(ROOT, 'reports/fidelity.md');
-const USAGE = 'npm run fidelity -- [--data DIR] [--only V1,V5] [--json FILE] [--no-ablations]';
+const USAGE =
+  'npm run fidelity -- [--data DIR] [--only V1,V5] [--defaults] [--json FILE] [--no-ablations]';
 
 interface Arguments {
   readonly folder: string;
   readonly only: readonly string[] | null;
   readonly json: string | undefined;
   readonly ablations: boolean;
+  readonly defaults: boolean;
 }
 
 function argumentsOf(given: readonly string[]): Arguments | string {
@@ -33,6 +39,7 @@ function argumentsOf(given: readonly string[]): Arguments | string {
         data: { type: 'string' },
         only: { type: 'string' },
         json: { type: 'string' },
+        defaults: { type: 'boolean' },
         'no-ablations': { type: 'boolean' },
       },
     });
@@ -41,6 +48,7 @@ function argumentsOf(given: readonly string[]): Arguments | string {
       only: values.only === undefined ? null : values.only.split(',').map((each) => each.trim()),
       json: values.json,
       ablations: !values['no-ablations'],
+      defaults: values.defaults ?? false,
     };
   } catch (error) {
     return (error as Error).message;
@@ -66,9 +74,12 @@ export function main(given: readonly string[], { out, err }: Outputs): number {
     const onProgress = (what: string, done: number, of: number) => {
       if (err.isTTY) err.write(`${CLEAR}${done}/${of} ${what.slice(0, 90)}`);
     };
-    const fidelity = measureFidelity({ ...options, onProgress });
-    if (err.isTTY) err.write(CLEAR);
-    publish(fidelity, options, out);
+    const measure = (changes: Partial<Arguments> = {}) => {
+      const fidelity = measureFidelity({ ...options, ...changes, onProgress });
+      if (err.isTTY) err.write(CLEAR);
+      return fidelity;
+    };
+    publish(measure, options, out);
     return 0;
   } catch (error) {
     if (!(error instanceof BadMeasurements)) throw error;
@@ -77,14 +88,18 @@ export function main(given: readonly string[], { out, err }: Outputs): number {
   }
 }
 
-function publish(fidelity: Fidelity, options: Arguments, out: Outputs['out']): void {
-  const { folder, only, json } = options;
-  const isOwn = folder === DATA;
-  const report = reportOf(fidelity, isOwn);
-  if (isOwn && only === null) {
-    writeFileSync(REPORT, report);
-    out.write(`${REPORT}\n`);
-  } else if (json !== '-') out.write(report);
+function publish(
+  measure: (changes?: Partial<Arguments>) => Fidelity,
+  { folder, only, json, defaults }: Arguments,
+  out: Outputs['out'],
+): void {
+  const isBundled = folder === DATA;
+  const isSummary = isBundled && only === null && !defaults;
+  const fidelity = measure(isSummary ? { ablations: false } : {});
+  if (isSummary) {
+    writeFileSync(REPORT, summaryOf(fidelity.results, measure({ defaults: true }).results));
+    if (json !== '-') out.write(`${REPORT}\n`);
+  } else if (json !== '-') out.write(reportOf(fidelity, isBundled && !defaults, defaults));
   if (json === undefined) return;
   const rows = `${JSON.stringify(
     fidelity.results.flatMap((result) => result.rows),

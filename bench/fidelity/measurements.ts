@@ -1,7 +1,7 @@
 /**
- * Reading a directory of measurements: one JSON file per experiment, each with `meta` (settings,
- * scale, hardware) and its points. What a file has beyond what an experiment needs is ignored, so
- * that a directory of one's own may have fewer columns. Problems are told as `file:line:column`.
+ * Reads a directory of measurements: one JSON file per experiment, each with `meta` (settings,
+ * scale, hardware) and its points. Columns that an experiment does not use are ignored and may be
+ * left out. Problems are reported with `file:line:column`.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +11,7 @@ import { findingsOf } from '../../src/scenario/issues.ts';
 import { type Problem, pathText } from '../../src/scenario/problem.ts';
 import { readYaml } from '../../src/scenario/yaml.ts';
 
-/** What was wrong with a directory; thrown through the harness and told by its main program. */
+/** The problems of a directory, which `main` prints. */
 export class BadMeasurements extends Error {
   readonly problems: readonly Problem[];
 
@@ -25,7 +25,7 @@ export function has(folder: string, name: string): boolean {
   return existsSync(join(folder, `${name}.json`));
 }
 
-/** One file of the directory; throws `BadMeasurements` where it has not the shape asked for. */
+/** Reads one file; throws `BadMeasurements` if it does not match the schema. */
 export function readMeasurements<S extends z.ZodType>(
   folder: string,
   name: string,
@@ -36,7 +36,7 @@ export function readMeasurements<S extends z.ZodType>(
   try {
     text = readFileSync(file, 'utf8');
   } catch {
-    throw new BadMeasurements([at(file, 'the file', 'there is none, and it is needed')]);
+    throw new BadMeasurements([at(file, 'the file', 'is required but missing')]);
   }
   const lines = lineStartsOf(text);
   const read = readYaml(text);

@@ -1,4 +1,4 @@
-/** Points that are runs of pgbench against one primary: the same scenario but for a few values. */
+/** Builds points from pgbench runs against one primary. */
 import { type Calibration, MESSAGES } from './calibrate.ts';
 import {
   clientCpu,
@@ -12,13 +12,13 @@ import {
 import type { Meta, PgbenchRun } from './measurements.ts';
 import type { Measured, Predicted } from './row.ts';
 
-/** A run is as long as it was, or as so many transactions; neither very short nor very long. */
+/** A run lasts as long as the measured one, or this many transactions, within the limits below. */
 const TRANSACTIONS = 50_000;
 const SHORTEST_SECONDS = 1.5;
 const LONGEST_SECONDS = 8;
-/** So many runs are played of a point that varies from one to the next. */
+/** The number of seeds for a point whose result varies by seed. */
 export const SEEDS = 5;
-/** Starting a backend takes about 4 ms of two cores, and the first transactions meet each other. */
+/** Starting a backend takes about 4 ms on two cores, and the first transactions collide. */
 const WARMUP_SECONDS = 0.5;
 const WARMUP_SECONDS_PER_CLIENT = 0.008;
 
@@ -27,34 +27,34 @@ export interface PgbenchPlan {
   readonly calibration: Calibration;
   readonly builtin: string;
   readonly clients: number;
-  /** About how many transactions a second are to be expected: how long to simulate. */
+  /** The approximate throughput in tps, which sets the length of the run. */
   readonly expected: number;
   readonly settings?: Record<string, unknown>;
   readonly servers?: Record<string, unknown>;
   readonly hosts?: Record<string, unknown>;
   readonly more?: Record<string, unknown>;
   readonly rate?: number;
-  /** What differs of pgbench's sessions, as the language has it. */
+  /** Scenario keys that override those of pgbench's client group. */
   readonly client?: Record<string, unknown>;
-  /** Instead of a length by the expected number of transactions. */
+  /** A fixed length of the run. */
   readonly seconds?: number;
-  /** For so many seconds its sessions were there: backends are slower while they are young. */
+  /** The length of the measured run in seconds. It matters because new backends are slower. */
   readonly lasted?: number | undefined;
-  /** It ran long after the tables were loaded or vacuumed. */
+  /** The measurement ran long after the tables were loaded or vacuumed. */
   readonly isAged?: boolean;
-  /** So many transactions after a checkpoint, where that matters; then it is aged before it. */
+  /** Transactions between a checkpoint and the run. The tables are aged before the checkpoint. */
   readonly sinceCheckpoint?: number;
 }
 
-/** How experiments that ran long after a checkpoint are set up; a run begins just after one. */
+/** The note for experiments measured long after a checkpoint. */
 export const STEADY =
-  'It was measured long after a checkpoint, when every page had its image in the WAL; the ' +
-  'scenario begins at one, so full_page_writes is off in it.';
+  'It was measured long after a checkpoint, when no page needed a full-page image. A ' +
+  'scenario starts at a checkpoint, so full_page_writes is off in it.';
 
 /**
- * A page that has been updated is pruned at each further update, of which WAL tells: the tables of
- * experiments that ran late had been updated all over. Before the warm-up sessions that nobody
- * measures update each page three times in the mean; of pgbench's rows some 50 are on one.
+ * A page that was updated before is pruned at each further update, which writes WAL, and late
+ * experiments ran on such tables. So before the warm-up, unmeasured sessions update each page three
+ * times on average. A page holds about 50 pgbench rows.
  */
 const AGEING = {
   clients: 8,
@@ -75,13 +75,13 @@ function ageingSeconds(meta: Meta): number {
   return Math.ceil((pages * AGEING.updatesPerPage) / AGEING.perSecond);
 }
 
-/** An immediate checkpoint of a table that was updated all over is over by then. */
+/** An immediate checkpoint of a fully updated table ends within this time. */
 const CHECKPOINT_SECONDS = 1;
 
-/** How writing experiments that came late are set up. */
+/** The note for write experiments on aged tables. */
 export const AGED =
-  'Tables had been updated all over where somebody writes: sessions that nobody measures update ' +
-  'each page three times in the mean before the warm-up.';
+  'The tables had been updated throughout, so unmeasured sessions update each page three ' +
+  'times on average before the warm-up.';
 
 /** Clients and the primary `pg1` on one host named `box`. */
 export function pgbenchScenario(plan: PgbenchPlan): ScenarioFile {
@@ -123,7 +123,7 @@ export function pgbenchScenario(plan: PgbenchPlan): ScenarioFile {
   };
 }
 
-/** What happens before the run that is measured. */
+/** The load that precedes the measured run. */
 interface Before {
   readonly seconds: number;
   readonly transactions: Record<string, unknown>;
@@ -169,7 +169,7 @@ function duration(value: number): string {
   return `${Math.round(value * 1000)}ms`;
 }
 
-/** What repeats of one run measured. */
+/** The measured values of one point, with their repeats. */
 export function measuredOf(repeats: readonly PgbenchRun[]): Measured {
   const of = (pick: (run: PgbenchRun) => number | undefined) =>
     repeats.flatMap((run) => pick(run) ?? []);
@@ -188,7 +188,7 @@ export function measuredOf(repeats: readonly PgbenchRun[]): Measured {
   };
 }
 
-/** The same of a simulated run. */
+/** The values of a simulated run that correspond to `measuredOf`. */
 export function predictedOf(metrics: Metrics, cores: number, flushInKernel = 0): Predicted {
   const tps = metrics['throughput.tps'] ?? null;
   const count = metrics['latency.count'] ?? 0;
@@ -197,7 +197,7 @@ export function predictedOf(metrics: Metrics, cores: number, flushInKernel = 0):
   const milli = (seconds: number | null | undefined) => (seconds == null ? null : seconds * 1000);
   const busy = metrics['servers.pg1.cpu.utilization'] ?? null;
   const flushes = per(metrics['servers.pg1.wal.flushes']);
-  // measured was the time of Postgres and pgbench, without the kernel's threads
+  // The measured CPU time covers Postgres and pgbench, but not kernel threads.
   const inKernel = (flushes ?? 0) * flushInKernel;
   return {
     tps,
@@ -210,8 +210,8 @@ export function predictedOf(metrics: Metrics, cores: number, flushInKernel = 0):
 }
 
 /**
- * Short transactions are as fast as their processes happen to lie on the cores, and a stall of the
- * disk holds up so many that one or two of them decide a 99th percentile.
+ * Whether the result varies by seed. Short transactions depend on which processes share a core, and
+ * with many clients one or two disk stalls decide the p99.
  */
 function variesBySeed({ builtin, clients }: PgbenchPlan): boolean {
   return clients >= 32 || (clients > 1 && MESSAGES[builtin] === 1);

@@ -1,6 +1,6 @@
 /**
- * What C2b tells of one client and its server, each pinned to a core: its columns, and what cold
- * caches, wake-ups and flushes have in them, each apart from the rest.
+ * Separates the costs of cold CPU caches, wake-ups and flushes in C2b, which measured one client
+ * and its server pinned to the same core (`same`) or to different cores (`cross`).
  */
 import { LINUX_SWITCHING } from '../../src/hardware/cores/switch-costs.ts';
 import { type CalibrationData, missingFrom, type PinnedPoint } from './calibration-data.ts';
@@ -42,32 +42,32 @@ export function pinned(
 
 export const WORKLOADS = ['select 1', 'select-only', 'simple-update', 'tpcb-like'];
 
-/** What of a visit has gone when others have done so much on its core in between. */
+/** The share of a process's cached data that is evicted by this much other work on its core. */
 function gone(othersMicroseconds: number): number {
   return othersMicroseconds / (othersMicroseconds + LINUX_SWITCHING.halfWork / 1000);
 }
 
-/** Visits that find their caches alike, and what lies between them and the last of their kind. */
-interface Visits {
-  /** Of the client's work for a transaction, */
+/** A CPU burst, and the work that separates it from the previous burst of its kind. */
+interface Burst {
+  /** The share of the client's work for a transaction that lies in between. */
   readonly gap: number;
-  /** and whether that was in the transaction before, ahead of its commit. */
+  /** Whether the previous burst was in the previous transaction, before its commit. */
   readonly overCommit: boolean;
 }
 
 /**
- * Statements of one verb share their caches (src/postgres/backend.ts): the updates of tpcb-like
- * come as the second, fourth and fifth of seven.
+ * Statements with the same command tag share their CPU cache state (src/postgres/backend.ts). The
+ * updates of tpcb-like are the second, fourth and fifth of seven statements.
  */
-const UPDATES: readonly Visits[] = [
+const UPDATES: readonly Burst[] = [
   { gap: 4 / 7, overCommit: true },
   { gap: 2 / 7, overCommit: false },
   { gap: 1 / 7, overCommit: false },
 ];
 
 /**
- * What is gone of a whole transaction's caches, by others' work in it and at its commit; one update
- * is this share of tpcb-like's service.
+ * The share of a transaction's cached data that is evicted by other work during it and at its
+ * commit. `updateShare` is one update's share of tpcb-like's CPU time.
  */
 function goneOf(workload: string, updateShare: number, others: number, atCommit = 0): number {
   const whole = gone(others + atCommit);
@@ -77,7 +77,7 @@ function goneOf(workload: string, updateShare: number, others: number, atCommit 
   }, whole);
 }
 
-/** The share of an update: tpcb-like has two more than simple-update, and nothing else. */
+/** One update's share of tpcb-like, which is simple-update plus two updates. */
 function updateShareOf(data: CalibrationData, refill: number): number {
   const of = (workload: string) => {
     const server = pinned(data, workload, 'server_cpu_us_per_txn');
@@ -93,8 +93,8 @@ function updateShareOf(data: CalibrationData, refill: number): number {
 }
 
 /**
- * CPU time of a flush and of going on after it, for which none of the statements' caches is any
- * good: what synchronous_commit adds beyond the share by which user time grows.
+ * CPU time of a flush and of resuming after it: what synchronous_commit adds beyond the
+ * proportional growth of user time.
  */
 function flushWork(data: CalibrationData, workload: string): number {
   const of = (column: Column, sync: 'on' | 'off') => pinned(data, workload, column, 'same', sync);
@@ -104,19 +104,19 @@ function flushWork(data: CalibrationData, workload: string): number {
 }
 
 interface Caches {
-  /** By which share service takes longer with nothing left in the caches. */
+  /** The share that fully cold caches add to CPU time. */
   readonly refill: number;
-  /** An idle core has lost as much as by so much work of others, in microseconds. */
+  /** Going idle evicts as much as this many microseconds of other work. */
   readonly idleWork: number;
-  /** What one update of tpcb-like is of its service. */
+  /** One update's share of tpcb-like's CPU time. */
   readonly updateShare: number;
 }
 
 /**
- * In `same` client and server evict one another a little, and so do a flush and the idle core
- * while it waits; in `cross` they do not, but each message finds two idle cores, of two. User time
- * tells how much, for it has no wake-ups in it. Both unknowns follow from each other's equation,
- * each by least squares over the workloads, in turns until they stay.
+ * Fits the cache model. In `same`, client and server evict some of each other's data, as do a flush
+ * and the idle wait for it. In `cross` they do not, but each message finds an idle core. User time
+ * shows these effects without the wake-ups. The two unknowns are fitted in turn, by least squares
+ * over the workloads, until they converge.
  */
 export function cachesOf(data: CalibrationData): Caches {
   const points = WORKLOADS.map((workload) => {
@@ -155,7 +155,7 @@ export function cachesOf(data: CalibrationData): Caches {
   return caches;
 }
 
-/** Where a function that grows is 0, between 0 and 10 ms; else the nearer end. */
+/** The root of an increasing function between 0 and 10 ms, or the nearer end if there is none. */
 function rootOf(grows: (microseconds: number) => number): number {
   let low = 0;
   let high = 10_000;
@@ -167,18 +167,18 @@ function rootOf(grows: (microseconds: number) => number): number {
   return low;
 }
 
-/** Warm service of what took so long with others doing so much on its core in between. */
+/** Converts CPU time measured with `others` us of other work in between to warm-cache time. */
 export function amongOthers(data: CalibrationData, microseconds: number, others: number): number {
   return microseconds / (1 + cachesOf(data).refill * gone(others));
 }
 
-/** Service on a core that has been idle, of what would take so long with warm caches. */
+/** Converts warm-cache CPU time to the time on a core that has been idle. */
 export function onIdleCore(data: CalibrationData, warmMicroseconds: number): number {
   const { refill, idleWork } = cachesOf(data);
   return warmMicroseconds * (1 + refill * gone(idleWork));
 }
 
-/** CPU time of the server in `same` without what it loses by the client's visits in between. */
+/** The server's CPU time in `same`, without the cost of the client's evictions. */
 export function warmServer(data: CalibrationData, workload: string): number {
   const client = pinned(data, workload, 'client_cpu_us_per_txn');
   const { refill, updateShare } = cachesOf(data);
@@ -186,14 +186,16 @@ export function warmServer(data: CalibrationData, workload: string): number {
   return pinned(data, workload, 'server_cpu_us_per_txn') / (1 + cold);
 }
 
-/** The same of the client, which does with each message what it did with the last. */
+/** The client's CPU time in `same`, without the cost of the server's evictions. */
 export function warmClient(data: CalibrationData, workload: string): number {
   const between = pinned(data, workload, 'server_cpu_us_per_txn') / MESSAGES[workload]!;
   const cold = cachesOf(data).refill * gone(between);
   return pinned(data, workload, 'client_cpu_us_per_txn') / (1 + cold);
 }
 
-/** Two wake-ups of an idle core in each round trip of C2b's `cross`, none in `same`. */
+/**
+ * The latency of waking an idle core in us. A round trip has two in `cross`, and none in `same`.
+ */
 export function wakeup(data: CalibrationData): number {
   const { refill, idleWork } = cachesOf(data);
   const warm = warmServer(data, 'select 1') + warmClient(data, 'select 1');
@@ -201,7 +203,7 @@ export function wakeup(data: CalibrationData): number {
   return Math.max(0, cross / 2);
 }
 
-/** What of such a wake-up is CPU time, of who wakes and of who is woken, beside cold caches. */
+/** The part of a wake-up that is CPU time of the two processes, apart from cold caches. */
 export function wakeupWork(data: CalibrationData): number {
   const { refill, idleWork } = cachesOf(data);
   const cross =
@@ -213,11 +215,10 @@ export function wakeupWork(data: CalibrationData): number {
 }
 
 /**
- * CPU time of waking a process on another core that is busy, as a share of what it takes on an idle
- * one: pairs of processes that send each other 60 and 100 bytes through a Unix socket took 8.7 us
- * of CPU a round trip where a pair shared a core and 31.5 where it had two that idled; 32 pairs,
- * which kept two cores busy, 12.3 and 18.6 (least of seven runs, Linux 6.18 on an EPYC as a virtual
- * machine, another one than that of the measurements): 6.3 of 22.8.
+ * CPU time of waking a process on another, busy core, as a share of that on an idle one. Two
+ * processes exchanging 60 and 100 bytes over a Unix socket took 8.7 us of CPU per round trip on one
+ * core and 31.5 on two idle ones; 32 pairs that kept both cores busy took 12.3 and 18.6. That is
+ * 6.3 of 22.8 (minimum of seven runs, Linux 6.18 on another EPYC virtual machine).
  */
 const BUSY_SHARE = 0.28;
 
@@ -230,9 +231,9 @@ export function crossing(data: CalibrationData): number {
 }
 
 /**
- * C1 to C3 do not say what a page fault costs. On another machine with the same processor, a new
- * backend and an old one in turns on one core: 3,000 selects of the new one had 3,530
- * page faults, each 5.8 us where a select took client and server 27.9 (medians of eleven).
+ * A page fault's cost as a share of a select; C1 to C3 do not measure it. On another host with the
+ * same CPU, a new and an old backend alternated on one core. 3,000 selects of the new one had 3,530
+ * page faults of 5.8 us each, and a select took client and server 27.9 us (medians of eleven).
  */
 const FAULT_SHARE = 0.21;
 
@@ -242,17 +243,17 @@ export function pageFault(data: CalibrationData): number {
   return FAULT_SHARE * (of('server_cpu_us_per_txn') + of('client_cpu_us_per_txn'));
 }
 
-/** What a process that slept takes on a core that has gone idle until it can go on. */
-export function goingOn(data: CalibrationData): number {
+/** The time a sleeping process needs to resume on an idle core, in us. */
+export function resumeTime(data: CalibrationData): number {
   return wakeup(data) + goingToSleep(data);
 }
 
-/** Falling asleep and going on, on a core that has gone idle. */
+/** CPU time of sleeping and resuming on an idle core. */
 function goingToSleep(data: CalibrationData): number {
   return onIdleCore(data, pinned(data, 'select 1', 'server_sys_us') / 2);
 }
 
-/** What the statements of a transaction take longer because a core has gone idle in it. */
+/** The CPU time that a transaction's statements gain because the core idles during its commit. */
 export function cooled(
   data: CalibrationData,
   workload: string,
@@ -271,7 +272,7 @@ export function cooled(
   };
 }
 
-/** CPU time that a synchronous commit adds, of which each makes one flush, beside going on. */
+/** CPU time of the one flush of a synchronous commit, apart from resuming. */
 export function flushCpu(data: CalibrationData): number {
   const added = (workload: string) =>
     pinned(data, workload, 'server_cpu_us_per_txn', 'same', 'on') -
@@ -284,8 +285,8 @@ export function flushCpu(data: CalibrationData): number {
 }
 
 /**
- * CPU time of the kernel's threads for a flush, by what was neither Postgres nor pgbench: what
- * synchronous_commit adds to it, by the flush. Null where it was not measured.
+ * CPU time of kernel threads per flush: the growth, with synchronous_commit on, of the CPU time
+ * outside Postgres and pgbench. Null if it was not measured.
  */
 export function flushInKernel(data: CalibrationData): number | null {
   const added = ['simple-update', 'tpcb-like'].map((workload) => {
@@ -304,11 +305,10 @@ export function flushInKernel(data: CalibrationData): number | null {
 }
 
 /**
- * Interruptions of a process that nobody competes with (the clock's ticks, devices, the hypervisor
- * that takes the core away), in microseconds of service between two and of one, in the mean. They
- * come by chance and last exponentially, so that of a transaction of length T a share of
- * T / every x exp(-x / lasting) takes more than x longer: both follow from the 99th percentiles of
- * the shortest and of a longer transaction. Null where those tell of none.
+ * Interruptions of an uncontended process (timer ticks, devices, hypervisor steal): their mean
+ * interval and duration in us. Both are exponential, so a share T / every x exp(-x / lasting) of
+ * transactions of length T is delayed by more than x. The p99s of a short and a long transaction
+ * determine both. Null if they show no interruptions.
  */
 export function interruptions(data: CalibrationData): { every: number; lasting: number } | null {
   const of = (workload: string, sync: string) => {

@@ -1,6 +1,6 @@
 /**
- * Postgres's plans for the experiments on tables of their own, made once and kept beside the data:
- * `UPDATE=1 npx vitest run test/bench/fidelity-plans.test.ts` makes them anew.
+ * Stored plans for the experiments that have a schema. To regenerate them, run `UPDATE=1 npx vitest
+ * run test/bench/fidelity-plans.test.ts`.
  */
 import { fileURLToPath } from 'node:url';
 import { planKey, readPlans } from '../../src/cli/plans/cache.ts';

@@ -16,7 +16,7 @@ export interface Outcome {
 /** The rows of one point, with changes of the scenario as `--set` takes them. */
 export function predict(experiment: string, point: Point, set: readonly string[] = []): Outcome {
   const started = performance.now();
-  const runs = playAll(point, set);
+  const runs = runSeeds(point, set);
   const refused = typeof runs === 'string' ? runs : null;
   const predicted = typeof runs === 'string' ? null : average(runs);
   const { name, measured, ranged } = point;
@@ -35,7 +35,7 @@ export function predict(experiment: string, point: Point, set: readonly string[]
   };
 }
 
-/** Of so many repeats one in ten may lie outside the range of 90% of the runs; of fewer none. */
+/** From this many repeats on, one in ten may lie outside the 90% range of the runs. */
 const MANY = 10;
 
 /** For each repeat 1 if it lies between the 5th and the 95th percentile of the runs, else 0. */
@@ -46,8 +46,8 @@ function inside(repeats: readonly number[], runs: readonly Predicted[], metric: 
   return repeats.map((value) => (value >= low && value <= high ? 1 : 0));
 }
 
-/** What the run with each seed predicts; a text says why there is none. */
-function playAll(point: Point, set: readonly string[]): readonly Predicted[] | string {
+/** Returns the prediction of each seed, or the reason why the point cannot be run. */
+function runSeeds(point: Point, set: readonly string[]): readonly Predicted[] | string {
   if (point.missing !== undefined) return point.missing;
   const missing = point.needs.filter((name) => !knownMetric(name));
   if (missing.length > 0) return `${missing.join(', ')}: not measured by the simulator yet`;
@@ -72,10 +72,10 @@ function playAll(point: Point, set: readonly string[]): readonly Predicted[] | s
   return runs.slice(0, point.seeds).map((metrics) => point.predict(metrics));
 }
 
-/** What the last scenario's runs gave, by seed: the next point may look at the same ones. */
+/** The last scenario's metrics by seed, cached because the next point may share the scenario. */
 let last: { readonly key: string; readonly runs: Metrics[] } = { key: '', runs: [] };
 
-/** It is one of two, by whether a run had a stall of the disk too many: the middle run counts. */
+/** One more disk stall changes a p99 a lot, so the median over seeds is used for it. */
 const TAIL = 'p99_ms';
 
 function average(runs: readonly Predicted[]): Predicted {

@@ -1,6 +1,6 @@
 /**
- * One comparison of a prediction with a measurement, and what is asked of it. Errors are shares of
- * what was measured, those of shares themselves (hit ratios) plain differences.
+ * Compares predictions with measurements and judges them against targets. Errors are relative to
+ * the measurement, except for ratios, where they are plain differences.
  */
 import { groupBy, mean, median, poissonInterval, spread } from './statistics.ts';
 
@@ -9,28 +9,28 @@ export interface Row {
   readonly point: string;
   readonly metric: string;
   readonly measured: number;
-  /** Null where nothing was predicted. */
+  /** Null if the point was not simulated. */
   readonly predicted: number | null;
   readonly error: number | null;
-  /** How far repeats of the measurement lie apart; null if none were repeated. */
+  /** The spread of the measurement's repeats; null if there were none. */
   readonly noise: number | null;
-  /** Of events that were counted: where their mean is, with 95% confidence. */
+  /** For counts of rare events: the 95% confidence interval of their mean. */
   readonly interval?: readonly [number, number];
 }
 
-/** What the issue asks of a metric: of the median row, and of each row. */
+/** The errors allowed for a group of metrics. */
 export interface Target {
   readonly name: string;
   readonly metrics: readonly string[];
-  /** Of the median over the rows; null: only each row counts. */
+  /** The limit on the median error; null if there is none. */
   readonly median: number | null;
-  /** Of each row; null: only the median counts. */
+  /** The limit on each row's error; null if there is none. */
   readonly worst: number | null;
   /** The error is a plain difference. */
   readonly isDifference: boolean;
-  /** An error that is always allowed, in the metric's own unit; the noise counts no more then. */
+  /** An error that is always allowed, in the metric's unit. It replaces the allowance for noise. */
   readonly least?: number;
-  /** Events are counted: a prediction has to be in the interval of the repeats. */
+  /** The metric counts events, and a prediction must lie in the interval of the repeats. */
   readonly isCount?: boolean;
 }
 
@@ -54,7 +54,7 @@ export const TARGETS: readonly Target[] = [
   share('WAL per transaction', ['wal_bytes_per_txn'], 0.1),
   { ...share('hit ratio', ['hit_ratio'], 0.02), isDifference: true },
   share('dead tuples and sizes', ['dead_tuples_max', 'table_bytes_end', 'index_bytes_end'], 0.15),
-  { ...share('lost commits, in the interval of the repeats', ['lost_commits'], 0), isCount: true },
+  { ...share('lost commits', ['lost_commits'], 0), isCount: true },
   share('replication lag', ['write_lag_ms', 'flush_lag_ms', 'replay_lag_ms', 'lag_bytes'], 0.25),
   {
     ...share(
@@ -70,16 +70,12 @@ export const TARGETS: readonly Target[] = [
   share('WAL of an operation', ['wal_bytes'], null, 0.25),
   share('time of an operation', ['op_ms'], null, 0.25),
   {
-    ...share(
-      'phases of a failover',
-      ['old_writes_s', 'outage_s', 'new_leader_s', 'after_lease_s'],
-      0.2,
-    ),
+    ...share('failover phases', ['old_writes_s', 'outage_s', 'new_leader_s', 'after_lease_s'], 0.2),
     least: 1,
   },
-  share('lost commits of a cut-off leader', ['lost_commits_cut_off'], 0.2),
+  share('lost commits of an isolated primary', ['lost_commits_cut_off'], 0.2),
   {
-    ...share('measured within 5 to 95% of the runs', ['in_range'], 0),
+    ...share('measurements in the simulated 90% range', ['in_range'], 0),
     isDifference: true,
   },
 ];
@@ -97,7 +93,7 @@ export function allowance(row: Pick<Row, 'metric' | 'noise' | 'measured'>): numb
   return Math.max(asked, 2 * (row.noise ?? 0));
 }
 
-/** Whether a row is within what may be asked of it; null where nothing is asked or predicted. */
+/** Whether a row meets its target; null if it has no target or no prediction. */
 export function isWithin(row: Row): boolean | null {
   const { interval, predicted } = row;
   if (interval && predicted !== null) return interval[0] <= predicted && predicted <= interval[1];
@@ -106,9 +102,9 @@ export function isWithin(row: Row): boolean | null {
   return Math.abs(row.error) <= allowed;
 }
 
-/** What was measured at one point, by metric, each with its repeats. */
+/** The measurements of one point: the repeats of each metric. */
 export type Measured = Readonly<Record<string, readonly number[]>>;
-/** What a run gave, by metric. */
+/** The results of a run, by metric. */
 export type Predicted = Readonly<Record<string, number | null | undefined>>;
 
 /** The rows of one point; the noise is that of its own repeats alone. */

@@ -1,10 +1,10 @@
-/** The few sums that the harness needs. */
+/** The statistics that the harness needs. */
 
 export function mean(values: readonly number[]): number {
   return values.reduce((sum, value) => sum + value, 0) / values.length;
 }
 
-/** Null of nothing. */
+/** Returns null for an empty list. */
 export function median(values: readonly number[]): number | null {
   if (values.length === 0) return null;
   const sorted = [...values].sort((a, b) => a - b);
@@ -12,7 +12,7 @@ export function median(values: readonly number[]): number | null {
   return sorted.length % 2 === 1 ? sorted[middle]! : (sorted[middle - 1]! + sorted[middle]!) / 2;
 }
 
-/** How far repeats of the same lie apart, as a share of their mean; null of fewer than two. */
+/** The range of the repeats as a share of their mean; null for fewer than two. */
 export function spread(values: readonly number[]): number | null {
   if (values.length < 2) return null;
   const centre = mean(values);
@@ -32,12 +32,12 @@ export function poissonInterval(counts: readonly number[]): [number, number] {
   return [low / counts.length, meanWhere((mu) => atMost(total, mu) > 0.025) / counts.length];
 }
 
-/** Of how many a share is expected, the least that is seen of them, with 95% confidence. */
+/** The lower end of the 95% interval of a share observed in `of` trials. */
 export function leastShare(expected: number, of: number): number {
   return expected - 1.96 * Math.sqrt((expected * (1 - expected)) / of);
 }
 
-/** How likely so many events or fewer are, of so many in the mean. */
+/** The Poisson probability of at most `events` events, given the mean `mu`. */
 function atMost(events: number, mu: number): number {
   let term = Math.exp(-mu);
   let sum = term;
@@ -45,7 +45,7 @@ function atMost(events: number, mu: number): number {
   return sum;
 }
 
-/** Up to which mean something holds, below 600 (whose exponential is still a number). */
+/** The largest mean for which `holds` is true, up to 600, beyond which exp(-mu) is too small. */
 function meanWhere(holds: (mu: number) => boolean): number {
   let [low, high] = [0, 600];
   for (let step = 0; step < 60; step++) {

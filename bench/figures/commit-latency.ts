@@ -1,7 +1,7 @@
 /**
- * What a commit waits for at each level of `synchronous_commit`, against a closed form. One client,
- * constant delays, constant disks, nothing else on the machines: nothing queues, so a transaction
- * takes the sum of its parts, to the nanosecond.
+ * Commit latency at each level of `synchronous_commit`, against a closed form. With one client,
+ * constant delays and no other load nothing queues, so a transaction takes exactly the sum of its
+ * parts.
  */
 import { MICROSECOND, MILLISECOND, type Nanoseconds, SECOND } from '../../src/kernel/index.ts';
 import { costsOf, DEFAULT_COSTS } from '../../src/postgres/costs.ts';
@@ -16,19 +16,19 @@ import { play, scenarioOf } from './world.ts';
 
 const COSTS = costsOf(DEFAULT_COSTS);
 
-/** One way between servers, and between client and server. */
+/** One-way delays between servers, and between client and server. */
 const ONE_WAY = 1 * MILLISECOND;
 const CLIENT_ONE_WAY = 100 * MICROSECOND;
 const FSYNC = {
   ...{ pg1: 0.8 * MILLISECOND, pg2: 0.5 * MILLISECOND, pg3: 3 * MILLISECOND },
   pg4: 0.5 * MILLISECOND,
 };
-/** pg4 takes so long to begin with replay, which outlasts the report of its flush. */
+/** The time pg4 needs to start replay, which is longer than reporting its flush. */
 const SLOW_WAKE = 600 * MICROSECOND;
 const CARD_BITS_PER_SECOND = 10e9;
 const WARMUP = 1 * SECOND;
 
-/** What a transaction logs where pages have room and need no images. */
+/** The WAL records of a transaction when pages have free space and need no full-page images. */
 const [{ tupleBytes }, , , history] = pgbenchTables(1, 18) as [
   { tupleBytes: number },
   unknown,
@@ -77,7 +77,7 @@ export interface Latency {
   readonly transactions: number;
 }
 
-/** The level, the standbys asked for, and whom a commit then waits for. */
+/** The level, synchronous_standby_names, and the standby that a commit then waits for. */
 const CASES = [
   ['local', '', []],
   ['remote_write', 'FIRST 1 (pg2)', ['pg2']],
@@ -94,7 +94,7 @@ const CASES = [
 
 type Level = (typeof CASES)[number][0];
 type Standby = 'pg2' | 'pg3' | 'pg4';
-/** The walsenders of the others use the card first. */
+/** The order in which the walsenders use the network interface. */
 const TURN = { pg2: 1, pg3: 2, pg4: 3 };
 
 export function commitLatencies(): Latency[] {
@@ -115,7 +115,7 @@ export function commitLatencyFigures(): Figure[] {
   }));
 }
 
-/** The whole transaction: five statements, the local flush, and what the level adds. */
+/** The latency of a transaction: five statements, the local flush, and the wait for the standby. */
 export function closedForm(level: Level, standby: Standby | null): Nanoseconds {
   const statements = (['begin', 'update', 'select', 'insert', 'commit'] as const).map(
     (verb) => 2 * CLIENT_ONE_WAY + COSTS.statement(verb, false) + onCard(RESULT_BYTES),
@@ -138,8 +138,10 @@ function remotePart(level: Level, standby: Standby): Nanoseconds {
   const reported = DEFAULT_COSTS.sleep + DEFAULT_COSTS.walReceiverReply;
   const wake = standby === 'pg4' ? SLOW_WAKE : DEFAULT_COSTS.redoWake;
   const replayed = level === 'on' ? 0 : wake + COSTS.replay(3, bytes);
-  if (replayed <= reported) return flushed + reported + back; // side by side, one reply for both
-  return flushed + replayed + DEFAULT_COSTS.walReceiverReply + back; // replay asks for another one
+  // replay overlaps the report, so one reply covers both
+  if (replayed <= reported) return flushed + reported + back;
+  // replay triggers a second reply
+  return flushed + replayed + DEFAULT_COSTS.walReceiverReply + back;
 }
 
 function onCard(bytes: number): Nanoseconds {

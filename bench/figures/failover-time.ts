@@ -1,7 +1,7 @@
 /**
- * How long a failover takes when the primary's host is lost, phase by phase, against the laws that
- * its parts follow (Patroni's loop and ttl, etcd's lease and election), apart for a host that held
- * etcd's leader and one that did not: a new etcd leader begins every lease anew.
+ * The phases of a failover after the primary's host is lost, against the distributions that follow
+ * from Patroni's loop and ttl and from etcd's lease and election. Hosts that also held the etcd
+ * leader are judged separately, because a new etcd leader restarts every lease.
  */
 import { Random, toSeconds } from '../../src/kernel/index.ts';
 import { type Failover, Failovers, PHASES, type Phase } from '../../src/measure/failovers.ts';
@@ -12,14 +12,14 @@ import { play, scenarioOf } from './world.ts';
 
 const TTL = 30;
 const LOOP_WAIT = 10;
-/** etcd: heartbeat and tick of 100 ms, election after 10 to 19 ticks, lessor twice a second. */
+/** etcd ticks every 100 ms, elects after 10 to 19 ticks, and scans its leases twice a second. */
 const TICK = 0.1;
 const ELECTION_TICKS = 10;
 const SCAN = 0.5;
 const ONE_WAY = 0.0005;
-/** A connection attempt at the lost host costs its time-out, with the time until the next one. */
+/** A connection attempt to the lost host: its timeout plus the wait until the next attempt. */
 const RECONNECT = 2.3;
-/** PostgreSQL 15.18 with its files in memory: no disk makes it faster. */
+/** The promotion time of PostgreSQL 15.18 with its files in memory, a lower bound for any disk. */
 const LEAST_PROMOTION = 0.023;
 const DRAWS = 20_000;
 
@@ -45,12 +45,12 @@ faults:
   - {at: {min: 20s, max: 30s}, power_off: pg1}
 `;
 
-/** One lost host, in seconds. */
+/** The times of one failover, in seconds. */
 export interface LostHost {
   readonly heldEtcdLeader: boolean;
-  /** From the failure to a new leader of etcd; null: the old one was elsewhere and stayed. */
+  /** From the failure to a new etcd leader; null if the old one survived. */
   readonly election: number | null;
-  /** From the failure to the end of the leader key. */
+  /** From the failure to the expiry of the leader key. */
   readonly expiry: number;
   readonly phases: Readonly<Record<Phase, number>>;
 }
@@ -93,18 +93,18 @@ function phasesOf(failover: Failover): Record<Phase, number> {
   return Object.fromEntries(lengths) as Record<Phase, number>;
 }
 
-/** From failure to expiry where etcd's leader stayed: the lease's age, and the lessor's scan. */
-function expiryLaw(random: Random): number {
+/** Draws the time to expiry if the etcd leader survives: the rest of the lease, plus the scan. */
+function drawExpiry(random: Random): number {
   return TTL - LOOP_WAIT * random.uniform() + SCAN * random.uniform();
 }
 
 /**
- * etcd's election, drawn from its rules: both followers heard the leader less than a tick before
- * the failure; each asks for votes at a tick of its own, 10 to 19 ticks later; the other refuses as
- * long as it has not counted 10 itself (raft.go: Step, inLease), and who was refused counts anew,
- * to the same number of ticks, but is no obstacle any more.
+ * Draws the duration of an etcd election from its rules. Both followers had a heartbeat less than a
+ * tick before the failure, and each asks for votes 10 to 19 ticks later. The other rejects the
+ * request until it has counted 10 ticks itself (raft.go: Step, inLease). A rejected candidate waits
+ * the same number of ticks again, but now grants votes.
  */
-function electionLaw(random: Random): number {
+function drawElection(random: Random): number {
   const heard = ONE_WAY - TICK * random.uniform();
   const [mine, yours] = [follower(random), follower(random)];
   const [first, second] = mine.asks < yours.asks ? [mine, yours] : [yours, mine];
@@ -122,12 +122,12 @@ function follower(random: Random) {
   return { ticks, asks: ticks * TICK - phase, mayVote: ELECTION_TICKS * TICK - phase };
 }
 
-/** From failure to expiry where etcd's leader died: an election, then everything anew. */
-function renewedExpiryLaw(random: Random): number {
-  return electionLaw(random) + TTL + ELECTION_TICKS * TICK + SCAN * random.uniform();
+/** Draws the time to expiry if the etcd leader fails: an election, then a whole new lease. */
+function drawRenewedExpiry(random: Random): number {
+  return drawElection(random) + TTL + ELECTION_TICKS * TICK + SCAN * random.uniform();
 }
 
-/** Everything that is promised of a failover's time, for so many seeds. */
+/** Runs `seeds` failovers and returns every check of their times. */
 export function failoverTimeFigures(seeds: number): Figure[] {
   const hosts = lostHosts(seeds);
   const stayed = hosts.filter(({ heldEtcdLeader }) => !heldEtcdLeader);
@@ -138,15 +138,15 @@ export function failoverTimeFigures(seeds: number): Figure[] {
   const there = 'etcd’s leader on the lost host';
   return [
     shareFigure(moved.length, hosts.length),
-    ...lawFigures(`failure to expiry, ${elsewhere}`, expiries(stayed), expiryLaw),
-    ...lawFigures('failure to etcd’s new leader', elections, electionLaw),
-    ...lawFigures(`failure to expiry, ${there}`, expiries(moved), renewedExpiryLaw),
+    ...distributionFigures(`failure to expiry, ${elsewhere}`, expiries(stayed), drawExpiry),
+    ...distributionFigures('failure to etcd’s new leader', elections, drawElection),
+    ...distributionFigures(`failure to expiry, ${there}`, expiries(moved), drawRenewedExpiry),
     ...phaseFigures(elsewhere, stayed, TTL - LOOP_WAIT, TTL + SCAN),
     ...phaseFigures(there, moved, TTL + 1.8, TTL + 3.8),
   ];
 }
 
-/** A third of all hosts, as the leader of etcd is drawn. */
+/** Checks that a third of the lost hosts held the etcd leader, which is chosen at random. */
 function shareFigure(count: number, of: number): Figure {
   const { low, high } = wilsonInterval(count, of, 0.99);
   return {
@@ -157,9 +157,13 @@ function shareFigure(count: number, of: number): Figure {
   };
 }
 
-function lawFigures(what: string, sample: readonly number[], law: (random: Random) => number) {
+function distributionFigures(
+  what: string,
+  sample: readonly number[],
+  draw: (random: Random) => number,
+) {
   const random = new Random(what);
-  const draws = Array.from({ length: DRAWS }, () => law(random));
+  const draws = Array.from({ length: DRAWS }, () => draw(random));
   const { distance, critical } = kolmogorov(sample, draws);
   const expected = estimate(draws)!.mean;
   const { mean, low, high } = estimate(sample, 0.99)!;
@@ -171,7 +175,7 @@ function lawFigures(what: string, sample: readonly number[], law: (random: Rando
       holds: low! <= expected && expected <= high!,
     },
     {
-      what: `${what}: distance from its law (Kolmogorov, 1%)`,
+      what: `${what}: distance from theory (Kolmogorov-Smirnov, 1%)`,
       bound: `< ${digits(critical)}`,
       found: digits(distance),
       holds: distance < critical,
@@ -179,7 +183,7 @@ function lawFigures(what: string, sample: readonly number[], law: (random: Rando
   ];
 }
 
-/** Detection and expiry together, then what comes after them, each between its bounds. */
+/** Checks that each phase lies within its bounds; detection and expiry are taken together. */
 function phaseFigures(
   what: string,
   hosts: readonly LostHost[],

@@ -1,15 +1,15 @@
-/** One figure that the project promises, beside what a run gives. */
+/** A figure expected from theory, beside the simulated one. */
 export interface Figure {
   readonly what: string;
-  /** What was promised: a value, or an interval. */
+  /** The expected value or interval. */
   readonly bound: string;
   readonly found: string;
   readonly holds: boolean;
 }
 
-/** A table with one line a figure. */
+/** Formats a table with one line per figure. */
 export function figureTable(figures: readonly Figure[]): string {
-  const heads: Figure = { what: 'figure', bound: 'bound', found: 'found', holds: true };
+  const heads: Figure = { what: 'figure', bound: 'expected', found: 'simulated', holds: true };
   const width = (of: (figure: Figure) => string) =>
     Math.max(...[heads, ...figures].map((figure) => of(figure).length));
   const what = width((figure) => figure.what);
@@ -20,7 +20,7 @@ export function figureTable(figures: readonly Figure[]): string {
     `${figure.found.padStart(found)}  ${verdict}\n`;
   return (
     line(heads, 'verdict') +
-    figures.map((figure) => line(figure, figure.holds ? 'holds' : 'DOES NOT HOLD')).join('')
+    figures.map((figure) => line(figure, figure.holds ? 'passed' : 'FAILED')).join('')
   );
 }
 

@@ -1,15 +1,13 @@
 /**
- * How many acknowledged commits a failover loses on asynchronous replication. The local flush wakes
- * the backend, which answers its client, and the walsender, which has its turn; with the power
- * whatever has not left the host is gone, and what has left it arrives. So at a random instant as
- * many commits are at stake as Little's law says: (rate) x (time from the answer to the WAL's
- * sending), and where a cut drops the path at the same instant, the one-way delay more. With a
- * synchronous standby: none. Which they are is seen in the same run without the fault, commit by
- * commit: a walsender that is at work for one flush takes the WAL of the next with it.
+ * The acknowledged commits that a failover loses under asynchronous replication. The local flush
+ * wakes both the backend, which answers its client, and the walsender. A power loss destroys the
+ * WAL that has not left the host; the rest arrives. By Little's law, the commits at risk at a
+ * random instant are (rate) x (time from the answer to sending the WAL), plus the one-way delay if
+ * the network is cut at the same instant. A synchronous standby loses none. The same run without
+ * the fault shows exactly which commits are at risk, including those that a busy walsender batches.
  *
- * The load is high and short, the machines have cores and bandwidth to spare, warm caches and pages
- * without images, so that the rate is steady; the fault strikes at a time that is drawn for each
- * seed.
+ * The load is short and high, with spare CPU and bandwidth, warm caches and no full-page images, so
+ * the rate is steady. Each seed draws its own fault time.
  */
 import {
   MICROSECOND,
@@ -25,14 +23,14 @@ import { digits, type Figure } from './figure.ts';
 import { play, scenarioOf } from './world.ts';
 
 const ONE_WAY = 1 * MILLISECOND;
-/** All sessions run by then. */
+/** The range of fault times. All sessions are running by its start. */
 const EARLIEST = 30 * MILLISECOND;
 const LATEST = 50 * MILLISECOND;
 
 /** From the backend to its client. */
 const CLIENT_ONE_WAY = 10 * MICROSECOND;
 
-/** Of the interfaces: bits in a nanosecond. */
+/** The bandwidth of the interfaces, in bits per nanosecond. */
 const GIGABITS = 100;
 
 const BASE = `
@@ -74,14 +72,14 @@ export interface Losses {
   readonly seeds: number;
   /** Acknowledged commits per second before the fault. */
   readonly rate: number;
-  /** Commits at stake at the instants of the faults, in the mean. */
+  /** The mean number of commits at risk at the time of the fault. */
   readonly expected: number;
-  /** Lost commits a run, with a 95% confidence interval. */
+  /** Lost commits per run, with a 95% confidence interval. */
   readonly lost: Estimate;
   readonly most: number;
-  /** Runs that lost more or fewer than were at stake at the instant of the fault. */
+  /** Runs that lost a different number of commits than were at risk. */
   readonly surprises: number;
-  /** Runs in which another server was promoted and led at the end. */
+  /** Runs that ended with the standby as primary. */
   readonly failovers: number;
 }
 
@@ -93,17 +91,17 @@ export function lossesByCutAndPowerOff(seeds: number): Losses {
   return losses(seeds, CUT_AND_POWER_OFF, [], ONE_WAY);
 }
 
-/** In synchronous mode, by the loss of power alone, or with the path at the same instant. */
+/** Losses in synchronous mode after a power loss, with a simultaneous network cut if `cut`. */
 export function lossesWithSynchronousMode(seeds: number, cut: boolean): Losses {
   return losses(seeds, cut ? CUT_AND_POWER_OFF : POWER_OFF, SYNC, 0);
 }
 
 export function lostCommitFigures(seeds: number): Figure[] {
   return [
-    figure('the host loses power', lossesByPowerOff(seeds)),
-    figure('and a cut drops the path', lossesByCutAndPowerOff(seeds)),
-    never('the host loses power', lossesWithSynchronousMode(seeds, false)),
-    never('and a cut drops the path', lossesWithSynchronousMode(seeds, true)),
+    figure('power loss', lossesByPowerOff(seeds)),
+    figure('power loss and network cut', lossesByCutAndPowerOff(seeds)),
+    never('power loss', lossesWithSynchronousMode(seeds, false)),
+    never('power loss and network cut', lossesWithSynchronousMode(seeds, true)),
   ];
 }
 
@@ -111,8 +109,8 @@ function figure(what: string, { seeds, expected, lost, surprises, failovers }: L
   const low = lost.low ?? lost.mean;
   const high = lost.high ?? lost.mean;
   return {
-    what: `lost commits a run, ${what}: ${seeds} seeds`,
-    bound: `at stake: ${digits(expected)}, in each seed`,
+    what: `lost commits per run, ${what}: ${seeds} seeds`,
+    bound: `at risk: ${digits(expected)}, in each seed`,
     found: `${digits(lost.mean)} (95%: ${digits(low)} to ${digits(high)})`,
     holds: failovers === seeds && surprises === 0,
   };
@@ -120,7 +118,7 @@ function figure(what: string, { seeds, expected, lost, surprises, failovers }: L
 
 function never(what: string, { seeds, most, failovers }: Losses): Figure {
   return {
-    what: `the same in synchronous_mode, ${what}: ${seeds} seeds`,
+    what: `lost commits in synchronous_mode, ${what}: ${seeds} seeds`,
     bound: '0 in every seed',
     found: `at most ${most}`,
     holds: failovers === seeds && most === 0,
@@ -174,11 +172,11 @@ function runOnce(text: string, set: readonly string[], seed: number) {
 
 interface Sending {
   readonly sent: Nanoseconds;
-  /** What its bytes take on the wire. */
+  /** The transmission time of the message. */
   readonly wire: Nanoseconds;
 }
 
-/** When each commit of the same run without a fault was answered, and its WAL sent. */
+/** Returns when each commit was answered and its WAL sent, in the same run without a fault. */
 function undisturbed(set: readonly string[], seed: number) {
   const scenario = scenarioOf(BASE, [...set, `duration=${(LATEST + 5 * MILLISECOND) / 1e6}ms`]);
   return play(scenario, seed, ({ workload, postgres }) => {

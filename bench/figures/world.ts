@@ -3,14 +3,16 @@ import type { Observed } from '../../src/measure/observed.ts';
 import { buildWorld } from '../../src/scenario/build/world.ts';
 import { formatProblem, loadScenario, type Scenario } from '../../src/scenario/index.ts';
 
-/** A scenario that must load. */
+/** Loads a scenario; throws if it is invalid. */
 export function scenarioOf(text: string, set: readonly string[] = []): Scenario {
   const loaded = loadScenario(text, { set });
   if (!loaded.ok) throw new Error(loaded.problems.map(formatProblem).join('\n'));
   return loaded.scenario;
 }
 
-/** Runs a world to the end of its scenario, with whatever `observe` has put to its events. */
+/**
+ * Runs a scenario until `until`. `observe` subscribes to events and returns the result's getter.
+ */
 export function play<Result>(
   scenario: Scenario,
   seed: number,

@@ -41,11 +41,11 @@ describe('calibration from C1 to C3', () => {
     ['disk.fsync, mean of C1', TRUTH.loop],
     ['disk.fsync, longer than in C1', TRUTH.longer],
     ['fork, start, first query, exit', TRUTH.connection],
-  ])('%s of a machine whose costs are known', (name, truth) => {
+  ])('recovers %s of a host with known costs', (name, truth) => {
     expect(values.get(name)).toBeCloseTo(truth, 4);
   });
 
-  test('the profile is one that scenarios take, and sums to the measured transaction', () => {
+  test('the profile loads, and its costs sum to the measured transaction', () => {
     const scenario = {
       hardware: { box: { profile: calibration.profile } },
       servers: { pg1: {} },
@@ -79,13 +79,13 @@ describe('calibration from C1 to C3', () => {
       server_cpu_us_per_txn: (point['server_cpu_us_per_txn'] as number) + 4,
     }));
     const both = calibrated({ ...files, C2b: { points: [...points, ...slower] } });
-    // 2 us more on a core where the client's 4 us have cooled it, which is a part of the 2 us.
+    // Part of the extra 2 us is attributed to the evictions by the client's 4 us of work.
     const cold = 1 + (TRUTH.refill * 4) / (4 + 250);
     expect(derived(both).get('costs.message')).toBeCloseTo(TRUTH.message + 2 / cold, 2);
     expect(derived(both).get('costs.statements.select')).toBeCloseTo(TRUTH.select, 2);
   });
 
-  test('the price of an image is what it adds just after a checkpoint', () => {
+  test('a full-page image costs the CPU time that it adds just after a checkpoint', () => {
     const run = (fpw_phase: string, images: number, cpu: number) => ({
       fpw_phase,
       workload: 'simple-update',
@@ -103,10 +103,10 @@ describe('calibration from C1 to C3', () => {
     expect(derived(calibration).has('costs.full_page_image')).toBe(false);
   });
 
-  test('a busy core of another takes 0.28 of what an idle one does', () => {
+  test('waking a busy core costs 0.28 of waking an idle one', () => {
     const cold = 1 + (TRUTH.refill * TRUTH.idleWork) / (TRUTH.idleWork + 250);
     const cross = (TRUTH.message + TRUTH.client) * cold + 2 * TRUTH.wakeWork;
-    // In `same` each of the two is cooled by the other, a little.
+    // In `same`, client and server evict some of each other's cached data.
     const same = (of: number, other: number) => of * (1 + (TRUTH.refill * other) / (other + 250));
     const both = same(TRUTH.message, TRUTH.client) + same(TRUTH.client, TRUTH.message);
     expect(values.get('processor.crossing')).toBeCloseTo((0.28 * (cross - both)) / 2, 1);
@@ -130,7 +130,7 @@ describe('calibration from C1 to C3', () => {
   });
 
   describe('reads', () => {
-    const meta = { hardware: '2 vCPU of nobody, 8 GB RAM' };
+    const meta = { hardware: '2 vCPU (synthetic), 8 GB RAM' };
     const reads = (iops: number, microseconds: number) => {
       const { tests } = syntheticFiles()['C1'] as { tests: object[] };
       const alone = { test: 'randread8k_odirect_qd1', min_us: microseconds, p999_us: microseconds };
@@ -139,8 +139,9 @@ describe('calibration from C1 to C3', () => {
       return { values: derived(found), disk: found.profile['disk'] as Record<string, unknown> };
     };
 
-    test('which two cores bounded cost what they had for each, less cold caches', () => {
-      const { values, disk } = reads(50_000, 90); // 40 us each, 280 us of others between two
+    test('CPU-bound IOPS give the CPU time of a read, less cold caches', () => {
+      // 40 us per read, with 280 us of other threads in between
+      const { values, disk } = reads(50_000, 90);
       const warm = 40 / (1 + (TRUTH.refill * 280) / (280 + 250));
       expect(values.get('costs.disk_read')).toBeCloseTo(warm, 6);
       const cold = 1 + (TRUTH.refill * TRUTH.idleWork) / (TRUTH.idleWork + 250);
@@ -148,7 +149,7 @@ describe('calibration from C1 to C3', () => {
       expect(disk['queue_depth']).toBeUndefined();
     });
 
-    test('which the disk bounded tell how many it works on at a time', () => {
+    test('disk-bound IOPS give the queue depth', () => {
       const { values, disk } = reads(10_000, 400);
       expect(values.has('costs.disk_read')).toBe(false);
       expect(values.get('disk.read, mean')).toBeCloseTo(400, 6);
@@ -156,7 +157,7 @@ describe('calibration from C1 to C3', () => {
     });
   });
 
-  test('the way through the delay proxy has what the proxy takes itself', () => {
+  test('the round trip includes the overhead of the delay proxy', () => {
     const files = syntheticFiles();
     const rtt = { oneway_us_500: { p50_us: 1120 }, oneway_us_10000: { p50_us: 20_230 } };
     const c1 = { ...(files['C1'] as object), delay_proxy_pingpong_rtt: rtt };
@@ -166,7 +167,7 @@ describe('calibration from C1 to C3', () => {
     expect(calibration.roundTrip(5)).toBe(10);
   });
 
-  test('what is missing is named with its file', () => {
+  test('a missing measurement is reported with its file', () => {
     const files = syntheticFiles();
     const { points } = files['C2b'] as { points: { workload: string }[] };
     const without = points.filter(({ workload }) => workload !== 'tpcb-like');
@@ -178,7 +179,7 @@ describe('calibration from C1 to C3', () => {
   });
 });
 
-describe('a law from quantiles', () => {
+describe('a distribution from quantiles', () => {
   const test1 = {
     test: 't',
     min_us: 10,
@@ -189,7 +190,7 @@ describe('a law from quantiles', () => {
     max_us: 5_000,
   };
 
-  test('has the quantiles, and between them latencies lie evenly', () => {
+  test('reproduces the quantiles, and is uniform between them', () => {
     const samples = samplesOf([test1]);
     expect(samples).toHaveLength(10_000);
     expect(samples).toEqual([...samples].sort((a, b) => a - b));
@@ -199,12 +200,12 @@ describe('a law from quantiles', () => {
     expect(samples[9_899]).toBeCloseTo(100, 0);
   });
 
-  test('stalls grow with a power of their rarity, up to the longest, which came once', () => {
+  test('the tail follows a power law up to the maximum', () => {
     const samples = samplesOf([{ ...test1, n: 20_000 }]);
     expect(samples.at(-1), 'once in 20,000').toBeCloseTo(5_000, 6);
     const power = Math.log(5_000 / 200) / Math.log(20);
     expect(samples.at(-2)! / samples.at(-1)!, 'three times as often').toBeCloseTo(3 ** -power, 6);
-    expect(samplesOf([test1]).at(-1), 'nobody says how rare it was').toBe(200);
+    expect(samplesOf([test1]).at(-1), 'the sample count is unknown').toBe(200);
   });
 
   test('averages repeats by rank', () => {
@@ -218,7 +219,7 @@ describe('a law from quantiles', () => {
   });
 });
 
-test('of fewer repeats a smaller share may be seen', () => {
+test('fewer repeats allow a smaller observed share', () => {
   expect(leastShare(0.9, 100)).toBeCloseTo(0.9 - 1.96 * 0.03, 9);
   expect(leastShare(0.9, 25)).toBeCloseTo(0.9 - 1.96 * 0.06, 9);
 });
@@ -229,7 +230,7 @@ test('the interval of rare events is Garwood’s', () => {
   expect(poissonInterval([0, 0, 0])[1]).toBeCloseTo(-Math.log(0.025) / 3, 9);
 });
 
-test('sums against cases by hand', () => {
+test('the statistics match hand-computed cases', () => {
   expect(median([3, 1, 2])).toBe(2);
   expect(median([4, 1, 2, 3])).toBe(2.5);
   expect(median([])).toBeNull();

@@ -13,11 +13,11 @@ import { formatProblem } from '../../src/scenario/problem.ts';
 import type { PlanRequest } from '../../src/workload/planner/request.ts';
 import { withFewSamples } from './measurements.ts';
 
-/** `UPDATE=1` makes them anew with PGlite. */
+/** `UPDATE=1` regenerates the plans with PGlite. */
 const { UPDATE } = process.env;
 const DATA = fileURLToPath(new URL('../../bench/fidelity/data', import.meta.url));
 
-/** Everything that the experiments ask Postgres, by key. */
+/** Returns the plan requests of all experiments, by key. */
 function requests(): Map<string, PlanRequest> {
   const wanted = new Map<string, PlanRequest>();
   const plans = (request: PlanRequest) => {

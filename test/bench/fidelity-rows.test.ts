@@ -68,7 +68,7 @@ describe('targets', () => {
     expect(allowance({ metric, noise: worst, measured: 1 })).toBe(2 * worst);
   });
 
-  test('a metric of which nothing is asked is neither within nor without', () => {
+  test('a metric without a target is not judged', () => {
     expect(isWithin(row('flushes_per_txn', [1], 5))).toBeNull();
     expect(isWithin(row('tps', [100], null))).toBeNull();
     expect(isWithin(row('tps', [100], 119))).toBe(true);
@@ -86,7 +86,7 @@ describe('targets', () => {
     expect(judged([100, 100, 130]).worst).toBeCloseTo(0.3, 9);
   });
 
-  test('lost commits are in the interval of what was counted, also where that was nothing', () => {
+  test('lost commits must lie in the measured interval, even if none were counted', () => {
     expect(isWithin(row('lost_commits', [3, 5], 7))).toBe(true);
     expect(isWithin(row('lost_commits', [3, 5], 8))).toBe(false);
     expect(isWithin(row('lost_commits', [0, 0, 0], 1.2))).toBe(true);
@@ -98,7 +98,7 @@ describe('targets', () => {
     expect(isWithin(row('cancelled_2s', [0.05], 0.16))).toBe(false);
   });
 
-  test('what was not predicted is not judged', () => {
+  test('a row without a prediction is not judged', () => {
     expect(verdicts([row('tps', [100], null)])).toEqual([]);
   });
 });

@@ -4,6 +4,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { ABLATIONS } from '../../bench/fidelity/ablations.ts';
 import { calibrate } from '../../bench/fidelity/calibrate.ts';
 import { readCalibrationData } from '../../bench/fidelity/calibration-data.ts';
+import { plainDisk, withDefaults } from '../../bench/fidelity/defaults.ts';
 import { EXPERIMENTS } from '../../bench/fidelity/experiments/index.ts';
 import { main } from '../../bench/fidelity/main.ts';
 import type { Row } from '../../bench/fidelity/row.ts';
@@ -25,14 +26,16 @@ function run(...given: string[]) {
 
 const tiny = () => directoryOf({ ...syntheticFiles(), V1: syntheticV1() });
 
-/** A select of one client on two cores: each message wakes an idle one, which has cooled. */
+/**
+ * One client's select across two cores, in us: each message wakes an idle core with cold caches.
+ */
 function roundTripAcrossCores(): number {
   const { wakeLatency, refill, idleWork, message, select, client } = TRUTH;
   const gone = idleWork / (idleWork + LINUX_SWITCHING.halfWork / 1000);
   return 2 * wakeLatency + (message + select + client) * (1 + refill * gone);
 }
 
-describe('npm run fidelity on measurements of one’s own', () => {
+describe('npm run fidelity on user-supplied measurements', () => {
   test('one client alone: calibrated costs with cold caches, and two wake-ups', () => {
     const { status, out, err } = run(
       ...['--data', tiny(), '--only', 'V1', '--no-ablations', '--json', '-'],
@@ -52,14 +55,34 @@ describe('npm run fidelity on measurements of one’s own', () => {
     expect(of('p50_ms').predicted).toBeCloseTo(roundTrip / 1000, 3);
   });
 
-  test('who wants none gets no ablations', () => {
+  test('--defaults ignores the calibrated CPU costs', () => {
+    const files = syntheticFiles();
+    const { points } = files['C2b'] as { points: { server_cpu_us_per_txn: number }[] };
+    const slower = points.map((each) => ({
+      ...each,
+      server_cpu_us_per_txn: 2 * each.server_cpu_us_per_txn,
+    }));
+    const folders = [tiny(), directoryOf({ ...files, C2b: { points: slower }, V1: syntheticV1() })];
+    const throughputs = (flag: string) =>
+      folders.map((folder) => {
+        const { out } = run('--data', folder, '--only', 'V1', flag, '--json', '-');
+        return (JSON.parse(out) as Row[]).find(({ metric }) => metric === 'tps')!.predicted!;
+      });
+    const [fast, slow] = throughputs('--no-ablations');
+    expect(slow).toBeLessThan(0.9 * fast!);
+    const [first, second] = throughputs('--defaults');
+    expect(first).toBeGreaterThan(0);
+    expect(second).toBe(first);
+  });
+
+  test('--no-ablations leaves out the ablations', () => {
     const { out } = run('--data', tiny(), '--only', 'V1', '--no-ablations');
     expect(out).toContain('## V1: Clients 1 to 256');
     expect(out).not.toContain('without a mechanism');
   });
 });
 
-describe('all that a directory has', () => {
+describe('a whole directory', () => {
   const folder = directoryOf({ ...syntheticFiles(), V1: syntheticV1(), V13: {}, V12: {} });
   const json = join(folder, 'rows.json');
   let report: ReturnType<typeof run>;
@@ -74,7 +97,7 @@ describe('all that a directory has', () => {
     expect(status).toBe(0);
     expect(out).toContain('## V1: Clients 1 to 256');
     expect(out).toContain('| V1 | throughput | 10% median, 20% |');
-    expect(out).toContain('clients on cores of their own, at no cost');
+    expect(out).toContain('clients that use no CPU');
     expect(out).toContain('processor.core_wakeup');
     expect(out).toContain('No scenarios yet: V12, V13.');
     expect(out).toContain('without a mechanism');
@@ -82,7 +105,7 @@ describe('all that a directory has', () => {
     expect(new Set(rows.map(({ experiment }) => experiment))).toEqual(new Set(['C2b', 'V1']));
   });
 
-  test('what was calibrated is given back, from every transaction that it was made of', () => {
+  test('the profile reproduces every transaction that it was derived from', () => {
     const calibrated = rows.filter(({ experiment }) => experiment === 'C2b');
     const judged = calibrated.filter(({ metric }) => metric === 'tps' || metric === 'p50_ms');
     expect(judged).toHaveLength(2 * 5);
@@ -92,7 +115,7 @@ describe('all that a directory has', () => {
   });
 });
 
-describe('a directory that cannot be used: exit status 2, and where it is wrong', () => {
+describe('an unusable directory gives exit status 2 and the location', () => {
   const broken = (files: Record<string, unknown>, ...given: string[]) => {
     const folder = directoryOf({ ...syntheticFiles(), V1: syntheticV1(), ...files });
     const { status, out, err } = run('--data', folder, ...given);
@@ -100,7 +123,7 @@ describe('a directory that cannot be used: exit status 2, and where it is wrong'
     return err.replaceAll(`${folder}/`, '');
   };
 
-  test('a column that is no number', () => {
+  test('a column that is not a number', () => {
     const v1 = JSON.stringify(syntheticV1(), null, 1).replace('"tps": 76000', '"tps": "fast"');
     const line = v1.split('\n').findIndex((each) => each.includes('fast')) + 1;
     expect(broken({ V1: v1 })).toBe(`V1.json:${line}:11: points.0.tps: is not a number\n`);
@@ -117,13 +140,13 @@ describe('a directory that cannot be used: exit status 2, and where it is wrong'
     expect(broken({ C1: '{"meta": {},\n "tests": [' })).toMatch(/^C1\.json:2:\d+: JSON: /);
   });
 
-  test('no calibration, no experiment, none of that name', () => {
+  test('missing calibration, no experiment, or an unknown name', () => {
     const folder = directoryOf({ V1: syntheticV1() });
     expect(run('--data', folder)).toMatchObject({ status: 2 });
-    expect(run('--data', folder).err).toContain('C1.json:1:1: the file: there is none');
+    expect(run('--data', folder).err).toContain('C1.json:1:1: the file: is required but missing');
     const none = run('--data', directoryOf(syntheticFiles()));
     expect([none.status, none.err]).toEqual([2, expect.stringContaining('has none of V1.json')]);
-    expect(broken({}, '--only', 'V77')).toContain('V77:1:1: the directory: is no experiment');
+    expect(broken({}, '--only', 'V77')).toContain('V77:1:1: the directory: is not an experiment');
     expect(broken({}, '--only', 'V2')).toContain('has no V2.json');
   });
 
@@ -134,28 +157,34 @@ describe('a directory that cannot be used: exit status 2, and where it is wrong'
   });
 });
 
-describe('the measurements that come with the harness', () => {
+describe('the bundled measurements', () => {
   const folder = join(import.meta.dirname, '../../bench/fidelity/data');
   const calibration = calibrate(readCalibrationData(folder));
 
-  test.each(EXPERIMENTS)('$name: every point is a scenario, without each mechanism too', (each) => {
-    const points = each.points(folder, calibration);
-    expect(points.length).toBeGreaterThan(0);
-    expect(new Set(points.map(({ name }) => name)).size).toBe(points.length);
-    for (const { measured } of points) expect(Object.keys(measured).length).toBeGreaterThan(0);
-    // between the first and the last only numbers differ
-    for (const { scenario } of [points[0]!, points.at(-1)!]) {
-      const sets = ABLATIONS.flatMap(({ changes }) => [changes(scenario) ?? []]);
-      for (const set of each.ablatedEvery > 0 && scenario === points[0]!.scenario
-        ? [[], ...sets]
-        : [[]]) {
-        const loaded = loadScenario(withFewSamples(scenario), { set });
-        expect(loaded.ok ? [] : loaded.problems.map(formatProblem)).toEqual([]);
+  test.each(EXPERIMENTS)(
+    '$name: every point loads, with each ablation and with default settings',
+    (each) => {
+      const points = each.points(folder, calibration);
+      expect(points.length).toBeGreaterThan(0);
+      expect(new Set(points.map(({ name }) => name)).size).toBe(points.length);
+      for (const { measured } of points) expect(Object.keys(measured).length).toBeGreaterThan(0);
+      const plain = withDefaults(points[0]!, plainDisk(readCalibrationData(folder))).scenario;
+      expect(JSON.stringify(plain)).not.toMatch(/"(profile|threads|cpu)":/);
+      expect(loadScenario(JSON.stringify(plain)).ok).toBe(true);
+      // between the first and the last only numbers differ
+      for (const { scenario } of [points[0]!, points.at(-1)!]) {
+        const sets = ABLATIONS.flatMap(({ changes }) => [changes(scenario) ?? []]);
+        for (const set of each.ablatedEvery > 0 && scenario === points[0]!.scenario
+          ? [[], ...sets]
+          : [[]]) {
+          const loaded = loadScenario(withFewSamples(scenario), { set });
+          expect(loaded.ok ? [] : loaded.problems.map(formatProblem)).toEqual([]);
+        }
       }
-    }
-  });
+    },
+  );
 
-  test('nothing of the results reaches the calibration', () => {
+  test('the calibration reads no result file', () => {
     const only = { ...syntheticFiles() };
     const before = calibrate(readCalibrationData(directoryOf(only)));
     const beside = directoryOf(only);

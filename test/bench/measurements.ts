@@ -3,10 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { LINUX_SWITCHING } from '../../src/hardware/cores/switch-costs.ts';
 
-/*
- * Measurements of a machine that does not exist, whose costs are known: what the calibration has to
- * find, and what the simulator then has to predict.
- */
+/* Synthetic measurements of a host with known costs, which the calibration must recover. */
 
 /** In microseconds. */
 export const TRUTH = {
@@ -18,17 +15,17 @@ export const TRUTH = {
   client: 4,
   /** Server CPU of a flush. */
   flush: 30,
-  /** A median of the loop, and how much longer the device takes in Postgres. */
+  /** The median of C1's fsync loop, and how much longer an fsync takes in Postgres. */
   loop: 100,
   longer: -12,
   wakeLatency: 10,
-  /** What of it is CPU time. */
+  /** The part of a wake-up that is CPU time. */
   wakeWork: 7,
   /** CPU time of the kernel's threads for a flush. */
   flushInKernel: 6,
-  /** With nothing in the caches service takes 2.5 times as long. */
+  /** Fully cold caches make CPU work take 2.5 times as long. */
   refill: 1.5,
-  /** What an idle core has lost, as work of others. */
+  /** Going idle evicts as much as this much other work. */
   idleWork: 100,
   /** System time of `select 1` on the server. */
   system: 3,
@@ -50,10 +47,10 @@ const SCRIPTS = [
   },
 ] as const;
 
-/** The share of a cache that is gone after so much work of others. */
+/** The share of cached data that `work` us of other work evicts. */
 const gone = (work: number) => work / (work + LINUX_SWITCHING.halfWork / 1000);
 
-/** A script's service, each statement cooled by others' work since the last one of its verb. */
+/** A script's CPU time, with each statement slowed by the other work since the last of its kind. */
 function cooledBy(script: (typeof SCRIPTS)[number], work: number, atCommit = 0): number {
   const { refill, message, update } = TRUTH;
   const { messages, execute, workload } = script;
@@ -65,7 +62,7 @@ function cooledBy(script: (typeof SCRIPTS)[number], work: number, atCommit = 0):
   return over(all - 3 * one, work + atCommit) + inside + over(one, (4 / 7) * work + atCommit);
 }
 
-/** Server and client on one core, each cooled by the other's visits in between. */
+/** The CPU times of server and client on one core, where each evicts the other's data. */
 function onOneCore(script: (typeof SCRIPTS)[number], warmClient: number) {
   const { messages } = script;
   let server = 0;
@@ -100,10 +97,10 @@ function pinned(script: (typeof SCRIPTS)[number], placement: string, sync_commit
     : { server: 0, client: 0 };
   const server = (isCross ? cooledBy(script, messages * idleWork) : same.server) + cooled.server;
   const client = (isCross ? warmClient * once : same.client) + cooled.client;
-  const wakes = isCross ? messages : 0; // of each side
-  const idle = wakeLatency - wakeWork; // of the core, in each wake-up
+  const wakes = isCross ? messages : 0; // on each side
+  const idle = wakeLatency - wakeWork; // the time of a wake-up in which the core is idle
   const waiting = 2 * wakes * wakeLatency + (flushes ? idle + loop + longer : 0);
-  // The latency of a round trip of one message: it alone is asked of `cross`.
+  // In `cross`, the calibration uses only the latency of the one-message script.
   const trip = isCross ? (warmServer + warmClient) * once : server + client;
   const latency = trip + beside + waiting;
   return {
@@ -123,7 +120,7 @@ function pinned(script: (typeof SCRIPTS)[number], placement: string, sync_commit
 
 /** The files of a directory by name. */
 export function syntheticFiles(): Record<string, unknown> {
-  const meta = { hardware: '2 vCPU of nobody, 8 GB RAM', pg_version: '15.18', scale: 1 };
+  const meta = { hardware: '2 vCPU (synthetic), 8 GB RAM', pg_version: '15.18', scale: 1 };
   const points = SCRIPTS.flatMap((script) =>
     ['same', 'cross'].flatMap((placement) =>
       (script.messages > 1 ? ['on', 'off'] : ['on']).map((sync) => pinned(script, placement, sync)),
@@ -170,7 +167,7 @@ export function directoryOf(files: Record<string, unknown>): string {
   return folder;
 }
 
-/** As YAML, with 50 of the 10,000 latencies that were measured of a disk. */
+/** Serializes a scenario with 50 of the disk's 10,000 latency samples, so that it loads quickly. */
 export const withFewSamples = (scenario: object): string =>
   JSON.stringify(scenario, (key, value) =>
     key === 'samples' ? value.filter((_: unknown, i: number) => i % 200 === 0) : value,

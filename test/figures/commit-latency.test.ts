@@ -3,18 +3,18 @@ import { commitLatencies } from '../../bench/figures/commit-latency.ts';
 import { MICROSECOND, MILLISECOND } from '../../src/kernel/index.ts';
 import { DEFAULT_COSTS } from '../../src/postgres/costs.ts';
 
-describe('what a commit waits for, one way 1 ms, fsync 0.8 ms here and 0.5 or 3 ms there', () => {
+describe('commit latency with a 1 ms one-way delay and constant fsync times', () => {
   const latencies = commitLatencies();
   const of = (what: string) => latencies.find((each) => each.what === what)!;
   const over = (a: string, b: string) => of(a).p50 - of(b).p50;
 
-  it.each(latencies)('$what is the closed form, to the microsecond', (latency) => {
+  it.each(latencies)('$what matches the closed form to the microsecond', (latency) => {
     expect(latency.transactions).toBeGreaterThan(500);
     expect(Math.abs(latency.p50 - latency.expected)).toBeLessThanOrEqual(MICROSECOND);
     expect(Math.abs(latency.mean - latency.expected)).toBeLessThanOrEqual(MICROSECOND);
   });
 
-  it('on adds the round trip and the remote fsync to the local one, and processor time', () => {
+  it('on adds the round trip, the remote fsync and CPU time', () => {
     const added = over('on, FIRST 1 (pg2)', 'local');
     expect(added).toBeGreaterThan(2.5 * MILLISECOND);
     expect(added).toBeLessThan(2.56 * MILLISECOND);

@@ -7,7 +7,7 @@ const uniforms = (seed: string, n: number, scale = 1) => {
   return Array.from({ length: n }, () => scale * random.uniform());
 };
 
-describe('the test of Kolmogorov and Smirnov', () => {
+describe('the Kolmogorov-Smirnov test', () => {
   it('measures the greatest distance between two distribution functions', () => {
     expect(kolmogorov([1, 2, 3, 4], [1, 2, 3, 4]).distance).toBe(0);
     expect(kolmogorov([1, 2], [3, 4]).distance).toBe(1);
@@ -15,7 +15,7 @@ describe('the test of Kolmogorov and Smirnov', () => {
     expect(kolmogorov([1, 1, 1, 5], [1, 5]).distance).toBe(0.25);
   });
 
-  it('rejects one in a hundred samples of the law itself', () => {
+  it('rejects about 1% of samples from the reference distribution', () => {
     const law = uniforms('law', 20_000);
     let rejected = 0;
     for (let i = 0; i < 300; i++) {
@@ -26,7 +26,7 @@ describe('the test of Kolmogorov and Smirnov', () => {
     expect(rejected).toBeLessThanOrEqual(10);
   });
 
-  it('notices a law that is wider by a fifth', () => {
+  it('rejects a distribution that is 20% wider', () => {
     const { distance, critical } = kolmogorov(uniforms('a', 200, 1.2), uniforms('b', 20_000));
     expect(distance).toBeGreaterThan(critical);
   });

@@ -1,13 +1,19 @@
 /**
- * P3.7: "The maximum duration of this risk window is three times wal_writer_delay" (PostgreSQL's
- * manual, Asynchronous Commit). A writer with synchronous_commit off, and a crash at any instant.
+ * "The maximum duration of this risk window is three times wal_writer_delay" (PostgreSQL manual,
+ * "Asynchronous Commit"). Clients write with synchronous_commit off, and the server crashes at
+ * several instants.
  */
 import { expect, test } from 'vitest';
+import { below, publishedIn } from './compare.ts';
 import { metric, play } from './run.ts';
+
+const compare = publishedIn(
+  '[PostgreSQL manual](https://www.postgresql.org/docs/current/wal-async-commit.html)',
+);
 
 const RATE = 300;
 
-/** Seconds of commits that a crash took. */
+/** Returns how many seconds of acknowledged commits a crash at `crashAt` ms loses. */
 function lost(delay: number, crashAt: number): number {
   const result = play(`
 seed: ${Math.round(crashAt)}
@@ -26,12 +32,10 @@ faults: [{at: ${crashAt}ms, crash: pg1}]
 
 const INSTANTS = Array.from({ length: 5 }, (_, i) => 1500 + 79 * i);
 
-test.each([200, 50])(
-  'P3.7: wal_writer_delay of %d ms: no more than three times as much',
-  (delay) => {
-    const windows = INSTANTS.map((at) => lost(delay, at));
-    const longest = Math.max(...windows) * 1000;
-    expect(longest).toBeLessThan(3 * delay);
-    expect(longest, 'and more than one of them at the worst instants').toBeGreaterThan(0.7 * delay);
-  },
-);
+test.each([200, 50])('a crash loses at most three times a wal_writer_delay of %d ms', (delay) => {
+  const windows = INSTANTS.map((at) => lost(delay, at));
+  const longest = Math.max(...windows) * 1000;
+  const quantity = `most commits lost with wal_writer_delay = ${delay}ms (ms)`;
+  compare(quantity, longest, 3 * delay, below(3 * delay));
+  expect(longest, 'the worst instant loses about one delay').toBeGreaterThan(0.7 * delay);
+});

@@ -1,7 +1,7 @@
 /**
- * P5.2: when autovacuum comes to a table of 4.3 billion rows that grows by 10 million a day and has
- * 20 million dead ones a day (Helpshift, 2021, as retold in a book of war stories): after some 45
- * days and 910 million dead rows with the default scale factor, every 7.5 days with 0.035.
+ * When autovacuum starts on a table of 4.3 billion rows that gains 10 million rows and 20 million
+ * dead tuples a day (Helpshift, 2021, known second-hand): after about 45 days and 910 million dead
+ * tuples with the default scale factor, and every 7.5 days with 0.035.
  */
 import { expect, test } from 'vitest';
 import {
@@ -10,7 +10,7 @@ import {
 } from '../../src/postgres/heap/autovacuum-triggers.ts';
 import { defaultSettings } from '../../src/postgres/settings.ts';
 
-/** The first hour in which a worker would vacuum it, in days. */
+/** Returns the days until the table first needs a vacuum, to the hour. */
 function firstVacuum(factor: number): number {
   const settings = {
     ...(defaultSettings(13) as unknown as AutovacuumSettings),
@@ -31,7 +31,7 @@ function firstVacuum(factor: number): number {
   }
 }
 
-test('P5.2: 47.8 days by the formula, 8 % from the report; 7.66 with 0.035', () => {
+test('autovacuum starts after 47.8 days, or 7.66 with 0.035: within 8% of the report', () => {
   const usual = firstVacuum(0.2);
   expect(usual).toBeCloseTo(47.8, 1);
   expect(Math.abs((20e6 * usual) / 910e6 - 1)).toBeLessThan(0.08);

@@ -1,15 +1,19 @@
 /**
- * P4.4: checkpoints every 30 s under one client (student lab, PostgreSQL 16.2, 600 s): 27.2 MB of
- * WAL each, 1,818 to 2,441 pages, written in 26.87 to 27.09 s.
+ * Checkpoints every 30 s under one pgbench client (github.com/FedorrV/otus_postgresdb, lesson9.md,
+ * 2024; PostgreSQL 16.2, 600 s): each has 27.2 MB of WAL and 1,818 to 2,441 pages, written in 26.87
+ * to 27.09 s.
  */
 import { describe, expect, test } from 'vitest';
+import { plusMinus, publishedIn, within } from './compare.ts';
 import { metric, play } from './run.ts';
 
-/** Three intervals, after three in which the first versions leave their pages. */
+const compare = publishedIn('[Checkpoint lab, 2024](https://github.com/FedorrV/otus_postgresdb)');
+
+/** Measured intervals. Three more come first, in which updates move rows off their full pages. */
 const INTERVALS = 3;
 const PUBLISHED_TPS = 1040.3;
 
-/** The fsync is the one free value: it makes a transaction last 0.961 ms. */
+/** The fsync time is calibrated so that a transaction takes 0.961 ms. */
 const result = play(`
 duration: 180s
 warmup: 90s
@@ -24,31 +28,33 @@ workload:
 `);
 const each = (name: string) => metric(result, `servers.pg1.${name}`) / INTERVALS;
 
-describe('P4.4: what a checkpoint of 30 s writes', () => {
+describe('checkpoints every 30 s', () => {
   test('the load is the published one', () => {
-    expect(Math.abs(metric(result, 'throughput.tps') / PUBLISHED_TPS - 1)).toBeLessThan(0.01);
+    compare('throughput (tps)', metric(result, 'throughput.tps'), PUBLISHED_TPS, within(1), {
+      calibrated: true,
+    });
   });
 
-  test('all come by time, and write for 0.9 of it, within 0.1 s', () => {
+  test('all are timed, and write for 0.9 of the interval', () => {
     expect(each('checkpoints.timed')).toBe(1);
     expect(each('checkpoints.requested')).toBe(0);
-    expect(Math.abs(each('checkpoints.write_time') - 27)).toBeLessThan(0.1);
+    compare('write phase of a checkpoint (s)', each('checkpoints.write_time'), 27, plusMinus(0.1));
     expect(each('checkpoints.sync_time')).toBeLessThanOrEqual(0.034);
   });
 
-  test('27.2 MB of WAL between two, within 10 %', () => {
-    expect(Math.abs(each('wal.bytes') / 27.2e6 - 1)).toBeLessThan(0.1);
+  test('27.2 MB of WAL between checkpoints', () => {
+    compare('WAL between checkpoints (MB)', each('wal.bytes') / 1e6, 27.2, within(10));
   });
 
-  /** n b + M images, with the b of 430 bytes that P4.3 has, too. */
-  test('430 bytes a transaction beside the images, within 10 %', () => {
+  /** The lab in small-wal.test.ts has the same 430 bytes. */
+  test('430 bytes of WAL per transaction without full-page images', () => {
     const images = metric(result, 'servers.pg1.wal.fpi_bytes');
     const plain = metric(result, 'servers.pg1.wal.bytes') - images;
     const bytes = plain / metric(result, 'commits.acknowledged');
     expect(Math.abs(bytes / 430 - 1)).toBeLessThan(0.1);
   });
 
-  test('between the fewest and the most pages of a published checkpoint', () => {
+  test('the pages written are within the published range', () => {
     expect(each('checkpoints.buffers')).toBeGreaterThan(1818);
     expect(each('checkpoints.buffers')).toBeLessThan(2441);
   });

@@ -1,8 +1,12 @@
-/** P2.1: where the throughput of a closed loop peaks (Freund 2020, limits of scalability). */
+/**
+ * The number of clients at which closed-loop throughput peaks (A. Freund, "Analyzing the Limits of
+ * Connection Scalability in Postgres", 2020): 48, 500 and 3,000 on 40 cores, depending on the delay
+ * between queries.
+ */
 import { describe, expect, test } from 'vitest';
 import { metric, play } from './run.ts';
 
-/** Two sockets of 20 cores at 1.03 million transactions a second: 39 us of a core for each. */
+/** Two sockets of 20 cores at 1.03 million transactions a second: 39 us of CPU for each. */
 const CORES = 40;
 const SERVICE_MICROSECONDS = 39;
 
@@ -32,13 +36,13 @@ workload:
   return metric(result, 'throughput.tps');
 }
 
-describe('P2.1: the knee of a closed loop is at N = X (Z + S)', () => {
+describe('the knee of a closed loop is at N = X (Z + S)', () => {
   const peak = (CORES * 1e6) / SERVICE_MICROSECONDS;
 
   test.each([
     ['on the same host', '0ms', 48],
     ['over a fast network', '0.4ms', 500],
-    ['a millisecond away, with a millisecond of thought', '2ms', 3000],
+    ['with 1 ms of network delay and 1 ms of think time', '2ms', 3000],
   ])('%s', (_, think, published) => {
     const below = throughput(Math.round(published / 3), think);
     const at = throughput(Math.round(published * 1.5), think);

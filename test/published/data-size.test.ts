@@ -1,19 +1,26 @@
 /**
- * P4.2: throughput against the size of the data (T. Vondra, wal-segment-size-tests, 2017): 750 MB,
- * 4.5 GB and 30 GB on machine A (4 cores, 8 GB, six SATA SSDs) and B (16 cores, 32 GB, one NVMe).
- * Transactions a second, tpcb-like and simple-update:
+ * Throughput by data size (T. Vondra, github.com/tvondra/wal-segment-size-tests, 2017): 750 MB, 4.5
+ * GB and 30 GB on host A (4 cores, 8 GB, six SATA SSDs) and B (16 cores, 32 GB, one NVMe).
+ * Transactions a second, for tpcb-like and simple-update:
  *
  *   A   8,620   8,048   4,704     13,245  11,525   5,211
  *   B  31,347  33,512  17,304     52,720  50,366  19,867
  *
- * Clients are not told: 16 and 32, within the range that is proposed. On machine A the fall to 0.55
- * and 0.39 on 30 GB is not reached: the model has 0.76 to 0.83 and 0.72 (reports/published.md says
- * what is known). Machine B needs some ten seconds until most pages of 4.5 GB have had their image:
- * played by hand for 14 s, it has 1.04 and 0.94 there, where 1.07 and 0.96 are published. The size
- * of WAL segments is initdb's and not in the language.
+ * The source gives neither the client counts nor the disk latencies; they are assumed. Host B needs
+ * about ten seconds until most pages of 4.5 GB have had their full-page image, so that size is
+ * tested on A only. The WAL segment size, which the source varies, is not modelled.
+ *
+ * Known miss: on host A, 30 GB lower the throughput less than published. The simulated CPUs stay 86
+ * to 100% busy and the disk 14 to 28%. Either the real disks were slower under mixed reads and
+ * writes, or four hours reach a state (reads that first evict a dirty buffer, concurrent
+ * checkpoints) that seconds do not. Run length is not the whole cause: simple-update still had 0.64
+ * after 240 s.
  */
-import { expect, test } from 'vitest';
+import { test } from 'vitest';
+import { between, plusMinus, publishedIn } from './compare.ts';
 import { metric, play } from './run.ts';
+
+const compare = publishedIn('[Vondra, 2017](https://github.com/tvondra/wal-segment-size-tests)');
 
 const MACHINES = {
   A: { cores: 4, memory: '8GB', buffers: '2GB', clients: 16, latency: '0.1ms', iops: 75_000 },
@@ -51,20 +58,28 @@ workload:
   return metric(result, 'throughput.tps');
 }
 
-test.each(['tpcb-like', 'simple-update'] as const)(
-  'P4.2: machine A, %s, six times the data, within memory, are within 15 % of the throughput',
-  (builtin) => {
-    const ratio = throughput('A', builtin, 300) / throughput('A', builtin, 50);
-    expect(ratio).toBeGreaterThan(0.85);
-    expect(ratio).toBeLessThan(1.15);
-  },
-);
+test.each([
+  { builtin: 'tpcb-like', published: [8_620, 8_048, 4_704] },
+  { builtin: 'simple-update', published: [13_245, 11_525, 5_211] },
+] as const)('host A, $builtin: data that fits in memory costs under 15%', (row) => {
+  const {
+    builtin,
+    published: [small, medium, large],
+  } = row;
+  const base = throughput('A', builtin, 50);
+  const ratio = (scale: number) => throughput('A', builtin, scale) / base;
+  const quantity = (size: string) => `4 cores, ${builtin}: tps on ${size} / on 750 MB`;
+  compare(quantity('4.5 GB'), ratio(300), medium / small, between(0.85, 1.15));
+  compare(quantity('30 GB'), ratio(2000), large / small, plusMinus(0.15), {
+    knownMiss: 'the real disks may be slower than assumed, and the real runs took hours.',
+  });
+});
 
 test.each([
   { builtin: 'tpcb-like', published: 17_304 / 31_347 },
   { builtin: 'simple-update', published: 19_867 / 52_720 },
-] as const)('P4.2: machine B, $builtin, data like its memory cost this much', (row) => {
+] as const)('host B, $builtin: data as large as memory lowers throughput', (row) => {
   const { builtin, published } = row;
   const ratio = throughput('B', builtin, 2000) / throughput('B', builtin, 50);
-  expect(Math.abs(ratio - published)).toBeLessThan(0.15);
+  compare(`16 cores, ${builtin}: tps on 30 GB / on 750 MB`, ratio, published, plusMinus(0.15));
 });

@@ -1,19 +1,25 @@
 /**
- * P7.3: how long raft is without a leader, by the randomness of its election timeout (Ongaro and
- * Ousterhout, In Search of an Understandable Consensus Algorithm, extended version, 2014, section
- * 9.3, figure 16, top). Five servers, the leader dies at any instant of half the least timeout
- * after a broadcast. Their logs have five lengths, so that two of the four survivors can win.
+ * How long raft has no leader, by the range of its election timeout (Ongaro and Ousterhout, "In
+ * Search of an Understandable Consensus Algorithm", extended version, 2014, section 9.3, figure 16,
+ * top). The leader of five servers crashes at a random instant within half the minimum timeout
+ * after a broadcast. The logs have five different lengths, so two of the four survivors can win.
  *
- * One way takes 3.5 ms, more or less by 1.5: the figure's median for 150 to 155 ms gives that, all
- * else is predicted. Figures without a source in the tests are those of a simulation by others with
- * the same values.
+ * The one-way delay, 3.5 ± 1.5 ms, is calibrated on the median for 150 to 155 ms; the rest is
+ * predicted. The medians and percentiles for the wider ranges come from an independent simulation
+ * with the same inputs; the shares are read from the figure.
+ *
+ * Known miss: with 150 to 151 ms the network jitter decides, and the paper does not give it. A
+ * delay of 3 ± 0.5 ms leaves the other figures unchanged and raises this median to 2.2 s.
  */
 import { describe, expect, test } from 'vitest';
 import { type ClusterOptions, RaftCluster } from '../../src/ha/raft/index.ts';
 import { MICROSECOND, MILLISECOND, Random, SECOND } from '../../src/kernel/index.ts';
+import { plusMinus, publishedIn, within } from './compare.ts';
+
+const compare = publishedIn('[Raft paper, figure 16](https://raft.github.io/raft.pdf)');
 
 const LEAST = 150;
-/** Nothing happens in so much of the least timeout: clocks are put forward by it. */
+/** No timeout can fire in the first 140 ms, so the clocks skip them. */
 const SKIPPED = 140;
 const LIMIT = 12 * SECOND;
 
@@ -23,18 +29,18 @@ type Rules = Pick<
 >;
 const PAPER: Rules = { preVote: false, checkQuorum: false, keepTimerOnHigherTerm: true };
 
-/** From the leader's death to the next one, in ms; election timeouts up to `most` ms. */
+/** Returns the ms from the leader's crash to the next election, with timeouts up to `most` ms. */
 function downtime(most: number, trial: number, rules: Rules): number {
   const random = new Random(`election time/${most}/${trial}`);
   const scatter = most === LEAST ? 0 : 1500;
-  const way = () => random.integer(3500 - scatter, 3500 + scatter) * MICROSECOND;
+  const delay = () => random.integer(3500 - scatter, 3500 + scatter) * MICROSECOND;
   let elected = 0;
   const cluster = new RaftCluster<number>(
     {
       ...{ seed: trial, nodes: 5, tickInterval: MILLISECOND, electionTicks: LEAST, ...rules },
-      delay: way,
+      delay,
       fsync: () => 0,
-      draw: () => random.integer(LEAST, Math.max(LEAST, most - 1)), // the phase is the rest of it
+      draw: () => random.integer(LEAST, Math.max(LEAST, most - 1)), // plus the tick phase
       persisted: (node) => ({
         hardState: { term: 1, vote: 5, commit: 0 },
         entries: Array.from({ length: node }, (_, i) => ({ index: i + 1, term: 1, data: i })),
@@ -49,7 +55,7 @@ function downtime(most: number, trial: number, rules: Rules): number {
   cluster.crash(5);
   const heartbeat = { type: 'heartbeat', from: 5, term: 1, commit: 0, reads: 0 } as const;
   for (const to of [1, 2, 3, 4]) {
-    cluster.node(to).deliver({ kind: 'message', message: { ...heartbeat, to } }, way());
+    cluster.node(to).deliver({ kind: 'message', message: { ...heartbeat, to } }, delay());
     cluster.node(to).deliver({ kind: 'ticks', ticks: SKIPPED }, 6 * MILLISECOND);
   }
   const died = random.uniform() * (LEAST / 2);
@@ -57,7 +63,7 @@ function downtime(most: number, trial: number, rules: Rules): number {
   return (elected || LIMIT) / MILLISECOND + SKIPPED - died;
 }
 
-/** Of so many trials the quantiles and the share below a time. */
+/** Returns the quantiles of the downtime over `trials` trials, and the share below a given time. */
 function downtimes(most: number, trials: number, rules = PAPER) {
   const sorted = Array.from({ length: trials }, (_, i) => downtime(most, i, rules));
   sorted.sort((a, b) => a - b);
@@ -69,13 +75,15 @@ function downtimes(most: number, trials: number, rules = PAPER) {
 
 const off = (found: number, published: number) => Math.abs(found / published - 1);
 
-describe('P7.3: the randomness of the timeout decides how long an election takes', () => {
+describe('the range of the timeout decides how long an election takes', () => {
   const few = downtimes(155, 400);
 
-  test('none: everybody asks at once, for ever; 5 ms of it: 287 ms', () => {
+  test('without randomness votes split forever; with 5 ms an election takes 287 ms', () => {
     const none = downtime(LEAST, 1, { ...PAPER, phase: () => MILLISECOND });
     expect(none).toBeGreaterThan(10_000);
-    expect(off(few.quantile(0.5), 287)).toBeLessThan(0.15);
+    compare('median election, timeout 150 to 155 ms (ms)', few.quantile(0.5), 287, within(15), {
+      calibrated: true,
+    });
     expect(none / few.quantile(0.5)).toBeGreaterThan(20);
   });
 
@@ -87,12 +95,22 @@ describe('P7.3: the randomness of the timeout decides how long an election takes
     const found = downtimes(most, 1000);
     expect(off(found.quantile(0.5), median)).toBeLessThan(0.05);
     expect(off(found.quantile(p), value)).toBeLessThan(0.15);
-    expect(Math.abs(found.below(time) - share), 'read from the figure').toBeLessThan(0.05);
-    if (most === 200) expect(off(found.quantile(1), 513), 'the worst of 1,000').toBeLessThan(0.4);
+    const quantity = `share of elections under ${time} ms, timeout 150 to ${most} ms`;
+    compare(quantity, found.below(time), share, plusMinus(0.05));
+    if (most === 200)
+      compare('slowest of 1,000 elections (ms)', found.quantile(1), 513, within(40));
   });
 
-  /** In the paper only a vote that is granted starts the timer anew, in etcd each higher term. */
-  test('in etcd who cannot win sets everybody back, unless it asks first (pre-vote)', () => {
+  test('1 ms of randomness is slower than 5 ms', () => {
+    const median = downtimes(151, 100).quantile(0.5);
+    expect(median).toBeGreaterThan(few.quantile(0.5));
+    compare('median election, timeout 150 to 151 ms (ms)', median, 1250, within(10), {
+      knownMiss: 'network jitter decides this case, and the paper does not give it.',
+    });
+  });
+
+  /** In the paper only a granted vote resets the election timer; in etcd every higher term does. */
+  test('in etcd a candidate that cannot win delays the others, unless pre-vote is on', () => {
     const median = (rules: Rules) => downtimes(300, 400, rules).quantile(0.5);
     const paper = median(PAPER);
     const etcd = { preVote: false, checkQuorum: true, keepTimerOnHigherTerm: false };

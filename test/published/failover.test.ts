@@ -1,10 +1,14 @@
 /**
- * P6.1, P6.2 and P6.4: how long nobody can write after a machine is lost (Pigsty's documentation,
- * Failure model, 2025), what is lost with it (patroni/patroni, docs/replication_modes.rst), and
- * what 43 s without a link did to GitHub (October 21 post-incident analysis, 2018).
+ * Write downtime after a host is lost (Pigsty, "Failure model", pigsty.io/docs/concept/ha/failure,
+ * 2025), the commits lost with it (Patroni, docs/replication_modes.rst), and the effect of a 43 s
+ * network partition at GitHub ("October 21 post-incident analysis", github.blog, 2018).
  */
 import { describe, expect, test } from 'vitest';
+import { between, plusMinus, publishedIn } from './compare.ts';
 import { metric, play } from './run.ts';
+
+const pigsty = publishedIn('[Pigsty, failure model](https://pigsty.io/docs/concept/ha/failure)');
+const github = publishedIn('GitHub, "October 21 post-incident analysis", 2018');
 
 const SMALL = `
 hardware: {db: {cores: 2, memory: 256MB}}
@@ -12,13 +16,18 @@ postgresql: {shared_buffers: 16MB}
 `;
 
 /**
- * The source adds up the rest of the lease, a standby's next look at it, an election and the load
- * balancer's checks. Machines die at instants spread over one loop_wait, those of etcd live on.
+ * The source adds up the rest of the lease, a standby's next poll, an election and the load
+ * balancer's checks. Patroni watches the key instead of polling it, which saves half a loop_wait;
+ * against that, its leader race waits 2 s for the dead node, where the source assumes 1 s. The host
+ * fails at instants spread over one loop_wait. The etcd members survive; losing the etcd leader too
+ * would add up to one ttl.
  */
-describe('P6.1: a node of three is lost', () => {
+describe('one of three nodes is lost', () => {
   const INSTANTS = 3;
   const RISE = 3;
-  /** Seconds: ttl, loop_wait and retry_timeout; inter and fastinter; least, mean and most. */
+  /**
+   * In seconds: ttl, loop_wait, retry_timeout; inter, fastinter; published minimum, mean, maximum.
+   */
   const MODES = [
     ['fast', [20, 5, 5], [1, 0.5], [16, 23, 29]],
     ['norm', [30, 5, 10], [2, 1], [27, 34, 41]],
@@ -56,24 +65,26 @@ faults: [{at: ${at}s, power_off: pg1}]
       const lease =
         metric(result, 'failover.detection.max') + metric(result, 'failover.expiry.max');
       expect(lease).toBeGreaterThan(ttl - loop);
-      expect(lease, 'etcd looks for expired leases twice a second').toBeLessThan(ttl + 0.6);
-      const rest = total - lease - 2 - (RISE - 1) * fastinter; // the dead one is asked for 2 s
+      expect(lease, 'etcd checks for expired leases twice a second').toBeLessThan(ttl + 0.6);
+      const rest = total - lease - 2 - (RISE - 1) * fastinter; // the race waits 2 s for pg1
       expect(rest).toBeGreaterThan(0);
       expect(rest, 'until the next check, and the next connection').toBeLessThan(inter + 0.6);
       sum += total;
     }
-    expect(sum / INSTANTS, 'standbys are told that the lease is over').toBeLessThan(published);
+    const mean = sum / INSTANTS;
+    pigsty(`mean write downtime, Patroni ttl ${ttl} (s)`, mean, published, between(least, most));
+    expect(mean, 'standbys watch the key instead of polling it').toBeLessThan(published);
   });
 });
 
-/** A position of WAL as a number of bytes. */
+/** Converts an LSN to bytes. */
 function bytesOf(lsn: string): number {
   const [high, low] = lsn.split('/').map((part) => Number.parseInt(part, 16));
   return high! * 2 ** 32 + low!;
 }
 
-/** The line to the standby is too thin for the WAL: it falls behind by some 100 kB a second. */
-describe('P6.2: an asynchronous standby that is behind takes over, or does not', () => {
+/** The link to the standby is too slow for the WAL, so it falls behind by about 100 kB a second. */
+describe('failover to an asynchronous standby that lags', () => {
   const LOOP_WAIT = 10;
   const LIMIT = 2 ** 20;
 
@@ -103,7 +114,9 @@ faults:
     };
   });
 
-  /** A ttl's by the documentation; an agent that lives publishes each loop_wait. */
+  /**
+   * The documented bound is one ttl of WAL; a live agent publishes its position every loop_wait.
+   */
   test('no more is lost than maximum_lag_on_failover and the WAL of a loop_wait', () => {
     for (const { lostBytes, bytesPerSecond } of runs) {
       expect(lostBytes).toBeLessThan(LIMIT + LOOP_WAIT * bytesPerSecond);
@@ -112,7 +125,7 @@ faults:
     expect(most, 'the limit alone is no bound').toBeGreaterThan(2 * LIMIT);
   });
 
-  test('who is further behind what was published last does not lead, and nothing is lost', () => {
+  test('a standby too far behind the last published position is not promoted', () => {
     const [replaced, left] = [true, false].map((is) => runs.filter((r) => r.isReplaced === is));
     expect(replaced!.length).toBeGreaterThan(1);
     expect(left!.length).toBeGreaterThan(1);
@@ -123,10 +136,10 @@ faults:
 });
 
 /**
- * Whoever elects has its majority outside the East, nobody fences, and the busiest cluster had 954
- * writes there that never left it.
+ * The DCS majority is outside the East, and there is no fencing. GitHub's busiest cluster had 954
+ * writes that never left the East.
  */
-test('P6.4: a link is gone for 43 s, and both coasts have writes of their own', () => {
+test('after a 43 s partition both coasts have writes that the other lacks', () => {
   const [BREAK, WRITES] = [43, 954];
   const result = play(`
 duration: 75s
@@ -151,9 +164,12 @@ workload:
                  tcp_user_timeout: 3000}}
 faults: [{at: 20s, partition: [[east], [west, cloud]], for: ${BREAK}s}]
 `);
-  expect(metric(result, 'failover.count'), 'there, and not back').toBe(1);
+  expect(metric(result, 'failover.count'), 'one failover, and no failback').toBe(1);
   expect(metric(result, 'clients.west.outage.write')).toBeLessThan(BREAK);
   const lost = metric(result, 'clients.east.commits.lost');
-  expect(Math.abs(lost - WRITES)).toBeLessThan(3 * Math.sqrt(WRITES));
+  const threeSigma = Math.floor(3 * Math.sqrt(WRITES));
+  github('writes stranded by a 43 s partition', lost, WRITES, plusMinus(threeSigma), {
+    calibrated: true,
+  });
   expect(metric(result, 'split_brain.commits')).toBeGreaterThan(0);
 });

@@ -1,14 +1,23 @@
 /**
- * P3.5 and P3.6: rows that everybody updates. pgbench's branches on a managed instance (I.
- * Vanderbyl, gist): 407 transactions a second of 30 clients and 361 of 100 on one branch, 3,279 of
- * 30 clients on a hundred. Counters on 8 cores with 32 connections (outof.pizza): 8,286 on 4 rows,
- * 42,863 without any that is hot.
+ * Rows that every client updates.
+ *
+ * pgbench on a managed instance (I. Vanderbyl, GitHub gist "All tests conducted in us-central1"):
+ * with one branch, 407 transactions a second from 30 clients and 361 from 100; with a hundred
+ * branches, 3,279 from 30 clients.
+ *
+ * Counters on 8 cores with 32 connections (outof.pizza, known second-hand): 8,286 a second on 4
+ * rows, and 42,863 without a hot row. Both fsync times are calibrated.
  */
 import { describe, expect, test } from 'vitest';
+import { above, publishedIn, within } from './compare.ts';
 import { metric, play } from './run.ts';
 
-describe('P3.5: one branch and a hundred', () => {
-  /** The lock is held for two round trips and the flush: 2.46 ms, from the 407 a second. */
+const compare = publishedIn('Vanderbyl, gist "All tests conducted in us-central1"');
+
+describe('one branch and a hundred', () => {
+  /**
+   * The lock is held for two round trips and the flush: 2.46 ms, calibrated on the 407 a second.
+   */
   const HELD = 1000 / 407.2;
   const branches = (scale: number, clients: number) => {
     const result = play(`
@@ -26,18 +35,18 @@ workload:
   };
   const [few, many, spread] = [branches(1, 30), branches(1, 100), branches(100, 30)];
 
-  test('one row: as many a second with any number of clients, who wait longer', () => {
-    expect(Math.abs(few.rate / 407.2 - 1)).toBeLessThan(0.03);
+  test('on one row, more clients add latency but no throughput', () => {
+    compare('tpcb-like on one branch row (tps)', few.rate, 407.2, within(3), { calibrated: true });
     expect(Math.abs(many.rate / few.rate - 1), 'published: 11 % less').toBeLessThan(0.11);
     expect(Math.abs((many.latency * 1000) / (100 * HELD) - 1)).toBeLessThan(0.03);
   });
 
-  test('a hundred rows: published 8 times as many, at least 5', () => {
-    expect(spread.rate / few.rate).toBeGreaterThan(5);
+  test('a hundred rows give at least 5 times the throughput', () => {
+    compare('tps on 100 branch rows / on one', spread.rate / few.rate, 8, above(5));
   });
 });
 
-describe('P3.6: counters in bins', () => {
+describe('counters split into bins', () => {
   const counters = (rows: number, clients: number) => {
     const result = play(`
 warmup: 100ms
@@ -58,15 +67,15 @@ workload:
   };
   const four = counters(4, 32);
 
-  test('four rows: 8,286 a second, from 0.48 ms that each is held', () => {
+  test('four rows, each locked for 0.48 ms, give 8,286 a second', () => {
     expect(Math.abs(four / 8286 - 1)).toBeLessThan(0.05);
   });
 
-  test('each in ten bins: at least three times as many', () => {
+  test('ten bins per row give at least three times the throughput', () => {
     expect(counters(40, 32) / four).toBeGreaterThan(3);
   });
 
-  test('more sessions than are needed do not help', () => {
+  test('more sessions do not help', () => {
     expect(counters(4, 128)).toBeLessThan(1.1 * four);
   });
 });

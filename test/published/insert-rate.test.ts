@@ -1,8 +1,9 @@
 /**
- * P8.3: the rate of inserts by the size of the table (R. Kiefer, 2017: falls from 115,000 to 5,000
- * rows a second on the way to a billion rows; F. Coelho, 2019: without an index in no order stays
- * where it is, up to four billion). Memory is fixed, an index ascends with time or has its keys in
- * no order, rows vary.
+ * Insert rate by table size. R. Kiefer ("TimescaleDB vs. PostgreSQL for time-series", 2017) saw it
+ * fall from 115,000 to 5,000 rows a second on the way to a billion rows. F. Coelho ("PostgreSQL vs
+ * TimescaleDB", 2019) saw no decline up to four billion rows without an index on random keys. The
+ * simulated host is much smaller than theirs (320 MB of memory, gp3), so only the shape is
+ * compared.
  */
 import { describe, expect, test } from 'vitest';
 import { BuiltTree } from '../../src/postgres/btree/btree-layout.ts';
@@ -13,10 +14,10 @@ import { metric, play } from './run.ts';
 const MILLION = 1_000_000;
 const ROWS = [0.4, 2, 8, 40, 250].map((millions) => millions * MILLION);
 const BUFFERS = (64 * 1024 * 1024) / 8192;
-/** Of two bigints: 4 bytes of a line pointer, 24 of a header, 16. */
+/** A row of two bigints: a 4-byte line pointer, a 24-byte header and 16 bytes of data. */
 const HEAP_ROWS_PER_PAGE = Math.floor((8192 - 24) / (4 + 24 + 16));
 
-/** `events (id, device)` with an index on the one or the other. */
+/** The plan for `events (id, device)`, with an index on `device` if `hasRandomKey`. */
 function events(rows: number, hasRandomKey: boolean): PlanAnswer {
   const columns = [
     column('id', { ...bigint, isIdentity: true }),
@@ -68,11 +69,11 @@ function inserted(rows: number, hasRandomKey: boolean) {
   };
 }
 
-describe('P8.3: inserts by the size of the table', () => {
+describe('insert rate by table size', () => {
   const ordered = ROWS.map((rows) => inserted(rows, false));
   const random = ROWS.map((rows) => inserted(rows, true));
 
-  test('an index that ascends: the same rate with 400,000 rows and with 250 million', () => {
+  test('ascending keys: the same rate with 400,000 rows and with 250 million', () => {
     for (const { rate, reads } of ordered) {
       expect(Math.abs(rate / ordered[0]!.rate - 1)).toBeLessThan(0.1);
       expect(reads).toBeLessThan(0.05);
@@ -80,15 +81,15 @@ describe('P8.3: inserts by the size of the table', () => {
   });
 
   /** Published: 115,000 and 5,000 rows a second. */
-  test('keys in no order: falls once the index is larger than memory, and goes on falling', () => {
+  test('random keys: the rate keeps falling once the index outgrows memory', () => {
     const rates = random.map(({ rate }) => rate);
     expect(rates[0]! / ordered[0]!.rate).toBeGreaterThan(0.75);
     expect(rates).toEqual([...rates].sort((a, b) => b - a));
     expect(rates.at(-1)! / rates[0]!).toBeLessThan(0.1);
   });
 
-  /** At the beginning shared buffers hold of all pages alike, in the end of this index only. */
-  test('reads of an insert: the share of the index that shared buffers do not hold', () => {
+  /** Shared buffers start with an equal share of all pages, and end with this index alone. */
+  test('reads per insert equal the share of the index outside shared buffers', () => {
     ROWS.forEach((rows, i) => {
       const { pages } = new BuiltTree(rows, 8, 90, 1);
       const heap = rows / HEAP_ROWS_PER_PAGE;

@@ -1,7 +1,7 @@
 /**
- * P4.5: key order, index size and WAL (ADR-0062 of a public repository, PostgreSQL 15): two million
- * rows inserted under a primary key, then 200,000 more. Sizes are pages of 8 KiB in MiB, as
- * pg_size_pretty has them.
+ * Key order, index size and WAL (an architecture decision record, "ADR-0062", measured on
+ * PostgreSQL 15; its repository was not recorded): two million rows inserted under a primary key,
+ * then 200,000 more. Sizes are in MiB, as pg_size_pretty prints them.
  */
 import { describe, expect, test } from 'vitest';
 import { BuiltTree } from '../../src/postgres/btree/btree-layout.ts';
@@ -10,14 +10,14 @@ import { Log } from '../postgres/heap/workbench.ts';
 
 const ROWS = 2_000_000;
 const MORE = 200_000;
-/** Header, the key, a bigint and a timestamp: the published tables' columns are not told. */
+/** A header, a bigint and a timestamp, besides the key. The source does not list its columns. */
 const TUPLE_BYTES = 24 + 8 + 8;
 
 const megabytes = (pages: number) => (pages * 8192) / (1 << 20);
 
 interface Inserted {
   readonly indexMegabytes: number;
-  /** Of the rows inserted after a checkpoint. */
+  /** WAL of the rows inserted after a checkpoint. */
   readonly walBytes: number;
 }
 
@@ -38,17 +38,17 @@ function insert(keyBytes: number, correlation: 'exact' | 'none'): Inserted {
   return { indexMegabytes, walBytes: log.bytes };
 }
 
-describe('P4.5: two million keys, and 200,000 more', () => {
+describe('two million keys, then 200,000 more', () => {
   const bigint = insert(8, 'exact');
   const random = insert(16, 'none');
   const ordered = insert(16, 'exact');
 
-  /** 6 %: what lies between the geometry (42.7, 77.9, 59.7) and the measurements. */
+  /** The 6% covers the gap between page geometry (42.7, 77.9, 59.7) and the measurements. */
   test.each([
     ['bigint', bigint, 42],
     ['UUIDv4', random, 75],
     ['UUIDv7', ordered, 60],
-  ])('the primary key by %s', (_, { indexMegabytes }, published) => {
+  ])('the size of a %s primary key', (_, { indexMegabytes }, published) => {
     expect(Math.abs(indexMegabytes / published - 1)).toBeLessThan(0.06);
   });
 
@@ -60,7 +60,7 @@ describe('P4.5: two million keys, and 200,000 more', () => {
     expect(Math.abs(megabytes(pages) / published - 1)).toBeLessThan(0.06);
   });
 
-  test('random keys log whole leaves, ordered ones do not: 3.3 times the WAL', () => {
+  test('random keys cause full-page images of leaves: 3.3 times the WAL', () => {
     const ratio = random.walBytes / bigint.walBytes;
     expect(ratio).toBeGreaterThan(2);
     expect(ratio).toBeLessThan(8);

@@ -1,6 +1,6 @@
 /**
- * P6.6: the zone of the leaders of 1,250 groups dies, and each group waits for its lease of 10 s
- * (Corbett et al., Spanner, OSDI 2012, figure 5). The leases are etcd's here.
+ * The zone with the leaders of 1,250 groups fails, and each group waits for its 10 s lease to
+ * expire (Corbett et al., "Spanner", OSDI 2012, figure 5). The test uses etcd leases.
  */
 import { expect, test } from 'vitest';
 import { EtcdCluster } from '../../src/ha/etcd/index.ts';
@@ -9,13 +9,13 @@ import { metric, play } from './run.ts';
 
 const GROUPS = 1250;
 const LEASE = 10;
-/** A renewal is on its way for some ms. */
+/** Seconds by which a renewal is sent before the lease expires. */
 const MARGIN = 0.1;
 
-/** When each group's leader key is gone, in seconds after the zone has died. */
+/** Returns when each group's leader key expires, in seconds after the zone failed. */
 function expiries(): number[] {
-  const way = () => MILLISECOND;
-  const etcd = new EtcdCluster({ seed: 1, members: 3, delay: way, fsync: way });
+  const delay = () => MILLISECOND;
+  const etcd = new EtcdCluster({ seed: 1, members: 3, delay, fsync: delay });
   const { sim } = etcd;
   const random = new Random('phases');
   const zoneDies = 20 * SECOND;
@@ -45,17 +45,19 @@ function expiries(): number[] {
   return gone;
 }
 
-test('P6.6: they come back in a straight line, all of them after 10 s', () => {
+test('groups recover at a constant rate, the last after 10 s', () => {
   const gone = expiries();
   expect(gone.length).toBe(GROUPS);
   for (const share of [0.1, 0.25, 0.5, 0.75, 0.9, 1]) {
     const late = gone[Math.ceil(share * GROUPS) - 1]! - share * LEASE;
-    expect(Math.abs(late - 0.25), 'etcd looks for expired leases twice a second').toBeLessThan(0.6);
+    expect(Math.abs(late - 0.25), 'etcd checks for expired leases twice a second').toBeLessThan(
+      0.6,
+    );
   }
 });
 
-/** 50,000 reads a second were asked for, 100,000 served while what had waited was made up for. */
-test('P6.6: at half its capacity the system serves twice as much afterwards', () => {
+/** Published: a load of 50,000 reads a second, and 100,000 served while the backlog drained. */
+test('a system at half its capacity drains the backlog at twice the rate', () => {
   const result = play(`
 duration: 50s
 hardware: {db: {cores: 2, memory: 256MB}}

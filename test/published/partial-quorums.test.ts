@@ -1,10 +1,10 @@
 /**
- * P7.1: how likely a read sees the last write, if neither waits for all (Bailis et al.,
- * Probabilistically Bounded Staleness for Practical Partial Quorums, PVLDB 5(8), 2012, tables 1 to
- * 4; the delays of LinkedIn's stores). Their N replicas are three standbys here: a commit waits for
- * ANY W of them to have written it, a read asks all three and takes the newest of the first R
- * answers. Figures are those of two million samples by others, from the fitted laws; the printed
- * ones are within two points of them.
+ * The probability that a read sees the last write under partial quorums (Bailis et al.,
+ * "Probabilistically Bounded Staleness for Practical Partial Quorums", PVLDB 5(8), 2012, tables 1
+ * to 4, with LinkedIn's latency distributions). The N replicas are three standbys: a commit waits
+ * until ANY W have written it, and a read asks all three and takes the newest of the first R
+ * answers. The expected values come from two million independent samples of the paper's
+ * distributions; its printed figures are within two points of them.
  */
 import { describe, expect, test } from 'vitest';
 import {
@@ -18,8 +18,11 @@ import {
 } from '../../src/kernel/index.ts';
 import type { CostProfile } from '../../src/postgres/costs.ts';
 import { World } from '../helpers/world.ts';
+import { plusMinus, publishedIn } from './compare.ts';
 
-/** One way, in ms: Pareto with a scale and a shape for a share of messages, else exponential. */
+const compare = publishedIn('Bailis et al., PVLDB 5(8), 2012, resampled');
+
+/** A one-way delay in ms: Pareto for `share` of the messages, exponential for the rest. */
 function mixture(share: number, scale: number, shape: number, rate: number): Distribution {
   const draw = (random: Random) => {
     const isPareto = random.chance(share);
@@ -36,7 +39,7 @@ function mixture(share: number, scale: number, shape: number, rate: number): Dis
 const SSD = mixture(0.9122, 0.235, 10, 1.66);
 const DISK = mixture(0.38, 1.05, 1.51, 0.183);
 
-/** Only the way takes time. */
+/** Only the network takes time. */
 const FREE: Partial<CostProfile> = {
   ...{ latch: 0, walSender: 0, walSenderReply: 0, walReceiver: 0, walReceiverReply: 0 },
   ...{ flush: 0, wake: 0, sleep: 0, walWrite: 0, walPageWrite: 0 },
@@ -45,15 +48,15 @@ const STANDBYS = ['pg2', 'pg3', 'pg4'];
 const WRITES = 3000;
 const READS = 8;
 
-/** For each write when it was acknowledged, and when each standby had it. */
-function writes(way: Distribution, quorum: number) {
+/** Returns, for each write, when it was acknowledged and when each standby had it. */
+function writes(delay: Distribution, quorum: number) {
   const names = `ANY ${quorum} (${STANDBYS.join(', ')})`;
   const world = new World({
     servers: [
       { name: 'pg1', fsync: 0, costs: FREE, settings: { synchronous_standby_names: names } },
       ...STANDBYS.map((name) => ({ name, of: 'pg1', fsync: 0, costs: FREE })),
     ],
-    delay: (from) => (from === 'pg1' ? way : SSD),
+    delay: (from) => (from === 'pg1' ? delay : SSD),
   });
   const { sim } = world;
   const { wal } = world.server('pg1');
@@ -81,7 +84,7 @@ function writes(way: Distribution, quorum: number) {
   return found;
 }
 
-/** The share of reads that see the write, begun so many ms after it was acknowledged. */
+/** Returns the share of reads that see a write acknowledged `after` ms before they start. */
 function fresh(of: ReturnType<typeof writes>, answers: number, after: number): number {
   const random = new Random('reads');
   let seen = 0;
@@ -98,7 +101,7 @@ function fresh(of: ReturnType<typeof writes>, answers: number, after: number): n
   return seen / (of.length * READS);
 }
 
-describe('P7.1: a read after a write that was acknowledged by some', () => {
+describe('a read after a write acknowledged by a partial quorum', () => {
   const disk = [writes(DISK, 1), writes(DISK, 2)];
   const ssd = writes(SSD, 1);
 
@@ -110,10 +113,11 @@ describe('P7.1: a read after a write that was acknowledged by some', () => {
     { R: 1, W: 2, after: 0, published: 0.7129 },
     { R: 2, W: 1, after: 0, published: 0.7625 },
   ])('disks, R $R, W $W, $after ms later: $published', ({ R, W, after, published }) => {
-    expect(Math.abs(fresh(disk[W - 1]!, R, after) - published)).toBeLessThan(0.02);
+    const quantity = `share of fresh reads after ${after} ms, R = ${R}, W = ${W}`;
+    compare(quantity, fresh(disk[W - 1]!, R, after), published, plusMinus(0.02));
   });
 
-  test('quorums that overlap see it always; SSDs: 0.974 of one by one', () => {
+  test('overlapping quorums always see the write; on SSDs 97.4% do with R = W = 1', () => {
     expect(fresh(disk[1]!, 2, 0)).toBe(1);
     expect(fresh(disk[0]!, 3, 0)).toBe(1);
     expect(Math.abs(fresh(ssd, 1, 0) - 0.9736)).toBeLessThan(0.01);

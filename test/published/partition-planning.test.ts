@@ -1,14 +1,25 @@
 /**
- * P8.1: planning a look-up by key on hash partitions (K. Moppel, 2023: PostgreSQL 15.2,
- * select-only, simple protocol, 16 to 4,096 partitions): by how much more than without partitions,
- * in per cent, with keys drawn at random.
+ * Planning time of a key lookup on 16 to 4,096 hash partitions, as the percentage added to that of
+ * an unpartitioned table (K. Moppel, kmoppel.github.io, 2023: PostgreSQL 15.2, select-only, simple
+ * protocol, random keys).
+ *
+ * The simulated growth is divided by everything the simple protocol adds to the prepared one (10
+ * us); against the planner's own 4 us it would be 2.5 times as large. The published base of 36 us
+ * is unexplained: EXPLAIN reported 4 us on a similar host, and 21 to 25 us with pauses between
+ * queries. The first step is the partitioned table itself. The rest is files: a backend keeps
+ * `max_files_per_process` (1,000) open, so from 1,024 partitions on each lookup reopens two, at 4
+ * us each. PostgreSQL 15.18 planned on 4,096 partitions in 29 us with that limit, and in 17 us with
+ * 19,000.
  */
 import { describe, expect, test } from 'vitest';
 import { DEFAULT_COSTS } from '../../src/postgres/costs.ts';
 import type { CatalogTable } from '../../src/workload/planner/catalog.ts';
 import type { PlanAnswer } from '../../src/workload/planner/request.ts';
 import { answer, column, index, node, table } from '../workload/planner/fixtures.ts';
+import { plusMinus, publishedIn } from './compare.ts';
 import { metric, play } from './run.ts';
+
+const compare = publishedIn('[Moppel, 2023](https://kmoppel.github.io)');
 
 const PUBLISHED = [
   [16, 51.8],
@@ -19,7 +30,7 @@ const PUBLISHED = [
 ] as const;
 const ROWS = 4_000_000;
 
-/** pgbench_accounts by the hash of its key, or whole. */
+/** The plan for pgbench_accounts, hash-partitioned by its key unless `partitions` is 0. */
 function accounts(partitions: number): PlanAnswer {
   const columns = [column('aid'), column('abalance')];
   const leaf = (name: string) =>
@@ -45,7 +56,7 @@ function accounts(partitions: number): PlanAnswer {
   };
 }
 
-function played(partitions: number) {
+function measure(partitions: number) {
   // each partition has been opened before anything is measured
   const warmup = 300 + 0.6 * partitions;
   const text = JSON.stringify({
@@ -69,19 +80,20 @@ function played(partitions: number) {
   return { planning: of('planning_time'), execution: of('execution_time') };
 }
 
-describe('P8.1: planning a look-up by the number of hash partitions', () => {
-  const whole = played(0);
-  const all = new Map(PUBLISHED.map(([partitions]) => [partitions, played(partitions)]));
+describe('planning a lookup, by the number of hash partitions', () => {
+  const whole = measure(0);
+  const all = new Map(PUBLISHED.map(([partitions]) => [partitions, measure(partitions)]));
   /** All that the simple protocol adds: parsing, analysing, planning. */
   const before = DEFAULT_COSTS.statements.select.plan / 1000;
   const growth = (partitions: number) =>
     (100 * (all.get(partitions as 16)!.planning - whole.planning)) / before;
 
   test.each(PUBLISHED)('%i partitions: %d %% more, within 25 points', (partitions, published) => {
-    expect(Math.abs(growth(partitions) - published)).toBeLessThan(25);
+    const quantity = `planning time added by ${partitions} partitions (%)`;
+    compare(quantity, growth(partitions), published, plusMinus(25));
   });
 
-  test('a step to the first partitions, then little, far from linear', () => {
+  test('partitioning adds a step, then planning grows far less than linearly', () => {
     const grown = PUBLISHED.map(([partitions]) => growth(partitions));
     expect(grown).toEqual([...grown].sort((a, b) => a - b));
     // published: 58.2 - 51.8, and 2.49 times as much with 256 times as many

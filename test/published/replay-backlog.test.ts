@@ -1,6 +1,7 @@
 /**
- * P5.1, P5.4 and P5.5: standbys that are behind (GitLab, infrastructure issue 3235, 2017; Bronson
- * et al., TAO, USENIX ATC 2013, section 8; GitLab's postmortem of January 31, 2017).
+ * Lagging standbys: draining a backlog (gitlab.com/gitlab-com/infrastructure/issues/3235, 2017),
+ * the tail of the lag (Bronson et al., "TAO", USENIX ATC 2013, section 8), and WAL that was removed
+ * too early (GitLab, "Postmortem of database outage of January 31", 2017).
  */
 import { describe, expect, test } from 'vitest';
 import { exp, ln, MINUTE, type Process, Random, SECOND } from '../../src/kernel/index.ts';
@@ -8,8 +9,13 @@ import { Histogram } from '../../src/measure/histogram.ts';
 import { DEFAULT_COSTS } from '../../src/postgres/costs.ts';
 import { WAL_SEGMENT_BYTES } from '../../src/postgres/lsn.ts';
 import { World } from '../helpers/world.ts';
+import { publishedIn, within } from './compare.ts';
 
-/** A primary that writes as told, and a standby that replays so many bytes a second. */
+const compare = publishedIn(
+  '[GitLab, 2017](https://gitlab.com/gitlab-com/infrastructure/issues/3235)',
+);
+
+/** A primary whose WAL the test writes, and a standby that replays `bytesPerSecond`. */
 function pair(bytesPerSecond: number, settings: Record<string, number> = {}) {
   const costs = { ...DEFAULT_COSTS, replayPerByte: SECOND / bytesPerSecond };
   const world = new World({
@@ -28,14 +34,17 @@ function pair(bytesPerSecond: number, settings: Record<string, number> = {}) {
   };
 }
 
-/** All in a thousandth of the published sizes, which leaves the times as they are. */
-describe('P5.1: a backlog that is replayed while little is written', () => {
+/**
+ * Sizes are scaled down by 1,000, which leaves the times unchanged. The replay rate is calibrated
+ * on the first 19 minutes.
+ */
+describe('a backlog is replayed under a light write load', () => {
   const SCALE = 1000;
   const GB = 1e9 / SCALE;
-  const BASE = 0.2 * GB; // a minute; only what replay has left counts
+  const BASE = 0.2 * GB; // per minute; only the spare replay capacity matters
   const DRAIN = (25 - 15) / 19; // GB a minute, from 21:14 to 21:33
 
-  test('empty after 47 minutes, where 45 were published; and in a straight line', () => {
+  test('it drains linearly, in about the published 45 minutes', () => {
     const { world, write, missing } = pair((BASE + DRAIN * GB) / 60);
     write(25 * GB);
     const load = function* (): Process {
@@ -53,17 +62,17 @@ describe('P5.1: a backlog that is replayed while little is written', () => {
     expect(left[0]).toBeCloseTo(15, 0);
     expect(Math.abs(left[1]! - 6.8), 'published at 21:44: 6.8 GB').toBeLessThan(0.15 * 25);
     while (missing() > 0.05 * GB) world.sim.run(world.sim.now + MINUTE / 4);
-    expect(Math.abs(world.sim.now / MINUTE / 45 - 1)).toBeLessThan(0.15);
+    compare('time to replay 25 GB of backlog (min)', world.sim.now / MINUTE, 45, within(15));
   });
 });
 
 /** The lag did not exceed 1 s for 85 % of the time, 3 s for 99 %, 10 s for 99.8 %. */
-describe('P5.4: what makes the tail of the lag', () => {
+describe('the tail of the lag', () => {
   const RATE = 1e5;
 
   /**
-   * Writes at random, one a second, each so many seconds of replay; what is missing, looked at each
-   * second: its 99th percentile by its 85th, and its 99.8th by that.
+   * Writes once a second on average, each time WAL that takes `seconds` to replay, and samples the
+   * lag every second. Returns the ratios p99 / p85 and p99.8 / p99.
    */
   function tail(seconds: (random: Random) => number): [number, number] {
     const { world, write, missing } = pair(RATE);
@@ -85,22 +94,24 @@ describe('P5.4: what makes the tail of the lag', () => {
   }
 
   /** M/M/1: 2.76 and 1.38 at this load, less at any higher one. */
-  test('a queue of like pieces has no such tail', () => {
+  test('similar-sized writes do not produce the published tail', () => {
     const [first, second] = tail((random) => random.exponential(0.7 * SECOND) / SECOND);
     expect(first).toBeLessThan(3);
     expect(second).toBeLessThan(1.6);
   });
 
-  /** Sizes of jobs with a Pareto tail of index 2.5: one in 300 is ten times the least. */
-  test('batch jobs among them do: 3 and 3.3 were published', () => {
+  /** Job sizes have a Pareto tail of index 2.5: one in 300 is ten times the minimum. */
+  test('batch jobs do: the published ratios are 3 and 3.3', () => {
     const [first, second] = tail((random) => 0.3 * exp(-ln(random.uniform()) / 2.5));
     expect(first).toBeGreaterThan(3);
     expect(second).toBeGreaterThan(1.6);
   });
 });
 
-describe('P5.5: a standby without a slot, without an archive, and a burst of writes', () => {
-  /** Whether it comes back after an absence in which there were so many segments of WAL. */
+describe('a standby with no slot and no archive, and a burst of writes', () => {
+  /**
+   * Whether the standby catches up after `segments` WAL segments were written while it was down.
+   */
   function returns(segments: number): boolean {
     const kept = { wal_keep_size: 20 * WAL_SEGMENT_BYTES, max_wal_size: 4 * WAL_SEGMENT_BYTES };
     const { world, standby, write, missing } = pair(1e9, kept);
@@ -119,7 +130,7 @@ describe('P5.5: a standby without a slot, without an archive, and a burst of wri
     return missing() === 0;
   }
 
-  test('it is lost exactly when more was written than is kept', () => {
+  test('the standby is lost exactly when more WAL was written than is kept', () => {
     expect([15, 18, 24, 30].map(returns)).toEqual([true, true, false, false]);
   });
 });

@@ -1,16 +1,19 @@
 /**
- * P3.2, the cases with a conflict: commits that wait for a standby's replay wait for whatever that
- * waits for (D. Fomin, syncrep). A report there holds a snapshot for 90 s, or a table's lock, and
- * nobody ends it (max_standby_streaming_delay = -1). When the primary has removed a row, a probe of
- * 70 s on another table commits nothing for 65 s of them; with an exclusive lock for 60 s. Nothing
- * but the remaining time of the report counts. hot_standby_feedback helps against the first alone.
+ * With remote_apply, a recovery conflict on the standby blocks every commit (D. Fomin,
+ * github.com/DmitryNFomin/syncrep). A report on the standby holds a snapshot or a table lock for 90
+ * s and is never cancelled (max_standby_streaming_delay = -1). After the primary removes a row, a
+ * 70 s probe on another table commits nothing for 65 s; after an exclusive lock, for 60 s. Only the
+ * remaining time of the report matters. hot_standby_feedback prevents only the first case.
  */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { shippedPlans } from '../../src/cli/plans/cache.ts';
+import { between, publishedIn } from './compare.ts';
 import { metric, play } from './run.ts';
 
-/** How long nobody could commit, in seconds, when a row is updated 5 s after the report began. */
+const compare = publishedIn('[Fomin, syncrep](https://github.com/DmitryNFomin/syncrep)');
+
+/** Returns the write downtime in seconds when a row is updated 5 s after the report began. */
 function blockedByRow(feedback: 'on' | 'off'): number {
   const result = play(`
 warmup: 1s
@@ -49,7 +52,7 @@ workload:
   return metric(result, 'clients.probe.outage.write');
 }
 
-/** The same for a table that is dropped at 20 s: a report has read it at 15 s, and takes 30 s. */
+/** Returns the write downtime when a table is dropped at 20 s that a 30 s report read at 15 s. */
 function blockedByLock(): number {
   const file = new URL('../../scenarios/replication/conflict-classes.yaml', import.meta.url);
   const alone = ['analyst', 'sorter', 'dashboard'].map((name) => `workload.clients.${name}=null`);
@@ -62,18 +65,17 @@ function blockedByLock(): number {
   return metric(result, 'clients.app.outage.write');
 }
 
-describe('P3.2: remote_apply waits for what replay waits for', () => {
-  test('a snapshot: no commit for 65 of 70 s, and a nap of autovacuum less', () => {
+describe('remote_apply blocks while replay is blocked', () => {
+  test('a snapshot conflict blocks commits for 65 s, less one autovacuum_naptime', () => {
     const seconds = blockedByRow('off');
-    expect(seconds).toBeGreaterThan(63.9);
-    expect(seconds).toBeLessThan(65);
+    compare('commits blocked by a recovery conflict (s)', seconds, 65, between(63.9, 65));
   });
 
-  test('which feedback spares them', () => {
+  test('hot_standby_feedback prevents that', () => {
     expect(blockedByRow('on')).toBeLessThan(2);
   });
 
-  test('a lock: until the report is over, with feedback as well', () => {
+  test('a lock conflict blocks commits until the report ends, even with feedback', () => {
     expect(Math.abs(blockedByLock() - 25)).toBeLessThan(0.3);
   });
 });

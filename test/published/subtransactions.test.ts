@@ -1,7 +1,7 @@
 /**
- * P5.3: a long transaction with more subtransactions than the pages of pg_subtrans in memory hold
- * (dj258255, incident-lab, 2025: PostgreSQL 17.5, 64 readers of 500,000 rows, medians of 4 runs).
- * Calibrated is what a read takes without any (94,741 a second, on eight cores).
+ * A long transaction with more subtransactions than the cached pg_subtrans pages hold (dj258255,
+ * "incident-lab", 2025: PostgreSQL 17.5, 64 readers of 500,000 rows, medians of 4 runs). The cost
+ * of a read without subtransactions is calibrated: 94,741 a second on eight cores.
  */
 import { describe, expect, test } from 'vitest';
 import { MICROSECOND, type Process, SECOND } from '../../src/kernel/index.ts';
@@ -9,6 +9,9 @@ import { DEFAULT_COSTS } from '../../src/postgres/costs.ts';
 import { rowId } from '../../src/postgres/locking/row-locks.ts';
 import { say, statementOf, UPDATE } from '../helpers/sql.ts';
 import { type Client, World } from '../helpers/world.ts';
+import { plusMinus, publishedIn, within } from './compare.ts';
+
+const compare = publishedIn('dj258255, "incident-lab", 2025');
 
 const ROWS = 100_000;
 const CORES = 8;
@@ -22,7 +25,7 @@ interface Outcome {
   readonly misses: number;
 }
 
-/** Readers of rows that a transaction in progress has changed, each in a subtransaction. */
+/** Runs readers of rows that an open transaction has changed, each in a subtransaction. */
 function read(subtransactions: number, settings: Record<string, number> = {}): Outcome {
   const costs = { message: READ - DEFAULT_COSTS.statements.select.execute };
   const server = { name: 'pg1', settings, cores: CORES, costs, version: 17 };
@@ -35,15 +38,15 @@ function read(subtransactions: number, settings: Record<string, number> = {}): O
     const long = world.client('long');
     yield* long.connect(['pg1']);
     yield* say(long, 'BEGIN');
-    const said = Math.min(subtransactions, 65); // the rest without a word: it would take seconds
-    for (let i = 0; i < said; i++) for (const sql of STEP) yield* say(long, sql);
+    const sent = Math.min(subtransactions, 65); // the rest are set directly, for speed
+    for (let i = 0; i < sent; i++) for (const sql of STEP) yield* say(long, sql);
     const first = array.nextXid;
-    array.nextXid += subtransactions - said;
-    for (let key = 1; said > 64 && key <= ROWS; key++) {
-      const xid = first + Math.floor((key * (subtransactions - said)) / (ROWS + 1));
+    array.nextXid += subtransactions - sent;
+    for (let key = 1; sent > 64 && key <= ROWS; key++) {
+      const xid = first + Math.floor((key * (subtransactions - sent)) / (ROWS + 1));
       storage.database.authors!.note(rowId(relation, key), { xid, isSubtransaction: true }, 0);
     }
-    const other = world.client('other'); // else the authors are in the future of all snapshots
+    const other = world.client('other'); // advances the snapshots' xmax past those XIDs
     yield* other.connect(['pg1']);
     yield* say(other, 'UPDATE pgbench_tellers SET tbalance = 1 WHERE tid = 2');
   }
@@ -69,11 +72,11 @@ function read(subtransactions: number, settings: Record<string, number> = {}): O
   return { perSecond: 10 * count, lookUps: lookUps / count, misses: reads / (lookUps || 1) };
 }
 
-describe('P5.3: subtransactions of a long transaction', () => {
+describe('subtransactions of a long transaction', () => {
   const none = read(0);
   const many = read(500_000);
 
-  test('up to 64 cost nothing; with 10,000 all look-ups find their page', () => {
+  test('up to 64 cost nothing; with 10,000 every lookup hits the cache', () => {
     expect(read(64)).toEqual(none);
     const { perSecond, lookUps, misses } = read(10_000);
     expect(lookUps, 'published: 3.99 to 4.32').toBeCloseTo(4, 2);
@@ -81,13 +84,17 @@ describe('P5.3: subtransactions of a long transaction', () => {
     expect(perSecond / none.perSecond).toBeGreaterThan(0.93); // as published
   });
 
-  test('500,000 are more than 32 pages hold: 22.2 to 22.4 % of the look-ups miss', () => {
-    expect(Math.abs(many.misses - 0.223)).toBeLessThan(0.01);
+  test('500,000 overflow the 32 cached pages, and 22% of lookups miss', () => {
+    compare('pg_subtrans miss ratio, 500,000 subtransactions', many.misses, 0.223, plusMinus(0.01));
   });
 
-  /** Published: 0.67 to 0.71. A miss is as costly as on one core with warm caches. */
-  test('then reads are slower, by less than published; 4 MB for the pages mend it', () => {
-    expect(many.perSecond / none.perSecond).toBeLessThan(0.95);
+  /** Known miss: 0.67 to 0.71 is published. A cache miss costs what it does on one warm core. */
+  test('reads slow down, though less than published; a 4 MB cache restores them', () => {
+    const ratio = many.perSecond / none.perSecond;
+    expect(ratio).toBeLessThan(0.95);
+    compare('read throughput with them / without', ratio, 0.69, within(10), {
+      knownMiss: 'a miss is charged its cost on one core with warm CPU caches, which is too low.',
+    });
     const enlarged = read(500_000, { subtransaction_buffers: 4 << 20 });
     expect(enlarged.misses).toBeLessThan(0.02);
     expect(enlarged.perSecond / none.perSecond).toBeGreaterThan(0.94); // as published

@@ -1,11 +1,17 @@
 /**
- * P3.1, P3.2 and P3.3: what a synchronous standby adds to a commit: the way (Bailis et al., Highly
- * Available Transactions, PVLDB 7(3), 2013, table 1: round trips between regions of EC2), the queue
- * of replay (D. Fomin, syncrep), and nothing to the throughput (S. Kozlovski,
- * pg-queue-pubsub-benchmark, 2025).
+ * The cost of a synchronous standby: a round trip (Bailis et al., "Highly Available Transactions",
+ * PVLDB 7(3), 2013, table 1: round trips between EC2 regions), the replay queue (D. Fomin,
+ * github.com/DmitryNFomin/syncrep), and no throughput at a fixed rate (S. Kozlovski,
+ * github.com/stanislavkozlovski/pg-queue-pubsub-benchmark, 2025).
  */
 import { describe, expect, test } from 'vitest';
+import { publishedIn, within } from './compare.ts';
 import { metric, play } from './run.ts';
+
+const kozlovski = publishedIn(
+  '[Kozlovski, 2025](https://github.com/stanislavkozlovski/pg-queue-pubsub-benchmark)',
+);
+const fomin = publishedIn('[Fomin, syncrep](https://github.com/DmitryNFomin/syncrep)');
 
 /** From California, in milliseconds. */
 const ROUND_TRIPS = {
@@ -18,7 +24,7 @@ const ROUND_TRIPS = {
 };
 const FSYNC = 1;
 
-/** Those between the others do not matter: nobody is there but standbys. */
+/** Round trips between the other regions do not matter, because only standbys are there. */
 function roundTrips(): Record<string, string> {
   const rtt: Record<string, string> = { 'same-zone': '0ms' };
   const places = Object.entries(ROUND_TRIPS);
@@ -29,7 +35,7 @@ function roundTrips(): Record<string, string> {
   return rtt;
 }
 
-/** The mean of a commit in California, in milliseconds, with a standby in each of the others. */
+/** Returns the median write latency in California in ms, with a standby in every other region. */
 function commit(names: string, level: string): number {
   const places = Object.entries(ROUND_TRIPS);
   const result = play(
@@ -65,14 +71,14 @@ function commit(names: string, level: string): number {
   return metric(result, 'latency.write.p50') * 1000;
 }
 
-describe('P3.1: the round trip is the least that a synchronous commit takes', () => {
+describe('a synchronous commit takes at least the round trip', () => {
   const alone = commit('', 'on');
   const places = Object.keys(ROUND_TRIPS);
 
   test.each(Object.entries(ROUND_TRIPS))('%s, %d ms', (name, rtt) => {
     const added = commit(`FIRST 1 (${name})`, 'on') - alone;
     expect(added).toBeGreaterThan(rtt + FSYNC);
-    expect(added, 'and a fsync there, and little else').toBeLessThan(rtt + FSYNC + 0.3);
+    expect(added, 'plus an fsync on the standby, and little else').toBeLessThan(rtt + FSYNC + 0.3);
   });
 
   test('for remote_write there is no fsync to wait for', () => {
@@ -81,7 +87,7 @@ describe('P3.1: the round trip is the least that a synchronous commit takes', ()
     expect(added).toBeLessThan(ROUND_TRIPS.oregon + 0.3);
   });
 
-  test.each([1, 2, 3, 4, 5, 6])('ANY %d of six: as long as the way to that one', (k) => {
+  test.each([1, 2, 3, 4, 5, 6])('ANY %d of six waits for the round trip of that rank', (k) => {
     const added = commit(`ANY ${k} (${places.join(', ')})`, 'on') - alone;
     const kth = Object.values(ROUND_TRIPS).sort((a, b) => a - b)[k - 1]!;
     expect(Math.abs(added - kth - FSYNC)).toBeLessThan(0.3);
@@ -89,12 +95,14 @@ describe('P3.1: the round trip is the least that a synchronous commit takes', ()
 });
 
 /**
- * Published is the time from a message's writing to its reading: 8.76 ms, and 8.89 with the
- * standby. 0.13 ms are less than the way to any other zone and back, which a commit cannot be
- * spared; the two runs differ in wal_sync_method and wal_compression as well, and the writes of the
- * second were the faster ones. Missed: here nothing else differs, and the writer waits for the way.
+ * Known miss. The source gives the time from writing a message to reading it: 8.76 ms, and 8.89 ms
+ * with the standby. The 0.13 ms is less than any round trip between zones, and the two runs differ
+ * in more than the standby: the cluster had wal_sync_method = open_datasync and wal_compression =
+ * on, and its median write was faster, 5.01 against 5.28 ms (results/pubsub/4vcpu at commit
+ * 8164907). Here only the standby differs. The shape is reproduced: the same throughput, and a tail
+ * that grows more than the median.
  */
-describe('P3.3: a synchronous standby in another zone, at a given rate', () => {
+describe('a synchronous standby in another zone, at a fixed rate', () => {
   const queue = (names: string) =>
     play(`
 warmup: 1s
@@ -112,12 +120,17 @@ workload:
   clients: {writers: {zone: a, count: 50, rate: 500/s, run: publish, connect: pg1}}
 `);
 
-  test('the same throughput; the median waits for the way, the tail for more', () => {
+  test('throughput stays; the median gains a round trip, and the tail more', () => {
     const single = queue('');
     const three = queue('FIRST 1 (pg2)');
     const ratio = metric(three, 'throughput.tps') / metric(single, 'throughput.tps');
     expect(Math.abs(ratio - 1)).toBeLessThan(0.02);
     const added = (name: string) => 1000 * (metric(three, name) - metric(single, name));
+    kozlovski('median latency added by a standby (ms)', added('latency.p50'), 0.13, within(10), {
+      knownMiss:
+        'the two published runs also differ in their WAL settings; 0.13 ms is less than ' +
+        'any round trip between zones.',
+    });
     const ofDisk = metric(single, 'latency.p50') * 1000; // one fsync and little else
     expect(added('latency.p50')).toBeGreaterThan(0.7);
     expect(added('latency.p50')).toBeLessThan(0.7 + ofDisk);
@@ -126,14 +139,13 @@ workload:
 });
 
 /**
- * P3.2: replay is one process, and a commit that waits for it waits for all that came with it:
- * what arrives during an fsync of the standby is the next one's, and whoever is released together
- * writes together again. So N writers wait for N commits' replay, though there are 25 ms of work
- * between. Each has to write much for that: pages scattered over a table, of which WAL has
- * images. Calibrated are that work and, from the row of 128 writers, the replay of a commit; the
- * rows between are predicted.
+ * Replay is one process. Commits that arrive during the standby's fsync are replayed together, and
+ * clients released together write together again, so N writers wait for the replay of N commits
+ * despite 25 ms of work between commits. This needs large commits, here scattered updates with
+ * full-page images; small ones are replayed before the standby reports its flush. The work and the
+ * replay cost are calibrated on 1 and 128 writers; the rows between are predicted.
  */
-describe('P3.2: commits that wait for replay queue for one process', () => {
+describe('remote_apply commits queue for the one replay process', () => {
   const REPLAY_PER_BYTE = 14.5;
   const WORK = 22;
   const PUBLISHED = [
@@ -177,11 +189,13 @@ workload:
     return metric(result, 'latency.mean') * 1000;
   }
 
-  test.each(PUBLISHED)('%d writers within 5 % of what was published, %d ms', (clients, took) => {
-    expect(Math.abs(latency(clients, 'remote_apply') / took - 1)).toBeLessThan(0.05);
+  test.each(PUBLISHED)('%d writers take the published %d ms', (clients, took) => {
+    const quantity = `remote_apply latency, ${clients} writing (ms)`;
+    const calibrated = clients === 1 || clients === 128;
+    fomin(quantity, latency(clients, 'remote_apply'), took, within(5), { calibrated });
   });
 
-  test('who waits for the standby to write hardly notices the others', () => {
+  test('remote_write latency barely grows with more writers', () => {
     expect(latency(64, 'remote_write'), 'published: 35.5').toBeLessThan(1.5 * 25);
   });
 });

@@ -1,21 +1,27 @@
 /**
- * P4.1: a day of TPC-B on 900 GB (T. Vondra, flushing-benchmark, 2016): WAL between checkpoints,
- * WAL per transaction, and what it does to hand pages to the disk as they are written.
+ * A day of TPC-B on 900 GB (T. Vondra, github.com/tvondra/flushing-benchmark, 2016): WAL between
+ * checkpoints, WAL per transaction, and the effect of checkpoint_flush_after.
  *
- * The day had 667 million transactions. Here everything that is proportional is a hundredth or less
- * of it: pages, shared_buffers, max_wal_size, or (for the phases of a checkpoint, which take real
- * time) the load with its clients and the disk's operations a second. The machine is not described:
- * its disk does what makes the published rate.
+ * The day had 667 million transactions, so the tests scale down everything proportional: pages,
+ * shared_buffers and max_wal_size, or, for the checkpoint phases, the clients and the IOPS. The
+ * source does not describe the host; the IOPS are calibrated on the published throughput.
+ *
+ * Known miss: the median throughput should barely change with checkpoint_flush_after. Without it,
+ * the simulated kernel writes everything that is due at once, so throughput alternates between a
+ * stall and full speed. Linux throttles write-back (blk-wbt), which is not modelled.
  */
 import { describe, expect, test } from 'vitest';
 import { checkpointSegments } from '../../src/postgres/wal/retention.ts';
+import { above, publishedIn, within } from './compare.ts';
 import { metric, play } from './run.ts';
+
+const compare = publishedIn('[Vondra, 2016](https://github.com/tvondra/flushing-benchmark)');
 
 const GIGABYTE = 2 ** 30;
 
-describe('P4.1: the distance between two checkpoints', () => {
-  /** Up to version 10, which the model does not have, the divisor was 2 + target: 1,638. */
-  test('of 64 GB: 4,096 segments / 1.5 from version 11 on', () => {
+describe('the distance between checkpoints', () => {
+  /** Up to version 10, which is not modelled, the divisor was 2 + target, giving 1,638. */
+  test('64 GB give 4,096 segments / 1.5 from version 11 on', () => {
     const settings = { max_wal_size: 64 * GIGABYTE, checkpoint_completion_target: 0.5 };
     expect(checkpointSegments(settings)).toBe(2730);
   });
@@ -49,7 +55,7 @@ workload:
   };
 };
 
-describe('P4.1: WAL per transaction', () => {
+describe('WAL per transaction', () => {
   const allHot = day(90);
   const noneHot = day(100); // full pages: each first update goes to another page and the index
 
@@ -58,12 +64,12 @@ describe('P4.1: WAL per transaction', () => {
     expect(noneHot.bytes).toBeGreaterThan(12_684);
   });
 
-  test('with half of the updates HOT the published bytes within 15 %', () => {
+  test('with half of the updates HOT, WAL is within 15% of the published bytes', () => {
     const half = (allHot.bytes + noneHot.bytes) / 2;
-    expect(Math.abs(half / 12_684 - 1)).toBeLessThan(0.15);
+    compare('WAL per transaction, assuming half HOT (bytes)', half, 12_684, within(15));
   });
 
-  test('checkpoints come by volume, one for each distance of 4 segments', () => {
+  test('a checkpoint is requested every 4 segments', () => {
     for (const { walBytes, requested } of [allHot, noneHot]) {
       expect(requested).toBeGreaterThan(1);
       expect(Math.abs(requested - walBytes / (4 * 16 * 2 ** 20))).toBeLessThanOrEqual(1);
@@ -106,7 +112,7 @@ workload:
   };
 };
 
-describe('P4.1: checkpoint_flush_after', () => {
+describe('checkpoint_flush_after', () => {
   const before = writing('0');
   const after = writing('256kB');
 
@@ -116,8 +122,9 @@ describe('P4.1: checkpoint_flush_after', () => {
   });
 
   /**
-   * Medians 3.56 and 0.03 s, the longest 17.7 and 0.6 s: thirty times at least. Each run has one
-   * checkpoint, and the kernel may have written all pages just before its end: hence a median.
+   * Published: medians of 3.56 and 0.03 s, maxima of 17.7 and 0.6 s, so a factor of at least 30. A
+   * run has one checkpoint, and the kernel may have written all pages just before it ends, so the
+   * test takes the median of three.
    */
   test('the fsyncs of a checkpoint find nothing left to write', () => {
     const all = [before, writing('0', 2), writing('0', 3)].map(({ syncTime }) => syncTime);
@@ -126,11 +133,23 @@ describe('P4.1: checkpoint_flush_after', () => {
   });
 
   test('the tenth percentile of throughput at least doubles', () => {
-    expect(after.tenth / before.tenth).toBeGreaterThan(2);
+    compare(
+      '10th percentile tps, checkpoint_flush_after on / off',
+      after.tenth / before.tenth,
+      2.2,
+      above(2),
+    );
   });
 
-  /** It moved by 3.6 %. */
-  test('the mean stays', () => {
+  /** The published mean changed by 3.6%. */
+  test('the mean throughput stays', () => {
+    compare(
+      'median tps, checkpoint_flush_after on / off',
+      after.median / before.median,
+      0.93,
+      within(10),
+      { knownMiss: 'the kernel’s throttling of write-back is not modelled.' },
+    );
     expect(Math.abs(after.tps / before.tps - 1)).toBeLessThan(0.036);
   });
 });

@@ -13,20 +13,20 @@ const run = pgbenchRun.partial({ tps: true, clients: true }).extend({
 
 const file = z.object({ meta: meta.default({}), points: z.array(run).min(1) });
 
-/** Workloads of the calibration that are no builtin script of pgbench's. */
+/** Calibration workloads that are not built-in pgbench scripts. */
 const OTHERS = ['select 1'];
 
-/** C2b: whether the calibration gives back what it was made from. */
+/** C2b: checks that the profile reproduces the measurements it was derived from. */
 export const c2b: Experiment = {
   name: 'C2b',
   title: 'The calibration itself: one client and its server on one core',
   differences: [
     STEADY,
-    'Throughput, medians, and the 99th percentiles of select-only and of asynchronous ' +
-      'simple-update are not predicted here: the profile was made from them, and what is off is ' +
-      'what its few values cannot hold. The other tails and WAL are predictions.',
-    'The table was vacuumed before select-only, and asynchronous simple-update came next; for ' +
-      'the rest it has been updated all over.',
+    'The profile is derived from throughput, the medians, and the p99 of select-only and ' +
+      'asynchronous simple-update, so their errors are residuals. The other p99s and WAL are ' +
+      'predictions.',
+    'The table was vacuumed before select-only, and asynchronous simple-update ran next. The ' +
+      'other runs had aged tables.',
   ],
   ablatedEvery: 0,
   points(folder, calibration) {

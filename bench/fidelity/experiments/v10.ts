@@ -74,16 +74,16 @@ const QUERIES = {
 } as const;
 type Query = keyof typeof QUERIES;
 
-/** V10: planning and execution by the number of partitions, and both ways of retention. */
+/** V10: planning and execution by the number of partitions, and retention by DROP or DELETE. */
 export const v10: Experiment = {
   name: 'V10',
   title: 'Partitions',
   differences: [
-    'The queries’ select lists are not in the data: count(*) and a sum are taken, and hours and ' +
-      'customers that are drawn anew for each execution.',
-    'What EXPLAIN told is compared with one client of the simple protocol that pauses for 5 ms ' +
-      'between its queries. Its instrumentation is added to the execution: two looks at the ' +
-      'clock, as long as C1 says, for each row that a node gives and once more for its end.',
+    'The data lacks the select lists, so count(*) and a sum are assumed, with a random hour ' +
+      'or customer for each execution.',
+    'EXPLAIN is compared with one simple-protocol client that pauses 5 ms between queries. ' +
+      'Its instrumentation is added to the execution time: two clock reads, as timed in C1, for ' +
+      'each row that a node returns and for the node’s end.',
     'Plans are those of version 18 for the same tables.',
     'Retention runs on tables without other load; DELETE removes the first 30 days and 10 hours.',
   ],
@@ -100,7 +100,7 @@ export const v10: Experiment = {
 
 interface Given {
   readonly meta: Meta;
-  /** One look at the clock, in milliseconds. */
+  /** The time of one clock read, in milliseconds. */
   readonly clock: number;
   readonly calibration: Calibration;
 }
@@ -154,7 +154,7 @@ function milli(seconds: number | null | undefined): number | null {
   return seconds == null ? null : seconds * 1000;
 }
 
-/** pg_test_timing of C1; without it nothing is added. */
+/** The ms of a clock read, from C1's pg_test_timing; 0 if it is missing. */
 function clockOf(folder: string): number {
   const { pg_test_timing_raw: raw } = readMeasurements(folder, 'C1', timing);
   const found = /Per loop time including overhead: ([\d.]+) ns/.exec(raw ?? '');
@@ -163,7 +163,7 @@ function clockOf(folder: string): number {
 
 const timing = z.object({ pg_test_timing_raw: z.string().optional() });
 
-/** How often nodes are asked for a row: each scan, the Append, the aggregate. */
+/** The number of row requests to all plan nodes: the scans, the Append and the aggregate. */
 function callsOf(what: Query, partitions: number): number {
   const isFan = what === 'fanout';
   const rows = isFan ? ROWS / CUSTOMERS : ROWS / (DAYS * 24);
@@ -181,7 +181,7 @@ function usageOf(metrics: Metrics, instrumentation: number): Predicted {
   };
 }
 
-/** The table whole, or in so many equal ranges of time. */
+/** The schema with `partitions` equal time ranges, or unpartitioned for 0. */
 function schemaOf(partitions: number): string {
   const columns = 'id bigint, ts timestamp, customer int, amount int, payload text';
   const tail = partitions > 0 ? ' PARTITION BY RANGE (ts)' : '';
@@ -245,7 +245,7 @@ function scenarioOf(
   };
 }
 
-/** `DETACH CONCURRENTLY + DROP 1 of 12 partitions`: what it does, and to how many of how many. */
+/** Matches names such as `DETACH CONCURRENTLY + DROP 1 of 12 partitions`. */
 const OPERATION = /^(?:(DETACH)( CONCURRENTLY)? \+ )?DROP (\d+) of (\d+) partitions$/;
 
 function retentionPoint({ op, secs, wal_bytes }: File['retention'][number], given: Given): Point {
@@ -270,7 +270,7 @@ function retentionPoint({ op, secs, wal_bytes }: File['retention'][number], give
 
 const ALONE = { think: '1h', protocol: 'simple' } as const;
 
-/** The DELETE happens while nobody measures. */
+/** The DELETE runs during the warm-up. */
 function vacuumed(given: Given): ScenarioFile {
   const own = { ...ALONE, starts: '2100ms' };
   const first = { ...ALONE, starts: '400ms', run: 'before' };

@@ -18,7 +18,7 @@ const point = z.object({
   old_was_etcd_leader: z.boolean(),
   old_last_accepted_write_s: number,
   local_writes_lost: number,
-  /** How long before the fault the leader had renewed its key: V11b has it. */
+  /** Seconds between the last renewal of the leader key and the fault; only in V11b. */
   renewed_before_s: number.optional(),
 });
 
@@ -27,24 +27,24 @@ const file = z.object({ meta, points: z.array(point).min(1) });
 type Measurement = z.output<typeof point>;
 
 const FAULT_SECONDS = 30;
-/** A third of them has the leader of etcd on the leader's node. */
+/** In a third of the seeds the etcd leader is on the primary's node. */
 const SEEDS = 90;
 
 function processors(clusters: string): string[] {
   return [
-    `${clusters} clusters shared the two cores; here one has them, and its clients cost nothing.`,
-    'etcd takes 1.5% of a core on each node when it has nothing to do, here nothing.',
+    `${clusters} clusters shared the two cores; the scenario has one, with free clients.`,
+    'An idle etcd member used 1.5% of a core; a simulated one uses none.',
   ];
 }
 
-/** V11: when a leader under Patroni stops to write, and when its successor begins. */
+/** V11: when a Patroni primary stops accepting writes, and when its successor starts. */
 export const v11: Experiment = {
   name: 'V11',
   title: 'Failover and switchover under Patroni',
   differences: [
     ...processors('Two'),
-    'Outages are compared twice: all that began in the same way, as they were measured, and, but ' +
-      'for their range, told apart by whether etcd had to elect a leader.',
+    'Outages are compared twice: grouped by the kind of fault, and, without the range check, ' +
+      'split by whether etcd had to elect a leader.',
   ],
   ablatedEvery: 0,
   points: (folder, calibration) =>
@@ -55,14 +55,14 @@ export const v11: Experiment = {
     ]),
 };
 
-/** V11b: the same many times, with who leads etcd chosen. */
+/** V11b: many repeats of V11, with a chosen etcd leader. */
 export const v11b: Experiment = {
   name: 'V11b',
-  title: 'The same many times, with the renewals of the leader key',
+  title: 'Many repeats of V11, on another host',
   differences: [
     ...processors('Four'),
-    'Its agents had seen members of etcd fail before: three in four leaders used the one on ' +
-      'their own node, here one in three.',
+    'The agents had seen etcd members fail before, so three in four primaries used the member ' +
+      'on their own node; one in three does in the scenario.',
   ],
   ablatedEvery: 0,
   points: (folder, calibration) =>
@@ -77,17 +77,17 @@ export const v11b: Experiment = {
     ]),
 };
 
-/** V11b's machine is not that of the calibration, but the one on which Patroni was measured. */
+/** V11b ran on the host where Patroni's default times were measured, so they are not scaled. */
 function withUsualAgents(calibration: Calibration): Calibration {
   return { ...calibration, profile: { ...calibration.profile, agent_factor: 1 } };
 }
 
-/** Measured in the same way, and compared by the same figures. */
+/** Measurements of one kind, which form one point. */
 interface Group {
   readonly name: string;
   readonly runs: readonly Measurement[];
   readonly predict: Predict;
-  /** Whether the repeats are to lie where 90% of the runs do. */
+  /** Whether the repeats should lie in the 90% range of the runs. */
   readonly isRanged: boolean;
 }
 
@@ -121,7 +121,7 @@ function pointsOf(
       ...(isRanged ? { ranged: ['outage_s', 'new_leader_s', 'old_writes_s'] } : {}),
     };
   });
-  // Those of one scenario stand together, and share its runs.
+  // Points with the same scenario are adjacent, so that they share its runs.
   return [...groupBy(points, ({ scenario }) => JSON.stringify(scenario)).values()].flat();
 }
 
@@ -151,7 +151,7 @@ interface Predict {
   predicted(of: Measurement, metrics: Metrics): Predicted;
 }
 
-/** How often the client writes, which is how exactly it knows an outage. */
+/** The client's write interval in seconds, which is the resolution of a measured outage. */
 const TICK = 0.05;
 
 function inTicks(seconds: number): number {
@@ -159,8 +159,8 @@ function inTicks(seconds: number): number {
 }
 
 /**
- * From the last write that was acknowledged to the next one. The simulator's outage begins when a
- * client first asks in vain, a tick later.
+ * The time between two acknowledged writes. The simulator's outage starts at the first failed
+ * attempt, one tick later.
  */
 const OUTAGE: Predict = {
   measured: (runs) => ({ outage_s: runs.map((run) => inTicks(run.client_outage_s)) }),
@@ -168,8 +168,8 @@ const OUTAGE: Predict = {
 };
 
 /**
- * The same, and when the new leader takes writes: a client beside it notices within 50 ms. Less
- * what was left of the lease at the fault, which is drawn, that is what the cluster itself takes.
+ * The outage, the time until the new primary accepts writes (a local client notices within 50 ms),
+ * and that time less the random rest of the lease.
  */
 const FAILOVER: Predict = {
   measured: (runs) => ({
@@ -193,7 +193,7 @@ const FAILOVER: Predict = {
   },
 };
 
-/** How long a leader goes on that is cut off, and what it tells its clients in vain. */
+/** How long an isolated primary keeps accepting writes, and how many of them are lost. */
 const CUT_OFF: Predict = {
   measured: (runs) => ({
     old_writes_s: runs.map((run) => run.old_last_accepted_write_s),
@@ -246,7 +246,7 @@ function scenarioOf(
   };
 }
 
-/** Of its own making: it tries the three hosts in turn, one at each tick of 50 ms. */
+/** The measured client was custom: it tries the three hosts in turn, one every 50 ms. */
 const CLIENT = {
   zone: 'd',
   count: 1,
@@ -257,7 +257,7 @@ const CLIENT = {
   connect: { hosts: 'all', target_session_attrs: 'read-write', one_host_per_attempt: true },
 };
 
-/** On the leader's own node, with a write every 50 ms. */
+/** A client on the primary's node that writes every 50 ms. */
 const PROBER = { zone: 'a', count: 1, every: '50ms', run: 'write', connect: 'n1' };
 
 const at = `${FAULT_SECONDS}s`;
@@ -270,7 +270,7 @@ const FAULTS = {
   ],
   partition: [
     { at, for: '45s', partition: [['a'], ['b', 'c', 'd']] },
-    { at: '74s', crash: 'n1.patroni' }, // before the network is whole again, as it was done
+    { at: '74s', crash: 'n1.patroni' }, // before the partition heals, as measured
     { at: '74s', crash: 'n1' },
   ],
   switchover: [{ at, switchover: { from: 'n1' } }],

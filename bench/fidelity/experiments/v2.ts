@@ -17,20 +17,20 @@ const two = common.extend({ delay_a_ms: number, delay_b_ms: number });
 
 const file = z.object({ meta, points: z.array(one).min(1), points2: z.array(two).optional() });
 
-/** How standbys of these experiments are reached. */
+/** The note for experiments whose standbys are behind the delay proxy. */
 export const PROXY =
-  'Standbys are containers on the same host, as far away as C1’s ping-pong through the delay ' +
-  'proxy says, which has some 0.04 ms without a delay. The proxy is no process: its CPU time ' +
-  '(that of a message for each piece it passes on, of two if it sets a timer for it) is charged ' +
-  'to the walsender.';
+  'Standbys are containers on the same host, with the round trip that C1 measured through ' +
+  'the delay proxy (about 0.04 ms without a delay). The proxy is not simulated as a ' +
+  'process: its CPU time, one message per chunk or two with a timer, is charged to the ' +
+  'walsender.';
 
 /** V2: synchronous replication to one standby or two, each behind a delay. */
 export const v2: Experiment = {
   name: 'V2',
   title: 'Synchronous replication, delays of 0 to 10 ms each way',
   differences: [
-    `With one standby, and with ANY of two, which ran last: ${STEADY} The runs of FIRST came ` +
-      'right behind a checkpoint, one after the other, and so they do here.',
+    `With one standby, and with ANY of two: ${STEADY}`,
+    'The runs with FIRST followed a checkpoint one after the other, and do so in the scenario.',
     AGED,
     PROXY,
   ],
@@ -50,11 +50,13 @@ export const v2: Experiment = {
 
 type Run = z.output<typeof common> & {
   readonly delays: Readonly<Record<string, number>>;
-  /** Transactions between a checkpoint and the run; null: every page had had its image. */
+  /** Transactions between a checkpoint and the run; null if no page needed a full-page image. */
   readonly sinceCheckpoint?: number | null;
 };
 
-/** With two standbys the runs of FIRST came right behind a checkpoint, those of ANY much later. */
+/**
+ * With two standbys, the FIRST runs directly followed a checkpoint; the ANY runs came much later.
+ */
 function sinceCheckpoint(
   before: readonly { ssn: string; txns?: number | undefined }[],
   ssn: string,

@@ -19,10 +19,10 @@ const kill = z.object({
 
 const file = z.object({ meta, points: z.array(kill).min(1) });
 
-/** Runs whose kills lie further apart say little (see the data's own notes). */
+/** Runs in which proxy and primary were killed further apart are dropped (see data/README.md). */
 const MOST_SPREAD_MILLISECONDS = 3;
 const FAULT_SECONDS = 2;
-/** Next door a kill takes one commit in many runs: it needs more to tell how often. */
+/** A near standby rarely loses a commit, so estimating the mean takes more seeds. */
 const SEEDS = { near: 200, far: 20 };
 
 const INSERT =
@@ -32,12 +32,12 @@ const INSERT =
 /** V3: acknowledged commits that are not on the standby that was promoted. */
 export const v3: Experiment = {
   name: 'V3',
-  title: 'Acknowledged commits lost when primary and network die at once',
+  title: 'Commits lost when the primary and the network fail together',
   differences: [
-    'Rows are inserted into pgbench_history instead of a table of their own.',
-    'Killing the proxy is a cut of the path, which drops what is on its way; the primary’s ' +
-      'processes are killed at the same instant. Measured runs in which there were more than 3 ' +
-      'ms between the two are left out.',
+    'Rows are inserted into pgbench_history instead of a separate table.',
+    'Killing the proxy is simulated as a network cut, which drops data in flight; the primary ' +
+      'crashes at the same instant. Measured runs with more than 3 ms between the two are ' +
+      'dropped.',
     PROXY,
   ],
   ablatedEvery: 0,
@@ -63,7 +63,7 @@ function pointOf(name: string, runs: readonly Kill[], own: Meta, calibration: Ca
   const scenario = pgbenchScenario({
     meta: own,
     calibration: throughProxy(calibration, delay > 0),
-    builtin: 'select-only', // as many statements
+    builtin: 'select-only', // one statement, like the INSERT
     clients,
     rate,
     expected: rate,

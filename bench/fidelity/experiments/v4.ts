@@ -31,18 +31,20 @@ const file = z.object({
 const PHASE_SECONDS = 8;
 const RATE = 500;
 const CLIENTS = { rate500: 8, full16: 16 };
-/** About what 16 clients do beside a standby: how many pages the first run had changed. */
+/**
+ * The approximate tps of 16 clients with a standby; it sets how many pages the first run changed.
+ */
 const FULL_RATE = 7000;
 
-/** V4: the lag that pg_stat_replication shows, at a low rate and at the most that there is. */
+/** V4: the lag in pg_stat_replication, at a low rate and at full load. */
 export const v4: Experiment = {
   name: 'V4',
   title: 'Replication lag of an asynchronous standby',
   differences: [
-    'Medians: measured were samples each 100 ms, predicted is each reply that brought the ' +
-      'columns up to date.',
-    'The second run came after the first, without a checkpoint: so many transactions before it ' +
-      `as 8 s at ${RATE}/s and 8 s at ${FULL_RATE}/s.`,
+    'The measured medians are of samples every 100 ms; the simulated ones are of every ' +
+      'standby reply.',
+    'The second run followed the first without a checkpoint, so it is preceded by ' +
+      `8 s at ${RATE}/s and 8 s at ${FULL_RATE}/s.`,
     PROXY,
   ],
   ablatedEvery: 0,

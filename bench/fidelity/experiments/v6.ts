@@ -20,7 +20,7 @@ const file = z.object({
     .min(1),
 });
 
-/** Scripts of the distributions that pgbench's own select-only does not have. */
+/** Key distributions other than the uniform one of select-only. */
 const DRAWS: Readonly<Record<string, string>> = {
   zipf: 'random_zipfian(1, 100000 * :scale, 1.1)',
   zipf_permuted: '1 + permute(random_zipfian(1, 100000 * :scale, 1.1) - 1, 100000 * :scale)',
@@ -30,7 +30,7 @@ const DRAWS: Readonly<Record<string, string>> = {
 export const v6: Experiment = {
   name: 'V6',
   title: 'Buffer pool: sizes and distributions',
-  differences: ['Where the cluster’s memory was limited, the host’s memory is.'],
+  differences: ['A memory limit on the cluster is simulated as the host’s memory.'],
   ablatedEvery: 4,
   points(folder, calibration) {
     const read = readMeasurements(folder, 'V6', file);

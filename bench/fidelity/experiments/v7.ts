@@ -9,7 +9,7 @@ import { standbys } from './v2.ts';
 
 const number = z.number({ error: 'is not a number' });
 
-/** Length, start, duration (all in seconds), what became of it. */
+/** Planned length, start and actual duration in seconds, and the outcome. */
 const query = z.tuple([number, number, number, z.string()]);
 const run = z.object({
   max_standby_streaming_delay: z.string(),
@@ -35,9 +35,9 @@ export const v7: Experiment = {
   name: 'V7',
   title: 'Recovery conflicts on a hot standby',
   differences: [
-    'VACUUM each second is autovacuum with a naptime of 1 s, thresholds of 0 and no delay.',
-    'pg_sleep is a sleep of the client, so that a conflict ends the session, which connects ' +
-      'again after the pause of 0.3 s that each one made between its queries.',
+    'A VACUUM every second is simulated as autovacuum with a 1 s naptime and no thresholds.',
+    'pg_sleep is simulated as a client sleep, so a conflict ends the session. It reconnects ' +
+      'after the 0.3 s that the real sessions paused between queries.',
   ],
   ablatedEvery: 0,
   points(folder, calibration) {
@@ -118,14 +118,14 @@ const VACUUM_EACH_SECOND = {
   autovacuum_vacuum_cost_delay: 0,
 };
 
-/** A snapshot of this length: a count and a sleep again and again, until it has passed. */
+/** A script that holds one snapshot for `seconds`, alternating a count and a sleep. */
 function script(seconds: number): string {
   const one = `SELECT count(*) FROM pgbench_accounts;\n\\sleep ${SLEEP_SECONDS * 1000} ms\n`;
   const times = Math.ceil(seconds / SLEEP_SECONDS);
   return `BEGIN ISOLATION LEVEL REPEATABLE READ;\n${one.repeat(times)}COMMIT;`;
 }
 
-/** Who began before the first of its length had ended: length and start of each session. */
+/** The query length and start of each session: those that began before any of that length ended. */
 function sessionsOf({ queries }: Run): (readonly [number, number])[] {
   return [...groupBy(queries, ([length]) => String(length)).values()].flatMap((ofLength) => {
     const firstEnd = Math.min(...ofLength.map(([, start, duration]) => start + duration));

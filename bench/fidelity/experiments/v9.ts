@@ -12,13 +12,12 @@ const CONNECTS = ' -C';
 /** V9: many connections, and new ones for each transaction, by the simple protocol. */
 export const v9: Experiment = {
   name: 'V9',
-  title: 'Many connections, and one for each transaction',
+  title: 'Many connections, and a connection per transaction',
   differences: [
-    'Clients came by TCP, and the profile is of a Unix socket. What parsing and planning cost is ' +
-      'the default: C1 to C3 have prepared statements only.',
-    'pgbench leaves connecting out of the latencies that it logs, so with -C they are not ' +
-      'compared.',
-    'Nor is WAL: nobody writes, and the little that was counted is left from what ran before.',
+    'Clients used TCP, but the profile was measured over a Unix socket. Parsing and planning ' +
+      'have their default costs, because C1 to C3 have only prepared statements.',
+    'pgbench’s latencies exclude connecting, so they are not compared with -C.',
+    'WAL is not compared: the load is read-only.',
   ],
   ablatedEvery: 0,
   points(folder, calibration) {
@@ -44,6 +43,6 @@ function pointOf(each: z.output<typeof run>, on: Pick<PgbenchPlan, 'meta' | 'cal
   return {
     ...point,
     measured: connects ? withoutLatencies : ofReads,
-    ...(pool !== null && { missing: 'PgBouncer is not in the simulator' }),
+    ...(pool !== null && { missing: 'they need PgBouncer' }),
   };
 }

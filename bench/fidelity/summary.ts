@@ -1,0 +1,120 @@
+/** reports/fidelity.md: the errors with the calibrated profile beside those with the defaults. */
+import { BASIS, CAUSES } from './causes.ts';
+import type { ExperimentResult } from './harness.ts';
+import { limitsOf, percent, table } from './markdown.ts';
+import { type Row, type Verdict, verdicts } from './row.ts';
+
+const HEAD = `# Fidelity
+
+Written by \`npm run fidelity\`. It runs each experiment in \`bench/fidelity/data\` and
+compares the result with PostgreSQL 15.18 on a 2-vCPU AMD EPYC virtual machine with a fast disk,
+where clients and servers shared the cores. Each experiment runs in two ways:
+
+- **Calibrated**: one hardware profile, derived from single-client measurements of that host (C1 to
+  C3), with the Linux scheduler and pgbench's own CPU time. Points that vary by seed use five seeds.
+- **Default**: only the cores, the memory and the median disk latencies, with the default CPU costs
+  and scheduler, and clients that use no CPU. Points use one seed, or 20 for lost commits and
+  failovers. The default costs were measured on a similar CPU.
+
+An error is |simulated − measured| / measured; for ratios it is the difference in points. A point is
+within its target if its error is below the target, or below twice the spread of the measurement's
+repeats. \`npm run fidelity -- --only V1,V2\` prints every point; add \`--defaults\` for default
+settings, or \`--json FILE\` for the raw rows.
+`;
+
+const BASIS_NOTE = `The profile is fitted to C2b. *Seen* means that the experiment's errors guided
+which mechanisms were built, so it is not a blind test. *Predicted* means that no rule or value is
+known to have been chosen for it, although its results were available.
+`;
+
+/** The quantities that several experiments measure. */
+const POOLED = ['throughput', 'latency p50', 'latency p99', 'WAL per transaction'];
+
+/** Kinds of load, each with its experiments. Their errors differ too much for one median. */
+const LOADS = [
+  ['one server, mostly CPU-bound', ['V1', 'V5', 'V6', 'V9']],
+  ['synchronous replication', ['V2']],
+] as const;
+
+export function summaryOf(
+  calibrated: readonly ExperimentResult[],
+  defaults: readonly ExperimentResult[],
+): string {
+  const experiments = calibrated.map(({ experiment: { name, title } }) => [
+    name,
+    title,
+    BASIS[name] ?? '',
+  ]);
+  const causes = CAUSES.map(({ experiments, text }) => `- ${experiments.join(', ')}: ${text}\n`);
+  return [
+    HEAD,
+    '## Overview\n\nMedian and worst error of the pgbench runs.\n',
+    pooledTable(calibrated, defaults),
+    '## Experiments\n',
+    BASIS_NOTE,
+    table(['Name', 'Subject', 'Basis'], experiments),
+    '## Verdicts\n\nMedian error, worst error, and the points within the target.\n',
+    verdictTable(calibrated, defaults),
+    ...calibrated.flatMap(({ experiment, refused }) =>
+      refused.size === 0 ? [] : [skipped(experiment.name, refused)],
+    ),
+    '## Causes of misses with the calibrated profile\n',
+    causes.join(''),
+  ].join('\n');
+}
+
+function skipped(name: string, refused: ReadonlyMap<string, string>): string {
+  const reasons = [...new Set(refused.values())].join('; ');
+  return `${refused.size} points of ${name} are not simulated: ${reasons}.\n`;
+}
+
+/** The verdicts of the calibrated rows, each with that of the default rows for the same target. */
+function paired(calibrated: readonly Row[], defaults: readonly Row[]) {
+  const others = verdicts(defaults);
+  return verdicts(calibrated).map(
+    (own) => [own, others.find(({ target }) => target === own.target)] as const,
+  );
+}
+
+function pooledTable(
+  calibrated: readonly ExperimentResult[],
+  defaults: readonly ExperimentResult[],
+): string {
+  const lines = LOADS.flatMap(([load, names]) => {
+    const rowsOf = (results: readonly ExperimentResult[]) =>
+      results.flatMap(({ experiment, rows }) =>
+        names.some((name) => name === experiment.name) ? rows : [],
+      );
+    return paired(rowsOf(calibrated), rowsOf(defaults))
+      .filter(([{ target }]) => POOLED.includes(target.name))
+      .map(([own, other], i) => [
+        i === 0 ? `${load} (${names.join(', ')})` : '',
+        ...[own.target.name, String(own.rows), errors(own), errors(other)],
+      ]);
+  });
+  return table(['Load', 'Quantity', 'Points', 'Calibrated', 'Default'], lines);
+}
+
+function verdictTable(
+  calibrated: readonly ExperimentResult[],
+  defaults: readonly ExperimentResult[],
+): string {
+  const lines = calibrated.flatMap(({ experiment, rows }) => {
+    const others = defaults.find((each) => each.experiment === experiment)?.rows ?? [];
+    return paired(rows, others).map(([own, other]) => [
+      ...[experiment.name, own.target.name, limitsOf(own.target)],
+      ...[judged(own), judged(other)],
+    ]);
+  });
+  return table(['Experiment', 'Quantity', 'Target', 'Calibrated', 'Default'], lines);
+}
+
+function errors(verdict: Verdict | undefined): string {
+  return verdict ? `${percent(verdict.median)}, ${percent(verdict.worst)}` : 'not run';
+}
+
+function judged(verdict: Verdict | undefined): string {
+  if (!verdict) return 'not run';
+  const { within, rows, met } = verdict;
+  return `${errors(verdict)}, ${within} of ${rows}: ${met ? 'met' : '**missed**'}`;
+}
