@@ -11,6 +11,8 @@ const MOST_PLOTS = 12;
 const MOST_EVENTS = 14;
 const MOST_LOSSES = 5;
 const MOST_REPEATED = 3;
+/** The figures by which warnings of the same unfinished outage differ between runs. */
+const MEASURED = /(?<=run, after )[\d.]+|\d+(?= unfinished)/g;
 
 /** Plots throughput over time: one line per run on a shared scale, with fault markers. */
 export function throughputPlot(runs: readonly RunResult[], style: Style): string[] {
@@ -171,18 +173,23 @@ export function warningLines(
 
 /** Returns each warning not in `known` once, naming its variants unless it applies to all. */
 export function runWarnings(runs: readonly RunResult[], known: readonly string[]): string[] {
-  const byText = new Map<string, Set<string>>();
+  const alike = new Map<string, { text: string; first: RunResult; variants: Set<string> }>();
+  const varying = new Set<string>();
   for (const run of runs) {
-    for (const warning of run.warnings) {
-      if (known.includes(warning)) continue;
-      const variants = byText.get(warning) ?? new Set<string>();
-      byText.set(warning, variants.add(run.variant));
+    for (const text of run.warnings.filter((each) => !known.includes(each))) {
+      const shape = text.replace(MEASURED, '');
+      if (!alike.has(shape)) alike.set(shape, { text, first: run, variants: new Set() });
+      alike.get(shape)!.variants.add(run.variant);
+      if (alike.get(shape)!.text !== text) varying.add(shape);
     }
   }
   const all = new Set(runs.map((run) => run.variant)).size;
-  return [...byText].map(([text, variants]) => {
-    const where = variants.size === all ? '' : ` (${listed(shortNames([...variants]), 6)})`;
-    return text + where;
+  return [...alike].map(([shape, { text, first, variants }]) => {
+    const notes = [
+      ...(variants.size === all ? [] : [listed(shortNames([...variants]), 6)]),
+      ...(varying.has(shape) ? [`figures from ${first.variant}, seed ${first.seed}`] : []),
+    ];
+    return notes.length === 0 ? text : `${text} (${notes.join('; ')})`;
   });
 }
 

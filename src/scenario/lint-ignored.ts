@@ -9,8 +9,6 @@ const NO_TLS = `${NO_EFFECT}: connections are simulated without the cost of TLS`
 const IGNORED: Readonly<Record<string, string>> = {
   'workload.clients.*.connect.sslmode': NO_TLS,
   'workload.clients.*.connect.sslnegotiation': NO_TLS,
-  'routing.*.writes.sslmode': NO_TLS,
-  'routing.*.writes.sslnegotiation': NO_TLS,
   'workload.pgbench.foreign_keys': `${NO_EFFECT}; to simulate foreign keys, use workload.schema`,
   'workload.pgbench.partition_method': NO_EFFECT,
   'workload.distribute': NO_EFFECT,

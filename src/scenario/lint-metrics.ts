@@ -1,5 +1,6 @@
 /** Warns of checks on metrics that have a valid name but get no value in a run. */
 import { knownMetric } from '../measure/catalog.ts';
+import { ALL_STATES } from '../measure/metrics/errors.ts';
 import { waitEventName } from '../measure/metrics/waits.ts';
 import { WAIT_EVENTS } from '../postgres/waits.ts';
 import { type Comparison, metricsOf } from './expression.ts';
@@ -119,6 +120,12 @@ const noSuchWait: Rule = (name, { postgresVersion }) => {
   return `no such wait event is simulated for PostgreSQL ${postgresVersion}${hint}`;
 };
 
+const noSuchError: Rule = (name) => {
+  const [, state] = /(?:^|\.)errors\.([0-9A-Z]{5})$/.exec(name) ?? [];
+  if (state === undefined || ALL_STATES.includes(state)) return null;
+  return `no simulated error has the SQLSTATE ${state}`;
+};
+
 const RULES: readonly Rule[] = [
   notImplemented,
   neverStandby,
@@ -129,4 +136,5 @@ const RULES: readonly Rule[] = [
   noSuchTable,
   noSubscriptions,
   noSuchWait,
+  noSuchError,
 ];

@@ -5,6 +5,7 @@ import { summarize } from '../../src/measure/summary.ts';
 import { waitLines } from '../../src/report/autopsy.ts';
 import { renderHtml } from '../../src/report/html/page.ts';
 import { renderJson } from '../../src/report/json.ts';
+import { runWarnings } from '../../src/report/story.ts';
 import { plainStyle } from '../../src/report/style.ts';
 import { figureTable, summaryTable } from '../../src/report/tables.ts';
 import { simulate } from '../../src/scenario/simulate.ts';
@@ -94,6 +95,13 @@ variants: {lost: {faults+: [{at: 1s, power_off: pg2}]}}`) as [RunResult, RunResu
     expect(Math.abs(lost.metrics['unfinished']! - 60)).toBeLessThan(3 * Math.sqrt(60));
     expect(lost.warnings).toEqual([
       expect.stringMatching(/^writes were still down .* synchronous standby .* \d+ unfinished/),
+    ]);
+  });
+
+  it('is reported once over several seeds', () => {
+    const warnings = lost.warnings.map((text) => text.replace(/\d+ unfinished/, '999 unfinished'));
+    expect(runWarnings([healthy, lost, { ...lost, seed: 2, warnings }], [])).toEqual([
+      `${lost.warnings[0]} (lost; figures from lost, seed 1)`,
     ]);
   });
 

@@ -52,6 +52,7 @@ describe('metric names', () => {
     ['latency.read.p99', 'only read-only transactions'],
     ['servers.pg1.tables.orders.bloat.max', 'no table orders'],
     ['waits.IPC.Syncrep', 'waits.IPC.SyncRep'],
+    ['errors.22012', 'SQLSTATE 22012'],
     ['cache.hit_ratio', 'no run reports it'],
   ])('%s is not measured', (name, reason) => {
     const [warning, ...others] = warnings(checking(`${name} > 0`));

@@ -8,6 +8,8 @@ import type { Report } from '../../src/report/report.ts';
 import { plainStyle } from '../../src/report/style.ts';
 import { renderText } from '../../src/report/text.ts';
 import { simulate } from '../../src/scenario/simulate.ts';
+import { replayText } from '../../src/testing/replay.ts';
+import type { Found } from '../../src/testing/trial.ts';
 import { load, problems } from './support.ts';
 
 /** A transaction sleeps for 1 ms in the base, and for 50 ms in `slow` and in one sweep point. */
@@ -50,6 +52,16 @@ describe('slo', () => {
     const { summary } = JSON.parse(renderJson(reportOf('slo: [latency.p99 < 20ms]', [1, 2])));
     expect(summary[0].slo).toEqual([{ text: 'latency.p99 < 20ms', held: 2, of: 2 }]);
     expect(summary[1].slo).toEqual([{ text: 'latency.p99 < 20ms', held: 0, of: 2 }]);
+  });
+
+  it("is left out of a hunt's replay file", () => {
+    const { values } = load(`${SLEEPS}slo: [latency.p99 < 20ms]`).runs[0]!;
+    const found = {
+      trial: { seed: 1, duration: 1e9, faults: [], sessions: {}, invariant: null },
+      violation: { invariant: 'noSplitBrain', at: 0, who: 'pg1', why: 'a test' },
+      events: [],
+    } as unknown as Found;
+    expect(load(replayText('replay', values, found)).scenario.slo).toEqual([]);
   });
 
   it('cannot be changed by a variant', () => {

@@ -33,7 +33,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
 const SQLSTATES = FAILURES.map((failure) => failure.split(' ')[0]!);
 const UNKNOWN = '08007';
 /** All SQLSTATEs, in report order. */
-const ALL_STATES = [...new Set([...SQLSTATES, UNKNOWN])].sort();
+export const ALL_STATES = [...new Set([...SQLSTATES, UNKNOWN])].sort();
 const STATE_OF_FAILURE = SQLSTATES.map((state) => ALL_STATES.indexOf(state));
 
 /** Calls `tell` for every error. Connection errors use `transactions.length` as transaction. */

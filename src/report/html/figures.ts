@@ -1,4 +1,6 @@
 /** The table of key figures. Where variants differ, a bar shows each value's relative size. */
+import { isChecked } from '../../measure/checks.ts';
+import { listed } from '../../scenario/problem.ts';
 import { type Figure, narrowFigures } from '../figures.ts';
 import type { Report } from '../report.ts';
 import { type Column, type ResultTable, resultTables } from '../result-table.ts';
@@ -13,7 +15,12 @@ const SAME = 0.95;
 export function figures(shown: readonly Shown[], { runs, summary }: Report): Markup {
   const isNarrow = shown.length > MOST_COLUMNS;
   const tables = resultTables(summary ? runs : shown.map(({ run }) => run), summary);
-  return html`${tables.map((each) => titled(each, shown, isNarrow))}`;
+  return html`${tables.map((each) => titled(each, shown, isNarrow))}${uncheckedNote(shown)}`;
+}
+
+function uncheckedNote(shown: readonly Shown[]): Markup | null {
+  const names = shown.flatMap(({ run, name }) => (isChecked(run) ? [] : [name]));
+  return names.length === 0 ? null : html`<p class="why">· not checked: ${listed(names)}</p>\n`;
 }
 
 function titled(table: ResultTable, shown: readonly Shown[], isNarrow: boolean): Markup {
