@@ -21,12 +21,22 @@ export function refusalOf(
   if (cancellation !== null) return cancellation;
   if (memory.query() === 'refused') return ERRORS.outOfMemory;
   if (server.inRecovery && wantsSerializable(proc, statement)) return ERRORS.serializableInRecovery;
+  if (usesDroppedTable(server, statement)) return ERRORS.undefinedTable;
   const locks = details !== null && details.rowLock !== null;
   if (!changes(verb) && !locks) return null;
   if (server.inRecovery || (transaction.isReadOnly && verb !== 'vacuum')) return ERRORS.readOnly;
   const unidentified = server.storage.database.refusal(verb, relation);
   if (unidentified !== null) return unidentified;
   return transaction.hasXid || verb === 'vacuum' ? null : server.autovacuum.refusal();
+}
+
+/** Whether a query names a plain table that is gone. Plans on partitions skip those that are. */
+function usesDroppedTable({ storage }: Backend['server'], statement: Statement): boolean {
+  const { partitions } = storage.database;
+  const { relation, details } = statement;
+  if (partitions.isAsInSchema || relation === null || relation.isPartition) return false;
+  if (!takesSnapshot(statement) || details?.routing || details?.rows === 'parts') return false;
+  return partitions.isDropped(relation.index);
 }
 
 /** Whether the statement sets SERIALIZABLE, or is a query under a SERIALIZABLE default. */

@@ -79,7 +79,7 @@ function successorOf(
   table.columns = old.columns;
   table.sequence = old.sequence;
   table.hasAlteredIndexes = old.hasAlteredIndexes;
-  table.front.below = table.front.end = contents.kept.first ?? contents.nextRow;
+  table.front.killed = table.front.end = contents.kept.first ?? contents.nextRow;
   for (const [at, tree] of table.indexes.entries()) tree.isDropped = old.indexes[at]!.isDropped;
   for (const [at, gin] of table.gins.entries()) gin.isDropped = old.gins[at]!.isDropped;
   return table;
@@ -167,6 +167,10 @@ export function* truncateTable(runner: CommandRunner, index: number, restarts: b
   const contents = { kept: new KeptRows(), live: 0, dead: 0, nextRow };
   const table = successorOf(runner, old, old.definition, contents);
   if (restarts) table.sequence = null;
+  if (server.wal.branch.decodable.isKept) {
+    const what = `TRUNCATE of ${old.definition.name} is not sent to subscribers in the model`;
+    server.context.sim.trace.note('subscription', `${server.name}: ${what}`);
+  }
   const { time, remove } = unlinkFiles(server, index);
   remove();
   install(runner, index, table, time);
