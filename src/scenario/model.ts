@@ -154,6 +154,8 @@ export interface Server {
   readonly standbyOf: string | null;
   /** The primary of this server's cluster, which may be the server itself. */
   readonly primary: string;
+  /** Present if the scenario's HA manager runs another cluster, not this server's. */
+  readonly isUnmanaged?: true;
   readonly storage: Storage;
   /** Whether the server streams through a physical slot on its upstream. */
   readonly slot: boolean;

@@ -25,7 +25,7 @@ const DEFINITIONS: readonly MetricDefinition[] = [
     'gauge',
     'count',
     'Dead tuples and dead line pointers, whether or not vacuum can remove them yet. Sampled ' +
-      'after each vacuum, at commits and during replay, at most four times per second.',
+      'before and after each vacuum, at commits and during replay, at most four times per second.',
   ),
   metric('tables.<table>.live_tuples', 'gauge', 'count', 'Live tuples in the table.'),
   metric(
@@ -282,6 +282,7 @@ class VacuumMeter {
   }
 
   vacuumBegan(at: Nanoseconds, index: number): void {
+    this.tables[index]!.sample(); // rollbacks leave dead tuples without causing a sample
     this.tables[index]!.vacuumBegan(at);
   }
 

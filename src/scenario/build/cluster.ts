@@ -1,4 +1,5 @@
 /** A running cluster: the servers and the components that manage them. */
+
 import type { HaEvents } from '../../ha/events.ts';
 import { Leadership } from '../../ha/leadership.ts';
 import type { PatroniAgent } from '../../ha/patroni/agent.ts';
@@ -7,6 +8,7 @@ import type { Host } from '../../hardware/host.ts';
 import type { ServerContext } from '../../postgres/context.ts';
 import type { Instance } from '../../replication/instance.ts';
 import type { Scenario } from '../model.ts';
+import { managedOnly } from '../resolve/managed-cluster.ts';
 import { firstPrimary } from '../resolve/routes.ts';
 import { buildAgents, initialCluster } from './agents.ts';
 import { type Brain, buildBrain } from './brains.ts';
@@ -32,18 +34,19 @@ export function buildCluster(
 ): Cluster {
   const { network } = context;
   const instances = buildInstances(context, scenario, hosts);
+  const managed = managedOnly(scenario.servers, instances);
   if (!scenario.patroni) {
     const unmanaged = { instances, agents: new Map(), store: new Map() };
     if (!scenario.brain) return { ...unmanaged, brain: null, leadership: null };
     const leadership = new Leadership(events, instances.get(firstPrimary(scenario.servers))!);
-    const fenceAgents = buildFenceAgents(network, events, scenario, instances);
-    const ground = { network, events, leadership, hosts, instances, fenceAgents };
+    const fenceAgents = buildFenceAgents(network, events, scenario, managed);
+    const ground = { network, events, leadership, hosts, instances: managed, fenceAgents };
     const brain = buildBrain(ground, scenario.brain);
     return { ...unmanaged, brain, leadership };
   }
-  const initial = initialCluster(scenario, instances);
+  const initial = initialCluster(scenario, managed);
   const indexOf = (name: string) => instances.get(name)?.server.index ?? -1;
   const store = buildStore({ network, events, cluster: initial, indexOf }, scenario, hosts);
-  const agents = buildAgents(network, events, scenario, instances, store, initial);
+  const agents = buildAgents(network, events, scenario, managed, store, initial);
   return { instances, agents, store: store.members, brain: null, leadership: null };
 }

@@ -27,7 +27,7 @@ export interface Reach {
 
 export function faultWorld(scenario: Scenario, reach: Reach): FaultWorld {
   const { sim, network, hosts, cluster } = reach;
-  const programs = programsOf(reach);
+  const programs = programsOf(scenario, reach);
   return {
     sim,
     network,
@@ -122,13 +122,15 @@ export function hostNames(
 }
 
 /** Returns every process that can be killed, keyed by target name. */
-function programsOf({ cluster, haproxy }: Reach): Map<string, Program> {
+function programsOf({ servers }: Scenario, { cluster, haproxy }: Reach): Map<string, Program> {
   const managed = cluster.agents.size > 0 || cluster.brain?.startsServers === true;
   const programs = new Map<string, Program>();
   const { restart } = cluster.brain ?? {};
   for (const [server, instance] of cluster.instances) {
     const restarts = restart && (() => restart(server));
-    const program = new ServerProgram(instance, managed, restarts);
+    const program = servers.get(server)!.isUnmanaged
+      ? new ServerProgram(instance, false)
+      : new ServerProgram(instance, managed, restarts);
     programs.set(keyOf({ kind: 'server', server }), program);
     programs.set(keyOf({ kind: 'backend', server }), new BackendProgram(instance.server));
   }

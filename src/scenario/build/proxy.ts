@@ -1,4 +1,5 @@
 /** Builds HAProxy. Roles come from Patroni's REST API, or without Patroni from the scenario. */
+
 import type { HaEvents } from '../../ha/events.ts';
 import { parseCheck, type RestCheck } from '../../ha/patroni/rest.ts';
 import type { Host } from '../../hardware/host.ts';
@@ -8,6 +9,7 @@ import type { Instance } from '../../replication/instance.ts';
 import { Haproxy, type HaproxyServerOptions } from '../../routing/haproxy.ts';
 import { HaproxyAgent } from '../../routing/haproxy-agent.ts';
 import type { Scenario } from '../model.ts';
+import { managedOnly } from '../resolve/managed-cluster.ts';
 import type { Cluster } from './cluster.ts';
 import { freeHostName } from './machines.ts';
 
@@ -24,7 +26,7 @@ export function buildHaproxy(
   const { haproxy: spec } = scenario;
   if (!spec) return null;
   const host = hosts.get(spec.host ?? freeHostName('haproxy', spec.zone))!;
-  const instances = [...cluster.instances.values()];
+  const instances = [...managedOnly(scenario.servers, cluster.instances).values()];
   const isPrimary = ({ server }: Instance) => scenario.servers.get(server.name)!.standbyOf === null;
   const isBackup = ({ server }: Instance) => spec.backups.includes(server.name);
   const managed = cluster.agents.size > 0;

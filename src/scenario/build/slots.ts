@@ -5,6 +5,7 @@ import { behaviourOf } from '../../ha/patroni/versions.ts';
 import type { ReplicationSlots } from '../../postgres/slots.ts';
 import type { Instance } from '../../replication/instance.ts';
 import type { Scenario, Server } from '../model.ts';
+import { managedServers } from '../resolve/managed-cluster.ts';
 
 /**
  * Creates the slots that exist when the run starts:
@@ -14,7 +15,16 @@ import type { Scenario, Server } from '../model.ts';
  * - With CloudNativePG, one per standby on every other server.
  */
 export function createSlots(scenario: Scenario, instances: ReadonlyMap<string, Instance>): void {
-  const { patroni, servers, brain } = scenario;
+  const servers = managedServers(scenario.servers);
+  createClusterSlots({ ...scenario, servers }, instances);
+  const others = new Map([...scenario.servers].filter(([name]) => !servers.has(name)));
+  createClusterSlots({ servers: others, patroni: null, brain: null }, instances);
+}
+
+function createClusterSlots(
+  { patroni, servers, brain }: Pick<Scenario, 'patroni' | 'servers' | 'brain'>,
+  instances: ReadonlyMap<string, Instance>,
+): void {
   const own = brain?.kind === 'cloudnative_pg' ? brain.slots : null;
   const useSlots = own !== null || patroni?.settings.use_slots === true;
   const keeps =

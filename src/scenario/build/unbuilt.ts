@@ -2,11 +2,13 @@
  * Finds what the scenario language accepts but the simulator cannot run. Only a run that needs such
  * a feature is rejected, with its location; the file's other runs are unaffected.
  */
+
 import { faultRefusal } from '../../faults/catalog.ts';
 import { PAGE_BYTES } from '../../postgres/buffers/page.ts';
 import { WAL_SEGMENT_BYTES } from '../../postgres/lsn.ts';
 import type { Scenario } from '../model.ts';
 import type { Finding } from '../problem.ts';
+import { managedServers } from '../resolve/managed-cluster.ts';
 import { nearest } from '../suggest.ts';
 import { databaseOf } from './instances.ts';
 import { logicalFindings } from './logical-findings.ts';
@@ -90,7 +92,9 @@ function sections(scenario: Scenario): Finding[] {
 
 function availability(scenario: Scenario): Finding[] {
   const { patroni, brain } = scenario;
-  const [first, second] = [...scenario.servers.values()].filter((each) => each.standbyOf === null);
+  const [first, second] = [...managedServers(scenario.servers).values()].filter(
+    (each) => each.standbyOf === null,
+  );
   if ((!patroni && !brain) || !second) return [];
   const path = ['servers', second.group ?? second.name];
   const why =
@@ -157,7 +161,9 @@ export function refusalOf(scenario: Scenario, fault: Scenario['faults'][number])
       ? `${brain.kind} does not support switchovers`
       : 'switchover needs an HA manager; add a section such as `patroni` or `repmgr`';
   }
-  if (kind === 'restore' && patroni) {
+  const outsider = managerTargets(fault).find((name) => scenario.servers.get(name)?.isUnmanaged);
+  if (outsider !== undefined) return `${outsider} is not in the HA manager's cluster`;
+  if (kind === 'restore' && patroni && !scenario.servers.get(fault.server)!.isUnmanaged) {
     return 'Patroni rebuilds members from the leader; use patronictl: {reinit: SERVER} instead';
   }
   return missingTable(scenario, fault) ?? faultRefusal(fault);
@@ -171,4 +177,14 @@ function missingTable(scenario: Scenario, fault: Scenario['faults'][number]): st
   if (names.includes(fault.table)) return null;
   const near = nearest(fault.table, names) ?? names[0];
   return `table ${fault.table} does not exist or has no rows; did you mean ${near}?`;
+}
+
+/** The servers named by a fault that the HA manager or its HAProxy carries out. */
+function managerTargets(fault: Scenario['faults'][number]): string[] {
+  if (fault.kind === 'agent_check') return [fault.server];
+  if (fault.kind === 'switchover') return [fault.from, fault.to].filter((name) => name !== null);
+  if (fault.kind !== 'patronictl') return [];
+  const { given } = fault;
+  if ('member' in given) return [given.member];
+  return 'candidate' in given && given.candidate !== null ? [given.candidate] : [];
 }

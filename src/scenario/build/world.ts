@@ -1,4 +1,5 @@
 /** A complete simulated system, with all components running and the faults scheduled. */
+
 import { FaultEvents } from '../../faults/events.ts';
 import { scheduleFaults } from '../../faults/schedule.ts';
 import { HaEvents } from '../../ha/events.ts';
@@ -9,6 +10,7 @@ import { History } from '../../postgres/timeline.ts';
 import { WorkloadEvents } from '../../workload/events.ts';
 import type { Script } from '../../workload/script.ts';
 import type { Scenario } from '../model.ts';
+import { firstPrimary } from '../resolve/routes.ts';
 import { waysOfClients } from '../ways.ts';
 import { buildAddresses } from './addresses.ts';
 import { buildCluster, type Cluster } from './cluster.ts';
@@ -101,5 +103,5 @@ function clusterOf(scenario: Scenario): number[] {
 }
 
 function initialLeader(scenario: Scenario): number {
-  return [...scenario.servers.values()].findIndex(({ standbyOf }) => standbyOf === null);
+  return [...scenario.servers.keys()].indexOf(firstPrimary(scenario.servers));
 }

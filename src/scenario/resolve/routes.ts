@@ -187,9 +187,9 @@ function readYourWrites(given: ReadYourWrites): Route['readYourWrites'] {
   return { kind: given ?? 'none' };
 }
 
-/** Returns the first server, in natural order, that is not a standby. */
+/** The first primary in natural order; with an HA manager, the primary of its cluster. */
 export function firstPrimary(servers: ReadonlyMap<string, Server>): string {
-  const primary = [...servers.values()].find((server) => server.standbyOf === null);
+  const primary = [...servers.values()].find((s) => s.standbyOf === null && !s.isUnmanaged);
   return primary?.name ?? servers.keys().next().value ?? '';
 }
 

@@ -20,6 +20,7 @@ import {
   resolveInvariants,
 } from './judgement.ts';
 import { resolveLogical } from './logical.ts';
+import { managedServers, withUnmanaged } from './managed-cluster.ts';
 import { resolveNetwork } from './network.ts';
 import { checkOthers } from './others.ts';
 import { resolveHaproxy, resolvePoolers, resolveRouting } from './routes.ts';
@@ -65,15 +66,21 @@ function resolveTopology(context: Context) {
   const network = resolveNetwork(context);
   const hardware = resolveHardware(context);
   const hosts = new Hosts(context, network, hardware);
-  const found = resolveServers(context, network, hosts);
+  const found = withUnmanaged(context, resolveServers(context, network, hosts));
   const { servers, groups } = found;
+  const managed = managedServers(servers);
   const patroni = resolvePatroni(context);
-  const store = resolveStore(context, network, servers, hosts, patroni);
+  const store = resolveStore(context, network, managed, hosts, patroni);
   const pgbouncer = resolvePoolers(context, found, hosts);
   const haproxy = resolveHaproxy(context, found, hosts);
   const routing = resolveRouting(context, found);
   const workload = resolveWorkload(context, found, hosts);
-  const brain = resolveBrain({ context, servers, hosts, zones: [...network.zones.keys()] });
+  const brain = resolveBrain({
+    context,
+    servers: managed,
+    hosts,
+    zones: [...network.zones.keys()],
+  });
   checkOthers(context, found, network, hosts);
   return {
     network,

@@ -79,6 +79,11 @@ export class FaultTargets {
     return found ?? null;
   }
 
+  private isManaged(group: string): boolean {
+    const { groups, servers } = this.named;
+    return !groups.get(group)?.some((name) => servers.get(name)!.isUnmanaged);
+  }
+
   private lookUp(name: string, zonesFirst: boolean): FaultTarget[] | undefined {
     const { network, groups, hosts, haproxy } = this.named;
     const zone = network.zones.has(name) ? [{ kind: 'zone' as const, zone: name }] : undefined;
@@ -107,9 +112,9 @@ export class FaultTargets {
     const { groups, store, pgbouncer, patroni, brain, workload } = this.named;
     if (second === 'backend')
       return groups.get(first!)?.map((server) => ({ kind: 'backend', server }));
-    if (second === 'patroni' && patroni !== null)
+    if (second === 'patroni' && patroni !== null && this.isManaged(first!))
       return groups.get(first!)?.map((server) => ({ kind: 'patroni', server }));
-    if (second === brain?.agent)
+    if (second === brain?.agent && this.isManaged(first!))
       return groups.get(first!)?.map((server) => ({ kind: 'agent', server, program: second }));
     if (first === store?.name && store?.members.some((member) => member.name === second))
       return [{ kind: 'store', store: store.name, member: second }];
@@ -124,10 +129,11 @@ export class FaultTargets {
   names(): string[] {
     const { network, groups, store, pgbouncer, patroni, brain, hosts, haproxy } = this.named;
     const servers = [...groups.keys()];
+    const managed = servers.filter((name) => this.isManaged(name));
     const all = [
       ...servers,
-      ...(patroni === null ? [] : servers.map((server) => `${server}.patroni`)),
-      ...(brain?.agent === undefined ? [] : servers.map((server) => `${server}.${brain.agent}`)),
+      ...(patroni === null ? [] : managed.map((server) => `${server}.patroni`)),
+      ...(brain?.agent === undefined ? [] : managed.map((server) => `${server}.${brain.agent}`)),
       ...(store?.members ?? []).map((member) => `${store!.name}.${member.name}`),
       ...[...pgbouncer.keys()].map((pool) => `pgbouncer.${pool}`),
       ...(haproxy === null ? [] : ['haproxy']),

@@ -1,0 +1,61 @@
+/**
+ * Which servers an HA manager runs. A manager runs one cluster; clusters that are linked to it by
+ * logical replication run beside it without failover.
+ */
+import type { Server } from '../model.ts';
+import type { Context } from './context.ts';
+import type { Servers } from './servers.ts';
+
+const MANAGERS = [
+  'patroni',
+  'on_call',
+  'pg_auto_failover',
+  'cloudnative_pg',
+  'repmgr',
+  'rds',
+  'aurora',
+] as const;
+
+/**
+ * Marks the servers that the HA manager leaves alone, with a warning. It runs the only cluster that
+ * has standbys, or else the only one that subscribes to nothing. If there is no such cluster,
+ * nothing is marked, and the run is refused for having two clusters.
+ */
+export function withUnmanaged({ file, findings }: Context, found: Servers): Servers {
+  const manager = MANAGERS.find((section) => file[section] !== undefined);
+  const links = Object.values(file.logical ?? {});
+  if (manager === undefined || links.length === 0) return found;
+  const all = [...found.servers.values()];
+  const primariesOf = (name: string) =>
+    (found.groups.get(name) ?? []).map((each) => found.servers.get(each)!.primary);
+  const subscribers = links.flatMap((link) => link.subscribers).flatMap(primariesOf);
+  const linked = new Set([...subscribers, ...links.flatMap((link) => primariesOf(link.publisher))]);
+  const withStandbys = new Set(all.filter((s) => s.standbyOf !== null).map((s) => s.primary));
+  const sources = all.filter((s) => s.standbyOf === null && !subscribers.includes(s.name));
+  const candidates = withStandbys.size === 1 ? [...withStandbys] : sources.map((s) => s.name);
+  if (candidates.length !== 1) return found;
+  const managed = candidates[0]!;
+  linked.delete(managed);
+  for (const name of linked) {
+    const why =
+      `has no failover, because ${manager} runs only the cluster of ${managed}; it still gets ` +
+      "the manager's PostgreSQL settings";
+    findings.warning(['servers', found.servers.get(name)!.group ?? name], why, { atKey: true });
+  }
+  const mark = (server: Server): Server =>
+    linked.has(server.primary) ? { isUnmanaged: true, ...server } : server;
+  return { ...found, servers: new Map(all.map((server) => [server.name, mark(server)])) };
+}
+
+/** The entries of a map by server name that belong to the HA manager's cluster. */
+export function managedOnly<T>(
+  servers: ReadonlyMap<string, Server>,
+  byServer: ReadonlyMap<string, T>,
+): Map<string, T> {
+  return new Map([...byServer].filter(([name]) => !servers.get(name)!.isUnmanaged));
+}
+
+/** The servers that the HA manager runs; all servers if there is no manager. */
+export function managedServers(servers: ReadonlyMap<string, Server>): Map<string, Server> {
+  return managedOnly(servers, servers);
+}
