@@ -145,8 +145,9 @@ export class BTree {
 
   /** Records that `xid` deleted or updated the version that an entry at `position` points to. */
   markDead(position: number, xid: number): void {
-    if (this.isDropped) return;
-    const leaves = this.levels[0]!;
+    const leaves = this.levels[0];
+    // An index has no pages yet if the first COPY failed before it indexed its rows.
+    if (this.isDropped || leaves === undefined) return;
     const entry = leaves.touch(position);
     leaves.deadHead[entry] = this.dead.add(leaves.deadHead[entry]!, xid, LEAF_ENTRY);
     this.deadEntries++;

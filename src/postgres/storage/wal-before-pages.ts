@@ -50,7 +50,9 @@ export class WalBeforePages {
   }
 
   /** Waits until pages up to `lsn` may be written. Reports wait events to `wait` if it is given. */
-  *flush(lsn: Lsn, wait: WaitState | null): Generator<undefined, void, undefined> {
+  *flush(pageLsn: Lsn, wait: WaitState | null): Generator<undefined, void, undefined> {
+    // A page's remembered LSN can lie in WAL that a restore, a rewind or a crash has discarded.
+    const lsn = this.owner.inRecovery ? pageLsn : Math.min(pageLsn, this.owner.wal.insertLsn);
     if (!this.needsFlush(lsn)) return;
     if (this.owner.inRecovery) yield* this.moveRecoveryPoint(lsn, wait);
     else {

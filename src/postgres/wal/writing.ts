@@ -268,6 +268,8 @@ export class WalWriting {
           if (!this.held) this.last?.now(WAL_SYNC);
           else if (!this.isLed) yield this.work.wait(); // an inserter was faster
         }
+      } else if (this.requested > this.wal.insertLsn) {
+        throw new Error('a WAL flush was requested beyond the end of WAL'); // it would never end
       }
       this.released.fire();
     }

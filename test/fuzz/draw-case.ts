@@ -1,0 +1,200 @@
+/**
+ * Draws a whole scenario from a seed: an HA manager, a DCS, replication modes, versions, routing,
+ * clients and faults. Rates are low and timeouts short, so that a short run sees a whole failover.
+ */
+import { Random } from '../../src/kernel/index.ts';
+import { unbuilt } from '../../src/scenario/build/unbuilt.ts';
+import { loadScenario } from '../../src/scenario/load.ts';
+import type { Run } from '../../src/scenario/variants.ts';
+import { type Choices, onceIn, oneOf } from '../../src/testing/choices.ts';
+import { drawSettings, type PlainValues } from '../../src/testing/draw-settings.ts';
+import { drawTopology, waysToPrimary } from '../../src/testing/draw-topology.ts';
+import { drawFaults } from './draw-faults.ts';
+
+export interface FuzzCase {
+  /** The scenario file's values. */
+  readonly values: PlainValues;
+  readonly run: Run;
+}
+
+export function choicesOf(seed: number | string): Choices {
+  return new Random(`fuzz/${seed}`);
+}
+
+/** The base run of a scenario, or null if it is refused. */
+export function runOf(values: PlainValues): Run | null {
+  const loaded = loadScenario(JSON.stringify(values));
+  return loaded.ok && unbuilt(loaded.scenario).length === 0 ? loaded.runs[0]! : null;
+}
+
+/** The case with this seed. Scenarios that are refused are drawn again. */
+export function drawCase(seed: number): FuzzCase {
+  const choices = choicesOf(seed);
+  for (;;) {
+    const calm = { seed, ...drawValues(choices) };
+    const scenario = runOf(calm)?.scenario;
+    if (scenario === undefined) continue;
+    const values = { ...calm, faults: drawFaults(choices, scenario) };
+    const run = runOf(values);
+    if (run !== null) return { values, run };
+  }
+}
+
+/** Settings that make each HA manager act within seconds. Drawn settings override them. */
+const QUICK: Readonly<Record<string, (choices: Choices) => PlainValues>> = {
+  patroni: (choices) => ({
+    version: oneOf(choices, ['3.0.4', '3.2.2', '3.3.5', '4.0.6', '4.1.4']),
+    ttl: 20,
+    loop_wait: 2,
+    retry_timeout: 3,
+    synchronous_mode: oneOf(choices, ['off', 'on', 'quorum']),
+  }),
+  cloudnative_pg: (choices) => ({ version: oneOf(choices, ['1.25', '1.26', '1.27', '1.30']) }),
+  haproxy: (choices) => ({ inter: '1s', ...some(choices, 2, { 'agent-check': ['up'] }) }),
+  repmgr: () => ({ reconnect_attempts: 2, reconnect_interval: 1 }),
+  aurora: () => ({ restart: '2s', host_replacement: '8s' }),
+  etcd: (choices) =>
+    onceIn(choices, 4) ? {} : { 'heartbeat-interval': 400, 'election-timeout': 2000 },
+};
+
+function drawValues(choices: Choices): PlainValues {
+  const topology: Record<string, unknown> = { ...drawTopology(choices) };
+  for (const [section, draw] of Object.entries(QUICK)) {
+    if (section in topology)
+      topology[section] = { ...draw(choices), ...(topology[section] as object) };
+  }
+  const version = choices.integer(13, 18);
+  const servers = drawStandbys(choices, topology.servers as Record<string, PlainValues>);
+  const hasLogical = onceIn(choices, 3);
+  const ways = waysToPrimary(topology);
+  const hasRouting = onceIn(choices, 4);
+  return {
+    duration: `${choices.integer(10, 'patroni' in topology ? 45 : 35)}s`,
+    ...topology,
+    hardware: { small: { cores: 2, memory: '2GB' } },
+    postgresql: {
+      version,
+      shared_buffers: '8MB',
+      ...(onceIn(choices, 3) ? drawSettings(choices) : {}),
+      ...drawReplication(choices),
+      ...(hasLogical ? { wal_level: 'logical' } : {}),
+    },
+    servers: { ...servers, ...(hasLogical ? drawSubscribers(choices) : {}) },
+    ...(hasLogical ? { logical: { feed: drawPublication(choices, version) } } : {}),
+    ...(hasRouting ? { routing: { split: drawRouting(choices, ways, Object.keys(servers)) } } : {}),
+    workload: {
+      pgbench: { scale: 1 },
+      transactions: {
+        write: { builtin: oneOf(choices, ['simple-update', 'tpcb-like']) },
+        read: { builtin: 'select-only' },
+      },
+      clients: drawClients(choices, hasRouting ? ['routing.split'] : ways, Object.keys(servers)),
+    },
+  };
+}
+
+/** Each entry is included with a probability of 1 / `times`. */
+function some(choices: Choices, times: number, options: Record<string, readonly unknown[]>) {
+  const chosen = Object.entries(options).filter(() => onceIn(choices, times));
+  return Object.fromEntries(chosen.map(([key, values]) => [key, oneOf(choices, values)]));
+}
+
+function drawStandbys(choices: Choices, drawn: Record<string, PlainValues>): PlainValues {
+  const servers = { ...drawn };
+  if ('pg3' in servers && onceIn(choices, 4)) servers.pg4 = { zone: 'a', standby_of: 'pg3' };
+  if (!('pg2' in servers) && !onceIn(choices, 4)) servers.pg2 = { zone: 'b', standby_of: 'pg1' };
+  for (const name of Object.keys(servers).slice(1)) {
+    const delay = some(choices, 8, { recovery_min_apply_delay: ['1s', '20s'] });
+    servers[name] = { ...servers[name], ...some(choices, 3, { slot: [true] }), ...delay };
+  }
+  return servers;
+}
+
+function drawReplication(choices: Choices): PlainValues {
+  const archive = { archive_mode: 'on', archive_command: 'cp', restore_command: 'cp' };
+  return {
+    ...some(choices, 3, {
+      synchronous_commit: ['off', 'local', 'remote_write', 'remote_apply'],
+      hot_standby_feedback: ['on'],
+      wal_log_hints: ['on'],
+      wal_sender_timeout: ['3s', 0],
+      wal_receiver_timeout: ['3s', 0],
+      wal_retrieve_retry_interval: ['1s'],
+    }),
+    ...some(choices, 10, {
+      checkpoint_timeout: ['30s'],
+      fsync: ['off'],
+      max_slot_wal_keep_size: ['1MB'],
+      statement_timeout: ['20ms', '2s'],
+    }),
+    ...(onceIn(choices, 5) ? { ...archive, ...some(choices, 2, { archive_timeout: ['5s'] }) } : {}),
+  };
+}
+
+function drawSubscribers(choices: Choices): PlainValues {
+  const sub = { zone: 'c', postgresql: some(choices, 4, { version: [18] }) };
+  return { sub, ...(onceIn(choices, 5) ? { sub2: { zone: 'b', standby_of: 'sub' } } : {}) };
+}
+
+function drawPublication(choices: Choices, version: number): PlainValues {
+  const starts = some(choices, 2, { starts: ['0s', '1s', '4s'] });
+  // Copying pgbench_accounts takes as long as several cases.
+  const isSmall = 'starts' in starts && !onceIn(choices, 10);
+  return {
+    publisher: version >= 16 && onceIn(choices, 8) ? 'pg2' : 'pg1',
+    subscribers: 'sub',
+    ...starts,
+    ...(isSmall ? { tables: ['pgbench_tellers', 'pgbench_branches', 'pgbench_history'] } : {}),
+    ...some(choices, 4, {
+      connect_timeout: ['2s'],
+      slot_copies: ['2s'],
+      slot_recreated: ['1s'],
+      synchronous_commit: ['on'],
+      ...(version >= 14 ? { streaming: ['on'] } : {}),
+      ...(version >= 17 ? { failover: [true] } : {}),
+    }),
+    ...some(choices, 12, { cutover: [{ at: '8s' }] }),
+  };
+}
+
+function drawRouting(choices: Choices, ways: string[], servers: string[]): PlainValues {
+  return {
+    writes: oneOf(choices, ['pg1', ...ways]),
+    reads: servers,
+    balance: oneOf(choices, ['random', 'round-robin', 'nearest', 'least-lag']),
+    ...some(choices, 2, { read_your_writes: ['lsn', { window: '1s' }], max_lag: ['1s'] }),
+  };
+}
+
+function drawClients(choices: Choices, ways: string[], servers: string[]): PlainValues {
+  const timeouts = { connect_timeout: 2, tcp_user_timeout: 3000 };
+  const list = (hosts: string[], target_session_attrs: string) => ({
+    hosts,
+    target_session_attrs,
+    ...timeouts,
+    ...some(choices, 4, { load_balance_hosts: ['random'] }),
+  });
+  const group = (run: unknown, connect: unknown) => ({
+    zone: oneOf(choices, ['a', 'b', 'c']),
+    count: choices.integer(1, 3),
+    ...(onceIn(choices, 4) ? { think: '1s' } : { rate: `${choices.integer(1, 3)}/s` }),
+    run,
+    connect,
+    ...some(choices, 5, {
+      connection: ['per-transaction'],
+      protocol: ['prepared', 'extended'],
+      retry: [3],
+      query_timeout: ['2s'],
+      socket_timeout: ['3s'],
+    }),
+    ...some(choices, 10, { pool: [{ connectionTimeout: '2s' }], reread: ['50%'] }),
+  });
+  const way = ways.length > 0 && !onceIn(choices, 4) ? oneOf(choices, ways) : null;
+  const replicas = ways.includes('haproxy.primary')
+    ? 'haproxy.replica'
+    : list(servers, oneOf(choices, ['any', 'standby', 'prefer-standby']));
+  return {
+    app: group({ write: 3, read: 1 }, way ?? list(servers, 'read-write')),
+    ...(onceIn(choices, 4) ? { readers: group('read', replicas) } : {}),
+  };
+}
