@@ -18,6 +18,9 @@ import { type Execution, type Script, statement } from './script.ts';
 import type { ClientThread } from './thread.ts';
 import { Ticks } from './ticks.ts';
 
+/** Nanoseconds for a script that sends nothing, so that a closed loop of them lets time pass. */
+const EMPTY_SCRIPT_TIME = 1000;
+
 /** The failure that a client reports when an expression in its script has no value. */
 const NO_VALUE = '22000 script';
 
@@ -121,6 +124,7 @@ export class Session {
       if (this.failure === null) this.acknowledged(arrival, since, began);
       else yield* this.failed(arrival);
       if (this.failure === NO_VALUE) break; // pgbench would abort the client
+      if (sim.now === began && rate === null) yield sim.hold(EMPTY_SCRIPT_TIME);
       if (connectionPerTransaction) connections.closeAll();
       if ((think || this.ticks) && !this.rereadsNext && this.attempts.pending === null)
         yield this.pause(think);

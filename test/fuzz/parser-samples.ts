@@ -9,7 +9,8 @@ export const SCRIPTS = [
 \\elif :z
 SELECT abalance FROM pgbench_accounts WHERE aid = :aid \\gset p_
 \\else
-SELECT pg_advisory_xact_lock(:z), pg_sleep(0.1);
+SELECT pg_advisory_xact_lock(:z);
+SELECT pg_sleep(0.1);
 \\endif`,
   `BEGIN ISOLATION LEVEL SERIALIZABLE; -- a comment
 SET LOCAL lock_timeout = '2s';

@@ -175,3 +175,13 @@ workload:
     expect(() => resultOf(text)).toThrow(/analytics is not in the HA manager's cluster/);
   });
 });
+
+test.each(['\\if 0\nSELECT 1;\n\\endif', '\\sleep 0\n\\if 0\nSELECT 1;\n\\endif'])(
+  'a closed loop of scripts that take no time ends: %j',
+  (script) => {
+    const workload = { pgbench: {}, transactions: { script }, clients: { app: { run: 'script' } } };
+    const result = resultOf(JSON.stringify({ duration: '50ms', servers: { pg1: {} }, workload }));
+    expect(defectsIn(result)).toEqual([]);
+    expect(result.cost.transactions).toBeGreaterThan(0);
+  },
+);
