@@ -55,12 +55,13 @@ describe('npm run fidelity on user-supplied measurements', () => {
     expect(of('p50_ms').predicted).toBeCloseTo(roundTrip / 1000, 3);
   });
 
-  test('--defaults ignores the calibrated CPU costs', () => {
+  test('--defaults ignores the calibration', () => {
     const files = syntheticFiles();
-    const { points } = files['C2b'] as { points: { server_cpu_us_per_txn: number }[] };
-    const slower = points.map((each) => ({
-      ...each,
-      server_cpu_us_per_txn: 2 * each.server_cpu_us_per_txn,
+    const { points } = files['C2b'] as { points: { placement: string; lat: { p50_ms: number } }[] };
+    // 20 us more per round trip across cores, which the calibration attributes to wake-ups
+    const slower = points.map(({ lat, ...point }) => ({
+      ...point,
+      lat: { ...lat, p50_ms: lat.p50_ms + (point.placement === 'cross' ? 0.02 : 0) },
     }));
     const folders = [tiny(), directoryOf({ ...files, C2b: { points: slower }, V1: syntheticV1() })];
     const throughputs = (flag: string) =>
@@ -69,7 +70,7 @@ describe('npm run fidelity on user-supplied measurements', () => {
         return (JSON.parse(out) as Row[]).find(({ metric }) => metric === 'tps')!.predicted!;
       });
     const [fast, slow] = throughputs('--no-ablations');
-    expect(slow).toBeLessThan(0.9 * fast!);
+    expect(1e6 / slow! - 1e6 / fast!).toBeCloseTo(20, 0);
     const [first, second] = throughputs('--defaults');
     expect(first).toBeGreaterThan(0);
     expect(second).toBe(first);
