@@ -1,8 +1,16 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  existsSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import * as library from '../src/index.ts';
 import { PGHERD } from './helpers/program.ts';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
@@ -12,7 +20,7 @@ const blocks = (language: string) =>
     ([, text]) => text!,
   );
 
-/** The command line, as the README has it after installation. */
+/** Runs the built program from the project's root. */
 function pgherd(...words: string[]): string {
   return execFileSync(process.execPath, [PGHERD, ...words], {
     cwd: ROOT,
@@ -30,31 +38,29 @@ describe('the README', () => {
     const [run, test] = lines as [string, string];
     const file = /^npm ci && npx pgherd run (\S+)$/.exec(run)?.[1];
     expect(existsSync(`${ROOT}${file}`)).toBe(true);
-    const light = ['--set', 'workload.clients.app.rate=100/s']; // a tenth; test/scenarios has all
-    expect(pgherd('run', file!, ...light)).toContain('✓ sync');
+    expect(pgherd('run', file!)).toContain('✓ sync');
     expect(test).toBe('npm cit');
     const { scripts } = JSON.parse(readFileSync(`${ROOT}package.json`, 'utf8'));
     expect(scripts.test).toBe('vitest run --project fast');
   });
 
-  it('names every command that there is, and none that there is not', () => {
-    const named = [...README.matchAll(/^\| `pgherd (\w+)/gm)].map(([, name]) => name!);
+  it('names exactly the commands that exist', () => {
+    const named = [...README.matchAll(/`pgherd (\w+)/g)].map(([, name]) => name!);
     const help = pgherd('--help');
     const known = [...help.matchAll(/^ {2}(\w+)/gm)].map(([, name]) => name!);
     const built = known.filter((name) => name !== 'help');
     expect(named.sort()).toEqual(built.sort());
   });
 
-  it('has a scenario with tables of its own that can be read', () => {
-    const loaded = library.loadScenario(blocks('yaml')[0]!);
-    expect(loaded.ok && loaded.warnings).toEqual([]);
-    expect(loaded.ok && loaded.runs.map(({ variant }) => variant)).toEqual(['base', 'synchronous']);
-  });
-
-  it('imports from the library what the library has', () => {
-    const [names] = /import \{([^}]*)\} from 'pgherd'/.exec(blocks('ts')[0]!)!.slice(1);
-    const imported = names!.split(',').map((name) => name.trim());
-    expect(imported.length).toBeGreaterThan(1);
-    for (const name of imported) expect(library).toHaveProperty(name);
+  // test/import/live-server.slow.test.ts imports from a URL.
+  it('has a snippet that extends an imported scenario', () => {
+    const folder = mkdtempSync(join(tmpdir(), 'pgherd-readme-'));
+    const [dump, scenario] = [join(folder, 'shop.sql'), join(folder, 'shop.yaml')];
+    writeFileSync(dump, 'CREATE TABLE accounts (id bigint PRIMARY KEY, balance numeric);');
+    pgherd('import', dump, '-o', scenario);
+    appendFileSync(scenario, blocks('yaml')[0]!);
+    const output = pgherd('run', scenario, '--set', 'duration=15s');
+    rmSync(folder, { recursive: true });
+    expect(output).toMatch(/✓ base .*\n✓ synchronous /);
   });
 });
