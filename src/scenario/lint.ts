@@ -2,6 +2,7 @@ import { isUsedOption } from '../postgres/heap/table-options.ts';
 import { connectionsForAll } from '../postgres/modelled-settings.ts';
 import { parseStandbyNames, priorityOf } from '../replication/standby-names.ts';
 import { ignoredKeys } from './lint-ignored.ts';
+import { queueWarnings } from './lint-queues.ts';
 import { scriptWarnings } from './lint-scripts.ts';
 import { statisticsWarnings, usedTables } from './lint-statistics.ts';
 import type { ConnectTarget, FencingLayer, Scenario } from './model.ts';
@@ -11,6 +12,8 @@ import type { ScenarioFile } from './schema/root.ts';
 
 /** Finds configurations that are valid but probably unintended. */
 export function lint(scenario: Scenario, file: ScenarioFile): Finding[] {
+  const queues = queueWarnings(scenario);
+  const isNew = ({ path }: Finding) => !queues.some((each) => each.path[2] === path[2]);
   return [
     ...syncNamesWithoutStandby(scenario),
     ...faultsInWarmup(scenario),
@@ -24,7 +27,8 @@ export function lint(scenario: Scenario, file: ScenarioFile): Finding[] {
     ...otherIndexes(scenario),
     ...unusedOptions(scenario),
     ...scriptWarnings(scenario),
-    ...rowsFoundAgain(scenario),
+    ...queues,
+    ...rowsFoundAgain(scenario).filter(isNew),
     ...statisticsWarnings(scenario),
   ];
 }

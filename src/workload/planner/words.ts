@@ -11,7 +11,10 @@ const isWord = (token: Token | undefined, ...words: string[]) =>
  * Returns the columns that an UPDATE sets: `SET a = ..., (b, c) = ...`. If there are several SET
  * clauses, uses the one for `table`, or else that of ON CONFLICT or MERGE.
  */
-export function changedColumns({ tokens }: PlannedStatement, table?: string): string[] {
+export function changedColumns(
+  { tokens }: Pick<PlannedStatement, 'tokens'>,
+  table?: string,
+): string[] {
   const columns: string[] = [];
   let depth = 0;
   let isTarget = false;

@@ -1,0 +1,123 @@
+/** Warns about job queues and descending scans whose behaviour the model does not reproduce. */
+import type { CatalogTable } from '../workload/planner/catalog.ts';
+import { namesIn } from '../workload/planner/gin-keys.ts';
+import { lexStatement } from '../workload/planner/lex.ts';
+import { factsFor } from '../workload/planner/partitions.ts';
+import { childrenOf, nodesOf, type PlanNode } from '../workload/planner/plan.ts';
+import type { PlanAnswer } from '../workload/planner/request.ts';
+import { orderOf } from '../workload/planner/tables.ts';
+import { changedColumns } from '../workload/planner/words.ts';
+import type { Scenario } from './model.ts';
+import type { Finding } from './problem.ts';
+import { explainedStatements } from './resolve/plans.ts';
+
+/** An UPDATE or DELETE of a table. `columns` is empty for a DELETE. */
+interface Change {
+  readonly transaction: string;
+  readonly table: string;
+  readonly columns: readonly string[];
+}
+
+/** A scan whose first rows a statement takes with LIMIT. */
+interface LimitedScan {
+  readonly scan: PlanNode;
+  /** The statement locks or changes the rows. */
+  readonly isClaim: boolean;
+}
+
+/** Returns at most one warning for each transaction. */
+export function queueWarnings(scenario: Scenario): Finding[] {
+  const { plans } = scenario.workload;
+  if (plans === null) return [];
+  const statements = explainedStatements(scenario);
+  const changes = statements.flatMap((each) => changesOf(each.transaction, each.sql, each.generic));
+  const found = new Map<string, string>();
+  for (const { transaction, custom, generic } of statements) {
+    for (const limited of limitedScans(custom[0] ?? generic)) {
+      const why = found.get(transaction) ?? whyInexact(plans, limited, transaction, changes);
+      if (why !== null) found.set(transaction, why);
+    }
+  }
+  return [...found].map(([transaction, why]) => ({
+    path: ['workload', 'transactions', transaction],
+    why,
+    atKey: true,
+  }));
+}
+
+function changesOf(transaction: string, sql: string, plan: PlanNode): Change[] {
+  return nodesOf(plan).flatMap(({ Operation: operation, 'Relation Name': table }): Change[] => {
+    if (table === undefined) return [];
+    if (operation === 'Delete') return [{ transaction, table, columns: [] }];
+    if (operation !== 'Update') return [];
+    return [{ transaction, table, columns: changedColumns(lexStatement(sql, 0), table) }];
+  });
+}
+
+function limitedScans(plan: PlanNode): LimitedScan[] {
+  const inputs = (node: PlanNode): PlanNode[] => [node, ...childrenOf(node).flatMap(inputs)];
+  const limits = nodesOf(plan).filter((node) => node['Node Type'] === 'Limit');
+  return limits.flatMap((limit) => {
+    const below = inputs(limit);
+    const isLocked = below.some((node) => node['Node Type'] === 'LockRows');
+    const isTarget = ({ 'Relation Name': name }: PlanNode) =>
+      plan['Relation Name'] === name && plan.Operation !== 'Insert';
+    const scans = below.filter((node) => node['Relation Name'] !== undefined);
+    return scans.map((scan) => ({ scan, isClaim: isLocked || isTarget(scan) }));
+  });
+}
+
+/** Describes what the model gets wrong about a scan, or returns null. */
+function whyInexact(
+  { catalog, facts }: PlanAnswer,
+  { scan, isClaim }: LimitedScan,
+  transaction: string,
+  changes: readonly Change[],
+): string | null {
+  const table = catalog.tables.find(
+    ({ schema, name }) => name === scan['Relation Name'] && schema === (scan.Schema ?? 'public'),
+  );
+  if (table === undefined) return null;
+  const all = changes.filter((each) => [table.name, table.parent?.name].includes(each.table));
+  const relevant = all.filter((each) => isClaim || each.transaction === transaction);
+  const tested = testedColumns(table, scan);
+  const status = relevant.flatMap(({ columns }) => columns).find((name) => tested.includes(name));
+  if (status !== undefined) {
+    return (
+      `takes rows of ${table.name} by ${status}, which an UPDATE sets, but column values are not ` +
+      'simulated: the same rows match again, so the queue never empties, and its slowdown ' +
+      'behind an old snapshot is not reliable (too large for claims of several rows)'
+    );
+  }
+  const index = table.indexes.find(({ name }) => name === scan['Index Name']);
+  if (index === undefined) return null;
+  const first = table.columns[index.columns[0]! - 1];
+  const isOrdered = first && orderOf(table, first, factsFor(catalog, facts, table)) === 'ascending';
+  const deletes = relevant.some(({ columns }) => columns.length === 0);
+  if (isClaim && deletes && !isOrdered) {
+    return (
+      `takes rows of ${table.name} through ${index.name}, which is not in insertion order: the ` +
+      'scan does not find rows inserted during the run, and does not read the heap pages of ' +
+      'deleted rows, so it slows down too little behind an old snapshot'
+    );
+  }
+  if (isClaim && isOrdered && scan['Scan Direction'] === 'Backward') {
+    return (
+      `takes the last rows of ${index.name}, but a backward scan is simulated with the first ` +
+      'rows of its range: the oldest rows are locked or changed instead of the newest, so lock ' +
+      'waits and dead rows arise at the wrong end of the table'
+    );
+  }
+  return null;
+}
+
+/** Returns the names in a scan's conditions and in the predicates of its partial indexes. */
+function testedColumns({ indexes }: CatalogTable, scan: PlanNode): string[] {
+  const inputs = scan['Node Type'] === 'Bitmap Heap Scan' ? nodesOf(scan) : [scan];
+  const texts = inputs.flatMap((node) => [
+    node['Index Cond'],
+    node.Filter,
+    indexes.find(({ name }) => name === node['Index Name'])?.predicate,
+  ]);
+  return texts.flatMap((text) => namesIn(text ?? ''));
+}

@@ -1,0 +1,51 @@
+import { expect, test } from 'vitest';
+import { ask } from '../../src/cli/plans/ask.ts';
+import { formatProblem, loadScenario } from '../../src/scenario/index.ts';
+import type { PlanRequest } from '../../src/workload/planner/request.ts';
+import { planningServer } from '../helpers/planning-server.ts';
+
+const server = planningServer();
+
+const LOCK = 'LIMIT 1 FOR UPDATE SKIP LOCKED';
+const SCENARIO = `
+servers: {main: {}}
+workload:
+  schema: |
+    CREATE TABLE jobs (id bigserial PRIMARY KEY, done_at timestamptz, status text, rank int);
+    CREATE INDEX ON jobs (id) WHERE done_at IS NULL;
+    CREATE INDEX ON jobs (status, id);
+    CREATE TABLE mail (id bigserial PRIMARY KEY, box int);
+    CREATE INDEX ON mail (box, id);
+  statistics: {jobs: {rows: 100k, columns: {done_at: {null_fraction: 0.1}}}, mail: {rows: 100k}}
+  transactions:
+    partial: SELECT id FROM jobs WHERE done_at IS NULL ORDER BY id ${LOCK};
+    status: SELECT id FROM jobs WHERE status = 'new' ORDER BY id ${LOCK};
+    sorted: SELECT id FROM jobs WHERE status = 'new' ORDER BY rank ${LOCK};
+    finish: UPDATE jobs SET done_at = now(), status = 'done' WHERE id = 1;
+    list: SELECT id FROM jobs WHERE status = 'new' ORDER BY id DESC LIMIT 10;
+    oldest: DELETE FROM mail WHERE id = (SELECT id FROM mail ORDER BY id ${LOCK});
+    newest: DELETE FROM mail WHERE id = (SELECT id FROM mail ORDER BY id DESC ${LOCK});
+    box: DELETE FROM mail WHERE id = (SELECT id FROM mail WHERE box = 1 ORDER BY id ${LOCK});
+  clients:
+    app:
+      count: 1
+      connect: main
+      run: {partial: 1, status: 1, sorted: 1, finish: 1, list: 1, oldest: 1, newest: 1, box: 1}
+duration: 1s
+`;
+
+test('each queue that is not simulated exactly gets a warning at its transaction', async () => {
+  const requests: PlanRequest[] = [];
+  loadScenario(SCENARIO, { plans: (request) => void requests.push(request) });
+  const planned = await ask(server(), requests[0]!);
+  const loaded = loadScenario(SCENARIO, { plans: () => planned });
+  if (!loaded.ok) throw new Error(loaded.problems.map(formatProblem).join('\n'));
+  const warnings = loaded.warnings.filter(({ why }) => why.startsWith('takes '));
+  expect(warnings.map(({ line, why }) => [line, why])).toEqual([
+    [12, expect.stringMatching(/by done_at.*never empties/)],
+    [13, expect.stringMatching(/by status.*never empties/)],
+    [14, expect.stringMatching(/by status.*not reliable/)],
+    [18, expect.stringContaining('backward scan')],
+    [19, expect.stringContaining('not in insertion order')],
+  ]);
+});
