@@ -86,7 +86,7 @@ const noSuchTransactions: Rule = (name, { workload }) => {
   return `it covers only ${covered} transactions, and none is run`;
 };
 
-/** Whether a transaction reads or writes; null if that takes its plans to tell. */
+/** Whether a transaction reads or writes; null if that depends on its plans. */
 function kindOf(spec: TransactionSpec | undefined): 'read' | 'write' | null {
   if (spec === undefined) return null;
   if (spec.kind === 'builtin') return spec.builtin === 'select-only' ? 'read' : 'write';

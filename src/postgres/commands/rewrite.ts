@@ -158,7 +158,7 @@ function install(runner: CommandRunner, index: number, table: Table, unlinking: 
   runner.changes.define(() => storage.files.follow(index), unlinking, undo);
 }
 
-/** TRUNCATE. Keys go on where they were, unless the statement restarts their sequence. */
+/** TRUNCATE. Keys continue from their last value unless the statement restarts the sequence. */
 export function* truncateTable(runner: CommandRunner, index: number, restarts: boolean): Running {
   const { server } = runner;
   yield* writeCatalog(runner, 'column', index);
