@@ -21,7 +21,10 @@ const EXIT_MEANINGS: Readonly<Record<keyof typeof EXIT, string>> = {
 export function commandPages(): Page[] {
   const output = { write: () => true };
   // Printing help needs nothing else from the environment.
-  const program = programFor({ stdout: output, stderr: output, version: '0' } as Io, () => {});
+  const program = programFor(
+    { stdout: output, stderr: output, version: '0' } as unknown as Io,
+    () => {},
+  );
   const commands = program
     .createHelp()
     .visibleCommands(program)
