@@ -43,8 +43,9 @@ export class Station {
     return start + duration;
   }
 
-  /** Changes the number of servers. No job may be in service or waiting. */
+  /** Changes the number of servers. Work that has not been served yet is dropped. */
   resize(servers: number): void {
+    this.busyTime = this.served;
     this.idleTime = this.idle;
     this.servers = servers;
     this.first = 0;

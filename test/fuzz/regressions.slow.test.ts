@@ -1,5 +1,6 @@
 /** Small scenarios that once hung, crashed or gave an impossible result. */
 import { describe, expect, test } from 'vitest';
+import { Simulation, Station } from '../../src/kernel/index.ts';
 import { defectsIn, resultOf } from './check-case.ts';
 
 /** A light write load on pg1, to append to a scenario. */
@@ -125,6 +126,16 @@ faults:
   - {at: 4s, switchover: pg2}
   - {at: 8s, restore: pg1}`);
     expect(events.some(({ text }) => text.includes('files restored'))).toBe(true);
+  });
+
+  test('a resize drops the CPU work that is still queued', () => {
+    const sim = new Simulation();
+    const cores = new Station(sim, 2);
+    cores.occupy(1000);
+    sim.run(400);
+    cores.resize(4);
+    sim.run(2000);
+    expect([cores.served, cores.idle]).toEqual([400, 400 + 4 * 1600]);
   });
 
   test('pg_rewind starts again if a restore replaces the files under it', () => {
