@@ -57,11 +57,11 @@ export async function perform(
   let simulatedSeconds = 0;
   try {
     if (trial) return { tried: await run.attempt(trial) };
-    const hear = (seconds: number) => {
+    const reportProgress = (seconds: number) => {
       simulatedSeconds = seconds;
       onProgress(seconds);
     };
-    const result = await run.simulate(seed, hear, history);
+    const result = await run.simulate(seed, reportProgress, history);
     return 'refused' in result ? result : { result };
   } catch (thrown) {
     return { fault: faultOf(thrown, simulatedSeconds) };
@@ -82,9 +82,9 @@ export function inlineExecutor(model: Model): Executor {
     const outcomes: TaskOutcome[] = [];
     for (const [index, task] of job.tasks.entries()) {
       if (hooks.signal.aborted) break;
-      const hear = (seconds: number) => hooks.onProgress(index, seconds);
+      const reportProgress = (seconds: number) => hooks.onProgress(index, seconds);
       const run = loaded.scenario.runs[task.run]!;
-      const outcome = await perform(run, task, job.history ?? null, hear);
+      const outcome = await perform(run, task, job.history ?? null, reportProgress);
       outcomes.push(outcome);
       hooks.onDone(index);
       if (endsAll(outcome)) break;

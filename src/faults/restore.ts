@@ -19,30 +19,30 @@ export const restore: FaultDefinition<'restore'> = {
   begins: ({ server }) => `an operator restores ${server} from its last snapshot`,
   ends: ({ server }) => `${server} has been restored`,
   apply(world, fault) {
-    const say = (what: string) => world.sim.trace.note('fault', `${fault.server}: ${what}`);
-    world.sim.spawn(bringBack(world, fault, say));
+    const note = (what: string) => world.sim.trace.note('fault', `${fault.server}: ${what}`);
+    world.sim.spawn(restoreFiles(world, fault, note));
     return null;
   },
 };
 
-function* bringBack(
+function* restoreFiles(
   { sim, instance: find }: FaultWorld,
   { server: name, bytesPerSecond }: FaultOf<'restore'>,
-  say: (what: string) => void,
+  note: (what: string) => void,
 ): Process {
   const instance = find(name);
   const { server, data } = instance;
   const { lastSnapshot } = data;
-  if (lastSnapshot === null) return say('there is no snapshot to restore');
-  if (server.isRunning) return say('restore skipped because the server is running');
+  if (lastSnapshot === null) return note('there is no snapshot to restore');
+  if (server.isRunning) return note('restore skipped because the server is running');
   if (!data.isEmpty) data.remove();
   const time = (lastSnapshot.bytes / (bytesPerSecond ?? BYTES_PER_SECOND)) * SECOND;
   yield sim.hold(Math.round(time));
-  if (!data.isEmpty) return say('restore failed because the data directory was rebuilt meanwhile');
-  if (!server.host.disk.allocate(lastSnapshot.bytes)) return say('no space left for the copy');
+  if (!data.isEmpty) return note('restore failed because the data directory was rebuilt meanwhile');
+  if (!server.host.disk.allocate(lastSnapshot.bytes)) return note('no space left for the copy');
   data.place(lastSnapshot);
   const unit = time < SECOND ? MILLISECOND : SECOND;
-  say(`files restored after ${durationText(Math.round(time / unit) * unit)}`);
+  note(`files restored after ${durationText(Math.round(time / unit) * unit)}`);
   data.restoringFrom = lastSnapshot.takenAt;
   yield* recover(instance);
   data.restoringFrom = null;

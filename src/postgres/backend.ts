@@ -120,7 +120,7 @@ export class Backend implements LockClient {
         const batched = this.batch === null ? null : this.nextOfBatch(this.batch);
         const packet = batched === null ? this.inbox.take() : null;
         if (packet === undefined) {
-          if (this.client.outstays(this)) return;
+          if (this.client.terminateIfDue(this)) return;
           this.wait.now(transaction.inBlock ? CLIENT_READ_IN_TRANSACTION : CLIENT_READ);
           yield this.inbox.receive(this.client.until);
           this.wait.now(CPU);
@@ -128,9 +128,9 @@ export class Backend implements LockClient {
         else if (packet?.message?.type === 'batch') this.batch = new BatchReader(packet.message);
         else {
           const statement = this.withPlan(batched ?? (packet!.message as Statement));
-          this.client.speaks();
+          this.client.markActive();
           if (statement.usage !== null) this.executor.planned.account(null);
-          transaction.statementComes(statement.session);
+          transaction.startStatement(statement.session);
           yield host.cpu.serve(this.costOf(statement), group, VISITS[statement.verb], BACKEND);
           if (proc.mustWait()) yield* proc.waitForLock();
           if (this.parents.isPending) yield* this.parents.finish();
@@ -146,14 +146,14 @@ export class Backend implements LockClient {
             rest = yield* this.queueNotifications();
           }
           if (rest === 'commit') {
-            if (transaction.flushes(record)) {
+            if (transaction.requestCommitFlush(record)) {
               yield;
-              if (!this.wait.is(WAL_SYNC)) yield this.goOn(); // a flush leader has not slept
+              if (!this.wait.is(WAL_SYNC)) yield this.resumeOnCpu(); // a flush leader has not slept
             }
-            if (this.server.synchronousReplication.isAfterCommit) yield* this.show();
-            if (transaction.replicates()) {
+            if (this.server.synchronousReplication.isAfterCommit) yield* this.makeVisible();
+            if (transaction.requestStandbyWait()) {
               yield;
-              yield this.goOn();
+              yield this.resumeOnCpu();
             }
             transaction.confirmed(record);
             if (proc.endsLater()) yield* transaction.leaveRunning();
@@ -170,7 +170,7 @@ export class Backend implements LockClient {
       }
     } catch (thrown) {
       if (!(thrown instanceof Interrupt)) throw thrown;
-      this.dismiss();
+      this.reportTermination();
     } finally {
       this.exit();
       yield host.cpu.serve(costs.backendExit, group);
@@ -235,7 +235,7 @@ export class Backend implements LockClient {
    * Reports termination to the client. Sends nothing if the commit is local but not yet replicated
    * (syncrep.c: whereToSendOutput).
    */
-  private dismiss(): void {
+  private reportTermination(): void {
     const { hasCommitted, isReplicated } = this.transaction;
     if (hasCommitted && (!isReplicated || this.batch !== null)) return;
     if (hasCommitted) this.endpoint.send(COMPLETE, RESULT_BYTES);
@@ -243,13 +243,13 @@ export class Backend implements LockClient {
   }
 
   /** Makes the commit visible: leaves the ProcArray and releases locks. */
-  private *show() {
+  private *makeVisible() {
     if (this.proc.endsLater()) yield* this.transaction.leaveRunning();
     this.endTransaction();
   }
 
   /** Queues for a CPU after a wake-up and charges `costs.sleep`. */
-  private goOn(): undefined {
+  private resumeOnCpu(): undefined {
     const { host, costs, group } = this.server;
     this.wait.now(CPU);
     return host.cpu.serve(costs.sleep, group);
@@ -295,7 +295,7 @@ export class Backend implements LockClient {
   }
 
   /** Handles a recovery conflict signalled by the startup process. */
-  giveWay(reason: ConflictReason): void {
+  signalConflict(reason: ConflictReason): void {
     const { conflict, subtransactions } = this.transaction;
     conflict.request(reason, this, subtransactions.isOpen);
   }

@@ -71,11 +71,11 @@ export class BackgroundSession implements LockClient, PlanBackend {
     const { host, costs, group } = server;
     if (transaction.hasXid) {
       yield host.cpu.serve(costs.commit, group);
-      if (transaction.flushes(record)) {
+      if (transaction.requestCommitFlush(record)) {
         yield;
         if (!this.wait.is(WAL_SYNC)) yield host.cpu.serve(costs.sleep, group);
       }
-      if (transaction.replicates()) yield;
+      if (transaction.requestStandbyWait()) yield;
       transaction.confirmed(record);
       if (proc.endsLater()) yield* transaction.leaveRunning();
     }

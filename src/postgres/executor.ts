@@ -16,7 +16,7 @@ import { isAboutBatches, isLookUpInBatches, useBatches } from './columnar/statem
 import { conflictOf, isThere, meetsRow } from './conflicts.ts';
 import { copyRows, SLICE } from './copying.ts';
 import { executeCompound, isCompound } from './foreign-keys.ts';
-import { plannedAnew } from './grown-table.ts';
+import { replannedWithIndex } from './grown-table.ts';
 import type { InsertTarget } from './heap/insert-page.ts';
 import type { Table, TableChange, TablePage, TableRead } from './heap/relation.ts';
 import { HeldLocks } from './locking/held-locks.ts';
@@ -34,8 +34,8 @@ import type { ProcSession } from './procarray/session.ts';
 import { repeatedPins } from './repeated-pins.ts';
 import { RoutineRunner } from './routines.ts';
 import { ChangeTerms, changeOf, makesNewVersion, withMultixact } from './row-changes.ts';
-import { tellChange, tellRead } from './row-events.ts';
-import { dependsTooMuch, scansTooMuch } from './serializable/dependencies.ts';
+import { emitChange, emitRead } from './row-events.ts';
+import { rowAccessFails, tableScanFails } from './serializable/dependencies.ts';
 import type { Server } from './server.ts';
 import { ERRORS, type ErrorResponse, type Statement } from './statement.ts';
 import {
@@ -162,7 +162,7 @@ export class Executor implements RowChanger {
     if (rows === null) return yield* this.changeRow(statement);
     const table = server.storage.tables[statement.relation!.index]!;
     if (rows === 'plan') return yield* this.planned.run(statement);
-    if ((rows === 'all' || rows === 'entries') && scansTooMuch(this, table))
+    if ((rows === 'all' || rows === 'entries') && tableScanFails(this, table))
       return ERRORS.dependencies;
     if (typeof rows === 'object' && rows?.kind === 'copy') {
       transaction.assignXid();
@@ -170,7 +170,7 @@ export class Executor implements RowChanger {
       this.targets[index] ??= { block: -1 };
       return yield* copyRows(this, { table, index, page: this.targets[index] }, rows.count);
     }
-    const grown = rows === 'all' ? plannedAnew(statement, table, server.settings) : null;
+    const grown = rows === 'all' ? replannedWithIndex(statement, table, server.settings) : null;
     if (grown !== null) return yield* grown.key === 0 ? this.rest(grown) : this.changeRow(grown);
     if (rows === 'all') yield* scanTable(this, table);
     else if (rows === 'entries') yield* scanIndex(this, table, access!);
@@ -328,7 +328,7 @@ export class Executor implements RowChanger {
     this.newPage = -1;
     this.setsHints = found.setsHints;
     if (table.toast !== null) this.readFirst(this.detoast(statement, table));
-    tellRead(this.server, this.transaction.session, table, statement);
+    emitRead(this.server, this.transaction.session, table, statement);
     this.depends(statement, null);
   }
 
@@ -370,7 +370,7 @@ export class Executor implements RowChanger {
     if (change.extra !== undefined) this.owed += extraTime(change.extra, this.server.costs);
     this.wait.buffers.accesses += repeatedPins(statement, table, change);
     this.changes.add(change, table, this.transaction.lastSubxid, hasNewKey);
-    tellChange(this.server, this.transaction.session, table, change.heap);
+    emitChange(this.server, this.transaction.session, table, change.heap);
     if (statement.details !== null) notePartitioned(storage, statement, change.heap.row);
     const mayGrow = !change.heap.hot || change.extra !== undefined;
     if (mayGrow && !storage.files.follow(index)) this.error = ERRORS.diskFull;
@@ -397,7 +397,7 @@ export class Executor implements RowChanger {
     const own = this.transaction.serializable;
     if (own === null) return false;
     const { predicateLocks } = this.server;
-    const fails = dependsTooMuch(predicateLocks, own, statement, this.table!, change?.heap ?? null);
+    const fails = rowAccessFails(predicateLocks, own, statement, this.table!, change?.heap ?? null);
     if (fails) this.error = ERRORS.dependencies;
     return fails;
   }

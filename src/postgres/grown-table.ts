@@ -38,7 +38,7 @@ function plannerCosts(settings: PostgresSettings): PlannerCosts {
 }
 
 /** The statement rewritten to use an index; null if the sequential scan is still cheapest. */
-export function plannedAnew(
+export function replannedWithIndex(
   statement: Statement,
   table: Table,
   settings: PostgresSettings,

@@ -14,12 +14,12 @@ export class IdleClient {
   }
 
   /** Marks the client active when a statement arrives. */
-  speaks(): void {
+  markActive(): void {
     this.since = -1;
   }
 
   /** Sends the fatal error and returns true on an idle timeout or a pending recovery conflict. */
-  outstays(backend: Backend): boolean {
+  terminateIfDue(backend: Backend): boolean {
     const { server, endpoint, transaction } = backend;
     const { began, conflict, timeouts } = transaction;
     const { now } = server.context.sim;

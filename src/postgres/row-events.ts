@@ -28,7 +28,7 @@ export class RowEvents {
 const idOf = (table: Table, row: number): RowId => rowId(table.definition.relation, row + 1);
 
 /** Emits the read event of a plain SELECT. A locking SELECT is reported with its lock. */
-export function tellRead(
+export function emitRead(
   { context, index }: Server,
   session: number,
   table: Table,
@@ -39,7 +39,7 @@ export function tellRead(
   read.emit(index, session, idOf(table, key - 1), 0);
 }
 
-export function tellChange(
+export function emitChange(
   { context, index }: Server,
   session: number,
   table: Table,

@@ -105,7 +105,7 @@ export class Transaction {
   }
 
   /** Starts a statement and its timeouts. */
-  statementComes(session: number): void {
+  startStatement(session: number): void {
     const { context } = this.server;
     const { timeouts } = this;
     const { statementTimeout } = this.settings.now;
@@ -296,7 +296,7 @@ export class Transaction {
   }
 
   /** COMMIT step one: inserts the record. Returns true if the caller must yield for the flush. */
-  flushes(commit: CommitRecord | null): boolean {
+  requestCommitFlush(commit: CommitRecord | null): boolean {
     const { server, level } = this;
     if (this.twoPhase !== null) return this.flushesTo(this.commitLsn);
     this.critical = true;
@@ -328,7 +328,7 @@ export class Transaction {
   }
 
   /** COMMIT step two. Returns true if the caller must yield for synchronous standbys. */
-  replicates(): boolean {
+  requestStandbyWait(): boolean {
     const { synchronousReplication: standbys, context } = this.server;
     this.endCritical();
     this.wait.now(SYNC_REP);

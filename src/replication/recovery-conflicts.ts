@@ -78,7 +78,7 @@ export class RecoveryConflicts {
   *database(name: string): Waiting {
     while (this.uses(name)) {
       for (const backend of this.server.backends) {
-        if (backend.database === name) backend.giveWay('database');
+        if (backend.database === name) backend.signalConflict('database');
       }
       yield this.server.context.sim.hold(AFTER_DATABASE);
     }
@@ -191,7 +191,7 @@ export class RecoveryConflicts {
     for (const backend of this.server.backends) {
       if (!backend.transaction.pins.includes(buffer)) continue;
       if (reason === 'deadlock' && backend.owner.waitLock === null) continue;
-      backend.giveWay(reason);
+      backend.signalConflict(reason);
     }
   }
 
@@ -218,7 +218,7 @@ export class RecoveryConflicts {
       let sleep: Nanoseconds = FIRST_SLEEP;
       while (backends.has(backend) && backend.proc.entry.transactions === number) {
         if (!waits || sim.now >= this.receipt.limit) {
-          backend.giveWay(reason);
+          backend.signalConflict(reason);
           yield sim.hold(AFTER_KILL);
         } else {
           yield sim.hold(sleep);

@@ -129,7 +129,7 @@ export function alternativeLines(
 
 /** Describes the change, paired by seed. It is significant if its interval excludes zero. */
 function difference(totals: Outcome['totals'], others: Outcome['totals']): string {
-  const [before, after] = [said(totals), said(others)];
+  const [before, after] = [formatTotals(totals), formatTotals(others)];
   if (after === before) return 'no difference';
   const ended = (all: Outcome['totals']) => all.map((each) => (each === Infinity ? null : each));
   const { low, high, n } = pairedDifference(ended(totals), ended(others)) ?? { n: 0 };
@@ -141,7 +141,7 @@ function difference(totals: Outcome['totals'], others: Outcome['totals']): strin
 
 const NONE = 'no outage';
 
-function said(totals: readonly (number | null)[]): string {
+function formatTotals(totals: readonly (number | null)[]): string {
   const ended = totals.filter((each) => each !== null && each < Infinity) as number[];
   if (ended.length === 0) return totals.includes(Infinity) ? 'no recovery' : NONE;
   const mean = ended.reduce((sum, each) => sum + each, 0) / ended.length;

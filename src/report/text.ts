@@ -63,8 +63,8 @@ function seedsIn({ runs, summary }: Report): string {
 
 /** Renders events, losses and claims. With many runs, shows only the base and failed runs. */
 function storiesOf(runs: readonly RunResult[], style: Style): string[][] {
-  const told = runs.length <= MOST_STORIES ? runs : chosen(runs);
-  return told.flatMap((run) => [
+  const shown = runs.length <= MOST_STORIES ? runs : chosen(runs);
+  return shown.flatMap((run) => [
     eventLines(run, style),
     lossLines(run, style),
     claimLines(run, style),

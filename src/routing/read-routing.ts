@@ -123,7 +123,7 @@ export class OwnWrites {
     return (this.replayed[place] ?? 0) < this.lsn;
   }
 
-  hears(place: number, replayed: Lsn): void {
+  recordReplay(place: number, replayed: Lsn): void {
     this.replayed[place] = replayed;
   }
 }

@@ -14,7 +14,7 @@ import { buildWorld } from './build/world.ts';
 import type { Scenario } from './model.ts';
 
 /** The simulated time within which a statement must finish. */
-const PATIENCE: Nanoseconds = 600 * SECOND;
+const TIME_LIMIT: Nanoseconds = 600 * SECOND;
 const VERBS = ['select', 'insert', 'update', 'delete', 'declare'];
 
 /** Returns the resource usage of each planned statement, in order; null if it did not run. */
@@ -38,7 +38,7 @@ export function analyzed(scenario: Scenario, transaction: string): (StatementUsa
   };
   const scripts = new Map([[transaction, script]]);
   const { sim } = buildWorld({ ...scenario, workload, faults: [] }, scenario.seed, scripts);
-  while (!once.isDone && sim.now < PATIENCE) sim.run(sim.now + SECOND);
+  while (!once.isDone && sim.now < TIME_LIMIT) sim.run(sim.now + SECOND);
   return once.usages;
 }
 
@@ -85,6 +85,6 @@ class Once implements Execution {
       return filled;
     }
     this.isDone = true;
-    return PATIENCE;
+    return TIME_LIMIT;
   }
 }

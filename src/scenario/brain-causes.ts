@@ -137,8 +137,8 @@ const SHORT_LEASE = [
 ];
 
 function cloudNativePgCauses({ settings, primaryLease: lease }: CloudNativePgSpec): Causes {
-  const { nodeMonitorGracePeriod: silence, smartShutdownTimeout: patience } = settings;
-  const hurry = patience > 0 ? [['cloudnative_pg.smartShutdownTimeout=0']] : [];
+  const { nodeMonitorGracePeriod: silence, smartShutdownTimeout: smartTimeout } = settings;
+  const hurry = smartTimeout > 0 ? [['cloudnative_pg.smartShutdownTimeout=0']] : [];
   return {
     detection: {
       why:
@@ -154,7 +154,7 @@ function cloudNativePgCauses({ settings, primaryLease: lease }: CloudNativePgSpe
           : 'an unreleased lease lasts another leaseDurationSeconds ' +
             `(${seconds(lease.leaseDurationSeconds)}), and an old primary that is shutting ` +
             'down holds it until its last session ends or smartShutdownTimeout ' +
-            `(${seconds(patience)}) expires`,
+            `(${seconds(smartTimeout)}) expires`,
       instead:
         lease === null
           ? []
@@ -182,12 +182,12 @@ function restartOf({ restart }: AuroraSpec): Cause {
 }
 
 function healthChecks({ kind, health }: RdsSpec | AuroraSpec): Cause {
-  const { health_check_interval: interval, unreachable_threshold: looks } = health;
+  const { health_check_interval: interval, unreachable_threshold: checks } = health;
   const { unresponsive_threshold: silences } = health;
   return {
     why:
       `the control plane polls every health_check_interval (${seconds(interval)}); it fails ` +
-      `over after unreachable_threshold (${looks}) failed checks if the host is unreachable, ` +
+      `over after unreachable_threshold (${checks}) failed checks if the host is unreachable, ` +
       `or unresponsive_threshold (${silences}) if only Postgres is unresponsive`,
     instead: interval > SECOND ? [[`${kind}.health_check_interval=1s`]] : [],
   };

@@ -167,11 +167,11 @@ export function returnCause(scenario: Scenario): Cause | null {
 }
 
 /** Explains an outage of writers that connect directly to a server other than the primary. */
-export function lonelyCause(scenario: Scenario, leader: string): Cause | null {
-  const lonely = writersOf(scenario).filter(
+export function pinnedClientCause(scenario: Scenario, leader: string): Cause | null {
+  const pinned = writersOf(scenario).filter(
     ({ connect }) => connect.kind === 'server' && connect.server !== leader,
   );
-  return lonely.length === 0 ? null : knownByName(lonely);
+  return pinned.length === 0 ? null : knownByName(pinned);
 }
 
 function knownByName(groups: readonly ClientGroup[]): Cause {

@@ -112,7 +112,7 @@ function between(left: Expression, right: Expression): ExpressionError | undefin
   const name = other.kind === 'metric' ? other.name : 'the other side';
   return {
     offset: wrong.offset,
-    why: `${name} is ${wordsFor(dimensionOf(other)!)}, and ${said(wrong)}`,
+    why: `${name} is ${wordsFor(dimensionOf(other)!)}, and ${describeLeaf(wrong)}`,
   };
 }
 
@@ -191,7 +191,7 @@ const COUNTED: Readonly<Record<string, string>> = {
   B: 'billions',
 };
 
-function said(leaf: Leaf): string {
+function describeLeaf(leaf: Leaf): string {
   if (leaf.kind === 'metric') return `${leaf.name} is ${wordsFor(dimensionOf(leaf)!)}`;
   const { unit } = leaf;
   if (unit === '%') return '"%" is for fractions';

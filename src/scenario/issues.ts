@@ -28,12 +28,12 @@ function findings(issue: z.core.$ZodIssue, base: Path): Finding[] {
 const MOST_LISTED = 60;
 
 function unknownKey(path: Path, key: string, message: string): Finding {
-  const { why, told, candidates } = splitCandidates(message);
+  const { why, shown, candidates } = splitCandidates(message);
   // a variant changes paths under `set`
   const isPath = key.includes('.') && candidates.includes('set');
   const near = isPath ? `set: {${key}: ...}` : nearest(key, candidates);
-  const listed = near === undefined && told.length > 0 && told.length <= MOST_LISTED;
-  const there = listed ? `; expected one of ${told.join(', ')}` : '';
+  const listed = near === undefined && shown.length > 0 && shown.length <= MOST_LISTED;
+  const there = listed ? `; expected one of ${shown.join(', ')}` : '';
   return { path: [...path, key], why: why + there, nearest: near, atKey: true };
 }
 
@@ -75,8 +75,8 @@ function wrongKind(issue: z.core.$ZodIssueInvalidUnion): string {
   if (issue.input === undefined) return 'is missing';
   if (issue.message !== 'Invalid input') return splitCandidates(issue.message).why;
   const messages = issue.errors.flat().map((each) => splitCandidates(each.message).why);
-  const told = messages.find((message) => !message.startsWith('Invalid input'));
-  return told ?? 'does not match any form allowed here';
+  const shown = messages.find((message) => !message.startsWith('Invalid input'));
+  return shown ?? 'does not match any form allowed here';
 }
 
 function plainFinding(issue: z.core.$ZodIssue): Pick<Finding, 'why' | 'nearest'> {
@@ -84,8 +84,8 @@ function plainFinding(issue: z.core.$ZodIssue): Pick<Finding, 'why' | 'nearest'>
   if (issue.code === 'invalid_value') {
     const input = typeof issue.input === 'string' ? issue.input : '';
     const words = candidates.length > 0 ? candidates : issue.values.map(String);
-    const told = why.startsWith('Invalid') ? `is not one of ${words.join(', ')}` : why;
-    return { why: told, nearest: nearest(input, words) };
+    const shown = why.startsWith('Invalid') ? `is not one of ${words.join(', ')}` : why;
+    return { why: shown, nearest: nearest(input, words) };
   }
   if (issue.code === 'invalid_type') return { why: typeMessage(issue, why) };
   if (issue.code === 'too_small' && why.startsWith('Too small'))

@@ -17,7 +17,7 @@ export function lint(scenario: Scenario, file: ScenarioFile): Finding[] {
   return [
     ...syncNamesWithoutStandby(scenario),
     ...faultsInWarmup(scenario),
-    ...nobodyLeft(scenario),
+    ...clientsLostWithZone(scenario),
     ...fencingWithoutPatroni(scenario, file),
     ...unusedAvailability(scenario, file),
     ...ignoredKeys(file),
@@ -125,7 +125,7 @@ function faultsInWarmup(scenario: Scenario): Finding[] {
 }
 
 /** Warns if a zone failure also takes out the clients or proxy, so no failover is observed. */
-function nobodyLeft({ faults, workload, haproxy }: Scenario): Finding[] {
+function clientsLostWithZone({ faults, workload, haproxy }: Scenario): Finding[] {
   const groups = [...workload.clients.values()];
   return faults.flatMap((fault) => {
     if (fault.kind !== 'zone_outage' || fault.for !== null) return [];

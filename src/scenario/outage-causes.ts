@@ -8,7 +8,7 @@ import type { ConsulSettings } from '../ha/stores/consul.ts';
 import { type Nanoseconds, SECOND } from '../kernel/time.ts';
 import type { Outage, OutagePhase } from '../measure/result.ts';
 import { brainCauses, handOverCauses } from './brain-causes.ts';
-import { clientCauses, lonelyCause, returnCause } from './client-causes.ts';
+import { clientCauses, pinnedClientCause, returnCause } from './client-causes.ts';
 import { confirmationCauses, isUnanswered, unansweredCause } from './confirmation-causes.ts';
 import type { Scenario } from './model.ts';
 import { refusalCause } from './refusal-causes.ts';
@@ -54,10 +54,10 @@ export function causesFor(scenario: Scenario, outage: Outage): Causes {
   }
   if (outage.servedUntil !== undefined) causes.reconnect = splitCause(scenario, outage);
   if (isUnanswered(scenario, outage)) causes.reply = unansweredCause(scenario);
-  const lonely = lonelyCause(scenario, outage.to ?? outage.from);
-  if (lonely !== null) causes.reconnect = both(lonely, causes.reconnect);
+  const pinned = pinnedClientCause(scenario, outage.to ?? outage.from);
+  if (pinned !== null) causes.reconnect = both(pinned, causes.reconnect);
   const recovery = outage.phases.find(({ name }) => name === 'recovery');
-  return recovery?.seconds === null ? { ...causes, ...patienceCauses(scenario) } : causes;
+  return recovery?.seconds === null ? { ...causes, ...startTimeoutCauses(scenario) } : causes;
 }
 
 function both(one: Cause, other: Cause | undefined): Cause {
@@ -85,10 +85,10 @@ function releaseCause(scenario: Scenario, { phases, shutDown }: Outage): Cause {
     const why = 'the old primary shuts down cleanly and releases the leader key';
     return { why, instead: [] };
   }
-  const { primary_start_timeout: patience } = scenario.patroni!.settings;
+  const { primary_start_timeout: timeout } = scenario.patroni!.settings;
   const { seconds: took } = phases.find(({ name }) => name === 'detection')!;
-  if (patience > 0 && took !== null && took * SECOND >= patience)
-    return patienceCauses(scenario).recovery!;
+  if (timeout > 0 && took !== null && took * SECOND >= timeout)
+    return startTimeoutCauses(scenario).recovery!;
   const down = patroniCauses(scenario).down!;
   return { ...down, why: `${down.why}, and then released the leader key` };
 }
@@ -201,13 +201,13 @@ function majorityCauses({ store, network }: Scenario): Causes {
 }
 
 /** Explains the wait for a failed primary that keeps the leader key while it restarts. */
-function patienceCauses({ patroni }: Scenario): Causes {
+function startTimeoutCauses({ patroni }: Scenario): Causes {
   if (patroni === null) return {};
-  const { primary_start_timeout: patience } = patroni.settings;
+  const { primary_start_timeout: timeout } = patroni.settings;
   const why =
-    `Patroni waits primary_start_timeout (${seconds(patience)}) for Postgres to start before ` +
+    `Patroni waits primary_start_timeout (${seconds(timeout)}) for Postgres to start before ` +
     'it releases the leader key';
-  return { recovery: { why, instead: patience > 0 ? [['patroni.primary_start_timeout=0']] : [] } };
+  return { recovery: { why, instead: timeout > 0 ? [['patroni.primary_start_timeout=0']] : [] } };
 }
 
 function recoveryCauses({ servers }: Scenario): Causes {

@@ -22,7 +22,7 @@ export function refusalCause({ patroni }: Scenario, refused: Refused): Cause {
   const rules = [...new Set(refused.map(({ rule }) => rule))];
   const settings: Readonly<Record<string, unknown>> = { ...patroni?.settings };
   const written = (value: unknown) => (typeof value === 'number' ? formatBytes(value) : `${value}`);
-  const told = rules.map((rule) => {
+  const reasons = rules.map((rule) => {
     const servers = refused.filter((each) => each.rule === rule).map(({ server }) => server);
     const value = settings[rule];
     const name = value === undefined ? rule : `${rule} (${written(value)})`;
@@ -31,7 +31,7 @@ export function refusalCause({ patroni }: Scenario, refused: Refused): Cause {
       text: `${servers.join(', ')} excluded from promotion by ${name}: ${RULE_TEXTS[rule]}`,
     };
   });
-  const lifted = rules.flatMap((rule, i) => LIFTED[rule]?.(told[i]!.servers) ?? []);
-  const why = told.map(({ text }) => text).join('; ');
+  const lifted = rules.flatMap((rule, i) => LIFTED[rule]?.(reasons[i]!.servers) ?? []);
+  const why = reasons.map(({ text }) => text).join('; ');
   return { why, instead: lifted.length > 0 ? [lifted] : [] };
 }

@@ -303,8 +303,8 @@ function pointRun(
 }
 
 function inVariant(name: string, problems: readonly Problem[]): MadeRun {
-  const told = problems.map((each) => ({ ...each, why: `${each.why} (in ${name})` }));
-  return { ok: false, problems: told };
+  const labelled = problems.map((each) => ({ ...each, why: `${each.why} (in ${name})` }));
+  return { ok: false, problems: labelled };
 }
 
 const MOST_PROBLEMS = 50;

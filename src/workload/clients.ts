@@ -149,11 +149,11 @@ export class ClientGroup {
       else events.queued.emit(index, this.queueLength);
     }
     yield sim.holdUntil(ends);
-    this.dismissIdle();
+    this.wakeIdleSessions();
   }
 
   /** Wakes idle sessions so that they disconnect. Busy ones do so after their transaction. */
-  private dismissIdle(): void {
+  private wakeIdleSessions(): void {
     for (let next = this.idle.shift(); next; next = this.idle.shift()) {
       this.context.sim.wake(next.process, next.ticket);
     }

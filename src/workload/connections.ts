@@ -24,7 +24,7 @@ interface Connection {
 const TERMINATE: WireMessage = { type: 'terminate' };
 
 /** The outcome of a successful statement. */
-export const WELL = '';
+export const SUCCESS = '';
 
 export class Connections {
   /** The replay position that the active server last reported. */
@@ -33,7 +33,7 @@ export class Connections {
   private readonly all: readonly Connection[];
   private used: Connection;
   private cancelsAt: Nanoseconds = NEVER;
-  private hangsUpAt: Nanoseconds = NEVER;
+  private closesAt: Nanoseconds = NEVER;
   private readonly context: WorkloadContext;
   private readonly options: ClientGroupOptions;
   private readonly random: Random;
@@ -79,34 +79,34 @@ export class Connections {
     const { now } = this.context.sim;
     const { queryTimeout = NEVER, socketTimeout = NEVER } = this.options;
     this.cancelsAt = now + queryTimeout;
-    this.hangsUpAt = now + socketTimeout;
+    this.closesAt = now + socketTimeout;
     const statements = message.type === 'batch' ? message.segments.flat().length : 1;
     this.used.endpoint!.send(message, statements * STATEMENT_BYTES);
   }
 
   /** Sends an empty query to check that the server replies within the timeout. */
-  ask(patience: Nanoseconds): void {
+  ping(timeout: Nanoseconds): void {
     this.send(statement('set', null, 0, this.options.prepared));
-    this.hangsUpAt = this.context.sim.now + patience;
+    this.closesAt = this.context.sim.now + timeout;
   }
 
   /** `yield connections.wait()` blocks until a message arrives or a timeout expires. */
   wait(): undefined {
-    this.inbox.receive(Math.min(this.cancelsAt, this.hangsUpAt));
+    this.inbox.receive(Math.min(this.cancelsAt, this.closesAt));
   }
 
   /** Returns the outcome of the last statement, or null if no reply has arrived yet. */
-  hear(): string | null {
+  takeOutcome(): string | null {
     for (let packet = this.inbox.take(); packet; packet = this.inbox.take()) {
       const { endpoint, message, ending } = packet;
       if (endpoint !== this.used.endpoint) {
-        if (ending) this.forget(endpoint);
+        if (ending) this.dropInactive(endpoint);
         continue;
       }
-      this.cancelsAt = this.hangsUpAt = NEVER;
+      this.cancelsAt = this.closesAt = NEVER;
       if (message?.type === 'complete') {
         this.replayed = message.replayed ?? this.replayed;
-        return WELL;
+        return SUCCESS;
       }
       if (message?.type !== 'error' || message.fatal) this.lose();
       return message?.type === 'error' ? message.sqlstate : `08006 ${ending}`;
@@ -116,7 +116,7 @@ export class Connections {
 
   private losePatience(): string | null {
     const { sim, network } = this.context;
-    if (sim.now >= this.hangsUpAt) {
+    if (sim.now >= this.closesAt) {
       this.lose();
       return '08006 timed out';
     }
@@ -129,11 +129,11 @@ export class Connections {
 
   private lose(): void {
     this.used.failed++;
-    this.hangUp();
+    this.closeActive();
   }
 
   /** Drops an inactive connection that its server has closed. */
-  private forget(endpoint: Endpoint<WireMessage>): void {
+  private dropInactive(endpoint: Endpoint<WireMessage>): void {
     const connection = this.all.find((each) => each.endpoint === endpoint);
     if (connection === undefined) return;
     endpoint.close();
@@ -141,8 +141,8 @@ export class Connections {
   }
 
   /** Closes the active connection without sending Terminate. */
-  hangUp(): void {
-    this.cancelsAt = this.hangsUpAt = NEVER;
+  closeActive(): void {
+    this.cancelsAt = this.closesAt = NEVER;
     this.used.endpoint?.close();
     this.used.endpoint = null;
   }

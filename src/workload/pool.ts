@@ -146,7 +146,7 @@ export class PoolEntry {
   /** Connection.isValid(): a connection that does not answer in time is closed. */
   private *validate(): Working {
     const { connections } = this;
-    connections.ask(this.options.validationTimeout);
-    while (connections.hear() === null) yield connections.wait();
+    connections.ping(this.options.validationTimeout);
+    while (connections.takeOutcome() === null) yield connections.wait();
   }
 }

@@ -46,7 +46,7 @@ export class Reread implements Execution {
   }
 
   /** Resets the state for a new transaction. */
-  forget(): void {
+  reset(): void {
     this.relation = null;
   }
 

@@ -9,7 +9,7 @@ import type { CommitRecord, Statement, StatementUsage } from '../postgres/statem
 import { endsBlock } from '../postgres/statement-rows.ts';
 import { OwnWrites, WRITES } from '../routing/read-routing.ts';
 import type { Arrival, ClientGroup } from './clients.ts';
-import { Connections, WELL } from './connections.ts';
+import { Connections, SUCCESS } from './connections.ts';
 import { failureIndex } from './events.ts';
 import { PoolEntry } from './pool.ts';
 import { Reread } from './reread.ts';
@@ -129,7 +129,7 @@ export class Session {
       if ((think || this.ticks) && !this.rereadsNext && this.attempts.pending === null)
         yield this.pause(think);
     }
-    this.givesUp();
+    this.failPendingRetry();
     connections.closeAll();
   }
 
@@ -242,9 +242,9 @@ export class Session {
   private *hasReplayed(place: number) {
     const { connections, ownWrites } = this;
     connections.send(statement('replay position', null, 0, this.group.options.prepared));
-    let told = connections.hear();
-    for (; told === null; told = connections.hear()) yield connections.wait();
-    if (told === WELL) ownWrites.hears(place, connections.replayed);
+    let outcome = connections.takeOutcome();
+    for (; outcome === null; outcome = connections.takeOutcome()) yield connections.wait();
+    if (outcome === SUCCESS) ownWrites.recordReplay(place, connections.replayed);
     return !ownWrites.isUnsure(place);
   }
 
@@ -282,16 +282,16 @@ export class Session {
 
   /** Whether the statement has finished, by reply or by error. Sets `failure` to the outcome. */
   private answered(): boolean {
-    const told = this.connections.hear();
-    if (told === null) return false;
-    this.failure = told === WELL ? null : told;
+    const outcome = this.connections.takeOutcome();
+    if (outcome === null) return false;
+    this.failure = outcome === SUCCESS ? null : outcome;
     return true;
   }
 
   /** Returns the script's execution, which the session reuses for all its transactions. */
   private executionOf({ index, execution, writes }: Script): Execution {
     const { random } = this;
-    if (writes) this.reread?.forget();
+    if (writes) this.reread?.reset();
     const { prepared } = this.group.options;
     this.executions[index] ??= execution({ number: this.index, random, prepared });
     this.executions[index].start();
@@ -351,7 +351,7 @@ export class Session {
   }
 
   /** Fails a transaction that is still waiting for a retry when the group ends. */
-  private givesUp(): void {
+  private failPendingRetry(): void {
     const { pending } = this.attempts;
     if (pending === null) return;
     const { events } = this.group.context;

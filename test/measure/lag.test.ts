@@ -26,7 +26,7 @@ test('lag computed in batches matches sampling every nanosecond', () => {
       const numbers = Float64Array.from(unread.splice(0));
       lag.arrive({ numbers, first: 0, end: numbers.length, stride: 2 });
       lag.settle();
-      flushes.forgetBefore(lag.next);
+      flushes.dropBefore(lag.next);
     };
     const all = [{ lsn: 0, at: 0 }];
     const [ages, sizes]: [number[], number[]] = [[], []];

@@ -75,9 +75,9 @@ describe('read-your-writes', () => {
     expect([SECOND, SECOND + 5].map((now) => sticky.isPinned(now))).toEqual([true, false]);
     const token = new OwnWrites({ kind: 'lsn' });
     token.wrote(5, 100);
-    token.hears(1, 99);
+    token.recordReplay(1, 99);
     expect([WRITES, 1].map((place) => token.isUnsure(place))).toEqual([false, true]);
-    token.hears(1, 100);
+    token.recordReplay(1, 100);
     expect([1, 2].map((place) => token.isUnsure(place))).toEqual([false, true]);
   });
 
@@ -129,7 +129,7 @@ test('a reread is of the first row that the transaction changed by its key', () 
   reread.start();
   expect(reread.next()).toMatchObject({ verb: 'select', key: keys[0] });
   expect(reread.next()).toBeNull();
-  reread.forget();
+  reread.reset();
   expect(reread.isNext()).toBe(false);
 });
 

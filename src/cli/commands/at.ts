@@ -59,8 +59,8 @@ export async function atCommand(
     );
   }
   const progress = new Progress(io.stderr, [run.variant], [seconds], options.quiet === true);
-  const hear = (simulated: number) => progress.advance(0, simulated);
-  const sheets = await run.look!(name, options.seed ?? run.seed, at.value, hear);
+  const reportProgress = (simulated: number) => progress.advance(0, simulated);
+  const sheets = await run.look!(name, options.seed ?? run.seed, at.value, reportProgress);
   progress.clear();
   if ('refused' in sheets) return refuse(sheets.refused.map(formatProblem), io);
   const style = styleFor(io.stdout, io.env);

@@ -59,7 +59,7 @@ class ClusterLag {
     while (this.next < flushes.end && flushes.atOf(this.next) + limit < now) {
       this.judgeOne(flushes.atOf(this.next) + limit, flushes.lsnOf(this.next++));
     }
-    flushes.forgetBefore(this.next);
+    flushes.dropBefore(this.next);
   }
 
   private judgeOne(due: Nanoseconds, lsn: Lsn): void {

@@ -49,7 +49,7 @@ class Commits {
 
   add(lsn: Lsn, at: Nanoseconds): void {
     if (this.standbys === 0) return;
-    if (this.log.isFull) this.log.forgetBefore(Math.min(this.log.end, ...this.next));
+    if (this.log.isFull) this.log.dropBefore(Math.min(this.log.end, ...this.next));
     this.log.push(lsn, at);
   }
 

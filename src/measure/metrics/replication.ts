@@ -109,7 +109,7 @@ class ClusterMeter {
         needed = Math.min(needed, lag.next);
       }
     }
-    this.flushes.forgetBefore(needed);
+    this.flushes.dropBefore(needed);
   }
 
   eachLag(visit: (lag: Lag) => void): void {

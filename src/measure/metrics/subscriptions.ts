@@ -119,7 +119,7 @@ class SubscriptionMeter {
   private catchUp(): void {
     const { commits } = this;
     while (this.next < commits.end && commits.lsnOf(this.next) <= this.position) this.next++;
-    commits.forgetBefore(this.next);
+    commits.dropBefore(this.next);
     this.lag.bornAt(this.next < commits.end ? commits.atOf(this.next) : NEVER);
   }
 

@@ -53,7 +53,7 @@ export class TimedPositions {
     while (this.end > this.first && this.lsnOf(this.end - 1) > lsn) this.end--;
   }
 
-  forgetBefore(number: number): void {
+  dropBefore(number: number): void {
     if (number > this.first) this.firstLsn = this.lsnOf(number - 1);
     this.first = number;
   }

@@ -145,8 +145,8 @@ function* waitForVirtualXid(runner: CommandRunner, id: number, why: string): Run
 export function* commitAndContinue(runner: CommandRunner, keeps: number | null = null): Running {
   const { server, transaction, owner, changes, proc } = runner;
   if (transaction.hasXid) {
-    if (transaction.flushes(null)) yield;
-    if (transaction.replicates()) yield;
+    if (transaction.requestCommitFlush(null)) yield;
+    if (transaction.requestStandbyWait()) yield;
     transaction.confirmed(null);
     if (proc.endsLater()) yield* transaction.leaveRunning();
   }

@@ -198,8 +198,8 @@ function* written(definer: Definer, command: PartitionCommand, index: number, ha
 /** DETACH CONCURRENTLY: commits, waits for the parent's lock holders, then runs the second step. */
 function* detachLater(definer: Definer, command: PartitionCommand, index: number): Defining {
   const { transaction, server, owner, wait, changes } = definer;
-  if (transaction.flushes(null)) yield;
-  if (transaction.replicates()) yield;
+  if (transaction.requestCommitFlush(null)) yield;
+  if (transaction.requestStandbyWait()) yield;
   transaction.confirmed(null);
   changes.end(true);
   transaction.end();

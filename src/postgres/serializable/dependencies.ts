@@ -9,7 +9,7 @@ import type { SerializableTransaction } from './conflicts.ts';
 import type { PredicateLocks } from './predicate-locks.ts';
 
 /** Records a single-row statement's reads and writes. Returns true on a serialization failure. */
-export function dependsTooMuch(
+export function rowAccessFails(
   locks: PredicateLocks,
   own: SerializableTransaction,
   statement: Statement,
@@ -43,7 +43,7 @@ function leavesOf(table: Table, row: number, only = -1): number[] {
 }
 
 /** Records a scan of the whole table. Returns true on a serialization failure. */
-export function scansTooMuch(
+export function tableScanFails(
   { server, transaction }: { readonly server: Server; readonly transaction: Transaction },
   { definition }: Table,
 ): boolean {

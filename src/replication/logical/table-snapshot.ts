@@ -79,7 +79,7 @@ export class TableSnapshot {
     const most = Math.ceil(MOST_BYTES / table.definition.tupleBytes);
     let scanned = 0;
     const session = this.session!;
-    session.transaction.statementComes(session.transaction.session);
+    session.transaction.startStatement(session.transaction.session);
     yield* eachPage(session, table, account, null, function* () {
       const due = Math.floor(total * Math.min(1, ++scanned / pages) - parts.taken);
       if (due >= most) {

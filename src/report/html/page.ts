@@ -115,12 +115,12 @@ function claims(run: RunResult): Markup | null {
 
 function events(run: RunResult): Markup | null {
   if (run.events.length === 0) return null;
-  const told = withoutRepetitions(run.events);
-  const rows = told.slice(0, MOST_EVENTS).map(({ t, kind, text }) => {
+  const distinct = withoutRepetitions(run.events);
+  const rows = distinct.slice(0, MOST_EVENTS).map(({ t, kind, text }) => {
     return row(`${t.toFixed(3)} s`, kind.startsWith('fault') ? html`<b>${text}</b>` : text);
   });
   return html`<h3>Event log</h3>
-<table class="events">${rows}</table>${rest(told.length, rows.length)}`;
+<table class="events">${rows}</table>${rest(distinct.length, rows.length)}`;
 }
 
 function losses(run: RunResult): Markup | null {

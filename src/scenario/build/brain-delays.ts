@@ -93,7 +93,7 @@ function attachment(spec: RdsSpec): Delay {
 }
 
 function healthCheckDelays(health: HealthCheckSettings): readonly Delay[] {
-  const { health_check_interval: interval, health_check_timeout: patience } = health;
-  const duration = health.unresponsive_threshold * Math.max(interval, patience);
+  const { health_check_interval: interval, health_check_timeout: checkTimeout } = health;
+  const duration = health.unresponsive_threshold * Math.max(interval, checkTimeout);
   return [{ what: 'the writer is declared failed (unresponsive_threshold)', duration }];
 }

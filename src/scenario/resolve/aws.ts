@@ -16,7 +16,7 @@ const ATTACHMENT = { kind: 'uniform', min: 14 * SECOND, max: 30 * SECOND } as co
  * seconds" (RDS User Guide). The time that the sourced steps do not account for is attributed to
  * detection, which takes 47 to 52 s with this threshold.
  */
-const LOOKS_AT_INSTANCE = { unreachable_threshold: 10 };
+const INSTANCE_HEALTH_CHECK = { unreachable_threshold: 10 };
 /**
  * In the AWS CLI Reference's sample events, "DB instance restarted" follows "Started cross AZ
  * failover" by 11 s (docdb describe-events, the same storage). In a requested failover, Aurora
@@ -42,8 +42,8 @@ export function resolveRds(ground: Ground, given: Given<'rds'>): RdsSpec {
     findings.problem(['rds'], `${why} ${standbys.length}`, { atKey: true });
   }
   const idle = deployment === 'instance' ? standbys : [];
-  const looks = deployment === 'instance' ? LOOKS_AT_INSTANCE : {};
-  return { kind: 'rds', deployment, attachment, idle, ...controlPlane(ground, given, looks) };
+  const defaults = deployment === 'instance' ? INSTANCE_HEALTH_CHECK : {};
+  return { kind: 'rds', deployment, attachment, idle, ...controlPlane(ground, given, defaults) };
 }
 
 export function resolveAurora(ground: Ground, given: Given<'aurora'>): AuroraSpec {
@@ -79,10 +79,10 @@ function standbysOf({ servers }: Ground): string[] {
 }
 
 /** Places the control plane in three zones. With fewer it uses the last, away from the writer. */
-function controlPlane(ground: Ground, given: Given<'rds'> | Given<'aurora'>, looks = {}) {
+function controlPlane(ground: Ground, given: Given<'rds'> | Given<'aurora'>, defaults = {}) {
   const all = [...ground.zones];
   const zones = all.length < ZONES ? all.slice(-1) : all.slice(0, ZONES);
-  const health = withDefaults<HealthCheckSettings>(HEALTH_CHECK_FACTS, given, looks);
+  const health = withDefaults<HealthCheckSettings>(HEALTH_CHECK_FACTS, given, defaults);
   const machines = zones.map((zone) => ({ use: 'aws', zone }));
   return { zones, health, switchesOver: true, machines };
 }

@@ -82,7 +82,7 @@ export function resolvePlans(context: Context, servers: Servers, parts: Parts): 
     checkStatisticsNames(context, parts.statistics, planned.answer.catalog);
     return planned.answer;
   }
-  for (const error of planned.errors) tell(context, error, scripts);
+  for (const error of planned.errors) reportError(context, error, scripts);
   return null;
 }
 
@@ -109,7 +109,7 @@ function resolvePgbenchPlans(context: Context, servers: Servers, given: Parts): 
   const request = requestOf(pgbenchSchema(fillfactor), parts, scripts, settings, version);
   const planned = context.options.plans?.(request);
   if (planned?.ok !== true) {
-    for (const error of planned?.errors ?? []) tell(context, error, scripts);
+    for (const error of planned?.errors ?? []) reportError(context, error, scripts);
     return null;
   }
   for (const warning of planned.answer.warnings ?? []) {
@@ -239,7 +239,11 @@ function columnFacts(column: ColumnStatistics) {
 }
 
 /** Reports a Postgres error verbatim at its location in the scenario. */
-function tell(context: Context, error: PlanError, scripts: ReadonlyMap<string, ReadScript>): void {
+function reportError(
+  context: Context,
+  error: PlanError,
+  scripts: ReadonlyMap<string, ReadScript>,
+): void {
   const why = errorText(error);
   const { at, offset } = error;
   switch (at.kind) {

@@ -61,20 +61,20 @@ export function resolveProfile(
 /** Loads a profile file. Problems are reported at the reference, with their profile location. */
 function fromFile(context: Context, path: Path, file: string): ProfileFile | null {
   const { findings, options } = context;
-  const say = (why: string, nearest?: string) => findings.problem(path, why, { nearest });
+  const report = (why: string, nearest?: string) => findings.problem(path, why, { nearest });
   const { readFile, readProfile = readFile } = options;
   if (!readProfile) {
-    say('names a file, but files cannot be read here; write the profile inline');
+    report('names a file, but files cannot be read here; write the profile inline');
     return null;
   }
   const read = readProfile(file);
   if (!read.ok) {
-    say(read.why);
+    report(read.why);
     return null;
   }
   const yaml = readYaml(read.text);
   if (!yaml.ok) {
-    say(`${file} is not YAML or JSON: ${yaml.errors[0]?.why ?? 'it cannot be read'}`);
+    report(`${file} is not YAML or JSON: ${yaml.errors[0]?.why ?? 'it cannot be read'}`);
     return null;
   }
   const parsed = profileSchema.safeParse(yaml.source.value, { reportInput: true });
@@ -83,7 +83,7 @@ function fromFile(context: Context, path: Path, file: string): ProfileFile | nul
   for (const finding of findingsOf(parsed.error.issues).slice(0, 10)) {
     const { line } = position(lines, yaml.source.offsetOf(finding));
     const what = finding.path.length === 0 ? '' : `${pathText(finding.path)}: `;
-    say(`${file}:${line}: ${what}${finding.why}`, finding.nearest);
+    report(`${file}:${line}: ${what}${finding.why}`, finding.nearest);
   }
   return null;
 }

@@ -117,11 +117,11 @@ function stickiness(
 ): Stickiness | null {
   const { 'stick on': on, 'stick-table': text } = given;
   if (on === undefined && text === undefined) return null;
-  const lonely = text === undefined ? 'stick on' : 'stick-table';
+  const unpaired = text === undefined ? 'stick on' : 'stick-table';
   const table = text === undefined ? null : parseStickTable(text);
   if (table === null || on === undefined) {
     const why = 'has no effect alone; set both `stick-table` and `stick on`';
-    context.findings.problem(['haproxy', lonely], why, { atKey: true });
+    context.findings.problem(['haproxy', unpaired], why, { atKey: true });
     return null;
   }
   if (typeof table !== 'string') return { on, table };

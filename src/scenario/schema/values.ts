@@ -93,16 +93,16 @@ const CANDIDATES = '\u0000';
  * Packs candidate names into an error message. `told` may be listed to the user; `all` is searched
  * for a suggestion.
  */
-export function withCandidates(why: string, told: readonly string[], all = told): string {
-  return [why, told.length, ...told, ...all.filter((each) => !told.includes(each))].join(
+export function withCandidates(why: string, shown: readonly string[], all = shown): string {
+  return [why, shown.length, ...shown, ...all.filter((each) => !shown.includes(each))].join(
     CANDIDATES,
   );
 }
 
 /** Unpacks a message made by `withCandidates`. */
 export function splitCandidates(message: string) {
-  const [why, told, ...candidates] = message.split(CANDIDATES);
-  return { why: why!, told: candidates.slice(0, Number(told ?? 0)), candidates };
+  const [why, shown, ...candidates] = message.split(CANDIDATES);
+  return { why: why!, shown: candidates.slice(0, Number(shown ?? 0)), candidates };
 }
 
 /** A map with fixed names; an unknown key is rejected with the nearest known one. */

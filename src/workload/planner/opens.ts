@@ -9,7 +9,7 @@ import { leavesOf, parentOf } from './partitions.ts';
 import { nodesOf, type PlanNode } from './plan.ts';
 import type { PlannedTable, PlannedWorld } from './world.ts';
 
-const NOBODY = -1;
+const NO_OWNER = -1;
 
 /** A cached plan on a plain table opens nothing extra. */
 export const NOTHING_OPENED: OpenedRelations = {
@@ -108,7 +108,7 @@ function relationsOf(
   used: ReadonlySet<string> | null,
 ) {
   const locks = parents.map((each) => lockIds.get(each)!);
-  const owners = parents.map(() => NOBODY);
+  const owners = parents.map(() => NO_OWNER);
   for (const leaf of leaves) {
     const owner = lockIds.get(leaf)!;
     const indexes = leaf.indexes.filter(({ name }) => used === null || used.has(name));

@@ -10,7 +10,7 @@ import type { StatementRequest } from './request.ts';
 const FUNCTIONS = /\b(now|(transaction|statement|clock)_timestamp)\s*\(\s*\)/i;
 const WORDS = /\b(CURRENT_TIMESTAMP|CURRENT_DATE|LOCALTIMESTAMP)\b/gi;
 /** Plain inserts are planned the same way at any time. */
-const LOOKS = /\b(SELECT|WHERE|USING)\b/i;
+const READS_ROWS = /\b(SELECT|WHERE|USING)\b/i;
 const ROUTINE_BODY = /(\$(?:[A-Za-z_]\w*)?\$)[\s\S]*?\1/g;
 const UPPER_BOUND = /\bTO\s*\(\s*'([^']+)'/gi;
 /** An arbitrary fixed date, used if there are no time partitions. */
@@ -25,7 +25,7 @@ export function planningMoment(
 ): string | null {
   const bodies = [...definitions.matchAll(ROUTINE_BODY)].map(([sql]) => ({ sql }));
   const asks = ({ sql }: Pick<StatementRequest, 'sql'>) =>
-    LOOKS.test(sql) && (FUNCTIONS.test(sql) || sql.search(WORDS) >= 0);
+    READS_ROWS.test(sql) && (FUNCTIONS.test(sql) || sql.search(WORDS) >= 0);
   if (![...statements, ...bodies].some(asks)) return null;
   return `${formatMoment(given ?? lastSecond(definitions) ?? SOME_DAY)} UTC`;
 }

@@ -136,10 +136,10 @@ function columnCommand(
   inherited: boolean,
 ): StatisticsCommand[] {
   if (facts.rows === 0) return [];
-  const said = facts.columns[column.name];
+  const declared = facts.columns[column.name];
   const distinct = knownDistinct(table, column, facts);
-  if (said === undefined && distinct === null) return [];
-  const own = said ?? NO_FACTS;
+  if (declared === undefined && distinct === null) return [];
+  const own = declared ?? NO_FACTS;
   const count = distinct === null ? 0 : Math.min(distinct, facts.rows);
   const pairs: Pair[] = [
     ['schemaname', textOf(table.schema)],

@@ -190,8 +190,8 @@ export function knownDistinct(
   column: CatalogColumn,
   facts: TableFacts | undefined,
 ): number | null {
-  const said = facts?.columns[column.name]?.distinct ?? null;
-  if (said !== null) return said;
+  const declared = facts?.columns[column.name]?.distinct ?? null;
+  if (declared !== null) return declared;
   const place = table.columns.indexOf(column) + 1;
   const isUnique = table.indexes.some(({ unique, columns, predicate }) => {
     return unique && predicate === null && columns.length === 1 && columns[0] === place;
