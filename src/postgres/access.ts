@@ -36,6 +36,8 @@ export interface Access {
   readonly unlimited?: number;
   /** The scan starts at the end of its range, as for max() or ORDER BY ... DESC. */
   readonly isBackward?: boolean;
+  /** Adjacent entries point to adjacent rows whatever the index, as those of pending jobs do. */
+  readonly isInRowOrder?: boolean;
   /** Without an index: the number of distinct values, assigned to rows round-robin. */
   readonly values?: number;
   /** Present if the matching entries are not adjacent. */
@@ -275,7 +277,7 @@ class IndexScan {
         }
         leaf = next;
         account.due += ofRow;
-        return rowOfEntry(table, access.index, position);
+        return access.isInRowOrder ? position : rowOfEntry(table, access.index, position);
       },
     };
   }

@@ -4,6 +4,8 @@
  * and a lookup of each would make the simulation as slow as the server.
  */
 import type { Access, Account, Scanner } from './access.ts';
+import { entryBytes, USABLE_BYTES } from './btree/btree-layout.ts';
+import type { ClaimedRange } from './heap/claimed-entries.ts';
 import type { DeadRun } from './heap/dead-front.ts';
 import type { Table } from './heap/relation.ts';
 
@@ -38,6 +40,35 @@ export function passDeadEntries(
   account.due += passRun(scanner, table, access, front, Math.min(dead, range));
 }
 
+/** Charges for the entries that claimed and updated rows have left at the start of `range`. */
+export function passClaimedEntries(
+  { server, wait }: Scanner,
+  { heap, indexes }: Table,
+  index: number,
+  range: ClaimedRange,
+  account: Account,
+): void {
+  const { array } = server.procArray;
+  const horizon = array.oldestNonRemovableXid();
+  const { entries, visited } = range.pass(horizon, heap.indexesCleanBelow, array.nextXid);
+  const { keyBytes, fillfactor } = indexes[index]!.definition;
+  const perLeaf = (USABLE_BYTES * fillfactor) / 100 / entryBytes(keyBytes);
+  const pages = Math.floor(entries / perLeaf) + Math.floor(visited / heap.rowsPerPage);
+  wait.buffers.accesses += pages;
+  account.due += timeToPass(server, pages, visited, entries - visited);
+}
+
+/** The CPU time for `pages` buffer hits, `visited` dead rows and `skipped` marked entries. */
+function timeToPass(
+  { costs }: Scanner['server'],
+  pages: number,
+  visited: number,
+  skipped: number,
+): number {
+  const ofRow = costs.furtherRow('staleEntry') + costs.furtherRow('staleVersion');
+  return pages * costs.pageHit + (visited + skipped * OF_KILLED_ENTRY) * ofRow;
+}
+
 /** Counts the buffer hits for `rows` rows of the run and returns the CPU time. */
 function passRun(
   { server, wait }: Scanner,
@@ -47,7 +78,7 @@ function passRun(
   rows: number,
 ): number {
   if (rows <= 0) return 0;
-  const { costs, inRecovery, procArray } = server;
+  const { inRecovery, procArray } = server;
   const length = run.end - run.start;
   const leaves = run.leavesOf(index, indexes[index]!, heap);
   // A standby ignores the marks, which follow the primary's horizon (genam.c).
@@ -58,6 +89,5 @@ function passRun(
   const pages = leafPages + Math.floor(visited / heap.rowsPerPage);
   wait.buffers.accesses += pages;
   if (!inRecovery) run.kill(procArray.array.oldestNonRemovableXid(), procArray.array.nextXid);
-  const ofRow = costs.furtherRow('staleEntry') + costs.furtherRow('staleVersion');
-  return pages * costs.pageHit + (visited + skipped * OF_KILLED_ENTRY) * ofRow;
+  return timeToPass(server, pages, visited, skipped);
 }

@@ -4,9 +4,10 @@ import { namesIn } from '../workload/planner/gin-keys.ts';
 import { lexStatement } from '../workload/planner/lex.ts';
 import { factsFor } from '../workload/planner/partitions.ts';
 import { childrenOf, nodesOf, type PlanNode } from '../workload/planner/plan.ts';
+import { locksFirstRows } from '../workload/planner/queue-scans.ts';
 import type { PlanAnswer } from '../workload/planner/request.ts';
 import { orderOf } from '../workload/planner/tables.ts';
-import { changedColumns } from '../workload/planner/words.ts';
+import { changedColumns, rowLockWords } from '../workload/planner/words.ts';
 import type { Scenario } from './model.ts';
 import type { Finding } from './problem.ts';
 import { explainedStatements } from './resolve/plans.ts';
@@ -23,6 +24,8 @@ interface LimitedScan {
   readonly scan: PlanNode;
   /** The statement locks or changes the rows. */
   readonly isClaim: boolean;
+  /** The scan continues after the rows that were claimed and updated (`queue-scan.ts`). */
+  readonly advances: boolean;
 }
 
 /** Returns at most one warning for each transaction. */
@@ -32,8 +35,8 @@ export function queueWarnings(scenario: Scenario): Finding[] {
   const statements = explainedStatements(scenario);
   const changes = statements.flatMap((each) => changesOf(each.transaction, each.sql, each.generic));
   const found = new Map<string, string>();
-  for (const { transaction, custom, generic } of statements) {
-    for (const limited of limitedScans(custom[0] ?? generic)) {
+  for (const { transaction, sql, custom, generic } of statements) {
+    for (const limited of limitedScans(custom[0] ?? generic, sql)) {
       const why = found.get(transaction) ?? whyInexact(plans, limited, transaction, changes);
       if (why !== null) found.set(transaction, why);
     }
@@ -54,7 +57,8 @@ function changesOf(transaction: string, sql: string, plan: PlanNode): Change[] {
   });
 }
 
-function limitedScans(plan: PlanNode): LimitedScan[] {
+function limitedScans(plan: PlanNode, sql: string): LimitedScan[] {
+  const skips = rowLockWords(lexStatement(sql, 0)).locked === 'skip';
   const inputs = (node: PlanNode): PlanNode[] => [node, ...childrenOf(node).flatMap(inputs)];
   const limits = nodesOf(plan).filter((node) => node['Node Type'] === 'Limit');
   return limits.flatMap((limit) => {
@@ -63,14 +67,18 @@ function limitedScans(plan: PlanNode): LimitedScan[] {
     const isTarget = ({ 'Relation Name': name }: PlanNode) =>
       plan['Relation Name'] === name && plan.Operation !== 'Insert';
     const scans = below.filter((node) => node['Relation Name'] !== undefined);
-    return scans.map((scan) => ({ scan, isClaim: isLocked || isTarget(scan) }));
+    return scans.map((scan) => ({
+      scan,
+      isClaim: isLocked || isTarget(scan),
+      advances: skips && locksFirstRows(plan, scan),
+    }));
   });
 }
 
 /** Describes what the model gets wrong about a scan, or returns null. */
 function whyInexact(
   { catalog, facts }: PlanAnswer,
-  { scan, isClaim }: LimitedScan,
+  { scan, isClaim, advances }: LimitedScan,
   transaction: string,
   changes: readonly Change[],
 ): string | null {
@@ -81,19 +89,28 @@ function whyInexact(
   const all = changes.filter((each) => [table.name, table.parent?.name].includes(each.table));
   const relevant = all.filter((each) => isClaim || each.transaction === transaction);
   const tested = testedColumns(table, scan);
-  const status = relevant.flatMap(({ columns }) => columns).find((name) => tested.includes(name));
-  if (status !== undefined) {
-    return (
-      `takes rows of ${table.name} by ${status}, which an UPDATE sets, but column values are not ` +
-      'simulated: the same rows match again, so the queue never empties, and its slowdown ' +
-      'behind an old snapshot is not reliable (too large for claims of several rows)'
-    );
-  }
+  const updated = relevant.flatMap(({ columns }) => columns);
+  const status = updated.find((name) => tested.includes(name));
   const index = table.indexes.find(({ name }) => name === scan['Index Name']);
-  if (index === undefined) return null;
-  const first = table.columns[index.columns[0]! - 1];
+  const first = index && table.columns[index.columns[0]! - 1];
   const isOrdered = first && orderOf(table, first, factsFor(catalog, facts, table)) === 'ascending';
   const deletes = relevant.some(({ columns }) => columns.length === 0);
+  if (status !== undefined) {
+    const missesNew = deletes && index !== undefined && !isOrdered;
+    const more = missesNew ? '. The scan does not find new rows, so DELETE can exhaust it' : '';
+    const indexed = namesIn(index?.definition.replace(/^.*? USING \w+/, '') ?? '');
+    const effect =
+      advances && updated.some((name) => indexed.includes(name))
+        ? 'UPDATE never empties the queue, so every claim finds jobs and leaves dead rows'
+        : 'the same rows match again, so the queue never empties, and its slowdown behind an old ' +
+          'snapshot is not reliable. That is simulated only for LIMIT with SKIP LOCKED on a ' +
+          `forward scan of an index that uses ${status}, without a sort or join`;
+    return (
+      `takes rows of ${table.name} by ${status}, which an UPDATE sets, but column values are not ` +
+      `simulated: ${effect}${more}`
+    );
+  }
+  if (index === undefined) return null;
   if (isClaim && deletes && !isOrdered) {
     return (
       `takes rows of ${table.name} through ${index.name}, which is not in insertion order: the ` +

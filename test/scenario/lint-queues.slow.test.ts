@@ -42,8 +42,8 @@ test('each queue that is not simulated exactly gets a warning at its transaction
   if (!loaded.ok) throw new Error(loaded.problems.map(formatProblem).join('\n'));
   const warnings = loaded.warnings.filter(({ why }) => why.startsWith('takes '));
   expect(warnings.map(({ line, why }) => [line, why])).toEqual([
-    [12, expect.stringMatching(/by done_at.*never empties/)],
-    [13, expect.stringMatching(/by status.*never empties/)],
+    [12, expect.stringMatching(/by done_at.*every claim finds jobs/)],
+    [13, expect.stringMatching(/by status.*every claim finds jobs/)],
     [14, expect.stringMatching(/by status.*not reliable/)],
     [18, expect.stringContaining('backward scan')],
     [19, expect.stringContaining('not in insertion order')],

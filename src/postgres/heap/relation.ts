@@ -10,6 +10,7 @@ import type { Lsn } from '../lsn.ts';
 import { type ExtraWork, noExtraWork } from '../toast/extra-work.ts';
 import { chunksOf, Toast, type ToastedColumn } from '../toast/toast.ts';
 import { ChangedColumns } from './changed-columns.ts';
+import { ClaimedEntries } from './claimed-entries.ts';
 import { DeadFront, DeadTail } from './dead-front.ts';
 import { Heap } from './heap.ts';
 import type {
@@ -119,6 +120,7 @@ export class Table {
   columns = new ChangedColumns();
   readonly front = new DeadFront();
   readonly tail = new DeadTail();
+  readonly claims = new ClaimedEntries();
   /**
    * The position of the key's sequence. Null means that it is ahead of all rows, because it
    * generated all their keys. Rows applied by a subscription neither use nor advance it.
@@ -289,6 +291,7 @@ export class Table {
     const reads = this.keyPath(row, actor.through);
     const heap = this.heap.delete(row, actor);
     if (!heap) return null;
+    this.claims.noteDeleted(row);
     this.indexes.forEach((index, number) => {
       index.markDead(this.position(number, row), actor.xid);
       this.changedPositions[number]?.delete(row);
@@ -448,6 +451,7 @@ export class Table {
       const isChanged = how.changedIndexes?.includes(number) ?? false;
       const old = this.position(number, row);
       this.indexes[number]!.markDead(old, how.xid);
+      if (isChanged) this.claims.noteUpdated(row, this.indexes[number]!);
       const position = isChanged ? this.moveEntry(number, row, how.xid, place) : old;
       const insert = { horizon: how.horizon, isNewVersion: !isChanged };
       this.addEntry(number, position, insert, reads, records);

@@ -62,6 +62,8 @@ export interface SequentialNode extends ScanNode {
 
 export interface IndexNode extends ScanNode {
   readonly kind: 'index';
+  /** The scan claims its first rows with LIMIT and SKIP LOCKED. */
+  readonly claim?: { readonly isPartialIndex: boolean };
   readonly reaches: Reaches;
   /** The number of rows expected to pass the filter; null if there is no filter. */
   readonly kept: number | null;

@@ -2,6 +2,7 @@
 import { type Access, collectBitmap, eachFound, readBitmapOf, rowsOf, upToNow } from '../access.ts';
 import { hashOf } from '../buffers/page.ts';
 import { type Table, type TablePage, tablePage } from '../heap/relation.ts';
+import { eachClaimable } from '../queue-scan.ts';
 import { eachPage, whilePinned } from '../table-scan.ts';
 import { fetchValues } from '../toast/extra-work.ts';
 import type { PlanRunner, Running, Sink } from './plan-runner.ts';
@@ -169,7 +170,18 @@ export function* runIndex(run: PlanRunner, node: IndexNode, sink: Sink): Running
   const each = rowsTo(run, node, shareOf(found, node.kept), sink);
   for (const access of all) {
     const part = partOf(run, upToNow(table, access), node.isParallel);
-    if (!(yield* eachFound(run, table, part, run.account, each))) return false;
+    const isClaim = node.claim && !part.skip && (part.isWhole || part.entries > 1);
+    const scan = isClaim
+      ? eachClaimable(
+          run,
+          table,
+          part,
+          run.account,
+          each,
+          node.claim.isPartialIndex ? rowsTo(run, node, 1, sink) : each,
+        )
+      : eachFound(run, table, part, run.account, each);
+    if (!(yield* scan)) return false;
     yield* run.pay();
   }
   return !run.isOver;

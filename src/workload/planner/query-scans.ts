@@ -16,7 +16,9 @@ import { ginQuery } from './gin-keys.ts';
 import { childrenOf, nodesOf, type PlanNode } from './plan.ts';
 import type { PlanColumns } from './plan-columns.ts';
 import type { QueryContext } from './query.ts';
+import { locksFirstRows } from './queue-scans.ts';
 import { reachesOf } from './reaches.ts';
+import { rowLocksOf } from './row-locks.ts';
 import type { PlannedTable } from './world.ts';
 
 const KINDS = { 'Index Only Scan': 'index only', 'Index Scan': 'index' } as const;
@@ -79,8 +81,13 @@ export class ScanCompiler {
         }
         const kind = KINDS[node['Node Type'] as keyof typeof KINDS];
         const reaches = this.reaches(table, node, kind, rows);
+        const skips = rowLocksOf(this.context.statement)?.details.lockedRows === 'skip';
+        const isPartialIndex = table.catalog.indexes.some(
+          ({ name, predicate }) => name === node['Index Name'] && predicate !== null,
+        );
+        const claim = skips && locksFirstRows(this.root, node) && { claim: { isPartialIndex } };
         if (node['Scan Direction'] !== 'Backward')
-          return { kind: 'index', ...common, kept, reaches };
+          return { kind: 'index', ...common, kept, reaches, ...claim };
         const backward: Reaches = (slots, values) =>
           reaches(slots, values).map((access) => ({ isBackward: true, ...access }));
         return { kind: 'index', ...common, kept, reaches: backward };

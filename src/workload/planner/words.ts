@@ -55,7 +55,7 @@ export interface RowLockWords {
   readonly locked: 'wait' | 'error' | 'skip';
 }
 
-export function rowLockWords({ tokens }: PlannedStatement): RowLockWords {
+export function rowLockWords({ tokens }: Pick<PlannedStatement, 'tokens'>): RowLockWords {
   const at = tokens.findLastIndex(
     (token, i) => isWord(token, 'for') && isWord(tokens[i + 1], 'update', 'no', 'share', 'key'),
   );
