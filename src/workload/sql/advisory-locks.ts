@@ -38,7 +38,7 @@ export function advisoryStatement(tokens: Tokens, names: Names): Template | null
   }
   tokens.expectSymbol(')');
   if (tokens.skipWords('as')) tokens.expectName('a name');
-  tokens.expectEnd(`is not supported behind ${name.value}(key)`);
+  tokens.expectEnd(`is not supported after ${name.value}(key)`);
   if (hasParameter(given) && verb === 'lock') {
     tokens.warn(
       name,

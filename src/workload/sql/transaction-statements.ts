@@ -57,7 +57,7 @@ export function savepointStatement(
   let savepoint = tokens.takeOperand('the name of a savepoint').value;
   // `sp_:n` is one name, whatever the variable's value.
   while (tokens.next.kind === 'variable') savepoint += tokens.take().text;
-  tokens.expectEnd('is not supported behind the name of a savepoint');
+  tokens.expectEnd('is not supported after the name of a savepoint');
   return { verb, relation: null, rows: { kind: 'none' }, details: { ...PLAIN, savepoint } };
 }
 
@@ -69,7 +69,7 @@ export function endStatement(tokens: Tokens, verb: 'commit' | 'rollback'): ReadT
   }
   tokens.skipWords('and', 'no', 'chain');
   const chains = tokens.skipWords('and', 'chain');
-  tokens.expectEnd('is not supported behind the end of a transaction');
+  tokens.expectEnd('is not supported after the end of a transaction');
   return chains ? { ...of(verb, null), chains } : of(verb, null);
 }
 
@@ -88,7 +88,7 @@ export function chainedBegin(earlier: readonly Template[]): Template {
 
 /** CHECKPOINT requests an immediate checkpoint and waits for it. */
 export function checkpointStatement(tokens: Tokens): Template {
-  tokens.expectEnd('is not supported behind CHECKPOINT');
+  tokens.expectEnd('is not supported after CHECKPOINT');
   return of('checkpoint', null);
 }
 
