@@ -69,9 +69,9 @@ export const base = run({
   ],
   claims: [
     {
-      id: 'S2-rds',
+      id: 'rds-failover',
       says: 'an RDS failover takes 60 to 120 seconds',
-      source: 'S2, section 7',
+      source: 'common advice',
       verdict: 'holds',
       expect: [],
     },
