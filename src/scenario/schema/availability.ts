@@ -74,7 +74,7 @@ const member = z.union([
     ),
     host: optional(
       name,
-      'an entry of `hosts` to run on; default the host of a server in its zone, else its ' + 'own',
+      'an entry of `hosts` to run on; default the host of a server in its zone, else its own',
     ),
   }),
 ]);

@@ -46,11 +46,11 @@ export const disk = section('disk', {
   ),
   read: optional(
     law,
-    'the latency of an 8 kB read on an idle disk; default from the profile or the disk ' + 'type',
+    'the latency of an 8 kB read on an idle disk; default from the profile or the disk type',
   ),
   write: optional(
     law,
-    'the latency of an 8 kB write on an idle disk; default from the profile or the disk ' + 'type',
+    'the latency of an 8 kB write on an idle disk; default from the profile or the disk type',
   ),
   fsync: optional(
     law,
@@ -126,7 +126,7 @@ export const tags = section('tags', {
   ),
   failover_priority: optional(
     count(),
-    'preference for promotion among equally advanced standbys, where 0 means never; ' + 'default 1',
+    'preference for promotion among equally advanced standbys, where 0 means never; default 1',
   ),
   sync_priority: optional(
     count(),

@@ -46,7 +46,7 @@ const invariant = z.union([name, z.record(name, z.union([z.string(), z.number()]
 /** A Prometheus-style rule: `{when: servers.pg2.replication.replay_lag > 5s, for: 1min}`. */
 const alert = section('an alert', {
   when: comparison.describe(
-    'a comparison on gauges without a suffix, such as servers.pg2.replication.replay_lag ' + '> 5s',
+    'a comparison on gauges without a suffix, such as servers.pg2.replication.replay_lag > 5s',
   ),
   for: optional(
     duration,
@@ -62,7 +62,7 @@ const variant = section('a variant', {
   lesson: optional(z.string(), 'what the variant shows'),
   set: optional(
     change,
-    'values to change, by dotted path, such as `postgresql.fsync: off`; null removes a ' + 'key',
+    'values to change, by dotted path, such as `postgresql.fsync: off`; null removes a key',
   ),
   'faults+': optional(z.array(z.unknown()), 'faults to inject in addition to those of the base'),
   observe: optional(comparisons, 'preconditions of this variant; default those of the base'),
@@ -88,7 +88,7 @@ const general = {
   ),
   lesson: optional(
     text,
-    'what the scenario shows, in Markdown; shown by `pgherd explain` and in the HTML ' + 'report',
+    'what the scenario shows, in Markdown; shown by `pgherd explain` and in the HTML report',
   ),
   seed: optional(
     count(0),
@@ -231,7 +231,7 @@ const checks = {
   ),
   alerts: optional(
     named(alert),
-    'named alerting rules, evaluated as Prometheus does and reported as alerts.NAME ' + 'metrics',
+    'named alerting rules, evaluated as Prometheus does and reported as alerts.NAME metrics',
   ),
   hunt: optional(hunt, 'the fault schedules that `pgherd hunt` may try'),
   variants: optional(

@@ -66,7 +66,7 @@ const column = section('a column', {
   ),
   histogram: optional(
     z.array(z.unknown()),
-    'bounds that divide the values into groups of equal size, as histogram_bounds in ' + 'pg_stats',
+    'bounds that divide the values into groups of equal size, as histogram_bounds in pg_stats',
   ),
 });
 
@@ -298,7 +298,7 @@ export const clients = section('a client group', {
   cpu: optional(law, "with `host`: the client's CPU time per transaction"),
   threads: optional(
     count(1, 10_000),
-    'with `host`: the threads that serve all sessions, as pgbench -j; default one per ' + 'session',
+    'with `host`: the threads that serve all sessions, as pgbench -j; default one per session',
   ),
   count: optional(count(1, 1_000_000), 'the number of sessions; default 1'),
   rate: optional(
@@ -335,7 +335,7 @@ export const clients = section('a client group', {
   options: optional(text, 'session settings as in PGOPTIONS, such as `-c statement_timeout=5s`'),
   database: optional(
     name,
-    'the database to connect to, for pg_hba and the `drop` fault; default that of the ' + 'tables',
+    'the database to connect to, for pg_hba and the `drop` fault; default that of the tables',
   ),
   login_timeout: optional(
     duration,
@@ -343,17 +343,17 @@ export const clients = section('a client group', {
   ),
   query_timeout: optional(
     duration,
-    'how long the driver waits for a reply before it cancels the statement; default no ' + 'limit',
+    'how long the driver waits for a reply before it cancels the statement; default no limit',
   ),
   socket_timeout: optional(
     duration,
-    'how long the driver waits for a reply before it closes the connection; default no ' + 'limit',
+    'how long the driver waits for a reply before it closes the connection; default no limit',
   ),
   starts: optional(duration, 'when the group starts; default 0s'),
   ends: optional(duration, 'when the group stops; default the end of the run'),
   reread: optional(
     fraction,
-    'the probability that a session immediately reads what it has just written; default ' + '0%',
+    'the probability that a session immediately reads what it has just written; default 0%',
   ),
   reconnect: optional(
     law,
