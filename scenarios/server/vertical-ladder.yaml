@@ -3,8 +3,8 @@ title: A larger host costs a restart, and stops helping once the CPU is not the 
 lesson: |
   A 2-core server is overloaded and is moved to a 16-core host. Postgres shuts down cleanly, the
   volume is attached to the new host, and the server starts again, here after 30 seconds. No
-  acknowledged commit is lost, but clients are not served for a little more than those 30 seconds,
-  and then all reconnect at once with a backlog.
+  acknowledged commit is lost, but clients are not served for 36 seconds: without a connect_timeout
+  they find the new host only when TCP next retries. Then all reconnect at once with a backlog.
 
   The gain depends on what the bottleneck was. Sixty sessions that write as fast as they can get
   three times the throughput on 16 cores, and almost no more on 64. They wait for round trips and
@@ -36,7 +36,7 @@ observe:
   - commits.acknowledged > 3000
 expect:
   - outage.write > 30s
-  - outage.write < 33s
+  - outage.write < 1.5s + 35s   # the reconnect delay, then TCP's SYN retries at 19 and 35 s
   - commits.lost == 0
 
 variants:
