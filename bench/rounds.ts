@@ -9,7 +9,7 @@ import { parentPort } from 'node:worker_threads';
 import type { Run } from '../src/scenario/index.ts';
 import { built } from './built.ts';
 
-const ROUNDS = 12;
+const ROUNDS = 4;
 const FILE = new URL('../scenarios/failover/async-failover.yaml', import.meta.url);
 
 /** The wall-clock seconds of each round, without and with measurement, and the size of the run. */

@@ -3,9 +3,6 @@ import { writeFileSync } from 'node:fs';
 import { availableParallelism, cpus, loadavg } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { wholeRuns } from './run.ts';
-import { schedules } from './schedules.ts';
-import { standbys } from './standbys.ts';
-import { starting } from './starting.ts';
 import { statements } from './statements.ts';
 import { markdownTable, type Row } from './table.ts';
 
@@ -15,7 +12,7 @@ const REPORT = fileURLToPath(new URL('../reports/speed.md', import.meta.url));
 export async function writeSpeedReport(): Promise<string> {
   const load = loadavg()[0]!.toFixed(1);
   const rows: Row[] = [];
-  for (const part of [statements, wholeRuns, standbys, starting, schedules]) {
+  for (const part of [statements, wholeRuns]) {
     rows.push(...(await part()));
   }
   const totals = rows.filter(({ what }) => !what.startsWith(' ')); // profile shares are indented
@@ -24,7 +21,7 @@ export async function writeSpeedReport(): Promise<string> {
 
 Written by \`npm run bench -- report\` on ${host}, Node ${process.versions.node},
 with a load average of ${load} at the start. Times are wall-clock times of the built package. A run
-uses one core; the hunt uses all. "Checks" are the simulator's consistency checks, which are always
+uses one core. "Checks" are the simulator's consistency checks, which are always
 on for users.
 `;
   writeFileSync(REPORT, `${head}\n${markdownTable(totals)}`);

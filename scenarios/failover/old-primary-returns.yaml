@@ -62,9 +62,9 @@ variants:
       - servers.pg1.basebackup.bytes > 2.9GB
       - servers.pg1.basebackup.time > 25s            # 1 Gbit/s, after a checkpoint
   no-wal:
-    title: Without wal_keep_size, pg_rewind does not find the WAL that it needs
+    title: With a small wal_keep_size, pg_rewind does not find the WAL that it needs
     set:
-      postgresql.wal_keep_size: 0
+      postgresql.wal_keep_size: 16MB                 # the least that Patroni accepts
       patroni.remove_data_directory_on_rewind_failure: true
     expect:
       - servers.pg1.rewind.count == 0
