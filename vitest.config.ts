@@ -22,7 +22,7 @@ const SLOW = [
   'test/cli/{explain,process}.test.ts',
   'test/cli/plans/*.test.ts',
   'test/ha/patroni/patronictl.test.ts',
-  'test/ha/brains-at-work.test.ts',
+  'test/ha/managers.test.ts',
   'test/hardware/disk.test.ts',
   'test/planted/planted.test.ts',
   'test/postgres/autovacuum/truncation.test.ts',
@@ -35,7 +35,8 @@ const SLOW = [
   'test/scenario/{plans,profile-mechanisms,robustness,simulate}.test.ts',
   'test/testing/{hunt,library}.test.ts',
   'test/workload/columnar/compression.test.ts',
-  'test/workload/planner/{changes,default-partition,opens,partition-managers,plans-executed}.test.ts',
+  'test/workload/planner/{changes,default-partition,opens}.test.ts',
+  'test/workload/planner/{partition-managers,plans-executed}.test.ts',
   'test/workload/schemas/schemas.test.ts',
   'test/workload/thread.test.ts',
 ];

@@ -1,4 +1,4 @@
-import { Agenda, Random } from '../src/kernel/index.ts';
+import { EventQueue, Random } from '../src/kernel/index.ts';
 import { NaiveHeap } from './naive-heap.ts';
 import type { Row } from './table.ts';
 import { compare } from './timing.ts';
@@ -34,7 +34,7 @@ export async function agendas(): Promise<Row[]> {
   const rows: Row[] = [];
   for (const pending of [1_000, 1_000_000]) {
     const [wheel, heap] = await compare(STEPS, [
-      holdModel(new Agenda(pending), pending),
+      holdModel(new EventQueue(pending), pending),
       holdModel(new NaiveHeap(), pending),
     ]);
     const what = `hold model, ${pending.toLocaleString('en')} pending`;

@@ -8,7 +8,7 @@ import { performance } from 'node:perf_hooks';
 import { parentPort } from 'node:worker_threads';
 import type { Run } from '../src/scenario/index.ts';
 
-const ROUNDS = 6;
+const ROUNDS = 3;
 /**
  * Simulated seconds per round. Updates run longer, so that most of them write no full-page image.
  */

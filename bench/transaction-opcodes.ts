@@ -1,4 +1,4 @@
-import { Agenda, Random } from '../src/kernel/index.ts';
+import { EventQueue, Random } from '../src/kernel/index.ts';
 import { Ring } from '../src/kernel/ring.ts';
 import { type Outcome, SEED, SESSIONS, type Workload } from './workload.ts';
 
@@ -27,7 +27,7 @@ const FLUSHED = 10;
 export class TransactionOpcodes implements Workload {
   readonly outcome: Outcome = { completed: 0, latencySum: 0, steps: 0 };
   private readonly random = new Random(SEED);
-  private readonly agenda = new Agenda(PROCESSES);
+  private readonly agenda = new EventQueue(PROCESSES);
   private readonly ready = new Ring();
   private readonly opcode = new Uint8Array(PROCESSES);
   private readonly began = new Float64Array(PROCESSES);

@@ -3,9 +3,9 @@ import type { Table, TableDefinition } from '../postgres/heap/relation.ts';
 import type { Statement } from '../postgres/statement.ts';
 import { commitRecord, statement } from '../workload/script.ts';
 import { PLAIN } from '../workload/sql/template.ts';
+import { AdHocClient } from './ad-hoc-client.ts';
 import type { FaultDefinition } from './definition.ts';
 import type { FaultOf } from './fault.ts';
-import { Visitor } from './visitor.ts';
 import type { FaultWorld } from './world.ts';
 
 /** With a rate, rows are sent in batches covering this interval, about what a socket buffers. */
@@ -45,7 +45,7 @@ class Load {
     const index = tableOf(server.storage.tables, fault.table);
     const { definition } = server.storage.tables[index]!;
     const random = sim.random(`faults/${fault.index}`);
-    const visitor = new Visitor(world, world.clientHost(server.host.zone), random);
+    const visitor = new AdHocClient(world, world.clientHost(server.host.zone), random);
     const began = sim.now;
     const isIn = yield* visitor.connect(fault.server);
     let error = isIn ? yield* visitor.say(statement('begin', null, 0, false)) : 'no connection';

@@ -1,7 +1,7 @@
 import { type Process, SECOND, Signal } from '../kernel/index.ts';
+import { AdHocClient } from './ad-hoc-client.ts';
 import type { FaultDefinition } from './definition.ts';
 import type { FaultOf } from './fault.ts';
-import { Visitor } from './visitor.ts';
 import { durationText } from './words.ts';
 import type { FaultWorld } from './world.ts';
 
@@ -22,7 +22,7 @@ class Storm {
     const { world, fault } = this;
     const { sim } = world;
     const random = sim.random(`faults/${fault.index}/${number}`);
-    const visitor = new Visitor(world, world.clientHost(fault.zone), random);
+    const visitor = new AdHocClient(world, world.clientHost(fault.zone), random);
     yield sim.hold(Math.floor(random.uniform() * fault.over));
     while (!this.isOver && !(yield* visitor.connect(fault.server))) {
       yield sim.hold(Math.round((0.5 + random.uniform()) * SECOND));

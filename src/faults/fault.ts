@@ -1,5 +1,5 @@
 import type { PatronictlCommand } from '../ha/patroni/patronictl.ts';
-import type { DurationLaw } from '../hardware/presets/laws.ts';
+import type { DurationSpec } from '../hardware/presets/laws.ts';
 import type { Nanoseconds } from '../kernel/index.ts';
 import type { SettingValue } from '../postgres/settings.ts';
 import type { BaseBackupOptions } from '../replication/base-backup.ts';
@@ -24,7 +24,7 @@ export type Targets = readonly FaultTarget[];
 /** When a fault starts: at a fixed time, at a random time, or on the nth trace event of a kind. */
 export type FaultStart =
   | { readonly kind: 'time'; readonly at: Nanoseconds }
-  | { readonly kind: 'drawn'; readonly at: DurationLaw }
+  | { readonly kind: 'drawn'; readonly at: DurationSpec }
   | { readonly kind: 'event'; readonly event: string; readonly count: number };
 
 /** The network links between two sets of targets. */
@@ -67,7 +67,7 @@ export interface FaultParameters {
   readonly slow_network: {
     readonly stretch: Stretch;
     /** Added in each affected direction. */
-    readonly delay: DurationLaw | null;
+    readonly delay: DurationSpec | null;
     readonly factor: number;
     readonly bandwidthBitsPerSecond: number | null;
   };
@@ -75,9 +75,9 @@ export interface FaultParameters {
   readonly slow_disk: {
     readonly targets: Targets;
     readonly factor: number;
-    readonly read: DurationLaw | null;
-    readonly write: DurationLaw | null;
-    readonly fsync: DurationLaw | null;
+    readonly read: DurationSpec | null;
+    readonly write: DurationSpec | null;
+    readonly fsync: DurationSpec | null;
     readonly iops: number | null;
     readonly throughputBytesPerSecond: number | null;
   };

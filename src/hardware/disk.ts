@@ -10,7 +10,7 @@ import {
 import { CacheFlushes } from './cache-flushes.ts';
 import { TokenBucket } from './limits.ts';
 import { Outstanding } from './outstanding.ts';
-import { type DurationLaw, distributionOf } from './presets/laws.ts';
+import { type DurationSpec, distributionOf } from './presets/laws.ts';
 
 /*
  * A block device: a local drive or a network volume.
@@ -42,9 +42,9 @@ export interface DiskLimit {
 /** A disk as plain data; `presets/volume.ts` builds it from a kind and a size. */
 export interface DiskSpec {
   readonly kind: string;
-  readonly read: DurationLaw;
-  readonly write: DurationLaw;
-  readonly fsync: DurationLaw;
+  readonly read: DurationSpec;
+  readonly write: DurationSpec;
+  readonly fsync: DurationSpec;
   /** The fraction of an fsync spent flushing the drive's cache, which is serialized. */
   readonly flushShare?: number;
   /** The number of requests served concurrently. */
@@ -86,9 +86,9 @@ export interface DiskDegradation {
   /** The multiplier for every request's latency. */
   readonly factor: number;
   /** Replacement latency distributions; null keeps the disk's own. */
-  readonly read: DurationLaw | null;
-  readonly write: DurationLaw | null;
-  readonly fsync: DurationLaw | null;
+  readonly read: DurationSpec | null;
+  readonly write: DurationSpec | null;
+  readonly fsync: DurationSpec | null;
   readonly limits: readonly DiskLimit[];
 }
 

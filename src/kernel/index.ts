@@ -1,7 +1,8 @@
 /** The simulation kernel, which is independent of the domain. See README.md in this folder. */
-export { Agenda } from './agenda.ts';
+
 export { exp, ln, normalQuantile, pow } from './arithmetic.ts';
 export * from './distribution.ts';
+export { EventQueue } from './event-queue.ts';
 export { ProcessGroup } from './group.ts';
 export { lengthened } from './lengthened.ts';
 export { Mailbox } from './mailbox.ts';

@@ -1,4 +1,4 @@
-import { Agenda } from './agenda.ts';
+import { EventQueue } from './event-queue.ts';
 import type { ProcessGroup } from './group.ts';
 import { lengthened } from './lengthened.ts';
 import { Random } from './random.ts';
@@ -59,7 +59,7 @@ export class Simulation {
   readonly trace = new Trace(this);
   readonly seed: string;
 
-  private readonly agenda = new Agenda();
+  private readonly eventQueue = new EventQueue();
   private readonly ready = new Ring();
   private readonly bodies: (Process | null)[] = [null];
   private readonly groups: (ProcessGroup | null)[] = [null];
@@ -94,12 +94,12 @@ export class Simulation {
 
   /** `yield sim.hold(d)` resumes the running process after d. */
   hold(duration: Nanoseconds): undefined {
-    this.agenda.enter(this.now + duration, this.running);
+    this.eventQueue.enter(this.now + duration, this.running);
   }
 
   /** `yield sim.holdUntil(t)` resumes the running process at t, or now if t is in the past. */
   holdUntil(instant: Nanoseconds): undefined {
-    this.agenda.enter(instant > this.now ? instant : this.now, this.running);
+    this.eventQueue.enter(instant > this.now ? instant : this.now, this.running);
   }
 
   /** Suspends the running process until it is woken or `deadline` passes. Returns its ticket. */
@@ -117,7 +117,7 @@ export class Simulation {
   wake(process: ProcessId, ticket: number): boolean {
     if (this.tickets[process] !== ticket) return false;
     this.tickets[process] = ticket + 1;
-    this.agenda.remove(process);
+    this.eventQueue.remove(process);
     this.ready.push(process);
     return true;
   }
@@ -125,11 +125,11 @@ export class Simulation {
   /** Resumes a process no later than `instant`, if its ticket is still valid. */
   wakeAt(process: ProcessId, ticket: number, instant: Nanoseconds): void {
     if (this.tickets[process] !== ticket) return;
-    if (this.agenda.isPending(process)) {
-      if (this.agenda.instantOf(process) <= instant) return;
-      this.agenda.remove(process);
+    if (this.eventQueue.isPending(process)) {
+      if (this.eventQueue.instantOf(process) <= instant) return;
+      this.eventQueue.remove(process);
     }
-    this.agenda.enter(instant > this.now ? instant : this.now, process);
+    this.eventQueue.enter(instant > this.now ? instant : this.now, process);
   }
 
   /**
@@ -148,7 +148,7 @@ export class Simulation {
     }
     this.flags[process] = flags | INTERRUPTED;
     this.tickets[process]!++;
-    this.agenda.remove(process);
+    this.eventQueue.remove(process);
     this.ready.push(process);
   }
 
@@ -184,14 +184,14 @@ export class Simulation {
 
   /** Runs until the clock reaches `until`. May be called again with a later time. */
   run(until: Nanoseconds): void {
-    const { agenda, ready } = this;
-    agenda.remove(STOP); // left there by a `stop` between runs
-    agenda.enter(until, STOP);
+    const { eventQueue, ready } = this;
+    eventQueue.remove(STOP); // left there by a `stop` between runs
+    eventQueue.enter(until, STOP);
     for (;;) {
       if (ready.length > 0) this.resume(ready.shift(), false);
       else {
-        const process = agenda.removeFirst();
-        this.now = agenda.now;
+        const process = eventQueue.removeFirst();
+        this.now = eventQueue.now;
         if (process === STOP) return;
         this.resume(process, true);
       }
@@ -200,8 +200,8 @@ export class Simulation {
 
   /** Ends the current `run` once the processes that are ready now have run. */
   stop(): void {
-    this.agenda.remove(STOP);
-    this.agenda.enter(this.now, STOP);
+    this.eventQueue.remove(STOP);
+    this.eventQueue.enter(this.now, STOP);
   }
 
   private resume(process: ProcessId, timedOut: boolean): void {
@@ -271,7 +271,7 @@ export class Simulation {
 
   private end(process: ProcessId): void {
     if (this.flags[process]! & KILLED) this.ready.replace(process, NO_PROCESS);
-    this.agenda.remove(process);
+    this.eventQueue.remove(process);
     this.tickets[process]!++;
     this.groups[process]?.delete(process);
     this.bodies[process] = null;

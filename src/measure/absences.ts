@@ -7,7 +7,7 @@ import { Routes } from './routes.ts';
  * An outage of a primary that no HA agent replaced. The server restarts as primary, returns as a
  * standby and is promoted again, or never returns, in which case the later times stay null.
  */
-export interface Absence {
+export interface OutagePeriod {
   readonly server: number;
   /** The server that finally accepts writes: this one, unless another was promoted manually. */
   successor: number;
@@ -39,8 +39,8 @@ export interface Absence {
 const NO_SERVER = -1;
 
 /** Tracks outages of primaries, and discards those that end in a failover by an HA agent. */
-export class Absences {
-  readonly list: Absence[] = [];
+export class OutagePeriods {
+  readonly list: OutagePeriod[] = [];
   private readonly run: Observed;
   private readonly routes: Routes;
   /** The last server to hold the leader key; -1 without an HA manager. */
@@ -48,9 +48,9 @@ export class Absences {
   /** When the leader key disappeared; null while it is held. */
   private keyGoneAt: Nanoseconds | null = null;
   /** Each server's ongoing outage, or null. */
-  private readonly open: (Absence | null)[];
+  private readonly open: (OutagePeriod | null)[];
   /** Outages whose server accepts writes again but has not yet acknowledged one. */
-  private idle: Absence[] = [];
+  private idle: OutagePeriod[] = [];
   private readonly isPrimary: boolean[];
   private readonly demoted: boolean[];
   private readonly renewedAt: Nanoseconds[];
@@ -112,7 +112,7 @@ export class Absences {
   }
 
   /** When the lease expires. The DCS may delete the key later. */
-  leaseEnd({ renewedAt }: Absence): Nanoseconds {
+  leaseEnd({ renewedAt }: OutagePeriod): Nanoseconds {
     return renewedAt + (this.run.leaderTtl ?? NEVER);
   }
 
@@ -132,10 +132,10 @@ export class Absences {
     }
   }
 
-  private missedBeside(server: number): Absence[] {
+  private missedBeside(server: number): OutagePeriod[] {
     const { clusterOf } = this.run;
     return this.open.filter(
-      (absence): absence is Absence =>
+      (absence): absence is OutagePeriod =>
         absence !== null &&
         absence.server !== server &&
         clusterOf[absence.server] === clusterOf[server],
@@ -161,7 +161,7 @@ export class Absences {
   }
 
   private begin(at: Nanoseconds, server: number, state: ServerState): void {
-    const absence: Absence = {
+    const absence: OutagePeriod = {
       server,
       successor: server,
       closedAt: at,
@@ -190,7 +190,7 @@ export class Absences {
     }
   }
 
-  private complete(absence: Absence, at: Nanoseconds): void {
+  private complete(absence: OutagePeriod, at: Nanoseconds): void {
     if (!this.countsWrites) this.awaitWrites(this.run);
     absence.openedAt = at;
     if (absence.wasStandby) absence.acquiredAt ??= at;

@@ -1,6 +1,6 @@
 import { type Nanoseconds, NEVER, toSeconds } from '../kernel/time.ts';
 import type { Branch } from '../postgres/timeline.ts';
-import type { Chronicle, Promotion, Reign } from './chronicle.ts';
+import type { Chronicle, LeaderTerm, Promotion } from './chronicle.ts';
 import type { Crash } from './crash-losses.ts';
 import type { Kept } from './survivor.ts';
 
@@ -37,11 +37,11 @@ export function forkCause(
 }
 
 /** Whether the surviving history continues, or ends, on the server that lost the commit. */
-function isOwnLoss({ leftFor, survivor }: Kept, { server }: Reign): boolean {
+function isOwnLoss({ leftFor, survivor }: Kept, { server }: LeaderTerm): boolean {
   return (leftFor?.server ?? survivor.name) === server.name;
 }
 
-function unsyncedCause({ server, to }: Reign): string {
+function unsyncedCause({ server, to }: LeaderTerm): string {
   return `fsync = off, still in the OS page cache when ${server.name} lost power at ${instant(to)}`;
 }
 
@@ -53,7 +53,7 @@ function restoreCause({ server, at }: Promotion, snapshotAt: Nanoseconds): strin
 /** Explains a commit lost because a promotion forked the timeline before its LSN. */
 function promotionCause(
   promotion: Promotion,
-  reign: Reign | null,
+  reign: LeaderTerm | null,
   acknowledgedAt: Nanoseconds,
 ): string {
   const { server, at, predecessor, bytesNotReceived } = promotion;
@@ -68,7 +68,7 @@ function promotionCause(
   return `${where}: ${old} continued as primary with ${bytes}`;
 }
 
-function isolated(reign: Reign, promotion: Promotion): string {
+function isolated(reign: LeaderTerm, promotion: Promotion): string {
   const until =
     reign.to === NEVER
       ? 'until the end of the run'

@@ -8,7 +8,7 @@ import type { Observed, ObservedServer } from './observed.ts';
 export type Departure = 'lost power' | 'crashed' | 'was shut down';
 
 /** A period in which one server was primary on one timeline. */
-export interface Reign {
+export interface LeaderTerm {
   readonly server: ObservedServer;
   readonly branch: Branch;
   readonly from: Nanoseconds;
@@ -25,7 +25,7 @@ export interface Promotion {
   readonly server: ObservedServer;
   readonly branch: Branch;
   /** The last primary on the parent timeline, if there was one. */
-  readonly predecessor: Reign | null;
+  readonly predecessor: LeaderTerm | null;
   /** Bytes of WAL that the predecessor had beyond the fork point at that time. */
   readonly bytesNotReceived: number;
   /** If the promotion ended a restore, when its snapshot was taken; otherwise null. */
@@ -36,13 +36,13 @@ const PRIMARY = SERVER_STATES.indexOf('primary');
 
 /** Records which server was primary when, and on which timeline, to explain lost commits. */
 export class Chronicle {
-  readonly reigns: Reign[] = [];
+  readonly reigns: LeaderTerm[] = [];
   /** Keyed by branch index. A cluster's first branch has no entry. */
   readonly promotions = new Map<number, Promotion>();
   /** The index of the server that holds the leader key, or -1. */
   leaderKeyHolder: number;
   private readonly run: Observed;
-  private readonly current: (Reign | null)[];
+  private readonly current: (LeaderTerm | null)[];
 
   constructor(run: Observed) {
     this.run = run;
@@ -61,8 +61,8 @@ export class Chronicle {
   }
 
   /** The last primary on `branch` at or before `at`. */
-  reignOn(branch: Branch, at: Nanoseconds): Reign | null {
-    let found: Reign | null = null;
+  reignOn(branch: Branch, at: Nanoseconds): LeaderTerm | null {
+    let found: LeaderTerm | null = null;
     for (const reign of this.reigns) if (reign.branch === branch && reign.from <= at) found = reign;
     return found;
   }
@@ -84,7 +84,7 @@ export class Chronicle {
     this.reigns.push(reign);
   }
 
-  private finish(reign: Reign, at: Nanoseconds): void {
+  private finish(reign: LeaderTerm, at: Nanoseconds): void {
     const { server } = reign;
     reign.to = at;
     reign.departure = departureOf(server);

@@ -1,4 +1,4 @@
-import type { Law } from './laws/law.ts';
+import type { ConsistencyCheck } from './laws/law.ts';
 import { LocksAreInOrder } from './laws/locks.ts';
 import { ReplicationOrder } from './laws/replication-order.ts';
 import { busyAndIdleFillTheTime, ClockIsMonotone, WaitsFillConnections } from './laws/resources.ts';
@@ -14,7 +14,7 @@ import type { Observed } from './observed.ts';
 import type { SharedMeters } from './shared-meters.ts';
 
 /** The consistency checks made throughout every run, including the warm-up. */
-export function lawsOf(run: Observed, { ledger, inFlight }: SharedMeters): Law[] {
+export function lawsOf(run: Observed, { ledger, inFlight }: SharedMeters): ConsistencyCheck[] {
   return [
     acknowledgedIsDurableOrLost(run, ledger),
     invokedIsAccountedFor(run, inFlight),

@@ -5,7 +5,7 @@ import type { Failover } from './failovers.ts';
 import { type Meter, MetricSheet } from './family.ts';
 import type { OperationHistory } from './history/history.ts';
 import { InvariantWatches, type Promised } from './invariants/watches.ts';
-import type { Law } from './laws/law.ts';
+import type { ConsistencyCheck } from './laws/law.ts';
 import { lawsOf } from './laws.ts';
 import type { LedgerReport } from './ledger.ts';
 import type { Observed } from './observed.ts';
@@ -49,7 +49,7 @@ export class Measures {
   private readonly run: Observed;
   private readonly shared: SharedMeters;
   private readonly meters: readonly Meter[];
-  private readonly laws: readonly Law[];
+  private readonly laws: readonly ConsistencyCheck[];
   private readonly invariants: InvariantWatches;
   private readonly overTime: OverTime;
   private readonly outages: Outages;

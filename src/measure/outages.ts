@@ -1,7 +1,7 @@
 import { RULES } from '../ha/patroni/rules.ts';
 import { type Nanoseconds, NEVER, toSeconds } from '../kernel/time.ts';
 import { SERVER_STATES } from '../postgres/events.ts';
-import { type Absence, Absences } from './absences.ts';
+import { type OutagePeriod, OutagePeriods } from './absences.ts';
 import { type Failover, type Failovers, isReleased, PHASES } from './failovers.ts';
 import type { Observed } from './observed.ts';
 import type { Outage, OutagePhase } from './result.ts';
@@ -14,7 +14,7 @@ type Step = readonly [name: OutagePhase, end: Nanoseconds | null];
 export class Outages {
   private readonly run: Observed;
   private readonly failovers: Failovers;
-  private readonly absences: Absences;
+  private readonly absences: OutagePeriods;
   private readonly waits: StandbyWaits;
   /** Every time at which a server stopped being primary. */
   private readonly left: { readonly server: number; readonly at: Nanoseconds }[] = [];
@@ -22,7 +22,7 @@ export class Outages {
   constructor(run: Observed, failovers: Failovers) {
     this.run = run;
     this.failovers = failovers;
-    this.absences = new Absences(run);
+    this.absences = new OutagePeriods(run);
     this.waits = new StandbyWaits(run);
     const isPrimary = run.instances.map(({ server }) => server.state === 'primary');
     run.postgres.state.observe((at, server, state) => {
@@ -78,7 +78,7 @@ export class Outages {
     return { refused: [{ server: this.nameOf(to), rule: RULES[refusedBy]! }] };
   }
 
-  private absence(absence: Absence): Outage {
+  private absence(absence: OutagePeriod): Outage {
     const kind = this.kindOf(absence);
     const name = this.nameOf(absence.server);
     const steps = STEPS[kind]?.(absence) ?? this.chosenAgain(kind, absence);
@@ -100,7 +100,7 @@ export class Outages {
     };
   }
 
-  private wasReleased({ renewedAt, keyGoneAt }: Absence): boolean {
+  private wasReleased({ renewedAt, keyGoneAt }: OutagePeriod): boolean {
     return keyGoneAt !== null && isReleased(this.run, renewedAt, keyGoneAt);
   }
 
@@ -108,7 +108,7 @@ export class Outages {
    * Classifies an outage. One that has not ended is a restart if there is no HA manager, or if the
    * server is expected back and still holds the key.
    */
-  private kindOf(absence: Absence): Outage['kind'] {
+  private kindOf(absence: OutagePeriod): Outage['kind'] {
     const { closedAt, renewedAt, openedAt, startedAt, wasStandby, isDemotion } = absence;
     if (absence.successor !== absence.server) return 'failover';
     if (this.run.initialLeader < 0) return 'restart';
@@ -118,7 +118,7 @@ export class Outages {
     return openedAt !== null || (isExpected && absence.keyGoneAt === null) ? 'restart' : 'vacancy';
   }
 
-  private chosenAgain(kind: Outage['kind'], absence: Absence): Step[] {
+  private chosenAgain(kind: Outage['kind'], absence: OutagePeriod): Step[] {
     const { closedAt, startedAt, keyGoneAt, acquiredAt, openedAt, routedAt } = absence;
     const after: Step[] = [
       ['promotion', openedAt],
@@ -158,7 +158,7 @@ export class Outages {
 }
 
 /** The phases of outages that involve no leader race. */
-const STEPS: { readonly [K in Outage['kind']]?: (absence: Absence) => Step[] } = {
+const STEPS: { readonly [K in Outage['kind']]?: (absence: OutagePeriod) => Step[] } = {
   restart: ({ startedAt, openedAt, firstWriteAt }) => [
     ['down', startedAt],
     ['recovery', openedAt],

@@ -1,7 +1,7 @@
 /** Explains how long commits wait when their synchronous standby is lost. */
 import { type Nanoseconds, SECOND } from '../kernel/time.ts';
 import type { Outage } from '../measure/result.ts';
-import { brainCauses } from './brain-causes.ts';
+import { haManagerCauses } from './ha-manager-causes.ts';
 import type { Scenario } from './model.ts';
 import type { Cause, Causes, Settings } from './outage-causes.ts';
 
@@ -14,7 +14,7 @@ export function confirmationCauses(scenario: Scenario): Causes {
 }
 
 function choiceCause({ patroni, brain }: Scenario, silence: Nanoseconds): Cause | undefined {
-  if (patroni === null) return brainCauses(brain).detection;
+  if (patroni === null) return haManagerCauses(brain).detection;
   const { loop_wait, synchronous_mode } = patroni.settings;
   const half = Math.max(SECOND, Math.floor(silence / 2 / SECOND) * SECOND);
   const instead: Settings[] = [];

@@ -14,7 +14,7 @@ export {
 } from './expression.ts';
 export type { Fault, FaultStart, FaultTarget, Stretch } from './faults.ts';
 export { scenarioJsonSchema } from './json-schema.ts';
-export { constantLaw, type DurationLaw, toDistribution } from './law.ts';
+export { constantDuration, type DurationSpec, toDistribution } from './law.ts';
 export { type Loaded, type LoadOptions, loadDocument, loadScenario } from './load.ts';
 export { knownMetric } from './metric-names.ts';
 export type * from './model.ts';

@@ -2,21 +2,21 @@
  * A duration distribution as plain data. The type is shared with the hardware presets, so that
  * preset and scenario values are interchangeable.
  */
-import { type DurationLaw, distributionOf } from '../hardware/presets/laws.ts';
+import { type DurationSpec, distributionOf } from '../hardware/presets/laws.ts';
 import type { Nanoseconds } from '../kernel/time.ts';
 
-export type { DurationLaw };
+export type { DurationSpec };
 
 /** Converts the plain data into a distribution that can be sampled. */
 export const toDistribution = distributionOf;
 
 /** Returns a constant duration. */
-export function constantLaw(value: Nanoseconds): DurationLaw {
+export function constantDuration(value: Nanoseconds): DurationSpec {
   return { kind: 'constant', value };
 }
 
 /** Returns a duration that is exceeded in fewer than one draw in a thousand. */
-export function mostOf(law: DurationLaw): Nanoseconds {
+export function mostOf(law: DurationSpec): Nanoseconds {
   switch (law.kind) {
     case 'constant':
       return law.value;
@@ -32,7 +32,7 @@ export function mostOf(law: DurationLaw): Nanoseconds {
 }
 
 /** Returns the shortest duration that the distribution can produce. */
-export function leastOf(law: DurationLaw): Nanoseconds {
+export function leastOf(law: DurationSpec): Nanoseconds {
   switch (law.kind) {
     case 'constant':
       return law.value;

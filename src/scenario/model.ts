@@ -10,10 +10,10 @@ import type { PostgresSettings, SettingValue } from '../postgres/settings.ts';
 import type { ArchiveTarget } from '../postgres/wal/archive.ts';
 import type { SemiSyncSettings } from '../replication/semi-sync.ts';
 import type { HaproxySettings } from '../routing/haproxy-settings.ts';
-import type { BrainSpec } from './brain-model.ts';
 import type { Comparison } from './expression.ts';
 import type { Fault } from './faults.ts';
-import type { DurationLaw } from './law.ts';
+import type { HaManagerSpec } from './ha-manager-model.ts';
+import type { DurationSpec } from './law.ts';
 import type { LogicalSpec } from './logical-model.ts';
 import type { Profile } from './profile-model.ts';
 import type { FaultKind } from './schema/faults.ts';
@@ -49,7 +49,7 @@ export interface Scenario {
   readonly archive: ArchiveTarget | null;
   readonly patroni: Patroni | null;
   /** The HA manager; null if there is none or it is Patroni. */
-  readonly brain: BrainSpec | null;
+  readonly brain: HaManagerSpec | null;
   /** The DCS that the Patroni agents use. */
   readonly store: Store | null;
   /** The mechanisms that stop a former primary from writing. */
@@ -109,7 +109,7 @@ export interface Zone {
 
 export interface NetworkPath {
   readonly zones: readonly [string, string];
-  readonly rtt: DurationLaw;
+  readonly rtt: DurationSpec;
   /** Per direction; null if only the hosts' own limits apply. */
   readonly bandwidthBitsPerSecond: number | null;
   /** The fraction of packets lost in each direction. */
@@ -265,7 +265,7 @@ export type ConnectTarget =
   | { readonly kind: 'proxysql'; readonly name: string }
   | { readonly kind: 'dns'; readonly name: string }
   | { readonly kind: 'vip'; readonly name: string }
-  /** An endpoint listed in `BRAIN_ADDRESSES`, such as `cloudnative_pg.rw`. */
+  /** An endpoint listed in `HA_MANAGER_ADDRESSES`, such as `cloudnative_pg.rw`. */
   | { readonly kind: 'service'; readonly name: string }
   | LibpqTarget;
 

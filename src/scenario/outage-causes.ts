@@ -7,9 +7,9 @@ import { LEAST_TIMING as least } from '../ha/patroni-settings.ts';
 import type { ConsulSettings } from '../ha/stores/consul.ts';
 import { type Nanoseconds, SECOND } from '../kernel/time.ts';
 import type { Outage, OutagePhase } from '../measure/result.ts';
-import { brainCauses, handOverCauses } from './brain-causes.ts';
 import { clientCauses, pinnedClientCause, returnCause } from './client-causes.ts';
 import { confirmationCauses, isUnanswered, unansweredCause } from './confirmation-causes.ts';
+import { haManagerCauses, handOverCauses } from './ha-manager-causes.ts';
 import type { Scenario } from './model.ts';
 import { refusalCause } from './refusal-causes.ts';
 
@@ -31,7 +31,12 @@ export function causesOf(scenario: Scenario): CausesByKind {
   const patroni = patroniCauses(scenario);
   const clients = clientCauses(scenario);
   const reconnect = returnCause(scenario) ?? clients.reconnect!;
-  const failover = { ...byHand(scenario), ...patroni, ...brainCauses(scenario.brain), ...clients };
+  const failover = {
+    ...byHand(scenario),
+    ...patroni,
+    ...haManagerCauses(scenario.brain),
+    ...clients,
+  };
   return {
     failover,
     switchover: { ...handOverCauses(scenario.brain), ...clients },

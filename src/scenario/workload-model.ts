@@ -4,7 +4,7 @@ import type { CalendarStep, Moment } from '../workload/calendar.ts';
 import type { PartitionManager } from '../workload/planner/managers.ts';
 import type { PlanAnswer } from '../workload/planner/request.ts';
 import type { PoolOptions } from '../workload/pool.ts';
-import type { DurationLaw } from './law.ts';
+import type { DurationSpec } from './law.ts';
 import type { ConnectTarget } from './model.ts';
 
 /** The tables, the transactions, and the client groups that run them. */
@@ -107,7 +107,7 @@ export interface ClientGroup {
   /** Null if the clients run on a cost-free host. */
   readonly host: string | null;
   /** CPU time per transaction, charged to the host. */
-  readonly cpu: DurationLaw | null;
+  readonly cpu: DurationSpec | null;
   /** The number of client threads, as in pgbench -j; null means one per session. */
   readonly threads: number | null;
   /** The number of sessions. */
@@ -115,7 +115,7 @@ export interface ClientGroup {
   /** Open loop: total arrivals per second. Null means closed loop. */
   readonly rate: number | null;
   /** Closed loop: the think time between a reply and the next transaction. */
-  readonly think: DurationLaw | null;
+  readonly think: DurationSpec | null;
   /** Paced closed loop: the interval between transaction starts. */
   readonly every: Nanoseconds | null;
   readonly run: readonly WeightedTransaction[];
@@ -139,7 +139,7 @@ export interface ClientGroup {
   /** The probability that a session immediately reads back what it wrote. */
   readonly reread: number;
   /** The delay between a broken connection and the next attempt. */
-  readonly reconnect: DurationLaw;
+  readonly reconnect: DurationSpec;
   readonly retry: RetryPolicy | null;
 }
 
@@ -151,7 +151,7 @@ export interface WeightedTransaction {
 export interface RetryPolicy {
   /** The number of retries after the first attempt. */
   readonly attempts: number;
-  readonly wait: DurationLaw;
+  readonly wait: DurationSpec;
   /** SQLSTATEs to retry. If empty, serialization failures and deadlocks, as in pgbench. */
   readonly on: readonly string[];
 }

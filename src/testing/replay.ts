@@ -3,7 +3,7 @@ import { Document, isMap, isSeq, visit, type YAMLMap, type YAMLSeq } from 'yaml'
 import { instant } from '../measure/causes.ts';
 import type { RunEvent } from '../measure/result.ts';
 import { durationText } from './choices.ts';
-import { type Found, LAW } from './trial.ts';
+import { CONSISTENCY, type Found } from './trial.ts';
 
 /** A longer event log is shortened to its faults and its last events. */
 const MOST_SENTENCES = 10;
@@ -11,7 +11,7 @@ const MOST_SENTENCES = 10;
 /** Explains a violation in one paragraph, adding for a shrunk trial that every fault is needed. */
 export function explain({ trial, violation, events }: Found, isShrunk = true): string {
   const { at, who, why, invariant } = violation;
-  const isLaw = invariant === LAW;
+  const isLaw = invariant === CONSISTENCY;
   const what = isLaw
     ? `Internal error: a consistency check of the simulator failed: ${why}.`
     : `${invariant} violated at ${seconds(at)}: ${who}: ${why}.`;
@@ -55,14 +55,14 @@ export function replayText(
     name,
     title:
       'A fault schedule that violates ' +
-      `${invariant === LAW ? 'an internal consistency check' : invariant}`,
+      `${invariant === CONSISTENCY ? 'an internal consistency check' : invariant}`,
     lesson: `${explain(found)}\n`,
     ...Object.fromEntries(kept.filter(([key]) => key !== 'name')),
     seed: trial.seed,
     duration: durationText(trial.duration),
     workload: withSessions(values['workload'] as WorkloadFile, trial.sessions),
     faults: trial.faults,
-    ...(invariant === LAW ? {} : { invariants: invariantsOf(values, invariant) }),
+    ...(invariant === CONSISTENCY ? {} : { invariants: invariantsOf(values, invariant) }),
   });
   visit(document, {
     Collection(_, node, path) {

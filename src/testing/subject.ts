@@ -13,7 +13,7 @@ import type { Scenario } from '../scenario/model.ts';
 import { pathText } from '../scenario/problem.ts';
 import { type Rescheduled, reschedule } from '../scenario/reschedule.ts';
 import type { Script } from '../workload/script.ts';
-import { LAW, type Trial, type Tried, type Violation } from './trial.ts';
+import { CONSISTENCY, type Trial, type Tried, type Violation } from './trial.ts';
 
 /** How many times per trial the consistency checks sample state. */
 const LOOKS = 20;
@@ -74,7 +74,7 @@ export class Subject {
 }
 
 function ofLaw(broken: readonly string[]): Violation {
-  return { invariant: LAW, at: 0, who: 'the simulator', why: broken.join('; ') };
+  return { invariant: CONSISTENCY, at: 0, who: 'the simulator', why: broken.join('; ') };
 }
 
 function firstOf(results: readonly InvariantResult[]): Violation | null {

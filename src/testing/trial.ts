@@ -15,7 +15,7 @@ export interface Trial {
 
 /** The first violation in a trial. */
 export interface Violation {
-  /** The invariant's name, or `LAW` if one of the simulator's consistency checks failed. */
+  /** The invariant's name, or `CONSISTENCY` if one of the simulator's consistency checks failed. */
   readonly invariant: string;
   /** The simulated second. */
   readonly at: number;
@@ -23,7 +23,7 @@ export interface Violation {
   readonly why: string;
 }
 
-export const LAW = 'law';
+export const CONSISTENCY = 'law';
 
 /** The result of a trial. */
 export interface Tried {

@@ -111,10 +111,10 @@ export class Connections {
       if (message?.type !== 'error' || message.fatal) this.lose();
       return message?.type === 'error' ? message.sqlstate : `08006 ${ending}`;
     }
-    return this.losePatience();
+    return this.timeOut();
   }
 
-  private losePatience(): string | null {
+  private timeOut(): string | null {
     const { sim, network } = this.context;
     if (sim.now >= this.closesAt) {
       this.lose();

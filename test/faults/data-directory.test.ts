@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Visitor } from '../../src/faults/visitor.ts';
+import { AdHocClient } from '../../src/faults/ad-hoc-client.ts';
 import { MINUTE, type Process, SECOND } from '../../src/kernel/index.ts';
 import { PAGE_BYTES } from '../../src/postgres/buffers/page.ts';
 import { WAL_SEGMENT_BYTES } from '../../src/postgres/lsn.ts';
@@ -11,7 +11,7 @@ const PG1 = { server: 'pg1' };
 /** An existing session writes twice a second, and a new one tries to connect every second. */
 function clientsOf(made: FaultyWorld) {
   const heard: string[] = [];
-  const visitor = () => new Visitor(made, made.clientHost('b'), made.sim.random('visitor'));
+  const visitor = () => new AdHocClient(made, made.clientHost('b'), made.sim.random('visitor'));
   const note = (what: string) => {
     heard.push(`${Math.round(made.sim.now / SECOND)} ${what}`);
   };

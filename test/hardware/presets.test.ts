@@ -6,7 +6,7 @@ import {
   findDisk,
   findInstance,
   instanceNames,
-  logNormalLaw,
+  logNormalSpec,
   type Provenance,
   volumeMonthlyPrice,
 } from '../../src/hardware/presets/index.ts';
@@ -185,7 +185,7 @@ describe('disks', () => {
   });
 
   it('use the scenario’s settings, and the kind’s defaults for the rest', () => {
-    const read = logNormalLaw(0.1 * MS, 0.3 * MS);
+    const read = logNormalSpec(0.1 * MS, 0.3 * MS);
     const made = diskSpec(gp3, { read, iops: 12_000, throughputBytesPerSecond: 500 * MIB });
     expect([made.read, made.write]).toEqual([read, gp3.write]);
     expect(made.limits.map((each) => [each.name, each.perSecond])).toEqual([
@@ -226,7 +226,7 @@ describe('distributions as data', () => {
     expect(quartiles({ kind: 'constant', value: 7 })).toEqual([7, 7, 7]);
     expect(quartiles({ kind: 'uniform', min: 0, max: 100 })).toEqual([25, 50, 99]);
     expect(quartiles({ kind: 'exponential', mean: 1000 })).toEqual([288, 693, 4605]);
-    expect(quartiles(logNormalLaw(1000, 3000)).slice(1)).toEqual([1000, 3000]);
+    expect(quartiles(logNormalSpec(1000, 3000)).slice(1)).toEqual([1000, 3000]);
     const samples = Array.from({ length: 100 }, (_, i) => 99 - i);
     expect(quartiles({ kind: 'empirical', samples })).toEqual([25, 50, 99]);
   });

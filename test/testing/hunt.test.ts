@@ -9,7 +9,7 @@ import { loadScenario } from '../../src/scenario/load.ts';
 import { simulate } from '../../src/scenario/simulate.ts';
 import { Hunt } from '../../src/testing/hunt.ts';
 import { explain } from '../../src/testing/replay.ts';
-import { conduct, type Found, LAW } from '../../src/testing/trial.ts';
+import { CONSISTENCY, conduct, type Found } from '../../src/testing/trial.ts';
 import { stubIo } from '../cli/stub.ts';
 
 const scenarios = new URL('../../scenarios', import.meta.url).pathname;
@@ -130,7 +130,12 @@ describe('pgherd hunt', () => {
 
 describe('a failed consistency check', () => {
   const hunt = huntIn('base');
-  const violation = { invariant: LAW, at: 0, who: 'the simulator', why: 'a commit is missing' };
+  const violation = {
+    invariant: CONSISTENCY,
+    at: 0,
+    who: 'the simulator',
+    why: 'a commit is missing',
+  };
   const trial = { ...hunt.with([{ at: '1s', crash: 'pg2' }]), duration: 2e9 };
   const found: Found = { trial, violation, digest: '', events: [] };
 

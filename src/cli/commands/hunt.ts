@@ -3,7 +3,7 @@ import { formatSeconds } from '../../report/units.ts';
 import { formatProblem } from '../../scenario/problem.ts';
 import type { Level } from '../../testing/exhaust.ts';
 import { explain } from '../../testing/replay.ts';
-import { type Found, LAW } from '../../testing/trial.ts';
+import { CONSISTENCY, type Found } from '../../testing/trial.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import { findScenario } from '../files.ts';
 import type { Io } from '../io.ts';
@@ -81,7 +81,7 @@ export async function huntCommand(file: string, options: HuntOptions, io: Io): P
     const replay = commandLine(['pgherd', 'run', pathArgument(saved.path!)]);
     io.stdout.write(`${explain(smallest)}\n\nto reproduce: ${replay}\n`);
   }
-  return smallest.violation.invariant === LAW ? EXIT.programFault : EXIT.failed;
+  return smallest.violation.invariant === CONSISTENCY ? EXIT.programFault : EXIT.failed;
 }
 
 type Prepared =

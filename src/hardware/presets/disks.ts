@@ -1,5 +1,5 @@
 import { MICROSECOND, MILLISECOND } from '../../kernel/index.ts';
-import { type DurationLaw, type LogNormalLaw, logNormalLaw, type Provenance } from './laws.ts';
+import { type DurationSpec, type LogNormalSpec, logNormalSpec, type Provenance } from './laws.ts';
 
 /*
  * Defaults for each kind of disk: 8 KiB latency, limits by volume size, and price. The latency
@@ -34,9 +34,9 @@ export interface DiskKind extends Provenance {
   readonly title: string;
   /** A network volume also counts against its instance's volume limits. */
   readonly attached: 'local' | 'network';
-  readonly read: LogNormalLaw;
-  readonly write: LogNormalLaw;
-  readonly fsync: LogNormalLaw;
+  readonly read: LogNormalSpec;
+  readonly write: LogNormalSpec;
+  readonly fsync: LogNormalSpec;
   readonly queueDepth: number;
   readonly streamBytesPerSecond: number;
   readonly mergeBytes: number;
@@ -58,16 +58,16 @@ export interface VolumeSize {
 }
 
 /** Latency distributions with which a scenario can override the kind's. */
-export interface DiskLaws {
-  readonly read?: DurationLaw | undefined;
-  readonly write?: DurationLaw | undefined;
-  readonly fsync?: DurationLaw | undefined;
+export interface DiskLatencies {
+  readonly read?: DurationSpec | undefined;
+  readonly write?: DurationSpec | undefined;
+  readonly fsync?: DurationSpec | undefined;
 }
 
 const micro = (median: number, p99: number) =>
-  logNormalLaw(median * MICROSECOND, p99 * MICROSECOND);
+  logNormalSpec(median * MICROSECOND, p99 * MICROSECOND);
 const milli = (median: number, p99: number) =>
-  logNormalLaw(median * MILLISECOND, p99 * MILLISECOND);
+  logNormalSpec(median * MILLISECOND, p99 * MILLISECOND);
 
 const perGigabyte = (dollars: number): VolumePrice => ({
   perGigabyteMonth: dollars,

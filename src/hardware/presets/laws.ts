@@ -9,15 +9,15 @@ import {
 } from '../../kernel/index.ts';
 
 /** A distribution of durations as plain data, for presets and scenarios; in nanoseconds. */
-export type DurationLaw =
+export type DurationSpec =
   | { readonly kind: 'constant'; readonly value: Nanoseconds }
-  | LogNormalLaw
+  | LogNormalSpec
   | { readonly kind: 'exponential'; readonly mean: Nanoseconds }
   | { readonly kind: 'uniform'; readonly min: Nanoseconds; readonly max: Nanoseconds }
   | { readonly kind: 'empirical'; readonly samples: readonly Nanoseconds[] };
 
 /** A log-normal distribution, the usual shape of latencies, given by its median and p99. */
-export interface LogNormalLaw {
+export interface LogNormalSpec {
   readonly kind: 'log-normal';
   readonly median: Nanoseconds;
   readonly p99: Nanoseconds;
@@ -37,10 +37,10 @@ export interface Provenance {
 /**
  * A cache shared by all runs, since building a table takes longer than simulating a quiet second.
  */
-const made = new WeakMap<DurationLaw, Distribution>();
+const made = new WeakMap<DurationSpec, Distribution>();
 
 /** The sampler for a distribution given as plain data. */
-export function distributionOf(law: DurationLaw): Distribution {
+export function distributionOf(law: DurationSpec): Distribution {
   const known = made.get(law);
   if (known) return known;
   const distribution = distributionBy(law);
@@ -48,7 +48,7 @@ export function distributionOf(law: DurationLaw): Distribution {
   return distribution;
 }
 
-function distributionBy(law: DurationLaw): Distribution {
+function distributionBy(law: DurationSpec): Distribution {
   switch (law.kind) {
     case 'constant':
       return constant(law.value);
@@ -63,6 +63,6 @@ function distributionBy(law: DurationLaw): Distribution {
   }
 }
 
-export function logNormalLaw(median: Nanoseconds, p99: Nanoseconds): LogNormalLaw {
+export function logNormalSpec(median: Nanoseconds, p99: Nanoseconds): LogNormalSpec {
   return { kind: 'log-normal', median: Math.round(median), p99: Math.round(p99) };
 }

@@ -1,5 +1,5 @@
 import { MILLISECOND } from '../../kernel/index.ts';
-import { type LogNormalLaw, logNormalLaw, type Provenance } from './laws.ts';
+import { type LogNormalSpec, logNormalSpec, type Provenance } from './laws.ts';
 
 /*
  * Default round-trip times between cloud regions. Widely measured pairs use their measurement;
@@ -299,9 +299,9 @@ const sameCity: Readonly<Record<string, string>> = {
 };
 
 /** Within one zone: 0.1 to 0.3 ms, with a data centre's typical spread of sigma 0.2. */
-export const sameZoneRoundTrip: LogNormalLaw = inside(0.2);
+export const sameZoneRoundTrip: LogNormalSpec = inside(0.2);
 /** Between zones of one region: 0.25 to 3.4 ms by pair, most near 0.8 to 1. */
-export const sameRegionRoundTrip: LogNormalLaw = inside(1);
+export const sameRegionRoundTrip: LogNormalSpec = inside(1);
 
 const order: ReadonlyMap<string, number> = new Map(regions.map(([region], at) => [region, at]));
 
@@ -312,13 +312,13 @@ export const regionNames: readonly string[] = [...order.keys(), ...Object.keys(s
  * The round-trip distribution between two regions, or between zones if they are the same; null if a
  * region is unknown. WAN latency is stable over minutes, so p99 is 10% above the median.
  */
-export function regionRoundTrip(a: string, b: string): LogNormalLaw | null {
+export function regionRoundTrip(a: string, b: string): LogNormalSpec | null {
   const from = place(a);
   const to = place(b);
   if (from === undefined || to === undefined) return null;
   if (from === to) return sameRegionRoundTrip;
   const ms = measured(from, to) ?? 5 + (1.42 * distance(from, to)) / 100;
-  return logNormalLaw(ms * MILLISECOND, 1.1 * ms * MILLISECOND);
+  return logNormalSpec(ms * MILLISECOND, 1.1 * ms * MILLISECOND);
 }
 
 /** Kilometres between two known regions, by their numbers in the table. */
@@ -339,6 +339,6 @@ function place(region: string): number | undefined {
 }
 
 /** exp(0.2 * 2.3263) = 1.592 is the p99 of a log-normal distribution with sigma 0.2, median 1. */
-function inside(ms: number): LogNormalLaw {
-  return logNormalLaw(ms * MILLISECOND, 1.592 * ms * MILLISECOND);
+function inside(ms: number): LogNormalSpec {
+  return logNormalSpec(ms * MILLISECOND, 1.592 * ms * MILLISECOND);
 }

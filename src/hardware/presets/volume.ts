@@ -1,12 +1,12 @@
 import type { DiskLimit, DiskSpec } from '../disk.ts';
-import type { DiskKind, DiskLaws, VolumePrice, VolumeSize } from './disks.ts';
+import type { DiskKind, DiskLatencies, VolumePrice, VolumeSize } from './disks.ts';
 import type { Instance, LocalDrives, VolumeLink } from './instances.ts';
 
 const GIB = 1024 * 1024 * 1024;
 const MIB = 1024 * 1024;
 
 /** A scenario's disk settings. Omitted values default to the disk kind's. */
-export interface DiskOptions extends DiskLaws {
+export interface DiskOptions extends DiskLatencies {
   readonly sizeBytes?: number | undefined;
   readonly iops?: number | undefined;
   readonly throughputBytesPerSecond?: number | undefined;

@@ -13,7 +13,7 @@ import type { Observed } from '../observed.ts';
 /** A transaction that has changed something. */
 export interface Writer {
   /** The period of the primary in which the transaction ran. */
-  readonly reign: Reign;
+  readonly reign: LeaderTerm;
   /** The timeline and LSN of its commit record; `branch` is null until it has one. */
   branch: Branch | null;
   lsn: Lsn;
@@ -24,7 +24,7 @@ export interface Writer {
 }
 
 /** A period in which one server was continuously a primary, or a standby. */
-interface Reign {
+interface LeaderTerm {
   /** The end of its WAL when the period began. A standby's is looked up for each view. */
   readonly branch: Branch;
   readonly lsn: Lsn;
@@ -39,7 +39,7 @@ interface Reign {
 
 /** What a snapshot sees. */
 export interface View {
-  readonly reign: Reign;
+  readonly reign: LeaderTerm;
   readonly branch: Branch;
   readonly lsn: Lsn;
   readonly shown: number;
@@ -47,7 +47,7 @@ export interface View {
 
 export class Visibility {
   private readonly run: Observed;
-  private readonly reigns: Reign[];
+  private readonly reigns: LeaderTerm[];
 
   constructor(run: Observed) {
     const { postgres } = run;
@@ -87,7 +87,7 @@ export class Visibility {
     return { reign, branch: standby.wal.branch, lsn: replay.position.value, shown };
   }
 
-  private reignOf(server: number): Reign {
+  private reignOf(server: number): LeaderTerm {
     const { wal, state } = this.run.instances[server]!.server;
     const { branch, insertLsn: lsn } = wal;
     const isPrimary = state === 'primary';

@@ -1,7 +1,7 @@
 import { instant } from '../causes.ts';
 
 /** A consistency check that must hold in every run. A failure is an internal error. */
-export interface Law {
+export interface ConsistencyCheck {
   /** Checks state that is too costly to check on every event. Called about 200 times per run. */
   look?(): void;
   /** Returns one message per kind of violation. Called when the run is over. */

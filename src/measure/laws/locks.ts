@@ -1,12 +1,12 @@
 import { CONFLICTS, LOCK_MODE_NAMES } from '../../postgres/locking/lock-modes.ts';
 import type { Observed, ObservedLock, ObservedLockOwner } from '../observed.ts';
-import { Breaches, type Law } from './law.ts';
+import { Breaches, type ConsistencyCheck } from './law.ts';
 
 /**
  * Checks that the modes held on each lock are compatible, by the manual's conflict table, and that
  * every waiter has a blocker, so that no wake-up was lost.
  */
-export class LocksAreInOrder implements Law {
+export class LocksAreInOrder implements ConsistencyCheck {
   private readonly run: Observed;
   private readonly breaches = new Breaches();
 

@@ -2,7 +2,7 @@ import type { Nanoseconds } from '../../kernel/time.ts';
 import { SERVER_STATES } from '../../postgres/events.ts';
 import { formatLsn, type Lsn } from '../../postgres/lsn.ts';
 import type { Observed, ObservedInstance } from '../observed.ts';
-import { Breaches, type Law } from './law.ts';
+import { Breaches, type ConsistencyCheck } from './law.ts';
 
 const STARTING = SERVER_STATES.indexOf('starting');
 const PRIMARY = SERVER_STATES.indexOf('primary');
@@ -21,7 +21,7 @@ interface Sending {
  * Positions may move back at a server start or a promotion. Sent WAL is compared with the flush
  * position of the server that sent it, which may no longer be the standby's upstream.
  */
-export class ReplicationOrder implements Law {
+export class ReplicationOrder implements ConsistencyCheck {
   private readonly run: Observed;
   private readonly breaches = new Breaches();
   /** Per server, its latest flush position since it started. */

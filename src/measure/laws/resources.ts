@@ -1,9 +1,9 @@
 import type { Nanoseconds } from '../../kernel/time.ts';
 import type { Observed, ObservedServer } from '../observed.ts';
-import { Breaches, isClose, type Law } from './law.ts';
+import { Breaches, type ConsistencyCheck, isClose } from './law.ts';
 
 /** Checks that each host's busy and idle core time add up to the time available. */
-export function busyAndIdleFillTheTime(run: Observed): Law {
+export function busyAndIdleFillTheTime(run: Observed): ConsistencyCheck {
   const { clock, hosts } = run;
   const since = clock.now;
   const before = hosts.map(({ cpu }) => cpu.served + cpu.idle);
@@ -24,7 +24,7 @@ export function busyAndIdleFillTheTime(run: Observed): Law {
 }
 
 /** Checks that backends' wait and CPU times add up to the time they were connected. */
-export class WaitsFillConnections implements Law {
+export class WaitsFillConnections implements ConsistencyCheck {
   private readonly run: Observed;
   private readonly connections: Float64Array;
   private readonly connected: Float64Array;
@@ -71,7 +71,7 @@ function timeIn(server: ObservedServer): number {
 }
 
 /** Checks that event times never decrease. `InFlight` checks the same for client events. */
-export class ClockIsMonotone implements Law {
+export class ClockIsMonotone implements ConsistencyCheck {
   private readonly breaches = new Breaches();
   private last: Nanoseconds;
 

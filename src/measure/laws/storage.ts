@@ -1,8 +1,8 @@
 import type { Observed, ObservedServer, ObservedTable } from '../observed.ts';
-import { Breaches, type Law } from './law.ts';
+import { Breaches, type ConsistencyCheck } from './law.ts';
 
 /** Checks that every buffer access was a hit, a read or a relation extension. */
-export function hitsAndMissesAreAccesses({ instances }: Observed): Law {
+export function hitsAndMissesAreAccesses({ instances }: Observed): ConsistencyCheck {
   return {
     broken: () =>
       instances.flatMap(({ server: { name, storage } }) => {
@@ -20,7 +20,7 @@ export function hitsAndMissesAreAccesses({ instances }: Observed): Law {
 /**
  * Checks that every row version is live, dead or removed, and that page counts match the totals.
  */
-export function versionsAddUp({ instances }: Observed): Law {
+export function versionsAddUp({ instances }: Observed): ConsistencyCheck {
   const tables = () => new Set(instances.flatMap(({ server }) => server.storage.tables));
   return {
     broken: () =>
@@ -44,7 +44,7 @@ export function versionsAddUp({ instances }: Observed): Law {
  * cluster's servers share their rows in this model, so clusters that have had two primaries at once
  * are skipped.
  */
-export class NothingVisibleIsRemoved implements Law {
+export class NothingVisibleIsRemoved implements ConsistencyCheck {
   private readonly run: Observed;
   private readonly breaches = new Breaches();
   /** Clusters that have had two primaries at a time. */

@@ -1,11 +1,11 @@
 import type { Observed } from '../observed.ts';
-import { Breaches, type Law } from './law.ts';
+import { Breaches, type ConsistencyCheck } from './law.ts';
 
 /**
  * Checks that all WAL on a timeline comes from one server. Two servers writing the same timeline
  * would mistake each other's WAL for their own, and pg_rewind could not find the divergence.
  */
-export class OneWriterPerTimeline implements Law {
+export class OneWriterPerTimeline implements ConsistencyCheck {
   private readonly breaches = new Breaches();
 
   constructor({ postgres, instances }: Observed) {

@@ -1,10 +1,10 @@
 import type { Observed } from '../observed.ts';
-import type { Law } from './law.ts';
+import type { ConsistencyCheck } from './law.ts';
 
 /**
  * Checks that every packet sent is delivered (or in transit), dropped or awaiting retransmission.
  */
-export function sentIsAccountedFor({ packets }: Observed): Law {
+export function sentIsAccountedFor({ packets }: Observed): ConsistencyCheck {
   return {
     broken: () => {
       const { sent, delivered, dropped, waiting } = packets;

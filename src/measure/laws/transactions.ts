@@ -1,10 +1,10 @@
 import type { InFlight } from '../in-flight.ts';
 import type { Ledger } from '../ledger.ts';
 import type { Observed } from '../observed.ts';
-import { isClose, type Law } from './law.ts';
+import { type ConsistencyCheck, isClose } from './law.ts';
 
 /** Every acknowledged commit is durable or lost, and each loss has a cause. */
-export function acknowledgedIsDurableOrLost(run: Observed, ledger: Ledger): Law {
+export function acknowledgedIsDurableOrLost(run: Observed, ledger: Ledger): ConsistencyCheck {
   return {
     broken: () => {
       const { all, causes } = ledger.report;
@@ -20,7 +20,7 @@ export function acknowledgedIsDurableOrLost(run: Observed, ledger: Ledger): Law 
 }
 
 /** Every transaction invoked was acknowledged, failed, is of unknown outcome, or is in flight. */
-export function invokedIsAccountedFor(run: Observed, inFlight: InFlight): Law {
+export function invokedIsAccountedFor(run: Observed, inFlight: InFlight): ConsistencyCheck {
   return {
     broken: () => {
       const { invoked, acknowledged, failed, unknown } = run.workload;
@@ -40,7 +40,7 @@ export function invokedIsAccountedFor(run: Observed, inFlight: InFlight): Law {
 }
 
 /** The integral of the number of transactions in flight = the sum of the times they took. */
-export function little(inFlight: InFlight): Law {
+export function little(inFlight: InFlight): ConsistencyCheck {
   return {
     broken: () => {
       const { area, sojourns } = inFlight.little();

@@ -6,12 +6,12 @@ import { HostManager } from '../../ha/aws/host-manager.ts';
 import { Majority } from '../../ha/aws/majority.ts';
 import { MultiAzCluster } from '../../ha/aws/multi-az-cluster.ts';
 import { MultiAzInstance } from '../../ha/aws/multi-az-instance.ts';
-import type { AuroraSpec, RdsSpec } from '../brain-model.ts';
+import type { AuroraSpec, RdsSpec } from '../ha-manager-model.ts';
 import { toDistribution } from '../law.ts';
-import type { Brain, BrainGround } from './brains.ts';
+import type { HaManager, HaManagerContext } from './ha-managers.ts';
 import { freeHostName } from './machines.ts';
 
-export function buildRds(ground: BrainGround, spec: RdsSpec): Brain {
+export function buildRds(ground: HaManagerContext, spec: RdsSpec): HaManager {
   const { network, events, leadership, instances } = ground;
   const { leader } = leadership;
   if (spec.deployment === 'cluster') {
@@ -24,7 +24,7 @@ export function buildRds(ground: BrainGround, spec: RdsSpec): Brain {
   return watched(ground, spec, deployment);
 }
 
-export function buildAurora(ground: BrainGround, spec: AuroraSpec): Brain {
+export function buildAurora(ground: HaManagerContext, spec: AuroraSpec): HaManager {
   const { network, events, leadership, hosts, instances } = ground;
   const nodes = spec.storageZones.map((zone) => hosts.get(freeHostName('storage', zone))!);
   const storage = new StorageFleet(network, nodes);
@@ -36,14 +36,21 @@ export function buildAurora(ground: BrainGround, spec: AuroraSpec): Brain {
   return watched(ground, spec, aurora);
 }
 
-function machinesOf({ network, hosts }: BrainGround, { zones }: RdsSpec | AuroraSpec): Majority {
+function machinesOf(
+  { network, hosts }: HaManagerContext,
+  { zones }: RdsSpec | AuroraSpec,
+): Majority {
   return new Majority(
     network,
     zones.map((zone) => hosts.get(freeHostName('aws', zone))!),
   );
 }
 
-function watched(ground: BrainGround, spec: RdsSpec | AuroraSpec, deployment: Deployment): Brain {
+function watched(
+  ground: HaManagerContext,
+  spec: RdsSpec | AuroraSpec,
+  deployment: Deployment,
+): HaManager {
   const { network, leadership, instances } = ground;
   const managers = [...instances.values()].map((instance) => {
     return new HostManager(instance, leadership.leader, deployment);

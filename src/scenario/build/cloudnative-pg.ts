@@ -5,10 +5,10 @@ import { Kubelet } from '../../ha/cloudnative-pg/kubelet.ts';
 import { Operator } from '../../ha/cloudnative-pg/operator.ts';
 import { standbyNames } from '../../ha/cloudnative-pg/standby-names.ts';
 import { KubernetesService, SERVICES } from '../../routing/kubernetes-service.ts';
-import type { CloudNativePgSpec } from '../brain-model.ts';
-import type { Brain, BrainGround } from './brains.ts';
+import type { CloudNativePgSpec } from '../ha-manager-model.ts';
+import type { HaManager, HaManagerContext } from './ha-managers.ts';
 
-export function buildCloudNativePg(ground: BrainGround, spec: CloudNativePgSpec): Brain {
+export function buildCloudNativePg(ground: HaManagerContext, spec: CloudNativePgSpec): HaManager {
   const { network, leadership, hosts, instances } = ground;
   const { settings, synchronous } = spec;
   const primary = leadership.leader.server.name;

@@ -11,8 +11,8 @@ import type { Scenario } from '../model.ts';
 import { managedOnly } from '../resolve/managed-cluster.ts';
 import { firstPrimary } from '../resolve/routes.ts';
 import { buildAgents, initialCluster } from './agents.ts';
-import { type Brain, buildBrain } from './brains.ts';
 import { buildFenceAgents } from './fencing.ts';
+import { buildHaManager, type HaManager } from './ha-managers.ts';
 import { buildInstances } from './instances.ts';
 import { buildStore } from './store.ts';
 
@@ -21,7 +21,7 @@ export interface Cluster {
   readonly instances: ReadonlyMap<string, Instance>;
   readonly agents: ReadonlyMap<string, PatroniAgent>;
   /** The HA manager, unless it is Patroni. `leadership` tracks the primary that it chose. */
-  readonly brain: Brain | null;
+  readonly brain: HaManager | null;
   readonly leadership: Leadership | null;
   readonly store: ReadonlyMap<string, StoreMember>;
 }
@@ -41,7 +41,7 @@ export function buildCluster(
     const leadership = new Leadership(events, instances.get(firstPrimary(scenario.servers))!);
     const fenceAgents = buildFenceAgents(network, events, scenario, managed);
     const ground = { network, events, leadership, hosts, instances: managed, fenceAgents };
-    const brain = buildBrain(ground, scenario.brain);
+    const brain = buildHaManager(ground, scenario.brain);
     return { ...unmanaged, brain, leadership };
   }
   const initial = initialCluster(scenario, managed);

@@ -4,7 +4,7 @@ import { Disk } from '../../hardware/disk.ts';
 import { Host } from '../../hardware/host.ts';
 import { Network, type PathConditions } from '../../hardware/network.ts';
 import { diskSpec, findDisk } from '../../hardware/presets/index.ts';
-import type { DurationLaw } from '../../hardware/presets/laws.ts';
+import type { DurationSpec } from '../../hardware/presets/laws.ts';
 import {
   type Distribution,
   ln,
@@ -54,7 +54,7 @@ function freeHosts(scenario: Scenario): string[] {
   for (const group of scenario.workload.clients.values()) {
     if (group.host === null) names.add(freeHostName('clients', group.zone));
   }
-  for (const zone of visitorZones(scenario)) names.add(freeHostName('clients', zone));
+  for (const zone of adHocClientZones(scenario)) names.add(freeHostName('clients', zone));
   const { haproxy, brain } = scenario;
   for (const { use, zone } of brain?.machines ?? []) names.add(freeHostName(use, zone));
   if (haproxy && haproxy.host === null) names.add(freeHostName('haproxy', haproxy.zone));
@@ -62,7 +62,7 @@ function freeHosts(scenario: Scenario): string[] {
 }
 
 /** Returns the zones of the ad-hoc clients that faults create. */
-function visitorZones({ faults, servers, hosts }: Scenario): string[] {
+function adHocClientZones({ faults, servers, hosts }: Scenario): string[] {
   return faults.flatMap((fault) => {
     if (fault.kind === 'connection_storm') return [fault.zone];
     if (fault.kind !== 'bulk_load') return [];
@@ -146,7 +146,7 @@ function pathConditions(scenario: Scenario, from: string, to: string): PathCondi
  * Returns the one-way delay. The two directions are drawn independently; for a log-normal
  * distribution, each gets the spread that makes their sum match the round trip's spread.
  */
-function oneWay(rtt: DurationLaw): Distribution {
+function oneWay(rtt: DurationSpec): Distribution {
   const law = toDistribution(rtt);
   if (rtt.kind !== 'log-normal') return law.scaled(0.5);
   const sigma = ln(rtt.p99 / rtt.median) / normalQuantile(0.99);

@@ -6,8 +6,8 @@ import { longestFencing } from '../../ha/fencing/stonith.ts';
 import { storeKind } from '../../ha/stores/catalog.ts';
 import { MILLISECOND, type Nanoseconds, SECOND } from '../../kernel/index.ts';
 import type { Haproxy, Patroni, Scenario, Store } from '../model.ts';
-import { brainDelays } from './brain-delays.ts';
 import { BOOT_TIME } from './fencing.ts';
+import { haManagerDelays } from './ha-manager-delays.ts';
 
 /** One step in the chain of timeouts. */
 export interface Delay {
@@ -24,7 +24,7 @@ export function recoveryDelays(scenario: Scenario): Delay[] {
   const { patroni, store, haproxy, brain } = scenario;
   return [
     ...(patroni && store ? failoverDelays(patroni, store) : restartDelays()),
-    ...brainDelays(brain),
+    ...haManagerDelays(brain),
     ...fencingDelays(scenario),
     ...(haproxy ? routingDelays(haproxy) : []),
     { what: 'clients reconnect', duration: 2 * SECOND },

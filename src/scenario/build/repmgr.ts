@@ -1,11 +1,11 @@
 import { Node } from '../../ha/repmgr/node.ts';
 import { Repmgrd } from '../../ha/repmgr/repmgrd.ts';
 import { Switchover } from '../../ha/repmgr/switchover.ts';
-import type { RepmgrSpec } from '../brain-model.ts';
-import type { Brain, BrainGround } from './brains.ts';
+import type { RepmgrSpec } from '../ha-manager-model.ts';
+import type { HaManager, HaManagerContext } from './ha-managers.ts';
 
 /** Builds repmgr. Node ids follow the natural order of names, with the witness last. */
-export function buildRepmgr(ground: BrainGround, spec: RepmgrSpec): Brain {
+export function buildRepmgr(ground: HaManagerContext, spec: RepmgrSpec): HaManager {
   const { network, leadership, hosts, instances, fenceAgents } = ground;
   const nodes = [...spec.nodes].map(([name, settings], id) => {
     const instance = instances.get(name) ?? null;

@@ -1,9 +1,9 @@
 import { HEALTH_CHECK_FACTS, type HealthCheckSettings } from '../../ha/aws/settings.ts';
 import { MINUTE, SECOND } from '../../kernel/time.ts';
-import type { AuroraSpec, RdsSpec } from '../brain-model.ts';
+import type { AuroraSpec, RdsSpec } from '../ha-manager-model.ts';
 import { withDefaults } from './availability.ts';
-import type { Given, Ground } from './brains.ts';
 import { unknownName } from './context.ts';
+import type { Given, Ground } from './ha-managers.ts';
 
 /**
  * The time from "Multi-AZ instance failover started" to "DB instance restarted" in published event

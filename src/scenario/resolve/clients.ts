@@ -1,6 +1,6 @@
 import { SECOND } from '../../kernel/time.ts';
 import { REREAD } from '../../workload/reread.ts';
-import { constantLaw } from '../law.ts';
+import { constantDuration } from '../law.ts';
 import type { ConnectTarget } from '../model.ts';
 import { naturalEntries } from '../natural.ts';
 import type { Path } from '../problem.ts';
@@ -181,6 +181,6 @@ function connectOf(resolver: Resolver, path: Path, given: ClientsFile['connect']
 function retryOf(given: ClientsFile): RetryPolicy | null {
   const { retry } = given;
   if (retry === undefined || retry === 0) return null;
-  if (typeof retry === 'number') return { attempts: retry, wait: constantLaw(0), on: [] };
-  return { attempts: retry.attempts, wait: retry.wait ?? constantLaw(0), on: retry.on ?? [] };
+  if (typeof retry === 'number') return { attempts: retry, wait: constantDuration(0), on: [] };
+  return { attempts: retry.attempts, wait: retry.wait ?? constantDuration(0), on: retry.on ?? [] };
 }

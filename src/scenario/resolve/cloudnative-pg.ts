@@ -16,10 +16,10 @@ import {
   type SynchronousSettings,
 } from '../../ha/cloudnative-pg/settings.ts';
 import { type Behaviour, behaviourOf, SINCE } from '../../ha/cloudnative-pg/versions.ts';
-import type { CloudNativePgSpec } from '../brain-model.ts';
+import type { CloudNativePgSpec } from '../ha-manager-model.ts';
 import { SERVERS_ELSEWHERE, versionText, warnUnused, withDefaults } from './availability.ts';
-import type { Given, Ground } from './brains.ts';
 import type { Context } from './context.ts';
+import type { Given, Ground } from './ha-managers.ts';
 
 const VERSION = '1.30';
 

@@ -67,9 +67,9 @@ export interface FaultReader {
 }
 
 type DistributiveOmit<T, K extends PropertyKey> = T extends unknown ? Omit<T, K> : never;
-export type Strike = DistributiveOmit<Fault, 'index' | 'start' | 'for'>;
+export type Injection = DistributiveOmit<Fault, 'index' | 'start' | 'for'>;
 
-function strike(reader: FaultReader): Strike | null {
+function strike(reader: FaultReader): Injection | null {
   const { targets, path, given } = reader;
   switch (given.kind) {
     case 'crash':
@@ -86,7 +86,7 @@ function strike(reader: FaultReader): Strike | null {
     case 'cut':
     case 'slow_network':
     case 'packet_loss':
-      return networkStrike(reader);
+      return networkInjection(reader);
     case 'slow_disk':
       return slowDisk(reader);
     case 'clock_jump':
@@ -125,11 +125,11 @@ function strike(reader: FaultReader): Strike | null {
     case 'agent_check':
       return agentCheck(reader);
     default:
-      return serverStrike(reader);
+      return serverInjection(reader);
   }
 }
 
-function zoneOutage(reader: FaultReader): Strike {
+function zoneOutage(reader: FaultReader): Injection {
   const { context, targets, path, given } = reader;
   const found = targets.read(path, given.zone_outage!, true);
   for (const each of found)
@@ -137,12 +137,12 @@ function zoneOutage(reader: FaultReader): Strike {
   return { kind: 'zone_outage', targets: found };
 }
 
-function promotion(reader: FaultReader): Strike | null {
+function promotion(reader: FaultReader): Injection | null {
   const server = reader.targets.server(reader.path, reader.given.promote!);
   return server === null ? null : { kind: 'promote', targets: [{ kind: 'server', server }] };
 }
 
-function networkStrike(reader: FaultReader): Strike | null {
+function networkInjection(reader: FaultReader): Injection | null {
   const { targets, path, given } = reader;
   const side = (at: Path, names: readonly string[]) => targets.read(at, names, true);
   if (given.kind === 'partition') {
@@ -216,7 +216,7 @@ function stretchOf(
 
 const SLOWER = 10;
 
-function slowDisk(reader: FaultReader): Strike {
+function slowDisk(reader: FaultReader): Injection {
   const { targets, path, given } = reader;
   const written = given.slow_disk!;
   const { target, ...rest } = Array.isArray(written) ? { target: written } : written;
@@ -235,7 +235,7 @@ function slowDisk(reader: FaultReader): Strike {
   };
 }
 
-function resize({ context, targets, path, given }: FaultReader): Strike | null {
+function resize({ context, targets, path, given }: FaultReader): Injection | null {
   const { target, hardware } = given.resize!;
   const server = targets.resizable([...path, 'target'], target);
   const machine = targets.machine([...path, 'hardware'], hardware);
@@ -246,7 +246,7 @@ function resize({ context, targets, path, given }: FaultReader): Strike | null {
   return { kind: 'resize', targets: [{ kind: 'server', server }], hardware, cores, memoryBytes };
 }
 
-function switchover(reader: FaultReader): Strike {
+function switchover(reader: FaultReader): Injection {
   const { targets, path, given } = reader;
   const written = given.switchover ?? {};
   if (typeof written === 'string')
@@ -259,12 +259,12 @@ function switchover(reader: FaultReader): Strike {
   };
 }
 
-function clockDrift({ targets, path, given }: FaultReader): Strike {
+function clockDrift({ targets, path, given }: FaultReader): Injection {
   const { target, ppm } = given.clock_drift!;
   return { kind: 'clock_drift', targets: targets.read([...path, 'target'], target), ppm };
 }
 
-function agentCheck({ context, targets, path, given }: FaultReader): Strike | null {
+function agentCheck({ context, targets, path, given }: FaultReader): Injection | null {
   const { target, says } = given.agent_check!;
   const server = targets.server([...path, 'target'], target);
   checkAgentLine(context, [...path, 'says'], says);
@@ -274,7 +274,7 @@ function agentCheck({ context, targets, path, given }: FaultReader): Strike | nu
   return server === null ? null : { kind: 'agent_check', server, says };
 }
 
-function operatorsCommand({ context, targets, path, given }: FaultReader): Strike | null {
+function operatorsCommand({ context, targets, path, given }: FaultReader): Injection | null {
   const written = given.patronictl!;
   if (typeof written === 'string') return { kind: 'patronictl', given: { command: written } };
   const { scheduled, ...commands } = written;
@@ -296,7 +296,7 @@ function operatorsCommand({ context, targets, path, given }: FaultReader): Strik
   };
 }
 
-function serverStrike(reader: FaultReader): Strike | null {
+function serverInjection(reader: FaultReader): Injection | null {
   const { targets, path, given } = reader;
   if (given.kind === 'cancel_queries') {
     const written = given.cancel_queries!;
@@ -328,7 +328,7 @@ function waitEventOf({ context, path }: FaultReader, given: string): string | nu
   return null;
 }
 
-function connectionStorm(reader: FaultReader, server: string): Strike | null {
+function connectionStorm(reader: FaultReader, server: string): Injection | null {
   const { targets, path, given } = reader;
   const { count, over, zone: from } = given.connection_storm!;
   const zone = from === undefined ? reader.zone : targets.zone([...path, 'zone'], from);
@@ -336,7 +336,7 @@ function connectionStorm(reader: FaultReader, server: string): Strike | null {
 }
 
 /** Resolves a clock jump, which may be negative. */
-function clockJump(reader: FaultReader): Strike {
+function clockJump(reader: FaultReader): Injection {
   const { targets, path, given, context } = reader;
   const { target, by } = given.clock_jump!;
   const text = String(by).trim();

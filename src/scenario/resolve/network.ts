@@ -1,6 +1,6 @@
 import { regionNames, regionRoundTrip } from '../../hardware/presets/regions.ts';
 import { MICROSECOND, MILLISECOND } from '../../kernel/time.ts';
-import { constantLaw, type DurationLaw } from '../law.ts';
+import { constantDuration, type DurationSpec } from '../law.ts';
 import type { Network, NetworkPath, Zone } from '../model.ts';
 import { naturalCompare, naturalEntries } from '../natural.ts';
 import { nearest } from '../suggest.ts';
@@ -115,9 +115,9 @@ function lookUp<T>(given: Readonly<Record<string, T>>, from: Zone, to: Zone): T 
   return from.region === to.region ? given['same-region'] : undefined;
 }
 
-function knownRoundTrip(context: Context, from: Zone, to: Zone): DurationLaw {
-  if (from.name === to.name) return constantLaw(SAME_ZONE);
-  if (from.region === to.region) return constantLaw(SAME_REGION);
+function knownRoundTrip(context: Context, from: Zone, to: Zone): DurationSpec {
+  if (from.name === to.name) return constantDuration(SAME_ZONE);
+  if (from.region === to.region) return constantDuration(SAME_REGION);
   const known = regionRoundTrip(from.region, to.region);
   if (known !== null) return known;
   const wrong = regionNames.includes(from.region) ? to : from;
@@ -127,5 +127,5 @@ function knownRoundTrip(context: Context, from: Zone, to: Zone): DurationLaw {
       `"${from.region}~${to.region}"`,
     { nearest: nearest(wrong.region, regionNames) },
   );
-  return constantLaw(0);
+  return constantDuration(0);
 }

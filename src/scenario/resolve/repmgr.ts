@@ -1,9 +1,9 @@
 import { REPMGR_FACTS, REPMGR_UNUSED, type RepmgrSettings } from '../../ha/repmgr/settings.ts';
-import type { RepmgrNodeSettings, RepmgrSpec } from '../brain-model.ts';
+import type { RepmgrNodeSettings, RepmgrSpec } from '../ha-manager-model.ts';
 import type { ScenarioFile } from '../schema/root.ts';
 import { warnUnused, withDefaults } from './availability.ts';
-import type { Ground } from './brains.ts';
 import { unknownName } from './context.ts';
+import type { Ground } from './ha-managers.ts';
 
 const WITNESS = 'witness';
 /** priority and location in repmgr.conf. */

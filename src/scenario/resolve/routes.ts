@@ -9,7 +9,7 @@ import {
   type Stickiness,
 } from '../../routing/haproxy-settings.ts';
 import { parseStickTable } from '../../routing/stick-table.ts';
-import { BRAIN_ADDRESSES } from '../brain-model.ts';
+import { HA_MANAGER_ADDRESSES } from '../ha-manager-model.ts';
 import type { ConnectTarget, Haproxy, LibpqTarget, Pooler, Route, Server } from '../model.ts';
 import { naturalEntries } from '../natural.ts';
 import type { Path } from '../problem.ts';
@@ -251,14 +251,14 @@ export class Targets {
 
   /** Whether `section` is a valid kind of target that the file does not define. */
   private isAbsent(section: string): boolean {
-    const sections = ['haproxy', ...SECTIONS, ...Object.keys(BRAIN_ADDRESSES)];
+    const sections = ['haproxy', ...SECTIONS, ...Object.keys(HA_MANAGER_ADDRESSES)];
     return sections.includes(section) && !(section in this.context.file);
   }
 
   /** Returns the endpoints that the HA manager maintains. */
   private services(): string[] {
     const { file } = this.context;
-    return Object.entries(BRAIN_ADDRESSES).flatMap(([section, names]) =>
+    return Object.entries(HA_MANAGER_ADDRESSES).flatMap(([section, names]) =>
       file[section as keyof ScenarioFile] === undefined
         ? []
         : names.map((name) => `${section}.${name}`),

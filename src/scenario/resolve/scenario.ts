@@ -6,9 +6,9 @@ import type { OtherSections, Scenario } from '../model.ts';
 import type { ScenarioFile } from '../schema/root.ts';
 import { resolveAddresses } from './addresses.ts';
 import { resolveFencing, resolvePatroni, resolveStonith } from './availability.ts';
-import { resolveBrain } from './brains.ts';
 import type { Context } from './context.ts';
 import { resolveFaults } from './faults.ts';
+import { resolveHaManager } from './ha-managers.ts';
 import { resolveHardware } from './hardware.ts';
 import { Hosts } from './hosts.ts';
 import { checkIntervals } from './intervals.ts';
@@ -75,7 +75,7 @@ function resolveTopology(context: Context) {
   const haproxy = resolveHaproxy(context, found, hosts);
   const routing = resolveRouting(context, found);
   const workload = resolveWorkload(context, found, hosts);
-  const brain = resolveBrain({
+  const brain = resolveHaManager({
     context,
     servers: managed,
     hosts,

@@ -1,7 +1,7 @@
 /** Faults that model an operator's work on one server: new settings, DROP, a base backup. */
 import { REQUIRED_PARAMETERS } from '../../replication/required-parameters.ts';
 import type { Fault } from '../faults.ts';
-import type { FaultReader, Strike } from './faults.ts';
+import type { FaultReader, Injection } from './faults.ts';
 import { withManagerOverrides } from './managed-settings.ts';
 import { checkSyncNames } from './servers.ts';
 import { DEFAULT_VERSION, readSettings, versionOf } from './settings.ts';
@@ -18,7 +18,7 @@ const CHANGEABLE: Readonly<Record<'reload' | 'restart', readonly string[]>> = {
 export function reconfigured(
   { context, targets, path, given }: FaultReader,
   kind: 'reload' | 'restart',
-): Strike | null {
+): Injection | null {
   const written = given[kind]!;
   if (Array.isArray(written)) return { kind, targets: targets.read(path, written) };
   const server = targets.server([...path, 'target'], written.target);
@@ -37,7 +37,7 @@ export function reconfigured(
   return server === null ? null : { kind, targets: [{ kind: 'server', server }], settings };
 }
 
-export function drop({ context, targets, path, given }: FaultReader): Strike | null {
+export function drop({ context, targets, path, given }: FaultReader): Injection | null {
   const { target, database, tablespace } = given.drop!;
   const server = targets.server([...path, 'target'], target);
   const name = database ?? tablespace;
@@ -49,7 +49,7 @@ export function drop({ context, targets, path, given }: FaultReader): Strike | n
   return server === null ? null : { kind: 'drop', server, what, name };
 }
 
-export function basebackup({ targets, path, given }: FaultReader): Strike | null {
+export function basebackup({ targets, path, given }: FaultReader): Injection | null {
   const written = given.basebackup!;
   if (typeof written === 'string') {
     const server = targets.server(path, written);

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { fencing, patroni, stonith, stores } from './availability.ts';
-import { aurora, autoFailover, cloudNativePg, onCall, rds, repmgr } from './brains.ts';
 import { faults, hunt } from './faults.ts';
+import { aurora, autoFailover, cloudNativePg, onCall, rds, repmgr } from './ha-managers.ts';
 import { logical } from './logical.ts';
 import {
   archive,

@@ -5,7 +5,7 @@ import {
   type SettingFact,
   type SettingValue,
 } from '../../postgres/settings.ts';
-import type { DurationLaw } from '../law.ts';
+import type { DurationSpec } from '../law.ts';
 import {
   type Parsed,
   parseBandwidth,
@@ -200,7 +200,7 @@ export function count(least = 0, most = Number.MAX_SAFE_INTEGER) {
   });
 }
 
-const shapeOfLaw = z.strictObject(
+const distributionShape = z.strictObject(
   {
     median: optional(duration, 'with `p99`: the median of a log-normal distribution'),
     p99: optional(duration, 'with `median`: the 99th percentile of a log-normal distribution'),
@@ -224,15 +224,15 @@ const shapeOfLaw = z.strictObject(
 
 /** A duration, or a distribution of durations. */
 export const law = z
-  .union([duration, shapeOfLaw])
-  .transform((given, context): DurationLaw => {
+  .union([duration, distributionShape])
+  .transform((given, context): DurationSpec => {
     if (typeof given === 'number') return { kind: 'constant', value: given };
     const found = lawOf(given);
     return typeof found === 'string' ? refuse(context, given, found) : found;
   })
   .meta({ valueKind: 'distribution', description: VALUE_KINDS.distribution });
 
-function lawOf(given: z.output<typeof shapeOfLaw>): DurationLaw | string {
+function lawOf(given: z.output<typeof distributionShape>): DurationSpec | string {
   const { median, p99, mean, min, max, samples } = given;
   const parts = Object.values(given).filter((each) => each !== undefined).length;
   if (median !== undefined && p99 !== undefined && parts === 2) {

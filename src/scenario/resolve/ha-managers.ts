@@ -4,7 +4,12 @@ import {
   type AutoFailoverSettings,
 } from '../../ha/pg-auto-failover/settings.ts';
 import { MINUTE, SECOND } from '../../kernel/time.ts';
-import type { AutoFailoverSpec, BrainSpec, NodeSettings, OnCallSpec } from '../brain-model.ts';
+import type {
+  AutoFailoverSpec,
+  HaManagerSpec,
+  NodeSettings,
+  OnCallSpec,
+} from '../ha-manager-model.ts';
 import type { Server } from '../model.ts';
 import type { ScenarioFile } from '../schema/root.ts';
 import { warnUnused, withDefaults } from './availability.ts';
@@ -23,11 +28,11 @@ export interface Ground {
   readonly zones: Iterable<string>;
 }
 
-type Kind = BrainSpec['kind'];
+type Kind = HaManagerSpec['kind'];
 export type Given<K extends Kind> = NonNullable<ScenarioFile[K]>;
 
 /** The resolver for each section. */
-const RESOLVERS: { readonly [K in Kind]: (ground: Ground, given: Given<K>) => BrainSpec } = {
+const RESOLVERS: { readonly [K in Kind]: (ground: Ground, given: Given<K>) => HaManagerSpec } = {
   on_call: resolveOnCall,
   pg_auto_failover: resolveAutoFailover,
   cloudnative_pg: resolveCloudNativePg,
@@ -37,7 +42,7 @@ const RESOLVERS: { readonly [K in Kind]: (ground: Ground, given: Given<K>) => Br
 };
 
 /** Resolves the HA manager, unless it is Patroni. A scenario may configure at most one. */
-export function resolveBrain(ground: Ground): BrainSpec | null {
+export function resolveHaManager(ground: Ground): HaManagerSpec | null {
   const { file, findings } = ground.context;
   const kinds = Object.keys(RESOLVERS) as Kind[];
   const given = (['patroni', ...kinds] as const).filter((kind) => file[kind] !== undefined);
@@ -50,7 +55,7 @@ export function resolveBrain(ground: Ground): BrainSpec | null {
   return resolveOf(first, ground);
 }
 
-function resolveOf<K extends Kind>(kind: K, ground: Ground): BrainSpec {
+function resolveOf<K extends Kind>(kind: K, ground: Ground): HaManagerSpec {
   return RESOLVERS[kind](ground, ground.context.file[kind]!);
 }
 

@@ -3,17 +3,17 @@ import type { ManagerOptions } from '../ha/cloudnative-pg/instance-manager.ts';
 import type { AutoFailoverSettings } from '../ha/pg-auto-failover/settings.ts';
 import type { RepmgrSettings } from '../ha/repmgr/settings.ts';
 import type { Nanoseconds } from '../kernel/time.ts';
-import type { DurationLaw } from './law.ts';
+import type { DurationSpec } from './law.ts';
 
 /**
  * An HA manager other than Patroni, with the settings from its scenario section. To add one, add a
- * type here, an entry in `resolve/brains.ts` and `build/brains.ts`, and a section in `schema/`.
+ * type here and an entry in the `ha-managers.ts` of `resolve/`, `build/` and `schema/`.
  */
-export type BrainSpec = BrainNeeds &
+export type HaManagerSpec = HaManagerNeeds &
   (OnCallSpec | AutoFailoverSpec | CloudNativePgSpec | RepmgrSpec | RdsSpec | AuroraSpec);
 
 /** The resources and capabilities that an HA manager declares besides its settings. */
-export interface BrainNeeds {
+export interface HaManagerNeeds {
   /** Cost-free hosts to create, one per purpose and zone. */
   readonly machines?: readonly { readonly use: string; readonly zone: string }[];
   /** Servers on which Postgres is not running in normal operation. */
@@ -25,22 +25,22 @@ export interface BrainNeeds {
 }
 
 /** The endpoints (`SECTION.NAME`) that each HA manager maintains for clients. */
-export const BRAIN_ADDRESSES: Readonly<Record<string, readonly string[]>> = {
+export const HA_MANAGER_ADDRESSES: Readonly<Record<string, readonly string[]>> = {
   cloudnative_pg: ['rw', 'ro', 'r'],
 };
 
 /** An on-call operator who is paged and fails over by hand. */
-export interface OnCallSpec extends BrainNeeds {
+export interface OnCallSpec extends HaManagerNeeds {
   readonly kind: 'on_call';
   /** The zone where monitoring runs. */
   readonly zone: string;
   readonly interval: Nanoseconds;
   readonly holdsFor: Nanoseconds;
-  readonly response: DurationLaw;
+  readonly response: DurationSpec;
 }
 
 /** pg_auto_failover: a monitor, and a keeper on each server. */
-export interface AutoFailoverSpec extends BrainNeeds {
+export interface AutoFailoverSpec extends HaManagerNeeds {
   readonly kind: 'pg_auto_failover';
   /** The host of the monitor. */
   readonly monitor: string;
@@ -57,14 +57,14 @@ export interface NodeSettings {
 }
 
 /** The CloudNativePG operator, in a Kubernetes cluster with one server per node. */
-export interface CloudNativePgSpec extends BrainNeeds, ManagerOptions {
+export interface CloudNativePgSpec extends HaManagerNeeds, ManagerOptions {
   readonly kind: 'cloudnative_pg';
   /** The host of the API server and the operator. */
   readonly host: string;
 }
 
 /** repmgr: a repmgrd on each server, and an optional witness. */
-export interface RepmgrSpec extends BrainNeeds {
+export interface RepmgrSpec extends HaManagerNeeds {
   readonly kind: 'repmgr';
   /** The host of the witness. */
   readonly witness: string | null;
@@ -81,7 +81,7 @@ export interface RepmgrNodeSettings {
 }
 
 /** The AWS control plane, with one host in each of `zones`. */
-interface AwsSpec extends BrainNeeds {
+interface AwsSpec extends HaManagerNeeds {
   readonly zones: readonly string[];
   readonly health: HealthCheckSettings;
 }
@@ -91,7 +91,7 @@ export interface RdsSpec extends AwsSpec {
   /** Multi-AZ DB instance or Multi-AZ DB cluster. */
   readonly deployment: 'instance' | 'cluster';
   /** Time from the failover decision until Postgres starts on the volume's other copy. */
-  readonly attachment: DurationLaw;
+  readonly attachment: DurationSpec;
 }
 
 export interface AuroraSpec extends AwsSpec {
@@ -99,9 +99,9 @@ export interface AuroraSpec extends AwsSpec {
   /** Failover tiers, 0 to 15, of each server. */
   readonly tiers: ReadonlyMap<string, number>;
   /** Time from the failover decision until a reader has restarted as the writer. */
-  readonly restart: DurationLaw;
+  readonly restart: DurationSpec;
   /** Time to replace the host of a failed writer that has no reader. */
-  readonly hostReplacement: DurationLaw;
+  readonly hostReplacement: DurationSpec;
   /** The zones of the storage nodes. */
   readonly storageZones: readonly string[];
 }

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { RULES } from '../../src/ha/patroni/rules.ts';
 import type { Outage } from '../../src/measure/result.ts';
-import { brainDelays } from '../../src/scenario/build/brain-delays.ts';
+import { haManagerDelays } from '../../src/scenario/build/ha-manager-delays.ts';
 import { applyOptions } from '../../src/scenario/changes.ts';
 import { loadDocument } from '../../src/scenario/index.ts';
 import { causesFor, causesOf } from '../../src/scenario/outage-causes.ts';
@@ -89,7 +89,8 @@ describe('HA managers other than Patroni', () => {
   ])('the suggestions to shorten an outage under %s are valid settings', (brain) => {
     const text = minimal(brain, '{pg1: {}, pg2: {standby_of: pg1}}');
     const { scenario, document } = load(text);
-    if (!brain.startsWith('on_call')) expect(brainDelays(scenario.brain).length).toBeGreaterThan(0);
+    if (!brain.startsWith('on_call'))
+      expect(haManagerDelays(scenario.brain).length).toBeGreaterThan(0);
     const causes = causesOf(scenario);
     expect(causes.failover.detection!.why).toMatch(/\d+s\)/);
     const phases = Object.values(causes).flatMap((each) => Object.values(each));

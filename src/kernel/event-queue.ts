@@ -23,7 +23,7 @@ const IN_HIGH_WORD = 1 / 0x1_0000_0000;
  * A process has at most one pending time, so an entry is just the process ID, with no allocation.
  * Buckets are doubly linked so that an entry can be removed in constant time.
  */
-export class Agenda {
+export class EventQueue {
   /** The clock: the time of the entry removed last. */
   now: Nanoseconds = 0;
   size = 0;

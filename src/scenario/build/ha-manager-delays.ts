@@ -3,7 +3,7 @@ import type { HealthCheckSettings } from '../../ha/aws/settings.ts';
 import type { AutoFailoverSettings } from '../../ha/pg-auto-failover/settings.ts';
 import type { RepmgrSettings } from '../../ha/repmgr/settings.ts';
 import { SECOND } from '../../kernel/index.ts';
-import type { BrainSpec, CloudNativePgSpec, RdsSpec } from '../brain-model.ts';
+import type { CloudNativePgSpec, HaManagerSpec, RdsSpec } from '../ha-manager-model.ts';
 import { mostOf } from '../law.ts';
 import type { Delay } from './recovery-bound.ts';
 
@@ -11,7 +11,7 @@ import type { Delay } from './recovery-bound.ts';
 const ONE_TRY = 2 * SECOND;
 
 /** Returns no delays for managers without a time bound, such as an on-call operator. */
-export function brainDelays(brain: BrainSpec | null): readonly Delay[] {
+export function haManagerDelays(brain: HaManagerSpec | null): readonly Delay[] {
   switch (brain?.kind) {
     case 'pg_auto_failover':
       return autoFailoverDelays(brain.settings);

@@ -1,4 +1,4 @@
-/** A reference event queue for `Agenda`: one sorted array, with new entries after equal ones. */
+/** A reference for `EventQueue`: one sorted array, with new entries after equal ones. */
 export class NaiveAgenda {
   now = 0;
   private readonly entries: { instant: number; process: number }[] = [];

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { Agenda, Random } from '../../src/kernel/index.ts';
-import { NaiveAgenda } from '../naive/agenda.ts';
+import { EventQueue, Random } from '../../src/kernel/index.ts';
+import { NaiveAgenda } from '../naive/event-queue.ts';
 
 const LAST = Number.MAX_SAFE_INTEGER;
 const PROCESSES = 24;
@@ -18,7 +18,7 @@ function distance(random: Random): number {
 }
 
 /** Runs one step on both queues. Returns a message if they differ. */
-function step(agenda: Agenda, naive: NaiveAgenda, random: Random): string | null {
+function step(agenda: EventQueue, naive: NaiveAgenda, random: Random): string | null {
   const process = random.integer(0, PROCESSES - 1);
   const dice = random.uniform();
   if (dice < 0.5) {
@@ -43,7 +43,7 @@ function step(agenda: Agenda, naive: NaiveAgenda, random: Random): string | null
   return null;
 }
 
-function drain(agenda: Agenda, naive: NaiveAgenda): string | null {
+function drain(agenda: EventQueue, naive: NaiveAgenda): string | null {
   while (naive.size > 0) {
     if (agenda.removeFirst() !== naive.removeFirst()) return 'drained in another order';
     if (agenda.now !== naive.now) return 'drained at other instants';
@@ -56,7 +56,7 @@ describe('event queue', () => {
     const random = new Random('agenda');
     let removals = 0;
     for (let n = 0; n < 50_000; n++) {
-      const agenda = new Agenda(4); // grows
+      const agenda = new EventQueue(4); // grows
       const naive = new NaiveAgenda();
       let difference: string | null = null;
       for (let i = random.integer(1, 60); i > 0 && !difference; i--) {
@@ -71,7 +71,7 @@ describe('event queue', () => {
 
   test('keeps the order of entry among equal instants over every level of the wheel', () => {
     for (let level = 0, instant = 7; level < 7; level++, instant *= 256) {
-      const agenda = new Agenda();
+      const agenda = new EventQueue();
       for (let process = 0; process < 500; process++) agenda.enter(instant, (process * 7) % 500);
       const order = Array.from({ length: 500 }, () => agenda.removeFirst());
       expect(order).toEqual(Array.from({ length: 500 }, (_, process) => (process * 7) % 500));
@@ -80,7 +80,7 @@ describe('event queue', () => {
   });
 
   test('reaches the last instant that a double holds exactly', () => {
-    const agenda = new Agenda();
+    const agenda = new EventQueue();
     agenda.enter(LAST, 1);
     agenda.enter(LAST - 1, 2);
     agenda.enter(LAST, 3);
@@ -94,7 +94,7 @@ describe('event queue', () => {
     ['no number', Number.NaN],
     ['never', Number.POSITIVE_INFINITY],
   ])('refuses %s and stays as it was', (_, instant) => {
-    const agenda = new Agenda();
+    const agenda = new EventQueue();
     agenda.enter(100, 1);
     agenda.removeFirst();
     expect(() => agenda.enter(instant, 2)).toThrow(RangeError);
@@ -103,7 +103,7 @@ describe('event queue', () => {
   });
 
   test('times beyond 2^53 are clamped to the last instant', () => {
-    const agenda = new Agenda();
+    const agenda = new EventQueue();
     agenda.enter(2 * LAST, 1);
     agenda.enter(LAST - 1, 2);
     expect(agenda.instantOf(1)).toBe(LAST);
@@ -113,7 +113,7 @@ describe('event queue', () => {
   });
 
   test('refuses a process that is pending already', () => {
-    const agenda = new Agenda();
+    const agenda = new EventQueue();
     agenda.enter(100, 1);
     expect(() => agenda.enter(200, 1)).toThrow('process 1 cannot go on at 200: it is pending');
     expect(agenda.instantOf(1)).toBe(100);

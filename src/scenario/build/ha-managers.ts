@@ -11,7 +11,7 @@ import type { Host } from '../../hardware/host.ts';
 import type { Network } from '../../hardware/network.ts';
 import type { Instance } from '../../replication/instance.ts';
 import type { Address } from '../../routing/address.ts';
-import type { AutoFailoverSpec, BrainSpec, OnCallSpec } from '../brain-model.ts';
+import type { AutoFailoverSpec, HaManagerSpec, OnCallSpec } from '../ha-manager-model.ts';
 import { toDistribution } from '../law.ts';
 import { buildAurora, buildRds } from './aws.ts';
 import { buildCloudNativePg } from './cloudnative-pg.ts';
@@ -19,7 +19,7 @@ import { freeHostName } from './machines.ts';
 import { buildRepmgr } from './repmgr.ts';
 
 /** The parts of the simulation that an HA manager is built on. */
-export interface BrainGround {
+export interface HaManagerContext {
   readonly network: Network;
   readonly events: HaEvents;
   readonly leadership: Leadership;
@@ -31,7 +31,7 @@ export interface BrainGround {
 }
 
 /** The interface of an HA manager to the rest of the simulation. */
-export interface Brain {
+export interface HaManager {
   /** If true, only the HA manager starts Postgres; no service manager does, even at boot. */
   readonly startsServers: boolean;
   /** Restarts a server in place. Defined only if Postgres is a child of the manager's daemon. */
@@ -44,11 +44,11 @@ export interface Brain {
   readonly agents?: ReadonlyMap<string, Daemon>;
 }
 
-type Kind = BrainSpec['kind'];
+type Kind = HaManagerSpec['kind'];
 type Builder<K extends Kind> = (
-  ground: BrainGround,
-  spec: Extract<BrainSpec, { readonly kind: K }>,
-) => Brain;
+  ground: HaManagerContext,
+  spec: Extract<HaManagerSpec, { readonly kind: K }>,
+) => HaManager;
 
 const BUILDERS: { readonly [K in Kind]: Builder<K> } = {
   on_call: buildOnCall,
@@ -59,14 +59,14 @@ const BUILDERS: { readonly [K in Kind]: Builder<K> } = {
   aurora: buildAurora,
 };
 
-export function buildBrain<K extends Kind>(
-  ground: BrainGround,
-  spec: Extract<BrainSpec, { readonly kind: K }>,
-): Brain {
+export function buildHaManager<K extends Kind>(
+  ground: HaManagerContext,
+  spec: Extract<HaManagerSpec, { readonly kind: K }>,
+): HaManager {
   return (BUILDERS[spec.kind] as Builder<K>)(ground, spec);
 }
 
-function buildOnCall(ground: BrainGround, spec: OnCallSpec): Brain {
+function buildOnCall(ground: HaManagerContext, spec: OnCallSpec): HaManager {
   const { network, leadership, hosts, instances } = ground;
   const { interval, holdsFor } = spec;
   const host = hosts.get(freeHostName('monitoring', spec.zone))!;
@@ -75,7 +75,7 @@ function buildOnCall(ground: BrainGround, spec: OnCallSpec): Brain {
   return { startsServers: false };
 }
 
-function buildAutoFailover(ground: BrainGround, spec: AutoFailoverSpec): Brain {
+function buildAutoFailover(ground: HaManagerContext, spec: AutoFailoverSpec): HaManager {
   const { network, leadership, hosts, instances } = ground;
   const { settings } = spec;
   const nodes = [...instances.values()].map(({ server }): NodeRecord => {

@@ -12,7 +12,7 @@ import type { FaultWorld } from './world.ts';
 
 const TERMINATE: WireMessage = { type: 'terminate' };
 
-export class Visitor {
+export class AdHocClient {
   private endpoint: Endpoint<WireMessage> | null = null;
   private readonly inbox: Mailbox<Packet<WireMessage>>;
   private readonly world: FaultWorld;

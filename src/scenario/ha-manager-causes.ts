@@ -3,18 +3,18 @@ import { MINUTE, type Nanoseconds, SECOND } from '../kernel/time.ts';
 import type {
   AuroraSpec,
   AutoFailoverSpec,
-  BrainSpec,
   CloudNativePgSpec,
+  HaManagerSpec,
   OnCallSpec,
   RdsSpec,
   RepmgrSpec,
-} from './brain-model.ts';
+} from './ha-manager-model.ts';
 import { mostOf } from './law.ts';
 import type { Cause, Causes } from './outage-causes.ts';
 
-type Kind = BrainSpec['kind'];
+type Kind = HaManagerSpec['kind'];
 
-const CAUSES: { readonly [K in Kind]: (spec: Extract<BrainSpec, { kind: K }>) => Causes } = {
+const CAUSES: { readonly [K in Kind]: (spec: Extract<HaManagerSpec, { kind: K }>) => Causes } = {
   on_call: onCallCauses,
   pg_auto_failover: autoFailoverCauses,
   repmgr: repmgrCauses,
@@ -23,15 +23,15 @@ const CAUSES: { readonly [K in Kind]: (spec: Extract<BrainSpec, { kind: K }>) =>
   aurora: (spec) => ({ detection: healthChecks(spec), promotion: restartOf(spec) }),
 };
 
-export function brainCauses(brain: BrainSpec | null): Causes {
-  return brain === null ? {} : (CAUSES[brain.kind] as (spec: BrainSpec) => Causes)(brain);
+export function haManagerCauses(brain: HaManagerSpec | null): Causes {
+  return brain === null ? {} : (CAUSES[brain.kind] as (spec: HaManagerSpec) => Causes)(brain);
 }
 
 const STOPS =
   'the old primary shuts down cleanly: it ends its sessions and sends all WAL to its standbys';
 
 /** Explains the phases of a switchover. `brain` is null under Patroni. */
-export function handOverCauses(brain: BrainSpec | null): Causes {
+export function handOverCauses(brain: HaManagerSpec | null): Causes {
   const stops = { why: STOPS, instead: [] };
   const promotion = { why: 'the new primary starts a new timeline', instead: [] };
   switch (brain?.kind) {
