@@ -32,7 +32,8 @@ interface LimitedScan {
 export function queueWarnings(scenario: Scenario): Finding[] {
   const { plans } = scenario.workload;
   if (plans === null) return [];
-  const statements = explainedStatements(scenario);
+  // A statement that the answer has no plan for is refused when the run is built.
+  const statements = explainedStatements(scenario).filter(({ generic }) => generic !== undefined);
   const changes = statements.flatMap((each) => changesOf(each.transaction, each.sql, each.generic));
   const found = new Map<string, string>();
   for (const { transaction, sql, custom, generic } of statements) {
