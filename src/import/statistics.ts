@@ -37,6 +37,11 @@ export function statisticsOf(
     if (root === table || figures === undefined) continue;
     partitions.set(root, [...(partitions.get(root) ?? []), figures]);
   }
+  // A foreign key check fails against an empty table, so its target needs rows too.
+  const needRows = new Set(
+    [...schema.tables.values()].filter(({ name }) => words.has(name.toLowerCase())),
+  );
+  for (const { referenced } of needRows) for (const table of referenced) needRows.add(table);
   const entries: [string, DraftMap][] = [];
   const guessed: string[] = [];
   const partitioned: string[] = [];
@@ -45,7 +50,7 @@ export function statisticsOf(
     const own = workload.tables.get(key) ?? workload.tables.get(tableKey(undefined, table.name));
     const figures = merged(own, partitions.get(table) ?? []);
     const isUsed = words.has(table.name.toLowerCase());
-    if (figures.rows === null && !isUsed) continue;
+    if (figures.rows === null && !needRows.has(table)) continue;
     if (figures.rows === null) guessed.push(key);
     if (isUsed && partitions.has(table)) partitioned.push(key);
     const columns = [...(isUsed ? figures.columns : [])]

@@ -21,6 +21,8 @@ export interface TableOutline {
   readonly indexed: Set<string>;
   /** The table whose primary key a column refers to, by column. */
   readonly references: Map<string, TableOutline>;
+  /** The targets of all its foreign keys, including composite ones. */
+  readonly referenced: Set<TableOutline>;
   /** The partitioned table that this one is a partition of. */
   parent: TableOutline | null;
 }
@@ -90,6 +92,7 @@ class Outliner implements SchemaOutline {
       primaryKey: [],
       indexed: new Set(),
       references: new Map(),
+      referenced: new Set(),
       parent: (create?.partbound && inherited) ?? null,
     };
     this.tables.set(tableKey(table.schema, table.name), table);
@@ -102,7 +105,9 @@ class Outliner implements SchemaOutline {
     for (const constraint of findNodes(element, 'Constraint')) {
       const keys = column === undefined ? keysOf(constraint) : [column.colname!];
       if (constraint.contype === 'CONSTR_PRIMARY') table.primaryKey = keys;
-      const target = keys.length === 1 ? this.find(constraint.pktable) : undefined;
+      const referenced = this.find(constraint.pktable);
+      if (referenced !== undefined) table.referenced.add(referenced);
+      const target = keys.length === 1 ? referenced : undefined;
       const referred = namesOf(constraint.pk_attrs).join();
       if (target !== undefined && (referred === '' || referred === target.primaryKey.join())) {
         table.references.set(keys[0]!, target);

@@ -25,3 +25,21 @@ test('what cannot be simulated is left out with a warning, and the rest runs', a
   expect(Object.keys(parse(work.read('notes.yaml')).workload.transactions)).toHaveLength(1);
   expect((await work.metrics('notes.yaml'))['throughput.tps']! / 70).toBeCloseTo(1, 0);
 }, 300_000);
+
+test('a table that only a foreign key names gets rows, so inserts find their parents', async () => {
+  const schema = `CREATE TABLE patients (id uuid PRIMARY KEY);
+    CREATE TABLE unused (id int PRIMARY KEY);
+    CREATE TABLE visits (id bigserial PRIMARY KEY, patient uuid NOT NULL REFERENCES patients);`;
+  const statements = [{ query: 'INSERT INTO visits (patient) VALUES ($1)', calls: 200 }];
+  await work.pgherd(
+    'import',
+    work.write('clinic.sql', schema),
+    work.write('visits.json', JSON.stringify(statements)),
+    ...['--period', '10s', '-o', work.path('clinic.yaml')],
+  );
+  const { statistics } = parse(work.read('clinic.yaml')).workload;
+  expect(Object.keys(statistics)).toEqual(['patients', 'visits']);
+  const metrics = await work.metrics('clinic.yaml');
+  expect(metrics['errors']).toBe(0);
+  expect(metrics['commits.acknowledged']).toBeGreaterThan(100);
+}, 300_000);
