@@ -6,6 +6,7 @@ import type { Sheet } from '../report/views/view.ts';
 import type { Cause, Causes } from '../scenario/outage-causes.ts';
 import type { Problem } from '../scenario/problem.ts';
 import type { FileText } from '../scenario/resolve/context.ts';
+import type { Run } from '../scenario/variants.ts';
 import type { Hunt as Hunted } from '../testing/hunt.ts';
 import type { Trial, Tried } from '../testing/trial.ts';
 import type { PlanNode } from '../workload/planner/plan.ts';
@@ -64,6 +65,8 @@ export interface ExplainedStatement {
 
 export interface PlannedRun {
   variant: string;
+  /** The resolved run, from which searches derive candidates. Absent only in stub models. */
+  run?: Run;
   /** Other names that select this run. */
   aliases?: readonly string[];
   /** All warnings about this run, including those that it shares with the base. */

@@ -92,6 +92,7 @@ function planned(run: Run): PlannedRun {
   const primary = [...run.scenario.servers.values()].find(({ standbyOf }) => standbyOf === null);
   return {
     variant: run.variant,
+    run,
     aliases: run.aliases ?? [],
     warnings: run.warnings,
     standbyNames: primary?.settings.synchronous_standby_names ?? '',

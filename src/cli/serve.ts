@@ -26,16 +26,17 @@ export function serve(model: Model): void {
   let history: Beginning['history'];
   let scenario: () => Promise<LoadOutcome> = () => Promise.reject(new Error('nothing to read'));
   let reading = '';
+  let source: Beginning['source'];
   port.on('message', async (message: Beginning | Assignment) => {
     if ('source' in message) {
-      history = message.history;
+      ({ history, source } = message);
       const key = JSON.stringify([message.source.file, message.source.text, message.set]);
       if (key === reading) return;
       reading = key;
       scenario = onceOnly(() => model.load(message.source, message.set));
       return;
     }
-    const { task, run } = message;
+    const { task, run, text } = message;
     let reported = performance.now();
     const onProgress = (simulatedSeconds: number) => {
       const now = performance.now();
@@ -44,7 +45,7 @@ export function serve(model: Model): void {
       port.postMessage({ kind: 'progress', task, simulatedSeconds } satisfies Reply);
     };
     const outcome = await attempt(async () => {
-      const loaded = await scenario();
+      const loaded = await (text === undefined ? scenario() : model.load({ ...source, text }, []));
       if (!loaded.ok) throw new Error('the scenario cannot be read a second time');
       return perform(loaded.scenario.runs[run]!, message, history ?? null, onProgress);
     });

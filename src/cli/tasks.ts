@@ -8,6 +8,8 @@ export interface Task {
   seed: number;
   /** If set, the task runs this trial of a fault search instead. */
   trial?: Trial;
+  /** If set, `run` refers to this self-contained scenario instead of the job's source. */
+  text?: string;
 }
 
 /** A batch of tasks. Each thread loads the scenario from `source` itself. */

@@ -12,6 +12,7 @@ export const STOREYS: readonly (readonly string[])[] = [
   ['workload', 'faults'],
   ['measure'],
   ['scenario'],
+  ['sizing'],
   ['report', 'testing', 'calibrate', 'import', 'player'],
   ['cli'],
 ];
