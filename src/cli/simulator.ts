@@ -1,37 +1,70 @@
-import { formatProblem } from '../scenario/problem.ts';
-import type { Simulator } from '../sizing/simulator.ts';
+/** Runs the candidates of a search through the command line's model and executor. */
+import type { RunResult } from '../measure/result.ts';
+import { formatProblem, type Problem } from '../scenario/problem.ts';
+import type { Run } from '../scenario/variants.ts';
+import type { SimulationRequest, Simulator } from '../sizing/simulator.ts';
 import type { Io } from './io.ts';
 import type { Source } from './model.ts';
-import type { ExecutionHooks, Fault } from './tasks.ts';
+import type { ExecutionHooks, Fault, TaskOutcome } from './tasks.ts';
+
+/** Identifies a simulation by its run in the user's file and the `--set` options that derive it. */
+export interface Candidate {
+  readonly variant: string;
+  readonly seed: number;
+  readonly set: readonly string[];
+}
 
 /** Ends a search early. `fault` is null if the user interrupted it. */
 export class SearchStopped extends Error {
   readonly fault: Fault | null;
+  /** The simulation that had the internal error. */
+  readonly candidate: Candidate | null;
 
-  constructor(fault: Fault | null) {
+  constructor(fault: Fault | null, candidate: Candidate | null = null) {
     super(fault?.message ?? 'interrupted');
     this.fault = fault;
+    this.candidate = candidate;
   }
 }
 
 export interface SimulatorOptions extends Partial<Omit<ExecutionHooks, 'signal'>> {
   /** The maximum number of parallel simulations. */
   readonly jobs: number;
+  /** Called before each batch. The other hooks number the tasks within that batch. */
+  readonly onBatch?: (requests: readonly SimulationRequest[]) => void;
 }
 
-/** Returns a simulator for runs derived from `source`, which must already have been loaded. */
+/**
+ * Returns a simulator for runs derived from `source`, which must already have been loaded. A derived
+ * run and its results keep the name of the variant that it came from.
+ */
 export function simulatorFor(source: Source, options: SimulatorOptions, io: Io): Simulator {
-  const { jobs, onProgress = () => {}, onDone = () => {} } = options;
+  const { jobs, onProgress = () => {}, onDone = () => {}, onBatch } = options;
+  const setOf = new WeakMap<Run, readonly string[]>();
   return {
     async derive(run, changes) {
       const set = Object.entries(changes).map(([path, to]) => `${path}=${JSON.stringify(to)}`);
       const loaded = await io.model.load({ ...source, text: JSON.stringify(run.values) }, set);
-      if (!loaded.ok) return loaded;
+      const relocated = (problems: readonly Problem[]) =>
+        problems.map((each) => inUsersFile(each, run, source));
+      if (!loaded.ok) return { ok: false, problems: relocated(loaded.problems) };
       const base = loaded.scenario.runs[0]!;
       const problems = await base.refusals();
-      return problems.length > 0 ? { ok: false, problems } : { ok: true, run: base.run! };
+      if (problems.length > 0) return { ok: false, problems: relocated(problems) };
+      const { variant, title, locate } = run;
+      const derived = {
+        ...base.run!,
+        variant,
+        title,
+        locate,
+        warnings: relocated(base.run!.warnings),
+      };
+      setOf.set(derived, [...(setOf.get(run) ?? []), ...set]);
+      return { ok: true, run: derived };
     },
     async simulate(requests) {
+      if (requests.length === 0) return [];
+      onBatch?.(requests);
       const tasks = requests.map(({ run, seed }) => ({
         run: 0,
         seed,
@@ -40,12 +73,33 @@ export function simulatorFor(source: Source, options: SimulatorOptions, io: Io):
       const hooks = { onProgress, onDone, signal: io.interrupted };
       const outcomes = await io.execute({ source, set: [], tasks, jobs }, hooks);
       if (io.interrupted.aborted) throw new SearchStopped(null);
-      return outcomes.map((outcome) => {
-        if ('result' in outcome) return outcome.result;
-        if ('fault' in outcome) throw new SearchStopped(outcome.fault);
-        const refusals = 'refused' in outcome ? outcome.refused.map(formatProblem) : [];
-        throw new Error(`a candidate was not simulated: ${refusals.join('; ')}`);
+      return outcomes.map((outcome, i) => {
+        const { run, seed } = requests[i]!;
+        return resultOf(outcome, { variant: run.variant, seed, set: setOf.get(run) ?? [] });
       });
     },
   };
+}
+
+/** Moves a problem from a candidate's generated text to the nearest key in the user's file. */
+function inUsersFile(problem: Problem, run: Run, source: Source): Problem {
+  if (problem.file !== source.file && problem.file !== '--set') return problem;
+  const steps = problem.what.replace(/=.*/s, '').split('.');
+  const path = steps.map((step) => (/^\d+$/.test(step) ? Number(step) : step));
+  const { file, line, column } = run.locate({ path, why: problem.why });
+  return { ...problem, file, line, column };
+}
+
+/** Returns the outcome's result. Throws `SearchStopped` for any kind of internal error. */
+function resultOf(outcome: TaskOutcome, candidate: Candidate): RunResult {
+  const stop = (message: string, simulatedSeconds: number) =>
+    new SearchStopped({ message, stack: '', simulatedSeconds }, candidate);
+  if ('fault' in outcome) throw new SearchStopped(outcome.fault, candidate);
+  if (!('result' in outcome)) {
+    const refusals = 'refused' in outcome ? outcome.refused.map(formatProblem) : [];
+    throw stop(`a candidate was not simulated: ${refusals.join('; ')}`, 0);
+  }
+  const { lawsBroken, cost } = outcome.result;
+  if (lawsBroken.length === 0) return { ...outcome.result, variant: candidate.variant };
+  throw stop(`consistency check failed: ${lawsBroken.join('; ')}`, cost.simulatedSeconds);
 }

@@ -258,7 +258,7 @@ async function page(report: Report): Promise<string> {
 }
 
 /** Prints an internal error with the command that reproduces it. */
-function explainFault(fault: Fault, replay: Replay, io: Io): ExitStatus {
+export function explainFault(fault: Fault, replay: Replay, io: Io): ExitStatus {
   io.stderr.write(
     `pgherd ${io.version}: internal error (a bug in pgherd, not in the scenario)\n  ` +
       `${fault.message}\n  variant ${replay.variant}, seed ${replay.seed}, simulated second ` +

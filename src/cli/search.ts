@@ -1,0 +1,181 @@
+/** The options, progress, error handling and output that the searching commands share. */
+import { availableParallelism } from 'node:os';
+import { type Command, InvalidArgumentError } from 'commander';
+import { toSeconds } from '../kernel/time.ts';
+import type { Style } from '../report/style.ts';
+import { formatProblem } from '../scenario/problem.ts';
+import type { SimulationRequest, Simulator } from '../sizing/simulator.ts';
+import { replayCommand } from './commands/replay.ts';
+import { explainFault, prepare, refuse, warn } from './commands/run.ts';
+import { EXIT, type ExitStatus } from './exit.ts';
+import type { Io } from './io.ts';
+import type { LoadedScenario, Source } from './model.ts';
+import { writeWhole } from './output-files.ts';
+import { StatusLine } from './progress.ts';
+import { SearchStopped, type SimulatorOptions, simulatorFor } from './simulator.ts';
+import { styleFor } from './terminal.ts';
+
+export interface SearchOptions {
+  variant?: string[];
+  baseOnly?: boolean;
+  set?: string[];
+  /** Checks that replace the scenario's `slo`. */
+  slo?: string[];
+  seed?: number;
+  jobs?: number;
+  json?: string;
+  html?: string;
+  quiet?: boolean;
+}
+
+/** A loaded scenario, ready to be searched. */
+export interface Search {
+  readonly source: Source;
+  readonly scenario: LoadedScenario;
+  /** The selected runs with their seeds. All of them can be simulated. */
+  readonly requests: readonly SimulationRequest[];
+  readonly simulator: Simulator;
+  /** Names the current step in the progress line. */
+  announce(step: string): void;
+}
+
+/** The renderings of a search's result. Only those that the options ask for are called. */
+export interface Renderings {
+  text(style: Style): string;
+  /** Plain data. */
+  json(): unknown;
+  html?(): string | Promise<string>;
+}
+
+/** Adds `--slo`, `--set`, `--seed`, `--jobs`, `--json` and `--quiet`. */
+export function addSearchOptions(command: Command): Command {
+  return command
+    .option('--slo <check>', "use this check instead of the scenario's `slo` (repeatable)", collect)
+    .option('--set <path=value>', 'override a scenario value (repeatable)', collect)
+    .option('--seed <n>', "override the scenario's random seed", wholeNumber(0))
+    .option('--jobs <n>', 'simulations to run in parallel (default: one per core)', wholeNumber(1))
+    .option(
+      '--json <file>',
+      'write the result as JSON; use - to print only JSON to standard output',
+    )
+    .option('--quiet', 'print no results or progress; only set the exit status');
+}
+
+/** Parses a repeatable option. */
+export function collect(value: string, before: string[] | undefined): string[] {
+  return [...(before ?? []), value];
+}
+
+/** Returns a parser for an option whose value is an integer of at least `least`. */
+export function wholeNumber(least: number): (text: string) => number {
+  return (text) => {
+    const value = Number(text);
+    if (/^\d+$/.test(text) && Number.isSafeInteger(value) && value >= least) return value;
+    throw new InvalidArgumentError(`Expected an integer of at least ${least}.`);
+  };
+}
+
+/** Returns the `--set` options that have the effect of `--set` and `--slo` together. */
+export function overridesOf({ set = [], slo }: SearchOptions): string[] {
+  return slo ? [...set, `slo=${JSON.stringify(slo)}`] : set;
+}
+
+/**
+ * Loads `file`, checks the options and output paths, and calls `body`. Bad input, an interrupt and
+ * an internal error in any candidate are reported here and become the exit status.
+ */
+export async function withSearch(
+  file: string,
+  options: SearchOptions,
+  io: Io,
+  body: (search: Search) => Promise<ExitStatus>,
+): Promise<ExitStatus> {
+  const set = overridesOf(options);
+  const plan = await prepare(file, { ...options, set }, io);
+  if (!plan.ok) return refuse(plan.messages, io);
+  const { source, scenario, tasks } = plan;
+  const refusals = await Promise.all(tasks.map(({ run }) => scenario.runs[run]!.refusals()));
+  if (refusals.flat().length > 0)
+    return refuse([...new Set(refusals.flat().map(formatProblem))], io);
+  if (!options.quiet) for (const each of scenario.warnings) warn(io, formatProblem(each));
+  const progress = new SearchProgress(new StatusLine(io.stderr, options.quiet === true));
+  const jobs = options.jobs ?? availableParallelism();
+  const { derive, simulate } = simulatorFor(source, { jobs, ...progress.hooks() }, io);
+  try {
+    return await body({
+      source,
+      scenario,
+      requests: tasks.map(({ run, seed }) => ({ run: scenario.runs[run]!.run!, seed })),
+      simulator: { derive, simulate: (batch) => simulate(batch).finally(() => progress.clear()) },
+      announce: (step) => progress.announce(step),
+    });
+  } catch (thrown) {
+    if (!(thrown instanceof SearchStopped)) throw thrown;
+    if (thrown.fault === null || thrown.candidate === null) return EXIT.interrupted;
+    const { variant, seed, set: derived } = thrown.candidate;
+    const replay = replayCommand(file, variant, seed, { set: [...set, ...derived] });
+    return explainFault(thrown.fault, replay, io);
+  }
+}
+
+/** Prints and writes the requested outputs. Returns `status`, or bad input if a write failed. */
+export async function publishSearch(
+  renderings: Renderings,
+  status: ExitStatus,
+  { json, html, quiet }: SearchOptions,
+  io: Io,
+): Promise<ExitStatus> {
+  const jsonText = () => `${JSON.stringify(renderings.json(), null, 2)}\n`;
+  if (json === '-') io.stdout.write(jsonText());
+  else if (!quiet) io.stdout.write(renderings.text(styleFor(io.stdout, io.env)));
+  const failures = [
+    json && json !== '-' ? writeWhole(json, jsonText()) : null,
+    html && renderings.html ? writeWhole(html, await renderings.html()) : null,
+  ].flatMap((failure) => (failure === null ? [] : [`pgherd: ${failure}`]));
+  return failures.length > 0 ? refuse(failures, io) : status;
+}
+
+/** Shows the finished simulations of a search and the progress of the current batch. */
+class SearchProgress {
+  private readonly line: StatusLine;
+  private step = 'searching';
+  private finished = 0;
+  private seconds: number[] = [];
+  private shares: number[] = [];
+
+  constructor(line: StatusLine) {
+    this.line = line;
+  }
+
+  announce(step: string): void {
+    this.step = step;
+  }
+
+  clear(): void {
+    this.line.clear();
+  }
+
+  hooks(): Omit<SimulatorOptions, 'jobs'> {
+    return {
+      onBatch: (requests) => {
+        this.seconds = requests.map(({ run }) => toSeconds(run.scenario.duration));
+        this.shares = requests.map(() => 0);
+        this.advance(0, 0);
+      },
+      onProgress: (task, seconds) => this.advance(task, seconds / this.seconds[task]!),
+      onDone: (task) => {
+        this.finished++;
+        this.advance(task, 1);
+      },
+    };
+  }
+
+  private advance(task: number, share: number): void {
+    this.shares[task] = Math.min(1, share);
+    this.line.show(() => {
+      const { step, shares, finished } = this;
+      const percent = Math.floor((100 * shares.reduce((a, b) => a + b, 0)) / shares.length);
+      return `${step}: ${percent} % of ${shares.length} runs; ${finished} finished in all`;
+    });
+  }
+}
