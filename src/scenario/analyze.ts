@@ -12,6 +12,7 @@ import { fillIn } from '../workload/sql/template.ts';
 import { readScripts } from './build/scripts.ts';
 import { buildWorld } from './build/world.ts';
 import type { Scenario } from './model.ts';
+import { unscheduled } from './offered-load.ts';
 
 /** The simulated time within which a statement must finish. */
 const TIME_LIMIT: Nanoseconds = 600 * SECOND;
@@ -25,7 +26,7 @@ export function analyzed(scenario: Scenario, transaction: string): (StatementUsa
   const group = runs ?? groups[0];
   if (!parsed?.ok || group === undefined) return [];
   const alone = {
-    ...{ ...group, count: 1, threads: 0, starts: 0, ends: null },
+    ...{ ...unscheduled(group), count: 1, threads: 0, starts: 0, ends: null },
     ...{ rate: null, think: null, every: null },
     run: [{ transaction, weight: 1 }],
   };

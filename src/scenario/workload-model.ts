@@ -4,6 +4,7 @@ import type { TlsOptions } from '../postgres/protocol/tls.ts';
 import type { ReadPreference } from '../routing/read-routing.ts';
 import type { CalendarStep, Moment } from '../workload/calendar.ts';
 import type { DataLayout } from '../workload/distribution/layout.ts';
+import type { Curve, Job } from '../workload/load-curve.ts';
 import type { PartitionManager } from '../workload/planner/managers.ts';
 import type { PlanAnswer } from '../workload/planner/request.ts';
 import type { PoolOptions } from '../workload/pool.ts';
@@ -23,6 +24,8 @@ export interface Workload {
   readonly partitions: ReadonlyMap<string, Partitions>;
   /** The value of now() at the start; null keeps it in the newest partition for the whole run. */
   readonly now: Moment | null;
+  /** The time of day at the start, counted from midnight; absent at midnight. */
+  readonly timeOfDay?: Nanoseconds;
   /** Distribution column of a table under Citus; `reference` for a copy on every worker. */
   readonly distribute: ReadonlyMap<string, string>;
   /** Present if a component shards the tables. */
@@ -117,10 +120,16 @@ export interface ClientGroup {
   readonly cpu: DurationSpec | null;
   /** The number of client threads, as in pgbench -j; null means one per session. */
   readonly threads: number | null;
-  /** The number of sessions. */
+  /** The number of sessions; with `countCurve`, its highest point. */
   readonly count: number;
-  /** Open loop: total arrivals per second. Null means closed loop. */
+  /** Open loop: arrivals per second; with `rateCurve`, its highest point. Null: closed loop. */
   readonly rate: number | null;
+  /** Present if the arrival rate varies. `offered-load.ts` evaluates the curves. */
+  readonly rateCurve?: Curve;
+  /** Present if the number of active sessions of a closed loop varies. */
+  readonly countCurve?: Curve;
+  /** Present if the group works only at given times. */
+  readonly job?: Job;
   /** Closed loop: the think time between a reply and the next transaction. */
   readonly think: DurationSpec | null;
   /** Paced closed loop: the interval between transaction starts. */

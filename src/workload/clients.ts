@@ -10,6 +10,7 @@ import type { Network } from '../hardware/network.ts';
 import {
   type Distribution,
   type Nanoseconds,
+  NEVER,
   type Process,
   type ProcessId,
   type Random,
@@ -18,9 +19,11 @@ import {
 } from '../kernel/index.ts';
 import type { ConnectionOptions } from '../routing/libpq.ts';
 import type { ReadRouter } from '../routing/read-routing.ts';
+import { ArrivalTimes } from './arrival-times.ts';
 import type { Connections } from './connections.ts';
 import type { WorkloadEvents } from './events.ts';
 import { HikariPool } from './hikari-pool.ts';
+import type { Schedule } from './load-curve.ts';
 import { PoolEntry, type PoolOptions, type SessionPool } from './pool.ts';
 import { Queue } from './queue.ts';
 import { QueuePool } from './queue-pool.ts';
@@ -39,6 +42,8 @@ export interface ClientGroupOptions {
   readonly firstSession: number;
   /** Arrivals per second; null for a closed loop. */
   readonly rate: number | null;
+  /** How the rate, or in a closed loop the number of active sessions, varies until the run ends. */
+  readonly schedule?: Schedule | null;
   readonly think: Distribution | null;
   /** Runs each session at this fixed interval, replacing `think` and `reconnect`. */
   readonly every?: Nanoseconds | null;
@@ -107,7 +112,9 @@ export class ClientGroup {
     for (let i = 0; i < (shared?.instances ?? 0); i++) this.pools.push(new Pool(this, i));
     for (let i = 0; i < options.sessions; i++) this.sessions.push(new Session(this, i));
     for (const session of this.sessions) context.sim.spawn(session.run());
-    if (options.rate !== null) context.sim.spawn(this.arrivals(SECOND / options.rate));
+    const { rate, schedule } = options;
+    if (rate === null) return;
+    context.sim.spawn(schedule ? this.varyingArrivals(schedule) : this.arrivals(SECOND / rate));
   }
 
   /** The number of arrivals that no session has taken yet. */
@@ -153,22 +160,41 @@ export class ClientGroup {
   }
 
   private *arrivals(meanGap: Nanoseconds): Process {
-    const { sim, events } = this.context;
-    const { starts, ends, index } = this.options;
+    const { sim } = this.context;
+    const { starts, ends } = this.options;
     yield sim.holdUntil(starts);
     for (;;) {
       const gap = this.random.exponential(meanGap);
       if (sim.now + gap >= ends) break;
       yield sim.hold(gap);
-      const script = this.drawScript();
-      const next = this.nextIdle();
-      events.invoked.emit(-1 - index, script.index);
-      this.waiting.push({ at: sim.now, script });
-      if (next) sim.wake(next.process, next.ticket);
-      else events.queued.emit(index, this.queueLength);
+      this.arrive();
     }
     yield sim.holdUntil(ends);
     this.wakeIdleSessions();
+  }
+
+  private *varyingArrivals(schedule: Schedule): Process {
+    const { sim } = this.context;
+    const times = new ArrivalTimes(schedule, this.random);
+    for (let at = times.next(); at !== NEVER; at = times.next()) {
+      yield sim.holdUntil(at);
+      this.arrive();
+    }
+    if (this.options.ends === NEVER) return;
+    yield sim.holdUntil(this.options.ends);
+    this.wakeIdleSessions();
+  }
+
+  /** Queues a new transaction and wakes a session for it. */
+  private arrive(): void {
+    const { sim, events } = this.context;
+    const { index } = this.options;
+    const script = this.drawScript();
+    const next = this.nextIdle();
+    events.invoked.emit(-1 - index, script.index);
+    this.waiting.push({ at: sim.now, script });
+    if (next) sim.wake(next.process, next.ticket);
+    else events.queued.emit(index, this.queueLength);
   }
 
   /** Wakes idle sessions so that they disconnect. Busy ones do so after their transaction. */

@@ -16,6 +16,7 @@ import type { SessionPool } from './pool.ts';
 import { Reread } from './reread.ts';
 import { Attempts } from './retry.ts';
 import { type Execution, type Script, statement } from './script.ts';
+import { SessionSchedule } from './session-schedule.ts';
 import type { ClientThread } from './thread.ts';
 import { Ticks } from './ticks.ts';
 
@@ -40,6 +41,8 @@ export class Session {
   private readonly pool: SessionPool | null;
   private borrowedFor: Arrival | null = null;
   private readonly ticks: Ticks | null = null;
+  /** When the session works; null if it always does, as in an open loop. */
+  private readonly schedule: SessionSchedule | null = null;
   private readonly ownWrites: OwnWrites;
   private readonly reread: Reread | null = null;
   /** Whether the next transaction reads back the last write. */
@@ -58,7 +61,7 @@ export class Session {
   constructor(group: ClientGroup, index: number) {
     const { sim } = group.context;
     const { reread, router, connectionPerTransaction, prepared } = group.options;
-    const { every, starts } = group.options;
+    const { every, starts, rate, schedule } = group.options;
     this.group = group;
     this.index = index;
     // `| 0` stops V8 from storing the sum as a double, which would reshape every statement
@@ -66,6 +69,7 @@ export class Session {
     this.random = sim.random(`clients/${group.options.name}/${index}`);
     this.thread = group.threads[index % group.threads.length] ?? null;
     if (every) this.ticks = new Ticks(starts || this.random.integer(0, every - 1), every);
+    if (schedule && rate === null) this.schedule = new SessionSchedule(schedule, index);
     this.connections = new Connections(group.context, group.options, this.random);
     this.pool = group.poolOf(index, this.connections, this.random);
     this.connectsLater = connectionPerTransaction || router != null || this.pool !== null;
@@ -84,8 +88,10 @@ export class Session {
     const { starts, ends, connectionPerTransaction, rate, think, cpu, host } = options;
     yield sim.holdUntil(this.ticks?.current ?? starts);
     const connectsFirst = !this.connectsLater && cache === null;
+    if (this.schedule !== null) yield* this.awaitTurn(this.schedule);
     if (cache !== null && !this.connectsLater && sim.now < ends) yield* this.connect();
     transactions: while (sim.now < ends) {
+      if (this.schedule !== null && !(yield* this.awaitTurn(this.schedule))) continue;
       if (connectsFirst && !connections.isOpen && !(yield* this.connect())) continue;
       const again = this.attempts.take();
       const arrival = again ?? this.next();
@@ -143,6 +149,22 @@ export class Session {
     connections.closeAll();
   }
 
+  /**
+   * Returns true if the session may work now. Otherwise disconnects, sleeps until its next turn and
+   * returns false. A pending retry or read-back belongs to the turn that began it.
+   */
+  private *awaitTurn(schedule: SessionSchedule) {
+    const { sim } = this.group.context;
+    if (this.rereadsNext || this.attempts.pending !== null) return true;
+    const start = schedule.nextStart(sim.now);
+    if (start === sim.now) return true;
+    this.connections.closeAll();
+    const { ends } = this.group.options;
+    sim.park(Math.min(this.ticks?.skipTo(start) ?? start, ends));
+    yield;
+    return false;
+  }
+
   private use({ hits, reads, partitions, locks, planning, execution }: StatementUsage): void {
     this.used ??= { hits: 0, reads: 0, partitions: 0, locks: 0, planning: 0, execution: 0 };
     this.used.hits += hits;
@@ -160,6 +182,7 @@ export class Session {
       this.rereadsNext = false;
       return this.start(reread!.script);
     }
+    this.schedule?.started();
     return rate === null ? this.start(this.group.drawScript()) : this.takeArrival();
   }
 

@@ -14,6 +14,12 @@ export class Ticks {
     this.interval = interval;
   }
 
+  /** Drops the ticks before `time` and returns the first that remains. */
+  skipTo(time: Nanoseconds): Nanoseconds {
+    this.current += this.interval * Math.max(0, Math.ceil((time - this.current) / this.interval));
+    return this.current;
+  }
+
   /** Ends the current run and returns the start time of the next. */
   next(now: Nanoseconds): Nanoseconds {
     const passed = Math.floor((now - this.current) / this.interval);

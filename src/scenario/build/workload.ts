@@ -8,6 +8,7 @@ import type { Built, Driver } from '../components/component.ts';
 import { freeHostName } from '../free-hosts.ts';
 import { toDistribution } from '../law.ts';
 import type { Scenario } from '../model.ts';
+import { isScheduled, scheduleOf } from '../offered-load.ts';
 
 export function buildClients(
   context: WorkloadContext,
@@ -31,6 +32,9 @@ export function buildClients(
       sessions: spec.count,
       firstSession,
       rate: spec.rate,
+      schedule: isScheduled(spec)
+        ? { ...scheduleOf(spec), ends: Math.min(spec.ends ?? NEVER, scenario.duration + 1) }
+        : null,
       think: spec.think && toDistribution(spec.think),
       every: spec.every,
       mix: spec.run.map(({ transaction, weight }) => ({

@@ -15,6 +15,7 @@ import type {
 import { Targets } from './connect.ts';
 import { type Context, unknownName } from './context.ts';
 import type { Hosts } from './hosts.ts';
+import { loadOf } from './load.ts';
 import { poolOf } from './pool.ts';
 import type { Servers } from './servers.ts';
 import { sessionSettings } from './session-options.ts';
@@ -53,19 +54,19 @@ const RECONNECT = { kind: 'uniform', min: SECOND / 2, max: (3 * SECOND) / 2 } as
 function clientGroup(resolver: Resolver, name: string, given: ClientsFile): ClientGroup {
   const path = ['workload', 'clients', name];
   checkTimes(resolver, path, given);
+  const load = loadOf(resolver.context, path, given);
   return {
     name,
     ...clientPlace(resolver, path, given),
     cpu: given.cpu ?? null,
     threads: given.threads ?? null,
-    count: given.count ?? 1,
-    rate: given.rate ?? null,
+    ...load,
     think: given.think ?? null,
     every: given.every ?? null,
     run: runOf(resolver, path, given.run),
     connect: connectOf(resolver, [...path, 'connect'], given.connect),
     connection: given.connection ?? 'session',
-    pool: poolOf(resolver.context, path, given),
+    pool: poolOf(resolver.context, path, given, load.count),
     ...tlsOf(resolver, path, given),
     protocol: given.protocol ?? 'simple',
     settings: sessionSettings(resolver.context, [...path, 'options'], given.options),

@@ -78,7 +78,8 @@ function queuePoolOf(given: PoolFile): PoolOptions {
 export function poolOf(
   { findings }: Context,
   path: Path,
-  { pool: given, connection, connect, count = 1 }: ClientsFile,
+  { pool: given, connection, connect }: ClientsFile,
+  count: number,
 ): PoolOptions | null {
   if (given === undefined) return null;
   const at = [...path, 'pool'];

@@ -15,6 +15,7 @@ import { resolveClients, usualRun } from './clients.ts';
 import type { Context } from './context.ts';
 import { checkDistribution } from './distribution.ts';
 import type { Hosts } from './hosts.ts';
+import { startTimeOfDay } from './load.ts';
 import { resolvePartitions } from './partitions.ts';
 import { pgbenchScriptProblems } from './pgbench-plans.ts';
 import { resolvePlans } from './plans.ts';
@@ -29,6 +30,7 @@ export function resolveWorkload(context: Context, servers: Servers, hosts: Hosts
   const transactions = resolveTransactions(context);
   const statistics = resolveStatistics(given);
   const now = resolveNow(context, given.now);
+  const timeOfDay = startTimeOfDay(given);
   const partitions = resolvePartitions(context, given, now);
   const pgbench = resolvePgbench(context, transactions);
   const [layout] = COMPONENTS.flatMap((each) => each.layout?.(context, servers) ?? []);
@@ -43,6 +45,7 @@ export function resolveWorkload(context: Context, servers: Servers, hosts: Hosts
     statistics,
     partitions,
     now,
+    ...(timeOfDay > 0 && { timeOfDay }),
     distribute: new Map(naturalEntries(given.distribute ?? {})),
     ...(layout && { layout }),
     transactions,

@@ -27,6 +27,8 @@ export const VALUE_KINDS = {
   bandwidth: 'a bandwidth, such as 10Gbit',
   throughput: 'a throughput, such as 500MB/s',
   rate: 'a rate, such as 1500/s',
+  clock: 'a time of day, such as 02:00',
+  instant: 'a time of day, such as 02:00, or a time since the start of the run, such as 30s',
   factor: 'a factor, such as 10',
   number: 'a number, such as 1.5k',
   share: 'a share, such as 20%',

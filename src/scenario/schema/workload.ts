@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { countOrCurve, jobTimes, rateOrCurve, timeOfDay } from './load.ts';
 import {
   amount,
   count,
@@ -11,7 +12,6 @@ import {
   named,
   oneOrMore,
   optional,
-  rate,
   refuse,
   section,
   size,
@@ -359,17 +359,26 @@ export const clients = section('a client group', {
     count(1, 10_000),
     'with `host`: the threads that serve all sessions, as pgbench -j; default one per session',
   ),
-  count: optional(count(1, 1_000_000), 'the number of sessions; default 1'),
+  count: optional(
+    countOrCurve,
+    'the number of sessions, which in a closed loop may be a curve over time; default 1',
+  ),
   rate: optional(
-    rate,
-    'open loop: transactions arrive at this total rate, however slow the server is. ' +
-      'Without it, each session starts its next transaction when the last one ends',
+    rateOrCurve,
+    'open loop: transactions arrive at this total rate, a constant or a curve over time, however ' +
+      'slow the server is. Without it, each session starts its next transaction when the last one ends',
   ),
   think: optional(law, 'closed loop: the pause between the transactions of a session; default 0s'),
   every: optional(
     duration,
     'each session runs one transaction per interval, beginning at `starts` if given',
   ),
+  at: optional(
+    jobTimes,
+    'makes the group a job: each session runs one transaction at these times of day, every day, ' +
+      'or at these times since the start of the run',
+  ),
+  for: optional(duration, 'with `at`: the job works for this long each time, like any other group'),
   run: optional(
     run,
     'the transaction to run, or a map from transactions to weights; default the only ' +
@@ -442,6 +451,11 @@ export const workload = section('workload', {
     z.string(),
     'the value of now() when the run starts, such as 2025-06-01; default a time in the ' +
       'newest partition',
+  ),
+  time_of_day: optional(
+    timeOfDay,
+    'the time of day when the run starts, for daily curves and jobs; default that of `now`, ' +
+      'else midnight',
   ),
   distribute: optional(
     z.record(tableName, text),

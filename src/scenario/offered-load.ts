@@ -1,0 +1,111 @@
+/** The load that a scenario's clients offer, as a function of time. */
+import { type Nanoseconds, NEVER } from '../kernel/time.ts';
+import { levelAt, meanLevel, type Schedule, segmentsOf } from '../workload/load-curve.ts';
+import type { Scenario } from './model.ts';
+import type { ClientGroup } from './workload-model.ts';
+
+/** Jobs that run one transaction per session (`at` without `for`) count towards neither field. */
+export interface OfferedLoad {
+  /** Transactions per second that arrive in open loops. */
+  readonly rate: number;
+  /** Active sessions of closed loops, including those paced by `every`. */
+  readonly sessions: number;
+}
+
+export interface PeakLoad extends OfferedLoad {
+  /** The first time at which the peak is reached. */
+  readonly at: Nanoseconds;
+}
+
+/** Returns a group's arrival rate over time or, in a closed loop, its active sessions. */
+export function scheduleOf(group: ClientGroup): Schedule {
+  const { rateCurve, rate, countCurve, count, job = null, starts, ends } = group;
+  return { level: rateCurve ?? rate ?? countCurve ?? count, job, starts, ends: ends ?? NEVER };
+}
+
+/** Whether a group has a curve or job times. */
+export function isScheduled({ rateCurve, countCurve, job }: ClientGroup): boolean {
+  return (rateCurve ?? countCurve ?? job) !== undefined;
+}
+
+/** Returns the group without its curves and job times, so that it always works at its peak. */
+export function unscheduled({ rateCurve, countCurve, job, ...group }: ClientGroup): ClientGroup {
+  return group;
+}
+
+function total({ workload }: Scenario, level: (schedule: Schedule) => number): OfferedLoad {
+  const load = { rate: 0, sessions: 0 };
+  for (const group of workload.clients.values())
+    load[group.rate === null ? 'sessions' : 'rate'] += level(scheduleOf(group));
+  return load;
+}
+
+/** Returns the load at time `at` of the run. */
+export function loadAt(scenario: Scenario, at: Nanoseconds): OfferedLoad {
+  return total(scenario, (schedule) => levelAt(schedule, at));
+}
+
+/** Returns the time average of the load, by default over the measured part of the run. */
+export function meanLoad(
+  scenario: Scenario,
+  from: Nanoseconds = scenario.warmup,
+  to: Nanoseconds = scenario.duration,
+): OfferedLoad {
+  return total(scenario, (schedule) => meanLevel(schedule, from, to));
+}
+
+/** Returns the times at which the total load can have an extreme, in ascending order. */
+function turningPoints({ workload }: Scenario, from: Nanoseconds, to: Nanoseconds): Nanoseconds[] {
+  const times = new Set([from]);
+  for (const group of workload.clients.values()) {
+    for (const segment of segmentsOf(scheduleOf(group), from, to)) {
+      times.add(segment.from).add(segment.to - 1);
+      if (segment.to < to) times.add(segment.to);
+    }
+  }
+  return [...times].sort((a, b) => a - b);
+}
+
+/**
+ * Returns the load when the arrival rate is highest, by default within the measured part of the
+ * run. Among times with the same rate, it picks the one with the most closed-loop sessions.
+ */
+export function peakLoad(
+  scenario: Scenario,
+  from: Nanoseconds = scenario.warmup,
+  to: Nanoseconds = scenario.duration,
+): PeakLoad {
+  return turningPoints(scenario, from, to)
+    .map((at) => ({ at, ...loadAt(scenario, at) }))
+    .reduce((peak, each) =>
+      (each.rate - peak.rate || each.sessions - peak.sessions) > 0 ? each : peak,
+    );
+}
+
+/** Whether a curve, a job, `starts` or `ends` changes the load in the measured part of the run. */
+export function loadVaries(scenario: Scenario): boolean {
+  const { warmup, duration, workload } = scenario;
+  return [...workload.clients.values()].some((group) => groupVaries(group, warmup, duration));
+}
+
+/** Whether a group's load changes between `from` and `to`. */
+export function groupVaries(group: ClientGroup, from: Nanoseconds, to: Nanoseconds): boolean {
+  if (group.job?.lasts === null) return offersLoad(group, from, to);
+  const schedule = scheduleOf(group);
+  const level = levelAt(schedule, from);
+  let covered = 0;
+  for (const segment of segmentsOf(schedule, from, to)) {
+    if (segment.first !== level || segment.last !== level) return true;
+    covered += segment.to - segment.from;
+  }
+  return level > 0 && covered < to - from;
+}
+
+/** Whether a group offers any load between `from` and `to`. */
+export function offersLoad(group: ClientGroup, from: Nanoseconds, to: Nanoseconds): boolean {
+  const schedule = scheduleOf(group);
+  const job = schedule.job && { ...schedule.job, lasts: schedule.job.lasts ?? 1 };
+  for (const { first, last } of segmentsOf({ ...schedule, job }, from, to))
+    if (first > 0 || last > 0) return true;
+  return false;
+}
