@@ -87,6 +87,7 @@ export interface PlannedRun {
     seed: number,
     onProgress: (simulatedSeconds: number) => void,
     history?: HistoryFormat | null,
+    options?: { precision?: number | undefined },
   ): Promise<FinishedRun | Refusal>;
   /** Runs up to time `at` and returns the view's contents for each server. */
   look?(

@@ -10,6 +10,8 @@ export interface Task {
   trial?: Trial;
   /** If set, `run` refers to this self-contained scenario instead of the job's source. */
   text?: string;
+  /** If set, the run ends once its confidence intervals have this relative half-width. */
+  precision?: number;
 }
 
 /** A batch of tasks. Each thread loads the scenario from `source` itself. */
@@ -52,7 +54,7 @@ export type Executor = (job: Job, hooks: ExecutionHooks) => Promise<TaskOutcome[
 /** Runs one task, returning any exception as an internal error. */
 export async function perform(
   run: PlannedRun,
-  { seed, trial }: Task,
+  { seed, trial, precision }: Task,
   history: HistoryFormat | null,
   onProgress: (simulatedSeconds: number) => void,
 ): Promise<TaskOutcome> {
@@ -63,7 +65,7 @@ export async function perform(
       simulatedSeconds = seconds;
       onProgress(seconds);
     };
-    const result = await run.simulate(seed, reportProgress, history);
+    const result = await run.simulate(seed, reportProgress, history, { precision });
     return 'refused' in result ? result : { result };
   } catch (thrown) {
     return { fault: faultOf(thrown, simulatedSeconds) };

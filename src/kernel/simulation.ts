@@ -56,6 +56,8 @@ export class Simulation {
   timedOut = false;
   /** The total number of process steps run. */
   steps = 0;
+  /** Called every 65,536 steps, to report progress. It must not change the simulation. */
+  onHeartbeat: (() => void) | null = null;
   readonly trace = new Trace(this);
   readonly seed: string;
 
@@ -251,6 +253,7 @@ export class Simulation {
    * the next check throws.
    */
   private checkClock(): void {
+    this.onHeartbeat?.();
     if (!this.clockWatch.hasStalled(this.now, this.steps, this.bodies.length)) return;
     const fail = (): never => {
       throw new StalledClockError(this.now);
