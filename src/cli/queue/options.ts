@@ -1,0 +1,69 @@
+/** `--queue` and `pgherd worker`. The queue's code and pg-boss are loaded only when they are used. */
+import { type Command, InvalidArgumentError } from 'commander';
+import { EXIT, type ExitStatus } from '../exit.ts';
+import type { Io } from '../io.ts';
+import type { Executor } from '../tasks.ts';
+import type { Submitter } from './submitter.ts';
+
+export interface WorkerOptions {
+  queue: string;
+  jobs?: number;
+  quiet?: boolean;
+}
+
+const QUEUED_COMMANDS = ['run', 'compare', 'hunt', 'capacity', 'size'];
+const MOST_JOBS = 1024;
+
+const EXAMPLES = `
+Every machine needs the same build of pgherd. The password may come from the URL, PGPASSWORD or
+~/.pgpass. Ctrl-C or SIGTERM returns the running simulations to the queue.
+
+Examples:
+  $ pgherd worker --queue postgres://pgherd@db.internal/jobs
+  $ pgherd run my.yaml --seeds 200 --queue postgres://pgherd@db.internal/jobs`;
+
+/**
+ * Adds `--queue` to the commands that simulate in bulk. While one of them runs with the option,
+ * `useExecutor` has replaced the local threads. Returns a function that closes the connection.
+ */
+export function addQueueOption(
+  program: Command,
+  io: Io,
+  useExecutor: (execute: Executor) => void,
+): () => Promise<void> {
+  let submitter: Submitter | null = null;
+  for (const command of program.commands) {
+    if (!QUEUED_COMMANDS.includes(command.name())) continue;
+    command
+      .option('--queue <url>', 'simulate on the workers of this postgres:// queue; ignores --jobs')
+      .hook('preAction', async () => {
+        const { queue, quiet } = command.opts<{ queue?: string; quiet?: boolean }>();
+        if (queue === undefined) return;
+        const { Submitter } = await import('./submitter.ts');
+        submitter = new Submitter(queue, io, quiet === true);
+        useExecutor(submitter.execute);
+      });
+  }
+  return async () => submitter?.close();
+}
+
+export function addWorker(program: Command, io: Io, finish: (status: ExitStatus) => void): void {
+  program
+    .command('worker')
+    .summary('run simulations that other machines submit with --queue')
+    .description('Takes simulations from a queue in a PostgreSQL database until it is stopped.')
+    .requiredOption('--queue <url>', 'the database, as postgres://USER@HOST:PORT/DATABASE')
+    .option('--jobs <n>', 'simulations to run in parallel (default: one per core)', jobs)
+    .option('--quiet', 'print only problems')
+    .addHelpText('after', EXAMPLES)
+    .action(async (options: WorkerOptions) => {
+      const { runWorker } = await import('./worker.ts');
+      await runWorker(options, io);
+      finish(EXIT.held);
+    });
+}
+
+function jobs(text: string): number {
+  if (/^[1-9]\d*$/.test(text) && Number(text) <= MOST_JOBS) return Number(text);
+  throw new InvalidArgumentError(`Expected a whole number from 1 to ${MOST_JOBS}.`);
+}

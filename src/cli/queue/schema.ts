@@ -1,0 +1,99 @@
+/**
+ * The queue's tables. pg-boss's `job` table decides which worker gets which task, with one pg-boss
+ * queue per build. A job has the id of its task and exists only until the task has an outcome.
+ */
+import PgBoss from 'pg-boss';
+import type { Database } from './database.ts';
+import { QueueError } from './errors.ts';
+
+export const SCHEMA = 'pgherd_queue';
+/** Notified when there are new jobs. */
+export const JOBS_CHANNEL = 'pgherd_jobs';
+/** Notified with the id of a task that has finished. */
+export const OUTCOMES_CHANNEL = 'pgherd_outcomes';
+
+const KEPT = "interval '7 days'";
+const LOCK = `SELECT pg_advisory_xact_lock(hashtext('${SCHEMA}'))`;
+
+/** Builds read each other's rows in `members`, so its columns must stay compatible. */
+const TABLES = `
+  CREATE TABLE ${SCHEMA}.sources (
+    id uuid PRIMARY KEY,
+    body bytea NOT NULL,
+    used_at timestamptz NOT NULL DEFAULT now()
+  );
+  CREATE TABLE ${SCHEMA}.tasks (
+    id uuid PRIMARY KEY,
+    build text NOT NULL,
+    source uuid NOT NULL,
+    body bytea NOT NULL,
+    outcome bytea,
+    is_fault boolean NOT NULL DEFAULT false,
+    finished_at timestamptz,
+    used_at timestamptz NOT NULL DEFAULT now()
+  );
+  CREATE INDEX ON ${SCHEMA}.tasks (used_at);
+  CREATE INDEX ON ${SCHEMA}.tasks (source);
+  CREATE TABLE ${SCHEMA}.members (
+    id uuid PRIMARY KEY,
+    role text NOT NULL,
+    name text NOT NULL,
+    version text NOT NULL,
+    build text NOT NULL,
+    threads integer NOT NULL,
+    tasks uuid[] NOT NULL,
+    progress float8[] NOT NULL,
+    seen_at timestamptz NOT NULL DEFAULT now()
+  );`;
+
+/** Returns a pg-boss without timers of its own, for use inside the transactions of `database`. */
+export function bossOn(database: Database): PgBoss {
+  return new PgBoss({
+    db: { executeSql: async (sql, values) => ({ rows: await database.query(sql, values) }) },
+    schema: SCHEMA,
+    migrate: false,
+    supervise: false,
+    schedule: false,
+  });
+}
+
+/** Creates the tables and the build's queue where they are missing. Call it in a transaction. */
+export async function install(database: Database, boss: PgBoss, build: string): Promise<void> {
+  await database.query(LOCK);
+  const found = await database.query(
+    "SELECT FROM pg_tables WHERE schemaname = $1 AND tablename = 'members'",
+    [SCHEMA],
+  );
+  if (found.length === 0) {
+    const plans = PgBoss.getConstructionPlans(SCHEMA).replace(/^\s*BEGIN;|COMMIT;\s*$/g, '');
+    await database.query(plans + TABLES);
+  }
+  await boss.start().catch((error: Error) => {
+    if (error instanceof QueueError) throw error;
+    const fix = `use another database, or run DROP SCHEMA ${SCHEMA} CASCADE`;
+    throw new QueueError(`--queue: ${database.label}: another pg-boss made this queue; ${fix}`);
+  });
+  await boss.createQueue(build);
+}
+
+/** Deletes whatever has not been used for a week. Call it in a transaction. */
+export async function deleteExpired(database: Database, boss: PgBoss, own: string): Promise<void> {
+  await database.query(`${LOCK};
+    DELETE FROM ${SCHEMA}.members WHERE seen_at < now() - ${KEPT};
+    DELETE FROM ${SCHEMA}.tasks WHERE id IN (
+      SELECT id FROM ${SCHEMA}.tasks WHERE used_at < now() - ${KEPT}
+      LIMIT 20000 FOR UPDATE SKIP LOCKED);
+    DELETE FROM ${SCHEMA}.sources s WHERE used_at < now() - ${KEPT}
+      AND NOT EXISTS (SELECT FROM ${SCHEMA}.tasks WHERE source = s.id)`);
+  const unused = await database.query<{ name: string }>(
+    `SELECT name FROM ${SCHEMA}.queue q WHERE name <> $1 AND created_on < now() - ${KEPT}
+       AND NOT EXISTS (SELECT FROM ${SCHEMA}.members WHERE build = q.name)
+       AND NOT EXISTS (SELECT FROM ${SCHEMA}.tasks WHERE build = q.name)`,
+    [own],
+  );
+  for (const { name } of unused) {
+    await database.query(`DELETE FROM ${SCHEMA}.job WHERE name = $1`, [name]);
+    await database.query('SET CONSTRAINTS ALL IMMEDIATE');
+    await boss.deleteQueue(name);
+  }
+}
