@@ -37,9 +37,12 @@ export function readBeside(file: string, name: string): FileText {
  * A `readFile` option for a scenario. Each file is read once and kept in `source.files`, so that
  * all runs and worker threads see the same text.
  */
-export function filesOf(source: Pick<Source, 'file' | 'files'>): (name: string) => FileText {
+export function filesOf(
+  source: Pick<Source, 'file' | 'files' | 'sealed'>,
+): (name: string) => FileText {
   return (name) => {
     source.files ??= new Map();
+    if (source.sealed) return source.files.get(name) ?? { ok: false, why: `${name}: was not sent` };
     const read = source.files.get(name) ?? readBeside(source.file, name);
     source.files.set(name, read);
     return read;

@@ -33,6 +33,10 @@ export interface Source {
   plans?: KnownPlans;
   /** The files that it names, once they are read. */
   files?: Map<string, FileText>;
+  /** If true, only `files` and `plans` are used: loading touches no file and starts no planner. */
+  sealed?: boolean;
+  /** Tells apart sources with the same name and text but different files or plans. */
+  id?: string;
 }
 
 export type LoadOutcome =

@@ -21,7 +21,7 @@ import type {
   PlannedRun,
   Source,
 } from './model.ts';
-import { type PlanSources, Plans, usualSources } from './plans/plans.ts';
+import { NO_SOURCES, type PlanSources, Plans, usualSources } from './plans/plans.ts';
 
 /* The simulation modules are imported lazily, because module loading is half of startup time. */
 
@@ -43,7 +43,8 @@ async function load(
   sources: PlanSources,
 ): Promise<LoadOutcome> {
   source.plans ??= new Map();
-  const plans = new Plans(sources, source.plans);
+  source.files ??= new Map();
+  const plans = new Plans(source.sealed ? NO_SOURCES : sources, source.plans);
   const read = () => interruptibly(() => readWith(source, set, plans));
   const loaded = read();
   if (!loaded.ok || !plans.areMissing) return loaded;

@@ -21,13 +21,14 @@ export async function runProcess(model: Model, worker: URL): Promise<void> {
   };
   const { NO_COLOR, TERM } = process.env;
   const interrupted = interruptedBySignal();
+  const runsLocally = process.argv[2] === 'run' && !process.argv.includes('--queue');
   const io: Io = {
     stdout: safeOutput(process.stdout),
     stderr: safeOutput(process.stderr),
     env: { NO_COLOR, TERM },
     version,
     model,
-    execute: threadExecutor(worker, process.argv[2] === 'run' ? threadAhead(worker) : null),
+    execute: threadExecutor(worker, runsLocally ? threadAhead(worker) : null),
     interrupted,
     scenarios: fileURLToPath(new URL('scenarios', root)),
   };

@@ -10,9 +10,11 @@ import { type HuntOptions, huntCommand } from './commands/hunt.ts';
 import { addImport } from './commands/import.ts';
 import { addLookUps } from './commands/look-up.ts';
 import { type NewOptions, newCommand } from './commands/new.ts';
-import { MOST_RUNS, type RunOptions, runCommand } from './commands/run.ts';
+import { MOST_RUNS, type RunOptions, refuse, runCommand } from './commands/run.ts';
 import { EXIT, type ExitStatus } from './exit.ts';
 import type { Io } from './io.ts';
+import { QueueError } from './queue/errors.ts';
+import { addQueueOption, addWorker } from './queue/options.ts';
 
 /** Reserved command names that are not implemented. */
 const NOT_BUILT = ['claims', 'play', 'size'];
@@ -100,6 +102,7 @@ export async function runProgram(words: readonly string[], io: Io): Promise<Exit
   try {
     await program.parseAsync(words, { from: 'user' });
   } catch (error) {
+    if (error instanceof QueueError) return refuse([`pgherd: ${error.message}`], io);
     if (!(error instanceof CommanderError)) throw error;
     return error.exitCode === 0 ? EXIT.held : EXIT.badInput;
   }
@@ -107,7 +110,8 @@ export async function runProgram(words: readonly string[], io: Io): Promise<Exit
 }
 
 /** Defines the commands. `finish` receives the exit status of the one that runs. */
-export function programFor(io: Io, finish: (status: ExitStatus) => void): Command {
+export function programFor(local: Io, finish: (status: ExitStatus) => void): Command {
+  const io = { ...local };
   const program = new Command('pgherd')
     .description(DESCRIPTION)
     .version(io.version, '-V, --version', 'print the version')
@@ -128,8 +132,10 @@ export function programFor(io: Io, finish: (status: ExitStatus) => void): Comman
   addInsights(program, io, finish);
   addImport(program, io, finish);
   addCalibrate(program, io, finish);
+  addWorker(program, io, finish);
   addOthers(program, io, finish);
   addLookUps(program, io, finish);
+  addQueueOption(program, io);
   for (const name of NOT_BUILT) addNotBuilt(program, name, io, finish);
   return program;
 }

@@ -1,5 +1,5 @@
 import { performance } from 'node:perf_hooks';
-import { parentPort } from 'node:worker_threads';
+import { getEnvironmentData, parentPort, setEnvironmentData } from 'node:worker_threads';
 import type { LoadOutcome, Model } from './model.ts';
 import { faultOf, type Job, perform, type Task, type TaskOutcome } from './tasks.ts';
 
@@ -16,6 +16,12 @@ export type Reply =
 export type Beginning = Pick<Job, 'source' | 'set' | 'history'>;
 
 const PROGRESS_MILLISECONDS = 100;
+const SEALED = 'pgherd.sealed';
+
+/** Makes all threads that start from now on treat every source as `sealed`. */
+export function sealThreads(): void {
+  setEnvironmentData(SEALED, true);
+}
 
 /**
  * The main loop of a worker thread. It loads each scenario once, then runs tasks as they arrive.
@@ -28,9 +34,10 @@ export function serve(model: Model): void {
   let reading = '';
   let source: Beginning['source'];
   port.on('message', async (message: Beginning | Assignment) => {
-    if ('source' in message) {
+    if (!('task' in message)) {
+      if (getEnvironmentData(SEALED)) message.source.sealed = true;
       ({ history, source } = message);
-      const key = JSON.stringify([message.source.file, message.source.text, message.set]);
+      const key = JSON.stringify([source.id, source.file, source.text, message.set]);
       if (key === reading) return;
       reading = key;
       scenario = onceOnly(() => model.load(message.source, message.set));

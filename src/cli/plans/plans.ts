@@ -25,6 +25,13 @@ export function usualSources(): PlanSources {
   };
 }
 
+/** No cache and no planner, for scenarios that must bring their own plans. */
+export const NO_SOURCES: PlanSources = {
+  folders: [],
+  keep: '',
+  start: () => Promise.reject(new Error('a query plan was not sent with the scenario')),
+};
+
 /** Answers by cache key. They are passed to worker threads that run the same scenario. */
 export type KnownPlans = Map<string, Planned>;
 

@@ -66,7 +66,8 @@ export class Batch {
 
   /** Returns the outcomes up to the first missing one, or through the first that `endsAll`. */
   inOrder(): TaskOutcome[] {
-    const missing = this.outcomes.findIndex((outcome) => outcome === undefined);
-    return this.outcomes.slice(0, missing < 0 ? this.needed : Math.min(missing, this.needed));
+    let count = 0;
+    while (count < this.needed && this.outcomes[count] !== undefined) count++;
+    return this.outcomes.slice(0, count);
   }
 }

@@ -1,4 +1,5 @@
 /** One connection to the queue's database, which is opened again after a failure. */
+import type { Socket } from 'node:net';
 import type { Client, DatabaseError } from 'pg';
 import { ConnectionError, isServerUrl, labelOf, openClient } from '../../import/live/connection.ts';
 import { ImportError } from '../../import/reader.ts';
@@ -58,9 +59,12 @@ export class Database {
       this.failure = null;
       try {
         if (this.client === null) await this.connect();
+        this.socket?.ref();
         await this.query(BEGIN);
         const answer = await work();
         await this.query('COMMIT');
+        // An idle connection must not keep a command alive that has ended with an error.
+        this.socket?.unref();
         return answer;
       } catch (error) {
         await this.disconnect();
@@ -87,6 +91,10 @@ export class Database {
     await this.disconnect();
   }
 
+  private get socket(): Socket | undefined {
+    return this.client?.connection.stream as Socket | undefined;
+  }
+
   private async connect(): Promise<void> {
     const client = await openClient(this.url, {
       application_name: 'pgherd queue',
@@ -110,6 +118,7 @@ export class Database {
 
   private async disconnect(): Promise<void> {
     const { client } = this;
+    this.socket?.ref();
     this.client = null;
     await client?.end().catch(() => {});
   }

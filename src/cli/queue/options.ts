@@ -23,17 +23,13 @@ Examples:
   $ pgherd run my.yaml --seeds 200 --queue postgres://pgherd@db.internal/jobs`;
 
 /**
- * Adds `--queue` to the commands that simulate in bulk. While one of them runs with the option,
- * `useExecutor` has replaced the local threads. Returns a function that closes the connection.
+ * Adds `--queue` to the commands that simulate in bulk. When one of them starts with the option,
+ * the queue replaces the local threads in `io`.
  */
-export function addQueueOption(
-  program: Command,
-  io: Io,
-  useExecutor: (execute: Executor) => void,
-): () => Promise<void> {
-  let submitter: Submitter | null = null;
+export function addQueueOption(program: Command, io: Io & { execute: Executor }): void {
   for (const command of program.commands) {
     if (!QUEUED_COMMANDS.includes(command.name())) continue;
+    let submitter: Submitter | null = null;
     command
       .option('--queue <url>', 'simulate on the workers of this postgres:// queue; ignores --jobs')
       .hook('preAction', async () => {
@@ -41,10 +37,10 @@ export function addQueueOption(
         if (queue === undefined) return;
         const { Submitter } = await import('./submitter.ts');
         submitter = new Submitter(queue, io, quiet === true);
-        useExecutor(submitter.execute);
-      });
+        io.execute = submitter.execute;
+      })
+      .hook('postAction', () => submitter?.close());
   }
-  return async () => submitter?.close();
 }
 
 export function addWorker(program: Command, io: Io, finish: (status: ExitStatus) => void): void {

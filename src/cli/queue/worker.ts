@@ -108,18 +108,23 @@ class QueueWorker {
       const isFree = this.attempts.size < this.member.threads;
       const claim = isFree ? await this.persist(() => this.store.claim()) : null;
       if (claim === null) await this.claimAlarm.sleep(HEARTBEAT_MILLISECONDS);
-      // A last attempt runs alone, so that a task is not given up because another kills workers.
-      else if (claim.isLastAttempt) await this.start(claim, [...this.attempts.values()]);
-      else void this.start(claim, []);
+      else if (claim.isLastAttempt) await this.runAlone(claim);
+      else void this.start(claim);
     }
   }
 
-  /** Runs a task once the attempts in `after` have ended. The promise is never rejected. */
-  private start(claim: Claim, after: readonly Promise<void>[]): Promise<void> {
+  /** Keeps a last attempt apart, so that no task is given up because another one kills workers. */
+  private async runAlone(claim: Claim): Promise<void> {
+    if (this.attempts.size === 0) return this.start(claim);
+    await this.persist(() => this.store.release(claim.id));
+    await Promise.all(this.attempts.values());
+  }
+
+  /** Runs a task and stores its outcome. The promise is never rejected. */
+  private start(claim: Claim): Promise<void> {
     const attempt = { claim, cancel: new AbortController(), simulatedSeconds: 0, unwanted: 0 };
     if (this.isStopping) attempt.cancel.abort();
-    const ended = Promise.all(after)
-      .then(() => this.perform(attempt))
+    const ended = this.perform(attempt)
       .catch(this.fail)
       .finally(() => {
         this.attempts.delete(attempt);
