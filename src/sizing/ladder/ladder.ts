@@ -1,0 +1,174 @@
+/** Walks the scaling ladder on today's hardware, up to the first step that meets `slo`. */
+import { problemText } from '../../scenario/problem.ts';
+import type { Run } from '../../scenario/variants.ts';
+import type { Changes, Simulator } from '../simulator.ts';
+import { cache } from './cache.ts';
+import { improves, type Outcome, outcomeOf } from './outcome.ts';
+import { partition } from './partition.ts';
+import { pool } from './pool.ts';
+import { replicate } from './replicate.ts';
+import { shard } from './shard.ts';
+import type { Proposal, Step, StepName } from './step.ts';
+import { tune } from './tune.ts';
+
+export const STEPS: readonly Step[] = [tune, pool, replicate, cache, partition, shard];
+
+/** A step that was simulated, at the first size that suffices or else at its best size. */
+export interface TriedRung extends Proposal {
+  readonly step: StepName;
+  readonly status: 'suffices' | 'helps' | 'does not help';
+  /** The earlier steps whose changes the simulated scenario also has. */
+  readonly buildsOn: readonly StepName[];
+  readonly outcome: Outcome;
+}
+
+export interface SkippedRung {
+  readonly step: StepName;
+  readonly status: 'does not apply' | 'not needed';
+  readonly reason: string;
+}
+
+export type Rung = TriedRung | SkippedRung;
+
+export interface Ladder {
+  readonly today: Outcome;
+  /** One entry for each step, in order. */
+  readonly rungs: readonly Rung[];
+  /** The first step that suffices; `today` if none is needed, and null if none suffices. */
+  readonly first: StepName | 'today' | null;
+  /** All changes from today's scenario to the one that suffices; null if there is none. */
+  readonly changes: Changes | null;
+}
+
+/** One of a step's proposals, by its position in the step's offer. */
+interface Choice {
+  readonly step: Step;
+  readonly series: number;
+  readonly size: number;
+}
+
+/** Today's run after a list of choices. `proposal` is that of the last choice. */
+interface Configuration {
+  readonly choices: readonly Choice[];
+  readonly run: Run;
+  readonly changes: Changes;
+  readonly proposal: Proposal | null;
+}
+
+interface Trial extends Configuration {
+  readonly outcome: Outcome;
+}
+
+/** Simulates `run` and its successors with one seed, so that they share their random numbers. */
+export async function walkLadder(run: Run, simulator: Simulator, seed: number): Promise<Ladder> {
+  const [result] = await simulator.simulate([{ run, seed }]);
+  const outcome = outcomeOf(run, result!, null);
+  const today = { choices: [], run, changes: {}, proposal: null, outcome };
+  const walk = new Walk(today, simulator, seed);
+  const rungs: Rung[] = [];
+  let first: Ladder['first'] = outcome.suffices ? 'today' : null;
+  let kept: Trial = today;
+  for (const step of STEPS) {
+    if (first !== null) {
+      const earlier = first === 'today' ? "today's configuration" : first;
+      rungs.push({ step: step.name, status: 'not needed', reason: `${earlier} suffices` });
+      continue;
+    }
+    const trial = await walk.take(step, kept);
+    if (typeof trial === 'string') {
+      rungs.push({ step: step.name, status: 'does not apply', reason: trial });
+      continue;
+    }
+    const helps = improves(trial.outcome, kept.outcome);
+    rungs.push(rungOf(step, trial, helps));
+    if (helps) kept = trial;
+    if (trial.outcome.suffices) first = step.name;
+  }
+  return { today: outcome, rungs, first, changes: first === null ? null : kept.changes };
+}
+
+function rungOf({ name }: Step, { choices, proposal, outcome }: Trial, helps: boolean): TriedRung {
+  const status = outcome.suffices ? 'suffices' : helps ? 'helps' : 'does not help';
+  const buildsOn = choices.slice(0, -1).map(({ step }) => step.name);
+  return { step: name, status, buildsOn, ...proposal!, outcome };
+}
+
+class Walk {
+  private readonly today: Trial;
+  private readonly simulator: Simulator;
+  private readonly seed: number;
+
+  constructor(today: Trial, simulator: Simulator, seed: number) {
+    this.today = today;
+    this.simulator = simulator;
+    this.seed = seed;
+  }
+
+  /** Tries a step on top of the steps kept so far. A string says why it does not apply. */
+  async take(step: Step, kept: Trial): Promise<Trial | string> {
+    const earlier = kept.choices.filter((each) => !step.replaces?.includes(each.step.name));
+    const base = earlier.length === kept.choices.length ? kept : await this.build(earlier);
+    if (typeof base === 'string') return base;
+    const offer = step.propose(base.run);
+    if (typeof offer === 'string') return offer;
+    let refusal: string | undefined;
+    for (const [series, sizes] of offer.entries()) {
+      const choices = sizes.map((_, size) => ({ step, series, size }));
+      const trial = await this.grow(base, choices);
+      if (typeof trial !== 'string') return trial.outcome.suffices ? this.simplify(trial) : trial;
+      refusal ??= trial;
+    }
+    return refusal!;
+  }
+
+  /** Tries larger sizes until one suffices or is no better than the one before. */
+  private async grow(base: Configuration, choices: readonly Choice[]): Promise<Trial | string> {
+    let best: Trial | undefined;
+    for (const choice of choices) {
+      const next = await this.extend(base, choice);
+      if (typeof next === 'string') return best ?? next;
+      const trial = await this.simulate(next);
+      if (trial.outcome.suffices) return trial;
+      if (best !== undefined && !improves(trial.outcome, best.outcome)) break;
+      best = trial;
+    }
+    return best!;
+  }
+
+  /** Drops each earlier step without which the last one still suffices, latest first. */
+  private async simplify(sufficient: Trial): Promise<Trial> {
+    let simplest = sufficient;
+    for (const choice of sufficient.choices.slice(0, -1).reverse()) {
+      const without = await this.build(simplest.choices.filter((each) => each !== choice));
+      const trial = typeof without === 'string' ? null : await this.simulate(without);
+      if (trial?.outcome.suffices) simplest = trial;
+    }
+    return simplest;
+  }
+
+  private async build(choices: readonly Choice[]): Promise<Configuration | string> {
+    let built: Configuration | string = this.today;
+    for (const choice of choices) {
+      built = await this.extend(built, choice);
+      if (typeof built === 'string') break;
+    }
+    return built;
+  }
+
+  private async extend(base: Configuration, choice: Choice): Promise<Configuration | string> {
+    const offer = choice.step.propose(base.run);
+    if (typeof offer === 'string') return offer;
+    const proposal = offer[choice.series]?.[choice.size];
+    if (proposal === undefined) return `${choice.step.name} depends on a step that was left out`;
+    const derived = await this.simulator.derive(base.run, proposal.changes);
+    if (!derived.ok) return `${proposal.summary} is rejected: ${problemText(derived.problems[0]!)}`;
+    const changes = { ...base.changes, ...proposal.changes };
+    return { choices: [...base.choices, choice], run: derived.run, changes, proposal };
+  }
+
+  private async simulate({ choices, run, changes, proposal }: Configuration): Promise<Trial> {
+    const [result] = await this.simulator.simulate([{ run, seed: this.seed }]);
+    const outcome = outcomeOf(run, result!, this.today.outcome);
+    return { choices, run, changes, proposal, outcome };
+  }
+}

@@ -1,0 +1,84 @@
+/** Judges the result of one configuration on the ladder. */
+import { type Busiest, busiestResource } from '../../measure/busiest.ts';
+import type { ComparisonResult, RunResult } from '../../measure/result.ts';
+import type { Run } from '../../scenario/variants.ts';
+
+export interface Outcome {
+  /** Whether every `slo` check holds and there is no `objection`. */
+  readonly suffices: boolean;
+  readonly slo: readonly ComparisonResult[];
+  /** Why the configuration is unacceptable whatever the checks say; null if it is not. */
+  readonly objection: string | null;
+  readonly bottleneck: Busiest | null;
+  /** Transactions per second. */
+  readonly throughput: number;
+  /** Errors as a share of all attempts. */
+  readonly errorShare: number;
+  /** US dollars; null if a price is unknown. */
+  readonly monthlyCost: number | null;
+  readonly servers: number;
+  /** The share of reads from Postgres that missed an acknowledged write; null if not measured. */
+  readonly staleShare: number | null;
+  /** Null without a cache or cacheable reads. */
+  readonly cacheHitRatio: number | null;
+}
+
+/** The rise in the share of errors that a step may cause. */
+const ERROR_TOLERANCE = 0.001;
+/** The share of the arrivals that may still wait for a session at the end. */
+const BACKLOG_TOLERANCE = 0.02;
+/** The factor by which a check without a finite ratio counts as missed. */
+const UNMEASURED_MISS = 1e6;
+
+/** Summarizes a result. `today` is null for the unchanged scenario. */
+export function outcomeOf(run: Run, result: RunResult, today: Outcome | null): Outcome {
+  const { metrics, slo = [] } = result;
+  const errors = metrics['errors'] ?? 0;
+  const errorShare = errors / Math.max(1, errors + (metrics['latency.count'] ?? 0));
+  const hasNewErrors = today !== null && errorShare > today.errorShare + ERROR_TOLERANCE;
+  const objection = hasNewErrors ? 'more transactions fail than today' : objectionTo(run, result);
+  return {
+    suffices: objection === null && slo.every(({ holds }) => holds),
+    slo,
+    objection,
+    bottleneck: busiestResource(metrics),
+    throughput: metrics['throughput.tps'] ?? 0,
+    errorShare,
+    monthlyCost: metrics['cost.monthly'] ?? null,
+    servers: run.scenario.servers.size,
+    staleShare: metrics['reads.stale_fraction'] ?? null,
+    cacheHitRatio: metrics['cache.hit_ratio'] ?? null,
+  };
+}
+
+function objectionTo({ scenario }: Run, { metrics }: RunResult): string | null {
+  if (Object.entries(metrics).some(([name, value]) => name.includes('.broken.') && value))
+    return BROKEN_SESSIONS;
+  const sessions = [...scenario.workload.clients.values()].reduce((sum, g) => sum + g.count, 0);
+  const waiting = (metrics['unfinished'] ?? 0) - sessions;
+  const isBehind = waiting > BACKLOG_TOLERANCE * (metrics['latency.count'] ?? 0);
+  return isBehind ? 'arrivals queue up faster than they are served' : null;
+}
+
+const BROKEN_SESSIONS = 'transaction pooling breaks session state that the scripts use';
+
+/** Whether `next` has 5% more throughput, or misses the checks by 10% less, without new errors. */
+export function improves(next: Outcome, previous: Outcome): boolean {
+  if (next.suffices) return true;
+  if (next.objection === BROKEN_SESSIONS && previous.objection !== BROKEN_SESSIONS) return false;
+  if (next.errorShare > previous.errorShare + ERROR_TOLERANCE) return false;
+  if (next.throughput > 1.05 * previous.throughput) return true;
+  if (next.errorShare === 0 && previous.errorShare > ERROR_TOLERANCE) return true;
+  return next.throughput > 0.95 * previous.throughput && miss(next) < 0.9 * miss(previous);
+}
+
+/** Returns the product of the factors by which the failed checks miss their limits. */
+function miss({ slo }: Outcome): number {
+  const factors = slo.map(({ holds, left, right }) => {
+    if (holds) return 1;
+    if (left === null || right === null) return UNMEASURED_MISS;
+    if (left <= 0 || right <= 0) return 2 + Math.abs(left - right);
+    return Math.max(left / right, right / left);
+  });
+  return factors.reduce((product, factor) => product * factor, 1);
+}

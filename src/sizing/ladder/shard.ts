@@ -1,0 +1,75 @@
+/** The sharding step: today's primary becomes a Citus coordinator, with workers like it. */
+import type { Server } from '../../scenario/model.ts';
+import type { Run } from '../../scenario/variants.ts';
+import type { Changes } from '../simulator.ts';
+import { type Distribution, guessDistributions } from './distribution.ts';
+import type { Proposal, Step } from './step.ts';
+import { primariesOf, serverLike, unusedName } from './topology.ts';
+
+const WORKERS = [2, 4, 8];
+
+export const shard: Step = {
+  name: 'shard',
+  replaces: ['replicate', 'partition'],
+  propose(run) {
+    const [primary, ...others] = primariesOf(run.scenario);
+    if (others.length > 0) return 'the data is already spread over several primaries';
+    const { storage } = primary!;
+    if ((typeof storage === 'string' ? storage : storage.kind) !== 'local')
+      return 'Citus needs servers with their own disks';
+    const guesses = guessDistributions(run.scenario);
+    if (guesses.length === 0)
+      return 'no large or written table is accessed by a column that its unique keys contain';
+    return guesses.map((guess) => WORKERS.map((count) => sharded(run, primary!, guess, count)));
+  },
+};
+
+function sharded(run: Run, primary: Server, guess: Distribution, count: number): Proposal {
+  const { distribute, drops } = guess;
+  const name = unusedName(run, 'servers', 'worker');
+  const standbys = standbysFor(run, primary, name, count);
+  const { max_connections, max_prepared_transactions } = primary.settings;
+  const schema = [run.scenario.workload.schema, ';', ...drops, ''].join('\n');
+  const keys = Object.entries(distribute).filter(([, column]) => column !== 'reference');
+  return {
+    summary: `Citus with ${count} workers`,
+    changes: {
+      [`servers.${name}`]: { ...serverLike(run, primary), replicas: count },
+      ...standbys,
+      ...(max_prepared_transactions < max_connections && {
+        'postgresql.max_prepared_transactions': max_connections,
+      }),
+      citus: { coordinator: primary.name, workers: [name], shard_count: 32 },
+      'workload.distribute': distribute,
+      ...(drops.length > 0 && { 'workload.schema': schema }),
+    },
+    ...(drops.length > 0 && { schemaEdits: drops }),
+    adds: [
+      'a network hop for every statement',
+      'two-phase commit for writes to several workers',
+      'statements without the distribution column visit every shard',
+      ...(drops.length > 0 ? ['foreign keys that the application must enforce'] : []),
+    ],
+    guesses: [
+      `the distribution columns are guessed: ${keys.map((key) => key.join('.')).join(', ')}`,
+    ],
+  };
+}
+
+/** Gives each worker as many standbys as the primary has, so that commits stay as durable. */
+function standbysFor(run: Run, primary: Server, workers: string, count: number): Changes {
+  const standbys = [...run.scenario.servers.values()].filter(
+    ({ standbyOf }) => standbyOf === primary.name,
+  );
+  if (standbys.length === 0) return {};
+  const changes: Record<string, unknown> = {};
+  for (const standby of standbys) {
+    const entry = { ...serverLike(run, standby), standby_of: workers, replicas: count };
+    changes[`servers.${workers}_${standby.name}`] = entry;
+  }
+  const names = primary.settings.synchronous_standby_names;
+  if (names === '') return changes;
+  const quorum = /^\s*(?:any|first)?\s*(\d+)\s*\(/i.exec(names)?.[1] ?? 1;
+  changes[`servers.${workers}.postgresql.synchronous_standby_names`] = `ANY ${quorum} (*)`;
+  return changes;
+}

@@ -1,0 +1,67 @@
+/** The tuning step. It changes no setting on which durability or isolation depends. */
+import { SECOND } from '../../kernel/time.ts';
+import type { Machine, Server } from '../../scenario/model.ts';
+import type { Run } from '../../scenario/variants.ts';
+import type { Step } from './step.ts';
+import { entryName, machineOf, sectionOf } from './topology.ts';
+
+const MB = 1024 * 1024;
+const GB = 1024 * MB;
+
+type Settings = Record<string, string | number>;
+
+export const tune: Step = {
+  name: 'tune',
+  propose(run) {
+    const changes = settingChanges(run);
+    const paths = Object.keys(changes);
+    if (paths.length === 0) return 'the memory, WAL and autovacuum settings are already tuned';
+    const adds = SIDE_EFFECTS.filter(([setting]) => paths.some((path) => path.endsWith(setting)));
+    const summary = 'settings sized for the hardware';
+    return [[{ summary, changes, adds: adds.map(([, effect]) => effect) }]];
+  },
+};
+
+const SIDE_EFFECTS = [
+  ['shared_buffers', 'a restart'],
+  ['max_wal_size', 'more WAL on disk and a longer crash recovery'],
+] as const;
+
+/** Uses the shared `postgresql` section if all servers need the same and none overrides it. */
+function settingChanges(run: Run): Settings {
+  const { scenario } = run;
+  const entries = new Map<string, Settings>();
+  for (const server of scenario.servers.values())
+    entries.set(entryName(server), tunedSettings(server, machineOf(scenario, server)));
+  const isUniform = new Set([...entries.values()].map((each) => JSON.stringify(each))).size === 1;
+  const isShared =
+    isUniform && Object.values(sectionOf(run, 'servers')).every((entry) => !entry?.postgresql);
+  const changes: Settings = {};
+  for (const [entry, settings] of entries) {
+    const section = isShared ? 'postgresql' : `servers.${entry}.postgresql`;
+    for (const [name, value] of Object.entries(settings)) changes[`${section}.${name}`] = value;
+  }
+  return changes;
+}
+
+/** Returns the settings that fall short of the usual rules for a dedicated host. */
+function tunedSettings({ settings, storage }: Server, machine: Machine): Settings {
+  const memory = machine.memoryBytes;
+  const tuned: Settings = {};
+  const raise = (name: string, bytes: number) => {
+    const megabytes = Math.floor(bytes / MB);
+    if (megabytes * MB < 1.25 * Number(settings[name])) return;
+    tuned[name] = megabytes % 1024 === 0 ? `${megabytes / 1024}GB` : `${megabytes}MB`;
+  };
+  raise('shared_buffers', memory / 4);
+  raise('effective_cache_size', 0.75 * memory);
+  raise('work_mem', Math.min(64 * MB, memory / 4 / settings.max_connections));
+  raise('maintenance_work_mem', Math.min(GB, memory / 16));
+  if (settings.autovacuum_vacuum_cost_limit < 0 && settings.vacuum_cost_limit < 1000)
+    tuned['autovacuum_vacuum_cost_limit'] = 1000;
+  if ((typeof storage === 'string' ? storage : storage.kind) !== 'local') return tuned;
+  raise('max_wal_size', Math.min(16 * GB, machine.volume.sizeBytes / 10));
+  if ('max_wal_size' in tuned && settings.checkpoint_timeout < 900 * SECOND)
+    tuned['checkpoint_timeout'] = '15min';
+  return tuned;
+}

@@ -1,0 +1,46 @@
+/** Walks the ladder of a scenario text in this process. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Io } from '../../src/cli/io.ts';
+import { modelWith } from '../../src/cli/pgherd.ts';
+import { usualSources } from '../../src/cli/plans/plans.ts';
+import { simulatorFor } from '../../src/cli/simulator.ts';
+import { formatProblem } from '../../src/scenario/problem.ts';
+import type { Run } from '../../src/scenario/variants.ts';
+import { type Ladder, walkLadder } from '../../src/sizing/ladder/ladder.ts';
+import type { Simulator } from '../../src/sizing/simulator.ts';
+
+export interface Loaded {
+  readonly run: Run;
+  readonly simulator: Simulator;
+}
+
+const plans = mkdtempSync(join(tmpdir(), 'pgherd-ladder-'));
+const model = modelWith({ ...usualSources(), folders: [plans], keep: plans });
+
+export function removePlans(): void {
+  rmSync(plans, { recursive: true, force: true });
+}
+
+export async function load(text: string, set: readonly string[] = []): Promise<Loaded> {
+  const source = { file: 'ladder.yaml', text };
+  const loaded = await model.load(source, set);
+  if (!loaded.ok) throw new Error(loaded.problems.map(formatProblem).join('\n'));
+  const { derive } = simulatorFor(source, { jobs: 1 }, { model } as Io);
+  const simulateOne = async (run: Run, seed: number) => {
+    const again = await model.load({ ...source, text: JSON.stringify(run.values) }, []);
+    if (!again.ok) throw new Error(again.problems.map(formatProblem).join('\n'));
+    const result = await again.scenario.runs[0]!.simulate(seed, () => {});
+    if ('refused' in result) throw new Error(result.refused.map(formatProblem).join('\n'));
+    return result;
+  };
+  const simulate: Simulator['simulate'] = (requests) =>
+    Promise.all(requests.map(({ run, seed }) => simulateOne(run, seed)));
+  return { run: loaded.scenario.runs[0]!.run!, simulator: { derive, simulate } };
+}
+
+export async function ladderOf(text: string, set: readonly string[] = []): Promise<Ladder> {
+  const { run, simulator } = await load(text, set);
+  return walkLadder(run, simulator, 1);
+}
