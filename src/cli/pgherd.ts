@@ -130,13 +130,14 @@ function planned(run: Run): PlannedRun {
       subject ??= subjectOf(run.scenario);
       return subject.attempt(trial);
     },
-    async simulate(seed, onProgress, format = null) {
+    async simulate(seed, onProgress, format = null, { precision } = {}) {
       const { simulate } = await import('../scenario/simulate.ts');
       const started = performance.now();
       const outcome = interruptibly(() =>
         simulate(run, {
           seed,
           history: format !== null,
+          precision,
           onProgress: (simulated) => onProgress(toSeconds(simulated)),
         }),
       );

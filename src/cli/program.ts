@@ -15,6 +15,7 @@ import { EXIT, type ExitStatus } from './exit.ts';
 import type { Io } from './io.ts';
 import { QueueError } from './queue/errors.ts';
 import { addQueueOption, addWorker } from './queue/options.ts';
+import { precisionOption } from './precision-option.ts';
 
 /** Reserved command names that are not implemented. */
 const NOT_BUILT = ['claims', 'play', 'size'];
@@ -143,6 +144,7 @@ export function programFor(local: Io, finish: (status: ExitStatus) => void): Com
 /** Adds the output options shared by `run` and `compare`. */
 function reporting(command: Command): Command {
   return command
+    .addOption(precisionOption())
     .option('--jobs <n>', 'simulations to run in parallel (default: one per core)', wholeNumber(1))
     .option(
       '--json <file>',

@@ -2,6 +2,9 @@ import { formatSeconds } from '../report/units.ts';
 import type { Output } from './io.ts';
 
 const PERIOD_MILLISECONDS = 100;
+const FIRST_ESTIMATE_SECONDS = 0.5;
+/** The speed is measured over the last half to three quarters of the time. */
+const MARK_GROWTH = 2;
 const CLEAR = '\r\x1b[2K';
 
 /** A terminal line that is redrawn in place. Prints nothing if the output is not a terminal. */
@@ -32,11 +35,17 @@ export class StatusLine {
   }
 }
 
-/** Estimates the remaining time from the completed share; empty until 2 % is done. */
+/** Estimates the remaining time from the completed share; empty until 2 % or 0.5 s have passed. */
 export function timeLeft(startedMilliseconds: number, share: number): string {
-  if (share <= 0.02) return '';
   const elapsed = (performance.now() - startedMilliseconds) / 1000;
-  return `, ${formatSeconds(Math.ceil((elapsed / share) * (1 - share)))} left`;
+  if (share <= 0 || (share <= 0.02 && elapsed < FIRST_ESTIMATE_SECONDS)) return '';
+  return `, ${roughTime((elapsed / share) * (1 - share))} left`;
+}
+
+/** Formats an estimate in whole seconds, or in whole minutes from two minutes on. */
+export function roughTime(seconds: number): string {
+  if (seconds >= 120) return formatSeconds(60 * Math.round(seconds / 60));
+  return `${Math.ceil(seconds)} s`;
 }
 
 /** Shows the progress of a scenario's runs. */
@@ -45,20 +54,28 @@ export class Progress {
   private readonly names: readonly string[];
   private readonly seconds: readonly number[];
   private readonly done: number[];
-  private readonly started = performance.now();
+  private readonly total: number;
+  private readonly mayEndEarly: boolean;
+  /** Two earlier readings. Speed is measured from the older, to leave out the slow start-up. */
+  private marks: { at: number; share: number }[] = [];
+  private started = 0;
   private finished = 0;
 
-  /** `names` and `seconds` give each task's label and simulated duration. */
+  /** `names` and `seconds` give each task's label and simulated duration, or its upper limit. */
   constructor(
     output: Output,
     names: readonly string[],
     seconds: readonly number[],
     quiet: boolean,
+    mayEndEarly = false,
   ) {
     this.line = new StatusLine(output, quiet);
     this.names = names;
     this.seconds = seconds;
     this.done = names.map(() => 0);
+    this.total = seconds.reduce((sum, each) => sum + each, 0);
+    this.mayEndEarly = mayEndEarly;
+    this.line.show(() => `0 of ${names.length} runs, starting`);
   }
 
   advance(task: number, simulatedSeconds: number): void {
@@ -77,10 +94,22 @@ export class Progress {
     this.line.clear();
   }
 
+  private left(share: number): string {
+    const at = performance.now();
+    this.started ||= at;
+    const latest = this.marks.at(-1);
+    if (!latest || at - this.started >= MARK_GROWTH * (latest.at - this.started))
+      this.marks = [...this.marks.slice(-1), { at, share }];
+    const from = this.marks[0]!;
+    if (share <= from.share) return '';
+    const seconds = (((at - from.at) / 1000) * (1 - share)) / (share - from.share);
+    return `, ${this.mayEndEarly ? 'at most ' : ''}${roughTime(seconds)} left`;
+  }
+
   private draw(task: number): void {
     this.line.show(() => {
-      const share = this.done.reduce((sum, part) => sum + part, 0) / this.done.length;
-      const left = timeLeft(this.started, share);
+      const share = this.done.reduce((sum, part, i) => sum + part * this.seconds[i]!, 0) / this.total;
+      const left = this.left(share);
       const far = `${this.finished} of ${this.names.length} runs, ${Math.floor(share * 100)} %`;
       return `${far}${left}: ${this.names[task]}`;
     });

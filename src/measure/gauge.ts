@@ -14,6 +14,23 @@ export interface GaugeSummary extends UsualQuantiles {
   end: number;
 }
 
+/** The time spent at each value, in multiples of `unit`. */
+export interface GaugeWeights {
+  readonly histogram: Histogram;
+  readonly unit: number;
+}
+
+const WEIGHTS = Symbol('weights');
+
+/** Returns the live histogram behind a summary that a gauge has just made. */
+export function weightsOf(summary: GaugeSummary): GaugeWeights | undefined {
+  return (summary as { [WEIGHTS]?: GaugeWeights })[WEIGHTS];
+}
+
+function withWeights(histogram: Histogram, unit: number, summary: GaugeSummary): GaugeSummary {
+  return Object.defineProperty(summary, WEIGHTS, { value: { histogram, unit } });
+}
+
 /**
  * A non-negative quantity that keeps its value until it is set again, such as a connection count or
  * queue length. Statistics are time-weighted, so a value held for no time does not count. The
@@ -86,13 +103,13 @@ export class Gauge {
   summary(unit = 1): GaugeSummary {
     const scaled = (value: number | null) => (value === null ? null : value * unit);
     const { current, min, max } = this;
-    return {
+    return withWeights(this.weights, unit * this.resolution, {
       mean: scaled(this.mean),
       min: scaled(min === null ? null : Math.min(min, current)),
       max: scaled(max === null ? null : Math.max(max, current)),
       end: current * unit,
       ...usualQuantiles(this.settled(), (steps) => scaled(this.ofSteps(steps))),
-    };
+    });
   }
 
   /** Converts a histogram value, in multiples of `resolution`, to the gauge's unit. */
@@ -167,7 +184,7 @@ export class AgeGauge {
   /** The statistics so far, multiplied by `unit` (1e-9 for seconds). */
   summary(unit = 1): GaugeSummary {
     const { count: _, ...statistics } = this.settled().summary(unit);
-    return { ...statistics, end: this.value * unit };
+    return withWeights(this.weights, unit, { ...statistics, end: this.value * unit });
   }
 
   /** The histogram, updated to the current time. */

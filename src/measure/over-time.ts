@@ -55,6 +55,8 @@ export class OverTime {
     const { now } = this.run.clock;
     this.turn(now);
     const entries = Object.entries(this.series);
+    // A run with a stopping rule may outlast the duration for which the series were sized.
+    if (now > this.run.duration) for (const [, series] of entries) series.extendTo(now);
     const ofClients = entries.map(([name, series]) => [name, series.points(now)] as const);
     return { ...Object.fromEntries(ofClients), ...this.servers.points() };
   }

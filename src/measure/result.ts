@@ -3,6 +3,7 @@ import type { CostCategory } from './charges.ts';
 import type { ErrorRange } from './error-ranges.ts';
 import type { Phase } from './failovers.ts';
 import type { OperationHistory } from './history/history.ts';
+import type { Precision } from './precision.ts';
 import type { SeriesPoints } from './series.ts';
 import type { Estimate } from './statistics.ts';
 
@@ -185,6 +186,8 @@ export interface RunResult {
   warnings: string[];
   /** One entry for each CPU-bound server; absent if there is none. */
   confidence?: Confidence[];
+  /** Present if a precision was requested. */
+  precision?: Precision;
   /** The items that sum to `cost.monthly`; absent in results of earlier versions. */
   bill?: BillItem[];
   series: { readonly [name: string]: SeriesPoints };

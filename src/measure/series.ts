@@ -64,6 +64,11 @@ export class Series {
     }
   }
 
+  /** Widens the points until they cover the time before `until`. */
+  extendTo(until: Nanoseconds): void {
+    this.indexOf(until - 1);
+  }
+
   /** All points up to `until`. Each time is the start of its interval. */
   points(until: Nanoseconds): SeriesPoints {
     const t: number[] = [];

@@ -29,6 +29,7 @@ function runOf(run: RunResult): Record<string, unknown> {
     ...(run.withUnfinished ? { withUnfinished: sorted(run.withUnfinished) } : {}),
     busiest: busiestResource(run.metrics),
     ...(run.confidence ? { confidence: run.confidence } : {}),
+    ...(run.precision ? { precision: run.precision } : {}),
     ...(run.bill ? { bill: run.bill } : {}),
     observe: run.observe,
     ...(run.slo ? { slo: run.slo } : {}),

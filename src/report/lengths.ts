@@ -17,6 +17,10 @@ export function lengthsOf(runs: readonly RunResult[]): string {
 
 /** Describes the excluded warm-up; empty if there is none. */
 export function warmupOf({ scenario, runs, warmupsDiffer }: Report): string[] {
+  const detected = new Set(runs.flatMap(({ precision }) => precision?.warmupSeconds ?? []));
+  if (detected.size > 1) return ['warm-up excluded'];
+  for (const seconds of detected)
+    return seconds > 0 ? [`${formatSeconds(seconds)} warm-up excluded`] : [];
   if (warmupsDiffer || runs.some(({ set }) => 'warmup' in set)) return ['warm-up excluded'];
   const { warmupSeconds } = scenario;
   return warmupSeconds > 0 ? [`${formatSeconds(warmupSeconds)} warm-up excluded`] : [];

@@ -5,6 +5,7 @@ import { confidenceLines } from './confidence.ts';
 import { withEscapedControls } from './control-characters.ts';
 import { lengthsOf, warmupOf } from './lengths.ts';
 import { poolLines } from './pool-notes.ts';
+import { precisionLines } from './precision.ts';
 import type { Report } from './report.ts';
 import {
   claimLines,
@@ -32,6 +33,7 @@ export function renderText(given: Report, style: Style): string {
     verdictLines(runs, style),
     report.summary ? summaryTable(runs, report.summary, style) : figureTable(runs, style),
     ...(report.showsBill ? billSections(first, style) : [billHint(first, style)]),
+    precisionLines(runs, style),
     confidenceLines(runs, style),
     warningLines(runs, style, report.warned),
     [...backlogLines(first, style), ...poolLines(first, style), ...deadlockLines(first, style)],

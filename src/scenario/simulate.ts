@@ -2,10 +2,11 @@
  * Runs a scenario and computes its verdict: first the simulator's consistency checks, then the
  * preconditions (`observe`), then the expectations.
  */
-import { type Nanoseconds, type Note, toSeconds } from '../kernel/index.ts';
+import { type Nanoseconds, type Note, SECOND, toSeconds } from '../kernel/index.ts';
 import type { AlertRule } from '../measure/alerts.ts';
 import { OperationHistory } from '../measure/history/history.ts';
 import { Measures } from '../measure/measures.ts';
+import type { Precision } from '../measure/precision.ts';
 import type {
   ClaimResult,
   ComparisonResult,
@@ -19,8 +20,11 @@ import { stillDownWarnings } from '../measure/still-down.ts';
 import { unbuilt } from './build/unbuilt.ts';
 import { buildWorld } from './build/world.ts';
 import { confidenceOf } from './confidence.ts';
+import { Driver } from './driver.ts';
 import { type Comparison, evaluate, metricsOf } from './expression.ts';
 import type { Alert, Scenario } from './model.ts';
+import { notSteady, StoppingRule } from './precision/stopping-rule.ts';
+import { targetsOf } from './precision/targets.ts';
 import { type Problem, problemText } from './problem.ts';
 import { Transients } from './transients.ts';
 import type { Run } from './variants.ts';
@@ -34,6 +38,11 @@ export interface SimulateOptions {
   readonly until?: Nanoseconds;
   /** Returns all reads and writes of the sessions in `result.history`. */
   readonly history?: boolean;
+  /**
+   * Ends a steady run once the 95% confidence intervals of its checked metrics are within this
+   * fraction of their values, such as 0.02. The outcome is in `result.precision`.
+   */
+  readonly precision?: number | undefined;
 }
 
 /** Returned if the run needs a feature that is not simulated. */
@@ -41,7 +50,8 @@ export interface Refused {
   readonly refused: readonly Problem[];
 }
 
-const PROGRESS_STEPS = 200;
+/** The measured time for which a run that may end early is prepared. */
+const LIKELY_WINDOW: Nanoseconds = 20 * SECOND;
 
 /**
  * Simulates one run of a scenario: `simulate(loaded.runs[0])`, after `loadScenario`. Throws a
@@ -55,29 +65,25 @@ export function simulate(run: Run, options: SimulateOptions = {}): RunResult | R
   const findings = unbuilt(scenario);
   if (findings.length > 0) return { refused: findings.map((each) => run.locate(each)) };
   const seed = options.seed ?? scenario.seed;
-  const world = buildWorld(scenario, seed);
-  const { sim, observed } = world;
-  const transients = new Transients(world, scenario);
+  const { precision: target } = options;
+  if (target !== undefined && !(target > 0 && target < 1))
+    throw new RangeError('precision is a fraction between 0 and 1, such as 0.02 for 2%');
+  const until = Math.min(options.until ?? scenario.duration, scenario.duration);
+  const capped = { ...scenario, duration: until };
+  const targets = target === undefined ? null : targetsOf(run);
+  const mayStop = targets !== null && targets.obstacles.length === 0;
+  const world = buildWorld(mayStop ? sizedForEarlyEnd(scenario) : scenario, seed);
+  const { sim } = world;
+  const observed = { ...world.observed }; // the stopping rule may move its warm-up
   const recorded = options.history || asksForAnomalies(run);
   const history = recorded ? new OperationHistory(observed) : null;
   const alerts = scenario.alerts.map(ruleOf);
   const measures = new Measures(observed, scenario.invariants, history, alerts);
-  const until = Math.min(options.until ?? scenario.duration, scenario.duration);
-  const pace = Math.max(1, Math.floor(until / PROGRESS_STEPS));
-  const runUntil = (at: Nanoseconds) => {
-    while (measures.dueAt <= at) {
-      if (measures.dueAt > sim.now) sim.run(measures.dueAt);
-      measures.onDue();
-    }
-    if (at > sim.now) sim.run(at);
-  };
-  for (let at = pace; at < until; at += pace) {
-    runUntil(at);
-    measures.inspect();
-    transients.sample();
-    options.onProgress?.(at);
-  }
-  runUntil(until);
+  const rule = mayStop ? new StoppingRule(world, capped, targets, target!) : null;
+  const driver = new Driver(sim, measures, options.onProgress);
+  const transients = rule
+    ? driver.runByRule(rule, until, observed)
+    : driver.runInSteps(new Transients(world, scenario), until);
   const measured = measures.finish();
   const { metrics } = measured;
   const observe = run.observe.map((each) => judge(each, metrics));
@@ -87,6 +93,8 @@ export function simulate(run: Run, options: SimulateOptions = {}): RunResult | R
   const raised = stillDown.length > 0 ? measured.withUnfinished : new Map<string, number>();
   const slo = scenario.slo.map((each) => judge(each, metrics, raised));
   const confidence = confidenceOf(scenario, record);
+  const precision = rule?.report(metrics) ?? (targets && notSteady(capped, target!, targets));
+  precision?.notes.push(...closeCalls([...scenario.slo, ...run.expect], metrics, precision));
   const isChecked = slo.length + expect.length + measured.invariants.length > 0;
   return {
     variant: run.variant,
@@ -109,6 +117,7 @@ export function simulate(run: Run, options: SimulateOptions = {}): RunResult | R
       ...(isChecked ? [] : missedExpectations(run, metrics, history !== null)),
     ],
     ...(confidence.length > 0 ? { confidence } : {}),
+    ...(precision ? { precision } : {}),
     bill: measured.bill,
     series: measured.series,
     events: eventsOf(sim.trace.notes, measured.alerts),
@@ -118,10 +127,35 @@ export function simulate(run: Run, options: SimulateOptions = {}): RunResult | R
     ...(options.history && history ? { history } : {}),
     cost: {
       machineSeconds: 0,
-      simulatedSeconds: toSeconds(until),
+      simulatedSeconds: toSeconds(sim.now),
       transactions: observed.workload.acknowledged.count,
     },
   };
+}
+
+/**
+ * Returns the scenario with the duration that an early end is likely to give it. Building a world
+ * uses the duration for the resolution of the series and for the checkpoint phase of a steady start.
+ */
+function sizedForEarlyEnd(scenario: Scenario): Scenario {
+  return { ...scenario, duration: Math.min(scenario.duration, scenario.warmup + LIKELY_WINDOW) };
+}
+
+/** Returns a note for each check whose outcome changes within a confidence interval. */
+function closeCalls(
+  checks: readonly Comparison[],
+  metrics: ReadonlyMap<string, number | null>,
+  { intervals }: Precision,
+): string[] {
+  const isClose = (check: Comparison) =>
+    intervals.some(({ metric, low, high }) => {
+      if (low === null || high === null) return false;
+      const holdsAt = (value: number) => judge(check, metrics, new Map([[metric, value]])).holds;
+      return holdsAt(low) !== holdsAt(high);
+    });
+  return checks
+    .filter(isClose)
+    .map(({ text }) => `${text} is too close to call: its limit lies within the interval`);
 }
 
 /** Like `Object.fromEntries`, but starts in V8's dictionary mode, which suits thousands of keys. */

@@ -37,10 +37,11 @@ export class Transients {
   private readonly halfway: Nanoseconds;
   private readings: readonly Reading[] | null = null;
 
-  constructor(world: World, scenario: Scenario) {
+  /** Rates are taken from the first sample at or after `halfway`. */
+  constructor(world: World, scenario: Scenario, halfway = (scenario.warmup + scenario.duration) / 2) {
     this.world = world;
     this.scenario = scenario;
-    this.halfway = (scenario.warmup + scenario.duration) / 2;
+    this.halfway = halfway;
   }
 
   /** Call periodically during the run. It never changes the model. */
@@ -66,6 +67,17 @@ export class Transients {
       warnings.push(diskCredits(before, after, seconds), networkCredits(before, after, seconds));
     }
     return warnings.filter((warning) => warning !== null);
+  }
+
+  /** Whether a server's load so far exceeds what it can sustain without burst credits. */
+  spendsCredits(): boolean {
+    return (this.readings ?? []).some((before) => {
+      const after = this.read(before.server);
+      const seconds = toSeconds(after.usage.at - before.usage.at);
+      if (seconds <= 0 || after.disk !== before.disk) return false;
+      if (this.scenario.servers.get(before.server.name)!.start.hasNoCredits) return false;
+      return Boolean(diskCredits(before, after, seconds) ?? networkCredits(before, after, seconds));
+    });
   }
 
   private read(server: Server): Reading {

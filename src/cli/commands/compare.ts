@@ -20,7 +20,7 @@ import {
 
 export type CompareOptions = Pick<
   RunOptions,
-  'set' | 'seed' | 'seeds' | 'jobs' | 'json' | 'html' | 'bill' | 'quiet'
+  'set' | 'seed' | 'seeds' | 'jobs' | 'json' | 'html' | 'bill' | 'quiet' | 'precision'
 >;
 
 /** The default number of seeds: enough for a confidence interval, and still quick. */

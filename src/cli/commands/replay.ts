@@ -1,14 +1,16 @@
 import { escapeControls } from '../../report/control-characters.ts';
+import { precisionArguments } from '../precision-option.ts';
 
 /** Returns the command that reproduces a single run. */
 export function replayCommand(
   file: string,
   variant: string,
   seed: number,
-  options: { set?: string[] },
+  options: { set?: string[]; precision?: number },
 ): { command: string; variant: string; seed: number } {
   const words = ['pgherd', 'run', pathArgument(file), '--variant', variant, '--seed', String(seed)];
   for (const setting of options.set ?? []) words.push('--set', setting);
+  words.push(...precisionArguments(options.precision));
   return { command: commandLine(words), variant, seed };
 }
 

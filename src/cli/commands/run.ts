@@ -29,6 +29,8 @@ export interface RunOptions {
   seed?: number;
   seeds?: number;
   jobs?: number;
+  /** The relative half-width of the confidence intervals at which a run ends. */
+  precision?: number;
   json?: string;
   html?: string;
   history?: string;
@@ -89,6 +91,7 @@ export async function prepare(
     warn(io, `the results of all ${count} runs are kept in memory, which may need several GB`);
   }
   const tasks = tasksOf(loaded.scenario, chosen.runs, options);
+  if (options.precision) for (const task of tasks) task.precision = options.precision;
   const collision = collisionOf(outputsOf(loaded.scenario, tasks, options), inputsOf(found.source));
   if (collision) return wrong(collision);
   return { ok: true, source: found.source, scenario: loaded.scenario, tasks };
@@ -183,7 +186,7 @@ async function execute(plan: Plan, options: RunOptions, io: Io): Promise<TaskOut
   const names = tasks.map(({ run, seed }) => `${scenario.runs[run]!.variant}, seed ${seed}`);
   const quiet = options.quiet === true;
   const lengths = tasks.map(({ run }) => scenario.runs[run]!.durationSeconds);
-  const progress = new Progress(io.stderr, names, lengths, quiet);
+  const progress = new Progress(io.stderr, names, lengths, quiet, options.precision !== undefined);
   const jobs = options.jobs ?? availableParallelism();
   const history = options.history === undefined ? null : formatOf(options.history);
   const outcomes = await io.execute(

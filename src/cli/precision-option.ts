@@ -1,0 +1,26 @@
+import { InvalidArgumentError, Option } from 'commander';
+
+const LEAST = 0.005;
+const MOST = 0.5;
+
+/** The `--precision` option of `run` and `compare`. Its value is a fraction. */
+export function precisionOption(): Option {
+  return new Option(
+    '--precision <percent>',
+    'end a steady run once the 95% confidence intervals are this narrow, such as 2%',
+  )
+    .argParser(parsePrecision)
+    .conflicts('fast');
+}
+
+function parsePrecision(text: string): number {
+  const fraction = /^(\d+\.?\d*|\.\d+) ?%$/.test(text) ? Number.parseFloat(text) / 100 : Number.NaN;
+  if (fraction >= LEAST && fraction <= MOST) return fraction;
+  throw new InvalidArgumentError('Use a percentage from 0.5% to 50%, such as 2%.');
+}
+
+/** Returns the arguments that select `precision`; none if it is undefined. */
+export function precisionArguments(precision: number | undefined): string[] {
+  if (precision === undefined) return [];
+  return ['--precision', `${Number((100 * precision).toPrecision(12))}%`];
+}
