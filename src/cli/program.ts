@@ -2,7 +2,7 @@ import { Command, CommanderError, InvalidArgumentError, Option } from 'commander
 import { withoutPasswords } from '../import/secrets.ts';
 import { type AtOptions, atCommand } from './commands/at.ts';
 import { addCalibrate } from './commands/calibrate.ts';
-import { checkCommand } from './commands/check.ts';
+import { type CheckOptions, checkCommand } from './commands/check.ts';
 import { type CompareOptions, compareCommand } from './commands/compare.ts';
 import { type ExplainOptions, explainCommand } from './commands/explain.ts';
 import { explainPlans } from './commands/explain-plans.ts';
@@ -278,14 +278,17 @@ function addInsights(program: Command, io: Io, finish: (status: ExitStatus) => v
 function addOthers(program: Command, io: Io, finish: (status: ExitStatus) => void): void {
   program
     .command('check')
-    .summary('validate scenarios without running them')
+    .summary('validate scenarios and estimate their run time')
     .description(
-      'Validates scenarios without running them, and reports where and why each error occurs.',
+      'Validates scenarios, reports where and why each error occurs, and estimates from a brief ' +
+        'trial how long the runs will take.',
     )
     .argument('<file...>', 'scenario files, or names of bundled scenarios')
     .option('--set <path=value>', 'override a scenario value (repeatable)', collect)
+    .option('--estimate', 'estimate the run time (default: for up to three files)')
+    .option('--no-estimate', 'only validate')
     .addHelpText('after', CHECK_EXAMPLES)
-    .action(async (files: string[], options: { set?: string[] }) =>
+    .action(async (files: string[], options: CheckOptions) =>
       finish(await checkCommand(files, options, io)),
     );
   program

@@ -108,7 +108,8 @@ export class Progress {
 
   private draw(task: number): void {
     this.line.show(() => {
-      const share = this.done.reduce((sum, part, i) => sum + part * this.seconds[i]!, 0) / this.total;
+      const share =
+        this.done.reduce((sum, part, i) => sum + part * this.seconds[i]!, 0) / this.total;
       const left = this.left(share);
       const far = `${this.finished} of ${this.names.length} runs, ${Math.floor(share * 100)} %`;
       return `${far}${left}: ${this.names[task]}`;

@@ -7,6 +7,9 @@ import { CLOCK_CHECK_MASK, ClockWatch, StalledClockError } from './stalled-clock
 import { type Nanoseconds, NEVER } from './time.ts';
 import { Trace } from './trace.ts';
 
+/** The heartbeat comes whenever the step count has none of these bits set. */
+const HEARTBEAT_MASK = 0xfff;
+
 /**
  * A process is a generator that yields wherever simulated time may pass. The primitive that it
  * waits on (a hold, a resource, a signal) schedules the wake-up before the `yield`, which carries
@@ -56,7 +59,7 @@ export class Simulation {
   timedOut = false;
   /** The total number of process steps run. */
   steps = 0;
-  /** Called every 65,536 steps, to report progress. It must not change the simulation. */
+  /** Called every 4,096 steps, to report progress. It must not change the simulation. */
   onHeartbeat: (() => void) | null = null;
   readonly trace = new Trace(this);
   readonly seed: string;
@@ -213,7 +216,7 @@ export class Simulation {
     if (timedOut) this.tickets[process]!++;
     this.running = process;
     this.timedOut = timedOut || (flags & MISSED_BY_TIME) !== 0;
-    if ((++this.steps & CLOCK_CHECK_MASK) === 0) this.checkClock();
+    if ((++this.steps & HEARTBEAT_MASK) === 0) this.beat();
     const done = proceed.call(this.bodies[process]!).done;
     this.running = NO_PROCESS;
     if (done || this.flags[process] !== 0) this.settle(process, done);
@@ -240,11 +243,16 @@ export class Simulation {
     if (!(flags & INTERRUPTED)) return false;
     this.running = process;
     this.timedOut = false;
-    if ((++this.steps & CLOCK_CHECK_MASK) === 0) this.checkClock();
+    if ((++this.steps & HEARTBEAT_MASK) === 0) this.beat();
     const done = this.throwInto(this.bodies[process]!, this.interrupts[process]!);
     this.running = NO_PROCESS;
     this.settle(process, done);
     return true;
+  }
+
+  private beat(): void {
+    this.onHeartbeat?.();
+    if ((this.steps & CLOCK_CHECK_MASK) === 0) this.checkClock();
   }
 
   /**
@@ -253,7 +261,6 @@ export class Simulation {
    * the next check throws.
    */
   private checkClock(): void {
-    this.onHeartbeat?.();
     if (!this.clockWatch.hasStalled(this.now, this.steps, this.bodies.length)) return;
     const fail = (): never => {
       throw new StalledClockError(this.now);

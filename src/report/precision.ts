@@ -11,7 +11,8 @@ export function precisionLines(runs: readonly RunResult[], style: Style): string
   const all = runs.filter(({ precision }) => precision !== undefined);
   if (all.length === 0) return [];
   const isReached = ({ precision }: RunResult) => Number(precision!.status === 'reached');
-  const ordered = all.length > MOST_RUNS ? all.toSorted((a, b) => isReached(a) - isReached(b)) : all;
+  const ordered =
+    all.length > MOST_RUNS ? all.toSorted((a, b) => isReached(a) - isReached(b)) : all;
   const hasSeeds = new Set(all.map(({ variant }) => variant)).size < all.length;
   const indented = (text: string, by: string) =>
     wrap(text, style.width - by.length, 2).map((line) => by + line);
@@ -21,7 +22,8 @@ export function precisionLines(runs: readonly RunResult[], style: Style): string
     const { intervals, status, notes } = precision!;
     const name = hasSeeds ? `${variant}, seed ${seed}` : variant;
     lines.push(...indented(`${name}: ${outcomeText(precision!)}`, '  '));
-    if (intervals.length > 0) lines.push(...table([[], ...intervals.map(rowOf)], style, 4).slice(1));
+    if (intervals.length > 0)
+      lines.push(...table([[], ...intervals.map(rowOf)], style, 4).slice(1));
     if (status !== 'not steady') for (const note of notes) noted.add(note);
   }
   if (all.length > MOST_RUNS) {

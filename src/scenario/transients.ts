@@ -38,7 +38,11 @@ export class Transients {
   private readings: readonly Reading[] | null = null;
 
   /** Rates are taken from the first sample at or after `halfway`. */
-  constructor(world: World, scenario: Scenario, halfway = (scenario.warmup + scenario.duration) / 2) {
+  constructor(
+    world: World,
+    scenario: Scenario,
+    halfway = (scenario.warmup + scenario.duration) / 2,
+  ) {
     this.world = world;
     this.scenario = scenario;
     this.halfway = halfway;

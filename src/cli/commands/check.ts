@@ -4,18 +4,27 @@ import { EXIT, type ExitStatus } from '../exit.ts';
 import { findScenario } from '../files.ts';
 import type { Io } from '../io.ts';
 import type { LoadedScenario } from '../model.ts';
+import { estimateLines } from './check-estimate.ts';
 
 const MOST_NAMES = 8;
+/** With more files, estimates are made only on request, as each needs trial runs. */
+const MOST_ESTIMATES = 3;
 
-/** `pgherd check FILE...`: validates the files without running them and prints every problem. */
+export interface CheckOptions {
+  set?: string[];
+  estimate?: boolean;
+}
+
+/** `pgherd check FILE...`: prints every problem in the files, and how long their runs take. */
 export async function checkCommand(
   files: readonly string[],
-  options: { set?: string[] },
+  options: CheckOptions,
   io: Io,
 ): Promise<ExitStatus> {
   let status: ExitStatus = EXIT.held;
+  const estimates = options.estimate ?? files.length <= MOST_ESTIMATES;
   for (const file of files) {
-    const valid = await checkOne(file, options.set ?? [], io);
+    const valid = await checkOne(file, options.set ?? [], estimates, io);
     if (!valid) status = EXIT.badInput;
   }
   return status;
@@ -35,7 +44,12 @@ function variantWarnings({ runs, warnings: ofBase }: LoadedScenario): string[] {
   return [...variantsOf].map(([text, names]) => `${text} (in ${listed(shortNames(names), 3)})`);
 }
 
-async function checkOne(file: string, set: readonly string[], io: Io): Promise<boolean> {
+async function checkOne(
+  file: string,
+  set: readonly string[],
+  estimates: boolean,
+  io: Io,
+): Promise<boolean> {
   const found = findScenario(file, io.scenarios);
   if (!found.ok) {
     io.stderr.write(`pgherd: ${found.message}\n`);
@@ -59,5 +73,8 @@ async function checkOne(file: string, set: readonly string[], io: Io): Promise<b
   const more = runs.length > MOST_NAMES ? ` and ${runs.length - MOST_NAMES} more` : '';
   const count = runs.length === 1 ? '1 run' : `${runs.length} runs`;
   io.stdout.write(`${found.source.file}: valid, ${count}: ${names.join(', ')}${more}\n`);
+  const resolved = runs.flatMap(({ run }) => run ?? []);
+  if (estimates && resolved.length > 0)
+    for (const line of await estimateLines(resolved)) io.stdout.write(`  ${line}\n`);
   return true;
 }

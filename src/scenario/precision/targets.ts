@@ -5,6 +5,7 @@ import { quantileOf } from '../../measure/slices.ts';
 import { type Comparison, evaluate, metricsOf } from '../expression.ts';
 import { toDistribution } from '../law.ts';
 import type { Scenario } from '../model.ts';
+import { loadVaries } from '../offered-load.ts';
 import { listed } from '../problem.ts';
 import type { Run } from '../variants.ts';
 
@@ -51,7 +52,7 @@ export function targetsOf(run: Run): Targets {
   const onlyCosts = steady.every((name) => name.startsWith('cost.'));
   const obstacles = [
     scenario.faults.length > 0 && 'the scenario has faults',
-    hasVaryingLoad(scenario) && 'the load varies over time',
+    loadVaries(scenario) && 'the load varies over time',
     scenario.workload.clients.size === 0 && 'the scenario has no clients',
     scenario.invariants.length > 0 && 'invariants are checked over the whole run',
     totals.length > 0 &&
@@ -87,12 +88,6 @@ function isSteadyMetric(name: string): boolean {
   if (kind === 'number') return ['1/s', 'bytes/s', 'fraction', 'dollars'].includes(unit);
   if (!name.endsWith('.mean') && quantileOf(name) === undefined) return false;
   return kind === 'distribution' || LEVEL.test(name);
-}
-
-function hasVaryingLoad({ workload, warmup, duration }: Scenario): boolean {
-  return [...workload.clients.values()].some(
-    ({ starts, ends }) => starts > warmup || (ends !== null && ends > warmup && ends < duration),
-  );
 }
 
 /** Returns the mean time between transactions of the client group that runs least often. */

@@ -1,0 +1,36 @@
+/** The lines in which `pgherd check` says how long a scenario's runs will take. */
+import { availableParallelism } from 'node:os';
+import { toSeconds } from '../../kernel/time.ts';
+import type { Run } from '../../scenario/variants.ts';
+import { interruptibly } from '../interrupt.ts';
+import { roughTime } from '../progress.ts';
+
+/** From this real time on, the options that shorten a run are suggested. */
+const LONG_SECONDS = 60;
+/** `--fast` pays only for runs of at least this simulated time. */
+const FAST_FROM_SECONDS = 1800;
+
+export async function estimateLines(runs: readonly Run[]): Promise<string[]> {
+  const { runSeconds } = await import('../../scenario/run-time.ts');
+  const { targetsOf } = await import('../../scenario/precision/targets.ts');
+  const seconds = interruptibly(() => runSeconds(runs.map(({ scenario }) => scenario)));
+  const cores = Math.min(availableParallelism(), runs.length);
+  const total = makespan(seconds, cores);
+  const on = cores > 1 ? ` on ${cores} cores` : '';
+  const lines = [`estimated run time: about ${roughTime(total)}${on}`];
+  if (total < LONG_SECONDS) return lines;
+  if (runs.some((run) => targetsOf(run).obstacles.length === 0))
+    lines.push('--precision 2% ends a steady run once its metrics are that precise');
+  const suitsFast = ({ scenario }: Run) =>
+    scenario.faults.length === 0 && toSeconds(scenario.duration) >= FAST_FROM_SECONDS;
+  if (runs.some(suitsFast)) lines.push('--fast estimates a long run from a scaled-down twin');
+  if (lines.length === 1) lines.push('to shorten it, lower `duration` or the load');
+  return lines;
+}
+
+/** Returns the time to finish if each run, in order, takes the next free core. */
+function makespan(seconds: readonly number[], cores: number): number {
+  const busy = new Array<number>(cores).fill(0);
+  for (const each of seconds) busy[busy.indexOf(Math.min(...busy))]! += each;
+  return Math.max(...busy);
+}
