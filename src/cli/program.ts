@@ -13,9 +13,9 @@ import { type NewOptions, newCommand } from './commands/new.ts';
 import { MOST_RUNS, type RunOptions, refuse, runCommand } from './commands/run.ts';
 import { EXIT, type ExitStatus } from './exit.ts';
 import type { Io } from './io.ts';
+import { precisionOption } from './precision-option.ts';
 import { QueueError } from './queue/errors.ts';
 import { addQueueOption, addWorker } from './queue/options.ts';
-import { precisionOption } from './precision-option.ts';
 
 /** Reserved command names that are not implemented. */
 const NOT_BUILT = ['claims', 'play', 'size'];
