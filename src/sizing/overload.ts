@@ -1,0 +1,65 @@
+/** Detects a load that cannot be sustained, whatever the scenario's checks say. */
+import { toSeconds } from '../kernel/time.ts';
+import type { RunResult } from '../measure/result.ts';
+import type { Run } from '../scenario/variants.ts';
+import type { ClientGroup } from '../scenario/workload-model.ts';
+
+type Metrics = RunResult['metrics'];
+
+/** A queue is growing if it holds this share of the run's work at the end. */
+const BACKLOG_SHARE = 0.01;
+/** Lag that grows from zero ends at twice its mean; steady lag ends near its mean. */
+const GROWING_LAG = 1.4;
+const LEAST_LAG_SECONDS = 0.05;
+
+/**
+ * Returns why a run at constant load and without faults is overloaded, or null: transactions fail,
+ * arrive faster than they complete, or are replicated more slowly than they commit.
+ */
+export function overloadOf(run: Run, { metrics }: Pick<RunResult, 'metrics'>): string | null {
+  const { workload, duration, warmup } = run.scenario;
+  const seconds = toSeconds(duration - warmup);
+  if (metrics['errors']) return `errors occur${commonestError(metrics)}`;
+  const behind = [...workload.clients.values()].find((each) => isBehind(each, metrics, seconds));
+  if (behind) return `the backlog of ${behind.name} grows`;
+  if (!metrics['latency.count']) return 'no transaction completes';
+  const lagging = laggingReplica(run, metrics, seconds);
+  return lagging === null ? null : `the lag of ${lagging} grows`;
+}
+
+function commonestError(metrics: Metrics): string {
+  const [code] = Object.keys(metrics)
+    .filter((name) => name.startsWith('errors.') && metrics[name])
+    .sort((a, b) => metrics[b]! - metrics[a]!);
+  return code === undefined ? '' : ` (SQLSTATE ${code.slice('errors.'.length)})`;
+}
+
+function isBehind(group: ClientGroup, metrics: Metrics, seconds: number): boolean {
+  const of = (name: string) => metrics[`clients.${group.name}.${name}`] ?? 0;
+  const completed = of('latency.count');
+  // In a short run, a stable queue can reach the square root of its arrivals by chance.
+  const allowed = Math.max(BACKLOG_SHARE * completed, Math.sqrt(completed), 2);
+  if (group.rate !== null) {
+    const running = Math.min(group.count, of('throughput.tps') * of('latency.p50'));
+    return of('unfinished') - running > allowed;
+  }
+  if (group.every === null || group.count === 1 || completed === 0) return false;
+  return group.count * Math.floor(seconds / toSeconds(group.every) - 1) - completed > allowed;
+}
+
+/** Returns a standby or subscription whose lag is still rising at the end of the run, or null. */
+function laggingReplica({ scenario }: Run, metrics: Metrics, seconds: number): string | null {
+  for (const metric of Object.keys(metrics)) {
+    const [, gauge, standby, subscription] =
+      /^(servers\.([^.]+)\.replication\.replay_lag|subscriptions\.([^.]+)\.lag)\.end$/.exec(
+        metric,
+      ) ?? [];
+    if (gauge === undefined) continue;
+    const of = (suffix: string) => metrics[`${gauge}.${suffix}`] ?? 0;
+    if (standby && scenario.servers.get(standby)?.settings.recovery_min_apply_delay) continue;
+    const isLarge = of('end') > Math.max(LEAST_LAG_SECONDS, 2 * BACKLOG_SHARE * seconds);
+    const isRising = of('end') > Math.min(GROWING_LAG * of('mean'), of('min') + seconds / 10);
+    if (isLarge && isRising && of('end') > 0.8 * of('max')) return standby ?? subscription!;
+  }
+  return null;
+}
