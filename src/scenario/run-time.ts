@@ -65,7 +65,7 @@ function workRate(scenario: Scenario): number {
   };
   const initial = workOf(world);
   // Connecting is not typical of the run, so it is left out.
-  runWhile(end / 4, () => transactions <= sessions && workOf(world) < initial + 5 * TRIAL_WORK);
+  runWhile(Math.floor(end / 4), () => transactions <= sessions && workOf(world) < initial + 5 * TRIAL_WORK);
   const [from, before] = [sim.now, workOf(world)];
   runWhile(end, () => workOf(world) < before + TRIAL_WORK);
   const share = transactions > 0 ? weighted / transactions : 1;
