@@ -1,4 +1,5 @@
 import { agendas } from './agendas.ts';
+import { answerTimes } from './answer-time.ts';
 import { buffers } from './buffers.ts';
 import { draws } from './draws.ts';
 import { figures } from './figures.ts';
@@ -17,7 +18,8 @@ import { type Row, table } from './table.ts';
 /**
  * `npm run bench` times the simulator and prints a table; `-- run`, `-- loading` and so on select
  * parts. `-- report` times the parts that matter to users and writes reports/speed.md. `-- figures`
- * checks simulated results against theory. The tests time nothing.
+ * checks simulated results against theory. `-- answer-time` races a real server. The tests time
+ * nothing.
  */
 const PARTS: Record<string, () => Promise<Row[]>> = {
   processes,
@@ -34,7 +36,7 @@ const PARTS: Record<string, () => Promise<Row[]>> = {
   statements,
 };
 
-const COMMANDS = ['figures', 'report'];
+const COMMANDS = ['answer-time', 'figures', 'report'];
 
 const wanted = process.argv.slice(2);
 const unknown = wanted.find((name) => !COMMANDS.includes(name) && !PARTS[name]);
@@ -47,6 +49,8 @@ if (unknown !== undefined) {
   const rows: Row[] = [];
   for (const name of chosen) rows.push(...((await PARTS[name]?.()) ?? []));
   if (rows.length > 0) process.stdout.write(table(rows));
+  if (wanted.length === 0 || wanted.includes('answer-time'))
+    process.stdout.write(await answerTimes());
   if (wanted.includes('figures')) figures();
   if (wanted.includes('report')) process.stdout.write(`${await writeSpeedReport()}\n`);
 }
