@@ -57,7 +57,8 @@ export async function answerTimes(
       if (error.message.includes('needs PostgreSQL')) return null;
       throw error;
     });
-    if (server === null) return 'answer-time: skipped, as PostgreSQL and pgbench are not installed\n';
+    if (server === null)
+      return 'answer-time: skipped, as PostgreSQL and pgbench are not installed\n';
     try {
       server.run('pgbench', ['-i', '-q', '-s', String(question.scale), server.url('postgres')]);
       const setUp = (performance.now() - began) / 1000;
@@ -126,13 +127,20 @@ function simulated(program: readonly string[], file: string): Answer {
   return { seconds: seconds * factor, isExtrapolated: true };
 }
 
-function rowOf({ script, scale, rate }: Question, setUp: number, real: Answer, own: Answer): string {
+function rowOf(
+  { script, scale, rate }: Question,
+  setUp: number,
+  real: Answer,
+  own: Answer,
+): string {
   const text = ({ seconds, isExtrapolated }: Answer) =>
     Number.isNaN(seconds) ? 'not steady' : `${seconds.toFixed(1)} s${isExtrapolated ? '*' : ''}`;
   const total = { ...real, seconds: setUp + real.seconds };
   const ratio = total.seconds / own.seconds;
   const quicker =
-    ratio >= 1 ? `pgherd, ${ratio.toFixed(1)} times` : `PostgreSQL, ${(1 / ratio).toFixed(1)} times`;
+    ratio >= 1
+      ? `pgherd, ${ratio.toFixed(1)} times`
+      : `PostgreSQL, ${(1 / ratio).toFixed(1)} times`;
   const cells = [`${script}, scale ${scale}, ${rate} tps`, `${setUp.toFixed(1)} s`];
   cells.push(text(real), text(total), text(own), Number.isNaN(ratio) ? 'unknown' : quicker);
   return `| ${cells.join(' | ')} |`;

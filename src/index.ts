@@ -8,6 +8,7 @@
  * This entry point imports no Node modules, so it also runs in a web worker.
  */
 export type { ErrorRange } from './measure/error-ranges.ts';
+export type { MetricInterval, Precision } from './measure/precision.ts';
 export type {
   BillItem,
   ClaimResult,
