@@ -18,7 +18,7 @@ const PER_RUN = 0.05;
 const TRIAL_WORK = 0.03;
 const LONGEST_TRIAL: Nanoseconds = 60 * SECOND;
 /** Runs beyond this number are scaled from the trial of a neighbour. */
-const MOST_TRIALS = 4;
+const MOST_TRIALS = 3;
 
 /** Returns the estimated CPU seconds of each run. */
 export function runSeconds(scenarios: readonly Scenario[]): number[] {
@@ -65,7 +65,10 @@ function workRate(scenario: Scenario): number {
   };
   const initial = workOf(world);
   // Connecting is not typical of the run, so it is left out.
-  runWhile(Math.floor(end / 4), () => transactions <= sessions && workOf(world) < initial + 5 * TRIAL_WORK);
+  runWhile(
+    Math.floor(end / 4),
+    () => transactions <= sessions && workOf(world) < initial + 5 * TRIAL_WORK,
+  );
   const [from, before] = [sim.now, workOf(world)];
   runWhile(end, () => workOf(world) < before + TRIAL_WORK);
   const share = transactions > 0 ? weighted / transactions : 1;

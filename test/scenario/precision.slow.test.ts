@@ -70,6 +70,23 @@ test('intervals cover the arrival rate and the latency of a long run', () => {
   expect(covering.length).toBeGreaterThanOrEqual(30); // 34.2 less three standard deviations
 }, 120_000);
 
+test('a gauge gets intervals, and measuring it twice changes no metric', () => {
+  const set = [
+    `${APP}.run=simple-update`,
+    `${APP}.rate=100/s`,
+    'servers.copy={hardware: db, standby_of: main}',
+    'slo=[servers.copy.replication.replay_lag.p95 < 1s]',
+  ];
+  const short = run([...set, 'duration=60s'], { precision: 0.2 });
+  const { status, warmupSeconds, stoppedAtSeconds, intervals } = short.precision!;
+  expect(status).toBe('reached');
+  expect(intervals[0]!.low).toBeGreaterThan(0);
+  const plain = run([...set, `warmup=${warmupSeconds}s`, `duration=${stoppedAtSeconds}s`]);
+  const lags = ({ metrics }: typeof plain) =>
+    Object.entries(metrics).filter(([name]) => name.includes('.replication.'));
+  expect(lags(short)).toEqual(lags(plain));
+});
+
 test('a run that is too short says how long it needs', () => {
   const { precision } = run(['warmup=1s', 'duration=5s'], { precision: 0.01 });
   expect(precision).toMatchObject({ status: 'not reached', stoppedAtSeconds: 5 });

@@ -5,6 +5,8 @@ import type { Run } from '../../scenario/variants.ts';
 import { interruptibly } from '../interrupt.ts';
 import { roughTime } from '../progress.ts';
 
+/** The time to load the program and compile its hot code. */
+const START_UP_SECONDS = 1.5;
 /** From this real time on, the options that shorten a run are suggested. */
 const LONG_SECONDS = 60;
 /** `--fast` pays only for runs of at least this simulated time. */
@@ -13,9 +15,15 @@ const FAST_FROM_SECONDS = 1800;
 export async function estimateLines(runs: readonly Run[]): Promise<string[]> {
   const { runSeconds } = await import('../../scenario/run-time.ts');
   const { targetsOf } = await import('../../scenario/precision/targets.ts');
-  const seconds = interruptibly(() => runSeconds(runs.map(({ scenario }) => scenario)));
+  let seconds: number[];
+  try {
+    seconds = interruptibly(() => runSeconds(runs.map(({ scenario }) => scenario)));
+  } catch (error) {
+    // The file is still valid. `run` reports such an error with the command that reproduces it.
+    return [`no estimate of the run time, because the trial failed: ${String(error)}`];
+  }
   const cores = Math.min(availableParallelism(), runs.length);
-  const total = makespan(seconds, cores);
+  const total = START_UP_SECONDS + makespan(seconds, cores);
   const on = cores > 1 ? ` on ${cores} cores` : '';
   const lines = [`estimated run time: about ${roughTime(total)}${on}`];
   if (total < LONG_SECONDS) return lines;

@@ -43,7 +43,16 @@ export class SlowCycles {
   missed(warmup: Nanoseconds): string[] {
     const servers = this.withoutCheckpoint(warmup).map(({ name }) => name);
     const tables = [...new Set(this.writers().flatMap((server) => this.unvacuumed(server)))];
+    const isPartial = this.writers().some(
+      ({ name, storage, settings }) =>
+        !storage.isSeparated &&
+        this.scenario.servers.get(name)!.start.isSteady &&
+        this.world.sim.now - warmup < settings.checkpoint_timeout,
+    );
     return [
+      isPartial &&
+        'the run was shorter than checkpoint_timeout, so the intervals may leave out the ' +
+          'variation over a checkpoint cycle',
       servers.length > 0 &&
         `the run ended before the first checkpoint of ${listed(servers, 3)}, so the intervals ` +
           'leave out its effect; set `start: {steady: true}` to include it',
