@@ -1,0 +1,54 @@
+/** The full-scale bill: that of the windows, with usage averaged over the whole run. */
+import { COST_CATEGORIES } from '../../measure/charges.ts';
+import { HOURS_PER_MONTH } from '../../measure/metrics/cost.ts';
+import type { BillItem } from '../../measure/result.ts';
+import type { Scenario } from '../../scenario/model.ts';
+import { weightedMean } from './window-metrics.ts';
+import type { Window } from './windows.ts';
+
+export function combinedBill(scenario: Scenario, windows: readonly Window[]): BillItem[] {
+  const time = windows.reduce((sum, { standsFor }) => sum + standsFor, 0);
+  const keyOf = ({ category, subject, item }: BillItem) => `${category}/${subject}/${item}`;
+  const all = windows.flatMap(({ result }) => result.bill ?? []);
+  const items = [...new Map(all.map((item) => [keyOf(item), item])).values()].map((item) => {
+    const quantities = windows.map(({ result: { bill = [] } }) =>
+      bill.reduce((sum, each) => sum + (keyOf(each) === keyOf(item) ? each.quantity : 0), 0),
+    );
+    const mean = quantities.every((each) => each === quantities[0])
+      ? quantities[0]!
+      : quantities.reduce((sum, each, i) => sum + (each * windows[i]!.standsFor) / time, 0);
+    const quantity = surplusCredits(scenario, windows, item) ?? mean;
+    return { ...item, quantity, monthly: item.unitPrice === null ? null : quantity * item.unitPrice };
+  });
+  return items.filter(({ quantity }) => quantity > 0);
+}
+
+/** Quiet hours earn the CPU credits that busy ones spend, so only the mean utilization counts. */
+function surplusCredits(scenario: Scenario, windows: readonly Window[], item: BillItem) {
+  const { usage } =
+    windows[0]!.charges.find(
+      ({ category, subject }) => category === item.category && subject === item.subject,
+    ) ?? {};
+  if (usage?.kind !== 'cpu-surplus') return null;
+  const server = [...scenario.servers.values()].find(({ host }) => host === usage.host);
+  if (!server) return null;
+  const utilization = weightedMean(windows, `servers.${server.name}.cpu.utilization`) ?? 0;
+  return Math.max(0, utilization - usage.baseline) * usage.vcpus * HOURS_PER_MONTH;
+}
+
+/** Returns the `cost` metrics of a bill at a throughput of `tps`. */
+export function costMetrics(bill: readonly BillItem[], tps: number): Map<string, number | null> {
+  const total = (items: readonly BillItem[]) =>
+    items.some(({ monthly }) => monthly === null)
+      ? null
+      : items.reduce((sum, { monthly }) => sum + monthly!, 0);
+  const monthly = total(bill);
+  const millions = (tps * 3600 * HOURS_PER_MONTH) / 1e6;
+  return new Map([
+    ...COST_CATEGORIES.map(
+      (name) => [`cost.${name}`, total(bill.filter(({ category }) => category === name))] as const,
+    ),
+    ['cost.monthly', monthly],
+    ['cost.per_million_transactions', monthly !== null && tps > 0 ? monthly / millions : null],
+  ]);
+}

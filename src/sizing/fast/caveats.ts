@@ -1,0 +1,96 @@
+/** Warnings about what an estimate leaves out in a particular scenario. */
+import { toSeconds } from '../../kernel/time.ts';
+import type { Scenario } from '../../scenario/model.ts';
+import { lateErrors, type Parts } from './combine.ts';
+import type { Exhaustion } from './credits.ts';
+import { percent, timeText } from './obstacles.ts';
+
+/** Growth of the tables from which the windows' initial tables no longer stand for the run. */
+const NOTABLE_GROWTH = 0.25;
+
+export function caveats(scenario: Scenario, parts: Parts, drained: readonly Exhaustion[]): string[] {
+  const credits = drained
+    .filter(({ server }, i) => drained.findIndex((each) => each.server === server) === i)
+    .map(
+      ({ server, at }) =>
+        `the disk of ${server} runs out of burst credits about ${timeText(toSeconds(at))} into ` +
+        'the run',
+    );
+  const ofWindows = parts.windows[0]!.result.warnings.filter((text) => /Mbit\/s/.test(text));
+  return [
+    ...credits,
+    ...ofWindows,
+    ...errors(parts),
+    ...growth(parts),
+    ...longJobs(parts),
+    ...unestimated(scenario, parts),
+  ];
+}
+
+function errors(parts: Parts): string[] {
+  const late = lateErrors(parts);
+  if (late.length === 0) return [];
+  const { t, v } = parts.small.series['errors']!;
+  const first = t[v.findIndex((rate) => rate)] ?? 0;
+  return [
+    `transactions fail with SQLSTATE ${late.join(', ')} from about ${timeText(first)} into the ` +
+      'run; latency and utilization describe the time before that',
+  ];
+}
+
+function growth({ small: { metrics } }: Parts): string[] {
+  const total = (suffix: string) =>
+    Object.keys(metrics)
+      .filter((name) => name.includes('.tables.') && name.endsWith(`.bytes.${suffix}`))
+      .reduce((sum, name) => sum + (metrics[name] ?? 0), 0);
+  const grown = total('end') / total('min') - 1;
+  if (!(grown >= NOTABLE_GROWTH)) return [];
+  const amount = grown < 10 ? `by ${percent(grown)}` : 'more than tenfold';
+  return [
+    `the tables grow ${amount}, but latency and utilization were measured at their initial ` +
+      'size; run again with the final size to see its effect',
+  ];
+}
+
+function longJobs({ windows }: Parts): string[] {
+  return windows.flatMap(({ level: { job }, result, seconds }) =>
+    job && !result.metrics[`clients.${job.name}.latency.count`]
+      ? [
+          `the job ${job.name} did not finish within its window, so only its first ${seconds} s ` +
+            'count towards latency and utilization',
+        ]
+      : [],
+  );
+}
+
+function unestimated(scenario: Scenario, { windows }: Parts): string[] {
+  const { transactions } = scenario.workload;
+  const isSkewed = [...transactions.values()].some(
+    (each) => each.kind === 'script' && /random_zipfian/i.test(each.script),
+  );
+  const has = (pattern: RegExp) =>
+    windows.some(({ result: { metrics } }) =>
+      Object.keys(metrics).some((name) => pattern.test(name) && metrics[name]),
+    );
+  const standbysRead =
+    [...scenario.servers.values()].some(
+      ({ name, standbyOf }) =>
+        standbyOf !== null &&
+        windows.some(({ result }) => result.metrics[`servers.${name}.connections.active`]),
+    );
+  const notes: readonly (readonly [boolean, string])[] = [
+    [
+      isSkewed,
+      'Zipfian keys are more concentrated at full scale than in the twin, so full-page images, ' +
+        'checkpoint writes and bloat may be overestimated',
+    ],
+    [has(/\.multixacts\.created$/), 'the age of multixacts and the vacuums it causes are left out'],
+    [standbysRead, 'recovery conflicts caused by vacuum, and the lag they add, are left out'],
+    [scenario.alerts.length > 0, 'alerts are not evaluated with --fast'],
+    [
+      scenario.invariants.length > 0,
+      'invariants cover every moment of a run, so --fast can find one broken but not confirm it',
+    ],
+  ];
+  return notes.flatMap(([applies, text]) => (applies ? [text] : []));
+}

@@ -1,0 +1,123 @@
+/** Puts together the metrics and series of an estimate, each with its origin. */
+import { SECOND } from '../../kernel/time.ts';
+import type { Origin } from '../../measure/estimation.ts';
+import type { BillItem, RunResult } from '../../measure/result.ts';
+import type { SeriesPoints } from '../../measure/series.ts';
+import { PAGE_BYTES } from '../../postgres/buffers/page.ts';
+import { costMetrics } from './bill.ts';
+import { type Method, methodOf } from './origins.ts';
+import type { Twin } from './twin.ts';
+import { fromWindows } from './window-metrics.ts';
+import type { Window } from './windows.ts';
+
+/** Below this size in the twin, whole pages and pruning decide a table's figures, not its rows. */
+const SMALLEST_TABLE_BYTES = 32 * PAGE_BYTES;
+
+export interface Parts {
+  readonly twin: Twin;
+  /** The twin's result. */
+  readonly small: RunResult;
+  readonly windows: readonly Window[];
+}
+
+interface Figure<Value> {
+  readonly value: Value;
+  readonly origin: Origin;
+}
+
+const UNAVAILABLE: Figure<null> = { value: null, origin: 'unavailable' };
+
+/** Returns the SQLSTATEs that only the twin has: errors that come with time, as of a full disk. */
+export function lateErrors({ small: { metrics }, windows }: Parts): string[] {
+  return Object.keys(metrics)
+    .filter((name) => /^errors\.\w{5}$/.test(name) && metrics[name])
+    .filter((name) => !windows.some(({ result }) => result.metrics[name]))
+    .map((name) => name.slice('errors.'.length))
+    .filter((sqlstate) => !sqlstate.startsWith('40'));
+}
+
+export function combinedMetrics(
+  parts: Parts,
+  bill: readonly BillItem[],
+): Map<string, Figure<number | null>> {
+  const results = [parts.small, ...parts.windows.map(({ result }) => result)];
+  const names = new Set(results.flatMap(({ metrics }) => Object.keys(metrics)));
+  const late = lateErrors(parts);
+  const figures = new Map([...names].map((name) => [name, figureOf(parts, name, late)]));
+  for (const [name, value] of costMetrics(bill, figures.get('throughput.tps')!.value ?? 0)) {
+    figures.set(name, { value, origin: 'windows' });
+  }
+  return figures;
+}
+
+function figureOf(parts: Parts, name: string, late: readonly string[]): Figure<number | null> {
+  const { twin, small, windows } = parts;
+  const method = methodOf(name);
+  if (method === null || method === 'bill' || isOfSmallTable(small, name)) return UNAVAILABLE;
+  if (late.length > 0 && /(^|\.)(outage|availability)\./.test(name)) return UNAVAILABLE;
+  if (late.length > 0 && /^((clients|transactions)\.[^.]+\.)?errors\b/.test(name)) {
+    return ofTransactions(parts, name);
+  }
+  const value = small.metrics[name] ?? null;
+  if (method === 'transactions') return ofTransactions(parts, name);
+  if (method === 'same') return { value, origin: 'twin' };
+  if (method !== 'amount') return { value: fromWindows(windows, name, method), origin: 'windows' };
+  return { value: value && Math.round(value * twin.factor), origin: 'twin-scaled' };
+}
+
+function isOfSmallTable({ metrics }: RunResult, name: string): boolean {
+  const [, table, figure] =
+    /^(servers\.[^.]+\.tables\..+?)\.(\w+)(\.(mean|min|max|end|p\d+))?$/.exec(name) ?? [];
+  if (table === undefined || figure === 'xid_age' || figure === 'partitions') return false;
+  return (metrics[`${table}.heap_bytes.max`] ?? 0) < SMALLEST_TABLE_BYTES;
+}
+
+/** Scales a count or a rate of transactions back, each client group by its own divisor. */
+function ofTransactions({ twin, small: { metrics } }: Parts, name: string): Figure<number | null> {
+  const [, scope, subject, rest] = /^(?:(clients|transactions)\.([^.]+)\.)?(.*)$/.exec(name)!;
+  const { divisors, scenario } = twin;
+  const scaled = (value: number): Figure<number> => ({
+    value: rest!.startsWith('throughput') ? value : Math.round(value),
+    origin: 'twin-scaled',
+  });
+  if (scope === undefined) {
+    const own = [...divisors].map(([group, by]) => by * (metrics[`clients.${group}.${rest}`] ?? 0));
+    return scaled(own.reduce((sum, each) => sum + each, 0));
+  }
+  const groups = [...scenario.workload.clients.values()].filter(({ name: group, run }) =>
+    scope === 'clients' ? group === subject : run.some((each) => each.transaction === subject),
+  );
+  const [divisor = twin.factor, other] = new Set(groups.map((each) => divisors.get(each.name)!));
+  if (other !== undefined) return UNAVAILABLE;
+  const value = metrics[name] ?? 0;
+  return divisor === 1 ? { value, origin: 'twin' } : scaled(value * divisor);
+}
+
+/** Scales the twin's series back, or draws a series as steps at the values of the windows. */
+export function combinedSeries(parts: Parts): Map<string, Figure<SeriesPoints>> {
+  const { twin, small, windows } = parts;
+  const timeline = windows
+    .flatMap((window) => window.level.slices.map(({ to }) => ({ to, window })))
+    .sort((a, b) => a.to - b.to);
+  const windowAt = (seconds: number) =>
+    (timeline.find(({ to }) => to > seconds * SECOND) ?? timeline.at(-1)!).window;
+  const hasLateErrors = lateErrors(parts).length > 0;
+  const series = new Map<string, Figure<SeriesPoints>>();
+  for (const [name, { t, v }] of Object.entries(small.series)) {
+    const metric = methodOf(`${name}.mean`) && !methodOf(name) ? `${name}.mean` : name;
+    const method: Method | null = name === 'errors' && hasLateErrors ? 'amount' : methodOf(metric);
+    if (method === 'amount' || method === 'transactions') {
+      const value = { t, v: v.map((each) => each && each * twin.factor) };
+      series.set(name, { value, origin: 'twin-scaled' });
+    } else if (method === 'mean' || method === 'summary' || method === 'total') {
+      const level = ({ result, seconds }: Window) => {
+        const value = result.metrics[result.metrics[metric] === undefined ? `${name}.mean` : metric];
+        return value == null ? null : value / (method === 'total' ? seconds : 1);
+      };
+      const halfStep = (t[1] ?? 0) / 2;
+      const value = { t, v: t.map((at) => level(windowAt(at + halfStep))) };
+      series.set(name, { value, origin: 'windows' });
+    }
+  }
+  return series;
+}
