@@ -9,6 +9,7 @@
  */
 export type { ErrorRange } from './measure/error-ranges.ts';
 export type { MetricInterval, Precision } from './measure/precision.ts';
+export type { Estimation, EstimationWindow, Origin } from './measure/estimation.ts';
 export type {
   BillItem,
   ClaimResult,
@@ -46,4 +47,5 @@ export {
   scenarioJsonSchema,
 } from './scenario/index.ts';
 export { simulate } from './scenario/simulate.ts';
+export { type FastOptions, simulateFast } from './sizing/fast/simulate-fast.ts';
 export type { PlanAnswer, Planned, PlanRequest } from './workload/planner/request.ts';

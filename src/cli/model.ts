@@ -91,7 +91,7 @@ export interface PlannedRun {
     seed: number,
     onProgress: (simulatedSeconds: number) => void,
     history?: HistoryFormat | null,
-    options?: { precision?: number | undefined },
+    options?: { precision?: number | undefined; fast?: boolean | undefined },
   ): Promise<FinishedRun | Refusal>;
   /** Runs up to time `at` and returns the view's contents for each server. */
   look?(

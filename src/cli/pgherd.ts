@@ -23,6 +23,8 @@ import type {
 } from './model.ts';
 import { NO_SOURCES, type PlanSources, Plans, usualSources } from './plans/plans.ts';
 
+type Simulate = typeof import('../scenario/simulate.ts').simulate;
+
 /* The simulation modules are imported lazily, because module loading is half of startup time. */
 
 /** Returns the command line's model, which takes query plans from `sources`. */
@@ -130,8 +132,10 @@ function planned(run: Run): PlannedRun {
       subject ??= subjectOf(run.scenario);
       return subject.attempt(trial);
     },
-    async simulate(seed, onProgress, format = null, { precision } = {}) {
-      const { simulate } = await import('../scenario/simulate.ts');
+    async simulate(seed, onProgress, format = null, { precision, fast } = {}) {
+      const simulate: Simulate = fast
+        ? (await import('../sizing/fast/simulate-fast.ts')).simulateFast
+        : (await import('../scenario/simulate.ts')).simulate;
       const started = performance.now();
       const outcome = interruptibly(() =>
         simulate(run, {

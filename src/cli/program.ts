@@ -170,6 +170,9 @@ function addRun(program: Command, io: Io, finish: (status: ExitStatus) => void):
       'run with n consecutive seeds and summarize the results',
       wholeNumber(1, MOST_RUNS),
     )
+    .addOption(
+      new Option('--fast', 'estimate a long run from a scaled-down twin and short windows').conflicts(['history', 'precision']),
+    )
     .option('--history <file>', 'write the read/write history for Jepsen (.edn or .json)');
   reporting(run).addHelpText('after', RUN_EXAMPLES);
   for (const flags of NOT_BUILT_OPTIONS) run.addOption(new Option(flags).hideHelp());

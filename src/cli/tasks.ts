@@ -12,6 +12,8 @@ export interface Task {
   text?: string;
   /** If set, the run ends once its confidence intervals have this relative half-width. */
   precision?: number;
+  /** If true, the run is estimated from a scaled-down twin. */
+  fast?: boolean;
 }
 
 /** A batch of tasks. Each thread loads the scenario from `source` itself. */
@@ -54,7 +56,7 @@ export type Executor = (job: Job, hooks: ExecutionHooks) => Promise<TaskOutcome[
 /** Runs one task, returning any exception as an internal error. */
 export async function perform(
   run: PlannedRun,
-  { seed, trial, precision }: Task,
+  { seed, trial, precision, fast }: Task,
   history: HistoryFormat | null,
   onProgress: (simulatedSeconds: number) => void,
 ): Promise<TaskOutcome> {
@@ -65,7 +67,7 @@ export async function perform(
       simulatedSeconds = seconds;
       onProgress(seconds);
     };
-    const result = await run.simulate(seed, reportProgress, history, { precision });
+    const result = await run.simulate(seed, reportProgress, history, { precision, fast });
     return 'refused' in result ? result : { result };
   } catch (thrown) {
     return { fault: faultOf(thrown, simulatedSeconds) };

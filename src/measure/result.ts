@@ -1,6 +1,7 @@
 import type { Rule } from '../ha/patroni/rules.ts';
 import type { CostCategory } from './charges.ts';
 import type { ErrorRange } from './error-ranges.ts';
+import type { Estimation } from './estimation.ts';
 import type { Phase } from './failovers.ts';
 import type { OperationHistory } from './history/history.ts';
 import type { Precision } from './precision.ts';
@@ -190,6 +191,8 @@ export interface RunResult {
   precision?: Precision;
   /** The items that sum to `cost.monthly`; absent in results of earlier versions. */
   bill?: BillItem[];
+  /** Present if the figures are estimates, as with `--fast`. */
+  estimated?: Estimation;
   series: { readonly [name: string]: SeriesPoints };
   events: RunEvent[];
   outages: Outage[];

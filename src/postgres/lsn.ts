@@ -5,13 +5,29 @@
 export type Lsn = number;
 
 export const WAL_PAGE_BYTES = 8192;
-export const WAL_SEGMENT_BYTES = 16 * 1024 * 1024;
+export const DEFAULT_WAL_SEGMENT_BYTES = 16 * 1024 * 1024;
+/** The default, except within `withWalSegmentBytes`. Do not derive module constants from it. */
+export let WAL_SEGMENT_BYTES = DEFAULT_WAL_SEGMENT_BYTES;
 /** Header size of a segment's first page (access/xlog_internal.h). */
 export const LONG_HEADER_BYTES = 40;
 const SHORT_HEADER_BYTES = 24;
 
 /** The first insert position of a new cluster: initdb leaves a little over one segment. */
 export const FIRST_LSN: Lsn = 0x1500000;
+
+/**
+ * Calls `action` with another segment size, like a Postgres built with one. `action` must be
+ * synchronous, and must both build and finish every simulation that it uses.
+ */
+export function withWalSegmentBytes<Value>(bytes: number, action: () => Value): Value {
+  const before = WAL_SEGMENT_BYTES;
+  WAL_SEGMENT_BYTES = bytes;
+  try {
+    return action();
+  } finally {
+    WAL_SEGMENT_BYTES = before;
+  }
+}
 
 export function formatLsn(lsn: Lsn): string {
   const high = Math.floor(lsn / 0x100000000);

@@ -31,6 +31,7 @@ function runOf(run: RunResult): Record<string, unknown> {
     ...(run.confidence ? { confidence: run.confidence } : {}),
     ...(run.precision ? { precision: run.precision } : {}),
     ...(run.bill ? { bill: run.bill } : {}),
+    ...(run.estimated ? { estimated: run.estimated } : {}),
     observe: run.observe,
     ...(run.slo ? { slo: run.slo } : {}),
     expect: run.expect,

@@ -4,6 +4,7 @@ import { poolLoads } from '../measure/pool-load.ts';
 import type { RunResult, VariantSummary } from '../measure/result.ts';
 import type { Estimate } from '../measure/statistics.ts';
 import { summarize } from '../measure/summary.ts';
+import { withOrigin } from './estimation.ts';
 import { DERIVED, type Figure, figuresOf, storageFiguresOf, unitOfFigure } from './figures.ts';
 import { formatValue } from './units.ts';
 
@@ -102,9 +103,9 @@ function qualified(runs: readonly RunResult[], metric: string, text: string): st
   if (metric === DERIVED.busiest) {
     const names = runs.flatMap(({ metrics }) => busiestResource(metrics)?.resource ?? []);
     const distinct = [...new Set(names)];
-    return `${distinct.length > 2 ? 'varies' : distinct.join(' or ')} ${text}`;
+    return `${distinct.length > 2 ? 'varies' : distinct.join(' or ')} ${withOrigin(runs, metric, text)}`;
   }
-  return runs.some((run) => isLowerBound(run, metric)) ? `≥ ${text}` : text;
+  return runs.some((run) => isLowerBound(run, metric)) ? `≥ ${text}` : withOrigin(runs, metric, text);
 }
 
 /** Whether the value would have been higher had the run lasted to the end of its outage. */

@@ -3,6 +3,7 @@ import { backlogLines, deadlockLines } from './backlog.ts';
 import { billHint, billSections } from './bill.ts';
 import { confidenceLines } from './confidence.ts';
 import { withEscapedControls } from './control-characters.ts';
+import { estimationSections } from './estimation.ts';
 import { lengthsOf, warmupOf } from './lengths.ts';
 import { poolLines } from './pool-notes.ts';
 import { precisionLines } from './precision.ts';
@@ -32,6 +33,7 @@ export function renderText(given: Report, style: Style): string {
     header(report, style),
     verdictLines(runs, style),
     report.summary ? summaryTable(runs, report.summary, style) : figureTable(runs, style),
+    ...estimationSections(first, style),
     ...(report.showsBill ? billSections(first, style) : [billHint(first, style)]),
     precisionLines(runs, style),
     confidenceLines(runs, style),

@@ -18,7 +18,7 @@ import type {
 } from '../measure/result.ts';
 import { stillDownWarnings } from '../measure/still-down.ts';
 import { unbuilt } from './build/unbuilt.ts';
-import { buildWorld } from './build/world.ts';
+import { buildWorld, type World } from './build/world.ts';
 import { confidenceOf } from './confidence.ts';
 import { Driver } from './driver.ts';
 import { type Comparison, evaluate, metricsOf } from './expression.ts';
@@ -34,6 +34,8 @@ export interface SimulateOptions {
   readonly seed?: number;
   /** Called periodically with the simulated time reached. */
   readonly onProgress?: (simulated: Nanoseconds) => void;
+  /** Called with the simulated system before it runs, for callers that observe it. */
+  readonly onBuilt?: (world: World) => void;
   /** Ends the run early, for digest checks. */
   readonly until?: Nanoseconds;
   /** Returns all reads and writes of the sessions in `result.history`. */
@@ -73,6 +75,7 @@ export function simulate(run: Run, options: SimulateOptions = {}): RunResult | R
   const targets = target === undefined ? null : targetsOf(run);
   const mayStop = targets !== null && targets.obstacles.length === 0;
   const world = buildWorld(mayStop ? sizedForEarlyEnd(scenario) : scenario, seed);
+  options.onBuilt?.(world);
   const { sim } = world;
   const observed = { ...world.observed }; // the stopping rule may move its warm-up
   const recorded = options.history || asksForAnomalies(run);
@@ -205,7 +208,7 @@ function eventsOf(notes: readonly Note[], alerts: readonly RunEvent[]): RunEvent
 }
 
 /** Evaluates a comparison, taking a metric's value from `raised` if it is there. */
-function judge(
+export function judge(
   comparison: Comparison,
   metrics: ReadonlyMap<string, number | null>,
   raised?: ReadonlyMap<string, number>,
@@ -217,7 +220,7 @@ function judge(
   return { text, left, right, holds, ...(why === undefined ? {} : { reason: why }) };
 }
 
-function verdictOf(
+export function verdictOf(
   observe: readonly ComparisonResult[],
   invariants: readonly InvariantResult[],
   expect: readonly ComparisonResult[],
@@ -228,7 +231,7 @@ function verdictOf(
   return expect.every(({ holds }) => holds) ? 'held' : 'failed';
 }
 
-function claimsOf(
+export function claimsOf(
   scenario: Scenario,
   variant: string,
   metrics: ReadonlyMap<string, number | null>,

@@ -6,11 +6,12 @@ export function replayCommand(
   file: string,
   variant: string,
   seed: number,
-  options: { set?: string[]; precision?: number },
+  options: { set?: string[]; precision?: number; fast?: boolean },
 ): { command: string; variant: string; seed: number } {
   const words = ['pgherd', 'run', pathArgument(file), '--variant', variant, '--seed', String(seed)];
   for (const setting of options.set ?? []) words.push('--set', setting);
   words.push(...precisionArguments(options.precision));
+  if (options.fast) words.push('--fast');
   return { command: commandLine(words), variant, seed };
 }
 

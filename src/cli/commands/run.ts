@@ -35,6 +35,7 @@ export interface RunOptions {
   html?: string;
   history?: string;
   bill?: boolean;
+  fast?: boolean;
   quiet?: boolean;
 }
 
@@ -92,6 +93,7 @@ export async function prepare(
   }
   const tasks = tasksOf(loaded.scenario, chosen.runs, options);
   if (options.precision) for (const task of tasks) task.precision = options.precision;
+  if (options.fast) for (const task of tasks) task.fast = true;
   const collision = collisionOf(outputsOf(loaded.scenario, tasks, options), inputsOf(found.source));
   if (collision) return wrong(collision);
   return { ok: true, source: found.source, scenario: loaded.scenario, tasks };

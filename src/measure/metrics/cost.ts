@@ -5,7 +5,7 @@ import type { Observed } from '../observed.ts';
 import type { BillItem } from '../result.ts';
 
 /** Cloud providers turn an hourly price into a monthly one with 730 hours. */
-const HOURS_PER_MONTH = 730;
+export const HOURS_PER_MONTH = 730;
 const SECONDS_PER_MONTH = HOURS_PER_MONTH * 3600;
 
 const CATEGORY_DOCS: Readonly<Record<CostCategory, string>> = {

@@ -36,8 +36,8 @@ export interface SegmentChanges {
   readonly filled: number;
 }
 
-/** A checkpoint past this offset in a segment preallocates the next one. */
-const PREALLOCATE_FROM = 0.75 * WAL_SEGMENT_BYTES;
+/** A checkpoint past this fraction of a segment preallocates the next one. */
+const PREALLOCATE_FROM = 0.75;
 
 /** The space for the files. */
 export type Space = Pick<Disk, 'allocate' | 'release'>;
@@ -100,7 +100,7 @@ export class WalSegments {
     const stop = Math.min(kept, needs.archivedSegment + 1);
     const retired = Math.max(0, stop - this.first);
     for (; this.first < stop; this.first++) this.retire(ahead);
-    const isLate = end % WAL_SEGMENT_BYTES >= PREALLOCATE_FROM;
+    const isLate = end % WAL_SEGMENT_BYTES >= PREALLOCATE_FROM * WAL_SEGMENT_BYTES;
     return { retired, filled: isLate ? this.preallocate(segmentOf(end) + 1) : 0 };
   }
 

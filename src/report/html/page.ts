@@ -13,6 +13,7 @@ import { pointNames } from '../tables.ts';
 import { formatCount } from '../units.ts';
 import { firstOfEach, INVARIANT_LABELS, outcomeOf, sides } from '../verdicts.ts';
 import { bills } from './bill.ts';
+import { estimation } from './estimation.ts';
 import { figures } from './figures.ts';
 import { lessonMarkup } from './lesson.ts';
 import { STYLE_SHEET } from './look.ts';
@@ -45,7 +46,7 @@ export function renderHtml(report: Report): string {
 <h1>${title}</h1>
 <p class="facts">${factsOf(report)}</p>
 ${lessonMarkup(scenario.lesson ?? '')}
-${figures(shown, report)}
+${figures(shown, report)}${estimation(first)}
 ${confidenceNotes(report.runs).map((note) => html`<p class="why">${note}</p>`)}${warnings(report)}
 ${summary ? html`<p class="why">The sections below show seed ${first[0]!.seed}.</p>` : null}
 ${overTime(shown)}

@@ -1,0 +1,106 @@
+/** Marks the figures of a `--fast` run as estimates, and explains where they come from. */
+import type { Estimation, EstimationWindow } from '../measure/estimation.ts';
+import type { RunResult } from '../measure/result.ts';
+import { type Style, table, wrap } from './style.ts';
+import { formatNumber, formatSeconds, formatValue, unitOf } from './units.ts';
+
+/** With more variants than this, only the JSON lists their windows and slow figures. */
+const MOST_DETAILED = 3;
+const MOST_TABLES = 4;
+
+export interface EstimationTable {
+  readonly title: string;
+  /** The first row has the column heads. */
+  readonly rows: readonly (readonly string[])[];
+}
+
+/** Marks a figure's text if it is estimated. Figures that reports derive come from the windows. */
+export function withOrigin(runs: readonly RunResult[], metric: string, text: string): string {
+  const estimated = runs.find((run) => run.estimated)?.estimated;
+  if (!estimated) return text;
+  return `~${text} ${estimated.origins[metric]?.startsWith('twin') ? 'T' : 'W'}`;
+}
+
+/** Returns the paragraph that explains the marks, or null if no run is estimated. */
+export function estimationNote(runs: readonly RunResult[]): string | null {
+  const factors = runs.flatMap(({ estimated }) => estimated?.factor ?? []);
+  if (factors.length === 0) return null;
+  const range = new Set([Math.min(...factors), Math.max(...factors)].map(formatNumber));
+  return (
+    `~ Estimated with --fast. T: from a twin with ${[...range].join(' to ')} times less data and ` +
+    'load, scaled back. W: from short full-scale windows, weighted by the time that each stands ' +
+    'for. The windows start with warm caches, a checkpoint in progress, and vacuumed tables of ' +
+    'the initial size, so they miss rare stalls.'
+  );
+}
+
+/** Returns each variant's slowly changing figures and its windows. */
+export function estimationTables(runs: readonly RunResult[]): EstimationTable[] {
+  if (runs.length > MOST_DETAILED) return [];
+  return runs.flatMap((run) => {
+    const { estimated, variant } = run;
+    if (!estimated) return [];
+    const of = runs.length > 1 ? ` (${variant})` : '';
+    const head = ['window', 'at', 'length', 'stands for', 'tps', 'p99', 'busiest'];
+    return [
+      ...slowFigures(run, estimated).map(({ title, rows }) => ({ title: title + of, rows })),
+      { title: `Full-scale windows${of}`, rows: [head, ...estimated.windows.map(windowRow)] },
+    ];
+  });
+}
+
+function windowRow(window: EstimationWindow): string[] {
+  const { label, at, seconds, weight, withoutCredits, tps, latencyP99, busiest } = window;
+  return [
+    withoutCredits ? `${label}, no credits` : label,
+    formatSeconds(at),
+    formatSeconds(seconds),
+    formatValue(weight, 'fraction'),
+    formatNumber(tps),
+    formatValue(latencyP99, 'seconds'),
+    busiest ? `${busiest.resource} ${formatValue(busiest.utilization, 'fraction')}` : '-',
+  ];
+}
+
+/** Lists what the twin found on the server that wrote the most WAL. */
+function slowFigures(run: RunResult, { origins }: Estimation): EstimationTable[] {
+  const { metrics } = run;
+  const largest = (pattern: RegExp) =>
+    Object.keys(metrics)
+      .filter((name) => pattern.test(name) && metrics[name] !== null)
+      .sort((a, b) => metrics[b]! - metrics[a]!)
+      .map((name) => pattern.exec(name)![1]!);
+  const [server] = largest(/^servers\.([^.]+)\.wal\.bytes$/);
+  if (server === undefined) return [];
+  const tables = largest(/^(servers\.[^.]+\.tables\..+)\.bytes\.end$/)
+    .filter((name) => name.startsWith(`servers.${server}.`))
+    .slice(0, MOST_TABLES)
+    .map((name) => name.slice(`servers.${server}.tables.`.length));
+  const figures = [
+    ['WAL written', 'wal.bytes'],
+    ['disk space used at the end', 'disk.used.end'],
+    ['timed checkpoints', 'checkpoints.timed'],
+    ['requested checkpoints', 'checkpoints.requested'],
+    ...tables.flatMap((name) => [
+      [`${name}: size at the end`, `tables.${name}.bytes.end`],
+      ['  most dead tuples', `tables.${name}.dead_tuples.max`],
+      ['  vacuums', `tables.${name}.vacuums`],
+    ]),
+  ];
+  const rows = figures.flatMap(([label, name]) => {
+    const metric = `servers.${server}.${name}`;
+    if (!origins[metric]?.startsWith('twin')) return [];
+    return [[label!, withOrigin([run], metric, formatValue(metrics[metric]!, unitOf(metric)))]];
+  });
+  return [{ title: 'Over the whole run', rows: [['', server], ...rows] }];
+}
+
+/** Returns the sections of the terminal report. */
+export function estimationSections(runs: readonly RunResult[], style: Style): string[][] {
+  const note = estimationNote(runs);
+  if (note === null) return [];
+  return [
+    wrap(note, style.width - 2, 2).map((line) => style.faint(`  ${line}`)),
+    ...estimationTables(runs).map(({ title, rows }) => [`  ${title}`, ...table(rows, style)]),
+  ];
+}
