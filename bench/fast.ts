@@ -6,7 +6,13 @@
  *     npx tsx bench/fast.ts 2h FILE    compares both on another pgbench scenario
  */
 import { readFileSync } from 'node:fs';
-import { formatProblem, loadScenario, type RunResult, simulate, simulateFast } from '../src/index.ts';
+import {
+  formatProblem,
+  loadScenario,
+  type RunResult,
+  simulate,
+  simulateFast,
+} from '../src/index.ts';
 
 const [duration, given] = process.argv.slice(2);
 const file = given ?? new URL('whole-day.yaml', import.meta.url);
@@ -29,14 +35,18 @@ function timed(label: string, action: () => ReturnType<typeof simulate>): RunRes
   const { user, system } = process.cpuUsage(cpu);
   const elapsed = (performance.now() - started) / 1000;
   const factor = result.estimated ? `, factor ${result.estimated.factor.toFixed(1)}` : '';
-  console.log(`${label}: ${elapsed.toFixed(1)} s, ${((user + system) / 1e6).toFixed(1)} s of CPU${factor}`);
+  console.log(
+    `${label}: ${elapsed.toFixed(1)} s, ${((user + system) / 1e6).toFixed(1)} s of CPU${factor}`,
+  );
   return result;
 }
 
 /** The factor that `--fast` chooses for the whole day. */
 const DAY_FACTOR = 83;
 const run = load(duration ? [`duration=${duration}`] : []);
-const fast = timed('--fast', () => simulateFast(run, duration && !given ? { factor: DAY_FACTOR } : {}));
+const fast = timed('--fast', () =>
+  simulateFast(run, duration && !given ? { factor: DAY_FACTOR } : {}),
+);
 const full = duration ? timed('full run', () => simulate(run)) : null;
 for (const [name, value] of Object.entries(fast.metrics)) {
   if (!SHOWN.test(name) || value === null) continue;

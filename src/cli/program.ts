@@ -171,7 +171,10 @@ function addRun(program: Command, io: Io, finish: (status: ExitStatus) => void):
       wholeNumber(1, MOST_RUNS),
     )
     .addOption(
-      new Option('--fast', 'estimate a long run from a scaled-down twin and short windows').conflicts(['history', 'precision']),
+      new Option(
+        '--fast',
+        'estimate a long run from a scaled-down twin and short windows',
+      ).conflicts(['history', 'precision']),
     )
     .option('--history <file>', 'write the read/write history for Jepsen (.edn or .json)');
   reporting(run).addHelpText('after', RUN_EXAMPLES);

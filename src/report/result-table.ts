@@ -105,7 +105,9 @@ function qualified(runs: readonly RunResult[], metric: string, text: string): st
     const distinct = [...new Set(names)];
     return `${distinct.length > 2 ? 'varies' : distinct.join(' or ')} ${withOrigin(runs, metric, text)}`;
   }
-  return runs.some((run) => isLowerBound(run, metric)) ? `≥ ${text}` : withOrigin(runs, metric, text);
+  return runs.some((run) => isLowerBound(run, metric))
+    ? `≥ ${text}`
+    : withOrigin(runs, metric, text);
 }
 
 /** Whether the value would have been higher had the run lasted to the end of its outage. */

@@ -18,7 +18,11 @@ export function combinedBill(scenario: Scenario, windows: readonly Window[]): Bi
       ? quantities[0]!
       : quantities.reduce((sum, each, i) => sum + (each * windows[i]!.standsFor) / time, 0);
     const quantity = surplusCredits(scenario, windows, item) ?? mean;
-    return { ...item, quantity, monthly: item.unitPrice === null ? null : quantity * item.unitPrice };
+    return {
+      ...item,
+      quantity,
+      monthly: item.unitPrice === null ? null : quantity * item.unitPrice,
+    };
   });
   return items.filter(({ quantity }) => quantity > 0);
 }

@@ -8,7 +8,11 @@ import { percent, timeText } from './obstacles.ts';
 /** Growth of the tables from which the windows' initial tables no longer stand for the run. */
 const NOTABLE_GROWTH = 0.25;
 
-export function caveats(scenario: Scenario, parts: Parts, drained: readonly Exhaustion[]): string[] {
+export function caveats(
+  scenario: Scenario,
+  parts: Parts,
+  drained: readonly Exhaustion[],
+): string[] {
   const credits = drained
     .filter(({ server }, i) => drained.findIndex((each) => each.server === server) === i)
     .map(
@@ -72,12 +76,11 @@ function unestimated(scenario: Scenario, { windows }: Parts): string[] {
     windows.some(({ result: { metrics } }) =>
       Object.keys(metrics).some((name) => pattern.test(name) && metrics[name]),
     );
-  const standbysRead =
-    [...scenario.servers.values()].some(
-      ({ name, standbyOf }) =>
-        standbyOf !== null &&
-        windows.some(({ result }) => result.metrics[`servers.${name}.connections.active`]),
-    );
+  const standbysRead = [...scenario.servers.values()].some(
+    ({ name, standbyOf }) =>
+      standbyOf !== null &&
+      windows.some(({ result }) => result.metrics[`servers.${name}.connections.active`]),
+  );
   const notes: readonly (readonly [boolean, string])[] = [
     [
       isSkewed,

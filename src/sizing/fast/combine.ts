@@ -111,7 +111,8 @@ export function combinedSeries(parts: Parts): Map<string, Figure<SeriesPoints>> 
       series.set(name, { value, origin: 'twin-scaled' });
     } else if (method === 'mean' || method === 'summary' || method === 'total') {
       const level = ({ result, seconds }: Window) => {
-        const value = result.metrics[result.metrics[metric] === undefined ? `${name}.mean` : metric];
+        const value =
+          result.metrics[result.metrics[metric] === undefined ? `${name}.mean` : metric];
         return value == null ? null : value / (method === 'total' ? seconds : 1);
       };
       const halfStep = (t[1] ?? 0) / 2;

@@ -53,7 +53,8 @@ export function totalRate({ workload }: Scenario, at: Nanoseconds): number {
 /** Cuts the measured time evenly, and wherever a group's schedule has a corner. */
 export function slicesOf({ warmup, duration, workload }: Scenario): Slice[] {
   const cuts = new Set([duration]);
-  for (let i = 0; i < SLICES; i++) cuts.add(warmup + Math.floor(((duration - warmup) / SLICES) * i));
+  for (let i = 0; i < SLICES; i++)
+    cuts.add(warmup + Math.floor(((duration - warmup) / SLICES) * i));
   for (const group of workload.clients.values()) {
     if (isJob(group)) continue;
     for (const { from, to } of segmentsOf(scheduleOf(group), warmup, duration)) {

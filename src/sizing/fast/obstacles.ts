@@ -1,9 +1,9 @@
 /** The reasons why a scenario cannot be estimated from a scaled-down twin. */
 import { toSeconds } from '../../kernel/time.ts';
-import { toDistribution } from '../../scenario/law.ts';
 import { busiestDevice, busiestResource } from '../../measure/busiest.ts';
 import { busyShares } from '../../measure/busy-time.ts';
 import { poolLoads } from '../../measure/pool-load.ts';
+import { toDistribution } from '../../scenario/law.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import type { Finding, Path } from '../../scenario/problem.ts';
 import type { ClientGroup } from '../../scenario/workload-model.ts';
@@ -102,7 +102,8 @@ export function checkWindow(
     );
   }
   const busiest = busiestResource(metrics);
-  const isQueued = busiest?.resource.endsWith(' sessions') && busiest.resource !== 'client sessions';
+  const isQueued =
+    busiest?.resource.endsWith(' sessions') && busiest.resource !== 'client sessions';
   const full = [
     busiestDevice(metrics),
     ...poolLoads(metrics).map(({ name, cpu, utilization }) => ({

@@ -65,7 +65,10 @@ const RULES: readonly (readonly [Method, string, string])[] = [
 ];
 
 const PATTERNS = RULES.map(([method, prefix, names]) => {
-  const choices = names.replace(/\.(?!])/g, '\\.').replaceAll('*', ANY).replaceAll(' ', '|');
+  const choices = names
+    .replace(/\.(?!])/g, '\\.')
+    .replaceAll('*', ANY)
+    .replaceAll(' ', '|');
   return { method, pattern: new RegExp(`^${prefix}(${choices})$`) };
 });
 

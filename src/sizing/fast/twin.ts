@@ -108,7 +108,9 @@ function canKeepRate(
   allowed: number,
   factor: number,
 ): boolean {
-  const own = withWalSegmentBytes(scaledSegmentBytes(factor), () => probe(small, group, { transactions: 1, records: Infinity }));
+  const own = withWalSegmentBytes(scaledSegmentBytes(factor), () =>
+    probe(small, group, { transactions: 1, records: Infinity }),
+  );
   const enough = (own * factor) / SAME_WORK;
   if (own <= Math.max(allowed, FEW_RECORDS)) return true;
   return probe(full, group, { transactions: 1, records: enough }) >= enough;

@@ -45,7 +45,8 @@ export function runWindow(run: Run, level: LoadLevel, options: WindowOptions): W
   const seconds = Math.min(LONGEST_SECONDS, Math.max(SHORTEST_SECONDS, wanted));
   let world!: World;
   let before: Map<string, DiskUsage> | undefined;
-  const readDisks = () => mapValues(world.cluster.instances, (each) => each.server.host.disk.usage());
+  const readDisks = () =>
+    mapValues(world.cluster.instances, (each) => each.server.host.disk.usage());
   const result = simulatePart(run, frozen(run.scenario, level, seconds, drained), {
     seed,
     onBuilt: (built) => {
@@ -78,7 +79,9 @@ function frozen(
   drained: ReadonlySet<string>,
 ): Scenario {
   const duration = SETTLE + seconds * SECOND;
-  const clients = mapValues(scenario.workload.clients, (group) => frozenGroup(group, level, duration));
+  const clients = mapValues(scenario.workload.clients, (group) =>
+    frozenGroup(group, level, duration),
+  );
   const servers = mapValues(scenario.servers, (server) => ({
     ...server,
     start: {
