@@ -73,3 +73,7 @@ claims:
     source: common advice
     variant: twice-quiet
     expect: [servers.main.memory.min - 256MB > 100 * 8MB]
+  - id: D223
+    says: With max_connections times work_mem below half of the memory, all sessions can sort at once
+    source: common advice
+    expect: [servers.main.connections.active > 50, servers.main.oom_kills == 0]

@@ -1,0 +1,81 @@
+name: one-large-or-four-small
+title: One 16xlarge against four 4xlarge at the same price
+lesson: |
+  LESSON
+seed: 219
+duration: 2s
+warmup: 0.5s
+
+network:
+  zones: {a: us-east-1}
+hardware:
+  db:
+    instance: db.r6g.16xlarge
+    profile: {costs: {statements: {select: {execute: 50ms}, update: {execute: 50ms}}}}
+postgresql: {max_connections: 500, shared_buffers: 1GB}
+servers:
+  main: {}
+
+workload:
+  pgbench: {scale: 1}
+  transactions:
+    read: {builtin: select-only}
+    write: |
+      \set aid random(1, 100000)
+      UPDATE pgbench_accounts SET abalance = abalance + 1 WHERE aid = :aid;
+  clients:
+    app: {count: 160, run: read, connect: main}
+
+expect: [throughput.tps > 1200, throughput.tps < 1300]
+
+variants:
+  four:
+    title: A primary and three standbys share the reads
+    set: &four
+      hardware.db.instance: db.r6g.4xlarge
+      servers.replica: {standby_of: main, replicas: 3}
+      routing.app: {balance: round-robin}
+      workload.clients.app.connect: routing.app
+    expect: [throughput.tps > 1150]
+  four-writes:
+    title: The four servers under writes
+    set:
+      hardware.db.instance: db.r6g.4xlarge
+      servers.replica: {standby_of: main, replicas: 3}
+      workload.clients.app.run: write
+    expect: [throughput.tps < 330]
+  one-crashes:
+    title: The large server crashes
+    faults+: [{at: 0.5s, crash: main, for: 1min}]
+    expect: [throughput.tps < 10]
+  standby-crashes:
+    title: One of the three standbys crashes
+    set: *four
+    faults+: [{at: 0.5s, crash: replica-1, for: 1min}]
+    expect: [throughput.tps > 800]
+
+claims:
+  - id: D219
+    says: Four 4xlarge serve as many reads as one 16xlarge (1,270 a second), within 10%
+    source: common advice
+    variant: four
+    expect: [throughput.tps > 0.9 * 1270]
+  - id: D219-cost
+    says: Four 4xlarge cost as much as one 16xlarge, within 2%
+    source: common advice
+    variant: four
+    expect: [cost.instances > 0.98 * 1000, cost.instances < 1.02 * 1000]
+  - id: D219-price
+    says: A 16xlarge costs about $7,200 a month
+    source: common advice
+    expect: [cost.instances > 0.9 * 7200, cost.instances < 1.1 * 7200]
+  - id: D219-writes
+    says: They also serve as many writes
+    source: common advice
+    variant: four-writes
+    expect: [throughput.tps > 0.9 * 1270]
+  - id: D219-failure
+    says: Losing one of the four costs only about a quarter of the throughput
+    source: common advice
+    variant: standby-crashes
+    expect: [throughput.tps > 0.65 * 1270]

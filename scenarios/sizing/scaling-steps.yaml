@@ -1,0 +1,130 @@
+name: scaling-steps
+title: What each step of the scaling ladder gives to a CPU-bound server
+lesson: |
+  LESSON
+seed: 211
+duration: 2s
+warmup: 1s
+
+network:
+  zones: {a: us-east-1}
+hardware:
+  db:
+    cores: 1
+    memory: 8GB
+    price: 200
+    disk: {kind: nvme, fsync: 0.3ms}
+    profile: {costs: {statements: {select: {execute: 4ms}, update: {execute: 4ms}}}}
+  light: {cores: 4, memory: 4GB, price: 100}
+servers:
+  main: {hardware: db}
+
+workload:
+  pgbench: {scale: 1}
+  transactions:
+    read: |
+      \set aid random(1, 100)
+      SELECT abalance FROM pgbench_accounts WHERE aid = :aid;
+    write: |
+      \set aid random(1, 10000)
+      UPDATE pgbench_accounts SET abalance = abalance + 1 WHERE aid = :aid;
+  clients:
+    app: {count: 32, run: {read: 80, write: 20}, connect: main}
+
+observe: [latency.count > 100]
+expect: [throughput.tps > 220, throughput.tps < 250, cost.instances == 200]
+
+variants:
+  tune:
+    title: Larger shared buffers and rarer checkpoints
+    set: {postgresql: {shared_buffers: 2GB, max_wal_size: 16GB}}
+    expect: [throughput.tps < 250]
+  pool:
+    title: PgBouncer with a pool of 10
+    set:
+      pgbouncer.pool: {hardware: light, server: main, pool_mode: transaction, default_pool_size: 10}
+      workload.clients.app.connect: pgbouncer.pool
+    expect: [throughput.tps < 250]
+  replicas-4:
+    title: Reads on four standbys
+    set:
+      servers.replica: {hardware: db, standby_of: main, replicas: 4}
+      routing.app: {reads: replica}
+      workload.clients.app.connect: routing.app
+    expect: [throughput.tps > 4 * 240]
+  replicas-8:
+    title: Reads on eight standbys
+    set:
+      servers.replica: {hardware: db, standby_of: main, replicas: 8}
+      routing.app: {reads: replica}
+      workload.clients.app.connect: routing.app
+    expect: [throughput.write < 250, servers.main.cpu.utilization > 0.95]
+  cache:
+    title: A cache instead of standbys
+    set: {cache.redis: {hardware: light}}
+    expect: [cache.hit_ratio > 0.95, throughput.write < 250]
+  citus-8:
+    title: Eight Citus workers
+    set:
+      servers.main.hardware: light
+      servers.worker: {hardware: db, replicas: 8}
+      citus: {coordinator: main, workers: [worker], shard_count: 32}
+      workload.distribute: {pgbench_accounts: aid}
+    expect: [throughput.write > 250]
+
+claims:
+  - id: D211
+    says: 'Of the five steps (optimize, pool, replicate, cache, shard), the early ones cost least'
+    source: common advice
+    variant: pool
+    expect: [cost.monthly < 2 * 200]
+  - id: D211-shard
+    says: Sharding, the last of the five steps, costs most
+    source: common advice
+    variant: citus-8
+    expect: [cost.monthly > 5 * 200]
+  - id: D212
+    says: From one server (240 a second) to replicas, capacity grows by about an order of magnitude
+    source: common advice
+    variant: replicas-8
+    expect: [throughput.tps > 8 * 240]
+  - id: D212-citus
+    says: From replicas (1,200 a second) to as many Citus workers, it grows by another
+    source: common advice
+    variant: citus-8
+    expect: [throughput.tps > 8 * 1200]
+  - id: D220
+    says: Beyond some number of replicas, more add little; twice four give under a quarter more
+    source: common advice
+    variant: replicas-8
+    expect: [throughput.tps < 1.25 * 1000]
+  - id: D220-cache
+    says: Beyond that number, a cache serves the reads for less than more replicas
+    source: common advice
+    variant: cache
+    expect: [throughput.tps > 1000, cost.monthly < 2 * 200]
+  - id: D221
+    says: Every phase of a scaling plan adds capacity, including the first, tuning
+    source: common advice
+    variant: tune
+    expect: [throughput.tps > 1.1 * 240]
+  - id: D221-pool
+    says: The pooling phase adds capacity
+    source: common advice
+    variant: pool
+    expect: [throughput.tps > 1.1 * 240]
+  - id: D221-replicas
+    says: The replication phase adds capacity
+    source: common advice
+    variant: replicas-4
+    expect: [throughput.tps > 1.1 * 240]
+  - id: D224
+    says: Replicas unlock read throughput and add replication lag
+    source: common advice
+    variant: replicas-4
+    expect: [throughput.read > 3 * 0.8 * 240, servers.replica-1.replication.replay_lag.max > 1ms]
+  - id: D224-citus
+    says: Citus unlocks more writes than one primary's 250 a second, and adds trips to workers
+    source: common advice
+    variant: citus-8
+    expect: [throughput.write > 250, sharding.round_trips > 0]

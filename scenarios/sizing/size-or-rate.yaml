@@ -1,0 +1,43 @@
+name: size-or-rate
+title: The size of a database does not say which architecture it needs
+lesson: |
+  LESSON
+seed: 213
+duration: 2s
+warmup: 0.5s
+
+hardware:
+  db: {cores: 1, memory: 16GB, disk: {kind: nvme, size: 16TB}}
+postgresql: {shared_buffers: 256MB}
+servers:
+  main: {}
+
+workload:
+  pgbench: {scale: 10}
+  transactions: {read: {builtin: select-only}, write: {builtin: simple-update}}
+  clients:
+    app: {count: 20, rate: 500/s, run: {read: 80, write: 20}}
+
+expect: [latency.p99 < 10ms]
+
+variants:
+  small-and-busy:
+    title: 150 MB at 20,000 transactions a second
+    set: {workload.clients.app.rate: 20k/s, duration: 1s}
+    expect: [servers.main.cpu.utilization > 0.95]
+  large-and-quiet:
+    title: 12 TB at 500 transactions a second
+    set: {workload.pgbench.scale: 800000}
+    expect: [latency.p99 < 10ms]
+
+claims:
+  - id: D213
+    says: Size picks the rung of the ladder, so a database under 10 GB needs no scaling step
+    source: common advice
+    variant: small-and-busy
+    expect: [latency.p99 < 10ms]
+  - id: D213-large
+    says: Above 10 TB, one server no longer keeps up
+    source: common advice
+    variant: large-and-quiet
+    expect: [latency.p99 > 10ms]
