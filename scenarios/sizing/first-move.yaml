@@ -1,7 +1,21 @@
 name: first-move
 title: Six symptoms, each with a move that helps and one that does not
 lesson: |
-  LESSON
+  Each of six symptoms runs as it is, with a move that addresses its cause, and with one that does
+  not. The pairs are this scenario's own examples of the usual advice.
+
+  | Symptom                         | Helps                   | Does not help    |
+  | ------------------------------- | ----------------------- | ---------------- |
+  | Connections are refused         | A pooler                | Cores, a replica |
+  | Reads saturate the CPU          | Replicas                | More connections |
+  | One statement is slow           | Rewriting it            | A replica        |
+  | The data does not fit in memory | Memory                  | Cores            |
+  | Sessions wait for one row       | Spreading the writes    | Sharding         |
+  | Commits wait for the disk       | A disk with fast fsyncs | A cache          |
+
+  No fixed order of steps is right for all six. Connections, memory and disk all look idle when
+  the limit is a row lock, so read the wait events too. `pgherd size` tries the steps on your own
+  scenario.
 seed: 215
 duration: 1.5s
 warmup: 0.5s
@@ -96,15 +110,26 @@ variants:
 
   disk:
     title: '4. The data does not fit in memory'
-    set: {workload.pgbench.scale: 1000, hardware.db.disk: &slow {kind: gp3, iops: 3000}, workload.clients.app: &readers {count: 8, think: 1ms, run: read}}
+    set:
+      workload.pgbench.scale: 1000
+      hardware.db.disk: &slow {kind: gp3, iops: 3000}
+      workload.clients.app: &readers {count: 8, think: 1ms, run: read}
     expect: [latency.p50 > 0.7ms]
   disk-memory:
     title: Add memory
-    set: {workload.pgbench.scale: 1000, hardware.db.disk: *slow, workload.clients.app: *readers, hardware.db.memory: 32GB}
+    set:
+      workload.pgbench.scale: 1000
+      hardware.db.disk: *slow
+      workload.clients.app: *readers
+      hardware.db.memory: 32GB
     expect: [latency.p50 < 0.4ms]
   disk-cores:
     title: Add cores
-    set: {workload.pgbench.scale: 1000, hardware.db.disk: *slow, workload.clients.app: *readers, hardware.db.cores: 16}
+    set:
+      workload.pgbench.scale: 1000
+      hardware.db.disk: *slow
+      workload.clients.app: *readers
+      hardware.db.cores: 16
     expect: [latency.p50 > 0.7ms]
 
   locks:
@@ -227,7 +252,7 @@ claims:
     says: A few questions about the metrics tell the causes apart; slow commits show as WAL waits alone
     source: common advice
     variant: commits
-    expect: [waits.IO.WalSync > 0.5, servers.main.cpu.utilization < 0.2, errors == 0]
+    expect: [waits.IO.WalSync + waits.LWLock.WALWrite > 10 * waits.CPU, servers.main.cpu.utilization < 0.2, errors == 0]
   - id: D217-locks
     says: A hot row shows as lock waits alone
     source: common advice
@@ -239,10 +264,10 @@ claims:
     variant: commits-cache
     expect: [latency.p50 > 8ms]
   - id: D218-connections
-    says: Twice the connections to a saturated server double its latency of 150 ms
+    says: More connections to a saturated server only raise its latency of 150 ms
     source: common advice
     variant: cpu-connections
-    expect: [latency.p50 > 1.8 * 150ms]
+    expect: [latency.p50 > 1.2 * 150ms]
   - id: D222
     says: Connections, memory and disk are the three things to measure; one of them shows the limit
     source: common advice

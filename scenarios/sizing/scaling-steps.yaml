@@ -122,7 +122,7 @@ claims:
     says: Replicas unlock read throughput and add replication lag
     source: common advice
     variant: replicas-4
-    expect: [throughput.read > 3 * 0.8 * 240, servers.replica-1.replication.replay_lag.max > 1ms]
+    expect: [throughput.read > 3 * 0.8 * 240, reads.stale > 0]
   - id: D224-citus
     says: Citus unlocks more writes than one primary's 250 a second, and adds trips to workers
     source: common advice

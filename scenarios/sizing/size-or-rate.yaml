@@ -1,7 +1,12 @@
 name: size-or-rate
 title: The size of a database does not say which architecture it needs
 lesson: |
-  LESSON
+  A common ladder picks the architecture by size: one server below 10 GB, and sharding above 10 TB.
+  Here one single-core server answers 500 transactions a second on 12 TB within 2 ms, because a
+  lookup by key reads only a few pages. The same server is overloaded by 20,000 a second on 150 MB.
+
+  The rate and the cost of the statements decide when a server runs out. Size decides how long
+  vacuum, index builds, backups and restores take, which this short run does not show.
 seed: 213
 duration: 2s
 warmup: 0.5s

@@ -18,6 +18,7 @@ export function ladderText(ladder: Ladder, style: Style): string[] {
   const standing = today.suffices ? style.good('suffices') : style.bad('falls short');
   return [
     ...heading.map(style.strong),
+    ...uncheckedLines(ladder, style),
     '',
     `${label('today')}${standing}`,
     ...outcomeLines(today, style),
@@ -26,6 +27,12 @@ export function ladderText(ladder: Ladder, style: Style): string[] {
       ? ['', style.faint(`  Not needed: ${unneeded.join(', ')}`)]
       : []),
   ];
+}
+
+function uncheckedLines({ unchecked }: Ladder, style: Style): string[] {
+  if (unchecked.length === 0) return [];
+  const text = `Not checked, because the steps run briefly and without faults: ${unchecked.join(', ')}`;
+  return wrap(text, style.width).map(style.doubtful);
 }
 
 function answerOf({ first, rungs }: Ladder): string {
@@ -66,7 +73,7 @@ function outcomeLines(outcome: Outcome, style: Style): string[] {
     ...share(outcome.staleShare, 'stale reads'),
     ...share(outcome.cacheHitRatio, 'cache hits'),
     ...(bottleneck
-      ? [`busiest: ${bottleneck.resource} at ${formatValue(bottleneck.utilization, 'fraction')}`]
+      ? [`busiest: ${bottleneck.name} at ${formatValue(bottleneck.utilization, 'fraction')}`]
       : []),
     `${servers} server${servers === 1 ? '' : 's'}`,
     monthlyCost === null ? 'cost unknown' : `${formatValue(monthlyCost, 'dollars')} a month`,

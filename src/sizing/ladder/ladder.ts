@@ -38,6 +38,8 @@ export interface Ladder {
   readonly first: StepName | 'today' | null;
   /** All changes from today's scenario to the one that suffices; null if there is none. */
   readonly changes: Changes | null;
+  /** The requirements that were left out because they need faults or the whole duration. */
+  readonly unchecked: readonly string[];
 }
 
 /** One of a step's proposals, by its position in the step's offer. */
@@ -84,7 +86,8 @@ export async function walkLadder(run: Run, simulator: Simulator, seed: number): 
     if (helps) kept = trial;
     if (trial.outcome.suffices) first = step.name;
   }
-  return { today: outcome, rungs, first, changes: first === null ? null : kept.changes };
+  const changes = first === null ? null : kept.changes;
+  return { today: outcome, rungs, first, changes, unchecked: [] };
 }
 
 function rungOf({ name }: Step, { choices, proposal, outcome }: Trial, helps: boolean): TriedRung {

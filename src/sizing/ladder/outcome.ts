@@ -1,7 +1,8 @@
 /** Judges the result of one configuration on the ladder. */
-import { type Busiest, busiestResource } from '../../measure/busiest.ts';
 import type { ComparisonResult, RunResult } from '../../measure/result.ts';
 import type { Run } from '../../scenario/variants.ts';
+import { overloadOf } from '../overload.ts';
+import { bottleneck, type Resource } from '../utilization.ts';
 
 export interface Outcome {
   /** Whether every `slo` check holds and there is no `objection`. */
@@ -9,7 +10,7 @@ export interface Outcome {
   readonly slo: readonly ComparisonResult[];
   /** Why the configuration is unacceptable whatever the checks say; null if it is not. */
   readonly objection: string | null;
-  readonly bottleneck: Busiest | null;
+  readonly bottleneck: Resource | null;
   /** Transactions per second. */
   readonly throughput: number;
   /** Errors as a share of all attempts. */
@@ -25,8 +26,6 @@ export interface Outcome {
 
 /** The rise in the share of errors that a step may cause. */
 const ERROR_TOLERANCE = 0.001;
-/** The share of the arrivals that may still wait for a session at the end. */
-const BACKLOG_TOLERANCE = 0.02;
 /** The factor by which a check without a finite ratio counts as missed. */
 const UNMEASURED_MISS = 1e6;
 
@@ -41,7 +40,7 @@ export function outcomeOf(run: Run, result: RunResult, today: Outcome | null): O
     suffices: objection === null && slo.every(({ holds }) => holds),
     slo,
     objection,
-    bottleneck: busiestResource(metrics),
+    bottleneck: bottleneck(run, result),
     throughput: metrics['throughput.tps'] ?? 0,
     errorShare,
     monthlyCost: metrics['cost.monthly'] ?? null,
@@ -51,13 +50,11 @@ export function outcomeOf(run: Run, result: RunResult, today: Outcome | null): O
   };
 }
 
-function objectionTo({ scenario }: Run, { metrics }: RunResult): string | null {
+function objectionTo(run: Run, { metrics }: RunResult): string | null {
   if (Object.entries(metrics).some(([name, value]) => name.includes('.broken.') && value))
     return BROKEN_SESSIONS;
-  const sessions = [...scenario.workload.clients.values()].reduce((sum, g) => sum + g.count, 0);
-  const waiting = (metrics['unfinished'] ?? 0) - sessions;
-  const isBehind = waiting > BACKLOG_TOLERANCE * (metrics['latency.count'] ?? 0);
-  return isBehind ? 'arrivals queue up faster than they are served' : null;
+  // Errors are compared with today's instead, since a workload may include some.
+  return overloadOf(run, { metrics: { ...metrics, errors: 0 } });
 }
 
 const BROKEN_SESSIONS = 'transaction pooling breaks session state that the scripts use';

@@ -1,7 +1,8 @@
 /** The tuning step. It changes no setting on which durability or isolation depends. */
 import { SECOND } from '../../kernel/time.ts';
-import type { Machine, Server } from '../../scenario/model.ts';
+import type { Machine, Scenario, Server } from '../../scenario/model.ts';
 import type { Run } from '../../scenario/variants.ts';
+import { nodesOf } from '../../workload/planner/plan.ts';
 import type { Step } from './step.ts';
 import { entryName, machineOf, sectionOf } from './topology.ts';
 
@@ -31,8 +32,9 @@ const SIDE_EFFECTS = [
 function settingChanges(run: Run): Settings {
   const { scenario } = run;
   const entries = new Map<string, Settings>();
+  const sorts = usesWorkMem(scenario);
   for (const server of scenario.servers.values())
-    entries.set(entryName(server), tunedSettings(server, machineOf(scenario, server)));
+    entries.set(entryName(server), tunedSettings(server, machineOf(scenario, server), sorts));
   const isUniform = new Set([...entries.values()].map((each) => JSON.stringify(each))).size === 1;
   const isShared =
     isUniform && Object.values(sectionOf(run, 'servers')).every((entry) => !entry?.postgresql);
@@ -44,8 +46,17 @@ function settingChanges(run: Run): Settings {
   return changes;
 }
 
+/** Whether a statement may sort or hash. A needless change of work_mem would force a replan. */
+function usesWorkMem({ workload: { plans, transactions } }: Scenario): boolean {
+  if (plans === null) return [...transactions.values()].some(({ kind }) => kind === 'script');
+  const nodes = plans.statements.flatMap(({ generic, custom }) =>
+    [generic, ...custom].flatMap(nodesOf),
+  );
+  return nodes.some((node) => /Sort|Hash|Materialize/.test(`${node['Node Type']} ${node.Strategy}`));
+}
+
 /** Returns the settings that fall short of the usual rules for a dedicated host. */
-function tunedSettings({ settings, storage }: Server, machine: Machine): Settings {
+function tunedSettings({ settings, storage }: Server, machine: Machine, sorts: boolean): Settings {
   const memory = machine.memoryBytes;
   const tuned: Settings = {};
   const raise = (name: string, bytes: number) => {
@@ -54,8 +65,7 @@ function tunedSettings({ settings, storage }: Server, machine: Machine): Setting
     tuned[name] = megabytes % 1024 === 0 ? `${megabytes / 1024}GB` : `${megabytes}MB`;
   };
   raise('shared_buffers', memory / 4);
-  raise('effective_cache_size', 0.75 * memory);
-  raise('work_mem', Math.min(64 * MB, memory / 4 / settings.max_connections));
+  if (sorts) raise('work_mem', Math.min(64 * MB, memory / 4 / settings.max_connections));
   raise('maintenance_work_mem', Math.min(GB, memory / 16));
   if (settings.autovacuum_vacuum_cost_limit < 0 && settings.vacuum_cost_limit < 1000)
     tuned['autovacuum_vacuum_cost_limit'] = 1000;
