@@ -1,7 +1,21 @@
 name: scaling-steps
 title: What each step of the scaling ladder gives to a CPU-bound server
 lesson: |
-  LESSON
+  A single-core server spends 4 ms on each transaction, of which a fifth are writes. Reads go to 100
+  hot rows. Prices are round numbers: $200 for a database host and $100 for any other.
+
+  | Step            | Per second | Monthly | Unlocks          | Adds                   |
+  | --------------- | ---------- | ------- | ---------------- | ---------------------- |
+  | None, or tuning | 240        | $200    |                  |                        |
+  | A pooler        | 240        | $300    | More connections | A hop                  |
+  | 4 replicas      | 1,050      | $1,000  | Reads            | Replication lag        |
+  | 8 replicas      | 1,160      | $1,800  | Little more      | Replication lag        |
+  | A cache         | 1,210      | $300    | Hot reads        | Invalidation           |
+  | 8 Citus workers | 1,420      | $1,700  | Writes           | A hop, a key to choose |
+
+  A step helps only if it relieves the bottleneck: tuning and pooling do nothing for this CPU. Both
+  replicas and the cache stop at the primary's 250 writes a second, which only sharding passes. No
+  step gives ten times the one before. The hours or months of work that each takes are not modelled.
 seed: 211
 duration: 2s
 warmup: 1s
@@ -89,20 +103,20 @@ claims:
     variant: replicas-8
     expect: [throughput.tps > 8 * 240]
   - id: D212-citus
-    says: From replicas (1,200 a second) to as many Citus workers, it grows by another
+    says: From replicas (1,160 a second) to as many Citus workers, it grows by another
     source: common advice
     variant: citus-8
-    expect: [throughput.tps > 8 * 1200]
+    expect: [throughput.tps > 8 * 1160]
   - id: D220
     says: Beyond some number of replicas, more add little; twice four give under a quarter more
     source: common advice
     variant: replicas-8
-    expect: [throughput.tps < 1.25 * 1000]
+    expect: [throughput.tps < 1.25 * 1050]
   - id: D220-cache
     says: Beyond that number, a cache serves the reads for less than more replicas
     source: common advice
     variant: cache
-    expect: [throughput.tps > 1000, cost.monthly < 2 * 200]
+    expect: [throughput.tps > 1050, cost.monthly < 2 * 200]
   - id: D221
     says: Every phase of a scaling plan adds capacity, including the first, tuning
     source: common advice
@@ -122,7 +136,7 @@ claims:
     says: Replicas unlock read throughput and add replication lag
     source: common advice
     variant: replicas-4
-    expect: [throughput.read > 3 * 0.8 * 240, reads.stale > 0]
+    expect: [throughput.read > 3 * 0.8 * 240, servers.main.replication.replay_lag.max > 0.1ms]
   - id: D224-citus
     says: Citus unlocks more writes than one primary's 250 a second, and adds trips to workers
     source: common advice

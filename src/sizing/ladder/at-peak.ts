@@ -1,9 +1,11 @@
-/** Walks the ladder on a short window of a scenario, whatever its duration and faults. */
+/** Walks the ladder on a short window at a scenario's peak load, whatever its duration and faults. */
 import { parseComparison } from '../../scenario/expression.ts';
+import { loadVaries, peakLoad } from '../../scenario/offered-load.ts';
 import { problemText } from '../../scenario/problem.ts';
 import type { Run } from '../../scenario/variants.ts';
-import type { Simulator } from '../simulator.ts';
-import { scopeOf, steadyWindow } from '../window.ts';
+import { freezeLoad } from '../load.ts';
+import type { Derived, Simulator } from '../simulator.ts';
+import { scopeOf, windowChanges } from '../window.ts';
 import { type Ladder, walkLadder } from './ladder.ts';
 
 export interface LadderOptions {
@@ -27,11 +29,17 @@ export async function ladderAtPeak(
   const { seed = run.scenario.seed, tps } = options;
   const requirements = options.requirements ?? run.scenario.slo.map(({ text }) => text);
   const slo = requirements.filter(fitsWindow);
-  const window = await steadyWindow(simulator, run, { transactions: TRANSACTIONS, tps });
-  const judged = window.ok ? await simulator.derive(window.run, { slo }) : window;
-  if (!judged.ok) throw new Error(`cannot shorten the run: ${problemText(judged.problems[0]!)}`);
-  const ladder = await walkLadder(judged.run, simulator, seed);
+  const frozen = loadVaries(run.scenario) ? freezeLoad(run, peakLoad(run.scenario).at) : {};
+  const atPeak = validRun(await simulator.derive(run, frozen));
+  const window = windowChanges(atPeak, { transactions: TRANSACTIONS, tps });
+  const judged = validRun(await simulator.derive(atPeak, { ...window, slo }));
+  const ladder = await walkLadder(judged, simulator, seed);
   return { ...ladder, unchecked: requirements.filter((text) => !slo.includes(text)) };
+}
+
+function validRun(derived: Derived): Run {
+  if (derived.ok) return derived.run;
+  throw new Error(`cannot shorten the run: ${problemText(derived.problems[0]!)}`);
 }
 
 function fitsWindow(text: string): boolean {

@@ -52,7 +52,9 @@ function usesWorkMem({ workload: { plans, transactions } }: Scenario): boolean {
   const nodes = plans.statements.flatMap(({ generic, custom }) =>
     [generic, ...custom].flatMap(nodesOf),
   );
-  return nodes.some((node) => /Sort|Hash|Materialize/.test(`${node['Node Type']} ${node.Strategy}`));
+  return nodes.some((node) =>
+    /Sort|Hash|Materialize/.test(`${node['Node Type']} ${node.Strategy}`),
+  );
 }
 
 /** Returns the settings that fall short of the usual rules for a dedicated host. */
