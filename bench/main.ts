@@ -7,6 +7,7 @@ import { loading } from './loading.ts';
 import { poolHits } from './pool-hits.ts';
 import { pooling } from './pooling.ts';
 import { processes } from './processes.ts';
+import { queue } from './queue.ts';
 import { wholeRuns } from './run.ts';
 import { schedules } from './schedules.ts';
 import { writeSpeedReport } from './speed-report.ts';
@@ -29,6 +30,7 @@ const PARTS: Record<string, () => Promise<Row[]>> = {
   buffers,
   'pool-hits': poolHits,
   pooling,
+  queue,
   run: wholeRuns,
   schedules,
   standbys,
