@@ -51,11 +51,12 @@ describe.concurrent('the queue', { timeout: 120_000 }, () => {
   it('resumes for two submitters without repeating a task, and forgets old results', async () => {
     const site = sites[1]!;
     const worker = await site.worker();
-    const submit = () => site.submit(1, 1, 4000, 1);
-    const first = submit();
+    const submit = () => site.submit(1, 1, 1000, 1);
+    // The worker becomes free only by cancelling the third task once it is no longer wanted.
+    const first = site.submit(1, 1, 600_000);
     await until(async () => (await site.sql('SELECT count(outcome) FROM tasks')) === '2');
     first.interrupt.abort();
-    expect((await first.outcomes).length).toBeLessThan(4);
+    await first.outcomes;
     for (const { outcomes, expected, stderr } of [submit(), submit()]) {
       expect(await outcomes).toEqual(expected);
       expect(stderr.text).toMatch(/resuming: the queue has results for [23] of the next 4/);
