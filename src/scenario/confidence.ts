@@ -32,7 +32,7 @@ function originOf({ profile, instance }: Machine): Confidence['costs'] {
 }
 
 /** Profiles omit contention, so a check on few cores says nothing about many cores. */
-function errorOf({ profile: { hasOwnCosts, calibration }, cores }: Machine): ErrorRange {
+export function errorOf({ profile: { hasOwnCosts, calibration }, cores }: Machine): ErrorRange {
   const checkError = hasOwnCosts ? (calibration?.checkError ?? null) : null;
   const isChecked = checkError !== null && cores <= Math.max(MANY_VCPUS, calibration?.cores ?? 0);
   if (isChecked) return symmetricRange('calibration-check', null, checkError);

@@ -40,16 +40,16 @@ export class CounterexampleFile {
 }
 
 /** Turns a scenario's name into a file name that cannot leave the folder or pass for an option. */
-function fileNameOf(name: string): string {
+export function fileNameOf(name: string): string {
   const safe = name.replace(/[^\p{L}\p{N} _.=,+()-]+/gu, '_').replace(/^[ ._-]+/, '');
   return [...safe].slice(0, MOST_NAME_CHARACTERS).join('') || 'scenario';
 }
 
-function exists(path: string): boolean {
+export function exists(path: string): boolean {
   return lstatSync(path, { throwIfNoEntry: false }) !== undefined;
 }
 
-function holds(path: string, text: string): boolean {
+export function holds(path: string, text: string): boolean {
   const stats = lstatSync(path);
   const isAlike = stats.isFile() && stats.size === Buffer.byteLength(text);
   return isAlike && readFileSync(path, 'utf8') === text;

@@ -11,6 +11,7 @@ import {
   simulation,
   start,
 } from './machines.ts';
+import { sizeSection } from './size.ts';
 import { count, duration, name, named, optional, section, text } from './values.ts';
 import { workload } from './workload.ts';
 
@@ -155,6 +156,11 @@ const checks = {
     'named alerting rules, evaluated as Prometheus does and reported as alerts.NAME metrics',
   ),
   hunt: optional(hunt, 'the fault schedules that `pgherd hunt` may try'),
+  size: optional(
+    sizeSection,
+    'the choices among which `pgherd size` searches; without it, they are derived from the ' +
+      'scenario',
+  ),
   variants: optional(
     named(variant).superRefine(refuseBase),
     'named changes to the scenario, each run separately and compared with the base',

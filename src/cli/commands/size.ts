@@ -1,0 +1,106 @@
+/** `pgherd size`: finds the cheapest configuration that meets `slo`, and writes it as a scenario. */
+import type { Command } from 'commander';
+import { renderSizingHtml } from '../../report/html/sizing.ts';
+import { renderSizing, winnerText } from '../../report/sizing.ts';
+import { formatProblem } from '../../scenario/problem.ts';
+import { CannotSize } from '../../sizing/size/plan.ts';
+import type { Sizing } from '../../sizing/size/result.ts';
+import { findSize } from '../../sizing/size/size.ts';
+import { EXIT, type ExitStatus } from '../exit.ts';
+import type { Io } from '../io.ts';
+import { writeWhole } from '../output-files.ts';
+import {
+  addSearchOptions,
+  publishSearch,
+  type Search,
+  type SearchOptions,
+  withSearch,
+} from '../search.ts';
+import { refuse } from './run.ts';
+import { winnerPath } from './winner-file.ts';
+
+export interface SizeCommandOptions extends Omit<SearchOptions, 'variant'> {
+  variant?: string;
+  exhaustive?: boolean;
+  out?: string;
+  force?: boolean;
+}
+
+const EXAMPLES = `
+The candidates are those of the scenario's \`size\` section, or else common instance types and disks.
+The commit level and the standbys change only if they are listed or \`slo\` limits loss or downtime.
+
+Examples:
+  $ pgherd size shop.yaml --slo 'latency.p99 < 20ms'
+  $ pgherd size shop.yaml --slo 'commits.lost == 0' --slo 'outage.write < 60s'
+  $ pgherd size shop.yaml --set 'size.storage=[rds, aurora]' --out managed.yaml
+
+Exit status: 0 a candidate meets the requirements, 1 none does, 2 bad input, 70 internal error.`;
+
+export function addSize(program: Command, io: Io, finish: (status: ExitStatus) => void): void {
+  const command = program
+    .command('size')
+    .summary('find the cheapest configuration that meets the requirements')
+    .description(
+      'Searches instance types, disks, replicas, pool sizes, commit levels and storage kinds ' +
+        'for the cheapest configuration that meets `slo`, and writes it as a scenario.',
+    )
+    .argument('<file>', 'a scenario file, or the name of a bundled scenario')
+    .option('--variant <name>', 'use this variant instead of the base')
+    .option('--exhaustive', 'run every candidate in full instead of pruning')
+    .option('--out <file>', "file for the winner's scenario (default: SCENARIO-sized.yaml)")
+    .option('--force', 'replace the file that --out names if it exists')
+    .option('--html <file>', 'write the result as an HTML page');
+  addSearchOptions(command)
+    .addHelpText('after', EXAMPLES)
+    .action(async (file: string, options: SizeCommandOptions) => {
+      const { variant, ...shared } = options;
+      const selected = variant === undefined ? { baseOnly: true } : { variant: [variant] };
+      const body = (search: Search) => sizeCommand(search, options, io);
+      finish(await withSearch(file, { ...shared, ...selected }, io, body));
+    });
+}
+
+async function sizeCommand(
+  search: Search,
+  { variant: _, ...options }: SizeCommandOptions,
+  io: Io,
+): Promise<ExitStatus> {
+  const { run, seed } = search.requests[0]!;
+  const planned = winnerPath(search, options, null);
+  if (!planned.ok) return refuse([`pgherd: ${planned.message}`], io);
+  let sizing: Sizing;
+  try {
+    const { exhaustive } = options;
+    sizing = await findSize(run, search.simulator, { seed, exhaustive, onStep: search.announce });
+  } catch (thrown) {
+    if (!(thrown instanceof CannotSize)) throw thrown;
+    return refuse(thrown.problems.map(formatProblem), io);
+  }
+  const { written, failure } = saveWinner(sizing, search, options);
+  const status = await publishSearch(
+    {
+      text: (style) =>
+        renderSizing(sizing, style) + (written === null ? '' : `\nwrote the winner to ${written}\n`),
+      json: () => ({ pgherd: io.version, ...sizing, written }),
+      html: () => renderSizingHtml(sizing, io.version),
+    },
+    sizing.winner ? EXIT.held : EXIT.failed,
+    options,
+    io,
+  );
+  return failure === null ? status : refuse([`pgherd: ${failure}`], io);
+}
+
+function saveWinner(
+  sizing: Sizing,
+  search: Search,
+  options: Omit<SizeCommandOptions, 'variant'>,
+): { written: string | null; failure: string | null } {
+  if (!sizing.winner) return { written: null, failure: null };
+  const text = winnerText(sizing, sizing.winner);
+  const chosen = winnerPath(search, options, text);
+  if (!chosen.ok) return { written: null, failure: chosen.message };
+  const failure = writeWhole(chosen.path, text);
+  return { written: failure === null ? chosen.path : null, failure };
+}

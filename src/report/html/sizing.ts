@@ -1,0 +1,69 @@
+/** Renders the result of `pgherd size` as one HTML page. */
+import type { Sizing, Winner } from '../../sizing/size/result.ts';
+import {
+  billRows,
+  checkLines,
+  costText,
+  countsText,
+  currentText,
+  frontierNote,
+  frontierRows,
+  headroomLines,
+  type Rows,
+  reasonText,
+} from '../sizing-figures.ts';
+import { STYLE_SHEET } from './look.ts';
+import { html, Markup } from './markup.ts';
+
+const POLICY = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
+
+export function renderSizingHtml(sizing: Sizing, version: string): string {
+  const { scenario, winner, candidates, runnersUp, warnings } = sizing;
+  const losers = runnersUp.map((index) => {
+    const each = candidates[index]!;
+    return `${costText(each)}, ${each.label}: ${reasonText(each)}`;
+  });
+  return html`<!doctype html>
+<html lang="en"><head><meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="${new Markup(POLICY)}">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>Sizing ${scenario}</title><style>${new Markup(STYLE_SHEET)}</style></head><body>
+<h1>Sizing ${scenario}</h1>
+<p class="facts">${currentText(sizing)}</p>
+${winner ? winnerMarkup(sizing, winner) : missMarkup(sizing)}
+${warnings.length > 0 ? html`<h2>Warnings</h2>${list(warnings)}` : null}
+${losers.length > 0 ? html`<h2>Runners-up</h2>${list(losers)}` : null}
+<h2>Frontier of cost against latency, loss and downtime</h2>
+${tableOf(frontierRows(sizing))}
+<p class="why">${frontierNote(sizing)}</p>
+<h2>Search</h2>
+<p>${countsText(sizing)}</p>
+<footer>pgherd ${version}</footer></body></html>
+`.text;
+}
+
+function winnerMarkup(sizing: Sizing, winner: Winner): Markup {
+  return html`<h2>Cheapest that meets the requirements: ${costText(winner)} a month</h2>
+${list(winner.shoppingList)}${tableOf(billRows(winner))}
+<h2>Requirements and headroom</h2>
+${list([...checkLines(sizing, winner), ...headroomLines(winner)])}`;
+}
+
+function missMarkup(sizing: Sizing): Markup {
+  const { nearestMiss: miss } = sizing;
+  return html`<h2>No candidate meets the requirements</h2>
+${miss && html`<p>Nearest miss: ${miss.label}, ${costText(miss)} a month</p>`}
+${miss && list(checkLines(sizing, miss))}`;
+}
+
+function list(items: readonly string[]): Markup {
+  return html`<ul>${items.map((item) => html`<li>${item}</li>`)}</ul>`;
+}
+
+function tableOf([header, ...rows]: Rows): Markup {
+  const body = rows.map(
+    ([first, ...rest]) => html`<tr><th>${first!}</th>${rest.map((cell) => html`<td>${cell}</td>`)}</tr>`,
+  );
+  return html`<table><thead><tr>${header!.map((cell) => html`<th>${cell}</th>`)}</tr></thead>
+<tbody>${body}</tbody></table>`;
+}

@@ -1,0 +1,78 @@
+/** Rules out candidates without simulating them, by the utilization law and by capacity. */
+import type { RunResult } from '../../measure/result.ts';
+import { evaluate, metricsOf } from '../../scenario/expression.ts';
+import type { Run } from '../../scenario/variants.ts';
+import { type Candidate, machineOf } from './candidate.ts';
+import type { Plan } from './plan.ts';
+import { isOpenLoop } from './requirements.ts';
+import { hasDisk, neededBytes } from './space.ts';
+import { GIB } from './values.ts';
+
+/**
+ * A busy host needs less CPU time per transaction than an idle one, because it wakes fewer idle
+ * cores and groups more commits. The bound assumes that it needs only this share.
+ */
+export const LEAST_DEMAND = 0.5;
+
+/** A screening run on the largest hardware of a topology. */
+export interface Pilot {
+  readonly run: Run;
+  readonly result: RunResult;
+}
+
+/** Returns why the candidate's disk is too small or its price too high, or null. */
+export function staticObjection(plan: Plan, { choice, run, fixed }: Candidate): string | null {
+  const { current } = plan;
+  const needed = neededBytes(current);
+  const { sizeBytes } = machineOf(run!, current.primary.name).disk;
+  if (hasDisk(choice.storage) && sizeBytes < needed) {
+    const gigabytes = (bytes: number) => `${Number((bytes / GIB).toFixed(1))} GB`;
+    return `the data and max_wal_size need ${gigabytes(needed)}; the disk has ${gigabytes(sizeBytes)}`;
+  }
+  const budget = current.run.scenario.slo.find(
+    (check) =>
+      check.operator.startsWith('<') &&
+      check.left.kind === 'metric' &&
+      metricsOf(check).every(({ name }) => name === 'cost.monthly') &&
+      check.right.kind === 'number' &&
+      !evaluate(check, () => fixed).holds,
+  );
+  return budget ? `its fixed charges alone miss ${budget.text}` : null;
+}
+
+/** Returns a lower bound for the CPU utilization of `server` in `run` at the pilot's throughput. */
+export function leastCpu(pilot: Pilot, run: Run, server: string): number {
+  const of = (name: string) => pilot.result.metrics[`servers.${server}.cpu.${name}`] ?? 0;
+  const [from, to] = [machineOf(pilot.run, server), machineOf(run, server)];
+  const work = (of('utilization') - of('switching')) * from.cores * from.speed;
+  // Two busy threads of one core each run slower, which the pilot counts as more CPU time.
+  const shared = from.threadsPerCore === 2 ? 1 + of('utilization') : 1;
+  return (LEAST_DEMAND * work) / shared / (to.cores * to.speed);
+}
+
+/**
+ * Returns the resource that cannot carry the pilot's load, or null. Closed-loop clients slow down
+ * with the server, and an autoscaling compute changes its size, so neither has such a bound.
+ */
+export function overloadBound(plan: Plan, pilot: Pilot, { choice, run }: Candidate): string | null {
+  if (!isOpenLoop(run!.scenario) || 'neon' in run!.values) return null;
+  const limit = plan.section?.max_utilization ?? 1;
+  const atLeast = (share: number) => `would be at least ${Math.floor(100 * share)}% utilized`;
+  for (const { name, standbyOf } of run!.scenario.servers.values()) {
+    const cpu = leastCpu(pilot, run!, name);
+    // An overloaded standby falls behind, which only a requirement on its lag would notice.
+    if (standbyOf !== null) continue;
+    if (cpu > limit) return `${name} CPU ${atLeast(cpu)}`;
+    const disk = hasDisk(choice.storage) ? leastDisk(pilot, run!, name) : 0;
+    if (disk > limit) return `${name} disk ${atLeast(disk)} by WAL alone`;
+  }
+  return null;
+}
+
+/** Every byte of WAL is written at least once, whatever the size of the caches. */
+function leastDisk({ run: { scenario }, result }: Pilot, run: Run, server: string): number {
+  const { throughputBytesPerSecond: most } = machineOf(run, server).volume;
+  const bytes = result.metrics[`servers.${server}.wal.bytes`] ?? 0;
+  const perSecond = (1e9 * bytes) / (scenario.duration - scenario.warmup);
+  return most ? (LEAST_DEMAND * perSecond) / most : 0;
+}

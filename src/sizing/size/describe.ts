@@ -1,0 +1,114 @@
+/** Names candidates, and writes the winner's shopping list and scenario. */
+import { findInstance } from '../../hardware/presets/instances.ts';
+import type { RunResult } from '../../measure/result.ts';
+import type { Machine } from '../../scenario/model.ts';
+import type { Run } from '../../scenario/variants.ts';
+import { machineOf } from './candidate.ts';
+import type { Current } from './current.ts';
+import type { Choice, DiskChoice, StorageKind } from './result.ts';
+import { hasDisk, waitsForStandby } from './space.ts';
+import { copyOf, entriesAt, MIB, remove, sizeText, type Values } from './values.ts';
+
+const SERVICES: Readonly<Record<StorageKind, string>> = {
+  local: 'self-managed PostgreSQL',
+  rds: 'RDS',
+  aurora: 'Aurora',
+  neon: 'Neon',
+  alloydb: 'AlloyDB',
+};
+
+export function standbysText(count: number): string {
+  return count === 1 ? '1 standby' : `${count || 'no'} standbys`;
+}
+
+/** Names what all candidates may differ in, and their topology where it differs from `current`. */
+export function labelOf(choice: Choice, current: Current): string {
+  const { storage, disk, replicas, poolSize, commit } = choice;
+  const instance = choice.instance === null ? null : findInstance(choice.instance)!;
+  const isShape = storage === 'neon' || storage === 'alloydb';
+  const shape = instance && isShape ? `${instance.vcpus} vCPU ${sizeText(instance.memoryBytes)}` : null;
+  const machine = shape ?? instance?.name ?? current.machine.instance?.name ?? 'own hardware';
+  return [
+    storage === 'local' ? machine : `${SERVICES[storage]} ${machine}`,
+    ...(disk ? [diskLabel(disk)] : []),
+    ...(replicas > 0 || current.replicas > 0 ? [standbysText(replicas)] : []),
+    ...(commit === 'off' || (storage === 'local' && replicas > 0) ? [COMMITS[commit]] : []),
+    ...(poolSize > 0 ? [`pool ${poolSize}`] : []),
+  ].join(', ');
+}
+
+const COMMITS = {
+  off: 'commit off',
+  local: 'async',
+  remote_write: 'remote_write',
+  on: 'sync',
+  remote_apply: 'remote_apply',
+};
+
+function diskLabel({ kind, iops, bytesPerSecond, bytes }: DiskChoice): string {
+  const throughput = bytesPerSecond !== null && iops === null && `${bytesPerSecond / MIB}MB/s`;
+  const requests = iops !== null && `${iops % 1000 === 0 ? `${iops / 1000}k` : iops} IOPS`;
+  return [kind, bytes !== null && sizeText(bytes), requests, throughput].filter(Boolean).join(' ');
+}
+
+export function shoppingList(choice: Choice, run: Run, current: Current): string[] {
+  const { servers } = run.scenario;
+  const byMachine = new Map<string, string[]>();
+  for (const { name, zone } of servers.values()) {
+    const text = machineText(machineOf(run, name), choice);
+    byMachine.set(text, [...(byMachine.get(text) ?? []), `${name} in zone ${zone}`]);
+  }
+  const { settings } = servers.get(current.primary.name)!;
+  const poolers = [...run.scenario.pgbouncer.values()];
+  const isNew = (section: string) => section in run.values && !(section in current.run.values);
+  return [
+    ...[...byMachine].map(([text, names]) => `${names.length} × ${text}: ${names.join(', ')}`),
+    `${SERVICES[choice.storage]}, ${standbysText(choice.replicas)}${commitText(choice)}`,
+    `shared_buffers = ${sizeText(settings.shared_buffers)}`,
+    ...poolers.map(({ name, settings: { pool_mode: mode, default_pool_size: size } }) => {
+      return `PgBouncer ${name} in ${mode} mode, default_pool_size = ${size}`;
+    }),
+    ...entriesAt(run.values, 'odyssey').map(([name, { pool_size: size = 0 }]) => {
+      return `Odyssey ${name}, pool_size = ${size}`;
+    }),
+    ...(isNew('patroni') ? ['Patroni with etcd, for failover; etcd’s hosts are not billed'] : []),
+    ...(isNew('dns') ? ['a DNS record that follows the primary, with a TTL of 5 s'] : []),
+    ...(isNew('routing') ? ['read-only transactions spread over all readable servers'] : []),
+  ];
+}
+
+function machineText({ instance, cores, memoryBytes, disk, volume }: Machine, choice: Choice) {
+  const shape = `${cores} vCPU${cores === 1 ? '' : 's'}, ${sizeText(memoryBytes)}`;
+  const host = instance ? `${instance.name} (${shape})` : shape;
+  if (!hasDisk(choice.storage)) return host;
+  const { sizeBytes, iops, throughputBytesPerSecond: throughput } = volume;
+  const provisioned = [iops && `${iops} IOPS`, throughput && `${throughput / MIB}MB/s`];
+  const parts = [`${sizeText(sizeBytes)} ${disk.kind}`, ...provisioned.filter(Boolean)];
+  return `${host} with ${parts.join(', ')}`;
+}
+
+function commitText({ storage, replicas, commit }: Choice): string {
+  if (commit === 'off') return ', synchronous_commit = off';
+  if (storage !== 'local' || replicas === 0) return '';
+  return waitsForStandby(commit) ? `, synchronous (synchronous_commit = ${commit})` : ', asynchronous';
+}
+
+/**
+ * Returns the confirmation run as a scenario that passes. Checks and invariants about faults are
+ * dropped if the run has none for them to observe.
+ */
+export function winnerScenario(run: Run, result: RunResult, name: string, label: string): Values {
+  const values = copyOf(run);
+  remove(values, 'name', 'slo', 'invariants');
+  const slo = (result.slo ?? []).filter(({ holds }) => holds).map(({ text }) => text);
+  const invariants = ((run.values['invariants'] ?? []) as unknown[]).filter(
+    (_, index) => result.invariants[index]?.verdict === 'held',
+  );
+  return {
+    name: `${name}-sized`,
+    title: label,
+    ...values,
+    ...(invariants.length > 0 && { invariants }),
+    slo,
+  };
+}

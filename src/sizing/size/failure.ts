@@ -1,0 +1,63 @@
+/** The standard failure, which measures loss and downtime if the scenario has no faults. */
+import { MILLISECOND, SECOND } from '../../kernel/time.ts';
+import type { Run } from '../../scenario/variants.ts';
+import type { Current } from './current.ts';
+import { entriesAt, freeName, mapAt, timeText, type Values } from './values.ts';
+
+const CUT_OFF_AT = 3 * SECOND;
+const POWER_OFF_AT = 4 * SECOND;
+const HOST_RETURNS_AFTER = 300 * SECOND;
+/** Neon starts a compute on another host instead of waiting for the failed one. */
+const NEON_RETURNS_AFTER = 10 * SECOND;
+const RECOVERY = 60 * SECOND;
+
+export const STANDARD_FAILURE =
+  'the primary is cut off from its standbys for 1 s under load and then loses power. Its host ' +
+  'returns with its disk after 5 min (on Neon, a new one after 10 s). A probe with short ' +
+  'timeouts measures the downtime';
+
+/** Adds the standard failure to `values`, those of the screening run `window`. */
+export function addStandardFailure(values: Values, window: Run, current: Current): void {
+  const { servers } = window.scenario;
+  const primary = servers.get(current.primary.name)!;
+  const standbys = [...servers.values()]
+    .filter((server) => server.standbyOf !== null && server.primary === primary.name)
+    .map(({ name }) => name);
+  const away = primary.storage.kind === 'neon' ? NEON_RETURNS_AFTER : HOST_RETURNS_AFTER;
+  const cut = { at: timeText(CUT_OFF_AT), partition: [[primary.name], standbys], for: '1100ms' };
+  values['faults'] = [
+    ...(standbys.length > 0 ? [cut] : []),
+    { at: timeText(POWER_OFF_AT), power_off: primary.name, for: timeText(away) },
+  ];
+  values['duration'] = timeText(POWER_OFF_AT + away + RECOVERY);
+  values['warmup'] = '0s';
+  const groups = entriesAt(values, 'workload', 'clients');
+  const clients = mapAt(values, 'workload', 'clients');
+  for (const transactions of [current.writers, current.readers]) {
+    const probe = probeOf(window, groups, transactions);
+    if (probe) clients[freeName('probe', Object.keys(clients))] = probe;
+  }
+  for (const [name, group] of groups) {
+    if (window.scenario.workload.clients.get(name)!.starts >= POWER_OFF_AT) group['starts'] = '0s';
+    group['ends'] = timeText(POWER_OFF_AT + MILLISECOND);
+  }
+}
+
+/** Returns a client that runs one of `transactions` twice a second, as its own group connects. */
+function probeOf(
+  { scenario }: Run,
+  groups: readonly [string, Values][],
+  transactions: readonly string[],
+): Values | null {
+  for (const [name, { connect }] of groups) {
+    const { run, zone } = scenario.workload.clients.get(name)!;
+    const [commonest] = run
+      .filter(({ transaction }) => transactions.includes(transaction))
+      .sort((a, b) => b.weight - a.weight);
+    if (commonest === undefined) continue;
+    const timeouts = { login_timeout: '2s', socket_timeout: '5s' };
+    const target = connect === undefined ? {} : { connect };
+    return { zone, think: '500ms', run: commonest.transaction, ...target, ...timeouts };
+  }
+  return null;
+}

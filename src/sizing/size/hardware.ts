@@ -1,0 +1,76 @@
+/** Gives a scenario's servers the instance type and disk of a choice. */
+import { findInstance, type Instance } from '../../hardware/presets/instances.ts';
+import type { Current } from './current.ts';
+import type { Choice, DiskChoice } from './result.ts';
+import { entriesAt, freeName, MIB, mapAt, remove, sizeText, type Values } from './values.ts';
+
+export function applyHardware(values: Values, current: Current, choice: Choice): void {
+  if (choice.instance === null && choice.disk === null) return;
+  const instance = choice.instance === null ? null : findInstance(choice.instance)!;
+  for (const name of serverEntries(values, current)) {
+    const hardware = mapAt(values, 'hardware');
+    const { profile, ...own } = hardware[name] as Values;
+    hardware[name] = {
+      ...(instance ? machineOf(instance, choice) : own),
+      ...(choice.disk && { disk: diskOf(choice.disk) }),
+      ...(profile !== undefined && { profile: withoutDisk(profile as Values) }),
+    };
+  }
+  if (instance) applyMemory(values, current, instance, choice);
+}
+
+/** Returns the entries of `hardware` that servers use, adding one for the default hardware. */
+function serverEntries(values: Values, { run: { scenario } }: Current): Set<string> {
+  const added = freeName('db', [...scenario.hardware.keys()]);
+  const names = new Set<string>();
+  for (const server of scenario.servers.values()) {
+    const host = scenario.hosts.get(scenario.hosts.get(server.host)!.host)!;
+    const name = scenario.hardware.has(host.machine.name) ? host.machine.name : added;
+    mapAt(values, 'hardware', name);
+    const path = host.named ? ['hosts', host.name] : ['servers', server.group ?? server.name];
+    mapAt(values, ...path)['hardware'] = name;
+    names.add(name);
+  }
+  return names;
+}
+
+function machineOf({ name, vcpus, memoryBytes }: Instance, { storage }: Choice): Values {
+  const isShape = storage === 'neon' || storage === 'alloydb';
+  return isShape ? { cores: vcpus, memory: sizeText(memoryBytes) } : { instance: name };
+}
+
+function diskOf({ kind, iops, bytesPerSecond, bytes }: DiskChoice): Values {
+  return {
+    kind,
+    ...(bytes !== null && { size: sizeText(bytes) }),
+    ...(iops !== null && { iops }),
+    ...(bytesPerSecond !== null && { throughput: `${bytesPerSecond / MIB}MB/s` }),
+  };
+}
+
+/** Measured CPU costs still describe the workload, but measured disk latencies describe one disk. */
+function withoutDisk({ disk: _, ...profile }: Values): Values {
+  return profile;
+}
+
+/**
+ * Sets shared_buffers to a quarter of the memory, or leaves it to the parameter group of RDS and
+ * Aurora. Planner settings stay, so that all candidates run the same plans.
+ */
+function applyMemory(values: Values, current: Current, instance: Instance, choice: Choice): void {
+  const isByGroup = choice.storage === 'rds' || choice.storage === 'aurora';
+  const most = instance.memoryBytes / 16;
+  const isTooLarge = current.primary.settings.maintenance_work_mem > most;
+  const keys = ['shared_buffers', ...(isTooLarge ? ['maintenance_work_mem'] : [])];
+  removeSettings(values, ...keys);
+  if (isByGroup) return;
+  const settings = mapAt(values, 'postgresql');
+  settings['shared_buffers'] = sizeText(instance.memoryBytes / 4);
+  if (isTooLarge) settings['maintenance_work_mem'] = sizeText(most);
+}
+
+/** Removes PostgreSQL settings from the top level and from every server. */
+export function removeSettings(values: Values, ...keys: string[]): void {
+  for (const owner of [values, ...entriesAt(values, 'servers').map(([, server]) => server)])
+    remove((owner['postgresql'] ?? {}) as Values, ...keys);
+}

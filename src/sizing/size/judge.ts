@@ -1,0 +1,76 @@
+/** Evaluates the requirements in each kind of run. */
+import type { ComparisonResult, RunResult } from '../../measure/result.ts';
+import { type Comparison, evaluate } from '../../scenario/expression.ts';
+import type { Plan } from './plan.ts';
+import { isAboutFailure, isSteady } from './requirements.ts';
+import type { LoadFigures } from './result.ts';
+
+function sloWhere(plan: Plan, result: RunResult, keep: (check: Comparison) => boolean) {
+  return (result.slo ?? []).filter((_, index) => keep(plan.screening.scenario.slo[index]!));
+}
+
+function highest({ metrics }: RunResult, resource: 'cpu' | 'disk'): number {
+  const names = Object.keys(metrics).filter(
+    (name) => name.startsWith('servers.') && name.endsWith(`.${resource}.utilization`),
+  );
+  return Math.max(0, ...names.map((name) => metrics[name] ?? 0));
+}
+
+export function loadFigures(result: RunResult): LoadFigures {
+  const { metrics } = result;
+  return {
+    monthly: metrics['cost.monthly'] ?? null,
+    tps: metrics['throughput.tps'] ?? null,
+    latencyP99: metrics['latency.p99'] ?? null,
+    cpu: highest(result, 'cpu'),
+    disk: highest(result, 'disk'),
+  };
+}
+
+/** Evaluates the implied requirements and `size.max_utilization` in a screening run. */
+export function impliedResults(plan: Plan, result: RunResult): ComparisonResult[] {
+  const checks = plan.implied.map((check): ComparisonResult => {
+    const { text, left, right, holds } = evaluate(check, (name) => result.metrics[name]);
+    return { text, left, right, holds };
+  });
+  const limit = plan.section?.max_utilization;
+  if (limit === undefined) return checks;
+  const left = Math.max(highest(result, 'cpu'), highest(result, 'disk'));
+  const percent = (share: number) => `${Number((100 * share).toFixed(1))}%`;
+  const holds = left <= limit;
+  const text = `utilization <= ${percent(limit)}`;
+  return [...checks, { text, left, right: limit, holds, reason: `observed ${percent(left)}` }];
+}
+
+/** Evaluates the checks that a screening run can judge and has observations for. */
+export function screeningResults(plan: Plan, result: RunResult): ComparisonResult[] {
+  return sloWhere(plan, result, isSteady).filter((each) => each.left !== null && each.right !== null);
+}
+
+export function failureResults(plan: Plan, result: RunResult): ComparisonResult[] {
+  return sloWhere(plan, result, isAboutFailure);
+}
+
+/** Evaluates `slo` and the invariants. Loss and downtime count only if the run has faults. */
+export function confirmationResults(plan: Plan, result: RunResult): ComparisonResult[] {
+  const violated = (text: string, reason: string): ComparisonResult => {
+    return { text, left: null, right: null, holds: false, reason };
+  };
+  const crashes = Object.keys(result.metrics).filter(
+    (name) =>
+      !plan.hasFaults &&
+      /^servers\.[^.]+\.(oom_kills|panics)$/.test(name) &&
+      (result.metrics[name] ?? 0) > 0,
+  );
+  return [
+    ...sloWhere(plan, result, (check) => plan.hasFaults || !isAboutFailure(check)),
+    ...result.invariants.flatMap(({ name, verdict, why = 'violated' }) =>
+      verdict === 'broken' ? [violated(name, why)] : [],
+    ),
+    ...crashes.map((name) => violated(`${name} == 0`, `observed ${result.metrics[name]}`)),
+  ];
+}
+
+export function missedOf(checks: readonly ComparisonResult[]): ComparisonResult[] {
+  return checks.filter(({ holds }) => !holds);
+}

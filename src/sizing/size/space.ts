@@ -1,0 +1,223 @@
+/** Lists the candidates: those of the `size` section, or a default space around the scenario. */
+import { findDisk } from '../../hardware/presets/disks.ts';
+import { findInstance, type Instance } from '../../hardware/presets/instances.ts';
+import { instancesMatching, type SizeSection } from '../../scenario/schema/size.ts';
+import type { Current } from './current.ts';
+import { limitsDowntime, limitsLoss } from './requirements.ts';
+import type { Choice, CommitLevel, DiskChoice, StorageKind } from './result.ts';
+import { GIB, MIB } from './values.ts';
+
+/** From the least durable to the most. */
+export const COMMIT_LEVELS: readonly CommitLevel[] = [
+  'off',
+  'local',
+  'remote_write',
+  'on',
+  'remote_apply',
+];
+
+/** One current general-purpose and one memory-optimized series, and on AWS the cheap ones. */
+const COMMON: Readonly<Record<Instance['provider'], readonly string[]>> = {
+  aws: ['t4g.small', 't4g.medium', 't4g.large', 'c7g.*', 'm7g.*', 'r7g.*'],
+  rds: ['db.t4g.small', 'db.t4g.medium', 'db.t4g.large', 'db.m7g.*', 'db.r7g.*'],
+  gcp: ['n2d-standard-*', 'n2d-highmem-*'],
+  azure: [2, 4, 8, 16, 32, 64].flatMap((vcpus) => [`D${vcpus}ds_v5`, `E${vcpus}ds_v5`]),
+};
+
+/** Above this many sessions, the default space also tries a pooler. */
+const MANY_SESSIONS = 200;
+const ADDED_POOL_SIZE = 50;
+const SMALLEST_VOLUME = 20 * GIB;
+/** RDS allows provisioned gp3 performance only from this size. */
+const STRIPED_VOLUME = 400 * GIB;
+
+export function waitsForStandby(level: CommitLevel): boolean {
+  return level !== 'off' && level !== 'local';
+}
+
+export function hasDisk(storage: StorageKind): boolean {
+  return storage === 'local' || storage === 'rds';
+}
+
+/** Returns every distinct choice. Among equally expensive ones, the earlier is preferred. */
+export function choicesOf(current: Current, section: SizeSection | null): Choice[] {
+  const listed = section ?? {};
+  const pools = listed.pool_sizes ?? (section ? [0] : defaultPools(current));
+  const choices = (listed.storage ?? (section ? [current.storage] : defaultKinds(current))).flatMap(
+    (storage) =>
+      hardwareOf(current, section, storage).flatMap((hardware) =>
+        topologiesOf(current, listed, storage).flatMap((topology) =>
+          pools.map((poolSize): Choice => ({ storage, ...hardware, ...topology, poolSize })),
+        ),
+      ),
+  );
+  const distinct = new Map<string, Choice>();
+  for (const choice of choices) if (!distinct.has(keyOf(choice))) distinct.set(keyOf(choice), choice);
+  return [...distinct.values()];
+}
+
+/** Neon and AlloyDB sell vCPUs and memory, so instance types of one shape are the same choice. */
+function keyOf(choice: Choice): string {
+  const instance = choice.instance === null ? null : findInstance(choice.instance);
+  const isShape = instance && (choice.storage === 'neon' || choice.storage === 'alloydb');
+  const shape = isShape ? `${instance.vcpus} ${instance.memoryBytes}` : choice.instance;
+  return JSON.stringify({ ...choice, instance: shape });
+}
+
+/** Managed services are tried only if the scenario names no provider and has no HA manager. */
+function defaultKinds(current: Current): StorageKind[] {
+  const { storage, machine, manager, isOneCluster, commit } = current;
+  const isOpen = storage === 'local' && machine.instance === null && manager === null;
+  const isPlain = isOneCluster && commit !== 'remote_apply';
+  return isOpen && isPlain ? ['local', 'rds', 'aurora', 'neon', 'alloydb'] : [storage];
+}
+
+function defaultPools({ run, poolSize }: Current): number[] {
+  if (poolSize) return [0, Math.ceil(poolSize / 2), 2 * poolSize];
+  const groups = [...run.scenario.workload.clients.values()];
+  const sessions = groups.reduce((sum, { count }) => sum + count, 0);
+  return sessions > MANY_SESSIONS ? [0, ADDED_POOL_SIZE] : [0];
+}
+
+/**
+ * The commit level varies only if listed or if `slo` limits the loss. Standbys are added if it
+ * limits loss or downtime, and removed only if it limits both.
+ */
+function topologiesOf(
+  current: Current,
+  listed: SizeSection,
+  storage: StorageKind,
+): Pick<Choice, 'replicas' | 'commit'>[] {
+  const { scenario } = current.run;
+  const loss = current.isOneCluster && limitsLoss(scenario);
+  const downtime = current.isOneCluster && limitsDowntime(scenario);
+  const counts = listed.replicas ?? [
+    current.replicas,
+    ...(loss || downtime ? [1, 2].filter((count) => count > current.replicas) : []),
+    ...(loss && downtime ? [1, 0].filter((count) => count < current.replicas) : []),
+  ];
+  const levels = listed.commit ?? [current.commit, ...(loss ? (['on', 'local'] as const) : [])];
+  const safestFirst = [...new Set(levels)].sort(
+    (a, b) => COMMIT_LEVELS.indexOf(b) - COMMIT_LEVELS.indexOf(a),
+  );
+  return counts.flatMap((replicas) => {
+    const possible = safestFirst.filter((level) => replicas > 0 || !waitsForStandby(level));
+    return (possible.length > 0 ? possible : safestFirst).map((level) => {
+      // A managed service decides what a commit waits for.
+      const own = storage === current.storage ? current.commit : 'local';
+      const managed = level === 'off' ? level : own === 'off' ? 'local' : own;
+      return { replicas, commit: storage === 'local' ? level : managed };
+    });
+  });
+}
+
+function hardwareOf(
+  current: Current,
+  section: SizeSection | null,
+  storage: StorageKind,
+): Pick<Choice, 'instance' | 'disk'>[] {
+  return instancesOf(current, section, storage).flatMap((instance) => {
+    if (!hasDisk(storage)) return [{ instance: instance?.name ?? null, disk: null }];
+    return disksOf(current, section, instance ?? current.machine.instance).map((disk) => ({
+      instance: instance?.name ?? null,
+      disk: disk && withSize(current, disk, instance ?? current.machine.instance),
+    }));
+  });
+}
+
+/** Null stands for the scenario's own hardware. */
+function instancesOf(
+  current: Current,
+  section: SizeSection | null,
+  storage: StorageKind,
+): (Instance | null)[] {
+  const { instance: own, ownPrice } = current.machine;
+  const isPriced = own !== null || ownPrice !== null || !hasDisk(current.storage);
+  const listed = section?.instances;
+  if (section && !listed && isPriced && storage === current.storage) return [null];
+  const provider = storage === 'local' ? (own?.provider ?? 'aws') : 'rds';
+  const common = COMMON[provider === 'rds' && storage === 'local' ? 'aws' : provider];
+  const series = own ? [own.name.includes('.') ? own.name.replace(/[^.]+$/, '*') : own.name] : [];
+  const patterns = listed ?? (section && own ? [own.name] : [...series, ...common]);
+  const found = patterns.flatMap(instancesMatching).map((name) => classOf(name, storage));
+  const asWritten = !listed && ownPrice !== null && storage === current.storage ? [null] : [];
+  return [...asWritten, ...(listed ? found : found.filter((each) => isOffered(each, storage)))];
+}
+
+/** Converts between an EC2 type and its RDS class, where the other one exists. */
+function classOf(name: string, storage: StorageKind): Instance {
+  const bare = name.replace(/^db\./, '');
+  const wanted = storage === 'rds' || storage === 'aurora' ? `db.${bare}` : bare;
+  return findInstance(wanted) ?? findInstance(name)!;
+}
+
+/** Neon has 4 GB per vCPU; Aurora and AlloyDB's usual shapes have 8 GB. */
+function isOffered({ name, vcpus, memoryBytes }: Instance, storage: StorageKind): boolean {
+  if (storage === 'aurora') return /^db\.([rx]|t\dg?\.(medium|large)$)/.test(name);
+  if (storage === 'neon') return memoryBytes === 4 * GIB * vcpus && vcpus <= 16;
+  return storage !== 'alloydb' || memoryBytes === 8 * GIB * vcpus;
+}
+
+function disksOf(
+  { machine, storage }: Current,
+  section: SizeSection | null,
+  instance: Instance | null,
+): (DiskChoice | null)[] {
+  const plain = (kind: string): DiskChoice => {
+    return { kind, iops: null, bytesPerSecond: null, bytes: null };
+  };
+  if (section?.disks) {
+    return section.disks.map((disk) => {
+      if (typeof disk === 'string') return plain(disk);
+      const { kind, iops = null, throughput = null, size = null } = disk;
+      return { kind, iops, bytesPerSecond: throughput, bytes: size };
+    });
+  }
+  if (instance === null) return [null];
+  const { iops, throughputBytesPerSecond: bytesPerSecond } = machine.volume;
+  const { kind } = machine.disk;
+  const isAws = (each: Instance | null) => each?.provider === 'aws' || each?.provider === 'rds';
+  const isSameCloud = machine.instance
+    ? machine.instance.provider === instance.provider || (isAws(machine.instance) && isAws(instance))
+    : isAws(instance) && /^(gp|io)\d/.test(kind);
+  const isLocal = findDisk(kind)!.attached === 'local';
+  const fits = !isLocal || (instance.local !== null && instance.provider !== 'rds');
+  const own = hasDisk(storage) && isSameCloud && fits ? [{ ...plain(kind), iops, bytesPerSecond }] : [];
+  const usual = plain(instance.defaultDisk);
+  if (section) return own.length > 0 ? own : [usual];
+  const fast = { ...plain('gp3'), iops: 12_000, bytesPerSecond: 500 * MIB };
+  const faster = isAws(instance) ? [fast, { ...plain('io2'), iops: 10_000 }] : [];
+  return [...own, usual, ...faster];
+}
+
+/** The space that the data and a full pg_wal need today. */
+export function neededBytes({ dataBytes, primary }: Current): number {
+  return dataBytes + primary.settings.max_wal_size;
+}
+
+/**
+ * A volume without a size gets half as much again as is needed, or the size that the scenario
+ * states if that is larger. Local drives come in the instance's size.
+ */
+function withSize(current: Current, disk: DiskChoice, instance: Instance | null): DiskChoice {
+  if (disk.bytes !== null) return disk;
+  if (findDisk(disk.kind)!.attached === 'local') {
+    return { ...disk, bytes: instance?.local ? Math.floor(instance.local.bytes / GIB) * GIB : null };
+  }
+  const step = 10 * GIB;
+  const roomy = Math.ceil((1.5 * neededBytes(current)) / step) * step;
+  const isRds = instance?.provider === 'rds';
+  const isProvisioned = disk.iops !== null || disk.bytesPerSecond !== null;
+  const forRds = disk.kind === 'gp3' ? STRIPED_VOLUME : 100 * GIB;
+  // gp3 allows 500 IOPS per GB, and io1 50.
+  const forIops = Math.ceil((disk.iops ?? 0) / (disk.kind === 'io1' ? 50 : 500) / 10) * step;
+  const least = isRds && (isProvisioned || disk.kind.startsWith('io')) ? forRds : SMALLEST_VOLUME;
+  return { ...disk, bytes: Math.max(roomy, least, forIops, statedBytes(current)) };
+}
+
+function statedBytes({ run, machine }: Current): number {
+  const hardware = run.values['hardware'] as Record<string, { disk?: { size?: unknown } }>;
+  const isStated = hardware?.[machine.name]?.disk?.size !== undefined;
+  const isVolume = findDisk(machine.disk.kind)!.attached === 'network';
+  return isStated && isVolume ? machine.volume.sizeBytes : 0;
+}

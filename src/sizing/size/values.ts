@@ -1,0 +1,57 @@
+/** Helpers for editing a copy of a scenario's values. */
+import type { Nanoseconds } from '../../kernel/time.ts';
+import type { Run } from '../../scenario/variants.ts';
+import type { Changes } from '../simulator.ts';
+
+/** A map of a scenario file, which the schema has already validated. */
+export type Values = Record<string, unknown>;
+
+export function copyOf({ values }: Run): Values {
+  return JSON.parse(JSON.stringify(values)) as Values;
+}
+
+/** Returns the map at `path`, creating what is missing. */
+export function mapAt(values: Values, ...path: string[]): Values {
+  return path.reduce((outer, key) => {
+    outer[key] ??= {};
+    return outer[key] as Values;
+  }, values);
+}
+
+/** Returns the named entries of the section at `path`, without creating it. */
+export function entriesAt(values: Values, ...path: string[]): [string, Values][] {
+  const section = path.reduce((outer, key) => (outer[key] ?? {}) as Values, values);
+  return Object.entries(section) as [string, Values][];
+}
+
+export function remove(values: Values, ...keys: string[]): void {
+  for (const key of keys) delete values[key];
+}
+
+/** Returns `stem`, or `stem` with the lowest number that is not among `taken`. */
+export function freeName(stem: string, taken: readonly string[]): string {
+  let name = stem;
+  for (let number = 2; taken.includes(name); number++) name = `${stem}${number}`;
+  return name;
+}
+
+/** Returns the changes that turn `run` into the scenario with `values`. */
+export function changesTo(run: Run, values: Values): Changes {
+  const keys = new Set([...Object.keys(run.values), ...Object.keys(values)]);
+  const changed = [...keys].filter(
+    (key) => JSON.stringify(run.values[key]) !== JSON.stringify(values[key]),
+  );
+  return Object.fromEntries(changed.map((key) => [key, values[key] ?? null]));
+}
+
+export function timeText(time: Nanoseconds): string {
+  const milliseconds = Math.round(time / 1e6);
+  return milliseconds % 1000 === 0 ? `${milliseconds / 1000}s` : `${milliseconds}ms`;
+}
+
+export const MIB = 1024 * 1024;
+export const GIB = 1024 * MIB;
+
+export function sizeText(bytes: number): string {
+  return bytes % GIB === 0 ? `${bytes / GIB}GB` : `${Math.floor(bytes / MIB)}MB`;
+}

@@ -1,0 +1,119 @@
+/** Says what limits the trust in a search's result, and what the winner gives up. */
+import { findDisk } from '../../hardware/presets/disks.ts';
+import { type Candidate, machineOf } from './candidate.ts';
+import { standbysText } from './describe.ts';
+import type { Plan } from './plan.ts';
+import { isOpenLoop } from './requirements.ts';
+import type { SizedCandidate, Winner } from './result.ts';
+import { MOST_CONFIRMATIONS } from './search.ts';
+import { COMMIT_LEVELS, hasDisk } from './space.ts';
+
+/** Published peaks of Aurora and Neon are as low as this share of the simulated ones. */
+const SEPARATED_PEAK = 1 / 3;
+
+const percent = (share: number) => `${Math.round(100 * share)}%`;
+const when = (condition: unknown, text: string) => (condition ? [text] : []);
+
+export function searchWarnings(plan: Plan, all: readonly SizedCandidate[]): string[] {
+  const { current, requirements } = plan;
+  const undecided = all.filter(({ status }) => status === 'undecided').length;
+  const byDefault = requirements.find(({ origin }) => origin === 'default');
+  return [
+    ...when(
+      byDefault,
+      `the scenario requires nothing under load, so ${byDefault?.text} was assumed; state your ` +
+        "own with --slo 'latency.p99 < 20ms' or under `slo`",
+    ),
+    ...when(
+      undecided,
+      `the search stopped after ${MOST_CONFIRMATIONS} confirmation runs with ${undecided} ` +
+        'candidates undecided; narrow the `size` section or use --exhaustive',
+    ),
+    ...when(
+      !isOpenLoop(current.run.scenario),
+      'closed-loop clients slow down with the server, so the load to carry is the throughput ' +
+        'of the scenario as written, unless `slo` limits throughput.tps; give the clients a `rate`',
+    ),
+    ...when(
+      plan.isShortened,
+      'the scenario is too long to run for each contender, so the confirmation run and the ' +
+        'written scenario are a window at its peak load, and usage is billed at that load',
+    ),
+    ...when(
+      current.machine.profile.hasOwnCosts,
+      'the profile’s measured CPU costs apply to every instance type, as if all had that CPU',
+    ),
+  ];
+}
+
+export function winnerWarnings(
+  plan: Plan,
+  winner: Winner,
+  { confirmed }: Candidate,
+  all: readonly SizedCandidate[],
+): string[] {
+  const { run, result } = confirmed!;
+  const { choice, load } = winner;
+  const { instance, disk, memoryBytes } = machineOf(run, plan.current.primary.name);
+  const isSeparated = choice.storage === 'aurora' || choice.storage === 'neon';
+  const isEphemeral = instance && hasDisk(choice.storage) && findDisk(disk.kind)?.attached === 'local';
+  return [
+    ...tradeOffs(plan, winner),
+    ...marginWarning(winner, all),
+    ...when(
+      isSeparated,
+      'Aurora and Neon are two to three times too fast at saturation in the model' +
+        (load!.cpu > SEPARATED_PEAK ? `, which ${percent(load!.cpu)} CPU does not allow for` : ''),
+    ),
+    ...when(
+      isEphemeral && choice.replicas === 0,
+      'local drives lose their data with the host, and there is no standby',
+    ),
+    ...when(
+      instance?.cpuCredits,
+      `${instance?.name} is burstable: it was judged without burst credits, and the bill ` +
+        'includes CPU time above its baseline',
+    ),
+    ...when(
+      choice.instance !== null && memoryBytes < plan.current.machine.memoryBytes / 2,
+      'the winner has much less memory than the scenario; only the statements in the workload ' +
+        'were considered, so allow for reports, maintenance and growth',
+    ),
+    ...result.warnings,
+  ];
+}
+
+function tradeOffs({ current }: Plan, { choice }: Winner): string[] {
+  const rank = (level: typeof choice.commit) => COMMIT_LEVELS.indexOf(level);
+  const isComparable = choice.storage === 'local' || choice.commit === 'off';
+  return [
+    ...when(
+      choice.replicas < current.replicas,
+      `the winner has ${standbysText(choice.replicas)}, where the scenario has ${current.replicas}`,
+    ),
+    ...when(
+      isComparable && rank(choice.commit) < rank(current.commit),
+      `the winner’s commit level, ${choice.commit}, is weaker than the scenario’s, ${current.commit}`,
+    ),
+    ...when(
+      choice.storage === 'local' && current.storage !== 'local',
+      'the winner is self-managed, and its price does not include operating the database',
+    ),
+  ];
+}
+
+/** A real server is as slow as `1 / high` of the simulated one, so its CPU is that much busier. */
+function marginWarning({ load, cpuError }: Winner, all: readonly SizedCandidate[]): string[] {
+  const isWithinError = (cpu: number) => cpu * cpuError.high >= 1;
+  if (!isWithinError(load!.cpu)) return [];
+  const [safer] = all
+    .filter((each) => each.status === 'passed' && !isWithinError(each.load!.cpu))
+    .sort((a, b) => a.load!.monthly! - b.load!.monthly!);
+  const limit = `${Math.floor(100 / cpuError.high)}%`;
+  return [
+    `the winner’s margin is inside the model’s error: at ${percent(load!.cpu)} CPU, a real ` +
+      'server could be saturated. ' +
+      (safer ? `${safer.label} has enough margin. ` : '') +
+      `Set size.max_utilization to ${limit} to require such a margin, or run \`pgherd calibrate\``,
+  ];
+}
