@@ -11,6 +11,7 @@ import { addImport } from './commands/import.ts';
 import { addLookUps } from './commands/look-up.ts';
 import { type NewOptions, newCommand } from './commands/new.ts';
 import { MOST_RUNS, type RunOptions, refuse, runCommand } from './commands/run.ts';
+import { addSize } from './commands/size.ts';
 import { EXIT, type ExitStatus } from './exit.ts';
 import type { Io } from './io.ts';
 import { precisionOption } from './precision-option.ts';
@@ -18,7 +19,7 @@ import { QueueError } from './queue/errors.ts';
 import { addQueueOption, addWorker } from './queue/options.ts';
 
 /** Reserved command names that are not implemented. */
-const NOT_BUILT = ['claims', 'play', 'size'];
+const NOT_BUILT = ['claims', 'play'];
 const NOT_BUILT_OPTIONS = ['--trace <file>', '--prometheus <file>'];
 
 const DESCRIPTION = `A deterministic simulator of distributed Postgres. Describe servers,
@@ -129,6 +130,7 @@ export function programFor(local: Io, finish: (status: ExitStatus) => void): Com
     });
   addRun(program, io, finish);
   addCompare(program, io, finish);
+  addSize(program, io, finish);
   addHunt(program, io, finish);
   addInsights(program, io, finish);
   addImport(program, io, finish);

@@ -99,7 +99,8 @@ export function exclusionLines({ candidates }: Sizing, statuses: readonly string
 }
 
 export function currentText({ current }: Sizing): string {
-  const cost = current.monthly === null ? 'no known price' : `${formatDollars(current.monthly)} a month`;
+  const cost =
+    current.monthly === null ? 'no known price' : `${formatDollars(current.monthly)} a month`;
   return `as written: ${cost}, p99 ${seconds(current.latencyP99)}, CPU ${percent(current.cpu)}`;
 }
 

@@ -81,7 +81,8 @@ async function sizeCommand(
   const status = await publishSearch(
     {
       text: (style) =>
-        renderSizing(sizing, style) + (written === null ? '' : `\nwrote the winner to ${written}\n`),
+        renderSizing(sizing, style) +
+        (written === null ? '' : `\nwrote the winner to ${written}\n`),
       json: () => ({ pgherd: io.version, ...sizing, written }),
       html: () => renderSizingHtml(sizing, io.version),
     },

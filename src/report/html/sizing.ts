@@ -62,7 +62,8 @@ function list(items: readonly string[]): Markup {
 
 function tableOf([header, ...rows]: Rows): Markup {
   const body = rows.map(
-    ([first, ...rest]) => html`<tr><th>${first!}</th>${rest.map((cell) => html`<td>${cell}</td>`)}</tr>`,
+    ([first, ...rest]) =>
+      html`<tr><th>${first!}</th>${rest.map((cell) => html`<td>${cell}</td>`)}</tr>`,
   );
   return html`<table><thead><tr>${header!.map((cell) => html`<th>${cell}</th>`)}</tr></thead>
 <tbody>${body}</tbody></table>`;

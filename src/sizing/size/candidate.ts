@@ -45,7 +45,11 @@ export async function candidatesOf(plan: Plan, choices: readonly Choice[]): Prom
   await priceServices(plan, candidates);
   for (const candidate of candidates) {
     if (candidate.status !== null || candidate.fixed !== null) continue;
-    decide(candidate, 'unavailable', 'has no known price; give its hardware an instance or a price');
+    decide(
+      candidate,
+      'unavailable',
+      'has no known price; give its hardware an instance or a price',
+    );
   }
   const rank = ({ fixed }: Candidate) => fixed ?? Number.MAX_VALUE;
   return candidates.sort((a, b) => rank(a) - rank(b));

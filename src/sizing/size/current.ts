@@ -65,7 +65,7 @@ function commitOf(scenario: Scenario, { settings }: Server): CommitLevel {
 
 function poolSizeOf({ scenario, values }: Run): number | null {
   const [pgbouncer] = scenario.pgbouncer.values();
-  if (pgbouncer) return pgbouncer.settings.default_pool_size;
+  if (pgbouncer) return Number(pgbouncer.settings['default_pool_size']);
   const [odyssey] = entriesAt(values, 'odyssey');
   return odyssey ? Number(odyssey[1]['pool_size'] ?? 0) : null;
 }

@@ -26,7 +26,8 @@ export function labelOf(choice: Choice, current: Current): string {
   const { storage, disk, replicas, poolSize, commit } = choice;
   const instance = choice.instance === null ? null : findInstance(choice.instance)!;
   const isShape = storage === 'neon' || storage === 'alloydb';
-  const shape = instance && isShape ? `${instance.vcpus} vCPU ${sizeText(instance.memoryBytes)}` : null;
+  const shape =
+    instance && isShape ? `${instance.vcpus} vCPU ${sizeText(instance.memoryBytes)}` : null;
   const machine = shape ?? instance?.name ?? current.machine.instance?.name ?? 'own hardware';
   return [
     storage === 'local' ? machine : `${SERVICES[storage]} ${machine}`,
@@ -90,7 +91,9 @@ function machineText({ instance, cores, memoryBytes, disk, volume }: Machine, ch
 function commitText({ storage, replicas, commit }: Choice): string {
   if (commit === 'off') return ', synchronous_commit = off';
   if (storage !== 'local' || replicas === 0) return '';
-  return waitsForStandby(commit) ? `, synchronous (synchronous_commit = ${commit})` : ', asynchronous';
+  return waitsForStandby(commit)
+    ? `, synchronous (synchronous_commit = ${commit})`
+    : ', asynchronous';
 }
 
 /**

@@ -44,7 +44,9 @@ export function impliedResults(plan: Plan, result: RunResult): ComparisonResult[
 
 /** Evaluates the checks that a screening run can judge and has observations for. */
 export function screeningResults(plan: Plan, result: RunResult): ComparisonResult[] {
-  return sloWhere(plan, result, isSteady).filter((each) => each.left !== null && each.right !== null);
+  return sloWhere(plan, result, isSteady).filter(
+    (each) => each.left !== null && each.right !== null,
+  );
 }
 
 export function failureResults(plan: Plan, result: RunResult): ComparisonResult[] {

@@ -72,7 +72,9 @@ export async function planSearch(given: Run, simulator: Simulator, seed: number)
     derive(atPeak, windowChanges(atPeak, { transactions, tps }));
   let window = await windowFor(SCREENING_TRANSACTIONS);
   let baseline = await simulate(window);
-  const tps = isOpenLoop(run.scenario) ? undefined : baseline.metrics['throughput.tps'] || undefined;
+  const tps = isOpenLoop(run.scenario)
+    ? undefined
+    : baseline.metrics['throughput.tps'] || undefined;
   if (tps !== undefined) {
     window = await windowFor(SCREENING_TRANSACTIONS, tps);
     baseline = await simulate(window);

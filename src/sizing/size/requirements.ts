@@ -41,7 +41,10 @@ export function statedRequirements({ slo }: Scenario, current: RunResult): Requi
   // Queueing for a session is left out, so that an overloaded scenario sets no lax limit.
   const twice = 2000 * (current.metrics['latency.service.p99'] ?? 0);
   const limit = Math.max(DEFAULT_P99_MS, Number(twice.toPrecision(2)));
-  return [{ text: `latency.p99 < ${limit}ms`, origin: 'default', isAboutFailure: false }, ...stated];
+  return [
+    { text: `latency.p99 < ${limit}ms`, origin: 'default', isAboutFailure: false },
+    ...stated,
+  ];
 }
 
 /** Whether every client group has arrivals that do not depend on the server's speed. */
@@ -54,7 +57,11 @@ export function isOpenLoop({ workload }: Scenario): boolean {
  * complete the load, with no more errors than the scenario as written. They apply to screening
  * runs, where `window` is the scenario and `current` the result of the unchanged configuration.
  */
-export function impliedChecks(slo: Scenario['slo'], window: Scenario, current: RunResult): string[] {
+export function impliedChecks(
+  slo: Scenario['slo'],
+  window: Scenario,
+  current: RunResult,
+): string[] {
   const { metrics } = current;
   const seconds = (window.duration - window.warmup) / 1e9;
   const tps = metrics['throughput.tps'] ?? 0;

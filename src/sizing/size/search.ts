@@ -138,7 +138,10 @@ export class Search {
   /** A candidate fails if it does not keep up, or misses a check by more than `tolerance`. */
   private async screen(batch: readonly Candidate[], tolerance = NEAR_MISS): Promise<void> {
     const { plan } = this;
-    const results = await this.simulate('screening', batch.map(({ run }) => run!));
+    const results = await this.simulate(
+      'screening',
+      batch.map(({ run }) => run!),
+    );
     batch.forEach((candidate, index) => {
       const result = results[index]!;
       candidate.screened = result;
@@ -157,7 +160,10 @@ export class Search {
       ({ choice, run }) => deriveFailure(plan, choice, run!),
       plan.hasFaults || this.needsFailure,
     );
-    const results = await this.simulate('injecting faults', batch.map(({ run }) => run));
+    const results = await this.simulate(
+      'injecting faults',
+      batch.map(({ run }) => run),
+    );
     batch.forEach(({ candidate, run }, index) => {
       const result = results[index]!;
       candidate.failure = result;
@@ -174,7 +180,10 @@ export class Search {
       ({ choice }) => deriveChoice(plan, plan.confirmation, choice),
       true,
     );
-    const results = await this.simulate('confirming', batch.map(({ run }) => run));
+    const results = await this.simulate(
+      'confirming',
+      batch.map(({ run }) => run),
+    );
     batch.forEach(({ candidate, run }, i) => {
       this.judgeConfirmation(candidate, run, results[i]!);
     });

@@ -52,7 +52,8 @@ export function choicesOf(current: Current, section: SizeSection | null): Choice
       ),
   );
   const distinct = new Map<string, Choice>();
-  for (const choice of choices) if (!distinct.has(keyOf(choice))) distinct.set(keyOf(choice), choice);
+  for (const choice of choices)
+    if (!distinct.has(keyOf(choice))) distinct.set(keyOf(choice), choice);
   return [...distinct.values()];
 }
 
@@ -178,11 +179,13 @@ function disksOf(
   const { kind } = machine.disk;
   const isAws = (each: Instance | null) => each?.provider === 'aws' || each?.provider === 'rds';
   const isSameCloud = machine.instance
-    ? machine.instance.provider === instance.provider || (isAws(machine.instance) && isAws(instance))
+    ? machine.instance.provider === instance.provider ||
+      (isAws(machine.instance) && isAws(instance))
     : isAws(instance) && /^(gp|io)\d/.test(kind);
   const isLocal = findDisk(kind)!.attached === 'local';
   const fits = !isLocal || (instance.local !== null && instance.provider !== 'rds');
-  const own = hasDisk(storage) && isSameCloud && fits ? [{ ...plain(kind), iops, bytesPerSecond }] : [];
+  const own =
+    hasDisk(storage) && isSameCloud && fits ? [{ ...plain(kind), iops, bytesPerSecond }] : [];
   const usual = plain(instance.defaultDisk);
   if (section) return own.length > 0 ? own : [usual];
   const fast = { ...plain('gp3'), iops: 12_000, bytesPerSecond: 500 * MIB };
@@ -202,7 +205,10 @@ export function neededBytes({ dataBytes, primary }: Current): number {
 function withSize(current: Current, disk: DiskChoice, instance: Instance | null): DiskChoice {
   if (disk.bytes !== null) return disk;
   if (findDisk(disk.kind)!.attached === 'local') {
-    return { ...disk, bytes: instance?.local ? Math.floor(instance.local.bytes / GIB) * GIB : null };
+    return {
+      ...disk,
+      bytes: instance?.local ? Math.floor(instance.local.bytes / GIB) * GIB : null,
+    };
   }
   const step = 10 * GIB;
   const roomy = Math.ceil((1.5 * neededBytes(current)) / step) * step;

@@ -114,7 +114,9 @@ export function runnersUpOf(all: readonly SizedCandidate[], center: SizedCandida
   const others = all
     .filter((each) => each !== center && ['passed', 'failed', 'pruned'].includes(each.status))
     .sort((a, b) => costOf(a) - costOf(b));
-  const cheaper = others.filter((each) => costOf(each) < costOf(center) && each.status !== 'passed');
+  const cheaper = others.filter(
+    (each) => costOf(each) < costOf(center) && each.status !== 'passed',
+  );
   const costlier = others.filter((each) => !cheaper.includes(each) && each.load !== null);
   const passed = others.filter(({ status }) => status === 'passed');
   const kinds = new Set(passed.map(({ choice }) => choice.storage));

@@ -2,8 +2,8 @@
 import { MANAGERS } from '../../scenario/components/managers/catalog.ts';
 import type { Current } from './current.ts';
 import { removeSettings } from './hardware.ts';
-import { addPooler, followPrimary, replaceReaders, routeReads } from './routes.ts';
 import type { Choice } from './result.ts';
+import { addPooler, followPrimary, replaceReaders, routeReads } from './routes.ts';
 import { waitsForStandby } from './space.ts';
 import { entriesAt, freeName, mapAt, remove, type Values } from './values.ts';
 
@@ -33,7 +33,11 @@ export function objectionTo(choice: Choice, current: Current): string | null {
   if (storage === 'rds' && replicas > 2) return 'RDS Multi-AZ has at most two standbys';
   const manager = storage === current.storage ? current.manager : null;
   const isImposed = manager !== 'patroni' && !LEAVE_STANDBY_NAMES.includes(manager);
-  if (storage === 'local' && isImposed && waitsForStandby(commit) !== waitsForStandby(current.commit))
+  if (
+    storage === 'local' &&
+    isImposed &&
+    waitsForStandby(commit) !== waitsForStandby(current.commit)
+  )
     return `${manager} chooses the synchronous standbys; set them in its own section`;
   return null;
 }
@@ -51,7 +55,8 @@ export function applyTopology(
   if (choice.poolSize > 0) applyPoolSize(values, current, choice.poolSize);
   const readable = servers.filter((_, index) => index !== 1 || !hasIdleStandby(choice));
   const isRouted = replaceReaders(values, current, readable);
-  if (options.servesReads && !isRouted && readable.length > 1) routeReads(values, current, readable);
+  if (options.servesReads && !isRouted && readable.length > 1)
+    routeReads(values, current, readable);
 }
 
 /** The first standby of an RDS Multi-AZ instance or of AlloyDB accepts no connections. */
@@ -132,7 +137,11 @@ function applyCommit(
   const wasWaiting = waitsForStandby(current.commit) && storage === current.storage;
   const waits = storage === 'local' && waitsForStandby(commit);
   const keepsNames = waits && wasWaiting && !hasNewManager && replicas >= current.replicas;
-  removeSettings(values, 'synchronous_commit', ...(keepsNames ? [] : ['synchronous_standby_names']));
+  removeSettings(
+    values,
+    'synchronous_commit',
+    ...(keepsNames ? [] : ['synchronous_standby_names']),
+  );
   const settings = mapAt(values, 'postgresql');
   // Without synchronous standbys the default, `on`, is a local commit.
   if (commit !== 'local') settings['synchronous_commit'] = commit;

@@ -56,7 +56,8 @@ export function winnerWarnings(
   const { choice, load } = winner;
   const { instance, disk, memoryBytes } = machineOf(run, plan.current.primary.name);
   const isSeparated = choice.storage === 'aurora' || choice.storage === 'neon';
-  const isEphemeral = instance && hasDisk(choice.storage) && findDisk(disk.kind)?.attached === 'local';
+  const isEphemeral =
+    instance && hasDisk(choice.storage) && findDisk(disk.kind)?.attached === 'local';
   return [
     ...tradeOffs(plan, winner),
     ...marginWarning(winner, all),

@@ -1,0 +1,65 @@
+/** The exhaustive search and a plain run of the written winner are the oracles. */
+import { expect, test } from 'vitest';
+import { renderSizing, winnerText } from '../../src/report/sizing.ts';
+import { plainStyle } from '../../src/report/style.ts';
+import { loadScenario } from '../../src/scenario/load.ts';
+import { simulate } from '../../src/scenario/simulate.ts';
+import { localSimulator } from '../../src/sizing/local-simulator.ts';
+import { findSize } from '../../src/sizing/size/size.ts';
+
+const scenarioWith = (rate, rest) => `
+duration: 2s
+warmup: 500ms
+network: {zones: {a: us-east-1, b: us-east-1, c: us-east-1}}
+hardware: {db: {instance: m7g.large}}
+servers: {pg1: {}}
+workload:
+  pgbench: {scale: 2}
+  clients: {app: {count: 8, rate: ${rate}/s, run: {simple-update: 1, select-only: 1}, connect: pg1}}
+${rest}`;
+
+function runOf(text) {
+  const loaded = loadScenario(text);
+  expect(loaded.problems).toBeUndefined();
+  return loaded.runs[0];
+}
+
+const size = (text, options) => findSize(runOf(text), localSimulator(), options);
+
+test('the winner is that of the exhaustive search, and passes as a scenario', async () => {
+  const text = scenarioWith(
+    100,
+    `slo: [latency.write.p50 < 2ms]
+size: {instances: [m7g.medium, m7g.large], disks: [gp3, io2, {kind: gp3, size: 1GB}]}`,
+  );
+  const [pruned, all] = [await size(text), await size(text, { exhaustive: true })];
+  expect(pruned.winner.choice).toEqual(all.winner.choice);
+  expect(pruned.counts.confirmed).toBeLessThan(all.counts.confirmed);
+  expect(pruned.counts.pruned).toBe(2);
+  const result = simulate(runOf(winnerText(pruned, pruned.winner)));
+  expect(result.verdict).toBe('held');
+  expect(result.metrics['cost.monthly']).toBe(pruned.winner.load.monthly);
+}, 300_000);
+
+test('limits on loss and downtime buy a synchronous standby', async () => {
+  const sizing = await size(
+    scenarioWith(20, 'slo: [commits.lost == 0, outage.write < 90s]\nsize: {}'),
+  );
+  expect(sizing.winner.choice).toMatchObject({ replicas: 1, commit: 'on' });
+  expect(simulate(runOf(winnerText(sizing, sizing.winner))).verdict).toBe('held');
+}, 300_000);
+
+test('every storage kind runs with replicas and a pooler, and the nearest miss is shown', async () => {
+  const sizing = await size(
+    scenarioWith(
+      10,
+      `slo: [latency.p99 < 1us]
+size: {instances: r6gd.large, replicas: 2, pool_sizes: 4, storage: [local, rds, aurora, neon, alloydb]}`,
+    ),
+  );
+  expect(sizing.candidates.map(({ reason }) => reason)).toEqual(
+    Array(5).fill('misses latency.p99 < 1us'),
+  );
+  expect(sizing.winner).toBeNull();
+  expect(renderSizing(sizing, plainStyle())).toContain(`nearest miss: ${sizing.nearestMiss.label}`);
+}, 300_000);
