@@ -8,8 +8,8 @@
  * This entry point imports no Node modules, so it also runs in a web worker.
  */
 export type { ErrorRange } from './measure/error-ranges.ts';
-export type { MetricInterval, Precision } from './measure/precision.ts';
 export type { Estimation, EstimationWindow, Origin } from './measure/estimation.ts';
+export type { MetricInterval, Precision } from './measure/precision.ts';
 export type {
   BillItem,
   ClaimResult,
@@ -34,6 +34,7 @@ export {
 export { summarize } from './measure/summary.ts';
 export { renderJson } from './report/json.ts';
 export type { Report } from './report/report.ts';
+export { renderSizing } from './report/sizing.ts';
 export { colourStyle, plainStyle, type Style } from './report/style.ts';
 export { renderText } from './report/text.ts';
 export {
@@ -48,4 +49,8 @@ export {
 } from './scenario/index.ts';
 export { simulate } from './scenario/simulate.ts';
 export { type FastOptions, simulateFast } from './sizing/fast/simulate-fast.ts';
+export { localSimulator } from './sizing/local-simulator.ts';
+export { CannotSize } from './sizing/size/plan.ts';
+export type { SizedCandidate, Sizing } from './sizing/size/result.ts';
+export { findSize, type SizeOptions } from './sizing/size/size.ts';
 export type { PlanAnswer, Planned, PlanRequest } from './workload/planner/request.ts';
