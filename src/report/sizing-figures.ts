@@ -41,7 +41,7 @@ export function headroomLines({ load, busiest, cpuError }: Winner): string[] {
   const growth = busiest && Number((1 / busiest.utilization).toPrecision(2));
   const real = [cpuError.low, cpuError.high].map((ratio) => percent(cpu * ratio)).join(' to ');
   return [
-    `CPU ${percent(cpu)} utilized (${real} within the model’s measured error), disk ${percent(disk)}`,
+    `CPU ${percent(cpu)} utilized (${real} within the model’s error), disk ${percent(disk)}`,
     ...(busiest
       ? [
           `busiest: ${busiest.resource} at ${percent(busiest.utilization)}, which extrapolates ` +

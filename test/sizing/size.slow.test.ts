@@ -49,12 +49,13 @@ test('limits on loss and downtime buy a synchronous standby', async () => {
   expect(simulate(runOf(winnerText(sizing, sizing.winner))).verdict).toBe('held');
 }, 300_000);
 
-test('every storage kind runs with replicas and a pooler, and the nearest miss is shown', async () => {
+test('every storage kind runs with replicas and a pooler; the nearest miss is shown', async () => {
   const sizing = await size(
     scenarioWith(
       10,
       `slo: [latency.p99 < 1us]
-size: {instances: r6gd.large, replicas: 2, pool_sizes: 4, storage: [local, rds, aurora, neon, alloydb]}`,
+size: {instances: r6gd.large, replicas: 2, pool_sizes: 4,
+  storage: [local, rds, aurora, neon, alloydb]}`,
     ),
   );
   expect(sizing.candidates.map(({ reason }) => reason)).toEqual(

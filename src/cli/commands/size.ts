@@ -1,4 +1,4 @@
-/** `pgherd size`: finds the cheapest configuration that meets `slo`, and writes it as a scenario. */
+/** `pgherd size`: finds the cheapest configuration that meets `slo`, and writes it out. */
 import type { Command } from 'commander';
 import { renderSizingHtml } from '../../report/html/sizing.ts';
 import { renderSizing, winnerText } from '../../report/sizing.ts';
@@ -27,7 +27,7 @@ export interface SizeCommandOptions extends Omit<SearchOptions, 'variant'> {
 }
 
 const EXAMPLES = `
-The candidates are those of the scenario's \`size\` section, or else common instance types and disks.
+The candidates are those of the scenario's \`size\` section, or else common instances and disks.
 The commit level and the standbys change only if they are listed or \`slo\` limits loss or downtime.
 
 Examples:

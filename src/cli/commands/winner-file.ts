@@ -40,7 +40,7 @@ function firstName(stem: string, isUsable: (path: string) => boolean): string {
 /** An empty file or an earlier winner may be replaced. */
 function overwrite(path: string): string | null {
   if (!isFile(path) || isDevice(path)) return null;
-  const refusal = `${path}: exists and is not an earlier winner; choose another file or add --force`;
+  const refusal = `${path}: exists and is not an earlier winner; choose another or add --force`;
   try {
     const text = readFileSync(path, 'utf8');
     return text === '' || text.startsWith(WINNER_HEADER) ? null : refusal;

@@ -27,7 +27,7 @@ export function staticObjection(plan: Plan, { choice, run, fixed }: Candidate): 
   const { sizeBytes } = machineOf(run!, current.primary.name).disk;
   if (hasDisk(choice.storage) && sizeBytes < needed) {
     const gigabytes = (bytes: number) => `${Number((bytes / GIB).toFixed(1))} GB`;
-    return `the data and max_wal_size need ${gigabytes(needed)}; the disk has ${gigabytes(sizeBytes)}`;
+    return `data and WAL need ${gigabytes(needed)}, but the disk has ${gigabytes(sizeBytes)}`;
   }
   const budget = current.run.scenario.slo.find(
     (check) =>

@@ -38,7 +38,7 @@ export const USAGE: readonly CostCategory[] = [
 /** Ends the warnings about hardware that no provider sells. */
 const NOT_SOLD = '; it is simulated as written';
 
-/** Derives and prices the choices. Returns them by fixed charges, with the unavailable ones last. */
+/** Derives and prices the choices. Returns them by fixed charges, the unavailable ones last. */
 export async function candidatesOf(plan: Plan, choices: readonly Choice[]): Promise<Candidate[]> {
   const candidates: Candidate[] = [];
   for (const choice of choices) candidates.push(await candidateOf(plan, choice));

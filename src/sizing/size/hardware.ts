@@ -48,7 +48,7 @@ function diskOf({ kind, iops, bytesPerSecond, bytes }: DiskChoice): Values {
   };
 }
 
-/** Measured CPU costs still describe the workload, but measured disk latencies describe one disk. */
+/** Measured CPU costs still describe the workload, but disk latencies describe one disk. */
 function withoutDisk({ disk: _, ...profile }: Values): Values {
   return profile;
 }

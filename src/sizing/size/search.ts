@@ -1,6 +1,6 @@
 /**
  * Finds the cheapest candidate that meets the requirements: a best-first search in order of cost.
- * Every run has the same seed, and batches have fixed sizes, so the number of workers has no effect.
+ * Every run has the same seed, and batches have fixed sizes, whatever the number of workers.
  */
 import type { ComparisonResult, RunResult } from '../../measure/result.ts';
 import type { Run } from '../../scenario/variants.ts';
@@ -27,7 +27,7 @@ import { worstShortfall } from './requirements.ts';
 
 const SCREENING_BATCH = 8;
 const CONFIRMATION_BATCH = 2;
-/** A result within this factor of its limit may be noise, so a longer run or its own run decides. */
+/** A result within this factor of its limit may be noise, so a further run decides. */
 const NEAR_MISS = 1.25;
 /** The search gives up after this many confirmation runs. */
 export const MOST_CONFIRMATIONS = 24;

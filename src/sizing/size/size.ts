@@ -33,7 +33,7 @@ export async function findSize(
   const plan = await planSearch(run, simulator, seed);
   const choices = choicesOf(plan.current, plan.section);
   if (choices.length > MOST_CANDIDATES) {
-    const why = `gives ${choices.length} candidates; list fewer choices, for at most ${MOST_CANDIDATES}`;
+    const why = `gives ${choices.length} candidates; the limit is ${MOST_CANDIDATES}`;
     throw new CannotSize([run.locate({ path: ['size'], why, atKey: true })]);
   }
   onStep('pricing');

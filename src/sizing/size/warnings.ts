@@ -94,7 +94,7 @@ function tradeOffs({ current }: Plan, { choice }: Winner): string[] {
     ),
     ...when(
       isComparable && rank(choice.commit) < rank(current.commit),
-      `the winner’s commit level, ${choice.commit}, is weaker than the scenario’s, ${current.commit}`,
+      `the winner’s commit level, ${choice.commit}, is weaker than ${current.commit}`,
     ),
     ...when(
       choice.storage === 'local' && current.storage !== 'local',
