@@ -138,7 +138,7 @@ export function simulate(run: Run, options: SimulateOptions = {}): RunResult | R
 
 /**
  * Returns the scenario with the duration that an early end is likely to give it. Building a world
- * uses the duration for the resolution of the series and for the checkpoint phase of a steady start.
+ * uses the duration for the resolution of the series and for a steady start's checkpoint phase.
  */
 function sizedForEarlyEnd(scenario: Scenario): Scenario {
   return { ...scenario, duration: Math.min(scenario.duration, scenario.warmup + LIKELY_WINDOW) };

@@ -1,4 +1,4 @@
-/** Watches the checkpoint and vacuum cycles, which are too slow to show in a short run's batches. */
+/** Watches the checkpoint and vacuum cycles, which are too slow to show in a short run. */
 import { type Nanoseconds, NEVER, toSeconds } from '../../kernel/index.ts';
 import { WAL_SEGMENT_BYTES } from '../../postgres/lsn.ts';
 import type { Server } from '../../postgres/server.ts';
