@@ -1,4 +1,4 @@
-/** `--queue` and `pgherd worker`. The queue's code and pg-boss are loaded only when they are used. */
+/** `--queue` and `pgherd worker`. The queue and pg-boss are loaded only when they are used. */
 import { type Command, InvalidArgumentError } from 'commander';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import type { Io } from '../io.ts';

@@ -20,7 +20,7 @@ import { Notices } from './notices.ts';
 import { OUTCOMES_CHANNEL } from './schema.ts';
 import { ATTEMPTS, Store } from './store.ts';
 
-/** Only this many tasks of a job are queued at a time, or four per worker thread if that is more. */
+/** The most tasks of a job that are queued at a time, unless four per worker thread is more. */
 const WINDOW = 256;
 const OUTCOMES_PER_QUERY = 32;
 const IDS_PER_QUERY = 10_000;

@@ -117,6 +117,12 @@ describe('three workers', { timeout: 180_000 }, () => {
     expect(readFileSync(out, 'utf8')).toBe(found);
   });
 
+  it('find the same size as a local search', async () => {
+    const space = ['--set', 'size.instances=[r6g.large, r6g.xlarge]'];
+    const out = ['--out', join(root, 'sized.yaml'), '--force'];
+    await expectAsLocal(['size', small, ...space, ...out, '--json', '-']);
+  });
+
   it('stop on Ctrl-C and SIGTERM, having written no file', async () => {
     expect(await workers[1]!.stop('SIGINT')).toBe(130);
     expect(await workers[2]!.stop('SIGTERM')).toBe(0);
