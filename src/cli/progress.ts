@@ -13,6 +13,7 @@ export class StatusLine {
   private readonly shown: boolean;
   private readonly erase: string;
   private last = 0;
+  private isDrawn = false;
 
   constructor(output: Output, quiet: boolean) {
     this.output = output;
@@ -26,12 +27,19 @@ export class StatusLine {
     const now = performance.now();
     if (this.last > 0 && now - this.last < PERIOD_MILLISECONDS) return;
     this.last = now;
-    this.output.write(this.erase + line().slice(0, (this.output.columns || 80) - 1));
+    this.draw(line());
+  }
+
+  /** Draws `text` at once, without delaying the next `show`. */
+  draw(text: string): void {
+    if (!this.shown) return;
+    this.isDrawn = true;
+    this.output.write(this.erase + text.slice(0, (this.output.columns || 80) - 1));
   }
 
   /** Erases the line before results are printed. */
   clear(): void {
-    if (this.shown && this.last > 0) this.output.write(this.erase);
+    if (this.isDrawn) this.output.write(this.erase);
   }
 }
 
@@ -75,7 +83,7 @@ export class Progress {
     this.done = names.map(() => 0);
     this.total = seconds.reduce((sum, each) => sum + each, 0);
     this.mayEndEarly = mayEndEarly;
-    this.line.show(() => `0 of ${names.length} runs, starting`);
+    this.line.draw(`0 of ${names.length} runs, starting`);
   }
 
   advance(task: number, simulatedSeconds: number): void {
