@@ -171,13 +171,14 @@ export class Store {
     await this.database.query('SELECT pg_notify($1, $2)', [OUTCOMES_CHANNEL, id]);
   }
 
-  /** Returns a running task to the queue without using up an attempt. */
+  /** Returns a running task to the queue, if it is still wanted, without using up an attempt. */
   async release(id: string): Promise<void> {
     await this.database.query(
       `UPDATE ${SCHEMA}.job SET state = 'retry', retry_limit = retry_limit + 1
        WHERE name = $1 AND id = $2 AND state = 'active'`,
       [this.build, id],
     );
+    await this.deleteUnwanted();
     await this.announceJobs();
   }
 
