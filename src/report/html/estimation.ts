@@ -4,7 +4,7 @@ import { estimationNote, estimationTables } from '../estimation.ts';
 import { html, type Markup } from './markup.ts';
 
 const CHARTS =
-  'In the charts, throughput and WAL come from the twin; the other lines step from window to window.';
+  'In the charts, throughput and WAL come from the twin; other lines come from the windows.';
 
 export function estimation(runs: readonly RunResult[]): Markup | null {
   const note = estimationNote(runs);
