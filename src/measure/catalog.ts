@@ -4,6 +4,7 @@ import { activityFamily } from './metrics/activity.ts';
 import { alloyDbFamily } from './metrics/alloydb.ts';
 import { anomalyFamily } from './metrics/anomalies.ts';
 import { applicationPoolFamily } from './metrics/application-pools.ts';
+import { arrivalsFamily } from './metrics/arrivals.ts';
 import { auroraFamily } from './metrics/aurora.ts';
 import { cacheFamily } from './metrics/caches.ts';
 import { citusFamily } from './metrics/citus.ts';
@@ -48,6 +49,7 @@ import { waitFamily } from './metrics/waits.ts';
 /** All metric families. A new family needs one file and one line here. */
 export const FAMILIES: readonly MetricFamily[] = [
   latencyFamily,
+  arrivalsFamily,
   applicationPoolFamily,
   usageFamily,
   errorFamily,

@@ -254,6 +254,7 @@ export interface ObservedGroup {
     | 'sessions'
     | 'firstSession'
     | 'rate'
+    | 'schedule'
     | 'connectionPerTransaction'
     | 'mix'
     | 'pool'

@@ -23,7 +23,12 @@ export class OverTime {
     const throughput = Series.over(duration, 'rate');
     const errors = Series.over(duration, 'rate');
     const latency = Series.over(duration, 'mean');
-    this.series = { 'throughput.tps': throughput, errors, 'latency.mean': latency };
+    this.series = {
+      'throughput.tps': throughput,
+      errors,
+      'latency.mean': latency,
+      ...offered(run),
+    };
     this.throughput = throughput;
     this.latency = latency;
     workload.acknowledged.observe((at, _, __, nanoseconds) => {
@@ -60,4 +65,12 @@ export class OverTime {
     const ofClients = entries.map(([name, series]) => [name, series.points(now)] as const);
     return { ...Object.fromEntries(ofClients), ...this.servers.points() };
   }
+}
+
+/** Returns the series of requested transactions if arrivals follow a curve or job times. */
+function offered({ groups, workload, duration }: Observed): { [name: string]: Series } {
+  if (!groups.some(({ options }) => options.schedule && options.rate !== null)) return {};
+  const series = Series.over(duration, 'rate');
+  workload.invoked.observe((at) => series.add(at));
+  return { 'offered.tps': series };
 }

@@ -1,29 +1,50 @@
 import { busyShares } from '../measure/busy-time.ts';
 import type { RunResult } from '../measure/result.ts';
+import { isDisrupted } from './downtime.ts';
 import { type Style, wrap } from './style.ts';
 import { formatValue } from './units.ts';
 
 /** A median latency above this multiple of the service time is mostly queueing. */
 const TIMES_ITS_SERVICE = 10;
+/** A wait of this many seconds for a session shows that a peak was not served. */
+const LONG_WAIT = 1;
+/** If fewer arrivals than this share queue, latency beyond the service time is connection time. */
+const FEW_QUEUED = 0.25;
 
 /**
  * Warns about overloaded client groups and names their main wait event. Their queue grows
  * throughout the run, so their latency reflects the run's length, not the servers' speed.
  */
 export function backlogLines(runs: readonly RunResult[], style: Style): string[] {
-  return runs.flatMap(({ variant, metrics }) =>
-    Object.keys(metrics).flatMap((name) => {
+  return runs.flatMap((run) =>
+    Object.keys(run.metrics).flatMap((name) => {
       const [, group] = /^clients\.(.+)\.latency\.p50$/.exec(name) ?? [];
-      if (group === undefined || !isBehind(metrics, `clients.${group}.`)) return [];
-      const latency = metrics[name]!;
-      const service = metrics[`clients.${group}.latency.service.p50`]!;
-      const [all, own] = [latency, service].map((seconds) => formatValue(seconds, 'seconds'));
-      const text =
-        `${runs.length > 1 ? `${variant}, ` : ''}${group}: overloaded; transactions arrive ` +
-        `faster than they complete. Median latency is ${all}, of which ${own} is execution ` +
-        `and the rest is queueing for a free client${heldUpBy(metrics)}`;
+      const overload = group === undefined ? null : overloadText(run, `clients.${group}.`);
+      if (overload === null) return [];
+      const text = `${runs.length > 1 ? `${run.variant}, ` : ''}${group}: ${overload}`;
       return wrap(text, style.width - 2, 4).map((line) => style.doubtful(`  ${line}`));
     }),
+  );
+}
+
+/** Describes a group's overload, lasting or at the peak of a varying load; null if it has none. */
+function overloadText(run: RunResult, clients: string): string | null {
+  const { metrics, series } = run;
+  const seconds = (name: string) => formatValue(metrics[clients + name] ?? null, 'seconds');
+  if (isBehind(metrics, clients)) {
+    return (
+      'overloaded; transactions arrive faster than they complete. Median latency is ' +
+      `${seconds('latency.p50')}, of which ${seconds('latency.service.p50')} is execution ` +
+      `and the rest is queueing for a free client${heldUpBy(metrics)}`
+    );
+  }
+  const wait = metrics[`${clients}queue.longest_wait`] ?? 0;
+  const slowest = metrics[`${clients}latency.service.p99`] ?? 0;
+  const isLong = wait >= Math.max(LONG_WAIT, TIMES_ITS_SERVICE * slowest);
+  if (!isLong || !series['offered.tps'] || isDisrupted(run)) return null;
+  return (
+    'overloaded for part of the run; transactions waited up to ' +
+    `${seconds('queue.longest_wait')} for a free client${heldUpBy(metrics)}`
   );
 }
 
@@ -53,6 +74,9 @@ export function deadlockLines(runs: readonly RunResult[], style: Style): string[
 /** Whether the median latency is higher than an outage or slow transactions can explain. */
 function isBehind(metrics: RunResult['metrics'], clients: string): boolean {
   const of = (name: string) => metrics[clients + name] ?? 0;
+  const queued = metrics[`${clients}queue.fraction`];
+  if (queued === null) return false; // in a closed loop, nothing arrives while a session is busy
+  if (queued !== undefined && queued < FEW_QUEUED && !of('pool.wait.p50')) return false;
   const acknowledged = of('commits.acknowledged');
   if (acknowledged > 0 && of('retries') >= acknowledged) return false; // the latency is retry delay
   const latency = of('latency.p50');

@@ -1,9 +1,11 @@
 /** The content of the results table, which the text and HTML reports lay out. */
+
 import { busiestResource } from '../measure/busiest.ts';
 import { poolLoads } from '../measure/pool-load.ts';
 import type { RunResult, VariantSummary } from '../measure/result.ts';
 import type { Estimate } from '../measure/statistics.ts';
 import { summarize } from '../measure/summary.ts';
+import { withoutOrdinaryGaps } from './downtime.ts';
 import { withOrigin } from './estimation.ts';
 import { DERIVED, type Figure, figuresOf, storageFiguresOf, unitOfFigure } from './figures.ts';
 import { formatValue } from './units.ts';
@@ -80,7 +82,10 @@ function withDerived(run: RunResult): RunResult {
     [DERIVED.poolCpu]: overPools('cpu.utilization', Math.max),
     [DERIVED.busiest]: busiestResource(metrics)?.utilization ?? null,
   };
-  return { ...run, metrics: { ...metrics, ...run.withUnfinished, ...derived } };
+  return {
+    ...run,
+    metrics: { ...metrics, ...run.withUnfinished, ...withoutOrdinaryGaps(run), ...derived },
+  };
 }
 
 /** Whether a standby served reads, without which there can be no recovery conflict. */

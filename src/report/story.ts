@@ -7,6 +7,8 @@ import { pointNames, shortNames } from './tables.ts';
 import { formatCount, formatSeconds, formatValue } from './units.ts';
 
 const THROUGHPUT = 'throughput.tps';
+const OFFERED = 'offered.tps';
+const OFFERED_LABEL = '  offered';
 const MOST_PLOTS = 12;
 const MOST_EVENTS = 14;
 const MOST_LOSSES = 5;
@@ -18,10 +20,13 @@ const MEASURED = /(?<=run, after )[\d.]+|\d+(?= unfinished)/g;
 export function throughputPlot(runs: readonly RunResult[], style: Style): string[] {
   const plotted = runs.filter((run) => run.series[THROUGHPUT]).slice(0, MOST_PLOTS);
   if (plotted.length === 0) return [];
-  const { top, peak } = scale(plotted.map((run) => run.series[THROUGHPUT]!));
+  const { top, peak } = scale(
+    plotted.flatMap(({ series }) => [series[THROUGHPUT]!, series[OFFERED] ?? []].flat()),
+  );
   const durationSeconds = longestOf(plotted);
   const names = pointNames(plotted.map((run) => run.variant));
-  const label = Math.min(28, Math.max(...names.map((name) => name.length)));
+  const labels = plotted.some((run) => run.series[OFFERED]) ? [...names, OFFERED_LABEL] : names;
+  const label = Math.min(28, Math.max(...labels.map((name) => name.length)));
   const columns = Math.min(72, style.width - label - 4);
   const burst = peak > top ? ` (peaks of up to ${formatCount(peak)} are clipped)` : '';
   const title = `transactions per second over time, 0 to ${formatCount(top)}${burst}`;
@@ -30,6 +35,9 @@ export function throughputPlot(runs: readonly RunResult[], style: Style): string
     const name = shorten(names[index]!, label).padEnd(label);
     const own = Math.ceil((columns * run.cost.simulatedSeconds) / durationSeconds);
     lines.push(`  ${name}  ${sparkline(run.series[THROUGHPUT]!, own, top)}`);
+    const offered = run.series[OFFERED];
+    if (offered)
+      lines.push(style.faint(`  ${OFFERED_LABEL.padEnd(label)}  ${sparkline(offered, own, top)}`));
   });
   const faults = faultsOf(plotted);
   const under = marks(

@@ -25,7 +25,8 @@ function warningsOf(volume: Volume, title: string, scenario: Scenario): Finding[
     ({ name, primary }) => primary === volume.name && !volume.servers.includes(name),
   );
   const measuresPeak = [...scenario.workload.clients.values()].some(
-    ({ rate, think, every }) => rate === null && think === null && every === null,
+    ({ rate, think, every, job }) =>
+      job?.lasts !== null && rate === null && think === null && every === null,
   );
   return [
     ...(measuresPeak

@@ -5,14 +5,17 @@ import { COMPONENTS } from './components/catalog.ts';
 import { clientTargets, endpointsOf, namesIn } from './endpoints.ts';
 import { definitionOf } from './faults/catalog.ts';
 import { ignoredKeys, UNSHARDED } from './lint-ignored.ts';
+import { loadWarnings } from './lint-load.ts';
 import { queueWarnings } from './lint-queues.ts';
 import { scriptWarnings } from './lint-scripts.ts';
 import { statisticsWarnings, usedTables } from './lint-statistics.ts';
 import { volumeWarnings } from './lint-volumes.ts';
 import type { Scenario } from './model.ts';
+import { mostSessions } from './offered-load.ts';
 import type { Finding, Path } from './problem.ts';
 import { explainedStatements } from './resolve/plans.ts';
 import type { ScenarioFile } from './schema/root.ts';
+import type { ClientGroup } from './workload-model.ts';
 
 /** Finds configurations that are valid but probably unintended. */
 export function lint(scenario: Scenario, file: ScenarioFile): Finding[] {
@@ -31,6 +34,7 @@ export function lint(scenario: Scenario, file: ScenarioFile): Finding[] {
     ...otherIndexes(scenario),
     ...unusedOptions(scenario),
     ...scriptWarnings(scenario),
+    ...loadWarnings(scenario, file),
     ...queues,
     ...rowsFoundAgain(scenario).filter(isNew),
     ...statisticsWarnings(scenario),
@@ -137,13 +141,14 @@ function faultWarnings(scenario: Scenario): Finding[] {
 
 /** Warns if the sessions exceed the connection limit, so that some would be rejected. */
 function crowdedServers(scenario: Scenario): Finding[] {
-  const sessions = new Map<string, number>();
+  const groups = new Map<string, ClientGroup[]>();
   for (const group of scenario.workload.clients.values()) {
-    const { connect, count, connection } = group;
+    const { connect, connection } = group;
     if (connect.kind !== 'server' || connection !== 'session') continue;
-    sessions.set(connect.server, (sessions.get(connect.server) ?? 0) + count);
+    groups.set(connect.server, [...(groups.get(connect.server) ?? []), group]);
   }
-  return [...sessions].flatMap(([name, count]) => {
+  return [...groups].flatMap(([name, own]) => {
+    const count = mostSessions(scenario, own);
     const { settings, group } = scenario.servers.get(name)!;
     const free = connectionsForAll(settings);
     if (count <= free) return [];

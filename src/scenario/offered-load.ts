@@ -1,6 +1,12 @@
 /** The load that a scenario's clients offer, as a function of time. */
-import { type Nanoseconds, NEVER } from '../kernel/time.ts';
-import { levelAt, meanLevel, type Schedule, segmentsOf } from '../workload/load-curve.ts';
+import { type Nanoseconds, NEVER, SECOND } from '../kernel/time.ts';
+import {
+  type Curve,
+  levelAt,
+  meanLevel,
+  type Schedule,
+  segmentsOf,
+} from '../workload/load-curve.ts';
 import type { Scenario } from './model.ts';
 import type { ClientGroup } from './workload-model.ts';
 
@@ -108,4 +114,60 @@ export function offersLoad(group: ClientGroup, from: Nanoseconds, to: Nanosecond
   for (const { first, last } of segmentsOf({ ...schedule, job }, from, to))
     if (first > 0 || last > 0) return true;
   return false;
+}
+
+/** Returns the longest period with which a curve or job repeats; null if nothing repeats. */
+export function periodOf({ workload }: Scenario): Nanoseconds | null {
+  const periods = [...workload.clients.values()]
+    .flatMap(({ rateCurve, countCurve, job }) => [rateCurve, countCurve, job])
+    .flatMap((each) => each?.cycle?.period ?? []);
+  return periods.length > 0 ? Math.max(...periods) : null;
+}
+
+/** Returns the scenario with each group replaced by what `change` returns for it. */
+export function withGroups(
+  scenario: Scenario,
+  change: (group: ClientGroup) => ClientGroup,
+): Scenario {
+  const groups = [...scenario.workload.clients].map(
+    ([name, each]) => [name, change(each)] as const,
+  );
+  return { ...scenario, workload: { ...scenario.workload, clients: new Map(groups) } };
+}
+
+const NO_LOAD: Curve = { points: [{ at: 0, value: 0 }], isLinear: false, cycle: null };
+
+/** Returns the group with its curves and jobs held for ever at their level when it starts. */
+export function heldAtStart(group: ClientGroup): ClientGroup {
+  if (!isScheduled(group)) return group;
+  const level = levelAt(scheduleOf(group), group.starts);
+  const steady = unscheduled(group);
+  if (group.rate !== null)
+    return level > 0 ? { ...steady, rate: level } : { ...steady, rateCurve: NO_LOAD };
+  const count = Math.round(level);
+  return count > 0 ? { ...steady, count } : { ...steady, countCurve: NO_LOAD };
+}
+
+/** Returns the most sessions that the groups have connected at one time. */
+export function mostSessions(scenario: Scenario, groups: readonly ClientGroup[]): number {
+  const { sessions } = peakLoad(
+    withGroups(scenario, (group) => {
+      const { job } = group;
+      const always = { ...unscheduled(group), rate: null, starts: 0, ends: null };
+      if (!groups.includes(group)) return { ...always, count: 0 };
+      if (group.rate !== null || !isScheduled(group)) return always;
+      return job ? { ...group, job: { ...job, lasts: job.lasts ?? 1 } } : group;
+    }),
+    0,
+  );
+  return Math.round(sessions);
+}
+
+/** Writes a time since midnight as `02:00`, with seconds and their fraction if it has any. */
+export function clockText(time: Nanoseconds): string {
+  const seconds = Math.floor(time / SECOND);
+  const parts = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60, seconds % 60];
+  const text = parts.map((part) => String(part).padStart(2, '0')).join(':');
+  if (time % SECOND === 0) return text.replace(/:00$/, '');
+  return `${text}.${String(time % SECOND).padStart(9, '0')}`;
 }

@@ -22,6 +22,7 @@ import { buildWorld, type World } from './build/world.ts';
 import { confidenceOf } from './confidence.ts';
 import { Driver } from './driver.ts';
 import { type Comparison, evaluate, metricsOf } from './expression.ts';
+import { billWarnings } from './lint-load.ts';
 import type { Alert, Scenario } from './model.ts';
 import { notSteady, StoppingRule } from './precision/stopping-rule.ts';
 import { targetsOf } from './precision/targets.ts';
@@ -117,6 +118,7 @@ export function simulate(run: Run, options: SimulateOptions = {}): RunResult | R
       ...run.warnings.map(problemText),
       ...stillDown,
       ...transients.warnings(),
+      ...billWarnings(scenario, measured.bill),
       ...(isChecked ? [] : missedExpectations(run, metrics, history !== null)),
     ],
     ...(confidence.length > 0 ? { confidence } : {}),

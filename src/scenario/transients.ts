@@ -1,7 +1,8 @@
 /**
  * Warns when a result depends on a state that does not last: burst credits that are running out, or
  * dirty pages whose write-back has not begun. Rates are taken over the second half of the measured
- * window, so that a burst that is over by then causes no warning.
+ * window, so that a burst that is over by then causes no warning. Under a repeating load they are
+ * taken over whole cycles, so that credits spent by day and earned back by night cause none either.
  */
 import type { Disk, DiskLimit, DiskUsage } from '../hardware/disk.ts';
 import type { Host } from '../hardware/host.ts';
@@ -13,6 +14,7 @@ import type { Server } from '../postgres/server.ts';
 import { checkpointSegments } from '../postgres/wal/retention.ts';
 import type { World } from './build/world.ts';
 import type { Scenario } from './model.ts';
+import { periodOf } from './offered-load.ts';
 
 /** Credits matter if the load exceeds the baseline by this factor. */
 const OVER_BASELINE = 1.1;
@@ -31,6 +33,14 @@ interface Reading {
   readonly walBytes: number;
 }
 
+/** Returns the middle of the measured window, moved back to cover whole cycles of the load. */
+function windowStart(scenario: Scenario): Nanoseconds {
+  const { warmup, duration } = scenario;
+  const period = periodOf(scenario);
+  if (period === null) return (warmup + duration) / 2;
+  return Math.max(warmup, duration - Math.ceil((duration - warmup) / 2 / period) * period);
+}
+
 export class Transients {
   private readonly world: World;
   private readonly scenario: Scenario;
@@ -41,7 +51,7 @@ export class Transients {
   constructor(
     world: World,
     scenario: Scenario,
-    halfway = (scenario.warmup + scenario.duration) / 2,
+    halfway = windowStart(scenario),
   ) {
     this.world = world;
     this.scenario = scenario;

@@ -1,6 +1,6 @@
 /** Changes to a scenario's load: multiplying it, and holding it at its value at one time. */
 import { type Nanoseconds, SECOND } from '../kernel/time.ts';
-import { scheduleOf } from '../scenario/offered-load.ts';
+import { clockText, scheduleOf } from '../scenario/offered-load.ts';
 import type { Run } from '../scenario/variants.ts';
 import type { ClientGroup } from '../scenario/workload-model.ts';
 import { type Curve, DAY, levelAt } from '../workload/load-curve.ts';
@@ -96,12 +96,4 @@ function rateText(perSecond: number): string {
 
 function durationText(time: Nanoseconds): string {
   return time % SECOND === 0 ? `${time / SECOND}s` : `${time}ns`;
-}
-
-function clockText(time: Nanoseconds): string {
-  const seconds = Math.floor(time / SECOND);
-  const parts = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60, seconds % 60];
-  const text = parts.map((part) => String(part).padStart(2, '0')).join(':');
-  if (time % SECOND === 0) return text.replace(/:00$/, '');
-  return `${text}.${String(time % SECOND).padStart(9, '0')}`;
 }

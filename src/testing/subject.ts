@@ -38,7 +38,10 @@ export class Subject {
     const { scenario } = this;
     const { workload } = scenario;
     const groups = [...workload.clients].map(([name, group]) => {
-      return [name, { ...group, count: sessions[name] ?? group.count }] as const;
+      const count = sessions[name];
+      // A fixed number replaces a curve of session counts, as it does in the replay file.
+      const { countCurve, ...fixed } = group;
+      return [name, count === undefined ? group : { ...fixed, count }] as const;
     });
     const clients = new Map(groups.filter(([, { count }]) => count > 0));
     const fewer = { ...scenario, workload: { ...workload, clients } };

@@ -1,6 +1,6 @@
 import type { Nanoseconds } from '../../kernel/time.ts';
 import { instant } from '../causes.ts';
-import { Demand } from '../demand.ts';
+import { Demand, longestSilence } from '../demand.ts';
 import { groupsOfSessions, type Observed, type ObservedGroup } from '../observed.ts';
 import { FaultTimes } from './fault-times.ts';
 import type { InvariantDefinition } from './invariant.ts';
@@ -8,7 +8,7 @@ import type { InvariantDefinition } from './invariant.ts';
 /** Tracks the write attempts and successes of some client groups. */
 function demandForWrites(run: Observed, groups: readonly ObservedGroup[]): Demand {
   const { workload, transactions } = run;
-  const demand = new Demand();
+  const demand = new Demand(longestSilence(run));
   const writes = transactions.map((transaction) => transaction.writes);
   const isAll = groups.length === run.groups.length;
   const groupOf = groupsOfSessions(groups);

@@ -1,5 +1,5 @@
-import { type Nanoseconds, toSeconds } from '../../kernel/time.ts';
-import { Demand } from '../demand.ts';
+import { MILLISECOND, type Nanoseconds, toSeconds } from '../../kernel/time.ts';
+import { Demand, longestSilence } from '../demand.ts';
 import type { MetricDefinition, MetricFamily, MetricSheet } from '../family.ts';
 import { groupsOfSessions, type Observed } from '../observed.ts';
 import type { SharedMeters } from '../shared-meters.ts';
@@ -43,6 +43,8 @@ const DEFINITIONS: readonly MetricDefinition[] = ['', 'clients.<clients>.'].flat
 
 /** A gap of this many median service times is an outage rather than a slow transaction. */
 const TIMES_USUAL = 3;
+/** However short the run is, a shorter wait at its end is not an outage. */
+const SHORTEST_OUTAGE = 100 * MILLISECOND;
 
 /** Keeps a pair of `Demand`s (reads, then writes) for all clients, followed by a pair per group. */
 class OutageMeter {
@@ -56,9 +58,10 @@ class OutageMeter {
   constructor(run: Observed, shared: SharedMeters) {
     this.run = run;
     this.shared = shared;
-    const all = [new Demand(), new Demand()];
+    const pair = () => [new Demand(longestSilence(run)), new Demand(longestSilence(run))];
+    const all = pair();
     this.isSingle = run.groups.length === 1;
-    const ofGroup = () => (this.isSingle ? all : [new Demand(), new Demand()]);
+    const ofGroup = () => (this.isSingle ? all : pair());
     this.demands = [...all, ...run.groups.flatMap(ofGroup)];
     this.groupOf = groupsOfSessions(run.groups);
     this.kindOf = Uint8Array.from(run.transactions, ({ writes }) => (writes ? 1 : 0));
@@ -98,7 +101,7 @@ class OutageMeter {
   private ongoing(sheet: MetricSheet, place: number): number {
     const { clock, transactions, groups } = this.run;
     const lasted = this.demands[place]!.currentOutage(clock.now);
-    if (lasted < sheet.shortestStall) return 0;
+    if (lasted < Math.max(sheet.shortestStall, SHORTEST_OUTAGE)) return 0;
     const mix = groups[(place >> 1) - 1]?.options.mix.map(({ script }) => script) ?? transactions;
     const usual = mix
       .filter(({ writes }) => Number(writes) === (place & 1))

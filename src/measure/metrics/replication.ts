@@ -120,6 +120,7 @@ class ClusterMeter {
 }
 
 const PRIMARY = SERVER_STATES.indexOf('primary');
+const HOT_STANDBY = SERVER_STATES.indexOf('hot standby');
 
 class ReplicationMeter {
   private readonly run: Observed;
@@ -128,6 +129,8 @@ class ReplicationMeter {
   private readonly reported: readonly (readonly Histogram[])[];
   /** Per server, whether it has been a standby at any time after the warm-up. */
   private readonly counts: boolean[];
+  /** Per server, whether it has not run as a standby yet, like the mirror of RDS Multi-AZ. */
+  private readonly isIdle: boolean[];
 
   constructor(run: Observed, shared: SharedMeters) {
     const { sent, standbyWritten, standbyFlushed, replayed, lag } = run.postgres;
@@ -144,6 +147,9 @@ class ReplicationMeter {
     this.clusters = Array.from({ length: clusters }, (_, i) => new ClusterMeter(run, arrivals, i));
     this.reported = run.instances.map(() => REPORTED.map(() => new Histogram()));
     this.counts = run.instances.map(() => false);
+    this.isIdle = run.instances.map(({ server }) =>
+      ['shut down', 'crashed'].includes(server.state),
+    );
     this.notice();
     this.observe(run);
   }
@@ -183,12 +189,16 @@ class ReplicationMeter {
 
   private notice(): void {
     this.counts.forEach((_, index) => {
-      if (this.of(index).isStandby(index)) this.counts[index] = true;
+      if (!this.isIdle[index] && this.of(index).isStandby(index)) this.counts[index] = true;
     });
   }
 
   private observe({ postgres, instances }: Observed): void {
     postgres.state.observe((_, server, state) => {
+      if (state === HOT_STANDBY && this.isIdle[server]) {
+        this.isIdle[server] = false;
+        this.notice();
+      }
       if (state !== PRIMARY) return;
       this.of(server).lead(server, instances[server]!.server.wal.flushed.value);
       this.notice();

@@ -11,6 +11,7 @@ import { COLOURS, type Shown } from './shown.ts';
 /** A series with `*` is drawn per server or pool for one variant, else as each one's maximum. */
 const CHARTS: readonly { series: string; title: string; highest?: string }[] = [
   { series: 'throughput.tps', title: 'transactions per second' },
+  { series: 'offered.tps', title: 'offered load, transactions per second' },
   { series: 'latency.mean', title: 'mean latency' },
   { series: 'errors', title: 'errors per second' },
   {
@@ -42,9 +43,17 @@ export function overTime(shown: readonly Shown[]): Markup | null {
   const runs = drawn.map(({ run }) => run);
   const [faults, durationSeconds] = [faultsOf(runs), longestOf(runs)];
   const figures = CHARTS.flatMap(({ series, title, highest }) => {
-    const unit = series === 'errors' ? 'per second' : unitOf(series);
+    const unit = ['errors', 'offered.tps'].includes(series) ? 'per second' : unitOf(series);
     const lines = linesOf(drawn, series);
     if (lines.length === 0) return [];
+    if (series === 'offered.tps' && drawn.length === 1) {
+      const { run } = drawn[0]!;
+      const both = [
+        ...lineOf('offered', COLOURS[1]!, run.series[series], run),
+        ...lineOf('acknowledged', COLOURS[0]!, run.series['throughput.tps'], run),
+      ];
+      return [chart({ title, hasLegend: true, unit, lines: both, faults, durationSeconds })];
+    }
     const isOneForEach = highest === undefined || drawn.length === 1;
     const named = isOneForEach ? title : `${title}, ${highest}`;
     const hasLegend = highest !== undefined && drawn.length === 1;

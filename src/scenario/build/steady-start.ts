@@ -3,6 +3,7 @@ import { MILLISECOND, type Nanoseconds, SECOND, toSeconds } from '../../kernel/i
 import { enterSteadyState } from '../../postgres/steady/steady-state.ts';
 import { type WriteLoad, WriteLoadProbe } from '../../postgres/steady/write-load.ts';
 import type { Scenario } from '../model.ts';
+import { heldAtStart, withGroups } from '../offered-load.ts';
 import type { World } from './world.ts';
 
 /** A pilot run ignores this much time, in which clients connect. */
@@ -35,9 +36,11 @@ export function startAsAsked(scenario: Scenario, build: (scenario: Scenario) => 
   const primaries = [...scenario.servers.values()]
     .filter(({ start, standbyOf }) => start.isSteady && standbyOf === null)
     .map(({ name }) => name);
+  // The state at the start is the result of the load before it, not of what a curve does next.
+  const before = { ...withGroups(scenario, heldAtStart), faults: [] };
   let loads: Loads = new Map();
   for (let round = 0; round < MOST_PILOTS && primaries.length > 0; round++) {
-    const next = pilot(start({ ...scenario, faults: [] }, loads), primaries, loads);
+    const next = pilot(start(before, loads), primaries, loads);
     loads = next.loads;
     if (next.agrees) break;
   }
