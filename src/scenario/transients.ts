@@ -48,11 +48,7 @@ export class Transients {
   private readings: readonly Reading[] | null = null;
 
   /** Rates are taken from the first sample at or after `halfway`. */
-  constructor(
-    world: World,
-    scenario: Scenario,
-    halfway = windowStart(scenario),
-  ) {
+  constructor(world: World, scenario: Scenario, halfway = windowStart(scenario)) {
     this.world = world;
     this.scenario = scenario;
     this.halfway = halfway;
