@@ -53,15 +53,17 @@ describe('downtime', () => {
 });
 
 describe('the overload warning', () => {
-  test.each(['', 'rate: 50/s,'])('ignores the time to connect {%s}', (rate) => {
+  test.each(['', 'rate: 10/s,'])('ignores the time to connect {%s}', (rate) => {
     const result = run(
       '1s',
       `app: {${rate} count: 2, run: select-only, connection: per-transaction}`,
       'servers: {pg1: {}}\nnetwork: {rtt: {same-zone: 0.02ms}}',
     );
-    const { metrics } = result;
-    expect(metrics['latency.p50']).toBeGreaterThan(10 * metrics['latency.service.p50']!);
-    expect(backlog(result)).toBe('');
+    // As if connecting took a second: the same latency is overload only if arrivals queued.
+    const metrics = { ...result.metrics, 'clients.app.latency.p50': 1 };
+    expect(backlog({ ...result, metrics })).toBe('');
+    const queued = { ...metrics, 'clients.app.queue.fraction': 0.9 };
+    expect(backlog({ ...result, metrics: queued })).toContain('arrive faster');
   });
 
   test('reports a peak that the median latency hides', () => {

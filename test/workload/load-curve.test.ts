@@ -118,7 +118,8 @@ describe('closed loops', () => {
 
 describe('offered load', () => {
   const clients =
-    'app: {rate: {daily: {04:00: 100/s, 16:00: 700/s}}}, batch: {rate: 400/s, at: 12:00, for: 3h}, ' +
+    'app: {rate: {daily: {04:00: 100/s, 16:00: 700/s}}}, ' +
+    'batch: {rate: 400/s, at: 12:00, for: 3h}, ' +
     'users: {count: {steps: {09:00: 20, 17:00: 2}}}, report: {at: 02:00}, late: {starts: 20h}';
   const given = [clients, '1d', 'time_of_day: 01:00,'] as const;
   const run = runOf(...given);
