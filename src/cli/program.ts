@@ -2,6 +2,7 @@ import { Command, CommanderError, InvalidArgumentError, Option } from 'commander
 import { withoutPasswords } from '../import/secrets.ts';
 import { type AtOptions, atCommand } from './commands/at.ts';
 import { addCalibrate } from './commands/calibrate.ts';
+import { addCapacity } from './commands/capacity.ts';
 import { type CheckOptions, checkCommand } from './commands/check.ts';
 import { type CompareOptions, compareCommand } from './commands/compare.ts';
 import { type ExplainOptions, explainCommand } from './commands/explain.ts';
@@ -131,6 +132,7 @@ export function programFor(local: Io, finish: (status: ExitStatus) => void): Com
   addRun(program, io, finish);
   addCompare(program, io, finish);
   addSize(program, io, finish);
+  addCapacity(program, io, finish);
   addHunt(program, io, finish);
   addInsights(program, io, finish);
   addImport(program, io, finish);

@@ -20,7 +20,9 @@ const COMPARISONS: Readonly<Record<ErrorRange['basis'], string>> = {
 };
 
 /** Returns one note for each combination of origin and error range, naming its runs and servers. */
-export function confidenceNotes(runs: readonly RunResult[]): string[] {
+export function confidenceNotes(
+  runs: readonly Pick<RunResult, 'variant' | 'confidence'>[],
+): string[] {
   const notes = new Map<string, { servers: Set<string>; variants: Set<string> }>();
   for (const { variant, confidence = [] } of runs) {
     for (const each of confidence) {

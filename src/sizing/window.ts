@@ -3,7 +3,9 @@ import { distributionOf } from '../hardware/presets/laws.ts';
 import { toSeconds } from '../kernel/time.ts';
 import { acceptedName, unitOfName } from '../measure/catalog.ts';
 import { type Comparison, metricsOf } from '../scenario/expression.ts';
+import { offersLoad, peakLoad } from '../scenario/offered-load.ts';
 import type { Run } from '../scenario/variants.ts';
+import { freezeLoad } from './load.ts';
 import type { Changes, Derived, Simulator } from './simulator.ts';
 
 export interface WindowOptions {
@@ -40,13 +42,19 @@ const SLOW = [
   ...['multixacts', 'xmin_horizon', 'wal.size', 'disk.used'],
 ];
 
-/** Returns a copy of `run` without faults that measures a bounded number of transactions. */
+/** Returns `run` at its peak load, without faults, for a bounded number of transactions. */
 export async function steadyWindow(
   simulator: Simulator,
   run: Run,
   options: WindowOptions = {},
 ): Promise<Derived> {
-  return simulator.derive(run, windowChanges(run, options));
+  const peak = await simulator.derive(run, peakChanges(run));
+  return peak.ok ? simulator.derive(peak.run, windowChanges(peak.run, options)) : peak;
+}
+
+/** Returns the changes that hold the load at its peak. */
+export function peakChanges(run: Run): Changes {
+  return freezeLoad(run, peakLoad(run.scenario).at);
 }
 
 /**
@@ -95,7 +103,10 @@ function isTotal(name: string): boolean {
 
 /** Returns the arrival rate of open-loop and paced clients, plus a guess for closed-loop ones. */
 export function expectedTps({ scenario }: Run): number {
-  return [...scenario.workload.clients.values()].reduce((sum, { rate, count, every, think }) => {
+  const groups = [...scenario.workload.clients.values()];
+  return groups.reduce((sum, group) => {
+    const { rate, count, every, think, job } = group;
+    if (!offersLoad(group, scenario.warmup, scenario.duration) || job?.lasts === null) return sum;
     const pause = every ?? (think ? distributionOf(think).mean : 0);
     return sum + (rate ?? count / (toSeconds(pause) + (every ? 0 : ASSUMED_LATENCY_SECONDS)));
   }, 0);

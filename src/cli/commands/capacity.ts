@@ -1,0 +1,87 @@
+/** `pgherd capacity FILE`. The search and its reports are loaded only when it runs. */
+import { type Command, Option } from 'commander';
+import { formatProblem } from '../../scenario/problem.ts';
+import { EXIT, type ExitStatus } from '../exit.ts';
+import type { Io } from '../io.ts';
+import {
+  addSearchOptions,
+  collect,
+  publishSearch,
+  type Search,
+  type SearchOptions,
+  wholeNumber,
+  withSearch,
+} from '../search.ts';
+import { refuse } from './run.ts';
+
+export interface CapacityCommandOptions extends SearchOptions {
+  transactions?: number;
+  full?: boolean;
+}
+
+const EXAMPLES = `
+The search multiplies arrival rates, and the session counts of closed loops. A load passes if it
+meets \`slo\` with no errors and no growing backlog or replication lag.
+
+Examples:
+  $ pgherd capacity my.yaml
+  $ pgherd capacity my.yaml --slo 'latency.p99 < 20ms' --html capacity.html
+  $ pgherd capacity my.yaml --full                  also judge downtime and data loss
+
+Exit status: 0 every variant meets \`slo\` at today's load, 1 a variant does not, 2 bad input, 3 no
+check of \`slo\` could be judged without --full, 70 internal error.`;
+
+export function addCapacity(program: Command, io: Io, finish: (status: ExitStatus) => void): void {
+  const command = program
+    .command('capacity')
+    .summary('find the highest load that meets the SLO')
+    .description(
+      'Finds, for each variant, the highest load that meets `slo`, the headroom over the ' +
+        "scenario's own load, and the resource that saturates first.",
+    )
+    .argument('<file>', 'a scenario file, or the name of a bundled scenario')
+    .option('--variant <name>', 'search only this variant (repeatable)', collect)
+    .addOption(new Option('--base-only', 'search only the base configuration').conflicts('variant'))
+    .option('--full', 'confirm the result by running the whole scenario, with its faults (slow)')
+    .option(
+      '--transactions <n>',
+      'transactions to measure at each load (default: 20000)',
+      wholeNumber(100),
+    )
+    .option('--html <file>', 'write an HTML report with a chart');
+  addSearchOptions(command)
+    .addHelpText('after', EXAMPLES)
+    .action(async (file: string, options: CapacityCommandOptions) =>
+      finish(await withSearch(file, options, io, (search) => capacity(search, options, io))),
+    );
+}
+
+async function capacity(
+  { simulator, requests, scenario, announce }: Search,
+  options: CapacityCommandOptions,
+  io: Io,
+): Promise<ExitStatus> {
+  const { findCapacity } = await import('../../sizing/capacity/capacity.ts');
+  const { renderCapacityText } = await import('../../report/capacity/text.ts');
+  const { meetsSloToday } = await import('../../report/capacity/wording.ts');
+  const { transactions, full } = options;
+  const onRound = (round: number) => announce(`round ${round}`);
+  const found = await findCapacity(simulator, requests, { transactions, full, onRound });
+  if (!found.ok) return refuse(found.problems.map(formatProblem), io);
+  const { variants } = found;
+  const report = { version: io.version, scenario: scenario.name, variants };
+  const isUnjudged = variants.some(
+    ({ checks }) => checks.length > 0 && checks.every(({ result }) => result === null),
+  );
+  const passed = isUnjudged ? EXIT.inconclusive : EXIT.held;
+  return publishSearch(
+    {
+      text: (style) => renderCapacityText(report, style),
+      json: () => report,
+      html: async () => (await import('../../report/capacity/page.ts')).renderCapacityHtml(report),
+    },
+    variants.every(meetsSloToday) ? passed : EXIT.failed,
+    options,
+    io,
+  );
+}

@@ -1,0 +1,97 @@
+/** Renders the result of a capacity search for a terminal. */
+import type { CapacityReport, VariantCapacity } from '../../sizing/capacity/result.ts';
+import { type Style, shorten, wrap } from '../style.ts';
+import { pointNames } from '../tables.ts';
+import { formatNumber, formatSeconds } from '../units.ts';
+import { axesOf, curveOf } from './curve.ts';
+import {
+  answerOf,
+  criterionOf,
+  meetsSloToday,
+  notesOf,
+  summaryRows,
+  warningsOf,
+} from './wording.ts';
+
+const ROWS = 10;
+const MOST_COLUMNS = 64;
+const LABEL_WIDTH = 9;
+/** One letter per variant. More curves than this cannot be told apart. */
+const LETTERS = 'abcdefgh';
+/** The columns of the summary that hold numbers. */
+const NUMERIC = [1, 2, 3];
+
+export function renderCapacityText({ scenario, variants }: CapacityReport, style: Style): string {
+  const names = pointNames(variants.map(({ variant }) => variant));
+  const paragraph = (text: string, paint: (line: string) => string = (line) => line) =>
+    wrap(text, style.width - 2, 2).map((line) => `  ${paint(line)}`);
+  const first = variants[0]!;
+  const subject =
+    variants.length > 1 || names[0] !== 'base' ? `${scenario}, ${names[0]}` : scenario;
+  const sections = [
+    wrap(`${subject}: ${answerOf(first)}`, style.width).map((line) =>
+      meetsSloToday(first) ? style.strong(line) : style.bad(line),
+    ),
+    paragraph(criterionOf(variants)),
+    summary(variants, names, style),
+    plot(variants.slice(0, LETTERS.length), names, style),
+    warningsOf(variants, names).flatMap((text) => paragraph(`warning: ${text}`, style.doubtful)),
+    notesOf(variants).flatMap((text) => paragraph(text, style.faint)),
+  ];
+  const shown = sections.filter(({ length }) => length > 0);
+  return `${shown.map((lines) => lines.join('\n')).join('\n\n')}\n`;
+}
+
+function summary(variants: readonly VariantCapacity[], names: string[], style: Style): string[] {
+  const rows = summaryRows(variants, names);
+  const widths = rows[0]!.map((_, i) => Math.max(...rows.map((row) => row[i]!.length)));
+  const fits = widths.reduce((sum, width) => sum + width + 2, 0) <= style.width;
+  return rows.flatMap((row, index) => {
+    const cells = row.map((cell, i) =>
+      NUMERIC.includes(i) ? cell.padStart(widths[i]!) : cell.padEnd(widths[i]!),
+    );
+    const line = `  ${cells.slice(0, fits ? undefined : -1).join('  ')}`.trimEnd();
+    if (index === 0) return style.strong(line);
+    const below = fits || row.at(-1) === '-' ? [] : [`      fails next: ${row.at(-1)}`];
+    return [meetsSloToday(variants[index - 1]!) ? line : style.bad(line), ...below];
+  });
+}
+
+/** Plots p99 latency against load. Several variants get a letter each, in capitals where they fail. */
+function plot(variants: readonly VariantCapacity[], names: string[], style: Style): string[] {
+  const curves = variants.map(curveOf);
+  if (curves.flat().length < 2) return [];
+  const { x, y } = axesOf(curves.flat());
+  const columns = Math.max(20, Math.min(MOST_COLUMNS, style.width - LABEL_WIDTH - 12));
+  const grid = Array.from({ length: ROWS }, () => Array<string>(columns + 1).fill(' '));
+  const isOne = variants.length === 1;
+  for (const [i, curve] of [...curves.entries()].reverse()) {
+    const [pass, fail] = isOne ? ['●', '×'] : [LETTERS[i]!, LETTERS[i]!.toUpperCase()];
+    for (const { load, latency, passes } of curve.toReversed()) {
+      const row = grid[Math.round((1 - y(latency.p99!)) * (ROWS - 1))]!;
+      row[Math.round(x(load) * columns)] = passes ? pass : style.bad(fail);
+    }
+  }
+  const rows = grid.map((cells, row) => {
+    const label = row % 3 === 0 ? formatSeconds(y.invert(1 - row / (ROWS - 1))) : '';
+    return `${label.padStart(LABEL_WIDTH)} ${label ? '┤' : '│'}${cells.join('')}`.trimEnd();
+  });
+  let [axis, labels] = ['', ''];
+  for (const tick of x.ticks(columns > 50 ? 4 : 2)) {
+    const column = Math.round(x(tick) * columns);
+    axis = `${axis.padEnd(column, '─')}┬`;
+    labels = labels.padEnd(column) + formatNumber(tick);
+  }
+  const letters = variants.map((_, i) => `${LETTERS[i]}:\u2800${shorten(names[i]!, 40)}`);
+  const legend = isOne ? '● passes, × fails' : `${letters.join('; ')}; capitals fail`;
+  const margin = ' '.repeat(LABEL_WIDTH + 1);
+  return [
+    `  ${style.strong('p99 latency (log scale) against load')}`,
+    ...rows,
+    `${margin}└${axis.padEnd(columns + 1, '─')}`,
+    `${margin} ${labels} tps`,
+    ...wrap(legend, style.width - margin.length - 1).map(
+      (line) => `${margin} ${style.faint(line.replaceAll('\u2800', ' '))}`,
+    ),
+  ];
+}

@@ -1,0 +1,153 @@
+/** The sentences and table cells that the text and HTML capacity reports share. */
+import { SATURATED } from '../../measure/busiest.ts';
+import type { CheckAtCapacity, Probe, VariantCapacity } from '../../sizing/capacity/result.ts';
+import { confidenceNotes } from '../confidence.ts';
+import { formatNumber, formatSeconds, formatValue } from '../units.ts';
+import { sides } from '../verdicts.ts';
+
+type Variants = readonly VariantCapacity[];
+
+const NEEDS: Readonly<Record<NonNullable<CheckAtCapacity['needs']>, string>> = {
+  faults: 'is about faults',
+  duration: 'depends on the length of the run',
+  samples: 'has no samples in a short window',
+};
+
+/** Whether the scenario's own load passes, and no check that was judged fails at the capacity. */
+export function meetsSloToday({ today, next, checks }: VariantCapacity): boolean {
+  const failsLower = next !== null && next.factor <= 1;
+  return today.passes && !failsLower && checks.every(({ result }) => result?.holds !== false);
+}
+
+export function tps(load: number): string {
+  return `${formatNumber(Number(load.toPrecision(3)))} tps`;
+}
+
+/** Returns the answer for one variant, in two or three sentences. */
+export function answerOf(found: VariantCapacity): string {
+  const { capacity, next, today, headroom, outcome, peakAt } = found;
+  if (capacity === null) {
+    const lowest = loadOf(next!, found);
+    return `No load passes. Even at ${lowest}, ${failureOf(next!)}.`;
+  }
+  const own = `today's ${peakAt === null ? '' : 'peak of '}${loadOf(today, found)}`;
+  const isShort = !today.passes || (next !== null && next.factor <= 1);
+  const relation = isShort
+    ? `${own[0]!.toUpperCase()}${own.slice(1)} fails.`
+    : `That is ${times(headroom!)} ${own}.`;
+  const amount = `${outcome === 'at least' ? 'at least ' : ''}${loadOf(capacity, found)}`;
+  const beyond = next
+    ? `At ${loadOf(next, found, true)}, ${failureOf(next)}.`
+    : outcome === 'plateau'
+      ? 'More sessions add latency but no throughput.'
+      : 'The search cannot go higher.';
+  return [`Capacity is ${amount}.`, relation, beyond, limitOf(found)].join(' ').trim();
+}
+
+/** Returns one row per variant, below a header. */
+export function summaryRows(variants: Variants, names: readonly string[]): string[][] {
+  const rows = variants.map((found, i) => {
+    const { capacity, next, today, headroom, bottleneck, outcome } = found;
+    const atLeast = outcome === 'at least' ? '≥ ' : '';
+    return [
+      names[i]!,
+      tps(today.load),
+      capacity ? atLeast + tps(capacity.load) : 'none',
+      headroom === null ? '-' : atLeast + times(headroom),
+      bottleneck ? `${bottleneck.name} ${percent(bottleneck.utilization)}` : '-',
+      next ? (next.failed[0]?.text ?? next.overload!) : '-',
+    ];
+  });
+  return [['', 'today', 'capacity', 'headroom', 'bottleneck', 'fails next'], ...rows];
+}
+
+/** Returns one row per probe, below a header. */
+export function probeRows(found: VariantCapacity): string[][] {
+  const rows = found.probes.map((probe) => [
+    loadOf(probe, found, true) + (probe.isFullRun ? ' (full run)' : ''),
+    formatValue(probe.latency.p50, 'seconds'),
+    formatValue(probe.latency.p99, 'seconds'),
+    probe.bottleneck ? `${probe.bottleneck.name} ${percent(probe.bottleneck.utilization)}` : '-',
+    probe.passes ? 'passes' : failureOf(probe),
+  ]);
+  return [['load', 'p50', 'p99', 'busiest resource', 'result'], ...rows];
+}
+
+/** Returns the warnings of all variants. One that applies to only some of them names those. */
+export function warningsOf(variants: Variants, names: readonly string[]): string[] {
+  const where = new Map<string, string[]>();
+  for (const [i, found] of variants.entries()) {
+    for (const text of new Set([...checkWarnings(found), ...found.warnings]))
+      where.set(text, [...(where.get(text) ?? []), names[i]!]);
+  }
+  return [...where].map(([text, some]) =>
+    some.length === variants.length ? text : `${some.join('; ')}: ${text}`,
+  );
+}
+
+/** Describes the criterion, the method and its resolution, and the error of CPU costs. */
+export function notesOf(variants: Variants): string[] {
+  const windows = variants.flatMap(({ probes }) => probes.filter((each) => !each.isFullRun));
+  const lengths = windows.map(({ measuredSeconds }) => measuredSeconds);
+  const [least, most] = [Math.min(...lengths), Math.max(...lengths)].map(formatSeconds);
+  const widest = Math.max(0, ...variants.map(({ resolution }) => resolution ?? 0));
+  const hasFullRuns = variants.some(({ probes }) => probes.some((each) => each.isFullRun));
+  const method = [
+    `${windows.length} windows of ${least === most ? least : `${least} to ${most}`} at constant`,
+    `load, without faults${hasFullRuns ? ', then full runs' : ''}.`,
+    ...(widest > 0 ? [`Resolution ${formatNumber(Number((100 * widest).toPrecision(2)))} %`] : []),
+    widest > 0 ? 'for this seed; try another to see the noise.' : '',
+    hasFullRuns
+      ? ''
+      : 'Windows leave out vacuum, bloat and checkpoint peaks; --full includes them.',
+  ];
+  return [method.filter(Boolean).join(' '), ...confidenceNotes(variants)];
+}
+
+/** States what a load must do to pass. */
+export function criterionOf(variants: Variants): string {
+  const { checks } = variants[0]!;
+  const judged = checks.filter((_, i) => variants.some((each) => each.checks[i]!.result !== null));
+  const always = 'no errors and no growing backlog or replication lag';
+  if (judged.length > 0)
+    return `Required: ${judged.map(({ text }) => text).join(', ')}, ${always}.`;
+  const lack = checks.length === 0 ? 'The scenario has no `slo`' : 'No `slo` check was judged';
+  return (
+    `${lack}, so this is the saturation point: ${always}, at any latency. For a latency limit, ` +
+    "add --slo 'latency.p99 < 50ms'."
+  );
+}
+
+function checkWarnings({ checks, capacity }: VariantCapacity): string[] {
+  return checks.flatMap(({ text, result, needs }) => {
+    if (needs !== null) return `not judged: ${text} ${NEEDS[needs]}; use --full`;
+    if (capacity === null || result!.holds) return [];
+    return `${text} fails at the capacity (${sides(result!)}), and did not limit the search`;
+  });
+}
+
+function loadOf({ load, sessions }: Probe, { loop }: VariantCapacity, isExact = false): string {
+  const rate = isExact ? `${formatNumber(load)} tps` : tps(load);
+  return loop === 'closed' ? `${rate} with ${sessions} session${sessions === 1 ? '' : 's'}` : rate;
+}
+
+function failureOf({ failed: [first], overload }: Probe): string {
+  const check = first && `${first.text} fails (${sides(first)})`;
+  return [overload, check].filter(Boolean).join(' and ');
+}
+
+function limitOf({ bottleneck }: VariantCapacity): string {
+  if (bottleneck === null) return '';
+  const { name, utilization } = bottleneck;
+  return utilization >= SATURATED
+    ? `First to saturate: ${name} (${percent(utilization)}).`
+    : `Nothing is saturated yet; the busiest is ${name} (${percent(utilization)}).`;
+}
+
+function times(factor: number): string {
+  return `${formatNumber(factor)}×`;
+}
+
+function percent(share: number): string {
+  return `${Math.round(100 * share)} %`;
+}

@@ -1,0 +1,100 @@
+/** Chooses the loads to try next. The choice depends only on the probes so far. */
+import type { Probe } from './result.ts';
+
+export type Sample = Pick<
+  Probe,
+  'factor' | 'load' | 'throughput' | 'passes' | 'overload' | 'bottleneck'
+>;
+
+export interface Bracket<S> {
+  /** The highest load that passes and is below every failure. */
+  readonly low: S | null;
+  /** The lowest load that fails. */
+  readonly high: S | null;
+}
+
+/** The range of multiples of the scenario's load that is searched. */
+export const LEAST_FACTOR = 1 / 64;
+export const MOST_FACTOR = 100_000;
+/** The utilization of an almost idle resource is too noisy to extrapolate further than this. */
+const LONGEST_STEP = 50;
+/** Throughput has stopped growing if twice the sessions add less than this factor. */
+const PLATEAU = 1.03;
+/** The widest gap in the latency curve, as a share of the capacity. */
+const WIDEST_GAP = 0.35;
+
+export function bracketOf<S extends Sample>(samples: readonly S[]): Bracket<S> {
+  const sorted = [...samples].sort((a, b) => a.factor - b.factor);
+  const first = sorted.findIndex(({ passes }) => !passes);
+  if (first < 0) return { low: sorted.at(-1) ?? null, high: null };
+  return { low: sorted[first - 1] ?? null, high: sorted[first]! };
+}
+
+/** Whether doubling the sessions of a closed loop passed without adding throughput. */
+export function isPlateau(samples: readonly Sample[]): boolean {
+  const { low } = bracketOf(samples);
+  return samples.some(
+    ({ factor, throughput }) =>
+      low !== null && 1.9 * factor <= low.factor && PLATEAU * throughput >= low.throughput,
+  );
+}
+
+/** Returns up to two factors to try, or none once the bracket is no wider than `resolution`. */
+export function nextFactors(samples: readonly Sample[], resolution: number): number[] {
+  const { low, high } = bracketOf(samples);
+  if (low === null) return high === null ? [1] : below(high);
+  if (high === null) return above(low, samples.length);
+  return between(low.factor, high, resolution);
+}
+
+/** Returns up to two factors that fill the widest gaps of the latency curve below the capacity. */
+export function curveFactors(samples: readonly Sample[]): number[] {
+  const top = bracketOf(samples).low?.factor ?? 0;
+  const known = samples.map(({ factor }) => factor).filter((factor) => factor <= top);
+  const edges = [0, ...known.sort((a, b) => a - b)];
+  return edges.slice(1).flatMap((to, i) => {
+    const [from, gap] = [edges[i]!, (to - edges[i]!) / top];
+    if (gap <= WIDEST_GAP) return [];
+    return gap > 2 * WIDEST_GAP ? thirds(from, to) : [(from + to) / 2];
+  });
+}
+
+/** Straddles the load at which the utilization law puts the bottleneck at 100 %. */
+function above({ factor, bottleneck }: Sample, tried: number): number[] {
+  if (factor >= MOST_FACTOR) return [];
+  const step = Math.min(LONGEST_STEP, 1 / (bottleneck?.utilization ?? 0));
+  // Demand per transaction falls with load under group commit, so repeated misses take longer steps.
+  const [near, far] = tried < 5 ? [1.1, 1.3] : [1.4, 2];
+  const steps = [Math.max(near, 0.85 * step), Math.max(far, 1.05 * step)];
+  return steps.map((each) => Math.min(MOST_FACTOR, factor * each));
+}
+
+function below(high: Sample): number[] {
+  if (high.factor <= LEAST_FACTOR) return [];
+  const served = servedFactor(high);
+  const factors = served ? [0.6 * served, 0.95 * served] : [high.factor / 8, high.factor / 2];
+  return factors.map((factor) => Math.max(LEAST_FACTOR, factor));
+}
+
+function between(low: number, high: Sample, resolution: number): number[] {
+  const ratio = high.factor / low;
+  if (ratio <= 1 + resolution) return [];
+  const served = servedFactor(high) ?? 0;
+  const top = served * (1 + resolution);
+  if (served > low && top * (1 + resolution) < high.factor) return [thirds(low, top)[1]!, top];
+  const middle = Math.sqrt(ratio);
+  if (middle <= 1 + resolution) return [low * middle];
+  if (ratio < 2) return thirds(low, high.factor);
+  const spread = Math.sqrt(Math.sqrt(Math.sqrt(ratio)));
+  return [(low * middle) / spread, low * middle * spread];
+}
+
+/** Returns the factor whose load an overloaded probe completed; null if it nearly kept up. */
+function servedFactor({ factor, load, throughput, overload }: Sample): number | null {
+  const share = throughput / load;
+  return overload !== null && share > 0 && share < 0.97 ? factor * share : null;
+}
+
+function thirds(from: number, to: number): number[] {
+  return [(2 * from + to) / 3, (from + 2 * to) / 3];
+}

@@ -1,0 +1,82 @@
+/** The result of a capacity search. It is plain data, and `pgherd capacity --json` prints it. */
+import type { ComparisonResult, Confidence } from '../../measure/result.ts';
+import type { Changes } from '../simulator.ts';
+import type { Resource } from '../utilization.ts';
+
+/** One simulation at a multiple of the scenario's load. */
+export interface Probe {
+  /** The multiple of the scenario's arrival rates and closed-loop session counts. */
+  readonly factor: number;
+  /** Transactions per second: the arrival rate of open loops plus the throughput of the others. */
+  readonly load: number;
+  /** Completed transactions per second. */
+  readonly throughput: number;
+  /** The sessions of closed loops; 0 if there are none. */
+  readonly sessions: number;
+  /** In seconds; null if no transaction completed. */
+  readonly latency: { readonly p50: number | null; readonly p99: number | null };
+  readonly passes: boolean;
+  /** Why the load cannot be sustained, such as a growing backlog; null if it can. */
+  readonly overload: string | null;
+  /** The `slo` checks that count against this load. */
+  readonly failed: readonly ComparisonResult[];
+  /** The busiest first. */
+  readonly resources: readonly Resource[];
+  readonly bottleneck: Resource | null;
+  /** Whether this ran the whole scenario rather than a window. */
+  readonly isFullRun: boolean;
+  readonly measuredSeconds: number;
+}
+
+/**
+ * - `found`: `capacity` passes and `next`, slightly higher, fails;
+ * - `plateau`: more closed-loop sessions pass too, but add no throughput;
+ * - `at least`: no load failed before the search reached its limit;
+ * - `none`: even the lowest load failed.
+ */
+export type CapacityOutcome = 'found' | 'plateau' | 'at least' | 'none';
+
+/** A check of `slo` at the capacity, or at the lowest load if there is none. */
+export interface CheckAtCapacity {
+  readonly text: string;
+  /** Null if the check was not judged. */
+  readonly result: ComparisonResult | null;
+  /** What a check that was not judged needs. */
+  readonly needs: 'faults' | 'duration' | 'samples' | null;
+}
+
+export interface VariantCapacity {
+  readonly variant: string;
+  readonly seed: number;
+  /** `closed` if no client group has a rate, so that load is a number of sessions. */
+  readonly loop: 'open' | 'closed';
+  /** The second of the scenario at which its load peaks; null if the load is constant. */
+  readonly peakAt: number | null;
+  readonly outcome: CapacityOutcome;
+  /** The scenario's own load, at its peak. */
+  readonly today: Probe;
+  readonly capacity: Probe | null;
+  /** The lowest load that failed; null for `plateau` and `at least`. */
+  readonly next: Probe | null;
+  /** Capacity as a multiple of today's load; of today's throughput in a closed loop. */
+  readonly headroom: number | null;
+  /** The fraction by which `next` exceeds `capacity`; null unless the outcome is `found`. */
+  readonly resolution: number | null;
+  /** The limiting resource at `next`, or at the capacity if no load failed. */
+  readonly bottleneck: Resource | null;
+  readonly checks: readonly CheckAtCapacity[];
+  /** The changes that put the scenario at its capacity, as in a variant's `set`. */
+  readonly set: Changes | null;
+  /** In ascending order of load, windows before full runs. */
+  readonly probes: readonly Probe[];
+  /** The search's own warnings, and those of the run at capacity. */
+  readonly warnings: readonly string[];
+  /** The error range of each server that is CPU-bound at capacity. */
+  readonly confidence: Confidence[];
+}
+
+export interface CapacityReport {
+  readonly version: string;
+  readonly scenario: string;
+  readonly variants: readonly VariantCapacity[];
+}
