@@ -48,15 +48,14 @@ export {
   scenarioJsonSchema,
 } from './scenario/index.ts';
 export { simulate } from './scenario/simulate.ts';
-export { type FastOptions, simulateFast } from './sizing/fast/simulate-fast.ts';
-export { localSimulator } from './sizing/local-simulator.ts';
-export { CannotSize } from './sizing/size/plan.ts';
-export type { SizedCandidate, Sizing } from './sizing/size/result.ts';
-export { findSize, type SizeOptions } from './sizing/size/size.ts';
 export { type CapacityResult, findCapacity } from './sizing/capacity/capacity.ts';
 export type { CapacityReport, Probe, VariantCapacity } from './sizing/capacity/result.ts';
 export type { CapacityOptions } from './sizing/capacity/search.ts';
-export { localSimulator } from './sizing/local-simulator.ts';
+export { type FastOptions, simulateFast } from './sizing/fast/simulate-fast.ts';
+export { localSimulator, localSimulator } from './sizing/local-simulator.ts';
 export type { Simulator } from './sizing/simulator.ts';
+export { CannotSize } from './sizing/size/plan.ts';
+export type { SizedCandidate, Sizing } from './sizing/size/result.ts';
+export { findSize, type SizeOptions } from './sizing/size/size.ts';
 export { bottleneck, type Resource, utilizations } from './sizing/utilization.ts';
 export type { PlanAnswer, Planned, PlanRequest } from './workload/planner/request.ts';
