@@ -46,8 +46,10 @@ ${details}
 }
 
 function table([head, ...rows]: string[][]): Markup {
-  return html`<div class="wide"><table><thead><tr>${head!.map((cell) => html`<th>${cell}</th>`)}</tr>
-</thead>${rows.map((row) => html`<tr>${row.map((cell) => html`<td>${cell}</td>`)}</tr>`)}</table></div>`;
+  return html`<div class="wide"><table><thead>
+<tr>${head!.map((cell) => html`<th>${cell}</th>`)}</tr>
+</thead>${rows.map((row) => html`<tr>${row.map((cell) => html`<td>${cell}</td>`)}</tr>`)}
+</table></div>`;
 }
 
 function chart(variants: readonly VariantCapacity[], names: readonly string[]): Markup | null {
@@ -70,7 +72,8 @@ function chart(variants: readonly VariantCapacity[], names: readonly string[]): 
     const path = curve.map(({ load, latency }) => `${x(load)} ${y(latency.p99!)}`).join('L');
     const dots = curve.map(
       ({ load, latency, passes }) => html`<circle cx="${x(load)}" cy="${y(latency.p99!)}" r="4"
- fill-opacity="${passes ? 1 : 0}"><title>${tps(load)}: ${formatSeconds(latency.p99!)}</title></circle>`,
+ fill-opacity="${passes ? 1 : 0}">
+<title>${tps(load)}: ${formatSeconds(latency.p99!)}</title></circle>`,
     );
     const line = path === '' ? null : html`<path d="M${path}"/>`;
     return html`<g stroke="${COLOURS[i]!}" fill="${COLOURS[i]!}">${line}${dots}</g>`;

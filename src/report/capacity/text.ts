@@ -57,7 +57,7 @@ function summary(variants: readonly VariantCapacity[], names: string[], style: S
   });
 }
 
-/** Plots p99 latency against load. Several variants get a letter each, in capitals where they fail. */
+/** Plots p99 latency against load. Each variant has a letter, a capital where it fails. */
 function plot(variants: readonly VariantCapacity[], names: string[], style: Style): string[] {
   const curves = variants.map(curveOf);
   if (curves.flat().length < 2) return [];

@@ -11,8 +11,8 @@ export type CapacityResult =
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
 /**
- * Searches all requests side by side. Each round is one batch of simulations, and a variant's result
- * does not depend on the others or on how the simulator executes the batch. `onRound` counts from 1.
+ * Searches all requests side by side. Each round is one batch of simulations, and a variant's
+ * result depends neither on the others nor on how the batch is executed. `onRound` counts from 1.
  */
 export async function findCapacity(
   simulator: Simulator,

@@ -63,7 +63,7 @@ export function curveFactors(samples: readonly Sample[]): number[] {
 function above({ factor, bottleneck }: Sample, tried: number): number[] {
   if (factor >= MOST_FACTOR) return [];
   const step = Math.min(LONGEST_STEP, 1 / (bottleneck?.utilization ?? 0));
-  // Demand per transaction falls with load under group commit, so repeated misses take longer steps.
+  // Group commit lowers the demand per transaction, so repeated misses take longer steps.
   const [near, far] = tried < 5 ? [1.1, 1.3] : [1.4, 2];
   const steps = [Math.max(near, 0.85 * step), Math.max(far, 1.05 * step)];
   return steps.map((each) => Math.min(MOST_FACTOR, factor * each));
