@@ -52,7 +52,7 @@ export { type CapacityResult, findCapacity } from './sizing/capacity/capacity.ts
 export type { CapacityReport, Probe, VariantCapacity } from './sizing/capacity/result.ts';
 export type { CapacityOptions } from './sizing/capacity/search.ts';
 export { type FastOptions, simulateFast } from './sizing/fast/simulate-fast.ts';
-export { localSimulator, localSimulator } from './sizing/local-simulator.ts';
+export { localSimulator } from './sizing/local-simulator.ts';
 export type { Simulator } from './sizing/simulator.ts';
 export { CannotSize } from './sizing/size/plan.ts';
 export type { SizedCandidate, Sizing } from './sizing/size/result.ts';

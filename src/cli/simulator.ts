@@ -35,7 +35,7 @@ export interface SimulatorOptions extends Partial<Omit<ExecutionHooks, 'signal'>
 }
 
 /**
- * Returns a simulator for runs derived from `source`, which must already have been loaded. A derived
+ * Returns a simulator for runs derived from `source`, which must be loaded already. A derived
  * run and its results keep the name of the variant that it came from.
  */
 export function simulatorFor(source: Source, options: SimulatorOptions, io: Io): Simulator {

@@ -121,7 +121,7 @@ function serverResources({ servers }: Scenario, of: Reader): Resource[] {
   });
 }
 
-/** Compares the WAL that each server streams with its network card and the links to its standbys. */
+/** Compares the WAL that each server streams with its network card and its links. */
 function networkResources(scenario: Scenario, of: Reader): Resource[] {
   const seconds = toSeconds(scenario.duration - scenario.warmup);
   const servers = [...scenario.servers.values()];
