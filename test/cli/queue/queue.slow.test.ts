@@ -117,6 +117,10 @@ describe('three workers', { timeout: 180_000 }, () => {
     expect(readFileSync(out, 'utf8')).toBe(found);
   });
 
+  it('find the same capacity as a local search', async () => {
+    await expectAsLocal(['capacity', small, '--transactions', '500', '--json', '-']);
+  });
+
   it('find the same size as a local search', async () => {
     const space = ['--set', 'size.instances=[r6g.large, r6g.xlarge]'];
     const out = ['--out', join(root, 'sized.yaml'), '--force'];
