@@ -54,7 +54,12 @@ function figureOf(parts: Parts, name: string, late: readonly string[]): Figure<n
   const { twin, small, windows } = parts;
   const method = methodOf(name);
   if (method === null || method === 'bill' || isOfSmallTable(small, name)) return UNAVAILABLE;
-  if (late.length > 0 && /(^|\.)(outage|availability)\./.test(name)) return UNAVAILABLE;
+  if (/(^|\.)(outage\.|availability\.|unfinished$)/.test(name)) {
+    if (late.length > 0) return UNAVAILABLE;
+    // A job that outlasts its window would count as stalled.
+    const withoutJobs = windows.filter(({ level }) => level.job === null);
+    return { value: fromWindows(withoutJobs, name, method), origin: 'windows' };
+  }
   if (late.length > 0 && /^((clients|transactions)\.[^.]+\.)?errors\b/.test(name)) {
     return ofTransactions(parts, name);
   }
