@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Io } from '../../src/cli/io.ts';
 import { modelWith } from '../../src/cli/pgherd.ts';
-import { usualSources } from '../../src/cli/plans/plans.ts';
+import type { PlanningServer } from '../../src/cli/plans/pglite.ts';
 import { simulatorFor } from '../../src/cli/simulator.ts';
 import { formatProblem } from '../../src/scenario/problem.ts';
 import type { Run } from '../../src/scenario/variants.ts';
@@ -17,7 +17,14 @@ export interface Loaded {
 }
 
 const plans = mkdtempSync(join(tmpdir(), 'pgherd-ladder-'));
-const model = modelWith({ ...usualSources(), folders: [plans], keep: plans });
+let planner: Promise<PlanningServer> | undefined;
+const model = modelWith({ folders: [plans], keep: plans, start: sharedPlanner });
+
+/** Starts PGlite once, and keeps it open between plans. */
+async function sharedPlanner(): Promise<PlanningServer> {
+  planner ??= import('../../src/cli/plans/pglite.ts').then(({ startPglite }) => startPglite());
+  return Object.assign(Object.create(await planner), { close: async () => {} });
+}
 
 export function removePlans(): void {
   rmSync(plans, { recursive: true, force: true });

@@ -79,7 +79,7 @@ describe('the first step that suffices', () => {
   });
 
   it('keeps the pooler if both connections and CPU run out, and its changes apply', async () => {
-    const group = clients('{count: 200, think: 1s, run: read}');
+    const group = clients('{count: 200, think: {mean: 1s}, run: read}');
     const set = [group, 'duration=3s', 'warmup=2s', 'slo=[errors == 0, latency.p50 < 40ms]'];
     const ladder = await ladderOf(SCENARIO, set);
     expectFirst(ladder, 'replicate');

@@ -1,8 +1,12 @@
 /** `pgherd size`: finds the cheapest configuration that meets `slo`, and writes it out. */
 import type { Command } from 'commander';
 import { renderSizingHtml } from '../../report/html/sizing.ts';
+import { ladderText } from '../../report/ladder.ts';
 import { renderSizing, winnerText } from '../../report/sizing.ts';
+import { peakLoad } from '../../scenario/offered-load.ts';
 import { formatProblem } from '../../scenario/problem.ts';
+import { ladderAtPeak } from '../../sizing/ladder/at-peak.ts';
+import type { Ladder } from '../../sizing/ladder/ladder.ts';
 import { CannotSize } from '../../sizing/size/plan.ts';
 import type { Sizing } from '../../sizing/size/result.ts';
 import { findSize } from '../../sizing/size/size.ts';
@@ -22,6 +26,7 @@ import { winnerPath } from './winner-file.ts';
 export interface SizeCommandOptions extends Omit<SearchOptions, 'variant'> {
   variant?: string;
   exhaustive?: boolean;
+  ladder?: boolean;
   out?: string;
   force?: boolean;
 }
@@ -48,6 +53,7 @@ export function addSize(program: Command, io: Io, finish: (status: ExitStatus) =
     .argument('<file>', 'a scenario file, or the name of a bundled scenario')
     .option('--variant <name>', 'use this variant instead of the base')
     .option('--exhaustive', 'run every candidate in full instead of pruning')
+    .option('--no-ladder', "do not try the scaling steps on today's hardware")
     .option('--out <file>', "file for the winner's scenario (default: SCENARIO-sized.yaml)")
     .option('--force', 'replace the file that --out names if it exists')
     .option('--html <file>', 'write the result as an HTML page');
@@ -77,13 +83,15 @@ async function sizeCommand(
     if (!(thrown instanceof CannotSize)) throw thrown;
     return refuse(thrown.problems.map(formatProblem), io);
   }
+  const ladder = options.ladder === false ? null : await ladderFor(sizing, search);
   const { written, failure } = saveWinner(sizing, search, options);
   const status = await publishSearch(
     {
       text: (style) =>
         renderSizing(sizing, style) +
+        (ladder === null ? '' : `\n${ladderText(ladder, style).join('\n')}\n`) +
         (written === null ? '' : `\nwrote the winner to ${written}\n`),
-      json: () => ({ pgherd: io.version, ...sizing, written }),
+      json: () => ({ pgherd: io.version, ...sizing, ladder, written }),
       html: () => renderSizingHtml(sizing, io.version),
     },
     sizing.winner ? EXIT.held : EXIT.failed,
@@ -91,6 +99,15 @@ async function sizeCommand(
     io,
   );
   return failure === null ? status : refuse([`pgherd: ${failure}`], io);
+}
+
+function ladderFor(sizing: Sizing, search: Search): Promise<Ladder> {
+  const { run, seed } = search.requests[0]!;
+  const stated = sizing.requirements.filter(({ origin }) => origin !== 'implied');
+  const requirements = stated.map(({ text }) => text);
+  const tps = Math.max(sizing.current.tps ?? 0, peakLoad(run.scenario).rate) || undefined;
+  search.announce('walking the scaling ladder');
+  return ladderAtPeak(run, search.simulator, { seed, requirements, tps });
 }
 
 function saveWinner(
