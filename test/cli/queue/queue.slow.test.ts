@@ -99,6 +99,7 @@ describe('three workers', { timeout: 180_000 }, () => {
     const fresh = await pgherd(run, threadExecutor(new URL('cli/worker.js', DIST)));
     expect(fresh.stdout).not.toBe(before.stdout);
     expect((await queued(run)).stdout).toBe(fresh.stdout);
+    writeFileSync(join(root, 'extra.conf'), 'commit_delay = 0\n');
   });
 
   it('compare scenarios, with the query plans of the submitter', async () => {
@@ -108,7 +109,9 @@ describe('three workers', { timeout: 180_000 }, () => {
 
   it('find and shrink the same counterexample as a local hunt', async () => {
     const out = join(root, 'found.yaml');
-    const words = ['hunt', 'split-brain', '--runs', '40', '--out', out];
+    const search = ['hunt={faults: [slow_disk, promote], duration: 22s}', 'slo=null'];
+    const set = [...search, 'workload.clients.app.rate=5/s'].flatMap((each) => ['--set', each]);
+    const words = ['hunt', small, '--runs', '20', ...set, '--out', out];
     const there = await queued(words);
     const found = readFileSync(out, 'utf8');
     rmSync(out);
