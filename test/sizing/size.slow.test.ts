@@ -30,7 +30,7 @@ test('the winner is that of the exhaustive search, and passes as a scenario', as
   const text = scenarioWith(
     100,
     `slo: [latency.write.p50 < 2ms]
-size: {instances: [m7g.medium, m7g.large], disks: [gp3, io2, {kind: gp3, size: 1GB}]}`,
+size: {instances: [m7g.medium, m7g.4xlarge], disks: [gp3, io2, {kind: gp3, size: 1GB}]}`,
   );
   const [pruned, all] = [await size(text), await size(text, { exhaustive: true })];
   expect(pruned.winner.choice).toEqual(all.winner.choice);

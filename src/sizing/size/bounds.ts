@@ -26,7 +26,7 @@ export function staticObjection(plan: Plan, { choice, run, fixed }: Candidate): 
   const needed = neededBytes(current);
   const { sizeBytes } = machineOf(run!, current.primary.name).disk;
   if (hasDisk(choice.storage) && sizeBytes < needed) {
-    const gigabytes = (bytes: number) => `${Number((bytes / GIB).toFixed(1))} GB`;
+    const gigabytes = (bytes: number) => `${Number((bytes / GIB).toFixed(2))} GB`;
     return `data and WAL need ${gigabytes(needed)}, but the disk has ${gigabytes(sizeBytes)}`;
   }
   const budget = current.run.scenario.slo.find(
