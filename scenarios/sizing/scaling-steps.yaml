@@ -66,6 +66,14 @@ variants:
       routing.app: {reads: replica}
       workload.clients.app.connect: routing.app
     expect: [throughput.tps > 4 * 240]
+  replicas-reread:
+    title: Four standbys, and sessions that read back what they wrote
+    set:
+      servers.replica: {hardware: db, standby_of: main, replicas: 4}
+      routing.app: {reads: replica}
+      workload.clients.app.connect: routing.app
+      workload.clients.app.reread: 100%
+    expect: [reads.total > 0]
   replicas-8:
     title: Reads on eight standbys
     set:
@@ -133,10 +141,10 @@ claims:
     variant: replicas-4
     expect: [throughput.tps > 1.1 * 240]
   - id: D224
-    says: Replicas unlock read throughput and add replication lag
+    says: Replicas unlock read throughput and add stale reads
     source: common advice
-    variant: replicas-4
-    expect: [throughput.read > 3 * 0.8 * 240, servers.main.replication.replay_lag.max > 0.1ms]
+    variant: replicas-reread
+    expect: [throughput.read > 2 * 0.8 * 240, reads.stale > 0]
   - id: D224-citus
     says: Citus unlocks more writes than one primary's 250 a second, and adds trips to workers
     source: common advice

@@ -31,7 +31,7 @@ export function ladderText(ladder: Ladder, style: Style): string[] {
 
 function uncheckedLines({ unchecked }: Ladder, style: Style): string[] {
   if (unchecked.length === 0) return [];
-  const text = `Not checked, because the steps run briefly and without faults: ${unchecked.join(', ')}`;
+  const text = `Not checked in these short runs without faults: ${unchecked.join(', ')}`;
   return wrap(text, style.width).map(style.doubtful);
 }
 

@@ -1,4 +1,4 @@
-/** Walks the ladder on a short window at a scenario's peak load, whatever its duration and faults. */
+/** Walks the ladder on a short window at a scenario's peak load, without its faults. */
 import { parseComparison } from '../../scenario/expression.ts';
 import { loadVaries, peakLoad } from '../../scenario/offered-load.ts';
 import { problemText } from '../../scenario/problem.ts';
