@@ -24,3 +24,25 @@ workload:
   expect(renderCapacityText(report, plainStyle())).toContain('the 2 sessions of app');
   expect(renderCapacityHtml(report)).toContain('Capacity of &lt;b&gt;');
 }, 120_000);
+
+test('a closed loop on a row that is locked for 50 ms levels off at 20 tps', async () => {
+  const update = 'UPDATE pgbench_branches SET bbalance = bbalance + 1 WHERE bid = 1;';
+  const script = JSON.stringify(`BEGIN;\n${update}\n\\sleep 50 ms\nCOMMIT;\n`);
+  const loaded = loadScenario(`
+duration: 30s
+servers: {pg1: {}}
+slo: [latency.p99 < 5s, outage.write < 5s]
+workload:
+  pgbench: {scale: 1}
+  transactions: {t: {script: ${script}}}
+  clients: {app: {count: 2, think: 500ms, run: t, connect: pg1}}
+`);
+  if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
+  const requests = [{ run: loaded.runs[0]!, seed: 1 }];
+  const found = await findCapacity(localSimulator(), requests, { transactions: 300 });
+  if (!found.ok) throw new Error(JSON.stringify(found.problems));
+  const { capacity, bottleneck, outcome, checks } = found.variants[0]!;
+  expect(Math.abs(capacity!.load / 20 - 1)).toBeLessThan(0.03);
+  expect([outcome, bottleneck?.kind]).toEqual(['plateau', 'row-locks']);
+  expect(checks.map(({ needs }) => needs)).toEqual([null, 'faults']);
+}, 120_000);
