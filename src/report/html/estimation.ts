@@ -15,7 +15,8 @@ export function estimation(runs: readonly RunResult[]): Markup | null {
         html`<tr><th>${label!}</th>${cells.map((cell) => html`<td>${cell}</td>`)}</tr>\n`,
     );
     return html`<h2>${title}</h2><div class="wide"><table class="figures">
-<tr>${head!.map((cell) => html`<th>${cell}</th>`)}</tr>\n${body}</table></div>\n`;
+<thead><tr>${head!.map((cell) => html`<th>${cell}</th>`)}</tr></thead>
+${body}</table></div>\n`;
   });
   return html`<p class="why">${note} ${CHARTS}</p>\n${tables}`;
 }
