@@ -108,7 +108,8 @@ function qualified(runs: readonly RunResult[], metric: string, text: string): st
   if (metric === DERIVED.busiest) {
     const names = runs.flatMap(({ metrics }) => busiestResource(metrics)?.resource ?? []);
     const distinct = [...new Set(names)];
-    return `${distinct.length > 2 ? 'varies' : distinct.join(' or ')} ${withOrigin(runs, metric, text)}`;
+    const resource = distinct.length > 2 ? 'varies' : distinct.join(' or ');
+    return `${resource} ${withOrigin(runs, metric, text)}`;
   }
   return runs.some((run) => isLowerBound(run, metric))
     ? `≥ ${text}`
