@@ -12,6 +12,8 @@ import type { Window } from './windows.ts';
 
 /** Below this size in the twin, whole pages and pruning decide a table's figures, not its rows. */
 const SMALLEST_TABLE_BYTES = 32 * PAGE_BYTES;
+/** Tables are extended many pages at a time, so their sizes need a larger table still. */
+const SMALLEST_SIZED_BYTES = 160 * PAGE_BYTES;
 
 export interface Parts {
   readonly twin: Twin;
@@ -74,7 +76,8 @@ function isOfSmallTable({ metrics }: RunResult, name: string): boolean {
   const [, table, figure] =
     /^(servers\.[^.]+\.tables\..+?)\.(\w+)(\.(mean|min|max|end|p\d+))?$/.exec(name) ?? [];
   if (table === undefined || figure === 'xid_age' || figure === 'partitions') return false;
-  return (metrics[`${table}.heap_bytes.max`] ?? 0) < SMALLEST_TABLE_BYTES;
+  const smallest = /bytes$|^bloat$/.test(figure!) ? SMALLEST_SIZED_BYTES : SMALLEST_TABLE_BYTES;
+  return (metrics[`${table}.heap_bytes.max`] ?? 0) < smallest;
 }
 
 /** Scales a count or a rate of transactions back, each client group by its own divisor. */
