@@ -30,10 +30,10 @@ const WARMUP_SECONDS = 1;
 const SIMULATED_SECONDS = 240;
 const MAIN = fileURLToPath(new URL('../dist/cli/main.js', import.meta.url));
 
-/** A time in seconds, extrapolated if the target precision was not reached. */
+/** A time in seconds. It is a lower bound if the run ended before it reached the precision. */
 interface Answer {
   readonly seconds: number;
-  readonly isExtrapolated: boolean;
+  readonly isLowerBound: boolean;
 }
 
 function timed<Value>(work: () => Value): [value: Value, seconds: number] {
@@ -70,7 +70,7 @@ export async function answerTimes(
       server.stop();
     }
   }
-  return `${lines.join('\n')}\n\n* Extrapolated from the interval at the end of a shorter run.\n`;
+  return `${lines.join('\n')}\n`;
 }
 
 /** Runs pgbench for `seconds`, and finds in its log when it could have stopped. */
@@ -85,14 +85,12 @@ function measured(server: RealPostgres, { script, rate }: Question, seconds: num
     return { latency: latency!, at: epoch! + microseconds! / 1e6 };
   });
   const start = transactions[0]!.at;
-  let ratio = Number.NaN;
   for (let end = WARMUP_SECONDS + 1; end <= seconds; end++) {
     const kept = transactions.filter(({ at }) => at - start >= WARMUP_SECONDS && at - start < end);
-    ratio = relativeWidth(kept.map(({ latency }) => latency)) / TARGET;
-    if (ratio <= 1) return { seconds: end, isExtrapolated: false };
+    const width = relativeWidth(kept.map(({ latency }) => latency));
+    if (width <= TARGET) return { seconds: end, isLowerBound: false };
   }
-  const needed = WARMUP_SECONDS + (seconds - WARMUP_SECONDS) * ratio * ratio;
-  return { seconds: needed, isExtrapolated: true };
+  return { seconds, isLowerBound: true };
 }
 
 function relativeWidth(values: readonly number[]): number {
@@ -121,10 +119,8 @@ function simulated(program: readonly string[], file: string): Answer {
   const [json, seconds] = timed(() =>
     execFileSync(process.execPath, words, { encoding: 'utf8', maxBuffer: 1 << 28 }),
   );
-  const { status, neededSeconds, stoppedAtSeconds }: Precision = JSON.parse(json).runs[0].precision;
-  if (status === 'reached') return { seconds, isExtrapolated: false };
-  const factor = (neededSeconds ?? Number.NaN) / stoppedAtSeconds;
-  return { seconds: seconds * factor, isExtrapolated: true };
+  const { status }: Precision = JSON.parse(json).runs[0].precision;
+  return { seconds, isLowerBound: status !== 'reached' };
 }
 
 function rowOf(
@@ -133,15 +129,11 @@ function rowOf(
   real: Answer,
   own: Answer,
 ): string {
-  const text = ({ seconds, isExtrapolated }: Answer) =>
-    Number.isNaN(seconds) ? 'not steady' : `${seconds.toFixed(1)} s${isExtrapolated ? '*' : ''}`;
+  const text = ({ seconds, isLowerBound }: Answer) =>
+    `${isLowerBound ? 'over ' : ''}${seconds.toFixed(1)} s`;
   const total = { ...real, seconds: setUp + real.seconds };
-  const ratio = total.seconds / own.seconds;
-  const quicker =
-    ratio >= 1
-      ? `pgherd, ${ratio.toFixed(1)} times`
-      : `PostgreSQL, ${(1 / ratio).toFixed(1)} times`;
+  const [name, first] = own.seconds < total.seconds ? ['pgherd', own] : ['PostgreSQL', total];
   const cells = [`${script}, scale ${scale}, ${rate} tps`, `${setUp.toFixed(1)} s`];
-  cells.push(text(real), text(total), text(own), Number.isNaN(ratio) ? 'unknown' : quicker);
+  cells.push(text(real), text(total), text(own), first.isLowerBound ? 'unknown' : name);
   return `| ${cells.join(' | ')} |`;
 }

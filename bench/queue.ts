@@ -16,7 +16,7 @@ import type { Row } from './table.ts';
 
 const SCENARIO = {
   name: 'sweep',
-  duration: '30s',
+  duration: '8s',
   network: { zones: { a: 'us-east-1', b: 'us-east-1' } },
   hardware: { db: { instance: 'r6g.xlarge' } },
   servers: {
@@ -34,7 +34,7 @@ const SCENARIO = {
   },
 };
 
-const WARM_UP = ['--seed', '2', '--set', 'duration=3s'];
+const WARM_UP = ['--seed', '2', '--set', 'duration=1s'];
 
 interface Timing {
   readonly nanoseconds: number;
