@@ -143,6 +143,18 @@ export interface Confidence {
   error: ErrorRange;
 }
 
+/** The disk load that a primary will have once write-back begins, if a run ended before that. */
+export interface WriteBackEstimate {
+  server: string;
+  /** The time between checkpoints. */
+  cycleSeconds: number;
+  /** The page writes that the run did not see. */
+  pagesPerSecond: number;
+  /** All I/O as a share of the disk's tightest limit; above 1, the disk cannot keep up. */
+  demand: number;
+  demandWithoutCredits: number;
+}
+
 /** One line of the monthly bill. Amounts are in US dollars, and null if the price is unknown. */
 export interface BillItem {
   category: CostCategory;
@@ -187,6 +199,8 @@ export interface RunResult {
   warnings: string[];
   /** One entry for each CPU-bound server; absent if there is none. */
   confidence?: Confidence[];
+  /** One entry for each primary that wrote and began no checkpoint. Not in the JSON. */
+  writeBack?: WriteBackEstimate[];
   /** Present if a precision was requested. */
   precision?: Precision;
   /** The items that sum to `cost.monthly`; absent in results of earlier versions. */

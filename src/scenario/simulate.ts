@@ -96,6 +96,7 @@ export function simulate(run: Run, options: SimulateOptions = {}): RunResult | R
   const stillDown = stillDownWarnings(record, measured.outages);
   const raised = stillDown.length > 0 ? measured.withUnfinished : new Map<string, number>();
   const slo = scenario.slo.map((each) => judge(each, metrics, raised));
+  const writeBack = transients.writeBack();
   const confidence = confidenceOf(scenario, record);
   const precision = rule?.report(metrics) ?? (targets && notSteady(capped, target!, targets));
   precision?.notes.push(...closeCalls([...scenario.slo, ...run.expect], metrics, precision));
@@ -122,6 +123,7 @@ export function simulate(run: Run, options: SimulateOptions = {}): RunResult | R
       ...(isChecked ? [] : missedExpectations(run, metrics, history !== null)),
     ],
     ...(confidence.length > 0 ? { confidence } : {}),
+    ...(writeBack.length > 0 ? { writeBack } : {}),
     ...(precision ? { precision } : {}),
     bill: measured.bill,
     series: measured.series,

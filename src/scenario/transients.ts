@@ -6,21 +6,21 @@
  */
 import type { Disk, DiskLimit, DiskUsage } from '../hardware/disk.ts';
 import type { Host } from '../hardware/host.ts';
-import { distributionOf } from '../hardware/presets/laws.ts';
-import { type Nanoseconds, SECOND, toSeconds } from '../kernel/index.ts';
-import { PAGE_BYTES } from '../postgres/buffers/page.ts';
-import { WAL_SEGMENT_BYTES } from '../postgres/lsn.ts';
+import { type Nanoseconds, toSeconds } from '../kernel/index.ts';
+import type { WriteBackEstimate } from '../measure/result.ts';
 import type { Server } from '../postgres/server.ts';
-import { checkpointSegments } from '../postgres/wal/retention.ts';
 import type { World } from './build/world.ts';
 import type { Scenario } from './model.ts';
 import { periodOf } from './offered-load.ts';
+import { type DirtyState, dirtyState, estimateWriteBack } from './write-back.ts';
 
 /** Credits matter if the load exceeds the baseline by this factor. */
 const OVER_BASELINE = 1.1;
 /** Write-back matters if it adds this much disk utilization, and takes the total to `BUSY`. */
 const NOTICEABLE = 0.15;
 const BUSY = 0.8;
+/** The start of the warning about write-back. */
+export const BEFORE_CHECKPOINT = 'the run ends before';
 
 interface Reading {
   readonly server: Server;
@@ -28,9 +28,6 @@ interface Reading {
   readonly usage: DiskUsage;
   /** The network card's credits in bits. */
   readonly networkCredits: number;
-  /** Dirty pages in shared buffers and the page cache. */
-  readonly dirty: number;
-  readonly walBytes: number;
 }
 
 /** Returns the middle of the measured window, moved back to cover whole cycles of the load. */
@@ -46,6 +43,8 @@ export class Transients {
   private readonly scenario: Scenario;
   private readonly halfway: Nanoseconds;
   private readings: readonly Reading[] | null = null;
+  private readonly dirty = new Map<Server, DirtyState | null>();
+  private estimates: WriteBackEstimate[] | null = null;
 
   /** Rates are taken from the first sample at or after `halfway`. */
   constructor(world: World, scenario: Scenario, halfway = windowStart(scenario)) {
@@ -59,6 +58,18 @@ export class Transients {
     if (this.readings !== null || this.world.sim.now < this.halfway) return;
     const instances = [...this.world.cluster.instances.values()];
     this.readings = instances.map(({ server }) => this.read(server));
+    for (const { server } of instances) this.dirty.set(server, dirtyState(server));
+  }
+
+  /** Estimates the write-back that the run ended too early to see. Call at the end of the run. */
+  writeBack(): WriteBackEstimate[] {
+    this.estimates ??= (this.readings ?? []).flatMap(({ server, disk }) => {
+      const before = this.dirty.get(server);
+      const after = before && disk === server.host.disk ? dirtyState(server) : null;
+      const { hasNoCredits } = this.scenario.servers.get(server.name)!.start;
+      return (before && after && estimateWriteBack(server, before, after, !hasNoCredits)) ?? [];
+    });
+    return this.estimates;
   }
 
   /** Returns the warnings. Call at the end of the run. */
@@ -70,7 +81,9 @@ export class Transients {
       const seconds = toSeconds(after.usage.at - before.usage.at);
       if (seconds <= 0 || after.disk !== before.disk) continue;
       const { isSteady = false } = this.scenario.servers.get(before.server.name)!.start;
-      warnings.push(writeBack(before, after, seconds, isSteady));
+      const estimate = this.writeBack().find(({ server }) => server === before.server.name);
+      if (estimate)
+        warnings.push(writeBackWarning(estimate, after.disk.utilization(before.usage), isSteady));
       const { machine } = before.server.host;
       if (machines.has(machine)) continue;
       machines.add(machine);
@@ -91,14 +104,12 @@ export class Transients {
   }
 
   private read(server: Server): Reading {
-    const { host, storage, wal } = server;
+    const { host } = server;
     return {
       server,
       disk: host.disk,
       usage: host.disk.usage(),
       networkCredits: this.world.network.cardOf(host).creditBits(this.world.sim.now),
-      dirty: (storage.pool.dirty + storage.cache.dirtyPages) * storage.cache.oneOf,
-      walBytes: wal.bytes,
     };
   }
 
@@ -163,43 +174,21 @@ function networkCredits(before: Reading, after: Reading, seconds: number): strin
 }
 
 /** Describes the write-back that a run ended too early to see, if it would load the disk. */
-function writeBack(
-  before: Reading,
-  after: Reading,
-  seconds: number,
+function writeBackWarning(
+  { server, cycleSeconds, pagesPerSecond, demand }: WriteBackEstimate,
+  measured: number,
   isSteady: boolean,
 ): string | null {
-  const { name, checkpointer, settings, storage, inRecovery } = after.server;
-  if (storage.isSeparated) return null; // no page is ever written back
-  if (inRecovery || checkpointer.hasStarted || after.dirty <= before.dirty) return null;
-  const now = toSeconds(after.usage.at);
-  const walLeft = checkpointSegments(settings) * WAL_SEGMENT_BYTES - after.walBytes;
-  const byWal = now + (Math.max(0, walLeft) * seconds) / (after.walBytes - before.walBytes);
-  const cycle = Math.min(toSeconds(settings.checkpoint_timeout), byWal);
-  const { pages } = storage.database;
-  const rate = Math.min((after.dirty - before.dirty) / seconds, pages / cycle);
-  // A page whose predecessor in the file is also dirty shares its request.
-  const requests = rate * (1 - (rate * cycle) / pages);
-  const added = diskShare(after.disk, requests, rate * PAGE_BYTES);
-  if (!(added >= NOTICEABLE && after.disk.utilization(before.usage) + added >= BUSY)) return null;
+  if (!(demand - measured >= NOTICEABLE && demand >= BUSY)) return null;
   const advice = isSteady
     ? '`start.steady` saw no writes at the start of the run; lengthen `duration` instead'
     : 'Set `start: {steady: true}` to include it';
   return (
-    `the run ends before ${name}'s first checkpoint, due about ${timeText(cycle)} after the ` +
-    `start, while dirty pages accumulate. Writing them back (about ${Math.round(rate)} pages/s) ` +
-    `would take ${Math.round(100 * added)}% of the disk's capacity, so these figures are ` +
-    `optimistic. ${advice}`
+    `${BEFORE_CHECKPOINT} ${server}'s first checkpoint, due about ${timeText(cycleSeconds)} ` +
+    'after the start, while dirty pages accumulate. Writing them back (about ' +
+    `${Math.round(pagesPerSecond)} pages/s) would take the disk to ${Math.round(100 * demand)}% ` +
+    `of its capacity, so these figures are optimistic. ${advice}`
   );
-}
-
-/** Returns the share of a disk's peak capacity that writes at these rates per second need. */
-function diskShare({ spec }: Disk, requests: number, bytes: number): number {
-  const device = (requests * distributionOf(spec.write).mean) / SECOND / spec.queueDepth;
-  const limits = spec.limits
-    .filter(({ name }) => !name.endsWith('credits'))
-    .map(({ counts, perSecond }) => (counts === 'bytes' ? bytes : requests) / perSecond);
-  return Math.max(device, ...limits);
 }
 
 function rateText({ counts }: DiskLimit, rate: number): string {

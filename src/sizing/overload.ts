@@ -3,6 +3,7 @@ import { toSeconds } from '../kernel/time.ts';
 import type { RunResult } from '../measure/result.ts';
 import type { Run } from '../scenario/variants.ts';
 import type { ClientGroup } from '../scenario/workload-model.ts';
+import type { Measured } from './utilization.ts';
 
 type Metrics = RunResult['metrics'];
 
@@ -11,12 +12,16 @@ const BACKLOG_SHARE = 0.01;
 /** Lag that grows from zero ends at twice its mean; steady lag ends near its mean. */
 const GROWING_LAG = 1.4;
 const LEAST_LAG_SECONDS = 0.05;
+/** A closed loop that is bound by its disk measures 1, give or take the requests in flight. */
+export const FULL_DISK = 1.02;
 
 /**
  * Returns why a run at constant load and without faults is overloaded, or null: transactions fail,
- * arrive faster than they complete, or are replicated more slowly than they commit.
+ * arrive faster than they complete, are replicated more slowly than they commit, or dirty more
+ * pages than a disk can write back.
  */
-export function overloadOf(run: Run, { metrics }: Pick<RunResult, 'metrics'>): string | null {
+export function overloadOf(run: Run, result: Measured): string | null {
+  const { metrics } = result;
   const { workload, duration, warmup } = run.scenario;
   const seconds = toSeconds(duration - warmup);
   if (metrics['errors']) return `errors occur${commonestError(metrics)}`;
@@ -24,7 +29,13 @@ export function overloadOf(run: Run, { metrics }: Pick<RunResult, 'metrics'>): s
   if (behind) return `the backlog of ${behind.name} grows`;
   if (!metrics['latency.count']) return 'no transaction completes';
   const lagging = laggingReplica(run, metrics, seconds);
-  return lagging === null ? null : `the lag of ${lagging} grows`;
+  return lagging === null ? writeBackOverload(result) : `the lag of ${lagging} grows`;
+}
+
+/** Describes a disk that cannot keep up once write-back begins; null if there is none. */
+function writeBackOverload({ writeBack = [] }: Measured): string | null {
+  const full = writeBack.find(({ demand }) => demand > FULL_DISK);
+  return full ? `writing back dirty pages would saturate the disk of ${full.server}` : null;
 }
 
 function commonestError(metrics: Metrics): string {

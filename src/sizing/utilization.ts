@@ -52,20 +52,22 @@ const BACK_TO_FRONT: readonly (readonly ResourceKind[])[] = [
 const REPLAYING = ['CPU', 'IO.DataFileRead', 'IO.DataFileWrite', 'IPC.BufferIo', 'IPC.BufferIO'];
 const FLUSHING = ['IO.WalSync', 'IO.WALSync', 'IO.WalWrite', 'IO.WALWrite'];
 
+/** The parts of a result that utilizations are computed from. */
+export type Measured = Pick<RunResult, 'metrics' | 'writeBack'>;
+
 /** Returns a metric's value, or 0 if it has none. */
 type Reader = (name: string) => number;
 
 /**
  * Returns every resource that the run used, the busiest first. A disk's figure is that of its
- * tightest limit (IOPS, throughput or parallel requests). Network figures count streamed WAL only.
+ * tightest limit (IOPS, throughput or parallel requests), with the write-back that the run ended
+ * too early to see. Network figures count streamed WAL only.
  */
-export function utilizations(
-  { scenario }: Run,
-  { metrics }: Pick<RunResult, 'metrics'>,
-): Resource[] {
+export function utilizations({ scenario }: Run, result: Measured): Resource[] {
+  const { metrics } = result;
   const of: Reader = (name) => metrics[name] ?? 0;
   return [
-    ...serverResources(scenario, of),
+    ...serverResources(scenario, result),
     ...networkResources(scenario, of),
     ...waitResources(scenario, of),
     ...clientResources(scenario, of),
@@ -87,7 +89,7 @@ export function utilizations(
  * bottleneck, because group commit serves more commits per flush as the load grows, and
  * `max_connections` is only if it rejected a connection.
  */
-export function bottleneck(run: Run, result: Pick<RunResult, 'metrics'>): Resource | null {
+export function bottleneck(run: Run, result: Measured): Resource | null {
   const all = utilizations(run, result);
   const saturated = BACK_TO_FRONT.map((kinds) =>
     all.find(({ kind, utilization }) => kinds.includes(kind) && utilization >= SATURATED),
@@ -96,6 +98,15 @@ export function bottleneck(run: Run, result: Pick<RunResult, 'metrics'>): Resour
   if (full) return full;
   const busiest = all.find(({ kind }) => BACK_TO_FRONT.flat().includes(kind));
   return saturated.find(Boolean) ?? busiest ?? null;
+}
+
+/**
+ * Returns the utilization of a server's disk, including the write-back that the run ended too early
+ * to see. Above 1, the disk cannot keep up.
+ */
+export function diskDemand({ metrics, writeBack }: Measured, server: string): number {
+  const estimated = writeBack?.find((each) => each.server === server)?.demand ?? 0;
+  return Math.max(estimated, metrics[`servers.${server}.disk.utilization`] ?? 0);
 }
 
 /** Whether the resource's utilization grows in proportion to throughput (the utilization law). */
@@ -107,14 +118,14 @@ function resource(kind: ResourceKind, subject: string, what: string, share: numb
   return { kind, subject, name: `${subject} ${what}`.trim(), utilization: Math.min(1, share) };
 }
 
-function serverResources({ servers }: Scenario, of: Reader): Resource[] {
+function serverResources({ servers }: Scenario, result: Measured): Resource[] {
   return [...servers.values()].flatMap(({ name, settings }) => {
-    const own: Reader = (metric) => of(`servers.${name}.${metric}`);
+    const own: Reader = (metric) => result.metrics[`servers.${name}.${metric}`] ?? 0;
     const replay = sum(REPLAYING.map((event) => own(`startup.waits.${event}`)));
     const connections = own('connections.max') / settings.max_connections;
     return [
       resource('cpu', name, 'CPU', own('cpu.utilization')),
-      resource('disk', name, 'disk', own('disk.utilization')),
+      resource('disk', name, 'disk', diskDemand(result, name)),
       resource('replay', name, 'WAL replay', replay),
       resource('connections', name, 'max_connections', connections),
     ];

@@ -46,3 +46,48 @@ workload:
   expect([outcome, bottleneck?.kind]).toEqual(['plateau', 'row-locks']);
   expect(checks.map(({ needs }) => needs)).toEqual([null, 'faults']);
 }, 120_000);
+
+async function capacityOf(text: string, transactions: number) {
+  const loaded = loadScenario(text);
+  if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
+  const requests = [{ run: loaded.runs[0]!, seed: 1 }];
+  const found = await findCapacity(localSimulator(), requests, { transactions, resolution: 0.04 });
+  if (!found.ok) throw new Error(JSON.stringify(found.problems));
+  return found.variants[0]!;
+}
+
+test('one session that holds for 10 ms meets a mean of 20 ms up to the 67 tps of M/D/1', async () => {
+  const { capacity, peakAt, today } = await capacityOf(
+    `
+duration: 60s
+servers: {pg1: {}}
+slo: [latency.mean < 20ms]
+workload:
+  pgbench: {scale: 1}
+  transactions: {nap: {script: "SELECT 1;\\n\\\\sleep 10 ms\\n"}}
+  clients: {app: {count: 1, rate: {steps: {0s: 5/s, 20s: 40/s, 40s: 10/s}}, run: nap}}
+`,
+    3000,
+  );
+  expect([peakAt, today.load]).toEqual([20, 40]);
+  // Pollaczek-Khinchine: the mean wait equals the service time at a utilization of 2/3.
+  expect(Math.abs(capacity!.load / (200 / 3) - 1)).toBeLessThan(0.12);
+}, 120_000);
+
+test('random updates are limited by a WAL flush and a page write each', async () => {
+  const { capacity, next, bottleneck } = await capacityOf(
+    `
+duration: 60s
+hardware: {db: {memory: 16GB, disk: {kind: gp3, iops: 200}}}
+postgresql: {shared_buffers: 4GB, checkpoint_timeout: 60s}
+servers: {pg1: {hardware: db}}
+workload:
+  pgbench: {scale: 50, fillfactor: 90}
+  clients: {app: {count: 20, rate: 40/s, run: simple-update}}
+`,
+    1000,
+  );
+  expect(Math.abs(capacity!.load / 100 - 1)).toBeLessThan(0.2);
+  expect(bottleneck?.name).toBe('pg1 disk');
+  expect(next!.overload).toMatch(/writing back/);
+}, 120_000);

@@ -21,7 +21,7 @@ export interface CapacityCommandOptions extends SearchOptions {
 
 const EXAMPLES = `
 The search multiplies arrival rates, and the session counts of closed loops. A load passes if it
-meets \`slo\` with no errors and no growing backlog or replication lag.
+meets \`slo\` with no errors, no growing backlog or replication lag, and a disk that keeps up.
 
 Examples:
   $ pgherd capacity my.yaml

@@ -48,7 +48,7 @@ function distinctPages({ files }: WriteLoad, seconds: number): number {
 }
 
 /** Bisects for the time from which `holds` is true; `limit` if it is false until then. */
-function firstTime(limit: number, holds: (seconds: number) => boolean): number {
+export function firstTime(limit: number, holds: (seconds: number) => boolean): number {
   let [low, high] = [0, limit];
   for (let step = 0; step < 24; step++) {
     const middle = (low + high) / 2;

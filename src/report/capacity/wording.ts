@@ -106,11 +106,13 @@ export function notesOf(variants: Variants): string[] {
 
 /** States what a load must do to pass. */
 export function criterionOf(variants: Variants): string {
-  const { checks } = variants[0]!;
-  const judged = checks.filter((_, i) => variants.some((each) => each.checks[i]!.result !== null));
-  const always = 'no errors and no growing backlog or replication lag';
-  if (judged.length > 0)
-    return `Required: ${judged.map(({ text }) => text).join(', ')}, ${always}.`;
+  const checks = variants.flatMap((each) => each.checks);
+  const judged = new Set(checks.flatMap(({ text, result }) => (result === null ? [] : text)));
+  const isShared = (text: string) =>
+    variants.every((each) => each.checks.some((check) => check.text === text));
+  const texts = [...judged].map((text) => (isShared(text) ? text : `${text} (some variants)`));
+  const always = 'no errors, no growing backlog or lag, and a disk that keeps up';
+  if (texts.length > 0) return `Required: ${texts.join(', ')}, ${always}.`;
   const lack = checks.length === 0 ? 'The scenario has no `slo`' : 'No `slo` check was judged';
   return (
     `${lack}, so this is the saturation point: ${always}, at any latency. For a latency limit, ` +

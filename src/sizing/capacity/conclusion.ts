@@ -1,7 +1,9 @@
 /** Turns the probes of one variant into its result. */
 import { toSeconds } from '../../kernel/time.ts';
+import { SATURATED } from '../../measure/busiest.ts';
 import { loadVaries, peakLoad } from '../../scenario/offered-load.ts';
 import { problemText } from '../../scenario/problem.ts';
+import { BEFORE_CHECKPOINT } from '../../scenario/transients.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { scaleLoad } from '../load.ts';
 import type { SimulationRequest } from '../simulator.ts';
@@ -51,8 +53,11 @@ export function conclude({ run, seed }: SimulationRequest, explored: Explored): 
     probes: [...ascending(windows), ...ascending(fullRuns)].map(plain),
     warnings: [
       ...Object.keys(start).map((key) => START_WARNINGS[key]!),
-      ...ownWarnings(run, limit),
-      ...judged.trial.result.warnings.filter((warning) => !known.has(warning)),
+      ...ownWarnings(run, limit, isClosed),
+      ...judged.trial.result.warnings.filter(
+        (warning) =>
+          !known.has(warning) && (judged.isFullRun || !warning.startsWith(BEFORE_CHECKPOINT)),
+      ),
     ],
     confidence: limit.trial.result.confidence ?? [],
   };
@@ -73,7 +78,7 @@ function headroomOf(capacity: Probe, today: Probe, isClosed: boolean): number {
   return byThroughput ? capacity.throughput / today.throughput : capacity.factor;
 }
 
-function ownWarnings({ scenario }: Run, limit: Judged): string[] {
+function ownWarnings({ scenario }: Run, limit: Judged, isClosed: boolean): string[] {
   const warnings: string[] = [];
   const { bottleneck, resources, throughput, measuredSeconds, isFullRun } = limit;
   const device = resources.find(isDevice);
@@ -84,6 +89,15 @@ function ownWarnings({ scenario }: Run, limit: Judged): string[] {
       `the ${count} sessions of ${subject} are the limit, while ${device.name} is at ` +
         `${Math.round(100 * device.utilization)} %. If the application would open more ` +
         `connections, raise workload.clients.${subject}.count`,
+    );
+  }
+  const writeBack = limit.trial.result.writeBack?.find(({ demand }) => demand >= SATURATED);
+  if (writeBack && !isFullRun) {
+    warnings.push(
+      `the disk load of ${writeBack.server} includes an estimate of write-back, because windows ` +
+        'end before the first checkpoint. Latencies leave it out, and are higher near the ' +
+        'capacity. To simulate it, add --set start.steady=true (slow)' +
+        (isClosed ? '. Closed-loop sessions would then slow down rather than fail' : ''),
     );
   }
   const measured = Math.round(throughput * measuredSeconds);

@@ -1,9 +1,10 @@
 /** Chooses the loads to try next. The choice depends only on the probes so far. */
+import { FULL_DISK } from '../overload.ts';
 import type { Probe } from './result.ts';
 
 export type Sample = Pick<
   Probe,
-  'factor' | 'load' | 'throughput' | 'passes' | 'overload' | 'bottleneck'
+  'factor' | 'load' | 'throughput' | 'passes' | 'overload' | 'bottleneck' | 'diskDemand'
 >;
 
 export interface Bracket<S> {
@@ -22,6 +23,8 @@ const LONGEST_STEP = 50;
 const PLATEAU = 1.03;
 /** The widest gap in the latency curve, as a share of the capacity. */
 const WIDEST_GAP = 0.35;
+/** After this many probes, interpolation has failed and the bracket is divided evenly. */
+const MOST_GUESSES = 9;
 
 export function bracketOf<S extends Sample>(samples: readonly S[]): Bracket<S> {
   const sorted = [...samples].sort((a, b) => a.factor - b.factor);
@@ -44,7 +47,8 @@ export function nextFactors(samples: readonly Sample[], resolution: number): num
   const { low, high } = bracketOf(samples);
   if (low === null) return high === null ? [1] : below(high);
   if (high === null) return above(low, samples.length);
-  return between(low.factor, high, resolution);
+  const guess = samples.length < MOST_GUESSES ? aroundFullDisk(low, high, resolution) : [];
+  return guess.length > 0 ? guess : between(low.factor, high, resolution);
 }
 
 /** Returns up to two factors that fill the widest gaps of the latency curve below the capacity. */
@@ -76,6 +80,16 @@ function below(high: Sample): number[] {
   return factors.map((factor) => Math.max(LEAST_FACTOR, factor));
 }
 
+/** Straddles the load at which the estimated disk demand reaches the limit, if `high` exceeds it. */
+function aroundFullDisk(low: Sample, high: Sample, resolution: number): number[] {
+  const [from, to] = [low.diskDemand, high.diskDemand];
+  if (from === null || to === null || to <= FULL_DISK) return [];
+  if (high.factor / low.factor <= 1 + resolution) return [];
+  const guess = low.factor + ((high.factor - low.factor) * (FULL_DISK - from)) / (to - from);
+  const half = 1 + 0.45 * resolution;
+  return [guess / half, guess * half].filter((each) => each > low.factor && each < high.factor);
+}
+
 function between(low: number, high: Sample, resolution: number): number[] {
   const ratio = high.factor / low;
   if (ratio <= 1 + resolution) return [];
@@ -89,9 +103,9 @@ function between(low: number, high: Sample, resolution: number): number[] {
   return [(low * middle) / spread, low * middle * spread];
 }
 
-/** Returns the factor whose load an overloaded probe completed; null if it nearly kept up. */
-function servedFactor({ factor, load, throughput, overload }: Sample): number | null {
-  const share = throughput / load;
+/** Returns the factor whose load an overloaded probe could carry; null if it nearly kept up. */
+function servedFactor({ factor, load, throughput, overload, diskDemand }: Sample): number | null {
+  const share = throughput / load / Math.max(1, diskDemand ?? 0);
   return overload !== null && share > 0 && share < 0.97 ? factor * share : null;
 }
 

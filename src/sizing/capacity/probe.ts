@@ -44,6 +44,7 @@ export function probeOf(trial: Trial, today: Trial): Probe {
     failed,
     resources: utilizations(run, result),
     bottleneck: bottleneck(run, result),
+    diskDemand: result.writeBack ? Math.max(...result.writeBack.map(({ demand }) => demand)) : null,
     isFullRun,
     measuredSeconds: toSeconds(scenario.duration - scenario.warmup),
   };

@@ -23,6 +23,8 @@ export interface Probe {
   /** The busiest first. */
   readonly resources: readonly Resource[];
   readonly bottleneck: Resource | null;
+  /** The highest disk utilization with estimated write-back, which may exceed 1; null if none. */
+  readonly diskDemand: number | null;
   /** Whether this ran the whole scenario rather than a window. */
   readonly isFullRun: boolean;
   readonly measuredSeconds: number;

@@ -4,6 +4,7 @@ import { peakLoad } from '../../scenario/offered-load.ts';
 import type { Problem } from '../../scenario/problem.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { scaleLoad } from '../load.ts';
+import { FULL_DISK } from '../overload.ts';
 import type { Changes, Derived, SimulationRequest, Simulator } from '../simulator.ts';
 import { expectedTps, peakChanges, windowChanges } from '../window.ts';
 import { bracketOf, curveFactors, isPlateau, nextFactors } from './next-loads.ts';
@@ -38,6 +39,8 @@ const RESOLUTION = 0.02;
 const MOST_ROUNDS = 30;
 /** The length of the run that measures a closed loop's throughput to size the first window. */
 const PILOT_TRANSACTIONS = 1000;
+/** The length of the windows that only fill gaps in the latency curve. */
+const CURVE_TRANSACTIONS = 5000;
 
 /** The advice in the warning of a run that depends on burst credits. */
 const NO_CREDITS = '`start: {burst_credits: empty}`';
@@ -68,7 +71,7 @@ export class VariantSearch {
     if (Object.keys(scaleLoad(this.peak, 2)).length === 0) return { problems: [this.noLoad()] };
     if (this.hasClosedLoop) yield* this.pilot();
     for (let round = 0; round < MOST_ROUNDS; round++) {
-      const added = yield* this.probe(this.nextWindows(), false);
+      const added = yield* this.nextWindows();
       if (added.length === 0) break;
       this.windows.push(...added);
       this.restartIfTransient();
@@ -101,11 +104,13 @@ export class VariantSearch {
     this.pilotTps = result!.metrics['throughput.tps'] ?? 0;
   }
 
-  private nextWindows(): number[] {
+  private nextWindows(): Rounds<Judged[]> {
     const { windows, isClosed } = this;
     const isFlat = isClosed && isPlateau(windows);
     const factors = isFlat ? [] : this.untried(windows, nextFactors(windows, this.resolution));
-    return factors.length > 0 ? factors : this.untried(windows, curveFactors(windows));
+    if (factors.length > 0) return this.probe(factors, false);
+    const transactions = Math.min(CURVE_TRANSACTIONS, this.options.transactions ?? Infinity);
+    return this.probe(this.untried(windows, curveFactors(windows)), false, transactions);
   }
 
   private get resolution(): number {
@@ -131,9 +136,10 @@ export class VariantSearch {
   /** Starts again without burst credits if a load passed only by using them up. */
   private restartIfTransient(): void {
     const { start: written = {} } = this.request.run.values as { start?: object };
-    const warnings = bracketOf(this.windows).low?.trial.result.warnings ?? [];
+    const { warnings = [], writeBack = [] } = bracketOf(this.windows).low?.trial.result ?? {};
     if ('burst_credits' in written || 'start.burst_credits' in this.start) return;
-    if (!warnings.some((warning) => warning.includes(NO_CREDITS))) return;
+    const willSpend = writeBack.some((each) => each.demandWithoutCredits > FULL_DISK);
+    if (!willSpend && !warnings.some((warning) => warning.includes(NO_CREDITS))) return;
     this.start = { 'start.burst_credits': 'empty' };
     this.windows = [];
   }
@@ -152,10 +158,14 @@ export class VariantSearch {
   }
 
   /** Simulates the factors. Those beyond the limits of the scenario language are left out. */
-  private async *probe(factors: readonly number[], isFullRun: boolean): Rounds<Judged[]> {
+  private async *probe(
+    factors: readonly number[],
+    isFullRun: boolean,
+    transactions = this.options.transactions,
+  ): Rounds<Judged[]> {
     const planned: { factor: number; run: Run }[] = [];
     for (const factor of factors) {
-      const derived = await this.derive(factor, isFullRun);
+      const derived = await this.derive(factor, isFullRun, transactions);
       if (derived.ok) planned.push({ factor, run: derived.run });
       else this.problems = derived.problems;
     }
@@ -167,9 +177,8 @@ export class VariantSearch {
     });
   }
 
-  private derive(factor: number, isFullRun: boolean): Promise<Derived> {
+  private derive(factor: number, isFullRun: boolean, transactions?: number): Promise<Derived> {
     const from = isFullRun ? this.request.run : this.peak;
-    const { transactions } = this.options;
     const window = isFullRun ? {} : windowChanges(from, { transactions, tps: this.tpsAt(factor) });
     return this.simulator.derive(from, { ...scaleLoad(from, factor), ...window, ...this.start });
   }

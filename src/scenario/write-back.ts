@@ -1,0 +1,204 @@
+/**
+ * Estimates the disk load of a primary once it writes its dirty pages back, from a run that ended
+ * before the first checkpoint. The clean pages of each file are taken to become dirty at random, at
+ * the rate per page that the run measured. That gives the length of a checkpoint cycle, the pages
+ * that a checkpoint writes, and how many of them are adjacent and share a request.
+ *
+ * Left out: skew among the pages that are still clean, which makes the estimate too high; standbys.
+ */
+import type { DiskUsage } from '../hardware/disk.ts';
+import { distributionOf } from '../hardware/presets/laws.ts';
+import { exp, ln, SECOND, toSeconds } from '../kernel/index.ts';
+import type { WriteBackEstimate } from '../measure/result.ts';
+import { DIRTY_EXPIRE } from '../postgres/buffers/dirty-pages.ts';
+import { fileOf, PAGE_BYTES } from '../postgres/buffers/page.ts';
+import { WAL_SEGMENT_BYTES } from '../postgres/lsn.ts';
+import type { Server } from '../postgres/server.ts';
+import { firstTime } from '../postgres/steady/cycle.ts';
+import { checkpointSegments } from '../postgres/wal/retention.ts';
+
+/** A server's dirty pages and WAL at one time. Page counts allow for sampling. */
+export interface DirtyState {
+  readonly usage: DiskUsage;
+  /** The size of each file that has dirty pages in shared buffers, and their number. */
+  readonly files: ReadonlyMap<number, { readonly pages: number; readonly dirty: number }>;
+  /** Dirty pages in the page cache. */
+  readonly cached: number;
+  readonly walBytes: number;
+  readonly imageBytes: number;
+}
+
+interface Dirtying {
+  readonly pages: number;
+  readonly dirty: number;
+  /** The rate per second at which a clean page becomes dirty. */
+  readonly rate: number;
+  /** New pages per second. */
+  readonly appended: number;
+}
+
+/** Pages and write requests per second. */
+interface Writes {
+  readonly pages: number;
+  readonly requests: number;
+}
+
+/** Positions in a checkpoint's sort order over which a file's writes are averaged. */
+const PLACES = [0.125, 0.375, 0.625, 0.875];
+/** The longest request, in pages: the default checkpoint_flush_after. */
+const REQUEST_PAGES = 32;
+
+/** Returns null if the server writes no pages, is a standby, or has begun a checkpoint. */
+export function dirtyState(server: Server): DirtyState | null {
+  const { storage, wal, host, checkpointer, inRecovery } = server;
+  if (storage.isSeparated || inRecovery || checkpointer.hasStarted) return null;
+  const { pool, cache, database } = storage;
+  const files = new Map<number, { pages: number; dirty: number }>();
+  for (let buffer = 0, left = pool.dirty; left > 0 && buffer < pool.sweep.everUsed; buffer++) {
+    if (!pool.isDirty(buffer)) continue;
+    left--;
+    const file = fileOf(pool.pageIn(buffer));
+    if (!files.has(file)) {
+      const relation = file - storage.fileOf(0);
+      const table = database.tables.find((each) => each.hasFile(relation));
+      files.set(file, { pages: table?.blocksOf(relation) ?? 0, dirty: 0 });
+    }
+    files.get(file)!.dirty += cache.oneOf;
+  }
+  const { bytes: walBytes, imageBytes } = wal;
+  const cached = cache.dirtyPages * cache.oneOf;
+  return { usage: host.disk.usage(), files, cached, walBytes, imageBytes };
+}
+
+/** Returns the lasting disk load of the interval between two states; null if nothing was logged. */
+export function estimateWriteBack(
+  server: Server,
+  before: DirtyState,
+  after: DirtyState,
+  hasCredits: boolean,
+): WriteBackEstimate | null {
+  const { name, settings, storage } = server;
+  const now = toSeconds(after.usage.at);
+  const seconds = now - toSeconds(before.usage.at);
+  if (seconds <= 0 || after.walBytes <= before.walBytes) return null;
+  const files = dirtyingOf(before, after, seconds);
+  const dirtyAt = (time: number) => sum(files, (file) => dirtyAfter(file, time - now));
+  const imageRate = (after.imageBytes - before.imageBytes) / seconds;
+  const walRate = (after.walBytes - before.walBytes) / seconds;
+  // A page needs a full-page image only for its first change in a cycle.
+  const growth = (dirtyAt(now) - dirtyAt(now - seconds)) / seconds;
+  const imagesUntil = (time: number) =>
+    imageRate * (growth > 0 ? (dirtyAt(time) - dirtyAt(now)) / growth : time - now);
+  const walAt = (time: number) =>
+    after.walBytes + (walRate - imageRate) * (time - now) + imagesUntil(time);
+  const allowed = checkpointSegments(settings) * WAL_SEGMENT_BYTES;
+  const timeout = toSeconds(settings.checkpoint_timeout);
+  const cycle = firstTime(timeout, (time) => time > now && walAt(time) >= allowed);
+  const buffers = storage.pool.size * storage.cache.oneOf;
+  const target = settings.checkpoint_completion_target;
+  const filledAt = firstTime(cycle, (time) => time > now && dirtyAt(time) >= buffers);
+  const writes = [
+    ...files.map((file) =>
+      filledAt < cycle
+        ? evictionWrites(file, filledAt - now)
+        : checkpointWrites(file, now, cycle, target),
+    ),
+    kernelWrites((after.cached - before.cached) / seconds, storage.database.pages, cycle),
+  ];
+  const pages = sum(writes, (each) => each.pages);
+  const requests = sum(writes, (each) => each.requests);
+  const bytes = pages * PAGE_BYTES + Math.min(0, walAt(cycle) / cycle - walRate);
+  const demand = (withCredits: boolean) =>
+    diskDemand(server, before.usage, after.usage, { requests, bytes, withCredits });
+  return {
+    server: name,
+    cycleSeconds: cycle,
+    pagesPerSecond: pages,
+    demand: demand(hasCredits),
+    demandWithoutCredits: demand(false),
+  };
+}
+
+function dirtyingOf(before: DirtyState, after: DirtyState, seconds: number): Dirtying[] {
+  return [...after.files].map(([file, { pages, dirty }]) => {
+    const earlier = before.files.get(file) ?? { pages, dirty: 0 };
+    const cleanBefore = Math.max(1, earlier.pages - earlier.dirty);
+    const clean = Math.max(1, pages - dirty);
+    return {
+      pages: Math.max(pages, dirty),
+      dirty,
+      rate: Math.max(0, ln(cleanBefore / clean)) / seconds,
+      appended: Math.max(0, pages - earlier.pages) / seconds,
+    };
+  });
+}
+
+/** Returns the file's dirty pages after `seconds` more, if none is written. */
+function dirtyAfter({ pages, dirty, rate, appended }: Dirtying, seconds: number): number {
+  return pages - (pages - dirty) * exp(-rate * seconds) + appended * seconds;
+}
+
+/**
+ * A checkpoint writes the pages that are dirty at its start. A page that the previous one wrote has
+ * had only the rest of that cycle to become dirty again.
+ */
+function checkpointWrites(file: Dirtying, now: number, cycle: number, target: number): Writes {
+  const { pages, dirty, rate, appended } = file;
+  const clean = (pages - dirty) * exp(rate * now);
+  // Pages beyond those that `rate` explains are hot, and dirty at every checkpoint.
+  const cold = Math.min(pages, clean);
+  const within = (seconds: number) => 1 - exp(-rate * seconds);
+  const whole = within(cycle);
+  const marked =
+    sum(PLACES, (place) => whole / (1 + whole - within(cycle * (1 - target * place)))) /
+    PLACES.length;
+  const written = pages - cold * (1 - marked);
+  const scattered = writesOf(written / cycle, written / pages);
+  return {
+    pages: scattered.pages + appended,
+    requests: scattered.requests + appended / REQUEST_PAGES,
+  };
+}
+
+/** Once shared buffers are full, in `seconds`, each page that becomes dirty displaces another. */
+function evictionWrites(file: Dirtying, seconds: number): Writes {
+  const { pages, dirty, rate, appended } = file;
+  const scattered = rate * (pages - dirty) * exp(-rate * seconds);
+  return { pages: scattered + appended, requests: scattered + appended / REQUEST_PAGES };
+}
+
+/** The page cache writes the pages that backends evict when they expire, or at a checkpoint. */
+function kernelWrites(growth: number, pages: number, cycle: number): Writes {
+  if (growth <= 0) return { pages: 0, requests: 0 };
+  const seconds = Math.min(cycle, toSeconds(DIRTY_EXPIRE));
+  const share = 1 - exp((-growth * seconds) / pages);
+  return writesOf((share * pages) / seconds, share);
+}
+
+/** A page whose predecessor in the file is also dirty shares its request. */
+function writesOf(pages: number, dirtyShare: number): Writes {
+  return { pages, requests: pages * Math.max(1 - dirtyShare, 1 / REQUEST_PAGES) };
+}
+
+/** Returns the measured and `added` I/O per second as a share of the disk's tightest limit. */
+function diskDemand(
+  { host: { disk } }: Server,
+  before: DiskUsage,
+  after: DiskUsage,
+  added: { requests: number; bytes: number; withCredits: boolean },
+): number {
+  const { write, queueDepth, limits } = disk.spec;
+  const seconds = toSeconds(after.at - before.at);
+  const served = (after.served - before.served) / seconds;
+  const device = (served + added.requests * distributionOf(write).mean) / SECOND / queueDepth;
+  const shares = limits.map(({ name, counts, perSecond }, i) => {
+    if (added.withCredits && name.endsWith('credits')) return 0;
+    const measured = (after.taken[i]! - before.taken[i]!) / seconds;
+    return (measured + (counts === 'bytes' ? added.bytes : added.requests)) / perSecond;
+  });
+  return Math.max(device, ...shares);
+}
+
+function sum<T>(items: readonly T[], of: (item: T) => number): number {
+  return items.reduce((all, item) => all + of(item), 0);
+}
