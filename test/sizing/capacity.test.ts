@@ -56,7 +56,7 @@ async function capacityOf(text: string, transactions: number) {
   return found.variants[0]!;
 }
 
-test('one session that holds for 10 ms meets a mean of 20 ms up to the 67 tps of M/D/1', async () => {
+test('a 10 ms session meets a mean of 20 ms up to the 67 tps of M/D/1', async () => {
   const { capacity, peakAt, today } = await capacityOf(
     `
 duration: 60s

@@ -80,7 +80,7 @@ function below(high: Sample): number[] {
   return factors.map((factor) => Math.max(LEAST_FACTOR, factor));
 }
 
-/** Straddles the load at which the estimated disk demand reaches the limit, if `high` exceeds it. */
+/** Straddles the load at which disk demand reaches the limit, if `high` exceeds it. */
 function aroundFullDisk(low: Sample, high: Sample, resolution: number): number[] {
   const [from, to] = [low.diskDemand, high.diskDemand];
   if (from === null || to === null || to <= FULL_DISK) return [];
