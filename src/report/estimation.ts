@@ -76,11 +76,15 @@ function slowFigures(run: RunResult, { origins }: Estimation): EstimationTable[]
     .filter((name) => name.startsWith(`servers.${server}.`))
     .slice(0, MOST_TABLES)
     .map((name) => name.slice(`servers.${server}.tables.`.length));
+  const [oldest] = largest(/^(servers\.[^.]+\.tables\..+\.xid_age\.max)$/)
+    .filter((name) => name.startsWith(`servers.${server}.`))
+    .map((name) => name.slice(`servers.${server}.`.length));
   const figures = [
     ['WAL written', 'wal.bytes'],
     ['disk space used at the end', 'disk.used.end'],
     ['timed checkpoints', 'checkpoints.timed'],
     ['requested checkpoints', 'checkpoints.requested'],
+    ...(oldest ? [['highest transaction ID age', oldest]] : []),
     ...tables.flatMap((name) => [
       [`${name}: size at the end`, `tables.${name}.bytes.end`],
       ['  most dead tuples', `tables.${name}.dead_tuples.max`],

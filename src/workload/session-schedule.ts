@@ -1,4 +1,4 @@
-/** Decides when one session of a closed loop works, under a curve of session counts or job times. */
+/** Decides when a session of a closed loop works, under a curve of session counts or job times. */
 import { type Nanoseconds, NEVER } from '../kernel/index.ts';
 import { type Interval, jobStarts, levelAt, type Schedule, segmentsOf } from './load-curve.ts';
 

@@ -80,5 +80,6 @@ test('the idle standby of RDS Multi-AZ has no replay lag', () => {
   expect(labels(run('2s', 'app: {rate: 50/s}', servers))).toContain('max replay lag');
   const mirrored = run('2s', 'app: {rate: 50/s}', `${servers}\nrds: {}`);
   expect(mirrored.metrics['commits.acknowledged']).toBeGreaterThan(0);
+  expect(mirrored.metrics['servers.pg2.replication.replay_lag.max']).toBeNull();
   expect(labels(mirrored)).not.toContain('max replay lag');
 });

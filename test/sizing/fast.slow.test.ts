@@ -91,6 +91,7 @@ describe('an estimate agrees with the full run', () => {
     const dead = ofServer('tables.pgbench_accounts.dead_tuples.end');
     expect(misses(fast, full, 0.1, [...TOTALS, ...tables, ...dead])).toEqual([]);
     expect(misses(fast, full, 0.2, QUEUEING)).toEqual([]);
+    expect(misses(fast, full, 0.1, ['clients.app.offered.tps'])).toEqual([]);
     expect(fast.verdict).toBe(full.verdict);
     expect(fast.cost.transactions).toBeLessThan(full.cost.transactions / 2);
     const { windows, origins } = fast.estimated!;
@@ -109,7 +110,31 @@ describe('an estimate agrees with the full run', () => {
     const tables = ofServer('tables.orders.bytes.end', 'tables.customers.dead_tuples.end');
     expect(misses(fast, full, 0.1, [...TOTALS, ...tables])).toEqual([]);
     expect(misses(fast, full, 0.2, QUEUEING)).toEqual([]);
+    expect(fast.metrics['clients.app.offered.tps']).toBeNull();
   }, 120_000);
+});
+
+describe('an estimate finds the time of', () => {
+  const steady = ['duration=60s', 'workload.clients.app.rate=200/s'];
+  const both = (set: string[]) => {
+    const run = runOf(PGBENCH, [...steady, ...set]);
+    const options = { factor: 5, windowTransactions: 100 };
+    return [resultOf(simulateFast(run, options)), resultOf(simulate(run))] as const;
+  };
+
+  it('the wraparound limit', () => {
+    // 6,000 transaction IDs are left, and no vacuum starts in time.
+    const age = 2_147_483_647 - 3_000_000 - 6000;
+    const [fast, full] = both([
+      `servers.pg1.start={xid_age: ${age}}`,
+      'servers.pg1.postgresql.autovacuum_naptime=1d',
+    ]);
+    const names = ['commits.acknowledged', 'errors.54000', ...ofServer('autovacuum.refusals')];
+    expect(misses(fast, full, 0.1, names)).toEqual([]);
+    expect(misses(fast, full, 1e-6, ofServer('tables.pgbench_accounts.xid_age.max'))).toEqual([]);
+    const [, seconds] = /pg1 reaches the wraparound limit.* (\d+) s /.exec(fast.warnings.join())!;
+    expect(Math.abs(Number(seconds) - 6000 / 200)).toBeLessThanOrEqual(3);
+  });
 });
 
 describe('an estimate', () => {

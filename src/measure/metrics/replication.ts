@@ -1,7 +1,8 @@
 import type { Nanoseconds } from '../../kernel/time.ts';
 import { SERVER_STATES } from '../../postgres/events.ts';
 import type { Lsn } from '../../postgres/lsn.ts';
-import type { MetricDefinition, MetricFamily, MetricSheet } from '../family.ts';
+import { type MetricDefinition, type MetricFamily, type MetricSheet, SUFFIXES } from '../family.ts';
+import type { GaugeSummary } from '../gauge.ts';
 import { Histogram } from '../histogram.ts';
 import { BATCH, type Entries, type Journal } from '../journal.ts';
 import type { Observed } from '../observed.ts';
@@ -122,6 +123,11 @@ class ClusterMeter {
 const PRIMARY = SERVER_STATES.indexOf('primary');
 const HOT_STANDBY = SERVER_STATES.indexOf('hot standby');
 
+/** The lag of a server that has never run as a standby: null for every suffix. */
+const NO_LAG = Object.fromEntries(SUFFIXES.gauge.map((each) => [each, null])) as {
+  [suffix in keyof GaugeSummary]: null;
+};
+
 class ReplicationMeter {
   private readonly run: Observed;
   private readonly replies: Journal;
@@ -174,8 +180,9 @@ class ReplicationMeter {
       if (!this.counts[index]) return;
       const lags = this.of(index).lags[index]!;
       STEPS.forEach((step, i) => {
-        sheet.gauge(`${prefix}${step}_lag`, lags[i]!.inSeconds());
-        sheet.gauge(`${prefix}${step}_lag.bytes`, lags[i]!.inBytes());
+        const lag = this.isIdle[index] ? null : lags[i]!;
+        sheet.gauge(`${prefix}${step}_lag`, lag?.inSeconds() ?? NO_LAG);
+        sheet.gauge(`${prefix}${step}_lag.bytes`, lag?.inBytes() ?? NO_LAG);
       });
       REPORTED.forEach((step, i) => {
         sheet.distribution(`${prefix}reported.${step}_lag`, this.reported[index]![i]!, 1e-9);
@@ -189,16 +196,13 @@ class ReplicationMeter {
 
   private notice(): void {
     this.counts.forEach((_, index) => {
-      if (!this.isIdle[index] && this.of(index).isStandby(index)) this.counts[index] = true;
+      if (this.of(index).isStandby(index)) this.counts[index] = true;
     });
   }
 
   private observe({ postgres, instances }: Observed): void {
     postgres.state.observe((_, server, state) => {
-      if (state === HOT_STANDBY && this.isIdle[server]) {
-        this.isIdle[server] = false;
-        this.notice();
-      }
+      if (state === HOT_STANDBY) this.isIdle[server] = false;
       if (state !== PRIMARY) return;
       this.of(server).lead(server, instances[server]!.server.wal.flushed.value);
       this.notice();

@@ -20,6 +20,8 @@ export class XidLimits {
   /** Transactions that were warned, and those that were refused an id. */
   warnings = 0;
   refusals = 0;
+  /** Divides the fixed limits, for a scaled-down twin that uses fewer xids. */
+  divisor = 1;
   private readonly freezeMaxAge: number;
   private readonly version: number;
 
@@ -30,17 +32,17 @@ export class XidLimits {
 
   /** Recomputes the limits from datfrozenxid, the oldest relfrozenxid of all tables. */
   set(oldestXid: number): void {
-    const wrap = oldestXid + HALF_CIRCLE;
+    const before = (margin: number) => oldestXid + Math.ceil((HALF_CIRCLE - margin) / this.divisor);
     const isFormer = this.version <= 13;
-    this.stop = wrap - (isFormer ? 1_000_000 : 3_000_000);
-    this.warn = wrap - (isFormer ? 11_000_000 : 40_000_000);
+    this.stop = before(isFormer ? 1_000_000 : 3_000_000);
+    this.warn = before(isFormer ? 11_000_000 : 40_000_000);
     this.vacuum = oldestXid + this.freezeMaxAge;
   }
 
   /** Counts a warning for an assigned xid if one is due. Returns true to request autovacuum. */
   passed(xid: number): boolean {
     if (xid >= this.warn) this.warnings++;
-    return xid >= this.vacuum && xid % CALL_EVERY === 0;
+    return xid >= this.vacuum && xid % Math.ceil(CALL_EVERY / this.divisor) === 0;
   }
 
   /** Whether the next transaction that wants an id gets an error instead. */

@@ -366,7 +366,8 @@ export const clients = section('a client group', {
   rate: optional(
     rateOrCurve,
     'open loop: transactions arrive at this total rate, a constant or a curve over time, however ' +
-      'slow the server is. Without it, each session starts its next transaction when the last one ends',
+      'slow the server is. Without it, each session starts its next transaction when the last ' +
+      'one ends',
   ),
   think: optional(law, 'closed loop: the pause between the transactions of a session; default 0s'),
   every: optional(

@@ -1,12 +1,15 @@
 /** Warnings about what an estimate leaves out in a particular scenario. */
-import { toSeconds } from '../../kernel/time.ts';
+import { NEVER, toSeconds } from '../../kernel/time.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { lateErrors, type Parts } from './combine.ts';
 import type { Exhaustion } from './credits.ts';
 import { percent, timeText } from './obstacles.ts';
+import { scaledSegmentBytes } from './scaled-servers.ts';
 
 /** Growth of the tables from which the windows' initial tables no longer stand for the run. */
 const NOTABLE_GROWTH = 0.25;
+/** The SQLSTATE of a transaction that gets no transaction ID. */
+const WRAPAROUND = '54000';
 
 export function caveats(
   scenario: Scenario,
@@ -24,6 +27,7 @@ export function caveats(
   return [
     ...credits,
     ...ofWindows,
+    ...fullDisks(parts),
     ...errors(parts),
     ...growth(parts),
     ...longJobs(parts),
@@ -31,14 +35,34 @@ export function caveats(
   ];
 }
 
+/** A disk counts as full once another WAL segment does not fit. */
+function fullDisks({ twin: { scenario, factor }, small: { metrics } }: Parts): string[] {
+  return [...scenario.servers.values()].flatMap(({ name, host }) => {
+    const { sizeBytes } = scenario.hosts.get(host)!.machine.disk;
+    const free = sizeBytes - (metrics[`servers.${name}.disk.used.max`] ?? 0);
+    return free < scaledSegmentBytes(factor) ? [`the disk of ${name} fills during the run`] : [];
+  });
+}
+
 function errors(parts: Parts): string[] {
   const late = lateErrors(parts);
   if (late.length === 0) return [];
-  const { t, v } = parts.small.series['errors']!;
-  const first = t[v.findIndex((rate) => rate)] ?? 0;
+  const { firstErrors, small } = parts;
+  const timeOf = (states: readonly string[]) =>
+    timeText(toSeconds(Math.min(...states.map((each) => firstErrors.get(each) ?? NEVER))));
+  const stopped = Object.entries(small.metrics).flatMap(([name, value]) =>
+    value ? (/^servers\.([^.]+)\.autovacuum\.refusals$/.exec(name)?.[1] ?? []) : [],
+  );
+  const wraparound = (server: string) =>
+    `${server} reaches the wraparound limit and stops assigning transaction IDs about ` +
+    `${timeOf([WRAPAROUND])} into the run`;
   return [
-    `transactions fail with SQLSTATE ${late.join(', ')} from about ${timeText(first)} into the ` +
+    ...(late.includes(WRAPAROUND) ? stopped.map(wraparound) : []),
+    `transactions fail with SQLSTATE ${late.join(', ')} from about ${timeOf(late)} into the ` +
       'run; latency and utilization describe the time before that',
+    ...(late.some((each) => each.startsWith('08'))
+      ? ['failed connection attempts do not scale with the load, so error counts are too high']
+      : []),
   ];
 }
 

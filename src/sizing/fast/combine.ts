@@ -1,12 +1,12 @@
 /** Puts together the metrics and series of an estimate, each with its origin. */
 import { SECOND } from '../../kernel/time.ts';
 import type { Origin } from '../../measure/estimation.ts';
-import type { BillItem, RunResult } from '../../measure/result.ts';
+import type { BillItem } from '../../measure/result.ts';
 import type { SeriesPoints } from '../../measure/series.ts';
 import { PAGE_BYTES } from '../../postgres/buffers/page.ts';
 import { costMetrics } from './bill.ts';
 import { type Method, methodOf } from './origins.ts';
-import type { Twin } from './twin.ts';
+import type { Twin, TwinRun } from './twin.ts';
 import { fromWindows } from './window-metrics.ts';
 import type { Window } from './windows.ts';
 
@@ -14,11 +14,11 @@ import type { Window } from './windows.ts';
 const SMALLEST_TABLE_BYTES = 32 * PAGE_BYTES;
 /** Tables are extended many pages at a time, so their sizes need a larger table still. */
 const SMALLEST_SIZED_BYTES = 160 * PAGE_BYTES;
+/** A table that kept its rows counts as scaled once it has this many times as many. */
+const OUTGROWN = 10;
 
-export interface Parts {
+export interface Parts extends TwinRun {
   readonly twin: Twin;
-  /** The twin's result. */
-  readonly small: RunResult;
   readonly windows: readonly Window[];
 }
 
@@ -55,7 +55,7 @@ export function combinedMetrics(
 function figureOf(parts: Parts, name: string, late: readonly string[]): Figure<number | null> {
   const { twin, small, windows } = parts;
   const method = methodOf(name);
-  if (method === null || method === 'bill' || isOfSmallTable(small, name)) return UNAVAILABLE;
+  if (method === null || method === 'bill' || isOfSmallTable(parts, name)) return UNAVAILABLE;
   if (/(^|\.)(outage\.|availability\.|unfinished$)/.test(name)) {
     if (late.length > 0) return UNAVAILABLE;
     // A job that outlasts its window would count as stalled.
@@ -65,6 +65,10 @@ function figureOf(parts: Parts, name: string, late: readonly string[]): Figure<n
   if (late.length > 0 && /^((clients|transactions)\.[^.]+\.)?errors\b/.test(name)) {
     return ofTransactions(parts, name);
   }
+  // A closed loop has no offered load, although the twin runs it as an open one.
+  if (name.endsWith('.offered.tps') && windows[0]!.result.metrics[name] === null) {
+    return { value: null, origin: 'windows' };
+  }
   const value = small.metrics[name] ?? null;
   if (method === 'transactions') return ofTransactions(parts, name);
   if (method === 'same') return { value, origin: 'twin' };
@@ -72,10 +76,12 @@ function figureOf(parts: Parts, name: string, late: readonly string[]): Figure<n
   return { value: value && Math.round(value * twin.factor), origin: 'twin-scaled' };
 }
 
-function isOfSmallTable({ metrics }: RunResult, name: string): boolean {
+function isOfSmallTable({ twin, small: { metrics } }: Parts, name: string): boolean {
   const [, table, figure] =
     /^(servers\.[^.]+\.tables\..+?)\.(\w+)(\.(mean|min|max|end|p\d+))?$/.exec(name) ?? [];
   if (table === undefined || figure === 'xid_age' || figure === 'partitions') return false;
+  const kept = twin.kept.get(table.replace(/^servers\.[^.]+\.tables\./, '')) ?? 0;
+  if ((metrics[`${table}.live_tuples.max`] ?? 0) < OUTGROWN * kept) return true;
   const smallest = /bytes$|^bloat$/.test(figure!) ? SMALLEST_SIZED_BYTES : SMALLEST_TABLE_BYTES;
   return (metrics[`${table}.heap_bytes.max`] ?? 0) < smallest;
 }
@@ -85,7 +91,7 @@ function ofTransactions({ twin, small: { metrics } }: Parts, name: string): Figu
   const [, scope, subject, rest] = /^(?:(clients|transactions)\.([^.]+)\.)?(.*)$/.exec(name)!;
   const { divisors, scenario } = twin;
   const scaled = (value: number): Figure<number> => ({
-    value: rest!.startsWith('throughput') ? value : Math.round(value),
+    value: /^(throughput|offered)/.test(rest!) ? value : Math.round(value),
     origin: 'twin-scaled',
   });
   if (scope === undefined) {

@@ -1,6 +1,6 @@
 /** What the twin and the windows have in common: both are changed copies of a resolved scenario. */
 import type { RunResult } from '../../measure/result.ts';
-import type { Scenario } from '../../scenario/model.ts';
+import type { Scenario, Server } from '../../scenario/model.ts';
 import { problemText } from '../../scenario/problem.ts';
 import { type SimulateOptions, simulate } from '../../scenario/simulate.ts';
 import type { Run } from '../../scenario/variants.ts';
@@ -17,6 +17,12 @@ export function mapValues<Value, Mapped>(
 /** Returns a group that works throughout the run, at its highest level. */
 export function unscheduled({ rateCurve, countCurve, job, ...group }: ClientGroup): ClientGroup {
   return { ...group, starts: 0, ends: null };
+}
+
+/** Returns a server whose tables are frozen, so that no anti-wraparound vacuum is due. */
+export function withFrozenTables(server: Server): Server {
+  const { multixactAge, multixactMembers, ...start } = server.start;
+  return { ...server, start: { ...start, xidAge: 0 } };
 }
 
 /** Simulates a changed copy of a run's scenario, without its checks and alerts. */

@@ -3,7 +3,7 @@ import { MILLISECOND, type Nanoseconds, SECOND } from '../../kernel/time.ts';
 import { buildWorld } from '../../scenario/build/world.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import type { ClientGroup } from '../../scenario/workload-model.ts';
-import { mapValues, unscheduled } from './parts.ts';
+import { mapValues, unscheduled, withFrozenTables } from './parts.ts';
 
 const STEP: Nanoseconds = 10 * MILLISECOND;
 const LONGEST: Nanoseconds = 600 * SECOND;
@@ -26,7 +26,7 @@ export function probe(scenario: Scenario, group: ClientGroup, limits: ProbeLimit
   const servers = mapValues(scenario.servers, (server) => ({
     ...server,
     settings: { ...server.settings, autovacuum: false },
-    start: { ...server.start, isSteady: false, areImagesLogged: true as const },
+    start: { ...withFrozenTables(server).start, isSteady: false, areImagesLogged: true as const },
   }));
   const workload = { ...scenario.workload, clients };
   const { sim, observed } = buildWorld({ ...scenario, servers, workload }, scenario.seed);

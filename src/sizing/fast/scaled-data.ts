@@ -30,6 +30,12 @@ export function scaledData(workload: Workload, factor: number): Workload {
   };
 }
 
+/** Returns the rows of each table that has some and keeps them all in the twin. */
+export function keptTables({ plans }: Workload): Map<string, number> {
+  const sizes = Object.entries(plans?.facts ?? {}).map(([name, { rows }]) => [name, rows] as const);
+  return new Map(sizes.filter(([, rows]) => rows > 0 && rows <= LARGEST_KEPT));
+}
+
 function scaledPlans(plans: PlanAnswer, factor: number): PlanAnswer {
   const { facts, catalog, statements, routines } = plans;
   const tables = catalog.tables.map((table) => ({

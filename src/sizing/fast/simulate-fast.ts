@@ -38,8 +38,6 @@ export interface FastOptions {
 const WINDOW_TRANSACTIONS = 15_000;
 /** Estimating a run of fewer transactions would save nothing. */
 const WORTH_ESTIMATING = 100_000;
-/** The transaction ID age at which Postgres starts to warn about wraparound. */
-const WRAPAROUND_AGE = 2_147_483_647 - 40_000_000;
 
 /**
  * Like `simulate`, but returns an estimate, whose `estimated` field gives the origin of each
@@ -78,8 +76,7 @@ function estimate(run: Run, options: FastOptions): RunResult | Refused {
   const { windows, drained } = measureWindows(run, { seed, transactions: windowTransactions });
   const twin = buildTwin(scenario, factor, windows);
   checkSameWork(scenario, twin);
-  const small = runTwin(run, twin, { seed, onProgress });
-  const parts = { twin, small, windows };
+  const parts = { twin, windows, ...runTwin(run, twin, { seed, onProgress }) };
   checkTwin(parts);
   return resultOf(run, parts, drained);
 }
@@ -109,17 +106,10 @@ function measureWindows(run: Run, options: WindowOptions) {
 }
 
 /** Throws `NotScalable` if the twin reached a limit that does not scale. */
-function checkTwin({ twin, small: { metrics } }: Parts): void {
+function checkTwin({ small: { metrics } }: Parts): void {
   for (const [name, value] of Object.entries(metrics)) {
     if (name.endsWith('.oom_kills') && value) {
       throw new NotScalable(['servers'], 'the memory of its queries does not fit a smaller host');
-    }
-    if (name.endsWith('.xid_age.max') && (value ?? 0) * twin.factor >= WRAPAROUND_AGE) {
-      throw new NotScalable(
-        ['servers'],
-        `${name} reaches the wraparound limit, where Postgres stops assigning transaction IDs`,
-        'study that moment without --fast, with a high `start.xid_age`',
-      );
     }
   }
 }

@@ -1,7 +1,9 @@
 /** Builds and runs the scaled-down twin. */
-import { toSeconds } from '../../kernel/time.ts';
+import { type Nanoseconds, toSeconds } from '../../kernel/time.ts';
+import { ALL_STATES, observeErrors } from '../../measure/metrics/errors.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { withWalSegmentBytes } from '../../postgres/lsn.ts';
+import type { World } from '../../scenario/build/world.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { scheduleOf } from '../../scenario/offered-load.ts';
 import type { SimulateOptions } from '../../scenario/simulate.ts';
@@ -12,7 +14,7 @@ import { isJob, jobTimes } from './load-levels.ts';
 import { NotScalable, pathOfGroup } from './obstacles.ts';
 import { mapValues, simulatePart } from './parts.ts';
 import { probe } from './probe.ts';
-import { scaledData } from './scaled-data.ts';
+import { keptTables, scaledData } from './scaled-data.ts';
 import { scaledSegmentBytes, scaledServers } from './scaled-servers.ts';
 import type { Window } from './windows.ts';
 
@@ -30,6 +32,8 @@ export interface Twin {
   readonly factor: number;
   /** By client group, what its rate is divided by: `factor`, or 1 if it keeps its rate. */
   readonly divisors: ReadonlyMap<string, number>;
+  /** The initial rows of the tables that are too small to divide, by name. */
+  readonly kept: ReadonlyMap<string, number>;
 }
 
 export function buildTwin(scenario: Scenario, factor: number, windows: readonly Window[]): Twin {
@@ -70,7 +74,8 @@ export function buildTwin(scenario: Scenario, factor: number, windows: readonly 
   const clients = mapValues(groups, (group, name) =>
     divisors.get(name) === 1 ? group : thinned(group, rates.get(name)! / factor),
   );
-  return { scenario: { ...small, workload: { ...small.workload, clients } }, factor, divisors };
+  const workload = { ...small.workload, clients };
+  return { scenario: { ...small, workload }, factor, divisors, kept: keptTables(scenario.workload) };
 }
 
 /** Returns the transactions per second for each unit of a group's level: 1 in an open loop. */
@@ -116,10 +121,28 @@ function canKeepRate(
   return probe(full, group, { transactions: 1, records: enough }) >= enough;
 }
 
-export function runTwin(run: Run, twin: Twin, options: SimulateOptions): RunResult {
-  return withWalSegmentBytes(scaledSegmentBytes(twin.factor), () =>
-    simulatePart(run, twin.scenario, options),
+export interface TwinRun {
+  /** The twin's result. */
+  readonly small: RunResult;
+  /** By SQLSTATE, the time of the twin's first error. */
+  readonly firstErrors: ReadonlyMap<string, Nanoseconds>;
+}
+
+export function runTwin(run: Run, twin: Twin, options: SimulateOptions): TwinRun {
+  const firstErrors = new Map<string, Nanoseconds>();
+  const onBuilt = ({ cluster, observed }: World) => {
+    for (const { server } of cluster.instances.values()) {
+      server.autovacuum.limits.divisor = twin.factor;
+      server.autovacuum.updateLimits();
+    }
+    observeErrors(observed, (at, _session, _transaction, state) => {
+      if (!firstErrors.has(ALL_STATES[state]!)) firstErrors.set(ALL_STATES[state]!, at);
+    });
+  };
+  const small = withWalSegmentBytes(scaledSegmentBytes(twin.factor), () =>
+    simulatePart(run, twin.scenario, { ...options, onBuilt }),
   );
+  return { small, firstErrors };
 }
 
 function walRecords({ metrics }: RunResult): number {

@@ -10,7 +10,7 @@ import type { Run } from '../../scenario/variants.ts';
 import type { ClientGroup } from '../../scenario/workload-model.ts';
 import { levelAt } from '../../workload/load-curve.ts';
 import { isJob, type LoadLevel, lengthOf, totalRate } from './load-levels.ts';
-import { mapValues, simulatePart, unscheduled } from './parts.ts';
+import { mapValues, simulatePart, unscheduled, withFrozenTables } from './parts.ts';
 
 /** The time in which clients connect and queues fill, before a window measures. */
 const SETTLE: Nanoseconds = 2 * SECOND;
@@ -85,7 +85,7 @@ function frozen(
   const servers = mapValues(scenario.servers, (server) => ({
     ...server,
     start: {
-      ...server.start,
+      ...withFrozenTables(server).start,
       buffers: 'warm' as const,
       osCache: 'warm' as const,
       isSteady: true,

@@ -1,0 +1,34 @@
+name: flash-sale
+title: A peak above capacity leaves a queue that outlasts it
+lesson: |
+  Every order updates the same branch row and holds its lock until the commit, so the server takes
+  the orders one at a time. The load ramps past that limit at noon and falls back within seconds.
+  The mean load is well below capacity and every order succeeds, but the orders that could not be
+  served wait in the application, and those that arrive after the peak wait behind them. Size for
+  the peak, not for the mean. With the orders spread over 20 branch rows, the same peak causes no
+  queue.
+duration: 30s
+
+network: {rtt: {same-zone: 1ms}}
+servers: {pg1: {}}
+
+workload:
+  time_of_day: 11:59:50
+  pgbench: {scale: 1}
+  clients:
+    app:
+      count: 16
+      rate:
+        daily: {11:59:57: 30/s, 12:00:00: 800/s, 12:00:03: 800/s, 12:00:04: 30/s}
+
+expect:
+  - errors == 0
+  - clients.app.queue.longest_wait > 1s
+  - throughput.tps > 0.99 * clients.app.offered.tps
+
+variants:
+  spread:
+    title: 20 branch rows
+    set: {workload.pgbench.scale: 20}
+    expect:
+      - clients.app.queue.longest_wait < 100ms
