@@ -42,7 +42,7 @@ function timed(label: string, action: () => ReturnType<typeof simulate>): RunRes
 }
 
 /** The factor that `--fast` chooses for the whole day. */
-const DAY_FACTOR = 125;
+const DAY_FACTOR = 500 / 3;
 const run = load(duration ? [`duration=${duration}`] : []);
 const fast = timed('--fast', () =>
   simulateFast(run, duration && !given ? { factor: DAY_FACTOR } : {}),

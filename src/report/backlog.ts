@@ -31,17 +31,20 @@ export function backlogLines(runs: readonly RunResult[], style: Style): string[]
 function overloadText(run: RunResult, clients: string): string | null {
   const { metrics, series } = run;
   const seconds = (name: string) => formatValue(metrics[clients + name] ?? null, 'seconds');
-  if (isBehind(metrics, clients)) {
+  const wait = metrics[`${clients}queue.longest_wait`] ?? 0;
+  const slowest = metrics[`${clients}latency.service.p99`] ?? 0;
+  const isLong = wait >= Math.max(LONG_WAIT, TIMES_ITS_SERVICE * slowest);
+  const isPeak = isLong && series['offered.tps'] !== undefined && !isDisrupted(run);
+  const offered = metrics[`${clients}offered.tps`] ?? 0;
+  const hasCaughtUp = isPeak && (metrics[`${clients}throughput.tps`] ?? 0) >= 0.99 * offered;
+  if (!hasCaughtUp && isBehind(metrics, clients)) {
     return (
       'overloaded; transactions arrive faster than they complete. Median latency is ' +
       `${seconds('latency.p50')}, of which ${seconds('latency.service.p50')} is execution ` +
       `and the rest is queueing for a free client${heldUpBy(metrics)}`
     );
   }
-  const wait = metrics[`${clients}queue.longest_wait`] ?? 0;
-  const slowest = metrics[`${clients}latency.service.p99`] ?? 0;
-  const isLong = wait >= Math.max(LONG_WAIT, TIMES_ITS_SERVICE * slowest);
-  if (!isLong || !series['offered.tps'] || isDisrupted(run)) return null;
+  if (!isPeak) return null;
   return (
     'overloaded for part of the run; transactions waited up to ' +
     `${seconds('queue.longest_wait')} for a free client${heldUpBy(metrics)}`

@@ -10,8 +10,8 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 for (const rate of [200, 400]) {
   const clients = `{app: {count: 4, rate: ${rate}/s, run: select-only}}`;
-  const text = `name: at-${rate}\nduration: 1h\nservers: {pg1: {}}\nworkload: {clients: ${clients}}`;
-  writeFileSync(join(folder, `${rate}.yaml`), text);
+  const text = `duration: 1h\nservers: {pg1: {}}\nworkload: {clients: ${clients}}`;
+  writeFileSync(join(folder, `${rate}.yaml`), `name: at-${rate}\n${text}`);
 }
 
 function pgherd(command: string) {

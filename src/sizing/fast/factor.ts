@@ -7,7 +7,7 @@ import { LARGEST_KEPT } from './scaled-data.ts';
 /** The twin runs at least this many transactions, which keeps random errors of totals below 1%. */
 const FEWEST_TRANSACTIONS = 40_000;
 /** The factor grows beyond `USUAL_FACTOR` only to keep the twin within this many transactions. */
-const MOST_TRANSACTIONS = 700_000;
+const MOST_TRANSACTIONS = 500_000;
 const USUAL_FACTOR = 50;
 /** A WAL segment keeps 10 pages, so that rounding it changes its size by at most 5%. */
 const LARGEST_FACTOR = 200;

@@ -75,7 +75,12 @@ export function buildTwin(scenario: Scenario, factor: number, windows: readonly 
     divisors.get(name) === 1 ? group : thinned(group, rates.get(name)! / factor),
   );
   const workload = { ...small.workload, clients };
-  return { scenario: { ...small, workload }, factor, divisors, kept: keptTables(scenario.workload) };
+  return {
+    scenario: { ...small, workload },
+    factor,
+    divisors,
+    kept: keptTables(scenario.workload),
+  };
 }
 
 /** Returns the transactions per second for each unit of a group's level: 1 in an open loop. */
