@@ -2,6 +2,7 @@
 import { Document, visit } from 'yaml';
 import type { Ladder, Rung, TriedRung } from '../sizing/ladder/ladder.ts';
 import type { Outcome } from '../sizing/ladder/outcome.ts';
+import { withEscapedControls } from './control-characters.ts';
 import { type Style, wrap } from './style.ts';
 import { formatValue } from './units.ts';
 import { sides } from './verdicts.ts';
@@ -11,7 +12,8 @@ const INDENT = 13;
 const DEPTH_OF_SET = 3;
 
 /** Returns the answer, then today's result and each step with its changes and side effects. */
-export function ladderText(ladder: Ladder, style: Style): string[] {
+export function ladderText(given: Ladder, style: Style): string[] {
+  const ladder = withEscapedControls(given);
   const { today, rungs, first } = ladder;
   const heading = wrap(`Scaling ladder on today's hardware: ${answerOf(ladder)}`, style.width);
   const unneeded = rungs.filter(({ status }) => status === 'not needed').map(({ step }) => step);

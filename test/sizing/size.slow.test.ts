@@ -4,6 +4,7 @@ import { renderSizing, winnerText } from '../../src/report/sizing.ts';
 import { plainStyle } from '../../src/report/style.ts';
 import { loadScenario } from '../../src/scenario/load.ts';
 import { simulate } from '../../src/scenario/simulate.ts';
+import { ladderAtPeak } from '../../src/sizing/ladder/at-peak.ts';
 import { localSimulator } from '../../src/sizing/local-simulator.ts';
 import { findSize } from '../../src/sizing/size/size.ts';
 
@@ -63,4 +64,55 @@ size: {instances: r6gd.large, replicas: 2, pool_sizes: 4,
   );
   expect(sizing.winner).toBeNull();
   expect(renderSizing(sizing, plainStyle())).toContain(`nearest miss: ${sizing.nearestMiss.label}`);
+}, 300_000);
+
+/** Every transaction takes 20 ms on the reference CPU, and 26 ms on an m7g. */
+const cpuBound = (clients, rest) => `
+duration: 10s
+hardware: {db: {instance: m7g.large, profile: {costs: {statements: {select: {execute: 20ms}}}}}}
+servers: {pg1: {}}
+workload:
+  pgbench: {scale: 1}
+  clients: {app: {${clients}, run: select-only, connect: pg1}}
+${rest}`;
+
+test('the CPU bound prunes only candidates that fail in the exhaustive search', async () => {
+  const text = cpuBound(
+    'count: 16, rate: 100/s',
+    `slo: [latency.p50 < 60s]
+size: {instances: [m7g.medium, m7g.large, m6i.large, m7g.xlarge, m7g.2xlarge]}`,
+  );
+  const [pruned, all] = [await size(text), await size(text, { exhaustive: true })];
+  const having = ({ candidates }, wanted) =>
+    candidates.filter(({ status }) => status === wanted).map(({ choice }) => choice.instance);
+  expect(having(pruned, 'pruned')).toEqual(['m7g.medium', 'm7g.large', 'm6i.large']);
+  expect(having(all, 'failed')).toEqual(having(pruned, 'pruned'));
+  expect(pruned.winner.choice).toEqual(all.winner.choice);
+  expect(pruned.counts.simulated).toBe(2);
+}, 300_000);
+
+test('a backlog that grows slowly loses, however lax the latency limit', async () => {
+  const sizing = await size(
+    cpuBound(
+      'count: 4, rate: 41/s',
+      'slo: [latency.p50 < 60s]\nsize: {instances: [m7g.medium, m7g.large]}',
+    ),
+  );
+  expect(sizing.winner.choice.instance).toBe('m7g.large');
+}, 300_000);
+
+test('a varying load is sized for its peak, with and without pruning', async () => {
+  const text = cpuBound(
+    'count: 8, rate: {steps: {0s: 8/s, 9s: 34/s}}',
+    'slo: [latency.p50 < 40ms]\nsize: {instances: [m7g.medium, m7g.large]}',
+  );
+  for (const exhaustive of [false, true])
+    expect((await size(text, { exhaustive })).winner.choice.instance).toBe('m7g.large');
+}, 300_000);
+
+test('rejected connections do not count as the usual errors of a workload', async () => {
+  const text = cpuBound('count: 110, think: 10s', 'slo: [latency.p50 < 1s]');
+  const listed = `${text}\nsize: {pool_sizes: [0, 10]}`;
+  expect((await size(listed)).winner.choice.poolSize).toBe(10);
+  expect((await ladderAtPeak(runOf(text), localSimulator())).first).toBe('pool');
 }, 300_000);

@@ -92,7 +92,7 @@ async function sizeCommand(
         (ladder === null ? '' : `\n${ladderText(ladder, style).join('\n')}\n`) +
         (written === null ? '' : `\nwrote the winner to ${written}\n`),
       json: () => ({ pgherd: io.version, ...sizing, ladder, written }),
-      html: () => renderSizingHtml(sizing, io.version),
+      html: () => renderSizingHtml(sizing, io.version, ladder),
     },
     sizing.winner ? EXIT.held : EXIT.failed,
     options,

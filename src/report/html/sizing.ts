@@ -1,5 +1,7 @@
 /** Renders the result of `pgherd size` as one HTML page. */
+import type { Ladder } from '../../sizing/ladder/ladder.ts';
 import type { Sizing, Winner } from '../../sizing/size/result.ts';
+import { ladderText } from '../ladder.ts';
 import {
   billRows,
   checkLines,
@@ -12,12 +14,13 @@ import {
   type Rows,
   reasonText,
 } from '../sizing-figures.ts';
+import { plainStyle } from '../style.ts';
 import { STYLE_SHEET } from './look.ts';
 import { html, Markup } from './markup.ts';
 
 const POLICY = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
 
-export function renderSizingHtml(sizing: Sizing, version: string): string {
+export function renderSizingHtml(sizing: Sizing, version: string, ladder: Ladder | null = null): string {
   const { scenario, winner, candidates, runnersUp, warnings } = sizing;
   const losers = runnersUp.map((index) => {
     const each = candidates[index]!;
@@ -36,6 +39,7 @@ ${losers.length > 0 ? html`<h2>Runners-up</h2>${list(losers)}` : null}
 <h2>Frontier of cost against latency, loss and downtime</h2>
 ${tableOf(frontierRows(sizing))}
 <p class="why">${frontierNote(sizing)}</p>
+${ladder && ladderMarkup(ladder)}
 <h2>Search</h2>
 <p>${countsText(sizing)}</p>
 <footer>pgherd ${version}</footer></body></html>
@@ -54,6 +58,11 @@ function missMarkup(sizing: Sizing): Markup {
   return html`<h2>No candidate meets the requirements</h2>
 ${miss && html`<p>Nearest miss: ${miss.label}, ${costText(miss)} a month</p>`}
 ${miss && list(checkLines(sizing, miss))}`;
+}
+
+function ladderMarkup(ladder: Ladder): Markup {
+  const text = ladderText(ladder, plainStyle()).join('\n');
+  return html`<h2>Scaling ladder</h2><pre style="overflow-x: auto">${text}</pre>`;
 }
 
 function list(items: readonly string[]): Markup {

@@ -4,7 +4,8 @@ import { loadVaries, peakLoad } from '../../scenario/offered-load.ts';
 import { problemText } from '../../scenario/problem.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { freezeLoad } from '../load.ts';
-import type { Derived, Simulator } from '../simulator.ts';
+import type { Changes, Derived, Simulator } from '../simulator.ts';
+import { changesTo, copyOf, entriesAt, mapAt, remove, type Values } from '../size/values.ts';
 import { scopeOf, windowChanges } from '../window.ts';
 import { type Ladder, walkLadder } from './ladder.ts';
 
@@ -30,11 +31,20 @@ export async function ladderAtPeak(
   const requirements = options.requirements ?? run.scenario.slo.map(({ text }) => text);
   const slo = requirements.filter(fitsWindow);
   const frozen = loadVaries(run.scenario) ? freezeLoad(run, peakLoad(run.scenario).at) : {};
-  const atPeak = validRun(await simulator.derive(run, frozen));
+  const atPeak = validRun(await simulator.derive(run, { ...frozen, ...steadyStart(run) }));
   const window = windowChanges(atPeak, { transactions: TRANSACTIONS, tps });
   const judged = validRun(await simulator.derive(atPeak, { ...window, slo }));
   const ladder = await walkLadder(judged, simulator, seed);
   return { ...ladder, unchecked: requirements.filter((text) => !slo.includes(text)) };
+}
+
+/** A short run would otherwise live on burst credits, or measure the filling of cold caches. */
+function steadyStart(run: Run): Changes {
+  const values = copyOf(run);
+  for (const owner of [values, ...entriesAt(values, 'servers').map(([, server]) => server)])
+    remove((owner['start'] ?? {}) as Values, 'burst_credits', 'buffers', 'os_cache');
+  mapAt(values, 'start')['burst_credits'] = 'empty';
+  return changesTo(run, values);
 }
 
 function validRun(derived: Derived): Run {

@@ -2,6 +2,7 @@
 import type { ComparisonResult, RunResult } from '../../measure/result.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { overloadOf } from '../overload.ts';
+import { rejectionsIn } from '../size/rejections.ts';
 import { bottleneck, type Resource } from '../utilization.ts';
 
 export interface Outcome {
@@ -26,6 +27,8 @@ export interface Outcome {
 
 /** The rise in the share of errors that a step may cause. */
 const ERROR_TOLERANCE = 0.001;
+/** The rejected attempts per completed transaction that a configuration may have. */
+const REJECTION_TOLERANCE = 0.01;
 /** The factor by which a check without a finite ratio counts as missed. */
 const UNMEASURED_MISS = 1e6;
 
@@ -50,11 +53,14 @@ export function outcomeOf(run: Run, result: RunResult, today: Outcome | null): O
   };
 }
 
-function objectionTo(run: Run, { metrics }: RunResult): string | null {
+function objectionTo(run: Run, result: RunResult): string | null {
+  const { metrics } = result;
   if (Object.entries(metrics).some(([name, value]) => name.includes('.broken.') && value))
     return BROKEN_SESSIONS;
-  // Errors are compared with today's instead, since a workload may include some.
-  return overloadOf(run, { metrics: { ...metrics, errors: 0 } });
+  if (rejectionsIn(result) > REJECTION_TOLERANCE * (metrics['latency.count'] ?? 0))
+    return 'transactions fail for lack of connections or other resources';
+  // Other errors are compared with today's instead, since a workload may include some.
+  return overloadOf(run, { ...result, metrics: { ...metrics, errors: 0 } });
 }
 
 const BROKEN_SESSIONS = 'transaction pooling breaks session state that the scripts use';

@@ -1,4 +1,5 @@
 /** Rules out candidates without simulating them, by the utilization law and by capacity. */
+import { SMT_GAIN, smtSlowdown } from '../../hardware/cores/pace.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { evaluate, metricsOf } from '../../scenario/expression.ts';
 import type { Run } from '../../scenario/variants.ts';
@@ -9,10 +10,12 @@ import { hasDisk, neededBytes } from './space.ts';
 import { GIB } from './values.ts';
 
 /**
- * A busy host needs less CPU time per transaction than an idle one, because it wakes fewer idle
- * cores and groups more commits. The bound assumes that it needs only this share.
+ * Without context switches and cache refills, the work per transaction hardly depends on the host.
+ * A busy one groups more commits, so the bound assumes that it needs only this share.
  */
-export const LEAST_DEMAND = 0.5;
+const LEAST_DEMAND = 0.9;
+/** The share that applies if more memory may save work, or paced sessions may skip some. */
+const LEAST_UNSURE_DEMAND = 0.5;
 
 /** A screening run on the largest hardware of a topology. */
 export interface Pilot {
@@ -40,6 +43,13 @@ export function staticObjection(plan: Plan, { choice, run, fixed }: Candidate): 
   return budget ? `its fixed charges alone miss ${budget.text}` : null;
 }
 
+/** Returns the share of the pilot's demand that `server` in `run` has at least. */
+function leastShare(pilot: Pilot, run: Run, server: string): number {
+  const hasMoreMemory = machineOf(run, server).memoryBytes > machineOf(pilot.run, server).memoryBytes;
+  const isPaced = [...run.scenario.workload.clients.values()].some(({ rate }) => rate === null);
+  return hasMoreMemory || isPaced ? LEAST_UNSURE_DEMAND : LEAST_DEMAND;
+}
+
 /** Returns a lower bound for the CPU utilization of `server` in `run` at the pilot's throughput. */
 export function leastCpu(pilot: Pilot, run: Run, server: string): number {
   const of = (name: string) => pilot.result.metrics[`servers.${server}.cpu.${name}`] ?? 0;
@@ -47,7 +57,10 @@ export function leastCpu(pilot: Pilot, run: Run, server: string): number {
   const work = (of('utilization') - of('switching')) * from.cores * from.speed;
   // Two busy threads of one core each run slower, which the pilot counts as more CPU time.
   const shared = from.threadsPerCore === 2 ? 1 + of('utilization') : 1;
-  return (LEAST_DEMAND * work) / shared / (to.cores * to.speed);
+  const alone = (leastShare(pilot, run, server) * work) / shared / (to.cores * to.speed);
+  if (to.threadsPerCore === 1) return alone;
+  const busy = Math.min(1, alone) * to.cores;
+  return alone * smtSlowdown(busy, to.cores, SMT_GAIN.short);
 }
 
 /**
@@ -70,9 +83,10 @@ export function overloadBound(plan: Plan, pilot: Pilot, { choice, run }: Candida
 }
 
 /** Every byte of WAL is written at least once, whatever the size of the caches. */
-function leastDisk({ run: { scenario }, result }: Pilot, run: Run, server: string): number {
+function leastDisk(pilot: Pilot, run: Run, server: string): number {
+  const { scenario } = pilot.run;
   const { throughputBytesPerSecond: most } = machineOf(run, server).volume;
-  const bytes = result.metrics[`servers.${server}.wal.bytes`] ?? 0;
+  const bytes = pilot.result.metrics[`servers.${server}.wal.bytes`] ?? 0;
   const perSecond = (1e9 * bytes) / (scenario.duration - scenario.warmup);
-  return most ? (LEAST_DEMAND * perSecond) / most : 0;
+  return most ? (leastShare(pilot, run, server) * perSecond) / most : 0;
 }

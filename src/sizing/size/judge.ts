@@ -1,8 +1,10 @@
 /** Evaluates the requirements in each kind of run. */
 import type { ComparisonResult, RunResult } from '../../measure/result.ts';
 import { type Comparison, evaluate } from '../../scenario/expression.ts';
+import type { Run } from '../../scenario/variants.ts';
+import { overloadOf } from '../overload.ts';
 import type { Plan } from './plan.ts';
-import { isAboutFailure, isSteady } from './requirements.ts';
+import { isAboutFailure, isSteady, SUSTAINED } from './requirements.ts';
 import type { LoadFigures } from './result.ts';
 
 function sloWhere(plan: Plan, result: RunResult, keep: (check: Comparison) => boolean) {
@@ -27,12 +29,21 @@ export function loadFigures(result: RunResult): LoadFigures {
   };
 }
 
+/** Checks that a run at a constant load and without faults could go on. Errors are judged apart. */
+export function sustainedResult(run: Run, result: RunResult): ComparisonResult {
+  const why = overloadOf(run, { ...result, metrics: { ...result.metrics, errors: 0 } });
+  const holds = why === null;
+  const reason = why ?? 'no backlog or lag grows';
+  return { text: SUSTAINED, left: holds ? 0 : 1, right: 0, holds, reason };
+}
+
 /** Evaluates the implied requirements and `size.max_utilization` in a screening run. */
-export function impliedResults(plan: Plan, result: RunResult): ComparisonResult[] {
+export function impliedResults(plan: Plan, run: Run, result: RunResult): ComparisonResult[] {
   const checks = plan.implied.map((check): ComparisonResult => {
     const { text, left, right, holds } = evaluate(check, (name) => result.metrics[name]);
     return { text, left, right, holds };
   });
+  checks.push(sustainedResult(run, result));
   const limit = plan.section?.max_utilization;
   if (limit === undefined) return checks;
   const left = Math.max(highest(result, 'cpu'), highest(result, 'disk'));
@@ -53,6 +64,17 @@ export function failureResults(plan: Plan, result: RunResult): ComparisonResult[
   return sloWhere(plan, result, isAboutFailure);
 }
 
+/** Whether the check is the assumed latency limit, which is not meant to hold during faults. */
+function isAssumed({ requirements }: Plan, check: Comparison): boolean {
+  return requirements.some(({ text, origin }) => origin === 'default' && text === check.text);
+}
+
+/** Whether only the screening run shows that the checks hold at the peak load, without faults. */
+export function isScreeningFinal(plan: Plan): boolean {
+  const hasAssumed = plan.requirements.some(({ origin }) => origin === 'default');
+  return plan.isVarying || (plan.hasFaults && hasAssumed);
+}
+
 /** Evaluates `slo` and the invariants. Loss and downtime count only if the run has faults. */
 export function confirmationResults(plan: Plan, result: RunResult): ComparisonResult[] {
   const violated = (text: string, reason: string): ComparisonResult => {
@@ -65,7 +87,9 @@ export function confirmationResults(plan: Plan, result: RunResult): ComparisonRe
       (result.metrics[name] ?? 0) > 0,
   );
   return [
-    ...sloWhere(plan, result, (check) => plan.hasFaults || !isAboutFailure(check)),
+    ...sloWhere(plan, result, (check) =>
+      plan.hasFaults ? !isAssumed(plan, check) : !isAboutFailure(check),
+    ),
     ...result.invariants.flatMap(({ name, verdict, why = 'violated' }) =>
       verdict === 'broken' ? [violated(name, why)] : [],
     ),

@@ -17,6 +17,7 @@ import {
   isOpenLoop,
   limitsDowntime,
   limitsLoss,
+  SUSTAINED,
   statedRequirements,
 } from './requirements.ts';
 import type { Choice, Requirement } from './result.ts';
@@ -95,7 +96,9 @@ export async function planSearch(given: Run, simulator: Simulator, seed: number)
     baseline,
     requirements: [
       ...stated,
-      ...implied.map((text): Requirement => ({ text, origin: 'implied', isAboutFailure: false })),
+      ...[...implied, SUSTAINED].map(
+        (text): Requirement => ({ text, origin: 'implied', isAboutFailure: false }),
+      ),
     ],
     implied: implied.flatMap((text) => {
       const parsed = parseComparison(text);

@@ -3,10 +3,14 @@ import type { ComparisonResult, RunResult } from '../../measure/result.ts';
 import { type Comparison, metricsOf } from '../../scenario/expression.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { scopeOf } from '../window.ts';
+import { rejectionsIn } from './rejections.ts';
 import type { Requirement } from './result.ts';
 
 const LOSS = /^commits\.lost$/;
 const DOWNTIME = /(^|\.)(outage|availability)\.|^failover\./;
+
+/** The implied requirement that no backlog, replication lag or write-back keeps growing. */
+export const SUSTAINED = 'a sustainable load';
 
 const DEFAULT_P99_MS = 50;
 /** A candidate may complete this share of the load; arrivals vary from run to run. */
@@ -65,7 +69,7 @@ export function impliedChecks(
   const { metrics } = current;
   const seconds = (window.duration - window.warmup) / 1e9;
   const tps = metrics['throughput.tps'] ?? 0;
-  const errorRate = (metrics['errors'] ?? 0) / seconds;
+  const errorRate = Math.max(0, (metrics['errors'] ?? 0) - rejectionsIn(current)) / seconds;
   const errorShare = errorRate / Math.max(tps + errorRate, 1e-9);
   const offered = isOpenLoop(window) ? offeredLoad(window, seconds) : 0;
   // More errors than this are a sign of overload, not part of the workload.

@@ -19,8 +19,10 @@ import {
   confirmationResults,
   failureResults,
   impliedResults,
+  isScreeningFinal,
   missedOf,
   screeningResults,
+  sustainedResult,
 } from './judge.ts';
 import { deriveChoice, deriveFailure, type Plan } from './plan.ts';
 import { worstShortfall } from './requirements.ts';
@@ -76,6 +78,8 @@ export class Search {
   async search(): Promise<void> {
     this.applyStaticBounds();
     await this.runPilots();
+    const confirmedSoFar = () => this.candidates.filter(({ confirmed }) => confirmed).length;
+    const ofPilots = confirmedSoFar();
     for (;;) {
       const hopeful = this.open.filter((each) => this.canWin(each));
       const unscreened = hopeful.filter(({ screened }) => !screened);
@@ -83,7 +87,7 @@ export class Search {
         .filter(({ screened }) => screened)
         .sort((a, b) => this.leastCost(a) - this.leastCost(b));
       const lead = contenders[0] ? this.leastCost(contenders[0]) : Number.POSITIVE_INFINITY;
-      const confirmations = this.candidates.filter(({ confirmed }) => confirmed).length;
+      const confirmations = confirmedSoFar() - ofPilots;
       if (unscreened[0] && unscreened[0].fixed! < lead)
         await this.screen(unscreened.slice(0, SCREENING_BATCH));
       else if (contenders.length === 0) break;
@@ -146,8 +150,8 @@ export class Search {
       const result = results[index]!;
       candidate.screened = result;
       const stated = missedOf(screeningResults(plan, result));
-      const implied = missedOf(impliedResults(plan, result));
-      if (implied.length > 0 || worstShortfall(stated) > tolerance)
+      const implied = missedOf(impliedResults(plan, candidate.run!, result));
+      if (implied.length > 0 || worstShortfall(stated) > (isScreeningFinal(plan) ? 0 : tolerance))
         fail(candidate, [...stated, ...implied]);
     });
   }
@@ -192,6 +196,8 @@ export class Search {
   private judgeConfirmation(candidate: Candidate, run: Run, result: RunResult): void {
     candidate.confirmed = { run, result };
     fail(candidate, missedOf(confirmationResults(this.plan, result)));
+    if (!this.plan.hasFaults && !this.plan.isVarying)
+      fail(candidate, missedOf([sustainedResult(run, result)]));
     if (candidate.status !== null) return;
     if (typeof result.metrics['cost.monthly'] === 'number') decide(candidate, 'passed', null);
     else decide(candidate, 'unavailable', 'has no known price');

@@ -6,6 +6,7 @@ import { candidatesOf } from './candidate.ts';
 import { STANDARD_FAILURE } from './failure.ts';
 import { loadFigures } from './judge.ts';
 import { CannotSize, planSearch } from './plan.ts';
+import { SUSTAINED } from './requirements.ts';
 import type { Sizing, Status } from './result.ts';
 import { Search } from './search.ts';
 import { choicesOf } from './space.ts';
@@ -48,7 +49,7 @@ function resultOf({ scenario, variant }: Run, search: Search, isExhaustive: bool
   const winner = best ? winnerOf(search, best, scenario.name) : null;
   const nearestMiss = best ? null : nearestMissOf(candidates);
   const center = candidates.find(({ status }) => status === 'winner') ?? nearestMiss;
-  const implied = plan.implied.map(({ text }) => text);
+  const implied = [...plan.implied.map(({ text }) => text), SUSTAINED];
   const having = (status: Status) => candidates.filter((each) => each.status === status).length;
   const ran = (kind: 'screened' | 'confirmed' | 'failure') =>
     search.candidates.filter((each) => each[kind]).length;

@@ -73,11 +73,12 @@ function defaultKinds(current: Current): StorageKind[] {
   return isOpen && isPlain ? ['local', 'rds', 'aurora', 'neon', 'alloydb'] : [storage];
 }
 
-function defaultPools({ run, poolSize }: Current): number[] {
+function defaultPools({ run, poolSize, primary }: Current): number[] {
   if (poolSize) return [0, Math.ceil(poolSize / 2), 2 * poolSize];
   const groups = [...run.scenario.workload.clients.values()];
   const sessions = groups.reduce((sum, { count }) => sum + count, 0);
-  return sessions > MANY_SESSIONS ? [0, ADDED_POOL_SIZE] : [0];
+  const isTooMany = sessions > Math.min(MANY_SESSIONS, primary.settings.max_connections);
+  return isTooMany ? [0, ADDED_POOL_SIZE] : [0];
 }
 
 /**

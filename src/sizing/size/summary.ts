@@ -60,7 +60,7 @@ function checksOf({ plan }: Search, candidate: Candidate): ComparisonResult[] {
     ...(screened ? screeningResults(plan, screened) : []),
     ...(confirmed ? confirmationResults(plan, confirmed.result) : []),
     ...(failure ? failureResults(plan, failure) : []),
-    ...(screened ? impliedResults(plan, screened) : []),
+    ...(screened ? impliedResults(plan, candidate.run!, screened) : []),
     ...missed,
   ];
   return [...new Map(all.map((check) => [check.text, check])).values()];
