@@ -116,3 +116,12 @@ test('rejected connections do not count as the usual errors of a workload', asyn
   expect((await size(listed)).winner.choice.poolSize).toBe(10);
   expect((await ladderAtPeak(runOf(text), localSimulator())).first).toBe('pool');
 }, 300_000);
+
+test('an outage that outlasts the run misses its limit', async () => {
+  const sizing = await size(
+    scenarioWith(20, 'faults: [{at: 1s, power_off: pg1}]\nslo: [outage.write < 90s]') +
+      '\nsize: {replicas: 0}',
+  );
+  expect(sizing.winner).toBeNull();
+  expect(sizing.nearestMiss.reason).toBe('misses outage.write.ongoing == 0');
+}, 300_000);

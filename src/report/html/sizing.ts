@@ -20,7 +20,11 @@ import { html, Markup } from './markup.ts';
 
 const POLICY = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
 
-export function renderSizingHtml(sizing: Sizing, version: string, ladder: Ladder | null = null): string {
+export function renderSizingHtml(
+  sizing: Sizing,
+  version: string,
+  ladder: Ladder | null = null,
+): string {
   const { scenario, winner, candidates, runnersUp, warnings } = sizing;
   const losers = runnersUp.map((index) => {
     const each = candidates[index]!;

@@ -45,7 +45,8 @@ export function staticObjection(plan: Plan, { choice, run, fixed }: Candidate): 
 
 /** Returns the share of the pilot's demand that `server` in `run` has at least. */
 function leastShare(pilot: Pilot, run: Run, server: string): number {
-  const hasMoreMemory = machineOf(run, server).memoryBytes > machineOf(pilot.run, server).memoryBytes;
+  const hasMoreMemory =
+    machineOf(run, server).memoryBytes > machineOf(pilot.run, server).memoryBytes;
   const isPaced = [...run.scenario.workload.clients.values()].some(({ rate }) => rate === null);
   return hasMoreMemory || isPaced ? LEAST_UNSURE_DEMAND : LEAST_DEMAND;
 }

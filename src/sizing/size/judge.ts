@@ -1,8 +1,9 @@
 /** Evaluates the requirements in each kind of run. */
 import type { ComparisonResult, RunResult } from '../../measure/result.ts';
-import { type Comparison, evaluate } from '../../scenario/expression.ts';
+import { type Comparison, evaluate, metricsOf } from '../../scenario/expression.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { overloadOf } from '../overload.ts';
+import { diskDemand } from '../utilization.ts';
 import type { Plan } from './plan.ts';
 import { isAboutFailure, isSteady, SUSTAINED } from './requirements.ts';
 import type { LoadFigures } from './result.ts';
@@ -11,11 +12,14 @@ function sloWhere(plan: Plan, result: RunResult, keep: (check: Comparison) => bo
   return (result.slo ?? []).filter((_, index) => keep(plan.screening.scenario.slo[index]!));
 }
 
-function highest({ metrics }: RunResult, resource: 'cpu' | 'disk'): number {
-  const names = Object.keys(metrics).filter(
-    (name) => name.startsWith('servers.') && name.endsWith(`.${resource}.utilization`),
-  );
-  return Math.max(0, ...names.map((name) => metrics[name] ?? 0));
+/** A disk's figure includes the write-back that the run ended too early to see. */
+function highest(result: RunResult, resource: 'cpu' | 'disk'): number {
+  const shares = Object.entries(result.metrics).map(([name, value]) => {
+    const [, server, kind] = /^servers\.(.+)\.(cpu|disk)\.utilization$/.exec(name) ?? [];
+    if (kind !== resource) return 0;
+    return kind === 'disk' ? diskDemand(result, server!) : (value ?? 0);
+  });
+  return Math.max(0, ...shares);
 }
 
 export function loadFigures(result: RunResult): LoadFigures {
@@ -75,6 +79,13 @@ export function isScreeningFinal(plan: Plan): boolean {
   return plan.isVarying || (plan.hasFaults && hasAssumed);
 }
 
+/** An outage that the end of the run cuts short proves nothing about a limit on its length. */
+function unfinishedOutages({ screening }: Plan, { metrics }: RunResult): string[] {
+  const limited = screening.scenario.slo.flatMap((check) => metricsOf(check));
+  const names = new Set(limited.map(({ name }) => `${name}.ongoing`));
+  return [...names].filter((name) => (metrics[name] ?? 0) > 0);
+}
+
 /** Evaluates `slo` and the invariants. Loss and downtime count only if the run has faults. */
 export function confirmationResults(plan: Plan, result: RunResult): ComparisonResult[] {
   const violated = (text: string, reason: string): ComparisonResult => {
@@ -92,6 +103,9 @@ export function confirmationResults(plan: Plan, result: RunResult): ComparisonRe
     ),
     ...result.invariants.flatMap(({ name, verdict, why = 'violated' }) =>
       verdict === 'broken' ? [violated(name, why)] : [],
+    ),
+    ...(plan.hasFaults ? unfinishedOutages(plan, result) : []).map((name) =>
+      violated(`${name} == 0`, 'the outage had not ended when the run did'),
     ),
     ...crashes.map((name) => violated(`${name} == 0`, `observed ${result.metrics[name]}`)),
   ];

@@ -80,8 +80,27 @@ export function winnerWarnings(
       'the winner has much less memory than the scenario; only the statements in the workload ' +
         'were considered, so allow for reports, maintenance and growth',
     ),
+    ...trafficWarning(plan, confirmed!),
     ...result.warnings,
   ];
+}
+
+/** Full-page images are most frequent just after a checkpoint, which is where a run starts. */
+function trafficWarning(
+  { current: { primary } }: Plan,
+  { run: { scenario }, result: { metrics } }: NonNullable<Candidate['confirmed']>,
+): string[] {
+  const of = (name: string) => metrics[name] ?? 0;
+  const traffic = (of('cost.zone_traffic') + of('cost.region_traffic')) / of('cost.monthly');
+  const wal = `servers.${primary.name}.wal`;
+  const images = of(`${wal}.fpi_bytes`) / of(`${wal}.bytes`);
+  const isShort = scenario.duration < primary.settings.checkpoint_timeout;
+  return when(
+    isShort && scenario.servers.size > 1 && traffic > 0.1 && images > 0.1,
+    `traffic is ${percent(traffic)} of the bill and may be overstated: the run is shorter than ` +
+      `checkpoint_timeout, and ${percent(images)} of its WAL is full-page images, which become ` +
+      'rarer later in a checkpoint cycle; run the written scenario for longer to see its bill',
+  );
 }
 
 function tradeOffs({ current }: Plan, { choice }: Winner): string[] {
