@@ -66,7 +66,7 @@ size: {instances: r6gd.large, replicas: 2, pool_sizes: 4,
   expect(renderSizing(sizing, plainStyle())).toContain(`nearest miss: ${sizing.nearestMiss.label}`);
 }, 300_000);
 
-/** Every transaction takes 20 ms on the reference CPU, and 26 ms on an m7g. */
+/** Every transaction takes 20 ms of CPU time, on any instance type. */
 const cpuBound = (clients, rest) => `
 duration: 10s
 hardware: {db: {instance: m7g.large, profile: {costs: {statements: {select: {execute: 20ms}}}}}}
@@ -78,7 +78,7 @@ ${rest}`;
 
 test('the CPU bound prunes only candidates that fail in the exhaustive search', async () => {
   const text = cpuBound(
-    'count: 16, rate: 100/s',
+    'count: 16, rate: 120/s',
     `slo: [latency.p50 < 60s]
 size: {instances: [m7g.medium, m7g.large, m6i.large, m7g.xlarge, m7g.2xlarge]}`,
   );
@@ -94,7 +94,7 @@ size: {instances: [m7g.medium, m7g.large, m6i.large, m7g.xlarge, m7g.2xlarge]}`,
 test('a backlog that grows slowly loses, however lax the latency limit', async () => {
   const sizing = await size(
     cpuBound(
-      'count: 4, rate: 41/s',
+      'count: 4, rate: 54/s',
       'slo: [latency.p50 < 60s]\nsize: {instances: [m7g.medium, m7g.large]}',
     ),
   );
@@ -124,4 +124,10 @@ test('an outage that outlasts the run misses its limit', async () => {
   );
   expect(sizing.winner).toBeNull();
   expect(sizing.nearestMiss.reason).toBe('misses outage.write.ongoing == 0');
+}, 300_000);
+
+test('RDS Multi-AZ fails over within its documented 120 s', async () => {
+  const slo = 'slo: [commits.lost == 0, outage.write < 120s]';
+  const sizing = await size(scenarioWith(5, `${slo}\nsize: {storage: rds, replicas: 1}`));
+  expect(sizing.winner.choice).toMatchObject({ storage: 'rds', replicas: 1 });
 }, 300_000);

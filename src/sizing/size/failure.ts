@@ -12,9 +12,9 @@ const NEON_RETURNS_AFTER = 10 * SECOND;
 const RECOVERY = 60 * SECOND;
 
 export const STANDARD_FAILURE =
-  'the primary is cut off from its standbys for 1 s under load and then loses power. Its host ' +
-  'returns with its disk after 5 min (on Neon, a new one after 10 s). A probe with short ' +
-  'timeouts measures the downtime';
+  'the primary is cut off from its standbys for 1 s under load (except from an RDS mirror) and ' +
+  'then loses power. Its host returns with its disk after 5 min (on Neon, a new one after 10 s). ' +
+  'A probe with short timeouts measures the downtime';
 
 /** Adds the standard failure to `values`, those of the screening run `window`. */
 export function addStandardFailure(values: Values, window: Run, current: Current): void {
@@ -25,8 +25,11 @@ export function addStandardFailure(values: Values, window: Run, current: Current
     .map(({ name }) => name);
   const away = primary.storage.kind === 'neon' ? NEON_RETURNS_AFTER : HOST_RETURNS_AFTER;
   const cut = { at: timeText(CUT_OFF_AT), partition: [[primary.name], standbys], for: '1100ms' };
+  // The cut exposes asynchronous replication. The model of a Multi-AZ instance would abandon its
+  // synchronous mirror at once, and then never fail over.
+  const isMirrored = 'rds' in values && standbys.length === 1;
   values['faults'] = [
-    ...(standbys.length > 0 ? [cut] : []),
+    ...(standbys.length > 0 && !isMirrored ? [cut] : []),
     { at: timeText(POWER_OFF_AT), power_off: primary.name, for: timeText(away) },
   ];
   values['duration'] = timeText(POWER_OFF_AT + away + RECOVERY);
