@@ -1,8 +1,8 @@
 /** Judges the result of one configuration on the ladder. */
 import type { ComparisonResult, RunResult } from '../../measure/result.ts';
 import type { Run } from '../../scenario/variants.ts';
-import { overloadOf } from '../overload.ts';
 import { rejectionsIn } from '../size/rejections.ts';
+import { unsustained } from '../size/sustained.ts';
 import { bottleneck, type Resource } from '../utilization.ts';
 
 export interface Outcome {
@@ -60,7 +60,7 @@ function objectionTo(run: Run, result: RunResult): string | null {
   if (rejectionsIn(result) > REJECTION_TOLERANCE * (metrics['latency.count'] ?? 0))
     return 'transactions fail for lack of connections or other resources';
   // Other errors are compared with today's instead, since a workload may include some.
-  return overloadOf(run, { ...result, metrics: { ...metrics, errors: 0 } });
+  return unsustained(run, result);
 }
 
 const BROKEN_SESSIONS = 'transaction pooling breaks session state that the scripts use';

@@ -2,11 +2,11 @@
 import type { ComparisonResult, RunResult } from '../../measure/result.ts';
 import { type Comparison, evaluate, metricsOf } from '../../scenario/expression.ts';
 import type { Run } from '../../scenario/variants.ts';
-import { overloadOf } from '../overload.ts';
 import { diskDemand } from '../utilization.ts';
 import type { Plan } from './plan.ts';
 import { isAboutFailure, isSteady, SUSTAINED } from './requirements.ts';
 import type { LoadFigures } from './result.ts';
+import { unsustained } from './sustained.ts';
 
 function sloWhere(plan: Plan, result: RunResult, keep: (check: Comparison) => boolean) {
   return (result.slo ?? []).filter((_, index) => keep(plan.screening.scenario.slo[index]!));
@@ -35,7 +35,7 @@ export function loadFigures(result: RunResult): LoadFigures {
 
 /** Checks that a run at a constant load and without faults could go on. Errors are judged apart. */
 export function sustainedResult(run: Run, result: RunResult): ComparisonResult {
-  const why = overloadOf(run, { ...result, metrics: { ...result.metrics, errors: 0 } });
+  const why = unsustained(run, result);
   const holds = why === null;
   const reason = why ?? 'no backlog or lag grows';
   return { text: SUSTAINED, left: holds ? 0 : 1, right: 0, holds, reason };
