@@ -2,7 +2,6 @@ import type { Nanoseconds } from '../../kernel/time.ts';
 import { SERVER_STATES } from '../../postgres/events.ts';
 import type { Lsn } from '../../postgres/lsn.ts';
 import { type MetricDefinition, type MetricFamily, type MetricSheet, SUFFIXES } from '../family.ts';
-import type { GaugeSummary } from '../gauge.ts';
 import { Histogram } from '../histogram.ts';
 import { BATCH, type Entries, type Journal } from '../journal.ts';
 import type { Observed } from '../observed.ts';
@@ -123,11 +122,6 @@ class ClusterMeter {
 const PRIMARY = SERVER_STATES.indexOf('primary');
 const HOT_STANDBY = SERVER_STATES.indexOf('hot standby');
 
-/** The lag of a server that has never run as a standby: null for every suffix. */
-const NO_LAG = Object.fromEntries(SUFFIXES.gauge.map((each) => [each, null])) as {
-  [suffix in keyof GaugeSummary]: null;
-};
-
 class ReplicationMeter {
   private readonly run: Observed;
   private readonly replies: Journal;
@@ -180,9 +174,12 @@ class ReplicationMeter {
       if (!this.counts[index]) return;
       const lags = this.of(index).lags[index]!;
       STEPS.forEach((step, i) => {
-        const lag = this.isIdle[index] ? null : lags[i]!;
-        sheet.gauge(`${prefix}${step}_lag`, lag?.inSeconds() ?? NO_LAG);
-        sheet.gauge(`${prefix}${step}_lag.bytes`, lag?.inBytes() ?? NO_LAG);
+        const gauges = { lag: lags[i]!.inSeconds(), 'lag.bytes': lags[i]!.inBytes() };
+        for (const [unit, summary] of Object.entries(gauges)) {
+          const gauge = `${prefix}${step}_${unit}`;
+          if (!this.isIdle[index]) sheet.gauge(gauge, summary);
+          else for (const suffix of SUFFIXES.gauge) sheet.put(`${gauge}.${suffix}`, null);
+        }
       });
       REPORTED.forEach((step, i) => {
         sheet.distribution(`${prefix}reported.${step}_lag`, this.reported[index]![i]!, 1e-9);
