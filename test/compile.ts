@@ -16,4 +16,5 @@ export function compile(): void {
   if (sources.every((name) => statSync(`${ROOT}src/${name}`).mtimeMs < compiled)) return;
   const words = ['tsc', '-p', 'tsconfig.build.json', '--noCheck', '--declaration', 'false'];
   execFileSync('npx', words, { cwd: ROOT, stdio: 'inherit' });
+  execFileSync(process.execPath, ['dist/cli/write-assets.js'], { cwd: ROOT, stdio: 'inherit' });
 }

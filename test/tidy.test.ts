@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join, normalize } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { SCRIPTS } from '../src/cli/assets.ts';
 import * as house from './helpers/house.ts';
 import {
   functionsOf,
@@ -157,6 +158,8 @@ describe('finish', () => {
       'src/cli/worker.ts',
       'src/cli/plans/pglite-worker.ts',
       'src/cli/write-schema.ts',
+      'src/cli/write-assets.ts',
+      ...Object.values(SCRIPTS),
     ];
     const byPath = new Map(SOURCES.map((file) => [file.path, file]));
     const benches = BENCHES.map((file) => file.path);

@@ -13,7 +13,8 @@ export const STOREYS: readonly (readonly string[])[] = [
   ['measure'],
   ['scenario'],
   ['sizing'],
-  ['report', 'testing', 'calibrate', 'import', 'player'],
+  ['report', 'testing', 'calibrate', 'import'],
+  ['player'],
   ['cli'],
 ];
 

@@ -1,0 +1,17 @@
+import { readFileSync } from 'node:fs';
+
+/** The entry point of each browser script, which the build bundles into one file. */
+export const SCRIPTS = {
+  report: 'src/report/browser/main.ts',
+  player: 'src/player/page/main.ts',
+  'player-worker': 'src/player/worker.ts',
+} as const;
+
+/** The package's root, whether this module runs from `src` or from `dist`. */
+export const ROOT = new URL('../../', import.meta.url);
+export const ASSETS = new URL('dist/assets/', ROOT);
+
+/** Returns a bundled script, or the style sheets that it imports. */
+export function asset(name: `${keyof typeof SCRIPTS}.${'js' | 'css'}`): string {
+  return readFileSync(new URL(name, ASSETS), 'utf8');
+}
