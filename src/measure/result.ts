@@ -55,6 +55,39 @@ export interface RunEvent {
   text: string;
 }
 
+/** Checkpoints or recovery conflicts of one server. Frequent ones are merged into one mark. */
+export interface RunMark {
+  /** The simulated second at which the first one began. */
+  t: number;
+  /** The second at which the last one ended; null for a checkpoint that did not complete. */
+  until: number | null;
+  kind: 'checkpoint' | 'conflict';
+  server: string;
+  /** `timed` or `requested` for checkpoints; the conflict type, such as `snapshot`. */
+  reason: string;
+  count: number;
+}
+
+/** One SQL statement on one server after the warm-up, as in pg_stat_statements. */
+export interface StatementResult {
+  server: string;
+  query: string;
+  /** The transactions that contain the statement. */
+  transactions: string[];
+  /** Successful executions. All other figures, except `errors`, are of these. */
+  calls: number;
+  errors: number;
+  /** Time in the server, in seconds. The mean and maximum are null without calls. */
+  totalTime: number;
+  meanTime: number | null;
+  maxTime: number | null;
+  /** Totals over all calls; null if the model does not know them for this statement. */
+  rows: number | null;
+  buffersHit: number | null;
+  buffersRead: number | null;
+  walBytes: number | null;
+}
+
 /** An acknowledged commit that is missing from the surviving timeline. */
 export interface LostCommit {
   session: string;
@@ -209,6 +242,10 @@ export interface RunResult {
   estimated?: Estimation;
   series: { readonly [name: string]: SeriesPoints };
   events: RunEvent[];
+  /** Checkpoints and recovery conflicts in time order; absent if none, and in estimates. */
+  marks?: RunMark[];
+  /** By total time, highest first; absent if there are none, or in estimates. */
+  statements?: StatementResult[];
   outages: Outage[];
   /** Lost commits, up to 100,000; `commits.lost` has the full count. */
   losses: LostCommit[];
