@@ -1,1 +1,1 @@
-export {};
+import './chart.css';

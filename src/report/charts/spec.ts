@@ -1,0 +1,73 @@
+/** Charts as plain data. `browser/chart.ts` draws them. */
+import type { Unit } from '../units.ts';
+
+export interface Line {
+  readonly name: string;
+  /** The index of the line's colour, dash pattern and symbol. */
+  readonly style: number;
+  /** The variant whose toggle hides the line. */
+  readonly variant?: string;
+  /** Ascending. On a time axis, each value starts an interval that lasts until the next. */
+  readonly x: readonly number[];
+  /** In SI base units; null is a gap. */
+  readonly y: readonly (number | null)[];
+  /** On a time axis: the end of the last interval. The default is the end of the axis. */
+  readonly end?: number;
+  /** A thin dotted line to compare with, such as the offered load. */
+  readonly isReference?: boolean;
+  /** In a chart of points: leaves the points unconnected. */
+  readonly isScatter?: boolean;
+  /** In a chart of points: how each point is drawn and explained. */
+  readonly points?: readonly Point[];
+}
+
+export interface Point {
+  readonly note?: string;
+  /** Hollow points failed a check; a ring singles a point out. */
+  readonly look?: 'hollow' | 'ringed';
+  /** The confidence interval of the value. */
+  readonly interval?: readonly [low: number, high: number];
+}
+
+/** An instant or a period on a time axis. */
+export interface Mark {
+  readonly kind: 'fault' | 'failover' | 'conflict' | 'checkpoint';
+  readonly t: number;
+  readonly until?: number;
+  readonly text: string;
+  /** The variants in which it happened; all of them if absent. */
+  readonly variants?: readonly string[];
+}
+
+export type XAxis =
+  | { readonly kind: 'time'; readonly end: number }
+  | { readonly kind: 'number'; readonly label: string; readonly unit: Unit }
+  /** The lines' `x` are indexes into `names`. */
+  | { readonly kind: 'category'; readonly label: string; readonly names: readonly string[] };
+
+export interface Chart {
+  readonly title: string;
+  /** A time axis gives step lines; the other axes give points. */
+  readonly x: XAxis;
+  readonly unit: Unit;
+  readonly lines: readonly Line[];
+  /** Stacks the lines, which must share their `x`, as areas. */
+  readonly isStacked?: boolean;
+  /** The y axis reaches at least this value, so that neighbouring charts can be compared. */
+  readonly top?: number;
+  readonly marks?: readonly Mark[];
+  /** Horizontal rules, such as a latency objective. */
+  readonly limits?: readonly { readonly y: number; readonly text: string }[];
+  /** The variant whose toggle hides the whole chart. */
+  readonly variant?: string;
+  /** Takes half the width of a section. */
+  readonly isSmall?: boolean;
+}
+
+/** Charts that share their variant toggles, and whose time charts zoom together. */
+export interface Section {
+  readonly variants: readonly { readonly name: string; readonly style: number }[];
+  /** Drawn on every time chart. */
+  readonly marks: readonly Mark[];
+  readonly charts: readonly Chart[];
+}
