@@ -1,0 +1,62 @@
+/** The page's side of the protocol: reads the embedded data and runs simulations in workers. */
+import {
+  DATA_ID,
+  type PackedScenario,
+  type PlayerData,
+  type RunRequest,
+  WORKER_ID,
+  type WorkerReply,
+  type WorkerRequest,
+} from './protocol.ts';
+
+/** Workers that have finished a run. Their code is compiled and optimized already. */
+const idle: Worker[] = [];
+let workerUrl: string | undefined;
+
+export function readPlayerData(): PlayerData {
+  return embedded(DATA_ID);
+}
+
+/**
+ * Starts a run in a worker of its own, so that several can run at once. Returns a function that
+ * cancels the run; `onReply` is not called after that.
+ */
+export function startRun(
+  scenario: PackedScenario,
+  run: RunRequest,
+  onReply: (reply: WorkerReply) => void,
+): () => void {
+  const worker = idle.pop() ?? newWorker();
+  let isRunning = true;
+  const cancel = () => {
+    if (isRunning) worker.terminate();
+    isRunning = false;
+  };
+  worker.onmessage = ({ data }: MessageEvent<WorkerReply>) => {
+    if (!isRunning) return;
+    if (data.kind === 'finished' || data.kind === 'problems') {
+      isRunning = false;
+      idle.push(worker);
+    }
+    onReply(data);
+  };
+  worker.onerror = ({ message }) => {
+    if (!isRunning) return;
+    cancel();
+    onReply({ kind: 'problems', problems: [`The simulator stopped: ${message ?? 'no reason'}`] });
+  };
+  worker.postMessage({ scenario, run } satisfies WorkerRequest);
+  return cancel;
+}
+
+/** A page that was opened from a file may start workers only from a Blob. */
+function newWorker(): Worker {
+  workerUrl ??= URL.createObjectURL(
+    new Blob([embedded<string>(WORKER_ID)], { type: 'text/javascript' }),
+  );
+  return new Worker(workerUrl);
+}
+
+function embedded<Value>(id: string): Value {
+  return JSON.parse(document.getElementById(id)!.textContent!);
+}

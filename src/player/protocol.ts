@@ -1,0 +1,138 @@
+/** The data that the player's page embeds, and the messages between the page and its worker. */
+import type { PlainValue, RunEvent, RunResult } from '../measure/result.ts';
+import type { Topology } from '../report/topology/topology.ts';
+import type { FileText } from '../scenario/resolve/context.ts';
+import type { Planned } from '../workload/planner/request.ts';
+import type { Frame } from './frame-model.ts';
+
+/** The ids of the page's elements: the player's root, `PlayerData` and the worker's source. */
+export const ROOT_ID = 'player';
+export const DATA_ID = 'player-data';
+export const WORKER_ID = 'player-worker';
+
+export interface PlayerData {
+  /** The version of pgherd. */
+  readonly version: string;
+  /** One scenario for `pgherd play FILE`; those of all lessons for the course. */
+  readonly scenarios: readonly PackedScenario[];
+  /** Empty unless the page is the course. */
+  readonly lessons: readonly Lesson[];
+  /** The variants of the first scenario to open side by side: one or two. Empty for the course. */
+  readonly variants: readonly string[];
+  /** The seed from the command line; null means each variant's own. */
+  readonly seed: number | null;
+}
+
+/** A scenario with everything that loading it needs. */
+export interface PackedScenario {
+  readonly name: string;
+  readonly title: string;
+  /** The scenario's lesson, in Markdown. */
+  readonly lesson: string;
+  /** The file name to show in problems, without its folder. */
+  readonly file: string;
+  readonly text: string;
+  /** The command line's `--set` options. */
+  readonly set: readonly string[];
+  /** The base, the variants and the sweep points. */
+  readonly variants: readonly { readonly name: string; readonly title: string }[];
+  readonly files: readonly (readonly [name: string, file: FileText])[];
+  /** Postgres's answers, by the text of the request. */
+  readonly plans: readonly (readonly [request: string, answer: Planned])[];
+}
+
+/** A lesson of the course. All text is plain. */
+export interface Lesson {
+  /** For the address: `#async-failover`. */
+  readonly id: string;
+  readonly title: string;
+  /** The `name` of one of the page's scenarios. */
+  readonly scenario: string;
+  /** The situation, shown before the question. */
+  readonly setup: string;
+  readonly question: string;
+  readonly choices: readonly string[];
+  /** The index of the correct choice. */
+  readonly answer: number;
+  /** The left and the right side. */
+  readonly sides: readonly [LessonSide, LessonSide];
+  /** What to look at during playback. */
+  readonly watch: string;
+  /** The figures of the reveal, each read from both sides' results: see `reveal.ts`. */
+  readonly figures: readonly { readonly label: string; readonly metric: string }[];
+  /** Why the answer is right. It contains no results. */
+  readonly explanation: string;
+  /** A change to make on one side after the reveal. */
+  readonly experiment: SettingChange & { readonly side: 0 | 1; readonly prompt: string };
+}
+
+export interface LessonSide {
+  readonly variant: string;
+  readonly label: string;
+}
+
+/** A change as `--set` makes it. `value` is YAML text; `null` removes the key. */
+export interface SettingChange {
+  readonly path: string;
+  readonly value: string;
+}
+
+/** A fault that the user added. */
+export interface AddedFault {
+  /** The simulated second. Everything up to and including this time stays as it was. */
+  readonly at: number;
+  /** The seconds after which the fault is undone; absent means never. */
+  readonly for?: number;
+  /** As in a scenario: `{ power_off: 'pg1' }` or `{ partition: [['pg1'], ['pg2']] }`. */
+  readonly action: { readonly [kind: string]: PlainValue };
+}
+
+/** Everything that determines a run of a scenario. */
+export interface RunRequest {
+  readonly variant: string;
+  /** Null means the variant's own seed. */
+  readonly seed: number | null;
+  readonly changes: readonly SettingChange[];
+  readonly faults: readonly AddedFault[];
+}
+
+/** A setting that is worth changing in this scenario. */
+export interface Setting {
+  readonly path: string;
+  /** A short name, such as `synchronous_commit`. */
+  readonly label: string;
+  readonly description: string;
+  /** The value in this run, as YAML text. */
+  readonly value: string;
+  /** Values to offer, as YAML text. Others may be valid too. */
+  readonly choices: readonly string[];
+}
+
+/** What is known about a run before it is simulated. */
+export interface RunStart {
+  readonly title: string;
+  readonly seed: number;
+  /** In seconds. */
+  readonly duration: number;
+  readonly warmup: number;
+  readonly topology: Topology;
+  readonly settings: readonly Setting[];
+  /** This run as a scenario file. `pgherd run` gives it the same digest. */
+  readonly saved: { readonly file: string; readonly text: string };
+}
+
+/** The only message to the worker. A run is cancelled by terminating the worker. */
+export interface WorkerRequest {
+  readonly scenario: PackedScenario;
+  readonly run: RunRequest;
+}
+
+/**
+ * The replies to a request: `started`, any number of `frames`, then `finished`. `problems` may come
+ * at any point, and ends the run. Frames are in time order, but not evenly spaced.
+ */
+export type WorkerReply =
+  | { readonly kind: 'started'; readonly start: RunStart }
+  | { readonly kind: 'frames'; readonly frames: Frame[]; readonly events: RunEvent[] }
+  | { readonly kind: 'finished'; readonly result: RunResult }
+  | { readonly kind: 'problems'; readonly problems: string[] };
