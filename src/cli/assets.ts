@@ -15,3 +15,8 @@ export const ASSETS = new URL('dist/assets/', ROOT);
 export function asset(name: `${keyof typeof SCRIPTS}.${'js' | 'css'}`): string {
   return readFileSync(new URL(name, ASSETS), 'utf8');
 }
+
+/** Returns the script and style sheet of the charts in reports. */
+export function reportAssets(): { script: string; style: string } {
+  return { script: asset('report.js'), style: asset('report.css') };
+}

@@ -1,6 +1,7 @@
 /** `pgherd capacity FILE`. The search and its reports are loaded only when it runs. */
 import { type Command, Option } from 'commander';
 import { formatProblem } from '../../scenario/problem.ts';
+import { reportAssets } from '../assets.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import type { Io } from '../io.ts';
 import {
@@ -78,7 +79,8 @@ async function capacity(
     {
       text: (style) => renderCapacityText(report, style),
       json: () => report,
-      html: async () => (await import('../../report/capacity/page.ts')).renderCapacityHtml(report),
+      html: async () =>
+        (await import('../../report/capacity/page.ts')).renderCapacityHtml(report, reportAssets()),
     },
     variants.every(meetsSloToday) ? passed : EXIT.failed,
     options,

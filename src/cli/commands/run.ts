@@ -10,6 +10,7 @@ import { firstOfEach } from '../../report/verdicts.ts';
 import type { Causes } from '../../scenario/outage-causes.ts';
 import { formatProblem, problemText } from '../../scenario/problem.ts';
 import { nearest } from '../../scenario/suggest.ts';
+import { reportAssets } from '../assets.ts';
 import { EXIT, type ExitStatus, statusOf } from '../exit.ts';
 import { findScenario } from '../files.ts';
 import { interruptibly } from '../interrupt.ts';
@@ -259,7 +260,7 @@ export async function publish(
 /** Renders the HTML report, importing the chart code only when it is needed. */
 async function page(report: Report): Promise<string> {
   const { renderHtml } = await import('../../report/html/page.ts');
-  return interruptibly(() => renderHtml(report));
+  return interruptibly(() => renderHtml(report, reportAssets()));
 }
 
 /** Prints an internal error with the command that reproduces it. */

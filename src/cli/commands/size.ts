@@ -10,6 +10,7 @@ import type { Ladder } from '../../sizing/ladder/ladder.ts';
 import { CannotSize } from '../../sizing/size/plan.ts';
 import type { Sizing } from '../../sizing/size/result.ts';
 import { findSize } from '../../sizing/size/size.ts';
+import { reportAssets } from '../assets.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import type { Io } from '../io.ts';
 import { writeWhole } from '../output-files.ts';
@@ -92,7 +93,7 @@ async function sizeCommand(
         (ladder === null ? '' : `\n${ladderText(ladder, style).join('\n')}\n`) +
         (written === null ? '' : `\nwrote the winner to ${written}\n`),
       json: () => ({ pgherd: io.version, ...sizing, ladder, written }),
-      html: () => renderSizingHtml(sizing, io.version, ladder),
+      html: () => renderSizingHtml(sizing, io.version, ladder, reportAssets()),
     },
     sizing.winner ? EXIT.held : EXIT.failed,
     options,

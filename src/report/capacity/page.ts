@@ -1,8 +1,9 @@
 /** Renders the result of a capacity search as a self-contained HTML page without scripts. */
 import type { CapacityReport, VariantCapacity } from '../../sizing/capacity/result.ts';
 import { legend } from '../html/chart.ts';
-import { STYLE_SHEET } from '../html/look.ts';
-import { html, Markup } from '../html/markup.ts';
+import { DOCUMENT_STYLE } from '../html/document-style.ts';
+import { html, type Markup } from '../html/markup.ts';
+import { type Assets, renderPage } from '../html/shell.ts';
 import { COLOURS } from '../html/shown.ts';
 import { pointNames } from '../tables.ts';
 import { formatNumber, formatSeconds } from '../units.ts';
@@ -17,22 +18,19 @@ import {
   warningsOf,
 } from './wording.ts';
 
-const POLICY = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
 const [WIDTH, HEIGHT] = [960, 320];
 const [LEFT, RIGHT, TOP, BOTTOM] = [76, 44, 12, 24];
 
-export function renderCapacityHtml({ scenario, variants, version }: CapacityReport): string {
+export function renderCapacityHtml(
+  { scenario, variants, version }: CapacityReport,
+  assets?: Assets,
+): string {
   const names = pointNames(variants.map(({ variant }) => variant));
   const details = variants.map(
     (found, i) => html`<details${i === 0 ? ' open' : ''}><summary><strong>${names[i]!}</strong>
 </summary><p>${answerOf(found)}</p>${table(probeRows(found))}</details>`,
   );
-  return html`<!doctype html>
-<html lang="en"><head><meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="${new Markup(POLICY)}">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<title>Capacity of ${scenario}</title><style>${new Markup(STYLE_SHEET)}</style></head><body>
-<h1>Capacity of ${scenario}</h1>
+  const body = html`<h1>Capacity of ${scenario}</h1>
 <p><strong>${names[0]!}:</strong> ${answerOf(variants[0]!)}</p>
 <p class="facts">${criterionOf(variants)}</p>
 ${table(summaryRows(variants, names))}
@@ -41,8 +39,14 @@ ${warningsOf(variants, names).map((text) => html`<p class="doubtful">Warning: ${
 ${notesOf(variants).map((text) => html`<p class="why">${text}</p>`)}
 <h2>Loads that were simulated</h2>
 ${details}
-<footer>pgherd ${version}, seed ${variants[0]!.seed}</footer></body></html>
-`.text;
+<footer>pgherd ${version}, seed ${variants[0]!.seed}</footer>`;
+  const styles = [DOCUMENT_STYLE, assets?.style ?? ''];
+  return renderPage({
+    title: `Capacity of ${scenario}`,
+    body,
+    styles,
+    scripts: assets ? [assets.script] : [],
+  });
 }
 
 function table([head, ...rows]: string[][]): Markup {

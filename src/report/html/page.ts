@@ -13,23 +13,21 @@ import { pointNames } from '../tables.ts';
 import { formatCount } from '../units.ts';
 import { firstOfEach, INVARIANT_LABELS, outcomeOf, sides } from '../verdicts.ts';
 import { bills } from './bill.ts';
+import { DOCUMENT_STYLE } from './document-style.ts';
 import { estimation } from './estimation.ts';
 import { figures } from './figures.ts';
 import { lessonMarkup } from './lesson.ts';
-import { STYLE_SHEET } from './look.ts';
-import { type Content, html, Markup } from './markup.ts';
+import { type Content, html, type Markup } from './markup.ts';
 import { outages } from './outages.ts';
 import { overTime } from './over-time.ts';
+import { type Assets, renderPage } from './shell.ts';
 import { COLOURS, type Shown, sign } from './shown.ts';
 import { waits } from './waits.ts';
 
 const MOST_EVENTS = 200;
 const MOST_LOSSES = 50;
 
-/** No script, frame, form or network request, even if markup got past the sanitizer. */
-const POLICY = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
-
-export function renderHtml(report: Report): string {
+export function renderHtml(report: Report, assets?: Assets): string {
   const { scenario, summary, version } = report;
   const first = firstOfEach(report.runs);
   const names = pointNames(first.map(({ variant }) => variant));
@@ -38,12 +36,7 @@ export function renderHtml(report: Report): string {
   const stories = shown
     .filter(hasStory)
     .map((each, i) => story(each, i === 0 || each.run.verdict !== 'held', title));
-  const page = html`<!doctype html>
-<html lang="en"><head><meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="${new Markup(POLICY)}">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<title>${title}</title><style>${new Markup(STYLE_SHEET)}</style></head><body>
-<h1>${title}</h1>
+  const body = html`<h1>${title}</h1>
 <p class="facts">${factsOf(report)}</p>
 ${lessonMarkup(scenario.lesson ?? '')}
 ${figures(shown, report)}${estimation(first)}
@@ -55,9 +48,9 @@ ${outages(shown, report.causes)}${bills(shown)}
 ${stories.length > 0 ? html`<h2>Checks and events</h2>` : null}
 ${stories}
 <footer>pgherd ${version}. The same scenario, seed and version give the same results everywhere.
-</footer></body></html>
-`;
-  return page.text;
+</footer>`;
+  const styles = [DOCUMENT_STYLE, assets?.style ?? ''];
+  return renderPage({ title: title, body, styles, scripts: assets ? [assets.script] : [] });
 }
 
 function factsOf(report: Report): string {

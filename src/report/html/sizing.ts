@@ -15,27 +15,22 @@ import {
   reasonText,
 } from '../sizing-figures.ts';
 import { plainStyle } from '../style.ts';
-import { STYLE_SHEET } from './look.ts';
-import { html, Markup } from './markup.ts';
-
-const POLICY = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
+import { DOCUMENT_STYLE } from './document-style.ts';
+import { html, type Markup } from './markup.ts';
+import { type Assets, renderPage } from './shell.ts';
 
 export function renderSizingHtml(
   sizing: Sizing,
   version: string,
   ladder: Ladder | null = null,
+  assets?: Assets,
 ): string {
   const { scenario, winner, candidates, runnersUp, warnings } = sizing;
   const losers = runnersUp.map((index) => {
     const each = candidates[index]!;
     return `${costText(each)}, ${each.label}: ${reasonText(each)}`;
   });
-  return html`<!doctype html>
-<html lang="en"><head><meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="${new Markup(POLICY)}">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<title>Sizing ${scenario}</title><style>${new Markup(STYLE_SHEET)}</style></head><body>
-<h1>Sizing ${scenario}</h1>
+  const body = html`<h1>Sizing ${scenario}</h1>
 <p class="facts">${currentText(sizing)}</p>
 ${winner ? winnerMarkup(sizing, winner) : missMarkup(sizing)}
 ${warnings.length > 0 ? html`<h2>Warnings</h2>${list(warnings)}` : null}
@@ -46,8 +41,14 @@ ${tableOf(frontierRows(sizing))}
 ${ladder && ladderMarkup(ladder)}
 <h2>Search</h2>
 <p>${countsText(sizing)}</p>
-<footer>pgherd ${version}</footer></body></html>
-`.text;
+<footer>pgherd ${version}</footer>`;
+  const styles = [DOCUMENT_STYLE, assets?.style ?? ''];
+  return renderPage({
+    title: `Sizing ${scenario}`,
+    body,
+    styles,
+    scripts: assets ? [assets.script] : [],
+  });
 }
 
 function winnerMarkup(sizing: Sizing, winner: Winner): Markup {
