@@ -8,12 +8,22 @@ import { allOf, type Meter, MetricSheet } from './family.ts';
 import type { OperationHistory } from './history/history.ts';
 import { InvariantWatches, type Promised } from './invariants/watches.ts';
 import type { LedgerReport } from './ledger.ts';
+import { Marks } from './marks.ts';
 import type { Observed } from './observed.ts';
 import { Outages } from './outages.ts';
 import { OverTime } from './over-time.ts';
-import type { BillItem, InvariantResult, LostCommit, Outage, RunEvent } from './result.ts';
+import type {
+  BillItem,
+  InvariantResult,
+  LostCommit,
+  Outage,
+  RunEvent,
+  RunMark,
+  StatementResult,
+} from './result.ts';
 import type { SeriesPoints } from './series.ts';
 import { SharedMeters } from './shared-meters.ts';
+import { Statements } from './statements.ts';
 
 /** The measurements of one run. */
 export interface Measured {
@@ -22,6 +32,8 @@ export interface Measured {
   /** See `MetricSheet.withUnfinished`. */
   readonly withUnfinished: ReadonlyMap<string, number>;
   readonly series: { [name: string]: SeriesPoints };
+  readonly marks: RunMark[];
+  readonly statements: StatementResult[];
   readonly bill: BillItem[];
   readonly ledger: LedgerReport;
   /** The first commits lost after the warm-up. */
@@ -53,6 +65,8 @@ export class Measures {
   private readonly checks: readonly ConsistencyCheck[];
   private readonly invariants: InvariantWatches;
   private readonly overTime: OverTime;
+  private readonly marks: Marks;
+  private readonly statements: Statements;
   private readonly outages: Outages;
   private readonly alerts: Alerts;
   /** The meters whose gauges alert rules read. */
@@ -70,6 +84,8 @@ export class Measures {
     const meters = FAMILIES.map((family) => family.measure(run, this.shared));
     this.meters = meters.filter((meter) => meter !== null);
     this.overTime = new OverTime(run);
+    this.marks = new Marks(run);
+    this.statements = Statements.of(run);
     this.outages = new Outages(run, this.shared.failovers);
     this.checks = consistencyChecks(run, this.shared);
     this.invariants = new InvariantWatches(run, this.shared, listed);
@@ -101,6 +117,7 @@ export class Measures {
       throw new Error(`the warm-up ends at ${warmup} ns, but the clock shows ${clock.now} ns`);
     }
     for (const meter of this.meters) meter.restart();
+    this.statements.restart();
     this.alerts.restart(clock.now);
     this.warm = true;
   }
@@ -118,6 +135,7 @@ export class Measures {
     if (!this.warm) {
       if (clock.now > warmup) throw new Error('the end of the warm-up was never recorded');
       for (const meter of this.meters) meter.restart();
+      this.statements.restart();
     }
     this.shared.failovers.conclude();
     const sheet = new MetricSheet(Math.max(0, clock.now - warmup));
@@ -129,6 +147,8 @@ export class Measures {
       metrics: sheet.values,
       withUnfinished: sheet.withUnfinished,
       series: { ...this.overTime.points(), ...allOf(this.meters).series?.() },
+      marks: this.marks.results(),
+      statements: this.statements.results(),
       bill: sheet.bill,
       ledger,
       losses: [...ledger.losses],

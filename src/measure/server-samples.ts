@@ -1,6 +1,7 @@
 import type { DiskUsage } from '../hardware/disk.ts';
 import { type Nanoseconds, SECOND, toSeconds } from '../kernel/time.ts';
 import type { Observed, ObservedHost, ObservedInstance } from './observed.ts';
+import { Samples } from './samples.ts';
 import type { SeriesPoints } from './series.ts';
 
 /** The series plotted per server; each name is prefixed with `servers.<server>.`. */
@@ -30,38 +31,44 @@ interface Counted {
  */
 export class ServerSamples {
   private readonly run: Observed;
-  private readonly instants: number[] = [];
-  /** Per server, the `SAMPLED` values at the first time, then at the second, and so on. */
-  private readonly values: number[][];
+  private readonly samples: Samples;
   private counted: Counted[];
   /** Per server, the disk usage samples since the start of the window. */
   private readonly disks: DiskUsage[][];
-  private since: Nanoseconds;
   /** Each cluster's latest primary. Replay lag is measured against its flush position. */
   private readonly leaders: (ObservedInstance | undefined)[] = [];
 
   constructor(run: Observed) {
     this.run = run;
-    this.since = run.clock.now;
-    this.values = run.instances.map(() => []);
+    this.samples = new Samples(run.clock, (elapsed) => this.read(elapsed));
     this.counted = run.instances.map((instance) => this.countersOf(instance));
     this.disks = run.instances.map(({ server }) => [server.host.disk.usage()]);
   }
 
   sample(): void {
-    const { clock, instances, clusterOf } = this.run;
-    const elapsed = clock.now - this.since;
-    if (elapsed <= 0) return;
+    this.samples.take();
+  }
+
+  points(): { [name: string]: SeriesPoints } {
+    const names = this.run.instances.flatMap(({ server: { name } }) =>
+      SAMPLED.map((what) => `servers.${name}.${what}`),
+    );
+    return this.samples.points(names);
+  }
+
+  /** Returns the `SAMPLED` values of the first server, then of the second, and so on. */
+  private read(elapsed: Nanoseconds): number[] {
+    const { instances, clusterOf } = this.run;
     instances.forEach((instance, index) => {
       if (instance.server.state === 'primary') this.leaders[clusterOf[index]!] = instance;
     });
-    this.instants.push(toSeconds(this.since));
+    const values: number[] = [];
     this.counted = instances.map((instance, index) => {
       const before = this.counted[index]!;
       const now = this.countersOf(instance);
       const { host } = instance.server;
       const offered = now.offered - before.offered;
-      this.values[index]!.push(
+      values.push(
         offered > 0 ? (now.served - before.served) / offered : NONE,
         this.diskUtilization(host.disk, this.disks[index]!),
         (now.walBytes - before.walBytes) / toSeconds(elapsed),
@@ -69,18 +76,7 @@ export class ServerSamples {
       );
       return now;
     });
-    this.since = clock.now;
-  }
-
-  points(): { [name: string]: SeriesPoints } {
-    this.sample();
-    const entries = this.run.instances.flatMap(({ server: { name } }, index) =>
-      SAMPLED.map((what, i): [string, SeriesPoints] => {
-        const v = this.instants.map((_, n) => short(this.values[index]![n * SAMPLED.length + i]!));
-        return [`servers.${name}.${what}`, { t: [...this.instants], v }];
-      }),
-    );
-    return Object.fromEntries(entries.filter(([, { v }]) => v.some(Boolean)));
+    return values;
   }
 
   private countersOf({ server: { host, wal } }: ObservedInstance): Counted {
@@ -98,10 +94,4 @@ export class ServerSamples {
     if (leader === undefined || instance.server.state !== 'hot standby') return NONE;
     return Math.max(0, leader.server.wal.flushed.value - instance.replay.position.value);
   }
-}
-
-/** Rounds to the four significant digits that a plot shows; NaN becomes null. */
-function short(value: number): number | null {
-  if (Number.isNaN(value)) return null;
-  return Number.isInteger(value) && value < 10_000 ? value : Number(value.toPrecision(4));
 }

@@ -1,5 +1,6 @@
 import type { Topic, Trace } from '../kernel/index.ts';
 import { RowEvents } from './executor/row-events.ts';
+import type { StatementObserver } from './protocol/statement-meter.ts';
 
 /** The trace topics that servers emit. `server` is a server's index, `branch` a timeline's. */
 export class PostgresEvents {
@@ -65,6 +66,8 @@ export class PostgresEvents {
 
   /** Row reads and writes per session, from which a history can be built. */
   readonly rows = new RowEvents();
+  /** Receives every statement that a client backend ends. It is not part of the digest. */
+  statementObserver: StatementObserver | null = null;
 
   constructor(trace: Trace) {
     this.semiSync = trace.topic('commit.semi_sync', ['server', 'received']);

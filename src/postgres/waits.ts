@@ -131,6 +131,8 @@ export class BufferUsage {
 /** The current wait event of one backend. */
 export class WaitState {
   readonly buffers = new BufferUsage();
+  /** The WAL that the process has inserted for table pages (instrument.c: pgWalUsage). */
+  walBytes = 0;
   private readonly clock: { readonly now: Nanoseconds };
   private readonly total: Float64Array;
   private event: number;

@@ -40,6 +40,8 @@ function runOf(run: RunResult): Record<string, unknown> {
     warnings: run.warnings,
     series: sorted(run.series),
     events: run.events,
+    ...(run.marks ? { marks: run.marks } : {}),
+    ...(run.statements ? { statements: run.statements } : {}),
     ...(run.outages.length > 0 ? { outages: run.outages } : {}),
     losses: run.losses,
     ...(run.lawsBroken.length > 0 ? { lawsBroken: run.lawsBroken } : {}),

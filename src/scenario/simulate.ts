@@ -128,6 +128,8 @@ export function simulate(run: Run, options: SimulateOptions = {}): RunResult | R
     bill: measured.bill,
     series: measured.series,
     events: eventsOf(sim.trace.notes, measured.alerts),
+    ...(measured.marks.length > 0 ? { marks: measured.marks } : {}),
+    ...(measured.statements.length > 0 ? { statements: measured.statements } : {}),
     outages: measured.outages,
     losses: measured.losses,
     lawsBroken: measured.lawsBroken,

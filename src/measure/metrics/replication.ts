@@ -1,10 +1,12 @@
-import type { Nanoseconds } from '../../kernel/time.ts';
+import { type Nanoseconds, toSeconds } from '../../kernel/time.ts';
 import { SERVER_STATES } from '../../postgres/events.ts';
 import type { Lsn } from '../../postgres/lsn.ts';
 import { type MetricDefinition, type MetricFamily, type MetricSheet, SUFFIXES } from '../family.ts';
 import { Histogram } from '../histogram.ts';
 import { BATCH, type Entries, type Journal } from '../journal.ts';
 import type { Observed } from '../observed.ts';
+import { Samples } from '../samples.ts';
+import type { SeriesPoints } from '../series.ts';
 import type { SharedMeters } from '../shared-meters.ts';
 import { Lag } from './lag.ts';
 import { TimedPositions } from './timed-positions.ts';
@@ -96,6 +98,11 @@ class ClusterMeter {
     this.flushes.push(lsn, at);
   }
 
+  /** The age of the oldest flush beyond a standby's `position`; 0 if it has caught up. */
+  ageBeyond(position: Lsn, now: Nanoseconds): Nanoseconds {
+    return now - (this.flushes.firstBeyond(position) ?? now);
+  }
+
   reached(standby: number, step: number, arrivals: Entries): void {
     if (standby !== this.leader) this.lags[standby]![step]!.arrive(arrivals);
   }
@@ -131,6 +138,7 @@ class ReplicationMeter {
   private readonly counts: boolean[];
   /** Per server, whether it has not run as a standby yet, like the mirror of RDS Multi-AZ. */
   private readonly isIdle: boolean[];
+  private readonly replayLags: Samples;
 
   constructor(run: Observed, shared: SharedMeters) {
     const { sent, standbyWritten, standbyFlushed, replayed, lag } = run.postgres;
@@ -150,8 +158,18 @@ class ReplicationMeter {
     this.isIdle = run.instances.map(({ server }) =>
       ['shut down', 'crashed'].includes(server.state),
     );
+    this.replayLags = new Samples(run.clock, () => this.currentReplayLags());
     this.notice();
     this.observe(run);
+  }
+
+  sample(): void {
+    this.replayLags.take();
+  }
+
+  series(): { [name: string]: SeriesPoints } {
+    const names = this.run.instances.map(({ server }) => server.name);
+    return this.replayLags.points(names.map((name) => `servers.${name}.replication.replay_lag`));
   }
 
   restart(): void {
@@ -184,6 +202,16 @@ class ReplicationMeter {
       REPORTED.forEach((step, i) => {
         sheet.distribution(`${prefix}reported.${step}_lag`, this.reported[index]![i]!, 1e-9);
       });
+    });
+  }
+
+  /** Each server's replay lag in seconds; NaN unless it is a running standby. */
+  private currentReplayLags(): number[] {
+    const { instances, clock } = this.run;
+    return instances.map(({ server, replay }, index) => {
+      const cluster = this.of(index);
+      if (server.state !== 'hot standby' || !cluster.isStandby(index)) return Number.NaN;
+      return toSeconds(cluster.ageBeyond(replay.position.value, clock.now));
     });
   }
 

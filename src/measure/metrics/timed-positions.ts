@@ -38,6 +38,17 @@ export class TimedPositions {
     return this.instants[number & (this.instants.length - 1)]!;
   }
 
+  /** The time of the oldest retained entry beyond `lsn`; null if there is none. */
+  firstBeyond(lsn: Lsn): Nanoseconds | null {
+    let [low, high] = [this.first, this.end];
+    while (low < high) {
+      const middle = Math.floor((low + high) / 2);
+      if (this.lsnOf(middle) > lsn) high = middle;
+      else low = middle + 1;
+    }
+    return low < this.end ? this.atOf(low) : null;
+  }
+
   get newestLsn(): Lsn {
     return this.end > this.first ? this.lsnOf(this.end - 1) : this.firstLsn;
   }

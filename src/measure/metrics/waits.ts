@@ -1,6 +1,8 @@
 import { CLIENT_READ, CLIENT_READ_IN_TRANSACTION, WAIT_EVENTS } from '../../postgres/waits.ts';
 import type { MetricFamily, MetricSheet } from '../family.ts';
 import type { Observed } from '../observed.ts';
+import { Samples } from '../samples.ts';
+import type { SeriesPoints } from '../series.ts';
 
 /** A wait event's name in a Postgres version (pg_wait_events; before 17, the manual). */
 export function waitEventName(event: string, postgresVersion: number): string {
@@ -22,10 +24,23 @@ const BEFORE_17: Readonly<Record<string, string>> = {
 class WaitMeter {
   private readonly run: Observed;
   private before: Float64Array;
+  /** The totals at the previous sample. */
+  private sampled: Float64Array;
+  private readonly sessions: Samples;
 
   constructor(run: Observed) {
     this.run = run;
-    this.before = this.totals();
+    this.before = this.sampled = this.totals();
+    this.sessions = new Samples(run.clock, (elapsed) => this.activeSessions(elapsed));
+  }
+
+  sample(): void {
+    this.sessions.take();
+  }
+
+  series(): { [name: string]: SeriesPoints } {
+    const names = WAIT_EVENTS.map((event) => waitEventName(event, this.run.postgresVersion));
+    return this.sessions.points(names.map((name) => `active_sessions.${name}`));
   }
 
   restart(): void {
@@ -41,6 +56,13 @@ class WaitMeter {
       const name = waitEventName(event, postgresVersion);
       sheet.put(`waits.${name}`, all > 0 ? spent[i]! / all : null);
     });
+  }
+
+  /** The mean number of backends in each wait event since the last sample, except idle ones. */
+  private activeSessions(elapsed: number): Float64Array {
+    const before = this.sampled;
+    this.sampled = this.totals();
+    return this.sampled.map((total, i) => (i === CLIENT_READ ? 0 : (total - before[i]!) / elapsed));
   }
 
   /** Time per wait event so far, including waits in progress. */

@@ -153,7 +153,9 @@ class Copy {
       this.due += yield* isNew ? storage.extend(page, wait, ring) : storage.read(page, wait, ring);
     }
     const before = wal.images;
+    const { bytes } = wal;
     this.host.changes.log(this.target.table, records);
+    wait.walBytes += wal.bytes - bytes;
     this.due += (wal.images - before) * costs.fullPageImage;
     if (wal.mustWait()) yield* wal.makeRoom(wait);
     transaction.endCritical();

@@ -389,8 +389,10 @@ class IndexScan {
     const page = tablePage(table.definition.relation, block);
     const horizon = inRecovery ? 0 : procArray.array.oldestNonRemovableXid();
     const { record, setsHints } = table.heap.fetch(block, horizon, hintsBelow(scanner.server));
+    const { bytes } = storage.owner.wal;
     if (record) storage.log(table, [record]);
     if (setsHints) setHints(storage, table, page);
+    scanner.wait.walBytes += storage.owner.wal.bytes - bytes;
   }
 
   private *read(page: number) {

@@ -435,13 +435,14 @@ export class Executor implements RowChanger {
   private log(): void {
     const { storage, wal, costs } = this.server;
     const { reads, records } = this.work;
-    const before = wal.images;
+    const { images: before, bytes } = wal;
     if (costs.pageFault > 0) this.owed += this.memory.faultsFor(reads, storage) * costs.pageFault;
     if (records.length > 0) {
       this.changes.log(this.table!, records);
       this.contention.changePages(records);
     }
     if (this.setsHints) setHints(storage, this.table!, reads[reads.length - 1]!);
+    this.wait.walBytes += wal.bytes - bytes;
     if (wal.images > before) this.owed += (wal.images - before) * costs.fullPageImage;
   }
 

@@ -46,6 +46,8 @@ export interface RowChanger {
 export class PlannedStatements implements PlanHost {
   /** The number of partitions that the backend has scanned so far. */
   partitions = 0;
+  /** The number of rows that the latest plan returned. */
+  resultRows = 0;
   readonly server: Server;
   readonly transaction: Transaction;
   readonly wait: WaitState;
@@ -80,6 +82,11 @@ export class PlannedStatements implements PlanHost {
     before.planning = usage!.planning;
   }
 
+  /** The planning time that `usage` has gained since `parsed`. */
+  planningSinceParsed(usage: StatementUsage): number {
+    return usage.planning - this.before.planning;
+  }
+
   /** Counts the partition of a single-table statement. Parts and plans count their own. */
   count({ verb, relation, details }: Statement): void {
     const rows = details === null ? null : details.rows;
@@ -94,6 +101,7 @@ export class PlannedStatements implements PlanHost {
     const error = yield* run.execute();
     if (analyzed) analyzed.nodes = run.usage!.nodes;
     this.partitions += run.partitions;
+    this.resultRows = run.rows;
     const { buffers } = this.wait;
     buffers.accesses += run.ofWorkers.accesses;
     buffers.reads += run.ofWorkers.reads;

@@ -52,6 +52,7 @@ import {
   type Verb,
   type WireMessage,
 } from './statement.ts';
+import { StatementMeter } from './statement-meter.ts';
 
 /** The work that remains after the synchronous part of a statement. */
 type Rest = 'nothing' | 'the rest' | 'commit';
@@ -81,6 +82,7 @@ export class Backend implements LockClient {
   private queries = 0;
   private mapsAt = 1;
   private readonly sort: StatementSort;
+  private readonly meter: StatementMeter;
   private readonly parents = new ParentSearch(this);
   private readonly plans = new PlanCache();
   private readonly client = new IdleClient();
@@ -104,13 +106,14 @@ export class Backend implements LockClient {
     this.transaction = new Transaction(server, this.proc, this.owner, this.wait);
     this.executor = new Executor(this);
     this.executor.routines.backend = this;
+    this.meter = new StatementMeter(this.executor);
     this.cursors = new Cursors(this.executor);
     this.sort = new StatementSort(server, this.memory);
     this.delegate = server.delegateFor?.(this) ?? null;
   }
 
   *run(): Process {
-    const { transaction, proc } = this;
+    const { transaction, proc, meter } = this;
     const { contention } = this.executor;
     const { host, group, costs } = this.server;
     this.started = true;
@@ -131,14 +134,17 @@ export class Backend implements LockClient {
         else {
           const statement = this.withPlan(batched ?? (packet!.message as Statement));
           this.client.markActive();
+          meter.begin(statement);
           if (statement.usage !== null) this.executor.planned.account(null);
           transaction.startStatement(statement.session);
           contention.begin(statement, transaction.inBlock);
           yield host.cpu.serve(this.costOf(statement), group, VISITS[statement.verb], BACKEND);
+          meter.parsed();
           if (proc.mustWait()) yield* proc.waitForLock();
           if (this.parents.isPending) yield* this.parents.finish();
-          let rest = this.delegate?.takes(statement)
-            ? yield* this.executeElsewhere(this.delegate, statement)
+          const isDelegated = this.delegate?.takes(statement) === true;
+          let rest = isDelegated
+            ? yield* this.executeElsewhere(this.delegate!, statement)
             : this.execute(statement);
           if (rest === 'the rest') {
             const error = yield* this.finish(statement);
@@ -146,6 +152,7 @@ export class Backend implements LockClient {
             rest = this.executed(error, statement.verb);
           }
           if (contention.mustWait(transaction.hasXid)) yield* contention.waitForLocks();
+          meter.executed(isDelegated);
           let record = statement.commit;
           if (rest === 'commit' && transaction.notifies) {
             if (!transaction.hasXid) record = null;
@@ -154,6 +161,7 @@ export class Backend implements LockClient {
           if (rest === 'commit') while (transaction.commit.advance(this, record)) yield;
           if (proc.entry.executing) proc.endStatement(transaction.inBlock);
           if (statement.usage !== null) this.executor.planned.account(statement.usage);
+          meter.end(this.answer.type !== 'error');
           const isFatal = this.answer.type === 'error' && this.answer.fatal;
           if (this.batch === null || isFatal) this.reply(this.answer);
           else this.recordInBatch(this.batch, statement);
@@ -162,6 +170,7 @@ export class Backend implements LockClient {
       }
     } catch (thrown) {
       if (!(thrown instanceof Interrupt)) throw thrown;
+      meter.end(false);
       this.reportTermination();
     } finally {
       this.exit();
@@ -298,6 +307,7 @@ export class Backend implements LockClient {
   /** Handles a crash: rolls back unless the commit record is in the surviving WAL. */
   lose(): void {
     this.delegate?.close(true);
+    this.meter.end(false);
     this.wait.settle();
     this.executor.changes.end(this.transaction.commit.isRecordedBy(this.server.wal.insertLsn));
   }

@@ -51,6 +51,16 @@ export class TransactionChanges {
     return this.changes.length;
   }
 
+  /** Counts the rows written, not just locked, after the first `from` changes; null: any table. */
+  writtenSince(from: number, table: Table | null): number {
+    let rows = 0;
+    for (let i = from; i < this.changes.length; i++) {
+      if (this.changes[i]!.heap.kind !== 'lock' && (table === null || this.tables[i] === table))
+        rows++;
+    }
+    return rows;
+  }
+
   /** The number of DDL changes; savepoints record it. */
   get defined(): number {
     return this.definitions.length;

@@ -4,7 +4,6 @@
  * text, and each distinct text is matched only once.
  */
 import { RE2JS } from 're2js';
-import type { Statement } from '../../postgres/protocol/statement.ts';
 
 export interface QueryRule {
   /** Matched against the normalized text; null matches everything. */
@@ -37,32 +36,6 @@ export function digestOf(sql: string): string {
     return token !== '::' && /^[':\d]/.test(token) ? '?' : token;
   });
   return replaced.replace(/\s+/g, ' ').trim();
-}
-
-/** The statements of pgbench's built-in scripts, by command and table. */
-const BUILTIN_TEXTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-  begin: { '': 'BEGIN' },
-  commit: { '': 'END' },
-  select: { pgbench_accounts: 'SELECT abalance FROM pgbench_accounts WHERE aid = :aid' },
-  update: {
-    pgbench_accounts: 'UPDATE pgbench_accounts SET abalance = abalance + :delta WHERE aid = :aid',
-    pgbench_tellers: 'UPDATE pgbench_tellers SET tbalance = tbalance + :delta WHERE tid = :tid',
-    pgbench_branches: 'UPDATE pgbench_branches SET bbalance = bbalance + :delta WHERE bid = :bid',
-  },
-  insert: {
-    pgbench_history:
-      'INSERT INTO pgbench_history (tid, bid, aid, delta, mtime) ' +
-      'VALUES (:tid, :bid, :aid, :delta, CURRENT_TIMESTAMP)',
-  },
-};
-
-/** Returns a statement's SQL. Statements that no script spells out get an equivalent text. */
-export function textOf({ origin, verb, relation }: Statement): string {
-  if (origin) return origin.sql;
-  const known = BUILTIN_TEXTS[verb]?.[relation?.name ?? ''];
-  if (known !== undefined) return known;
-  if (verb === 'select' && relation !== null) return `SELECT * FROM ${relation.name}`;
-  return verb.toUpperCase();
 }
 
 export class QueryRules {

@@ -17,10 +17,10 @@ import {
   type Statement,
   type WireMessage,
 } from '../../postgres/protocol/statement.ts';
+import { textOf } from '../../postgres/protocol/statement-text.ts';
 import { tlsReply } from '../../postgres/protocol/tls.ts';
 import type { Hostgroup, Member } from './hostgroup.ts';
 import type { Proxysql } from './proxysql.ts';
-import { textOf } from './rules.ts';
 import { type ConnectionOwner, ServerConnection } from './server-connection.ts';
 
 /** connect_retries_delay. */

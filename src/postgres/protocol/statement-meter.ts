@@ -1,0 +1,140 @@
+/**
+ * Measures each statement of a client backend for an observer, as the hooks of pg_stat_statements
+ * do. Without an observer it does nothing, and it never changes a run.
+ */
+import type { Nanoseconds } from '../../kernel/index.ts';
+import { isThere } from '../executor/conflicts.ts';
+import type { Executor } from '../executor/executor.ts';
+import type { Statement } from './statement.ts';
+
+/** The value of a figure that the model does not know. It makes every sum unknown too. */
+export const UNKNOWN = Number.NaN;
+
+/** One execution of a statement. The object is reused for the backend's next statement. */
+export interface StatementExecution {
+  /** From the statement's arrival to its reply, including planning and any commit. */
+  readonly time: Nanoseconds;
+  /** The executor's part of `time`, without message handling, planning and commit. */
+  readonly executionTime: Nanoseconds;
+  readonly rows: number;
+  readonly hits: number;
+  readonly reads: number;
+  /** Excludes the commit record. */
+  readonly walBytes: number;
+}
+
+/** Receives each statement that a server ends. `execution` is null if the statement failed. */
+export type StatementObserver = (
+  server: number,
+  statement: Statement,
+  execution: StatementExecution | null,
+) => void;
+
+export class StatementMeter {
+  private readonly executor: Executor;
+  private readonly clock: { readonly now: Nanoseconds };
+  /** The running statement; null between statements, and if there is no observer. */
+  private statement: Statement | null = null;
+  /** The clock and the backend's counters at the start of the statement. */
+  private readonly before = { at: 0, parsedAt: 0, changes: 0, accesses: 0, reads: 0, walBytes: 0 };
+  private readonly result = { time: 0, executionTime: 0, rows: 0, hits: 0, reads: 0, walBytes: 0 };
+
+  constructor(executor: Executor) {
+    this.executor = executor;
+    this.clock = executor.server.context.sim;
+  }
+
+  /** Call when the statement arrives. */
+  begin(statement: Statement): void {
+    const { server, wait, changes } = this.executor;
+    if (server.context.events.statementObserver === null) return;
+    const { before } = this;
+    this.statement = statement;
+    before.at = this.clock.now;
+    before.changes = changes.count;
+    before.accesses = wait.buffers.accesses;
+    before.reads = wait.buffers.reads;
+    before.walBytes = wait.walBytes;
+  }
+
+  /** Call after the first CPU burst, which covers parsing, planning and starting the executor. */
+  parsed(): void {
+    this.before.parsedAt = this.clock.now;
+  }
+
+  /** Call before any commit. `isDelegated` means that other servers may have done the work. */
+  executed(isDelegated: boolean): void {
+    const { statement, before, result, executor } = this;
+    if (statement === null) return;
+    const { buffers, walBytes } = executor.wait;
+    const { verb, prepared, usage } = statement;
+    const { costs } = executor.server;
+    const share = Math.min(1, costs.executor(verb) / (costs.statement(verb, prepared) || 1));
+    const planning = usage === null ? 0 : executor.planned.planningSinceParsed(usage);
+    const rest = Math.max(0, this.clock.now - before.parsedAt - planning);
+    result.executionTime = share * (before.parsedAt - before.at) + rest;
+    if (isMaintenance(statement)) {
+      result.rows = statement.verb === 'select' ? UNKNOWN : 0;
+      result.hits = result.reads = result.walBytes = UNKNOWN;
+      return;
+    }
+    result.rows = isDelegated && statement.relation !== null ? UNKNOWN : this.rowsOf(statement);
+    result.reads = buffers.reads - before.reads;
+    // A scan that stops early has read ahead of the pages that it accessed.
+    result.hits = Math.max(0, buffers.accesses - before.accesses - result.reads);
+    result.walBytes = walBytes - before.walBytes;
+  }
+
+  /** Reports the running statement, if there is one, to the observer. */
+  end(succeeded: boolean): void {
+    const { statement, result } = this;
+    if (statement === null) return;
+    this.statement = null;
+    result.time = this.clock.now - this.before.at;
+    const { context, index } = this.executor.server;
+    context.events.statementObserver?.(index, statement, succeeded ? result : null);
+  }
+
+  /** The rows that the statement returned or changed. */
+  private rowsOf(statement: Statement): number {
+    const { verb } = statement;
+    if (verb === 'select') return this.returnedRows(statement);
+    if (verb === 'update' || verb === 'insert' || verb === 'delete') {
+      return this.changedRows(statement);
+    }
+    if (verb === 'replay position') return 1;
+    return verb === 'fetch' ? UNKNOWN : 0;
+  }
+
+  /** Known for plan trees and lookups by key. A scan without a plan may feed an aggregate. */
+  private returnedRows(statement: Statement): number {
+    const { relation, details } = statement;
+    const { planned, server, isLeftOut } = this.executor;
+    if (relation === null || details?.routines) return UNKNOWN;
+    if (details?.rows === 'plan') return planned.resultRows;
+    if (details?.rows) return UNKNOWN;
+    if (details?.lockedRows === 'skip' && isLeftOut) return 0;
+    return isThere(statement, server.storage.tables[relation.index]!) ? 1 : 0;
+  }
+
+  /** Rows that triggers and foreign keys change in other tables do not count. */
+  private changedRows({ relation, details }: Statement): number {
+    const { changes, server } = this.executor;
+    const from = this.before.changes;
+    if (details === null) return changes.count - from;
+    if (relation === null || details.movesTo !== null) return UNKNOWN;
+    if (details.routines === null && details.foreignKeys.length === 0) {
+      return changes.writtenSince(from, null);
+    }
+    const isPartitioned = details.routing !== null || details.rows === 'parts';
+    return isPartitioned
+      ? UNKNOWN
+      : changes.writtenSince(from, server.storage.tables[relation.index]!);
+  }
+}
+
+/** Whether the statement's page accesses and WAL bypass the backend's counters. */
+function isMaintenance({ verb, details }: Statement): boolean {
+  if (verb === 'alter' || verb === 'vacuum' || verb === 'checkpoint') return true;
+  return details !== null && details.job !== null;
+}
