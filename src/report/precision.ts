@@ -33,7 +33,7 @@ export function precisionLines(runs: readonly RunResult[], style: Style): string
   return [...lines, ...[...noted].flatMap((note) => indented(`note: ${note}`, '  '))];
 }
 
-function outcomeText(precision: Precision): string {
+export function outcomeText(precision: Precision): string {
   const { status, warmupSeconds, stoppedAtSeconds, capSeconds, neededSeconds, notes } = precision;
   const cap = formatSeconds(capSeconds);
   if (status === 'not steady') return `not steady, so it ran the full ${cap}: ${notes.join('; ')}`;
@@ -48,13 +48,13 @@ function outcomeText(precision: Precision): string {
   return `not reached in ${cap}, ${warmup}; ${advice}`;
 }
 
-function rowOf({ metric, value, low, high }: MetricInterval): string[] {
+export function rowOf({ metric, value, low, high }: MetricInterval): string[] {
   const text = (number: number | null) => formatValue(number, unitOf(metric));
   if (value === null || high === null) return [metric, text(value), '', 'too few observations'];
   const relative = value > 0 ? Math.round((1e4 * (high - value)) / value) / 1e4 : 0;
   return [metric, text(value), `±${percent(relative)}`, `${text(low)} to ${text(high)}`];
 }
 
-function percent(fraction: number): string {
+export function percent(fraction: number): string {
   return `${Number(formatNumber(100 * fraction).replaceAll(',', ''))}%`;
 }

@@ -1,5 +1,6 @@
 import type { RunResult, VariantSummary } from '../measure/result.ts';
 import type { Causes } from '../scenario/outage-causes.ts';
+import type { Run } from '../scenario/variants.ts';
 
 /** The results of one command, from which the text, JSON and HTML reports are rendered. */
 export interface Report {
@@ -20,6 +21,10 @@ export interface Report {
   warmupsDiffer?: boolean;
   /** The causes of each phase's length, by variant, for each outage of its first run. */
   causes?: { readonly [variant: string]: readonly Causes[] };
+  /** The command that reproduces the results, for the HTML report. */
+  command?: string;
+  /** Each variant's resolved scenario, from which the HTML report draws the topology. */
+  configurations?: ReadonlyMap<string, Pick<Run, 'scenario'>>;
   /** Set by `--bill`: the terminal report itemizes the monthly cost. */
   showsBill?: boolean;
   /** Warnings already printed before the runs started. */

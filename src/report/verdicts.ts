@@ -30,7 +30,9 @@ const MOST_UNCHECKED = 4;
 
 /** Returns the first run (the first seed) of each variant. */
 export function firstOfEach(runs: readonly RunResult[]): RunResult[] {
-  return runs.filter((run, i) => runs.findIndex(({ variant }) => variant === run.variant) === i);
+  const first = new Map<string, RunResult>();
+  for (const run of runs) if (!first.has(run.variant)) first.set(run.variant, run);
+  return [...first.values()];
 }
 
 /** Renders each run's verdict, followed by the checks that did not pass. */

@@ -4,6 +4,7 @@ import { formatProblem } from '../../scenario/problem.ts';
 import { reportAssets } from '../assets.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import type { Io } from '../io.ts';
+import { pageCommand } from '../page-command.ts';
 import {
   addSearchOptions,
   collect,
@@ -53,11 +54,12 @@ export function addCapacity(program: Command, io: Io, finish: (status: ExitStatu
   addSearchOptions(command)
     .addHelpText('after', EXAMPLES)
     .action(async (file: string, options: CapacityCommandOptions) =>
-      finish(await withSearch(file, options, io, (search) => capacity(search, options, io))),
+      finish(await withSearch(file, options, io, (search) => capacity(file, search, options, io))),
     );
 }
 
 async function capacity(
+  file: string,
   { simulator, requests, scenario, announce }: Search,
   options: CapacityCommandOptions,
   io: Io,
@@ -80,7 +82,11 @@ async function capacity(
       text: (style) => renderCapacityText(report, style),
       json: () => report,
       html: async () =>
-        (await import('../../report/capacity/page.ts')).renderCapacityHtml(report, reportAssets()),
+        (await import('../../report/capacity/page.ts')).renderCapacityHtml(
+          report,
+          reportAssets(),
+          pageCommand('capacity', [file], options),
+        ),
     },
     variants.every(meetsSloToday) ? passed : EXIT.failed,
     options,

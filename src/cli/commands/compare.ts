@@ -6,6 +6,7 @@ import { formatSeconds } from '../../report/units.ts';
 import type { Causes } from '../../scenario/outage-causes.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import type { Io } from '../io.ts';
+import { pageCommand } from '../page-command.ts';
 import { replayCommand } from './replay.ts';
 import {
   causesOf,
@@ -76,6 +77,13 @@ export async function compareCommand(
     comparesScenarios: true,
     warmupsDiffer: new Set(scenarios.map(({ warmupSeconds }) => warmupSeconds)).size > 1,
     causes,
+    command: pageCommand('compare', files, options),
+    configurations: new Map(
+      plans.flatMap(({ scenario, tasks }) => {
+        const { run } = scenario.runs[tasks[0]!.run]!;
+        return run ? [[scenario.name, run] as const] : [];
+      }),
+    ),
     summary: summarize(runs, names[0]),
     elapsedSeconds: (performance.now() - began) / 1000,
   };

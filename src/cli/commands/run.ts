@@ -17,6 +17,7 @@ import { interruptibly } from '../interrupt.ts';
 import type { Io } from '../io.ts';
 import type { LoadedScenario, Source } from '../model.ts';
 import { collisionOf, inputsOf, obstacleTo, writeWhole } from '../output-files.ts';
+import { pageCommand } from '../page-command.ts';
 import { Progress } from '../progress.ts';
 import type { Fault, Task, TaskOutcome } from '../tasks.ts';
 import { styleFor } from '../terminal.ts';
@@ -56,7 +57,15 @@ export async function runCommand(file: string, options: RunOptions, io: Io): Pro
   if (unwritten !== null) return refuse([`pgherd: ${unwritten}`], io);
   const elapsedSeconds = (performance.now() - began) / 1000;
   const causes = options.html ? await causesOf(plan.scenario, runs) : {};
-  const report = { ...reportOf(plan.scenario, runs, options, io), causes, elapsedSeconds };
+  const report = {
+    ...reportOf(plan.scenario, runs, options, io),
+    causes,
+    elapsedSeconds,
+    command: pageCommand('run', [file], options),
+    configurations: new Map(
+      plan.scenario.runs.flatMap(({ variant, run }) => (run ? [[variant, run] as const] : [])),
+    ),
+  };
   const status = await publish(report, options, io, (run) =>
     replayCommand(file, run.variant, run.seed, options),
   );

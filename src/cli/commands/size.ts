@@ -14,6 +14,7 @@ import { reportAssets } from '../assets.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import type { Io } from '../io.ts';
 import { writeWhole } from '../output-files.ts';
+import { pageCommand } from '../page-command.ts';
 import {
   addSearchOptions,
   publishSearch,
@@ -63,7 +64,8 @@ export function addSize(program: Command, io: Io, finish: (status: ExitStatus) =
     .action(async (file: string, options: SizeCommandOptions) => {
       const { variant, ...shared } = options;
       const selected = variant === undefined ? { baseOnly: true } : { variant: [variant] };
-      const body = (search: Search) => sizeCommand(search, options, io);
+      const line = pageCommand('size', [file], options);
+      const body = (search: Search) => sizeCommand(search, options, line, io);
       finish(await withSearch(file, { ...shared, ...selected }, io, body));
     });
 }
@@ -71,6 +73,7 @@ export function addSize(program: Command, io: Io, finish: (status: ExitStatus) =
 async function sizeCommand(
   search: Search,
   { variant: _, ...options }: SizeCommandOptions,
+  command: string,
   io: Io,
 ): Promise<ExitStatus> {
   const { run, seed } = search.requests[0]!;
@@ -93,7 +96,7 @@ async function sizeCommand(
         (ladder === null ? '' : `\n${ladderText(ladder, style).join('\n')}\n`) +
         (written === null ? '' : `\nwrote the winner to ${written}\n`),
       json: () => ({ pgherd: io.version, ...sizing, ladder, written }),
-      html: () => renderSizingHtml(sizing, io.version, ladder, reportAssets()),
+      html: () => renderSizingHtml(sizing, io.version, ladder, reportAssets(), command),
     },
     sizing.winner ? EXIT.held : EXIT.failed,
     options,

@@ -1,16 +1,16 @@
-/** Renders the result of a capacity search as a self-contained HTML page without scripts. */
+/** Renders the result of a capacity search as a self-contained HTML page. */
 import type { CapacityReport, VariantCapacity } from '../../sizing/capacity/result.ts';
-import { legend } from '../html/chart.ts';
-import { DOCUMENT_STYLE } from '../html/document-style.ts';
+import { capacityCharts } from '../charts/sections.ts';
+import { type Document, renderDocument, warningSection } from '../html/document.ts';
 import { html, type Markup } from '../html/markup.ts';
-import { type Assets, renderPage } from '../html/shell.ts';
-import { COLOURS } from '../html/shown.ts';
+import { table, tabs, variantsLeftOut } from '../html/parts.ts';
+import { named } from '../html/prose.ts';
+import type { Assets } from '../html/shell.ts';
 import { pointNames } from '../tables.ts';
-import { formatNumber, formatSeconds } from '../units.ts';
-import { axesOf, curveOf } from './curve.ts';
 import {
   answerOf,
   criterionOf,
+  meetsSloToday,
   notesOf,
   probeRows,
   summaryRows,
@@ -18,73 +18,64 @@ import {
   warningsOf,
 } from './wording.ts';
 
-const [WIDTH, HEIGHT] = [960, 320];
-const [LEFT, RIGHT, TOP, BOTTOM] = [76, 44, 12, 24];
+const MOST_DETAILED = 24;
 
 export function renderCapacityHtml(
-  { scenario, variants, version }: CapacityReport,
+  report: CapacityReport,
   assets?: Assets,
+  command?: string,
 ): string {
+  const { scenario, variants, version } = report;
   const names = pointNames(variants.map(({ variant }) => variant));
-  const details = variants.map(
-    (found, i) => html`<details${i === 0 ? ' open' : ''}><summary><strong>${names[i]!}</strong>
-</summary><p>${answerOf(found)}</p>${table(probeRows(found))}</details>`,
-  );
-  const body = html`<h1>Capacity of ${scenario}</h1>
-<p><strong>${names[0]!}:</strong> ${answerOf(variants[0]!)}</p>
-<p class="facts">${criterionOf(variants)}</p>
-${table(summaryRows(variants, names))}
-${chart(variants.slice(0, COLOURS.length), names)}
-${warningsOf(variants, names).map((text) => html`<p class="doubtful">Warning: ${text}</p>`)}
-${notesOf(variants).map((text) => html`<p class="why">${text}</p>`)}
-<h2>Loads that were simulated</h2>
-${details}
-<footer>pgherd ${version}, seed ${variants[0]!.seed}</footer>`;
-  const styles = [DOCUMENT_STYLE, assets?.style ?? ''];
-  return renderPage({
+  const warnings = warningsOf(variants, names);
+  const notes = notesOf(variants).map((text) => html`<p class="why">${text}</p>`);
+  const summary = table(summaryRows(variants, names), { text: [4, 5] });
+  const document: Document = {
     title: `Capacity of ${scenario}`,
-    body,
-    styles,
-    scripts: assets ? [assets.script] : [],
-  });
+    facts: `seed ${variants[0]!.seed}`,
+    answer: variants.length === 1 ? answerOf(variants[0]!) : comparison(variants, names),
+    caveat: criterionOf(variants),
+    standing: variants.every(meetsSloToday) ? 'held' : 'failed',
+    sections: [
+      ['Results', html`<h2>Results</h2>${summary}${notes}`],
+      ['Charts', capacityCharts(report)],
+      ['Loads', loads(variants, names)],
+      ['Warnings', warningSection(warnings)],
+    ],
+    warnings: warnings.length,
+    command,
+    version,
+  };
+  return renderDocument(document, assets);
 }
 
-function table([head, ...rows]: string[][]): Markup {
-  return html`<div class="wide"><table><thead>
-<tr>${head!.map((cell) => html`<th>${cell}</th>`)}</tr>
-</thead>${rows.map((row) => html`<tr>${row.map((cell) => html`<td>${cell}</td>`)}</tr>`)}
-</table></div>`;
+/** Names the variants with the highest and the lowest capacity, and those that fail today. */
+function comparison(variants: readonly VariantCapacity[], names: readonly string[]): Markup {
+  const loads = variants.map(({ capacity }) => capacity?.load ?? 0);
+  const [most, least] = [Math.max(...loads), Math.min(...loads)];
+  if (most === 0) return html`No load passes in any variant.`;
+  const end = (load: number) => {
+    const bound = variants[loads.indexOf(load)]!.outcome === 'at least' ? 'at least ' : '';
+    const having = names.filter((_, i) => loads[i] === load);
+    return html`${load === 0 ? 'zero' : bound + tps(load)} in ${named(having)}`;
+  };
+  const range =
+    most === least ? html`is ${end(most)}` : html`ranges from ${end(least)} to ${end(most)}`;
+  const short = names.filter((_, i) => !meetsSloToday(variants[i]!));
+  const today =
+    short.length === 0
+      ? "Every variant handles today's load."
+      : html`${named(short)} ${short.length === 1 ? 'fails' : 'fail'} at today's load.`;
+  return html`Capacity ${range}. ${today}`;
 }
 
-function chart(variants: readonly VariantCapacity[], names: readonly string[]): Markup | null {
-  const curves = variants.map(curveOf);
-  if (curves.flat().length < 2) return null;
-  const axes = axesOf(curves.flat());
-  const x = (load: number) => Math.round(LEFT + axes.x(load) * (WIDTH - LEFT - RIGHT));
-  const y = (seconds: number) => Math.round(TOP + (1 - axes.y(seconds)) * (HEIGHT - TOP - BOTTOM));
-  const all = axes.y.ticks();
-  const ticks = all.filter((tick) => all.length < 9 || /^[125]e/.test(tick.toExponential()));
-  const heights = ticks.map(
-    (tick) => html`<path d="M${LEFT} ${y(tick)}H${WIDTH - RIGHT}"/><text x="${LEFT - 8}"
- y="${y(tick)}" dy="0.32em" text-anchor="end">${formatSeconds(tick)}</text>`,
-  );
-  const loads = axes.x.ticks(8).map(
-    (tick) => html`<text x="${x(tick)}" y="${HEIGHT - 6}"
- text-anchor="middle">${formatNumber(tick)}</text>`,
-  );
-  const lines = curves.map((curve, i) => {
-    const path = curve.map(({ load, latency }) => `${x(load)} ${y(latency.p99!)}`).join('L');
-    const dots = curve.map(
-      ({ load, latency, passes }) => html`<circle cx="${x(load)}" cy="${y(latency.p99!)}" r="4"
- fill-opacity="${passes ? 1 : 0}">
-<title>${tps(load)}: ${formatSeconds(latency.p99!)}</title></circle>`,
-    );
-    const line = path === '' ? null : html`<path d="M${path}"/>`;
-    return html`<g stroke="${COLOURS[i]!}" fill="${COLOURS[i]!}">${line}${dots}</g>`;
-  });
-  const title = 'p99 latency (log scale) against load in tps; hollow points fail';
-  const keys = variants.map((_, i) => ({ name: names[i]!, colour: COLOURS[i]! }));
-  return html`<figure><figcaption>${title}${legend(keys)}</figcaption>
-<svg viewBox="0 0 ${WIDTH} ${HEIGHT}" role="img" aria-label="${title}">
-<g class="grid">${heights}${loads}</g><g class="lines">${lines}</g></svg></figure>`;
+function loads(variants: readonly VariantCapacity[], names: readonly string[]): Markup {
+  const tableOf = (found: VariantCapacity) => table(probeRows(found), { text: [3, 4] });
+  const parts = variants.slice(0, MOST_DETAILED).map((found, i) => ({
+    label: names[i]!,
+    body: html`<p>${answerOf(found)}</p>${tableOf(found)}`,
+  }));
+  return html`<h2>Loads that were simulated</h2>
+${variants.length === 1 ? tableOf(variants[0]!) : tabs('loads', parts)}
+${variantsLeftOut(variants.length - parts.length)}`;
 }

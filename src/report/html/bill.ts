@@ -11,7 +11,11 @@ import {
   usageNote,
 } from '../bill.ts';
 import { html, type Markup } from './markup.ts';
-import { dot, type Shown } from './shown.ts';
+import { table, tabs, variantsLeftOut, within } from './parts.ts';
+import { detailed, label, type Shown } from './shown.ts';
+
+const MOST_ROWS = 64;
+const MOST_BYTES = 100_000;
 
 const LABELS: Partial<Record<CostCategory, string>> = {
   iops: 'IOPS',
@@ -27,38 +31,51 @@ export function bills(all: readonly Shown[]): Markup | null {
   const runs = shown.map(({ run }) => run);
   const origins = [...keysByOrigin(runs).keys()];
   const note = usageNote(runs);
+  const bill = JSON.stringify(runs[0]!.bill);
+  const isUniform = all.every(({ run }) => JSON.stringify(run.bill) === bill);
+  const parts = within(
+    MOST_BYTES,
+    detailed(isUniform ? shown.slice(0, 1) : shown).map((each) => ({
+      label: label(each),
+      body: itemized(each, origins),
+    })),
+  );
+  const same = shown.length > 1 ? html`<p>All variants have the same bill.</p>` : null;
+  const each = html`${shown.length > 1 ? byCategory(shown) : null}<h3>Items</h3>
+${tabs('cost', parts)}${variantsLeftOut(shown.length - parts.length)}`;
   return html`<h2>Monthly cost</h2>
-${shown.length > 1 ? byCategory(shown) : null}
-${shown.map((each) => itemized(each, origins, shown.length === 1))}
+${isUniform ? [same, parts[0]!.body] : each}
 ${note && html`<p class="why">${note}</p>`}
 <ol class="why">${origins.map((origin) => html`<li>${origin}</li>`)}</ol>
 `;
 }
 
-function byCategory(shown: readonly Shown[]): Markup {
+function byCategory(all: readonly Shown[]): Markup {
+  const shown = detailed(all, MOST_ROWS);
   const used = COST_CATEGORIES.filter((each) =>
     shown.some(({ run }) => run.metrics[`cost.${each}`]),
   );
-  const rows = shown.map(({ run, name, colour }) => {
-    const cells = [...used, 'monthly'].map((each) => run.metrics[`cost.${each}`] ?? 0);
-    const amounts = cells.map((amount) => html`<td>${amount ? formatDollars(amount) : '-'}</td>`);
-    return html`<tr><th>${dot(colour)}${name}</th>${amounts}</tr>\n`;
+  const rows = shown.map((each) => {
+    const amounts = [...used, 'monthly'].map((name) => each.run.metrics[`cost.${name}`]);
+    return [label(each), ...amounts.map((amount) => (amount ? formatDollars(amount) : '-'))];
   });
-  const heads = used.map((each) => html`<th>${LABELS[each] ?? each}</th>`);
-  return html`<div class="wide"><table class="figures">
-<thead><tr><th></th>${heads}<th>total</th></tr></thead>
-${rows}</table></div>`;
+  return html`${table([['', ...used.map((each) => LABELS[each] ?? each), 'total'], ...rows])}
+${variantsLeftOut(all.length - shown.length)}`;
 }
 
-function itemized({ run, name }: Shown, origins: readonly string[], isOpen: boolean): Markup {
-  const right = (text: string) => html`<td style="text-align:right">${text}</td>`;
-  const row = (item: BillItem) => html`<tr><td>${item.subject}</td><td>${item.item}</td>
-${right(formatQuantity(item))}<td>${formatUnitPrice(item)}</td>${right(formatDollars(item.monthly))}
-<td><code>${item.priceKey}</code></td><td>[${origins.indexOf(originOf(item)) + 1}]
-${item.estimate ? html`<span class="doubtful">estimate</span>` : item.date}</td></tr>\n`;
-  const heads = ['for', 'item', 'quantity', 'unit price', 'a month', 'price key', 'source'];
-  const total = formatDollars(run.metrics['cost.monthly'] ?? null);
-  return html`<details${isOpen ? ' open' : ''}><summary><strong>${name}</strong> ${total}</summary>
-<div class="wide"><table><thead><tr>${heads.map((each) => html`<th>${each}</th>`)}</tr></thead>
-${run.bill!.map(row)}</table></div></details>\n`;
+function itemized({ run }: Shown, origins: readonly string[]): Markup {
+  const row = (item: BillItem) => [
+    item.subject,
+    item.item,
+    formatQuantity(item),
+    formatUnitPrice(item),
+    formatDollars(item.monthly),
+    html`<code>${item.priceKey}</code>`,
+    html`[${origins.indexOf(originOf(item)) + 1}]
+${item.estimate ? html`<span class="doubtful">estimate</span>` : item.date}`,
+  ];
+  const head = ['for', 'item', 'quantity', 'unit price', 'a month', 'price key', 'source'];
+  const total = html`<b>${formatDollars(run.metrics['cost.monthly'] ?? null)}</b>`;
+  const rows = [head, ...run.bill!.map(row), [html`<b>total</b>`, '', '', '', total, '', '']];
+  return table(rows, { text: [1, 5, 6] });
 }

@@ -1,28 +1,64 @@
 /** The CSS of the pages of run, compare, capacity and size, in addition to the shared look. */
 export const DOCUMENT_STYLE = `
-body { max-width: 70rem; margin: 2rem auto; padding: 0 1rem; }
-.wide { overflow-x: auto; }
-.figures td { text-align: right; white-space: nowrap; padding-left: 1.6rem;
-  background: linear-gradient(90deg, var(--bar) var(--share, 0%), #0000 0) no-repeat
-    .8rem / calc(100% - .8rem); }
-.figures th { white-space: pre; } .figures thead th + th { text-align: right; }
-.dot { display: inline-block; width: .65em; height: .65em; border-radius: 50%; margin-right: .4em; }
-.legend { color: var(--ink); } .legend .dot { margin-left: 1em; }
-figure { margin: 1rem 0; } svg { width: 100%; height: auto; display: block; }
-svg text { font-size: 11px; fill: var(--faint); }
-.grid path { stroke: var(--rule); stroke-width: .7; }
-.faults path { stroke: var(--bad); stroke-dasharray: 3 3; } .faults text { fill: var(--bad); }
-.lines path { fill: none; stroke-width: 1.6; stroke-opacity: .85; stroke-linejoin: round; }
-.values rect { fill: #0000; } .values rect:hover { fill: var(--bar); }
+body { max-width: 72rem; margin: 2.2rem auto; padding: 0 1rem; overflow-wrap: break-word; }
+header .facts { margin: .3rem 0 0; }
+.answer { margin: 1.2rem 0 .8rem; padding: .9rem 1.2rem; background: var(--panel);
+  border-left: 4px solid var(--standing, var(--accent)); border-radius: var(--radius); }
+.answer.held { --standing: var(--good); } .answer.failed { --standing: var(--bad); }
+.answer.inconclusive { --standing: var(--doubtful); }
+.answer p { margin: 0; font-size: 1.12rem; } .answer b { font-weight: 600; }
+.answer p.why { margin-top: .4rem; font-size: .9rem; }
+nav { display: flex; flex-wrap: wrap; gap: .1rem 1.1rem; font-size: .9rem; margin-bottom: 1.2rem; }
+nav a { text-decoration: none; } nav a:hover { text-decoration: underline; }
+p.why, ol.why { font-size: .9rem; }
+.prose { max-width: 50rem; } .prose pre, .prose table { display: block; overflow-x: auto; }
+.prose :is(h1, h2) { font-size: 1.05rem; margin: 1.3rem 0 .4rem; }
+.wide { overflow-x: auto; margin: .5rem 0 1rem; }
+.figures { font-size: 14px; }
+.figures tbody tr { border-bottom: 1px solid var(--panel); }
+.figures tbody tr:hover th { color: var(--accent); }
+.figures td { text-align: right; white-space: nowrap; padding: .2rem .3rem .2rem 1rem;
+  background: linear-gradient(270deg, var(--bar) var(--share, 0%), #0000 0) no-repeat
+    right / calc(100% - .7rem) 75%; }
+.figures th { white-space: pre-wrap; }
+.figures thead th + th { text-align: right; padding: .2rem .3rem .2rem 1rem; white-space: normal; }
+.figures tr > :first-child { position: sticky; left: 0; background: var(--paper); }
+.figures tbody th { min-width: 7rem; max-width: 22rem; overflow-wrap: anywhere; }
+.figures .text, .figures thead th.text { text-align: left; white-space: normal; }
+.figures .sign { white-space: nowrap; }
+.statements tbody th { min-width: 14rem; max-width: 28rem; }
+.statements .why { display: block; font-size: .85em; }
+.tabs { display: flex; flex-wrap: wrap; gap: .3rem; position: relative; }
+.tabs > input { position: absolute; opacity: 0; }
+.tabs > label { padding: .15rem .7rem; border: 1px solid var(--rule); border-radius: var(--radius);
+  cursor: pointer; font-size: .9rem; overflow-wrap: anywhere; }
+.tabs > :checked + label { background: var(--bar); border-color: var(--accent); }
+.tabs > :focus-visible + label { outline: 2px solid var(--accent); outline-offset: 1px; }
+.tabs > div { order: 1; width: 100%; min-width: 0; display: none; }
+.tabs > :checked + label + div { display: block; } .tabs > div > h3:first-child { display: none; }
+.legend { display: flex; flex-wrap: wrap; gap: 0 1rem; font-size: .9rem; }
 .phases { display: flex; height: 1.7rem; margin: .2rem 0; font-size: .8rem; color: #111; }
-.phases span { overflow: hidden; white-space: nowrap; text-overflow: clip; padding: .2rem 0;
+.phases span { overflow: hidden; white-space: nowrap; text-overflow: ellipsis; padding: .25rem 0;
   text-indent: .3rem; border-right: 1px solid var(--paper); min-width: 0; }
-.why td:not(:last-child) { white-space: nowrap; }
-.waits { width: 100%; } .waits td:last-child { width: 100%; padding-right: 0; }
-.waits td:first-child { white-space: nowrap; vertical-align: middle; }
-.events b { font-weight: normal; color: var(--bad); }
+table.why { font-size: .9rem; } table.why td:not(:last-child) { white-space: nowrap; }
+.waits { width: 100%; table-layout: fixed; } .waits td { padding-right: 0; }
+.waits th { width: min(14rem, 35%); vertical-align: middle; }
+.checks td, .events td + td { overflow-wrap: anywhere; }
+.events { font-size: .9rem; } .events b { font-weight: normal; color: var(--bad); }
 .events td:first-child { text-align: right; color: var(--faint); white-space: nowrap; }
-summary { cursor: pointer; margin: .6rem 0; } summary strong { font-size: 1.05rem; }
-footer { margin: 3rem 0 1rem; border-top: 1px solid var(--rule); padding-top: .6rem; }
-@media print { .values { display: none; } }
+summary { margin: .5rem 0; } details > :not(summary) { margin-left: 1.1rem; }
+pre.command { padding: .7rem 1rem; background: var(--panel); border-radius: var(--radius);
+  white-space: pre-wrap; overflow-wrap: anywhere; user-select: all; }
+footer { margin: 3rem 0 1rem; border-top: 1px solid var(--rule); padding-top: .6rem;
+  color: var(--faint); font-size: .9rem; }
+@media print {
+  html { font-size: 12px; } body { margin: 0; padding: 0; max-width: none; font-size: 11px; }
+  nav, .tabs > input, .tabs > label { display: none; }
+  .tabs, .tabs > div, .tabs > div > h3:first-child { display: block; }
+  details:not(.log)::details-content { content-visibility: visible; }
+  .wide { overflow: visible; } .figures { font-size: 9px; }
+  .figures td, .figures thead th + th { padding-left: .7rem; }
+  .figures tr > :first-child { position: static; }
+  #topology .tabs > div { break-inside: avoid; } pre { white-space: pre-wrap; }
+}
 `;

@@ -2,75 +2,115 @@
 import { isChecked } from '../../measure/checks.ts';
 import { listed } from '../../scenario/problem.ts';
 import { type Figure, narrowFigures } from '../figures.ts';
-import type { Report } from '../report.ts';
-import { type Column, type ResultTable, resultTables } from '../result-table.ts';
-import { html, type Markup } from './markup.ts';
-import { dot, type Shown, sign } from './shown.ts';
+import type { ResultTable } from '../result-table.ts';
+import { sweptPaths } from '../tables.ts';
+import { html, Markup } from './markup.ts';
+import { leftOut, scrolling } from './parts.ts';
+import { detailed, dot, type Shown, sign } from './shown.ts';
 
 /** With more variants than this, the table has one row per variant and fewer figures. */
-const MOST_COLUMNS = 6;
+const MOST_COLUMNS = 8;
+/** The cells of all tables together; further variants get no row. */
+const MOST_CELLS = 6000;
+/** The characters that fit across the page. Further columns continue in a table below. */
+const PAGE_WIDTH = 150;
+const [GAP, LONGEST_LABEL] = [3, 30];
 /** No bars are drawn when every value is at least this share of the largest. */
 const SAME = 0.95;
 
-export function figures(shown: readonly Shown[], { runs, summary }: Report): Markup {
-  const isNarrow = shown.length > MOST_COLUMNS;
-  const tables = resultTables(summary ? runs : shown.map(({ run }) => run), summary);
-  return html`${tables.map((each) => titled(each, shown, isNarrow))}${uncheckedNote(shown)}`;
+interface Cell {
+  /** The characters that it needs after wrapping. */
+  readonly width: number;
+  readonly markup: Markup;
+}
+
+export function figures(shown: readonly Shown[], tables: readonly ResultTable[]): Markup {
+  const isTall = shown.length > MOST_COLUMNS;
+  const reduced = tables
+    .map((each) => (isTall ? { ...each, figures: narrowFigures(each.figures) } : each))
+    .filter((each) => each.figures.length > 0);
+  const perVariant = reduced.reduce((sum, each) => sum + each.figures.length + 1, 1);
+  const kept = detailed(shown, Math.floor(MOST_CELLS / perVariant));
+  return html`<h2>Results</h2>
+${reduced.map((each) => titled(each, kept, isTall))}
+${leftOut(shown.length - kept.length, 'variant', '--json has them all')}${uncheckedNote(shown)}`;
 }
 
 function uncheckedNote(shown: readonly Shown[]): Markup | null {
   const names = shown.flatMap(({ run, name }) => (isChecked(run) ? [] : [name]));
-  return names.length === 0 ? null : html`<p class="why">· not checked: ${listed(names)}</p>\n`;
+  if (names.length === 0 || names.length === shown.length) return null;
+  return html`<p class="why">· not checked: ${listed(names)}</p>\n`;
 }
 
-function titled(table: ResultTable, shown: readonly Shown[], isNarrow: boolean): Markup {
-  const { title, columns } = table;
-  const asked = isNarrow ? narrowFigures(table.figures) : table.figures;
+function titled(whole: ResultTable, shown: readonly Shown[], isTall: boolean): Markup {
   const byVariant = new Map(shown.map((each) => [each.run.variant, each]));
-  const heads = columns.map(({ variant, runs }) => {
+  const table = { ...whole, columns: whole.columns.filter((each) => byVariant.has(each.variant)) };
+  const { title, columns } = table;
+  const names = columns.map(({ variant, runs }) => {
     const { name, colour } = byVariant.get(variant)!;
-    return html`${dot(colour)}${title === null ? html`${sign(runs)} ` : null}${name}`;
+    const verdict = title === null ? html`${sign(runs)}&nbsp;` : null;
+    const prefix = html`<span class="sign">${dot(colour)}${verdict}</span>`;
+    return isTall ? rowHead(name, prefix) : columnHead(name, prefix, 5);
   });
-  const cells = columns.map((column) =>
-    asked.map((figure) =>
-      title === null
-        ? cellOf(figure, column, columns)
-        : html`<td>${column.cell(figure.metric)}</td>`,
-    ),
-  );
-  const caption = title && html`<p class="why">${title[0]!.toUpperCase()}${title.slice(1)}</p>\n`;
-  return html`${caption}${oriented(asked, heads, cells, isNarrow)}`;
+  const corner = columnHead(sweptPaths([...byVariant.keys()]));
+  const byFigure = table.figures.map((figure) => cellsOf(figure, table));
+  const rows = isTall
+    ? [
+        [corner, ...table.figures.map(({ label }) => columnHead(label))],
+        ...names.map((name, i) => [name, ...byFigure.map((cells) => cells[i]!)]),
+      ]
+    : [
+        [corner, ...names],
+        ...table.figures.map(({ label }, i) => [rowHead(label), ...byFigure[i]!]),
+      ];
+  return html`${title && html`<h3>${title[0]!.toUpperCase()}${title.slice(1)}</h3>\n`}
+${blocks(rows).map(tableOf)}`;
 }
 
-/** Renders one row per figure, or one row per variant if `isNarrow`. */
-function oriented(
-  asked: readonly Figure[],
-  heads: readonly Markup[],
-  cells: readonly (readonly Markup[])[],
-  isNarrow: boolean,
-): Markup {
-  const labels = asked.map(({ label }) => html`${label}`);
-  if (isNarrow) return tableOf(labels, heads, cells);
-  const rows = asked.map((_, i) => cells.map((column) => column[i]!));
-  return tableOf(heads, labels, rows);
+function rowHead(text: string, prefix: Markup | null = null): Cell {
+  const width = Math.min(text.length + 3, LONGEST_LABEL);
+  return { width, markup: html`<th scope="row">${prefix}${text}</th>` };
 }
 
-function cellOf({ metric }: Figure, column: Column, all: readonly Column[]): Markup {
-  const text = column.cell(metric);
-  const values = all.map((each) => Math.max(0, each.value(metric) ?? 0));
+/** A head that may wrap after spaces and punctuation, and within very long words. */
+function columnHead(text: string, prefix: Markup | null = null, prefixWidth = 0): Cell {
+  const parts = text.match(/[^\s._=,-]{1,16}[\s._=,-]?|[\s._=,-]/gu) ?? [];
+  const widths = parts.map(({ length }, i) => length + (i === 0 ? prefixWidth : 0));
+  const broken = parts.map((part, i) => html`${i > 0 ? new Markup('<wbr>') : null}${part}`);
+  return { width: Math.max(0, ...widths), markup: html`<th scope="col">${prefix}${broken}</th>` };
+}
+
+function cellsOf({ metric }: Figure, { title, columns }: ResultTable): Cell[] {
+  const values = columns.map((each) => Math.max(0, each.value(metric) ?? 0));
   const most = Math.max(...values);
-  if (Math.min(...values) >= SAME * most) return html`<td>${text}</td>`;
-  const share = Math.max(0, column.value(metric) ?? 0) / most;
-  return html`<td style="--share:${(100 * share).toFixed(1)}%">${text}</td>`;
+  const hasBars = title === null && Math.min(...values) < SAME * most;
+  return columns.map((column, i) => {
+    const text = column.cell(metric);
+    const bar = hasBars ? html` style="--share:${((100 * values[i]!) / most).toFixed(1)}%"` : null;
+    return { width: text.length, markup: html`<td${bar}>${text}</td>` };
+  });
 }
 
-function tableOf(
-  heads: readonly Markup[],
-  labels: readonly Markup[],
-  rows: readonly (readonly Markup[])[],
-): Markup {
-  return html`<div class="wide"><table class="figures">
-<thead><tr><th></th>${heads.map((head) => html`<th>${head}</th>`)}</tr></thead>
-${rows.map((row, i) => html`<tr><th>${labels[i]!}</th>${row}</tr>\n`)}</table></div>
-`;
+/** Splits a table that is too wide into parts that repeat the first column. */
+function blocks(rows: readonly (readonly Cell[])[]): Cell[][][] {
+  const [labels = 0, ...widths] = rows[0]!.map(
+    (_, i) => GAP + Math.max(...rows.map((row) => row[i]!.width)),
+  );
+  const starts = [1];
+  let used = labels;
+  for (const [i, width] of widths.entries()) {
+    if (i > 0 && used + width > PAGE_WIDTH) {
+      starts.push(i + 1);
+      used = labels;
+    }
+    used += width;
+  }
+  return starts.map((from, i) => rows.map((row) => [row[0]!, ...row.slice(from, starts[i + 1])]));
+}
+
+function tableOf(rows: readonly (readonly Cell[])[]): Markup {
+  const [head, ...body] = rows.map((row) => html`<tr>${row.map(({ markup }) => markup)}</tr>\n`);
+  return scrolling(
+    html`<table class="figures"><thead>${head!}</thead><tbody>${body}</tbody></table>`,
+  );
 }

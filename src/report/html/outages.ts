@@ -5,6 +5,7 @@ import { begunPhases, lengthOf, titleOf } from '../autopsy.ts';
 import type { Report } from '../report.ts';
 import { formatSeconds } from '../units.ts';
 import { html, type Markup } from './markup.ts';
+import { leftOut } from './parts.ts';
 import { dot, type Shown } from './shown.ts';
 
 const MOST_OUTAGES = 24;
@@ -34,8 +35,8 @@ export function outages(shown: readonly Shown[], causes: Report['causes'] = {}):
   const longest = Math.max(...drawn.map(({ outage }) => secondsOf(outage)));
   const more = all.length - drawn.length;
   return html`<h2>Outages</h2>
-${drawn.map((each) => bar(each.name, each.outage, longest, each.causes))}
-${more > 0 ? html`<p class="why">and ${more} more</p>` : null}`;
+${drawn.map((each, i) => bar(each.name, each.outage, longest, each.causes, i === 0))}
+${leftOut(more, 'outage')}`;
 }
 
 type Outage = RunResult['outages'][number];
@@ -45,7 +46,13 @@ function secondsOf(outage: Outage): number {
   return outage.phases.reduce((sum, { seconds }) => sum + (seconds ?? 0), 0);
 }
 
-function bar(name: string, outage: Outage, longest: number, causes: Causes): Markup {
+function bar(
+  name: string,
+  outage: Outage,
+  longest: number,
+  causes: Causes,
+  isOpen: boolean,
+): Markup {
   const total = lengthOf(outage);
   const lasted = total === null ? 'still ongoing at the end of the run' : formatSeconds(total);
   const phases = begunPhases(outage).filter(({ seconds }) => seconds !== 0);
@@ -63,6 +70,7 @@ function bar(name: string, outage: Outage, longest: number, causes: Causes): Mar
   });
   return html`<h3>${name}: ${titleOf(outage)}, ${lasted}, starting at ${outage.at.toFixed(3)} s</h3>
 <div class="phases" style="width:${width.toFixed(1)}%">${parts}</div>
-<table class="why">${reasons}</table>
+<details${isOpen ? ' open' : ''}><summary class="why">Phases and their causes</summary>
+<table class="why">${reasons}</table></details>
 `;
 }

@@ -1,18 +1,43 @@
 import type { RunResult } from '../../measure/result.ts';
+import { pointNames } from '../tables.ts';
 import { SIGNS, type Standing, standingOf } from '../verdicts.ts';
+import { SERIES } from './look.ts';
 import { html, type Markup } from './markup.ts';
 
-/** Observable's categorical palette, which is distinguishable on white and on black. */
-export const COLOURS = [
-  ...['#4269d0', '#efb118', '#ff725c', '#6cc5b0', '#3ca951'],
-  ...['#ff8ab7', '#a463f2', '#97bbf5', '#9c6b4e', '#9498a0'],
-];
-/** A run with its display name and line colour. */
+/** A variant with its display name and line colour. */
 export interface Shown {
+  /** The run with the first seed. */
   readonly run: RunResult;
+  readonly runs: readonly RunResult[];
   readonly name: string;
-  /** Null if the palette ran out; such a run is left out of the charts. */
+  /** Null if there is only one variant, or there are more variants than colours. */
   readonly colour: string | null;
+}
+
+/** Sections with a part for each variant show at most this many variants. */
+const MOST_DETAILED = 12;
+
+export function shownOf(all: readonly RunResult[]): Shown[] {
+  const byVariant = new Map<string, RunResult[]>();
+  for (const run of all) {
+    if (!byVariant.has(run.variant)) byVariant.set(run.variant, []);
+    byVariant.get(run.variant)!.push(run);
+  }
+  const names = pointNames([...byVariant.keys()]);
+  const hasColours = names.length > 1 && names.length <= SERIES.length;
+  return [...byVariant.values()].map((runs, i) => {
+    const colour = hasColours ? `var(--series-${i})` : null;
+    return { run: runs[0]!, runs, name: names[i]!, colour };
+  });
+}
+
+/** Returns at most `most` variants in their order, preferring the first and those that fail. */
+export function detailed(shown: readonly Shown[], most = MOST_DETAILED): Shown[] {
+  const telling = shown.filter(
+    ({ runs }, i) => i === 0 || runs.some(({ verdict }) => verdict !== 'held'),
+  );
+  const chosen = new Set([...new Set([...telling, ...shown])].slice(0, most));
+  return shown.filter((each) => chosen.has(each));
 }
 
 const CLASSES: Record<Standing, string> = {
@@ -31,4 +56,8 @@ export function sign(runs: readonly RunResult[]): Markup {
 
 export function dot(colour: string | null): Markup | null {
   return colour === null ? null : html`<span class="dot" style="background:${colour}"></span>`;
+}
+
+export function label({ name, colour }: Shown): Markup {
+  return html`${dot(colour)}${name}`;
 }

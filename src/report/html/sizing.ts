@@ -1,6 +1,7 @@
 /** Renders the result of `pgherd size` as one HTML page. */
 import type { Ladder } from '../../sizing/ladder/ladder.ts';
-import type { Sizing, Winner } from '../../sizing/size/result.ts';
+import type { SizedCandidate, Sizing, Winner } from '../../sizing/size/result.ts';
+import { sizingCharts } from '../charts/sections.ts';
 import { ladderText } from '../ladder.ts';
 import {
   billRows,
@@ -11,74 +12,81 @@ import {
   frontierNote,
   frontierRows,
   headroomLines,
-  type Rows,
   reasonText,
 } from '../sizing-figures.ts';
 import { plainStyle } from '../style.ts';
-import { DOCUMENT_STYLE } from './document-style.ts';
+import { type Document, renderDocument, warningSection } from './document.ts';
 import { html, type Markup } from './markup.ts';
-import { type Assets, renderPage } from './shell.ts';
+import { scrolling, table } from './parts.ts';
+import type { Assets } from './shell.ts';
 
 export function renderSizingHtml(
   sizing: Sizing,
   version: string,
   ladder: Ladder | null = null,
   assets?: Assets,
+  command?: string,
 ): string {
-  const { scenario, winner, candidates, runnersUp, warnings } = sizing;
-  const losers = runnersUp.map((index) => {
-    const each = candidates[index]!;
+  const { scenario, winner, nearestMiss, warnings, seed } = sizing;
+  const judged = winner ?? nearestMiss;
+  const document: Document = {
+    title: `Sizing ${scenario}`,
+    facts: `variant ${sizing.variant}, seed ${seed}, ${sizing.counts.candidates} candidates`,
+    answer: html`${answerOf(sizing)} The scenario ${currentText(sizing)}.`,
+    caveat: '',
+    standing: winner ? 'held' : 'failed',
+    sections: [
+      ['Winner', winner && winnerMarkup(winner)],
+      ['Requirements', judged && requirementsMarkup(sizing, judged)],
+      ['Charts', sizingCharts(sizing)],
+      ['Frontier', frontierMarkup(sizing)],
+      ['Ladder', ladder && ladderMarkup(ladder)],
+      ['Warnings', warningSection(warnings)],
+      ['Search', html`<h2>Search</h2><p>${countsText(sizing)}</p>`],
+    ],
+    warnings: warnings.length,
+    command,
+    version,
+  };
+  return renderDocument(document, assets);
+}
+
+function answerOf({ winner, nearestMiss: miss }: Sizing): Markup {
+  if (winner) {
+    return html`The cheapest configuration that meets the requirements is <b>${winner.label}</b>,
+at ${costText(winner)} a month.`;
+  }
+  if (miss === null) return html`No candidate meets the requirements.`;
+  return html`No candidate meets the requirements. The nearest miss is <b>${miss.label}</b>, at
+${costText(miss)} a month: ${reasonText(miss)}.`;
+}
+
+function winnerMarkup(winner: Winner): Markup {
+  return html`<h2>Cheapest that meets the requirements: ${costText(winner)} a month</h2>
+${list(winner.shoppingList)}${table(billRows(winner))}`;
+}
+
+function requirementsMarkup(sizing: Sizing, judged: SizedCandidate): Markup {
+  const { winner } = sizing;
+  return html`<h2>Requirements ${winner ? 'and headroom' : 'of the nearest miss'}</h2>
+${list([...checkLines(sizing, judged), ...(winner ? headroomLines(winner) : [])])}`;
+}
+
+function frontierMarkup(sizing: Sizing): Markup {
+  const losers = sizing.runnersUp.map((index) => {
+    const each = sizing.candidates[index]!;
     return `${costText(each)}, ${each.label}: ${reasonText(each)}`;
   });
-  const body = html`<h1>Sizing ${scenario}</h1>
-<p class="facts">${currentText(sizing)}</p>
-${winner ? winnerMarkup(sizing, winner) : missMarkup(sizing)}
-${warnings.length > 0 ? html`<h2>Warnings</h2>${list(warnings)}` : null}
-${losers.length > 0 ? html`<h2>Runners-up</h2>${list(losers)}` : null}
-<h2>Frontier of cost against latency, loss and downtime</h2>
-${tableOf(frontierRows(sizing))}
-<p class="why">${frontierNote(sizing)}</p>
-${ladder && ladderMarkup(ladder)}
-<h2>Search</h2>
-<p>${countsText(sizing)}</p>
-<footer>pgherd ${version}</footer>`;
-  const styles = [DOCUMENT_STYLE, assets?.style ?? ''];
-  return renderPage({
-    title: `Sizing ${scenario}`,
-    body,
-    styles,
-    scripts: assets ? [assets.script] : [],
-  });
-}
-
-function winnerMarkup(sizing: Sizing, winner: Winner): Markup {
-  return html`<h2>Cheapest that meets the requirements: ${costText(winner)} a month</h2>
-${list(winner.shoppingList)}${tableOf(billRows(winner))}
-<h2>Requirements and headroom</h2>
-${list([...checkLines(sizing, winner), ...headroomLines(winner)])}`;
-}
-
-function missMarkup(sizing: Sizing): Markup {
-  const { nearestMiss: miss } = sizing;
-  return html`<h2>No candidate meets the requirements</h2>
-${miss && html`<p>Nearest miss: ${miss.label}, ${costText(miss)} a month</p>`}
-${miss && list(checkLines(sizing, miss))}`;
+  return html`<h2>Frontier of cost against latency, loss and downtime</h2>
+${table(frontierRows(sizing))}<p class="why">${frontierNote(sizing)}</p>
+${losers.length > 0 ? html`<h3>Runners-up</h3>${list(losers)}` : null}`;
 }
 
 function ladderMarkup(ladder: Ladder): Markup {
   const text = ladderText(ladder, plainStyle()).join('\n');
-  return html`<h2>Scaling ladder</h2><pre style="overflow-x: auto">${text}</pre>`;
+  return html`<h2>Scaling ladder</h2>${scrolling(html`<pre>${text}</pre>`)}`;
 }
 
 function list(items: readonly string[]): Markup {
   return html`<ul>${items.map((item) => html`<li>${item}</li>`)}</ul>`;
-}
-
-function tableOf([header, ...rows]: Rows): Markup {
-  const body = rows.map(
-    ([first, ...rest]) =>
-      html`<tr><th>${first!}</th>${rest.map((cell) => html`<td>${cell}</td>`)}</tr>`,
-  );
-  return html`<table><thead><tr>${header!.map((cell) => html`<th>${cell}</th>`)}</tr></thead>
-<tbody>${body}</tbody></table>`;
 }

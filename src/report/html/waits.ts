@@ -6,8 +6,14 @@ import { busyShares } from '../../measure/busy-time.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { formatValue } from '../units.ts';
 import { html, type Markup } from './markup.ts';
-import { COLOURS, dot, type Shown } from './shown.ts';
+import { variantsLeftOut } from './parts.ts';
+import { detailed, dot, type Shown } from './shown.ts';
 
+/** Light colours, on which dark labels are legible in both colour schemes. */
+const COLOURS = [
+  ...['#97bbf5', '#efb118', '#ff8f7d', '#6cc5b0', '#c79cf7'],
+  ...['#ff9fc4', '#a8d672', '#d1a583', '#b4b8c0'],
+];
 /** Events below this share in every variant are grouped as "others". */
 const LEAST = 0.02;
 /** The minimum share of a bar at which an event is labelled. */
@@ -16,7 +22,8 @@ const OTHERS = { name: 'others', colour: COLOURS.at(-1)! };
 
 type Shares = ReadonlyMap<string, number>;
 
-export function waits(shown: readonly Shown[]): Markup | null {
+export function waits(all: readonly Shown[]): Markup | null {
+  const shown = detailed(all);
   const bars = shown
     .map(({ run, name }) => ({ name, shares: sharesOf(run) }))
     .filter(({ shares }) => shares.size > 0);
@@ -30,12 +37,14 @@ export function waits(shown: readonly Shown[]): Markup | null {
     .slice(0, COLOURS.length - 1)
     .map(({ event }, i) => ({ name: event, colour: COLOURS[i]! }));
   if (events.length === 0) return null;
-  const names = [...events, OTHERS].map(({ name, colour }) => html`${dot(colour)}${name}`);
+  const names = [...events, OTHERS].map(
+    ({ name, colour }) => html`<span>${dot(colour)}${name}</span>`,
+  );
   return html`<h2>Client backend time by wait event</h2>
-<p><span class="legend">${names}</span></p>
+<p class="legend">${names}</p>
 <table class="waits">${bars.map(
-    ({ name, shares }) => html`<tr><td>${name}</td><td>${barOf(shares, events)}</td></tr>\n`,
-  )}</table>`;
+    ({ name, shares }) => html`<tr><th>${name}</th><td>${barOf(shares, events)}</td></tr>\n`,
+  )}</table>${variantsLeftOut(all.length - shown.length)}`;
 }
 
 /** Returns each wait event's share of non-idle time. */

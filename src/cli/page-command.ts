@@ -1,0 +1,41 @@
+/** The command that an HTML page gives for reproducing its results. */
+import { withoutPasswords } from '../import/secrets.ts';
+import { commandLine, pathArgument } from './commands/replay.ts';
+import { precisionArguments } from './precision-option.ts';
+
+/** The options that affect results. Output files, `--jobs` and `--queue` do not. */
+interface ResultOptions {
+  variant?: string | string[];
+  baseOnly?: boolean;
+  set?: string[];
+  slo?: string[];
+  seed?: number;
+  seeds?: number;
+  transactions?: number;
+  precision?: number;
+  fast?: boolean;
+  full?: boolean;
+  exhaustive?: boolean;
+  ladder?: boolean;
+}
+
+const WITH_VALUES = ['variant', 'set', 'slo', 'seed', 'seeds', 'transactions'] as const;
+const SWITCHES = ['fast', 'full', 'exhaustive'] as const;
+
+export function pageCommand(
+  name: 'run' | 'compare' | 'capacity' | 'size',
+  files: readonly string[],
+  options: ResultOptions,
+): string {
+  const words = [
+    ...['pgherd', name, ...files.map(pathArgument)],
+    ...(options.baseOnly ? ['--base-only'] : []),
+    ...WITH_VALUES.flatMap((key) =>
+      [options[key] ?? []].flat().flatMap((value) => [`--${key}`, String(value)]),
+    ),
+    ...precisionArguments(options.precision),
+    ...SWITCHES.flatMap((key) => (options[key] ? [`--${key}`] : [])),
+    ...(options.ladder === false ? ['--no-ladder'] : []),
+  ];
+  return commandLine(words.map(withoutPasswords));
+}

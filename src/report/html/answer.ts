@@ -1,0 +1,105 @@
+/** The two or three sentences that a report begins with: the verdict, then what differs. */
+import { checksOf, isChecked } from '../../measure/checks.ts';
+import type { RunResult } from '../../measure/result.ts';
+import type { Report } from '../report.ts';
+import type { ResultTable } from '../result-table.ts';
+import { shortNames } from '../tables.ts';
+import { type Standing, sides, standingOf } from '../verdicts.ts';
+import { findings } from './findings.ts';
+import { type Content, html, type Markup } from './markup.ts';
+import { joined, named } from './prose.ts';
+import type { Shown } from './shown.ts';
+
+export function answer(report: Report, given: readonly Shown[], table?: ResultTable): Markup {
+  const names = shortNames(given.map(({ run }) => run.variant));
+  const shown = given.map((each, i) => ({ ...each, name: names[i]! }));
+  const noun = report.comparesScenarios ? 'scenario' : 'variant';
+  const found = table ? findings(table, names, noun) : [];
+  if (!report.runs.some(isChecked) && standingOf(report.runs) === 'not checked') {
+    const what = shown.length === 1 ? 'This run is' : `The ${noun}s are`;
+    return joined([...found, html`${what} not checked against an <code>slo</code>.`], ' ');
+  }
+  return joined(
+    [shown.length === 1 ? verdictOfOne(shown[0]!) : verdicts(shown, noun), ...found],
+    ' ',
+  );
+}
+
+/** Says where the figures of the answer come from, unless from one full run each. */
+export function caveatOf({ runs }: Report, shown: readonly Shown[]): string {
+  const seeds = shown[0]!.runs.length;
+  return [
+    ...(seeds > 1 ? [`Figures are means over ${seeds} seeds.`] : []),
+    ...(runs.some(({ estimated }) => estimated) ? ['Figures are estimates from --fast.'] : []),
+  ].join(' ');
+}
+
+function verdictOfOne(only: Shown): Markup {
+  const { run, runs } = only;
+  const standing = standingOf(runs);
+  if (standing === 'failed') return html`The run ${failure([only])}.`;
+  if (standing === 'inconclusive') return html`The run is inconclusive${unmet(runs)}.`;
+  const count = checksOf(run).length + run.invariants.length;
+  const checks = count === 1 ? 'its check' : count === 2 ? 'both checks' : `all ${count} checks`;
+  return html`The run passes ${checks}${runs.length > 1 ? ' with every seed' : ''}.`;
+}
+
+function verdicts(shown: readonly Shown[], noun: string): Markup {
+  const those = (standing: Standing) => shown.filter(({ runs }) => standingOf(runs) === standing);
+  const subject = (some: readonly Shown[]): Content => {
+    if (some.length === shown.length)
+      return some.length === 2 ? `Both ${noun}s` : `All ${some.length} ${noun}s`;
+    if (some.length > 3) return `${some.length} of ${shown.length} ${noun}s`;
+    return named(some.map(({ name }) => name));
+  };
+  const clause = (standing: Standing, predicate: (some: Shown[], isOne: boolean) => Content) => {
+    const some = those(standing);
+    return some.length === 0 ? [] : [html`${subject(some)} ${predicate(some, some.length === 1)}`];
+  };
+  const clauses = [
+    ...clause('held', (_, isOne) => (isOne ? 'passes its checks' : 'pass their checks')),
+    ...clause('failed', (some) => failure(some)),
+    ...clause('inconclusive', (some, isOne) => {
+      return html`${isOne ? 'is' : 'are'} inconclusive${unmet(some.flatMap(({ runs }) => runs))}`;
+    }),
+    ...clause('not checked', (_, isOne) => `${isOne ? 'has' : 'have'} no checks`),
+  ];
+  return html`${joined(clauses, '; ')}.`;
+}
+
+/** The checks and invariants that a run failed, each with what was observed. */
+function failedChecks(run: RunResult): { text: string; observed: string }[] {
+  return [
+    ...checksOf(run).flatMap((each) =>
+      each.holds ? [] : [{ text: each.text, observed: sides(each) }],
+    ),
+    ...run.invariants.flatMap(({ name, verdict, why }) =>
+      verdict === 'broken' ? [{ text: name, observed: why ?? 'violated' }] : [],
+    ),
+  ];
+}
+
+/** Describes the failure of one variant, or of several with the first as the example. */
+function failure(failed: readonly Shown[]): Markup {
+  const { name, runs } = failed[0]!;
+  const failing = runs.filter(({ verdict }) => verdict === 'failed');
+  const [first, ...rest] = failedChecks(failing[0]!);
+  if (first === undefined) return html`${failed.length === 1 ? 'fails' : 'fail'}`;
+  const fails = (run: RunResult) => failedChecks(run).some(({ text }) => text === first.text);
+  const check = html`<code>${first.text}</code>`;
+  const observed = first.observed + (runs.length > 1 ? ` with seed ${failing[0]!.seed}` : '');
+  if (failed.length > 1) {
+    return failed.every((each) => each.runs.some(fails))
+      ? html`fail ${check} (${named([name])}: ${observed})`
+      : html`fail, such as ${named([name])} on ${check} (${observed})`;
+  }
+  const seeds = runs.length > 1 ? ` with ${runs.filter(fails).length} of ${runs.length} seeds` : '';
+  const more = rest.length > 0 ? ` and ${rest.length} more check${rest.length > 1 ? 's' : ''}` : '';
+  return html`fails ${check}${seeds} (${observed})${more}`;
+}
+
+function unmet(runs: readonly RunResult[]): Content {
+  const precondition = runs.flatMap(({ observe }) => observe).find(({ holds }) => !holds);
+  if (precondition === undefined) return null;
+  return html`, because <code>${precondition.text}</code> did not hold (${sides(precondition)})`;
+}

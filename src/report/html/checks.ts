@@ -1,0 +1,104 @@
+/** Each variant's checks, claims, event log and lost commits. */
+import { checksOf } from '../../measure/checks.ts';
+import type { RunResult } from '../../measure/result.ts';
+import { withoutRepetitions } from '../story.ts';
+import { formatCount } from '../units.ts';
+import { INVARIANT_LABELS, outcomeOf, sides } from '../verdicts.ts';
+import { type Content, html, type Markup } from './markup.ts';
+import { leftOut, table, variantsLeftOut, within } from './parts.ts';
+import { detailed, type Shown, sign } from './shown.ts';
+
+const MOST_EVENTS = 200;
+const MOST_LOSSES = 50;
+const MOST_BYTES = 250_000;
+
+/** With several seeds, a variant is shown with the first that did not pass, if there is one. */
+export function checks(all: readonly Shown[], title: string): Markup | null {
+  const shown = all.map((each) => ({ ...each, run: tellingRun(each) })).filter(hasStory);
+  if (shown.length === 0) return null;
+  const parts = within(
+    MOST_BYTES,
+    detailed(shown).map((each, i) => ({
+      body: story(each, i === 0 || each.run.verdict !== 'held', title),
+    })),
+  );
+  return html`<h2>Checks and events</h2>
+${parts.map(({ body }) => body)}${variantsLeftOut(shown.length - parts.length)}`;
+}
+
+function tellingRun({ run, runs }: Shown): RunResult {
+  const having = (wanted: string) => runs.find(({ verdict }) => verdict === wanted);
+  return having('failed') ?? having('inconclusive') ?? run;
+}
+
+/** Whether a run has checks, events or losses to show. Most sweep points have none. */
+function hasStory({ run }: Shown): boolean {
+  const { observe, invariants, claims, events, losses, lawsBroken } = run;
+  return [observe, checksOf(run), invariants, claims, events, losses, lawsBroken].some(
+    ({ length }) => length > 0,
+  );
+}
+
+/** Renders one run's checks, claims, events and lost commits. */
+function story({ run, runs, name }: Shown, isOpen: boolean, known: string): Markup {
+  const { title = '' } = run;
+  const own = title === known || title === name ? '' : title;
+  const alike = runs.filter(({ verdict }) => verdict === run.verdict).length;
+  const seed = ` with seed ${run.seed}; ${alike} of ${runs.length} seeds have this verdict`;
+  const head = html`${sign([run])} <strong>${name}</strong> ${own}
+<span class="why">${outcomeOf(run)}${runs.length > 1 ? seed : ''}</span>`;
+  return html`<details${isOpen ? ' open' : ''}><summary>${head}</summary>
+${run.lawsBroken.map((law) => html`<p class="bad">internal consistency check failed: ${law}</p>`)}
+${comparisons(run)}${claims(run)}${events(run)}${losses(run)}</details>
+`;
+}
+
+function comparisons(run: RunResult): Markup {
+  const { observe, invariants } = run;
+  const compared = [...observe, ...checksOf(run)].map((each) =>
+    row(judged(each.holds), html`<code>${each.text}</code>`, sides(each)),
+  );
+  const promises = invariants.map(({ name, verdict, why }) =>
+    row(judged(verdict === 'held'), name, why ?? INVARIANT_LABELS[verdict]),
+  );
+  return html`<table class="checks">${compared}${promises}</table>`;
+}
+
+function row(...cells: Content[]): Markup {
+  return html`<tr>${cells.map((each) => html`<td>${each}</td>`)}</tr>`;
+}
+
+function judged(holds: boolean): Markup {
+  return holds ? html`<span class="good">✓</span>` : html`<span class="bad">✗</span>`;
+}
+
+function claims(run: RunResult): Markup | null {
+  if (run.claims.length === 0) return null;
+  const lines = run.claims.map(({ says, source, verdict }) => {
+    return html`<li>${says} <span class="why">(${source})</span>: <strong>${verdict}</strong></li>`;
+  });
+  return html`<h3>Claims tested</h3><ul>${lines}</ul>`;
+}
+
+function events(run: RunResult): Markup | null {
+  if (run.events.length === 0) return null;
+  const distinct = withoutRepetitions(run.events);
+  const rows = distinct.slice(0, MOST_EVENTS).map(({ t, kind, text }) => {
+    return row(`${t.toFixed(3)} s`, kind.startsWith('fault') ? html`<b>${text}</b>` : text);
+  });
+  return html`<details class="log"><summary>Event log (${formatCount(distinct.length)})</summary>
+<table class="events">${rows}</table>${leftOut(distinct.length - rows.length, 'event')}</details>`;
+}
+
+function losses(run: RunResult): Markup | null {
+  const lost = run.metrics['commits.lost'] ?? 0;
+  if (run.losses.length === 0 || lost === 0) return null;
+  const rows = run.losses.slice(0, MOST_LOSSES).map(({ session, lsn, acknowledgedAt, cause }) => {
+    const at = `${acknowledgedAt.toFixed(3)} s`;
+    return [session, html`<code>${lsn}</code>`, at, cause];
+  });
+  const noun = lost === 1 ? 'acknowledged commit' : 'acknowledged commits';
+  return html`<details class="log"><summary>${formatCount(lost)} ${noun} lost</summary>
+${table([['session', 'LSN', 'acknowledged', 'cause'], ...rows], { text: [3] })}
+${leftOut(lost - rows.length, 'commit')}</details>`;
+}

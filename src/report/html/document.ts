@@ -1,0 +1,59 @@
+/** The layout that the pages of run, compare, capacity and size share: the answer comes first. */
+import type { Standing } from '../verdicts.ts';
+import { DOCUMENT_STYLE } from './document-style.ts';
+import { type Content, html, type Markup } from './markup.ts';
+import { leftOut } from './parts.ts';
+import { type Assets, renderPage } from './shell.ts';
+
+export interface Document {
+  readonly title: string;
+  readonly facts: string;
+  readonly answer: Content;
+  /** Qualifies the answer, in smaller type. */
+  readonly caveat: string;
+  readonly standing: Standing;
+  /** Each section's name in the navigation, and its markup. Null sections are skipped. */
+  readonly sections: readonly (readonly [name: string, body: Markup | null])[];
+  readonly warnings: number;
+  readonly command: string | undefined;
+  readonly version: string;
+  readonly style?: string;
+}
+
+const MOST_WARNINGS = 50;
+
+/** Renders the page. Without `assets` it has no script, and its charts are not drawn. */
+export function renderDocument(document: Document, assets?: Assets): string {
+  const { title, facts, command, version, style = '' } = document;
+  const sections = [...document.sections, ['Command', commandSection(command)] as const].flatMap(
+    ([name, body]) => (body === null ? [] : [{ name, id: name.toLowerCase(), body }]),
+  );
+  const body = html`<header><h1>${title}</h1><p class="facts">${facts}</p></header>
+<main>${answerBox(document)}
+<nav aria-label="Sections">${sections.map(({ name, id }) => html`<a href="#${id}">${name}</a>`)}
+</nav>
+${sections.map(({ id, body }) => html`<section id="${id}">${body}</section>\n`)}</main>
+<footer>pgherd ${version}. The same scenario, seed and version give the same results everywhere.
+</footer>`;
+  const styles = [DOCUMENT_STYLE, style, assets?.style ?? ''];
+  return renderPage({ title, body, styles, scripts: assets ? [assets.script] : [] });
+}
+
+function answerBox({ answer, caveat, standing, warnings }: Document): Markup {
+  const count = warnings === 1 ? 'the warning' : `the ${warnings} warnings`;
+  const link = warnings > 0 ? html` See <a href="#warnings">${count}</a>.` : null;
+  return html`<div class="answer ${standing.replace(' ', '-')}"><p id="answer">${answer}</p>
+${caveat || link ? html`<p class="why">${caveat}${link}</p>` : null}</div>`;
+}
+
+function commandSection(command: string | undefined): Markup | null {
+  if (command === undefined) return null;
+  return html`<h2>Reproduce these results</h2><pre class="command">${command}</pre>`;
+}
+
+export function warningSection(warnings: readonly string[]): Markup | null {
+  if (warnings.length === 0) return null;
+  const items = warnings.slice(0, MOST_WARNINGS).map((each) => html`<li>${each}</li>`);
+  return html`<h2>Warnings</h2><ul>${items}</ul>
+${leftOut(warnings.length - items.length, 'warning')}`;
+}
