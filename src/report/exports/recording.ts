@@ -1,0 +1,53 @@
+/** Observations that only the exports need. They are collected on request and change no run. */
+import type { RunResult } from '../../measure/result.ts';
+import type { World } from '../../scenario/build/world.ts';
+import { type ScrapedSeries, Scraper } from './scraper.ts';
+import { type SampledTransaction, TransactionSampler } from './transaction-sampler.ts';
+import { type StateSpan, StateSpans } from './state-spans.ts';
+
+/** The parts to record: `scrapes` for Prometheus, `spans` for a trace. */
+export interface RecordingRequest {
+  scrapes: boolean;
+  spans: boolean;
+}
+
+/** Plain data, so that it can be passed between threads. */
+export interface Recording {
+  scrapes?: ScrapedSeries[];
+  transactions?: SampledTransaction[];
+  states?: StateSpan[];
+}
+
+export interface RecordedRun extends RunResult {
+  recording?: Recording;
+}
+
+/** Records one run. Pass `onBuilt` and `onSample` to `simulate`, then call `finish`. */
+export class Recorder {
+  private readonly request: RecordingRequest;
+  private scraper: Scraper | null = null;
+  private sampler: TransactionSampler | null = null;
+  private states: StateSpans | null = null;
+
+  constructor(request: RecordingRequest) {
+    this.request = request;
+  }
+
+  readonly onBuilt = (world: World): void => {
+    if (this.request.scrapes) this.scraper = new Scraper(world);
+    if (!this.request.spans) return;
+    this.sampler = new TransactionSampler(world);
+    this.states = new StateSpans(world.observed);
+  };
+
+  readonly onSample = (): void => this.scraper?.scrape();
+
+  finish(): Recording {
+    const { scraper, sampler, states } = this;
+    return {
+      ...(scraper ? { scrapes: scraper.finish() } : {}),
+      ...(sampler ? { transactions: sampler.finish() } : {}),
+      ...(states ? { states: states.finish() } : {}),
+    };
+  }
+}
