@@ -1,6 +1,7 @@
 import type { Nanoseconds } from '../kernel/time.ts';
 import type { Outage, RunResult } from '../measure/result.ts';
 import type { StatementUsage } from '../postgres/protocol/statement.ts';
+import type { Recording, RecordingRequest } from '../report/exports/recording.ts';
 import type { HistoryFormat } from '../report/history.ts';
 import type { Sheet } from '../report/views/view.ts';
 import type { Cause, Causes } from '../scenario/outage-causes.ts';
@@ -91,7 +92,11 @@ export interface PlannedRun {
     seed: number,
     onProgress: (simulatedSeconds: number) => void,
     history?: HistoryFormat | null,
-    options?: { precision?: number | undefined; fast?: boolean | undefined },
+    options?: {
+      precision?: number | undefined;
+      fast?: boolean | undefined;
+      record?: RecordingRequest | undefined;
+    },
   ): Promise<FinishedRun | Refusal>;
   /** Runs up to time `at` and returns the view's contents for each server. */
   look?(
@@ -109,6 +114,7 @@ export interface PlannedRun {
 /** A result that can be sent between threads, with the history already rendered as text. */
 export interface FinishedRun extends Omit<RunResult, 'history'> {
   historyText?: string;
+  recording?: Recording;
 }
 
 /** The part of a fault search that the command line uses; see `testing/hunt.ts`. */

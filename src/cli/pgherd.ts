@@ -132,22 +132,27 @@ function planned(run: Run): PlannedRun {
       subject ??= subjectOf(run.scenario);
       return subject.attempt(trial);
     },
-    async simulate(seed, onProgress, format = null, { precision, fast } = {}) {
+    async simulate(seed, onProgress, format = null, { precision, fast, record } = {}) {
       const simulate: Simulate = fast
         ? (await import('../sizing/fast/simulate-fast.ts')).simulateFast
         : (await import('../scenario/simulate.ts')).simulate;
+      const recorder =
+        record && new (await import('../report/exports/recording.ts')).Recorder(record);
       const started = performance.now();
       const outcome = interruptibly(() =>
         simulate(run, {
           seed,
           history: format !== null,
           precision,
+          ...(recorder && { onBuilt: recorder.onBuilt, onSample: recorder.onSample }),
           onProgress: (simulated) => onProgress(toSeconds(simulated)),
         }),
       );
       if ('refused' in outcome) return outcome;
       const machineSeconds = (performance.now() - started) / 1000;
-      const { history, ...result } = { ...outcome, cost: { ...outcome.cost, machineSeconds } };
+      const cost = { ...outcome.cost, machineSeconds };
+      const recorded = recorder && { recording: recorder.finish() };
+      const { history, ...result } = { ...outcome, ...recorded, cost };
       if (format === null || !history) return result;
       return { ...result, historyText: renderHistory(history, format) };
     },

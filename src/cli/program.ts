@@ -14,6 +14,7 @@ import { type NewOptions, newCommand } from './commands/new.ts';
 import { MOST_RUNS, type RunOptions, refuse, runCommand } from './commands/run.ts';
 import { addSize } from './commands/size.ts';
 import { EXIT, type ExitStatus } from './exit.ts';
+import { addExportOptions } from './exports.ts';
 import type { Io } from './io.ts';
 import { precisionOption } from './precision-option.ts';
 import { QueueError } from './queue/errors.ts';
@@ -21,7 +22,6 @@ import { addQueueOption, addWorker } from './queue/options.ts';
 
 /** Reserved command names that are not implemented. */
 const NOT_BUILT = ['claims', 'play'];
-const NOT_BUILT_OPTIONS = ['--trace <file>', '--prometheus <file>'];
 
 const DESCRIPTION = `A deterministic simulator of distributed Postgres. Describe servers,
 replication, failover, pooling, workload and faults in a YAML file, and pgherd reports latency,
@@ -147,14 +147,15 @@ export function programFor(local: Io, finish: (status: ExitStatus) => void): Com
 
 /** Adds the output options shared by `run` and `compare`. */
 function reporting(command: Command): Command {
-  return command
+  command
     .addOption(precisionOption())
     .option('--jobs <n>', 'simulations to run in parallel (default: one per core)', wholeNumber(1))
     .option(
       '--json <file>',
       'write all results as JSON; use - to print only JSON to standard output',
     )
-    .option('--html <file>', 'write an HTML report with charts')
+    .option('--html <file>', 'write an HTML report with charts');
+  return addExportOptions(command)
     .option('--bill', 'itemize the monthly cost, with the key and source of each price')
     .option('--quiet', 'print no results or progress; only set the exit status');
 }
@@ -182,13 +183,7 @@ function addRun(program: Command, io: Io, finish: (status: ExitStatus) => void):
     )
     .option('--history <file>', 'write the read/write history for Jepsen (.edn or .json)');
   reporting(run).addHelpText('after', RUN_EXAMPLES);
-  for (const flags of NOT_BUILT_OPTIONS) run.addOption(new Option(flags).hideHelp());
-  run.action(async (file: string, options: RunOptions & Record<string, unknown>) => {
-    for (const flags of NOT_BUILT_OPTIONS) {
-      const name = /^--(\w+)/.exec(flags)![1]!;
-      if (options[name] === undefined) continue;
-      return finish(notBuilt(`--${name}`, io));
-    }
+  run.action(async (file: string, options: RunOptions) => {
     finish(await runCommand(file, options, io));
   });
 }

@@ -1,3 +1,4 @@
+import type { RecordingRequest } from '../report/exports/recording.ts';
 import type { HistoryFormat } from '../report/history.ts';
 import type { Trial, Tried } from '../testing/trial.ts';
 import type { FinishedRun, PlannedRun, Refusal, Source } from './model.ts';
@@ -14,6 +15,8 @@ export interface Task {
   precision?: number;
   /** If true, the run is estimated from a scaled-down twin. */
   fast?: boolean;
+  /** If set, the result includes a recording for the exports. */
+  record?: RecordingRequest;
 }
 
 /** A batch of tasks. Each thread loads the scenario from `source` itself. */
@@ -56,7 +59,7 @@ export type Executor = (job: Job, hooks: ExecutionHooks) => Promise<TaskOutcome[
 /** Runs one task, returning any exception as an internal error. */
 export async function perform(
   run: PlannedRun,
-  { seed, trial, precision, fast }: Task,
+  { seed, trial, precision, fast, record }: Task,
   history: HistoryFormat | null,
   onProgress: (simulatedSeconds: number) => void,
 ): Promise<TaskOutcome> {
@@ -67,7 +70,7 @@ export async function perform(
       simulatedSeconds = seconds;
       onProgress(seconds);
     };
-    const result = await run.simulate(seed, reportProgress, history, { precision, fast });
+    const result = await run.simulate(seed, reportProgress, history, { precision, fast, record });
     return 'refused' in result ? result : { result };
   } catch (thrown) {
     return { fault: faultOf(thrown, simulatedSeconds) };

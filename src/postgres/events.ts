@@ -1,6 +1,6 @@
 import type { Topic, Trace } from '../kernel/index.ts';
 import { RowEvents } from './executor/row-events.ts';
-import type { StatementObserver } from './protocol/statement-meter.ts';
+import type { StatementObserver, StatementProbe } from './protocol/statement-meter.ts';
 
 /** The trace topics that servers emit. `server` is a server's index, `branch` a timeline's. */
 export class PostgresEvents {
@@ -68,6 +68,8 @@ export class PostgresEvents {
   readonly rows = new RowEvents();
   /** Receives every statement that a client backend ends. It is not part of the digest. */
   statementObserver: StatementObserver | null = null;
+  /** Told of each statement's start and end, as long as there is a `statementObserver`. */
+  readonly statementProbes: StatementProbe[] = [];
 
   constructor(trace: Trace) {
     this.semiSync = trace.topic('commit.semi_sync', ['server', 'received']);

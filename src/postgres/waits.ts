@@ -131,6 +131,8 @@ export class BufferUsage {
 /** The current wait event of one backend. */
 export class WaitState {
   readonly buffers = new BufferUsage();
+  /** Called after each switch, while a trace records the running statement. */
+  onChange: (() => void) | null = null;
   /** The WAL that the process has inserted for table pages (instrument.c: pgWalUsage). */
   walBytes = 0;
   private readonly clock: { readonly now: Nanoseconds };
@@ -159,6 +161,7 @@ export class WaitState {
     this.total[this.event]! += this.clock.now - this.since;
     this.event = event;
     this.since = this.clock.now;
+    if (this.onChange !== null) this.onChange();
   }
 
   settle(from: Nanoseconds = this.since): void {

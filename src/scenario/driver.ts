@@ -8,6 +8,8 @@ import type { Transients } from './transients.ts';
 const STEPS = 200;
 
 export class Driver {
+  /** Called at each pause at which the measurements take a sample. */
+  onSample: (() => void) | undefined;
   private readonly sim: Simulation;
   private readonly measures: Measures;
   private readonly onProgress: ((simulated: Nanoseconds) => void) | undefined;
@@ -27,6 +29,7 @@ export class Driver {
     for (let at = pace; at < until; at += pace) {
       this.runUntil(at);
       this.measures.inspect();
+      this.onSample?.();
       transients.sample();
       this.report();
     }
@@ -56,6 +59,7 @@ export class Driver {
   private step(at: Nanoseconds): void {
     this.runUntil(at);
     this.measures.inspect();
+    this.onSample?.();
     this.report();
   }
 

@@ -37,6 +37,8 @@ export interface SimulateOptions {
   readonly onProgress?: (simulated: Nanoseconds) => void;
   /** Called with the simulated system before it runs, for callers that observe it. */
   readonly onBuilt?: (world: World) => void;
+  /** Called between events whenever the series are sampled, about 200 times in a run. */
+  readonly onSample?: () => void;
   /** Ends the run early, for digest checks. */
   readonly until?: Nanoseconds;
   /** Returns all reads and writes of the sessions in `result.history`. */
@@ -85,6 +87,7 @@ export function simulate(run: Run, options: SimulateOptions = {}): RunResult | R
   const measures = new Measures(observed, scenario.invariants, history, alerts);
   const rule = mayStop ? new StoppingRule(world, capped, targets, target!) : null;
   const driver = new Driver(sim, measures, options.onProgress);
+  driver.onSample = options.onSample;
   const transients = rule
     ? driver.runByRule(rule, until, observed)
     : driver.runInSteps(new Transients(world, scenario), until);

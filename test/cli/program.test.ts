@@ -122,7 +122,7 @@ describe('bad input', () => {
     [['check', 'x'.repeat(5000)], 'no such file'],
     [['new', '/dev/null/x.yaml'], 'part of the path is not a folder'],
     [['run', 'alpha', '--json', '/nowhere/at/all.json'], 'no such file or folder'],
-    [['run', 'alpha', '--trace', 'x.json'], '--trace is not implemented'],
+    [['run', 'alpha', '--trace', '/nowhere/x.json'], 'no such file or folder'],
     [['play', 'alpha', '--runs', '5'], 'play is not implemented'],
     [['check', 'alpha', 'gamma'], 'gamma: no such file'],
     [['new', '--from', 'gamma'], 'gamma: no such file'],

@@ -5,6 +5,7 @@ import type { Report } from '../../report/report.ts';
 import { formatSeconds } from '../../report/units.ts';
 import type { Causes } from '../../scenario/outage-causes.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
+import { type ExportOptions, exportProblem } from '../exports.ts';
 import type { Io } from '../io.ts';
 import { pageCommand } from '../page-command.ts';
 import { replayCommand } from './replay.ts';
@@ -22,7 +23,8 @@ import {
 export type CompareOptions = Pick<
   RunOptions,
   'set' | 'seed' | 'seeds' | 'jobs' | 'json' | 'html' | 'bill' | 'quiet' | 'precision'
->;
+> &
+  ExportOptions;
 
 /** The default number of seeds: enough for a confidence interval, and still quick. */
 const SEEDS = 5;
@@ -46,6 +48,8 @@ export async function compareCommand(
     if (!plan.ok) return refuse(plan.messages, io);
     plans.push(plan);
   }
+  const problem = exportProblem(options, plans.flatMap(({ tasks }) => tasks).length);
+  if (problem) return refuse([`pgherd: ${problem}`], io);
   const scenarios = plans.map(({ scenario }) => scenario);
   const names = scenarios.map(({ name }) => name);
   const twice = names.find((name, i) => names.indexOf(name) !== i);

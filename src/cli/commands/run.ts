@@ -12,6 +12,14 @@ import { formatProblem, problemText } from '../../scenario/problem.ts';
 import { nearest } from '../../scenario/suggest.ts';
 import { reportAssets } from '../assets.ts';
 import { EXIT, type ExitStatus, statusOf } from '../exit.ts';
+import {
+  type ExportOptions,
+  exportFiles,
+  exportProblem,
+  printedFormats,
+  recordingFor,
+  writeExports,
+} from '../exports.ts';
 import { findScenario } from '../files.ts';
 import { interruptibly } from '../interrupt.ts';
 import type { Io } from '../io.ts';
@@ -24,7 +32,7 @@ import { styleFor } from '../terminal.ts';
 import { formatOf, historyFiles, writeHistories } from './histories.ts';
 import { replayCommand } from './replay.ts';
 
-export interface RunOptions {
+export interface RunOptions extends ExportOptions {
   variant?: string[];
   baseOnly?: boolean;
   set?: string[];
@@ -88,6 +96,7 @@ export async function prepare(
   const found = findScenario(file, io.scenarios);
   if (!found.ok) return wrong(found.message);
   const files = [options.json === '-' ? undefined : options.json, options.html, options.history];
+  files.push(...exportFiles(options));
   const obstacle = files.map((each) => (each ? obstacleTo(each) : null)).find(Boolean);
   if (obstacle) return wrong(obstacle);
   const loaded = await io.model.load(found.source, options.set ?? []);
@@ -98,12 +107,16 @@ export async function prepare(
   if (count > MOST_RUNS) {
     return wrong(`${count} runs exceed the limit of ${MOST_RUNS}; use fewer seeds or variants`);
   }
+  const problem = exportProblem(options, count);
+  if (problem) return wrong(problem);
   if (count > MANY_RUNS && !options.quiet) {
     warn(io, `the results of all ${count} runs are kept in memory, which may need several GB`);
   }
   const tasks = tasksOf(loaded.scenario, chosen.runs, options);
   if (options.precision) for (const task of tasks) task.precision = options.precision;
   if (options.fast) for (const task of tasks) task.fast = true;
+  const record = recordingFor(options);
+  if (record) for (const task of tasks) task.record = record;
   const collision = collisionOf(outputsOf(loaded.scenario, tasks, options), inputsOf(found.source));
   if (collision) return wrong(collision);
   return { ok: true, source: found.source, scenario: loaded.scenario, tasks };
@@ -118,7 +131,8 @@ function outputsOf(
   const { json, html, history } = options;
   const names = tasks.map(({ run, seed }) => ({ variant: runs[run]!.variant, seed }));
   const histories = new Set(history ? historyFiles(history, names) : []);
-  return [...(json && json !== '-' ? [json] : []), ...(html ? [html] : []), ...histories];
+  const reports = [...(json && json !== '-' ? [json] : []), ...(html ? [html] : [])];
+  return [...reports, ...exportFiles(options), ...histories];
 }
 
 export function refuse(messages: readonly string[], io: Io): ExitStatus {
@@ -250,10 +264,12 @@ export async function publish(
   const { json, html, quiet, bill: showsBill = false } = options;
   const report = { showsBill, ...withPriceWarning(given) };
   if (json === '-') io.stdout.write(renderJson(report));
-  else if (!quiet) io.stdout.write(renderText(report, styleFor(io.stdout, io.env)));
+  const showsText = !quiet && printedFormats(options).length === 0;
+  if (showsText) io.stdout.write(renderText(report, styleFor(io.stdout, io.env)));
   const failures = [
     json && json !== '-' ? writeWhole(json, renderJson(report)) : null,
     html ? writeWhole(html, await page(report)) : null,
+    ...(await writeExports(report, options, io)),
   ].flatMap((failure) => (failure === null ? [] : [`pgherd: ${failure}`]));
   if (failures.length > 0) return refuse(failures, io);
   for (const run of report.runs) {

@@ -30,6 +30,12 @@ export type StatementObserver = (
   execution: StatementExecution | null,
 ) => void;
 
+/** Follows statements in their backends, for exports. It must not change them. */
+export interface StatementProbe {
+  begin(executor: Executor, statement: Statement): void;
+  end(executor: Executor, statement: Statement, succeeded: boolean): void;
+}
+
 export class StatementMeter {
   private readonly executor: Executor;
   private readonly clock: { readonly now: Nanoseconds };
@@ -50,6 +56,8 @@ export class StatementMeter {
     if (server.context.events.statementObserver === null) return;
     const { before } = this;
     this.statement = statement;
+    const probes = server.context.events.statementProbes;
+    for (let i = 0; i < probes.length; i++) probes[i]!.begin(this.executor, statement);
     before.at = this.clock.now;
     before.changes = changes.count;
     before.accesses = wait.buffers.accesses;
@@ -92,6 +100,8 @@ export class StatementMeter {
     this.statement = null;
     result.time = this.clock.now - this.before.at;
     const { context, index } = this.executor.server;
+    const probes = context.events.statementProbes;
+    for (let i = 0; i < probes.length; i++) probes[i]!.end(this.executor, statement, succeeded);
     context.events.statementObserver?.(index, statement, succeeded ? result : null);
   }
 

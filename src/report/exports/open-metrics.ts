@@ -46,8 +46,8 @@ function samplesOf({ name, labels, t, v }: ScrapedSeries, shared: Labels, start:
     .map(([key, value]) => `${key}="${escaped(value)}"`);
   const head = `${name}{${pairs.join(',')}}`;
   const times = t.map((seconds) => (start + seconds).toFixed(3));
-  const isWritten = (i: number) => Number.isFinite(v[i]) && times[i] !== times[i + 1];
-  return times.map((time, i) => (isWritten(i) ? `${head} ${v[i]} ${time}\n` : '')).join('');
+  const line = (time: string, i: number) => `${head} ${v[i] ?? 'NaN'} ${time}\n`;
+  return times.map((time, i) => (time === times[i + 1] ? '' : line(time, i))).join('');
 }
 
 function escaped(text: string): string {

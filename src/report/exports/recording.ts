@@ -2,8 +2,8 @@
 import type { RunResult } from '../../measure/result.ts';
 import type { World } from '../../scenario/build/world.ts';
 import { type ScrapedSeries, Scraper } from './scraper.ts';
-import { type SampledTransaction, TransactionSampler } from './transaction-sampler.ts';
 import { type StateSpan, StateSpans } from './state-spans.ts';
+import { type SampledTransaction, TransactionSampler } from './transaction-sampler.ts';
 
 /** The parts to record: `scrapes` for Prometheus, `spans` for a trace. */
 export interface RecordingRequest {

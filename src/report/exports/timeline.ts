@@ -27,7 +27,12 @@ function addRun(trace: ChromeTrace, run: RecordedRun, processOf: ProcessOf): voi
   for (const outage of run.outages) trace.slice(cluster, 'outages', outageSlice(outage, end));
   for (const { t, kind, text } of run.events) trace.instant(cluster, kind, text, nanoseconds(t));
   for (const { server, state, from, to } of states) {
-    trace.slice(processOf(`server ${server}`), 'state', { name: state, category: 'state', from, to });
+    trace.slice(processOf(`server ${server}`), 'state', {
+      name: state,
+      category: 'state',
+      from,
+      to,
+    });
   }
   for (const mark of run.marks ?? []) {
     trace.slice(processOf(`server ${mark.server}`), `${mark.kind}s`, markSlice(mark, end));

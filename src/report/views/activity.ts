@@ -25,7 +25,8 @@ export const pgStatActivity = ofServers(
       }),
 );
 
-function stateOf({ wait, transaction }: Backend): string {
+/** Returns pg_stat_activity.state. */
+export function stateOf({ wait, transaction }: Backend): string {
   if (wait.is(CLIENT_READ)) return 'idle';
   if (!wait.is(CLIENT_READ_IN_TRANSACTION)) return 'active';
   return transaction.isAborted ? 'idle in transaction (aborted)' : 'idle in transaction';
