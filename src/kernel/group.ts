@@ -10,6 +10,10 @@ export class ProcessGroup {
     this.sim = sim;
   }
 
+  get isEmpty(): boolean {
+    return this.members.size === 0;
+  }
+
   add(process: ProcessId): void {
     this.members.add(process);
   }

@@ -32,7 +32,10 @@ export const pgStatReplication = ofServers(
  * sync_priority and sync_state (walsender.c: pg_stat_get_wal_senders). Standbys of equal priority
  * rank in the order of their walsenders, and a cascaded standby is never synchronous.
  */
-function syncOf({ syncRep, senders, server }: Instance, sender: Candidate): [string, string] {
+export function syncOf(
+  { syncRep, senders, server }: Instance,
+  sender: Candidate,
+): [string, string] {
   const names = server.inRecovery ? null : syncRep.names;
   if (names === null) return ['0', 'async'];
   const priorityIn = ({ flush, applicationName }: Candidate) =>

@@ -29,6 +29,7 @@ export interface World {
   readonly observed: Observed;
   readonly cluster: Cluster;
   readonly network: Network;
+  readonly daemons: BuiltComponents['daemons'];
   readonly view: BuiltComponents['view'];
 }
 
@@ -93,7 +94,7 @@ function assemble(scenario: Scenario, seed: number, own?: ReadonlyMap<string, Sc
     charges: chargesOf(scenario, network, components.billing),
     ...components.observed,
   };
-  return { sim, observed, cluster, network, view: components.view };
+  return { sim, observed, cluster, network, daemons: components.daemons, view: components.view };
 }
 
 /** One cluster for each server without an upstream, numbered in natural order. */

@@ -59,6 +59,10 @@ export interface Component<
   daemons?(fields: Fields): readonly DaemonSpec[];
   /** Bills the hosts of its `daemons` under this category, unless a server runs there. */
   readonly billedAs?: CostCategory;
+  /** How the topology diagram draws its `daemons` and endpoints. The default is `proxy`. */
+  readonly drawnAs?: 'pooler' | 'cache' | 'dcs';
+  /** Returns the links that the topology diagram cannot derive from `Endpoint.next`. */
+  links?(scenario: Scenario): readonly Link[];
   /** Names one of its processes in the event log; undefined for any other target. */
   daemonTitle?(target: FaultTarget): string | undefined;
   /** Returns the values of its metrics' placeholders, such as `{pools: ['main']}` for `<pool>`. */
@@ -151,6 +155,14 @@ export interface Endpoint {
   readonly leavesConnections?: true;
   /** For a proxy: why its clients take time to reconnect, to a new primary or to the same one. */
   readonly reconnectCauses?: { readonly failover: Cause; readonly restart: Cause };
+}
+
+/** Connections from one server, daemon, endpoint or client group (`clients.NAME`) to others. */
+export interface Link {
+  /** `shard` is a connection to whichever server is the primary of the named server's cluster. */
+  readonly kind: 'connection' | 'shard' | 'logical' | 'cache';
+  readonly from: string;
+  readonly to: readonly string[];
 }
 
 /** A process that faults can name. */

@@ -59,6 +59,10 @@ export const dns: Component<
   { readonly kind: 'dns'; readonly name: string }
 > = {
   sections,
+  links: (scenario) =>
+    [...scenario.dns].flatMap(([name, { readers }]) =>
+      readers ? [{ kind: 'connection' as const, from: `dns.${name}`, to: readers }] : [],
+    ),
   page: 'routing.md',
   arbitrary: {
     sections: (draw) =>

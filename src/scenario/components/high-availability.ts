@@ -25,6 +25,7 @@ type Sections = AllOf<ListedManager['sections']> & typeof storeSections;
 
 export const highAvailability: Component<Sections, HaFields> = {
   sections: Object.assign({}, ...MANAGERS.map(({ sections }) => sections), storeSections),
+  drawnAs: 'dcs',
   page: 'high-availability.md',
   resolve(resolving) {
     const { file, findings } = resolving.context;

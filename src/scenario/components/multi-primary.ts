@@ -43,6 +43,8 @@ export const multiPrimary: Component<
   { readonly multiPrimary: MultiPrimarySpec | null }
 > = {
   sections,
+  links: ({ multiPrimary: spec }) =>
+    spec?.servers.map((from) => ({ kind: 'logical', from, to: spec.servers })) ?? [],
   page: 'topology.md',
   resolve({ context, targets }) {
     const given = context.file.multi_primary;

@@ -89,6 +89,7 @@ export const odyssey: Component<
   { readonly kind: 'odyssey'; readonly pool: string }
 > = {
   sections,
+  drawnAs: 'pooler',
   page: 'routing.md',
   billedAs: 'poolers',
   views: [SHOW_POOLS],

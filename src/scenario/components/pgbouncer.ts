@@ -62,6 +62,7 @@ export const pgbouncer: Component<
   { readonly kind: 'pgbouncer'; readonly pool: string }
 > = {
   sections,
+  drawnAs: 'pooler',
   page: 'routing.md',
   billedAs: 'poolers',
   views: [SHOW_POOLS],

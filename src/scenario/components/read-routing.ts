@@ -74,6 +74,12 @@ export const readRouting: Component<
   { readonly kind: 'routing'; readonly route: string }
 > = {
   sections,
+  links: ({ routing }) =>
+    [...routing].map(([name, { reads }]) => ({
+      kind: 'connection',
+      from: `routing.${name}`,
+      to: reads,
+    })),
   page: 'routing.md',
   resolve: (resolving) => ({ routing: resolveRoutes(resolving) }),
   endpoints: {

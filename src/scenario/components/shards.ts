@@ -22,6 +22,8 @@ export const shards: Component<
   { readonly kind: 'shards'; readonly name: string }
 > = {
   sections,
+  links: ({ shards: spec }) =>
+    spec ? [{ kind: 'shard', from: 'shards.router', to: spec.nodes }] : [],
   page: 'routing.md',
   resolve: (resolving) => ({ shards: resolveShards(resolving) }),
   layout({ file }, { groups }) {

@@ -9,6 +9,15 @@ export const cache: Component<
   { readonly caches: ReadonlyMap<string, CacheSpec> }
 > = {
   sections,
+  drawnAs: 'cache',
+  links: ({ caches, workload }) =>
+    [...caches.values()].flatMap(({ name, clients }) =>
+      (clients ?? [...workload.clients.keys()]).map((group) => ({
+        kind: 'cache' as const,
+        from: `clients.${group}`,
+        to: [`cache.${name}`],
+      })),
+    ),
   page: 'routing.md',
   billedAs: 'caches',
   resolve: (resolving) => ({ caches: resolveCaches(resolving) }),

@@ -12,6 +12,8 @@ import { sections } from './section.ts';
 
 export const citus: Component<typeof sections, { readonly citus: CitusSpec | null }> = {
   sections,
+  links: ({ citus: spec }) =>
+    spec ? [{ kind: 'shard', from: spec.coordinator, to: spec.workers }] : [],
   page: 'topology.md',
   arbitrary: generatedCitus,
   resolve: (resolving) => ({ citus: resolveCitus(resolving) }),

@@ -57,6 +57,14 @@ export const haproxy: Component<
   { readonly kind: 'haproxy'; readonly frontend: FrontendName }
 > = {
   sections,
+  links({ haproxy: spec, servers }) {
+    if (spec === null || spec.poolers.size > 0) return [];
+    const cluster = spec.cluster ?? firstPrimary(servers);
+    const to = [...servers.values()]
+      .filter((each) => each.primary === cluster && each.standbyOf !== null)
+      .map(({ name }) => name);
+    return [{ kind: 'connection', from: 'haproxy.replica', to }];
+  },
   page: 'routing.md',
   billedAs: 'proxies',
   arbitrary: {

@@ -22,6 +22,12 @@ export const logical: Component<
   { readonly logical: ReadonlyMap<string, LogicalSpec> }
 > = {
   sections,
+  links: (scenario) =>
+    [...scenario.logical.values()].map(({ publisher, subscribers }) => ({
+      kind: 'logical',
+      from: publisher,
+      to: subscribers,
+    })),
   page: 'topology.md',
   resolve: (resolving) => ({ logical: resolve(resolving) }),
   refusals: logicalFindings,

@@ -22,6 +22,12 @@ export const proxysql: Component<
   { readonly kind: 'proxysql'; readonly name: string }
 > = {
   sections,
+  links: (scenario) =>
+    [...scenario.proxysql].map(([name, { hostgroups }]) => ({
+      kind: 'connection',
+      from: `proxysql.${name}`,
+      to: [...hostgroups.values()].flat(),
+    })),
   page: 'routing.md',
   billedAs: 'proxies',
   arbitrary: {

@@ -1,0 +1,92 @@
+/** The state of a run at one instant, as plain data. Times are nanoseconds and LSNs are bytes. */
+import type { ServerState } from '../postgres/events.ts';
+
+export interface Frame {
+  readonly at: number;
+  /** Acknowledged transactions per second, over the last second or since the previous frame. */
+  readonly tps: number;
+  /** Failed transactions, unknown outcomes and failed connection attempts, measured like `tps`. */
+  readonly errorsPerSecond: number;
+  /** Acknowledged commits that the loss of one server would lose. See `CommitRisk`. */
+  readonly commitsAtRisk: number;
+  /** Acknowledged commits that no running primary of their cluster has. */
+  readonly commitsLost: number;
+  readonly isSplitBrain: boolean;
+  readonly servers: readonly ServerFrame[];
+  readonly clients: readonly ClientFrame[];
+  readonly pools: readonly PoolFrame[];
+  /** One entry per cluster that has an HA manager. */
+  readonly leases: readonly LeaseFrame[];
+  /** The hosts that are not up, by name. */
+  readonly hosts: Readonly<Record<string, 'off' | 'paused'>>;
+  /** The proxies, poolers, caches, DCS members and HA agents that are not running, by fault name. */
+  readonly daemons: Readonly<Record<string, 'down' | 'paused'>>;
+  /** The pairs of hosts between which a fault drops packets, sender first. */
+  readonly cuts: readonly (readonly [string, string])[];
+}
+
+export interface ServerFrame {
+  readonly name: string;
+  readonly state: ServerState | 'off' | 'paused';
+  readonly role: 'primary' | 'standby';
+  /** Whether this and another server of its cluster both run as writable primaries. */
+  readonly isSplitBrain: boolean;
+  readonly timeline: number;
+  readonly inserted: number;
+  readonly flushed: number;
+  /** Null on a primary. */
+  readonly replayed: number | null;
+  /** Null on a primary, and on a standby that follows no server. */
+  readonly stream: StreamFrame | null;
+  /** Whether WAL was written or received since the previous frame. */
+  readonly isAdvancing: boolean;
+  /** The oldest xid that is still needed, what needs it, and for how long it has. */
+  readonly horizon: { readonly xmin: number; readonly holder: string; readonly age: number } | null;
+  readonly deadTuples: number;
+  readonly connections: number;
+  /** Backends in the `SyncRep` wait. */
+  readonly waitingCommits: number;
+  readonly isCheckpointing: boolean;
+  /** Queries that recovery conflicts have cancelled so far. */
+  readonly cancelled: number;
+  /** Whether a query was cancelled in the interval over which `tps` is measured. */
+  readonly hasJustCancelled: boolean;
+}
+
+/** A standby's replication connection. */
+export interface StreamFrame {
+  readonly upstream: string;
+  readonly isStreaming: boolean;
+  /** `sync_state` of pg_stat_replication; null if the upstream has no walsender for the standby. */
+  readonly syncState: string | null;
+  readonly sent: number;
+  /** Bytes sent but not yet written by the standby. */
+  readonly inFlight: number;
+}
+
+export interface ClientFrame {
+  readonly name: string;
+  readonly tps: number;
+  readonly errorsPerSecond: number;
+  /** Open-loop arrivals that wait for a free session. */
+  readonly queued: number;
+  /** By server: the backends whose latest statement came from this group. */
+  readonly servers: Readonly<Record<string, number>>;
+}
+
+/** The totals of one pooler process's SHOW POOLS. */
+export interface PoolFrame {
+  readonly name: string;
+  readonly active: number;
+  readonly idle: number;
+  readonly waiting: number;
+}
+
+export interface LeaseFrame {
+  /** Null while the cluster has no leader. */
+  readonly holder: string | null;
+  /** Null if the HA manager has no lease. */
+  readonly ttl: number | null;
+  /** The last renewal that the holder saw, plus `ttl`. A DCS election can extend the real lease. */
+  readonly expiresAt: number | null;
+}

@@ -1,0 +1,208 @@
+/** Records the state of a running world as frames, without changing the run. */
+import type { Program } from '../faults/world.ts';
+import { clusterWithoutLeader } from '../ha/events.ts';
+import { SECOND } from '../kernel/time.ts';
+import { groupsOfSessions } from '../measure/observed.ts';
+import { SYNC_REP } from '../postgres/waits.ts';
+import type { Instance } from '../replication/instance.ts';
+import type { World } from '../scenario/build/world.ts';
+import { managerOf } from '../scenario/components/managers/catalog.ts';
+import { SHOW_POOLS } from '../scenario/components/pooler-views.ts';
+import type { Scenario } from '../scenario/model.ts';
+import type { ClientFrame, Frame, LeaseFrame, PoolFrame, ServerFrame } from './frame-model.ts';
+import { CommitRisk } from './frame-risk.ts';
+import { horizonOf, isWritable, stateOf, streamOf } from './frame-servers.ts';
+
+export type { Frame };
+
+/** Running totals by client group or server. Rates are differences between two of them. */
+interface Totals {
+  readonly at: number;
+  readonly acknowledged: number[];
+  readonly errors: number[];
+  readonly cancelled: number[];
+}
+
+/** Create the recorder before the world runs, and call `frame` between steps of `sim.run`. */
+export class FrameRecorder {
+  private readonly world: World;
+  private readonly instances: readonly Instance[];
+  private readonly daemons: readonly (readonly [string, Omit<Program, 'restart'>])[];
+  private readonly groupOf: Int32Array;
+  private readonly risk: CommitRisk;
+  private readonly totals: Totals;
+  /** The totals at earlier frames, back to the newest that is at least a second old. */
+  private readonly history: Totals[];
+  private readonly leaders: { server: number; renewedAt: number }[];
+  private readonly checkpointing = new Set<number>();
+  private previous: Frame | null = null;
+
+  constructor(world: World, scenario: Scenario) {
+    const { observed, cluster, sim } = world;
+    const agent = managerOf(scenario).manager?.agent;
+    const agents = [...(cluster.manager?.agents ?? [])];
+    this.world = world;
+    this.instances = [...cluster.instances.values()];
+    this.daemons = [
+      ...world.daemons,
+      ...agents.map(([name, each]) => [`${name}.${agent}`, each] as const),
+    ];
+    this.groupOf = groupsOfSessions(observed.groups);
+    this.risk = new CommitRisk(world);
+    this.totals = {
+      at: sim.now,
+      acknowledged: observed.groups.map(() => 0),
+      errors: observed.groups.map(() => 0),
+      cancelled: this.instances.map(() => 0),
+    };
+    this.history = [this.copyTotals()];
+    this.leaders = [observed.initialLeader, ...(observed.otherLeaders ?? [])]
+      .filter((server) => server >= 0)
+      .map((server) => ({ server, renewedAt: sim.now }));
+    this.observeCounts();
+    this.observeLeaders();
+  }
+
+  frame(): Frame {
+    const { sim, network } = this.world;
+    const { history } = this;
+    while (history.length > 1 && history[1]!.at <= sim.now - SECOND) history.shift();
+    const servers = this.instances.map((each) => this.serverFrame(each));
+    const clients = this.clientFrames();
+    history.push(this.copyTotals());
+    this.previous = {
+      at: sim.now,
+      tps: sum(clients.map(({ tps }) => tps)),
+      errorsPerSecond: sum(clients.map(({ errorsPerSecond }) => errorsPerSecond)),
+      isSplitBrain: servers.some(({ isSplitBrain }) => isSplitBrain),
+      servers,
+      clients,
+      pools: poolsOf(this.world),
+      leases: this.leaseFrames(),
+      hosts: Object.fromEntries(
+        network.hosts.flatMap(({ name, state }) => (state === 'up' ? [] : [[name, state]])),
+      ),
+      daemons: Object.fromEntries(
+        this.daemons.flatMap(([name, { group }]) => {
+          if (group.isEmpty) return [[name, 'down']];
+          return group.frozen ? [[name, 'paused']] : [];
+        }),
+      ),
+      cuts: network
+        .usedPaths()
+        .flatMap(({ isCut, from, to }) => (isCut ? [[from.name, to.name] as const] : [])),
+      ...this.risk.count(),
+    };
+    return this.previous;
+  }
+
+  private observeCounts(): void {
+    const { workload, postgres } = this.world.observed;
+    const { totals, groupOf, checkpointing } = this;
+    const counter = (counts: number[]) => (_at: number, session: number) => {
+      const group = groupOf[session] ?? -1;
+      if (group >= 0) counts[group]!++;
+    };
+    workload.acknowledged.observe(counter(totals.acknowledged));
+    workload.failed.observe(counter(totals.errors));
+    workload.unknown.observe(counter(totals.errors));
+    workload.connectionFailed.observe(counter(totals.errors));
+    postgres.recoveryConflict.observe((_at, server) => totals.cancelled[server]!++);
+    postgres.checkpoint.observe((_at, server) => checkpointing.add(server));
+    postgres.checkpointCompleted.observe((_at, server) => checkpointing.delete(server));
+    postgres.state.observe((_at, server) => {
+      if (!this.instances[server]!.server.isRunning) checkpointing.delete(server);
+    });
+  }
+
+  private observeLeaders(): void {
+    const { ha, clusterOf } = this.world.observed;
+    const { leaders } = this;
+    const clusters = leaders.map(({ server }) => clusterOf[server]);
+    ha.leaderKey.observe((at, server) => {
+      const index = server < 0 ? clusterWithoutLeader(server) : clusters.indexOf(clusterOf[server]);
+      leaders[index] = { server, renewedAt: at };
+    });
+    ha.renewed.observe((at, server) => {
+      for (const leader of leaders) if (leader.server === server) leader.renewedAt = at;
+    });
+  }
+
+  private copyTotals(): Totals {
+    const { acknowledged, errors, cancelled } = this.totals;
+    const at = this.world.sim.now;
+    return { at, acknowledged: [...acknowledged], errors: [...errors], cancelled: [...cancelled] };
+  }
+
+  private serverFrame(instance: Instance): ServerFrame {
+    const { server } = instance;
+    const { name, index, wal, inRecovery } = server;
+    const { clusterOf } = this.world.observed;
+    const isRival = ({ server: other }: Instance) =>
+      other !== server && clusterOf[other.index] === clusterOf[index] && isWritable(other);
+    const cancelled = this.totals.cancelled[index]!;
+    return {
+      name,
+      state: stateOf(server),
+      role: inRecovery ? 'standby' : 'primary',
+      isSplitBrain: isWritable(server) && this.instances.some(isRival),
+      timeline: wal.branch.timeline,
+      inserted: wal.insertLsn,
+      flushed: wal.flushed.value,
+      replayed: inRecovery ? instance.replay.position.value : null,
+      stream: streamOf(instance),
+      isAdvancing: wal.insertLsn > (this.previous?.servers[index]!.inserted ?? wal.insertLsn),
+      horizon: horizonOf(server, this.world),
+      deadTuples: sum(server.storage.tables.map(({ heap }) => heap.dead)),
+      connections: server.backends.size,
+      waitingCommits: [...server.backends].filter(({ wait }) => wait.is(SYNC_REP)).length,
+      isCheckpointing: this.checkpointing.has(index),
+      cancelled,
+      hasJustCancelled: cancelled > this.history[0]!.cancelled[index]!,
+    };
+  }
+
+  private clientFrames(): ClientFrame[] {
+    const { sim, observed } = this.world;
+    const since = this.history[0]!;
+    const rate = (count: number) =>
+      sim.now > since.at ? (count * SECOND) / (sim.now - since.at) : 0;
+    const served = observed.groups.map(() => new Map<string, number>());
+    for (const { server } of this.instances)
+      for (const { transaction } of server.backends) {
+        const counts = served[this.groupOf[transaction.session] ?? -1];
+        counts?.set(server.name, (counts.get(server.name) ?? 0) + 1);
+      }
+    return observed.groups.map(({ options, queueLength }, i) => ({
+      name: options.name,
+      tps: rate(this.totals.acknowledged[i]! - since.acknowledged[i]!),
+      errorsPerSecond: rate(this.totals.errors[i]! - since.errors[i]!),
+      queued: queueLength,
+      servers: Object.fromEntries(served[i]!),
+    }));
+  }
+
+  private leaseFrames(): LeaseFrame[] {
+    const ttl = this.world.observed.leaderTtl;
+    return this.leaders.map(({ server, renewedAt }) => ({
+      holder: this.instances[server]?.server.name ?? null,
+      ttl,
+      expiresAt: ttl === null || server < 0 ? null : renewedAt + ttl,
+    }));
+  }
+}
+
+function poolsOf(world: World): PoolFrame[] {
+  return world.view(SHOW_POOLS.name).flatMap(({ title, rows: [head, ...rows] }) => {
+    if (!head) return [];
+    const total = (column: string) => sum(rows.map((row) => Number(row[head.indexOf(column)])));
+    const [active, waiting] = [total('sv_active'), total('cl_waiting')];
+    return [
+      { name: title.split(',')[0]!, active, idle: total('sv_idle') + total('sv_used'), waiting },
+    ];
+  });
+}
+
+function sum(values: readonly number[]): number {
+  return values.reduce((total, each) => total + each, 0);
+}

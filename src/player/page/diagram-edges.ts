@@ -1,0 +1,138 @@
+/** Works out which edges exist at an instant, and draws them. */
+import type { Layout } from '../../report/topology/layout.ts';
+import {
+  edgeBetween,
+  type Topology,
+  type TopologyEdge,
+  type TopologyNode,
+} from '../../report/topology/model.ts';
+import { type Point, pathThrough, pointAlong, route } from '../../report/topology/route.ts';
+import { edgeShape, type Shape, shape, text } from '../../report/topology/shapes.ts';
+import { formatBytes } from '../../report/units.ts';
+import type { ClientFrame, Frame } from '../frame-model.ts';
+
+export interface LiveEdge {
+  readonly edge: TopologyEdge;
+  /** `idle` has no connection, `open` has one, and `flowing` carries traffic. */
+  readonly state: 'idle' | 'open' | 'flowing';
+  readonly isCut: boolean;
+  /** Bytes of WAL that were sent and have not arrived. */
+  readonly inFlight: number;
+}
+
+type Use = Omit<LiveEdge, 'isCut'>;
+
+/** Returns the edges to draw. Replication and connections follow the frame, not the scenario. */
+export function liveEdges(topology: Topology, frame: Frame | null): LiveEdge[] {
+  const initial = topology.edges.filter(({ isDormant }) => !isDormant);
+  if (frame === null)
+    return initial.map((edge) => ({ edge, state: 'open', isCut: false, inFlight: 0 }));
+  const nodes = new Map(
+    topology.nodes.flatMap((node) => node.members.map((id) => [id, node] as const)),
+  );
+  const uses = new Map<string, Use>();
+  const use = (edge: TopologyEdge, state: Use['state'], inFlight = 0) => {
+    if (edge.from === edge.to || uses.get(edge.id)?.state === 'flowing') return;
+    uses.set(edge.id, { edge, state, inFlight });
+  };
+  const isUp = (id: string) => nodes.get(id)!.hosts.some((host) => frame.hosts[host] !== 'off');
+  for (const edge of initial) {
+    if (edge.kind === 'replication' || edge.kind === 'storage') continue;
+    const isRouted = edge.kind === 'connection' || edge.kind === 'shard';
+    use(edge, !isRouted && isUp(edge.from) && isUp(edge.to) ? 'open' : 'idle');
+  }
+  for (const { name, stream, state, isAdvancing } of frame.servers) {
+    const node = nodes.get(name)!;
+    if (state === 'primary')
+      for (const edge of topology.edges)
+        if (edge.kind === 'storage' && edge.from === node.id)
+          use(edge, isUp(edge.to) ? (isAdvancing ? 'flowing' : 'open') : 'idle');
+    if (stream === null) continue;
+    const edge = edgeBetween('replication', nodes.get(stream.upstream)!, node);
+    if (!stream.isStreaming || !isUp(edge.from) || !isUp(edge.to)) use(edge, 'idle');
+    else use(edge, isAdvancing ? 'flowing' : 'open', stream.inFlight);
+  }
+  for (const client of frame.clients)
+    for (const edge of routesOf(client, topology, nodes))
+      use(edge, isUp(edge.from) && isUp(edge.to) ? (client.tps > 0 ? 'flowing' : 'open') : 'idle');
+  const cuts = new Set(frame.cuts.map(([from, to]) => `${from} ${to}`));
+  const isCut = ({ from, to }: TopologyEdge) =>
+    nodes
+      .get(from)!
+      .hosts.some((a) =>
+        nodes.get(to)!.hosts.some((b) => cuts.has(`${a} ${b}`) || cuts.has(`${b} ${a}`)),
+      );
+  return [...uses.values()]
+    .map((each) => ({ ...each, isCut: isCut(each.edge) }))
+    .sort((a, b) => Number(a.state !== 'idle') - Number(b.state !== 'idle'));
+}
+
+/** Returns the edges of the shortest route from a client group to each server that serves it. */
+function routesOf(
+  client: ClientFrame,
+  { edges }: Topology,
+  nodes: ReadonlyMap<string, TopologyNode>,
+): TopologyEdge[] {
+  const start = nodes.get(`clients.${client.name}`)!;
+  const servers = new Set(Object.keys(client.servers).map((name) => nodes.get(name)!));
+  const routes = new Map<TopologyNode, TopologyEdge[]>([[start, []]]);
+  for (const [node, before] of routes)
+    for (const edge of edges) {
+      if (edge.from !== node.id || (edge.kind !== 'connection' && edge.kind !== 'shard')) continue;
+      const next = nodes.get(edge.to)!;
+      if (!routes.has(next) && (next.kind !== 'server' || servers.has(next)))
+        routes.set(next, [...before, edge]);
+    }
+  const [last, toLast] = [...routes].filter(([{ kind }]) => kind !== 'server').at(-1)!;
+  return [...servers].flatMap(
+    (server) => routes.get(server) ?? [...toLast, edgeBetween('connection', last, server)],
+  );
+}
+
+/** `flow` is the distance that the dots on a busy edge have moved so far. */
+export function edgeShapes(edges: readonly LiveEdge[], layout: Layout, flow: number): Shape[] {
+  return edges.map(({ edge, state, isCut, inFlight }) => {
+    const points = route(
+      layout,
+      edge.kind,
+      layout.boxes.get(edge.from)!,
+      layout.boxes.get(edge.to)!,
+    );
+    const d = pathThrough(points);
+    const [x, y] = pointAlong(points, 0.5);
+    const extras = [shape('path', { d, class: 't-hit' })];
+    if (isCut) extras.push(...cross(edge.kind === 'replication' ? [x, y] : nearEnd(points, edge)));
+    else if (state === 'flowing')
+      extras.push(shape('path', { d, class: 't-dots', 'stroke-dashoffset': (-flow).toFixed(1) }));
+    if (inFlight > 0)
+      extras.push(text(formatBytes(inFlight), [x, y - 12], 56, 13, 't-middle t-halo'));
+    const notes = [isCut && 'cut', inFlight > 0 && `${formatBytes(inFlight)} of WAL in flight`];
+    const label = [edge.label, ...notes.filter(Boolean)].join(', ');
+    const drawn = edgeShape(
+      { ...edge, label },
+      points,
+      `t-${state} ${isCut ? 't-cut' : ''}`,
+      extras,
+    );
+    if (edge.targets === null) return drawn;
+    const button = {
+      'data-edge': edge.id,
+      role: 'button',
+      tabindex: 0,
+      'aria-label': `Link: ${label}`,
+    };
+    return { ...drawn, attributes: { ...drawn.attributes, ...button } };
+  });
+}
+
+/** Edges share their trunks, so a mark goes on the part that belongs to one edge only. */
+function nearEnd(points: readonly Point[], { kind }: TopologyEdge): Point {
+  return kind === 'dcs' ? pointAlong(points.slice(0, 2), 0.5) : pointAlong(points.slice(-2), 0.3);
+}
+
+function cross([x, y]: Point): Shape[] {
+  return [
+    shape('circle', { cx: x, cy: y, r: 10, class: 't-cross-back' }),
+    shape('path', { d: `M${x - 4} ${y - 4}l8 8m0 -8l-8 8`, class: 't-cross' }),
+  ];
+}

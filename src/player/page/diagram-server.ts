@@ -1,0 +1,176 @@
+/** Draws a server's box: its role, WAL position, what it waits for, and its leader lease. */
+import { SECOND } from '../../kernel/time.ts';
+import { formatLsn } from '../../postgres/lsn.ts';
+import type { Box } from '../../report/topology/layout.ts';
+import type { TopologyNode } from '../../report/topology/model.ts';
+import { PADDING, type Shape, shape, text } from '../../report/topology/shapes.ts';
+import { formatBytes, formatCount, formatSeconds } from '../../report/units.ts';
+import type { Frame, ServerFrame } from '../frame-model.ts';
+
+export type Line = readonly [text: string, style?: string];
+
+/** A node's CSS classes and what its box contains. */
+export interface Look {
+  readonly style: string;
+  readonly content: readonly Shape[];
+}
+
+const NOTE_LINES = 3;
+/** The least WAL that a full bar stands for, so that a lag of a few records looks small. */
+const SMALLEST_SPAN = 256 * 1024;
+
+export function serverLook(
+  node: TopologyNode,
+  { width, height }: Box,
+  frame: Frame,
+  time: number,
+): Look {
+  const server = frame.servers.find(({ name }) => name === node.id)!;
+  const isServing = server.state === 'primary' || server.state === 'hot standby';
+  const badge = (
+    isServing ? server.role : server.state === 'off' ? 'off' : server.state
+  ).toUpperCase();
+  const space = width - 2 * PADDING;
+  const badgeWidth = Math.min(104, 14 + badge.length * 9);
+  const lsn = formatLsn(server.replayed ?? server.inserted);
+  const notes = isServing ? notesOf(server, frame).slice(0, NOTE_LINES) : [];
+  const style = [
+    isServing ? `t-${server.role}` : 't-down',
+    server.isSplitBrain ? 't-split' : '',
+    server.hasJustCancelled ? 't-cancelled' : '',
+  ];
+  return {
+    style: style.join(' '),
+    content: [
+      text(node.label, [PADDING, 26], space - badgeWidth - 4, 19, 't-name'),
+      shape('rect', {
+        x: width - PADDING - badgeWidth,
+        y: 9,
+        width: badgeWidth,
+        height: 22,
+        rx: 11,
+        class: 't-badge',
+      }),
+      text(
+        badge,
+        [width - PADDING - badgeWidth / 2, 24.5],
+        badgeWidth - 8,
+        13,
+        't-name t-middle t-badge-text',
+      ),
+      text(`timeline ${server.timeline}`, [PADDING, 49], space / 2, 14, 't-faint'),
+      text(lsn, [width - PADDING, 49], space / 2, 14, 't-end'),
+      positionBar(server, frame, space),
+      ...notes.map(([note, kind], i) => text(note, [PADDING, 86 + 19 * i], space, 14.5, kind)),
+      ...leaseShapes(node, frame, time, space, height),
+    ],
+  };
+}
+
+/** Returns what is worth saying about a running server, the most urgent first. */
+function notesOf(server: ServerFrame, frame: Frame): Line[] {
+  const { waitingCommits, cancelled, horizon, deadTuples } = server;
+  const isHeld = horizon !== null && horizon.age >= SECOND;
+  const cancellations: Line = [
+    `${counted(cancelled, 'query', 'queries')} cancelled`,
+    server.hasJustCancelled ? 't-bad' : '',
+  ];
+  const notes: (Line | false)[] = [
+    server.role === 'standby' && lagLine(server, frame),
+    waitingCommits > 0 && [`${counted(waitingCommits, 'commit')} in SyncRep`, 't-warn'],
+    cancelled > 0 && cancellations,
+    isHeld && [
+      `xmin ${horizon.xmin} held ${formatSeconds(Math.floor(horizon.age / SECOND))}`,
+      't-warn',
+    ],
+    isHeld && [`by ${horizon.holder}`, 't-warn'],
+    server.isCheckpointing && [
+      server.role === 'primary' ? 'checkpoint running' : 'restartpoint running',
+    ],
+    server.role === 'primary' &&
+      deadTuples > 0 && [counted(Math.round(deadTuples), 'dead tuple'), 't-faint'],
+    [counted(server.connections, 'connection'), 't-faint'],
+  ];
+  return notes.filter((note) => note !== false);
+}
+
+function lagLine({ stream, replayed }: ServerFrame, { servers }: Frame): Line {
+  if (!stream?.isStreaming) return ['not streaming', 't-warn'];
+  const upstream = servers.find(({ name }) => name === stream.upstream)!;
+  const lag = Math.max(0, upstream.flushed - (replayed ?? 0));
+  return [`${stream.syncState}, lag ${formatBytes(lag)}`, lag >= SMALLEST_SPAN ? 't-warn' : ''];
+}
+
+/**
+ * Draws the newest WAL of a replication tree, on one scale for all of its servers. The solid part
+ * is replayed (flushed, on a primary), and the pale part is received (inserted) but not yet that.
+ */
+function positionBar(server: ServerFrame, { servers }: Frame, width: number): Shape {
+  const rootOf = (each: ServerFrame, hops = 0): ServerFrame => {
+    const upstream = servers.find(({ name }) => name === each.stream?.upstream);
+    return upstream && hops < servers.length ? rootOf(upstream, hops + 1) : each;
+  };
+  const root = rootOf(server);
+  const tree = servers.filter((each) => rootOf(each) === root);
+  const solidEnd = ({ replayed, flushed }: ServerFrame) => replayed ?? flushed;
+  const end = Math.max(...tree.map(({ inserted }) => inserted));
+  const behind = end - Math.min(...tree.map(solidEnd));
+  const span = Math.max(SMALLEST_SPAN, behind * 1.25);
+  const bar = (lsn: number, style: string) => {
+    const share = Math.max(0, 1 - (end - lsn) / span);
+    return shape('rect', {
+      x: PADDING,
+      y: 56,
+      width: (width * share).toFixed(1),
+      height: 11,
+      rx: 3,
+      class: style,
+    });
+  };
+  const positions = Object.entries({
+    ...(server.stream ? { sent: server.stream.sent } : {}),
+    [server.replayed === null ? 'inserted' : 'received']: server.inserted,
+    flushed: server.flushed,
+    ...(server.replayed === null ? {} : { replayed: server.replayed }),
+  }).map(([name, lsn]) => `${name} ${formatLsn(lsn)}`);
+  return shape('g', {}, [
+    shape('title', {}, `The last ${formatBytes(span)} of WAL: ${positions.join(', ')}`),
+    bar(end, 't-track'),
+    bar(server.inserted, 't-fill t-pale'),
+    bar(solidEnd(server), 't-fill'),
+  ]);
+}
+
+/** Draws the last line of a managed server: the leader's lease, or an agent that is not running. */
+function leaseShapes(
+  node: TopologyNode,
+  frame: Frame,
+  time: number,
+  width: number,
+  height: number,
+): Shape[] {
+  const y = height - 12;
+  const lease = frame.leases.find(({ holder }) => holder === node.id);
+  const agent = frame.hosts[node.hosts[0]!] ? undefined : frame.daemons[node.agentTarget ?? ''];
+  const agentNote = agent && `${node.agentTarget!.slice(node.id.length + 1)} ${agent}`;
+  if (!lease || lease.ttl === null || lease.expiresAt === null) {
+    if (agentNote) return [text(agentNote, [PADDING, y], width, 14.5, 't-bad')];
+    return lease ? [text('leader', [PADDING, y], width, 14.5, 't-name')] : [];
+  }
+  const left = Math.min(lease.ttl, Math.max(0, lease.expiresAt - time));
+  const share = left / lease.ttl;
+  const label = text(`lease ${Math.ceil(left / SECOND)} s`, [PADDING, y], 84, 14.5, 't-name');
+  if (agentNote)
+    return [label, text(agentNote, [PADDING + width, y], width - 88, 14.5, 't-bad t-end')];
+  const bar = { x: PADDING + 88, y: y - 10, height: 11, rx: 3 };
+  const style = `t-fill ${share < 0.3 ? 't-expiring' : 't-lease'}`;
+  return [
+    label,
+    shape('rect', { width: width - 88, class: 't-track', ...bar }),
+    shape('rect', { width: ((width - 88) * share).toFixed(1), class: style, ...bar }),
+  ];
+}
+
+export function counted(count: number, one: string, many = `${one}s`): string {
+  return `${formatCount(count)} ${count === 1 ? one : many}`;
+}

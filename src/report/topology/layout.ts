@@ -1,0 +1,126 @@
+/**
+ * Places nodes on a grid with one column per zone and one row per tier. A general graph layout
+ * would move the boxes whenever a failover changes the edges.
+ */
+import type { NodeKind, Topology, TopologyNode } from './model.ts';
+
+export interface Rectangle {
+  readonly x: number;
+  readonly y: number;
+  readonly width: number;
+  readonly height: number;
+}
+
+export interface Box extends Rectangle {
+  /** All boxes of a row have the same `y` and `height`. */
+  readonly row: number;
+}
+
+export interface Layout {
+  readonly width: number;
+  readonly height: number;
+  readonly zones: readonly (Rectangle & { readonly name: string; readonly label: string })[];
+  /** By node id. */
+  readonly boxes: ReadonlyMap<string, Box>;
+}
+
+export const NODE_WIDTH = 216;
+export const ROW_GAP = 40;
+const COLUMN_GAP = 56;
+const STORAGE_GAP = 8;
+const ZONE_PADDING = 22;
+const ZONE_GAP = COLUMN_GAP - 2 * ZONE_PADDING;
+const ZONE_HEADER = 30;
+
+/** Tiers from top to bottom. Within one, a node is below those that connect to it. */
+const TIERS: Readonly<Record<NodeKind, number>> = {
+  clients: 0,
+  cache: 1,
+  proxy: 1,
+  pooler: 1,
+  server: 2,
+  storage: 3,
+  dcs: 4,
+  monitor: 4,
+};
+
+/** `heightOf` gives the height that a node needs. */
+export function layOut(topology: Topology, heightOf: (node: TopologyNode) => number): Layout {
+  const tiers = tiersOf(topology);
+  const widest = [4, 2][topology.zones.length - 1] ?? 1;
+  let x = 0;
+  const columns = topology.zones.map(({ name }) => {
+    const cells = tiers.map((tier) => tier.filter(({ zone }) => zone === name));
+    const wanted = Math.max(1, ...cells.map((cell) => Math.ceil(cell.length / perSlot(cell))));
+    const most = wanted > 2 ? Math.max(2, widest) : widest;
+    const slots = Math.ceil(wanted / Math.ceil(wanted / most));
+    const width = slots * (NODE_WIDTH + COLUMN_GAP) - ZONE_GAP;
+    x += width + ZONE_GAP;
+    return { x: x - width - ZONE_GAP, width, cells, slots };
+  });
+  const boxes = new Map<string, Box>();
+  let y = ZONE_HEADER;
+  let row = 0;
+  tiers.forEach((_, tier) => {
+    for (let line = 0; ; line++) {
+      const lines = columns.map(({ cells, slots }) => {
+        const count = slots * perSlot(cells[tier]!);
+        return cells[tier]!.slice(line * count, (line + 1) * count);
+      });
+      if (lines.flat().length === 0) break;
+      const height = Math.max(...lines.flat().map(heightOf));
+      lines.forEach((nodes, i) => {
+        for (const [id, left, width] of centred(nodes, columns[i]!))
+          boxes.set(id, { x: left, y, width, height, row });
+      });
+      y += height + ROW_GAP;
+      row++;
+    }
+  });
+  const hasRegions = new Set(topology.zones.map(({ region }) => region)).size > 1;
+  const zones = topology.zones.map(({ name, region }, i) => {
+    const label = hasRegions && region !== name ? `${region} / ${name}` : `zone ${name}`;
+    return { name, label, x: columns[i]!.x, y: 0, width: columns[i]!.width, height: y };
+  });
+  return { width: x - ZONE_GAP, height: y, zones, boxes };
+}
+
+/** Storage nodes have half the width of the others. */
+function perSlot(cell: readonly TopologyNode[]): number {
+  return cell[0]?.kind === 'storage' ? 2 : 1;
+}
+
+function centred(
+  nodes: readonly TopologyNode[],
+  column: { readonly x: number; readonly width: number },
+): [id: string, x: number, width: number][] {
+  const isHalf = perSlot(nodes) === 2;
+  const width = isHalf ? (NODE_WIDTH + 16 - STORAGE_GAP) / 2 : NODE_WIDTH;
+  const gap = isHalf ? STORAGE_GAP : COLUMN_GAP;
+  const left = column.x + (column.width - nodes.length * (width + gap) + gap) / 2;
+  return nodes.map(({ id }, i) => [id, left + i * (width + gap), width]);
+}
+
+/** Returns the nodes of each tier. Servers are ordered by cluster, with the primary first. */
+function tiersOf({ nodes, edges }: Topology): TopologyNode[][] {
+  const byId = new Map(nodes.map((node) => [node.id, node]));
+  const depths = new Map(nodes.map(({ id }) => [id, 0]));
+  const inner = edges.filter(
+    ({ kind, from, to }) =>
+      kind !== 'logical' && TIERS[byId.get(from)!.kind] === TIERS[byId.get(to)!.kind],
+  );
+  for (let pass = 0; pass < 5; pass++)
+    for (const { kind, from, to } of inner) {
+      const depth = depths.get(from)! + (kind === 'replication' ? 0 : 1);
+      depths.set(to, Math.max(depths.get(to)!, depth));
+    }
+  const rankOf = ({ id, kind }: TopologyNode) => TIERS[kind] * 1000 + depths.get(id)!;
+  const clusters = [...new Set(nodes.map(({ cluster }) => cluster))];
+  const orderOf = ({ cluster, role }: TopologyNode) =>
+    2 * clusters.indexOf(cluster) + (role === 'standby' ? 1 : 0);
+  return [...new Set(nodes.map(rankOf))]
+    .sort((a, b) => a - b)
+    .map((rank) =>
+      nodes.filter((node) => rankOf(node) === rank).sort((a, b) => orderOf(a) - orderOf(b)),
+    );
+}
