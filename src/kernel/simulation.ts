@@ -74,6 +74,8 @@ export class Simulation {
   private readonly free: ProcessId[] = [];
   private readonly clockWatch = new ClockWatch();
   private hasStalled = false;
+  private watchAt: Nanoseconds = NEVER;
+  private watcher: (() => Nanoseconds) | null = null;
 
   constructor(seed: string | number = 0) {
     this.seed = String(seed);
@@ -196,10 +198,27 @@ export class Simulation {
       if (ready.length > 0) this.resume(ready.shift(), false);
       else {
         const process = eventQueue.removeFirst();
+        if (eventQueue.now > this.watchAt) this.watchBefore(eventQueue.now);
         this.now = eventQueue.now;
         if (process === STOP) return;
         this.resume(process, true);
       }
+    }
+  }
+
+  /**
+   * Calls `watcher` at `first`, after all events of that instant, and again at each later time that
+   * it returns. Unlike a pause, this cannot reorder simultaneous events. The watcher only reads.
+   */
+  watch(first: Nanoseconds, watcher: () => Nanoseconds): void {
+    this.watchAt = first;
+    this.watcher = watcher;
+  }
+
+  private watchBefore(instant: Nanoseconds): void {
+    while (this.watchAt < instant) {
+      this.now = this.watchAt;
+      this.watchAt = this.watcher!();
     }
   }
 

@@ -1,7 +1,6 @@
 /** The data that the player's page embeds, and the messages between the page and its worker. */
 import type { PlainValue, RunEvent, RunResult } from '../measure/result.ts';
 import type { Topology } from '../report/topology/topology.ts';
-import type { FileText } from '../scenario/resolve/context.ts';
 import type { Planned } from '../workload/planner/request.ts';
 import type { Frame } from './frame-model.ts';
 
@@ -23,22 +22,28 @@ export interface PlayerData {
   readonly seed: number | null;
 }
 
-/** A scenario with everything that loading it needs. */
+/** A scenario with everything that running it needs. It names no files. */
 export interface PackedScenario {
   readonly name: string;
   readonly title: string;
-  /** The scenario's lesson, in Markdown. */
+  /** The scenario's lesson, in Markdown and as sanitized HTML. */
   readonly lesson: string;
-  /** The file name to show in problems, without its folder. */
-  readonly file: string;
-  readonly text: string;
-  /** The command line's `--set` options. */
-  readonly set: readonly string[];
-  /** The base, the variants and the sweep points. */
-  readonly variants: readonly { readonly name: string; readonly title: string }[];
-  readonly files: readonly (readonly [name: string, file: FileText])[];
+  readonly lessonHtml: string;
+  /** The base, the variants and the sweep points, with the command line's `--set` applied. */
+  readonly variants: readonly PackedVariant[];
+  /** The distinct values of the variants' top-level keys. */
+  readonly sections: readonly PlainValue[];
+  /** The paths that the variants set to single values, with those values as YAML text. */
+  readonly varied: readonly (readonly [path: string, values: readonly string[]])[];
   /** Postgres's answers, by the text of the request. */
   readonly plans: readonly (readonly [request: string, answer: Planned])[];
+}
+
+export interface PackedVariant {
+  readonly name: string;
+  readonly title: string;
+  /** Its top-level keys, each with an index into `sections`. */
+  readonly keys: readonly (readonly [key: string, section: number])[];
 }
 
 /** A lesson of the course. All text is plain. */
@@ -79,7 +84,7 @@ export interface SettingChange {
 
 /** A fault that the user added. */
 export interface AddedFault {
-  /** The simulated second. Everything up to and including this time stays as it was. */
+  /** The simulated second. Everything before this time stays as it was. */
   readonly at: number;
   /** The seconds after which the fault is undone; absent means never. */
   readonly for?: number;

@@ -1,0 +1,89 @@
+/** `pgherd play`: serves or exports the player, for one scenario or for the course. */
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import { EXIT, type ExitStatus } from '../exit.ts';
+import type { Io } from '../io.ts';
+import { collisionOf, obstacleTo, writeWhole } from '../output-files.ts';
+import type { PageOptions } from '../play/page.ts';
+import { collect, wholeNumber } from '../search.ts';
+import { refuse } from './run.ts';
+
+interface PlayOptions extends PageOptions {
+  export?: string;
+  port?: number;
+  open: boolean;
+}
+
+const EXAMPLES = `
+Examples:
+  $ pgherd play                                     open the course of ten lessons
+  $ pgherd play split-brain --variant base --variant lease
+  $ pgherd play my.yaml --export player.html        write one file that works offline`;
+
+const HIGHEST_PORT = 65_535;
+
+export function addPlay(program: Command, io: Io, finish: (status: ExitStatus) => void): void {
+  program
+    .command('play')
+    .summary('watch and change a run in the browser, or take the course')
+    .description(
+      'Opens a player that animates a scenario. You can add faults, change settings and compare ' +
+        'two variants. Without a file, opens a course of ten lessons. The page is served on ' +
+        '127.0.0.1 until you press Ctrl-C, and the simulation runs in the browser.',
+    )
+    .argument('[file]', 'a scenario file, or the name of a bundled scenario')
+    .option('--variant <name>', 'start with this variant; give two to compare them', collect)
+    .option('--set <path=value>', 'override a scenario value (repeatable)', collect)
+    .option('--seed <n>', "override the scenario's random seed", wholeNumber(0))
+    .option('--export <file>', 'write the player as one HTML file instead of serving it')
+    .addOption(
+      new Option('--port <n>', 'serve on this port (default: a free one)')
+        .argParser(portNumber)
+        .conflicts('export'),
+    )
+    .option('--no-open', 'do not open a browser')
+    .addHelpText('after', EXAMPLES)
+    .action(async (file: string | undefined, options: PlayOptions) =>
+      finish(await playCommand(file, options, io)),
+    );
+}
+
+function portNumber(text: string): number {
+  if (/^\d+$/.test(text) && Number(text) <= HIGHEST_PORT) return Number(text);
+  throw new InvalidArgumentError(`Expected an integer from 0 to ${HIGHEST_PORT}.`);
+}
+
+async function playCommand(
+  file: string | undefined,
+  options: PlayOptions,
+  io: Io,
+): Promise<ExitStatus> {
+  const wrong = (message: string) => refuse([`pgherd: ${message}`], io);
+  const target = options.export;
+  const obstacle = target === undefined ? null : obstacleTo(target);
+  if (obstacle !== null) return wrong(obstacle);
+  const { coursePage, scenarioPage } = await import('../play/page.ts');
+  const page = await (file === undefined
+    ? coursePage(options, io)
+    : scenarioPage(file, options, io));
+  if (!page.ok) return refuse(page.messages, io);
+  if (target === undefined) return serveUntilInterrupted(page.html, options, io);
+  const failure = collisionOf([target], page.inputs) ?? writeWhole(target, page.html);
+  if (failure !== null) return wrong(failure);
+  io.stderr.write(`wrote ${target}\n`);
+  return EXIT.held;
+}
+
+async function serveUntilInterrupted(
+  html: string,
+  { port = 0, open }: PlayOptions,
+  io: Io,
+): Promise<ExitStatus> {
+  const { openBrowser, servePage } = await import('../play/server.ts');
+  const served = await servePage(html, port, io.interrupted);
+  if (!served.ok) return refuse([`pgherd: --port ${port}: ${served.why}`], io);
+  io.stdout.write(`${served.url}\n`);
+  io.stderr.write('The player is at this address. Press Ctrl-C to stop serving it.\n');
+  if (open && io.stdout.isTTY) openBrowser(served.url);
+  await served.closed;
+  return EXIT.interrupted;
+}

@@ -1,0 +1,86 @@
+/** Builds the player's page from a scenario file, or from the course's bundled scenarios. */
+import { readFileSync } from 'node:fs';
+import { LESSONS } from '../../player/course.ts';
+import { renderPlayer } from '../../player/html.ts';
+import { packScenario } from '../../player/pack.ts';
+import type { PackedScenario, PlayerData } from '../../player/protocol.ts';
+import { loadScenario } from '../../scenario/load.ts';
+import { knownMetric } from '../../scenario/metric-names.ts';
+import { formatProblem } from '../../scenario/problem.ts';
+import { type Planned, type PlanRequest, requestText } from '../../workload/planner/request.ts';
+import { asset } from '../assets.ts';
+import { chooseRun } from '../commands/run.ts';
+import { bundledScenarios, filesOf, findScenario } from '../files.ts';
+import { interruptibly } from '../interrupt.ts';
+import type { Io } from '../io.ts';
+import type { Source } from '../model.ts';
+import { inputsOf } from '../output-files.ts';
+import { Plans, usualSources } from '../plans/plans.ts';
+
+export interface PageOptions {
+  variant?: string[];
+  set?: string[];
+  seed?: number;
+}
+
+/** The page and the files that it was made from, or the errors to print. */
+export type Page =
+  | { readonly ok: true; readonly html: string; readonly inputs: readonly string[] }
+  | { readonly ok: false; readonly messages: readonly string[] };
+
+const wrong = (message: string): Page => ({ ok: false, messages: [`pgherd: ${message}`] });
+
+export async function scenarioPage(file: string, options: PageOptions, io: Io): Promise<Page> {
+  const { variant: wanted = ['base'], set = [], seed = null } = options;
+  if (wanted.length > 2) return wrong('--variant: the player shows at most two variants at once');
+  const found = findScenario(file, io.scenarios);
+  if (!found.ok) return wrong(found.message);
+  const { source } = found;
+  const loaded = await io.model.load(source, set);
+  if (!loaded.ok) return { ok: false, messages: loaded.problems.map(formatProblem) };
+  const variants: string[] = [];
+  for (const name of wanted) {
+    const chosen = chooseRun(loaded.scenario, name);
+    if (!chosen.ok) return wrong(chosen.message);
+    const run = loaded.scenario.runs[chosen.run]!;
+    const refusals = await run.refusals();
+    if (refusals.length > 0) return { ok: false, messages: refusals.map(formatProblem) };
+    variants.push(run.variant);
+  }
+  const scenarios = [packSource(source, set)];
+  const data = { version: io.version, scenarios, lessons: [], variants, seed };
+  return { ok: true, html: render(data), inputs: inputsOf(source) };
+}
+
+export function coursePage({ variant, set, seed }: PageOptions, io: Io): Page {
+  if (variant !== undefined || set !== undefined || seed !== undefined)
+    return wrong('--variant, --set and --seed need a scenario: pgherd play FILE');
+  const bundled = bundledScenarios(io.scenarios);
+  const inputs = [...new Set(LESSONS.map(({ scenario }) => bundled.get(scenario)!))];
+  const scenarios = inputs.map((file) => packSource({ file, text: readFileSync(file, 'utf8') }));
+  const data = { version: io.version, scenarios, lessons: LESSONS, variants: [], seed: null };
+  return { ok: true, html: render(data), inputs };
+}
+
+/** Packs a valid scenario whose plans are in `source` or in a cache. */
+export function packSource(source: Source, set: readonly string[] = []): PackedScenario {
+  const cache = new Plans(usualSources(), source.plans ?? new Map());
+  const used = new Map<string, Planned>();
+  const plans = (request: PlanRequest) => {
+    const planned = cache.lookUp(request);
+    if (planned) used.set(requestText(request), planned);
+    return planned;
+  };
+  const options = { knownMetric, readFile: filesOf(source), plans, file: source.file, set };
+  const loaded = interruptibly(() => loadScenario(source.text, options));
+  if (!loaded.ok) throw new Error(formatProblem(loaded.problems[0]!));
+  return packScenario(loaded.runs, [...used]);
+}
+
+function render(data: PlayerData): string {
+  return renderPlayer(data, {
+    script: asset('player.js'),
+    style: asset('player.css'),
+    worker: asset('player-worker.js'),
+  });
+}

@@ -1,0 +1,3 @@
+import type { Lesson } from './protocol.ts';
+
+export const LESSONS: readonly Lesson[] = [];

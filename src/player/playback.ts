@@ -1,0 +1,117 @@
+/** Simulates one request and streams its frames. The worker is a thin shell around this. */
+import { MILLISECOND, type Nanoseconds, toSeconds } from '../kernel/time.ts';
+import { topologyOf } from '../report/topology/topology.ts';
+import type { World } from '../scenario/build/world.ts';
+import type { Scenario } from '../scenario/model.ts';
+import { simulate } from '../scenario/simulate.ts';
+import { FrameRecorder } from './frame.ts';
+import type { Frame } from './frame-model.ts';
+import { messageOf, prepareRun } from './prepare.ts';
+import type { WorkerReply, WorkerRequest } from './protocol.ts';
+import { settingsOf } from './settings.ts';
+
+type Send = (reply: WorkerReply) => void;
+
+/** The regular frames of a run: ten a second, but no fewer or more than these. */
+const FRAME_INTERVAL: Nanoseconds = 100 * MILLISECOND;
+const FEWEST_FRAMES = 300;
+const MOST_FRAMES = 1500;
+/** After an event, frames are this many times denser for two regular intervals. */
+const DENSITY = 5;
+const MOST_EXTRA_FRAMES = 1000;
+/** A batch is sent once it has this many frames, or took this many simulation steps. */
+const BATCH_FRAMES = 50;
+const BATCH_STEPS = 20_000;
+
+export function playRun({ scenario: packed, run: request }: WorkerRequest, send: Send): void {
+  const prepared = prepareRun(packed, request);
+  if (!prepared.ok) {
+    send({ kind: 'problems', problems: prepared.problems });
+    return;
+  }
+  const { run, saved } = prepared;
+  const { scenario } = run;
+  let stream: FrameStream | undefined;
+  const onBuilt = (world: World) => {
+    const start = {
+      title: run.title,
+      seed: scenario.seed,
+      duration: toSeconds(scenario.duration),
+      warmup: toSeconds(scenario.warmup),
+      topology: topologyOf(scenario),
+      settings: settingsOf(run, packed.varied),
+      saved,
+    };
+    send({ kind: 'started', start });
+    stream = new FrameStream(world, scenario, send);
+  };
+  const result = simulate(run, { onBuilt });
+  if ('refused' in result) {
+    send({ kind: 'problems', problems: result.refused.map(messageOf) });
+    return;
+  }
+  stream!.finish();
+  send({ kind: 'finished', result });
+}
+
+/** Records frames while the world runs. Their times depend only on what has happened so far. */
+class FrameStream {
+  private readonly sim: World['sim'];
+  private readonly recorder: FrameRecorder;
+  private readonly send: Send;
+  /** The time between two polls, of which every `DENSITY`th is a regular frame. */
+  private readonly tick: Nanoseconds;
+  private ticks = 0;
+  private denseUntilTick = 0;
+  private extraFrames = 0;
+  private notesSeen = 0;
+  private notesSent = 0;
+  private stepsSent = Number.NEGATIVE_INFINITY;
+  private frames: Frame[] = [];
+
+  constructor(world: World, scenario: Scenario, send: Send) {
+    this.sim = world.sim;
+    this.recorder = new FrameRecorder(world, scenario);
+    this.send = send;
+    const { duration } = scenario;
+    const interval = Math.max(
+      duration / MOST_FRAMES,
+      Math.min(FRAME_INTERVAL, duration / FEWEST_FRAMES),
+    );
+    this.tick = Math.ceil(interval / DENSITY);
+    this.sim.watch(0, () => this.poll());
+  }
+
+  /** Sends the remaining frames, the last of which shows the end of the run. */
+  finish(): void {
+    this.frames.push(this.recorder.frame());
+    this.flush();
+  }
+
+  /** Records a frame if one is due. Returns the time of the next poll. */
+  private poll(): Nanoseconds {
+    const { sim, ticks } = this;
+    if (sim.trace.notes.length > this.notesSeen) this.denseUntilTick = ticks + 2 * DENSITY;
+    this.notesSeen = sim.trace.notes.length;
+    const isRegular = ticks % DENSITY === 0;
+    const isExtra =
+      !isRegular && ticks < this.denseUntilTick && this.extraFrames++ < MOST_EXTRA_FRAMES;
+    if (isRegular || isExtra) {
+      this.frames.push(this.recorder.frame());
+      if (this.frames.length >= BATCH_FRAMES || sim.steps - this.stepsSent >= BATCH_STEPS)
+        this.flush();
+    }
+    return ++this.ticks * this.tick;
+  }
+
+  private flush(): void {
+    const { notes } = this.sim.trace;
+    const events = notes
+      .slice(this.notesSent)
+      .map(({ at, kind, text }) => ({ t: toSeconds(at), kind, text }));
+    this.send({ kind: 'frames', frames: this.frames, events });
+    this.frames = [];
+    this.notesSent = notes.length;
+    this.stepsSent = this.sim.steps;
+  }
+}

@@ -1,0 +1,79 @@
+/** Turns a request of the page into a run. */
+import { loadScenario } from '../scenario/load.ts';
+import type { Problem } from '../scenario/problem.ts';
+import type { Run } from '../scenario/variants.ts';
+import { type PlanRequest, requestText } from '../workload/planner/request.ts';
+import type { PackedScenario, RunRequest, RunStart } from './protocol.ts';
+import { editedValues, scenarioText } from './saved.ts';
+import { applyOptions } from '../scenario/changes.ts';
+import { documentOf } from '../scenario/document.ts';
+import { readYaml } from '../scenario/yaml.ts';
+
+export type Prepared =
+  | { readonly ok: true; readonly run: Run; readonly saved: RunStart['saved'] }
+  | { readonly ok: false; readonly problems: string[] };
+
+/**
+ * Writes the request as a scenario file and loads that file. The player thus simulates the very
+ * text that the user can save.
+ */
+export function prepareRun(packed: PackedScenario, request: RunRequest): Prepared {
+  const variant = packed.variants.find(({ name }) => name === request.variant);
+  if (!variant) return { ok: false, problems: [`${request.variant}: no such variant`] };
+  const original = Object.fromEntries(variant.keys.map(([key, i]) => [key, packed.sections[i]]));
+  const options = request.changes.map(({ path, value }) => `${path}=${value}`);
+  const changed = withOptions(original, options);
+  if (!changed.ok) return { ok: false, problems: changed.problems.map(messageOf) };
+  const { value } = changed.document;
+  const isEdited = options.length + request.faults.length > 0;
+  const text = scenarioText({
+    name: packed.name,
+    ...(isEdited ? editedValues(value, request.faults) : value),
+    ...(request.seed === null ? {} : { seed: request.seed }),
+  });
+  const file = fileName(packed.name, variant.name, isEdited);
+
+  const plans = new Map(packed.plans);
+  let lacksPlan = false;
+  const lookUp = (wanted: PlanRequest) => {
+    const planned = plans.get(requestText(wanted));
+    lacksPlan ||= planned === undefined;
+    return planned;
+  };
+  const loaded = loadScenario(text, { file, plans: lookUp });
+  if (!loaded.ok) return { ok: false, problems: loaded.problems.map(messageOf) };
+  if (lacksPlan) return { ok: false, problems: [missingPlan(variant.name, options)] };
+  const run = {
+    ...loaded.runs[0]!,
+    variant: variant.name,
+    title: variant.title,
+  };
+  return { ok: true, run, saved: { file, text } };
+}
+
+function withOptions(values: object, options: readonly string[]) {
+  const text = JSON.stringify(values);
+  const yaml = readYaml(text);
+  if (!yaml.ok) throw new Error(`the page's scenario cannot be read: ${yaml.errors[0]!.why}`);
+  return applyOptions(documentOf('scenario', text, yaml.source), options);
+}
+
+/** Formats a problem without its location, because the user has not seen the text. */
+export function messageOf({ what, why, nearest }: Problem): string {
+  return `${what}: ${why}${nearest === undefined ? '' : `; did you mean ${nearest}?`}`;
+}
+
+function fileName(scenario: string, variant: string, isEdited: boolean): string {
+  const parts = [scenario, ...(variant === 'base' ? [] : [variant]), isEdited ? 'edited' : 'saved'];
+  return `${parts.join('-').replace(/[^\w-]+/g, '-').slice(0, 100)}.yaml`;
+}
+
+function missingPlan(variant: string, options: readonly string[]): string {
+  const quoted = (word: string) =>
+    /^[\w.=/-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+  const words = ['--variant', variant, ...options.flatMap((option) => ['--set', option])];
+  return (
+    'This change needs a new query plan, which only the command line can make. Undo it here, ' +
+    `or run \`pgherd play\` on the scenario with: ${words.map(quoted).join(' ')}`
+  );
+}
