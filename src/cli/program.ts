@@ -11,6 +11,7 @@ import { type HuntOptions, huntCommand } from './commands/hunt.ts';
 import { addImport } from './commands/import.ts';
 import { addLookUps } from './commands/look-up.ts';
 import { type NewOptions, newCommand } from './commands/new.ts';
+import { addPlay } from './commands/play.ts';
 import { MOST_RUNS, type RunOptions, refuse, runCommand } from './commands/run.ts';
 import { addSize } from './commands/size.ts';
 import { EXIT, type ExitStatus } from './exit.ts';
@@ -21,7 +22,7 @@ import { QueueError } from './queue/errors.ts';
 import { addQueueOption, addWorker } from './queue/options.ts';
 
 /** Reserved command names that are not implemented. */
-const NOT_BUILT = ['claims', 'play'];
+const NOT_BUILT = ['claims'];
 
 const DESCRIPTION = `A deterministic simulator of distributed Postgres. Describe servers,
 replication, failover, pooling, workload and faults in a YAML file, and pgherd reports latency,
@@ -135,6 +136,7 @@ export function programFor(local: Io, finish: (status: ExitStatus) => void): Com
   addCapacity(program, io, finish);
   addHunt(program, io, finish);
   addInsights(program, io, finish);
+  addPlay(program, io, finish);
   addImport(program, io, finish);
   addCalibrate(program, io, finish);
   addWorker(program, io, finish);

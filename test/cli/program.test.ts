@@ -123,7 +123,6 @@ describe('bad input', () => {
     [['new', '/dev/null/x.yaml'], 'part of the path is not a folder'],
     [['run', 'alpha', '--json', '/nowhere/at/all.json'], 'no such file or folder'],
     [['run', 'alpha', '--trace', '/nowhere/x.json'], 'no such file or folder'],
-    [['play', 'alpha', '--runs', '5'], 'play is not implemented'],
     [['check', 'alpha', 'gamma'], 'gamma: no such file'],
     [['new', '--from', 'gamma'], 'gamma: no such file'],
   ])('%j is refused with status 2 and says why', async (words, message) => {
