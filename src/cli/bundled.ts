@@ -24,6 +24,7 @@ const TOPICS: Readonly<Record<string, string>> = {
   pooling: 'Connection pooling',
   caching: 'Caching',
   partitions: 'Partitioning',
+  course: 'Small scenarios of the course (pgherd play)',
 };
 
 /** One group for each folder. Scenarios that are in no subfolder have an empty group title. */
