@@ -9,7 +9,7 @@ lesson: |
 
   `async-failover` shows the same with three regions and HAProxy.
 seed: 1
-duration: 60s
+duration: 48s
 warmup: 2s
 
 network:
@@ -33,8 +33,8 @@ workload:
     app: {zone: a, count: 8, think: {mean: 200ms}, run: write, connect: {hosts: all, target_session_attrs: read-write, connect_timeout: 2s, tcp_user_timeout: 5s}, socket_timeout: 10s}
 
 faults:
-  - {at: 12s, partition: [[a], [b, c]], for: 3s}
-  - {at: 14s, power_off: pg1}
+  - {at: 18s, partition: [[a], [b, c]], for: 3s}
+  - {at: 20s, power_off: pg1}
 
 observe:
   - failover.count == 1

@@ -34,7 +34,7 @@ workload:
     app: {zone: a, count: 16, rate: 40/s, run: lookup}
 
 faults:
-  - {at: 5s, slow_network: {between: [app, shard-2], add: 100ms}}
+  - {at: 5s, slow_network: {between: [a, shard-2], delay: 50ms}}
 
 observe:
   - latency.p99 > 100ms

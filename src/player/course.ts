@@ -44,7 +44,7 @@ export const LESSONS: readonly Lesson[] = [
     title: 'Data loss in a failover',
     scenario: 'failover-loss',
     setup:
-      "At 12 s the primary's zone, which also holds the application, loses its uplink. At 14 s " +
+      "At 18 s the primary's zone, which also holds the application, loses its uplink. At 20 s " +
       'the primary loses power, and Patroni promotes the standby. Every commit was flushed to ' +
       "the primary's disk before it was acknowledged.",
     question: 'With asynchronous replication, what becomes of the commits of those two seconds?',
@@ -58,7 +58,7 @@ export const LESSONS: readonly Lesson[] = [
       { variant: 'base', label: 'Asynchronous' },
       { variant: 'sync', label: 'Synchronous' },
     ],
-    watch: "From 12 s, watch the primary's WAL position move away from the standby's.",
+    watch: "From 18 s, watch the primary's WAL position move away from the standby's.",
     figures: [LOST, WRITE_LATENCY, DOWNTIME],
     explanation:
       'The new primary has only the WAL that it received. An asynchronous primary keeps ' +
@@ -67,7 +67,7 @@ export const LESSONS: readonly Lesson[] = [
     experiment: {
       side: 0,
       path: 'faults.1.at',
-      value: '12.2s',
+      value: '18.2s',
       prompt: 'Let the power fail only 0.2 s after the uplink. How many commits are lost now?',
     },
   },
