@@ -1,4 +1,5 @@
 /** Turns a request of the page into a run. */
+import { unusedThroughout } from '../scenario/lint.ts';
 import { loadScenario } from '../scenario/load.ts';
 import type { Problem } from '../scenario/problem.ts';
 import type { Run } from '../scenario/variants.ts';
@@ -43,11 +44,13 @@ export function prepareRun(packed: PackedScenario, request: RunRequest): Prepare
   const loaded = loadScenario(text, { file, plans: lookUp });
   if (!loaded.ok) return { ok: false, problems: loaded.problems.map(messageOf) };
   if (lacksPlan) return { ok: false, problems: [missingPlan(variant.name, options)] };
-  const run = {
-    ...loaded.runs[0]!,
-    variant: variant.name,
-    title: variant.title,
-  };
+  const base = loaded.runs[0]!;
+  // What this run leaves unused is usually there for another variant.
+  const unused = unusedThroughout(base.scenario, [base.scenario]).map((each) =>
+    messageOf(base.locate(each)),
+  );
+  const warnings = base.warnings.filter((each) => !unused.includes(messageOf(each)));
+  const run = { ...base, variant: variant.name, title: variant.title, warnings };
   return { ok: true, run, saved: { file, text } };
 }
 
