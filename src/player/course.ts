@@ -93,7 +93,10 @@ export const LESSONS: readonly Lesson[] = [
     figures: [
       { label: 'reports cancelled', metric: 'servers.pg2.conflicts.snapshot' },
       { label: 'max replay lag', metric: 'servers.pg2.replication.replay_lag.max' },
-      { label: 'most dead rows on the primary', metric: 'servers.pg1.tables.events.dead_tuples.max' },
+      {
+        label: 'most dead rows on the primary',
+        metric: 'servers.pg1.tables.events.dead_tuples.max',
+      },
     ],
     explanation:
       "The primary removes row versions that the report's snapshot still needs. Replaying that " +

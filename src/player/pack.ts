@@ -7,10 +7,7 @@ import type { PackedScenario } from './protocol.ts';
 import { yamlText } from './saved.ts';
 
 /** Packs the runs of a scenario, of which the first is the base. */
-export function packScenario(
-  runs: readonly Run[],
-  plans: PackedScenario['plans'],
-): PackedScenario {
+export function packScenario(runs: readonly Run[], plans: PackedScenario['plans']): PackedScenario {
   const { name, title, lesson } = runs[0]!.scenario;
   const indexes = new Map<string, number>();
   const indexOf = (section: unknown) => {

@@ -1,14 +1,15 @@
 /** Turns a request of the page into a run. */
+
+import { applyOptions } from '../scenario/changes.ts';
+import { documentOf } from '../scenario/document.ts';
 import { unusedThroughout } from '../scenario/lint.ts';
 import { loadScenario } from '../scenario/load.ts';
 import type { Problem } from '../scenario/problem.ts';
 import type { Run } from '../scenario/variants.ts';
+import { readYaml } from '../scenario/yaml.ts';
 import { type PlanRequest, requestText } from '../workload/planner/request.ts';
 import type { PackedScenario, RunRequest, RunStart } from './protocol.ts';
 import { editedValues, scenarioText } from './saved.ts';
-import { applyOptions } from '../scenario/changes.ts';
-import { documentOf } from '../scenario/document.ts';
-import { readYaml } from '../scenario/yaml.ts';
 
 export type Prepared =
   | { readonly ok: true; readonly run: Run; readonly saved: RunStart['saved'] }
@@ -68,7 +69,10 @@ export function messageOf({ what, why, nearest }: Problem): string {
 
 function fileName(scenario: string, variant: string, isEdited: boolean): string {
   const parts = [scenario, ...(variant === 'base' ? [] : [variant]), isEdited ? 'edited' : 'saved'];
-  return `${parts.join('-').replace(/[^\w-]+/g, '-').slice(0, 100)}.yaml`;
+  return `${parts
+    .join('-')
+    .replace(/[^\w-]+/g, '-')
+    .slice(0, 100)}.yaml`;
 }
 
 function missingPlan(variant: string, options: readonly string[]): string {

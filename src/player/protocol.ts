@@ -1,6 +1,6 @@
 /** The data that the player's page embeds, and the messages between the page and its worker. */
 import type { PlainValue, RunEvent, RunResult } from '../measure/result.ts';
-import type { Topology } from '../report/topology/topology.ts';
+import type { Topology } from '../report/topology/model.ts';
 import type { Planned } from '../workload/planner/request.ts';
 import type { Frame } from './frame-model.ts';
 

@@ -59,7 +59,12 @@ describe('a run in the player', () => {
       faults: [{ at: 3.00041, for: 2, action: { crash: 'pg2' } }],
     });
     const own = 'faults=[{at: 18s, partition: [[a], [b, c]], for: 3s}, {at: 20s, power_off: pg1}';
-    const byHand = [...set, 'seed=5', 'patroni.ttl=25', `${own}, {at: 3001ms, crash: pg2, for: 2s}]`];
+    const byHand = [
+      ...set,
+      'seed=5',
+      'patroni.ttl=25',
+      `${own}, {at: 3001ms, crash: pg2, for: 2s}]`,
+    ];
     expect(measured(runText(start.saved.text))).toEqual(measured(result));
     expect(runText(source.text, 'base', byHand).digest).toBe(result.digest);
   });
