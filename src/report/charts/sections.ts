@@ -1,15 +1,63 @@
-/** The markup of the chart sections, which `browser/main.ts` brings to life. */
+/** The markup of the chart sections. `browser/main.ts` draws their embedded data. */
 import type { CapacityReport } from '../../sizing/capacity/result.ts';
 import type { Sizing } from '../../sizing/size/result.ts';
-import type { Markup } from '../html/markup.ts';
+import { html, Markup } from '../html/markup.ts';
 import type { Report } from '../report.ts';
+import { firstOfEach } from '../verdicts.ts';
+import { capacitySection } from './capacity.ts';
+import { timeSection } from './over-time.ts';
+import { pack } from './packing.ts';
+import { sizingSection } from './sizing.ts';
+import { type Section, STYLES } from './spec.ts';
+import { sweepSection, sweptPathsOf } from './sweep.ts';
 
-export function reportCharts(_: Report): Markup | null {
-  return null;
+/** Plots a sweep against its parameter, and all other runs against time. */
+export function reportCharts({ runs, summary }: Report): Markup {
+  const points = runs.filter((run) => sweptPathsOf(run).length > 0);
+  const { omitted, ...sweep } = sweepSection(points, summary);
+  const isSwept = sweep.charts.length > 0;
+  const timed = firstOfEach(runs).filter((run) => !isSwept || sweptPathsOf(run).length === 0);
+  const sweepNotes = [
+    sweep.charts.some(({ lines }) => lines.some(({ points }) => points?.some(({ look }) => look)))
+      ? 'Hollow points failed a check.'
+      : '',
+    summary ? 'Points are means over the seeds, and bars are confidence intervals.' : '',
+    omissionNote(omitted, 'lines'),
+  ];
+  const timeNotes = [
+    isSwept ? `These charts show ${timed.length === 1 ? timed[0]!.variant : 'the variants'}, not the sweep.` : '',
+    summary && timed[0] ? `The charts show seed ${timed[0].seed}.` : '',
+    omissionNote(timed.length - STYLES, 'variants'),
+  ];
+  return html`${markupOf('Sweep', sweep, sweepNotes)}
+${timed.length > 0 ? markupOf('Over time', timeSection(timed), timeNotes) : null}`;
 }
-export function capacityCharts(_: CapacityReport): Markup | null {
-  return null;
+
+export function capacityCharts(report: CapacityReport): Markup | null {
+  return markupOf('Latency against load', capacitySection(report), [
+    'The ringed point is the capacity, and hollow points fail.',
+    'Loads far beyond the capacity are only in the tables.',
+    omissionNote(report.variants.length - STYLES, 'variants'),
+  ]);
 }
-export function sizingCharts(_: Sizing): Markup | null {
-  return null;
+
+export function sizingCharts(sizing: Sizing): Markup | null {
+  return markupOf('What each price buys', sizingSection(sizing), [
+    'Each point is a simulated candidate. The winner is ringed, and hollow points did not pass.',
+    'No candidate beats one on the frontier in all of cost, latency, loss and downtime.',
+  ]);
+}
+
+function omissionNote(count: number, noun: string): string {
+  return count > 0 ? `The first ${STYLES} of ${STYLES + count} ${noun} are drawn.` : '';
+}
+
+function markupOf(heading: string, section: Section, notes: readonly string[]): Markup | null {
+  if (section.charts.length === 0) return null;
+  const note = notes.filter(Boolean).join(' ');
+  return html`<section class="charts"><h2>${heading}</h2>
+${note ? html`<p class="chart-note">${note}</p>` : null}
+<noscript><p class="chart-note">The charts need JavaScript.</p></noscript>
+<script type="application/json">${new Markup(pack(section))}</script></section>
+`;
 }

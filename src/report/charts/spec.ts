@@ -39,9 +39,20 @@ export interface Mark {
   readonly variants?: readonly string[];
 }
 
+export interface Tick {
+  readonly value: number;
+  readonly text: string;
+}
+
 export type XAxis =
   | { readonly kind: 'time'; readonly end: number }
-  | { readonly kind: 'number'; readonly label: string; readonly unit: Unit }
+  | {
+      readonly kind: 'number';
+      readonly label: string;
+      readonly unit: Unit;
+      /** Replaces round tick values, such as by the values of a sweep as they were written. */
+      readonly ticks?: readonly Tick[];
+    }
   /** The lines' `x` are indexes into `names`. */
   | { readonly kind: 'category'; readonly label: string; readonly names: readonly string[] };
 
@@ -64,10 +75,13 @@ export interface Chart {
   readonly isSmall?: boolean;
 }
 
-/** Charts that share their variant toggles, and whose time charts zoom together. */
+/** Charts that share their variant toggles, and zoom together. */
 export interface Section {
   readonly variants: readonly { readonly name: string; readonly style: number }[];
   /** Drawn on every time chart. */
   readonly marks: readonly Mark[];
   readonly charts: readonly Chart[];
 }
+
+/** The number of lines that differ in colour or dash pattern. */
+export const STYLES = 16;

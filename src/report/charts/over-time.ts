@@ -1,0 +1,163 @@
+/** The time charts of a set of runs. */
+import type { RunResult } from '../../measure/result.ts';
+import type { SeriesPoints } from '../../measure/series.ts';
+import { pointNames } from '../tables.ts';
+import type { Unit } from '../units.ts';
+import { marksOf, type NamedRun } from './marks.ts';
+import { sessionCharts } from './sessions.ts';
+import { type Chart, type Line, type Section, STYLES } from './spec.ts';
+
+type TimeChart = Omit<Chart, 'x'>;
+
+/** A series that each server or pool has, with `*` in place of its name. */
+interface Family {
+  readonly series: string;
+  readonly title: string;
+  readonly unit: Unit;
+  /** Describes the maximum over all members. */
+  readonly highest: string;
+}
+
+const LAGS: readonly Family[] = [
+  family('servers.*.replication.replay_lag', 'Replay lag in seconds', 'seconds'),
+  family('servers.*.replication.replay_lag.bytes', 'Replay lag in bytes', 'bytes'),
+];
+const RESOURCES: readonly Family[] = [
+  family('servers.*.cpu.utilization', 'CPU utilization', 'fraction', 'busiest server'),
+  family('servers.*.disk.utilization', 'Disk I/O utilization', 'fraction', 'busiest server'),
+  family('servers.*.wal.rate', 'WAL write rate', 'bytes per second', 'busiest server'),
+  family('*.waiting', 'Clients waiting for a server connection', 'count', 'fullest pool'),
+  family('*.servers', 'Server connections of the pool', 'count', 'largest pool'),
+];
+const LATENCIES = ['p50', 'p95', 'p99', 'mean'];
+/** When variants are compared, up to this many standbys have charts of their own. */
+const MOST_STANDBYS = 4;
+
+function family(series: string, title: string, unit: Unit, highest = 'slowest standby'): Family {
+  return { series, title, unit, highest };
+}
+
+/** Returns the time charts of the first `STYLES` runs, which are of different variants. */
+export function timeSection(all: readonly RunResult[]): Section {
+  const names = pointNames(all.map(({ variant }) => variant));
+  const runs = all.slice(0, STYLES).map((run, i) => ({ run, name: names[i]! }));
+  const end = Math.max(...runs.map(({ run }) => run.cost.simulatedSeconds));
+  const charts = [
+    throughput(runs),
+    ...latencies(runs),
+    { title: 'Client errors', unit: 'per second' as const, lines: linesOf(runs, 'errors') },
+    ...lags(runs),
+    ...sessionCharts(runs),
+    ...RESOURCES.map((each) => ({ ...familyChart(runs, each), isSmall: true })),
+  ];
+  return {
+    variants: runs.length > 1 ? runs.map(({ name }, style) => ({ name, style })) : [],
+    marks: marksOf(runs),
+    charts: charts
+      .filter(({ lines }) => lines.some(({ y }) => y.some(Boolean)))
+      .map((chart) => ({ ...chart, x: { kind: 'time', end } })),
+  };
+}
+
+function throughput(runs: readonly NamedRun[]): TimeChart {
+  const offered = linesOf(runs, 'offered.tps');
+  const isCommon =
+    offered.length === runs.length && new Set(offered.map(({ y }) => y.join())).size === 1;
+  const references = (isCommon ? offered.slice(0, 1) : offered).map(({ variant, ...line }) => ({
+    ...line,
+    isReference: true,
+    ...(isCommon ? { name: 'offered load' } : { name: `${line.name}, offered`, variant: variant! }),
+  }));
+  return {
+    title: offered.length > 0 ? 'Throughput and offered load' : 'Throughput',
+    unit: 'per second',
+    lines: [...linesOf(runs, 'throughput.tps', 'throughput'), ...references],
+  };
+}
+
+function latencies(runs: readonly NamedRun[]): TimeChart[] {
+  if (runs.length > 1) {
+    return LATENCIES.map((statistic) => ({
+      title: `Latency, ${statistic}`,
+      unit: 'seconds',
+      lines: linesOf(runs, `latency.${statistic}`),
+      isSmall: true,
+    }));
+  }
+  const lines = LATENCIES.flatMap((statistic, style) =>
+    linesOf(runs, `latency.${statistic}`, statistic).map((line) => ({ ...line, style })),
+  );
+  return [{ title: 'Latency', unit: 'seconds', lines }];
+}
+
+function lags(runs: readonly NamedRun[]): TimeChart[] {
+  const standbys = membersOf(runs, LAGS);
+  if (runs.length === 1 || standbys.length > MOST_STANDBYS)
+    return LAGS.map((each) => ({ ...familyChart(runs, each), isSmall: true }));
+  return standbys.flatMap((standby) =>
+    LAGS.map(({ series, title, unit }) => ({
+      title: `${title}, ${standby}`,
+      unit,
+      lines: linesOf(runs, series.split('*').join(standby)),
+      isSmall: true,
+    })),
+  );
+}
+
+/** Draws a line for each member in a single run, and otherwise each run's maximum. */
+function familyChart(runs: readonly NamedRun[], family: Family): TimeChart {
+  const { series, title, unit, highest } = family;
+  const members = membersOf(runs, [family]);
+  const nameOf = (member: string) => series.split('*').join(member);
+  const axis = unit === 'fraction' ? { unit, top: 1 } : { unit };
+  // A server keeps its style in all charts.
+  const everyone = membersOf(runs, [...RESOURCES, ...LAGS]);
+  if (runs.length === 1 && members.length <= STYLES) {
+    const lines = members.flatMap((member) =>
+      linesOf(runs, nameOf(member), member).map((line) => ({
+        ...line,
+        style: (everyone.length <= STYLES ? everyone : members).indexOf(member),
+      })),
+    );
+    return { title, ...axis, lines };
+  }
+  const maximum = ({ series }: RunResult) =>
+    highestOf(members.flatMap((member) => series[nameOf(member)] ?? []));
+  const subject = members.length === 1 ? members[0] : highest;
+  return { title: `${title}, ${subject}`, ...axis, lines: linesOf(runs, maximum, highest) };
+}
+
+function membersOf(runs: readonly NamedRun[], families: readonly Family[]): string[] {
+  const names = runs.flatMap(({ run }) => Object.keys(run.series));
+  const members = families.flatMap(({ series }) => {
+    const [before = '', after = ''] = series.split('*');
+    return names
+      .filter((name) => name.startsWith(before) && name.endsWith(after))
+      .map((name) => name.slice(before.length, -after.length));
+  });
+  return [...new Set(members)];
+}
+
+/** Returns a line for each run that has the series. The line of a single run is named `alone`. */
+function linesOf(
+  runs: readonly NamedRun[],
+  series: string | ((run: RunResult) => SeriesPoints | undefined),
+  alone = String(series),
+): Line[] {
+  return runs.flatMap(({ run, name }, style) => {
+    const points = typeof series === 'string' ? run.series[series] : series(run);
+    if (!points) return [];
+    const identity = runs.length === 1 ? { name: alone } : { name, variant: name };
+    return [{ ...identity, style, x: points.t, y: points.v, end: run.cost.simulatedSeconds }];
+  });
+}
+
+function highestOf(all: readonly SeriesPoints[]): SeriesPoints | undefined {
+  const [first] = all;
+  if (first === undefined) return undefined;
+  const v = first.t.map((_, i) => {
+    const values = all.flatMap((points) => points.v[i] ?? []);
+    return values.length > 0 ? Math.max(...values) : null;
+  });
+  return { t: first.t, v };
+}

@@ -1,0 +1,130 @@
+/** The figures of a sweep, plotted against its parameter. */
+import type { RunResult, VariantSummary } from '../../measure/result.ts';
+import { valueText } from '../../scenario/sweep.ts';
+import {
+  parseBandwidth,
+  parseCount,
+  parseDuration,
+  parseFraction,
+  parseRate,
+  parseSize,
+} from '../../scenario/units.ts';
+import { type Figure, unitOfFigure } from '../figures.ts';
+import { type Column, resultTables } from '../result-table.ts';
+import { standingOf } from '../verdicts.ts';
+import { type Line, type Point, type Section, STYLES, type XAxis } from './spec.ts';
+
+const PARSERS = [parseCount, parseDuration, parseSize, parseRate, parseBandwidth, parseFraction];
+const MOST_CHARTS = 16;
+
+interface Parameter {
+  readonly path: string;
+  /** The distinct values as written, and their positions on the axis. */
+  readonly positions: ReadonlyMap<string, number>;
+  readonly isNumeric: boolean;
+}
+
+/** Returns the paths that a sweep set for this run; none if the run is not a sweep point. */
+export function sweptPathsOf({ variant, set }: RunResult): string[] {
+  return Object.keys(set).filter((path) =>
+    `,${variant},`.includes(`,${path}=${valueText(set[path])},`),
+  );
+}
+
+/**
+ * Plots each figure that varies against the numeric parameter with the most values, or else against
+ * the categorical one. Each combination of the other parameters is a line; `omitted` counts those
+ * beyond `STYLES`. `runs` are the sweep's points, with all their seeds.
+ */
+export function sweepSection(
+  runs: readonly RunResult[],
+  summary?: readonly VariantSummary[],
+): Section & { omitted: number } {
+  const names = new Set(runs.map(({ variant }) => variant));
+  const summaries = summary?.filter(({ variant }) => names.has(variant));
+  const { figures = [], columns = [] } = resultTables(runs, summaries)[0] ?? {};
+  const [main, ...others] = parametersOf(runs);
+  if (!main) return { variants: [], marks: [], charts: [], omitted: 0 };
+  const positionOf = (column: Column) => main.positions.get(textOf(column.runs[0]!, main.path))!;
+  const all = groupsOf(columns, others);
+  const groups = all.slice(0, STYLES);
+  for (const [, group] of groups) group.sort((a, b) => positionOf(a) - positionOf(b));
+  const estimates = new Map(summaries?.map(({ variant, metrics }) => [variant, metrics]));
+  const pointOf = ({ variant, runs }: Column, metric: string): Point => {
+    const { low = null, high = null } = estimates.get(variant)?.[metric] ?? {};
+    return {
+      ...(standingOf(runs) === 'failed' && { look: 'hollow', note: 'a check failed' }),
+      ...(low !== null && high !== null && { interval: [low, high] }),
+    };
+  };
+  const linesOf = ({ metric }: Figure): Line[] =>
+    groups.map(([name, group], style) => ({
+      ...(others.length > 0 ? { name, variant: name } : { name: metric }),
+      style,
+      x: group.map(positionOf),
+      y: group.map((column) => column.value(metric)),
+      points: group.map((column) => pointOf(column, metric)),
+    }));
+  const varies = ({ metric }: Figure) =>
+    metric === 'throughput.tps' || new Set(columns.map((each) => each.value(metric))).size > 1;
+  const charts = figures.filter(varies).map((figure) => ({
+    title: titleOf(figure),
+    x: axisOf(main),
+    unit: unitOfFigure(figure.metric),
+    lines: linesOf(figure),
+    isSmall: true,
+  }));
+  const variants = others.length > 0 ? groups.map(([name], style) => ({ name, style })) : [];
+  const omitted = all.length - groups.length;
+  return { variants, marks: [], charts: charts.slice(0, MOST_CHARTS), omitted };
+}
+
+function textOf({ set }: RunResult, path: string): string {
+  return valueText(set[path]);
+}
+
+/** Returns the parameters that take several values, the best one for the x axis first. */
+function parametersOf(runs: readonly RunResult[]): Parameter[] {
+  return [...new Set(runs.flatMap(sweptPathsOf))]
+    .map((path) => parameterOf(path, [...new Set(runs.map((run) => textOf(run, path)))]))
+    .filter(({ positions }) => positions.size > 1)
+    .sort((a, b) => rankOf(b) - rankOf(a) || b.positions.size - a.positions.size);
+}
+
+/** Two numbers make no curve, so they rank with categories. */
+function rankOf({ isNumeric, positions }: Parameter): number {
+  return isNumeric && positions.size > 2 ? 1 : 0;
+}
+
+/** A parameter is numeric if all its values are different quantities of one kind. */
+function parameterOf(path: string, texts: readonly string[]): Parameter {
+  const numbers = PARSERS.map((parse) =>
+    texts.map((text) => parse(text)).flatMap((parsed) => (parsed.ok ? [parsed.value] : [])),
+  ).find((values) => new Set(values).size === texts.length);
+  const positions = new Map(texts.map((text, i) => [text, numbers?.[i] ?? i]));
+  return { path, positions, isNumeric: numbers !== undefined };
+}
+
+function axisOf({ path: label, positions, isNumeric }: Parameter): XAxis {
+  if (!isNumeric) return { kind: 'category', label, names: [...positions.keys()] };
+  const ticks = [...positions].map(([text, value]) => ({ value, text }));
+  return { kind: 'number', label, unit: 'count', ticks: ticks.sort((a, b) => a.value - b.value) };
+}
+
+function groupsOf(columns: readonly Column[], others: readonly Parameter[]): [string, Column[]][] {
+  const groups = new Map<string, Column[]>();
+  for (const column of columns) {
+    const name = others
+      .map(({ path }) => `${path.split('.').at(-1)} = ${textOf(column.runs[0]!, path)}`)
+      .join(', ');
+    groups.set(name, [...(groups.get(name) ?? []), column]);
+  }
+  return [...groups];
+}
+
+/** An indented label depends on the row above it, so its metric's name is added. */
+function titleOf({ label, metric }: Figure): string {
+  if (label === metric) return metric;
+  if (label.startsWith(' ')) return `${metric} (${label.trim()})`;
+  return label[0]!.toUpperCase() + label.slice(1);
+}
