@@ -34,7 +34,9 @@ export function valuesWithin(lines: readonly Line[], window: Range, isTime: bool
   const [from, to] = window;
   return lines.flatMap(({ x, y, end = Infinity, points }) =>
     y.flatMap((value, i) => {
-      const [start, stop] = isTime ? [x[i]!, x[i + 1] ?? end] : [x[i - 1] ?? x[i]!, x[i + 1] ?? x[i]!];
+      const [start, stop] = isTime
+        ? [x[i]!, x[i + 1] ?? end]
+        : [x[i - 1] ?? x[i]!, x[i + 1] ?? x[i]!];
       if (value === null || stop < from || start > to) return [];
       return [value, ...(points?.[i]?.interval ?? [])];
     }),
@@ -99,7 +101,8 @@ export function xTicks(x: XAxis, range: Range, count: number, isLog: boolean): r
     const instants = scaleUtc([min * 1000, max * 1000], [0, 1]).ticks(count);
     return instants.map((date) => ({ value: +date / 1000, text: formatInstant(+date / 1000) }));
   }
-  const round = isLog && max > 10 * min ? roundValues(range) : scaleLinear(range, [0, 1]).ticks(count);
+  const round =
+    isLog && max > 10 * min ? roundValues(range) : scaleLinear(range, [0, 1]).ticks(count);
   const ticks = x.ticks ?? round.map((value) => tickOf(value, x.unit));
   return ticks.filter(({ value }) => value >= min && value <= max);
 }

@@ -15,7 +15,16 @@ import {
   xRangeOf,
   xTicks,
 } from './axes.ts';
-import { colour, FONT, LANE, lanesOf, paintLimits, paintMarks, paintPoints, pathsOf } from './paint.ts';
+import {
+  colour,
+  FONT,
+  LANE,
+  lanesOf,
+  paintLimits,
+  paintMarks,
+  paintPoints,
+  pathsOf,
+} from './paint.ts';
 import { colourOf, dashOf } from './styles.ts';
 
 /** The state that the charts of a section share. */
@@ -62,15 +71,24 @@ export interface PlotOptions {
   readonly onSelect: ((range: Range) => void) | null;
 }
 
-export function createPlot(into: HTMLElement, chart: Chart, view: View, options: PlotOptions): uPlot {
+export function createPlot(
+  into: HTMLElement,
+  chart: Chart,
+  view: View,
+  options: PlotOptions,
+): uPlot {
   const { width, height, isLog, onSelect } = options;
   const values = yValues(chart, view);
-  const y = isLog ? logAxis(values, chart.unit) : linearAxis([...values, chart.top ?? 0], chart.unit);
+  const y = isLog
+    ? logAxis(values, chart.unit)
+    : linearAxis([...values, chart.top ?? 0], chart.unit);
   const isLogX = hasLogX(chart);
   const range = view.zoom ?? xRangeOf(chart, isLogX);
   const x = { range, ticks: xTicks(chart.x, range, Math.max(2, width / 110), isLogX) };
   // The first line is drawn last, so that it lies on top.
-  const lines = drawnLines(chart).filter((line) => isShown(line, view)).reverse();
+  const lines = drawnLines(chart)
+    .filter((line) => isShown(line, view))
+    .reverse();
   const lanes = lanesOf(chart.marks ?? []);
   const settings: uPlot.Options = {
     mode: 2,

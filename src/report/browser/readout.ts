@@ -12,7 +12,12 @@ export function shapeOf({ x, isStacked }: Chart): Shape {
 }
 
 /** Describes `lines` and `marks` at position `x`. */
-export function readout(chart: Chart, x: number, lines: readonly Line[], marks: readonly Mark[]): Node[] {
+export function readout(
+  chart: Chart,
+  x: number,
+  lines: readonly Line[],
+  marks: readonly Mark[],
+): Node[] {
   const rows = lines.flatMap((line) => {
     const indexes =
       chart.x.kind === 'time' ? [indexAt(line, x)] : line.x.flatMap((at, i) => (at === x ? i : []));
@@ -46,7 +51,11 @@ function rowOf(chart: Chart, line: Line, index: number): HTMLElement {
 }
 
 function row(sign: Node | string, name: string, value: string): HTMLElement {
-  const cells = [element('span', '', sign), element('span', '', `${name} `), element('b', '', value)];
+  const cells = [
+    element('span', '', sign),
+    element('span', '', `${name} `),
+    element('b', '', value),
+  ];
   return element('div', 'chart-row', ...cells);
 }
 

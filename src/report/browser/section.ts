@@ -44,12 +44,16 @@ export function drawSection(into: HTMLElement, { variants, marks, charts }: Sect
   into.append(help(charts[0]!, marks), element('div', 'chart-bar', group, reset), grid);
   for (const [i, chart] of charts.entries()) {
     const own = marks.filter(({ variants }) => isAbout(chart, variants));
-    const made = drawChart(grid, { ...chart, marks: own }, {
-      onZoom: (zoom) => change({ zoom }),
-      onRead: (x) => {
-        for (const each of drawn) each.setCursor(x);
+    const made = drawChart(
+      grid,
+      { ...chart, marks: own },
+      {
+        onZoom: (zoom) => change({ zoom }),
+        onRead: (x) => {
+          for (const each of drawn) each.setCursor(x);
+        },
       },
-    });
+    );
     made.figure.classList.toggle('chart-small', isPaired(charts, i));
     drawn.push(made);
   }

@@ -12,7 +12,7 @@ import { type Section, STYLES } from './spec.ts';
 import { sweepSection, sweptPathsOf } from './sweep.ts';
 
 /** Plots a sweep against its parameter, and all other runs against time. */
-export function reportCharts({ runs, summary }: Report): Markup {
+export function reportCharts({ runs, summary }: Report): Markup | null {
   const points = runs.filter((run) => sweptPathsOf(run).length > 0);
   const { omitted, ...sweep } = sweepSection(points, summary);
   const isSwept = sweep.charts.length > 0;
@@ -25,12 +25,17 @@ export function reportCharts({ runs, summary }: Report): Markup {
     omissionNote(omitted, 'lines'),
   ];
   const timeNotes = [
-    isSwept ? `These charts show ${timed.length === 1 ? timed[0]!.variant : 'the variants'}, not the sweep.` : '',
+    isSwept
+      ? `These charts show ${timed.length === 1 ? timed[0]!.variant : 'the variants'}, not the sweep.`
+      : '',
     summary && timed[0] ? `The charts show seed ${timed[0].seed}.` : '',
     omissionNote(timed.length - STYLES, 'variants'),
   ];
-  return html`${markupOf('Sweep', sweep, sweepNotes)}
-${timed.length > 0 ? markupOf('Over time', timeSection(timed), timeNotes) : null}`;
+  const sections = [
+    markupOf('Sweep', sweep, sweepNotes),
+    timed.length > 0 ? markupOf('Over time', timeSection(timed), timeNotes) : null,
+  ];
+  return sections.some(Boolean) ? html`${sections}` : null;
 }
 
 export function capacityCharts(report: CapacityReport): Markup | null {
