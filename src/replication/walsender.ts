@@ -54,7 +54,9 @@ export class WalSender implements Candidate, SlotOwner {
   write: Lsn = 0;
   flush: Lsn = 0;
   apply: Lsn = 0;
-  /** replay_lag as of the last reply. */
+  /** write_lag, flush_lag and replay_lag as of the last reply. */
+  writeLag: Nanoseconds = 0;
+  flushLag: Nanoseconds = 0;
   replayLag: Nanoseconds = 0;
   readonly endpoint: Endpoint<ReplicationMessage>;
   private readonly owner: WalSenderOwner;
@@ -65,7 +67,7 @@ export class WalSender implements Candidate, SlotOwner {
   private lastReplyAt: Nanoseconds;
   private keepaliveSent = false;
   /** Holds the standby's feedback xmin when there is no slot. */
-  private readonly xmin: HeldXid;
+  readonly xmin: HeldXid;
   private slot: ReplicationSlot | null = null;
   /** The timeline that the standby has asked for. */
   private branch: Branch;
@@ -247,6 +249,8 @@ export class WalSender implements Candidate, SlotOwner {
     if (write !== null || flush !== null || apply !== null) {
       events.lag.emit(this.standby, write ?? -1, flush ?? -1, apply ?? -1);
     }
+    this.writeLag = write ?? this.writeLag;
+    this.flushLag = flush ?? this.flushLag;
     this.replayLag = apply ?? this.replayLag;
     this.write = reply.write;
     this.flush = reply.flush;

@@ -116,5 +116,15 @@ describe.skipIf(PGBOUNCER === undefined)('a real PgBouncer', () => {
         expect(row[index], column).toBe(String(real[column]));
     }
     expect(row[columns.indexOf('maxwait')]).toBe('2');
+
+    for (const command of ['SHOW CLIENTS', 'SHOW SERVERS']) {
+      const { rows } = await admin.query(command);
+      const own = rows.filter(({ database }) => database === 'postgres');
+      const [head = [], ...lines] = 'view' in world ? world.view(command)[0]!.rows : [];
+      expect(head).toEqual(Object.keys(own[0]).filter((column) => head.includes(column)));
+      expect(lines.map((line) => `${line[0]} ${line[head.indexOf('state')]}`).sort()).toEqual(
+        own.map(({ type, state }) => `${type} ${state}`).sort(),
+      );
+    }
   });
 });

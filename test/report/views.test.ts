@@ -71,6 +71,40 @@ it('pg_replication_slots shows the standby that uses a slot', () => {
   expect(slot).toMatchObject({ slot_name: 'a', active: 't', wal_status: 'reserved' });
 });
 
+const MIXED = (version: number) => `
+duration: 5s
+servers: {main: {postgresql: {version: ${version}}}}
+workload:
+  pgbench: {scale: 1}
+  transactions:
+    scan: SELECT sum(abalance) FROM pgbench_accounts;
+    write: UPDATE pgbench_tellers SET tbalance = 1 WHERE tid = 1;
+  clients:
+    reports: {count: 1, think: 200ms, run: scan, connect: main}
+    app: {count: 1, rate: 100/s, ends: 0.9s, run: write, connect: main}
+faults: [{at: 950ms, sql: CHECKPOINT, on: main}]
+`;
+
+it('pg_stat_statements ranks a rare scan above a frequent update of the hottest table', () => {
+  const [scan, update] = look(MIXED(17), 'pg_stat_statements', 0.94);
+  expect(scan!['query']).toBe('SELECT sum(abalance) FROM pgbench_accounts');
+  expect(Number(scan!['calls'])).toBeLessThan(Number(update!['calls']) / 10);
+  const [hottest] = look(MIXED(17), 'pg_stat_user_tables', 0.94);
+  expect(hottest).toMatchObject({ relname: 'pgbench_tellers', n_tup_upd: update!['rows'] });
+});
+
+it("pg_stat_io shows a checkpoint's writes in the units of each version", () => {
+  const checkpointer = (version: number, seconds: number) =>
+    look(MIXED(version), 'pg_stat_io', seconds).find(
+      (row) => row['backend_type'] === 'checkpointer',
+    );
+  expect(checkpointer(15, 0.1)).toBeUndefined();
+  expect(checkpointer(16, 0.9)).toMatchObject({ writes: '0', op_bytes: '8192', reads: '' });
+  const { writes, write_bytes: bytes } = checkpointer(18, 2)!;
+  expect(Number(writes)).toBeGreaterThan(0);
+  expect(Number(bytes)).toBe(8192 * Number(writes));
+});
+
 /** The first one holds the row, the other two wait. */
 const CONTENDED = `
 duration: 5s

@@ -17,6 +17,11 @@ export interface PrunedHeap {
 
 export class TableCounters {
   liveTuples: number;
+  /** n_tup_ins, n_tup_upd, n_tup_del and n_tup_hot_upd, which include rolled-back changes. */
+  inserts = 0;
+  updates = 0;
+  deletes = 0;
+  hotUpdates = 0;
   modifiedSinceAnalyze = 0;
   insertedSinceVacuum = 0;
   vacuums = 0;
@@ -44,8 +49,12 @@ export class TableCounters {
   }
 
   /** Counts one change when its transaction ends (AtEOXact_PgStat_Relations). */
-  transactionEnded({ kind }: HeapChange, committed: boolean): void {
+  transactionEnded({ kind, hot }: HeapChange, committed: boolean): void {
     if (kind === 'lock') return;
+    if (kind === 'insert') this.inserts++;
+    else if (kind === 'update') this.updates++;
+    else this.deletes++;
+    if (kind === 'update' && hot) this.hotUpdates++;
     if (kind === 'insert') this.insertedSinceVacuum++;
     if (committed) {
       this.modifiedSinceAnalyze++;
@@ -76,6 +85,7 @@ export class TableCounters {
   /** Resets the statistics, including the vacuum counts, as crash recovery does. */
   discard(): void {
     this.set(0, 0);
+    this.inserts = this.updates = this.deletes = this.hotUpdates = 0;
     this.modifiedSinceAnalyze = this.insertedSinceVacuum = 0;
     this.vacuums = this.autovacuums = this.analyzes = this.autoanalyzes = 0;
     this.lastVacuum = this.lastAnalyze = -1;

@@ -1,8 +1,11 @@
 import { COMPONENTS } from '../../scenario/components/catalog.ts';
 import { pgStatActivity } from './activity.ts';
+import { pgStatIo } from './io.ts';
 import { pgLocks } from './locks.ts';
 import { patronictlList } from './patronictl.ts';
-import { pgReplicationSlots, pgStatReplication } from './replication.ts';
+import { pgStatReplication } from './replication.ts';
+import { pgReplicationSlots } from './slots.ts';
+import { pgStatStatements } from './statements.ts';
 import { pgStatUserTables } from './tables.ts';
 import type { View } from './view.ts';
 
@@ -20,6 +23,8 @@ export const VIEWS: readonly View[] = [
   pgLocks,
   pgReplicationSlots,
   pgStatUserTables,
+  pgStatStatements,
+  pgStatIo,
   patronictlList,
   ...OFFERED.values(),
 ];

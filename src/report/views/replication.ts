@@ -1,20 +1,15 @@
-import { formatLsn, type Lsn } from '../../postgres/lsn.ts';
-import { NO_XID, type Xid } from '../../postgres/procarray/ordered-xids.ts';
 import type { Instance } from '../../replication/instance.ts';
 import { priorityOf } from '../../replication/standby-names.ts';
 import type { Candidate } from '../../replication/sync-rep.ts';
 import { WalSender } from '../../replication/walsender.ts';
-import { interval, ofServers } from './view.ts';
-
-const lsn = (position: Lsn) => (position > 0 ? formatLsn(position) : '');
-const xid = (id: Xid) => (id === NO_XID ? '' : String(id));
+import { interval, lsn, ofServers, xid } from './view.ts';
 
 export const pgStatReplication = ofServers(
   'pg_stat_replication',
   "each server's standbys and their replication progress",
   [
-    ...['application_name', 'state', 'sent_lsn', 'write_lsn', 'flush_lsn', 'replay_lsn'],
-    ...['replay_lag', 'sync_priority', 'sync_state'],
+    ...['application_name', 'backend_xmin', 'state', 'sent_lsn', 'write_lsn', 'flush_lsn'],
+    ...['replay_lsn', 'write_lag', 'flush_lag', 'replay_lag', 'sync_priority', 'sync_state'],
   ],
   (instance) =>
     instance.senders.map((sender) => {
@@ -23,8 +18,12 @@ export const pgStatReplication = ofServers(
       const hasStarted = Math.max(sent, sender.write) > 0;
       const state = sender.streaming ? 'streaming' : hasStarted ? 'catchup' : 'startup';
       const positions = [sent, sender.write, sender.flush, sender.apply].map(lsn);
-      const lag = isPhysical && sender.replayLag > 0 ? interval(sender.replayLag) : '';
-      return [sender.applicationName, state, ...positions, lag, ...syncOf(instance, sender)];
+      const lags = isPhysical ? [sender.writeLag, sender.flushLag, sender.replayLag] : [0, 0, 0];
+      return [
+        ...[sender.applicationName, isPhysical ? xid(sender.xmin.xid) : '', state, ...positions],
+        ...lags.map((lag) => interval(lag > 0 ? lag : null)),
+        ...syncOf(instance, sender),
+      ];
     }),
 );
 
@@ -48,21 +47,3 @@ export function syncOf(
     .slice(0, names.count);
   return [String(priorityIn(sender)), chosen.includes(sender) ? 'sync' : 'potential'];
 }
-
-export const pgReplicationSlots = ofServers(
-  'pg_replication_slots',
-  'replication slots, what they retain, and their safe WAL size',
-  [
-    ...['slot_name', 'slot_type', 'active', 'xmin', 'catalog_xmin', 'restart_lsn', 'wal_status'],
-    'safe_wal_size',
-  ],
-  ({ slots }) =>
-    [...slots].map((slot) => {
-      const safe = slots.safeBytesOf(slot);
-      return [
-        ...[slot.name, slot.kind, slot.owner === null ? 'f' : 't', xid(slot.xmin.xid)],
-        ...[xid(slot.catalogXmin.xid), lsn(slot.restartLsn), slots.statusOf(slot) ?? ''],
-        safe === null ? '' : String(safe),
-      ];
-    }),
-);

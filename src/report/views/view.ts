@@ -1,5 +1,7 @@
 /** Snapshots of a running simulation, formatted like the real system views and tools. */
 import type { Nanoseconds } from '../../kernel/index.ts';
+import { formatLsn, type Lsn } from '../../postgres/lsn.ts';
+import { NO_XID, type Xid } from '../../postgres/procarray/ordered-xids.ts';
 import type { Instance } from '../../replication/instance.ts';
 import type { World } from '../../scenario/build/world.ts';
 import type { Sheet } from '../../scenario/components/component.ts';
@@ -32,6 +34,16 @@ export function ofServers(
         return rows.length > 0 ? [{ title: server, rows: [head, ...rows] }] : [];
       }),
   };
+}
+
+/** Formats an LSN; an invalid one gives an empty string, as null does in psql. */
+export function lsn(position: Lsn): string {
+  return position > 0 ? formatLsn(position) : '';
+}
+
+/** Formats a transaction ID; an invalid one gives an empty string. */
+export function xid(id: Xid): string {
+  return id === NO_XID ? '' : String(id);
 }
 
 /** Formats a time as a Postgres interval (`00:00:01.5`); null gives an empty string. */

@@ -16,7 +16,13 @@ import {
   type PgbouncerSettings,
   resolveSettings,
 } from './pgbouncer-settings.ts';
-import { poolerViews, SHOW_POOLS } from './pooler-views.ts';
+import {
+  connectionViews,
+  poolerViews,
+  SHOW_CLIENTS,
+  SHOW_POOLS,
+  SHOW_SERVERS,
+} from './pooler-views.ts';
 import {
   buildPoolers,
   describePooler,
@@ -65,7 +71,7 @@ export const pgbouncer: Component<
   drawnAs: 'pooler',
   page: 'routing.md',
   billedAs: 'poolers',
-  views: [SHOW_POOLS],
+  views: [SHOW_POOLS, SHOW_CLIENTS, SHOW_SERVERS],
   expand: (expansion) =>
     expandPgbouncerIni(expansion, (setting) =>
       PGBOUNCER_FACTS.some(({ name }) => name === setting),
@@ -154,7 +160,10 @@ function build(site: Site, scenario: Scenario): Built {
   return {
     endpoints,
     daemons,
-    views: poolerViews(instances, (name) => scenario.pgbouncer.get(name)!.release),
+    views: new Map([
+      ...poolerViews(instances, (name) => scenario.pgbouncer.get(name)!.release),
+      ...connectionViews(instances),
+    ]),
     measured: [pgbouncerFamily.of(observed)],
     controls: {
       poolerCommand(pool, command, server) {

@@ -1,0 +1,37 @@
+import type { ReplicationSlot } from '../../postgres/wal/slots.ts';
+import type { Instance } from '../../replication/instance.ts';
+import { lsn, ofServers, type View, xid } from './view.ts';
+
+const NAME = 'pg_replication_slots';
+const DOC = 'replication slots, what they retain, and their safe WAL size';
+
+const COLUMNS = [
+  ...['slot_name', 'slot_type', 'temporary', 'active', 'xmin', 'catalog_xmin', 'restart_lsn'],
+  ...['confirmed_flush_lsn', 'wal_status', 'safe_wal_size'],
+];
+const COLUMNS_SINCE_17 = [...COLUMNS, 'invalidation_reason', 'failover'];
+
+const flag = (value: boolean) => (value ? 't' : 'f');
+
+/** Returns the values of `COLUMNS_SINCE_17`. */
+function rowOf({ slots, logical }: Instance, slot: ReplicationSlot): string[] {
+  const decoding = logical?.logicalSlots.find(slot.name);
+  return [
+    ...[slot.name, slot.kind, flag(slot.isTemporary), flag(slot.owner !== null)],
+    ...[xid(slot.xmin.xid), xid(slot.catalogXmin.xid), lsn(slot.restartLsn)],
+    ...[lsn(decoding?.progress.confirmedFlushLsn ?? 0), slots.statusOf(slot) ?? ''],
+    ...[String(slots.safeBytesOf(slot) ?? ''), slot.invalidation ?? ''],
+    flag(decoding?.isFailover ?? false),
+  ];
+}
+
+export const pgReplicationSlots: View = {
+  name: NAME,
+  doc: DOC,
+  look(world) {
+    const head = world.observed.postgresVersion >= 17 ? COLUMNS_SINCE_17 : COLUMNS;
+    const rowsOf = (instance: Instance) =>
+      [...instance.slots].map((slot) => rowOf(instance, slot).slice(0, head.length));
+    return ofServers(NAME, DOC, head, rowsOf).look(world);
+  },
+};
