@@ -1,1 +1,16 @@
-export {};
+/**
+ * The entry point of the player's page.
+ *
+ * @license The page bundles Preact, Copyright (c) 2015-present Jason Miller, MIT License.
+ */
+import { h, render } from 'preact';
+import { readPlayerData } from '../client.ts';
+import { ROOT_ID } from '../protocol.ts';
+import { Course } from './course.ts';
+import { ScenarioView } from './scenario-view.ts';
+import './player.css';
+
+const data = readPlayerData();
+const root = document.getElementById(ROOT_ID)!;
+root.replaceChildren();
+render(h(data.lessons.length > 0 ? Course : ScenarioView, { data }), root);

@@ -1,0 +1,55 @@
+/** The user's changes to a run, and the request that they add up to. */
+import type { AddedFault, RunRequest, SettingChange } from '../protocol.ts';
+
+export type FaultAction = AddedFault['action'];
+
+/** `end` undoes an earlier `fault` that has the same action. Times are in seconds. */
+export type Change =
+  | ({ readonly kind: 'setting' } & SettingChange)
+  | {
+      readonly kind: 'fault' | 'end';
+      readonly at: number;
+      readonly action: FaultAction;
+      readonly text: string;
+    };
+
+const MILLISECOND = 0.001;
+
+/** Rounds up to whole milliseconds, which read well in a saved scenario. */
+export function roundedTime(seconds: number): number {
+  return Math.max(0, Math.ceil(seconds * 1000 - 1e-6)) / 1000;
+}
+
+/** Returns the settings and faults that `changes` amount to. A later setting replaces an earlier. */
+export function requested(changes: readonly Change[]): Pick<RunRequest, 'changes' | 'faults'> {
+  const settings = new Map<string, SettingChange>();
+  const faults: AddedFault[] = [];
+  for (const change of changes) {
+    if (change.kind === 'setting') {
+      settings.delete(change.path);
+      settings.set(change.path, { path: change.path, value: change.value });
+    } else if (change.kind === 'fault') faults.push({ at: change.at, action: change.action });
+    else {
+      const index = indexInEffect(faults, change.action, change.at);
+      const fault = faults[index];
+      if (!fault) continue;
+      faults[index] = { ...fault, for: Math.max(MILLISECOND, roundedTime(change.at - fault.at)) };
+    }
+  }
+  return { changes: [...settings.values()], faults };
+}
+
+/** Whether the user's changes keep a fault with this action in effect at second `at`. */
+export function isInEffect(changes: readonly Change[], action: FaultAction, at: number): boolean {
+  return indexInEffect(requested(changes).faults, action, at) >= 0;
+}
+
+function indexInEffect(faults: readonly AddedFault[], action: FaultAction, at: number): number {
+  const wanted = JSON.stringify(action);
+  return faults.findIndex(
+    (fault) =>
+      JSON.stringify(fault.action) === wanted &&
+      fault.at <= at &&
+      at < fault.at + (fault.for ?? Number.POSITIVE_INFINITY),
+  );
+}

@@ -1,0 +1,107 @@
+/** One lesson: the question, then playback, then the answer. */
+import { h } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import type { Lesson, PlayerData } from '../protocol.ts';
+import { Answer } from './answer.ts';
+import { dock } from './dock.ts';
+import type { Playback } from './playback.ts';
+import { Results } from './results.ts';
+import { saveButton } from './settings.ts';
+import type { Side } from './side.ts';
+import { SideView } from './side-view.ts';
+import { usePlayback } from './use-playback.ts';
+import { button, Panel } from './widgets.ts';
+
+interface LessonProps {
+  readonly data: PlayerData;
+  readonly lesson: Lesson;
+  /** The index of the student's choice; null before the student has chosen. */
+  readonly prediction: number | null;
+  readonly onPredict: (choice: number) => void;
+}
+
+export function LessonView({ data, lesson, prediction, onPredict }: LessonProps) {
+  const scenario = data.scenarios.find(({ name }) => name === lesson.scenario)!;
+  const isConcealed = prediction === null;
+  const options = lesson.sides.map((side) => ({ scenario, seed: data.seed, ...side }));
+  const playback = usePlayback(options, !isConcealed);
+  useEffect(() => {
+    if (isConcealed) return;
+    playback.setPlaying(true);
+    document.querySelector<HTMLElement>('.transport .primary')?.focus();
+  }, [isConcealed]);
+  const sideView = (side: Side) => {
+    const heading = [h('h2', null, side.options.label), !isConcealed && saveButton(side)];
+    return h(SideView, { playback, side, heading, isConcealed });
+  };
+  return h(
+    'main',
+    { class: 'screen lesson' },
+    header(data.lessons, lesson),
+    h('div', { class: 'stage' }, playback.sides.map(sideView)),
+    isConcealed
+      ? h(Question, { lesson, onPredict })
+      : dock(playback, lessonPanel(playback, lesson, prediction)),
+  );
+}
+
+function header(lessons: readonly Lesson[], lesson: Lesson) {
+  const index = lessons.indexOf(lesson);
+  const link = (text: string, to: Lesson | undefined) =>
+    to ? h('a', { href: `#${to.id}`, title: to.title }, text) : h('span', { class: 'why' }, text);
+  return h(
+    'header',
+    null,
+    h('h1', null, h('span', { class: 'why' }, `${index + 1}. `), lesson.title),
+    h(
+      'nav',
+      { 'aria-label': 'Lessons' },
+      link('Previous', lessons[index - 1]),
+      h('a', { href: '#' }, 'All lessons'),
+      link('Next', lessons[index + 1]),
+    ),
+  );
+}
+
+function Question({ lesson, onPredict }: Pick<LessonProps, 'lesson' | 'onPredict'>) {
+  const [choice, setChoice] = useState<number | null>(null);
+  const onSubmit = (event: Event) => {
+    event.preventDefault();
+    if (choice !== null) onPredict(choice);
+  };
+  const option = (text: string, index: number) =>
+    h(
+      'label',
+      null,
+      h('input', { type: 'radio', name: 'choice', onChange: () => setChoice(index) }),
+      h('span', null, text),
+    );
+  return h(
+    'form',
+    { class: 'question', onSubmit },
+    h('div', null, h('p', null, lesson.setup), h('h2', { id: 'question' }, lesson.question)),
+    h(
+      'div',
+      { role: 'radiogroup', 'aria-labelledby': 'question' },
+      lesson.choices.map(option),
+      h('button', { type: 'submit', class: 'primary', disabled: choice === null }, 'Predict and play'),
+    ),
+  );
+}
+
+/** Shows what to watch until playback has reached the end, and then the answer. */
+function lessonPanel(playback: Playback, lesson: Lesson, prediction: number) {
+  const question = () => [
+    h('p', null, h('b', null, lesson.question)),
+    h('p', null, h('span', { class: 'why' }, 'Your prediction: '), lesson.choices[prediction]),
+    h('p', null, h('span', { class: 'why' }, 'What to watch: '), lesson.watch),
+    !playback.hasEnded && button('Skip to the answer', () => playback.skipToEnd()),
+  ];
+  if (!playback.hasEnded) return h(Panel, { views: { Question: question } });
+  const views = {
+    Question: question,
+    Answer: () => h(Answer, { playback, lesson, prediction }),
+    Results: () => h(Results, { playback }),
+  };
+  return h(Panel, { views, preferred: 'Answer' });
+}

@@ -1,0 +1,161 @@
+import { type Change, roundedTime } from './changes.ts';
+import type { Recording } from './recording.ts';
+import { Side, type SideOptions } from './side.ts';
+
+/** Simulated seconds per real second. */
+export const SPEEDS = [0.01, 0.1, 0.25, 0.5, 1, 2, 5, 10, 30, 60, 300, 1800] as const;
+/** The default speed is the lowest from real time up that plays a run in this many seconds. */
+const WATCHING_SECONDS = 60;
+
+/** The clock that all sides share. Times are in simulated seconds. */
+export class Playback {
+  sides: readonly Side[];
+  time = 0;
+  isPlaying = false;
+  /** Whether the clock has been at the end of the run. */
+  hasEnded = false;
+  private chosenSpeed: number | null = null;
+  /** Whether the clock follows the simulation as fast as it goes. */
+  private isSkipping = false;
+  readonly onChange: () => void;
+
+  constructor(sides: readonly SideOptions[], onChange: () => void) {
+    this.onChange = onChange;
+    this.sides = sides.map((options) => new Side(options, onChange));
+  }
+
+  get recordings(): Recording[] {
+    return this.sides.flatMap(({ recording }) => recording ?? []);
+  }
+
+  get duration(): number {
+    return Math.max(0, ...this.recordings.map(({ end }) => end));
+  }
+
+  /** The time up to which every side can be shown. */
+  get simulated(): number {
+    const limits = this.sides.map(({ recording, problems }) => {
+      if (!recording) return problems.length > 0 ? this.duration : 0;
+      return recording.isSimulating ? recording.simulated : this.duration;
+    });
+    return Math.min(...limits);
+  }
+
+  get isSimulating(): boolean {
+    return this.sides.some((side) => side.recording?.isSimulating ?? side.problems.length === 0);
+  }
+
+  get isAtEnd(): boolean {
+    return !this.isSimulating && this.time >= this.duration;
+  }
+
+  get speed(): number {
+    const fits = (speed: number) => speed >= 1 && this.duration / speed <= WATCHING_SECONDS;
+    return this.chosenSpeed ?? SPEEDS.find(fits) ?? SPEEDS.at(-1)!;
+  }
+
+  setSpeed(speed: number): void {
+    this.chosenSpeed = speed;
+    this.onChange();
+  }
+
+  /** Selects the next higher or lower speed. */
+  shiftSpeed(direction: 1 | -1): void {
+    this.setSpeed(SPEEDS[SPEEDS.findIndex((each) => each === this.speed) + direction] ?? this.speed);
+  }
+
+  setPlaying(isPlaying: boolean): void {
+    if (isPlaying && this.isAtEnd) this.time = 0;
+    this.isPlaying = isPlaying;
+    this.isSkipping = false;
+    this.onChange();
+  }
+
+  /** Advances the clock by `elapsed` real seconds. It waits where the simulation is behind. */
+  advance(elapsed: number): void {
+    const wanted = this.isSkipping ? this.duration : this.time + elapsed * this.speed;
+    this.moveTo(Math.max(this.time, Math.min(wanted, this.simulated)));
+  }
+
+  seek(time: number): void {
+    this.isSkipping = false;
+    this.moveTo(Math.max(0, Math.min(time, this.simulated)));
+  }
+
+  skipToEnd(): void {
+    this.isPlaying = true;
+    this.isSkipping = true;
+    this.advance(0);
+  }
+
+  stepFrame(direction: 1 | -1): void {
+    const times = this.recordings.flatMap((each) => each.neighbour(this.time, direction) ?? []);
+    this.stepTo(times, direction);
+  }
+
+  /** Steps to the first frame that shows the effect of the next or the previous event. */
+  stepEvent(direction: 1 | -1): void {
+    const times = this.recordings.flatMap((recording) =>
+      recording.events.map(({ t }) => recording.neighbour(t, 1) ?? t),
+    );
+    this.stepTo(times, direction);
+  }
+
+  /** The time at which a fault that is added now begins. */
+  get faultTime(): number {
+    return roundedTime(this.time);
+  }
+
+  /** Reruns a side with one more change, and plays. Resolves with the problems, if any. */
+  async apply(side: Side, change: Change): Promise<readonly string[]> {
+    const isSetting = change.kind === 'setting';
+    const problems = await side.rerun([...side.changes, change], isSetting ? 0 : change.at);
+    if (problems.length > 0) return problems;
+    if (isSetting) this.time = 0;
+    this.setPlaying(true);
+    return [];
+  }
+
+  /** Reruns a side without its last change, and goes back to where the runs begin to differ. */
+  async undo(side: Side): Promise<void> {
+    const last = side.changes.at(-1);
+    if (!last) return;
+    const at = last.kind === 'setting' ? 0 : last.at;
+    await side.rerun(side.changes.slice(0, -1), at);
+    this.time = Math.min(this.time, at);
+    this.onChange();
+  }
+
+  /** Replaces or adds the side at `index`, or removes it if `options` is null. */
+  setSide(index: number, options: SideOptions | null): void {
+    const sides = [...this.sides];
+    sides[index]?.close();
+    if (options) sides[index] = new Side(options, this.onChange);
+    else sides.splice(index, 1);
+    this.sides = sides;
+    this.time = options ? 0 : Math.min(this.time, this.duration);
+    this.onChange();
+  }
+
+  close(): void {
+    for (const side of this.sides) side.close();
+  }
+
+  /** Pauses at the nearest of `times` in the given direction, or else at the start or the end. */
+  private stepTo(times: readonly number[], direction: 1 | -1): void {
+    const ahead = times.filter((time) => (time - this.time) * direction > 0);
+    const nearest = (a: number, b: number) => (direction > 0 ? Math.min(a, b) : Math.max(a, b));
+    this.isPlaying = false;
+    this.seek(ahead.reduce(nearest, direction > 0 ? this.duration : 0));
+  }
+
+  private moveTo(time: number): void {
+    const hasMoved = time !== this.time;
+    this.time = time;
+    if (this.isAtEnd) {
+      this.isPlaying = false;
+      this.hasEnded = true;
+    }
+    if (hasMoved || this.isAtEnd) this.onChange();
+  }
+}

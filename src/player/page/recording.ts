@@ -1,0 +1,71 @@
+import type { RunEvent, RunResult } from '../../measure/result.ts';
+import type { Frame } from '../frame-model.ts';
+import type { RunStart, WorkerReply } from '../protocol.ts';
+
+const secondOf = (frame: Frame): number => frame.at / 1e9;
+
+/** Everything that the worker has sent about one run. Times are in seconds. */
+export class Recording {
+  readonly start: RunStart;
+  readonly frames: Frame[] = [];
+  events: readonly RunEvent[] = [];
+  result: RunResult | null = null;
+  /** The reasons why the run stopped early. */
+  problems: readonly string[] = [];
+
+  constructor(start: RunStart) {
+    this.start = start;
+  }
+
+  receive(reply: WorkerReply): void {
+    if (reply.kind === 'frames') {
+      for (const frame of reply.frames) this.frames.push(frame);
+      if (reply.events.length > 0) this.events = this.events.concat(reply.events);
+    } else if (reply.kind === 'finished') {
+      this.result = reply.result;
+      this.events = reply.result.events;
+    } else if (reply.kind === 'problems') this.problems = reply.problems;
+  }
+
+  /** The second that the run ends at, or at which it was stopped by a problem. */
+  get end(): number {
+    return this.problems.length > 0 ? this.simulated : this.start.duration;
+  }
+
+  get simulated(): number {
+    if (this.result) return this.start.duration;
+    const last = this.frames.at(-1);
+    return last ? secondOf(last) : 0;
+  }
+
+  get isSimulating(): boolean {
+    return this.result === null && this.problems.length === 0;
+  }
+
+  /** Returns the last frame at or before `time`; null if there is none. */
+  frameAt(time: number): Frame | null {
+    return this.frames[this.countUntil(time) - 1] ?? null;
+  }
+
+  /** Returns the time of the first frame after `time`, or of the last frame before it. */
+  neighbour(time: number, direction: 1 | -1): number | null {
+    let index = this.countUntil(time);
+    if (direction < 0) {
+      do index--;
+      while (index >= 0 && secondOf(this.frames[index]!) >= time);
+    }
+    const frame = this.frames[index];
+    return frame ? secondOf(frame) : null;
+  }
+
+  /** Counts the frames at or before `time`. */
+  private countUntil(time: number): number {
+    let [low, high] = [0, this.frames.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (secondOf(this.frames[middle]!) <= time) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+}

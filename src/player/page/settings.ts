@@ -1,0 +1,121 @@
+/** The form that changes a setting, the list of the user's changes, and saving them. */
+import { h } from 'preact';
+import { useState } from 'preact/hooks';
+import type { RunStart } from '../protocol.ts';
+import type { Change } from './changes.ts';
+import type { Playback } from './playback.ts';
+import type { Side } from './side.ts';
+import { badge, button, clockText, problemList, select } from './widgets.ts';
+
+/** The entry of the list of settings that lets the user type any path. */
+const OTHER = '';
+
+interface SideProps {
+  readonly playback: Playback;
+  readonly side: Side;
+}
+
+export function Settings({ playback }: { readonly playback: Playback }) {
+  const { sides } = playback;
+  const [index, setIndex] = useState(0);
+  const side = sides[index] ?? sides[0]!;
+  const names = sides.map(({ options }, i) => [String(i), `${'AB'[i]}: ${options.label}`] as const);
+  return h(
+    'div',
+    { class: 'settings' },
+    sides.length > 1 && select('Side to change', String(index), names, (i) => setIndex(Number(i))),
+    side.recording && h(SettingForm, { playback, side, key: side }),
+    sides.map((each) => changeList({ playback, side: each })),
+    sides.every(({ changes }) => changes.length === 0) &&
+      h('p', { class: 'why' }, 'Click a server or a link to add a fault at the current time.'),
+  );
+}
+
+function SettingForm({ playback, side }: SideProps) {
+  const { settings } = side.recording!.start;
+  const [chosen, setChosen] = useState(settings[0]?.path ?? OTHER);
+  const [typedPath, setTypedPath] = useState('');
+  const [typedValue, setTypedValue] = useState<string | null>(null);
+  const [problems, setProblems] = useState<readonly string[]>([]);
+  const setting = settings.find(({ path }) => path === chosen);
+  const value = typedValue ?? setting?.value ?? '';
+  const choose = (path: string) => {
+    setChosen(path);
+    setTypedValue(null);
+    setProblems([]);
+  };
+  const rerun = async (text: string) => {
+    const path = setting?.path ?? typedPath.trim();
+    const found = await playback.apply(side, { kind: 'setting', path, value: text.trim() });
+    setProblems(found);
+    if (found.length === 0 && setting) setTypedValue(null);
+  };
+  const onSubmit = (event: Event) => {
+    event.preventDefault();
+    rerun(value);
+  };
+  const names = settings.map(({ path, label }) => [path, label] as const);
+  const choice = (text: string) => button(text, () => rerun(text), { 'aria-pressed': text === setting?.value });
+  return h(
+    'form',
+    { onSubmit },
+    select('Setting', setting?.path ?? OTHER, [...names, [OTHER, 'Another key…']], choose),
+    !setting && field('Key', typedPath, setTypedPath, { placeholder: 'postgresql.work_mem' }),
+    h(
+      'div',
+      { class: 'row' },
+      field('Value', value, setTypedValue, {
+        placeholder: 'value',
+        'aria-invalid': problems.length > 0,
+        'aria-describedby': 'setting-problems',
+      }),
+      h('button', { type: 'submit', title: 'Run again from the same seed' }, 'Rerun'),
+    ),
+    problemList(problems, 'setting-problems'),
+    setting && h('div', { class: 'values' }, setting.choices.map(choice)),
+    setting && side.changes.length === 0 && h('p', { class: 'why' }, setting.description),
+  );
+}
+
+function field(label: string, value: string, onType: (text: string) => void, more: object) {
+  const onInput = ({ target }: Event) => onType((target as HTMLInputElement).value);
+  const plain = { required: true, spellcheck: false, autocomplete: 'off' };
+  return h('input', { 'aria-label': label, value, onInput, ...plain, ...more });
+}
+
+function changeList({ playback, side }: SideProps) {
+  if (side.changes.length === 0) return null;
+  const { sides } = playback;
+  return h(
+    'div',
+    { class: 'changes' },
+    h(
+      'div',
+      { class: 'row' },
+      h('h3', null, sides.length > 1 && badge(sides.indexOf(side)), 'Your changes'),
+      button('Undo', () => playback.undo(side), { title: 'Undo the last change' }),
+    ),
+    h('ol', null, side.changes.map((change) => h('li', null, changeText(change)))),
+  );
+}
+
+function changeText(change: Change): string {
+  if (change.kind === 'setting') return `${change.path} = ${change.value}`;
+  return `${change.text} at ${clockText(change.at)}`;
+}
+
+/** The button that downloads a side's run, with the user's changes, as a scenario file. */
+export function saveButton({ recording }: Side) {
+  return button('Save as scenario', () => recording && download(recording.start.saved), {
+    class: 'save',
+    disabled: !recording,
+  });
+}
+
+function download({ file, text }: RunStart['saved']): void {
+  const link = document.createElement('a');
+  link.href = URL.createObjectURL(new Blob([text], { type: 'application/yaml' }));
+  link.download = file;
+  link.click();
+  setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
+}

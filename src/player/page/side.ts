@@ -1,0 +1,92 @@
+import type { RunResult } from '../../measure/result.ts';
+import { startRun } from '../client.ts';
+import type { Frame } from '../frame-model.ts';
+import type { PackedScenario } from '../protocol.ts';
+import { type Change, requested } from './changes.ts';
+import { Recording } from './recording.ts';
+
+export interface SideOptions {
+  readonly scenario: PackedScenario;
+  readonly variant: string;
+  readonly label: string;
+  readonly seed: number | null;
+}
+
+/** One variant on the screen, with the user's changes and the run that they give. */
+export class Side {
+  readonly options: SideOptions;
+  changes: readonly Change[] = [];
+  /** Null until the first run has started. */
+  recording: Recording | null = null;
+  /** The result without changes, if such a run has finished. */
+  original: RunResult | null = null;
+  /** The reasons why the variant cannot run at all. */
+  problems: readonly string[] = [];
+  /** The previous run, which is the same as this one until `sharedUntil`. */
+  private previous: Recording | null = null;
+  private sharedUntil = 0;
+  private cancelRun = () => {};
+  private cancelAttempt = () => {};
+  private readonly onChange: () => void;
+
+  constructor(options: SideOptions, onChange: () => void) {
+    this.options = options;
+    this.onChange = onChange;
+    this.rerun([], 0).then((problems) => {
+      this.problems = problems;
+      onChange();
+    });
+  }
+
+  /**
+   * Replaces the run by one with `changes`, which differs only after second `sharedUntil`. Resolves
+   * with the problems if the scenario is invalid; the current run and its changes then stay. Never
+   * resolves if another call comes first.
+   */
+  rerun(changes: readonly Change[], sharedUntil: number): Promise<readonly string[]> {
+    const { scenario, variant, seed } = this.options;
+    this.cancelAttempt();
+    return new Promise((resolve) => {
+      let recording: Recording | null = null;
+      const cancel = startRun(scenario, { variant, seed, ...requested(changes) }, (reply) => {
+        if (reply.kind === 'started') {
+          recording = new Recording(reply.start);
+          this.adopt(recording, changes, sharedUntil);
+          this.cancelRun = cancel;
+          resolve([]);
+        } else if (recording) recording.receive(reply);
+        else if (reply.kind === 'problems') resolve(reply.problems);
+        if (reply.kind === 'finished') {
+          this.previous = null;
+          if (changes.length === 0) this.original = reply.result;
+        }
+        this.onChange();
+      });
+      this.cancelAttempt = cancel;
+    });
+  }
+
+  /** Returns the recording that covers `time`: the previous one until the rerun has caught up. */
+  recordingAt(time: number): Recording | null {
+    const isBehind = (this.recording?.simulated ?? 0) < time;
+    return isBehind && this.previous && time <= this.sharedUntil ? this.previous : this.recording;
+  }
+
+  frameAt(time: number): Frame | null {
+    return this.recordingAt(time)?.frameAt(time) ?? null;
+  }
+
+  close(): void {
+    this.cancelAttempt();
+    this.cancelRun();
+  }
+
+  private adopt(recording: Recording, changes: readonly Change[], sharedUntil: number): void {
+    this.cancelRun();
+    this.cancelAttempt = () => {};
+    this.previous = this.recording;
+    this.sharedUntil = sharedUntil;
+    this.recording = recording;
+    this.changes = changes;
+  }
+}
