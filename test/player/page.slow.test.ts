@@ -1,0 +1,229 @@
+/** Drives the player in Chromium. The command line's digest is the oracle for every run. */
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
+import { stringify } from 'yaml';
+import { DATA_ID, type Lesson, type PlayerData } from '../../src/player/protocol.ts';
+import { openPage, startBrowser } from '../helpers/browser.ts';
+import { PGHERD } from '../helpers/program.ts';
+
+vi.setConfig({ testTimeout: 180_000, hookTimeout: 180_000 });
+
+const HOSTILE = `</script><!--<img class=injected src=//a.invalid onerror=alert(1)>"'&amp;`;
+const SCENARIO = {
+  name: 'pair',
+  title: `title ${HOSTILE}`,
+  lesson: `**lesson** ${HOSTILE} [link](javascript:alert(1))`,
+  seed: 7,
+  duration: '20s',
+  warmup: '1s',
+  network: { zones: { a: 'us-east-1', b: 'us-east-1' } },
+  servers: { pg1: { zone: 'a' }, pg2: { zone: 'b', standby_of: 'pg1' } },
+  workload: {
+    pgbench: { scale: 1 },
+    transactions: { update: { builtin: 'simple-update' } },
+    clients: { app: { zone: 'a', count: 2, rate: '10/s', run: 'update', connect: 'pg1' } },
+  },
+  faults: [{ at: '4s', for: '2s', crash: 'pg2' }],
+  expect: ['commits.acknowledged > 0'],
+  variants: {
+    sync: {
+      title: `variant ${HOSTILE}`,
+      set: { 'postgresql.synchronous_standby_names': 'pg2' },
+    },
+  },
+};
+const LESSON: Lesson = {
+  id: 'first',
+  scenario: 'pair',
+  title: `heading ${HOSTILE}`,
+  setup: `setup ${HOSTILE}`,
+  question: `question ${HOSTILE}`,
+  choices: [`wrong ${HOSTILE}`, `right ${HOSTILE}`],
+  answer: 1,
+  sides: [
+    { variant: 'base', label: `left ${HOSTILE}` },
+    { variant: 'sync', label: `other ${HOSTILE}` },
+  ],
+  watch: `watch ${HOSTILE}`,
+  figures: [{ label: `figure ${HOSTILE}`, metric: 'commits.acknowledged' }],
+  explanation: `explanation ${HOSTILE}`,
+  experiment: { side: 0, path: 'duration', value: '10s', prompt: `prompt ${HOSTILE}` },
+};
+
+const folder = mkdtempSync(join(tmpdir(), 'pgherd-player-'));
+const [file, exported] = [join(folder, 'pair.yaml'), join(folder, 'pair.html')];
+let browser: Browser;
+let opened: Awaited<ReturnType<typeof openPage>>;
+let runs: { digest: string; metrics: Record<string, number> }[];
+
+const pgherd = (...words: string[]) =>
+  execFileSync(process.execPath, [PGHERD, ...words], { encoding: 'utf8', stdio: 'pipe' });
+const runsOf = (path: string): typeof runs => JSON.parse(pgherd('run', path, '--json')).runs;
+const press = (page: Page, name: string | RegExp) =>
+  page.getByRole('button', { name, exact: true }).first().click();
+const until = <Value>(read: () => Promise<Value>) => expect.poll(read, { timeout: 60_000 });
+const clock = (page: Page) => page.getByRole('timer').innerText();
+const textOf = (page: Page, selector = '#player') => page.locator(selector).innerText();
+
+async function open(url: string): Promise<Page> {
+  opened = await openPage(browser, url, { reducedMotion: 'reduce' });
+  return opened.page;
+}
+
+async function digestsAtEnd(page: Page): Promise<string[]> {
+  await press(page, 'Go to the end');
+  await until(() => clock(page)).toBe('0:20.000');
+  await page.locator('.digest').first().waitFor();
+  return page.locator('.digest').allInnerTexts();
+}
+
+async function seek(page: Page, seconds: number): Promise<void> {
+  await page.getByRole('slider').fill(String(seconds));
+  await until(() => clock(page)).toBe(`0:${seconds.toFixed(3).padStart(6, '0')}`);
+}
+
+/** Chooses `fault` in the menu of a part of the diagram, and waits until the rerun has ended. */
+async function inject(page: Page, at: number, part: RegExp, fault: RegExp): Promise<string[]> {
+  await seek(page, at);
+  await page.locator('.drawing').getByRole('button', { name: part }).first().press('Enter');
+  await page.getByRole('dialog').getByRole('button', { name: fault }).click();
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+  return digestsAtEnd(page);
+}
+
+async function changeSetting(page: Page, path: string, value: string): Promise<void> {
+  await page.getByLabel('Setting', { exact: true }).selectOption({ label: 'Another key…' });
+  await page.getByLabel('Key', { exact: true }).fill(path);
+  await page.getByLabel('Value', { exact: true }).fill(value);
+  await press(page, 'Rerun');
+}
+
+beforeAll(async () => {
+  writeFileSync(file, stringify(SCENARIO));
+  runs = runsOf(file);
+  pgherd('play', file, '--export', exported);
+  browser = await startBrowser();
+});
+
+afterEach(async () => {
+  const { page, problems } = opened;
+  const injected = await page.locator('.injected, a[href^=javascript]').count();
+  await page.context().close();
+  expect({ injected, problems }).toEqual({ injected: 0, problems: [] });
+});
+
+afterAll(async () => {
+  await browser?.close();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+test("the served player plays, steps and compares, with the command line's digests", async () => {
+  const server = spawn(process.execPath, [PGHERD, 'play', file, '--no-open']);
+  try {
+    const page = await open(String((await once(server.stdout, 'data'))[0]).trim());
+    expect(await textOf(page, 'h1')).toBe(SCENARIO.title);
+    expect(await textOf(page, '.about')).toContain('lesson </script><!--<img class=injected');
+    await page.getByRole('slider').press('Space');
+    await until(() => clock(page)).not.toBe('0:00.000');
+    expect(await digestsAtEnd(page)).toEqual([runs[0]!.digest]);
+
+    await seek(page, 3);
+    expect(await textOf(page)).not.toContain('pg2 crashes');
+    await page.keyboard.press('n');
+    await until(() => textOf(page)).toContain('pg2 crashes');
+    const atEvent = await clock(page);
+    expect(atEvent).toMatch(/^0:04\./);
+    await page.keyboard.press('ArrowRight');
+    await until(() => clock(page)).not.toBe(atEvent);
+    await page.keyboard.press('ArrowLeft');
+    await until(() => clock(page)).toBe(atEvent);
+
+    await press(page, 'Side by side');
+    expect(await digestsAtEnd(page)).toEqual(runs.map(({ digest }) => digest));
+    expect(await page.locator('option').allTextContents()).toContain(`sync: variant ${HOSTILE}`);
+    await press(page, 'Charts');
+    await page.locator('.plots canvas').first().waitFor();
+    expect(await page.evaluate(() => document.documentElement.scrollHeight)).toBe(800);
+  } finally {
+    server.kill();
+  }
+});
+
+test('faults and settings alter an exported run, and the saved scenario repeats it', async () => {
+  const page = await open(pathToFileURL(exported).href);
+  const digests = await digestsAtEnd(page);
+  expect(digests).toEqual([runs[0]!.digest]);
+  digests.push(...(await inject(page, 8, /pg1.*pg2/, /^Cut/)));
+  digests.push(...(await inject(page, 10.5, /pg1.*pg2/, /^Heal/)));
+  digests.push(...(await inject(page, 15, /^pg1(?!.*(pg2|app))/, /^Power off pg1/)));
+  expect(await textOf(page, '.log')).toMatch(/0:15\.000.*loses power.*0:10\.500.*heals/s);
+
+  await changeSetting(page, 'postgresql.synchronous_commit', HOSTILE);
+  await until(() => textOf(page, '#setting-problems')).toContain('synchronous_commit');
+  expect(await page.locator('.changes li').count()).toBe(3);
+  await changeSetting(page, 'postgresql.synchronous_commit', 'off');
+  await until(() => page.locator('.changes li').count()).toBe(4);
+  digests.push(...(await digestsAtEnd(page)));
+  expect(new Set(digests).size).toBe(5);
+
+  const [download] = await Promise.all([
+    page.waitForEvent('download'),
+    press(page, 'Save as scenario'),
+  ]);
+  const saved = join(folder, 'saved.yaml');
+  await download.saveAs(saved);
+  expect(runsOf(saved)[0]!.digest).toBe(digests[4]);
+
+  await press(page, 'Undo');
+  await until(() => page.locator('.changes li').count()).toBe(3);
+  expect(await digestsAtEnd(page)).toEqual([digests[3]]);
+});
+
+/** Writes the exported page with two lessons on its scenario, and returns its address. */
+function courseAddress(): string {
+  const element = new RegExp(`(?<=id="${DATA_ID}">).*?(?=</script>)`);
+  const html = readFileSync(exported, 'utf8').replace(element, (json) => {
+    const lessons = [LESSON, { ...LESSON, id: 'second' }];
+    const data: PlayerData = { ...JSON.parse(json), lessons, variants: [] };
+    return JSON.stringify(data).replaceAll('<', '\\u003c');
+  });
+  writeFileSync(join(folder, 'course.html'), html);
+  return pathToFileURL(join(folder, 'course.html')).href;
+}
+
+test('a lesson reveals nothing until the student has predicted', async () => {
+  const page = await open(courseAddress());
+  await page.getByRole('link', { name: LESSON.title }).first().click();
+  await page.locator('.drawing svg').nth(1).waitFor();
+  await page.keyboard.press('End');
+  const before = await textOf(page);
+  for (const text of [LESSON.setup, LESSON.question, ...LESSON.choices, LESSON.sides[0].label])
+    expect(before).toContain(text);
+  expect(before).not.toMatch(/explanation|watch|figure|lesson <|crashes|digest|transactions\/s/);
+  expect(await page.getByRole('button', { name: 'Predict and play' }).isDisabled()).toBe(true);
+
+  await page.getByRole('radio').first().check();
+  await press(page, 'Predict and play');
+  await press(page, 'Pause');
+  expect(await textOf(page)).toContain(LESSON.watch);
+  expect(await textOf(page)).not.toContain(LESSON.explanation);
+  await press(page, 'Skip to the answer');
+  const answer = await textOf(page, '.answer');
+  expect(answer).toContain(`The answer is: ${LESSON.choices[1]}`);
+  expect(answer).toContain(LESSON.explanation);
+  const figures = () => page.locator('.answer tbody td').allInnerTexts();
+  const commits = runs.map(({ metrics }) => String(metrics['commits.acknowledged']));
+  expect(await figures()).toEqual(commits);
+  await press(page, 'Try it');
+  await until(figures).toEqual([expect.stringMatching(`^${commits[0]} → \\d+$`), commits[1]]);
+
+  await page.getByRole('link', { name: 'Next' }).click();
+  await page.getByRole('radiogroup').waitFor();
+  expect(page.url()).toMatch(/#second$/);
+});
