@@ -33,7 +33,11 @@ try {
 
   await press('Events');
   await press('Question');
-  await page.locator('.drawing').getByRole('button', { name: /^pg1(?!.*pg2)/ }).first().click();
+  await page
+    .locator('.drawing')
+    .getByRole('button', { name: /^pg1(?!.*pg2)/ })
+    .first()
+    .click();
   await shoot('player');
   if (problems.length > 0) throw new Error(problems.join('\n'));
 } finally {

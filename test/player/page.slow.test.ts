@@ -68,8 +68,8 @@ const runsOf = (path: string): typeof runs => JSON.parse(pgherd('run', path, '--
 const press = (page: Page, name: string | RegExp) =>
   page.getByRole('button', { name, exact: true }).first().click();
 const until = <Value>(read: () => Promise<Value>) => expect.poll(read, { timeout: 60_000 });
-const clock = (page: Page) => page.getByRole('timer').innerText();
-const textOf = (page: Page, selector = '#player') => page.locator(selector).innerText();
+const clock = (page: Page) => page.getByRole('timer').textContent();
+const textOf = (page: Page, selector = '#player') => page.locator(selector).textContent();
 
 async function open(url: string): Promise<Page> {
   opened = await openPage(browser, url, { reducedMotion: 'reduce' });
@@ -80,7 +80,7 @@ async function digestsAtEnd(page: Page): Promise<string[]> {
   await press(page, 'Go to the end');
   await until(() => clock(page)).toBe('0:20.000');
   await page.locator('.digest').first().waitFor();
-  return page.locator('.digest').allInnerTexts();
+  return page.locator('.digest').allTextContents();
 }
 
 async function seek(page: Page, seconds: number): Promise<void> {
@@ -217,7 +217,7 @@ test('a lesson reveals nothing until the student has predicted', async () => {
   const answer = await textOf(page, '.answer');
   expect(answer).toContain(`The answer is: ${LESSON.choices[1]}`);
   expect(answer).toContain(LESSON.explanation);
-  const figures = () => page.locator('.answer tbody td').allInnerTexts();
+  const figures = () => page.locator('.answer tbody td').allTextContents();
   const commits = runs.map(({ metrics }) => String(metrics['commits.acknowledged']));
   expect(await figures()).toEqual(commits);
   await press(page, 'Try it');

@@ -40,7 +40,10 @@ function figureTable(playback: Playback, lesson: Lesson) {
   const results = resultsOf(playback);
   if (!results) return noResults(playback);
   const { sides } = playback;
-  const originals = revealedFigures(lesson, sides.map(({ original }, i) => original ?? results[i]!));
+  const originals = revealedFigures(
+    lesson,
+    sides.map(({ original }, i) => original ?? results[i]!),
+  );
   const rows = revealedFigures(lesson, results).map(({ label, values }, row) => {
     const cells = values.map((text, i) => {
       const before = originals[row]!.values[i];

@@ -90,7 +90,10 @@ export function FaultMenu({ playback, side, menu, onClose }: MenuProps) {
       h('p', null, h('b', null, menu.title), h('span', { class: 'why' }, ` at ${clockText(at)}`)),
       isOver
         ? h('p', null, 'The run has ended. Go back in time to add a fault.')
-        : [menu.offers.map(item), playback.sides.length > 1 && h('label', null, both, ' On both sides')],
+        : [
+            menu.offers.map(item),
+            playback.sides.length > 1 && h('label', null, both, ' On both sides'),
+          ],
       problemList(problems),
     ),
   );
@@ -98,7 +101,8 @@ export function FaultMenu({ playback, side, menu, onClose }: MenuProps) {
 
 /** Puts the menu under the middle of `anchor`, within the viewport. */
 function place(dialog: HTMLElement, anchor: DOMRect): void {
-  const within = (wanted: number, most: number) => `${Math.max(GAP, Math.min(wanted, most - GAP))}px`;
+  const within = (wanted: number, most: number) =>
+    `${Math.max(GAP, Math.min(wanted, most - GAP))}px`;
   dialog.style.left = within(anchor.x + anchor.width / 2, innerWidth - dialog.offsetWidth);
   dialog.style.top = within(anchor.y + anchor.height / 2, innerHeight - dialog.offsetHeight);
 }

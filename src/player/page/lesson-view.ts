@@ -84,7 +84,11 @@ function Question({ lesson, onPredict }: Pick<LessonProps, 'lesson' | 'onPredict
       'div',
       { role: 'radiogroup', 'aria-labelledby': 'question' },
       lesson.choices.map(option),
-      h('button', { type: 'submit', class: 'primary', disabled: choice === null }, 'Predict and play'),
+      h(
+        'button',
+        { type: 'submit', class: 'primary', disabled: choice === null },
+        'Predict and play',
+      ),
     ),
   );
 }

@@ -9,6 +9,9 @@ import { ROOT_ID } from '../protocol.ts';
 import { Course } from './course.ts';
 import { ScenarioView } from './scenario-view.ts';
 import './player.css';
+import './transport.css';
+import './dock.css';
+import './course.css';
 
 const data = readPlayerData();
 const root = document.getElementById(ROOT_ID)!;

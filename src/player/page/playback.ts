@@ -61,7 +61,9 @@ export class Playback {
 
   /** Selects the next higher or lower speed. */
   shiftSpeed(direction: 1 | -1): void {
-    this.setSpeed(SPEEDS[SPEEDS.findIndex((each) => each === this.speed) + direction] ?? this.speed);
+    this.setSpeed(
+      SPEEDS[SPEEDS.findIndex((each) => each === this.speed) + direction] ?? this.speed,
+    );
   }
 
   setPlaying(isPlaying: boolean): void {

@@ -28,7 +28,10 @@ export function noResults({ isSimulating }: Playback) {
 
 export function Results({ playback }: { readonly playback: Playback }) {
   const results = resultsOf(playback);
-  const view = useMemo(() => results && resultView(playback, results), [results?.[0], results?.[1]]);
+  const view = useMemo(
+    () => results && resultView(playback, results),
+    [results?.[0], results?.[1]],
+  );
   return view ?? noResults(playback);
 }
 

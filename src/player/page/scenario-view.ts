@@ -13,7 +13,12 @@ import { button, Panel, select } from './widgets.ts';
 export function ScenarioView({ data }: { readonly data: PlayerData }) {
   const scenario = data.scenarios[0]!;
   const { variants, lessonHtml } = scenario;
-  const optionsOf = (variant: string): SideOptions => ({ scenario, variant, label: variant, seed: data.seed });
+  const optionsOf = (variant: string): SideOptions => ({
+    scenario,
+    variant,
+    label: variant,
+    seed: data.seed,
+  });
   const playback = usePlayback(data.variants.map(optionsOf), true);
   useEffect(() => playback.setPlaying(!matchMedia('(prefers-reduced-motion)').matches), []);
   const { sides } = playback;
@@ -23,7 +28,8 @@ export function ScenarioView({ data }: { readonly data: PlayerData }) {
     playback.setSide(1, sides.length > 1 ? null : optionsOf(other.name));
   };
   const names = variants.map(
-    ({ name, title }) => [name, title && title !== scenario.title ? `${name}: ${title}` : name] as const,
+    ({ name, title }) =>
+      [name, title && title !== scenario.title ? `${name}: ${title}` : name] as const,
   );
   const sideView = (side: Side, index: number) => {
     const { variant } = side.options;
@@ -35,7 +41,10 @@ export function ScenarioView({ data }: { readonly data: PlayerData }) {
   };
   // `lessonHtml` was sanitized when the page was written.
   const about = () => h('div', { class: 'about', dangerouslySetInnerHTML: { __html: lessonHtml } });
-  const views = { ...(scenario.lesson && { About: about }), Results: () => h(Results, { playback }) };
+  const views = {
+    ...(scenario.lesson && { About: about }),
+    Results: () => h(Results, { playback }),
+  };
   const title = scenario.title || scenario.name;
   return h(
     'main',

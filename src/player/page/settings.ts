@@ -55,7 +55,8 @@ function SettingForm({ playback, side }: SideProps) {
     rerun(value);
   };
   const names = settings.map(({ path, label }) => [path, label] as const);
-  const choice = (text: string) => button(text, () => rerun(text), { 'aria-pressed': text === setting?.value });
+  const choice = (text: string) =>
+    button(text, () => rerun(text), { 'aria-pressed': text === setting?.value });
   return h(
     'form',
     { onSubmit },
@@ -95,7 +96,11 @@ function changeList({ playback, side }: SideProps) {
       h('h3', null, sides.length > 1 && badge(sides.indexOf(side)), 'Your changes'),
       button('Undo', () => playback.undo(side), { title: 'Undo the last change' }),
     ),
-    h('ol', null, side.changes.map((change) => h('li', null, changeText(change)))),
+    h(
+      'ol',
+      null,
+      side.changes.map((change) => h('li', null, changeText(change))),
+    ),
   );
 }
 
