@@ -3,7 +3,7 @@ import type { Recording } from './recording.ts';
 import { Side, type SideOptions } from './side.ts';
 
 /** Simulated seconds per real second. */
-export const SPEEDS = [0.01, 0.1, 0.25, 0.5, 1, 2, 5, 10, 30, 60, 300, 1800] as const;
+export const SPEEDS: readonly number[] = [0.01, 0.1, 0.25, 0.5, 1, 2, 5, 10, 30, 60, 300, 1800];
 /** The default speed is the lowest from real time up that plays a run in this many seconds. */
 const WATCHING_SECONDS = 60;
 
@@ -61,9 +61,7 @@ export class Playback {
 
   /** Selects the next higher or lower speed. */
   shiftSpeed(direction: 1 | -1): void {
-    this.setSpeed(
-      SPEEDS[SPEEDS.findIndex((each) => each === this.speed) + direction] ?? this.speed,
-    );
+    this.setSpeed(SPEEDS[SPEEDS.indexOf(this.speed) + direction] ?? this.speed);
   }
 
   setPlaying(isPlaying: boolean): void {
