@@ -8,7 +8,7 @@ import type { Playback } from './playback.ts';
 import { noResults, resultsOf } from './results.ts';
 import { select } from './widgets.ts';
 
-const HEIGHT = 150;
+const HEIGHT = 160;
 
 export function Charts({ playback }: { readonly playback: Playback }) {
   const results = resultsOf(playback);

@@ -38,8 +38,9 @@ export function nodeOffers({ target, hostTarget, agentTarget }: TopologyNode): O
 
 export function edgeOffers({ targets }: TopologyEdge): Offer[] {
   if (!targets) return [];
-  const action = { partition: targets.map((side) => [side].flat()) };
-  return [{ action, subject: `the link ${targets.join(' – ')}`, begin: 'Cut', end: 'Heal' }];
+  const sides = targets.map((side) => [side].flat());
+  const action = { partition: sides };
+  return [{ action, subject: `the link ${sides.map((names) => names.join(', ')).join(' – ')}`, begin: 'Cut', end: 'Heal' }];
 }
 
 interface MenuProps {

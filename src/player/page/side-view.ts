@@ -40,14 +40,14 @@ export function SideView({ playback, side, heading, isConcealed = false }: SideP
 function liveFigures(frame: Frame | null) {
   const figure = (label: string, text: string, isBad = false) =>
     h('span', { class: isBad ? 'bad' : '' }, h('b', null, text), ` ${label}`);
+  const waiting = frame?.servers.reduce((sum, server) => sum + server.waitingCommits, 0);
   const count = (value?: number) => formatValue(value && Math.round(value), 'count');
   return h(
     'p',
     { class: 'live' },
     figure('transactions/s', count(frame?.tps)),
     figure('errors/s', formatValue(frame?.errorsPerSecond, 'count'), !!frame?.errorsPerSecond),
-    figure('commits at risk', count(frame?.commitsAtRisk)),
-    frame?.isSplitBrain && figure('', 'split brain', true),
+    figure('commits waiting for a standby', count(waiting)),
   );
 }
 
