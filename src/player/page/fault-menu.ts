@@ -1,7 +1,7 @@
 /** The menu of faults that opens on a server or a link. */
 import { h } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { TopologyEdge, TopologyNode } from '../../report/topology/topology.ts';
+import type { TopologyEdge, TopologyNode } from '../../report/topology/model.ts';
 import { type Change, type FaultAction, isInEffect } from './changes.ts';
 import type { Playback } from './playback.ts';
 import type { Side } from './side.ts';

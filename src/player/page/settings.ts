@@ -66,7 +66,7 @@ function SettingForm({ playback, side }: SideProps) {
       'div',
       { class: 'row' },
       field('Value', value, setTypedValue, {
-        placeholder: 'value',
+        placeholder: setting ? 'default' : 'value',
         'aria-invalid': problems.length > 0,
         'aria-describedby': 'setting-problems',
       }),

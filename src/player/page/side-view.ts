@@ -1,7 +1,7 @@
 /** One side of the stage: its name, live figures and diagram. */
 import { type ComponentChildren, h } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { Topology } from '../../report/topology/topology.ts';
+import type { Topology } from '../../report/topology/model.ts';
 import { formatValue } from '../../report/units.ts';
 import type { Frame } from '../frame-model.ts';
 import { Diagram } from './diagram.ts';
