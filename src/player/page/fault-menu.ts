@@ -40,7 +40,14 @@ export function edgeOffers({ targets }: TopologyEdge): Offer[] {
   if (!targets) return [];
   const sides = targets.map((side) => [side].flat());
   const action = { partition: sides };
-  return [{ action, subject: `the link ${sides.map((names) => names.join(', ')).join(' – ')}`, begin: 'Cut', end: 'Heal' }];
+  return [
+    {
+      action,
+      subject: `the link ${sides.map((names) => names.join(', ')).join(' – ')}`,
+      begin: 'Cut',
+      end: 'Heal',
+    },
+  ];
 }
 
 interface MenuProps {
