@@ -1,34 +1,18 @@
 import { describe, expect, it } from 'vitest';
+import { pageCommand } from '../../src/cli/page-command.ts';
+import type { RunResult } from '../../src/measure/result.ts';
 import { summarize } from '../../src/measure/summary.ts';
-import { chart } from '../../src/report/html/chart.ts';
 import { renderHtml } from '../../src/report/html/page.ts';
-import { base, failover, run, sync } from './fixtures.ts';
+import { base, compared, failover, run, sync } from './fixtures.ts';
 
 /** Regenerate with `vitest -u`, and check the page in a browser before committing. */
 const golden = (name: string) => `golden/${name}.html`;
 
-const drawing = (v: (number | null)[], unit: 'seconds' | 'per second' | 'fraction') =>
-  chart({
-    title: 'a',
-    hasLegend: false,
-    unit,
-    lines: [
-      { name: 'base', colour: 'red', points: { t: v.map((_, i) => i), v }, endSeconds: v.length },
-    ],
-    faults: [],
-    durationSeconds: v.length,
-  }).text;
-
-/** The heights at which a line runs from left to right. */
-const heightsOf = (svg: string) => {
-  const [, path = ''] = /<path d="([^"]*)" stroke/.exec(svg) ?? [];
-  const heights = [...path.matchAll(/[ML][\d.]+,([\d.]+)/g)].map(([, y]) => Number(y));
-  return heights.filter((y, i) => y !== heights[i - 1]);
-};
-
 describe('the page', () => {
-  it('has the figures, time series, outages and events', async () => {
-    const page = renderHtml(failover).replace(/<style>[\s\S]*<\/style>/, '');
+  it('has the figures, outages and events', async () => {
+    const page = renderHtml(failover)
+      .replace(/<style>[\s\S]*<\/style>/, '')
+      .replace(/<section id="charts">[\s\S]*?<\/section>\n(?=<section id=)/, '');
     await expect(page).toMatchFileSnapshot(golden('failover'));
   });
 
@@ -39,7 +23,7 @@ describe('the page', () => {
       lesson: 'See [this](javascript:alert(2)) and [that](https://postgresql.org), <b onclick=x>',
     };
     const page = renderHtml({ ...failover, scenario, runs: [run({ variant: '"><img src=x>' })] });
-    expect(page).not.toMatch(/<script|<img|<b |javascript:|<link|@import|url\(/);
+    expect(page).not.toMatch(/<script>|<img|<b |javascript:|@import|url\(/);
     expect(page).toContain('&lt;script&gt;');
     expect(page).toContain('<a href="https://postgresql.org">that</a>');
   });
@@ -87,38 +71,83 @@ describe('the page', () => {
     });
     const page = renderHtml({ ...failover, runs: points });
     expect(page).toContain('style="--share:50.0%">600/s');
-    expect(page).not.toContain('<details');
+    expect(page).not.toContain('Checks and events');
   });
 });
 
-describe('a chart', () => {
-  it('scales values between 0 and the top', () => {
-    const [full, half, none] = heightsOf(drawing([200, 100, 0, 200], 'per second'));
-    expect(none! - full!).toBeGreaterThan(100);
-    expect(half! - full!).toBeCloseTo(none! - half!, 0);
+describe('a large report', () => {
+  it('stays small, keeps the variant that fails, and says what it leaves out', () => {
+    const runs = Array.from({ length: 2000 }, (_, i) => ({
+      ...(i === 1999 ? base : sync),
+      variant: `point-${i}`,
+    }));
+    const page = renderHtml({ ...failover, runs });
+    expect(Buffer.byteLength(page)).toBeLessThan(1_800_000);
+    expect(page).toContain('point-1999</th>');
+    expect(page).toMatch(/1,\d+ more variants are not shown; --json has them all/);
+  });
+});
+
+describe('the answer', () => {
+  const answerOf = (runs: RunResult[], hasSeeds = false) =>
+    /id="answer">(.*?)<\/p>/s
+      .exec(renderHtml({ ...failover, runs, ...(hasSeeds && { summary: summarize(runs) }) }))![1]!
+      .replace(/<[^>]*>/g, '')
+      .replaceAll('&lt;', '<');
+  const judged = (variant: string, p99: number, more: RunResult['metrics'] = {}, seed = 1) =>
+    run({
+      variant,
+      seed,
+      verdict: p99 < 0.02 ? 'held' : 'failed',
+      slo: [compared('latency.write.p99 < 20ms', p99, 0.02, p99 < 0.02)],
+      metrics: { 'throughput.tps': 100, 'latency.write.p99': p99, ...more },
+    });
+
+  it('gives the verdicts, the harm, and the differences in speed and cost', () => {
+    const runs = [
+      judged('async', 0.005, { 'commits.lost': 12, 'cost.monthly': 100 }),
+      judged('sync', 0.03, { 'commits.lost': 0, 'cost.monthly': 150 }),
+    ];
+    expect(answerOf(runs)).toBe(
+      'async passes its checks; sync fails latency.write.p99 < 20ms (observed 30 ms). ' +
+        'The number of lost commits is 12 in async but 0 in sync. Write latency (p99) is 30 ms ' +
+        'in sync but 5 ms in async; the monthly cost is $150 in sync but $100 in async.',
+    );
   });
 
-  it('shows utilization against full capacity', () => {
-    const [low] = heightsOf(drawing([0.01, 0.01], 'fraction'));
-    const [high] = heightsOf(drawing([1, 1], 'fraction'));
-    expect(low! - high!).toBeGreaterThan(100);
+  it('describes one run without checks', () => {
+    expect(answerOf([run({ metrics: { 'throughput.tps': 100, 'cost.monthly': 80 } })])).toBe(
+      'Throughput is 100/s and the monthly cost is $80. This run is not checked against an slo.',
+    );
   });
 
-  it('labels the time axis with round values', () => {
-    const labels = drawing(Array(3600).fill(1), 'seconds').matchAll(/middle">([^<]*)</g);
-    const times = [...labels].map(([, label]) => label);
-    expect(times).toHaveLength(13);
-    expect(times.slice(0, 3)).toEqual(['0 s', '5 min', '10 min']);
+  it('counts the seeds that fail, and the points of a sweep', () => {
+    const seeds = [0.01, 0.03, 0.04].map((p99, seed) => judged('base', p99, {}, seed));
+    expect(answerOf(seeds, true)).toContain('with 2 of 3 seeds (observed 30 ms with seed 1)');
+    const points = Array.from({ length: 10 }, (_, i) => judged(`a.b=${i}`, i < 6 ? 0.01 : 0.03));
+    expect(answerOf(points)).toContain(
+      '6 of 10 variants pass their checks; 4 of 10 variants fail latency.write.p99 < 20ms (b=6:',
+    );
   });
 
-  it('leaves a gap where nothing was observed', () => {
-    expect(drawing([1, null, 1], 'seconds')).toMatch(/d="M[^M]+M[^M]+" stroke/);
+  it('does not present noise between seeds as a difference', () => {
+    const over = (slower: number[]) =>
+      slower.flatMap((p99, seed) => [judged('base', 0.005, {}, seed), judged('b', p99, {}, seed)]);
+    expect(answerOf(over([0.002, 0.018, 0.004]), true)).not.toContain(' but ');
+    expect(answerOf(over([0.008, 0.0081, 0.0079]), true)).toContain('8 ms in b but 5 ms in base');
   });
+});
 
-  it('uses a log scale when times differ widely', () => {
-    const heights = heightsOf(drawing([0.001, 0.001, 0.01, 0.1, 1], 'seconds'));
-    const steps = heights.slice(1).map((y, i) => heights[i]! - y);
-    expect(steps).toHaveLength(3);
-    for (const step of steps) expect(step).toBeCloseTo(steps[0]!, 0);
-  });
+it('gives a command with the options that affect results, and never the queue', () => {
+  const options = {
+    variant: ['a b'],
+    set: ['seed=1'],
+    seeds: 3,
+    fast: true,
+    html: 'out.html',
+    queue: 'postgres://u:secret@localhost/db',
+  };
+  expect(pageCommand('run', ['-x.yaml'], options)).toBe(
+    "pgherd run ./-x.yaml --variant 'a b' --set seed=1 --seeds 3 --fast",
+  );
 });

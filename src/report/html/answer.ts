@@ -100,6 +100,9 @@ function failure(failed: readonly Shown[]): Markup {
 
 function unmet(runs: readonly RunResult[]): Content {
   const precondition = runs.flatMap(({ observe }) => observe).find(({ holds }) => !holds);
-  if (precondition === undefined) return null;
-  return html`, because <code>${precondition.text}</code> did not hold (${sides(precondition)})`;
+  if (precondition)
+    return html`, because <code>${precondition.text}</code> did not hold (${sides(precondition)})`;
+  const all = runs.flatMap(({ invariants }) => invariants);
+  const idle = all.find(({ verdict }) => verdict === 'not observed');
+  return idle ? html`, because <code>${idle.name}</code> was never exercised` : null;
 }

@@ -25,8 +25,8 @@ const HARMS: readonly Topic[] = [
 ];
 const THROUGHPUT: Topic = { metric: 'throughput.tps', noun: 'throughput', ratio: 1.1 };
 const LATENCIES: readonly Topic[] = [
-  { metric: 'latency.write.p99', noun: 'p99 write latency', ratio: 1.25 },
-  { metric: 'latency.read.p99', noun: 'p99 read latency', ratio: 1.25 },
+  { metric: 'latency.write.p99', noun: 'write latency (p99)', ratio: 1.25 },
+  { metric: 'latency.read.p99', noun: 'read latency (p99)', ratio: 1.25 },
   { metric: 'latency.write.p50', noun: 'median write latency', ratio: 1.15 },
   { metric: 'latency.read.p50', noun: 'median read latency', ratio: 1.15 },
 ];
@@ -52,12 +52,16 @@ export function findings(table: ResultTable, names: readonly string[], noun: str
   const harms = spreads(HARMS)
     .sort((a, b) => Number(b.differs) - Number(a.differs))
     .slice(0, 2);
+  const latency = widest(differing(LATENCIES));
+  const isRepeated = (metric: string) => latency.length > 0 && metric.includes('latency');
   const checked = table.figures.flatMap(({ label, metric }) =>
-    label === metric ? [{ metric, noun: html`<code>${metric}</code>`, ratio: 1.5 }] : [],
+    label === metric && !isRepeated(metric)
+      ? [{ metric, noun: html`<code>${metric}</code>`, ratio: 1.5 }]
+      : [],
   );
   const speed = [
     ...differing([THROUGHPUT]),
-    ...widest(differing(LATENCIES)),
+    ...latency,
     ...differing([LAG]).filter(({ high }) => high.value(LAG.metric)! >= LONG_LAG),
     ...(harms.some((each) => each.differs) ? [] : widest(differing(checked))),
   ];
@@ -115,7 +119,7 @@ function sentence(
     ? joined(clauses, '; ')
     : joined(clauses, ', ', ' and ');
   const { text } = html`${opening}${list}.`;
-  return new Markup(text.replace(/^(?!p99)[a-z]/, (first) => first.toUpperCase()));
+  return new Markup(text.replace(/^[a-z]/, (first) => first.toUpperCase()));
 }
 
 function valueText(column: Column, metric: string): string {

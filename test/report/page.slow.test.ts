@@ -1,0 +1,139 @@
+/** Drives the pages of run, capacity and size in Chromium. */
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { openPage, startBrowser } from '../helpers/browser.ts';
+import { PGHERD } from '../helpers/program.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'pgherd-page-'));
+let browser: Browser;
+beforeAll(async () => {
+  browser = await startBrowser();
+}, 60_000);
+afterAll(async () => {
+  await browser?.close();
+  rmSync(folder, { recursive: true });
+});
+
+/** Text that would end an attribute, a script, a style or a comment, and add an element. */
+const hostile = (field: string) => `${field}"></script></style></title><img src=x onerror=f()><!--`;
+const FILE = '<img src=x onerror=f()>".yaml';
+
+const PLAIN = {
+  name: 'plain',
+  duration: '3s',
+  servers: { pg1: {}, pg2: { standby_of: 'pg1' } },
+  workload: {
+    pgbench: { scale: 1 },
+    transactions: { pay: 'UPDATE pgbench_accounts SET abalance = 1 WHERE aid = :client_id + 1;' },
+    clients: { app: { count: 2, rate: '40/s', run: 'pay', connect: 'pg1' } },
+  },
+  slo: ['latency.p99 < 1s'],
+};
+
+const HOSTILE = {
+  ...PLAIN,
+  name: hostile('name'),
+  title: hostile('title'),
+  lesson: `${hostile('lesson')}\n\n![picture](picture.png) [link](javascript:f())`,
+  workload: {
+    ...PLAIN.workload,
+    transactions: {
+      [hostile('transaction')]: `UPDATE pgbench_accounts SET filler = '${hostile('sql')}'
+        WHERE aid = :client_id + 1;`,
+    },
+    clients: { app: { ...PLAIN.workload.clients.app, run: hostile('transaction') } },
+  },
+  variants: { [hostile('variant')]: { title: hostile('subtitle'), set: { 'servers.pg2': null } } },
+  claims: [{ id: 'D1', says: hostile('says'), source: hostile('source'), expect: ['errors == 0'] }],
+};
+
+/** Runs a command on the scenario, and returns the path of its page. */
+function pageOf(command: string, scenario: object, ...options: string[]): string {
+  writeFileSync(join(folder, FILE), JSON.stringify(scenario));
+  rmSync(join(folder, 'out.html'), { force: true });
+  const words = [PGHERD, command, FILE, '--html', 'out.html', '--quiet', '--jobs', '1', ...options];
+  const { status, stderr } = spawnSync(process.execPath, words, { cwd: folder, encoding: 'utf8' });
+  expect(status, stderr).toBe(0);
+  return join(folder, 'out.html');
+}
+
+const open = (path: string) => openPage(browser, pathToFileURL(path).href);
+
+/** The number of matching elements whose content is wider than they are. */
+const clipped = (page: Page, selector: string) =>
+  page.$$eval(selector, (all) => all.filter((each) => each.scrollWidth > each.clientWidth).length);
+
+test('hostile text stays text in every field, and the command reproduces the page', async () => {
+  const set = `lesson=${JSON.stringify(`${HOSTILE.lesson} ${hostile('set')}`)}`;
+  const path = pageOf('run', HOSTILE, '--set', set);
+  const { page, problems } = await open(path);
+  await page.locator('canvas').first().hover();
+  const text = (await page.textContent('header'))! + (await page.textContent('main'));
+  const fields = ['name', 'title', 'lesson', 'transaction', 'sql', 'variant', 'subtitle', 'says'];
+  for (const field of [...fields, 'source']) expect(text).toContain(hostile(field));
+  expect(await page.title()).toBe(hostile('title'));
+  expect(await page.locator('img, [onerror], a[href^=javascript]').count()).toBe(0);
+  expect(problems).toEqual([]);
+
+  const command = (await page.textContent('.command'))!;
+  const pgherd = `pgherd() { "$0" "$PGHERD" "$@" --html again.html --quiet; }`;
+  const env = { ...process.env, PGHERD };
+  spawnSync('sh', ['-c', `${pgherd}; ${command}`, process.execPath], { cwd: folder, env });
+  expect(readFileSync(join(folder, 'again.html'), 'utf8')).toBe(readFileSync(path, 'utf8'));
+}, 120_000);
+
+test('eight variants fit on screen, in print and in a narrow window', async () => {
+  const variants = Array.from({ length: 7 }, (_, i) => [
+    `a-long-name-for-variant-${i}`,
+    { set: i === 0 ? { 'servers.pg2': null } : { 'workload.clients.app.count': i + 2 } },
+  ]);
+  const scenario = { ...PLAIN, variants: Object.fromEntries(variants) };
+  const { page, problems } = await open(pageOf('run', scenario, '--seeds', '2'));
+  expect(await page.textContent('#answer')).toMatch(/^All 8 variants pass their checks\./);
+  expect(await clipped(page, 'html, .wide')).toBe(0);
+
+  await page.focus('#statements-0');
+  await page.keyboard.press('ArrowRight');
+  const panels = page.locator('#statements .tabs > div:visible');
+  expect(await panels.locator('h3').allTextContents()).toEqual(['a-long-name-for-variant-0']);
+
+  const background = () => page.$eval('body', (body) => getComputedStyle(body).backgroundColor);
+  const light = await background();
+  await page.emulateMedia({ colorScheme: 'dark' });
+  expect(await background()).not.toBe(light);
+
+  await page.setViewportSize({ width: 700, height: 1000 }); // A4 within its margins
+  await page.emulateMedia({ media: 'print' });
+  expect(await background()).toBe(light);
+  expect(await panels.count()).toBe(8);
+  expect(await clipped(page, '.wide')).toBe(0);
+
+  await page.emulateMedia({ media: 'screen' });
+  await page.setViewportSize({ width: 380, height: 700 });
+  await expect.poll(() => clipped(page, 'html')).toBe(0);
+  expect(problems).toEqual([]);
+}, 120_000);
+
+test.each([
+  ['capacity', /^Capacity is/, ['--base-only', '--transactions', '100']],
+  ['size', /^The cheapest/, ['--no-ladder', '--out', 'sized.yaml']],
+])(
+  'the page of %s has the answer, a chart and the command',
+  async (command, answer, options) => {
+    const size = { instances: ['m6i.large', 'm6i.xlarge'], disks: ['gp3'] };
+    const scenario = { ...PLAIN, name: hostile('name'), size };
+    const { page, problems } = await open(pageOf(command, scenario, ...options));
+    expect(await page.textContent('#answer')).toMatch(answer);
+    expect(await page.textContent('h1')).toContain(hostile('name'));
+    expect(await page.textContent('.command')).toContain(`pgherd ${command} '${FILE}'`);
+    await page.locator('canvas').first().hover();
+    expect(await page.locator('img').count()).toBe(0);
+    expect(problems).toEqual([]);
+  },
+  120_000,
+);
