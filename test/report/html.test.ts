@@ -110,7 +110,7 @@ describe('the answer', () => {
     ];
     expect(answerOf(runs)).toBe(
       'async passes its checks; sync fails latency.write.p99 < 20ms (observed 30 ms). ' +
-        'The number of lost commits is 12 in async but 0 in sync. Write latency (p99) is 30 ms ' +
+        'There are 12 lost commits in async but none in sync. Write latency (p99) is 30 ms ' +
         'in sync but 5 ms in async; the monthly cost is $150 in sync but $100 in async.',
     );
   });

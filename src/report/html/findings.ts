@@ -10,18 +10,20 @@ interface Topic {
   readonly metric: string;
   /** A singular noun phrase. */
   readonly noun: Content;
+  /** The value counts things that `noun` names. */
+  readonly isCount?: true;
   /** Variants differ if the highest value is at least this multiple of the lowest. */
   readonly ratio: number;
 }
 
 /** Harm, worst first. It is stated whenever it occurs. */
 const HARMS: readonly Topic[] = [
-  { metric: 'commits.lost', noun: 'the number of lost commits', ratio: 1.2 },
+  { metric: 'commits.lost', noun: 'lost commit', isCount: true, ratio: 1.2 },
   { metric: 'split_brain.duration', noun: 'the time with two primaries', ratio: 1.2 },
   { metric: 'outage.write', noun: 'write downtime', ratio: 1.2 },
-  { metric: DERIVED.conflicts, noun: 'the number of recovery conflicts', ratio: 1.2 },
-  { metric: 'reads.stale', noun: 'the number of stale reads', ratio: 1.2 },
-  { metric: 'errors', noun: 'the number of client errors', ratio: 1.2 },
+  { metric: DERIVED.conflicts, noun: 'recovery conflict', isCount: true, ratio: 1.2 },
+  { metric: 'reads.stale', noun: 'stale read', isCount: true, ratio: 1.2 },
+  { metric: 'errors', noun: 'client error', isCount: true, ratio: 1.2 },
 ];
 const THROUGHPUT: Topic = { metric: 'throughput.tps', noun: 'throughput', ratio: 1.1 };
 const LATENCIES: readonly Topic[] = [
@@ -49,7 +51,10 @@ export function findings(table: ResultTable, names: readonly string[], noun: str
   const spreads = (topics: readonly Topic[]) => topics.flatMap((each) => spreadOf(each, columns));
   const differing = (topics: readonly Topic[]) => spreads(topics).filter((each) => each.differs);
   const widest = (all: Spread[]) => all.sort((a, b) => b.factor - a.factor || 0).slice(0, 1);
-  const harms = spreads(HARMS)
+  const onlyConflicts = columns.every(
+    (each) => each.value('errors') === each.value(DERIVED.conflicts),
+  );
+  const harms = spreads(HARMS.filter(({ metric }) => metric !== 'errors' || !onlyConflicts))
     .sort((a, b) => Number(b.differs) - Number(a.differs))
     .slice(0, 2);
   const latency = widest(differing(LATENCIES));
@@ -66,7 +71,7 @@ export function findings(table: ResultTable, names: readonly string[], noun: str
     ...(harms.some((each) => each.differs) ? [] : widest(differing(checked))),
   ];
   const cost = differing([COST]);
-  const differences = [...speed.slice(0, 2), ...cost];
+  const differences = [...speed.slice(0, harms.length > 1 ? 1 : 2), ...cost];
   const usual = [...spreads([THROUGHPUT]), ...spreads(LATENCIES).slice(0, 1), ...spreads([COST])];
   return [harms, differences.length > 0 ? differences : usual]
     .filter((some) => some.length > 0)
@@ -101,18 +106,23 @@ function sentence(
   const isEverywhere = ({ metric, differs }: Spread) =>
     !differs && columns.length > 1 && columns.every((each) => each.value(metric) !== null);
   const clauses = spreads.map((spread) => {
-    const { metric, noun, low, high, differs } = spread;
+    const { metric, noun, isCount, low, high, differs } = spread;
+    const stated = (value: string) => {
+      if (!isCount) return html`${noun} is ${value}`;
+      return value === '1' ? html`there is 1 ${noun}` : html`there are ${value} ${noun}s`;
+    };
     const [least, most] = [valueText(low, metric), valueText(high, metric)];
     const having = (end: Column) =>
       named(
         names.filter((_, i) => columns[i]!.value(metric) === end.value(metric)),
         2,
       );
-    if (differs) return html`${noun} is ${most} in ${having(high)} but ${least} in ${having(low)}`;
+    const other = low.value(metric) === 0 && !least.startsWith('at') ? 'none' : least;
+    if (differs) return html`${stated(most)} in ${having(high)} but ${other} in ${having(low)}`;
     const range = least === most ? most : `${least} to ${most}`;
     const isAlone = low === high && columns.length > 1 && !isEverywhere(spread);
     const where = isEverywhere(spread) && !spreads.every(isEverywhere) ? ' throughout' : '';
-    return html`${noun} is ${range}${isAlone ? html` in ${having(high)}` : where}`;
+    return html`${stated(range)}${isAlone ? html` in ${having(high)}` : where}`;
   });
   const opening = spreads.every(isEverywhere) ? `in every ${variants}, ` : '';
   const list = spreads.some(({ differs }) => differs)

@@ -8,6 +8,7 @@ import type { Report } from '../report.ts';
 import { resultTables } from '../result-table.ts';
 import { runWarnings } from '../story.ts';
 import { plainStyle } from '../style.ts';
+import { TOPOLOGY_CSS } from '../topology/style.ts';
 import { firstOfEach, standingOf } from '../verdicts.ts';
 import { answer, caveatOf } from './answer.ts';
 import { bills } from './bill.ts';
@@ -22,6 +23,7 @@ import { precision } from './precision.ts';
 import type { Assets } from './shell.ts';
 import { shownOf } from './shown.ts';
 import { statements } from './statements.ts';
+import { topologies } from './topologies.ts';
 import { waits } from './waits.ts';
 
 export function renderHtml(report: Report, assets?: Assets): string {
@@ -39,6 +41,7 @@ export function renderHtml(report: Report, assets?: Assets): string {
     caveat: caveatOf(report, shown),
     standing: standingOf(runs),
     sections: [
+      ['Topology', topologies(shown, report)],
       ['Results', html`${figures(shown, tables)}${estimation(first)}${notes(report)}`],
       ['Charts', reportCharts(report)],
       ['Waits', waits(shown)],
@@ -53,6 +56,7 @@ export function renderHtml(report: Report, assets?: Assets): string {
     warnings: warnings.length,
     command,
     version,
+    style: TOPOLOGY_CSS,
   };
   return renderDocument(document, assets);
 }
