@@ -1,0 +1,2 @@
+/** Style sheets that browser scripts import; the build bundles them (see `cli/assets.ts`). */
+declare module '*.css';
