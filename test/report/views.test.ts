@@ -78,11 +78,12 @@ workload:
   pgbench: {scale: 1}
   transactions:
     scan: SELECT sum(abalance) FROM pgbench_accounts;
+    flush: CHECKPOINT;
     write: UPDATE pgbench_tellers SET tbalance = 1 WHERE tid = 1;
   clients:
     reports: {count: 1, think: 200ms, run: scan, connect: main}
     app: {count: 1, rate: 100/s, ends: 0.9s, run: write, connect: main}
-faults: [{at: 950ms, sql: CHECKPOINT, on: main}]
+    admin: {count: 1, starts: 950ms, think: 10s, run: flush, connect: main}
 `;
 
 it('pg_stat_statements ranks a rare scan above a frequent update of the hottest table', () => {
