@@ -131,6 +131,8 @@ workload:
 
 it('merges the marks of frequent checkpoints without losing any', () => {
   const servers = ['a', 'b', 'c'];
+  const clientOf = (name: string) =>
+    `    on_${name}: {count: 1, think: 10ms, run: flush, connect: ${name}}`;
   const run = resultOf(`
 duration: 4s
 warmup: 0s
@@ -139,7 +141,7 @@ workload:
   pgbench: {scale: 1}
   transactions: {flush: CHECKPOINT;}
   clients:
-${servers.map((name) => `    on_${name}: {count: 1, think: 10ms, run: flush, connect: ${name}}`).join('\n')}
+${servers.map(clientOf).join('\n')}
 `);
   const requested = sum(
     servers.map((name) => run.metrics[`servers.${name}.checkpoints.requested`]!),
