@@ -10,8 +10,10 @@ export interface Axis {
   readonly ticks: readonly Tick[];
 }
 
-/** Values need a log scale if the largest exceeds this multiple of the lower quartile. */
-const FAR_APART = 30;
+/** Multiples of the lower quartile and of the 95th percentile that call for a log scale. */
+const [FAR_APART, SPIKE] = [20, 10];
+/** Time axes up to this many seconds are labelled in seconds, like the event log. */
+const SHORT_RUN = 1200;
 const Y_TICKS = 4;
 
 /** Returns the index of the interval of a time line that contains `t`, or -1. */
@@ -48,9 +50,12 @@ export function extentOf(values: readonly number[]): Range {
   return [values.reduce((a, b) => Math.min(a, b)), values.reduce((a, b) => Math.max(a, b))];
 }
 
+/** Whether a linear axis would flatten much of the data. With zeros, only rare spikes count. */
 export function needsLog(values: readonly number[]): boolean {
-  const sorted = [...values].sort((a, b) => a - b);
-  return sorted[0]! > 0 && sorted.at(-1)! > FAR_APART * sorted[sorted.length >> 2]!;
+  const sorted = values.filter((value) => value > 0).sort((a, b) => a - b);
+  const exceeds = (factor: number, quantile: number) =>
+    sorted.at(-1)! > factor * sorted[Math.floor(sorted.length * quantile)]!;
+  return exceeds(SPIKE, 0.95) || (!values.includes(0) && exceeds(FAR_APART, 0.25));
 }
 
 export function linearAxis(values: readonly number[], unit: Unit): Axis {
@@ -58,7 +63,11 @@ export function linearAxis(values: readonly number[], unit: Unit): Axis {
   const size = unit.startsWith('bytes') ? 1024 ** Math.floor(Math.log2(most || 1) / 10) : 1;
   const scale = scaleLinear([least / size, most / size || 1], [0, 1]).nice(Y_TICKS);
   const [min = 0, max = 1] = scale.domain().map((end) => end * size);
-  const ticks = scale.ticks(Y_TICKS).map((tick) => tickOf(tick * size, unit));
+  // Sizes keep one unit: 0.8 MB rather than 819 kB.
+  const suffix = formatValue(size, unit).slice(1);
+  const ticks = scale
+    .ticks(Y_TICKS)
+    .map((tick) => (size > 1 ? { value: tick * size, text: tick + suffix } : tickOf(tick, unit)));
   return { range: [Math.min(min, least), Math.max(max, most)], ticks };
 }
 
@@ -99,7 +108,7 @@ export function xTicks(x: XAxis, range: Range, count: number, isLog: boolean): r
   if (x.kind === 'category') return x.names.map((text, value) => ({ value, text }));
   if (x.kind === 'time') {
     const instants = scaleUtc([min * 1000, max * 1000], [0, 1]).ticks(count);
-    return instants.map((date) => ({ value: +date / 1000, text: formatInstant(+date / 1000) }));
+    return instants.map((date) => ({ value: +date / 1000, text: xText(x, +date / 1000) }));
   }
   const round =
     isLog && max > 10 * min ? roundValues(range) : scaleLinear(range, [0, 1]).ticks(count);
@@ -115,16 +124,16 @@ function roundValues([min, max]: Range): number[] {
 }
 
 export function xText(x: XAxis, value: number): string {
-  if (x.kind === 'time') return formatInstant(value);
+  if (x.kind === 'time') return formatInstant(value, x.end);
   if (x.kind === 'category') return `${x.label}: ${x.names[value]}`;
   const tick = x.ticks?.find((each) => each.value === value);
   return `${x.label}: ${tick?.text ?? formatValue(value, x.unit)}`;
 }
 
 /** Formats a simulated time to the millisecond, so that close instants stay distinct. */
-export function formatInstant(t: number): string {
+function formatInstant(t: number, end: number): string {
   const ms = Math.round(t * 1000);
-  if (ms < 120_000) return `${ms / 1000} s`;
+  if (ms === 0 || end <= SHORT_RUN) return `${ms / 1000} s`;
   const parts = [
     [Math.floor(ms / 3_600_000), 'h'],
     [Math.floor(ms / 60_000) % 60, 'min'],

@@ -10,6 +10,8 @@ import { element, swatch } from './styles.ts';
 export interface ChartOptions {
   /** In CSS pixels, without the caption. */
   readonly height?: number;
+  /** The y scale to start with; by default it depends on the values. */
+  readonly isLog?: boolean;
   /** Called with the x value that the user clicked, or chose with Enter. */
   onPick?(x: number): void;
   /** Called with the x value that the user is reading, and with null afterwards. */
@@ -30,6 +32,10 @@ export function drawChart(into: HTMLElement, chart: Chart, options: ChartOptions
   return new DrawnChart(into, chart, options);
 }
 
+export function startsWithLog(chart: Chart): boolean {
+  return !chart.prefersLinear && needsLog(yValues(chart, WHOLE_VIEW));
+}
+
 export class DrawnChart {
   readonly figure: HTMLElement;
   private readonly chart: Chart;
@@ -37,7 +43,7 @@ export class DrawnChart {
   private readonly area = element('div', 'chart-plot');
   private readonly cursor = element('div', 'chart-cursor');
   private readonly tip = element('div', 'chart-tip');
-  private readonly logButton = element('button', 'chart-log', 'log scale');
+  private readonly logButton = element('button', 'chart-option', 'log scale');
   private readonly listeners = new AbortController();
   private readonly resizes = new ResizeObserver(() => this.fit());
   private plot: uPlot | null = null;
@@ -51,11 +57,16 @@ export class DrawnChart {
     this.options = options;
     const values = yValues(chart, this.view);
     const allowsLog = !chart.isStacked && chart.unit !== 'fraction' && extentOf(values)[0] >= 0;
-    this.isLog = allowsLog && needsLog(values);
+    this.isLog = allowsLog && (options.isLog ?? startsWithLog(chart));
     this.logButton.type = 'button';
     this.logButton.hidden = !allowsLog || !values.some(Boolean);
     this.logButton.ariaLabel = `Log scale for ${chart.title}`;
-    const caption = element('figcaption', '', element('b', '', chart.title), this.logButton);
+    const caption = element(
+      'figcaption',
+      '',
+      element('b', 'chart-title', chart.title),
+      this.logButton,
+    );
     this.figure = element('figure', 'chart', caption, this.area, legendOf(chart));
     Object.assign(this.area, { tabIndex: 0, role: 'application' });
     this.area.ariaLabel = `${chart.title}. Left and right arrows read the values.`;
@@ -174,7 +185,8 @@ export class DrawnChart {
     const [min, max] = this.range;
     this.readAt = x !== null && x >= min && x <= max ? x : null;
     this.options.onRead?.(this.readAt);
-    if (this.readAt === null || x === null || !plot) return tip.replaceChildren();
+    tip.replaceChildren();
+    if (this.readAt === null || x === null || !plot) return;
     const at = plot.valToPos(x, 'x');
     const marks = shownMarks(chart, this.view).filter(
       ({ t, until = t }) =>
@@ -227,9 +239,9 @@ export class DrawnChart {
   /** Reads the values at `x`, and pans if it lies outside the zoomed range. */
   private reveal(x: number): void {
     const [min, max] = this.range;
-    if (x >= min && x <= max) return this.read(x);
     this.readAt = x;
-    this.zoom([x - (max - min) / 2, x + (max - min) / 2]);
+    if (x >= min && x <= max) this.read(x);
+    else this.zoom([x - (max - min) / 2, x + (max - min) / 2]);
   }
 
   private magnify(factor: number): void {
@@ -252,7 +264,10 @@ export class DrawnChart {
 /** Lists the lines. On screen, the toggles of the section already explain those of variants. */
 function legendOf(chart: Chart): HTMLElement {
   const { lines } = chart;
-  const isObvious = chart.x.kind !== 'time' && lines.length === 1;
+  const isObvious =
+    lines.length === 1 &&
+    (chart.x.kind !== 'time' || chart.title.toLowerCase().includes(lines[0]!.name.toLowerCase())) &&
+    !chart.isStacked;
   const entries = (isObvious ? [] : lines).map((line) => {
     const className = line.name === line.variant ? 'chart-on-paper' : '';
     return element('span', className, swatch(line, shapeOf(chart)), line.name);

@@ -79,9 +79,10 @@ export function createPlot(
 ): uPlot {
   const { width, height, isLog, onSelect } = options;
   const values = yValues(chart, view);
-  const y = isLog
-    ? logAxis(values, chart.unit)
-    : linearAxis([...values, chart.top ?? 0], chart.unit);
+  const y = (isLog ? logAxis : linearAxis)(
+    [...values, ...(view.zoom ? [] : (chart.span ?? []))],
+    chart.unit,
+  );
   const isLogX = hasLogX(chart);
   const range = view.zoom ?? xRangeOf(chart, isLogX);
   const x = { range, ticks: xTicks(chart.x, range, Math.max(2, width / 110), isLogX) };

@@ -1,8 +1,8 @@
 /** The text that explains a position on a chart: each line's value, and the marks nearby. */
-import type { Chart, Line, Mark } from '../charts/spec.ts';
+import type { Chart, Line, Mark, XAxis } from '../charts/spec.ts';
 import { formatValue } from '../units.ts';
-import { formatInstant, indexAt, xText } from './axes.ts';
-import { element, markSign, type Shape, swatch } from './styles.ts';
+import { indexAt, xText } from './axes.ts';
+import { element, MARKS, markSign, type Shape, swatch } from './styles.ts';
 
 const MOST_ROWS = 20;
 const MOST_MARKS = 6;
@@ -27,15 +27,19 @@ export function readout(
     const total = lines.reduce((sum, line) => sum + (line.y[indexAt(line, x)] ?? 0), 0);
     rows.reverse().push(row('', 'total', formatValue(total, chart.unit)));
   }
+  const byKind = Object.keys(MARKS).flatMap((kind) => marks.filter((mark) => mark.kind === kind));
   return [
     element('strong', '', xText(chart.x, x)),
     ...atMost(rows, MOST_ROWS),
-    ...atMost(marks.map(markLine), MOST_MARKS),
+    ...atMost(
+      byKind.map((mark) => markLine(mark, chart.x)),
+      MOST_MARKS,
+    ),
   ];
 }
 
-export function markLine({ kind, t, until = t, text, variants }: Mark): HTMLElement {
-  const when = formatInstant(t) + (until > t ? ` to ${formatInstant(until)}` : '');
+export function markLine({ kind, t, until = t, text, variants }: Mark, axis: XAxis): HTMLElement {
+  const when = xText(axis, t) + (until > t ? ` to ${xText(axis, until)}` : '');
   const where = variants ? ` (${variants.join(', ')})` : '';
   return element('div', 'chart-mark', markSign(kind), `${when}: ${text}${where}`);
 }
@@ -59,7 +63,7 @@ function row(sign: Node | string, name: string, value: string): HTMLElement {
   return element('div', 'chart-row', ...cells);
 }
 
-function atMost(rows: readonly HTMLElement[], limit: number): readonly HTMLElement[] {
+export function atMost(rows: readonly HTMLElement[], limit: number): readonly HTMLElement[] {
   if (rows.length <= limit) return rows;
   return [...rows.slice(0, limit), element('div', 'chart-mark', `and ${rows.length - limit} more`)];
 }

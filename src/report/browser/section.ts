@@ -1,69 +1,69 @@
 /** A group of charts with common variant toggles, zoom and cursor. */
 import type { Chart, Mark, Section } from '../charts/spec.ts';
-import { type DrawnChart, drawChart, WHOLE_VIEW } from './chart.ts';
+import { type ChartOptions, WHOLE_VIEW } from './chart.ts';
 import { lanesOf } from './paint.ts';
+import { Panel, withOwnMarks } from './panel.ts';
 import type { View } from './plot.ts';
-import { markLine, shapeOf } from './readout.ts';
-import { element, MARKS, markSign, swatch } from './styles.ts';
+import { atMost, markLine, shapeOf } from './readout.ts';
+import { element, MARKS, markSign, type Shape, swatch } from './styles.ts';
 
 const MOST_LISTED_FAULTS = 12;
+/** With more variants than this, the first time chart starts as one small chart for each. */
+const MOST_OVERLAID = 4;
 
 export function drawSection(into: HTMLElement, { variants, marks, charts }: Section): void {
-  let view = WHOLE_VIEW;
-  const drawn: DrawnChart[] = [];
+  const first = charts[0]!;
+  const grid = element('div', 'chart-grid');
   const reset = element('button', 'chart-reset', 'Reset zoom');
+  let view = WHOLE_VIEW;
   const change = (changes: Partial<View>) => {
     view = { ...view, ...changes };
     reset.ariaDisabled = String(view.zoom === null);
-    for (const chart of drawn) chart.setView(view);
+    for (const panel of panels) panel.setView(view);
   };
+  reset.hidden = first.x.kind === 'category';
   reset.addEventListener('click', () => change({ zoom: null }));
-  const shape = charts[0]!.x.kind === 'time' ? 'line' : shapeOf(charts[0]!);
-  const toggles = variants.map(({ name, style }) => {
-    const box = Object.assign(element('input', ''), { type: 'checkbox', checked: true });
-    const label = element('label', '', box, swatch({ style }, shape), name);
-    const highlight = (highlighted: string | null) => {
-      if (highlighted !== view.highlighted) change({ highlighted });
-    };
-    box.addEventListener('change', () => {
-      const hidden = new Set(view.hidden);
-      if (!hidden.delete(name)) hidden.add(name);
-      change({ hidden, highlighted: null });
-    });
-    const enter = () => highlight(box.checked ? name : null);
-    label.addEventListener('mouseenter', enter);
-    label.addEventListener('mouseleave', () => highlight(null));
-    box.addEventListener('focus', () => box.matches(':focus-visible') && enter());
-    box.addEventListener('blur', () => highlight(null));
-    return label;
-  });
+  const toggles = variants.map((each) => toggle(each, shapeOf(first), () => view, change));
   const group = element('div', 'chart-toggles', ...toggles);
   Object.assign(group, { role: 'group', ariaLabel: 'Lines to show' });
-  reset.hidden = charts[0]!.x.kind === 'category';
-  const grid = element('div', 'chart-grid');
-  into.append(help(charts[0]!, marks), element('div', 'chart-bar', group, reset), grid);
-  for (const [i, chart] of charts.entries()) {
-    const own = marks.filter(({ variants }) => isAbout(chart, variants));
-    const made = drawChart(
-      grid,
-      { ...chart, marks: own },
-      {
-        onZoom: (zoom) => change({ zoom }),
-        onRead: (x) => {
-          for (const each of drawn) each.setCursor(x);
-        },
-      },
-    );
-    made.figure.classList.toggle('chart-small', isPaired(charts, i));
-    drawn.push(made);
-  }
-  const faults = marks.filter(({ kind }) => kind === 'fault');
-  into.append(...faults.slice(0, MOST_LISTED_FAULTS).map(markLine));
+  into.append(help(first, marks), element('div', 'chart-bar', group, reset), grid);
+  into.append(...faultList(first, marks));
+  const options: ChartOptions = {
+    onZoom: (zoom) => change({ zoom }),
+    onRead: (x) => {
+      for (const panel of panels) panel.setCursor(x);
+    },
+  };
+  const panels = charts.map((chart, i) => {
+    const placed = withOwnMarks({ ...chart, marks, isSmall: isPaired(charts, i) });
+    return new Panel(grid, placed, options, i === 0 && variants.length > MOST_OVERLAID);
+  });
   change({});
 }
 
-function isAbout({ variant }: Chart, variants: Mark['variants']): boolean {
-  return variant === undefined || variants === undefined || variants.includes(variant);
+/** A checkbox that shows a variant. Pointing at it, or focusing it, fades the other variants. */
+function toggle(
+  { name, style }: Section['variants'][number],
+  shape: Shape,
+  view: () => View,
+  change: (changes: Partial<View>) => void,
+): HTMLElement {
+  const box = Object.assign(element('input', ''), { type: 'checkbox', checked: true });
+  const label = element('label', '', box, swatch({ style }, shape), name);
+  const highlight = (isOn: boolean) => {
+    const highlighted = isOn && box.checked ? name : null;
+    if (highlighted !== view().highlighted) change({ highlighted });
+  };
+  box.addEventListener('change', () => {
+    const hidden = new Set(view().hidden);
+    if (!hidden.delete(name)) hidden.add(name);
+    change({ hidden, highlighted: null });
+  });
+  label.addEventListener('mouseenter', () => highlight(true));
+  label.addEventListener('mouseleave', () => highlight(false));
+  box.addEventListener('focus', () => box.matches(':focus-visible') && highlight(true));
+  box.addEventListener('blur', () => highlight(false));
+  return label;
 }
 
 /** A small chart takes half the width, unless it would be alone in its row. */
@@ -81,4 +81,13 @@ function help({ x }: Chart, marks: readonly Mark[]): HTMLElement {
   const kinds = lanesOf(marks).map((kind) => element('span', '', markSign(kind), MARKS[kind].name));
   const hint = element('span', 'chart-hint', hints.join(' '));
   return element('p', 'chart-note chart-legend', hint, ...kinds);
+}
+
+/** Explains the faults to a reader who cannot point at them, as on paper. */
+function faultList({ x }: Chart, marks: readonly Mark[]): readonly HTMLElement[] {
+  const faults = marks.filter(({ kind }) => kind === 'fault');
+  return atMost(
+    faults.map((mark) => markLine(mark, x)),
+    MOST_LISTED_FAULTS,
+  );
 }

@@ -46,7 +46,7 @@ export function timeSection(all: readonly RunResult[]): Section {
     throughput(runs),
     ...latencies(runs),
     { title: 'Client errors', unit: 'per second' as const, lines: linesOf(runs, 'errors') },
-    ...lags(runs),
+    ...lags(runs).map((chart) => ({ ...chart, prefersLinear: true })),
     ...sessionCharts(runs),
     ...RESOURCES.map((each) => ({ ...familyChart(runs, each), isSmall: true })),
   ];
@@ -109,7 +109,7 @@ function familyChart(runs: readonly NamedRun[], family: Family): TimeChart {
   const { series, title, unit, highest } = family;
   const members = membersOf(runs, [family]);
   const nameOf = (member: string) => series.split('*').join(member);
-  const axis = unit === 'fraction' ? { unit, top: 1 } : { unit };
+  const axis = unit === 'fraction' ? { unit, span: [1] } : { unit };
   // A server keeps its style in all charts.
   const everyone = membersOf(runs, [...RESOURCES, ...LAGS]);
   if (runs.length === 1 && members.length <= STYLES) {

@@ -19,7 +19,7 @@ export function sessionCharts(runs: readonly NamedRun[]): Omit<Chart, 'x'>[] {
     if (runs.length === 1) return { ...chart, title: 'Active sessions by wait event' };
     const isAlike = peaks[i]! * FAR_APART >= top;
     const title = `Active sessions by wait event, ${name}${isAlike ? '' : ' (own scale)'}`;
-    return { ...chart, title, variant: name, isSmall: true, ...(isAlike && { top }) };
+    return { ...chart, title, variant: name, isSmall: true, ...(isAlike && { span: [top] }) };
   });
 }
 

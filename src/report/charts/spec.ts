@@ -64,8 +64,10 @@ export interface Chart {
   readonly lines: readonly Line[];
   /** Stacks the lines, which must share their `x`, as areas. */
   readonly isStacked?: boolean;
-  /** The y axis reaches at least this value, so that neighbouring charts can be compared. */
-  readonly top?: number;
+  /** Values that the y axis includes unless zoomed, so that neighbouring charts can be compared. */
+  readonly span?: readonly number[];
+  /** Starts with a linear y axis whatever the values, so that a ramp looks like one. */
+  readonly prefersLinear?: boolean;
   readonly marks?: readonly Mark[];
   /** Horizontal rules, such as a latency objective. */
   readonly limits?: readonly { readonly y: number; readonly text: string }[];

@@ -12,6 +12,7 @@ import {
 import { type Figure, unitOfFigure } from '../figures.ts';
 import { type Column, resultTables } from '../result-table.ts';
 import { standingOf } from '../verdicts.ts';
+import { limitsOf } from './limits.ts';
 import { type Line, type Point, type Section, STYLES, type XAxis } from './spec.ts';
 
 const PARSERS = [parseCount, parseDuration, parseSize, parseRate, parseBandwidth, parseFraction];
@@ -65,6 +66,7 @@ export function sweepSection(
       y: group.map((column) => column.value(metric)),
       points: group.map((column) => pointOf(column, metric)),
     }));
+  const objectives = runs.flatMap(({ slo = [] }) => slo.map(({ text }) => text));
   const varies = ({ metric }: Figure) =>
     metric === 'throughput.tps' || new Set(columns.map((each) => each.value(metric))).size > 1;
   const charts = figures.filter(varies).map((figure) => ({
@@ -72,6 +74,7 @@ export function sweepSection(
     x: axisOf(main),
     unit: unitOfFigure(figure.metric),
     lines: linesOf(figure),
+    limits: limitsOf(objectives, figure.metric),
     isSmall: true,
   }));
   const variants = others.length > 0 ? groups.map(([name], style) => ({ name, style })) : [];
