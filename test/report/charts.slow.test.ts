@@ -149,8 +149,8 @@ test('the keyboard reads values, finds marks and zooms', async () => {
   const press = (key: string) => figure.locator('.chart-plot').press(key);
   await press('Home');
   await press('ArrowRight');
-  const value = formatValue(seriesOf('base', 'throughput.tps').v[1], 'per second');
-  expect(await figure.locator('.chart-row').allTextContents()).toContain(`base ${value}`);
+  const value = formatValue(seriesOf('short', 'throughput.tps').v[1], 'per second');
+  expect(await figure.locator('.chart-row').allTextContents()).toContain(`short ${value}`);
   await press('m');
   expect(await figure.locator('.chart-tip strong').textContent()).toBe('3 s');
   await press('+');
