@@ -151,7 +151,7 @@ export class FrameRecorder {
       flushed: wal.flushed.value,
       replayed: inRecovery ? instance.replay.position.value : null,
       stream: streamOf(instance),
-      isAdvancing: wal.insertLsn > (this.previous?.servers[index]!.inserted ?? wal.insertLsn),
+      isAdvancing: wal.insertLsn > (this.previous?.servers[index]?.inserted ?? wal.insertLsn),
       horizon: horizonOf(server, this.world),
       deadTuples: sum(server.storage.tables.map(({ heap }) => heap.dead)),
       connections: server.backends.size,
