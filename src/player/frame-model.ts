@@ -42,6 +42,7 @@ export interface ServerFrame {
   readonly isAdvancing: boolean;
   /** The oldest xid that is still needed, what needs it, and for how long it has. */
   readonly horizon: { readonly xmin: number; readonly holder: string; readonly age: number } | null;
+  /** Servers of one cluster share the model's tables, so only a primary's count is meaningful. */
   readonly deadTuples: number;
   readonly connections: number;
   /** Backends in the `SyncRep` wait. */
@@ -70,7 +71,7 @@ export interface ClientFrame {
   readonly errorsPerSecond: number;
   /** Open-loop arrivals that wait for a free session. */
   readonly queued: number;
-  /** By server: the backends whose latest statement came from this group. */
+  /** By server: the open connections whose latest statement came from this group. */
   readonly servers: Readonly<Record<string, number>>;
 }
 

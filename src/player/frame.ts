@@ -169,7 +169,8 @@ export class FrameRecorder {
       sim.now > since.at ? (count * SECOND) / (sim.now - since.at) : 0;
     const served = observed.groups.map(() => new Map<string, number>());
     for (const { server } of this.instances)
-      for (const { transaction } of server.backends) {
+      for (const { transaction, endpoint } of server.backends) {
+        if (endpoint.peer.gone) continue;
         const counts = served[this.groupOf[transaction.session] ?? -1];
         counts?.set(server.name, (counts.get(server.name) ?? 0) + 1);
       }

@@ -10,6 +10,7 @@ import { type Point, pathThrough, pointAlong, route } from '../../report/topolog
 import { edgeShape, type Shape, shape, text } from '../../report/topology/shapes.ts';
 import { formatBytes } from '../../report/units.ts';
 import type { ClientFrame, Frame } from '../frame-model.ts';
+import { cutsOf } from './diagram-cuts.ts';
 
 export interface LiveEdge {
   readonly edge: TopologyEdge;
@@ -35,7 +36,10 @@ export function liveEdges(topology: Topology, frame: Frame | null): LiveEdge[] {
     if (edge.from === edge.to || uses.get(edge.id)?.state === 'flowing') return;
     uses.set(edge.id, { edge, state, inFlight });
   };
-  const isUp = (id: string) => nodes.get(id)!.hosts.some((host) => frame.hosts[host] !== 'off');
+  const isUp = (id: string) => {
+    const { hosts } = nodes.get(id)!;
+    return hosts.length === 0 || hosts.some((host) => frame.hosts[host] !== 'off');
+  };
   for (const edge of initial) {
     if (edge.kind === 'replication' || edge.kind === 'storage') continue;
     const isRouted = edge.kind === 'connection' || edge.kind === 'shard';
@@ -55,13 +59,13 @@ export function liveEdges(topology: Topology, frame: Frame | null): LiveEdge[] {
   for (const client of frame.clients)
     for (const edge of routesOf(client, topology, nodes))
       use(edge, isUp(edge.from) && isUp(edge.to) ? (client.tps > 0 ? 'flowing' : 'open') : 'idle');
-  const cuts = new Set(frame.cuts.map(([from, to]) => `${from} ${to}`));
-  const isCut = ({ from, to }: TopologyEdge) =>
-    nodes
-      .get(from)!
-      .hosts.some((a) =>
-        nodes.get(to)!.hosts.some((b) => cuts.has(`${a} ${b}`) || cuts.has(`${b} ${a}`)),
-      );
+  const isCutBetween = cutsOf(frame);
+  const dcs = topology.nodes.filter(({ kind }) => kind === 'dcs');
+  // A server's link to the DCS is of no use without a majority of the members.
+  const isCut = ({ kind, from, to }: TopologyEdge) =>
+    kind === 'dcs'
+      ? 2 * dcs.filter((member) => isCutBetween(nodes.get(from)!, member)).length >= dcs.length
+      : isCutBetween(nodes.get(from)!, nodes.get(to)!);
   return [...uses.values()]
     .map((each) => ({ ...each, isCut: isCut(each.edge) }))
     .sort((a, b) => Number(a.state !== 'idle') - Number(b.state !== 'idle'));
@@ -104,8 +108,10 @@ export function edgeShapes(edges: readonly LiveEdge[], layout: Layout, flow: num
     if (isCut) extras.push(...cross(edge.kind === 'replication' ? [x, y] : nearEnd(points, edge)));
     else if (state === 'flowing')
       extras.push(shape('path', { d, class: 't-dots', 'stroke-dashoffset': (-flow).toFixed(1) }));
-    if (inFlight > 0)
-      extras.push(text(formatBytes(inFlight), [x, y - 12], 56, 13, 't-middle t-halo'));
+    if (inFlight > 0 && !isCut) {
+      const [label, width] = points.length > 2 ? [' in flight', 140] : ['', 54];
+      extras.push(text(formatBytes(inFlight) + label, [x, y - 10], width, 13, 't-middle t-halo'));
+    }
     const notes = [isCut && 'cut', inFlight > 0 && `${formatBytes(inFlight)} of WAL in flight`];
     const label = [edge.label, ...notes.filter(Boolean)].join(', ');
     const drawn = edgeShape(

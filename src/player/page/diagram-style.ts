@@ -17,6 +17,7 @@ export const DIAGRAM_CSS = `
 .t-edge.t-idle { --t-color: color-mix(in srgb, var(--faint) 50%, var(--paper)); }
 .t-edge.t-idle .t-line { stroke-dasharray: 4 4; stroke-width: 1.5; }
 .t-edge.t-cut { --t-color: var(--bad); } .t-cut .t-line { stroke-dasharray: 4 4; }
+.t-wall { fill: none; stroke: var(--bad); stroke-width: 3.5; stroke-linejoin: round; }
 .t-cross-back { fill: var(--bad); } .t-cross { stroke: var(--paper); stroke-width: 2.4; }
 .t-dots { fill: none; stroke: var(--t-color); stroke-width: 5.5; stroke-linecap: round;
   stroke-dasharray: 0 26; pointer-events: none; }

@@ -4,6 +4,7 @@ import type { Topology, TopologyEdge, TopologyNode } from '../../report/topology
 import { legend, type Shape, shape, zoneShapes } from '../../report/topology/shapes.ts';
 import { TOPOLOGY_CSS } from '../../report/topology/style.ts';
 import type { Frame } from '../frame-model.ts';
+import { partitionWalls } from './diagram-cuts.ts';
 import { edgeShapes, liveEdges } from './diagram-edges.ts';
 import { BANNER_HEIGHT, banner, heightOf, nodeShapes } from './diagram-nodes.ts';
 import { DIAGRAM_CSS } from './diagram-style.ts';
@@ -24,7 +25,9 @@ let styleSheet: CSSStyleSheet | null = null;
 export class Diagram {
   private readonly svg = document.createElementNS(SVG, 'svg');
   private readonly topology: Topology;
-  private readonly layout: Layout;
+  private readonly resizes = new ResizeObserver(([entry]) => this.fit(entry!.contentRect.width));
+  private layout: Layout;
+  private frame: Frame | null = null;
   private readonly callbacks: DiagramCallbacks;
   private edges: readonly TopologyEdge[] = [];
   private drawn: Shape = shape('svg', {});
@@ -35,13 +38,14 @@ export class Diagram {
   constructor(container: Element, topology: Topology, callbacks: DiagramCallbacks = {}) {
     this.topology = topology;
     this.callbacks = callbacks;
-    this.layout = layOut(topology, (node) => heightOf(node, topology));
+    this.layout = bestLayout(topology, container.clientWidth);
     adoptStyleSheet();
     this.svg.addEventListener('click', (event) => this.choose(event));
     this.svg.addEventListener('keydown', (event) => {
       if (event.key === 'Enter' || event.key === ' ') this.choose(event);
     });
     container.append(this.svg);
+    this.resizes.observe(container);
     this.update(null, 0);
   }
 
@@ -51,7 +55,7 @@ export class Diagram {
     const now = performance.now();
     if (time !== this.time)
       this.flow += FLOW_SPEED * Math.min(LONGEST_STEP_MS, now - this.updatedAt);
-    [this.time, this.updatedAt] = [time, now];
+    [this.frame, this.time, this.updatedAt] = [frame, time, now];
     const edges = liveEdges(topology, frame);
     this.edges = edges.map(({ edge }) => edge);
     const { shapes, width, height } = legend(topology.edges, layout);
@@ -64,6 +68,7 @@ export class Diagram {
     };
     const next = shape('svg', attributes, [
       shape('g', {}, [...zoneShapes(layout), ...shapes]),
+      shape('g', {}, partitionWalls(topology, layout, frame)),
       shape('g', { class: 't-banner' }, banner(frame, width)),
       shape('g', {}, nodeShapes(topology, layout, frame, time)),
       shape('g', {}, edgeShapes(edges, layout, this.flow)),
@@ -73,7 +78,16 @@ export class Diagram {
   }
 
   destroy(): void {
+    this.resizes.disconnect();
     this.svg.remove();
+  }
+
+  private fit(width: number): void {
+    const layout = bestLayout(this.topology, width);
+    if (layout.width === this.layout.width) return;
+    this.layout = layout;
+    // Resizing the container from inside its observer would be reported as an error.
+    requestAnimationFrame(() => this.update(this.frame, this.time));
   }
 
   private choose(event: Event): void {
@@ -86,6 +100,15 @@ export class Diagram {
     if (node) this.callbacks.onNode?.(node, element);
     else if (edge) this.callbacks.onEdge?.(edge, element);
   }
+}
+
+/** Returns the layout that can be drawn largest in the given width and most of the window's height. */
+function bestLayout(topology: Topology, width: number): Layout {
+  const scaleOf = (layout: Layout) =>
+    Math.min(width / layout.width, (0.7 * innerHeight) / layout.height);
+  return [6, 4, 3, 2]
+    .map((across) => layOut(topology, (node) => heightOf(node, topology), across))
+    .reduce((best, each) => (scaleOf(each) > scaleOf(best) ? each : best));
 }
 
 function adoptStyleSheet(): void {

@@ -24,8 +24,8 @@ export interface Layout {
   readonly boxes: ReadonlyMap<string, Box>;
 }
 
-export const NODE_WIDTH = 216;
-export const ROW_GAP = 40;
+const NODE_WIDTH = 216;
+const ROW_GAP = 42;
 const COLUMN_GAP = 56;
 const STORAGE_GAP = 8;
 const ZONE_PADDING = 22;
@@ -44,10 +44,17 @@ const TIERS: Readonly<Record<NodeKind, number>> = {
   monitor: 4,
 };
 
-/** `heightOf` gives the height that a node needs. */
-export function layOut(topology: Topology, heightOf: (node: TopologyNode) => number): Layout {
+/**
+ * `heightOf` gives the height that a node needs. Rows wrap so that about `across` boxes stand side
+ * by side, but each zone has at least one column.
+ */
+export function layOut(
+  topology: Topology,
+  heightOf: (node: TopologyNode) => number,
+  across = 4,
+): Layout {
   const tiers = tiersOf(topology);
-  const widest = [4, 2][topology.zones.length - 1] ?? 1;
+  const widest = Math.max(1, Math.floor(across / topology.zones.length));
   let x = 0;
   const columns = topology.zones.map(({ name }) => {
     const cells = tiers.map((tier) => tier.filter(({ zone }) => zone === name));
@@ -77,6 +84,8 @@ export function layOut(topology: Topology, heightOf: (node: TopologyNode) => num
       row++;
     }
   });
+  // Only servers have edges within a row, which run below it.
+  if (tiers.at(-1)![0]!.kind !== 'server' || tiers.at(-1)!.length < 3) y -= ROW_GAP - 16;
   const hasRegions = new Set(topology.zones.map(({ region }) => region)).size > 1;
   const zones = topology.zones.map(({ name, region }, i) => {
     const label = hasRegions && region !== name ? `${region} / ${name}` : `zone ${name}`;

@@ -10,24 +10,27 @@ export type Point = readonly [x: number, y: number];
  * beside a box.
  */
 const LANES: Readonly<Record<EdgeKind, { below: number; port: number; beside: number }>> = {
-  connection: { below: 17, port: 0, beside: 12 },
-  shard: { below: 17, port: 0, beside: 12 },
-  cache: { below: 9, port: 0.15, beside: 17 },
-  replication: { below: 24, port: 0.3, beside: 17 },
-  logical: { below: 24, port: -0.3, beside: 17 },
+  connection: { below: 12, port: 0, beside: 12 },
+  shard: { below: 12, port: 0, beside: 12 },
+  cache: { below: 7, port: 0.28, beside: 17 },
+  replication: { below: 27, port: 0.38, beside: 17 },
+  logical: { below: 21, port: -0.38, beside: 17 },
   storage: { below: 12, port: 0, beside: 12 },
-  dcs: { below: 31, port: -0.15, beside: 7 },
+  dcs: { below: 33, port: -0.29, beside: 7 },
 };
 
 /** Returns the corners of an orthogonal line from one box to another that crosses no box. */
 export function route(layout: Layout, kind: EdgeKind, from: Box, to: Box): Point[] {
   if (from.row > to.row) return route(layout, kind, to, from).reverse();
-  const { below, port, beside } = LANES[kind];
+  const { port, beside } = LANES[kind];
   const boxes = [...layout.boxes.values()];
-  const [start, end] = [from, to].map(({ x, width }) => x + width * (0.5 + port)) as [
-    number,
-    number,
-  ];
+  const isQuery = kind === 'connection' || kind === 'shard';
+  const place = boxes.filter(({ row, x }) => row === from.row && x < from.x).length;
+  const below = LANES[kind].below + (isQuery ? 6 * (place % 3) : 0);
+  // A query edge leaves and arrives off centre, so that it does not merge with a straight one.
+  const lean = isQuery && Math.abs(to.x - from.x) > from.width / 2 ? Math.sign(to.x - from.x) : 0;
+  const start = from.x + from.width * (0.5 + port + 0.08 * lean);
+  const end = to.x + to.width * (0.5 + port - 0.2 * lean);
   const bottom = from.y + from.height;
   if (from.row === to.row) {
     const [left, right] = from.x < to.x ? [from, to] : [to, from];

@@ -3,6 +3,7 @@ import type { Component, DaemonSpec } from '../component.ts';
 import { build, INFO_REPLICATION, workerHost, workersOf } from './build.ts';
 import { lint, refusals } from './lint.ts';
 import { type CacheSpec, resolveCaches, sections } from './section.ts';
+import { cacheOf } from './users.ts';
 
 export const cache: Component<
   typeof sections,
@@ -10,14 +11,12 @@ export const cache: Component<
 > = {
   sections,
   drawnAs: 'cache',
-  links: ({ caches, workload }) =>
-    [...caches.values()].flatMap(({ name, clients }) =>
-      (clients ?? [...workload.clients.keys()]).map((group) => ({
-        kind: 'cache' as const,
-        from: `clients.${group}`,
-        to: [`cache.${name}`],
-      })),
-    ),
+  links: (scenario) =>
+    [...scenario.workload.clients.values()].flatMap((group) => {
+      const spec = cacheOf(scenario, group);
+      const from = `clients.${group.name}`;
+      return spec ? [{ kind: 'cache' as const, from, to: [`cache.${spec.name}`] }] : [];
+    }),
   page: 'routing.md',
   billedAs: 'caches',
   resolve: (resolving) => ({ caches: resolveCaches(resolving) }),
