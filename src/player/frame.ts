@@ -83,7 +83,7 @@ export class FrameRecorder {
         network.hosts.flatMap(({ name, state }) => (state === 'up' ? [] : [[name, state]])),
       ),
       daemons: Object.fromEntries(
-        this.daemons.flatMap(([name, { group }]) => {
+        this.daemons.flatMap(([name, { group }]): [string, 'down' | 'paused'][] => {
           if (group.isEmpty) return [[name, 'down']];
           return group.frozen ? [[name, 'paused']] : [];
         }),
