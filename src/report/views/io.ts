@@ -3,12 +3,10 @@
  * row holds the sum over all other backend types and contexts.
  */
 import { PAGE_BYTES } from '../../postgres/buffers/page.ts';
+import { isSince } from '../../postgres/guc/settings.ts';
 import type { Server } from '../../postgres/server.ts';
-import { ofServers, type View } from './view.ts';
+import { perServer } from './view.ts';
 
-const NAME = 'pg_stat_io';
-const DOC = 'pages read, written, extended and hit, by backend type (version 16 and later)';
-const FIRST_VERSION = 16;
 const KEYS = ['backend_type', 'object', 'context'];
 
 /** Page counts. A missing one does not apply to the backend type. */
@@ -32,36 +30,29 @@ function ioOf({ storage: { pool, written } }: Server): Io[] {
 const count = (pages: number | undefined) => String(pages ?? '');
 const bytes = (pages: number | undefined) => count(pages && pages * PAGE_BYTES);
 
-const inPages = ofServers(
-  NAME,
-  DOC,
-  [...KEYS, 'reads', 'writes', 'extends', 'op_bytes', 'hits'],
-  ({ server }) =>
-    ioOf(server).map(({ keys, reads, writes, extensions, hits }) => [
-      ...keys,
-      ...[reads, writes, extensions, PAGE_BYTES, hits].map(count),
-    ]),
-);
+function inPages(server: Server): string[][] {
+  const rows = ioOf(server).map(({ keys, reads, writes, extensions, hits }) => [
+    ...keys,
+    ...[reads, writes, extensions, PAGE_BYTES, hits].map(count),
+  ]);
+  return [[...KEYS, 'reads', 'writes', 'extends', 'op_bytes', 'hits'], ...rows];
+}
 
 /** From 18 on, `reads` and `extends` count requests of several pages, which the model does not. */
-const inBytes = ofServers(
-  NAME,
-  DOC,
-  [...KEYS, 'read_bytes', 'writes', 'write_bytes', 'extend_bytes', 'hits'],
-  ({ server }) =>
-    ioOf(server).map(({ keys, reads, writes, extensions, hits }) => [
-      ...keys,
-      ...[bytes(reads), count(writes), bytes(writes), bytes(extensions), count(hits)],
-    ]),
-);
+function inBytes(server: Server): string[][] {
+  const rows = ioOf(server).map(({ keys, reads, writes, extensions, hits }) => [
+    ...keys,
+    ...[bytes(reads), count(writes), bytes(writes), bytes(extensions), count(hits)],
+  ]);
+  return [[...KEYS, 'read_bytes', 'writes', 'write_bytes', 'extend_bytes', 'hits'], ...rows];
+}
 
-export const pgStatIo: View = {
-  name: NAME,
-  doc: DOC,
-  look(world) {
-    const { postgresVersion: version } = world.observed;
-    if (version >= FIRST_VERSION) return (version >= 18 ? inBytes : inPages).look(world);
-    const fix = `set postgresql.version of the servers to ${FIRST_VERSION} or later`;
-    return [{ title: `${NAME} does not exist in PostgreSQL ${version}; ${fix}`, rows: [] }];
+export const pgStatIo = perServer(
+  'pg_stat_io',
+  'pages read, written, extended and hit, by backend type (version 16 and later)',
+  ({ server }) => {
+    if (isSince(server.settings, 18)) return inBytes(server);
+    if (isSince(server.settings, 16)) return inPages(server);
+    return 'has no pg_stat_io; set its postgresql.version to 16 or later';
   },
-};
+);

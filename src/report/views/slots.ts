@@ -1,9 +1,7 @@
+import { isSince } from '../../postgres/guc/settings.ts';
 import type { ReplicationSlot } from '../../postgres/wal/slots.ts';
 import type { Instance } from '../../replication/instance.ts';
-import { lsn, ofServers, type View, xid } from './view.ts';
-
-const NAME = 'pg_replication_slots';
-const DOC = 'replication slots, what they retain, and their safe WAL size';
+import { lsn, perServer, xid } from './view.ts';
 
 const COLUMNS = [
   ...['slot_name', 'slot_type', 'temporary', 'active', 'xmin', 'catalog_xmin', 'restart_lsn'],
@@ -25,13 +23,12 @@ function rowOf({ slots, logical }: Instance, slot: ReplicationSlot): string[] {
   ];
 }
 
-export const pgReplicationSlots: View = {
-  name: NAME,
-  doc: DOC,
-  look(world) {
-    const head = world.observed.postgresVersion >= 17 ? COLUMNS_SINCE_17 : COLUMNS;
-    const rowsOf = (instance: Instance) =>
-      [...instance.slots].map((slot) => rowOf(instance, slot).slice(0, head.length));
-    return ofServers(NAME, DOC, head, rowsOf).look(world);
+export const pgReplicationSlots = perServer(
+  'pg_replication_slots',
+  'replication slots, what they retain, and their safe WAL size',
+  (instance) => {
+    const head = isSince(instance.server.settings, 17) ? COLUMNS_SINCE_17 : COLUMNS;
+    const rows = [...instance.slots].map((slot) => rowOf(instance, slot).slice(0, head.length));
+    return [head, ...rows];
   },
-};
+);

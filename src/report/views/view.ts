@@ -15,25 +15,38 @@ export interface View {
   look(world: World): readonly Sheet[];
 }
 
-/** Defines a per-server system view. A server that is down gets a notice instead of rows. */
+/**
+ * Defines a per-server system view. `tableOf` returns the header and rows, or a notice that follows
+ * the server's name. A server that is down gets a notice too.
+ */
+export function perServer(
+  name: string,
+  doc: string,
+  tableOf: (instance: Instance, world: World) => Sheet['rows'] | string,
+): View {
+  return {
+    name,
+    doc,
+    look: (world) =>
+      [...world.cluster.instances.values()].flatMap((instance): Sheet[] => {
+        const { name: server, takesSessions, state } = instance.server;
+        const table = takesSessions
+          ? tableOf(instance, world)
+          : `is not accepting connections: ${state}`;
+        if (typeof table === 'string') return [{ title: `${server} ${table}`, rows: [] }];
+        return table.length > 1 ? [{ title: server, rows: table }] : [];
+      }),
+  };
+}
+
+/** Defines a per-server system view whose columns are the same in every version. */
 export function ofServers(
   name: string,
   doc: string,
   head: readonly string[],
   rowsOf: (instance: Instance, world: World) => readonly (readonly string[])[],
 ): View {
-  return {
-    name,
-    doc,
-    look: (world) =>
-      [...world.cluster.instances.values()].flatMap((instance) => {
-        const { name: server, takesSessions, state } = instance.server;
-        if (!takesSessions)
-          return [{ title: `${server} is not accepting connections: ${state}`, rows: [] }];
-        const rows = rowsOf(instance, world);
-        return rows.length > 0 ? [{ title: server, rows: [head, ...rows] }] : [];
-      }),
-  };
+  return perServer(name, doc, (instance, world) => [head, ...rowsOf(instance, world)]);
 }
 
 /** Formats an LSN; an invalid one gives an empty string, as null does in psql. */
