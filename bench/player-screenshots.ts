@@ -10,7 +10,7 @@ import { PGHERD } from '../test/helpers/program.ts';
 const IMAGES = fileURLToPath(new URL('../docs/images/', import.meta.url));
 const LESSON = 'recovery-conflicts';
 /** The simulated second that the pictures of the diagram show. */
-const SECOND = 45;
+const SECOND = 25;
 
 const folder = mkdtempSync(join(tmpdir(), 'pgherd-screenshots-'));
 const course = join(folder, 'course.html');
@@ -33,11 +33,7 @@ try {
 
   await press('Events');
   await press('Question');
-  await page
-    .locator('.drawing')
-    .getByRole('button', { name: /^pg1(?!.*pg2)/ })
-    .first()
-    .click();
+  await page.locator('.drawing').getByRole('button', { name: /^pg2,/ }).first().click();
   await shoot('player');
   if (problems.length > 0) throw new Error(problems.join('\n'));
 } finally {

@@ -64,7 +64,7 @@ let runs: { digest: string; metrics: Record<string, number> }[];
 
 const pgherd = (...words: string[]) =>
   execFileSync(process.execPath, [PGHERD, ...words], { encoding: 'utf8', stdio: 'pipe' });
-const runsOf = (path: string): typeof runs => JSON.parse(pgherd('run', path, '--json')).runs;
+const runsOf = (path: string): typeof runs => JSON.parse(pgherd('run', path, '--json', '-')).runs;
 const press = (page: Page, name: string | RegExp) =>
   page.getByRole('button', { name, exact: true }).first().click();
 const until = <Value>(read: () => Promise<Value>) => expect.poll(read, { timeout: 60_000 });
@@ -159,9 +159,9 @@ test('faults and settings alter an exported run, and the saved scenario repeats 
   const page = await open(pathToFileURL(exported).href);
   const digests = await digestsAtEnd(page);
   expect(digests).toEqual([runs[0]!.digest]);
-  digests.push(...(await inject(page, 8, /pg1.*pg2/, /^Cut/)));
-  digests.push(...(await inject(page, 10.5, /pg1.*pg2/, /^Heal/)));
-  digests.push(...(await inject(page, 15, /^pg1(?!.*(pg2|app))/, /^Power off pg1/)));
+  digests.push(...(await inject(page, 8, /^Link: pg1 to pg2/, /^Cut/)));
+  digests.push(...(await inject(page, 10.5, /^Link: pg1 to pg2/, /^Heal/)));
+  digests.push(...(await inject(page, 15, /^pg1,/, /^Power off pg1/)));
   expect(await textOf(page, '.log')).toMatch(/0:15\.000.*loses power.*0:10\.500.*heals/s);
 
   await changeSetting(page, 'postgresql.synchronous_commit', HOSTILE);

@@ -8,7 +8,8 @@ import type { Playback } from './playback.ts';
 import { noResults, resultsOf } from './results.ts';
 import { select } from './widgets.ts';
 
-const HEIGHT = 160;
+const HEIGHT = 175;
+const CLEAR_RATIO = 1.5;
 
 export function Charts({ playback }: { readonly playback: Playback }) {
   const results = resultsOf(playback);
@@ -19,7 +20,8 @@ export function Charts({ playback }: { readonly playback: Playback }) {
     const section = timeSection(results.length > 1 ? named : results);
     return section.charts.map((chart) => ({ ...chart, marks: section.marks }));
   }, [results?.[0], results?.[1]]);
-  const chart = charts.find((each) => each.title === title) ?? charts[0];
+  const chart =
+    charts.find((each) => each.title === title) ?? charts.find(sidesDiffer) ?? charts[0];
   if (!results) return noResults(playback);
   if (!chart) return h('p', { class: 'why' }, 'This run has no time series.');
   const titles = charts.map((each) => [each.title, each.title] as const);
@@ -29,6 +31,14 @@ export function Charts({ playback }: { readonly playback: Playback }) {
     select('Chart', chart.title, titles, setTitle),
     h(ChartView, { playback, chart }),
   );
+}
+
+/** Whether the chart shows a clear difference between the sides, and so is the one to open with. */
+function sidesDiffer({ lines }: Chart): boolean {
+  const totalOf = (side: string) =>
+    lines.find(({ name }) => name === side)?.y.reduce<number>((sum, y) => sum + (y ?? 0), 0);
+  const [a, b] = [totalOf('A'), totalOf('B')];
+  return a !== undefined && b !== undefined && Math.max(a, b) > CLEAR_RATIO * Math.min(a, b);
 }
 
 function ChartView({ playback, chart }: { readonly playback: Playback; readonly chart: Chart }) {

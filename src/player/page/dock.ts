@@ -1,26 +1,40 @@
 /** The playback controls and the three panels under the stage. */
 import { type ComponentChildren, h } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
 import { Charts } from './charts.ts';
 import { EventLog } from './event-log.ts';
 import type { Playback } from './playback.ts';
 import { Settings } from './settings.ts';
 import { Transport } from './transport.ts';
-import { Panel } from './widgets.ts';
+import { button, Panel } from './widgets.ts';
 
-/** `firstPanel` has the lesson or the results. */
-export function dock(playback: Playback, firstPanel: ComponentChildren): ComponentChildren {
+interface DockProps {
+  readonly playback: Playback;
+  /** The panel with the lesson or the results. */
+  readonly firstPanel: ComponentChildren;
+}
+
+/** Hiding the panels enlarges the diagrams. They come back when the run first ends. */
+export function Dock({ playback, firstPanel }: DockProps) {
+  const [isHidden, setHidden] = useState(false);
+  useEffect(() => setHidden(false), [playback.hasEnded]);
   const details = {
     Events: () => h(EventLog, { playback }),
     Charts: () => h(Charts, { playback }),
   };
-  return [
-    h(Transport, { playback }),
+  const toggle = button(isHidden ? 'Show panels' : 'Hide panels', () => setHidden(!isHidden), {
+    class: 'toggle',
+  });
+  return h(
+    'div',
+    { class: 'controls' },
+    h('div', { class: 'row' }, h(Transport, { playback }), toggle),
     h(
       'div',
-      { class: 'dock' },
+      { class: 'dock', hidden: isHidden },
       firstPanel,
       h(Panel, { views: details }),
       h(Panel, { views: { 'Change a setting': () => h(Settings, { playback }) } }),
     ),
-  ];
+  );
 }

@@ -37,7 +37,7 @@ export function EventLog({ playback }: { readonly playback: Playback }) {
           tabIndex: -1,
         }),
         sides.length > 1 && badge(side),
-        h('span', null, event.text),
+        h('span', { title: event.text }, event.text),
       ),
     );
     return h('ol', { class: 'log' }, items.reverse());

@@ -3,7 +3,7 @@ import { h } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { Lesson, PlayerData } from '../protocol.ts';
 import { Answer } from './answer.ts';
-import { dock } from './dock.ts';
+import { Dock } from './dock.ts';
 import type { Playback } from './playback.ts';
 import { Results } from './results.ts';
 import { saveButton } from './settings.ts';
@@ -41,7 +41,7 @@ export function LessonView({ data, lesson, prediction, onPredict }: LessonProps)
     h('div', { class: 'stage' }, playback.sides.map(sideView)),
     isConcealed
       ? h(Question, { lesson, onPredict })
-      : dock(playback, lessonPanel(playback, lesson, prediction)),
+      : h(Dock, { playback, firstPanel: lessonPanel(playback, lesson, prediction) }),
   );
 }
 

@@ -2,7 +2,7 @@
 import { h } from 'preact';
 import { useEffect } from 'preact/hooks';
 import type { PlayerData } from '../protocol.ts';
-import { dock } from './dock.ts';
+import { Dock } from './dock.ts';
 import { Results } from './results.ts';
 import { saveButton } from './settings.ts';
 import type { Side, SideOptions } from './side.ts';
@@ -45,6 +45,7 @@ export function ScenarioView({ data }: { readonly data: PlayerData }) {
     ...(scenario.lesson && { About: about }),
     Results: () => h(Results, { playback }),
   };
+  const preferred = playback.hasEnded ? 'Results' : 'About';
   const title = scenario.title || scenario.name;
   return h(
     'main',
@@ -56,6 +57,6 @@ export function ScenarioView({ data }: { readonly data: PlayerData }) {
       button('Side by side', toggleSecond, { 'aria-pressed': sides.length > 1 }),
     ),
     h('div', { class: 'stage' }, sides.map(sideView)),
-    dock(playback, h(Panel, { views, preferred: playback.hasEnded ? 'Results' : 'About' })),
+    h(Dock, { playback, firstPanel: h(Panel, { views, preferred }) }),
   );
 }

@@ -19,11 +19,15 @@ export function Settings({ playback }: { readonly playback: Playback }) {
   const { sides } = playback;
   const [index, setIndex] = useState(0);
   const side = sides[index] ?? sides[0]!;
-  const names = sides.map(({ options }, i) => [String(i), `${'AB'[i]}: ${options.label}`] as const);
+  const pick = (each: Side, i: number) =>
+    button(badge(i), () => setIndex(i), {
+      'aria-pressed': each === side,
+      title: each.options.label,
+    });
   return h(
     'div',
     { class: 'settings' },
-    sides.length > 1 && select('Side to change', String(index), names, (i) => setIndex(Number(i))),
+    sides.length > 1 && h('div', { class: 'sides' }, 'On side', sides.map(pick)),
     side.recording && h(SettingForm, { playback, side, key: side }),
     sides.map((each) => changeList({ playback, side: each })),
     sides.every(({ changes }) => changes.length === 0) &&
