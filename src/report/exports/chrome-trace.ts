@@ -47,11 +47,11 @@ export class ChromeTrace {
 
   instant(pid: number, track: string, name: string, at: Nanoseconds): void {
     const { tid } = this.laneAt(pid, track, at);
-    this.add({ ph: 'I', s: 't', name, cat: track, pid, tid, ts: at / 1000, args: {} });
+    this.add({ ph: 'I', s: 't', name, cat: track, pid, tid, ts: microseconds(at), args: {} });
   }
 
   counter(pid: number, name: string, at: Nanoseconds, value: number): void {
-    this.add({ ph: 'C', name, cat: 'series', pid, tid: 0, ts: at / 1000, args: { value } });
+    this.add({ ph: 'C', name, cat: 'series', pid, tid: 0, ts: microseconds(at), args: { value } });
   }
 
   /** Returns the file, with one event per line. */
@@ -62,7 +62,7 @@ export class ChromeTrace {
 
   private nested(lane: Lane, { name, category, from, to, args = {}, children = [] }: Slice): void {
     const { pid, tid } = lane;
-    const [ts, dur] = [from / 1000, (to - from) / 1000];
+    const [ts, dur] = [microseconds(from), microseconds(to) - microseconds(from)];
     this.add({ ph: 'X', name, cat: category, pid, tid, ts, dur, args });
     for (const child of children) this.nested(lane, child);
   }
@@ -86,4 +86,9 @@ export class ChromeTrace {
   private add(event: Args): void {
     this.events.push(JSON.stringify(event));
   }
+}
+
+/** Rounds, because with fractions `ts + dur` can put a child's end after its parent's. */
+function microseconds(time: Nanoseconds): number {
+  return Math.round(time / 1000);
 }

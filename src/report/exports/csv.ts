@@ -8,10 +8,14 @@ import { standingOf } from '../verdicts.ts';
 /** Null is an empty field. */
 type Cell = string | number | null;
 
+const LEADING = ['throughput', 'latency', 'commits', 'outage', 'cost'];
+
 /** Renders a row per run, with a column per changed setting and per metric. */
 export function renderCsv({ scenario, runs }: Report): string {
   const paths = keysOf(runs.map(({ set }) => set));
-  const metrics = keysOf(runs.map((run) => run.metrics)).sort();
+  const metrics = keysOf(runs.map((run) => run.metrics))
+    .sort()
+    .sort((a, b) => rankOf(a) - rankOf(b));
   const raised = keysOf(runs.map(({ withUnfinished = {} }) => withUnfinished)).sort();
   const head = [
     ...['scenario', 'variant', 'seed', 'verdict', 'estimated'],
@@ -44,6 +48,13 @@ export function renderSeriesCsv({ scenario, runs }: Report): string {
     return csvOf(rows);
   });
   return csvOf([head]) + parts.join('');
+}
+
+/** The headline metrics come first, and the hundreds of each server last. */
+function rankOf(metric: string): number {
+  const family = metric.split('.', 1)[0]!;
+  if (LEADING.includes(family)) return LEADING.indexOf(family);
+  return LEADING.length + Number(family === 'servers');
 }
 
 function isEstimated({ estimated }: RunResult): string {

@@ -38,7 +38,7 @@ export interface SampledTransaction {
   session: string;
   /** `acknowledged`, `retried`, `unknown`, `unfinished`, or the error's SQLSTATE. */
   outcome: string;
-  sample: 'slowest' | 'regular' | 'unsuccessful';
+  sample: 'slowest' | 'regular' | 'unsuccessful' | 'unfinished';
   /** Its arrival, the time at which a session began it, and its end. */
   from: Nanoseconds;
   began: Nanoseconds;
@@ -134,7 +134,7 @@ export class TransactionSampler implements StatementProbe {
     const unfinished = [...this.attempts]
       .sort(([, a], [, b]) => a.from - b.from)
       .slice(0, SLOWEST)
-      .map(([session, attempt]) => this.sampleOf(session, attempt, 'unfinished', 'unsuccessful'));
+      .map(([session, attempt]) => this.sampleOf(session, attempt, 'unfinished', 'unfinished'));
     const slowest = [...this.byLatency, ...this.byService].map(({ transaction }) => transaction);
     for (const transaction of slowest) transaction.sample = 'slowest';
     const all = new Set([...slowest, ...this.periodic, ...unfinished]);
