@@ -128,7 +128,7 @@ export async function writeExports(
   io: Io,
 ): Promise<(string | null)[]> {
   if (options.fast && options.prometheus !== undefined) {
-    io.stderr.write('warning: with --fast, --prometheus has only the estimated pgherd_ metrics\n');
+    io.stderr.write('warning: with --fast, --prometheus has only the pgherd_ metrics\n');
   }
   const failures: (string | null)[] = [];
   for (const { key, flag, load } of requested(options)) {

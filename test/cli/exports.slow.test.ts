@@ -84,6 +84,14 @@ describe('export options', () => {
     expect(pgherd('run it.yaml --jobs 2 --trace - --prometheus b.om').stdout).toBe(read('a.trace'));
     expect(read('b.om')).toBe(read('a.om'));
   }, 120_000);
+
+  it('mark estimates', () => {
+    const estimated = { factor: 10, windows: [], origins: {}, seriesOrigins: {} };
+    const report = hostileReport({ estimated });
+    expect(parse(renderCsv(report), { columns: true })).toMatchObject([{ estimated: 'true' }]);
+    expect(renderJunit(report)).toContain('<property name="estimated" value="true"/>');
+    expect(renderOpenMetrics(report)).toContain('estimated="true"');
+  });
 });
 
 describe('CSV, read by csv-parse', () => {
