@@ -57,11 +57,11 @@ describe('the page', () => {
       }),
     );
     const page = renderHtml({ ...failover, runs, summary: summarize(runs) });
-    expect(page).toContain('>820/s ± 24.8/s</td>');
+    expect(page).toContain('<span>820/s</span> <span>± 24.8/s</span>');
     expect(page).toContain('3 seeds starting at 1');
     expect(page).toContain('The sections below show seed 1.');
     expect(page).toContain('Differences from the base, paired by seed');
-    expect(page).toContain('<td>+102/s ± 2.48/s *</td>');
+    expect(page).toContain('<span>+102/s</span> <span>± 2.48/s *</span>');
   });
 
   it('gives each sweep point a row, and omits an empty event list', () => {

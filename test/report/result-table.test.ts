@@ -23,6 +23,7 @@ const metrics = {
   'servers.pg2.conflicts.lock': 77,
 };
 
+const pageText: typeof renderHtml = (report) => renderHtml(report).replace(/<\/?span>/g, '');
 const simulated = (text: string) => load(text).runs.map((each) => simulate(each) as RunResult);
 
 describe('the results table', () => {
@@ -30,7 +31,7 @@ describe('the results table', () => {
     const runs = Array.from({ length: count }, (_, i) => run({ variant: `variant-${i}`, metrics }));
     const lines = figureTable(runs, plainStyle(80));
     expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(80);
-    for (const output of [lines.join('\n'), renderHtml({ ...failover, runs })])
+    for (const output of [lines.join('\n'), pageText({ ...failover, runs })])
       for (const cell of ['17 s', '23 s', '777', '42 %', 'pg2 CPU 93 %'])
         expect(output).toContain(cell);
   });
@@ -39,7 +40,7 @@ describe('the results table', () => {
     const runs = [20, 70, 30].map((tps, seed) => run({ seed, metrics: { 'throughput.tps': tps } }));
     const report = { ...failover, runs, summary: summarize(runs) };
     expect(summaryTable(runs, report.summary, plainStyle()).join('\n')).toContain('20/s to 70/s');
-    expect(renderHtml(report)).toContain('20/s to 70/s');
+    expect(pageText(report)).toContain('20/s to 70/s');
     const [summary] = JSON.parse(renderJson(report)).summary;
     expect(summary.metrics['throughput.tps']).toMatchObject({ mean: 40, min: 20, max: 70 });
   });

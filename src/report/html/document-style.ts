@@ -25,9 +25,11 @@ p.why, ol.why { font-size: .9rem; }
 .figures tr > :first-child { position: sticky; left: 0; background: var(--paper); }
 .figures tbody th { min-width: 7rem; max-width: 22rem; overflow-wrap: anywhere; }
 .figures .text, .figures thead th.text { text-align: left; white-space: normal; }
-.figures .sign { white-space: nowrap; }
-.statements tbody th { min-width: 14rem; max-width: 28rem; }
+.figures .wraps { white-space: normal; } .wraps span, .figures .sign { white-space: nowrap; }
+.statements { width: 100%; } .statements tbody th { min-width: 14rem; max-width: none; }
+.statements tr > :first-child { position: static; width: 45%; }
 .statements .why { display: block; font-size: .85em; }
+#topology .wide { margin-bottom: 0; }
 .tabs { display: flex; flex-wrap: wrap; gap: .3rem; position: relative; }
 .tabs > input { position: absolute; opacity: 0; }
 .tabs > label { padding: .15rem .7rem; border: 1px solid var(--rule); border-radius: var(--radius);
@@ -42,7 +44,7 @@ p.why, ol.why { font-size: .9rem; }
   text-indent: .3rem; border-right: 1px solid var(--paper); min-width: 0; }
 table.why { font-size: .9rem; } table.why td:not(:last-child) { white-space: nowrap; }
 .waits { width: 100%; table-layout: fixed; } .waits td { padding-right: 0; }
-.waits th { width: min(14rem, 35%); vertical-align: middle; }
+.waits th { width: 22%; vertical-align: middle; }
 .checks td, .events td + td { overflow-wrap: anywhere; }
 .events { font-size: .9rem; } .events b { font-weight: normal; color: var(--bad); }
 .events td:first-child { text-align: right; color: var(--faint); white-space: nowrap; }

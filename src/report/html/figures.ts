@@ -1,7 +1,7 @@
 /** The table of key figures. Where variants differ, a bar shows each value's relative size. */
 import { isChecked } from '../../measure/checks.ts';
 import { listed } from '../../scenario/problem.ts';
-import { type Figure, narrowFigures } from '../figures.ts';
+import { DERIVED, type Figure, narrowFigures, unitOfFigure } from '../figures.ts';
 import type { ResultTable } from '../result-table.ts';
 import { sweptPaths } from '../tables.ts';
 import { html, Markup } from './markup.ts';
@@ -11,7 +11,7 @@ import { detailed, dot, type Shown, sign } from './shown.ts';
 /** With more variants than this, the table has one row per variant and fewer figures. */
 const MOST_COLUMNS = 8;
 /** The cells of all tables together; further variants get no row. */
-const MOST_CELLS = 6000;
+const MOST_CELLS = 5000;
 /** The characters that fit across the page. Further columns continue in a table below. */
 const PAGE_WIDTH = 150;
 const [GAP, LONGEST_LABEL] = [3, 30];
@@ -19,7 +19,7 @@ const [GAP, LONGEST_LABEL] = [3, 30];
 const SAME = 0.95;
 
 interface Cell {
-  /** The characters that it needs after wrapping. */
+  /** The characters that it needs if it wraps. */
   readonly width: number;
   readonly markup: Markup;
 }
@@ -84,10 +84,17 @@ function cellsOf({ metric }: Figure, { title, columns }: ResultTable): Cell[] {
   const values = columns.map((each) => Math.max(0, each.value(metric) ?? 0));
   const most = Math.max(...values);
   const hasBars = title === null && Math.min(...values) < SAME * most;
+  const full = unitOfFigure(metric) === 'fraction' ? Math.max(1, most) : most;
+  const seam = metric === DERIVED.busiest ? / (?=[a-zA-Z~]|\S+ %)/ : / (?=± |to )/;
   return columns.map((column, i) => {
-    const text = column.cell(metric);
-    const bar = hasBars ? html` style="--share:${((100 * values[i]!) / most).toFixed(1)}%"` : null;
-    return { width: text.length, markup: html`<td${bar}>${text}</td>` };
+    const parts = column.cell(metric).split(seam);
+    const bar = hasBars ? html` style="--share:${((100 * values[i]!) / full).toFixed(1)}%"` : null;
+    const wrapping = parts.map((part, i) => html`${i > 0 ? ' ' : ''}<span>${part}</span>`);
+    const markup =
+      parts.length > 1
+        ? html`<td class="wraps"${bar}>${wrapping}</td>`
+        : html`<td${bar}>${parts}</td>`;
+    return { width: Math.max(...parts.map(({ length }) => length)), markup };
   });
 }
 
