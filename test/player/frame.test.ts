@@ -95,7 +95,7 @@ describe('frames', () => {
   it('agree with pg_stat_replication and pg_stat_activity', () => {
     const text = `
 duration: 2s
-network: {zones: {a: east, b: west}, rtt: {same-zone: 0.2ms, cross-region: 40ms}}
+network: {zones: {a: east, b: west}, rtt: {same-zone: 0.2ms, east~west: 40ms}}
 servers:
   main: {zone: a, postgresql: {synchronous_standby_names: far}}
   far: {zone: b, standby_of: main}
@@ -142,7 +142,9 @@ ${clients('count: 5, connect: pgbouncer.pool')}`);
   });
 
   it('count cancelled queries and transactions as the run does', () => {
-    const { result, frames } = record(bundled('replication/recovery-conflict'));
+    const { result, frames } = record(
+      bundled('replication/recovery-conflict').replace(/^duration: .*/m, 'duration: 50s'),
+    );
     const conflicts = Object.entries(result.metrics)
       .filter(([name]) =>
         /^servers\.pg2\.conflicts\.(snapshot|lock|bufferpin|deadlock)$/.test(name),
@@ -151,6 +153,6 @@ ${clients('count: 5, connect: pgbouncer.pool')}`);
     expect(conflicts).toBeGreaterThan(0);
     expect(frames.at(-1)!.servers[1]!.cancelled).toBe(conflicts);
     const mean = frames.reduce((sum, { tps }) => sum + tps, 0) / frames.length;
-    expect(mean / result.metrics['throughput']!).toBeCloseTo(1, 1);
+    expect(mean / result.metrics['tps']!).toBeCloseTo(1, 1);
   });
 });

@@ -36,7 +36,7 @@ describe('the topology', () => {
 
   it('collapses 64 workers into one box', () => {
     const { scenario } = load(read('sharding/citus-4-workers.yaml'), {
-      set: ['servers.worker.count=64'],
+      set: ['servers.worker.replicas=64'],
     });
     const topology = topologyOf(scenario);
     expect(topology.nodes.map(({ label, members }) => [label, members.length])).toEqual([

@@ -95,6 +95,10 @@ function routesOf(
 
 /** `flow` is the distance that the dots on a busy edge have moved so far. */
 export function edgeShapes(edges: readonly LiveEdge[], layout: Layout, flow: number): Shape[] {
+  const isBusy = (id: string) =>
+    edges.some(
+      ({ edge, state }) => edge.from === id && edge.kind === 'connection' && state === 'flowing',
+    );
   return edges.map(({ edge, state, isCut, inFlight }) => {
     const points = route(
       layout,
@@ -105,7 +109,11 @@ export function edgeShapes(edges: readonly LiveEdge[], layout: Layout, flow: num
     const d = pathThrough(points);
     const [x, y] = pointAlong(points, 0.5);
     const extras = [shape('path', { d, class: 't-hit' })];
-    if (isCut) extras.push(...cross(edge.kind === 'replication' ? [x, y] : nearEnd(points, edge)));
+    // A cut link to an alternative host does not matter while another one carries the traffic.
+    const isBroken =
+      isCut && !(state === 'idle' && edge.kind === 'connection' && isBusy(edge.from));
+    if (isBroken)
+      extras.push(...cross(edge.kind === 'replication' ? [x, y] : nearEnd(points, edge)));
     else if (state === 'flowing')
       extras.push(shape('path', { d, class: 't-dots', 'stroke-dashoffset': (-flow).toFixed(1) }));
     if (inFlight > 0 && !isCut) {
@@ -117,7 +125,7 @@ export function edgeShapes(edges: readonly LiveEdge[], layout: Layout, flow: num
     const drawn = edgeShape(
       { ...edge, label },
       points,
-      `t-${state} ${isCut ? 't-cut' : ''}`,
+      `t-${state} ${isBroken ? 't-cut' : ''}`,
       extras,
     );
     if (edge.targets === null) return drawn;

@@ -25,7 +25,7 @@ let styleSheet: CSSStyleSheet | null = null;
 export class Diagram {
   private readonly svg = document.createElementNS(SVG, 'svg');
   private readonly topology: Topology;
-  private readonly resizes = new ResizeObserver(([entry]) => this.fit(entry!.contentRect.width));
+  private readonly resizes = new ResizeObserver(([entry]) => this.fit(entry!.contentRect));
   private layout: Layout;
   private frame: Frame | null = null;
   private readonly callbacks: DiagramCallbacks;
@@ -35,10 +35,11 @@ export class Diagram {
   private updatedAt = 0;
   private flow = 0;
 
+  /** The page must give `container` a size that does not depend on the diagram. */
   constructor(container: Element, topology: Topology, callbacks: DiagramCallbacks = {}) {
     this.topology = topology;
     this.callbacks = callbacks;
-    this.layout = bestLayout(topology, container.clientWidth);
+    this.layout = bestLayout(topology, container.getBoundingClientRect());
     adoptStyleSheet();
     this.svg.addEventListener('click', (event) => this.choose(event));
     this.svg.addEventListener('keydown', (event) => {
@@ -82,8 +83,8 @@ export class Diagram {
     this.svg.remove();
   }
 
-  private fit(width: number): void {
-    const layout = bestLayout(this.topology, width);
+  private fit(space: DOMRectReadOnly): void {
+    const layout = bestLayout(this.topology, space);
     if (layout.width === this.layout.width) return;
     this.layout = layout;
     // Resizing the container from inside its observer would be reported as an error.
@@ -102,10 +103,10 @@ export class Diagram {
   }
 }
 
-/** Returns the layout that can be drawn largest in the given width and most of the window's height. */
-function bestLayout(topology: Topology, width: number): Layout {
-  const scaleOf = (layout: Layout) =>
-    Math.min(width / layout.width, (0.7 * innerHeight) / layout.height);
+/** Returns the layout that can be drawn largest in `space`. */
+function bestLayout(topology: Topology, space: DOMRectReadOnly): Layout {
+  const scaleOf = ({ width, height }: Layout) =>
+    Math.min(space.width / width, space.height / (height + 2 * BANNER_HEIGHT));
   return [6, 4, 3, 2]
     .map((across) => layOut(topology, (node) => heightOf(node, topology), across))
     .reduce((best, each) => (scaleOf(each) > scaleOf(best) ? each : best));
