@@ -1,6 +1,5 @@
 /** Drives the player in Chromium. The command line's digest is the oracle for every run. */
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,6 +7,7 @@ import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { stringify } from 'yaml';
+import { servePage } from '../../src/cli/play/server.ts';
 import { DATA_ID, type Lesson, type PlayerData } from '../../src/player/protocol.ts';
 import { openPage, startBrowser } from '../helpers/browser.ts';
 import { PGHERD } from '../helpers/program.ts';
@@ -65,7 +65,7 @@ let runs: { digest: string; metrics: Record<string, number> }[];
 const pgherd = (...words: string[]) =>
   execFileSync(process.execPath, [PGHERD, ...words], { encoding: 'utf8', stdio: 'pipe' });
 const runsOf = (path: string): typeof runs => JSON.parse(pgherd('run', path, '--json', '-')).runs;
-const press = (page: Page, name: string | RegExp) =>
+const press = (page: Page, name: string) =>
   page.getByRole('button', { name, exact: true }).first().click();
 const until = <Value>(read: () => Promise<Value>) => expect.poll(read, { timeout: 60_000 });
 const clock = (page: Page) => page.getByRole('timer').textContent();
@@ -124,9 +124,11 @@ afterAll(async () => {
 });
 
 test("the served player plays, steps and compares, with the command line's digests", async () => {
-  const server = spawn(process.execPath, [PGHERD, 'play', file, '--no-open']);
+  const stop = new AbortController();
+  const served = await servePage(readFileSync(exported, 'utf8'), 0, stop.signal);
+  if (!served.ok) throw new Error(served.why);
   try {
-    const page = await open(String((await once(server.stdout, 'data'))[0]).trim());
+    const page = await open(served.url);
     expect(await textOf(page, 'h1')).toBe(SCENARIO.title);
     expect(await textOf(page, '.about')).toContain('lesson </script><!--<img class=injected');
     await page.getByRole('slider').press('Space');
@@ -151,7 +153,7 @@ test("the served player plays, steps and compares, with the command line's diges
     await page.locator('.plots canvas').first().waitFor();
     expect(await page.evaluate(() => document.documentElement.scrollHeight)).toBe(800);
   } finally {
-    server.kill();
+    stop.abort();
   }
 });
 

@@ -30,7 +30,12 @@ export function Answer({ playback, lesson, prediction }: AnswerProps) {
     ),
     figureTable(playback, lesson),
     h('p', null, lesson.explanation),
-    h('p', null, prompt, ' ', button('Try it', experiment, { title: `${path} = ${value}` })),
+    h(
+      'p',
+      { class: 'row' },
+      h('i', null, prompt),
+      button('Try it', experiment, { title: `${path} = ${value}` }),
+    ),
     problemList(problems),
   );
 }

@@ -1,5 +1,5 @@
 /** The verdict, key results and digest of each side. */
-import { h } from 'preact';
+import { type ComponentChild, h } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { checksOf } from '../../measure/checks.ts';
 import type { RunResult } from '../../measure/result.ts';
@@ -37,7 +37,7 @@ export function Results({ playback }: { readonly playback: Playback }) {
 
 function resultView(playback: Playback, results: readonly RunResult[]) {
   const [table] = resultTables(results);
-  const row = (label: string, cell: (result: RunResult, index: number) => ReturnType<typeof h>) =>
+  const row = (label: string, cell: (result: RunResult, index: number) => ComponentChild) =>
     h('tr', null, h('th', { scope: 'row' }, label), results.map(cell));
   const verdict = (result: RunResult) => {
     const standing = standingOf([result]);
