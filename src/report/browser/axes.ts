@@ -60,15 +60,21 @@ export function needsLog(values: readonly number[]): boolean {
 
 export function linearAxis(values: readonly number[], unit: Unit): Axis {
   const [least, most] = extentOf([0, ...values]);
-  const size = unit.startsWith('bytes') ? 1024 ** Math.floor(Math.log2(most || 1) / 10) : 1;
+  const [size, suffix] = multipleOf(unit, most);
   const scale = scaleLinear([least / size, most / size || 1], [0, 1]).nice(Y_TICKS);
   const [min = 0, max = 1] = scale.domain().map((end) => end * size);
-  // Sizes keep one unit: 0.8 MB rather than 819 kB.
-  const suffix = formatValue(size, unit).slice(1);
+
   const ticks = scale
     .ticks(Y_TICKS)
     .map((tick) => (size > 1 ? { value: tick * size, text: tick + suffix } : tickOf(tick, unit)));
   return { range: [Math.min(min, least), Math.max(max, most)], ticks };
+}
+
+/** Returns one unit for all ticks, so that they read 0.8 MB or 2 min, not 819 kB or 1 min 40 s. */
+function multipleOf(unit: Unit, most: number): [size: number, suffix: string] {
+  if (unit === 'seconds' && most > 100) return most > 7200 ? [3600, ' h'] : [60, ' min'];
+  const size = unit.startsWith('bytes') ? 1024 ** Math.floor(Math.log2(Math.max(1, most)) / 10) : 1;
+  return [size, formatValue(size, unit).slice(1)];
 }
 
 /** Spans whole powers around the positive values, and starts at zero if there is a zero. */

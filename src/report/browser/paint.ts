@@ -73,14 +73,14 @@ export function paintPoints(plot: uPlot, line: Line, alpha: number): void {
 
 export function paintLimits(plot: uPlot, limits: NonNullable<Chart['limits']>): void {
   const { ctx } = plot;
-  inPlot(plot, (width) => {
+  inPlot(plot, (width, height) => {
     ctx.strokeStyle = ctx.fillStyle = colour('--bad');
     ctx.setLineDash([5, 3]);
     Object.assign(ctx, { font: FONT, textAlign: 'left', textBaseline: 'bottom' });
     for (const { y: value, text } of limits) {
       const y = plot.valToPos(value, 'y');
       ctx.stroke(new Path2D(`M0 ${y}H${width}`));
-      ctx.fillText(text, 4, y - 2);
+      ctx.fillText(text, 4, Math.min(y - 2, height - 11));
     }
   });
 }

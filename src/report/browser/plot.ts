@@ -95,7 +95,7 @@ export function createPlot(
     mode: 2,
     width,
     height,
-    padding: [Math.max(chart.limits?.length ? 16 : 10, LANE * lanes.length + 4), 20, 0, 0],
+    padding: [Math.max(chart.x.kind === 'time' ? 10 : 18, LANE * lanes.length + 4), 20, 0, 0],
     legend: { show: false },
     scales: {
       x: { time: false, distr: isLogX ? LOG : LINEAR, range: () => [...x.range] },
@@ -185,7 +185,9 @@ function xAxis({ x }: Chart, ticks: readonly Tick[], width: number): uPlot.Axis 
   return {
     ...axisOf(ticks),
     ...(x.kind !== 'time' && { label: x.label, labelFont: FONT, labelSize: 16 }),
-    size: isSlanted ? 20 + longest / 2 : 24,
+    // Points on the axis need room above the labels.
+    gap: x.kind === 'time' ? 5 : 11,
+    size: isSlanted ? 24 + longest / 2 : 26,
     rotate: isSlanted ? 30 : 0,
     values: (plot) => {
       let free = -Infinity;

@@ -7,7 +7,8 @@ import { element, MARKS, markSign, type Shape, swatch } from './styles.ts';
 const MOST_ROWS = 20;
 const MOST_MARKS = 6;
 
-export function shapeOf({ x, isStacked }: Chart): Shape {
+export function shapeOf({ x, isStacked, lines }: Chart): Shape {
+  if (lines.every(({ isScatter }) => isScatter)) return 'scatter';
   return isStacked ? 'area' : x.kind === 'time' ? 'line' : 'points';
 }
 

@@ -12,7 +12,7 @@ const SYMBOLS = [
 ];
 
 export type Style = Pick<Line, 'style' | 'isReference' | 'variant'>;
-export type Shape = 'line' | 'area' | 'points';
+export type Shape = 'line' | 'area' | 'points' | 'scatter';
 
 export const MARKS: Record<Mark['kind'], { name: string; colour: string; sign: string }> = {
   fault: { name: 'fault', colour: '--bad', sign: '▼' },
@@ -42,11 +42,11 @@ export function swatch(style: Style, shape: Shape): SVGElement {
   svg.style.color = colour;
   const fill = (d: string) => svg.append(svgElement('path', { d, fill: 'currentColor' }));
   if (shape === 'area') fill('M-8-5h20v10h-20z');
-  else {
+  else if (shape !== 'scatter') {
     const dash = { 'stroke-dasharray': dashOf(style).join(' '), 'stroke-width': '2' };
     svg.append(svgElement('path', { d: 'M-14 0h28', stroke: 'currentColor', ...dash }));
   }
-  if (shape === 'points') fill(symbolOf(style));
+  if (shape === 'points' || shape === 'scatter') fill(symbolOf(style));
   return svg;
 }
 
