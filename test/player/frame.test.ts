@@ -153,6 +153,6 @@ ${clients('count: 5, connect: pgbouncer.pool')}`);
     expect(conflicts).toBeGreaterThan(0);
     expect(frames.at(-1)!.servers[1]!.cancelled).toBe(conflicts);
     const mean = frames.reduce((sum, { tps }) => sum + tps, 0) / frames.length;
-    expect(mean / result.metrics['tps']!).toBeCloseTo(1, 1);
+    expect(mean / result.metrics['throughput.tps']!).toBeCloseTo(1, 1);
   });
 });
