@@ -1,21 +1,24 @@
 /**
  * `npm run scenarios`: runs every bundled scenario with all its variants and sweep points, on all
- * cores. It writes one row per scenario to reports/scenarios.md, and the run times that
- * `pgherd list` shows. Both files are rewritten after each scenario, so it can be interrupted.
+ * cores. It writes one row per scenario to reports/scenarios.md, the run times that `pgherd list`
+ * shows, and the verdicts that `pgherd claims` shows. The files are rewritten after each scenario,
+ * so it can be interrupted.
  *
  * `npm run scenarios -- NAME ...` runs only these, and `npm run scenarios -- --from NAME` resumes
- * at that one. The rows of the other scenarios are kept.
+ * at that one. The rows, times and verdicts of the other scenarios are kept.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism, cpus } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { formatRunTime, RUN_TIMES_FILE, runTimes } from '../src/cli/bundled.ts';
+import { hashOf, RECORD_FILE, readRecord, recordText } from '../src/cli/claims/record.ts';
 import { EXIT, statusOf } from '../src/cli/exit.ts';
 import { bundledScenarios } from '../src/cli/files.ts';
 import { model } from '../src/cli/pgherd.ts';
 import { threadExecutor } from '../src/cli/threads.ts';
 import type { RunResult } from '../src/measure/result.ts';
+import { type ListedClaim, listedClaims } from '../src/report/claims.ts';
 import { formatProblem } from '../src/scenario/problem.ts';
 
 const ROOT = new URL('../', import.meta.url);
@@ -42,6 +45,10 @@ interface Outcome {
   /** Why runs were refused: they need a feature that is not implemented. */
   readonly refusals: readonly (readonly string[])[];
   readonly internalErrors: readonly string[];
+  /** The hash of the text that was run. */
+  readonly hash: string;
+  /** Null if a run did not finish soundly, so that its verdicts must not be recorded. */
+  readonly claims: ListedClaim[] | null;
 }
 
 async function runScenario(path: string): Promise<Outcome> {
@@ -54,8 +61,13 @@ async function runScenario(path: string): Promise<Outcome> {
     { source, set: [], tasks, jobs: availableParallelism() },
     { onProgress: () => {}, onDone: () => {}, signal: new AbortController().signal },
   );
+  const runs = outcomes.flatMap((each) => ('result' in each ? [each.result] : []));
+  const isSound = runs.length === tasks.length && runs.every((run) => run.lawsBroken.length === 0);
+  const { claims } = loaded.scenario.runs[0]!.run!.scenario;
   return {
-    runs: outcomes.flatMap((each) => ('result' in each ? [each.result] : [])),
+    runs,
+    hash: hashOf(source.text),
+    claims: isSound ? listedClaims(loaded.scenario.name, claims, runs) : null,
     refusals: outcomes.flatMap((each) =>
       'refused' in each ? [each.refused.map(formatProblem)] : [],
     ),
@@ -130,6 +142,7 @@ const selected = resumes ? all.slice(all.indexOf(asked[0]!)) : asked.length > 0 
 
 const rows = writtenRows();
 const times = runTimes(FOLDER);
+const record = readRecord(FOLDER);
 let worst: number = EXIT.held;
 mkdirSync(new URL('.', REPORT), { recursive: true });
 for (const name of selected) {
@@ -143,6 +156,9 @@ for (const name of selected) {
   const known = all.filter((each) => times.has(each)).map((each) => [each, times.get(each)]);
   const json = JSON.stringify(Object.fromEntries(known), null, 2);
   writeFileSync(join(FOLDER, RUN_TIMES_FILE), `${json}\n`);
+  if (outcome.claims === null) record.delete(name);
+  else record.set(name, { name, hash: outcome.hash, claims: outcome.claims });
+  writeFileSync(join(FOLDER, RECORD_FILE), recordText(all.flatMap((each) => record.get(each) ?? [])));
   const hasErrors = outcome.internalErrors.length > 0;
   worst = Math.max(worst, hasErrors ? EXIT.programFault : statusOf(outcome.runs));
 }

@@ -25,6 +25,7 @@ const TOPICS: Readonly<Record<string, string>> = {
   caching: 'Caching',
   partitions: 'Partitioning',
   course: 'Small scenarios of the course (pgherd play)',
+  labs: 'Lab exercises',
 };
 
 /** One group for each folder. Scenarios that are in no subfolder have an empty group title. */

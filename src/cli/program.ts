@@ -4,6 +4,7 @@ import { type AtOptions, atCommand } from './commands/at.ts';
 import { addCalibrate } from './commands/calibrate.ts';
 import { addCapacity } from './commands/capacity.ts';
 import { type CheckOptions, checkCommand } from './commands/check.ts';
+import { addClaims } from './commands/claims.ts';
 import { type CompareOptions, compareCommand } from './commands/compare.ts';
 import { type ExplainOptions, explainCommand } from './commands/explain.ts';
 import { explainPlans } from './commands/explain-plans.ts';
@@ -20,9 +21,6 @@ import type { Io } from './io.ts';
 import { precisionOption } from './precision-option.ts';
 import { QueueError } from './queue/errors.ts';
 import { addQueueOption, addWorker } from './queue/options.ts';
-
-/** Reserved command names that are not implemented. */
-const NOT_BUILT = ['claims'];
 
 const DESCRIPTION = `A deterministic simulator of distributed Postgres. Describe servers,
 replication, failover, pooling, workload and faults in a YAML file, and pgherd reports latency,
@@ -142,8 +140,8 @@ export function programFor(local: Io, finish: (status: ExitStatus) => void): Com
   addWorker(program, io, finish);
   addOthers(program, io, finish);
   addLookUps(program, io, finish);
+  addClaims(program, io, finish);
   addQueueOption(program, io);
-  for (const name of NOT_BUILT) addNotBuilt(program, name, io, finish);
   return program;
 }
 
@@ -317,25 +315,6 @@ function addOthers(program: Command, io: Io, finish: (status: ExitStatus) => voi
     .action((file: string | undefined, options: NewOptions) =>
       finish(newCommand(file, options, io)),
     );
-}
-
-function addNotBuilt(
-  program: Command,
-  name: string,
-  io: Io,
-  finish: (status: ExitStatus) => void,
-): void {
-  program
-    .command(name, { hidden: true })
-    .argument('[words...]')
-    .allowUnknownOption()
-    .helpOption(false)
-    .action(() => finish(notBuilt(name, io)));
-}
-
-function notBuilt(what: string, io: Io): ExitStatus {
-  io.stderr.write(`pgherd: ${what} is not implemented; see \`pgherd --help\`\n`);
-  return EXIT.badInput;
 }
 
 function collect(value: string, before: string[] | undefined): string[] {

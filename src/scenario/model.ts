@@ -193,7 +193,15 @@ export interface Claim {
   readonly source: string;
   /** The variant that the claim refers to; null for the base run. */
   readonly variant: string | null;
+  /** Empty if the claim has a `command` or is `notSimulated`. */
   readonly expect: readonly Comparison[];
+  /** A command whose output demonstrates the claim. No run judges such a claim. */
+  readonly command?: string | undefined;
+  /** Why no simulation can test the claim. */
+  readonly notSimulated?: string | undefined;
+  /** A correction or qualification of the statement. */
+  readonly fact?: string | undefined;
+  readonly factSource?: string | undefined;
 }
 
 /** A rule that is evaluated periodically during a run, on the current values of gauges. */

@@ -248,6 +248,7 @@ export function claimsOf(
 ): ClaimResult[] {
   const happened = observe.every(({ holds }) => holds);
   return scenario.claims
+    .filter((claim) => claim.command === undefined && claim.notSimulated === undefined)
     .filter((claim) => (claim.variant ?? 'base') === variant)
     .map(({ id, says, source, expect }) => {
       const results = expect.map((each) => judge(each, metrics));

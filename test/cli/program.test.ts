@@ -333,7 +333,7 @@ describe('the small commands', () => {
     const help = await pgherd(['--help']);
     expect(help.status).toBe(0);
     expect(help.out).toContain('Examples:');
-    expect(help.out).not.toContain('claims');
+    expect(help.out).toContain('claims');
     expect((await pgherd(['run', '--help'])).out).toContain('--seeds 20');
     expect(await pgherd(['--version'])).toEqual({ status: 0, out: '1.2.3\n', err: '' });
     expect((await pgherd([])).err).toContain('Usage: pgherd');

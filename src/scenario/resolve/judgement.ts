@@ -77,9 +77,30 @@ export function resolveClaims(context: Context, scope: MetricScope): Claim[] {
       context.findings.problem([...path, 'id'], `another claim already has the id ${id}`);
     ids.add(id);
     if (variant !== undefined) checkVariant(context, [...path, 'variant'], variant);
-    const expect = resolveComparisons(context, [...path, 'expect'], given.expect, scope);
-    return { id, says, source: source ?? '', variant: variant ?? null, expect };
+    checkEvidence(context, path, given);
+    const expect = resolveComparisons(context, [...path, 'expect'], given.expect ?? [], scope);
+    const { command, not_simulated: notSimulated, fact, fact_source: factSource } = given;
+    const notes = { command, notSimulated, fact, factSource };
+    return { id, says, source: source ?? '', variant: variant ?? null, expect, ...notes };
   });
+}
+
+type ClaimFile = NonNullable<ScenarioFile['claims']>[number];
+
+/** Checks that a claim has exactly one kind of evidence, and no key that would be ignored. */
+function checkEvidence({ findings }: Context, path: Path, given: ClaimFile): void {
+  const keys = ['expect', 'command', 'not_simulated'] as const;
+  const [first, second] = keys.filter((key) => given[key] !== undefined);
+  if (first === undefined) {
+    findings.problem(path, 'needs expect, or else command or not_simulated');
+  } else if (second !== undefined) {
+    findings.problem([...path, second], `cannot be combined with ${first}; remove one of them`);
+  } else if (first !== 'expect' && given.variant !== undefined) {
+    findings.problem([...path, 'variant'], `has no effect with ${first}; remove it`);
+  }
+  if (given.fact_source !== undefined && given.fact === undefined) {
+    findings.problem([...path, 'fact_source'], 'needs a fact; add one, or use source');
+  }
 }
 
 function checkVariant(context: Context, path: Path, variant: string): void {

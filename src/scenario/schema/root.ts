@@ -29,10 +29,18 @@ const claim = section('a claim', {
     z.string(),
     'where the statement comes from, such as a URL or a book and chapter',
   ),
-  expect: z
-    .union([comparison.transform((one) => [one]), comparisons])
-    .describe('the comparisons that must all be true for the claim to hold'),
+  expect: optional(
+    z.union([comparison.transform((one) => [one]), comparisons]),
+    'the comparisons that must all be true for the claim to hold',
+  ),
   variant: optional(text, 'the variant whose run tests the claim; default base'),
+  command: optional(
+    text,
+    'instead of expect: a command whose output demonstrates the claim; it is listed, never run',
+  ),
+  not_simulated: optional(text, 'instead of expect: why no simulation can test the claim'),
+  fact: optional(text, 'the correction or qualification that `pgherd claims` prints with it'),
+  fact_source: optional(text, 'where the fact comes from'),
 });
 
 /** `noSplitBrain`, or with a limit, `{boundedLag: 5s}`. */

@@ -1,0 +1,63 @@
+/** The options of `pgherd claims`. The code in `claims/` is loaded only when it runs. */
+import { type Command, InvalidArgumentError } from 'commander';
+import { CLAIM_VERDICTS } from '../../report/claims.ts';
+import type { ExitStatus } from '../exit.ts';
+import type { Io } from '../io.ts';
+
+export interface ClaimsOptions {
+  /** The verdicts to list, as they are printed; absent for all. */
+  verdict?: string[];
+  run?: boolean;
+  jobs?: number;
+  json?: boolean;
+  quiet?: boolean;
+}
+
+const VERDICT_NAMES = CLAIM_VERDICTS.map((each) => each.replace(' ', '-')).join(', ');
+
+const EXAMPLES = `
+An argument is a scenario file, a folder of them, a claim's id, a scenario's name, or a word to
+search for. Without a file or folder, the bundled scenarios are searched. Their verdicts are
+recorded, so the answer is immediate. Your own scenarios are always simulated.
+
+Examples:
+  $ pgherd claims --verdict contradicted            common advice that the simulation refutes
+  $ pgherd claims pgbouncer prepared                claims that contain both words
+  $ pgherd claims X3 D250 --run                     simulate these claims now
+  $ pgherd claims my.yaml --json | jq .counts
+
+The exit status is 0 whatever the verdicts are.`;
+
+export function addClaims(program: Command, io: Io, finish: (status: ExitStatus) => void): void {
+  program
+    .command('claims')
+    .summary('list published claims with their verdicts')
+    .description(
+      'Lists the statements from books, vendors and articles that scenarios test, each with ' +
+        'its verdict, figures, source and scenario.',
+    )
+    .argument('[filter-or-path...]', 'ids, words, scenario names, files or folders')
+    .option('--verdict <verdict>', `only this verdict (repeatable): ${VERDICT_NAMES}`, verdicts)
+    .option('--run', 'simulate the bundled scenarios instead of using recorded verdicts')
+    .option('--jobs <n>', 'simulations to run in parallel (default: one per core)', jobs)
+    .option('--json', 'print JSON instead of text')
+    .option('--quiet', 'print no progress')
+    .addHelpText('after', EXAMPLES)
+    .action(async (words: string[], options: ClaimsOptions) => {
+      const { listClaims } = await import('../claims/list-claims.ts');
+      // Other commands spell this option `--json -`.
+      const rest = options.json ? words.filter((word) => word !== '-') : words;
+      finish(await listClaims(rest, options, io));
+    });
+}
+
+function verdicts(text: string, before: string[] | undefined): string[] {
+  const verdict = CLAIM_VERDICTS.find((each) => each === text.replace('-', ' '));
+  if (verdict === undefined) throw new InvalidArgumentError(`Expected one of ${VERDICT_NAMES}.`);
+  return [...(before ?? []), verdict];
+}
+
+function jobs(text: string): number {
+  if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
+  throw new InvalidArgumentError('Expected an integer of at least 1.');
+}
