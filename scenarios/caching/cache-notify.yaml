@@ -62,3 +62,9 @@ claims:
     source: common advice
     variant: listener-down
     expect: [cache.stale_reads == 0]
+  - id: D252
+    says: A connected listener receives a NOTIFY for every write and invalidates the cached entry
+    source: common advice
+    expect:                            # one notification may be in flight at the end
+      - cache.lost_notifications <= 1
+      - cache.invalidations >= clients.writers.commits.acknowledged - 1

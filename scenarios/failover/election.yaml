@@ -123,3 +123,18 @@ claims:
     source: https://github.com/patroni/patroni/issues/759
     variant: agent-of-the-dead
     expect: [failover.total.max < 20s]
+  - id: X3
+    says: With ttl 30 and loop_wait 10, Patroni detects a dead host in 5 s
+    source: common advice
+    expect: [failover.detection.max <= 5s]
+    fact: A dead host's leader key expires ttl after its last renewal, so after 20 to 30 s
+  - id: X3-crash
+    says: Detection takes 5 s if only Postgres crashed and Patroni releases the leader key
+    source: common advice
+    variant: agent-of-the-dead
+    expect: [failover.detection.max <= 5s]
+  - id: X23
+    says: Asynchronous replication guarantees data loss in a failover
+    source: common advice
+    expect: [commits.lost > 0]
+    fact: Only commits whose WAL had not reached the standby are lost, and there may be none

@@ -67,6 +67,14 @@ claims:
     says: The replica was behind, the backups were broken, and six hours were lost
     source: common advice
     expect: [clients.app.commits.lost > 4/min * 330min, clients.app.commits.lost < 4/min * 390min]
+  - id: X5
+    says: GitLab lost its database on 28 January 2017
+    source: common advice
+    not_simulated: a date is history, not behaviour
+    fact: >-
+      It was 31 January 2017. A data directory was removed on the primary instead of the standby,
+      and about six hours of changes were lost
+    fact_source: https://about.gitlab.com/blog/2017/02/01/gitlab-dot-com-database-incident/
 
 variants:
   archive:

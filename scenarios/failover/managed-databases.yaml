@@ -68,6 +68,15 @@ claims:
     source: common advice
     variant: aurora
     expect: [failover.total.max < 30s]
+  - id: X4
+    says: Every RDS failover takes 60 to 120 s, also that of a Multi-AZ DB cluster
+    source: common advice
+    variant: cluster
+    expect: [failover.total.max >= 60s, failover.total.max <= 120s]
+    fact: >-
+      That range is for a Multi-AZ instance; a Multi-AZ DB cluster typically takes less than 35 s.
+      The model's timing follows these published figures and does not confirm them
+    fact_source: Amazon RDS API Reference, FailoverDBCluster
 
 variants:
   cluster:

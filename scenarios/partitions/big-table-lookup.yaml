@@ -73,3 +73,13 @@ claims:
     expect:
       - transactions.look.buffers_hit.mean + transactions.look.buffers_read.mean <= 6
       - transactions.look.latency.p99 < 1ms
+  - id: X18
+    says: Without partitioning, every query scans the whole table, even with indexes
+    source: common advice
+    expect:
+      - (transactions.look.buffers_hit.mean + transactions.look.buffers_read.mean) * 8kB >= servers.main.tables.supply_deliveries.heap_bytes.end
+    fact: A lookup by key reads one page per B-tree level and one page of the table
+  - id: D253
+    says: EXPLAIN (ANALYZE, BUFFERS) shows each node's actual time, rows and buffers
+    source: common advice
+    command: pgherd explain big-table-lookup --plans

@@ -71,6 +71,17 @@ variants:
       - transactions.name_nine.errors == 0
       - servers.main.tables.orders_na.live_tuples.end > 2 * servers.main.tables.orders_eu.live_tuples.end
       - servers.main.tables.orders_other.live_tuples.end > 500
+  multiples-of-four:
+    title: Every key is a multiple of four
+    set:
+      workload.transactions.place: |
+        \set customer 4 * random(1, 20000)
+        INSERT INTO orders (customer, amount) VALUES (:customer, 1);
+    expect:
+      - servers.main.tables.orders_0.live_tuples.end > 800
+      - servers.main.tables.orders_1.live_tuples.end > 800
+      - servers.main.tables.orders_2.live_tuples.end > 800
+      - servers.main.tables.orders_3.live_tuples.end > 800
 
 claims:
   - id: D62
@@ -94,3 +105,13 @@ claims:
     source: common advice
     variant: regions
     expect: [servers.main.tables.orders_na.live_tuples.end > 2 * servers.main.tables.orders_asia.live_tuples.end]
+  - id: X19
+    says: A row's hash partition is its key modulo 4
+    source: common advice
+    variant: multiples-of-four         # then only the first partition would get rows
+    expect:
+      - servers.main.tables.orders_1.live_tuples.end == 0
+      - servers.main.tables.orders_2.live_tuples.end == 0
+      - servers.main.tables.orders_3.live_tuples.end == 0
+    fact: Postgres takes the remainder of the key's hash value, not of the key
+    fact_source: PostgreSQL manual, Table Partitioning, Hash Partitioning

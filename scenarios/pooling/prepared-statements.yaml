@@ -88,3 +88,16 @@ claims:
     source: https://github.com/pgbouncer/pgbouncer/issues/1129
     variant: version-1-24
     expect: [errors == 0]
+  - id: D231
+    says: Gold Lapel has clients for Python, Node, Ruby, Java, PHP, Go and .NET
+    source: Gold Lapel
+    not_simulated: pgherd models a client's protocol and pool, not its programming language
+  - id: X12
+    says: Prepared statements need Odyssey, because they fail in PgBouncer's transaction mode
+    source: common advice
+    variant: version-1-24
+    expect: [errors.26000 + errors.42P05 > 0]
+    fact: >-
+      PgBouncer tracks protocol-level prepared statements from 1.21, and by default from 1.24. It
+      does not track the SQL command PREPARE
+    fact_source: PgBouncer's NEWS.md

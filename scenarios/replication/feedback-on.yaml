@@ -79,3 +79,15 @@ claims:
     expect:
       - servers.pg2.conflicts.snapshot == 0
       - transactions.report.errors == 0
+  - id: X13
+    says: A cancelled standby query reports "canceled on conflict with recovery"
+    source: common advice
+    not_simulated: the wording of a message is not behaviour
+    fact: The message is "canceling statement due to conflict with recovery", with SQLSTATE 40001
+    fact_source: PostgreSQL source, src/backend/tcop/postgres.c
+  - id: X14
+    says: Feedback tells vacuum not to remove rows newer than an LSN
+    source: common advice
+    not_simulated: the contents of a protocol message are not a measurement
+    fact: The feedback message carries the standby's xmin, which is a transaction ID
+    fact_source: PostgreSQL manual, Streaming Replication Protocol

@@ -89,3 +89,8 @@ claims:
     source: common advice
     variant: remote-write
     expect: [latency.write.p50 < 5 * 0.2ms + 0.5ms + 2ms, commits.lost == 0]
+  - id: D242
+    says: MySQL's SHOW REPLICA STATUS reports the lag as Seconds_Behind_Source
+    source: common advice
+    not_simulated: pgherd prints none of MySQL's status commands
+    fact: The nearest metric is servers.NAME.replication.replay_lag, in seconds

@@ -76,3 +76,14 @@ claims:
     source: common advice
     variant: fifteen
     expect: [latency.write.p99 > 4ms]
+  - id: X8
+    says: Read throughput grows linearly with the number of replicas
+    source: common advice
+    variant: fifteen                   # one replica serves 5,600 reads a second
+    expect: [throughput.read > 0.9 * 15 * 5600]
+    fact: Fifteen replicas do not show that there is no ceiling; each adds a walsender to the primary
+  - id: X8-diminishing
+    says: Replicas beyond the seventh add little read throughput
+    source: common advice
+    variant: fifteen                   # less than half as much as each of the first seven
+    expect: [throughput.read < 7 * 5600 + 8 * 5600 / 2]

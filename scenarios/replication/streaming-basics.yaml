@@ -54,3 +54,9 @@ claims:
       - servers.pg2.replication.sent_lag.bytes.mean <= servers.pg2.replication.write_lag.bytes.mean
       - servers.pg2.replication.write_lag.bytes.mean <= servers.pg2.replication.flush_lag.bytes.mean
       - servers.pg2.replication.flush_lag.bytes.mean <= servers.pg2.replication.replay_lag.bytes.mean
+  - id: X1
+    says: By default, synchronous_commit = on guarantees only local durability
+    source: common advice
+    expect: [waits.IPC.SyncRep == 0, latency.write.count > 0]
+    fact: It waits for a standby only if synchronous_standby_names is set
+    fact_source: PostgreSQL manual, synchronous_commit

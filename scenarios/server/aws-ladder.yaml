@@ -73,3 +73,9 @@ claims:
     source: common advice
     variant: largest
     expect: [cost.monthly > 7000, cost.monthly < 11100]
+  - id: X24
+    says: No server with 1,000 cores runs a single Postgres, and there is no 32xlarge instance
+    source: common advice
+    not_simulated: the hardware on sale changes, and is not behaviour
+    fact: AWS has 32xlarge types, such as m6i.32xlarge with 128 vCPUs; pgherd instances gives each entry's date
+    fact_source: Amazon EC2 User Guide

@@ -67,6 +67,13 @@ variants:
       workload.transactions.write.builtin: tpcb-like
     observe: [waits.Lock.transactionid + waits.Lock.tuple > 0.1]
     expect: [latency.write.p50 > 7 * 0.2ms + 0.4ms + 0.4ms]   # the rest is queueing for the row
+  remote-lookup:
+    title: For comparison, a lookup by key from a client 1 ms away
+    set:
+      network.rtt.same-region: 1ms
+      workload.transactions: {lookup: {builtin: select-only}}
+      workload.clients.app: {zone: b, count: 4, run: lookup, connect: main, protocol: prepared}
+    expect: [latency.read.min > 0.9ms, latency.read.p50 < 1.2ms]
 
 claims:
   - id: D1
@@ -76,3 +83,13 @@ claims:
     expect:
       - waits.LWLock.ProcArray + waits.IPC.ProcarrayGroupUpdate < 0.005
       - waits.IPC.SyncRep > 50 * (waits.IO.WalSync + waits.LWLock.WALWrite)
+  - id: X10
+    says: A network hop of 1 ms costs 10 to 100 times as much as the local work
+    source: common advice
+    variant: remote-lookup             # a lookup's latency, divided by its CPU time on 8 cores
+    expect:
+      - latency.read.mean * throughput.tps / (8 * servers.main.cpu.utilization) >= 10
+      - latency.read.mean * throughput.tps / (8 * servers.main.cpu.utilization) <= 100
+    fact: >-
+      The round-trip time is an input (network.rtt), so measure your own. A hop of 1 to 2 ms against
+      local work of 10 to 100 µs is a factor of 10 to 200

@@ -71,3 +71,13 @@ claims:
     says: An idle backend costs 2 to 10 MB
     source: common advice
     expect: [servers.main.memory.end - 1024 * 1024 * 1024 - 6010 * 25000 > 1000 * 2M]
+  - id: X2
+    says: A server connection costs 5 to 10 MB
+    source: common advice
+    variant: busy
+    expect:
+      - (servers.main.memory.end - 1024 * 1024 * 1024 - 6010 * 25000) / 1000 >= 5M
+      - (servers.main.memory.end - 1024 * 1024 * 1024 - 6010 * 25000) / 1000 <= 10M
+    fact: >-
+      Other estimates are 2 to 10 MB and about 10 MB. A backend's memory is a parameter of the
+      hardware profile, so this verdict reflects pgherd's default

@@ -68,3 +68,7 @@ claims:
     expect:
       - servers.main.tables.documents.heap_bytes.min < 20MB
       - servers.main.tables.pg_toast_documents.heap_bytes.min > 1GB
+  - id: D228
+    says: Writes through Gold Lapel are 2.5 to 4 times slower than MongoDB's, until COPY and pipelining arrive
+    source: Gold Lapel (a vendor's claim)
+    not_simulated: pgherd has no model of MongoDB or of Gold Lapel's write path

@@ -110,3 +110,7 @@ claims:
     expect:
       - transactions.one_month.shards_touched.max == 1
       - transactions.one_month.partitions_scanned.max == 1
+  - id: D230
+    says: Gold Lapel detects Citus 12.1 on PostgreSQL 16.2 through pg_extension
+    source: Gold Lapel
+    not_simulated: this is another product's start-up check; a scenario declares Citus itself

@@ -58,3 +58,7 @@ claims:
       - shards.misplaced_copies == 0
       - clients.analyst.shards_touched.min == 3
       - clients.analyst.latency.p50 > 100 * clients.europe.latency.p50
+  - id: D227
+    says: MongoDB's sharding is more mature above 50 nodes, with zones and global clusters
+    source: common advice
+    not_simulated: pgherd has no model of MongoDB, and maturity is not a measurement

@@ -91,3 +91,9 @@ claims:
     expect:
       - sharding.nodes.old-1.tasks < 1.2 * sharding.nodes.old-2.tasks
       - sharding.nodes.old-2.tasks < 1.2 * sharding.nodes.old-1.tasks
+  - id: X6
+    says: Slack used PostgreSQL for years before it moved to Vitess
+    source: common advice
+    not_simulated: a company's choice of database is history, not behaviour
+    fact: Slack used MySQL from the start. It began to move in 2017, and Vitess served 99 % of its queries in 2020
+    fact_source: https://slack.engineering/scaling-datastores-at-slack-with-vitess/

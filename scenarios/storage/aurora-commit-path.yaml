@@ -64,6 +64,21 @@ claims:
     source: common advice
     variant: grows
     expect: [aurora.growth > 100MB, errors.53100 == 0, cost.storage > 0.01]
+  - id: X16
+    says: In Aurora the log is the database, so the writer never writes a page
+    source: common advice
+    variant: small-cache
+    expect:
+      - servers.db.buffers.written_by.backend == 0
+      - servers.db.buffers.written_by.bgwriter == 0
+      - servers.db.buffers.written_by.checkpointer == 0
+  - id: X16-pages
+    says: Aurora still keeps pages, and the writer reads them from storage
+    source: common advice
+    variant: small-cache
+    expect: [aurora.read_ios > 0, reads.stale == 0]
+    fact: The two statements are compatible, because the storage nodes build pages from the log
+    fact_source: Verbitski et al., SIGMOD 2017, section 3.2
 
 variants:
   mirrored:

@@ -115,3 +115,9 @@ claims:
     source: common advice
     variant: scan
     expect: [latency.read.p50 > 100ms]
+  - id: X15
+    says: Neon's compute nodes run completely unmodified PostgreSQL
+    source: common advice
+    not_simulated: this is about Neon's source code, not behaviour
+    fact: Neon patches PostgreSQL's core, for example for prefetching and for its WAL redo mode
+    fact_source: https://github.com/neondatabase/neon/blob/main/docs/core_changes.md

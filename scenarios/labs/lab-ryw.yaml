@@ -1,0 +1,66 @@
+name: lab-ryw
+title: "Lab: make users read their own writes with a window of 5 s"
+lesson: |
+  Each user edits a row now and then, and reads it back. The standby is half a second behind. After
+  a write, the router sends that session's reads to the primary for 5 s.
+
+  1. Predict whether any user misses an edit, then run the scenario.
+  2. Predict the variants: `no-window` sends every read to the standby, and in `long-lag` the
+     standby is 7 s behind.
+  3. Repair the last one with `--set routing.app.read_your_writes=lsn --variant long-lag`. Its check
+     expects stale reads, and so fails.
+seed: 251
+duration: 20s
+warmup: 8s
+
+network:
+  zones: {lab: laptop}
+  rtt: {same-zone: 0.2ms}
+hardware:
+  container: {cores: 2, memory: 2GB, disk: {kind: nvme}}
+servers:
+  primary: {zone: lab, hardware: container}
+  replica: {zone: lab, hardware: container, standby_of: primary, recovery_min_apply_delay: 500ms}
+routing:
+  app: {writes: primary, reads: [replica], read_your_writes: {window: 5s}}
+
+workload:
+  pgbench: {scale: 1}
+  transactions:
+    edit: |
+      \set aid :client_id + 1
+      UPDATE pgbench_accounts SET abalance = abalance + 1 WHERE aid = :aid;
+    look: |
+      \set aid :client_id + 1
+      SELECT abalance FROM pgbench_accounts WHERE aid = :aid;
+  clients:
+    users: {zone: lab, count: 40, think: {mean: 500ms}, run: {edit: 1, look: 9}, connect: routing.app, reread: 100%}
+
+observe: [reads.total > 50, servers.replica.connections.max > 0]
+expect: [reads.stale == 0, anomalies.own_write_unseen == 0]
+
+variants:
+  no-window:
+    title: Every read goes to the standby
+    set: {routing.app.read_your_writes: none}
+    expect: [reads.stale > 0]
+  long-lag:
+    title: The standby is further behind than the window
+    set: {servers.replica.recovery_min_apply_delay: 7s}
+    expect: [anomalies.own_write_unseen > 0]
+
+claims:
+  - id: D251
+    says: A proxy that reads from the primary for 5 s after a write gives read-your-writes
+    source: common advice
+    expect: [reads.stale == 0, anomalies.own_write_unseen == 0]
+  - id: D251-long-lag
+    says: The window of 5 s gives read-your-writes whatever the lag
+    source: common advice
+    variant: long-lag
+    expect: [reads.stale == 0, anomalies.own_write_unseen == 0]
+  - id: D229
+    says: A client is configured with primary_url, replica_url and a read-after-write window
+    source: Gold Lapel
+    not_simulated: pgherd import does not read Gold Lapel's configuration
+    fact: In a scenario they are writes, reads and read_your_writes of the routing section

@@ -1,0 +1,163 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { inputsFor } from '../../src/cli/claims/inputs.ts';
+import { hashOf, RECORD_FILE, recordText } from '../../src/cli/claims/record.ts';
+import type { ShownClaim } from '../../src/report/claims.ts';
+import { BUNDLED, pgherdInProcess as pgherd } from '../helpers/in-process.ts';
+import { ROOT } from '../helpers/source.ts';
+
+const scratch = mkdtempSync(join(tmpdir(), 'pgherd-claims-'));
+afterAll(() => rmSync(scratch, { recursive: true }));
+
+const BASE = `name: tiny
+duration: 1s
+warmup: 100ms
+hardware: {db: {cores: 2, memory: 2GB}}
+servers: {main: {}}
+workload:
+  pgbench: {scale: 1}
+  transactions: {look: {builtin: select-only}}
+  clients: {app: {count: 1, think: 20ms, run: look, connect: main}}
+variants:
+  slow: {set: {workload.clients.app.think: 200ms}}
+  unmet: {set: {seed: 2}, observe: [errors > 0]}
+  unclaimed: {set: {seed: 3}}
+`;
+
+const TINY = `${BASE}claims:
+  - {id: D10, says: A client is quick, source: a book, expect: throughput.tps > 20}
+  - {id: D10-slow, says: A slow client is quick, variant: slow, expect: throughput.tps > 20}
+  - {id: D9, says: Errors are rare, variant: unmet, expect: errors < 5}
+  - {id: D100, says: It was May, not_simulated: history, fact: It was June, fact_source: a diary}
+  - {id: view, says: A view has rows, command: pgherd at tiny 1s pg_stat_activity}
+`;
+
+function folderWith(files: Record<string, string>): string {
+  const folder = mkdtempSync(join(scratch, 'case-'));
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  return folder;
+}
+
+async function listed(words: string[], bundled?: string) {
+  const outcome = await pgherd(['claims', '--json', ...words], bundled);
+  expect([outcome.status, outcome.err]).toEqual([0, '']);
+  const claims: ShownClaim[] = JSON.parse(outcome.out).claims;
+  return { claims, ids: claims.map(({ id }) => id), simulated: outcome.simulated };
+}
+
+describe("a user's scenarios", () => {
+  const folder = folderWith({ 'tiny.yaml': TINY, 'compose.yml': 'services: {}' });
+  const file = join(folder, 'tiny.yaml');
+
+  it('get every kind of verdict, from only the variants that have claims', async () => {
+    const { claims, simulated } = await listed([folder]);
+    expect(claims.map(({ id, verdict }) => `${id} ${verdict}`)).toEqual([
+      'D9 not observed',
+      'D10 holds',
+      'D10-slow contradicted',
+      'D100 not simulated',
+      'view demonstrated',
+    ]);
+    expect(simulated).toEqual(['tiny base', 'tiny slow', 'tiny unmet']);
+  });
+
+  it('have the figures of `run`, which reports only the measured claims', async () => {
+    const run = await pgherd(['run', file, '--base-only', '--json', '-']);
+    const { claims } = await listed([file, 'book']);
+    expect(claims).toMatchObject(JSON.parse(run.out).runs[0].claims);
+  });
+
+  it('are printed with figures, reasons, facts and counts', async () => {
+    const { out } = await pgherd(['claims', file]);
+    expect(out).toMatch(/ {2}false +throughput\.tps > 20 \(observed [\d.]+/);
+    expect(out).toContain('the precondition errors > 0 is false');
+    expect(out).toContain('It was June (a diary)');
+    expect(out).not.toContain('recorded');
+    expect(out.split('\n').at(-2)).toBe(
+      '5 claims: 1 holds, 1 contradicted, 1 not observed, 1 demonstrated, 1 not simulated',
+    );
+  });
+
+  it.each([
+    [['d10'], ['D10', 'D10-slow'], 2],
+    [['D9', 'view'], ['D9', 'view'], 1],
+    [['QUICK', 'slow'], ['D10-slow'], 1],
+    [['tiny', 'june'], ['D100'], 0],
+    [['--verdict', 'contradicted'], ['D10-slow'], 3],
+    [['--verdict', 'not-simulated', '--verdict', 'demonstrated'], ['D100', 'view'], 0],
+  ])('are filtered by %j', async (words, expected, runs) => {
+    const { ids, simulated } = await listed([file, ...words]);
+    expect([ids, simulated.length]).toEqual([expected, runs]);
+  });
+
+  it.each([
+    [[file, 'D1'], 'no claim matches "D1"'],
+    [['missing.yaml'], 'missing.yaml: no such file'],
+    [[folderWith({})], 'found no claims'],
+    [['--verdict', 'true'], 'Expected one of holds, contradicted'],
+    [['--jobs', '0'], 'at least 1'],
+  ])('bad input exits 2: %#', async (words, message) => {
+    const { status, out, err } = await pgherd(['claims', ...words]);
+    expect([status, out]).toEqual([2, '']);
+    expect(err).toContain(message);
+  });
+
+  it.each([
+    ['', 'needs expect, or else command or not_simulated'],
+    [', expect: errors == 0, not_simulated: x', 'cannot be combined with expect'],
+    [', command: x, variant: slow', 'has no effect with command'],
+    [', command: x, fact_source: y', 'needs a fact'],
+  ])('a claim with the keys "%s" is an error', async (keys, message) => {
+    const wrong = folderWith({ 'a.yaml': `${BASE}claims: [{id: A, says: x${keys}}]\n` });
+    const { status, err } = await pgherd(['claims', wrong]);
+    expect(status).toBe(2);
+    expect(err).toMatch(new RegExp(`a\\.yaml:14:\\d+: .*${message}`));
+  });
+
+  it('can use the example of docs/claims.md', async () => {
+    const [, example] = /```yaml\n([^`]+)```/.exec(readFileSync(`${ROOT}docs/claims.md`, 'utf8'))!;
+    const { ids } = await listed([folderWith({ 'my.yaml': BASE + example })]);
+    expect(ids).toHaveLength(3);
+  });
+});
+
+describe('the record', () => {
+  async function recorded(text: string, damage = (record: string) => record) {
+    const { claims } = await listed([folderWith({ 'tiny.yaml': TINY })]);
+    const record = damage(recordText([{ name: 'tiny', hash: hashOf(TINY), claims }]));
+    return { claims, bundled: folderWith({ 'tiny.yaml': text, [RECORD_FILE]: record }) };
+  }
+
+  it('answers without simulating and says so, unless --run is given', async () => {
+    const { claims, bundled } = await recorded(TINY);
+    const read = await listed([], bundled);
+    expect(read.simulated).toEqual([]);
+    expect(read.claims).toEqual(claims.map((claim) => ({ ...claim, recorded: true })));
+    expect((await pgherd(['claims'], bundled)).out).toContain('recorded from an earlier run');
+    expect((await listed(['--run'], bundled)).claims).toEqual(claims);
+  });
+
+  it('is not used for a scenario that has changed', async () => {
+    const { bundled } = await recorded(TINY.replace('think: 20ms', 'think: 100ms'));
+    const { claims } = await listed(['book'], bundled);
+    expect(claims).toMatchObject([{ id: 'D10', verdict: 'contradicted', recorded: false }]);
+  });
+
+  it.each([
+    (record: string) => record.slice(0, 200),
+    (record: string) => record.replace('"verdict":"holds"', '"verdict":"yes"'),
+  ])('is not used where it is damaged: %#', async (damage) => {
+    const { bundled } = await recorded(TINY, damage);
+    expect((await listed(['book'], bundled)).simulated).toEqual(['tiny base']);
+  });
+});
+
+it('the bundled scenarios list D225 to D231, D240 to D254 and X1 to X24', () => {
+  const range = (letter: string, first: number, last: number) =>
+    Array.from({ length: last - first + 1 }, (_, i) => `${letter}${first + i}`);
+  const wanted = [...range('D', 225, 231), ...range('D', 240, 254), ...range('X', 1, 24)];
+  const ids = inputsFor([], BUNDLED).inputs.flatMap(({ stated }) => stated!.map(({ id }) => id));
+  expect(wanted.filter((id) => !ids.includes(id))).toEqual([]);
+});

@@ -1,0 +1,35 @@
+/** Runs `pgherd` with the real model, in this process and without threads. */
+import { join } from 'node:path';
+import { model } from '../../src/cli/pgherd.ts';
+import { runProgram } from '../../src/cli/program.ts';
+import { perform, type TaskOutcome } from '../../src/cli/tasks.ts';
+import { ROOT } from './source.ts';
+
+export const BUNDLED = join(ROOT, 'scenarios');
+
+/** Returns the status, the output, and each simulated run as `SCENARIO VARIANT`. */
+export async function pgherdInProcess(words: readonly string[], scenarios = BUNDLED) {
+  const written = { out: '', err: '' };
+  const simulated: string[] = [];
+  const status = await runProgram(words, {
+    stdout: { write: (text) => (written.out += text) },
+    stderr: { write: (text) => (written.err += text) },
+    env: {},
+    version: '0',
+    model,
+    async execute({ source, set, tasks }) {
+      const loaded = await model.load(source, set);
+      if (!loaded.ok) throw new Error(`${source.file} is invalid`);
+      const outcomes: TaskOutcome[] = [];
+      for (const task of tasks) {
+        const run = loaded.scenario.runs[task.run]!;
+        simulated.push(`${loaded.scenario.name} ${run.variant}`);
+        outcomes.push(await perform(run, task, null, () => {}));
+      }
+      return outcomes;
+    },
+    interrupted: new AbortController().signal,
+    scenarios,
+  });
+  return { status, ...written, simulated };
+}
