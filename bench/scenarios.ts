@@ -158,7 +158,10 @@ for (const name of selected) {
   writeFileSync(join(FOLDER, RUN_TIMES_FILE), `${json}\n`);
   if (outcome.claims === null) record.delete(name);
   else record.set(name, { name, hash: outcome.hash, claims: outcome.claims });
-  writeFileSync(join(FOLDER, RECORD_FILE), recordText(all.flatMap((each) => record.get(each) ?? [])));
+  writeFileSync(
+    join(FOLDER, RECORD_FILE),
+    recordText(all.flatMap((each) => record.get(each) ?? [])),
+  );
   const hasErrors = outcome.internalErrors.length > 0;
   worst = Math.max(worst, hasErrors ? EXIT.programFault : statusOf(outcome.runs));
 }

@@ -8,6 +8,8 @@ lesson: |
   2. Look at the standbys with `pgherd at lab-streaming 5s pg_stat_replication`.
   3. Add `--variant delayed`. Which of the four positions falls behind, and by how many bytes? An
      LSN `X/Y` is the byte position X * 2^32 + Y, with both parts in hexadecimal.
+  4. In the variant `mixed`, which table is written most, and which statement takes the most time?
+     Look at pg_stat_user_tables and pg_stat_statements.
 seed: 247
 duration: 12s
 warmup: 2s
@@ -41,6 +43,14 @@ variants:
     expect:
       - servers.replica1.replication.visibility_delay.max < 1s
       - servers.replica2.replication.visibility_delay.p50 > 1.9s
+  mixed:
+    title: An application also updates accounts, and a report sums them once a second
+    set:
+      workload.transactions.update: {builtin: simple-update}
+      workload.transactions.report: SELECT sum(abalance) FROM pgbench_accounts;
+      workload.clients.app: {zone: lab, count: 1, think: 50ms, run: update, connect: primary}
+      workload.clients.analyst: {zone: lab, count: 1, think: 1s, run: report, connect: primary}
+    expect: [errors == 0, transactions.report.latency.p50 > transactions.update.latency.p50]
 
 claims:
   - id: D247
@@ -72,8 +82,21 @@ claims:
   - id: D245
     says: Ordering pg_stat_user_tables by writes finds the most written table
     source: common advice
-    not_simulated: pgherd's pg_stat_user_tables has no n_tup_ins, n_tup_upd or n_tup_del
+    command: pgherd at lab-streaming 5s pg_stat_user_tables --variant mixed
   - id: D254
     says: standby.signal and primary_conninfo make a server a standby
     source: common advice
     not_simulated: pgherd import reads neither; in a scenario, standby_of makes a server a standby
+  - id: D246
+    says: The top of pg_stat_statements by total time shows which statement to tune first
+    source: common advice
+    command: pgherd at lab-streaming 5s pg_stat_statements --variant mixed
+  - id: D244
+    says: Replication lag can be exported as a metric, for dashboards and alerts
+    source: common advice
+    command: pgherd run lab-streaming --variant delayed --prometheus lag.om
+  - id: D244-dashboard
+    says: Grafana charts the lag, and PagerDuty pages on it
+    source: common advice
+    not_simulated: these are other products, and pgherd includes no dashboard
+    fact: A scenario's alerts section evaluates alerting rules, as in lag-alerts

@@ -104,7 +104,10 @@ function claimBlock(claim: ListedClaim, style: Style): string[] {
     ...(command ? [labelOf('command') + command.trim()] : []),
     ...row('reason', reason),
     ...row('fact', fact && factSource ? `${fact.trim()} (${factSource.trim()})` : fact),
-    ...row('scenario', variant && variant !== 'base' ? `${scenario}, variant ${variant}` : scenario),
+    ...row(
+      'scenario',
+      variant && variant !== 'base' ? `${scenario}, variant ${variant}` : scenario,
+    ),
   ];
 }
 

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { hashOf, readRecord } from '../../src/cli/claims/record.ts';
 import { shippedPlans } from '../../src/cli/plans/cache.ts';
 import { MILLISECOND, SECOND } from '../../src/kernel/index.ts';
 import type { RunResult } from '../../src/measure/result.ts';
@@ -18,6 +19,8 @@ export type Long = Readonly<Record<string, number>>;
 interface Bundled {
   readonly name: string;
   readonly run: Run;
+  /** The hash of the scenario's text. */
+  readonly hash: string;
 }
 
 /** Every base, variant and point of a folder's scenarios. */
@@ -27,7 +30,8 @@ function runsOf(folder: string): readonly Bundled[] {
     const text = readFileSync(`${FOLDER}${folder}/${file}`, 'utf8');
     const loaded = loadScenario(text, { file, plans: shippedPlans });
     if (!loaded.ok) throw new Error(loaded.problems.map(formatProblem).join('\n'));
-    return loaded.runs.map((run) => ({ name: `${run.scenario.name} ${run.variant}`, run }));
+    const hash = hashOf(text);
+    return loaded.runs.map((run) => ({ name: `${run.scenario.name} ${run.variant}`, run, hash }));
   });
 }
 
@@ -37,18 +41,31 @@ function resultOf(run: Run, options: SimulateOptions = {}): RunResult {
   return outcome;
 }
 
+const RECORD = [...readRecord(FOLDER).values()];
+
+/** Fails if a change to the model has altered a verdict that `pgherd claims` would still show. */
+function expectRecorded(run: Run, hash: string, claims: RunResult['claims']): void {
+  const entry = RECORD.find((each) => each.hash === hash);
+  if (entry === undefined) return;
+  const recorded = entry.claims.filter(({ variant }) => variant === run.variant);
+  const verdictOf = ({ id, verdict }: { id: string; verdict: string }) => `${id} ${verdict}`;
+  const advice = `a recorded verdict is stale; run \`npm run scenarios -- ${entry.name}\``;
+  expect(recorded.map(verdictOf), advice).toEqual(claims.map(verdictOf));
+}
+
 /** Tests every scenario in a folder. Long runs and sweep points are shortened. */
 export function judgeFolder(folder: string, long: Long): void {
   const runs = runsOf(folder);
   const whole = runs.filter(({ name, run }) => run.kind !== 'point' && long[name] === undefined);
 
   describe('full length: expectations and consistency checks pass', () => {
-    it.each(whole)('$name', ({ run }) => {
-      const { verdict, observe, expect: expected, lawsBroken } = resultOf(run);
+    it.each(whole)('$name', ({ run, hash }) => {
+      const { verdict, observe, expect: expected, lawsBroken, claims } = resultOf(run);
       expect([...observe, ...expected].filter(({ holds }) => !holds)).toEqual([]);
       expect(observe.length + expected.length).toBeGreaterThan(0);
       expect(verdict).toBe('held');
       expect(lawsBroken).toEqual([]);
+      expectRecorded(run, hash, claims);
     });
   });
 

@@ -9,10 +9,17 @@ import type { Source } from '../model.ts';
 import type { Searchable } from './filter.ts';
 import { hashOf, readRecord } from './record.ts';
 
+/** What is known about a claim before its scenario runs. */
+export interface Stated extends Searchable {
+  /** The variant that judges it; null if it needs no run. */
+  readonly variant: string | null;
+  readonly command?: string | undefined;
+}
+
 export interface Input {
   readonly source: Source;
   /** The claims, for searching; null if only loading the scenario can tell. */
-  readonly stated: readonly Searchable[] | null;
+  readonly stated: readonly Stated[] | null;
   /** The recorded verdicts, if they were made from this very text. */
   readonly recorded: readonly ListedClaim[] | null;
 }
@@ -92,16 +99,23 @@ const outline = z.object({
         says: z.string(),
         source: z.string().default(''),
         fact: z.string().optional(),
+        variant: z.string().default('base'),
+        expect: z.unknown().optional(),
+        command: z.string().optional(),
       }),
     )
     .default([]),
 });
 
 /** Reads claims from the YAML alone, because loading every bundled scenario takes seconds. */
-function statedIn(text: string): Searchable[] | null {
+function statedIn(text: string): Stated[] | null {
   try {
     const { name, claims } = outline.parse(parse(text));
-    return claims.map((claim) => ({ ...claim, scenario: name }));
+    return claims.map(({ variant, expect, ...claim }) => ({
+      ...claim,
+      scenario: name,
+      variant: expect === undefined ? null : variant,
+    }));
   } catch {
     return null;
   }

@@ -19,8 +19,8 @@ import type { FinishedRun, LoadedScenario, Source } from '../model.ts';
 import { Progress } from '../progress.ts';
 import type { Fault, TaskOutcome } from '../tasks.ts';
 import { styleFor } from '../terminal.ts';
-import { filterFor, type Searchable } from './filter.ts';
-import { type Input, inputsFor } from './inputs.ts';
+import { filterFor } from './filter.ts';
+import { type Input, inputsFor, type Stated } from './inputs.ts';
 
 /** Lists the claims that `words` select. The exit status does not depend on the verdicts. */
 export async function listClaims(
@@ -39,9 +39,11 @@ export async function listClaims(
   const known = await lister.statedClaims(inputs);
   if (lister.status !== EXIT.held) return lister.status;
   const matches = filterFor(terms, [...known.values()].flat());
-  const chosen = inputs.filter((input) => known.get(input)!.some(matches));
-  if (chosen.length === 0) return refuse([`pgherd: ${noClaims(terms)}`], io);
-  const claims = await lister.verdicts(chosen, matches);
+  const found = inputs.filter((input) => known.get(input)!.some(matches));
+  if (found.length === 0) return refuse([`pgherd: ${noClaims(terms)}`], io);
+  const isNeeded = (claim: Stated) => matches(claim) && mayBeWanted(claim, options);
+  const chosen = found.filter((input) => known.get(input)!.some(isNeeded));
+  const claims = await lister.verdicts(chosen, isNeeded);
   if (io.interrupted.aborted) return EXIT.interrupted;
   const wanted = claims.filter(({ verdict }) => isWanted(verdict, options));
   print(sortedClaims(wanted), options, io);
@@ -58,13 +60,20 @@ function isWanted(verdict: string, options: ClaimsOptions): boolean {
   return options.verdict?.includes(verdict) ?? true;
 }
 
+/** Whether `--verdict` may select the claim, as far as that is known without a run. */
+function mayBeWanted({ variant, command }: Stated, options: ClaimsOptions): boolean {
+  const unmeasured = command === undefined ? 'not simulated' : 'demonstrated';
+  const possible = variant === null ? [unmeasured] : ['holds', 'contradicted', 'not observed'];
+  return possible.some((verdict) => isWanted(verdict, options));
+}
+
 function print(claims: readonly ShownClaim[], { json }: ClaimsOptions, io: Io): void {
   const document = { version: io.version, total: claims.length, counts: countsOf(claims), claims };
   const style = styleFor(io.stdout, io.env);
   io.stdout.write(json ? `${JSON.stringify(document, null, 2)}\n` : renderClaims(claims, style));
 }
 
-type Matches = (claim: Searchable) => boolean;
+type Matches = (claim: Stated) => boolean;
 
 /** Loads and simulates scenarios. It prints their errors and keeps the worst exit status. */
 class Lister {
@@ -78,8 +87,8 @@ class Lister {
     this.io = io;
   }
 
-  async statedClaims(inputs: readonly Input[]): Promise<Map<Input, readonly Searchable[]>> {
-    const known = new Map<Input, readonly Searchable[]>();
+  async statedClaims(inputs: readonly Input[]): Promise<Map<Input, readonly Stated[]>> {
+    const known = new Map<Input, readonly Stated[]>();
     for (const input of inputs) {
       const scenario = input.stated ? null : await this.load(input.source);
       known.set(input, input.stated ?? (scenario ? claimsIn(scenario) : []));
@@ -122,8 +131,7 @@ class Lister {
     label: string,
   ): Promise<FinishedRun[]> {
     const { io, options } = this;
-    const needsRuns = ['holds', 'contradicted', 'not observed'].some((v) => isWanted(v, options));
-    const variants = new Set(needsRuns ? claims.map(variantOf) : []);
+    const variants = new Set(claims.map(variantOf));
     const chosen = runs.filter(({ variant }) => variants.has(variant));
     if (chosen.length === 0) return [];
     const tasks = chosen.map((run) => ({ run: runs.indexOf(run), seed: run.seed }));
@@ -154,8 +162,9 @@ class Lister {
   }
 }
 
-function claimsIn({ name, runs }: LoadedScenario): (Claim & Searchable)[] {
-  return (runs[0]?.run?.scenario.claims ?? []).map((claim) => ({ ...claim, scenario: name }));
+function claimsIn({ name, runs }: LoadedScenario): (Claim & Stated)[] {
+  const claims = runs[0]?.run?.scenario.claims ?? [];
+  return claims.map((claim) => ({ ...claim, scenario: name, variant: variantOf(claim) }));
 }
 
 /** Returns the outcome's internal error, which may be a failed consistency check, or null. */

@@ -1,0 +1,105 @@
+/** Runs the command of every bundled claim that has one, and checks what the claim says. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { PGlite } from '@electric-sql/pglite';
+import { afterAll, expect, it } from 'vitest';
+import { parse } from 'yaml';
+import type { ShownClaim } from '../../src/report/claims.ts';
+import { pgherdInProcess as pgherd } from '../helpers/in-process.ts';
+import { ROOT } from '../helpers/source.ts';
+
+const scratch = mkdtempSync(join(tmpdir(), 'pgherd-claims-'));
+const postgres = new PGlite();
+afterAll(async () => {
+  rmSync(scratch, { recursive: true });
+  await postgres.close();
+});
+
+/** Parses the first server's table in the output of `pgherd at`. */
+function rowsOf(output: string): Record<string, string>[] {
+  const [, header, ...lines] = output.split('\n\n')[0]!.trimEnd().split('\n');
+  const names = header!.trim().split(/ +/);
+  return lines.map((line) => {
+    const cells = line.trim().split(/ {2,}/);
+    return Object.fromEntries(names.map((name, i) => [name, cells[i] ?? '']));
+  });
+}
+
+async function lsnDiff(a: string | undefined, b: string | undefined): Promise<number> {
+  const sql = 'SELECT pg_wal_lsn_diff($1, $2)::float8 AS bytes';
+  return (await postgres.query<{ bytes: number }>(sql, [a, b])).rows[0]!.bytes;
+}
+
+const CHECKS: Record<string, (output: string) => void | Promise<void>> = {
+  async D240(output) {
+    const rows = rowsOf(output);
+    const { fields } = await postgres.query('SELECT * FROM pg_stat_replication');
+    const columns = Object.keys(rows[0]!);
+    expect(fields.map(({ name }) => name)).toEqual(expect.arrayContaining(columns));
+    const positions = ['sent_lsn', 'write_lsn', 'flush_lsn', 'replay_lsn'];
+    expect(columns).toEqual(expect.arrayContaining([...positions, 'replay_lag']));
+    expect(rows.map((row) => row.state)).toEqual(['streaming', 'streaming']);
+  },
+  async D241(output) {
+    const { sent_lsn, replay_lsn } = rowsOf(output).find(
+      (row) => row.application_name === 'replica2',
+    )!;
+    const run = await pgherd(['run', 'lab-streaming', '--variant', 'delayed', '--json', '-']);
+    const { metrics } = JSON.parse(run.out).runs[0];
+    // The standby is 2 s behind a steady stream, which is measured for 10 s.
+    const expected = (metrics['servers.primary.wal.bytes'] * 2) / 10;
+    expect(Math.abs((await lsnDiff(sent_lsn, replay_lsn)) / expected - 1)).toBeLessThan(0.15);
+  },
+  D243(output) {
+    const [pool] = rowsOf(output);
+    expect(Number(pool!.cl_active) + Number(pool!.cl_waiting)).toBe(500);
+    expect(Number(pool!.sv_active) + Number(pool!.sv_idle)).toBe(10);
+  },
+  D244() {
+    const text = readFileSync(join(scratch, 'lag.om'), 'utf8');
+    const samples = [...text.matchAll(/^pg_replication_lag_seconds\{.*replica2.*\} (\S+)/gm)];
+    expect(Number(samples.at(-1)?.[1])).toBeCloseTo(2, 0);
+  },
+  D245(output) {
+    const [first, second] = rowsOf(output);
+    expect([first!.relname, second!.relname]).toEqual(['pgbench_history', 'pgbench_accounts']);
+    expect(Number(first!.n_tup_ins)).toBeGreaterThan(Number(second!.n_tup_upd));
+  },
+  D246(output) {
+    const rows = rowsOf(output);
+    const times = rows.map((row) => Number(row.total_exec_time));
+    expect(times).toEqual(times.toSorted((a, b) => b - a));
+    expect(rows[0]!.query).toContain('sum(abalance)');
+    expect(Number(rows[0]!.calls)).toBeLessThan(Number(rows[1]!.calls));
+  },
+  'D247-import'(output) {
+    const servers = Object.entries<{ standby_of?: string }>(parse(output).servers);
+    expect(servers.map(([name, server]) => [name, server.standby_of])).toEqual([
+      ['primary', undefined],
+      ['replica1', 'primary'],
+      ['replica2', 'primary'],
+    ]);
+  },
+  D253(output) {
+    expect(output).toMatch(/Index Scan .*\(actual time=[\d.]+ rows=1\.00 loops=1\)/);
+    expect(output).toMatch(/Buffers: shared (hit|read)=\d+/);
+  },
+};
+
+const listing = await pgherd(['claims', '--verdict', 'demonstrated', '--json']);
+const claims: ShownClaim[] = JSON.parse(listing.out).claims;
+
+it('every demonstrated claim has a check', () => {
+  expect(claims.map(({ id }) => id).sort()).toEqual(Object.keys(CHECKS).sort());
+});
+
+it.each(claims)('$id: $command', async ({ id, command }) => {
+  const [, ...words] = [...command!.matchAll(/'([^']*)'|\S+/g)].map(([all, text]) => text ?? all);
+  const located = words.map((word) =>
+    word.startsWith('docs/') ? join(ROOT, word) : word.endsWith('.om') ? join(scratch, word) : word,
+  );
+  const { status, out, err } = await pgherd(located);
+  expect(status, err).toBe(0);
+  await CHECKS[id]!(out);
+});
