@@ -58,10 +58,16 @@ claims:
     says: SHOW POOLS counts a pool's active and waiting clients and its server connections
     source: common advice
     command: pgherd at lab-pgbouncer 3s 'SHOW POOLS'
-  - id: D243-connections
-    says: SHOW CLIENTS and SHOW SERVERS list each connection
+  - id: D243-clients
+    says: SHOW CLIENTS lists a pool's client connections
     source: common advice
-    not_simulated: of PgBouncer's console commands, pgherd has only SHOW POOLS
+    command: pgherd at lab-pgbouncer 3s 'SHOW CLIENTS'
+    fact: pgherd prints some of the real command's columns
+  - id: D243-servers
+    says: SHOW SERVERS lists a pool's server connections
+    source: common advice
+    command: pgherd at lab-pgbouncer 3s 'SHOW SERVERS'
+    fact: pgherd prints some of the real command's columns
   - id: X7
     says: PgBouncer routes by query type, so that reads go to a replica
     source: common advice
