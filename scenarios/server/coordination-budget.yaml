@@ -73,6 +73,7 @@ variants:
       network.rtt.same-region: 1ms
       workload.transactions: {lookup: {builtin: select-only}}
       workload.clients.app: {zone: b, count: 4, run: lookup, connect: main, protocol: prepared}
+    observe: [throughput.read > 1000]
     expect: [latency.read.min > 0.9ms, latency.read.p50 < 1.2ms]
 
 claims:

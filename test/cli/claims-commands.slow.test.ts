@@ -16,13 +16,20 @@ afterAll(async () => {
   await postgres.close();
 });
 
-/** Parses the first server's table in the output of `pgherd at`. */
+/** Parses the first table that `pgherd at` prints. A cell belongs to the header above it. */
 function rowsOf(output: string): Record<string, string>[] {
   const [, header, ...lines] = output.split('\n\n')[0]!.trimEnd().split('\n');
-  const names = header!.trim().split(/ +/);
-  return lines.map((line) => {
-    const cells = line.trim().split(/ {2,}/);
-    return Object.fromEntries(names.map((name, i) => [name, cells[i] ?? '']));
+  const cellsOf = (line: string) =>
+    [...line.matchAll(/\S+( \S+)*/g)].map(({ 0: text, index }) => ({
+      text,
+      from: index,
+      to: index + text.length,
+    }));
+  return lines.map(cellsOf).map((cells) => {
+    const entries = cellsOf(header!).map(({ text, from, to }) => {
+      return [text, cells.find((cell) => cell.from < to && cell.to > from)?.text ?? ''];
+    });
+    return Object.fromEntries(entries);
   });
 }
 
@@ -55,6 +62,12 @@ const CHECKS: Record<string, (output: string) => void | Promise<void>> = {
     const [pool] = rowsOf(output);
     expect(Number(pool!.cl_active) + Number(pool!.cl_waiting)).toBe(500);
     expect(Number(pool!.sv_active) + Number(pool!.sv_idle)).toBe(10);
+  },
+  'D243-clients'(output) {
+    expect(rowsOf(output).map((row) => row.type)).toEqual(Array(500).fill('C'));
+  },
+  'D243-servers'(output) {
+    expect(rowsOf(output).map((row) => row.type)).toEqual(Array(10).fill('S'));
   },
   D244() {
     const text = readFileSync(join(scratch, 'lag.om'), 'utf8');
