@@ -95,8 +95,9 @@ claims:
     says: Replication lag can be exported as a metric, for dashboards and alerts
     source: common advice
     command: pgherd run lab-streaming --variant delayed --prometheus lag.om
-  - id: D244-dashboard
-    says: Grafana charts the lag, and PagerDuty pages on it
+    fact: docs/grafana-dashboard.json is a sample dashboard for the exported metrics
+  - id: D244-paging
+    says: PagerDuty pages the operator when the lag is high
     source: common advice
-    not_simulated: these are other products, and pgherd includes no dashboard
+    not_simulated: delivering a page is another product's job
     fact: A scenario's alerts section evaluates alerting rules, as in lag-alerts
