@@ -16,6 +16,8 @@ export interface Program {
   start(): void;
   /** Restarts the daemon gracefully; null if a restart is just a kill and a start. */
   readonly restart: (() => void) | null;
+  /** Defined if the daemon can be running while `group` has no process. */
+  readonly isDown?: () => boolean;
   /** Reloads the configuration by handing over to a new process. */
   readonly reload?: () => void;
 }

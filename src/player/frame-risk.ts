@@ -48,7 +48,9 @@ export class CommitRisk {
       const copies = members
         .flatMap((each) => {
           const end = endOn(each, each.server.wal.flushed.value);
-          return members.length === 1 || each.server.wal.remote || each.volume ? [end, end] : [end];
+          const { wal, host } = each.server;
+          const isReplicated = wal.remote || each.volume || host.disk.elsewhere;
+          return members.length === 1 || isReplicated ? [end, end] : [end];
         })
         .sort((a, b) => b - a);
       lost += lsns.length - kept;

@@ -83,8 +83,8 @@ export class FrameRecorder {
         network.hosts.flatMap(({ name, state }) => (state === 'up' ? [] : [[name, state]])),
       ),
       daemons: Object.fromEntries(
-        this.daemons.flatMap(([name, { group }]): [string, 'down' | 'paused'][] => {
-          if (group.isEmpty) return [[name, 'down']];
+        this.daemons.flatMap(([name, { group, isDown }]): [string, 'down' | 'paused'][] => {
+          if (isDown?.() ?? group.isEmpty) return [[name, 'down']];
           return group.frozen ? [[name, 'paused']] : [];
         }),
       ),

@@ -3,7 +3,7 @@ import { SECOND } from '../../kernel/time.ts';
 import { formatLsn } from '../../postgres/lsn.ts';
 import type { Box } from '../../report/topology/layout.ts';
 import type { TopologyNode } from '../../report/topology/model.ts';
-import { PADDING, type Shape, shape, text } from '../../report/topology/shapes.ts';
+import { caption, PADDING, type Shape, shape, text } from '../../report/topology/shapes.ts';
 import { formatBytes, formatCount, formatSeconds } from '../../report/units.ts';
 import type { Frame, ServerFrame } from '../frame-model.ts';
 
@@ -15,23 +15,26 @@ export interface Look {
   readonly content: readonly Shape[];
 }
 
+/** Shorter names for the states that would not fit. */
+const BADGES: Readonly<Record<string, string>> = {
+  'shutting down': 'stopping',
+  'shut down': 'stopped',
+};
 const NOTE_LINES = 3;
 /** The least WAL that a full bar stands for, so that a lag of a few records looks small. */
 const SMALLEST_SPAN = 256 * 1024;
 
-export function serverLook(
-  node: TopologyNode,
-  { width, height }: Box,
-  frame: Frame,
-  time: number,
-): Look {
+export function serverLook(node: TopologyNode, box: Box, frame: Frame, time: number): Look {
   const server = frame.servers.find(({ name }) => name === node.id)!;
+  if (node.isPassive && server.state === 'shut down') {
+    const lines: Line[] = [['passive standby'], ['Postgres starts on failover']];
+    return { style: 't-standby', content: caption(node.label, lines, box) };
+  }
+  const { width, height } = box;
   const isServing = server.state === 'primary' || server.state === 'hot standby';
-  const badge = (
-    isServing ? server.role : server.state === 'off' ? 'off' : server.state
-  ).toUpperCase();
+  const badge = (isServing ? server.role : (BADGES[server.state] ?? server.state)).toUpperCase();
   const space = width - 2 * PADDING;
-  const badgeWidth = Math.min(104, 14 + badge.length * 9);
+  const badgeWidth = Math.min(104, 16 + badge.length * 9.5);
   const lsn = formatLsn(server.replayed ?? server.inserted);
   const notes = isServing ? notesOf(server, frame).slice(0, NOTE_LINES) : [];
   const style = [

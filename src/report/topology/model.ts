@@ -30,6 +30,8 @@ export interface TopologyNode {
   readonly agentTarget: string | null;
   /** A server's initial role. */
   readonly role?: 'primary' | 'standby';
+  /** Set for a standby on which Postgres does not run until a failover. */
+  readonly isPassive?: boolean;
   /** The first primary of a server's cluster. */
   readonly cluster?: string;
   /** A server's instance type or size. */

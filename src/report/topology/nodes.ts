@@ -49,6 +49,7 @@ function serverNodes(scenario: Scenario): TopologyNode[] {
       detail: standbyOf === null ? 'primary' : `standby of ${standbyOf}`,
       agentTarget: agent === undefined || isUnmanaged ? null : `${name}.${agent}`,
       role: standbyOf === null ? 'primary' : 'standby',
+      isPassive: managerOf(scenario).spec.idle?.includes(name) ?? false,
       cluster: primary,
       hardware: instance?.name ?? `${cores} vCPU, ${formatBytes(memoryBytes)}`,
     };

@@ -65,8 +65,11 @@ function start(site: Site, spec: CacheSpec, daemons: Map<string, Program>): Cach
   const hosts = spec.hosts.map((each) => site.hosts.get(each)!);
   const cache = new Cache(site.network, { name, settings, hosts, sharesHost });
   const [first, replica] = cache.nodes;
-  daemons.set(`cache.${name}`, killable(first!));
-  if (replica) daemons.set(`cache.${name}.replica`, killable(replica));
+  daemons.set(`cache.${name}`, { ...killable(first!), isDown: () => !first!.isRunning });
+  if (replica) {
+    const isDown = () => !replica.isRunning;
+    daemons.set(`cache.${name}.replica`, { ...killable(replica), isDown });
+  }
   const connection = () => site.connectionTo(spec.connect);
   for (const part of workersOf(spec)) {
     const Worker = part === 'listener' ? Listener : Flusher;
