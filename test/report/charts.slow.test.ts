@@ -131,7 +131,7 @@ test('dragging zooms all time charts, and the button resets them', async () => {
   expect(await commonRange()).toEqual([0, 12]);
 });
 
-test('pointing shows the values with units, a gap after a shorter run, and the fault', async () => {
+test('pointing shows values with units, the end of a shorter run, and the fault', async () => {
   const figure = chart('Throughput');
   const { t, v } = seriesOf('busy', 'throughput.tps');
   await page.mouse.move(...(await spot(figure, (t[180]! + t[181]!) / 2 / 12)));
@@ -170,7 +170,7 @@ test('a chart separates into one for each variant, on a common scale', async () 
   expect(await chart('Throughput').count()).toBe(1);
 });
 
-test('a sweep is plotted in the order of its quantities, with a line per second value', async () => {
+test('a sweep is ordered by quantity, with a line for each other value', async () => {
   const figure = chart('Throughput', 'Sweep');
   await figure.locator('.chart-plot').press('Home');
   const heading = await figure.locator('.chart-tip strong').textContent();

@@ -131,7 +131,7 @@ function roundValues([min, max]: Range): number[] {
 
 export function xText(x: XAxis, value: number): string {
   if (x.kind === 'time') return formatInstant(value, x.end);
-  if (x.kind === 'category') return `${x.label}: ${x.names[value]}`;
+  if (x.kind === 'category') return `${x.label}: ${x.names[Math.round(value)]}`;
   const tick = x.ticks?.find((each) => each.value === value);
   return `${x.label}: ${tick?.text ?? formatValue(value, x.unit)}`;
 }

@@ -25,9 +25,7 @@ export function reportCharts({ runs, summary }: Report): Markup | null {
     omissionNote(omitted, 'lines'),
   ];
   const timeNotes = [
-    isSwept
-      ? `These charts show ${timed.length === 1 ? timed[0]!.variant : 'the variants'}, not the sweep.`
-      : '',
+    isSwept ? 'These charts leave out the points of the sweep.' : '',
     summary && timed[0] ? `The charts show seed ${timed[0].seed}.` : '',
     omissionNote(timed.length - STYLES, 'variants'),
   ];
