@@ -2,7 +2,6 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { PGlite } from '@electric-sql/pglite';
 import { afterAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import type { ShownClaim } from '../../src/report/claims.ts';
@@ -10,11 +9,7 @@ import { pgherdInProcess as pgherd } from '../helpers/in-process.ts';
 import { ROOT } from '../helpers/source.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'pgherd-claims-'));
-const postgres = new PGlite();
-afterAll(async () => {
-  rmSync(scratch, { recursive: true });
-  await postgres.close();
-});
+afterAll(() => rmSync(scratch, { recursive: true }));
 
 /** Parses the first table that `pgherd at` prints. A cell belongs to the header above it. */
 function rowsOf(output: string): Record<string, string>[] {
@@ -33,17 +28,17 @@ function rowsOf(output: string): Record<string, string>[] {
   });
 }
 
-async function lsnDiff(a: string | undefined, b: string | undefined): Promise<number> {
-  const sql = 'SELECT pg_wal_lsn_diff($1, $2)::float8 AS bytes';
-  return (await postgres.query<{ bytes: number }>(sql, [a, b])).rows[0]!.bytes;
+/** Converts an LSN, written as two hexadecimal halves, to its byte position. */
+function bytesOf(lsn: string | undefined): number {
+  const [high, low] = lsn!.split('/').map((half) => Number.parseInt(half, 16));
+  return high! * 2 ** 32 + low!;
 }
 
 const CHECKS: Record<string, (output: string) => void | Promise<void>> = {
-  async D240(output) {
+  // test/report/view-columns.slow.test.ts compares the columns with those of the real view.
+  D240(output) {
     const rows = rowsOf(output);
-    const { fields } = await postgres.query('SELECT * FROM pg_stat_replication');
     const columns = Object.keys(rows[0]!);
-    expect(fields.map(({ name }) => name)).toEqual(expect.arrayContaining(columns));
     const positions = ['sent_lsn', 'write_lsn', 'flush_lsn', 'replay_lsn'];
     expect(columns).toEqual(expect.arrayContaining([...positions, 'replay_lag']));
     expect(rows.map((row) => row.state)).toEqual(['streaming', 'streaming']);
@@ -56,7 +51,7 @@ const CHECKS: Record<string, (output: string) => void | Promise<void>> = {
     const { metrics } = JSON.parse(run.out).runs[0];
     // The standby is 2 s behind a steady stream, which is measured for 10 s.
     const expected = (metrics['servers.primary.wal.bytes'] * 2) / 10;
-    expect(Math.abs((await lsnDiff(sent_lsn, replay_lsn)) / expected - 1)).toBeLessThan(0.15);
+    expect(Math.abs((bytesOf(sent_lsn) - bytesOf(replay_lsn)) / expected - 1)).toBeLessThan(0.15);
   },
   D243(output) {
     const [pool] = rowsOf(output);
