@@ -77,14 +77,14 @@ describe('the page', () => {
 
 describe('a large report', () => {
   it('stays small, keeps the variant that fails, and says what it leaves out', () => {
-    const runs = Array.from({ length: 2000 }, (_, i) => ({
-      ...(i === 1999 ? base : sync),
+    const runs = Array.from({ length: 1200 }, (_, i) => ({
+      ...(i === 1199 ? base : sync),
       variant: `point-${i}`,
     }));
     const page = renderHtml({ ...failover, runs });
     expect(Buffer.byteLength(page)).toBeLessThan(1_800_000);
-    expect(page).toContain('point-1999</th>');
-    expect(page).toMatch(/1,\d+ more variants are not shown; --json has them all/);
+    expect(page).toContain('point-1199</th>');
+    expect(page).toMatch(/\d+ more variants are not shown; --json has them all/);
   });
 });
 

@@ -6,8 +6,13 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { reportAssets } from '../../src/cli/assets.ts';
+import type { RunResult } from '../../src/measure/result.ts';
+import { summarize } from '../../src/measure/summary.ts';
+import { renderHtml } from '../../src/report/html/page.ts';
 import { openPage, startBrowser } from '../helpers/browser.ts';
 import { PGHERD } from '../helpers/program.ts';
+import { failover } from './fixtures.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pgherd-page-'));
 let browser: Browser;
@@ -43,12 +48,11 @@ const HOSTILE = {
   workload: {
     ...PLAIN.workload,
     transactions: {
-      [hostile('transaction')]: `UPDATE pgbench_accounts SET filler = '${hostile('sql')}'
+      pay: `UPDATE pgbench_accounts SET filler = '${hostile('sql')}'
         WHERE aid = :client_id + 1;`,
     },
-    clients: { app: { ...PLAIN.workload.clients.app, run: hostile('transaction') } },
   },
-  variants: { [hostile('variant')]: { title: hostile('subtitle'), set: { 'servers.pg2': null } } },
+  variants: { alone: { title: hostile('subtitle'), set: { 'servers.pg2': null } } },
   claims: [{ id: 'D1', says: hostile('says'), source: hostile('source'), expect: ['errors == 0'] }],
 };
 
@@ -62,6 +66,26 @@ function pageOf(command: string, scenario: object, ...options: string[]): string
   return join(folder, 'out.html');
 }
 
+/** Renders copies of a fixture under the given names, over two seeds, and returns the path. */
+function renderedPage(variants: readonly string[], text = 'plain'): string {
+  const statement = {
+    ...{ server: text, query: text, transactions: [text], calls: 1, errors: 0, totalTime: 1 },
+    ...{ meanTime: 1, maxTime: 1, rows: 1, buffersHit: 1, buffersRead: 1, walBytes: 1 },
+  };
+  const runs = variants.flatMap((variant) =>
+    failover.runs.slice(0, 2).map(
+      (run, seed): RunResult => ({
+        ...run,
+        ...{ variant, seed, statements: [statement], warnings: [text] },
+        events: [{ t: 60, kind: 'fault', text }],
+      }),
+    ),
+  );
+  const path = join(folder, 'rendered.html');
+  writeFileSync(path, renderHtml({ ...failover, runs, summary: summarize(runs) }, reportAssets()));
+  return path;
+}
+
 const open = (path: string) => openPage(browser, pathToFileURL(path).href);
 
 /** The number of matching elements whose content is wider than they are. */
@@ -72,9 +96,9 @@ test('hostile text stays text in every field, and the command reproduces the pag
   const set = `lesson=${JSON.stringify(`${HOSTILE.lesson} ${hostile('set')}`)}`;
   const path = pageOf('run', HOSTILE, '--set', set);
   const { page, problems } = await open(path);
-  await page.locator('canvas').first().hover();
+  await page.locator('.u-over').first().hover();
   const text = (await page.textContent('header'))! + (await page.textContent('main'));
-  const fields = ['name', 'title', 'lesson', 'transaction', 'sql', 'variant', 'subtitle', 'says'];
+  const fields = ['name', 'title', 'lesson', 'sql', 'subtitle', 'says'];
   for (const field of [...fields, 'source']) expect(text).toContain(hostile(field));
   expect(await page.title()).toBe(hostile('title'));
   expect(await page.locator('img, [onerror], a[href^=javascript]').count()).toBe(0);
@@ -87,14 +111,21 @@ test('hostile text stays text in every field, and the command reproduces the pag
   expect(readFileSync(join(folder, 'again.html'), 'utf8')).toBe(readFileSync(path, 'utf8'));
 }, 120_000);
 
+test('names that a scenario file cannot contain also stay text', async () => {
+  const { page, problems } = await open(
+    renderedPage(['base', hostile('variant')], hostile('text')),
+  );
+  await page.locator('.u-over').first().hover();
+  expect(await page.textContent('#results')).toContain(hostile('variant'));
+  for (const section of ['#statements .statements .why', '#warnings', '#checks'])
+    expect(await page.textContent(section)).toContain(hostile('text'));
+  expect(await page.locator('img, [onerror]').count()).toBe(0);
+  expect(problems).toEqual([]);
+}, 120_000);
+
 test('eight variants fit on screen, in print and in a narrow window', async () => {
-  const variants = Array.from({ length: 7 }, (_, i) => [
-    `a-long-name-for-variant-${i}`,
-    { set: i === 0 ? { 'servers.pg2': null } : { 'workload.clients.app.count': i + 2 } },
-  ]);
-  const scenario = { ...PLAIN, variants: Object.fromEntries(variants) };
-  const { page, problems } = await open(pageOf('run', scenario, '--seeds', '2'));
-  expect(await page.textContent('#answer')).toMatch(/^All 8 variants pass their checks\./);
+  const names = Array.from({ length: 7 }, (_, i) => `a-long-name-for-variant-${i}`);
+  const { page, problems } = await open(renderedPage(['base', ...names]));
   expect(await clipped(page, 'html, .wide')).toBe(0);
 
   await page.focus('#statements-0');
@@ -131,7 +162,7 @@ test.each([
     expect(await page.textContent('#answer')).toMatch(answer);
     expect(await page.textContent('h1')).toContain(hostile('name'));
     expect(await page.textContent('.command')).toContain(`pgherd ${command} '${FILE}'`);
-    await page.locator('canvas').first().hover();
+    await page.locator('.u-over').first().hover();
     expect(await page.locator('img').count()).toBe(0);
     expect(problems).toEqual([]);
   },
