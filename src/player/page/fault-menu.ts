@@ -5,6 +5,7 @@ import type { TopologyEdge, TopologyNode } from '../../report/topology/model.ts'
 import { type Change, type FaultAction, isInEffect } from './changes.ts';
 import type { Playback } from './playback.ts';
 import type { Side } from './side.ts';
+import { focusPlayButton } from './transport.ts';
 import { button, clockText, problemList } from './widgets.ts';
 
 /** A fault to offer, with the verbs that begin it and, if it lasts, that end it. */
@@ -74,8 +75,10 @@ export function FaultMenu({ playback, side, menu, onClose }: MenuProps) {
   const apply = async (change: Change) => {
     const sides = isForBoth ? playback.sides : [side];
     const found = (await Promise.all(sides.map((each) => playback.apply(each, change)))).flat();
-    if (found.length > 0) setProblems(found);
-    else dialog.current?.close();
+    setProblems(found);
+    if (found.length > 0) return;
+    dialog.current?.close();
+    focusPlayButton();
   };
   const item = ({ action, subject, begin, end }: Offer) => {
     const isEnding = end !== undefined && isInEffect(side.changes, action, at);

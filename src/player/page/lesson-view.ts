@@ -9,6 +9,7 @@ import { Results } from './results.ts';
 import { saveButton } from './settings.ts';
 import type { Side } from './side.ts';
 import { SideView } from './side-view.ts';
+import { focusPlayButton } from './transport.ts';
 import { usePlayback } from './use-playback.ts';
 import { button, Panel } from './widgets.ts';
 
@@ -28,7 +29,7 @@ export function LessonView({ data, lesson, prediction, onPredict }: LessonProps)
   useEffect(() => {
     if (isConcealed) return;
     playback.setPlaying(true);
-    document.querySelector<HTMLElement>('.transport .primary')?.focus();
+    focusPlayButton();
   }, [isConcealed]);
   const sideView = (side: Side) => {
     const heading = [h('h2', null, side.options.label), !isConcealed && saveButton(side)];

@@ -29,7 +29,7 @@ export function ScenarioView({ data }: { readonly data: PlayerData }) {
   };
   const names = variants.map(
     ({ name, title }) =>
-      [name, title && title !== scenario.title ? `${name}: ${title}` : name] as const,
+      [name, ![name, scenario.title, ''].includes(title) ? `${name}: ${title}` : name] as const,
   );
   const sideView = (side: Side, index: number) => {
     const { variant } = side.options;

@@ -20,6 +20,11 @@ const ICONS = {
 /** The timeline shows at most one mark of a class in each of this many intervals. */
 const MARK_SLOTS = 300;
 
+/** Moves the focus to the play button, so that Space pauses. */
+export function focusPlayButton(): void {
+  document.querySelector<HTMLElement>('.transport .primary')?.focus();
+}
+
 export function Transport({ playback }: { readonly playback: Playback }) {
   const { isPlaying, time, duration, simulated } = playback;
   const control = (icon: keyof typeof ICONS, name: string, key: string, onClick: () => void) =>
