@@ -29,10 +29,11 @@ try {
   await page.locator('.answer').waitFor({ timeout: 120_000 });
   await page.getByRole('slider').fill(String(SECOND));
   await press('Charts');
+  await page.getByLabel('Chart', { exact: true }).selectOption('Replay lag in seconds, pg2');
   await shoot('player-reveal');
 
   await press('Events');
-  await press('Question');
+  await press('Results');
   await page.locator('.drawing').getByRole('button', { name: /^pg2,/ }).first().click();
   await shoot('player');
   if (problems.length > 0) throw new Error(problems.join('\n'));

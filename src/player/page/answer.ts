@@ -5,7 +5,7 @@ import type { Lesson } from '../protocol.ts';
 import { revealedFigures } from '../reveal.ts';
 import type { Playback } from './playback.ts';
 import { noResults, resultsOf, sideHeads } from './results.ts';
-import { button, problemList } from './widgets.ts';
+import { badge, button, problemList } from './widgets.ts';
 
 interface AnswerProps {
   readonly playback: Playback;
@@ -14,11 +14,7 @@ interface AnswerProps {
 }
 
 export function Answer({ playback, lesson, prediction }: AnswerProps) {
-  const [problems, setProblems] = useState<readonly string[]>([]);
   const isRight = prediction === lesson.answer;
-  const { side, path, value, prompt } = lesson.experiment;
-  const experiment = () =>
-    playback.apply(playback.sides[side]!, { kind: 'setting', path, value }).then(setProblems);
   return h(
     'div',
     { class: 'answer' },
@@ -30,11 +26,25 @@ export function Answer({ playback, lesson, prediction }: AnswerProps) {
     ),
     figureTable(playback, lesson),
     h('p', null, lesson.explanation),
+  );
+}
+
+/** The lesson's suggestion for a change, with a button that makes it. */
+export function Experiment({ playback, lesson }: Omit<AnswerProps, 'prediction'>) {
+  const [problems, setProblems] = useState<readonly string[]>([]);
+  const { side, path, value, prompt } = lesson.experiment;
+  const apply = () =>
+    playback.apply(playback.sides[side]!, { kind: 'setting', path, value }).then(setProblems);
+  return h(
+    'div',
+    { class: 'experiment' },
     h(
       'p',
-      { class: 'row' },
-      h('i', null, prompt),
-      button('Try it', experiment, { title: `${path} = ${value}` }),
+      null,
+      badge(side),
+      prompt,
+      ' ',
+      button('Try it', apply, { title: `${path} = ${value}` }),
     ),
     problemList(problems),
   );

@@ -12,10 +12,12 @@ interface DockProps {
   readonly playback: Playback;
   /** The panel with the lesson or the results. */
   readonly firstPanel: ComponentChildren;
+  /** A change to suggest above the settings. */
+  readonly suggestion?: ComponentChildren;
 }
 
 /** Hiding the panels enlarges the diagrams. They come back when the run first ends. */
-export function Dock({ playback, firstPanel }: DockProps) {
+export function Dock({ playback, firstPanel, suggestion }: DockProps) {
   const [isHidden, setHidden] = useState(false);
   useEffect(() => setHidden(false), [playback.hasEnded]);
   const details = {
@@ -34,7 +36,7 @@ export function Dock({ playback, firstPanel }: DockProps) {
       { class: 'dock', hidden: isHidden },
       firstPanel,
       h(Panel, { views: details }),
-      h(Panel, { views: { 'Change a setting': () => h(Settings, { playback }) } }),
+      h(Panel, { views: { 'Change a setting': () => h(Settings, { playback, suggestion }) } }),
     ),
   );
 }

@@ -2,7 +2,7 @@
 import { h } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { Lesson, PlayerData } from '../protocol.ts';
-import { Answer } from './answer.ts';
+import { Answer, Experiment } from './answer.ts';
 import { Dock } from './dock.ts';
 import type { Playback } from './playback.ts';
 import { Results } from './results.ts';
@@ -42,7 +42,11 @@ export function LessonView({ data, lesson, prediction, onPredict }: LessonProps)
     h('div', { class: 'stage' }, playback.sides.map(sideView)),
     isConcealed
       ? h(Question, { lesson, onPredict })
-      : h(Dock, { playback, firstPanel: lessonPanel(playback, lesson, prediction) }),
+      : h(Dock, {
+          playback,
+          firstPanel: lessonPanel(playback, lesson, prediction),
+          suggestion: playback.hasEnded && h(Experiment, { playback, lesson }),
+        }),
   );
 }
 

@@ -1,5 +1,5 @@
 /** The form that changes a setting, the list of the user's changes, and saving them. */
-import { h } from 'preact';
+import { type ComponentChildren, h } from 'preact';
 import { useState } from 'preact/hooks';
 import type { RunStart } from '../protocol.ts';
 import type { Change } from './changes.ts';
@@ -15,10 +15,18 @@ interface SideProps {
   readonly side: Side;
 }
 
-export function Settings({ playback }: { readonly playback: Playback }) {
+interface SettingsProps {
+  readonly playback: Playback;
+  readonly suggestion: ComponentChildren;
+}
+
+export function Settings({ playback, suggestion }: SettingsProps) {
   const { sides } = playback;
   const [index, setIndex] = useState(0);
   const side = sides[index] ?? sides[0]!;
+  const isUnchanged = sides.every(({ changes }) => changes.length === 0);
+  // Help gives way to the suggestion and to the list of changes.
+  const isDescribed = isUnchanged && !suggestion;
   const pick = (each: Side, i: number) =>
     button(badge(i), () => setIndex(i), {
       'aria-pressed': each === side,
@@ -27,15 +35,20 @@ export function Settings({ playback }: { readonly playback: Playback }) {
   return h(
     'div',
     { class: 'settings' },
+    isUnchanged && suggestion,
     sides.length > 1 && h('div', { class: 'sides' }, 'On side', sides.map(pick)),
-    side.recording && h(SettingForm, { playback, side, key: side }),
+    side.recording && h(SettingForm, { playback, side, isDescribed, key: side }),
     sides.map((each) => changeList({ playback, side: each })),
-    sides.every(({ changes }) => changes.length === 0) &&
+    isDescribed &&
       h('p', { class: 'why' }, 'Click a server or a link to add a fault at the current time.'),
   );
 }
 
-function SettingForm({ playback, side }: SideProps) {
+function SettingForm({
+  playback,
+  side,
+  isDescribed,
+}: SideProps & { readonly isDescribed: boolean }) {
   const { settings } = side.recording!.start;
   const [chosen, setChosen] = useState(settings[0]?.path ?? OTHER);
   const [typedPath, setTypedPath] = useState('');
@@ -78,7 +91,7 @@ function SettingForm({ playback, side }: SideProps) {
     ),
     problemList(problems, 'setting-problems'),
     setting && h('div', { class: 'values' }, setting.choices.map(choice)),
-    setting && side.changes.length === 0 && h('p', { class: 'why' }, setting.description),
+    isDescribed && setting && h('p', { class: 'why' }, setting.description),
   );
 }
 
