@@ -19,7 +19,7 @@ export interface Frame {
   readonly leases: readonly LeaseFrame[];
   /** The hosts that are not up, by name. */
   readonly hosts: Readonly<Record<string, 'off' | 'paused'>>;
-  /** The proxies, poolers, caches, DCS members and HA agents that are not running, by fault name. */
+  /** The daemons and HA agents that are not running, by fault name. */
   readonly daemons: Readonly<Record<string, 'down' | 'paused'>>;
   /** The pairs of hosts between which a fault drops packets, sender first. */
   readonly cuts: readonly (readonly [string, string])[];

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { shippedPlans } from '../../src/cli/plans/cache.ts';
 import { layOut, type Rectangle } from '../../src/report/topology/layout.ts';
 import { route } from '../../src/report/topology/route.ts';
 import { topologySvg } from '../../src/report/topology/svg.ts';
@@ -43,7 +44,7 @@ describe('the layout', () => {
   it('has no overlaps and no unconnected client in any run of a bundled scenario', () => {
     const seen = new Set<string>();
     for (const file of FILES)
-      for (const { variant, scenario } of load(read(file)).runs) {
+      for (const { variant, scenario } of load(read(file), { file, plans: shippedPlans }).runs) {
         const topology = topologyOf(scenario);
         if (seen.has(JSON.stringify(topology))) continue;
         seen.add(JSON.stringify(topology));

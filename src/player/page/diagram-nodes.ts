@@ -127,11 +127,11 @@ export function banner(frame: Frame | null, width: number): Shape[] {
   if (frame === null) return [];
   const { isSplitBrain, commitsLost, commitsAtRisk, servers } = frame;
   const rivals = servers.filter((each) => each.isSplitBrain).map(({ name }) => name);
+  const noun = commitsLost > 0 || isSplitBrain ? 'commit' : 'acknowledged commit';
   const parts = [
     isSplitBrain && `SPLIT BRAIN: ${rivals.join(' and ')} accept writes`,
     commitsLost > 0 && `${counted(commitsLost, 'acknowledged commit')} lost`,
-    commitsAtRisk > 0 &&
-      `${counted(commitsAtRisk, commitsLost > 0 || isSplitBrain ? 'commit' : 'acknowledged commit')} at risk`,
+    commitsAtRisk > 0 && `${counted(commitsAtRisk, noun)} at risk`,
   ].filter(Boolean);
   const style = isSplitBrain ? 't-alarm' : commitsLost > 0 ? 't-loss' : 't-risk';
   if (parts.length === 0) return [];

@@ -94,7 +94,7 @@ class Graph {
       this.connect(node, 'connection', [id], role !== 'primary');
   }
 
-  /** Returns the processes behind a name. An endpoint without any is drawn beside its first user. */
+  /** Returns the processes behind a name. An endpoint without any gets a node of its own. */
   private lookUp(name: string, user: TopologyNode): TopologyNode[] {
     const section = name.split('.')[0]!;
     const exact = this.nodes.get(name) ?? this.nodes.get(section);
