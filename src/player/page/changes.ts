@@ -20,7 +20,7 @@ export function roundedTime(seconds: number): number {
   return Math.max(0, Math.ceil(seconds * 1000 - 1e-6)) / 1000;
 }
 
-/** Returns the settings and faults that `changes` amount to. A later setting replaces an earlier. */
+/** Returns the settings and faults that `changes` amount to. The last value of a setting wins. */
 export function requested(changes: readonly Change[]): Pick<RunRequest, 'changes' | 'faults'> {
   const settings = new Map<string, SettingChange>();
   const faults: AddedFault[] = [];
