@@ -68,13 +68,21 @@ export function studentProbability(t: number, degrees: number): number {
   return t < 0 ? tail : 1 - tail;
 }
 
+/** A summary over seeds needs the same quantile for every metric of every variant. */
+const STUDENT_QUANTILES = new Map<string, number>();
+
 /** The quantile of Student's t, found by bisection to nearly full precision. */
 export function studentQuantile(p: number, degrees: number): number {
   if (p === 0.5) return 0;
   if (p < 0.5) return -studentQuantile(1 - p, degrees);
+  const key = `${p} ${degrees}`;
+  const known = STUDENT_QUANTILES.get(key);
+  if (known !== undefined) return known;
   let high = 1;
   while (studentProbability(high, degrees) < p) high *= 2;
-  return bisect((t) => studentProbability(t, degrees) < p, 0, high);
+  const quantile = bisect((t) => studentProbability(t, degrees) < p, 0, high);
+  STUDENT_QUANTILES.set(key, quantile);
+  return quantile;
 }
 
 /** Wilson's interval (1927) for a probability, given `successes` in `trials`. */

@@ -26,6 +26,9 @@ export interface ResultTable {
   readonly columns: readonly Column[];
 }
 
+/** A page needs the derived figures of each run for both its table and its charts. */
+const WITH_DERIVED = new WeakMap<RunResult, RunResult>();
+
 /**
  * Returns the main table. Given a summary, it has means, and is followed by the extremes over the
  * seeds and the differences from the base. A comparison of storage architectures comes last.
@@ -34,7 +37,10 @@ export function resultTables(
   given: readonly RunResult[],
   summary?: readonly VariantSummary[],
 ): ResultTable[] {
-  const runs = given.map(withDerived);
+  const runs = given.map((run) => {
+    if (!WITH_DERIVED.has(run)) WITH_DERIVED.set(run, withDerived(run));
+    return WITH_DERIVED.get(run)!;
+  });
   const tablesOf = (figures: readonly Figure[]): ResultTable[] =>
     summary
       ? overSeeds(runs, figures, summary)

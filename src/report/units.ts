@@ -11,8 +11,16 @@ export type Unit =
   | 'dollars'
   | 'count';
 
+/** Searching the catalog is slow, and a table asks once per cell. */
+const UNITS = new Map<string, Unit>();
+
 /** Returns the unit of a metric, or of a distribution or gauge that is named without a suffix. */
 export function unitOf(metric: string): Unit {
+  if (!UNITS.has(metric)) UNITS.set(metric, declaredUnit(metric));
+  return UNITS.get(metric)!;
+}
+
+function declaredUnit(metric: string): Unit {
   const declared = acceptedName(metric) ?? acceptedName(`${metric}.mean`);
   const unit = declared ? unitOfName(metric, declared) : 'count';
   return unit === 'bytes/s' ? 'bytes per second' : unit === '1/s' ? 'per second' : unit;

@@ -14,7 +14,7 @@ const MOST_COLUMNS = 8;
 const MOST_CELLS = 5000;
 /** The characters that fit across the page. Further columns continue in a table below. */
 const PAGE_WIDTH = 150;
-const [GAP, LONGEST_LABEL] = [3, 30];
+const [GAP, LONGEST_LABEL] = [3, 18];
 /** No bars are drawn when every value is at least this share of the largest. */
 const SAME = 0.95;
 
