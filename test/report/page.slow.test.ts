@@ -88,9 +88,13 @@ function renderedPage(variants: readonly string[], text = 'plain'): string {
 
 const open = (path: string) => openPage(browser, pathToFileURL(path).href);
 
-/** The number of matching elements whose content is wider than they are. */
+/** Describes the matching elements whose content is wider than they are. */
 const clipped = (page: Page, selector: string) =>
-  page.$$eval(selector, (all) => all.filter((each) => each.scrollWidth > each.clientWidth).length);
+  page.$$eval(selector, (all) =>
+    all
+      .filter((each) => each.checkVisibility() && each.scrollWidth > each.clientWidth)
+      .map((each) => `${each.closest('section')?.id}: ${each.scrollWidth} > ${each.clientWidth}`),
+  );
 
 test('hostile text stays text in every field, and the command reproduces the page', async () => {
   const set = `lesson=${JSON.stringify(`${HOSTILE.lesson} ${hostile('set')}`)}`;
@@ -112,11 +116,10 @@ test('hostile text stays text in every field, and the command reproduces the pag
 }, 120_000);
 
 test('names that a scenario file cannot contain also stay text', async () => {
-  const { page, problems } = await open(
-    renderedPage(['base', hostile('variant')], hostile('text')),
-  );
+  const variant = '"></script><img><!--'; // with `=`, it would be shortened as a sweep point
+  const { page, problems } = await open(renderedPage(['base', variant], hostile('text')));
   await page.locator('.u-over').first().hover();
-  expect(await page.textContent('#results')).toContain(hostile('variant'));
+  expect(await page.textContent('#results')).toContain(variant);
   for (const section of ['#statements .statements .why', '#warnings', '#checks'])
     expect(await page.textContent(section)).toContain(hostile('text'));
   expect(await page.locator('img, [onerror]').count()).toBe(0);
@@ -126,7 +129,7 @@ test('names that a scenario file cannot contain also stay text', async () => {
 test('eight variants fit on screen, in print and in a narrow window', async () => {
   const names = Array.from({ length: 7 }, (_, i) => `a-long-name-for-variant-${i}`);
   const { page, problems } = await open(renderedPage(['base', ...names]));
-  expect(await clipped(page, 'html, .wide')).toBe(0);
+  expect(await clipped(page, 'html, .wide')).toEqual([]);
 
   await page.focus('#statements-0');
   await page.keyboard.press('ArrowRight');
@@ -142,11 +145,11 @@ test('eight variants fit on screen, in print and in a narrow window', async () =
   await page.emulateMedia({ media: 'print' });
   expect(await background()).toBe(light);
   expect(await panels.count()).toBe(8);
-  expect(await clipped(page, '.wide')).toBe(0);
+  expect(await clipped(page, '.wide')).toEqual([]);
 
   await page.emulateMedia({ media: 'screen' });
   await page.setViewportSize({ width: 380, height: 700 });
-  await expect.poll(() => clipped(page, 'html')).toBe(0);
+  await expect.poll(() => clipped(page, 'html')).toEqual([]);
   expect(problems).toEqual([]);
 }, 120_000);
 
