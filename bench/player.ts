@@ -24,9 +24,13 @@ const LOG_FIRST_FRAME = `window.Worker = class extends Worker {
 
 /** Runs `pgherd play` with `words`, and calls `use` with its address. */
 async function serving(words: string[], use: (url: string) => Promise<void>): Promise<void> {
-  const child = spawn(process.execPath, [PGHERD, 'play', ...words, '--no-open']);
+  const child = spawn(process.execPath, [PGHERD, 'play', ...words, '--no-open'], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
   try {
-    await use(String((await once(child.stdout, 'data'))[0]).trim());
+    const [line] = await Promise.race([once(child.stdout, 'data'), once(child.stdout, 'end')]);
+    if (line === undefined) throw new Error('pgherd play ended without serving a page');
+    await use(String(line).trim());
   } finally {
     child.kill('SIGINT');
   }

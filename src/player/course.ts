@@ -298,7 +298,7 @@ export const LESSONS: readonly Lesson[] = [
       { variant: 'base', label: 'One shard per query' },
       { variant: 'every-shard', label: 'All shards per query' },
     ],
-    watch: 'From 5 s, compare the latency on the two sides.',
+    watch: 'Open the latency chart, and compare the two sides from 5 s.',
     figures: [
       { label: 'median latency', metric: 'latency.p50' },
       { label: 'p99 latency', metric: 'latency.p99' },

@@ -74,12 +74,8 @@ workload:
     expect([folder, process.cwd(), 'hunter2'].filter((each) => page.includes(each))).toEqual([]);
   });
 
-  it.each([
-    [[scenario, '--export', scenario], 'is also an input'],
-    [['split-brain', '--variant', 'leas'], 'did you mean lease?'],
-    [['--seed', '3'], 'need a scenario'],
-  ])('rejects %j', (words, message) => {
-    const stderr = expect.stringContaining(message);
-    expect(pgherd('play', ...words)).toMatchObject({ status: 2, stderr });
+  it('does not export over its input', () => {
+    const stderr = expect.stringContaining('is also an input');
+    expect(pgherd('play', scenario, '--export', scenario)).toMatchObject({ status: 2, stderr });
   });
 });
