@@ -64,7 +64,8 @@ let runs: { digest: string; metrics: Record<string, number> }[];
 
 const pgherd = (...words: string[]) =>
   execFileSync(process.execPath, [PGHERD, ...words], { encoding: 'utf8', stdio: 'pipe' });
-const runsOf = (path: string): typeof runs => JSON.parse(pgherd('run', path, '--json', '-')).runs;
+const runsOf = (path: string): typeof runs =>
+  JSON.parse(pgherd('run', path, '--json', '-', '--jobs', '1')).runs;
 const press = (page: Page, name: string) =>
   page.getByRole('button', { name, exact: true }).first().click();
 const until = <Value>(read: () => Promise<Value>) => expect.poll(read, { timeout: 60_000 });
