@@ -23,7 +23,7 @@ p.why, ol.why { font-size: .9rem; }
 .figures th { white-space: pre-wrap; }
 .figures thead th + th { text-align: right; padding: .2rem .3rem .2rem 1rem; white-space: normal; }
 .figures tr > :first-child { position: sticky; left: 0; background: var(--paper); }
-.figures tbody th { min-width: 7rem; max-width: 22rem; overflow-wrap: anywhere; }
+.figures tbody th { min-width: 7.6rem; max-width: 22rem; overflow-wrap: anywhere; }
 .figures .text, .figures thead th.text { text-align: left; white-space: normal; }
 .figures .wraps { white-space: normal; } .wraps span, .figures .sign { white-space: nowrap; }
 .statements { width: 100%; } .statements tbody th { min-width: 14rem; max-width: none; }

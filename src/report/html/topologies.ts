@@ -13,10 +13,14 @@ const MOST_BYTES = 200_000;
 
 export function topologies(shown: readonly Shown[], { configurations }: Report): Markup | null {
   const drawings = new Map<string, { names: string[]; body: Markup }>();
+  const laidOut = new Map<string, Markup>();
   for (const { run, name } of shown.slice(0, MOST_COMPARED)) {
     const scenario = configurations?.get(run.variant)?.scenario;
     if (scenario === undefined) continue;
-    const body = scrolling(topologySvg(topologyOf(scenario)));
+    const topology = topologyOf(scenario);
+    const key = JSON.stringify(topology);
+    const body = laidOut.get(key) ?? scrolling(topologySvg(topology));
+    laidOut.set(key, body);
     if (!drawings.has(body.text)) drawings.set(body.text, { names: [], body });
     drawings.get(body.text)!.names.push(name);
   }
