@@ -7,7 +7,6 @@ import { SYNC_REP } from '../postgres/waits.ts';
 import type { Instance } from '../replication/instance.ts';
 import type { World } from '../scenario/build/world.ts';
 import { managerOf } from '../scenario/components/managers/catalog.ts';
-import { SHOW_POOLS } from '../scenario/components/pooler-views.ts';
 import type { Scenario } from '../scenario/model.ts';
 import type { ClientFrame, Frame, LeaseFrame, PoolFrame, ServerFrame } from './frame-model.ts';
 import { CommitRisk } from './frame-risk.ts';
@@ -194,7 +193,7 @@ export class FrameRecorder {
 }
 
 function poolsOf(world: World): PoolFrame[] {
-  return world.view(SHOW_POOLS.name).flatMap(({ title, rows: [head, ...rows] }) => {
+  return world.view('SHOW POOLS').flatMap(({ title, rows: [head, ...rows] }) => {
     if (!head) return [];
     const total = (column: string) => sum(rows.map((row) => Number(row[head.indexOf(column)])));
     const [active, waiting] = [total('sv_active'), total('cl_waiting')];

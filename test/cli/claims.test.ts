@@ -117,7 +117,7 @@ describe("a user's scenarios", () => {
   });
 
   it('can use the example of docs/claims.md', async () => {
-    const [, example] = /```yaml\n([^`]+)```/.exec(readFileSync(`${ROOT}docs/claims.md`, 'utf8'))!;
+    const [, example] = /```yaml\n([^`]+)```/.exec(readFileSync(`${ROOT}/docs/claims.md`, 'utf8'))!;
     const { ids } = await listed([folderWith({ 'my.yaml': BASE + example })]);
     expect(ids).toHaveLength(3);
   });

@@ -19,7 +19,8 @@ const full = {
 describe('reports of a pooled run', () => {
   it('show the waiting clients and their wait in the terminal and on the page', () => {
     const report = { ...failover, runs: [run({ metrics: full })] };
-    for (const output of [renderText(report, plainStyle(200)), renderHtml(report)])
+    const page = renderHtml(report).replace(/<\/?span>/g, '');
+    for (const output of [renderText(report, plainStyle(200)), page])
       for (const text of ['odyssey.main slots 99 %', '120 ms', '45 clients were waiting', '96 ms'])
         expect(output).toContain(text);
   });
