@@ -1,4 +1,4 @@
-import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
+import { Command, CommanderError, Option } from 'commander';
 import { withoutPasswords } from '../import/secrets.ts';
 import { type AtOptions, atCommand } from './commands/at.ts';
 import { addCalibrate } from './commands/calibrate.ts';
@@ -18,6 +18,7 @@ import { addSize } from './commands/size.ts';
 import { EXIT, type ExitStatus } from './exit.ts';
 import { addExportOptions } from './exports.ts';
 import type { Io } from './io.ts';
+import { collect, wholeNumber } from './option-values.ts';
 import { precisionOption } from './precision-option.ts';
 import { QueueError } from './queue/errors.ts';
 import { addQueueOption, addWorker } from './queue/options.ts';
@@ -315,17 +316,4 @@ function addOthers(program: Command, io: Io, finish: (status: ExitStatus) => voi
     .action((file: string | undefined, options: NewOptions) =>
       finish(newCommand(file, options, io)),
     );
-}
-
-function collect(value: string, before: string[] | undefined): string[] {
-  return [...(before ?? []), value];
-}
-
-function wholeNumber(least: number, most = Number.MAX_SAFE_INTEGER): (text: string) => number {
-  return (text) => {
-    const value = Number(text);
-    if (value > most) throw new InvalidArgumentError(`The limit is ${most}.`);
-    if (/^\d+$/.test(text) && value >= least) return value;
-    throw new InvalidArgumentError(`Expected an integer of at least ${least}.`);
-  };
 }

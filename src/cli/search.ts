@@ -1,6 +1,6 @@
 /** The options, progress, error handling and output that the searching commands share. */
 import { availableParallelism } from 'node:os';
-import { type Command, InvalidArgumentError } from 'commander';
+import type { Command } from 'commander';
 import { toSeconds } from '../kernel/time.ts';
 import type { Style } from '../report/style.ts';
 import { formatProblem } from '../scenario/problem.ts';
@@ -10,6 +10,7 @@ import { explainFault, prepare, refuse, warn } from './commands/run.ts';
 import { EXIT, type ExitStatus } from './exit.ts';
 import type { Io } from './io.ts';
 import type { LoadedScenario, Source } from './model.ts';
+import { collect, wholeNumber } from './option-values.ts';
 import { writeWhole } from './output-files.ts';
 import { StatusLine } from './progress.ts';
 import { SearchStopped, type SimulatorOptions, simulatorFor } from './simulator.ts';
@@ -59,20 +60,6 @@ export function addSearchOptions(command: Command): Command {
       'write the result as JSON; use - to print only JSON to standard output',
     )
     .option('--quiet', 'print no results or progress; only set the exit status');
-}
-
-/** Parses a repeatable option. */
-export function collect(value: string, before: string[] | undefined): string[] {
-  return [...(before ?? []), value];
-}
-
-/** Returns a parser for an option whose value is an integer of at least `least`. */
-export function wholeNumber(least: number): (text: string) => number {
-  return (text) => {
-    const value = Number(text);
-    if (/^\d+$/.test(text) && Number.isSafeInteger(value) && value >= least) return value;
-    throw new InvalidArgumentError(`Expected an integer of at least ${least}.`);
-  };
 }
 
 /** Returns the `--set` options that have the effect of `--set` and `--slo` together. */

@@ -4,14 +4,13 @@ import { formatProblem } from '../../scenario/problem.ts';
 import { reportAssets } from '../assets.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import type { Io } from '../io.ts';
+import { collect, wholeNumber } from '../option-values.ts';
 import { pageCommand } from '../page-command.ts';
 import {
   addSearchOptions,
-  collect,
   publishSearch,
   type Search,
   type SearchOptions,
-  wholeNumber,
   withSearch,
 } from '../search.ts';
 import { refuse } from './run.ts';

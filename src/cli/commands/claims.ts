@@ -3,6 +3,7 @@ import { type Command, InvalidArgumentError } from 'commander';
 import { CLAIM_VERDICTS } from '../../report/claims.ts';
 import type { ExitStatus } from '../exit.ts';
 import type { Io } from '../io.ts';
+import { wholeNumber } from '../option-values.ts';
 
 export interface ClaimsOptions {
   /** The verdicts to list, as they are printed; absent for all. */
@@ -39,7 +40,7 @@ export function addClaims(program: Command, io: Io, finish: (status: ExitStatus)
     .argument('[filter-or-path...]', 'ids, words, scenario names, files or folders')
     .option('--verdict <verdict>', `only this verdict (repeatable): ${VERDICT_NAMES}`, verdicts)
     .option('--run', 'simulate the bundled scenarios instead of using recorded verdicts')
-    .option('--jobs <n>', 'simulations to run in parallel (default: one per core)', jobs)
+    .option('--jobs <n>', 'simulations to run in parallel (default: one per core)', wholeNumber(1))
     .option('--json', 'print JSON instead of text')
     .option('--quiet', 'print no progress')
     .addHelpText('after', EXAMPLES)
@@ -55,9 +56,4 @@ function verdicts(text: string, before: string[] | undefined): string[] {
   const verdict = CLAIM_VERDICTS.find((each) => each === text.replace('-', ' '));
   if (verdict === undefined) throw new InvalidArgumentError(`Expected one of ${VERDICT_NAMES}.`);
   return [...(before ?? []), verdict];
-}
-
-function jobs(text: string): number {
-  if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
-  throw new InvalidArgumentError('Expected an integer of at least 1.');
 }

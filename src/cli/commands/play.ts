@@ -2,9 +2,9 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import type { Io } from '../io.ts';
+import { collect, wholeNumber } from '../option-values.ts';
 import { collisionOf, obstacleTo, writeWhole } from '../output-files.ts';
 import type { PageOptions } from '../play/page.ts';
-import { collect, wholeNumber } from '../search.ts';
 import { refuse } from './run.ts';
 
 interface PlayOptions extends PageOptions {

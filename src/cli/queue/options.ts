@@ -1,7 +1,8 @@
 /** `--queue` and `pgherd worker`. The queue and pg-boss are loaded only when they are used. */
-import { type Command, InvalidArgumentError } from 'commander';
+import type { Command } from 'commander';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import type { Io } from '../io.ts';
+import { wholeNumber } from '../option-values.ts';
 import type { Executor } from '../tasks.ts';
 import type { Submitter } from './submitter.ts';
 
@@ -49,7 +50,11 @@ export function addWorker(program: Command, io: Io, finish: (status: ExitStatus)
     .summary('run simulations that other machines submit with --queue')
     .description('Takes simulations from a queue in a PostgreSQL database until it is stopped.')
     .requiredOption('--queue <url>', 'the database, as postgres://USER@HOST:PORT/DATABASE')
-    .option('--jobs <n>', 'simulations to run in parallel (default: one per core)', jobs)
+    .option(
+      '--jobs <n>',
+      'simulations to run in parallel (default: one per core)',
+      wholeNumber(1, MOST_JOBS),
+    )
     .option('--quiet', 'print only problems')
     .addHelpText('after', EXAMPLES)
     .action(async (options: WorkerOptions) => {
@@ -57,9 +62,4 @@ export function addWorker(program: Command, io: Io, finish: (status: ExitStatus)
       await runWorker(options, io);
       finish(EXIT.held);
     });
-}
-
-function jobs(text: string): number {
-  if (/^[1-9]\d*$/.test(text) && Number(text) <= MOST_JOBS) return Number(text);
-  throw new InvalidArgumentError(`Expected a whole number from 1 to ${MOST_JOBS}.`);
 }
