@@ -5,7 +5,7 @@ const REMOVED = '********';
 /** Masks the passwords in a command-line argument or message that contains a connection string. */
 export function withoutPasswords(text: string): string {
   return text
-    .replace(/(:\/\/[^:/@\s]*:).*@/g, `$1${REMOVED}@`)
+    .replace(/(:\/\/[^:/\s]*:).*@/g, `$1${REMOVED}@`)
     .replace(/(password\s*=\s*)(?:'(?:\\.|[^'\\])*'|[^\s&]+)/gi, `$1${REMOVED}`);
 }
 

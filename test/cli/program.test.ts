@@ -117,6 +117,8 @@ describe('bad input', () => {
     ],
     [['run', 'alhpa'], 'no bundled scenario of that name; did you mean alpha?'],
     [['run', './alpha.yaml'], './alpha.yaml: no such file'],
+    [['run', 'postgres://u:secret@db/jobs'], 'postgres://u:********@db/jobs: no such file'],
+    [['run', 'alpha', '--queu=postgres://u@srv:secret@db/jobs'], '//u@srv:********@db/jobs'],
     [['run', '/'], '/: is a folder, not a scenario'],
     [['run', '/dev/null/x.yaml'], '/dev/null/x.yaml: no such file'],
     [['check', 'x'.repeat(5000)], 'no such file'],

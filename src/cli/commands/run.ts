@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { performance } from 'node:perf_hooks';
+import { withoutPasswords } from '../../import/secrets.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { summarize } from '../../measure/summary.ts';
 import { withPriceWarning } from '../../report/bill.ts';
@@ -135,8 +136,12 @@ function outputsOf(
   return [...reports, ...exportFiles(options), ...histories];
 }
 
+/** Prints errors about bad input, which may quote a database URL given in the wrong place. */
 export function refuse(messages: readonly string[], io: Io): ExitStatus {
-  for (const message of messages) io.stderr.write(`${message}\n`);
+  for (const message of messages) {
+    const shown = message.replace(/postgres(?:ql)?:\/\/\S+/gi, (url) => withoutPasswords(url));
+    io.stderr.write(`${shown}\n`);
+  }
   return EXIT.badInput;
 }
 
