@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { pageCommand } from '../../src/cli/page-command.ts';
 import type { RunResult } from '../../src/measure/result.ts';
 import { summarize } from '../../src/measure/summary.ts';
+import { renderJunit } from '../../src/report/exports/junit.ts';
 import { renderHtml } from '../../src/report/html/page.ts';
 import { base, compared, failover, run, sync } from './fixtures.ts';
 
@@ -14,6 +15,33 @@ describe('the page', () => {
       .replace(/<style>[\s\S]*<\/style>/, '')
       .replace(/<section id="charts">[\s\S]*?<\/section>\n(?=<section id=)/, '');
     await expect(page).toMatchFileSnapshot(golden('failover'));
+  });
+
+  it('does not show checks that an estimate cannot decide as failed', () => {
+    const estimate = run({
+      verdict: 'inconclusive',
+      expect: [{ ...compared('anomalies == 0', null, 0, false), reason: 'cannot be estimated' }],
+      invariants: [{ name: 'no_lost_commits', verdict: 'not observed' }],
+      estimated: { factor: 2, windows: [], origins: {}, seriesOrigins: {} },
+    });
+    const report = { ...failover, runs: [estimate] };
+    const table = /<table class="checks">.*?<\/table>/s.exec(renderHtml(report))![0];
+    expect(table.match(/[✓✗?](?=<)/g)).toEqual(['?', '?']);
+    expect(renderJunit(report)).toContain('skipped="2"');
+    expect(renderJunit(report)).not.toContain('never exercised');
+  });
+
+  it('says when a sweep has more figures than charts', () => {
+    const names = Array.from({ length: 20 }, (_, i) => `servers.pg${i}.wal.bytes`);
+    const runs = [1, 2].map((size) =>
+      run({
+        variant: `size=${size}`,
+        set: { size },
+        metrics: Object.fromEntries([...names, ...Object.keys(base.metrics)].map((n) => [n, size])),
+        expect: names.map((name) => compared(`${name} > 0`, size, 0, true)),
+      }),
+    );
+    expect(renderHtml({ ...failover, runs })).toMatch(/The first 16 of \d+ figures that vary/);
   });
 
   it('is self-contained and escapes scenario text', () => {

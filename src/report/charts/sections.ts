@@ -11,10 +11,13 @@ import { sizingSection } from './sizing.ts';
 import { type Section, STYLES } from './spec.ts';
 import { sweepSection, sweptPathsOf } from './sweep.ts';
 
+const MOST_SWEEP_CHARTS = 16;
+
 /** Plots a sweep against its parameter, and all other runs against time. */
 export function reportCharts({ runs, summary }: Report): Markup | null {
   const points = runs.filter((run) => sweptPathsOf(run).length > 0);
-  const { omitted, ...sweep } = sweepSection(points, summary);
+  const { omitted, charts, ...rest } = sweepSection(points, summary);
+  const sweep = { ...rest, charts: charts.slice(0, MOST_SWEEP_CHARTS) };
   const isSwept = sweep.charts.length > 0;
   const timed = firstOfEach(runs).filter((run) => !isSwept || sweptPathsOf(run).length === 0);
   const sweepNotes = [
@@ -23,6 +26,7 @@ export function reportCharts({ runs, summary }: Report): Markup | null {
       : '',
     summary ? 'Points are means over the seeds, and bars are confidence intervals.' : '',
     omissionNote(omitted, 'lines'),
+    omissionNote(charts.length - MOST_SWEEP_CHARTS, 'figures that vary', MOST_SWEEP_CHARTS),
   ];
   const timeNotes = [
     isSwept ? 'These charts leave out the points of the sweep.' : '',
@@ -51,8 +55,8 @@ export function sizingCharts(sizing: Sizing): Markup | null {
   ]);
 }
 
-function omissionNote(count: number, noun: string): string {
-  return count > 0 ? `The first ${STYLES} of ${STYLES + count} ${noun} are drawn.` : '';
+function omissionNote(count: number, noun: string, drawn = STYLES): string {
+  return count > 0 ? `The first ${drawn} of ${drawn + count} ${noun} are drawn.` : '';
 }
 
 function markupOf(heading: string, section: Section, notes: readonly string[]): Markup | null {

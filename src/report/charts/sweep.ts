@@ -9,14 +9,15 @@ import {
   parseRate,
   parseSize,
 } from '../../scenario/units.ts';
-import { type Figure, unitOfFigure } from '../figures.ts';
+import { DERIVED, type Figure, unitOfFigure } from '../figures.ts';
 import { type Column, resultTables } from '../result-table.ts';
 import { standingOf } from '../verdicts.ts';
 import { limitsOf } from './limits.ts';
 import { type Line, type Point, type Section, STYLES, type XAxis } from './spec.ts';
 
 const PARSERS = [parseCount, parseDuration, parseSize, parseRate, parseBandwidth, parseFraction];
-const MOST_CHARTS = 16;
+/** These figures combine all pools, and have no metric name that a user would know. */
+const POOL_FIGURES: readonly string[] = [DERIVED.poolWaiting, DERIVED.poolWait, DERIVED.poolCpu];
 
 interface Parameter {
   readonly path: string;
@@ -79,7 +80,7 @@ export function sweepSection(
   }));
   const variants = others.length > 0 ? groups.map(([name], style) => ({ name, style })) : [];
   const omitted = all.length - groups.length;
-  return { variants, marks: [], charts: charts.slice(0, MOST_CHARTS), omitted };
+  return { variants, marks: [], charts, omitted };
 }
 
 function textOf({ set }: RunResult, path: string): string {
@@ -128,6 +129,7 @@ function groupsOf(columns: readonly Column[], others: readonly Parameter[]): [st
 /** An indented label depends on the row above it, so its metric's name is added. */
 function titleOf({ label, metric }: Figure): string {
   if (label === metric) return metric;
+  if (POOL_FIGURES.includes(metric)) return `Pools: ${label.trim()}`;
   if (label.startsWith(' ')) return `${metric} (${label.trim()})`;
   return label[0]!.toUpperCase() + label.slice(1);
 }

@@ -58,15 +58,18 @@ function countsOf(cases: readonly TestCase[]): Attributes {
 /** Returns a run's cases. As with the exit status, an inconclusive run has no failures. */
 function casesOf(run: RunResult): TestCase[] {
   const unmet = run.observe.find(({ holds }) => !holds);
+  const undecided = run.estimated
+    ? 'an estimate cannot decide every check'
+    : 'an invariant was never exercised';
   const checks = [
     ...run.observe.map((each) => comparisonCase('observe', each)),
     ...(run.slo ?? []).map((each) => comparisonCase('slo', each)),
     ...run.expect.map((each) => comparisonCase('expect', each)),
-    ...run.invariants.map(invariantCase),
+    ...run.invariants.map((each) => invariantCase(each, run)),
   ].map((each): TestCase => {
     const isVoid = unmet || (run.verdict === 'inconclusive' && each.outcome === 'failure');
     if (!isVoid) return each;
-    const why = unmet ? `${unmet.text} was not met` : 'an invariant was never exercised';
+    const why = unmet ? `${unmet.text} was not met` : undecided;
     return { ...each, outcome: 'skipped', message: `inconclusive, as ${why}; ${each.message}` };
   });
   for (const message of run.lawsBroken) {
@@ -81,10 +84,12 @@ function comparisonCase(section: string, comparison: ComparisonResult): TestCase
   return { name: `${section}: ${comparison.text}`, outcome, message: sides(comparison) };
 }
 
-function invariantCase({ name: invariant, verdict, at, who, why }: InvariantResult): TestCase {
-  const name = `invariant: ${invariant}`;
+function invariantCase(invariant: InvariantResult, { estimated }: RunResult): TestCase {
+  const { verdict, at, who, why } = invariant;
+  const name = `invariant: ${invariant.name}`;
+  const unobserved = estimated ? 'not violated in the windows of --fast' : 'never exercised';
   if (verdict === 'held') return { name, outcome: 'passed', message: 'never violated' };
-  if (verdict === 'not observed') return { name, outcome: 'skipped', message: 'never exercised' };
+  if (verdict === 'not observed') return { name, outcome: 'skipped', message: unobserved };
   const message = `violated at ${formatSeconds(at!)}: ${who}: ${why}`;
   return { name, outcome: 'failure', message };
 }

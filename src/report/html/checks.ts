@@ -1,6 +1,6 @@
 /** Each variant's checks, claims, event log and lost commits. */
 import { checksOf } from '../../measure/checks.ts';
-import type { RunResult } from '../../measure/result.ts';
+import type { ComparisonResult, RunResult } from '../../measure/result.ts';
 import { withoutRepetitions } from '../story.ts';
 import { formatCount } from '../units.ts';
 import { INVARIANT_LABELS, outcomeOf, sides } from '../verdicts.ts';
@@ -11,6 +11,7 @@ import { detailed, type Shown, sign } from './shown.ts';
 const MOST_EVENTS = 200;
 const MOST_LOSSES = 50;
 const MOST_BYTES = 250_000;
+const UNDECIDED = html`<span class="doubtful">?</span>`;
 
 /** With several seeds, a variant is shown with the first that did not pass, if there is one. */
 export function checks(all: readonly Shown[], title: string): Markup | null {
@@ -55,11 +56,21 @@ ${comparisons(run)}${claims(run)}${events(run)}${losses(run)}</details>
 
 function comparisons(run: RunResult): Markup {
   const { observe, invariants } = run;
+  const isUndecided = ({ holds, reason }: ComparisonResult) =>
+    !holds && reason !== undefined && run.verdict === 'inconclusive';
   const compared = [...observe, ...checksOf(run)].map((each) =>
-    row(judged(each.holds), html`<code>${each.text}</code>`, sides(each)),
+    row(
+      isUndecided(each) ? UNDECIDED : judged(each.holds),
+      html`<code>${each.text}</code>`,
+      sides(each),
+    ),
   );
   const promises = invariants.map(({ name, verdict, why }) =>
-    row(judged(verdict === 'held'), name, why ?? INVARIANT_LABELS[verdict]),
+    row(
+      verdict === 'not observed' ? UNDECIDED : judged(verdict === 'held'),
+      name,
+      why ?? INVARIANT_LABELS[verdict],
+    ),
   );
   return html`<table class="checks">${compared}${promises}</table>`;
 }

@@ -65,7 +65,7 @@ function factsOf(report: Report): string {
   const { scenario, runs } = report;
   const seeds = [...new Set(runs.map(({ seed }) => seed))];
   return [
-    ...(scenario.title === undefined ? [] : [scenario.name]), // otherwise the name is the heading
+    ...((scenario.title ?? scenario.name) === scenario.name ? [] : [scenario.name]), // not twice
     seeds.length === 1 ? `seed ${seeds[0]}` : `${seeds.length} seeds starting at ${seeds[0]}`,
     `${lengthsOf(runs)} simulated`,
     ...warmupOf(report),
