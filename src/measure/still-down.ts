@@ -17,8 +17,9 @@ export function stillDownWarnings(metrics: Metrics, outages: readonly Outage[]):
     const prefix = group === undefined ? '' : `clients.${group}.`;
     const of = (metric: string) => metrics[prefix + metric] ?? 0;
     const cause = outageCause(outages, kind);
-    // A session that holds one long transaction open is not an outage.
-    if (!cause && !of(`latency.${kind}.count`) && !of('errors') && of('unfinished') <= 1) return [];
+    // A single transaction, whether it is still open or was cancelled, is not an outage.
+    if (!cause && !of(`latency.${kind}.count`) && failedAttempts(metrics, prefix, kind) <= 1)
+      return [];
     const whose = group === undefined ? `${kind}s` : `${kind}s of the clients ${group}`;
     const unfinished = of('unfinished');
     const left =
@@ -31,6 +32,18 @@ export function stillDownWarnings(metrics: Metrics, outages: readonly Outage[]):
         `${cause ?? symptom(metrics, prefix)}. ${left}, and the downtime is a lower bound`,
     ];
   });
+}
+
+/** Counts the errors and unfinished transactions of the groups under `prefix` that are down. */
+function failedAttempts(metrics: Metrics, prefix: string, kind: string): number {
+  const suffix = `outage.${kind}.ongoing`;
+  const down = Object.keys(metrics)
+    .filter((name) => name.startsWith(prefix || 'clients.') && name.endsWith(suffix))
+    .flatMap((name) => (metrics[name] ? [name.slice(0, -suffix.length)] : []));
+  return (down.length > 0 ? down : [prefix]).reduce(
+    (sum, each) => sum + (metrics[`${each}errors`] ?? 0) + (metrics[`${each}unfinished`] ?? 0),
+    0,
+  );
 }
 
 /** Explains the latest outage that has not ended; null if there is none. */
