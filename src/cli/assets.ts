@@ -11,8 +11,8 @@ export const SCRIPTS = {
 export const ROOT = new URL('../../', import.meta.url);
 export const ASSETS = new URL('dist/assets/', ROOT);
 
-/** Returns a bundled script, or the style sheets that it imports. */
-export function asset(name: `${keyof typeof SCRIPTS}.${'js' | 'css'}`): string {
+/** Returns a bundled script, the style sheets that it imports, or the course's scenarios. */
+export function asset(name: `${keyof typeof SCRIPTS}.${'js' | 'css'}` | 'course.json'): string {
   return readFileSync(new URL(name, ASSETS), 'utf8');
 }
 

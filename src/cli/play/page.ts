@@ -55,11 +55,19 @@ export async function scenarioPage(file: string, options: PageOptions, io: Io): 
 export function coursePage({ variant, set, seed }: PageOptions, io: Io): Page {
   if (variant !== undefined || set !== undefined || seed !== undefined)
     return wrong('--variant, --set and --seed need a scenario: pgherd play FILE');
-  const bundled = bundledScenarios(io.scenarios);
-  const inputs = [...new Set(LESSONS.map(({ scenario }) => bundled.get(scenario)!))];
-  const scenarios = inputs.map((file) => packSource({ file, text: readFileSync(file, 'utf8') }));
+  const scenarios: PackedScenario[] = JSON.parse(asset('course.json'));
   const data = { version: io.version, scenarios, lessons: LESSONS, variants: [], seed: null };
-  return { ok: true, html: render(data), inputs };
+  return { ok: true, html: render(data), inputs: courseFiles(io.scenarios) };
+}
+
+/** Packs the lessons' scenarios from the folder of bundled scenarios. The build stores them. */
+export function packCourse(folder: string): PackedScenario[] {
+  return courseFiles(folder).map((file) => packSource({ file, text: readFileSync(file, 'utf8') }));
+}
+
+function courseFiles(folder: string): string[] {
+  const bundled = bundledScenarios(folder);
+  return [...new Set(LESSONS.map(({ scenario }) => bundled.get(scenario)!))];
 }
 
 /** Packs a valid scenario whose plans are in `source` or in a cache. */

@@ -1,8 +1,4 @@
-/**
- * The entry point of the player's page.
- *
- * @license The page bundles Preact, Copyright (c) 2015-present Jason Miller, MIT License.
- */
+/** The entry point of the player's page. */
 import { h, render } from 'preact';
 import { readPlayerData } from '../client.ts';
 import { ROOT_ID } from '../protocol.ts';

@@ -1,0 +1,25 @@
+/** Collects the licences of the libraries in a browser bundle, which every page must carry. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+const PACKAGE = /^.*node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/;
+
+/** Returns a comment with the licence of each package that one of `files` belongs to. */
+export function licenceComment(files: readonly string[]): string {
+  const notices = new Map<string, string>();
+  for (const file of files) {
+    const [folder, name] = PACKAGE.exec(file) ?? [];
+    if (folder && name && !notices.has(name)) notices.set(name, licenceOf(folder, file));
+  }
+  const text = [...notices].map(([name, licence]) => `${name}\n\n${licence.trim()}`).join('\n\n');
+  return `/*! Bundled libraries:\n\n${text.replaceAll('*/', '* /')}\n*/\n`;
+}
+
+/** Returns a package's licence file, or else the notice at the top of its source `file`. */
+function licenceOf(folder: string, file: string): string {
+  const name = readdirSync(folder).find((each) => /^licen[cs]e/i.test(each));
+  if (name) return readFileSync(join(folder, name), 'utf8');
+  const [head] = /^(?:\/\/.*\n|\n)*/.exec(readFileSync(file, 'utf8'))!;
+  if (!head.includes('Copyright')) throw new Error(`${folder}: no licence found`);
+  return head.replace(/^\/\/ ?/gm, '');
+}
