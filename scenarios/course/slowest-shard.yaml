@@ -8,7 +8,7 @@ lesson: |
 
   `fan-out` shows the cost of visiting every partition within one server.
 seed: 1
-duration: 30s
+duration: 20s
 warmup: 1s
 
 network:
@@ -31,7 +31,7 @@ workload:
       \set last :aid + 99
       SELECT abalance FROM pgbench_accounts WHERE aid BETWEEN :aid AND :last;
   clients:
-    app: {zone: a, count: 16, rate: 40/s, run: lookup}
+    app: {zone: a, count: 48, rate: 200/s, run: lookup}
 
 faults:
   - {at: 5s, slow_network: {between: [a, shard-2], delay: 50ms}}

@@ -9,7 +9,7 @@ import {
   type WorkerRequest,
 } from './protocol.ts';
 
-/** Workers that have finished a run. Their code is compiled and optimized already. */
+/** Workers without a run. Their code is loaded already. */
 const idle: Worker[] = [];
 let workerUrl: string | undefined;
 
@@ -47,6 +47,11 @@ export function startRun(
   };
   worker.postMessage({ scenario, run } satisfies WorkerRequest);
   return cancel;
+}
+
+/** Loads the simulator for `count` runs that are likely to follow. */
+export function prepareWorkers(count: number): void {
+  while (idle.length < count) idle.push(newWorker());
 }
 
 /** A page that was opened from a file may start workers only from a Blob. */

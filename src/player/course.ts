@@ -1,4 +1,4 @@
-/** The lessons of the course. test/player/course.test.ts checks each answer by simulation. */
+/** The lessons of the course. test/player/course.slow.test.ts simulates each answer. */
 import type { Lesson } from './protocol.ts';
 
 const LOST = { label: 'acknowledged commits lost', metric: 'commits.lost' };
@@ -26,12 +26,15 @@ export const LESSONS: readonly Lesson[] = [
       { variant: 'base', label: 'synchronous_commit = off' },
       { variant: 'local', label: 'synchronous_commit = local' },
     ],
-    watch: 'Pause just before 10 s and compare the commits at risk on the two sides.',
+    watch:
+      "Before 10 s, watch the end of the primary's WAL bar. Its pale part is not yet on disk, " +
+      'and a power failure erases it.',
     figures: [LOST, WRITE_LATENCY],
     explanation:
       'Recovery can replay only the WAL that reached the disk. With off, the client is told ' +
       'before the WAL writer flushes its commit. With local, it waits for that flush, which is ' +
-      'enough as long as the same server comes back.',
+      'enough as long as the same server comes back. Commits count as at risk until the standby ' +
+      'has them too.',
     experiment: {
       side: 1,
       path: 'postgresql.synchronous_commit',
@@ -63,7 +66,8 @@ export const LESSONS: readonly Lesson[] = [
     explanation:
       'The new primary has only the WAL that it received. An asynchronous primary keeps ' +
       'acknowledging commits while it is cut off. A synchronous one makes them wait, so no ' +
-      'client is told of a commit that the standby lacks. Every write pays a round trip for that.',
+      'client is told of a commit that the standby lacks. Every write pays a round trip for ' +
+      'that. After the failover no standby is left, so new commits are at risk on both sides.',
     experiment: {
       side: 0,
       path: 'faults.1.at',
@@ -127,7 +131,7 @@ export const LESSONS: readonly Lesson[] = [
       { variant: 'base', label: 'No timeout' },
       { variant: 'timeout', label: 'Idle transactions end after 2 s' },
     ],
-    watch: 'From 5 s, watch the age of the xmin horizon.',
+    watch: 'From 5 s, watch how long xmin is held, and the number of dead tuples.',
     figures: [
       { label: 'most dead rows', metric: 'servers.main.tables.pgbench_tellers.dead_tuples.max' },
       { label: 'oldest xmin horizon', metric: 'servers.main.xmin_horizon.age.max' },
@@ -196,7 +200,7 @@ export const LESSONS: readonly Lesson[] = [
       { variant: 'base', label: '3 members' },
       { variant: 'four', label: '4 members' },
     ],
-    watch: 'From 30 s, watch whether etcd has a leader, and whether the standby is promoted.',
+    watch: "From 30 s, watch pg1's lease run out, and whether pg2 is promoted then.",
     figures: [FAILOVERS, DOWNTIME],
     explanation:
       'etcd needs more than half of all its members. Two of three is a majority, but two of ' +
@@ -227,7 +231,8 @@ export const LESSONS: readonly Lesson[] = [
       { variant: 'base', label: 'checkpoint_timeout = 30s' },
       { variant: 'longer', label: 'checkpoint_timeout = 90s' },
     ],
-    watch: 'Watch how fast the WAL position advances just after each checkpoint begins.',
+    watch: 'In the chart, watch the rate of WAL just after each checkpoint begins.',
+    chart: 'WAL write rate',
     figures: [
       { label: 'WAL written', metric: 'servers.main.wal.bytes' },
       { label: 'full-page images', metric: 'servers.main.wal.fpi' },
@@ -272,7 +277,7 @@ export const LESSONS: readonly Lesson[] = [
     explanation:
       'A pool works because each transaction holds a connection only briefly. Thirty slow ' +
       'queries hold all thirty connections, and every other client waits for one, however idle ' +
-      'the server is.',
+      'the server is. The errors at the end are clients that reached query_wait_timeout.',
     experiment: {
       side: 1,
       path: 'pgbouncer.pool.pool_per',
@@ -298,7 +303,8 @@ export const LESSONS: readonly Lesson[] = [
       { variant: 'base', label: 'One shard per query' },
       { variant: 'every-shard', label: 'All shards per query' },
     ],
-    watch: 'Open the latency chart, and compare the two sides from 5 s.',
+    watch: 'From 5 s, compare the two sides in the chart of the median latency (p50).',
+    chart: 'Latency, p50',
     figures: [
       { label: 'median latency', metric: 'latency.p50' },
       { label: 'p99 latency', metric: 'latency.p99' },
@@ -306,7 +312,7 @@ export const LESSONS: readonly Lesson[] = [
     explanation:
       'A query that fans out is finished only when its slowest shard has answered. One slow ' +
       'shard therefore delays a quarter of the single-shard queries, but every query that fans ' +
-      'out.',
+      'out. The spikes in the chart are moments when most queries happened to need that shard.',
     experiment: {
       side: 1,
       path: 'servers.shard.replicas',
@@ -321,7 +327,7 @@ export const LESSONS: readonly Lesson[] = [
     setup:
       'At 8 s the replica stops receiving WAL from the primary. At 10 s the primary is lost for ' +
       'good, and at 11 s the replica is promoted. One cluster uses local disks. The other keeps ' +
-      'its WAL on three safekeepers, as Neon does.',
+      'its WAL on three safekeepers, as Neon does. Only the writers reconnect to the new primary.',
     question: 'Which cluster loses the commits of the last two seconds?',
     choices: [
       'Only the one with local disks',

@@ -12,6 +12,10 @@ export interface RevealedFigure {
 export function revealedFigures(lesson: Lesson, results: readonly RunResult[]): RevealedFigure[] {
   return lesson.figures.map(({ label, metric }) => ({
     label,
-    values: results.map(({ metrics }) => formatValue(metrics[metric], unitOf(metric))),
+    values: results.map(({ metrics }) => {
+      // An outage that lasts to the end of the run would have been longer in a longer run.
+      const bound = metrics[`${metric}.ongoing`] ? '≥ ' : '';
+      return bound + formatValue(metrics[metric], unitOf(metric));
+    }),
   }));
 }

@@ -3,6 +3,7 @@ import type { RunResult } from '../../src/measure/result.ts';
 import { LESSONS } from '../../src/player/course.ts';
 import { prepareRun } from '../../src/player/prepare.ts';
 import { revealedFigures } from '../../src/player/reveal.ts';
+import { timeSection } from '../../src/report/charts/over-time.ts';
 import { bundled, packed, play } from './play.ts';
 
 type Metric = (name: string) => number;
@@ -54,6 +55,9 @@ const CHOICES: Record<string, (left: Metric, right: Metric) => boolean[]> = {
   },
 };
 
+/** In the other lessons, at most one transaction is cancelled, which is no outage. */
+const ENDS_IN_OUTAGE = ['quorums', 'pooling', 'separated-storage'];
+
 function metricOf({ metrics }: RunResult): Metric {
   return (name) => {
     expect(metrics[name], name).toBeTypeOf('number');
@@ -69,6 +73,12 @@ describe.each(LESSONS)('the lesson $id', (lesson) => {
     const truths = CHOICES[lesson.id]!(metricOf(results[0]!), metricOf(results[1]!));
     expect(truths).toEqual(lesson.choices.map((_, i) => i === lesson.answer));
     expect(results.map(({ verdict }) => verdict)).toEqual(['held', 'held']);
+    const stillDown = results.flatMap(({ warnings }) => warnings.join().match(/still down/) ?? []);
+    expect(stillDown.length > 0).toBe(ENDS_IN_OUTAGE.includes(lesson.id));
+    if (lesson.chart) {
+      const titles = timeSection(results).charts.map(({ title }) => title);
+      expect(titles).toContainEqual(expect.stringMatching(`^${lesson.chart}`));
+    }
     for (const { values } of revealedFigures(lesson, results))
       expect(values).toEqual([expect.stringMatching(/\d/), expect.stringMatching(/\d/)]);
   });

@@ -22,7 +22,7 @@ const SCENARIO = {
   seed: 7,
   duration: '20s',
   warmup: '1s',
-  network: { zones: { a: 'us-east-1', b: 'us-east-1' } },
+  network: { zones: { a: HOSTILE, b: HOSTILE } },
   servers: { pg1: { zone: 'a' }, pg2: { zone: 'b', standby_of: 'pg1' } },
   workload: {
     pgbench: { scale: 1 },
@@ -57,7 +57,7 @@ const LESSON: Lesson = {
 };
 
 const folder = mkdtempSync(join(tmpdir(), 'pgherd-player-'));
-const [file, exported] = [join(folder, 'pair.yaml'), join(folder, 'pair.html')];
+const [file, exported] = [join(folder, '<img class=injected>.yaml'), join(folder, 'pair.html')];
 let browser: Browser;
 let opened: Awaited<ReturnType<typeof openPage>>;
 let runs: { digest: string; metrics: Record<string, number> }[];

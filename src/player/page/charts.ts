@@ -11,7 +11,13 @@ import { select } from './widgets.ts';
 const HEIGHT = 175;
 const CLEAR_RATIO = 1.5;
 
-export function Charts({ playback }: { readonly playback: Playback }) {
+interface ChartsProps {
+  readonly playback: Playback;
+  /** The start of the title of the chart to show until the user selects one. */
+  readonly first: string | undefined;
+}
+
+export function Charts({ playback, first }: ChartsProps) {
   const results = resultsOf(playback);
   const [title, setTitle] = useState('');
   const charts = useMemo(() => {
@@ -21,7 +27,10 @@ export function Charts({ playback }: { readonly playback: Playback }) {
     return section.charts.map((chart) => ({ ...chart, marks: section.marks }));
   }, [results?.[0], results?.[1]]);
   const chart =
-    charts.find((each) => each.title === title) ?? charts.find(sidesDiffer) ?? charts[0];
+    charts.find((each) => each.title === title) ??
+    charts.find((each) => first !== undefined && each.title.startsWith(first)) ??
+    charts.find(sidesDiffer) ??
+    charts[0];
   if (!results) return noResults(playback);
   if (!chart) return h('p', { class: 'why' }, 'This run has no time series.');
   const titles = charts.map((each) => [each.title, each.title] as const);

@@ -1,6 +1,7 @@
 /** The course: the list of lessons, and the lesson that the address's fragment names. */
 import { h } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
+import { prepareWorkers } from '../client.ts';
 import type { Lesson, PlayerData } from '../protocol.ts';
 import { LessonView } from './lesson-view.ts';
 
@@ -19,6 +20,7 @@ export function Course({ data }: { readonly data: PlayerData }) {
   const lesson = data.lessons.find(({ id }) => `#${id}` === fragment);
   useEffect(() => {
     document.title = lesson ? `${lesson.title} · pgherd course` : 'pgherd course';
+    if (!lesson) prepareWorkers(2);
   }, [lesson]);
   if (!lesson) return lessonList(data.lessons, predictions);
   return h(LessonView, {

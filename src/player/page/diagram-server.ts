@@ -154,7 +154,8 @@ function leaseShapes(
 ): Shape[] {
   const y = height - 12;
   const lease = frame.leases.find(({ holder }) => holder === node.id);
-  const agent = frame.hosts[node.hosts[0]!] ? undefined : frame.daemons[node.agentTarget ?? ''];
+  const isHostDown = Object.hasOwn(frame.hosts, node.hosts[0]!);
+  const agent = isHostDown ? undefined : frame.daemons[node.agentTarget ?? ''];
   const agentNote = agent && `${node.agentTarget!.slice(node.id.length + 1)} ${agent}`;
   if (!lease || lease.ttl === null || lease.expiresAt === null) {
     if (agentNote) return [text(agentNote, [PADDING, y], width, 14.5, 't-bad')];

@@ -12,17 +12,19 @@ interface DockProps {
   readonly playback: Playback;
   /** The panel with the lesson or the results. */
   readonly firstPanel: ComponentChildren;
+  /** The start of the title of a chart to open with. */
+  readonly chart?: string | undefined;
   /** A change to suggest above the settings. */
   readonly suggestion?: ComponentChildren;
 }
 
 /** Hiding the panels enlarges the diagrams. They come back when the run first ends. */
-export function Dock({ playback, firstPanel, suggestion }: DockProps) {
+export function Dock({ playback, firstPanel, chart, suggestion }: DockProps) {
   const [isHidden, setHidden] = useState(false);
   useEffect(() => setHidden(false), [playback.hasEnded]);
   const details = {
     Events: () => h(EventLog, { playback }),
-    Charts: () => h(Charts, { playback }),
+    Charts: () => h(Charts, { playback, first: chart }),
   };
   const toggle = button(isHidden ? 'Show panels' : 'Hide panels', () => setHidden(!isHidden), {
     class: 'toggle',
@@ -35,7 +37,7 @@ export function Dock({ playback, firstPanel, suggestion }: DockProps) {
       'div',
       { class: 'dock', hidden: isHidden },
       firstPanel,
-      h(Panel, { views: details }),
+      h(Panel, { views: details, preferred: chart ? 'Charts' : 'Events' }),
       h(Panel, { views: { 'Change a setting': () => h(Settings, { playback, suggestion }) } }),
     ),
   );

@@ -44,6 +44,7 @@ export function LessonView({ data, lesson, prediction, onPredict }: LessonProps)
       ? h(Question, { lesson, onPredict })
       : h(Dock, {
           playback,
+          chart: lesson.chart,
           firstPanel: lessonPanel(playback, lesson, prediction),
           suggestion: playback.hasEnded && h(Experiment, { playback, lesson }),
         }),

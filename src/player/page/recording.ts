@@ -1,8 +1,14 @@
-import type { RunEvent, RunResult } from '../../measure/result.ts';
+import type { RunEvent, RunMark, RunResult } from '../../measure/result.ts';
 import type { Frame } from '../frame-model.ts';
 import type { RunStart, WorkerReply } from '../protocol.ts';
 
 const secondOf = (frame: Frame): number => frame.at / 1e9;
+
+/** The run's own events leave out checkpoints. */
+function checkpointEvents({ t, kind, server, reason, count }: RunMark): RunEvent[] {
+  const what = count === 1 ? `a ${reason} checkpoint begins` : `${count} ${reason} checkpoints`;
+  return kind === 'checkpoint' ? [{ t, kind, text: `${server}: ${what}` }] : [];
+}
 
 /** Everything that the worker has sent about one run. Times are in seconds. */
 export class Recording {
@@ -23,7 +29,8 @@ export class Recording {
       if (reply.events.length > 0) this.events = this.events.concat(reply.events);
     } else if (reply.kind === 'finished') {
       this.result = reply.result;
-      this.events = reply.result.events;
+      const { events, marks = [] } = reply.result;
+      this.events = [...events, ...marks.flatMap(checkpointEvents)].sort((a, b) => a.t - b.t);
     } else if (reply.kind === 'problems') this.problems = reply.problems;
   }
 
