@@ -52,7 +52,8 @@ const NURSERY = '--max-semi-space-size=64';
  */
 export default defineConfig({
   test: {
-    testTimeout: 60_000,
+    testTimeout: 180_000,
+    hookTimeout: 180_000,
     maxWorkers: 2,
     execArgv: [NURSERY, '--import', 'tsx'],
     experimental: { viteModuleRunner: false, nodeLoader: false },

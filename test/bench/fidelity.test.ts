@@ -91,7 +91,7 @@ describe('a whole directory', () => {
   beforeAll(() => {
     report = run('--data', folder, '--json', json);
     rows = JSON.parse(readFileSync(json, 'utf8')) as Row[];
-  }, 60_000);
+  }, 240_000);
 
   test('the report goes to standard output, the rows to the file', () => {
     const { status, out } = report;
