@@ -149,6 +149,7 @@ export class DrawnChart {
     this.plot = plot;
     plot.over.append(this.cursor);
     this.logButton.ariaPressed = String(isLog);
+    this.logButton.textContent = isLog ? 'log scale' : 'linear scale';
     // uPlot computes its scales in a microtask.
     queueMicrotask(() => {
       for (const key of ['x', 'y'])
