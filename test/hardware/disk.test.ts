@@ -93,9 +93,12 @@ describe('one request', () => {
 
   it('has the median and p99 of its distribution', () => {
     const law = { kind: 'log-normal', median: 0.7 * MS, p99: 1.8 * MS } as const;
-    const device = disk({ read: law, queueDepth: 1_000_000 });
+    const sim = new Simulation(1);
+    const random = sim.random('disk');
+    // A request costs time in proportion to the queue depth, so each draw gets an idle disk.
+    const read = () => new Disk(sim, random, spec({ read: law })).submit('read', 8192);
     const n = 200_000;
-    const drawn = Float64Array.from({ length: n }, () => device.submit('read', 8192)).sort();
+    const drawn = Float64Array.from({ length: n }, read).sort();
     // the standard error of a quantile: sqrt(p(1-p)/n) / density; four of them
     const sigma = Math.log(1.8 / 0.7) / 2.3263479;
     const band = (p: number, z: number) => {
