@@ -66,7 +66,7 @@ export const LESSONS: readonly Lesson[] = [
     explanation:
       'The new primary has only the WAL that it received. An asynchronous primary keeps ' +
       'acknowledging commits while it is cut off. A synchronous one makes them wait, so no ' +
-      'client is told of a commit that the standby lacks. Every write pays a round trip for ' +
+      'commit is acknowledged before the standby has it. Every write pays a round trip for ' +
       'that. After the failover no standby is left, so new commits are at risk on both sides.',
     experiment: {
       side: 0,

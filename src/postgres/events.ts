@@ -68,7 +68,7 @@ export class PostgresEvents {
   readonly rows = new RowEvents();
   /** Receives every statement that a client backend ends. It is not part of the digest. */
   statementObserver: StatementObserver | null = null;
-  /** Told of each statement's start and end, as long as there is a `statementObserver`. */
+  /** Probes called at each statement's start and end, if `statementObserver` is set. */
   readonly statementProbes: StatementProbe[] = [];
 
   constructor(trace: Trace) {
