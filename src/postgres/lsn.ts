@@ -5,9 +5,6 @@
 export type Lsn = number;
 
 export const WAL_PAGE_BYTES = 8192;
-export const DEFAULT_WAL_SEGMENT_BYTES = 16 * 1024 * 1024;
-/** The default, except within `withWalSegmentBytes`. Do not derive module constants from it. */
-export let WAL_SEGMENT_BYTES = DEFAULT_WAL_SEGMENT_BYTES;
 /** Header size of a segment's first page (access/xlog_internal.h). */
 export const LONG_HEADER_BYTES = 40;
 const SHORT_HEADER_BYTES = 24;
@@ -15,40 +12,27 @@ const SHORT_HEADER_BYTES = 24;
 /** The first insert position of a new cluster: initdb leaves a little over one segment. */
 export const FIRST_LSN: Lsn = 0x1500000;
 
-/**
- * Calls `action` with another segment size, like a Postgres built with one. `action` must be
- * synchronous, and must both build and finish every simulation that it uses.
- */
-export function withWalSegmentBytes<Value>(bytes: number, action: () => Value): Value {
-  const before = WAL_SEGMENT_BYTES;
-  WAL_SEGMENT_BYTES = bytes;
-  try {
-    return action();
-  } finally {
-    WAL_SEGMENT_BYTES = before;
-  }
-}
-
 export function formatLsn(lsn: Lsn): string {
   const high = Math.floor(lsn / 0x100000000);
   return `${high.toString(16).toUpperCase()}/${(lsn >>> 0).toString(16).toUpperCase()}`;
 }
 
 /** The name of a segment's file (xlog_internal.h:XLogFileName). */
-export function walFileName(timeline: number, segment: number): string {
+export function walFileName(timeline: number, segment: number, segmentBytes: number): string {
+  const perFourGiB = Math.floor(0x100000000 / segmentBytes);
   const part = (value: number) => value.toString(16).toUpperCase().padStart(8, '0');
-  return part(timeline) + part(Math.floor(segment / 256)) + part(segment % 256);
+  return part(timeline) + part(Math.floor(segment / perFourGiB)) + part(segment % perFourGiB);
 }
 
 /**
  * The position after a record of `bytes` bytes. Records are aligned to 8 bytes, and each new page
  * starts with a header (xlog.c:XLogBytePosToEndRecPtr).
  */
-export function advance(from: Lsn, bytes: number): Lsn {
+export function advance(from: Lsn, bytes: number, segmentBytes: number): Lsn {
   let left = (bytes + 7) & ~7;
   let at = from;
   for (;;) {
-    if (at % WAL_PAGE_BYTES === 0) at += headerBytes(at);
+    if (at % WAL_PAGE_BYTES === 0) at += headerBytes(at, segmentBytes);
     const room = WAL_PAGE_BYTES - (at % WAL_PAGE_BYTES);
     if (left <= room) return at + left;
     left -= room;
@@ -56,6 +40,6 @@ export function advance(from: Lsn, bytes: number): Lsn {
   }
 }
 
-function headerBytes(pageStart: Lsn): number {
-  return pageStart % WAL_SEGMENT_BYTES === 0 ? LONG_HEADER_BYTES : SHORT_HEADER_BYTES;
+function headerBytes(pageStart: Lsn, segmentBytes: number): number {
+  return pageStart % segmentBytes === 0 ? LONG_HEADER_BYTES : SHORT_HEADER_BYTES;
 }

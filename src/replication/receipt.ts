@@ -35,10 +35,12 @@ export class Receipt {
   private seen: Lsn;
   private segment = -1;
   private readonly aheadBytes: number;
+  private readonly segmentBytes: number;
 
   constructor(standby: ReceivingStandby, position: Lsn) {
     const { settings, clock } = standby;
     this.standby = standby;
+    this.segmentBytes = settings.wal_segment_size;
     this.seen = position;
     this.at = clock.now;
     const prefetches = (settings['recovery_prefetch'] || 'off') !== 'off'; // 15 and later
@@ -61,10 +63,10 @@ export class Receipt {
   /** Updates the receipt time before replaying the WAL after `position`. */
   update(position: Lsn): void {
     const read = Math.min(this.seen, position + this.aheadBytes);
-    if (this.segment >= 0) this.open(segmentOf(read)); // the next file
+    if (this.segment >= 0) this.open(segmentOf(read, this.segmentBytes)); // the next file
     if (read < this.seen) return;
     const { flushed, isStreaming, clock } = this.standby;
-    if (!isStreaming) this.open(segmentOf(position));
+    if (!isStreaming) this.open(segmentOf(position, this.segmentBytes));
     else {
       if (flushed > read && this.chunkStart <= read) {
         this.at = clock.now;

@@ -15,8 +15,7 @@
  */
 import { PAGE_BYTES } from '../postgres/buffers/page.ts';
 import { isSince, named } from '../postgres/guc/settings.ts';
-import { formatLsn, type Lsn, WAL_SEGMENT_BYTES } from '../postgres/lsn.ts';
-import { segmentOf } from '../postgres/wal/retention.ts';
+import { formatLsn, type Lsn } from '../postgres/lsn.ts';
 import {
   type CheckpointRecord,
   changedSince,
@@ -95,13 +94,14 @@ function nothing(instance: Instance): null {
 /** Restores WAL back to the common checkpoint (--restore-target-wal). Returns an error or null. */
 function* fetchMissing(instance: Instance, { lsn }: CheckpointRecord): Working<string | null> {
   const { wal, archive, settings, context } = instance.server;
-  for (let segment = wal.segments.first - 1; segment >= segmentOf(lsn); segment--) {
+  for (let segment = wal.segments.first - 1; segment >= wal.segmentOf(lsn); segment--) {
     const command = settings.restore_command !== '' ? archive : null;
-    const end: Lsn = (segment + 1) * WAL_SEGMENT_BYTES;
-    if (!command?.hasBefore(wal.branch, segment) || !command.isReachable(context.sim.now)) {
+    const end: Lsn = (segment + 1) * wal.segmentBytes;
+    const isArchived = command?.hasBefore(wal.branch, segment, wal.segmentBytes);
+    if (!command || !isArchived || !command.isReachable(context.sim.now)) {
       return `could not find previous WAL record at ${formatLsn(end)}`;
     }
-    yield context.sim.hold(command.duration(WAL_SEGMENT_BYTES));
+    yield context.sim.hold(command.duration(wal.segmentBytes));
   }
   return null;
 }

@@ -10,14 +10,13 @@
  * the disk space used by the copy.
  */
 import { MICROSECOND, MILLISECOND } from '../kernel/index.ts';
-import { WAL_PAGE_BYTES, WAL_SEGMENT_BYTES } from '../postgres/lsn.ts';
+import { WAL_PAGE_BYTES } from '../postgres/lsn.ts';
 import type { Server } from '../postgres/server.ts';
 
 /** Kernel CPU time to add a page to the page cache, excluding the read and the write. */
 const NEW_PAGE = 4 * MICROSECOND;
 /** Kernel CPU time to write a page back. */
 const PAGE_WRITTEN_BACK = 2 * MICROSECOND;
-const PAGES = WAL_SEGMENT_BYTES / WAL_PAGE_BYTES;
 /** CPU time to stop the walreceiver, scan for unlogged tables and signal the postmaster. */
 const STATE_CHANGES = 10 * MILLISECOND;
 
@@ -43,11 +42,12 @@ const AFTER_COPY =
 export function* switchTimeline({ host, group, settings, costs, storage }: Server) {
   yield host.cpu.serve(STATE_CHANGES, group);
   if (storage.isSeparated) return; // there is no segment to copy
+  const pages = settings.wal_segment_size / WAL_PAGE_BYTES;
   if (settings.fsync) for (let i = 0; i < BEFORE_COPY; i++) yield host.disk.fsync();
-  yield host.cpu.serve(PAGES * (costs.pageRead + costs.pageWrite + NEW_PAGE), group);
+  yield host.cpu.serve(pages * (costs.pageRead + costs.pageWrite + NEW_PAGE), group);
   if (!settings.fsync) return;
-  yield host.cpu.serve(PAGES * PAGE_WRITTEN_BACK, group);
-  yield host.disk.fsync(WAL_SEGMENT_BYTES);
+  yield host.cpu.serve(pages * PAGE_WRITTEN_BACK, group);
+  yield host.disk.fsync(settings.wal_segment_size);
   for (let i = 0; i < AFTER_COPY; i++) yield host.disk.fsync();
 }
 

@@ -18,9 +18,8 @@
  *   sleeps for wal_retrieve_retry_interval (once in 145 failovers, on busy cores).
  */
 import { type Nanoseconds, Signal } from '../kernel/index.ts';
-import { formatLsn, type Lsn, WAL_SEGMENT_BYTES } from '../postgres/lsn.ts';
+import { formatLsn, type Lsn } from '../postgres/lsn.ts';
 import { CPU } from '../postgres/waits.ts';
-import { segmentOf } from '../postgres/wal/retention.ts';
 import { type Branch, switchPoint } from '../postgres/wal/timeline.ts';
 import type { Instance } from './instance.ts';
 import {
@@ -91,8 +90,9 @@ export class WalSource {
 
   /** Whether WAL after `from` is ready to replay. */
   has(from: Lsn): boolean {
-    if (this.instance.server.wal.flushed.value <= from) return false;
-    const segment = segmentOf(from);
+    const { wal } = this.instance.server;
+    if (wal.flushed.value <= from) return false;
+    const segment = wal.segmentOf(from);
     if (segment === this.segment) return true;
     if (this.current !== 'stream' || !this.isStreaming || this.restarts) return false;
     this.segment = segment;
@@ -121,8 +121,9 @@ export class WalSource {
     this.isEnding = true;
     this.news.fire();
     while (!this.hasEnded) yield this.ended.wait();
-    const { branch, insertLsn } = this.instance.server.wal;
-    yield* this.restoreSegment(segmentOf(insertLsn)); // the last record is read once more
+    const { wal } = this.instance.server;
+    const { branch, insertLsn } = wal;
+    yield* this.restoreSegment(wal.segmentOf(insertLsn)); // the last record is read once more
     yield* this.restoreHistory(branch.timeline + 1);
     yield* this.restoreHistory(branch.timeline); // copied into the new history file
   }
@@ -132,8 +133,8 @@ export class WalSource {
     const { wal } = this.instance.server;
     this.target = wal.branch;
     yield* this.rescan(wal.redoLsn);
-    const last = segmentOf(wal.insertLsn);
-    for (let segment = segmentOf(wal.redoLsn); segment <= last; segment++) {
+    const last = wal.segmentOf(wal.insertLsn);
+    for (let segment = wal.segmentOf(wal.redoLsn); segment <= last; segment++) {
       if (!(yield* this.restoreSegment(segment))) return;
     }
   }
@@ -149,7 +150,7 @@ export class WalSource {
   }
 
   private *readFiles(from: Lsn): Working {
-    const segment = segmentOf(from);
+    const segment = this.instance.server.wal.segmentOf(from);
     yield* this.restoreSegment(segment);
     if (this.instance.server.wal.flushed.value > from) {
       this.segment = segment;
@@ -229,10 +230,10 @@ export class WalSource {
     if (settings.restore_command === '' || archive === null) return false;
     for (let branch: Branch | null = this.target; branch !== null; branch = branch.parent) {
       if (branch.timeline < wal.branch.timeline) break;
-      if (segment < segmentOf(branch.forkLsn)) continue;
+      if (segment < wal.segmentOf(branch.forkLsn)) continue;
       const has = archive.isReachable(context.sim.now) && archive.has(branch, segment);
       this.wait.now(RESTORE_COMMAND);
-      yield context.sim.hold(archive.duration(has ? WAL_SEGMENT_BYTES : 0));
+      yield context.sim.hold(archive.duration(has ? wal.segmentBytes : 0));
       this.wait.now(CPU);
       if (has) return yield* this.install(branch, segment);
     }
@@ -243,9 +244,9 @@ export class WalSource {
   private *install(branch: Branch, segment: number): Working<boolean> {
     const { server } = this.instance;
     const { wal, settings, host, context, index } = server;
-    const end = (segment + 1) * WAL_SEGMENT_BYTES;
+    const end = (segment + 1) * wal.segmentBytes;
     if (end > wal.insertLsn && !wal.receive(end)) return false; // no space left on device
-    if (settings.fsync) yield host.disk.fsync(WAL_SEGMENT_BYTES);
+    if (settings.fsync) yield host.disk.fsync(wal.segmentBytes);
     this.restored++;
     context.events.restored.emit(index, end);
     if (end <= wal.flushed.value) return true;

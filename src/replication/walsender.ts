@@ -14,16 +14,9 @@
 import type { WallClock } from '../hardware/clock.ts';
 import type { Endpoint, Packet } from '../hardware/tcp.ts';
 import { type Mailbox, type Nanoseconds, NEVER, type Process } from '../kernel/index.ts';
-import {
-  formatLsn,
-  type Lsn,
-  WAL_PAGE_BYTES,
-  WAL_SEGMENT_BYTES,
-  walFileName,
-} from '../postgres/lsn.ts';
+import { formatLsn, type Lsn, WAL_PAGE_BYTES, walFileName } from '../postgres/lsn.ts';
 import { HeldXid, NO_XID } from '../postgres/procarray/ordered-xids.ts';
 import type { Server } from '../postgres/server.ts';
-import { segmentOf } from '../postgres/wal/retention.ts';
 import type { ReplicationSlot, SlotOwner } from '../postgres/wal/slots.ts';
 import { type Branch, switchPoint } from '../postgres/wal/timeline.ts';
 import { holdFor } from './feedback.ts';
@@ -223,7 +216,7 @@ export class WalSender implements Candidate, SlotOwner {
     const { wal } = this.server;
     const { timeline } = branch;
     const end = switchPoint(wal.branch, branch);
-    const start = from - (from % WAL_SEGMENT_BYTES);
+    const start = from - (from % wal.segmentBytes);
     const point = `requested starting point ${formatLsn(start)}`;
     const position = `the WAL flush position of this server ${formatLsn(wal.flushed.value)}`;
     if (wal.branch.timeline < timeline) {
@@ -267,9 +260,9 @@ export class WalSender implements Candidate, SlotOwner {
    */
   private send(): boolean {
     const { wal, context } = this.server;
-    const segment = segmentOf(this.sent);
+    const segment = wal.segmentOf(this.sent);
     if (segment < wal.segments.first) {
-      const file = walFileName(wal.branch.timeline, segment);
+      const file = walFileName(wal.branch.timeline, segment, wal.segmentBytes);
       return this.refuse(`requested WAL segment ${file} has already been removed`);
     }
     const flushed = this.end;

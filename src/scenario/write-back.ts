@@ -12,7 +12,6 @@ import { exp, ln, SECOND, toSeconds } from '../kernel/index.ts';
 import type { WriteBackEstimate } from '../measure/result.ts';
 import { DIRTY_EXPIRE } from '../postgres/buffers/dirty-pages.ts';
 import { fileOf, PAGE_BYTES } from '../postgres/buffers/page.ts';
-import { WAL_SEGMENT_BYTES } from '../postgres/lsn.ts';
 import type { Server } from '../postgres/server.ts';
 import { firstTime } from '../postgres/steady/cycle.ts';
 import { checkpointSegments } from '../postgres/wal/retention.ts';
@@ -91,7 +90,7 @@ export function estimateWriteBack(
     imageRate * (growth > 0 ? (dirtyAt(time) - dirtyAt(now)) / growth : time - now);
   const walAt = (time: number) =>
     after.walBytes + (walRate - imageRate) * (time - now) + imagesUntil(time);
-  const allowed = checkpointSegments(settings) * WAL_SEGMENT_BYTES;
+  const allowed = checkpointSegments(settings) * settings.wal_segment_size;
   const timeout = toSeconds(settings.checkpoint_timeout);
   const cycle = firstTime(timeout, (time) => time > now && walAt(time) >= allowed);
   const buffers = storage.pool.size * storage.cache.oneOf;

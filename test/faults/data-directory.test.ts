@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { AdHocClient } from '../../src/faults/ad-hoc-client.ts';
 import { MINUTE, type Process, SECOND } from '../../src/kernel/index.ts';
 import { PAGE_BYTES } from '../../src/postgres/buffers/page.ts';
-import { WAL_SEGMENT_BYTES } from '../../src/postgres/lsn.ts';
 import { commitRecord, statement } from '../../src/workload/script.ts';
+import { WAL_SEGMENT_BYTES } from '../helpers/wal-segment.ts';
 import { type FaultyWorld, fault, faultyWorld, play, story } from './fixtures.ts';
 
 const PG1 = { server: 'pg1' };

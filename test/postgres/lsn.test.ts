@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { advance, FIRST_LSN, formatLsn, WAL_SEGMENT_BYTES } from '../../src/postgres/lsn.ts';
+import { advance, FIRST_LSN, formatLsn } from '../../src/postgres/lsn.ts';
+import { WAL_SEGMENT_BYTES } from '../helpers/wal-segment.ts';
 
 /** One byte after the other: a header where a page begins, then data. */
 function naiveAdvance(from: number, bytes: number): number {
@@ -33,7 +34,7 @@ describe('WAL positions', () => {
     fc.assert(
       fc.property(near, fc.integer({ min: 1, max: 30_000 }), (start, bytes) => {
         const from = legal(start);
-        expect(advance(from, bytes)).toBe(naiveAdvance(from, bytes));
+        expect(advance(from, bytes, WAL_SEGMENT_BYTES)).toBe(naiveAdvance(from, bytes));
       }),
       { numRuns: 2_000, seed: 1 },
     );
@@ -41,18 +42,18 @@ describe('WAL positions', () => {
 
   test('a record that fills a page ends before the next page’s header', () => {
     const page = 5 * 8192;
-    expect(advance(page, 8192 - 24)).toBe(page + 8192);
-    expect(advance(page + 8192, 8)).toBe(page + 8192 + 24 + 8);
+    expect(advance(page, 8192 - 24, WAL_SEGMENT_BYTES)).toBe(page + 8192);
+    expect(advance(page + 8192, 8, WAL_SEGMENT_BYTES)).toBe(page + 8192 + 24 + 8);
   });
 
   test('the first page of a segment has the long header of 40 bytes', () => {
-    expect(advance(2 * WAL_SEGMENT_BYTES, 8)).toBe(2 * WAL_SEGMENT_BYTES + 48);
+    expect(advance(2 * WAL_SEGMENT_BYTES, 8, WAL_SEGMENT_BYTES)).toBe(2 * WAL_SEGMENT_BYTES + 48);
   });
 
   test('consecutive records add only 8-byte alignment', () => {
     let at = FIRST_LSN;
-    for (let i = 0; i < 1000; i++) at = advance(at, 34);
-    expect(at).toBe(advance(FIRST_LSN, 40 * 1000));
+    for (let i = 0; i < 1000; i++) at = advance(at, 34, WAL_SEGMENT_BYTES);
+    expect(at).toBe(advance(FIRST_LSN, 40 * 1000, WAL_SEGMENT_BYTES));
   });
 
   test.each([

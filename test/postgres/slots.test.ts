@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { type Process, SECOND } from '../../src/kernel/index.ts';
-import { WAL_SEGMENT_BYTES } from '../../src/postgres/lsn.ts';
 import { safeWalBytes, segmentOf, walStatus } from '../../src/postgres/wal/retention.ts';
 import { type SlotOwner, slotNameError } from '../../src/postgres/wal/slots.ts';
+import { WAL_SEGMENT_BYTES } from '../helpers/wal-segment.ts';
 import { settingsOf, World } from '../helpers/world.ts';
 
 const MIB = 1 << 20;
@@ -121,7 +121,7 @@ describe('wal_status', () => {
     });
     const { slots, server, reserve, slot, write, checkpoint, world } = own;
     reserve('a');
-    const first = segmentOf(slot('a').restartLsn);
+    const first = segmentOf(slot('a').restartLsn, WAL_SEGMENT_BYTES);
     const seen: (string | null)[] = [];
     let atStart: string | null = null;
     world.events.checkpoint.observe(() => {
@@ -138,7 +138,7 @@ describe('wal_status', () => {
     expect(atStart, 'until the end of the checkpoint').toBe('unreserved');
     expect(slots.statusOf(slot('a'))).toBe('lost');
     expect(slot('a')).toMatchObject({ restartLsn: 0, invalidation: 'wal_removed' });
-    expect(server.wal.segments.first).toBe(segmentOf(server.wal.redoLsn));
+    expect(server.wal.segments.first).toBe(segmentOf(server.wal.redoLsn, WAL_SEGMENT_BYTES));
     expect(slots.safeBytesOf(slot('a'))).toBeNull();
   });
 });
@@ -164,7 +164,7 @@ describe('slots and checkpoints', () => {
     const own = stage({ settings: { checkpoint_timeout: 1e15 } });
     const { slots, server, reserve, slot, write, checkpoint, world } = own;
     reserve('a');
-    const first = segmentOf(slot('a').restartLsn);
+    const first = segmentOf(slot('a').restartLsn, WAL_SEGMENT_BYTES);
     write(3);
     // while it writes and fsyncs, the standby comes up
     const storage = server.checkpointer;

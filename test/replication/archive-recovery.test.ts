@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { MILLISECOND, type Process, SECOND } from '../../src/kernel/index.ts';
-import { WAL_SEGMENT_BYTES } from '../../src/postgres/lsn.ts';
 import { type ArchiveTarget, WalArchive } from '../../src/postgres/wal/archive.ts';
+import { WAL_SEGMENT_BYTES } from '../helpers/wal-segment.ts';
 import { World } from '../helpers/world.ts';
 
 const SMALL = { max_wal_size: 10 * WAL_SEGMENT_BYTES, min_wal_size: 2 * WAL_SEGMENT_BYTES };

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { type Process, SECOND } from '../../src/kernel/index.ts';
-import { WAL_SEGMENT_BYTES, walFileName } from '../../src/postgres/lsn.ts';
+import { walFileName } from '../../src/postgres/lsn.ts';
 import { segmentOf } from '../../src/postgres/wal/retention.ts';
+import { WAL_SEGMENT_BYTES } from '../helpers/wal-segment.ts';
 import { World } from '../helpers/world.ts';
 
 const SMALL = { max_wal_size: 10 * WAL_SEGMENT_BYTES, min_wal_size: 2 * WAL_SEGMENT_BYTES };
@@ -40,9 +41,9 @@ function absence(segments: number, changed: Record<string, number> = {}, slot = 
 describe('a standby whose WAL has been removed', () => {
   test('its walsender ends with the error, again at each attempt', () => {
     const { standby, wal, leftAt, lag, world } = absence(40);
-    const missing = segmentOf(leftAt);
+    const missing = segmentOf(leftAt, WAL_SEGMENT_BYTES);
     expect(missing).toBeLessThan(wal.segments.first);
-    const file = walFileName(1, missing);
+    const file = walFileName(1, missing, WAL_SEGMENT_BYTES);
     expect(file).toMatch(/^00000001[0-9A-F]{16}$/);
     expect(standby.receiver?.lastError).toBe(
       `requested WAL segment ${file} has already been removed`,

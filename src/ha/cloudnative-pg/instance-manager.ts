@@ -13,7 +13,6 @@ import type { Host } from '../../hardware/host.ts';
 import type { Network } from '../../hardware/network.ts';
 import { call, type Service } from '../../hardware/service.ts';
 import { type Nanoseconds, type Process, SECOND, Signal } from '../../kernel/index.ts';
-import { WAL_SEGMENT_BYTES } from '../../postgres/lsn.ts';
 import type { Instance } from '../../replication/instance.ts';
 import {
   drained,
@@ -215,7 +214,8 @@ export class InstanceManager implements Service<null, InstanceStatus | null> {
 
   /** CheckHasDiskSpaceForWAL, which runs before Postgres starts and after it exits. */
   private get lacksWalSpace(): boolean {
-    return this.options.behaviour.stopsOnFullDisk && !this.host.disk.hasRoom(WAL_SEGMENT_BYTES);
+    const { segmentBytes } = this.instance.server.wal;
+    return this.options.behaviour.stopsOnFullDisk && !this.host.disk.hasRoom(segmentBytes);
   }
 
   /** Returns the delay until the next reconcile, or null to wait for a change. */

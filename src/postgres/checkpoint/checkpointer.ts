@@ -18,7 +18,7 @@ import { isSince } from '../guc/settings.ts';
 import type { Lsn } from '../lsn.ts';
 import type { Server } from '../server.ts';
 import { CHECKPOINT_REDO_BYTES } from '../wal/record-sizes.ts';
-import { checkpointSegments, segmentOf } from '../wal/retention.ts';
+import { checkpointSegments } from '../wal/retention.ts';
 import type { SegmentChanges } from '../wal/segments.ts';
 import { lastCheckpoint } from '../wal/timeline.ts';
 import { CheckpointPhases, type Pace, type Resumed } from './phases.ts';
@@ -106,11 +106,11 @@ export class Checkpointer {
 
   /** Requests a checkpoint if enough segments are complete. Called after each flush or replay. */
   walGrew(lsn: Lsn): void {
-    const segment = segmentOf(lsn);
+    const { settings, wal } = this.server;
+    const segment = wal.segmentOf(lsn);
     if (segment === this.segmentSeen) return;
     this.segmentSeen = segment;
-    const { settings } = this.server;
-    const first = segmentOf(this.redoLsn) - segmentOf(this.resumed?.walBytes ?? 0);
+    const first = wal.segmentOf(this.redoLsn) - wal.segmentOf(this.resumed?.walBytes ?? 0);
     if (segment > first + checkpointSegments(settings) - 1) this.want(BY_VOLUME);
   }
 

@@ -10,7 +10,7 @@
  */
 import { MILLISECOND, type Nanoseconds, SECOND } from '../../kernel/index.ts';
 import type { PostgresSettings } from '../guc/settings.ts';
-import { type Lsn, WAL_SEGMENT_BYTES } from '../lsn.ts';
+import type { Lsn } from '../lsn.ts';
 import { checkpointSegments } from '../wal/retention.ts';
 
 /** How long a checkpoint that is ahead of its schedule sleeps, unless a request wakes it. */
@@ -18,7 +18,7 @@ export const NAP: Nanoseconds = 100 * MILLISECOND;
 
 export type PacingSettings = Pick<
   PostgresSettings,
-  'checkpoint_timeout' | 'checkpoint_completion_target' | 'max_wal_size'
+  'checkpoint_timeout' | 'checkpoint_completion_target' | 'max_wal_size' | 'wal_segment_size'
 >;
 
 export class CheckpointSchedule {
@@ -36,7 +36,7 @@ export class CheckpointSchedule {
   constructor(settings: PacingSettings, now: Nanoseconds, lsn: Lsn) {
     this.target = settings.checkpoint_completion_target;
     this.timeout = settings.checkpoint_timeout;
-    this.walBytes = checkpointSegments(settings) * WAL_SEGMENT_BYTES;
+    this.walBytes = checkpointSegments(settings) * settings.wal_segment_size;
     this.startAt = now - (now % SECOND);
     this.startLsn = lsn;
   }

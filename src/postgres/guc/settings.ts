@@ -37,7 +37,11 @@ export interface SettingFact {
 }
 
 /** A server's settings by name. Settings that its version lacks are absent. */
-export type PostgresSettings = ModelledSettings & { readonly [name: string]: SettingValue };
+export type PostgresSettings = ModelledSettings & {
+  /** In bytes, and the same on all servers of a cluster. A scenario file cannot set it. */
+  readonly wal_segment_size: number;
+  readonly [name: string]: SettingValue;
+};
 
 /** The difference in `server_version_num` between major versions. */
 const VERSION_STEP = 10_000;

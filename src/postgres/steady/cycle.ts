@@ -1,7 +1,6 @@
 /** The checkpoint cycle of a constant write load, in which each page changes at Poisson times. */
 import { exp, toSeconds } from '../../kernel/index.ts';
 import type { PacingSettings } from '../checkpoint/pacing.ts';
-import { WAL_SEGMENT_BYTES } from '../lsn.ts';
 import { checkpointSegments } from '../wal/retention.ts';
 import type { WriteLoad } from './write-load.ts';
 
@@ -12,7 +11,7 @@ export function walBytesAfter(load: WriteLoad, seconds: number): number {
 
 /** Returns the seconds between checkpoints: the timeout, or less if max_wal_size comes first. */
 export function cycleSeconds(load: WriteLoad, settings: PacingSettings): number {
-  const allowed = checkpointSegments(settings) * WAL_SEGMENT_BYTES;
+  const allowed = checkpointSegments(settings) * settings.wal_segment_size;
   const timeout = toSeconds(settings.checkpoint_timeout);
   return firstTime(timeout, (seconds) => walBytesAfter(load, seconds) >= allowed);
 }
@@ -31,7 +30,8 @@ export function typicalPhase(load: WriteLoad, cycle: number, warmup: number, win
 
 /** Returns the fraction of its pages that a checkpoint has written after `seconds`, up to 1. */
 export function progressAfter(load: WriteLoad, settings: PacingSettings, seconds: number): number {
-  const byWal = walBytesAfter(load, seconds) / (checkpointSegments(settings) * WAL_SEGMENT_BYTES);
+  const byWal =
+    walBytesAfter(load, seconds) / (checkpointSegments(settings) * settings.wal_segment_size);
   const elapsed = Math.max(byWal, seconds / toSeconds(settings.checkpoint_timeout));
   const target = settings.checkpoint_completion_target;
   return elapsed >= target ? 1 : elapsed / target;

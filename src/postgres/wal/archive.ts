@@ -6,7 +6,6 @@
  * Left out: expiry of files, and the commands' use of shared network and CPU.
  */
 import { MILLISECOND, type Nanoseconds, SECOND } from '../../kernel/index.ts';
-import { WAL_SEGMENT_BYTES } from '../lsn.ts';
 import { type Branch, writerOf } from './timeline.ts';
 
 /** The performance of an archive, which is the same in both directions. */
@@ -57,8 +56,8 @@ export class WalArchive {
   }
 
   /** Whether the archive has `segment` from this timeline or the ancestor that wrote it. */
-  hasBefore(branch: Branch, segment: number): boolean {
-    return this.has(writerOf(branch, (segment + 1) * WAL_SEGMENT_BYTES), segment);
+  hasBefore(branch: Branch, segment: number, segmentBytes: number): boolean {
+    return this.has(writerOf(branch, (segment + 1) * segmentBytes), segment);
   }
 
   /** Stores a timeline's history file, which names its ancestors. */

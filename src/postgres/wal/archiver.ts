@@ -11,7 +11,7 @@
 import { type Process, SECOND, Signal } from '../../kernel/index.ts';
 import type { ServerContext } from '../context.ts';
 import type { PostgresSettings } from '../guc/settings.ts';
-import { type Lsn, WAL_SEGMENT_BYTES } from '../lsn.ts';
+import type { Lsn } from '../lsn.ts';
 import type { WalArchive } from './archive.ts';
 import { segmentOf } from './retention.ts';
 import { type Branch, writerOf } from './timeline.ts';
@@ -31,6 +31,7 @@ export class Archiver {
   private finishedSegment: number;
   /** Called after each file. */
   onProgress: () => void = () => {};
+  private readonly segmentBytes: number;
   private readonly isOn: boolean;
   private readonly always: boolean;
   private readonly archive: WalArchive | null;
@@ -53,9 +54,10 @@ export class Archiver {
     this.context = context;
     this.archive = archive;
     this.wal = wal;
+    this.segmentBytes = settings.wal_segment_size;
     this.isOn = settings.archive_mode !== 'off';
     this.always = settings.archive_mode === 'always';
-    this.archivedSegment = this.finishedSegment = segmentOf(at) - 1;
+    this.archivedSegment = this.finishedSegment = segmentOf(at, this.segmentBytes) - 1;
     this.latch = new Signal(context.sim);
   }
 
@@ -90,7 +92,7 @@ export class Archiver {
    * Resets to WAL that ends at `lsn`, after a rewind, a copy, or a crash that lost unflushed WAL.
    */
   beginAt(lsn: Lsn): void {
-    const last = segmentOf(lsn) - 1;
+    const last = segmentOf(lsn, this.segmentBytes) - 1;
     this.finishedSegment = Math.min(Math.max(this.finishedSegment, last), last);
     this.archivedSegment = Math.min(this.archivedSegment, last);
     this.latch = new Signal(this.context.sim);
@@ -99,7 +101,7 @@ export class Archiver {
 
   /** Resets after the data directory is copied. The source archives its own completed segments. */
   replaceAt(lsn: Lsn): void {
-    this.archivedSegment = segmentOf(lsn) - 1;
+    this.archivedSegment = segmentOf(lsn, this.segmentBytes) - 1;
     this.beginAt(lsn);
   }
 
@@ -152,11 +154,11 @@ export class Archiver {
       const [history] = this.histories;
       const segment = this.archivedSegment + 1;
       if (history === undefined && segment > this.finishedSegment) return;
-      if (!(yield* this.copy(history === undefined ? WAL_SEGMENT_BYTES : 0, attempts))) return;
+      if (!(yield* this.copy(history === undefined ? this.segmentBytes : 0, attempts))) return;
       this.archived++;
       if (history !== undefined) archive.storeHistory(this.histories.shift()!);
       else {
-        archive.store(writerOf(this.wal.branch, (segment + 1) * WAL_SEGMENT_BYTES), segment);
+        archive.store(writerOf(this.wal.branch, (segment + 1) * this.segmentBytes), segment);
         this.archivedSegment = segment;
         this.onProgress();
       }

@@ -28,9 +28,11 @@ export function notWrittenBack(bytes: number): string {
 
 export class KernelWriteBack {
   private readonly files: DirtyFile[] = [];
+  private readonly segmentBytes: number;
   private written: Lsn;
 
-  constructor(lsn: Lsn) {
+  constructor(lsn: Lsn, segmentBytes: number) {
+    this.segmentBytes = segmentBytes;
     this.written = lsn;
   }
 
@@ -44,7 +46,8 @@ export class KernelWriteBack {
   write(lsn: Lsn, now: Nanoseconds, bootedAt: Nanoseconds): void {
     this.onDisk(now);
     const last = this.files.at(-1);
-    if (last && segmentOf(last.end - 1) === segmentOf(lsn - 1)) last.end = lsn;
+    const segment = segmentOf(lsn - 1, this.segmentBytes);
+    if (last && segmentOf(last.end - 1, this.segmentBytes) === segment) last.end = lsn;
     else {
       const wakeUps = Math.ceil((now + DIRTY_EXPIRE - bootedAt) / WRITEBACK_INTERVAL);
       this.files.push({ end: lsn, dueAt: bootedAt + wakeUps * WRITEBACK_INTERVAL });

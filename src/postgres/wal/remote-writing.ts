@@ -8,9 +8,8 @@
 import type { Process } from '../../kernel/index.ts';
 import type { LogWriter, RemoteWalStore } from '../../storage/wal-store.ts';
 import type { ServerContext } from '../context.ts';
-import { type Lsn, WAL_SEGMENT_BYTES } from '../lsn.ts';
+import type { Lsn } from '../lsn.ts';
 import { CPU, WAL_WRITE, type WaitState } from '../waits.ts';
-import { segmentOf } from './retention.ts';
 import type { WalSegments } from './segments.ts';
 import type { Wal } from './wal.ts';
 import { type WalOwner, WalWriting } from './writing.ts';
@@ -96,7 +95,7 @@ export class RemoteWriting extends WalWriting {
     const { wal, segments } = this;
     const bytes = upTo - wal.written;
     if (bytes <= 0 || !this.isOpen) return;
-    while (segments.last < segmentOf(upTo - 1) && segments.create());
+    while (segments.last < wal.segmentOf(upTo - 1) && segments.create());
     wal.written = this.written = upTo;
     wal.flushes++;
     this.owner.host.cpu.occupy(this.owner.costs.flush);
@@ -121,7 +120,7 @@ export class RemoteWriting extends WalWriting {
     const { wal } = this;
     if (lsn > wal.written) throw new Error('the storage acknowledged WAL that was never sent');
     while (wal.flushed.value < lsn) {
-      const segmentEnd = (segmentOf(wal.flushed.value) + 1) * WAL_SEGMENT_BYTES;
+      const segmentEnd = (wal.segmentOf(wal.flushed.value) + 1) * wal.segmentBytes;
       wal.advanceFlushed(Math.min(lsn, segmentEnd));
     }
   }

@@ -5,15 +5,18 @@
  */
 
 import type { PostgresSettings } from '../guc/settings.ts';
-import { type Lsn, WAL_SEGMENT_BYTES } from '../lsn.ts';
+import type { Lsn } from '../lsn.ts';
 
-export function segmentOf(lsn: Lsn): number {
-  return Math.floor(lsn / WAL_SEGMENT_BYTES);
+export function segmentOf(lsn: Lsn, segmentBytes: number): number {
+  return Math.floor(lsn / segmentBytes);
 }
 
 /** xlog.c:ConvertToXSegs: whole segments that fit. */
-function wholeSegments(bytes: number): number {
-  return Math.floor(bytes / WAL_SEGMENT_BYTES);
+function wholeSegments(
+  bytes: number,
+  settings: Pick<PostgresSettings, 'wal_segment_size'>,
+): number {
+  return Math.floor(bytes / settings.wal_segment_size);
 }
 
 /**
@@ -21,10 +24,13 @@ function wholeSegments(bytes: number): number {
  * completed since the redo pointer, which keeps retained WAL below max_wal_size.
  */
 export function checkpointSegments(
-  settings: Pick<PostgresSettings, 'max_wal_size' | 'checkpoint_completion_target'>,
+  settings: Pick<
+    PostgresSettings,
+    'max_wal_size' | 'checkpoint_completion_target' | 'wal_segment_size'
+  >,
 ): number {
   const { max_wal_size, checkpoint_completion_target } = settings;
-  const share = wholeSegments(max_wal_size) / (1 + checkpoint_completion_target);
+  const share = wholeSegments(max_wal_size, settings) / (1 + checkpoint_completion_target);
   return Math.max(1, Math.floor(share));
 }
 
@@ -41,10 +47,12 @@ export function nextDistanceEstimate(estimateBytes: number, distanceBytes: numbe
  */
 export function recycleUpTo(redo: Lsn, estimateBytes: number, settings: PostgresSettings): number {
   const { min_wal_size, max_wal_size, checkpoint_completion_target } = settings;
-  const least = segmentOf(redo) + wholeSegments(min_wal_size) - 1;
-  const most = segmentOf(redo) + wholeSegments(max_wal_size) - 1;
+  const least =
+    segmentOf(redo, settings.wal_segment_size) + wholeSegments(min_wal_size, settings) - 1;
+  const most =
+    segmentOf(redo, settings.wal_segment_size) + wholeSegments(max_wal_size, settings) - 1;
   const distance = 1.1 * (1 + checkpoint_completion_target) * estimateBytes;
-  const expected = Math.ceil((redo + distance) / WAL_SEGMENT_BYTES);
+  const expected = Math.ceil((redo + distance) / settings.wal_segment_size);
   return Math.min(most, Math.max(least, expected));
 }
 
@@ -55,21 +63,24 @@ export function recycleUpTo(redo: Lsn, estimateBytes: number, settings: Postgres
  * @param slots the lowest restart_lsn of all replication slots; 0 if there is none.
  */
 export function firstForStandbys(end: Lsn, slots: Lsn, settings: PostgresSettings): number {
-  const current = segmentOf(end);
+  const current = segmentOf(end, settings.wal_segment_size);
   let first = current;
   if (slots > 0 && slots < end) {
-    first = segmentOf(slots);
+    first = segmentOf(slots, settings.wal_segment_size);
     const { max_slot_wal_keep_size: cap } = settings;
-    if (cap >= 0) first = Math.max(first, current - wholeSegments(cap));
+    if (cap >= 0) first = Math.max(first, current - wholeSegments(cap, settings));
   }
-  const keep = wholeSegments(settings.wal_keep_size);
+  const keep = wholeSegments(settings.wal_keep_size, settings);
   if (keep > 0 && current - first < keep) first = Math.max(1, current - keep);
   return first;
 }
 
 /** The first segment that a checkpoint must leave, for redo and for standbys. */
 export function firstKept(redo: Lsn, end: Lsn, slots: Lsn, settings: PostgresSettings): number {
-  return Math.min(firstForStandbys(end, slots, settings), segmentOf(redo));
+  return Math.min(
+    firstForStandbys(end, slots, settings),
+    segmentOf(redo, settings.wal_segment_size),
+  );
 }
 
 /** pg_replication_slots.wal_status. */
@@ -91,9 +102,12 @@ export function walStatus(
   oldest: number,
   settings: PostgresSettings,
 ): WalStatus {
-  const segment = segmentOf(lsn);
+  const segment = segmentOf(lsn, settings.wal_segment_size);
   if (segment >= firstForStandbys(written, slots, settings)) {
-    const withinLimit = segmentOf(written) - wholeSegments(settings.max_wal_size) - 1;
+    const withinLimit =
+      segmentOf(written, settings.wal_segment_size) -
+      wholeSegments(settings.max_wal_size, settings) -
+      1;
     return segment >= Math.max(1, withinLimit) ? 'reserved' : 'extended';
   }
   return segment >= oldest ? 'unreserved' : 'lost';
@@ -106,8 +120,10 @@ export function walStatus(
 export function safeWalBytes(lsn: Lsn, written: Lsn, settings: PostgresSettings): number {
   const { max_slot_wal_keep_size: cap, wal_keep_size } = settings;
   if (cap < 0) return Number.POSITIVE_INFINITY;
-  const kept = Math.max(wholeSegments(cap), wholeSegments(wal_keep_size));
-  return (segmentOf(lsn) + kept + 1) * WAL_SEGMENT_BYTES - written;
+  const kept = Math.max(wholeSegments(cap, settings), wholeSegments(wal_keep_size, settings));
+  return (
+    (segmentOf(lsn, settings.wal_segment_size) + kept + 1) * settings.wal_segment_size - written
+  );
 }
 
 /** xlog.c:XLOGChooseNumBuffers: pages of WAL in memory; -1 is a 32nd of shared_buffers. */
@@ -115,5 +131,5 @@ export function walBufferPages(settings: PostgresSettings): number {
   const { wal_buffers, shared_buffers } = settings;
   if (wal_buffers >= 0) return Math.max(4, Math.floor(wal_buffers / 8192));
   const share = Math.floor(shared_buffers / 8192 / 32);
-  return Math.max(8, Math.min(share, WAL_SEGMENT_BYTES / 8192));
+  return Math.max(8, Math.min(share, settings.wal_segment_size / 8192));
 }

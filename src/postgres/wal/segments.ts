@@ -11,7 +11,7 @@
  */
 import type { Disk } from '../../hardware/disk.ts';
 import type { PostgresSettings } from '../guc/settings.ts';
-import { type Lsn, WAL_SEGMENT_BYTES } from '../lsn.ts';
+import type { Lsn } from '../lsn.ts';
 import {
   checkpointSegments,
   firstKept,
@@ -56,6 +56,7 @@ export class WalSegments {
   recycled = 0;
   removed = 0;
   private estimateBytes: number;
+  private readonly segmentBytes: number;
   private readonly settings: PostgresSettings;
   private readonly disk: Space;
 
@@ -66,22 +67,23 @@ export class WalSegments {
   constructor(settings: PostgresSettings, disk: Space, at: Lsn) {
     this.settings = settings;
     this.disk = disk;
-    this.estimateBytes = checkpointSegments(settings) * WAL_SEGMENT_BYTES;
-    this.first = this.last = segmentOf(at);
-    disk.allocate(WAL_SEGMENT_BYTES);
+    this.segmentBytes = settings.wal_segment_size;
+    this.estimateBytes = checkpointSegments(settings) * this.segmentBytes;
+    this.first = this.last = segmentOf(at, this.segmentBytes);
+    disk.allocate(this.segmentBytes);
     const ahead = recycleUpTo(at, this.estimateBytes, settings);
-    while (settings.wal_recycle && this.last < ahead && disk.allocate(WAL_SEGMENT_BYTES))
+    while (settings.wal_recycle && this.last < ahead && disk.allocate(this.segmentBytes))
       this.last++;
   }
 
   /** The disk space that pg_wal uses. */
   get bytes(): number {
-    return (this.last - this.first + 1) * WAL_SEGMENT_BYTES;
+    return (this.last - this.first + 1) * this.segmentBytes;
   }
 
   /** Creates the next file. Returns false if the disk is full or the directory was deleted. */
   create(): boolean {
-    if (this.areUnlinked || !this.disk.allocate(WAL_SEGMENT_BYTES)) return false;
+    if (this.areUnlinked || !this.disk.allocate(this.segmentBytes)) return false;
     this.last++;
     this.created++;
     return true;
@@ -100,14 +102,17 @@ export class WalSegments {
     const stop = Math.min(kept, needs.archivedSegment + 1);
     const retired = Math.max(0, stop - this.first);
     for (; this.first < stop; this.first++) this.retire(ahead);
-    const isLate = end % WAL_SEGMENT_BYTES >= PREALLOCATE_FROM * WAL_SEGMENT_BYTES;
-    return { retired, filled: isLate ? this.preallocate(segmentOf(end) + 1) : 0 };
+    const isLate = end % this.segmentBytes >= PREALLOCATE_FROM * this.segmentBytes;
+    return {
+      retired,
+      filled: isLate ? this.preallocate(segmentOf(end, this.segmentBytes) + 1) : 0,
+    };
   }
 
   /** Deletes pg_wal's files. Only the open one, which contains `at`, remains usable. */
   unlink(at: Lsn): void {
-    this.disk.release(this.bytes - WAL_SEGMENT_BYTES);
-    this.first = this.last = segmentOf(at);
+    this.disk.release(this.bytes - this.segmentBytes);
+    this.first = this.last = segmentOf(at, this.segmentBytes);
     this.areUnlinked = true;
   }
 
@@ -115,8 +120,8 @@ export class WalSegments {
   replace(from: Lsn, to: Lsn): void {
     this.areUnlinked = false;
     this.disk.release(this.bytes);
-    this.first = segmentOf(from);
-    this.last = segmentOf(to);
+    this.first = segmentOf(from, this.segmentBytes);
+    this.last = segmentOf(to, this.segmentBytes);
     this.disk.allocate(this.bytes);
   }
 
@@ -126,7 +131,7 @@ export class WalSegments {
       this.last++;
       this.recycled++;
     } else {
-      this.disk.release(WAL_SEGMENT_BYTES);
+      this.disk.release(this.segmentBytes);
       this.removed++;
     }
   }
@@ -134,6 +139,6 @@ export class WalSegments {
   /** Creates the file for `segment` if it is missing. Returns the bytes to write for it. */
   private preallocate(segment: number): number {
     if (segment <= this.last || !this.create()) return 0;
-    return this.settings.wal_init_zero ? WAL_SEGMENT_BYTES : 0;
+    return this.settings.wal_init_zero ? this.segmentBytes : 0;
   }
 }

@@ -11,10 +11,10 @@
  */
 import { type Nanoseconds, SECOND, Signal } from '../../kernel/index.ts';
 import { isSince } from '../guc/settings.ts';
-import { formatLsn, type Lsn, WAL_SEGMENT_BYTES } from '../lsn.ts';
+import { formatLsn, type Lsn } from '../lsn.ts';
 import { HeldXid, NO_XID } from '../procarray/ordered-xids.ts';
 import type { Server } from '../server.ts';
-import { firstKept, safeWalBytes, segmentOf, type WalStatus, walStatus } from './retention.ts';
+import { firstKept, safeWalBytes, type WalStatus, walStatus } from './retention.ts';
 
 /** pg_replication_slots.invalidation_reason (17 and later; the same causes before). */
 export const INVALIDATION_CAUSES = [
@@ -259,7 +259,7 @@ export class ReplicationSlots implements Iterable<ReplicationSlot> {
   private causeAgainst(slot: ReplicationSlot, first: number): InvalidationCause | null {
     const { restartLsn, invalidation, owner, inactiveSince } = slot;
     if (restartLsn === 0 || invalidation !== null) return null;
-    if (segmentOf(restartLsn) < first) return 'wal_removed';
+    if (this.server.wal.segmentOf(restartLsn) < first) return 'wal_removed';
     const { idle_replication_slot_timeout: timeout } = this.server.settings;
     const isIdle = owner === null && this.server.context.sim.now - inactiveSince > timeout;
     return timeout > 0 && isIdle ? 'idle_timeout' : null;
@@ -293,11 +293,12 @@ export class ReplicationSlots implements Iterable<ReplicationSlot> {
     }
     const idle = Math.floor((context.sim.now - slot.inactiveSince) / SECOND);
     const limit = settings.idle_replication_slot_timeout / SECOND;
+    const excess = first * this.server.wal.segmentBytes - slot.restartLsn;
     const detail =
       cause === 'idle_timeout'
         ? `idle time of ${idle}s exceeds the configured "idle_replication_slot_timeout" duration ` +
           `of ${limit}s`
-        : `${position} exceeds the limit by ${first * WAL_SEGMENT_BYTES - slot.restartLsn} bytes`;
+        : `${position} exceeds the limit by ${excess} bytes`;
     return `invalidating obsolete replication slot "${slot.name}": the slot's ${detail}`;
   }
 

@@ -8,7 +8,7 @@
 
 import { type Process, Watermark } from '../../kernel/index.ts';
 import type { ServerContext } from '../context.ts';
-import { advance, LONG_HEADER_BYTES, type Lsn, WAL_PAGE_BYTES, WAL_SEGMENT_BYTES } from '../lsn.ts';
+import { advance, LONG_HEADER_BYTES, type Lsn, WAL_PAGE_BYTES } from '../lsn.ts';
 import type { WaitState } from '../waits.ts';
 import { Archiver } from './archiver.ts';
 import { compressionOf } from './compression.ts';
@@ -62,6 +62,8 @@ export class Wal {
   onFlush: () => void = () => {};
   /** The least restart_lsn of all replication slots: WAL from there on is kept; 0 for no slot. */
   slotsLsn: Lsn = 0;
+  /** wal_segment_size. */
+  readonly segmentBytes: number;
   /** The files in pg_wal, and their archiver. */
   readonly segments: WalSegments;
   readonly archiver: Archiver;
@@ -88,6 +90,7 @@ export class Wal {
     this.context = context;
     this.owner = owner;
     this.branch = branch;
+    this.segmentBytes = settings.wal_segment_size;
     this.insertLsn = this.written = this.redoLsn = lsn;
     this.flushed = new Watermark(context.sim, lsn);
     this.assembler = new RecordAssembler(settings, compressionOf(settings));
@@ -231,7 +234,7 @@ export class Wal {
     const aligned = (bytes + 7) & ~7;
     let end = before + aligned;
     if (end > this.pageEnd) {
-      end = advance(before, aligned);
+      end = advance(before, aligned, this.segmentBytes);
       this.pageEnd = Math.ceil(end / WAL_PAGE_BYTES) * WAL_PAGE_BYTES;
     }
     this.insertLsn = end;
@@ -280,8 +283,13 @@ export class Wal {
     this.branch.contents.flushed = this.branch.decodable.flushed = lsn;
     this.note(RECORDS, this.records);
     this.context.events.flushed.emit(this.owner.index, lsn);
-    if (lsn % WAL_SEGMENT_BYTES === 0) this.segmentFinished(segmentOf(lsn) - 1, false);
+    if (lsn % this.segmentBytes === 0) this.segmentFinished(this.segmentOf(lsn) - 1, false);
     this.onFlush();
+  }
+
+  /** Returns the number of the segment that contains `lsn`. */
+  segmentOf(lsn: Lsn): number {
+    return segmentOf(lsn, this.segmentBytes);
   }
 
   /**
@@ -289,10 +297,10 @@ export class Wal {
    * nothing if the segment has no record.
    */
   switchSegment(): void {
-    const start = segmentOf(this.insertLsn) * WAL_SEGMENT_BYTES;
+    const start = this.segmentOf(this.insertLsn) * this.segmentBytes;
     if (this.insertLsn <= start + LONG_HEADER_BYTES) return;
     const before = this.insert(SWITCH_BYTES, 'XLOG/SWITCH');
-    this.insertLsn = segmentOf(before - 1) * WAL_SEGMENT_BYTES + WAL_SEGMENT_BYTES;
+    this.insertLsn = this.segmentOf(before - 1) * this.segmentBytes + this.segmentBytes;
     this.pageEnd = 0;
     this.bytes += this.insertLsn - before;
     this.lastSwitchLsn = this.insertLsn;
@@ -318,7 +326,10 @@ export class Wal {
    * space for a new segment; the walreceiver then fails.
    */
   receive(lsn: Lsn): boolean {
-    if (segmentOf(lsn - 1) > this.segments.last && !this.receiveInto(segmentOf(lsn - 1))) {
+    if (
+      this.segmentOf(lsn - 1) > this.segments.last &&
+      !this.receiveInto(this.segmentOf(lsn - 1))
+    ) {
       return false;
     }
     const before = this.insertLsn;
@@ -326,8 +337,8 @@ export class Wal {
     this.writing.markWritten(lsn);
     this.writing.skipTo(lsn);
     this.pageEnd = 0;
-    const finished = segmentOf(lsn) - 1;
-    if (finished >= segmentOf(before)) this.segmentFinished(finished, true);
+    const finished = this.segmentOf(lsn) - 1;
+    if (finished >= this.segmentOf(before)) this.segmentFinished(finished, true);
     return true;
   }
 
@@ -338,7 +349,7 @@ export class Wal {
 
   private announceFiles(): void {
     const { segments, archiver } = this;
-    const backlog = archiver.backlog * WAL_SEGMENT_BYTES;
+    const backlog = archiver.backlog * this.segmentBytes;
     const { bytes } = segments;
     if (bytes === this.announcedBytes && backlog === this.announcedBacklog) return;
     this.announcedBytes = bytes;
@@ -351,7 +362,7 @@ export class Wal {
     const { settings, host } = this.owner;
     while (this.segments.last < segment) {
       if (!this.segments.create()) return false;
-      if (settings.wal_init_zero && !this.remote) host.disk.submit('write', WAL_SEGMENT_BYTES);
+      if (settings.wal_init_zero && !this.remote) host.disk.submit('write', this.segmentBytes);
     }
     return true;
   }

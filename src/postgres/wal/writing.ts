@@ -31,11 +31,11 @@ import type { StorageBackend } from '../../storage/backend.ts';
 import type { ServerContext } from '../context.ts';
 import type { Costs } from '../costs.ts';
 import type { PostgresSettings } from '../guc/settings.ts';
-import { type Lsn, WAL_PAGE_BYTES, WAL_SEGMENT_BYTES } from '../lsn.ts';
+import { type Lsn, WAL_PAGE_BYTES } from '../lsn.ts';
 import { CPU, WAL_SYNC, WAL_WRITE, WAL_WRITE_LOCK, type WaitState } from '../waits.ts';
 import type { WalArchive } from './archive.ts';
 import { KernelWriteBack } from './kernel-write-back.ts';
-import { segmentOf, walBufferPages } from './retention.ts';
+import { walBufferPages } from './retention.ts';
 import type { WalSegments } from './segments.ts';
 import type { Wal } from './wal.ts';
 
@@ -98,7 +98,7 @@ export class WalWriting {
     this.segments = segments;
     this.writesAreSynchronous =
       settings.fsync && SYNCHRONOUS_WRITES.includes(settings.wal_sync_method);
-    this.kernel = settings.fsync ? null : new KernelWriteBack(wal.insertLsn);
+    this.kernel = settings.fsync ? null : new KernelWriteBack(wal.insertLsn, wal.segmentBytes);
     this.bufferBytes = walBufferPages(settings) * WAL_PAGE_BYTES;
     this.work = new Signal(context.sim);
     this.released = new Signal(context.sim);
@@ -109,8 +109,8 @@ export class WalWriting {
   /** Resets to empty buffers with WAL written up to `lsn`: at startup, promotion or rewind. */
   beginAt(lsn: Lsn): void {
     this.requested = this.background = lsn;
-    this.openEnd = (segmentOf(lsn) + 1) * WAL_SEGMENT_BYTES;
-    if (lsn % WAL_SEGMENT_BYTES === 0) this.openEnd = lsn; // its file is opened by the next write
+    this.openEnd = (this.wal.segmentOf(lsn) + 1) * this.wal.segmentBytes;
+    if (lsn % this.wal.segmentBytes === 0) this.openEnd = lsn; // its file is opened by the next write
     this.published(lsn);
     this.work = new Signal(this.context.sim);
     this.released = new Signal(this.context.sim);
@@ -299,7 +299,7 @@ export class WalWriting {
         this.synced(end);
       }
       if (upTo <= end) return;
-      yield* this.open(segmentOf(end));
+      yield* this.open(this.wal.segmentOf(end));
       if (upTo < this.openEnd) return;
     }
   }
@@ -316,11 +316,11 @@ export class WalWriting {
         yield;
       }
       if (settings.wal_init_zero) {
-        if (settings.fsync) yield host.disk.fsync(WAL_SEGMENT_BYTES);
-        else host.disk.submit('write', WAL_SEGMENT_BYTES);
+        if (settings.fsync) yield host.disk.fsync(this.wal.segmentBytes);
+        else host.disk.submit('write', this.wal.segmentBytes);
       }
     }
-    this.openEnd = (segment + 1) * WAL_SEGMENT_BYTES;
+    this.openEnd = (segment + 1) * this.wal.segmentBytes;
   }
 
   /** Writes up to a position and begins to make it durable; true if that takes time. */
@@ -341,7 +341,7 @@ export class WalWriting {
 
   /** PANICs, because the disk's state after a failed fsync is unknown (data_sync_retry). */
   private fail(): undefined {
-    const file = `pg_wal/${segmentOf(this.written)}`;
+    const file = `pg_wal/${this.wal.segmentOf(this.written)}`;
     this.owner.panic(`could not fdatasync file "${file}": Input/output error`);
   }
 

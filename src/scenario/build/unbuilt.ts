@@ -4,7 +4,6 @@
  */
 
 import { PAGE_BYTES } from '../../postgres/buffers/page.ts';
-import { WAL_SEGMENT_BYTES } from '../../postgres/lsn.ts';
 import { COMPONENTS } from '../components/catalog.ts';
 import { endpointsOf, endpointsUsed, offerOf } from '../endpoints.ts';
 import { refusalOf } from '../faults/catalog.ts';
@@ -42,7 +41,7 @@ function room(scenario: Scenario): Finding[] {
     if (spec.storage.kind !== 'local') continue;
     const bytes = databaseOf(scenario, spec).pages * PAGE_BYTES;
     const { disk } = scenario.hosts.get(spec.host)!.machine;
-    const all = (taken.get(spec.host) ?? WAL_SEGMENT_BYTES) + bytes;
+    const all = (taken.get(spec.host) ?? spec.settings.wal_segment_size) + bytes;
     taken.set(spec.host, all);
     if (all <= disk.sizeBytes) continue;
     const [tables, size] = [all, disk.sizeBytes].map((each) => (each / GIGABYTE).toFixed(1));

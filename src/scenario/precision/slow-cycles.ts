@@ -1,6 +1,5 @@
 /** Watches the checkpoint and vacuum cycles, which are too slow to show in a short run. */
 import { type Nanoseconds, NEVER, toSeconds } from '../../kernel/index.ts';
-import { WAL_SEGMENT_BYTES } from '../../postgres/lsn.ts';
 import type { Server } from '../../postgres/server.ts';
 import { checkpointSegments } from '../../postgres/wal/retention.ts';
 import type { World } from '../build/world.ts';
@@ -29,7 +28,7 @@ export class SlowCycles {
     const { duration } = this.scenario;
     return this.withoutCheckpoint(warmup).some(({ settings, wal }) => {
       const walAtEnd = (wal.bytes * duration) / this.world.sim.now;
-      const allowed = checkpointSegments(settings) * WAL_SEGMENT_BYTES;
+      const allowed = checkpointSegments(settings) * settings.wal_segment_size;
       return settings.checkpoint_timeout < duration || walAtEnd > allowed;
     });
   }

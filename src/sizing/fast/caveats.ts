@@ -4,7 +4,6 @@ import type { Scenario } from '../../scenario/model.ts';
 import { lateErrors, type Parts } from './combine.ts';
 import type { Exhaustion } from './credits.ts';
 import { percent, timeText } from './obstacles.ts';
-import { scaledSegmentBytes } from './scaled-servers.ts';
 
 /** Growth of the tables from which the windows' initial tables no longer stand for the run. */
 const NOTABLE_GROWTH = 0.25;
@@ -36,11 +35,11 @@ export function caveats(
 }
 
 /** A disk counts as full once another WAL segment does not fit. */
-function fullDisks({ twin: { scenario, factor }, small: { metrics } }: Parts): string[] {
-  return [...scenario.servers.values()].flatMap(({ name, host }) => {
+function fullDisks({ twin: { scenario }, small: { metrics } }: Parts): string[] {
+  return [...scenario.servers.values()].flatMap(({ name, host, settings }) => {
     const { sizeBytes } = scenario.hosts.get(host)!.machine.disk;
     const free = sizeBytes - (metrics[`servers.${name}.disk.used.max`] ?? 0);
-    return free < scaledSegmentBytes(factor) ? [`the disk of ${name} fills during the run`] : [];
+    return free < settings.wal_segment_size ? [`the disk of ${name} fills during the run`] : [];
   });
 }
 

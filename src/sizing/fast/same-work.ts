@@ -2,11 +2,9 @@
  * Checks that a transaction changes as many rows in the twin as at full scale. It does not if its
  * work grows with the tables, or if its keys come from a range that the twin failed to shrink.
  */
-import { withWalSegmentBytes } from '../../postgres/lsn.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { NotScalable, pathOfGroup } from './obstacles.ts';
 import { probe } from './probe.ts';
-import { scaledSegmentBytes } from './scaled-servers.ts';
 import type { Twin } from './twin.ts';
 
 const TRANSACTIONS = 300;
@@ -15,16 +13,14 @@ const MOST_RECORDS = 50_000;
 const TOLERANCE = 1.3;
 
 /** Throws `NotScalable` if a thinned group's scripts do different work in the twin. */
-export function checkSameWork(full: Scenario, { scenario, divisors, factor }: Twin): void {
+export function checkSameWork(full: Scenario, { scenario, divisors }: Twin): void {
   const { clients, transactions } = full.workload;
   for (const group of clients.values()) {
     if (divisors.get(group.name) === 1) continue;
     if (group.run.every((each) => transactions.get(each.transaction)?.kind === 'builtin')) continue;
     const limits = { transactions: TRANSACTIONS, records: MOST_RECORDS };
     const original = probe(full, group, limits);
-    const small = withWalSegmentBytes(scaledSegmentBytes(factor), () =>
-      probe(scenario, group, limits),
-    );
+    const small = probe(scenario, group, limits);
     if (Math.max(original, small) <= TOLERANCE * Math.min(original, small) + 0.2) continue;
     throw new NotScalable(
       pathOfGroup(group),

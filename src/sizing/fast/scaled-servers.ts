@@ -4,7 +4,7 @@
  * CPUs, disks and networks keep their speed, so nothing queues in the twin.
  */
 import type { PostgresSettings } from '../../postgres/guc/settings.ts';
-import { DEFAULT_WAL_SEGMENT_BYTES, WAL_PAGE_BYTES } from '../../postgres/lsn.ts';
+import { WAL_PAGE_BYTES } from '../../postgres/lsn.ts';
 import { walBufferPages } from '../../postgres/wal/retention.ts';
 import type { Machine, Scenario, Server } from '../../scenario/model.ts';
 import { mapValues } from './parts.ts';
@@ -35,11 +35,6 @@ const AMOUNTS = [
 const WAL_SIZES = ['max_wal_size', 'min_wal_size', 'wal_keep_size', 'max_slot_wal_keep_size'];
 /** Longer sleeps slow vacuum down exactly; a lower cost limit would fall below one page's cost. */
 const VACUUM_DELAYS = ['autovacuum_vacuum_cost_delay', 'vacuum_cost_delay'];
-
-/** Returns the size of the twin's WAL segments, in whole pages. */
-export function scaledSegmentBytes(factor: number): number {
-  return wholePages(DEFAULT_WAL_SEGMENT_BYTES / factor);
-}
 
 function wholePages(bytes: number): number {
   return Math.max(1, Math.round(bytes / WAL_PAGE_BYTES)) * WAL_PAGE_BYTES;
@@ -78,8 +73,10 @@ function scaledServer(server: Server, factor: number): Server {
 }
 
 function scaledSettings(settings: PostgresSettings, factor: number): PostgresSettings {
+  const segment = wholePages(settings.wal_segment_size / factor);
   const scaled: Record<string, unknown> = {
     ...settings,
+    wal_segment_size: segment,
     shared_buffers: wholePages(settings.shared_buffers / factor),
     wal_buffers: walBufferPages(settings) * WAL_PAGE_BYTES,
   };
@@ -90,9 +87,8 @@ function scaledSettings(settings: PostgresSettings, factor: number): PostgresSet
       if (typeof value === 'number' && value > 0) scaled[name] = to(value);
     }
   };
-  const segment = scaledSegmentBytes(factor);
   change(AMOUNTS, (value) => Math.max(1, Math.round(value / factor)));
-  change(WAL_SIZES, (bytes) => Math.floor(bytes / DEFAULT_WAL_SEGMENT_BYTES) * segment);
+  change(WAL_SIZES, (bytes) => Math.floor(bytes / settings.wal_segment_size) * segment);
   change(VACUUM_DELAYS, (delay) => Math.round(delay * factor));
   return scaled as PostgresSettings;
 }

@@ -2,7 +2,6 @@
 import { type Nanoseconds, toSeconds } from '../../kernel/time.ts';
 import { ALL_STATES, observeErrors } from '../../measure/metrics/errors.ts';
 import type { RunResult } from '../../measure/result.ts';
-import { withWalSegmentBytes } from '../../postgres/lsn.ts';
 import type { World } from '../../scenario/build/world.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { scheduleOf } from '../../scenario/offered-load.ts';
@@ -15,7 +14,7 @@ import { NotScalable, pathOfGroup } from './obstacles.ts';
 import { mapValues, simulatePart } from './parts.ts';
 import { probe } from './probe.ts';
 import { keptTables, scaledData } from './scaled-data.ts';
-import { scaledSegmentBytes, scaledServers } from './scaled-servers.ts';
+import { scaledServers } from './scaled-servers.ts';
 import type { Window } from './windows.ts';
 
 /** A group keeps its rate if counting it `factor` times adds less than this to the totals. */
@@ -118,9 +117,7 @@ function canKeepRate(
   allowed: number,
   factor: number,
 ): boolean {
-  const own = withWalSegmentBytes(scaledSegmentBytes(factor), () =>
-    probe(small, group, { transactions: 1, records: Infinity }),
-  );
+  const own = probe(small, group, { transactions: 1, records: Infinity });
   const enough = (own * factor) / SAME_WORK;
   if (own <= Math.max(allowed, FEW_RECORDS)) return true;
   return probe(full, group, { transactions: 1, records: enough }) >= enough;
@@ -144,9 +141,7 @@ export function runTwin(run: Run, twin: Twin, options: SimulateOptions): TwinRun
       if (!firstErrors.has(ALL_STATES[state]!)) firstErrors.set(ALL_STATES[state]!, at);
     });
   };
-  const small = withWalSegmentBytes(scaledSegmentBytes(twin.factor), () =>
-    simulatePart(run, twin.scenario, { ...options, onBuilt }),
-  );
+  const small = simulatePart(run, twin.scenario, { ...options, onBuilt });
   return { small, firstErrors };
 }
 

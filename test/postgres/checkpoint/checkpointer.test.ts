@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { type Process, SECOND } from '../../../src/kernel/index.ts';
-import { FIRST_LSN, WAL_SEGMENT_BYTES } from '../../../src/postgres/lsn.ts';
+import { FIRST_LSN } from '../../../src/postgres/lsn.ts';
+import { WAL_SEGMENT_BYTES } from '../../helpers/wal-segment.ts';
 import { settingsOf, World } from '../../helpers/world.ts';
 
 interface Checkpoint {

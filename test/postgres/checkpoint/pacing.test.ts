@@ -1,12 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { MILLISECOND, SECOND } from '../../../src/kernel/index.ts';
 import { CheckpointSchedule, NAP } from '../../../src/postgres/checkpoint/pacing.ts';
-import { WAL_SEGMENT_BYTES } from '../../../src/postgres/lsn.ts';
+import { WAL_SEGMENT_BYTES } from '../../helpers/wal-segment.ts';
 
 const SETTINGS = {
   checkpoint_timeout: 300 * SECOND,
   checkpoint_completion_target: 0.9,
   max_wal_size: 64 * WAL_SEGMENT_BYTES,
+  wal_segment_size: WAL_SEGMENT_BYTES,
 };
 
 interface Case {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { WAL_SEGMENT_BYTES } from '../../../src/postgres/lsn.ts';
 import { converse, type Step, UPDATE } from '../../helpers/sql.ts';
+import { WAL_SEGMENT_BYTES } from '../../helpers/wal-segment.ts';
 import { World } from '../../helpers/world.ts';
 
 const PAGE = 8192;

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { MILLISECOND, type Process, SECOND } from '../../../src/kernel/index.ts';
-import { WAL_SEGMENT_BYTES } from '../../../src/postgres/lsn.ts';
 import { type ArchiveTarget, WalArchive } from '../../../src/postgres/wal/archive.ts';
 import { segmentOf } from '../../../src/postgres/wal/retention.ts';
+import { WAL_SEGMENT_BYTES } from '../../helpers/wal-segment.ts';
 import { World } from '../../helpers/world.ts';
 
 type Settings = Record<string, string | number | boolean>;
@@ -101,7 +101,7 @@ describe('the archiver', () => {
     expect(stage.archiver.backlog).toBe(0);
     stage.world.server('pg1').checkpointer.request();
     stage.world.sim.run(301 * SECOND);
-    expect(stage.segments.first).toBe(segmentOf(stage.wal.redoLsn));
+    expect(stage.segments.first).toBe(segmentOf(stage.wal.redoLsn, WAL_SEGMENT_BYTES));
     expect(stage.world.host('pg1').disk.usedBytes).toBe(stage.segments.bytes);
   });
 

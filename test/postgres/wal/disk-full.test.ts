@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { ServerProgram } from '../../../src/faults/server-program.ts';
 import { type Process, SECOND } from '../../../src/kernel/index.ts';
 import { SERVER_STATES } from '../../../src/postgres/events.ts';
-import { WAL_SEGMENT_BYTES } from '../../../src/postgres/lsn.ts';
+import { WAL_SEGMENT_BYTES } from '../../helpers/wal-segment.ts';
 import { World } from '../../helpers/world.ts';
 
 const SMALL = { max_wal_size: 4 * WAL_SEGMENT_BYTES, min_wal_size: 2 * WAL_SEGMENT_BYTES };

@@ -1,15 +1,15 @@
 import { describe, expect, test } from 'vitest';
 import { SECOND } from '../../../src/kernel/index.ts';
-import { WAL_SEGMENT_BYTES } from '../../../src/postgres/lsn.ts';
 import { KernelWriteBack } from '../../../src/postgres/wal/kernel-write-back.ts';
+import { WAL_SEGMENT_BYTES } from '../../helpers/wal-segment.ts';
 import { play } from '../../published/run.ts';
 
 describe('WAL that is not fsynced', () => {
   test('a file is written at the first wake-up 30 s after it became dirty, with all it has', () => {
-    const kernel = new KernelWriteBack(100);
+    const kernel = new KernelWriteBack(100, WAL_SEGMENT_BYTES);
     for (let second = 2; second <= 60; second++) kernel.write(100 + second, second * SECOND, 0);
     const onDisk = [34.9, 35].map((at) => {
-      const other = new KernelWriteBack(100);
+      const other = new KernelWriteBack(100, WAL_SEGMENT_BYTES);
       for (let second = 2; second <= at; second++) other.write(100 + second, second * SECOND, 0);
       return other.onDisk(at * SECOND);
     });
@@ -19,7 +19,7 @@ describe('WAL that is not fsynced', () => {
   });
 
   test('each segment is a separate file', () => {
-    const kernel = new KernelWriteBack(0);
+    const kernel = new KernelWriteBack(0, WAL_SEGMENT_BYTES);
     kernel.write(WAL_SEGMENT_BYTES, SECOND, 0);
     kernel.write(WAL_SEGMENT_BYTES + 1, 20 * SECOND, 0);
     expect(kernel.onDisk(35 * SECOND)).toBe(WAL_SEGMENT_BYTES);

@@ -6,6 +6,7 @@ import { RecordAssembler } from '../../../src/postgres/wal/full-page-images.ts';
 import type { RecordCount } from '../../../src/postgres/wal/record-counts.ts';
 import { COMMIT_BYTES, commitBytes } from '../../../src/postgres/wal/record-sizes.ts';
 import type { RegisteredBlock, WalRecord } from '../../../src/postgres/wal/wal-record.ts';
+import { WAL_SEGMENT_BYTES } from '../../helpers/wal-segment.ts';
 import { settingsOf, World } from '../../helpers/world.ts';
 import { recordBytes } from '../../naive/wal-record.ts';
 import { accounts, Updater } from '../heap/workbench.ts';
@@ -177,7 +178,7 @@ describe('records inserted into a server’s WAL', () => {
     wal.insert(30_000);
     wal.cutTo(insertLsn + 48, branch);
     wal.insert(8150);
-    expect(wal.insertLsn).toBe(advance(insertLsn + 48, 8150));
+    expect(wal.insertLsn).toBe(advance(insertLsn + 48, 8150, WAL_SEGMENT_BYTES));
   });
 
   test('pgbench simple-update on PostgreSQL 15.18: 4 records, 244 bytes, 259 of positions', () => {

@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { WAL_SEGMENT_BYTES } from '../../../src/postgres/lsn.ts';
 import {
   checkpointSegments,
   firstKept,
@@ -7,6 +6,7 @@ import {
   recycleUpTo,
   walBufferPages,
 } from '../../../src/postgres/wal/retention.ts';
+import { WAL_SEGMENT_BYTES } from '../../helpers/wal-segment.ts';
 import { settingsOf } from '../../helpers/world.ts';
 
 const MIB = 1 << 20;

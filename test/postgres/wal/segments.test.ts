@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { type Process, SECOND } from '../../../src/kernel/index.ts';
-import { WAL_SEGMENT_BYTES } from '../../../src/postgres/lsn.ts';
 import { segmentOf } from '../../../src/postgres/wal/retention.ts';
+import { WAL_SEGMENT_BYTES } from '../../helpers/wal-segment.ts';
 import { World } from '../../helpers/world.ts';
 
 type Settings = Record<string, string | number | boolean>;
@@ -47,7 +47,7 @@ describe('the files of pg_wal', () => {
     expect([segments.first, segments.recycled, segments.removed]).toEqual([first, 0, 0]);
     world.server('pg1').checkpointer.request();
     world.sim.run(6 * SECOND);
-    expect(segments.first).toBe(segmentOf(wal.redoLsn));
+    expect(segments.first).toBe(segmentOf(wal.redoLsn, WAL_SEGMENT_BYTES));
   });
 
   test('after idle checkpoints, files beyond min_wal_size are eventually removed', () => {
@@ -70,7 +70,7 @@ describe('the files of pg_wal', () => {
     const kept = cluster({ wal_keep_size: 30 * WAL_SEGMENT_BYTES });
     kept.world.play(load(kept.world, 100));
     kept.world.sim.run(20 * SECOND);
-    const age = segmentOf(kept.wal.flushed.value) - kept.segments.first;
+    const age = segmentOf(kept.wal.flushed.value, WAL_SEGMENT_BYTES) - kept.segments.first;
     expect(age).toBeGreaterThanOrEqual(30);
     expect(age).toBeLessThanOrEqual(30 + 6);
 
@@ -79,11 +79,11 @@ describe('the files of pg_wal', () => {
     slot.wal.slotsLsn = restart;
     slot.world.play(load(slot.world, 100));
     slot.world.sim.run(20 * SECOND);
-    expect(slot.segments.first).toBe(segmentOf(restart));
+    expect(slot.segments.first).toBe(segmentOf(restart, WAL_SEGMENT_BYTES));
     slot.wal.slotsLsn = slot.wal.insertLsn;
     slot.world.server('pg1').checkpointer.request();
     slot.world.sim.run(21 * SECOND);
-    expect(slot.segments.first).toBe(segmentOf(slot.wal.redoLsn));
+    expect(slot.segments.first).toBe(segmentOf(slot.wal.redoLsn, WAL_SEGMENT_BYTES));
   });
 
   test('wal_recycle = off: old ones are removed and new ones made', () => {
@@ -102,7 +102,9 @@ describe('the files of pg_wal', () => {
       if (at === 1) world.play(load(world, 90));
       world.sim.run(at * SECOND);
       expect(disk.usedBytes).toBe(segments.bytes);
-      expect(segments.last).toBeGreaterThanOrEqual(segmentOf(world.server('pg1').wal.written - 1));
+      expect(segments.last).toBeGreaterThanOrEqual(
+        segmentOf(world.server('pg1').wal.written - 1, WAL_SEGMENT_BYTES),
+      );
     }
   });
 
@@ -111,7 +113,7 @@ describe('the files of pg_wal', () => {
     const { segments, flushed } = world.server('pg2').wal;
     world.play(load(world, 60));
     world.sim.run(20 * SECOND);
-    const age = segmentOf(flushed.value) - segments.first;
+    const age = segmentOf(flushed.value, WAL_SEGMENT_BYTES) - segments.first;
     expect(age).toBeLessThanOrEqual(6);
     expect(segments.bytes).toBeLessThanOrEqual(SMALL.max_wal_size + 2 * WAL_SEGMENT_BYTES);
     expect(world.host('pg2').disk.usedBytes).toBe(segments.bytes);

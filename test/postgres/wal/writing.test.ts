@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { MILLISECOND, type Process } from '../../../src/kernel/index.ts';
 import { DEFAULT_COSTS } from '../../../src/postgres/costs.ts';
-import { WAL_PAGE_BYTES, WAL_SEGMENT_BYTES } from '../../../src/postgres/lsn.ts';
+import { WAL_PAGE_BYTES } from '../../../src/postgres/lsn.ts';
 import { CPU, WAL_WRITE, WAL_WRITE_LOCK } from '../../../src/postgres/waits.ts';
+import { WAL_SEGMENT_BYTES } from '../../helpers/wal-segment.ts';
 import { FLUSHED, FSYNC, flushOf, World } from '../../helpers/world.ts';
 
 type Settings = Record<string, string | number | boolean>;
