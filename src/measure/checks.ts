@@ -5,6 +5,11 @@ export function checksOf({ slo = [], expect }: RunResult): ComparisonResult[] {
   return [...slo, ...expect];
 }
 
+/** Returns the checks that failed. One that an estimate cannot decide has not. */
+export function failedChecksOf(run: RunResult): ComparisonResult[] {
+  return checksOf(run).filter(({ holds, undecided }) => !holds && !undecided);
+}
+
 /** Whether anything could have failed the run. Preconditions and claims cannot. */
 export function isChecked(run: RunResult): boolean {
   return checksOf(run).length + run.invariants.length > 0;

@@ -26,6 +26,8 @@ export interface ComparisonResult {
   holds: boolean;
   /** Why it failed when the values do not show it, such as a metric without observations. */
   reason?: string;
+  /** Present if `--fast` cannot estimate one of its metrics, so it neither passed nor failed. */
+  undecided?: true;
 }
 
 /** The result of an invariant, with its first violation. */

@@ -1,5 +1,5 @@
-import { checksOf, isChecked } from '../measure/checks.ts';
-import type { ComparisonResult, RunResult, Verdict } from '../measure/result.ts';
+import { checksOf, failedChecksOf, isChecked } from '../measure/checks.ts';
+import type { ComparisonResult, InvariantResult, RunResult, Verdict } from '../measure/result.ts';
 import { parseComparison } from '../scenario/expression.ts';
 import { type Style, wrap } from './style.ts';
 import { formatSeconds, formatValue, isNumber, type Unit, unitOfExpression } from './units.ts';
@@ -20,13 +20,19 @@ export function standingOf(runs: readonly RunResult[]): Standing {
   return verdict === 'held' && !runs.some(isChecked) ? 'not checked' : verdict;
 }
 
-export const INVARIANT_LABELS = {
+const INVARIANT_LABELS = {
   held: 'passed',
   broken: 'violated',
   'not observed': 'never exercised',
 } as const;
 /** More unchecked variants than this share one line. */
 const MOST_UNCHECKED = 4;
+
+/** Describes an invariant's verdict. An estimate checks invariants only in its windows. */
+export function invariantLabel(verdict: InvariantResult['verdict'], run: RunResult): string {
+  const isPartial = verdict === 'not observed' && run.estimated;
+  return isPartial ? 'not violated in the windows of --fast' : INVARIANT_LABELS[verdict];
+}
 
 /** Returns the first run (the first seed) of each variant. */
 export function firstOfEach(runs: readonly RunResult[]): RunResult[] {
@@ -63,22 +69,21 @@ function verdictOf(run: RunResult, name: string, style: Style): string[] {
   lines.push(...invariantLines(run, style));
   for (const comparison of checksOf(run).filter(({ holds }) => !holds)) {
     const kind = run.slo?.includes(comparison) ? 'slo ' : '';
-    lines.push(
-      ...indented(`${kind}${comparison.text}: ${sides(comparison)}`, style).map(style.bad),
-    );
+    const colour = comparison.undecided ? style.doubtful : style.bad;
+    lines.push(...indented(`${kind}${comparison.text}: ${sides(comparison)}`, style).map(colour));
   }
   return lines;
 }
 
 /** Renders each invariant that was violated or never exercised. */
-function invariantLines({ invariants }: RunResult, style: Style): string[] {
-  return invariants.flatMap(({ name, verdict, at, who, why }) => {
+function invariantLines(run: RunResult, style: Style): string[] {
+  return run.invariants.flatMap(({ name, verdict, at, who, why }) => {
     if (verdict === 'held') return [];
     if (verdict === 'broken') {
       const text = `${name} violated at ${formatSeconds(at!)}: ${who}: ${why}`;
       return indented(text, style).map(style.bad);
     }
-    const text = `${name}: never exercised in this run`;
+    const text = `${name}: ${invariantLabel(verdict, run)}${run.estimated ? '' : ' in this run'}`;
     return indented(text, style).map(style.doubtful);
   });
 }
@@ -92,9 +97,11 @@ export function outcomeOf(run: RunResult): string {
   const checks = `${all} ${all === 1 ? 'check' : 'checks'}`;
   if (verdict === 'held') return all === 0 ? 'not checked' : `passed (${checks})`;
   const failed =
-    expect.filter(({ holds }) => !holds).length +
+    failedChecksOf(run).length +
     invariants.filter((invariant) => invariant.verdict === 'broken').length;
-  return failed === 0 ? 'failed' : `${failed} of ${checks} failed`;
+  const undecided = expect.filter((each) => each.undecided).length;
+  const rest = undecided > 0 ? `, ${undecided} not estimated` : '';
+  return failed === 0 ? 'failed' : `${failed} of ${checks} failed${rest}`;
 }
 
 /** Renders one line per variant with the number of seeds that passed, then the failures. */

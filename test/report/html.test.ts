@@ -31,6 +31,26 @@ describe('the page', () => {
     expect(renderJunit(report)).not.toContain('never exercised');
   });
 
+  it('counts only decided checks as failures in a failed estimate', () => {
+    const unknown = { reason: 'cannot be estimated', undecided: true } as const;
+    const estimate = run({
+      verdict: 'failed',
+      expect: [
+        { ...compared('anomalies == 0', null, 0, false), ...unknown },
+        compared('errors == 0', 3, 0, false),
+      ],
+      invariants: [],
+      estimated: { factor: 2, windows: [], origins: {}, seriesOrigins: {} },
+    });
+    const report = { ...failover, runs: [estimate] };
+    const page = renderHtml(report);
+    const table = /<table class="checks">.*?<\/table>/s.exec(page)![0];
+    expect(table.match(/[✓✗?](?=<)/g)).toEqual(['?', '✗']);
+    expect(page).toContain('fails <code>errors == 0</code> (observed 3).');
+    expect(page).toContain('1 of 2 checks failed, 1 not estimated');
+    expect(renderJunit(report)).toContain('failures="1" errors="0" skipped="1"');
+  });
+
   it('says when a sweep has more figures than charts', () => {
     const names = Array.from({ length: 20 }, (_, i) => `servers.pg${i}.wal.bytes`);
     const runs = [1, 2].map((size) =>

@@ -146,6 +146,7 @@ describe('an estimate', () => {
     const fast = resultOf(simulateFast(run, small));
     expect(fast.verdict).toBe('inconclusive');
     expect(fast.expect[0]!.reason).toContain('cannot be estimated');
+    expect(fast.expect[0]!.undecided).toBe(true);
     const scenario = { name: 'long', durationSeconds: 20, warmupSeconds: 0 };
     const report = { version: '0', scenario, runs: [fast] };
     for (const text of [renderText(report, plainStyle(100)), renderHtml(report)]) {

@@ -3,7 +3,7 @@ import type { ComparisonResult, InvariantResult, RunResult } from '../../measure
 import { escapeControls } from '../control-characters.ts';
 import type { Report } from '../report.ts';
 import { formatSeconds } from '../units.ts';
-import { sides } from '../verdicts.ts';
+import { invariantLabel, sides } from '../verdicts.ts';
 
 interface TestCase {
   name: string;
@@ -69,7 +69,9 @@ function casesOf(run: RunResult): TestCase[] {
   ].map((each): TestCase => {
     const isVoid = unmet || (run.verdict === 'inconclusive' && each.outcome === 'failure');
     if (!isVoid) return each;
-    const why = unmet ? `${unmet.text} was not met` : undecided;
+    const why = unmet
+      ? `${unmet.text} ${unmet.undecided ? 'is undecided' : 'was not met'}`
+      : undecided;
     return { ...each, outcome: 'skipped', message: `inconclusive, as ${why}; ${each.message}` };
   });
   for (const message of run.lawsBroken) {
@@ -80,14 +82,14 @@ function casesOf(run: RunResult): TestCase[] {
 }
 
 function comparisonCase(section: string, comparison: ComparisonResult): TestCase {
-  const outcome = comparison.holds ? 'passed' : 'failure';
+  const outcome = comparison.holds ? 'passed' : comparison.undecided ? 'skipped' : 'failure';
   return { name: `${section}: ${comparison.text}`, outcome, message: sides(comparison) };
 }
 
-function invariantCase(invariant: InvariantResult, { estimated }: RunResult): TestCase {
+function invariantCase(invariant: InvariantResult, run: RunResult): TestCase {
   const { verdict, at, who, why } = invariant;
   const name = `invariant: ${invariant.name}`;
-  const unobserved = estimated ? 'not violated in the windows of --fast' : 'never exercised';
+  const unobserved = invariantLabel(verdict, run);
   if (verdict === 'held') return { name, outcome: 'passed', message: 'never violated' };
   if (verdict === 'not observed') return { name, outcome: 'skipped', message: unobserved };
   const message = `violated at ${formatSeconds(at!)}: ${who}: ${why}`;

@@ -1,5 +1,5 @@
 /** The two or three sentences that a report begins with: the verdict, then what differs. */
-import { checksOf, isChecked } from '../../measure/checks.ts';
+import { checksOf, failedChecksOf, isChecked } from '../../measure/checks.ts';
 import type { RunResult } from '../../measure/result.ts';
 import type { Report } from '../report.ts';
 import type { ResultTable } from '../result-table.ts';
@@ -70,9 +70,7 @@ function verdicts(shown: readonly Shown[], noun: string): Markup {
 /** The checks and invariants that a run failed, each with what was observed. */
 function failedChecks(run: RunResult): { text: string; observed: string }[] {
   return [
-    ...checksOf(run).flatMap((each) =>
-      each.holds ? [] : [{ text: each.text, observed: sides(each) }],
-    ),
+    ...failedChecksOf(run).map((each) => ({ text: each.text, observed: sides(each) })),
     ...run.invariants.flatMap(({ name, verdict, why }) =>
       verdict === 'broken' ? [{ text: name, observed: why ?? 'violated' }] : [],
     ),
@@ -100,9 +98,14 @@ function failure(failed: readonly Shown[]): Markup {
 
 function unmet(runs: readonly RunResult[]): Content {
   const precondition = runs.flatMap(({ observe }) => observe).find(({ holds }) => !holds);
+  const undecided = precondition ?? runs.flatMap(checksOf).find((each) => each.undecided);
+  if (undecided?.undecided)
+    return html`, because --fast cannot decide <code>${undecided.text}</code>`;
   if (precondition)
     return html`, because <code>${precondition.text}</code> did not hold (${sides(precondition)})`;
   const all = runs.flatMap(({ invariants }) => invariants);
   const idle = all.find(({ verdict }) => verdict === 'not observed');
+  if (idle && runs.some(({ estimated }) => estimated))
+    return html`, because --fast cannot confirm <code>${idle.name}</code>`;
   return idle ? html`, because <code>${idle.name}</code> was never exercised` : null;
 }

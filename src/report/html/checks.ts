@@ -3,7 +3,7 @@ import { checksOf } from '../../measure/checks.ts';
 import type { ComparisonResult, RunResult } from '../../measure/result.ts';
 import { withoutRepetitions } from '../story.ts';
 import { formatCount } from '../units.ts';
-import { INVARIANT_LABELS, outcomeOf, sides } from '../verdicts.ts';
+import { invariantLabel, outcomeOf, sides } from '../verdicts.ts';
 import { type Content, html, type Markup } from './markup.ts';
 import { leftOut, table, variantsLeftOut, within } from './parts.ts';
 import { detailed, type Shown, sign } from './shown.ts';
@@ -56,8 +56,8 @@ ${comparisons(run)}${claims(run)}${events(run)}${losses(run)}</details>
 
 function comparisons(run: RunResult): Markup {
   const { observe, invariants } = run;
-  const isUndecided = ({ holds, reason }: ComparisonResult) =>
-    !holds && reason !== undefined && run.verdict === 'inconclusive';
+  const isUndecided = ({ holds, reason, undecided }: ComparisonResult) =>
+    undecided || (!holds && reason !== undefined && run.verdict === 'inconclusive');
   const compared = [...observe, ...checksOf(run)].map((each) =>
     row(
       isUndecided(each) ? UNDECIDED : judged(each.holds),
@@ -69,7 +69,7 @@ function comparisons(run: RunResult): Markup {
     row(
       verdict === 'not observed' ? UNDECIDED : judged(verdict === 'held'),
       name,
-      why ?? INVARIANT_LABELS[verdict],
+      why ?? invariantLabel(verdict, run),
     ),
   );
   return html`<table class="checks">${compared}${promises}</table>`;

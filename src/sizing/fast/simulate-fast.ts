@@ -166,22 +166,21 @@ function checked(
   invariants: readonly InvariantResult[],
   isAvailable: (metric: string) => boolean,
 ): Pick<RunResult, 'verdict' | 'observe' | 'slo' | 'expect'> {
-  const undecided = new Set<ComparisonResult>();
   const evaluated = (comparison: Comparison): ComparisonResult => {
     const missing = metricsOf(comparison).find(({ name }) => !isAvailable(name));
     if (!missing) return judge(comparison, metrics);
     const reason = `${missing.name} cannot be estimated; run without --fast`;
-    const result = { text: comparison.text, left: null, right: null, holds: false, reason };
-    undecided.add(result);
-    return result;
+    const { text } = comparison;
+    return { text, left: null, right: null, holds: false, reason, undecided: true };
   };
   const observe = run.observe.map(evaluated);
   const slo = run.scenario.slo.map(evaluated);
   const expect = run.expect.map(evaluated);
-  const decided = [...slo, ...expect].filter((each) => !undecided.has(each));
+  const decided = [...slo, ...expect].filter((each) => !each.undecided);
+  const isComplete = decided.length === slo.length + expect.length;
   const verdict = verdictOf(observe, invariants, decided);
   return {
-    verdict: verdict === 'held' && undecided.size > 0 ? 'inconclusive' : verdict,
+    verdict: verdict === 'held' && !isComplete ? 'inconclusive' : verdict,
     observe,
     ...(slo.length > 0 && { slo }),
     expect,

@@ -39,6 +39,19 @@ describe('the files of pg_wal', () => {
     expect(segments.bytes).toBeLessThanOrEqual(SMALL.max_wal_size + WAL_SEGMENT_BYTES);
   });
 
+  test('two clusters that run in turns each keep their own wal_segment_size', () => {
+    const sizes = [WAL_SEGMENT_BYTES, WAL_SEGMENT_BYTES / 8];
+    const both = sizes.map((size) => cluster({ wal_segment_size: size }));
+    for (const { world } of both) world.play(load(world, 1));
+    for (let step = 1; step <= 10; step++)
+      for (const { world } of both) world.sim.run((step * SECOND) / 10);
+    for (const [i, { wal, segments }] of both.entries()) {
+      expect(segments.bytes).toBe((segments.last - segments.first + 1) * sizes[i]!);
+      expect(segments.first).toBe(Math.floor(wal.redoLsn / sizes[i]!));
+      expect(wal.segmentOf(wal.insertLsn)).toBe(Math.floor(wal.insertLsn / sizes[i]!));
+    }
+  });
+
   test('nothing goes before a checkpoint is over', () => {
     const { world, wal, segments } = cluster({ max_wal_size: 1 << 30, checkpoint_timeout: 1e15 });
     const first = segments.first;
