@@ -133,7 +133,7 @@ export async function writeExports(
   const failures: (string | null)[] = [];
   for (const { key, flag, load } of requested(options)) {
     const render = await load();
-    const text = unlessTooLong(() => render(report, options.prometheusStart));
+    const text = await unlessTooLong(() => render(report, options.prometheusStart));
     if (text === null) failures.push(`${flag}: the output is too large; use fewer runs`);
     else if (options[key] === '-') io.stdout.write(text);
     else failures.push(writeWhole(options[key]!, text));
@@ -142,9 +142,9 @@ export async function writeExports(
 }
 
 /** Returns null if the text exceeds the engine's limit on a string, about 500 MB. */
-function unlessTooLong(render: () => string): string | null {
+async function unlessTooLong(render: () => string): Promise<string | null> {
   try {
-    return interruptibly(render);
+    return await interruptibly(render);
   } catch (error) {
     if (error instanceof RangeError && error.message === 'Invalid string length') return null;
     throw error;

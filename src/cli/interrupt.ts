@@ -1,4 +1,5 @@
 /** Makes Ctrl-C end every command promptly, with exit status 130. */
+import { setImmediate } from 'node:timers/promises';
 import { Script } from 'node:vm';
 import { isMainThread } from 'node:worker_threads';
 import { EXIT } from './exit.ts';
@@ -8,13 +9,15 @@ const GRACE_MILLISECONDS = 600;
 
 let handler: (() => void) | null = null;
 let graceMilliseconds = GRACE_MILLISECONDS;
+let isInterrupted = false;
 
 /** Returns a signal that the first SIGINT aborts. A second one, or the grace period, exits. */
 export function interruptedBySignal(): AbortSignal {
   const controller = new AbortController();
   const exit = () => process.exit(EXIT.interrupted);
   handler = () => {
-    if (controller.signal.aborted) exit();
+    if (isInterrupted) exit();
+    isInterrupted = true;
     setTimeout(exit, graceMilliseconds).unref();
     controller.abort();
   };
@@ -31,18 +34,25 @@ export function extendGrace(milliseconds: number): () => void {
 }
 
 const CALL = new Script('work()');
+const STOPPED = new Set(['ERR_SCRIPT_EXECUTION_INTERRUPTED', 'ERR_SCRIPT_EXECUTION_TIMEOUT']);
 
 /**
  * Runs a long synchronous computation and exits if SIGINT arrives meanwhile. A signal handler alone
- * would not run until the computation returned.
+ * would not run until the computation returned. After an earlier SIGINT, the computation gets only
+ * the grace period.
  */
-export function interruptibly<Result>(work: () => Result): Result {
+export async function interruptibly<Result>(work: () => Result): Promise<Result> {
   if (handler === null || !isMainThread) return work();
+  // `breakOnSigint` discards a signal that has arrived but has not reached its handler yet. The
+  // event loop polls for signals between two immediates.
+  await setImmediate();
+  await setImmediate();
+  const limit = isInterrupted ? { timeout: graceMilliseconds } : {};
   try {
-    return CALL.runInNewContext({ work }, { breakOnSigint: true, displayErrors: false }) as Result;
+    const options = { breakOnSigint: true, displayErrors: false, ...limit };
+    return CALL.runInNewContext({ work }, options) as Result;
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code === 'ERR_SCRIPT_EXECUTION_INTERRUPTED') process.exit(EXIT.interrupted);
+    if (STOPPED.has((error as NodeJS.ErrnoException).code ?? '')) process.exit(EXIT.interrupted);
     throw error;
   }
 }

@@ -48,7 +48,7 @@ async function load(
   source.files ??= new Map();
   const plans = new Plans(source.sealed ? NO_SOURCES : sources, source.plans);
   const read = () => interruptibly(() => readWith(source, set, plans));
-  const loaded = read();
+  const loaded = await read();
   if (!loaded.ok || !plans.areMissing) return loaded;
   await plans.make();
   return read();
@@ -81,12 +81,14 @@ function readWith(source: Source, set: readonly string[], plans: Plans): LoadOut
 async function withUsage(scenario: Scenario): Promise<ExplainedStatement[]> {
   const { analyzed } = await import('../scenario/analyze.ts');
   const seen = new Map<string, (StatementUsage | null)[]>();
-  return explainedStatements(scenario).map((statement) => {
-    const { transaction } = statement;
-    const usages = seen.get(transaction) ?? interruptibly(() => analyzed(scenario, transaction));
-    seen.set(transaction, usages);
-    return { ...statement, usage: usages.shift() ?? null };
-  });
+  return interruptibly(() =>
+    explainedStatements(scenario).map((statement) => {
+      const { transaction } = statement;
+      const usages = seen.get(transaction) ?? analyzed(scenario, transaction);
+      seen.set(transaction, usages);
+      return { ...statement, usage: usages.shift() ?? null };
+    }),
+  );
 }
 
 /** Wall-clock time is measured here, because the simulator must not read the real clock. */
@@ -103,7 +105,7 @@ function planned(run: Run): PlannedRun {
     durationSeconds: toSeconds(run.scenario.duration),
     async refusals() {
       const { unbuilt } = await import('../scenario/build/unbuilt.ts');
-      return interruptibly(() => unbuilt(run.scenario)).map((each) => run.locate(each));
+      return interruptibly(() => unbuilt(run.scenario).map((each) => run.locate(each)));
     },
     async causes(outages) {
       const { causesFor } = await import('../scenario/outage-causes.ts');
@@ -117,7 +119,7 @@ function planned(run: Run): PlannedRun {
       const { worldAt } = await import('../scenario/look.ts');
       const { VIEWS } = await import('../report/views/catalog.ts');
       const advance = (simulated: number) => onProgress(toSeconds(simulated));
-      const world = interruptibly(() => worldAt(run, seed, at, advance));
+      const world = await interruptibly(() => worldAt(run, seed, at, advance));
       if ('refused' in world) return world;
       return VIEWS.find(({ name }) => name === view)!.look(world);
     },
@@ -139,7 +141,7 @@ function planned(run: Run): PlannedRun {
       const recorder =
         record && new (await import('../report/exports/recording.ts')).Recorder(record);
       const started = performance.now();
-      const outcome = interruptibly(() =>
+      const outcome = await interruptibly(() =>
         simulate(run, {
           seed,
           history: format !== null,

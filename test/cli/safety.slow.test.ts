@@ -15,7 +15,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { PGHERD } from '../helpers/program.ts';
+import { DIST, PGHERD } from '../helpers/program.ts';
 
 let folder = '';
 beforeEach(() => {
@@ -134,22 +134,30 @@ describe('limits', () => {
 });
 
 describe('Ctrl-C', () => {
-  it('ends a computation that never returns to the event loop', async () => {
-    const module = new URL('../../dist/cli/interrupt.js', import.meta.url);
+  /** Kills a child that misses the signal, which would otherwise keep a core busy. */
+  const LIMIT = { timeout: 60_000, killSignal: 'SIGKILL' };
+  const signal = "process.kill(process.pid, 'SIGINT')";
+
+  it.each([
+    ['while it runs', '', signal],
+    ['just before, with the handler still to run', signal, ''],
+    ['earlier, with the handler done', `${signal}; await setTimeout(50)`, ''],
+  ])('ends an endless computation when it arrives %s', (_, before, during) => {
     const program = `
-      import { writeSync } from 'node:fs';
-      import { interruptedBySignal, interruptibly } from '${module}';
+      import { setTimeout } from 'node:timers/promises';
+      import { interruptedBySignal, interruptibly } from '${new URL('cli/interrupt.js', DIST)}';
       interruptedBySignal();
-      interruptibly(() => { writeSync(1, 'busy'); for (;;); });`;
-    const child = spawn(process.execPath, ['--input-type=module', '-e', program]);
-    child.stdout.once('data', () => child.kill('SIGINT'));
-    expect(await new Promise((resolve) => child.on('close', resolve))).toBe(130);
+      ${before};
+      await interruptibly(() => { ${during}; for (;;); });`;
+    const { status } = spawnSync(process.execPath, ['--input-type=module', '-e', program], LIMIT);
+    expect(status).toBe(130);
   });
 
   it('ends `at`, which simulates in the main thread', async () => {
     write('a.yaml', SMALL.replace('1s', '90d'));
     const child = spawn(process.execPath, [PGHERD, 'at', 'a.yaml', '90d', 'pg_locks'], {
       cwd: folder,
+      ...LIMIT,
     });
     setTimeout(() => child.kill('SIGINT'), 3000);
     const ended = await new Promise((resolve) => child.on('close', (...how) => resolve(how)));

@@ -17,7 +17,7 @@ export async function estimateLines(runs: readonly Run[]): Promise<string[]> {
   const { targetsOf } = await import('../../scenario/precision/targets.ts');
   let seconds: number[];
   try {
-    seconds = interruptibly(() => runSeconds(runs.map(({ scenario }) => scenario)));
+    seconds = await interruptibly(() => runSeconds(runs.map(({ scenario }) => scenario)));
   } catch (error) {
     // The file is still valid. `run` reports such an error with the command that reproduces it.
     return [`no estimate of the run time, because the trial failed: ${String(error)}`];

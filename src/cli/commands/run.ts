@@ -67,7 +67,7 @@ export async function runCommand(file: string, options: RunOptions, io: Io): Pro
   const elapsedSeconds = (performance.now() - began) / 1000;
   const causes = options.html ? await causesOf(plan.scenario, runs) : {};
   const report = {
-    ...reportOf(plan.scenario, runs, options, io),
+    ...(await reportOf(plan.scenario, runs, options, io)),
     causes,
     elapsedSeconds,
     command: pageCommand('run', [file], options),
@@ -232,20 +232,21 @@ async function execute(plan: Plan, options: RunOptions, io: Io): Promise<TaskOut
   return outcomes;
 }
 
-function reportOf(
+async function reportOf(
   scenario: LoadedScenario,
   runs: RunResult[],
   options: RunOptions,
   io: Io,
-): Report {
+): Promise<Report> {
   const { name, title, lesson, durationSeconds, warmupSeconds } = scenario;
+  const hasSeeds = options.seeds !== undefined;
   const words = { ...(title === undefined ? {} : { title }), ...(lesson ? { lesson } : {}) };
   return {
     version: io.version,
     scenario: { name, ...words, durationSeconds, warmupSeconds },
     runs,
     warned: scenario.warnings.map(problemText),
-    ...(options.seeds === undefined ? {} : { summary: interruptibly(() => summarize(runs)) }),
+    ...(hasSeeds ? { summary: await interruptibly(() => summarize(runs)) } : {}),
   };
 }
 

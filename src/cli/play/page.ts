@@ -47,7 +47,7 @@ export async function scenarioPage(file: string, options: PageOptions, io: Io): 
     if (refusals.length > 0) return { ok: false, messages: refusals.map(formatProblem) };
     variants.push(run.variant);
   }
-  const scenarios = [packSource(source, set)];
+  const scenarios = [await interruptibly(() => packSource(source, set))];
   const data = { version: io.version, scenarios, lessons: [], variants, seed };
   return { ok: true, html: render(data), inputs: inputsOf(source) };
 }
@@ -80,7 +80,7 @@ export function packSource(source: Source, set: readonly string[] = []): PackedS
     return planned;
   };
   const options = { knownMetric, readFile: filesOf(source), plans, file: source.file, set };
-  const loaded = interruptibly(() => loadScenario(source.text, options));
+  const loaded = loadScenario(source.text, options);
   if (!loaded.ok) throw new Error(formatProblem(loaded.problems[0]!));
   return packScenario(loaded.runs, [...used]);
 }
