@@ -44,6 +44,12 @@ const SLOW = [
 /** Most objects live for one message, so a large young generation saves a quarter of the time. */
 const NURSERY = '--max-semi-space-size=64';
 
+const HOOKS = new URL('test/from-dist.ts', import.meta.url);
+const REGISTER = `import { register } from 'node:module'; register(${JSON.stringify(HOOKS)});`;
+const FROM_DIST = process.env['SKIP_BUILD']
+  ? []
+  : ['--import', `data:text/javascript,${encodeURIComponent(REGISTER)}`];
+
 /**
  * `npm test` runs `fast`; `npm run test:all` runs all three projects.
  *
@@ -55,7 +61,7 @@ export default defineConfig({
     testTimeout: 180_000,
     hookTimeout: 180_000,
     maxWorkers: 2,
-    execArgv: [NURSERY, '--import', 'tsx'],
+    execArgv: [NURSERY, '--import', 'tsx', ...FROM_DIST],
     experimental: { viteModuleRunner: false, nodeLoader: false },
     projects: [
       {

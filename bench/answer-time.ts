@@ -28,7 +28,7 @@ const PGBENCH_SECONDS = 12;
 const WARMUP_SECONDS = 1;
 /** Like the real run, the simulated one ends before the first timed checkpoint. */
 const SIMULATED_SECONDS = 240;
-const MAIN = fileURLToPath(new URL('../dist/cli/main.js', import.meta.url));
+const MAIN = fileURLToPath(new URL('../dist/bin/main.js', import.meta.url));
 
 /** A time in seconds. It is a lower bound if the run ended before it reached the precision. */
 interface Answer {

@@ -21,7 +21,7 @@ size:
   commit: [local, on]
 `;
 
-const program = fileURLToPath(new URL('../dist/cli/main.js', import.meta.url));
+const program = fileURLToPath(new URL('../dist/bin/main.js', import.meta.url));
 const cwd = mkdtempSync(join(tmpdir(), 'pgherd-size-'));
 writeFileSync(join(cwd, 'bench.yaml'), SCENARIO);
 const started = performance.now();

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Row } from './table.ts';
 
-const PROGRAM = fileURLToPath(new URL('../dist/cli/main.js', import.meta.url));
+const PROGRAM = fileURLToPath(new URL('../dist/bin/main.js', import.meta.url));
 const MODEL = new URL('../dist/cli/pgherd.js', import.meta.url).href;
 const ROUNDS = 9;
 

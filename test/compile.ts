@@ -6,8 +6,8 @@ import { PGHERD } from './helpers/program.ts';
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 
 /**
- * Rebuilds `dist/` if a source file is newer, because some tests start the built program. It does
- * not check types. `SKIP_BUILD=1` skips the build, for tests that only import the source.
+ * Rebuilds `dist/` if a source file is newer, because the tests run the built code. It does not
+ * check types. With `SKIP_BUILD=1`, nothing is built and the tests import the source.
  */
 export function compile(): void {
   if (process.env['SKIP_BUILD']) return;
@@ -16,5 +16,6 @@ export function compile(): void {
   if (sources.every((name) => statSync(`${ROOT}src/${name}`).mtimeMs < compiled)) return;
   const words = ['tsc', '-p', 'tsconfig.build.json', '--noCheck', '--declaration', 'false'];
   execFileSync('npx', words, { cwd: ROOT, stdio: 'inherit' });
-  execFileSync(process.execPath, ['dist/cli/write-assets.js'], { cwd: ROOT, stdio: 'inherit' });
+  for (const script of ['write-assets', 'write-program'])
+    execFileSync(process.execPath, [`dist/cli/${script}.js`], { cwd: ROOT, stdio: 'inherit' });
 }

@@ -159,6 +159,7 @@ describe('finish', () => {
       'src/cli/plans/pglite-worker.ts',
       'src/cli/write-schema.ts',
       'src/cli/write-assets.ts',
+      'src/cli/write-program.ts',
       ...Object.values(SCRIPTS),
     ];
     const byPath = new Map(SOURCES.map((file) => [file.path, file]));

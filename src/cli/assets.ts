@@ -7,7 +7,7 @@ export const SCRIPTS = {
   'player-worker': 'src/player/worker.ts',
 } as const;
 
-/** The package's root, whether this module runs from `src` or from `dist`. */
+/** The package's root, whether this module runs from `src/cli`, `dist/cli` or `dist/bin`. */
 export const ROOT = new URL('../../', import.meta.url);
 export const ASSETS = new URL('dist/assets/', ROOT);
 

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { withoutPasswords } from '../import/secrets.ts';
+import { ROOT } from './assets.ts';
 import { commandLine } from './commands/replay.ts';
 import { EXIT } from './exit.ts';
 import { interruptedBySignal } from './interrupt.ts';
@@ -15,8 +16,7 @@ import { threadAhead, threadExecutor } from './threads.ts';
  * point of the simulation threads.
  */
 export async function runProcess(model: Model, worker: URL): Promise<void> {
-  const root = new URL('../../', import.meta.url);
-  const { version } = JSON.parse(readFileSync(new URL('package.json', root), 'utf8')) as {
+  const { version } = JSON.parse(readFileSync(new URL('package.json', ROOT), 'utf8')) as {
     version: string;
   };
   const { NO_COLOR, TERM } = process.env;
@@ -30,7 +30,7 @@ export async function runProcess(model: Model, worker: URL): Promise<void> {
     model,
     execute: threadExecutor(worker, runsLocally ? threadAhead(worker) : null),
     interrupted,
-    scenarios: fileURLToPath(new URL('scenarios', root)),
+    scenarios: fileURLToPath(new URL('scenarios', ROOT)),
   };
   try {
     const status = await runProgram(process.argv.slice(2), io);

@@ -1,22 +1,19 @@
-/** Writes the browser scripts and the course into `dist/assets`, after the compiler has run. */
+/**
+ * Writes the browser scripts, the course and PGlite's data directory into `dist/assets`, after the
+ * compiler has run.
+ */
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { build, type Plugin } from 'esbuild';
+import { build } from 'esbuild';
 import { ASSETS, ROOT, SCRIPTS } from './assets.ts';
+import { englishOnly } from './english-only.ts';
 import { licenceComment } from './licences.ts';
+import { storeEmptyCluster } from './plans/empty-cluster.ts';
+import { createDatabase } from './plans/pglite.ts';
 import { packCourse } from './play/page.ts';
 
 const root = fileURLToPath(ROOT);
-
-/** Leaves out zod's translations, which would be a tenth of the worker. */
-const englishOnly: Plugin = {
-  name: 'english-only',
-  setup: (bundler) =>
-    bundler.onLoad({ filter: /zod.v4.locales.index\.js$/ }, () => ({
-      contents: "export { default as en } from './en.js';",
-    })),
-};
 
 const { metafile } = await build({
   absWorkingDir: root,
@@ -39,3 +36,5 @@ for (const [output, { inputs }] of Object.entries(metafile.outputs)) {
 // Loading the course's scenarios would otherwise be the larger part of starting `pgherd play`.
 const course = packCourse(resolve(root, 'scenarios'));
 writeFileSync(new URL('course.json', ASSETS), JSON.stringify(course));
+
+await storeEmptyCluster(createDatabase);

@@ -17,7 +17,7 @@ const sql = (script: string) => server.sql('shop', script);
 
 /** Runs the command without a terminal. `onStep` is called when the statements are measured. */
 async function pgherd(words: string[], onStep?: (child: ChildProcess) => void) {
-  const main = join(ROOT, 'dist/cli/main.js');
+  const main = join(ROOT, 'dist/bin/main.js');
   const env = { XDG_CACHE_HOME: join(folder, '.cache') };
   const child = spawn(process.execPath, [main, ...words], { cwd: folder, env });
   let [out, err] = ['', ''];

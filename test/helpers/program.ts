@@ -4,4 +4,4 @@ import { fileURLToPath } from 'node:url';
 export const DIST = new URL('../../dist/', import.meta.url);
 
 /** The entry of the command line: what `npx pgherd` starts. */
-export const PGHERD = fileURLToPath(new URL('cli/main.js', DIST));
+export const PGHERD = fileURLToPath(new URL('bin/main.js', DIST));

@@ -20,13 +20,14 @@ import {
   type PlanRequest,
   requestText,
 } from '../../workload/planner/request.ts';
+import { ROOT } from '../assets.ts';
 import { writeWhole } from '../output-files.ts';
 
 /** The planner version is part of the key, because another version may plan differently. */
 export const PLANNER = 'PostgreSQL 18.6 (PGlite 0.5.16)';
 
 /** The directory of the plans that ship with the package. */
-export const SHIPPED = fileURLToPath(new URL('../../../scenarios/plans', import.meta.url));
+export const SHIPPED = fileURLToPath(new URL('scenarios/plans', ROOT));
 
 type Environment = Readonly<Record<string, string | undefined>>;
 

@@ -7,6 +7,7 @@
 import type { PGlite } from '@electric-sql/pglite';
 import { btreePages } from './btree-file.ts';
 import { contribExtensions } from './contrib.ts';
+import { emptyCluster } from './empty-cluster.ts';
 import { ServerStopped } from './server-stopped.ts';
 
 /** The fields of a Postgres error. */
@@ -89,12 +90,19 @@ interface Instance {
   readonly directory: string;
 }
 
-async function startInstance(): Promise<Instance> {
+/** Starts PGlite on an empty database. */
+export async function createDatabase(): Promise<PGlite> {
   const { PGlite } = await import('@electric-sql/pglite');
-  const database = await PGlite.create({
+  const loadDataDir = emptyCluster();
+  return PGlite.create({
+    ...(loadDataDir && { loadDataDir }),
     extensions: await contribExtensions(),
     startParams: [...PGlite.defaultStartParams, ...SETTINGS.flatMap((each) => ['-c', each])],
   });
+}
+
+async function startInstance(): Promise<Instance> {
+  const database = await createDatabase();
   const { rows } = await database.query<{ version: string; directory: string }>(
     "SELECT version(), current_setting('data_directory') AS directory",
   );

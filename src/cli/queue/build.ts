@@ -3,14 +3,15 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { extname, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { serialize } from 'node:v8';
+import { ROOT } from '../assets.ts';
 
 /**
  * Returns a hash of the installed code and of Node's serialization format. The version number does
  * not identify a build, because it stays the same between releases.
  */
 export function buildId(): string {
-  const root = fileURLToPath(new URL('../../', import.meta.url));
   const extension = extname(fileURLToPath(import.meta.url));
+  const root = fileURLToPath(new URL(extension === '.ts' ? 'src' : 'dist', ROOT));
   const files = readdirSync(root, { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith(extension))
     .map((file) => file.replaceAll(sep, '/'))
