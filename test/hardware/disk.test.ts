@@ -94,9 +94,12 @@ describe('one request', () => {
   it('has the median and p99 of its distribution', () => {
     const law = { kind: 'log-normal', median: 0.7 * MS, p99: 1.8 * MS } as const;
     const sim = new Simulation(1);
-    const random = sim.random('disk');
-    // A request costs time in proportion to the queue depth, so each draw gets an idle disk.
-    const read = () => new Disk(sim, random, spec({ read: law })).submit('read', 8192);
+    const device = disk({ read: law }, sim);
+    const read = () => {
+      const [from, done] = [sim.now, device.submit('read', 8192)];
+      sim.run(done);
+      return done - from;
+    };
     const n = 200_000;
     const drawn = Float64Array.from({ length: n }, read).sort();
     // the standard error of a quantile: sqrt(p(1-p)/n) / density; four of them
