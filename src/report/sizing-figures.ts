@@ -1,13 +1,14 @@
 /** The tables and sentences that the text and HTML forms of a sizing result share. */
 import type { SizedCandidate, Sizing, Winner } from '../sizing/size/result.ts';
 import { formatDollars, formatQuantity, formatUnitPrice } from './bill.ts';
-import { formatCount, formatValue } from './units.ts';
+import { formatBytes, formatCount, formatValue } from './units.ts';
 import { sides } from './verdicts.ts';
 
 /** A header row and the rows below it. */
 export type Rows = readonly (readonly string[])[];
 
-const percent = (share: number) => `${Math.round(100 * share)}%`;
+const percent = (share: number) =>
+  share > 0 && share < 0.01 ? '<1%' : `${Math.round(100 * share)}%`;
 const seconds = (value: number | null | undefined) => formatValue(value, 'seconds');
 
 /** `+` marks a candidate of which only the fixed charges are known. */
@@ -36,19 +37,28 @@ export function billRows({ bill, load }: Winner): Rows {
   ];
 }
 
-export function headroomLines({ load, busiest, cpuError }: Winner): string[] {
+export function headroomLines({ load, busiest, cpuError, data }: Winner): string[] {
   const { cpu, disk } = load!;
-  const growth = busiest && Number((1 / busiest.utilization).toPrecision(2));
-  const real = [cpuError.low, cpuError.high].map((ratio) => percent(cpu * ratio)).join(' to ');
+  const [low, high] = [cpuError.low, cpuError.high].map((ratio) => percent(cpu * ratio));
+  const range = cpu < 0.01 ? '' : ` (${low} to ${high} within the model’s error)`;
   return [
-    `CPU ${percent(cpu)} utilized (${real} within the model’s error), disk ${percent(disk)}`,
+    `utilization: CPU ${percent(cpu)}${range}, disk I/O ${percent(disk)}`,
     ...(busiest
       ? [
-          `busiest: ${busiest.resource} at ${percent(busiest.utilization)}, which extrapolates ` +
-            `to saturation at ${growth} times the load; \`pgherd capacity\` finds the real limit`,
+          `busiest: ${busiest.resource} at ${percent(busiest.utilization)}; \`pgherd capacity\` ` +
+            'on the written scenario finds the highest load',
         ]
       : []),
+    dataText(data),
   ];
+}
+
+function dataText({ bytes, bytesPerDay, daysUntilFull: days }: Winner['data']): string {
+  const today = `data: ${formatBytes(bytes)}`;
+  if (bytesPerDay === 0) return `${today}, not growing`;
+  const growing = `${today}, growing by about ${formatBytes(bytesPerDay)} a day`;
+  if (days === null) return `${growing}; the bill has only today’s storage`;
+  return `${growing}; the disk lasts ${days > 3650 ? 'over 10 years' : `about ${days} days`}`;
 }
 
 export function frontierRows({ frontier, candidates }: Sizing): Rows {
@@ -82,7 +92,8 @@ export function frontierNote({ failure }: Sizing): string {
 export function countsText({ counts, seconds: lengths, seed }: Sizing): string {
   const { candidates, unavailable, pruned, costlier, simulated, confirmed, failureRuns } = counts;
   return (
-    `${candidates} candidates: ${unavailable} unavailable, ${pruned} pruned by bounds, ` +
+    `${candidates} candidate${candidates === 1 ? '' : 's'}: ${unavailable} unavailable, ` +
+    `${pruned} pruned by bounds, ` +
     `${costlier} by cost, ${simulated} simulated for ${seconds(lengths.screening)}. Of these, ` +
     `${confirmed} ran for ${seconds(lengths.confirmation)} and ${failureRuns} with faults. ` +
     `All runs use seed ${seed}.`

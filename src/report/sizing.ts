@@ -87,8 +87,12 @@ function frontierSection(sizing: Sizing, style: Style): string[] {
   ];
 }
 
-/** Returns the text of the winner's scenario file. */
-export function winnerText({ scenario, requirements }: Sizing, winner: Winner): string {
+/** Returns the text of the winner's scenario file. `caveats` go into its opening comment. */
+export function winnerText(
+  { scenario, requirements }: Sizing,
+  winner: Winner,
+  caveats: readonly string[] = [],
+): string {
   const document = new Document(winner.scenario, { aliasDuplicateObjects: false });
   visit(document, {
     Collection(_, node, path) {
@@ -102,11 +106,16 @@ export function winnerText({ scenario, requirements }: Sizing, winner: Winner): 
   const comments = [
     ...winner.shoppingList,
     ...separate.map(({ text }) => `Also met in a separate run with a primary failure: ${text}`),
+    ...caveats.flatMap((text) => wrap(`In ${scenario}, ${text}`, 96, 2)),
   ];
   const lines = withEscapedControls([
     `${WINNER_HEADER} for ${scenario}.`,
     ...comments.map((text) => `#   ${text}`),
   ]).map((line) => line.replaceAll('\n', ' '));
-  const body = document.toString({ lineWidth: 100, flowCollectionPadding: false });
+  const body = document.toString({
+    lineWidth: 100,
+    blockQuote: 'literal',
+    flowCollectionPadding: false,
+  });
   return `${lines.join('\n')}\n${body}`;
 }

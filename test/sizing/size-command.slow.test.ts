@@ -13,7 +13,8 @@ writeFileSync(
   join(cwd, 'shop.yaml'),
   `name: shop
 duration: 5s
-hardware: {db: {instance: m7g.large}}
+hardware:
+  db: {instance: m7g.large} # guessed
 servers: {pg1: {}}
 workload:
   pgbench: {scale: 1}
@@ -42,6 +43,7 @@ test('the result does not depend on --jobs, and the winner is written', () => {
     written: 'shop-sized.yaml',
   });
   expect(read('shop-sized.yaml')).toContain('instance: m7g.medium');
+  expect(JSON.parse(one.stdout).warnings[0]).toContain('hardware is a guess');
   expect(read('shop.html')).toContain('no step is needed');
 }, 120_000);
 

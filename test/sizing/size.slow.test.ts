@@ -6,7 +6,9 @@ import { loadScenario } from '../../src/scenario/load.ts';
 import { simulate } from '../../src/scenario/simulate.ts';
 import { ladderAtPeak } from '../../src/sizing/ladder/at-peak.ts';
 import { localSimulator } from '../../src/sizing/local-simulator.ts';
+import { planSearch } from '../../src/sizing/size/plan.ts';
 import { findSize } from '../../src/sizing/size/size.ts';
+import { choicesOf } from '../../src/sizing/size/space.ts';
 
 const scenarioWith = (rate, rest) => `
 duration: 2s
@@ -124,6 +126,52 @@ test('an outage that outlasts the run misses its limit', async () => {
   );
   expect(sizing.winner).toBeNull();
   expect(sizing.nearestMiss.reason).toBe('misses outage.write.ongoing == 0');
+}, 300_000);
+
+test('disks are sized for the rows that the load adds', async () => {
+  const inserting = (choices) => `
+duration: 10s
+hardware: {db: {instance: m7g.large}}
+servers: {pg1: {}}
+workload:
+  pgbench: {scale: 1}
+  clients: {app: {count: 4, rate: 50/s, run: simple-update, connect: pg1}}
+size: {${choices}}`;
+  const { winner } = await size(
+    inserting('growth_days: 3650, disks: [gp3, {kind: gp3, size: 20GB}]'),
+  );
+  // A row of pgbench_history takes 52 bytes: 157 fit on a page. The updates add nothing.
+  const perDay = (50 * 86_400 * 8192) / 157;
+  expect(Math.abs(winner.data.bytesPerDay / perDay - 1)).toBeLessThan(0.25);
+  expect(winner.choice.disk.bytes).toBeGreaterThan(3650 * winner.data.bytesPerDay);
+  expect(winner.data.daysUntilFull).toBeGreaterThanOrEqual(3650);
+  const small = await size(inserting('disks: [{kind: gp3, size: 5GB}]'));
+  expect(small.warnings.join()).toMatch(/disk is full in about \d\d days/);
+}, 300_000);
+
+test('a section with only margins keeps the default candidates', async () => {
+  const { current } = await planSearch(runOf(scenarioWith(1, '')), localSimulator(), 1);
+  expect(choicesOf(current, { max_utilization: 0.6 })).toEqual(choicesOf(current, null));
+  expect(choicesOf(current, {})).toHaveLength(1);
+}, 300_000);
+
+test('WAL traffic is billed at the mean of a checkpoint cycle', async () => {
+  const text = (duration) => `
+duration: ${duration}
+network: {zones: {a: us-east-1, b: us-east-1}}
+hardware: {db: {instance: t4g.small, disk: {kind: gp3, size: 20GB}}}
+postgresql: {checkpoint_timeout: 5min}
+prices: {traffic.zones: 1}
+servers: {pg1: {zone: a}, pg2: {zone: b, standby_of: pg1}}
+workload:
+  pgbench: {scale: 1}
+  clients: {app: {count: 2, rate: 15/s, run: simple-update, connect: pg1, zone: a}}
+size: {}`;
+  const sizing = await size(text('10s'));
+  const traffic = (scenario) => simulate(runOf(scenario)).metrics['cost.zone_traffic'];
+  const billed = traffic(winnerText(sizing, sizing.winner));
+  expect(Math.abs(billed / traffic(text('5min')) - 1)).toBeLessThan(0.25);
+  expect(sizing.warnings.join()).not.toContain('overstated');
 }, 300_000);
 
 test('RDS Multi-AZ fails over within its documented 120 s', async () => {

@@ -32,6 +32,10 @@ Examples:
 Exit status: 0 every variant meets \`slo\` at today's load, 1 a variant does not, 2 bad input, 3 no
 check of \`slo\` could be judged without --full, 70 internal error.`;
 
+const GUESSED_HARDWARE =
+  'the scenario’s hardware is a guess, so this may not be the capacity of your server; correct ' +
+  'it under `hardware`';
+
 export function addCapacity(program: Command, io: Io, finish: (status: ExitStatus) => void): void {
   const command = program
     .command('capacity')
@@ -59,18 +63,24 @@ export function addCapacity(program: Command, io: Io, finish: (status: ExitStatu
 
 async function capacity(
   file: string,
-  { simulator, requests, scenario, announce }: Search,
+  { source, simulator, requests, scenario, announce }: Search,
   options: CapacityCommandOptions,
   io: Io,
 ): Promise<ExitStatus> {
   const { findCapacity } = await import('../../sizing/capacity/capacity.ts');
   const { renderCapacityText } = await import('../../report/capacity/text.ts');
   const { meetsSloToday } = await import('../../report/capacity/wording.ts');
+  const { importGuesses } = await import('../import-guesses.ts');
   const { transactions, full } = options;
   const onRound = (round: number) => announce(`round ${round}`);
   const found = await findCapacity(simulator, requests, { transactions, full, onRound });
   if (!found.ok) return refuse(found.problems.map(formatProblem), io);
-  const { variants } = found;
+  const guesses = importGuesses(source.text, options.set);
+  const guessed = [...(guesses.hardware ? [GUESSED_HARDWARE] : []), ...guesses.workload];
+  const variants = found.variants.map((each) => ({
+    ...each,
+    warnings: [...guessed, ...each.warnings],
+  }));
   const report = { version: io.version, scenario: scenario.name, variants };
   const isUnjudged = variants.some(
     ({ checks }) => checks.length > 0 && checks.every(({ result }) => result === null),

@@ -12,6 +12,7 @@ import type { Sizing } from '../../sizing/size/result.ts';
 import { findSize } from '../../sizing/size/size.ts';
 import { reportAssets } from '../assets.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
+import { importGuesses } from '../import-guesses.ts';
 import type { Io } from '../io.ts';
 import { writeWhole } from '../output-files.ts';
 import { pageCommand } from '../page-command.ts';
@@ -43,6 +44,10 @@ Examples:
   $ pgherd size shop.yaml --set 'size.storage=[rds, aurora]' --out managed.yaml
 
 Exit status: 0 a candidate meets the requirements, 1 none does, 2 bad input, 70 internal error.`;
+
+const GUESSED_HARDWARE =
+  'the scenario’s hardware is a guess, so "as written" and the scaling ladder may not describe ' +
+  'your server; correct it under `hardware`';
 
 export function addSize(program: Command, io: Io, finish: (status: ExitStatus) => void): void {
   const command = program
@@ -87,8 +92,11 @@ async function sizeCommand(
     if (!(thrown instanceof CannotSize)) throw thrown;
     return refuse(thrown.problems.map(formatProblem), io);
   }
+  const guesses = importGuesses(search.source.text, options.set);
+  const guessed = [...guesses.workload, ...(guesses.hardware ? [GUESSED_HARDWARE] : [])];
+  sizing = { ...sizing, warnings: [...guessed, ...sizing.warnings] };
   const ladder = options.ladder === false ? null : await ladderFor(sizing, search);
-  const { written, failure } = saveWinner(sizing, search, options);
+  const { written, failure } = saveWinner(sizing, search, options, guesses.workload);
   const status = await publishSearch(
     {
       text: (style) =>
@@ -118,9 +126,10 @@ function saveWinner(
   sizing: Sizing,
   search: Search,
   options: Omit<SizeCommandOptions, 'variant'>,
+  caveats: readonly string[],
 ): { written: string | null; failure: string | null } {
   if (!sizing.winner) return { written: null, failure: null };
-  const text = winnerText(sizing, sizing.winner);
+  const text = winnerText(sizing, sizing.winner, caveats);
   const chosen = winnerPath(search, options, text);
   if (!chosen.ok) return { written: null, failure: chosen.message };
   const failure = writeWhole(chosen.path, text);

@@ -10,7 +10,7 @@ type Variants = readonly VariantCapacity[];
 const NEEDS: Readonly<Record<NonNullable<CheckAtCapacity['needs']>, string>> = {
   faults: 'is about faults',
   duration: 'depends on the length of the run',
-  samples: 'has no samples in a short window',
+  samples: 'has no samples in a short run',
 };
 
 /** Whether the scenario's own load passes, and no check that was judged fails at the capacity. */
@@ -93,13 +93,13 @@ export function notesOf(variants: Variants): string[] {
   const widest = Math.max(0, ...variants.map(({ resolution }) => resolution ?? 0));
   const hasFullRuns = variants.some(({ probes }) => probes.some((each) => each.isFullRun));
   const method = [
-    `${windows.length} windows of ${least === most ? least : `${least} to ${most}`} at constant`,
+    `${windows.length} short runs of ${least === most ? least : `${least} to ${most}`} at constant`,
     `load, without faults${hasFullRuns ? ', then full runs' : ''}.`,
     ...(widest > 0 ? [`Resolution ${formatNumber(Number((100 * widest).toPrecision(2)))} %`] : []),
     widest > 0 ? 'for this seed; try another to see the noise.' : '',
     hasFullRuns
       ? ''
-      : 'Windows leave out vacuum, bloat and checkpoint peaks; --full includes them.',
+      : 'Short runs leave out vacuum, bloat and checkpoint peaks; --full includes them.',
   ];
   return [method.filter(Boolean).join(' '), ...confidenceNotes(variants)];
 }

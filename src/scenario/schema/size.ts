@@ -72,6 +72,11 @@ export const sizeSection = section('size', {
     oneOrMore(word('local', 'rds', 'aurora', 'neon', 'alloydb')),
     "the storage kinds, where `local` is self-managed; default the scenario's kind",
   ),
+  growth_days: optional(
+    count(0, 3650),
+    'the days of data growth that every disk must hold; default 90 for the volumes that the ' +
+      'search sizes, and none for other disks',
+  ),
   max_utilization: optional(
     fraction,
     'the highest mean utilization of any CPU or disk that a candidate may have; default no limit',

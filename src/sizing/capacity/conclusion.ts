@@ -54,6 +54,7 @@ export function conclude({ run, seed }: SimulationRequest, explored: Explored): 
     warnings: [
       ...Object.keys(start).map((key) => START_WARNINGS[key]!),
       ...ownWarnings(run, limit, isClosed),
+      ...new Set(primaryWarnings(shown)),
       ...judged.trial.result.warnings.filter(
         (warning) =>
           !known.has(warning) && (judged.isFullRun || !warning.startsWith(BEFORE_CHECKPOINT)),
@@ -94,8 +95,8 @@ function ownWarnings({ scenario }: Run, limit: Judged, isClosed: boolean): strin
   const writeBack = limit.trial.result.writeBack?.find(({ demand }) => demand >= SATURATED);
   if (writeBack && !isFullRun) {
     warnings.push(
-      `the disk load of ${writeBack.server} includes an estimate of write-back, because windows ` +
-        'end before the first checkpoint. Latencies leave it out, and are higher near the ' +
+      `the disk load of ${writeBack.server} includes an estimate of write-back, because the ` +
+        'runs end before the first checkpoint. Latencies leave it out, and are higher near the ' +
         'capacity. To simulate it, add --set start.steady=true (slow)' +
         (isClosed ? '. Closed-loop sessions would then slow down rather than fail' : ''),
     );
@@ -108,6 +109,31 @@ function ownWarnings({ scenario }: Run, limit: Judged, isClosed: boolean): strin
   }
   const isCold = [...scenario.servers.values()].some(({ start }) => start.buffers === 'cold');
   if (isCold && !isFullRun)
-    warnings.push('servers start with cold caches, which a short window does not fill');
+    warnings.push('servers start with cold caches, which a short run does not fill');
   return warnings;
+}
+
+/** Describes what the load at the capacity costs or leaves out on each primary. */
+function primaryWarnings({ trial: { run, result } }: Judged): string[] {
+  const { servers, hosts } = run.scenario;
+  const primaries = [...servers.values()].filter(({ standbyOf }) => standbyOf === null);
+  return primaries.flatMap(({ name, host, start }) => {
+    const of = (metric: string) => result.metrics[`servers.${name}.${metric}`] ?? 0;
+    const { instance } = hosts.get(host)!.machine;
+    const baseline = instance?.cpuCredits?.baseline ?? Number.POSITIVE_INFINITY;
+    const warnings: string[] = [];
+    if (of('cpu.utilization') > baseline) {
+      warnings.push(
+        `${instance?.name} is burstable: above ${Math.round(100 * baseline)} % CPU it needs ` +
+          'unlimited mode, and the CPU time costs extra',
+      );
+    }
+    if (start.areImagesLogged && of('wal.bytes') > 0 && of('wal.fpi_bytes') === 0) {
+      warnings.push(
+        '`start.full_page_images: logged` leaves out full-page images, which a higher load would ' +
+          'log more often. To include them, add --set start.full_page_images=due',
+      );
+    }
+    return warnings;
+  });
 }

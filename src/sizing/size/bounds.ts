@@ -26,11 +26,13 @@ export interface Pilot {
 /** Returns why the candidate's disk is too small or its price too high, or null. */
 export function staticObjection(plan: Plan, { choice, run, fixed }: Candidate): string | null {
   const { current } = plan;
-  const needed = neededBytes(current);
+  const days = plan.section?.growth_days ?? 0;
+  const needed = neededBytes(current) + days * current.bytesPerDay;
   const { sizeBytes } = machineOf(run!, current.primary.name).disk;
   if (hasDisk(choice.storage) && sizeBytes < needed) {
     const gigabytes = (bytes: number) => `${Number((bytes / GIB).toFixed(2))} GB`;
-    return `data and WAL need ${gigabytes(needed)}, but the disk has ${gigabytes(sizeBytes)}`;
+    const when = days > 0 ? ` after ${days} days` : '';
+    return `data and WAL need ${gigabytes(needed)}${when}, but the disk has ${gigabytes(sizeBytes)}`;
   }
   const budget = current.run.scenario.slo.find(
     (check) =>

@@ -3,6 +3,7 @@ import type { RunResult } from '../../measure/result.ts';
 import { managerOf } from '../../scenario/components/managers/catalog.ts';
 import type { Machine, Scenario, Server } from '../../scenario/model.ts';
 import type { Run } from '../../scenario/variants.ts';
+import { dailyGrowth, tablePrefixes } from './growth.ts';
 import type { CommitLevel, StorageKind } from './result.ts';
 import { entriesAt } from './values.ts';
 
@@ -21,13 +22,15 @@ export interface Current {
   readonly poolSize: number | null;
   /** The tables and indexes of the largest server. */
   readonly dataBytes: number;
+  /** The growth of the fastest-growing server at the mean load. */
+  readonly bytesPerDay: number;
   /** The transactions that committed writes, and those that only read. */
   readonly writers: readonly string[];
   readonly readers: readonly string[];
 }
 
-/** `result` is a short run of `run`. */
-export function currentOf(run: Run, { metrics }: RunResult): Current {
+/** `metrics` come from `window`, a short run of `run`. */
+export function currentOf(run: Run, window: Run, { metrics }: RunResult): Current {
   const { scenario } = run;
   const servers = [...scenario.servers.values()];
   const primaries = servers.filter(({ standbyOf }) => standbyOf === null);
@@ -51,6 +54,7 @@ export function currentOf(run: Run, { metrics }: RunResult): Current {
     commit: commitOf(scenario, primary),
     poolSize: poolSizeOf(run),
     dataBytes: Math.max(...servers.map(({ name }) => dataBytesOf(metrics, name))),
+    bytesPerDay: dailyGrowth(run, window, metrics),
     writers: doing('write'),
     readers: doing('read'),
   };
@@ -73,9 +77,10 @@ function poolSizeOf({ scenario, values }: Run): number | null {
 /** The disk of a server on separated storage is empty, so its tables are summed instead. */
 function dataBytesOf(metrics: RunResult['metrics'], server: string): number {
   const of = (name: string) => metrics[`servers.${server}.${name}`] ?? 0;
-  const tables = Object.keys(metrics)
-    .filter((name) => name.startsWith(`servers.${server}.tables.`) && name.endsWith('.bytes.max'))
-    .reduce((sum, name) => sum + (metrics[name] ?? 0), 0);
+  const tables = tablePrefixes(metrics, server).reduce(
+    (sum, prefix) => sum + (metrics[`${prefix}bytes.max`] ?? 0),
+    0,
+  );
   const onDisk = of('disk.used.max') - of('wal.size.max');
   return onDisk > tables / 4 ? onDisk : tables;
 }

@@ -92,7 +92,7 @@ export async function planSearch(given: Run, simulator: Simulator, seed: number)
     simulator,
     seed,
     section,
-    current: currentOf(run, baseline),
+    current: currentOf(run, window, baseline),
     baseline,
     requirements: [
       ...stated,

@@ -90,6 +90,14 @@ export interface Winner extends SizedCandidate {
   readonly bill: readonly BillItem[];
   /** The resource that is closest to its limit, with its utilization from 0 to 1. */
   readonly busiest: { readonly resource: string; readonly utilization: number } | null;
+  readonly data: {
+    /** The tables and indexes of the largest server today. */
+    readonly bytes: number;
+    /** The growth at the scenario's mean load. */
+    readonly bytesPerDay: number;
+    /** Null if the data does not grow, or the storage grows with it. */
+    readonly daysUntilFull: number | null;
+  };
   /** The measured ratios of simulated to real CPU-bound throughput for such hardware. */
   readonly cpuError: ErrorRange;
   /** The values of a self-contained scenario that repeats the confirmation run. */

@@ -26,6 +26,7 @@ import {
 } from './judge.ts';
 import { deriveChoice, deriveFailure, type Plan } from './plan.ts';
 import { worstShortfall } from './requirements.ts';
+import { canStartSteady, imageShare, overstatesTraffic } from './traffic.ts';
 
 const SCREENING_BATCH = 8;
 const CONFIRMATION_BATCH = 2;
@@ -189,7 +190,30 @@ export class Search {
       batch.map(({ run }) => run),
     );
     batch.forEach(({ candidate, run }, i) => {
-      this.judgeConfirmation(candidate, run, results[i]!);
+      candidate.confirmed = { run, result: results[i]! };
+    });
+    const confirmed = batch.map(({ candidate }) => candidate);
+    if (canStartSteady(plan)) await this.repeatSteady(confirmed);
+    for (const each of confirmed)
+      this.judgeConfirmation(each, each.confirmed!.run, each.confirmed!.result);
+  }
+
+  /** Repeats from a steady start the confirmation runs that would bill too much WAL traffic. */
+  private async repeatSteady(candidates: readonly Candidate[]): Promise<void> {
+    const { plan } = this;
+    const batch = await this.derive(
+      candidates.filter(({ confirmed }) =>
+        overstatesTraffic(plan, confirmed!.run, confirmed!.result),
+      ),
+      ({ confirmed }) => plan.simulator.derive(confirmed!.run, { 'start.steady': true }),
+      false,
+    );
+    const results = await this.simulate(
+      'confirming from a steady start',
+      batch.map(({ run }) => run),
+    );
+    batch.forEach(({ candidate, run }, i) => {
+      candidate.confirmed = { run, result: results[i]! };
     });
   }
 
@@ -227,6 +251,7 @@ export class Search {
   /**
    * Returns the least that a confirmation run may cost. A short run overstates traffic, so its
    * usage charges are reduced as much as those of the best candidate fell in its longer run.
+   * If that one has no traffic to compare, all full-page images may disappear.
    */
   private leastCost({ fixed, screened }: Candidate): number {
     if (!screened) return fixed!;
@@ -234,7 +259,9 @@ export class Search {
     const usage = USAGE.map((category) => {
       const of = (result?: RunResult) => result?.metrics[`cost.${category}`] ?? 0;
       const before = of(best?.screened);
-      const fell = before > 0 ? Math.min(1, of(best?.confirmed?.result) / before) : 1;
+      const unknown =
+        best && category.endsWith('traffic') ? 1 - imageShare(this.plan, screened) : 1;
+      const fell = before > 0 ? Math.min(1, of(best?.confirmed?.result) / before) : unknown;
       return USAGE_MARGIN * fell * of(screened);
     });
     return cents(usage.reduce((sum, each) => sum + each, fixed!));

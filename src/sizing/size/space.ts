@@ -3,6 +3,7 @@ import { findDisk } from '../../hardware/presets/disks.ts';
 import { findInstance, type Instance } from '../../hardware/presets/instances.ts';
 import { instancesMatching, type SizeSection } from '../../scenario/schema/size.ts';
 import type { Current } from './current.ts';
+import { GROWTH_DAYS } from './growth.ts';
 import { limitsDowntime, limitsLoss } from './requirements.ts';
 import type { Choice, CommitLevel, DiskChoice, StorageKind } from './result.ts';
 import { GIB, MIB } from './values.ts';
@@ -28,6 +29,8 @@ const COMMON: Readonly<Record<Instance['provider'], readonly string[]>> = {
 const MANY_SESSIONS = 200;
 const ADDED_POOL_SIZE = 50;
 const SMALLEST_VOLUME = 20 * GIB;
+/** Growth alone does not make a volume larger than this, the limit of gp2. */
+const LARGEST_VOLUME = 16_384 * GIB;
 /** RDS allows provisioned gp3 performance only from this size. */
 const STRIPED_VOLUME = 400 * GIB;
 
@@ -40,12 +43,14 @@ export function hasDisk(storage: StorageKind): boolean {
 }
 
 /** Returns every distinct choice. Among equally expensive ones, the earlier is preferred. */
-export function choicesOf(current: Current, section: SizeSection | null): Choice[] {
+export function choicesOf(current: Current, given: SizeSection | null): Choice[] {
+  const section = given && hasOnlyMargins(given) ? null : given;
+  const days = given?.growth_days ?? GROWTH_DAYS;
   const listed = section ?? {};
   const pools = listed.pool_sizes ?? (section ? [0] : defaultPools(current));
   const choices = (listed.storage ?? (section ? [current.storage] : defaultKinds(current))).flatMap(
     (storage) =>
-      hardwareOf(current, section, storage).flatMap((hardware) =>
+      hardwareOf(current, section, storage, days).flatMap((hardware) =>
         topologiesOf(current, listed, storage).flatMap((topology) =>
           pools.map((poolSize): Choice => ({ storage, ...hardware, ...topology, poolSize })),
         ),
@@ -55,6 +60,12 @@ export function choicesOf(current: Current, section: SizeSection | null): Choice
   for (const choice of choices)
     if (!distinct.has(keyOf(choice))) distinct.set(keyOf(choice), choice);
   return [...distinct.values()];
+}
+
+/** A section that only asks for margins leaves the default candidates as they are. */
+function hasOnlyMargins(section: SizeSection): boolean {
+  const keys = Object.keys(section);
+  return keys.length > 0 && keys.every((key) => key === 'max_utilization' || key === 'growth_days');
 }
 
 /** Neon and AlloyDB sell vCPUs and memory, so instance types of one shape are the same choice. */
@@ -117,12 +128,13 @@ function hardwareOf(
   current: Current,
   section: SizeSection | null,
   storage: StorageKind,
+  growthDays: number,
 ): Pick<Choice, 'instance' | 'disk'>[] {
   return instancesOf(current, section, storage).flatMap((instance) => {
     if (!hasDisk(storage)) return [{ instance: instance?.name ?? null, disk: null }];
     return disksOf(current, section, instance ?? current.machine.instance).map((disk) => ({
       instance: instance?.name ?? null,
-      disk: disk && withSize(current, disk, instance ?? current.machine.instance),
+      disk: disk && withSize(current, disk, instance ?? current.machine.instance, growthDays),
     }));
   });
 }
@@ -200,10 +212,15 @@ export function neededBytes({ dataBytes, primary }: Current): number {
 }
 
 /**
- * A volume without a size gets half as much again as is needed, or the size that the scenario
- * states if that is larger. Local drives come in the instance's size.
+ * A volume without a size gets half as much again as is needed today plus the growth, or the size
+ * that the scenario states if that is larger. Local drives come in the instance's size.
  */
-function withSize(current: Current, disk: DiskChoice, instance: Instance | null): DiskChoice {
+function withSize(
+  current: Current,
+  disk: DiskChoice,
+  instance: Instance | null,
+  growthDays: number,
+): DiskChoice {
   if (disk.bytes !== null) return disk;
   if (findDisk(disk.kind)!.attached === 'local') {
     return {
@@ -212,7 +229,10 @@ function withSize(current: Current, disk: DiskChoice, instance: Instance | null)
     };
   }
   const step = 10 * GIB;
-  const roomy = Math.ceil((1.5 * neededBytes(current)) / step) * step;
+  const today = 1.5 * neededBytes(current);
+  const roundedUp = (bytes: number) => Math.ceil(bytes / step) * step;
+  const grown = Math.min(LARGEST_VOLUME, roundedUp(today + growthDays * current.bytesPerDay));
+  const roomy = Math.max(roundedUp(today), grown);
   const isRds = instance?.provider === 'rds';
   const isProvisioned = disk.iops !== null || disk.bytesPerSecond !== null;
   const forRds = disk.kind === 'gp3' ? STRIPED_VOLUME : 100 * GIB;

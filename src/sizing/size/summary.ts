@@ -14,6 +14,7 @@ import {
 import { worstShortfall } from './requirements.ts';
 import type { FailureFigures, SizedCandidate, Status, Winner } from './result.ts';
 import type { Search } from './search.ts';
+import { hasDisk, neededBytes } from './space.ts';
 
 const RUNNERS_UP_PER_SIDE = 3;
 /** Latencies and downtimes that differ by less than this factor count as equal on the frontier. */
@@ -86,12 +87,17 @@ export function winnerOf(search: Search, best: Candidate, name: string): Winner 
     .slice(0, search.plan.hasFaults || search.plan.isVarying ? 2 : 1)
     .flatMap((each) => each ?? [])
     .sort((a, b) => b.utilization - a.utilization);
+  const machine = machineOf(run, current.primary.name);
+  const { dataBytes: bytes, bytesPerDay } = current;
+  const free = machine.disk.sizeBytes - neededBytes(current);
+  const fills = hasDisk(best.choice.storage) && bytesPerDay > 0;
   return {
     ...sized,
     shoppingList: shoppingList(best.choice, run, current),
     bill: result.bill ?? [],
     busiest: busiest ? { resource: busiest.name, utilization: busiest.utilization } : null,
-    cpuError: errorOf(machineOf(run, current.primary.name)),
+    data: { bytes, bytesPerDay, daysUntilFull: fills ? Math.floor(free / bytesPerDay) : null },
+    cpuError: errorOf(machine),
     scenario: winnerScenario(run, result, name, sized.label),
   };
 }

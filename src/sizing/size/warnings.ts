@@ -1,12 +1,17 @@
 /** Says what limits the trust in a search's result, and what the winner gives up. */
 import { findDisk } from '../../hardware/presets/disks.ts';
+import type { RunResult } from '../../measure/result.ts';
+import { problemText } from '../../scenario/problem.ts';
+import type { Run } from '../../scenario/variants.ts';
 import { type Candidate, machineOf } from './candidate.ts';
 import { standbysText } from './describe.ts';
+import { GROWTH_DAYS } from './growth.ts';
 import type { Plan } from './plan.ts';
 import { isOpenLoop } from './requirements.ts';
 import type { SizedCandidate, Winner } from './result.ts';
 import { MOST_CONFIRMATIONS } from './search.ts';
 import { COMMIT_LEVELS, hasDisk } from './space.ts';
+import { imageShare, overstatesTraffic, trafficShare } from './traffic.ts';
 
 /** Published peaks of Aurora and Neon are as low as this share of the simulated ones. */
 const SEPARATED_PEAK = 1 / 3;
@@ -78,29 +83,43 @@ export function winnerWarnings(
     ...when(
       choice.instance !== null && memoryBytes < plan.current.machine.memoryBytes / 2,
       'the winner has much less memory than the scenario; only the statements in the workload ' +
-        'were considered, so allow for reports, maintenance and growth',
+        'were considered, so allow for reports, maintenance and a growing working set',
     ),
-    ...trafficWarning(plan, confirmed!),
-    ...result.warnings,
+    ...growthWarning(plan, winner),
+    ...trafficWarning(plan, run, result),
+    ...runWarnings(plan, result),
   ];
 }
 
-/** Full-page images are most frequent just after a checkpoint, which is where a run starts. */
-function trafficWarning(
-  { current: { primary } }: Plan,
-  { run: { scenario }, result: { metrics } }: NonNullable<Candidate['confirmed']>,
-): string[] {
-  const of = (name: string) => metrics[name] ?? 0;
-  const traffic = (of('cost.zone_traffic') + of('cost.region_traffic')) / of('cost.monthly');
-  const wal = `servers.${primary.name}.wal`;
-  const images = of(`${wal}.fpi_bytes`) / of(`${wal}.bytes`);
-  const isShort = scenario.duration < primary.settings.checkpoint_timeout;
+function trafficWarning(plan: Plan, run: Run, result: RunResult): string[] {
   return when(
-    isShort && scenario.servers.size > 1 && traffic > 0.1 && images > 0.1,
-    `traffic is ${percent(traffic)} of the bill and may be overstated: the run is shorter than ` +
-      `checkpoint_timeout, and ${percent(images)} of its WAL is full-page images, which become ` +
-      'rarer later in a checkpoint cycle; run the written scenario for longer to see its bill',
+    overstatesTraffic(plan, run, result),
+    `traffic is ${percent(trafficShare(result))} of the bill and may be overstated: the run is ` +
+      `shorter than checkpoint_timeout, and ${percent(imageShare(plan, result))} of its WAL is ` +
+      'full-page images, which become rarer later in a checkpoint cycle; run the written ' +
+      'scenario for longer to see its bill',
   );
+}
+
+function growthWarning({ section }: Plan, { data: { daysUntilFull: days } }: Winner): string[] {
+  return when(
+    days !== null && days < (section?.growth_days ?? GROWTH_DAYS),
+    `the winner’s disk is full in about ${days} days at this load; set size.growth_days to ` +
+      'require a disk that lasts',
+  );
+}
+
+/** The scenario's own warnings, of which an import has several per statement, get one line. */
+function runWarnings({ current }: Plan, { warnings }: RunResult): string[] {
+  const known = new Set(current.run.warnings.map(problemText));
+  const added = warnings.filter((text) => !known.has(text));
+  return [
+    ...added,
+    ...when(
+      added.length < warnings.length,
+      'the warnings about the scenario itself apply to the winner too; `pgherd check` lists them',
+    ),
+  ];
 }
 
 function tradeOffs({ current }: Plan, { choice }: Winner): string[] {
