@@ -37,8 +37,8 @@ function uncheckedLines({ unchecked }: Ladder, style: Style): string[] {
   return wrap(text, style.width).map(style.doubtful);
 }
 
-function answerOf({ first, rungs }: Ladder): string {
-  if (first === 'today') return 'no step is needed';
+function answerOf({ first, rungs, unchecked }: Ladder): string {
+  if (first === 'today') return `no step is needed${unchecked.length > 0 ? ' for the load' : ''}`;
   const rung = rungs.find((each): each is TriedRung => each.status === 'suffices');
   if (rung === undefined) return 'no step suffices';
   return `the first step that suffices is ${rung.step} (${description(rung)})`;

@@ -22,6 +22,7 @@ workload:
   expect(bottleneck?.name).toBe('app sessions');
   const report = { version: '0', scenario: '<b>', variants: found.variants };
   expect(renderCapacityText(report, plainStyle())).toContain('the 2 sessions of app');
+  expect(renderCapacityText(report, plainStyle())).not.toMatch(/window/i);
   expect(renderCapacityHtml(report)).toContain('Capacity of &lt;b&gt;');
 }, 120_000);
 
@@ -90,4 +91,21 @@ workload:
   expect(Math.abs(capacity!.load / 100 - 1)).toBeLessThan(0.2);
   expect(bottleneck?.name).toBe('pg1 disk');
   expect(next!.overload).toMatch(/writing back/);
+}, 120_000);
+
+test('a capacity on paid CPU credits and without full-page images says so', async () => {
+  const { warnings } = await capacityOf(
+    `
+hardware: {db: {instance: t4g.small, profile: {costs: {statements: {select: {execute: 20ms}}}}}}
+duration: 5s
+servers: {pg1: {}}
+start: {full_page_images: logged}
+workload:
+  pgbench: {scale: 1}
+  clients: {app: {count: 4, rate: 50/s, run: simple-update, connect: pg1}}
+`,
+    100,
+  );
+  expect(warnings.join()).toContain('t4g.small is burstable: above 20 % CPU');
+  expect(warnings.join()).toContain('--set start.full_page_images=due');
 }, 120_000);

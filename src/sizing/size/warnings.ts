@@ -117,7 +117,7 @@ function runWarnings({ current }: Plan, { warnings }: RunResult): string[] {
     ...added,
     ...when(
       added.length < warnings.length,
-      'the warnings about the scenario itself apply to the winner too; `pgherd check` lists them',
+      'the scenario’s own warnings apply to the winner too; `pgherd check` lists them',
     ),
   ];
 }
