@@ -57,6 +57,6 @@ claims:
   - id: X22
     says: patronictl switchover names the current leader with --master
     source: common advice
-    not_simulated: the spelling of an option is not behaviour
-    fact: The documented option is --leader, or --primary
-    fact_source: Patroni manual, patronictl switchover
+    not_simulated: this is the history of an option's name; pgherd does not parse patronictl's options
+    fact: Patroni 4.0 removed --master. The option is --leader, or --primary
+    fact_source: Patroni's release notes, version 4.0.0

@@ -48,6 +48,17 @@ variants:
     title: The standby is further behind than the window
     set: {servers.replica.recovery_min_apply_delay: 7s}
     expect: [anomalies.own_write_unseen > 0]
+  far-replica:
+    title: The standby is 20 ms away, so a read's latency shows which server answered
+    set:
+      network.zones.far: laptop
+      network.rtt.cross-zone: 20ms
+      servers.replica.zone: far
+      workload.clients:
+        readers: {zone: lab, count: 2, think: 200ms, run: look, connect: routing.app}
+        editors: {zone: lab, count: 2, think: 200ms, run: {edit: 1, look: 1}, connect: routing.app}
+    observe: [clients.readers.latency.count > 50, clients.editors.latency.count > 50]
+    expect: [errors == 0]
 
 claims:
   - id: D251
@@ -60,7 +71,12 @@ claims:
     variant: long-lag
     expect: [reads.stale == 0, anomalies.own_write_unseen == 0]
   - id: D229
-    says: A client is configured with primary_url, replica_url and a read-after-write window
+    says: >-
+      Given a primary, a replica and a read-after-write window, a client reads from the replica
+      unless it has just written
     source: Gold Lapel
-    not_simulated: pgherd import does not read Gold Lapel's configuration
-    fact: In a scenario they are writes, reads and read_your_writes of the routing section
+    variant: far-replica
+    expect: [clients.readers.latency.min >= 20ms, clients.editors.latency.max < 20ms, errors == 0]
+    fact: >-
+      Gold Lapel's primary_url, replica_url and window are writes, reads and read_your_writes in a
+      scenario's routing section. pgherd import does not read Gold Lapel's configuration

@@ -86,7 +86,7 @@ claims:
   - id: D254
     says: standby.signal and primary_conninfo make a server a standby
     source: common advice
-    not_simulated: pgherd import reads neither; in a scenario, standby_of makes a server a standby
+    command: pgherd import docs/examples/standby/postgresql.auto.conf docs/examples/standby/standby.signal
   - id: D246
     says: The top of pg_stat_statements by total time shows which statement to tune first
     source: common advice

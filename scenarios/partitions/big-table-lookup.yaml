@@ -64,6 +64,14 @@ variants:
       - transactions.look.buffers_read.mean > 1.9
       - transactions.look.buffers_read.mean < 2.1
       - transactions.look.latency.p99 < 1ms
+  no-index:
+    title: Ten million rows without the index, and a single client
+    set:
+      workload.schema: CREATE TABLE supply_deliveries (id bigint NOT NULL, amount int NOT NULL);
+      workload.statistics.supply_deliveries.columns.id: {distinct: 10000000}
+      workload.clients.app: {zone: a, run: look, connect: main, protocol: prepared}
+    observe: [transactions.look.latency.count > 0]
+    expect: [transactions.look.latency.min > 10ms]
 
 claims:
   - id: D43
@@ -79,6 +87,10 @@ claims:
     expect:
       - (transactions.look.buffers_hit.mean + transactions.look.buffers_read.mean) * 8kB >= servers.main.tables.supply_deliveries.heap_bytes.end
     fact: A lookup by key reads one page per B-tree level and one page of the table
+  - id: D210-indexes
+    says: Indexes, step 2 of 9, suffice for a lookup that misses a 10 ms target by scanning its table
+    source: common advice
+    expect: [transactions.look.latency.p99 < 10ms]
   - id: D253
     says: EXPLAIN (ANALYZE, BUFFERS) shows each node's actual time, rows and buffers
     source: common advice

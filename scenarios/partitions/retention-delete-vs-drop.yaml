@@ -68,6 +68,13 @@ variants:
       - servers.main.tables.events_2024_01.bytes.end == 0
       - transactions.retire.latency.max < 50ms
       - servers.standby.replication.replay_lag.max < 10ms
+  autovacuum:
+    title: DELETE, with an autovacuum that starts within a second and is not throttled
+    set:
+      servers.main.postgresql.autovacuum: 'on'
+      servers.main.postgresql.autovacuum_naptime: 1s
+      servers.main.postgresql.autovacuum_vacuum_cost_delay: 0
+    expect: [servers.main.wal.bytes > 8MB]
 
 claims:
   - id: D46-delete
@@ -86,3 +93,13 @@ claims:
     source: common advice
     variant: drop
     expect: [transactions.retire.latency.max < 100ms]
+  - id: D210-autovacuum
+    says: Tuning autovacuum, step 4 of 9, suffices when 100,000 dead rows are the problem
+    source: common advice
+    variant: autovacuum
+    expect: [servers.main.tables.events_2024_01.dead_tuples.end < 0.01 * 100000]
+  - id: D210-partition
+    says: Partitioning, step 7 of 9, suffices when the problem is the 8 MB of WAL that DELETE writes
+    source: common advice
+    variant: drop
+    expect: [servers.main.wal.bytes < 8MB / 4]

@@ -57,6 +57,17 @@ variants:
         {zone: a, server: main, pool: transaction, pool_size: 5, pool_reserve_prepared_statement: true}
       workload.clients.app.connect: odyssey.pool
     expect: [errors == 0]
+  driver-pool:
+    title: The application's own pool of 5 connects straight to the server
+    set:
+      pgbouncer: null
+      workload.clients.app.connect: main
+      workload.clients.app.pool: &hikari {preset: hikaricp, maximumPoolSize: 5}
+    expect: [servers.main.connections.max <= 5]
+  both-pools:
+    title: Four such pools connect to PgBouncer 1.18
+    set: {workload.clients.app.pool: *hikari, workload.clients.app.pool.instances: 4}
+    expect: [servers.main.connections.max <= 5]
 
 claims:
   - id: D130
@@ -89,9 +100,20 @@ claims:
     variant: version-1-24
     expect: [errors == 0]
   - id: D231
+    says: A driver's named statements work in the application's own pool, which keeps each backend
+    source: common advice
+    variant: driver-pool
+    expect: [errors == 0, throughput.tps > 0]
+    fact: docs/pooling.md gives the protocol for drivers of seven languages
+  - id: D231-both-pools
+    says: The application's own pool does not protect named statements from transaction pooling
+    source: common advice
+    variant: both-pools
+    expect: [errors.26000 + errors.42P05 > 0]
+  - id: D231-languages
     says: Gold Lapel has clients for Python, Node, Ruby, Java, PHP, Go and .NET
     source: Gold Lapel
-    not_simulated: pgherd models a client's protocol and pool, not its programming language
+    not_simulated: this is a list of another product's packages
   - id: X12
     says: Prepared statements need Odyssey, because they fail in PgBouncer's transaction mode
     source: common advice

@@ -71,6 +71,40 @@ variants:
       - transactions.report.errors.40001 == 1
       - servers.pg2.replication.replay_lag.max > 4.9s
       - servers.pg2.replication.replay_lag.max < 5.5s
+  running:
+    title: Without feedback, while the report is in the middle of a statement
+    set:
+      servers.pg2.postgresql.hot_standby_feedback: off
+      duration: 15s
+      workload.transactions.report: SELECT pg_sleep(25);
+    observe: [servers.pg1.wal.records > 1000]
+    expect: [transactions.report.errors.40001 == 1]
+  late-report:
+    title: The updates end at 4 s, the report starts at 5 s, and VACUUM runs at 20 s
+    set:
+      duration: 22s
+      postgresql.autovacuum: off
+      workload.clients.app.ends: 4s
+      workload.transactions.vacuum: VACUUM events;
+      workload.clients.operator: {zone: a, run: vacuum, connect: pg1, starts: 20s, think: 1h}
+    observe: [servers.pg1.tables.events.vacuums == 1]
+    expect: [servers.pg1.tables.events.dead_tuples.end == 0]
+  older-writer:
+    title: The same, but a write transaction on another table is open from 1 s to 6 s
+    set:
+      duration: 22s
+      postgresql.autovacuum: off
+      workload.clients.app.ends: 4s
+      workload.transactions.vacuum: VACUUM events;
+      workload.clients.operator: {zone: a, run: vacuum, connect: pg1, starts: 20s, think: 1h}
+      workload.transactions.slow: |
+        BEGIN;
+        UPDATE archive SET hits = hits + 1 WHERE id = 1;
+        \sleep 5 s
+        COMMIT;
+      workload.clients.writer: {zone: a, run: slow, connect: pg1, starts: 1s, think: 1h}
+    observe: [servers.pg1.tables.events.vacuums == 1, transactions.slow.latency.count == 1]
+    expect: [servers.pg2.conflicts.snapshot == 0]
 
 claims:
   - id: D106
@@ -80,14 +114,20 @@ claims:
       - servers.pg2.conflicts.snapshot == 0
       - transactions.report.errors == 0
   - id: X13
-    says: A cancelled standby query reports "canceled on conflict with recovery"
-    source: common advice
-    not_simulated: the wording of a message is not behaviour
-    fact: The message is "canceling statement due to conflict with recovery", with SQLSTATE 40001
-    fact_source: PostgreSQL source, src/backend/tcop/postgres.c
+    says: >-
+      A cancelled standby query reports "canceling statement due to conflict with recovery", not
+      "canceled on conflict with recovery"
+    source: PostgreSQL source, src/backend/tcop/postgres.c, which corrects common advice
+    command: pgherd explain feedback-on --variant running
+    fact: A session that is idle in its transaction gets "terminating connection" instead
   - id: X14
-    says: Feedback tells vacuum not to remove rows newer than an LSN
+    says: >-
+      Feedback tells vacuum not to remove rows newer than an LSN, so rows that died before the
+      report began are removed
     source: common advice
-    not_simulated: the contents of a protocol message are not a measurement
-    fact: The feedback message carries the standby's xmin, which is a transaction ID
+    variant: older-writer
+    expect: [servers.pg1.tables.events.dead_tuples.end == 0]
+    fact: >-
+      The feedback message carries the standby's xmin, a transaction ID: that of the oldest
+      transaction that was open when the report began
     fact_source: PostgreSQL manual, Streaming Replication Protocol

@@ -52,6 +52,44 @@ variants:
     expect:
       - servers.main.cpu.utilization > 0.25
       - latency.write.p50 > 0.6ms
+  ingest:
+    title: three loaders commit ten documents at a time
+    set:
+      duration: 300ms
+      warmup: 100ms
+      workload.transactions:
+        one_by_one: |
+          BEGIN;
+          INSERT INTO documents (doc) VALUES ('{}');
+          INSERT INTO documents (doc) VALUES ('{}');
+          INSERT INTO documents (doc) VALUES ('{}');
+          INSERT INTO documents (doc) VALUES ('{}');
+          INSERT INTO documents (doc) VALUES ('{}');
+          INSERT INTO documents (doc) VALUES ('{}');
+          INSERT INTO documents (doc) VALUES ('{}');
+          INSERT INTO documents (doc) VALUES ('{}');
+          INSERT INTO documents (doc) VALUES ('{}');
+          INSERT INTO documents (doc) VALUES ('{}');
+          COMMIT;
+        pipelined: |
+          \startpipeline
+          INSERT INTO documents (doc) VALUES ('{}');
+          INSERT INTO documents (doc) VALUES ('{}');
+          INSERT INTO documents (doc) VALUES ('{}');
+          INSERT INTO documents (doc) VALUES ('{}');
+          INSERT INTO documents (doc) VALUES ('{}');
+          INSERT INTO documents (doc) VALUES ('{}');
+          INSERT INTO documents (doc) VALUES ('{}');
+          INSERT INTO documents (doc) VALUES ('{}');
+          INSERT INTO documents (doc) VALUES ('{}');
+          INSERT INTO documents (doc) VALUES ('{}');
+          \endpipeline
+        copied: COPY documents (doc) FROM STDIN ROWS 10;
+      workload.clients:
+        one_by_one: {zone: a, run: one_by_one, protocol: prepared, connect: main}
+        pipelined: {zone: a, run: pipelined, protocol: prepared, connect: main}
+        copied: {zone: a, run: copied, connect: main}
+    expect: [errors == 0, transactions.one_by_one.latency.min > 12 * 0.1ms]   # twelve round trips
 
 claims:
   - id: D226
@@ -69,6 +107,16 @@ claims:
       - servers.main.tables.documents.heap_bytes.min < 20MB
       - servers.main.tables.pg_toast_documents.heap_bytes.min > 1GB
   - id: D228
-    says: Writes through Gold Lapel are 2.5 to 4 times slower than MongoDB's, until COPY and pipelining arrive
+    says: Pipelining makes up for ingest that is 2.5 to 4 times too slow with one INSERT at a time
+    source: Gold Lapel (a vendor's claim), tested on plain PostgreSQL
+    variant: ingest
+    expect: [transactions.one_by_one.latency.mean >= 2.5 * transactions.pipelined.latency.mean]
+  - id: D228-copy
+    says: COPY makes up for the same factor
+    source: Gold Lapel (a vendor's claim), tested on plain PostgreSQL
+    variant: ingest
+    expect: [transactions.one_by_one.latency.mean >= 2.5 * transactions.copied.latency.mean]
+  - id: D228-mongodb
+    says: Writes through Gold Lapel are 2.5 to 4 times slower than MongoDB's
     source: Gold Lapel (a vendor's claim)
     not_simulated: pgherd has no model of MongoDB or of Gold Lapel's write path

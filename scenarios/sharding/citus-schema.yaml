@@ -113,4 +113,5 @@ claims:
   - id: D230
     says: Gold Lapel detects Citus 12.1 on PostgreSQL 16.2 through pg_extension
     source: Gold Lapel
-    not_simulated: this is another product's start-up check; a scenario declares Citus itself
+    not_simulated: this is another product's start-up check, and pgherd models one release of Citus
+    fact: pgherd import warns if a schema has the citus extension; a scenario declares Citus itself

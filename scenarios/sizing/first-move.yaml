@@ -161,6 +161,13 @@ variants:
     title: Add a cache
     set: {workload.clients.app.run: write, hardware.db.disk.fsync: 8ms, cache.redis: {}}
     expect: [latency.p50 > 8ms]
+  commits-separated:
+    title: Separate storage from compute, so that commits bypass the slow disk
+    set:
+      workload.clients.app.run: write
+      hardware.db.disk.fsync: 8ms
+      servers.main.storage: {kind: neon}
+    expect: [errors == 0]
 
 claims:
   - id: D210
@@ -178,6 +185,21 @@ claims:
     source: common advice
     variant: refused-replicas
     expect: [errors == 0]
+  - id: D210-replicas
+    says: Replicas, step 5 of 9, suffice to double the reads of a saturated CPU (200 a second)
+    source: common advice
+    variant: cpu-replicas
+    expect: [throughput.tps > 2 * 200]
+  - id: D210-pooling
+    says: Pooling, step 6 of 9, suffices when connections are refused
+    source: common advice
+    variant: refused-pool
+    expect: [errors == 0]
+  - id: D210-separation
+    says: Separating storage from compute, step 8 of 9, suffices to halve commits that wait 8 ms for a disk
+    source: common advice
+    variant: commits-separated
+    expect: [latency.p50 < 8ms / 2]
   - id: D214
     says: CPU above 80% signals a server that needs scaling
     source: common advice

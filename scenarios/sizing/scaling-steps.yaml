@@ -85,6 +85,14 @@ variants:
     title: A cache instead of standbys
     set: {cache.redis: {hardware: light}}
     expect: [cache.hit_ratio > 0.95, throughput.write < 250]
+  replicas-cache:
+    title: A cache as well as four standbys
+    set:
+      servers.replica: {hardware: db, standby_of: main, replicas: 4}
+      routing.app: {reads: replica}
+      workload.clients.app.connect: routing.app
+      cache.redis: {hardware: light}
+    expect: [throughput.write < 250]
   citus-8:
     title: Eight Citus workers
     set:
@@ -105,6 +113,36 @@ claims:
     source: common advice
     variant: citus-8
     expect: [cost.monthly > 5 * 200]
+  - id: D211-order
+    says: Each step costs more than the one before, so a cache costs more than four replicas ($1,000 in all)
+    source: common advice
+    variant: cache
+    expect: [cost.monthly > 1000]
+  - id: D211-early
+    says: An early step is enough, so pooling carries twice the load of 240 a second
+    source: common advice
+    variant: pool
+    expect: [throughput.tps > 2 * 240]
+    fact: Here replication is the first step that suffices; first-move has loads that earlier ones cure
+  - id: D211-replicate
+    says: Replication, the third step, carries twice that load without a cache or shards
+    source: common advice
+    variant: replicas-4
+    expect: [throughput.tps > 2 * 240]
+  - id: D211-cache
+    says: A cache, the fourth step, adds capacity to that of four replicas (1,050 a second)
+    source: common advice
+    variant: replicas-cache
+    expect: [throughput.tps > 1.1 * 1050]
+  - id: D211-effort
+    says: The five steps take hours, hours, days, weeks and months of work
+    source: common advice
+    not_simulated: this is a team's working time, not a database's behaviour
+  - id: D210-shard
+    says: Sharding, step 9 of 9, suffices when writes pass one primary's 250 a second
+    source: common advice
+    variant: citus-8
+    expect: [throughput.write > 1.1 * 250]
   - id: D212
     says: From one server (240 a second) to replicas, capacity grows by about an order of magnitude
     source: common advice
