@@ -48,16 +48,23 @@ variants:
     title: The standby is further behind than the window
     set: {servers.replica.recovery_min_apply_delay: 7s}
     expect: [anomalies.own_write_unseen > 0]
-  far-replica:
-    title: The standby is 20 ms away, so a read's latency shows which server answered
+  far-readers:
+    title: The standby is 20 ms away, so latency shows which server answers; users only read
     set:
       network.zones.far: laptop
-      network.rtt.cross-zone: 20ms
+      network.rtt.same-region: 20ms
       servers.replica.zone: far
-      workload.clients:
-        readers: {zone: lab, count: 2, think: 200ms, run: look, connect: routing.app}
-        editors: {zone: lab, count: 2, think: 200ms, run: {edit: 1, look: 1}, connect: routing.app}
-    observe: [clients.readers.latency.count > 50, clients.editors.latency.count > 50]
+      workload.clients.users: {zone: lab, count: 2, think: 200ms, run: look, connect: routing.app}
+    observe: [latency.read.count > 20]
+    expect: [errors == 0]
+  far-editors:
+    title: The same, but users edit several times a second
+    set:
+      network.zones.far: laptop
+      network.rtt.same-region: 20ms
+      servers.replica.zone: far
+      workload.clients.users: {zone: lab, count: 2, think: 200ms, run: {edit: 1, look: 1}, connect: routing.app}
+    observe: [latency.read.count > 20]
     expect: [errors == 0]
 
 claims:
@@ -71,12 +78,15 @@ claims:
     variant: long-lag
     expect: [reads.stale == 0, anomalies.own_write_unseen == 0]
   - id: D229
-    says: >-
-      Given a primary, a replica and a read-after-write window, a client reads from the replica
-      unless it has just written
+    says: Given a primary, a replica and a read-after-write window, a client reads from the replica
     source: Gold Lapel
-    variant: far-replica
-    expect: [clients.readers.latency.min >= 20ms, clients.editors.latency.max < 20ms, errors == 0]
+    variant: far-readers
+    expect: [latency.read.min >= 20ms]
     fact: >-
       Gold Lapel's primary_url, replica_url and window are writes, reads and read_your_writes in a
       scenario's routing section. pgherd import does not read Gold Lapel's configuration
+  - id: D229-window
+    says: Its writes, and its reads within the window after a write, go to the primary
+    source: Gold Lapel
+    variant: far-editors
+    expect: [latency.write.max < 20ms, latency.read.max < 20ms]

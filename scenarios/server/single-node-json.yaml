@@ -37,6 +37,33 @@ workload:
     set: |
       \set id random(1, 200000)
       UPDATE documents SET doc = jsonb_set(doc, '{seen}', to_jsonb(:id)) WHERE id = :id;
+    one_by_one: |
+      BEGIN;
+      INSERT INTO documents (doc) VALUES ('{}');
+      INSERT INTO documents (doc) VALUES ('{}');
+      INSERT INTO documents (doc) VALUES ('{}');
+      INSERT INTO documents (doc) VALUES ('{}');
+      INSERT INTO documents (doc) VALUES ('{}');
+      INSERT INTO documents (doc) VALUES ('{}');
+      INSERT INTO documents (doc) VALUES ('{}');
+      INSERT INTO documents (doc) VALUES ('{}');
+      INSERT INTO documents (doc) VALUES ('{}');
+      INSERT INTO documents (doc) VALUES ('{}');
+      COMMIT;
+    pipelined: |
+      \startpipeline
+      INSERT INTO documents (doc) VALUES ('{}');
+      INSERT INTO documents (doc) VALUES ('{}');
+      INSERT INTO documents (doc) VALUES ('{}');
+      INSERT INTO documents (doc) VALUES ('{}');
+      INSERT INTO documents (doc) VALUES ('{}');
+      INSERT INTO documents (doc) VALUES ('{}');
+      INSERT INTO documents (doc) VALUES ('{}');
+      INSERT INTO documents (doc) VALUES ('{}');
+      INSERT INTO documents (doc) VALUES ('{}');
+      INSERT INTO documents (doc) VALUES ('{}');
+      \endpipeline
+    copied: COPY documents (doc) FROM STDIN ROWS 10;
   clients:
     app: {zone: a, count: 64, rate: 20k/s, run: {get: 9, set: 1}, protocol: prepared, connect: main}
 
@@ -57,34 +84,6 @@ variants:
     set:
       duration: 300ms
       warmup: 100ms
-      workload.transactions:
-        one_by_one: |
-          BEGIN;
-          INSERT INTO documents (doc) VALUES ('{}');
-          INSERT INTO documents (doc) VALUES ('{}');
-          INSERT INTO documents (doc) VALUES ('{}');
-          INSERT INTO documents (doc) VALUES ('{}');
-          INSERT INTO documents (doc) VALUES ('{}');
-          INSERT INTO documents (doc) VALUES ('{}');
-          INSERT INTO documents (doc) VALUES ('{}');
-          INSERT INTO documents (doc) VALUES ('{}');
-          INSERT INTO documents (doc) VALUES ('{}');
-          INSERT INTO documents (doc) VALUES ('{}');
-          COMMIT;
-        pipelined: |
-          \startpipeline
-          INSERT INTO documents (doc) VALUES ('{}');
-          INSERT INTO documents (doc) VALUES ('{}');
-          INSERT INTO documents (doc) VALUES ('{}');
-          INSERT INTO documents (doc) VALUES ('{}');
-          INSERT INTO documents (doc) VALUES ('{}');
-          INSERT INTO documents (doc) VALUES ('{}');
-          INSERT INTO documents (doc) VALUES ('{}');
-          INSERT INTO documents (doc) VALUES ('{}');
-          INSERT INTO documents (doc) VALUES ('{}');
-          INSERT INTO documents (doc) VALUES ('{}');
-          \endpipeline
-        copied: COPY documents (doc) FROM STDIN ROWS 10;
       workload.clients:
         one_by_one: {zone: a, run: one_by_one, protocol: prepared, connect: main}
         pipelined: {zone: a, run: pipelined, protocol: prepared, connect: main}

@@ -1,6 +1,7 @@
 /** Reads all sources into a draft, and revises the scenario until it passes the check. */
 import { type Problem, problemText } from '../scenario/problem.ts';
 import { Draft } from './draft.ts';
+import { warnOfCitus } from './extensions.ts';
 import type { Sampling } from './live/activity.ts';
 import { ConnectionError } from './live/connection.ts';
 import { readServer } from './live/server.ts';
@@ -16,6 +17,7 @@ import { percent, type Statement, selectStatements, weightOf } from './statement
 import { outlineOf } from './table-outline.ts';
 import { completeTopology } from './topology/cluster.ts';
 import { completePoolers } from './topology/pgbouncer.ts';
+import { completeStandbys } from './topology/standbys.ts';
 import type { SchemaStatement } from './workload.ts';
 
 export interface ImportRequest extends Sampling {
@@ -65,7 +67,9 @@ export async function importScenario(request: ImportRequest): Promise<Imported> 
   if (selection?.all.length === 0) {
     draft.notes.warning(activity!.source, 'pg_stat_statements has no statements of this database');
   }
+  warnOfCitus(draft);
   completeTopology(draft);
+  completeStandbys(draft);
   completePoolers(draft);
   const settings = completeSettings(draft);
   completeServers(draft, settings, busyCores(draft));

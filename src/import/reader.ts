@@ -13,7 +13,7 @@ export interface SourceFile {
 export interface Reader {
   /** The kind of file, for messages: `patroni.yml`, `a SQL dump`. */
   readonly kind: string;
-  /** Whether the file is of this kind, judged by its content. Never throws. */
+  /** Whether the file is of this kind, judged by its content if it has any. Never throws. */
   recognizes(file: SourceFile): boolean;
   /** Adds the file's content and notes to the draft. Throws `ImportError` on bad input. */
   read(file: SourceFile, draft: Draft): void | Promise<void>;

@@ -3,12 +3,14 @@ import { ImportError, type Reader, type SourceFile } from './reader.ts';
 import { settingsTableReader, settingsTextReader } from './settings-readers.ts';
 import { statementsReader } from './statements/reader.ts';
 import { TOPOLOGY_READERS } from './topology/readers.ts';
+import { standbySignalReader } from './topology/standbys.ts';
 
 /**
  * All file readers. The first one that recognizes a file reads it, and files are read in the order
  * of this list, whatever their order on the command line.
  */
 export const READERS: readonly Reader[] = [
+  standbySignalReader,
   ...TOPOLOGY_READERS,
   settingsTextReader,
   settingsTableReader,
@@ -18,6 +20,7 @@ export const READERS: readonly Reader[] = [
 
 /** The reader for a file's content. Throws `ImportError` if there is none. */
 export function readerFor(file: SourceFile): Reader {
+  if (standbySignalReader.recognizes(file)) return standbySignalReader;
   if (file.text.trim() === '') throw new ImportError(file.name, 'is empty');
   const reader = READERS.find((each) => each.recognizes(file));
   if (reader !== undefined) return reader;

@@ -5,6 +5,7 @@ import { INCLUDES, readSettingsText } from '../postgres/guc/settings-text.ts';
 import type { Draft } from './draft.ts';
 import { ImportError, positionAt, type Reader, type SourceFile } from './reader.ts';
 import { hasColumns, readResultSet, rowError } from './result-set.ts';
+import { noteStandbySetting } from './topology/standbys.ts';
 
 /** A row of pg_settings. SHOW ALL has no `source`. */
 export interface SettingRow {
@@ -49,6 +50,7 @@ export const settingsTextReader: Reader = {
       throw new ImportError(source, error.why, positionAt(text, error.offset));
     draft.version ??= version;
     for (const { name, value } of entries) {
+      noteStandbySetting(draft, source, name, value);
       if (!INCLUDES.includes(name)) draft.setting(source, name, value);
       else draft.notes.warning(source, `${name} is not followed; pass those files as sources`);
     }

@@ -129,3 +129,12 @@ describe('a dump', () => {
     expect(scenario).toContain('new: {rows: 100000} # guessed');
   });
 });
+
+test.each([
+  ['IF NOT EXISTS citus WITH SCHEMA pg_catalog', true],
+  ['citus_columnar', false],
+])('CREATE EXTENSION %s warns of Citus: %s', async (extension, warns) => {
+  const dump = `CREATE EXTENSION ${extension};\nCREATE TABLE t (id int PRIMARY KEY);`;
+  const { notes } = await importTexts({ 'dump.sql': dump });
+  expect(notes.some(({ text }) => text.startsWith('uses Citus'))).toBe(warns);
+});

@@ -1,0 +1,166 @@
+/**
+ * Reads standbys from the files of their data directories: `standby.signal` makes a server a
+ * standby, and `primary_conninfo` names its upstream (PostgreSQL manual, "Setting Up a Standby
+ * Server"). Of the connection string, only `application_name` reaches the scenario.
+ */
+import { type Draft, type DraftMap, scenarioName } from '../draft.ts';
+import { counted, listOf } from '../notes.ts';
+import type { Reader } from '../reader.ts';
+import { PRIMARY } from '../servers.ts';
+import { freeName } from './cluster.ts';
+
+/** What the given files of one folder say about the server that they belong to. */
+interface Folder {
+  /** The name of its `standby.signal`, if that was given. */
+  signal?: string;
+  readonly settings: Map<string, { readonly source: string; readonly value: string }>;
+}
+
+interface Standby {
+  readonly source: string;
+  /** The name that the upstream knows it by; empty if it has none. */
+  readonly applicationName: string;
+  /** The first host of `primary_conninfo`; null without that setting. */
+  readonly upstreamHost: string | null;
+  readonly keys: DraftMap;
+}
+
+const SIGNAL = /(?:^|[/\\])standby\.signal$/;
+const OWN_SETTINGS = [
+  'primary_conninfo',
+  'primary_slot_name',
+  'recovery_min_apply_delay',
+  'cluster_name',
+];
+const FOLDERS = new WeakMap<Draft, Map<string, Folder>>();
+
+function folderOf(draft: Draft, source: string): Folder {
+  const folders = FOLDERS.get(draft) ?? new Map<string, Folder>();
+  FOLDERS.set(draft, folders);
+  const path = source.replace(/[^/\\]*$/, '').replace(/^(?:\.[/\\])+/, '');
+  const folder = folders.get(path) ?? { settings: new Map() };
+  folders.set(path, folder);
+  return folder;
+}
+
+/** Postgres ignores the content of this file, so it is recognized by its name. */
+export const standbySignalReader: Reader = {
+  kind: 'standby.signal',
+  recognizes: ({ name }) => SIGNAL.test(name),
+  read({ name }, draft) {
+    folderOf(draft, name).signal = name;
+  },
+};
+
+/** Records a line of a configuration file if it may describe a standby. */
+export function noteStandbySetting(
+  draft: Draft,
+  source: string,
+  name: string,
+  value: string,
+): void {
+  if (!OWN_SETTINGS.includes(name)) return;
+  const { settings } = folderOf(draft, source);
+  const isOverridden = settings.get(name)?.source.endsWith('postgresql.auto.conf');
+  if (!isOverridden) settings.set(name, { source, value });
+}
+
+/** Adds a primary and a standby for each `standby.signal`, unless the draft has servers. */
+export function completeStandbys(draft: Draft): void {
+  const folders = [...(FOLDERS.get(draft)?.values() ?? [])];
+  const signalled = folders.filter(({ signal }) => signal !== undefined);
+  if (draft.keys(['servers']).length > 0) {
+    for (const { signal } of signalled)
+      draft.notes.ignored(signal!, 'this standby, since another source lists the servers');
+    return;
+  }
+  for (const { signal, settings } of folders) {
+    const conninfo = settings.get('primary_conninfo');
+    if (signal !== undefined || !conninfo?.value) continue;
+    const fix = 'if the server is a standby, give the standby.signal of the same folder too';
+    draft.notes.warning(conninfo.source, `primary_conninfo alone makes no standby; ${fix}`);
+  }
+  if (signalled.length === 0) return;
+  addServers(draft, signalled.map(standbyIn));
+  for (const { settings } of signalled) {
+    for (const name of settings.keys()) draft.settings.delete(name);
+  }
+}
+
+function standbyIn({ signal, settings }: Folder): Standby {
+  const setting = (name: string) => settings.get(name)?.value ?? '';
+  const conninfo = setting('primary_conninfo');
+  const { host, applicationName } = parseConninfo(conninfo);
+  const delay = setting('recovery_min_apply_delay');
+  return {
+    source: signal!,
+    applicationName: applicationName || setting('cluster_name'),
+    upstreamHost: conninfo === '' ? null : host.split(',')[0]!,
+    keys: {
+      ...(setting('primary_slot_name') === '' ? {} : { slot: true }),
+      ...(Number.parseFloat(delay) > 0 ? { recovery_min_apply_delay: delay } : {}),
+    },
+  };
+}
+
+function addServers(draft: Draft, standbys: readonly Standby[]): void {
+  const { notes } = draft;
+  const names: string[] = [];
+  for (const [index, { applicationName }] of standbys.entries())
+    names.push(freeName(applicationName || `pg${index + 2}`, [PRIMARY, ...names]));
+  const upstreams = upstreamsOf(standbys, names);
+  draft.set(['servers', PRIMARY], {});
+  for (const [index, { source, applicationName, upstreamHost, keys }] of standbys.entries()) {
+    const name = names[index]!;
+    const upstream = upstreams.get(name) ?? PRIMARY;
+    const alias = ['', name].includes(applicationName) ? {} : { application_name: applicationName };
+    draft.set(['servers', name], { standby_of: upstream, ...alias, ...keys });
+    if (upstreamHost !== null) notes.mapped(source, `${name} is a standby of ${upstream}`);
+    else
+      notes.guessed(source, `${name} streams from ${PRIMARY}; its folder has no primary_conninfo`);
+  }
+  const direct = names.filter((name) => !upstreams.has(name));
+  const hosts = new Set(
+    direct.flatMap((name) => standbys[names.indexOf(name)]!.upstreamHost ?? []),
+  );
+  if (hosts.size > 1) {
+    const why = `their primary_conninfo names ${counted(hosts.size, 'host')}`;
+    notes.guessed('', `${listOf(direct)} follow the same primary, although ${why}`);
+  }
+}
+
+/** Maps each cascading standby to its upstream: the standby that is named like its host. */
+function upstreamsOf(standbys: readonly Standby[], names: readonly string[]): Map<string, string> {
+  const upstreams = new Map<string, string>();
+  for (const [index, { upstreamHost }] of standbys.entries()) {
+    const spellings = [upstreamHost ?? '', upstreamHost?.split('.')[0] ?? ''];
+    const upstream = names.find(
+      (name, i) =>
+        standbys[i]!.applicationName !== '' &&
+        spellings.some((each) => scenarioName(each) === name),
+    );
+    let ancestor = upstream;
+    while (ancestor !== undefined && ancestor !== names[index]) ancestor = upstreams.get(ancestor);
+    const isCycle = ancestor !== undefined;
+    if (upstream !== undefined && !isCycle) upstreams.set(names[index]!, upstream);
+  }
+  return upstreams;
+}
+
+const KEYWORD_VALUE = /(\w+)\s*=\s*(?:'((?:\\.|[^'\\])*)'|((?:\\.|[^\s\\])*))/g;
+const URI = /^postgres(?:ql)?:\/\/(?:[^/]*@)?(\[[^\]]*\]|[^:/?,]*)[^?]*\??(.*)/;
+
+/** Reads either form of a libpq connection string. A missing value is empty. */
+function parseConninfo(text: string): { host: string; applicationName: string } {
+  const uri = URI.exec(text);
+  const pairs = uri
+    ? [['host', uri[1]!] as const, ...new URLSearchParams(uri[2])]
+    : [...text.matchAll(KEYWORD_VALUE)].map(
+        ([, key, quoted, bare]) => [key!, (quoted ?? bare!).replace(/\\(.)/g, '$1')] as const,
+      );
+  const values = new Map(pairs);
+  return {
+    host: values.get('host') ?? values.get('hostaddr') ?? '',
+    applicationName: values.get('application_name') ?? '',
+  };
+}
