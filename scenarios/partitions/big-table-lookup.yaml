@@ -8,7 +8,7 @@ lesson: |
 
   Lookups by key are therefore no reason to partition. What grows with a table is the work that
   reads all of it: vacuum, index builds and dumps. A small table fits in memory; with a cold cache
-  it reads the same two pages as the large one.
+  it reads the same two pages as the large one. Without the index, a lookup takes over 0.3 s.
 seed: 43
 duration: 3s
 warmup: 1s

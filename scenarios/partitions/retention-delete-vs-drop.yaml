@@ -1,13 +1,14 @@
 name: retention-delete-vs-drop
 title: Removing a month with DELETE, and with DROP
 lesson: |
-  Both variants remove the same 100,000 rows of one month while 200 inserts per second continue.
+  All variants remove the same 100,000 rows of one month while 200 inserts per second continue.
 
   DELETE marks each row. It writes a WAL record per row and, after a checkpoint, a full-page image
   per page: 10 MB here. The file keeps its size, with 100,000 dead rows, and vacuum has to read and
   write all of it again, with every index. DETACH and DROP write 100 kB of catalog changes, and the
   file is removed at commit. The standby repeats the work: it lags by about 40 ms after the DELETE,
-  and no more than usual after the DROP.
+  and no more than usual after the DROP. An eager autovacuum removes the dead rows within seconds,
+  but adds to the WAL.
 
   In exchange, DETACH needs an exclusive lock on the whole table. No session holds a conflicting
   lock here; `detach-concurrently` shows one that does.

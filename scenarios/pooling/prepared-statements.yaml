@@ -9,6 +9,9 @@ lesson: |
   CPU time. Or the pooler tracks the statements and prepares them where they are missing. PgBouncer
   can do so from 1.21, but until 1.24 only if `max_prepared_statements` is set. Odyssey needs
   `pool_reserve_prepared_statement`. Neither tracks the SQL commands PREPARE and EXECUTE.
+
+  A pool inside the application keeps each connection's backend, so named statements work in it,
+  unless it connects to such a pooler.
 seed: 130
 duration: 2s
 warmup: 1s

@@ -7,6 +7,9 @@ lesson: |
   of empty pages take an AccessExclusiveLock on the primary, and the standby must take it too.
   Replay waits for the lock for `max_standby_streaming_delay`, here 5 s, and then cancels its
   holder. Queries that queue behind it for the same table cannot read it either.
+
+  Feedback carries a transaction ID, not a WAL position. In `older-writer`, an unrelated transaction
+  is open when the report begins, and vacuum must keep even rows that had died before the report.
 seed: 5
 duration: 40s
 warmup: 2s

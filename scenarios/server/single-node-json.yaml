@@ -10,6 +10,9 @@ lesson: |
   in the TOAST table. Every read decompresses all of it, and an update of one field compresses and
   logs all of it again. The same load then takes five times the CPU, and a write takes four times as
   long.
+
+  For loading, round trips matter most. Ten INSERTs in a transaction take 1.5 ms one at a time, and
+  0.6 ms as a pipeline or as one COPY.
 seed: 226
 duration: 1500ms
 warmup: 500ms
@@ -110,6 +113,7 @@ claims:
     source: Gold Lapel (a vendor's claim), tested on plain PostgreSQL
     variant: ingest
     expect: [transactions.one_by_one.latency.mean >= 2.5 * transactions.pipelined.latency.mean]
+    fact: Batches of ten over a round trip of 0.1 ms make up for only the low end of that range
   - id: D228-copy
     says: COPY makes up for the same factor
     source: Gold Lapel (a vendor's claim), tested on plain PostgreSQL

@@ -15,7 +15,7 @@ lesson: |
 
   No fixed order of steps is right for all six. Connections, memory and disk all look idle when
   the limit is a row lock, so read the wait events too. `pgherd size` tries the steps on your own
-  scenario.
+  scenario. Separated storage also cures the sixth symptom, with a much larger change.
 seed: 215
 duration: 1.5s
 warmup: 0.5s

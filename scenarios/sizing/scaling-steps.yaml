@@ -123,7 +123,7 @@ claims:
     source: common advice
     variant: pool
     expect: [throughput.tps > 2 * 240]
-    fact: Here replication is the first step that suffices; first-move has loads that earlier ones cure
+    fact: Here replication is the first step that suffices; in first-move, earlier ones sometimes do
   - id: D211-replicate
     says: Replication, the third step, carries twice that load without a cache or shards
     source: common advice
