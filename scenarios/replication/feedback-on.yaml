@@ -78,7 +78,7 @@ variants:
     title: Without feedback, while the report is in the middle of a statement
     set:
       servers.pg2.postgresql.hot_standby_feedback: off
-      duration: 15s
+      duration: 11s
       workload.transactions.report: SELECT pg_sleep(25);
     observe: [servers.pg1.wal.records > 1000]
     expect: [transactions.report.errors.40001 == 1]
@@ -107,7 +107,7 @@ variants:
         COMMIT;
       workload.clients.writer: {zone: a, run: slow, connect: pg1, starts: 1s, think: 1h}
     observe: [servers.pg1.tables.events.vacuums == 1, transactions.slow.latency.count == 1]
-    expect: [servers.pg2.conflicts.snapshot == 0]
+    expect: [servers.pg2.conflicts.snapshot == 0, servers.pg1.tables.events.dead_tuples.end > 0]
 
 claims:
   - id: D106

@@ -143,6 +143,7 @@ claims:
     source: common advice
     variant: citus-8
     expect: [throughput.write > 1.1 * 250]
+    fact: The margin is within the noise of this short run; seeds 1 to 3 give 264 to 300 writes a second
   - id: D212
     says: From one server (240 a second) to replicas, capacity grows by about an order of magnitude
     source: common advice
