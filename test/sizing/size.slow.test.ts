@@ -155,6 +155,15 @@ test('a section with only margins keeps the default candidates', async () => {
   expect(choicesOf(current, {})).toHaveLength(1);
 }, 300_000);
 
+test('a confirmation run leaves out its first moments, unless the start is cold', async () => {
+  const warmupOf = async (rest) => {
+    const run = runOf(scenarioWith(1, rest).replace('500ms', '0s'));
+    return (await planSearch(run, localSimulator(), 1)).confirmation.scenario.warmup;
+  };
+  expect(await warmupOf('')).toBeGreaterThan(0);
+  expect(await warmupOf('start: {buffers: cold}')).toBe(0);
+}, 300_000);
+
 test('WAL traffic is billed at the mean of a checkpoint cycle', async () => {
   const text = (duration) => `
 duration: ${duration}

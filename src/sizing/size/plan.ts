@@ -137,11 +137,21 @@ function warmStart({ values }: Run): Changes {
   return { start };
 }
 
+/**
+ * Returns the times of a confirmation run at a constant load. A scenario without a warm-up, such as
+ * an import, gets that of `window` unless it starts cold: a slow first second can decide its p99.
+ */
 function lengthened({ scenario }: Run, { scenario: window }: Run): Changes {
-  const least = CONFIRMATION_FACTOR * (window.duration - window.warmup);
-  const isLongEnough = scenario.duration - scenario.warmup >= least;
-  if (isLongEnough || loadVaries(scenario)) return {};
-  return { duration: timeText(scenario.warmup + least) };
+  if (loadVaries(scenario)) return {};
+  const isCold = [...scenario.servers.values()].some(
+    ({ start }) => start.buffers === 'cold' || start.osCache === 'cold',
+  );
+  const warmup = scenario.warmup === 0 && !isCold ? window.warmup : scenario.warmup;
+  const least = warmup + CONFIRMATION_FACTOR * (window.duration - window.warmup);
+  return {
+    ...(warmup !== scenario.warmup && { warmup: timeText(warmup) }),
+    ...(scenario.duration < least && { duration: timeText(least) }),
+  };
 }
 
 /** Applies a choice to one of the plan’s runs. */
