@@ -32,7 +32,8 @@ export function staticObjection(plan: Plan, { choice, run, fixed }: Candidate): 
   if (hasDisk(choice.storage) && sizeBytes < needed) {
     const gigabytes = (bytes: number) => `${Number((bytes / GIB).toFixed(2))} GB`;
     const when = days > 0 ? ` after ${days} days` : '';
-    return `data and WAL need ${gigabytes(needed)}${when}, but the disk has ${gigabytes(sizeBytes)}`;
+    const need = `data and WAL need ${gigabytes(needed)}${when}`;
+    return `${need}, but the disk has ${gigabytes(sizeBytes)}`;
   }
   const budget = current.run.scenario.slo.find(
     (check) =>
