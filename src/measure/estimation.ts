@@ -21,6 +21,8 @@ export interface EstimationWindow {
   weight: number;
   /** Whether it starts without burst credits, because they will have run out. */
   withoutCredits: boolean;
+  /** Present if it stands for the time before the run's first checkpoint. */
+  withoutCheckpoint?: true;
   tps: number;
   /** Null if no transaction finished. */
   latencyP99: number | null;

@@ -29,7 +29,7 @@ export function estimationNote(runs: readonly RunResult[]): string | null {
   return (
     `~ Estimated with --fast. T: from a twin with ${[...range].join(' to ')} times less data and ` +
     'load, scaled back. W: from short full-scale windows, weighted by the time that each stands ' +
-    'for. The windows start with warm caches, a checkpoint in progress, and vacuumed tables of ' +
+    'for. The windows start with warm caches and vacuumed tables of ' +
     'the initial size, so they miss rare stalls.'
   );
 }
@@ -52,7 +52,7 @@ export function estimationTables(runs: readonly RunResult[]): EstimationTable[] 
 function windowRow(window: EstimationWindow): string[] {
   const { label, at, seconds, weight, withoutCredits, tps, latencyP99, busiest } = window;
   return [
-    withoutCredits ? `${label}, no credits` : label,
+    label + (withoutCredits ? ', no credits' : window.withoutCheckpoint ? ', no checkpoint' : ''),
     formatSeconds(at),
     formatSeconds(seconds),
     formatValue(weight, 'fraction'),

@@ -114,6 +114,26 @@ describe('an estimate agrees with the full run', () => {
   }, 120_000);
 });
 
+describe('an estimate follows the start of a run:', () => {
+  const postgresql = (...settings: string[]) => settings.map((x) => `servers.pg1.postgresql.${x}`);
+  const both = (set: string[]) => {
+    const run = runOf(PGBENCH, ['duration=40s', 'workload.pgbench.scale=5', ...set]);
+    const options = { factor: 5, windowTransactions: 1000 };
+    return [resultOf(simulateFast(run, options)), resultOf(simulate(run))] as const;
+  };
+
+  it('no checkpoint writes yet, and the age of a table that starts empty', () => {
+    const [fast, full] = both([
+      'workload.clients.app.rate=300/s',
+      ...postgresql('checkpoint_timeout=41s', 'autovacuum_naptime=2s'),
+      ...postgresql('vacuum_freeze_min_age=6000', 'autovacuum_vacuum_insert_threshold=500'),
+    ]);
+    const names = ofServer('disk.utilization', 'tables.pgbench_history.xid_age.max');
+    expect(misses(fast, full, 0.1, names)).toEqual([]);
+    expect(fast.estimated!.windows).toMatchObject([{ withoutCheckpoint: true }]);
+  });
+});
+
 describe('an estimate finds the time of', () => {
   const steady = ['duration=60s', 'workload.clients.app.rate=200/s'];
   const both = (set: string[]) => {

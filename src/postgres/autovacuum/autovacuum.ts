@@ -25,6 +25,7 @@ import { MaintenanceProcess } from './process.ts';
 import { TableCounters } from './statistics.ts';
 import { costDelay, mostWorkers } from './vacuum-settings.ts';
 import { AutovacuumWorker } from './worker.ts';
+import { SKIP_PAGES_THRESHOLD } from '../heap/vacuum-skip.ts';
 import { XidLimits } from './xid-limits.ts';
 
 /** The options of a VACUUM command. */
@@ -39,6 +40,11 @@ export class Autovacuum {
   readonly limits: XidLimits;
   /** Statements that failed for lack of a multixact ID or of members. */
   multixactRefusals = 0;
+  /**
+   * The shortest run of pages that vacuum skips in a table with only inserts. A scaled-down twin
+   * lowers it, because such runs shrink with the table; the gaps between updated pages do not.
+   */
+  insertOnlySkipPages = SKIP_PAGES_THRESHOLD;
   private readonly version: number;
   private readonly byRelation: TableCounters[] = [];
   /** Running workers, in start order. */

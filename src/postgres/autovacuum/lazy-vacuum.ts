@@ -136,12 +136,14 @@ export class LazyVacuum {
       needsImage(table.lsnOf(block), wal.redoLsn, settings.full_page_writes);
     const failsafe = () => this.isFailsafe;
     const indexes = table.indexes.filter(({ isDropped }) => !isDropped);
+    const { updates, deletes } = server.autovacuum.statistics[this.index]!;
     return new Vacuum(table.heap, indexes, {
       horizon,
       freezeLimit: cutoffs.freezeLimit,
       isAggressive: this.isAggressive,
       eagerFailureRate: this.eagerFailureRate(cutoffs.freezeLimit),
       readsAll: command.readsAll ?? false,
+      ...(updates + deletes === 0 && { skipPages: server.autovacuum.insertOnlySkipPages }),
       memoryBytes: vacuumMemory(settings, process.isAutovacuum),
       indexCleanup: command.indexCleanup ?? 'auto',
       hasChecksums: settings.data_checksums,

@@ -94,8 +94,8 @@ export class Checkpointer {
     this.server.host.spawn(this.run(), this.server.group);
   }
 
-  /** Continues a checkpoint that began before the run. Call before the first event. */
-  resume(checkpoint: Resumed): void {
+  /** Continues a checkpoint that began before the run, or none. Call before the first event. */
+  resume(checkpoint: Resumed | null): void {
     this.resumed = checkpoint;
   }
 

@@ -50,6 +50,8 @@ export interface VacuumOptions {
   readonly eagerFailureRate?: number;
   /** No page is skipped. */
   readonly readsAll?: boolean;
+  /** The shortest run of pages that is skipped; by default, SKIP_PAGES_THRESHOLD. */
+  readonly skipPages?: number;
   /** maintenance_work_mem or autovacuum_work_mem. */
   readonly memoryBytes: number;
   /** No index passes, no truncation. */
@@ -177,14 +179,14 @@ export class Vacuum {
   }
 
   private *scan(): Generator<VacuumStep> {
-    const { isAggressive, readsAll = false } = this.options;
+    const { isAggressive, readsAll = false, skipPages = SKIP_PAGES_THRESHOLD } = this.options;
     const last = this.end - 1;
     let skipped = 0;
     for (let block = 0; block < this.end; ) {
       const eager = this.eager?.pagesFrom(block) ?? 0;
       const readsVisible = isAggressive || eager > 0;
       const wanted = readsAll ? last : this.changed.nextUnskippable(block, last, readsVisible);
-      if (!readsAll && wanted - block >= SKIP_PAGES_THRESHOLD) {
+      if (!readsAll && wanted - block >= skipPages) {
         skipped = wanted - block;
         this.skip(block, wanted);
         block = wanted;

@@ -1,5 +1,7 @@
 /** Warnings about what an estimate leaves out in a particular scenario. */
 import { NEVER, toSeconds } from '../../kernel/time.ts';
+import { PAGE_BYTES } from '../../postgres/buffers/page.ts';
+import { SKIP_PAGES_THRESHOLD } from '../../postgres/heap/vacuum-skip.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { lateErrors, type Parts } from './combine.ts';
 import type { Exhaustion } from './credits.ts';
@@ -7,6 +9,10 @@ import { percent, timeText } from './obstacles.ts';
 
 /** Growth of the tables from which the windows' initial tables no longer stand for the run. */
 const NOTABLE_GROWTH = 0.25;
+/** Vacuum reads all of a smaller table, and so can always advance its relfrozenxid. */
+const UNSKIPPED_BYTES = SKIP_PAGES_THRESHOLD * PAGE_BYTES;
+/** A table that grows to this many times that size is below it only briefly. */
+const OUTGROWN = 20;
 /** The SQLSTATE of a transaction that gets no transaction ID. */
 const WRAPAROUND = '54000';
 
@@ -29,6 +35,7 @@ export function caveats(
     ...fullDisks(parts),
     ...errors(parts),
     ...growth(parts),
+    ...earlyFreezing(parts),
     ...longJobs(parts),
     ...unestimated(scenario, parts),
   ];
@@ -76,6 +83,27 @@ function growth({ small: { metrics } }: Parts): string[] {
   return [
     `the tables grow ${amount}, but latency and utilization were measured at their initial ` +
       'size; run again with the final size to see its effect',
+  ];
+}
+
+/** Names the growing, updated tables that vacuum reads in full for longer in the twin. */
+function earlyFreezing({ twin, small: { metrics } }: Parts): string[] {
+  const tables = Object.keys(metrics).flatMap((name) => {
+    const [, prefix, table] = /^(servers\.[^.]+\.tables\.(.+))\.vacuums$/.exec(name) ?? [];
+    if (table === undefined || !metrics[name]) return [];
+    const of = (figure: string) => metrics[`${prefix}.${figure}`] ?? 0;
+    const grows = of('live_tuples.max') > 2 * of('live_tuples.min');
+    const largest = of('heap_bytes.max');
+    const staysSmall =
+      of('heap_bytes.min') < UNSKIPPED_BYTES && largest < OUTGROWN * UNSKIPPED_BYTES;
+    const differs = staysSmall && largest * twin.factor > UNSKIPPED_BYTES;
+    return grows && differs && of('dead_tuples.max') > 0 ? [table] : [];
+  });
+  if (tables.length === 0) return [];
+  return [
+    `the transaction ID age of ${[...new Set(tables)].join(', ')} may be too low, because vacuum ` +
+      'skips no pages of a table that is still tiny in the twin; give its real size in ' +
+      '`statistics`, or run without --fast',
   ];
 }
 

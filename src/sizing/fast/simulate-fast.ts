@@ -16,6 +16,7 @@ import { caveats } from './caveats.ts';
 import { combinedMetrics, combinedSeries, type Parts } from './combine.ts';
 import { type Exhaustion, exhaustions } from './credits.ts';
 import { chooseFactor } from './factor.ts';
+import { withFirstCycle } from './first-cycle.ts';
 import { loadLevels, slicesOf, totalRate } from './load-levels.ts';
 import { checkScenario, checkWindow, NotScalable, timeText } from './obstacles.ts';
 import { methodOf } from './origins.ts';
@@ -73,10 +74,13 @@ function estimate(run: Run, options: FastOptions): RunResult | Refused {
     return { ...full, warnings: [...full.warnings, note] };
   }
   const factor = chooseFactor(scenario, transactions, options.factor);
-  const { windows, drained } = measureWindows(run, { seed, transactions: windowTransactions });
-  const twin = buildTwin(scenario, factor, windows);
+  const windowOptions = { seed, transactions: windowTransactions };
+  const { windows: steady, drained } = measureWindows(run, windowOptions);
+  const twin = buildTwin(scenario, factor, steady);
   checkSameWork(scenario, twin);
-  const parts = { twin, windows, ...runTwin(run, twin, { seed, onProgress }) };
+  const twinRun = runTwin(run, twin, { seed, onProgress });
+  const windows = withFirstCycle(run, steady, twinRun.firstCheckpoint, windowOptions);
+  const parts = { twin, windows, ...twinRun };
   checkTwin(parts);
   return resultOf(run, parts, drained);
 }
@@ -197,13 +201,14 @@ function invariantsOf(windows: readonly Window[]): InvariantResult[] {
 }
 
 function described(window: Window, measured: Nanoseconds): EstimationWindow {
-  const { level, seconds, standsFor, withoutCredits, result } = window;
+  const { level, seconds, standsFor, withoutCredits, withoutCheckpoint, result } = window;
   return {
     at: toSeconds(level.at),
     label: level.job ? `job ${level.job.name}` : level.isPeak ? 'peak' : 'load',
     seconds,
     weight: standsFor / toSeconds(measured),
     withoutCredits,
+    ...(withoutCheckpoint && { withoutCheckpoint }),
     tps: result.metrics['throughput.tps'] ?? 0,
     latencyP99: result.metrics['latency.p99'] ?? null,
     busiest: busiestResource(result.metrics),

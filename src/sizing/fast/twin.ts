@@ -1,7 +1,8 @@
 /** Builds and runs the scaled-down twin. */
-import { type Nanoseconds, toSeconds } from '../../kernel/time.ts';
+import { type Nanoseconds, NEVER, toSeconds } from '../../kernel/time.ts';
 import { ALL_STATES, observeErrors } from '../../measure/metrics/errors.ts';
 import type { RunResult } from '../../measure/result.ts';
+import { SKIP_PAGES_THRESHOLD } from '../../postgres/heap/vacuum-skip.ts';
 import type { World } from '../../scenario/build/world.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { scheduleOf } from '../../scenario/offered-load.ts';
@@ -128,21 +129,28 @@ export interface TwinRun {
   readonly small: RunResult;
   /** By SQLSTATE, the time of the twin's first error. */
   readonly firstErrors: ReadonlyMap<string, Nanoseconds>;
+  /** When the first checkpoint began; `NEVER` if none did. */
+  readonly firstCheckpoint: Nanoseconds;
 }
 
 export function runTwin(run: Run, twin: Twin, options: SimulateOptions): TwinRun {
   const firstErrors = new Map<string, Nanoseconds>();
-  const onBuilt = ({ cluster, observed }: World) => {
+  let firstCheckpoint = NEVER;
+  const onBuilt = ({ sim, cluster, observed }: World) => {
     for (const { server } of cluster.instances.values()) {
       server.autovacuum.limits.divisor = twin.factor;
       server.autovacuum.updateLimits();
+      server.autovacuum.insertOnlySkipPages = Math.ceil(SKIP_PAGES_THRESHOLD / twin.factor);
+      server.context.events.checkpoint.observe(() => {
+        firstCheckpoint = Math.min(firstCheckpoint, sim.now);
+      });
     }
     observeErrors(observed, (at, _session, _transaction, state) => {
       if (!firstErrors.has(ALL_STATES[state]!)) firstErrors.set(ALL_STATES[state]!, at);
     });
   };
   const small = simulatePart(run, twin.scenario, { ...options, onBuilt });
-  return { small, firstErrors };
+  return { small, firstErrors, firstCheckpoint };
 }
 
 function walRecords({ metrics }: RunResult): number {

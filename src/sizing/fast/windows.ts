@@ -25,6 +25,7 @@ export interface Window {
   /** The seconds of the full run that it stands for. */
   readonly standsFor: number;
   readonly withoutCredits: boolean;
+  readonly withoutCheckpoint: boolean;
   /** By server, the tokens per second that its disk took from each of its limits. */
   readonly diskRates: ReadonlyMap<string, readonly number[]>;
   /** Hosts' charges, which are the same in every window. */
@@ -37,10 +38,12 @@ export interface WindowOptions {
   readonly transactions: number;
   /** The servers that start without burst credits. */
   readonly drained?: ReadonlySet<string>;
+  /** Whether the window stands for the time before the run's first checkpoint. */
+  readonly withoutCheckpoint?: boolean;
 }
 
 export function runWindow(run: Run, level: LoadLevel, options: WindowOptions): Window {
-  const { seed, transactions, drained = new Set() } = options;
+  const { seed, transactions, drained = new Set(), withoutCheckpoint = false } = options;
   const wanted = Math.ceil(transactions / totalRate(run.scenario, level.at));
   const seconds = Math.min(LONGEST_SECONDS, Math.max(SHORTEST_SECONDS, wanted));
   let world!: World;
@@ -51,6 +54,8 @@ export function runWindow(run: Run, level: LoadLevel, options: WindowOptions): W
     seed,
     onBuilt: (built) => {
       world = built;
+      if (!withoutCheckpoint) return;
+      for (const { server } of built.cluster.instances.values()) server.checkpointer.resume(null);
     },
     onProgress: (at) => {
       if (at >= SETTLE) before ??= readDisks();
@@ -66,6 +71,7 @@ export function runWindow(run: Run, level: LoadLevel, options: WindowOptions): W
     seconds,
     standsFor: level.job ? level.job.runs * seconds : toSeconds(lengthOf(level.slices)),
     withoutCredits: drained.size > 0,
+    withoutCheckpoint,
     diskRates,
     charges: world.observed.charges,
   };

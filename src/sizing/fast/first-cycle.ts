@@ -1,0 +1,35 @@
+/**
+ * A full run writes no checkpoint until its first one is due, whereas a window starts with one in
+ * progress. Where that time matters, it gets windows of its own.
+ */
+import type { Nanoseconds } from '../../kernel/time.ts';
+import type { Run } from '../../scenario/variants.ts';
+import { lengthOf, type Slice } from './load-levels.ts';
+import { runWindow, type Window, type WindowOptions } from './windows.ts';
+
+/** A smaller share of the measured time is not worth further windows. */
+const NOTABLE_SHARE = 0.1;
+
+/** Gives the time before `firstCheckpoint` to new windows without a checkpoint. */
+export function withFirstCycle(
+  run: Run,
+  windows: readonly Window[],
+  firstCheckpoint: Nanoseconds,
+  options: WindowOptions,
+): readonly Window[] {
+  const { servers, warmup, duration } = run.scenario;
+  if ([...servers.values()].some(({ start }) => start.isSteady)) return windows;
+  if (firstCheckpoint - warmup < NOTABLE_SHARE * (duration - warmup)) return windows;
+  return windows.flatMap((window) => {
+    const early = window.level.slices.filter(({ at }) => at < firstCheckpoint);
+    if (early.length === 0 || window.withoutCredits) return [window];
+    const late = window.level.slices.filter(({ at }) => at >= firstCheckpoint);
+    const part = (source: Window, slices: readonly Slice[]): Window => ({
+      ...source,
+      level: { ...window.level, slices },
+      standsFor: (window.standsFor * lengthOf(slices)) / lengthOf(window.level.slices),
+    });
+    const before = runWindow(run, window.level, { ...options, withoutCheckpoint: true });
+    return [...(late.length > 0 ? [part(window, late)] : []), part(before, early)];
+  });
+}
