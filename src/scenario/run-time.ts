@@ -10,7 +10,10 @@ import type { Scenario } from './model.ts';
 import { meanLoad, scheduleOf, unscheduled } from './offered-load.ts';
 import type { ClientGroup } from './workload-model.ts';
 
-/** The CPU seconds of a current core per process step, per buffer access and per run. */
+/**
+ * The CPU seconds per process step, per buffer access and per run, of compiled code on the
+ * reference core, which is that of reports/speed.md.
+ */
 const PER_STEP = 1.1e-6;
 const PER_ACCESS = 0.25e-6;
 const PER_RUN = 0.05;

@@ -12,6 +12,7 @@ import {
 } from '../../src/index.ts';
 import { renderHtml } from '../../src/report/html/page.ts';
 import { mixtureQuantile } from '../../src/sizing/fast/mixture.ts';
+import { buildTwin, runTwin } from '../../src/sizing/fast/twin.ts';
 
 const OPTIONS = { factor: 5, windowTransactions: 1500 };
 
@@ -114,24 +115,27 @@ describe('an estimate agrees with the full run', () => {
   }, 120_000);
 });
 
-describe('an estimate follows the start of a run:', () => {
-  const postgresql = (...settings: string[]) => settings.map((x) => `servers.pg1.postgresql.${x}`);
-  const both = (set: string[]) => {
-    const run = runOf(PGBENCH, ['duration=40s', 'workload.pgbench.scale=5', ...set]);
-    const options = { factor: 5, windowTransactions: 1000 };
-    return [resultOf(simulateFast(run, options)), resultOf(simulate(run))] as const;
-  };
+it('an estimate has no checkpoint writes before the first checkpoint', () => {
+  const run = runOf(PGBENCH, [
+    ...['duration=30s', 'workload.pgbench.scale=5', 'workload.clients.app.rate=300/s'],
+    'servers.pg1.postgresql.checkpoint_timeout=31s',
+  ]);
+  const fast = resultOf(simulateFast(run, { factor: 5, windowTransactions: 1000 }));
+  expect(misses(fast, resultOf(simulate(run)), 0.1, ofServer('disk.utilization'))).toEqual([]);
+  expect(fast.estimated!.windows).toMatchObject([{ withoutCheckpoint: true }]);
+  expect(fast.warnings.join()).toContain('age of pgbench_history may be too low');
+});
 
-  it('no checkpoint writes yet, and the age of a table that starts empty', () => {
-    const [fast, full] = both([
-      'workload.clients.app.rate=300/s',
-      ...postgresql('checkpoint_timeout=41s', 'autovacuum_naptime=2s'),
-      ...postgresql('vacuum_freeze_min_age=6000', 'autovacuum_vacuum_insert_threshold=500'),
-    ]);
-    const names = ofServer('disk.utilization', 'tables.pgbench_history.xid_age.max');
-    expect(misses(fast, full, 0.1, names)).toEqual([]);
-    expect(fast.estimated!.windows).toMatchObject([{ withoutCheckpoint: true }]);
-  });
+it('an insert-only table keeps ageing in the twin, as vacuum skips its unfrozen pages', () => {
+  const run = runOf(PGBENCH, [
+    ...['duration=5min', 'workload.pgbench.scale=5', 'workload.clients.app.rate=100/s'],
+    'servers.pg1.postgresql.vacuum_freeze_min_age=10000',
+    'servers.pg1.postgresql.checkpoint_timeout=1h',
+  ]);
+  const { metrics } = runTwin(run, buildTwin(run.scenario, 5, []), { seed: 1 }).small;
+  const age = metrics['servers.pg1.tables.pgbench_history.xid_age.max']!;
+  expect(metrics['servers.pg1.tables.pgbench_history.vacuums']).toBeGreaterThan(5);
+  expect(age / metrics['commits.acknowledged']!).toBeGreaterThan(0.95);
 });
 
 describe('an estimate finds the time of', () => {

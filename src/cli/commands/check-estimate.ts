@@ -3,10 +3,15 @@ import { availableParallelism } from 'node:os';
 import { toSeconds } from '../../kernel/time.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { interruptibly } from '../interrupt.ts';
+import { slowdown } from '../machine-speed.ts';
 import { roughTime } from '../progress.ts';
 
-/** The time to load the program and compile its hot code. */
-const START_UP_SECONDS = 1.5;
+/** The time to load the program. This and the next two are seconds of the reference core. */
+const START_UP_SECONDS = 0.5;
+/** Each thread does this much of its work before the JavaScript compiler has optimized it. */
+const COLD_SECONDS = 0.4;
+/** The time that this adds. */
+const WARM_UP_SECONDS = 0.8;
 /** From this real time on, the options that shorten a run are suggested. */
 const LONG_SECONDS = 60;
 /** `--fast` pays only for runs of at least this simulated time. */
@@ -15,6 +20,8 @@ const FAST_FROM_SECONDS = 1800;
 export async function estimateLines(runs: readonly Run[]): Promise<string[]> {
   const { runSeconds } = await import('../../scenario/run-time.ts');
   const { targetsOf } = await import('../../scenario/precision/targets.ts');
+  // Before the trial, whose compilation on other threads would count as CPU time.
+  const slower = slowdown();
   let seconds: number[];
   try {
     seconds = await interruptibly(() => runSeconds(runs.map(({ scenario }) => scenario)));
@@ -23,7 +30,7 @@ export async function estimateLines(runs: readonly Run[]): Promise<string[]> {
     return [`no estimate of the run time, because the trial failed: ${String(error)}`];
   }
   const cores = Math.min(availableParallelism(), runs.length);
-  const total = START_UP_SECONDS + makespan(seconds, cores);
+  const total = totalSeconds(seconds, cores, slower);
   const on = cores > 1 ? ` on ${cores} cores` : '';
   const lines = [`estimated run time: about ${roughTime(total)}${on}`];
   if (total < LONG_SECONDS) return lines;
@@ -34,6 +41,13 @@ export async function estimateLines(runs: readonly Run[]): Promise<string[]> {
   if (runs.some(suitsFast)) lines.push('--fast estimates a long run from a scaled-down twin');
   if (lines.length === 1) lines.push('to shorten it, lower `duration` or the load');
   return lines;
+}
+
+/** Returns the real time of runs of `seconds` each, on cores `slower` times slower than assumed. */
+export function totalSeconds(seconds: readonly number[], cores: number, slower: number): number {
+  const work = makespan(seconds, cores);
+  const warmUp = WARM_UP_SECONDS * Math.min(1, work / COLD_SECONDS);
+  return slower * (START_UP_SECONDS + warmUp + work);
 }
 
 /** Returns the time to finish if each run, in order, takes the next free core. */

@@ -13,6 +13,7 @@ import {
   Signal,
 } from '../../kernel/index.ts';
 import type { Table, TableChange } from '../heap/relation.ts';
+import { SKIP_PAGES_THRESHOLD } from '../heap/vacuum-skip.ts';
 import type { LockOutcome } from '../locking/lock-manager.ts';
 import { SHARE_UPDATE_EXCLUSIVE } from '../locking/lock-modes.ts';
 import type { ErrorResponse } from '../protocol/statement.ts';
@@ -25,7 +26,6 @@ import { MaintenanceProcess } from './process.ts';
 import { TableCounters } from './statistics.ts';
 import { costDelay, mostWorkers } from './vacuum-settings.ts';
 import { AutovacuumWorker } from './worker.ts';
-import { SKIP_PAGES_THRESHOLD } from '../heap/vacuum-skip.ts';
 import { XidLimits } from './xid-limits.ts';
 
 /** The options of a VACUUM command. */

@@ -13,6 +13,8 @@ const NOTABLE_GROWTH = 0.25;
 const UNSKIPPED_BYTES = SKIP_PAGES_THRESHOLD * PAGE_BYTES;
 /** A table that grows to this many times that size is below it only briefly. */
 const OUTGROWN = 20;
+/** The same for an insert-only table, whose error is that of being extended 8 pages at a time. */
+const OUTGROWN_BY_INSERTS = 5;
 /** The SQLSTATE of a transaction that gets no transaction ID. */
 const WRAPAROUND = '54000';
 
@@ -86,7 +88,10 @@ function growth({ small: { metrics } }: Parts): string[] {
   ];
 }
 
-/** Names the growing, updated tables that vacuum reads in full for longer in the twin. */
+/**
+ * Names the growing tables that vacuum reads in full for longer in the twin. `runTwin` corrects
+ * this for insert-only tables, unless they are so small that single pages decide.
+ */
 function earlyFreezing({ twin, small: { metrics } }: Parts): string[] {
   const tables = Object.keys(metrics).flatMap((name) => {
     const [, prefix, table] = /^(servers\.[^.]+\.tables\.(.+))\.vacuums$/.exec(name) ?? [];
@@ -94,15 +99,14 @@ function earlyFreezing({ twin, small: { metrics } }: Parts): string[] {
     const of = (figure: string) => metrics[`${prefix}.${figure}`] ?? 0;
     const grows = of('live_tuples.max') > 2 * of('live_tuples.min');
     const largest = of('heap_bytes.max');
-    const staysSmall =
-      of('heap_bytes.min') < UNSKIPPED_BYTES && largest < OUTGROWN * UNSKIPPED_BYTES;
-    const differs = staysSmall && largest * twin.factor > UNSKIPPED_BYTES;
-    return grows && differs && of('dead_tuples.max') > 0 ? [table] : [];
+    const limit = UNSKIPPED_BYTES * (of('dead_tuples.max') > 0 ? OUTGROWN : OUTGROWN_BY_INSERTS);
+    const staysSmall = of('heap_bytes.min') < UNSKIPPED_BYTES && largest < limit;
+    return grows && staysSmall && largest * twin.factor > UNSKIPPED_BYTES ? [table] : [];
   });
   if (tables.length === 0) return [];
   return [
     `the transaction ID age of ${[...new Set(tables)].join(', ')} may be too low, because vacuum ` +
-      'skips no pages of a table that is still tiny in the twin; give its real size in ' +
+      'skips fewer pages of a table that is still tiny in the twin; give its real size in ' +
       '`statistics`, or run without --fast',
   ];
 }

@@ -29,7 +29,13 @@ export function withFirstCycle(
       level: { ...window.level, slices },
       standsFor: (window.standsFor * lengthOf(slices)) / lengthOf(window.level.slices),
     });
-    const before = runWindow(run, window.level, { ...options, withoutCheckpoint: true });
+    // The less time a window stands for, the less its random error matters.
+    const transactions = (options.transactions * lengthOf(early)) / lengthOf(window.level.slices);
+    const before = runWindow(run, window.level, {
+      ...options,
+      transactions,
+      withoutCheckpoint: true,
+    });
     return [...(late.length > 0 ? [part(window, late)] : []), part(before, early)];
   });
 }

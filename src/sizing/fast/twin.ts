@@ -136,11 +136,13 @@ export interface TwinRun {
 export function runTwin(run: Run, twin: Twin, options: SimulateOptions): TwinRun {
   const firstErrors = new Map<string, Nanoseconds>();
   let firstCheckpoint = NEVER;
+  // Rounded down, because the twin's runs of whole pages are rounded down too.
+  const skipPages = Math.max(1, Math.floor(SKIP_PAGES_THRESHOLD / twin.factor));
   const onBuilt = ({ sim, cluster, observed }: World) => {
     for (const { server } of cluster.instances.values()) {
       server.autovacuum.limits.divisor = twin.factor;
       server.autovacuum.updateLimits();
-      server.autovacuum.insertOnlySkipPages = Math.ceil(SKIP_PAGES_THRESHOLD / twin.factor);
+      server.autovacuum.insertOnlySkipPages = skipPages;
       server.context.events.checkpoint.observe(() => {
         firstCheckpoint = Math.min(firstCheckpoint, sim.now);
       });
