@@ -12,7 +12,7 @@ import type { ClientGroup } from './workload-model.ts';
 
 /**
  * The CPU seconds per process step, per buffer access and per run, of compiled code on the
- * reference core, which is that of reports/speed.md.
+ * reference core. `check` adds start-up and warm-up, and scales to the machine's own speed.
  */
 const PER_STEP = 1.1e-6;
 const PER_ACCESS = 0.25e-6;

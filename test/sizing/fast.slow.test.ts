@@ -115,9 +115,12 @@ describe('an estimate agrees with the full run', () => {
   }, 120_000);
 });
 
-it('an estimate has no checkpoint writes before the first checkpoint', () => {
+it.each([
+  ['fit', 5],
+  ['do not quite fit', 20],
+])('an estimate has no checkpoint writes before the first checkpoint: tables %s', (_, scale) => {
   const run = runOf(PGBENCH, [
-    ...['duration=30s', 'workload.pgbench.scale=5', 'workload.clients.app.rate=300/s'],
+    ...['duration=30s', `workload.pgbench.scale=${scale}`, 'workload.clients.app.rate=300/s'],
     'servers.pg1.postgresql.checkpoint_timeout=31s',
   ]);
   const fast = resultOf(simulateFast(run, { factor: 5, windowTransactions: 1000 }));

@@ -43,7 +43,7 @@ export async function estimateLines(runs: readonly Run[]): Promise<string[]> {
   return lines;
 }
 
-/** Returns the real time of runs of `seconds` each, on cores `slower` times slower than assumed. */
+/** Returns the real time of runs of `seconds` each, on cores that take `slower` times as long. */
 export function totalSeconds(seconds: readonly number[], cores: number, slower: number): number {
   const work = makespan(seconds, cores);
   const warmUp = WARM_UP_SECONDS * Math.min(1, work / COLD_SECONDS);

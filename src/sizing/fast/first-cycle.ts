@@ -2,19 +2,19 @@
  * A full run writes no checkpoint until its first one is due, whereas a window starts with one in
  * progress. Where that time matters, it gets windows of its own.
  */
-import type { Nanoseconds } from '../../kernel/time.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { lengthOf, type Slice } from './load-levels.ts';
+import type { TwinRun } from './twin.ts';
 import { runWindow, type Window, type WindowOptions } from './windows.ts';
 
 /** A smaller share of the measured time is not worth further windows. */
 const NOTABLE_SHARE = 0.1;
 
-/** Gives the time before `firstCheckpoint` to new windows without a checkpoint. */
+/** Gives the time before the twin's first checkpoint to new windows without a checkpoint. */
 export function withFirstCycle(
   run: Run,
   windows: readonly Window[],
-  firstCheckpoint: Nanoseconds,
+  { firstCheckpoint, earlyWriteRate }: TwinRun,
   options: WindowOptions,
 ): readonly Window[] {
   const { servers, warmup, duration } = run.scenario;
@@ -35,7 +35,15 @@ export function withFirstCycle(
       ...options,
       transactions,
       withoutCheckpoint: true,
+      // A run starts with clean buffers, and a large cache evicts no dirty ones for minutes.
+      hasCleanBuffers: earlyWriteRate < writeRate(window) / 2,
     });
     return [...(late.length > 0 ? [part(window, late)] : []), part(before, early)];
   });
+}
+
+/** Returns the buffers per second that a window wrote, other than by checkpoints. */
+function writeRate({ result: { metrics }, seconds }: Window): number {
+  const names = Object.keys(metrics).filter((name) => /written_by\.(backend|bgwriter)$/.test(name));
+  return names.reduce((sum, name) => sum + (metrics[name] ?? 0), 0) / seconds;
 }

@@ -79,7 +79,7 @@ function estimate(run: Run, options: FastOptions): RunResult | Refused {
   const twin = buildTwin(scenario, factor, steady);
   checkSameWork(scenario, twin);
   const twinRun = runTwin(run, twin, { seed, onProgress });
-  const windows = withFirstCycle(run, steady, twinRun.firstCheckpoint, windowOptions);
+  const windows = withFirstCycle(run, steady, twinRun, windowOptions);
   const parts = { twin, windows, ...twinRun };
   checkTwin(parts);
   return resultOf(run, parts, drained);

@@ -131,6 +131,8 @@ export interface TwinRun {
   readonly firstErrors: ReadonlyMap<string, Nanoseconds>;
   /** When the first checkpoint began; `NEVER` if none did. */
   readonly firstCheckpoint: Nanoseconds;
+  /** The buffers per second that backends and background writers wrote until then, scaled back. */
+  readonly earlyWriteRate: number;
 }
 
 export function runTwin(run: Run, twin: Twin, options: SimulateOptions): TwinRun {
@@ -138,13 +140,18 @@ export function runTwin(run: Run, twin: Twin, options: SimulateOptions): TwinRun
   let firstCheckpoint = NEVER;
   // Rounded down, because the twin's runs of whole pages are rounded down too.
   const skipPages = Math.max(1, Math.floor(SKIP_PAGES_THRESHOLD / twin.factor));
-  const onBuilt = ({ sim, cluster, observed }: World) => {
+  let earlyWriteRate: number | undefined;
+  let world!: World;
+  const onBuilt = (built: World) => {
+    world = built;
+    const { sim, cluster, observed } = built;
     for (const { server } of cluster.instances.values()) {
       server.autovacuum.limits.divisor = twin.factor;
       server.autovacuum.updateLimits();
       server.autovacuum.insertOnlySkipPages = skipPages;
       server.context.events.checkpoint.observe(() => {
         firstCheckpoint = Math.min(firstCheckpoint, sim.now);
+        earlyWriteRate ??= writeRate(world) * twin.factor;
       });
     }
     observeErrors(observed, (at, _session, _transaction, state) => {
@@ -152,7 +159,15 @@ export function runTwin(run: Run, twin: Twin, options: SimulateOptions): TwinRun
     });
   };
   const small = simulatePart(run, twin.scenario, { ...options, onBuilt });
-  return { small, firstErrors, firstCheckpoint };
+  earlyWriteRate ??= writeRate(world) * twin.factor;
+  return { small, firstErrors, firstCheckpoint, earlyWriteRate };
+}
+
+/** Returns the buffers per second written so far, other than by checkpoints. */
+function writeRate({ sim, cluster }: World): number {
+  const counts = [...cluster.instances.values()].map(({ server }) => server.storage.written);
+  const total = counts.reduce((sum, { backend, bgwriter }) => sum + backend + bgwriter, 0);
+  return total / toSeconds(sim.now);
 }
 
 function walRecords({ metrics }: RunResult): number {

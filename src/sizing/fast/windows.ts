@@ -40,6 +40,8 @@ export interface WindowOptions {
   readonly drained?: ReadonlySet<string>;
   /** Whether the window stands for the time before the run's first checkpoint. */
   readonly withoutCheckpoint?: boolean;
+  /** Whether it starts without the dirty buffers of the steady state. */
+  readonly hasCleanBuffers?: boolean;
 }
 
 export function runWindow(run: Run, level: LoadLevel, options: WindowOptions): Window {
@@ -50,7 +52,8 @@ export function runWindow(run: Run, level: LoadLevel, options: WindowOptions): W
   let before: Map<string, DiskUsage> | undefined;
   const readDisks = () =>
     mapValues(world.cluster.instances, (each) => each.server.host.disk.usage());
-  const result = simulatePart(run, frozen(run.scenario, level, seconds, drained), {
+  const scenario = frozen(run.scenario, level, seconds, drained, !options.hasCleanBuffers);
+  const result = simulatePart(run, scenario, {
     seed,
     onBuilt: (built) => {
       world = built;
@@ -77,12 +80,13 @@ export function runWindow(run: Run, level: LoadLevel, options: WindowOptions): W
   };
 }
 
-/** Returns the scenario with the load of `level` throughout, in a steady state of checkpoints. */
+/** Returns the scenario with the load of `level` throughout, and warm caches. */
 function frozen(
   scenario: Scenario,
   level: LoadLevel,
   seconds: number,
   drained: ReadonlySet<string>,
+  isSteady: boolean,
 ): Scenario {
   const duration = SETTLE + seconds * SECOND;
   const clients = mapValues(scenario.workload.clients, (group) =>
@@ -94,7 +98,7 @@ function frozen(
       ...withFrozenTables(server).start,
       buffers: 'warm' as const,
       osCache: 'warm' as const,
-      isSteady: true,
+      isSteady,
       ...(drained.has(server.name) && { hasNoCredits: true }),
     },
   }));
