@@ -110,7 +110,8 @@ export class WalWriting {
   beginAt(lsn: Lsn): void {
     this.requested = this.background = lsn;
     this.openEnd = (this.wal.segmentOf(lsn) + 1) * this.wal.segmentBytes;
-    if (lsn % this.wal.segmentBytes === 0) this.openEnd = lsn; // its file is opened by the next write
+    // At a segment boundary, the next write opens the file.
+    if (lsn % this.wal.segmentBytes === 0) this.openEnd = lsn;
     this.published(lsn);
     this.work = new Signal(this.context.sim);
     this.released = new Signal(this.context.sim);
