@@ -3,22 +3,18 @@ import { compile } from './test/compile.ts';
 
 compile();
 
-/** Long simulations. Each file gets its own process, so V8 optimizes for that file alone. */
-const LONG = [
-  'test/bench/fidelity.test.ts',
-  'test/determinism/**/*.test.ts',
-  'test/figures/lost-commits.test.ts',
-  'test/kernel/queueing/**/*.test.ts',
-  'test/postgres/storage/sampled.test.ts',
-  'test/published/{connections,data-size,wal-distance}.test.ts',
-  'test/scenario/damage.test.ts',
-  'test/scenarios/**/*.test.ts',
-];
+/** The kernel's closed forms. Each file gets its own process, so V8 optimizes for it alone. */
+const LONG = ['test/kernel/queueing/**/*.test.ts'];
 
 /** Files that take several seconds, or need PGlite, a real server or a browser. */
 const SLOW = [
   'test/**/*.slow.test.ts',
-  'test/bench/fidelity-plans.test.ts',
+  'test/bench/{fidelity,fidelity-plans}.test.ts',
+  'test/determinism/**/*.test.ts',
+  'test/figures/lost-commits.test.ts',
+  'test/postgres/storage/sampled.test.ts',
+  'test/scenario/damage.test.ts',
+  'test/scenarios/**/*.test.ts',
   'test/cli/{explain,process}.test.ts',
   'test/cli/plans/*.test.ts',
   'test/ha/patroni/patronictl.test.ts',
@@ -44,8 +40,14 @@ const SLOW = [
 /** Most objects live for one message, so a large young generation saves a quarter of the time. */
 const NURSERY = '--max-semi-space-size=64';
 
+/** Most tests are short, so less inlining saves more compilation than it costs in speed. */
+const INLINING = '--max-inlined-bytecode-size-cumulative=300';
+
 const HOOKS = new URL('test/from-dist.ts', import.meta.url);
-const REGISTER = `import { register } from 'node:module'; register(${JSON.stringify(HOOKS)});`;
+/** Worker threads inherit the option, but not tsx, which the hooks need. */
+const REGISTER = `import { register } from 'node:module';
+import { isMainThread } from 'node:worker_threads';
+if (isMainThread) register(${JSON.stringify(HOOKS)});`;
 const FROM_DIST = process.env['SKIP_BUILD']
   ? []
   : ['--import', `data:text/javascript,${encodeURIComponent(REGISTER)}`];
@@ -61,7 +63,7 @@ export default defineConfig({
     testTimeout: 180_000,
     hookTimeout: 180_000,
     maxWorkers: 2,
-    execArgv: [NURSERY, '--import', 'tsx', ...FROM_DIST],
+    execArgv: [NURSERY, INLINING, '--import', 'tsx', ...FROM_DIST],
     experimental: { viteModuleRunner: false, nodeLoader: false },
     projects: [
       {

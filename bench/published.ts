@@ -18,7 +18,7 @@ try {
   const file = join(folder, 'rows.jsonl');
   const { status } = spawnSync(process.execPath, [VITEST, 'run', 'test/published/'], {
     cwd: ROOT,
-    env: { ...process.env, SKIP_BUILD: '1', [ROWS_VARIABLE]: file },
+    env: { ...process.env, SKIP_BUILD: '1', EXHAUSTIVE: '1', [ROWS_VARIABLE]: file },
     stdio: 'inherit',
   });
   if (status === 0) {

@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { sampleOf } from './helpers/exhaustive.ts';
 import { PGHERD } from './helpers/program.ts';
 import { ROOT } from './helpers/source.ts';
 
@@ -29,7 +30,9 @@ function folderFor(page) {
   return folder;
 }
 
-describe.each(['tutorial', 'architects', 'teachers', 'property-tests'])('docs/%s.md', (name) => {
+const PAGES = sampleOf(['tutorial', 'teachers', 'property-tests', 'architects'], 3);
+
+describe.each(PAGES)('docs/%s.md', (name) => {
   const page = `docs/${name}.md`;
   const cwd = folderFor(page);
   const lines = blocksOf(page).flatMap(({ kind, body }) => (kind === 'sh' ? body.split('\n') : []));

@@ -5,8 +5,9 @@ import {
   lossesByPowerOff,
   lossesWithSynchronousMode,
 } from '../../bench/figures/lost-commits.ts';
+import { EXHAUSTIVE } from '../helpers/exhaustive.ts';
 
-const SEEDS = 40; // the benches take 200
+const SEEDS = EXHAUSTIVE ? 40 : 10; // the benches take 200
 
 function expectExactLosses({ failovers, surprises, lost, expected }: Losses): void {
   expect(failovers).toBe(SEEDS);

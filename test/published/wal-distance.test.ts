@@ -23,7 +23,7 @@ describe('the distance between checkpoints', () => {
   /** Up to version 10, which is not modelled, the divisor was 2 + target, giving 1,638. */
   test('64 GB give 4,096 segments / 1.5 from version 11 on', () => {
     const settings = { max_wal_size: 64 * GIGABYTE, checkpoint_completion_target: 0.5 };
-    expect(checkpointSegments(settings)).toBe(2730);
+    expect(checkpointSegments({ ...settings, wal_segment_size: 16 * 2 ** 20 })).toBe(2730);
   });
 });
 

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../src/kernel/random.ts';
 import { loadScenario } from '../../src/scenario/index.ts';
+import { sampleOf } from '../helpers/exhaustive.ts';
 import { examples, strays } from './support.ts';
 
 // The YAML parser reads the environment for every token, and a plain copy is faster to read.
@@ -61,18 +62,21 @@ describe('20,000 damaged examples', () => {
   const bases = single.map(without('variants'));
   const texts = [...single, ...bases, ...bases, ...bases].map(without('lesson'));
 
-  test.each([0, 1, 2, 3])('never throw, and report problems within the text (part %d)', (part) => {
-    const random = new Random(`damage/${part}`);
-    let refused = 0;
-    for (let i = 0; i < 5_000; i++) {
-      let text = texts[random.integer(0, texts.length - 1)]!;
-      for (let times = random.integer(1, 3); times > 0; times--) text = damage(text, random);
-      const loaded = loadScenario(text);
-      if (!loaded.ok) refused++;
-      const stray = strays(text, loaded);
-      if (stray.length > 0) throw new Error(`${stray.join('\n')}\n${text}`);
-    }
-    expect(refused).toBeGreaterThan(3_000);
-    expect(refused).toBeLessThan(5_000);
-  });
+  test.each(sampleOf([0, 1, 2, 3], 4))(
+    'never throw, and report problems within the text (part %d)',
+    (part) => {
+      const random = new Random(`damage/${part}`);
+      let refused = 0;
+      for (let i = 0; i < 5_000; i++) {
+        let text = texts[random.integer(0, texts.length - 1)]!;
+        for (let times = random.integer(1, 3); times > 0; times--) text = damage(text, random);
+        const loaded = loadScenario(text);
+        if (!loaded.ok) refused++;
+        const stray = strays(text, loaded);
+        if (stray.length > 0) throw new Error(`${stray.join('\n')}\n${text}`);
+      }
+      expect(refused).toBeGreaterThan(3_000);
+      expect(refused).toBeLessThan(5_000);
+    },
+  );
 });

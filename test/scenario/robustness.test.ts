@@ -1,9 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { loadScenario } from '../../src/scenario/index.ts';
+import { sampleOf } from '../helpers/exhaustive.ts';
 import { examples, load, minimal, problems, strays } from './support.ts';
 
 describe('a truncated file', () => {
-  test.each(['split-brain.yaml', 'fan-out.yaml'])(
+  test.each(sampleOf(['split-brain.yaml', 'fan-out.yaml'], 2))(
     '%s, cut at every byte, either loads or has problems within the text',
     (name) => {
       const bytes = new TextEncoder().encode(examples.get(name)!);

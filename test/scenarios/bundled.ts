@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { runTimes } from '../../src/cli/bundled.ts';
 import { hashOf, readRecord } from '../../src/cli/claims/record.ts';
 import { shippedPlans } from '../../src/cli/plans/cache.ts';
 import { MILLISECOND, SECOND } from '../../src/kernel/index.ts';
@@ -8,6 +9,7 @@ import type { RunResult } from '../../src/measure/result.ts';
 import { formatProblem, loadScenario, type Run } from '../../src/scenario/index.ts';
 import { type SimulateOptions, simulate } from '../../src/scenario/simulate.ts';
 import { digestOf } from '../determinism/support.ts';
+import { EXHAUSTIVE } from '../helpers/exhaustive.ts';
 
 const FOLDER = fileURLToPath(new URL('../../scenarios/', import.meta.url));
 /** Only `npm run scenarios` runs sweep points at full length. */
@@ -53,9 +55,21 @@ function expectRecorded(run: Run, hash: string, claims: RunResult['claims']): vo
   expect(recorded.map(verdictOf), advice).toEqual(claims.map(verdictOf));
 }
 
+const RUN_TIMES = runTimes(FOLDER);
+/** Unless the run is exhaustive, a scenario that takes more seconds runs only its base. */
+const CHEAP = 3;
+
+function isSelected({ run }: Bundled): boolean {
+  const seconds = RUN_TIMES.get(run.scenario.name) ?? 0;
+  return EXHAUSTIVE || run.variant === 'base' || seconds <= CHEAP;
+}
+
 /** Tests every scenario in a folder. Long runs and sweep points are shortened. */
 export function judgeFolder(folder: string, long: Long): void {
-  const runs = runsOf(folder);
+  const loaded = runsOf(folder);
+  const runs = loaded.filter(isSelected);
+  const leftOut = new Set(loaded.filter((each) => !isSelected(each)).map(({ name }) => name));
+  const shortened = Object.entries(long).filter(([name]) => !leftOut.has(name));
   const whole = runs.filter(({ name, run }) => run.kind !== 'point' && long[name] === undefined);
 
   describe('full length: expectations and consistency checks pass', () => {
@@ -69,9 +83,9 @@ export function judgeFolder(folder: string, long: Long): void {
     });
   });
 
-  if (Object.keys(long).length > 0) {
+  if (shortened.length > 0) {
     describe('shortened: consistency checks pass, and observing does not change the start', () => {
-      it.each(Object.entries(long))('%s', (name, seconds) => {
+      it.each(shortened)('%s', (name, seconds) => {
         const { run } = runs.find((each) => each.name === name)!;
         const until = seconds * SECOND;
         expect(until).toBeLessThan(run.scenario.duration);

@@ -13,6 +13,7 @@ import {
 import { renderHtml } from '../../src/report/html/page.ts';
 import { mixtureQuantile } from '../../src/sizing/fast/mixture.ts';
 import { buildTwin, runTwin } from '../../src/sizing/fast/twin.ts';
+import { EXHAUSTIVE } from '../helpers/exhaustive.ts';
 
 const OPTIONS = { factor: 5, windowTransactions: 1500 };
 
@@ -105,14 +106,18 @@ describe('an estimate agrees with the full run', () => {
     );
   });
 
-  it('on an SQL schema in a closed loop with think time', async () => {
-    const run = runOf(ORDERS, [], { plans: await plansFor(ORDERS) });
-    const [fast, full] = [resultOf(simulateFast(run, OPTIONS)), resultOf(simulate(run))];
-    const tables = ofServer('tables.orders.bytes.end', 'tables.customers.dead_tuples.end');
-    expect(misses(fast, full, 0.1, [...TOTALS, ...tables])).toEqual([]);
-    expect(misses(fast, full, 0.2, QUEUEING)).toEqual([]);
-    expect(fast.metrics['clients.app.offered.tps']).toBeNull();
-  }, 120_000);
+  it.runIf(EXHAUSTIVE)(
+    'on an SQL schema in a closed loop with think time',
+    async () => {
+      const run = runOf(ORDERS, [], { plans: await plansFor(ORDERS) });
+      const [fast, full] = [resultOf(simulateFast(run, OPTIONS)), resultOf(simulate(run))];
+      const tables = ofServer('tables.orders.bytes.end', 'tables.customers.dead_tuples.end');
+      expect(misses(fast, full, 0.1, [...TOTALS, ...tables])).toEqual([]);
+      expect(misses(fast, full, 0.2, QUEUEING)).toEqual([]);
+      expect(fast.metrics['clients.app.offered.tps']).toBeNull();
+    },
+    120_000,
+  );
 });
 
 it.each([

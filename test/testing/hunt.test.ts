@@ -11,6 +11,7 @@ import { explain } from '../../src/testing/replay.ts';
 import { CONSISTENCY, conduct, type Found } from '../../src/testing/trial.ts';
 import { inlineExecutor } from '../cli/inline-executor.ts';
 import { stubIo } from '../cli/stub.ts';
+import { sampleOf } from '../helpers/exhaustive.ts';
 
 const scenarios = new URL('../../scenarios', import.meta.url).pathname;
 
@@ -70,8 +71,10 @@ describe('a hunt in three nodes under Patroni', () => {
     expect(result.invariants).toMatchObject([{ name: 'noSplitBrain', verdict: 'broken' }]);
   });
 
+  const FENCED = sampleOf(['watchdog', 'base', 'stonith'], 3);
+
   /** 201 schedules, those that `npm run hunts` begins with: faults, then healing and progress. */
-  it.each(['base', 'watchdog', 'stonith'])('does not break %s in 67 schedules', (variant) => {
+  it.each(FENCED)('does not break %s in 67 schedules', (variant) => {
     const hunt = huntIn(variant);
     expect(conduct(hunt.explore(0, 67), hunt.subject.attempt)).toBeNull();
   });

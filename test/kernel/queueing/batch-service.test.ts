@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { type Process, Random, Signal, Simulation, Watermark } from '../../../src/kernel/index.ts';
 import { BatchMeans } from '../../helpers/batch-means.ts';
+import { sampleOf } from '../../helpers/exhaustive.ts';
 import { expectClose, expectEstimate, PopulationMeter } from '../../helpers/laws.ts';
 
 const SECOND = 1_000_000_000;
@@ -77,7 +78,7 @@ const BATCHES = [
 ] as const;
 
 describe('batch service', () => {
-  test.each(BATCHES)('%d per second, %d ms a batch', (...row) => {
+  test.each(sampleOf(BATCHES, 3))('%d per second, %d ms a batch', (...row) => {
     const [rate, length, batches, size, idle, wait] = row;
     const run = new BatchService(rate, length, 1_000_000);
     expectEstimate('wait', run.wait, wait, 0.01);

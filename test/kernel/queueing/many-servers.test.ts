@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { sampleOf } from '../../helpers/exhaustive.ts';
 import { expectEstimate } from '../../helpers/laws.ts';
 import { customersFor, OpenQueueRun, shareFor, UNIT } from '../../helpers/queueing.ts';
 
@@ -19,7 +20,7 @@ const MMC = [
 ] as const;
 
 describe('M/M/c (Erlang C): probability and length of the wait', () => {
-  test.each(MMC)(
+  test.each(sampleOf(MMC, 5))(
     '%d arrivals, %d served per second by each of %i',
     { timeout: TIMEOUT },
     (...row) => {
@@ -59,7 +60,7 @@ const MMCK = [
 ] as const;
 
 describe('M/M/c/K: an arrival that finds K jobs is rejected (rows 1, 5 and 9 are Erlang B)', () => {
-  test.each(MMCK)(
+  test.each(sampleOf(MMCK, 4))(
     '%d arrivals, %d served by each of %i, capacity %i',
     { timeout: TIMEOUT },
     (...row) => {

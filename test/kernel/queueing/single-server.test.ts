@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { logNormalOf, type Random } from '../../../src/kernel/index.ts';
+import { sampleOf } from '../../helpers/exhaustive.ts';
 import { expectEstimate } from '../../helpers/laws.ts';
 import { customersFor, OpenQueueRun, shareFor, UNIT } from '../../helpers/queueing.ts';
 
@@ -51,29 +52,35 @@ const MM1 = [
 ] as const;
 
 describe('M/M/1: population, response and wait as published', () => {
-  test.each(MM1)('%d arrivals, %d served per second', { timeout: TIMEOUT }, (...row) => {
-    const [arrivalRate, serviceRate, population, response, wait, p95, p99] = row;
-    const rho = arrivalRate / serviceRate;
-    const run = new OpenQueueRun({
-      name: `M/M/1 ${row[0]}`,
-      arrivalRate,
-      servers: 1,
-      service: exponential(1 / serviceRate),
-      customers: customersFor(rho, 1),
-      load: rho,
-      sojournBound: p95,
-      waitBound: p99 - 1 / serviceRate,
-    });
-    const share = shareFor(rho, 1);
-    expectEstimate('W', run.sojourn, response, share);
-    expectEstimate('Wq', run.wait, wait, rho < 0.2 ? 0.03 : share);
-    const spread = (3 * run.sojourn.standardError * population) / response;
-    expect(Math.abs(run.meter.meanPopulation - population)).toBeLessThan(1.5 * spread);
-    expect(Math.abs(run.longSojourns.mean - 0.05)).toBeLessThan(3 * run.longSojourns.standardError);
-    const beyond = rho * Math.exp(-(serviceRate - arrivalRate) * (p99 - 1 / serviceRate));
-    expect(Math.abs(run.longWaits.mean - beyond)).toBeLessThan(3 * run.longWaits.standardError);
-    expect(run.meter.utilisation / rho).toBeCloseTo(1, 2);
-  });
+  test.each(sampleOf(MM1, 5))(
+    '%d arrivals, %d served per second',
+    { timeout: TIMEOUT },
+    (...row) => {
+      const [arrivalRate, serviceRate, population, response, wait, p95, p99] = row;
+      const rho = arrivalRate / serviceRate;
+      const run = new OpenQueueRun({
+        name: `M/M/1 ${row[0]}`,
+        arrivalRate,
+        servers: 1,
+        service: exponential(1 / serviceRate),
+        customers: customersFor(rho, 1),
+        load: rho,
+        sojournBound: p95,
+        waitBound: p99 - 1 / serviceRate,
+      });
+      const share = shareFor(rho, 1);
+      expectEstimate('W', run.sojourn, response, share);
+      expectEstimate('Wq', run.wait, wait, rho < 0.2 ? 0.03 : share);
+      const spread = (3 * run.sojourn.standardError * population) / response;
+      expect(Math.abs(run.meter.meanPopulation - population)).toBeLessThan(1.5 * spread);
+      expect(Math.abs(run.longSojourns.mean - 0.05)).toBeLessThan(
+        3 * run.longSojourns.standardError,
+      );
+      const beyond = rho * Math.exp(-(serviceRate - arrivalRate) * (p99 - 1 / serviceRate));
+      expect(Math.abs(run.longWaits.mean - beyond)).toBeLessThan(3 * run.longWaits.standardError);
+      expect(run.meter.utilisation / rho).toBeCloseTo(1, 2);
+    },
+  );
 });
 
 // utilisation, Wq/s, L
@@ -91,7 +98,7 @@ const MD1 = [
 ] as const;
 
 describe('M/D/1: waits half as long as M/M/1', () => {
-  test.each(MD1)('utilisation %d', { timeout: TIMEOUT }, (rho, wait, population) => {
+  test.each(sampleOf(MD1, 4))('utilisation %d', { timeout: TIMEOUT }, (rho, wait, population) => {
     const run = new OpenQueueRun({
       name: `M/D/1 ${rho}`,
       arrivalRate: rho,
@@ -123,20 +130,24 @@ const MG1: [string, number, number, number, number, number, Service][] = [
 ];
 
 describe('M/G/1: the mean wait by Pollaczek and Khinchine', () => {
-  test.each(MG1)('%s, %d per second', { timeout: TIMEOUT }, (name, rate, mean, cv2, wq, w, law) => {
-    const rho = rate * mean;
-    const run = new OpenQueueRun({
-      name: `M/G/1 ${name}`,
-      arrivalRate: rate,
-      servers: 1,
-      service: law,
-      customers: (rho === 0.9 || cv2 === 16 ? 2 : 1) * customersFor(rho, cv2),
-      load: rho,
-    });
-    expectEstimate('Wq', run.wait, wq, shareFor(rho, cv2));
-    expectEstimate('W', run.sojourn, w, shareFor(rho, cv2));
-    expect(run.meter.utilisation / rho).toBeCloseTo(1, 2);
-  });
+  test.each(sampleOf(MG1, 4))(
+    '%s, %d per second',
+    { timeout: TIMEOUT },
+    (name, rate, mean, cv2, wq, w, law) => {
+      const rho = rate * mean;
+      const run = new OpenQueueRun({
+        name: `M/G/1 ${name}`,
+        arrivalRate: rate,
+        servers: 1,
+        service: law,
+        customers: (rho === 0.9 || cv2 === 16 ? 2 : 1) * customersFor(rho, cv2),
+        load: rho,
+      });
+      expectEstimate('Wq', run.wait, wq, shareFor(rho, cv2));
+      expectEstimate('W', run.sojourn, w, shareFor(rho, cv2));
+      expect(run.meter.utilisation / rho).toBeCloseTo(1, 2);
+    },
+  );
 });
 
 /** Without knowledge of the services, any order of an exponential queue has the same mean. */

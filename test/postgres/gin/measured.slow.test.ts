@@ -1,5 +1,6 @@
 /** GIN and TOAST in the simulator against PostgreSQL 15, from the statistics a user would give. */
 import { expect, test } from 'vitest';
+import { sampleOf } from '../../helpers/exhaustive.ts';
 import { play } from '../../helpers/planned.ts';
 import { planningServer } from '../../helpers/planning-server.ts';
 import { CASES, type Figures, schemaOf, type WideCase } from './cases.ts';
@@ -50,7 +51,7 @@ async function simulated(each: WideCase): Promise<Figures> {
   };
 }
 
-test.each(Object.keys(MEASURED))('%s', { timeout: 120_000 }, async (name) => {
+test.each(sampleOf(Object.keys(MEASURED), 3))('%s', { timeout: 120_000 }, async (name) => {
   const model = await simulated(CASES[name]!);
   const real = MEASURED[name]!;
   for (const figure of ['pages', 'read', 'insert', 'update'] as const) {
