@@ -16,7 +16,7 @@ const SLOW = [
   'test/scenario/damage.test.ts',
   'test/scenarios/**/*.test.ts',
   'test/cli/{explain,process}.test.ts',
-  'test/cli/plans/*.test.ts',
+  'test/sql/planner/*.test.ts',
   'test/ha/patroni/patronictl.test.ts',
   'test/ha/managers.test.ts',
   'test/hardware/disk.test.ts',
@@ -30,10 +30,10 @@ const SLOW = [
   'test/readme.test.ts',
   'test/scenario/{plans,profile-mechanisms,robustness,simulate}.test.ts',
   'test/testing/{hunt,library}.test.ts',
-  'test/workload/columnar/compression.test.ts',
-  'test/workload/planner/{changes,default-partition,opens}.test.ts',
-  'test/workload/planner/{partition-managers,plans-executed}.test.ts',
-  'test/workload/schemas/schemas.test.ts',
+  'test/sql/columnar/compression.test.ts',
+  'test/sql/compile/{changes,default-partition,opened-relations}.test.ts',
+  'test/sql/compile/{partition-managers,plans-executed}.test.ts',
+  'test/sql/schemas/schemas.test.ts',
   'test/workload/thread.test.ts',
 ];
 

@@ -58,4 +58,4 @@ export { CannotSize } from './sizing/size/plan.ts';
 export type { SizedCandidate, Sizing } from './sizing/size/result.ts';
 export { findSize, type SizeOptions } from './sizing/size/size.ts';
 export { bottleneck, type Resource, utilizations } from './sizing/utilization.ts';
-export type { PlanAnswer, Planned, PlanRequest } from './workload/planner/request.ts';
+export type { PlanAnswer, Planned, PlanRequest } from './sql/compile/request.ts';

@@ -152,11 +152,11 @@ describe('finish', () => {
   });
 
   test('no orphans: every file can be reached from the API, a program or the bench', () => {
-    const doors = ['src/index.ts', 'src/testing/index.ts', 'src/cli/plans/library.ts'];
+    const doors = ['src/index.ts', 'src/testing/index.ts', 'src/plans.ts'];
     const programs = [
       'src/cli/main.ts',
       'src/cli/worker.ts',
-      'src/cli/plans/pglite-worker.ts',
+      'src/sql/planner/pglite-worker.ts',
       'src/cli/write-schema.ts',
       'src/cli/write-assets.ts',
       'src/cli/write-program.ts',

@@ -3,9 +3,9 @@
  * run test/bench/fidelity-plans.test.ts`.
  */
 import { fileURLToPath } from 'node:url';
-import { planKey, readPlans } from '../../src/cli/plans/cache.ts';
 import type { Scenario } from '../../src/scenario/model.ts';
-import type { Planned, PlanRequest } from '../../src/workload/planner/request.ts';
+import type { Planned, PlanRequest } from '../../src/sql/compile/request.ts';
+import { planKey, readPlans } from '../../src/sql/planner/cache.ts';
 
 export const PLANS = fileURLToPath(new URL('data/plans', import.meta.url));
 

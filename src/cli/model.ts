@@ -8,10 +8,10 @@ import type { Cause, Causes } from '../scenario/outage-causes.ts';
 import type { Problem } from '../scenario/problem.ts';
 import type { FileText } from '../scenario/resolve/context.ts';
 import type { Run } from '../scenario/variants.ts';
+import type { PlanNode } from '../sql/compile/plan.ts';
+import type { KnownPlans } from '../sql/planner/plans.ts';
 import type { Hunt as Hunted } from '../testing/hunt.ts';
 import type { Trial, Tried } from '../testing/trial.ts';
-import type { PlanNode } from '../workload/planner/plan.ts';
-import type { KnownPlans } from './plans/plans.ts';
 
 /** The simulator as the command line uses it. Tests substitute a stub. */
 export interface Model {

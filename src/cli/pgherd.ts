@@ -10,6 +10,7 @@ import type { ResolveOptions } from '../scenario/resolve/context.ts';
 import { explainedStatements } from '../scenario/resolve/plans.ts';
 import { starterScenario } from '../scenario/starter.ts';
 import type { Run } from '../scenario/variants.ts';
+import { NO_SOURCES, type PlanSources, Plans, usualSources } from '../sql/planner/plans.ts';
 import type { Subject } from '../testing/subject.ts';
 import { filesOf } from './files.ts';
 import { interruptibly } from './interrupt.ts';
@@ -21,7 +22,6 @@ import type {
   PlannedRun,
   Source,
 } from './model.ts';
-import { NO_SOURCES, type PlanSources, Plans, usualSources } from './plans/plans.ts';
 
 type Simulate = typeof import('../scenario/simulate.ts').simulate;
 

@@ -6,11 +6,11 @@ import { appendFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
+import { storeEmptyCluster } from '../sql/planner/empty-cluster.ts';
+import { createDatabase } from '../sql/planner/pglite.ts';
 import { ASSETS, ROOT, SCRIPTS } from './assets.ts';
 import { englishOnly } from './english-only.ts';
 import { licenceComment } from './licences.ts';
-import { storeEmptyCluster } from './plans/empty-cluster.ts';
-import { createDatabase } from './plans/pglite.ts';
 import { packCourse } from './play/page.ts';
 
 const root = fileURLToPath(ROOT);

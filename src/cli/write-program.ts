@@ -23,7 +23,7 @@ const { metafile } = await build({
   entryPoints: {
     main: 'dist/cli/main.js',
     worker: 'dist/cli/worker.js',
-    'pglite-worker': 'dist/cli/plans/pglite-worker.js',
+    'pglite-worker': 'dist/sql/planner/pglite-worker.js',
   },
   outdir,
   bundle: true,

@@ -1,5 +1,6 @@
 /** Reads all sources into a draft, and revises the scenario until it passes the check. */
 import { type Problem, problemText } from '../scenario/problem.ts';
+import { loadParser } from '../sql/parse/parser.ts';
 import { Draft } from './draft.ts';
 import { warnOfCitus } from './extensions.ts';
 import type { Sampling } from './live/activity.ts';
@@ -12,7 +13,6 @@ import { READERS, readerFor } from './readers.ts';
 import { locate, renderScenario } from './render.ts';
 import { completeServers, PRIMARY } from './servers.ts';
 import { completeSettings } from './settings.ts';
-import { loadParser } from './sql/parser.ts';
 import { percent, type Statement, selectStatements, weightOf } from './statements/selection.ts';
 import { outlineOf } from './table-outline.ts';
 import { completeTopology } from './topology/cluster.ts';

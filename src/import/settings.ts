@@ -10,7 +10,7 @@ import {
   type SettingValue,
 } from '../postgres/guc/settings.ts';
 import { isFormula } from '../postgres/guc/settings-formula.ts';
-import { PLAN_CACHE_MODE, PLANNER_SETTINGS } from '../workload/planner/settings.ts';
+import { PLAN_CACHE_MODE, PLANNER_SETTINGS } from '../sql/compile/settings.ts';
 import type { Draft } from './draft.ts';
 import { counted, listOf } from './notes.ts';
 

@@ -8,7 +8,7 @@ import {
   nodeAs,
   parseSql,
   type RangeVar,
-} from './sql/parser.ts';
+} from '../sql/parse/parser.ts';
 import { type SchemaStatement, tableKey } from './workload.ts';
 
 export interface TableOutline {

@@ -7,7 +7,7 @@ import { loadScenario } from '../scenario/load.ts';
 import type { Problem } from '../scenario/problem.ts';
 import type { Run } from '../scenario/variants.ts';
 import { readYaml } from '../scenario/yaml.ts';
-import { type PlanRequest, requestText } from '../workload/planner/request.ts';
+import { type PlanRequest, requestText } from '../sql/compile/request.ts';
 import type { PackedScenario, RunRequest, RunStart } from './protocol.ts';
 import { editedValues, scenarioText } from './saved.ts';
 

@@ -1,7 +1,7 @@
 /** The data that the player's page embeds, and the messages between the page and its worker. */
 import type { PlainValue, RunEvent, RunResult } from '../measure/result.ts';
 import type { Topology } from '../report/topology/model.ts';
-import type { Planned } from '../workload/planner/request.ts';
+import type { Planned } from '../sql/compile/request.ts';
 import type { Frame } from './frame-model.ts';
 
 /** The ids of the page's elements: the player's root, `PlayerData` and the worker's source. */

@@ -1,6 +1,6 @@
 /** The output that EXPLAIN (ANALYZE, BUFFERS) adds in version 18 (explain.c: show_buffer_usage). */
 import type { NodeUsage } from '../postgres/plan/node-usage.ts';
-import { nodesOf, type PlanNode } from '../workload/planner/plan.ts';
+import { nodesOf, type PlanNode } from '../sql/compile/plan.ts';
 
 const MILLISECONDS = 1e-6;
 

@@ -1,6 +1,6 @@
 /** Plans in EXPLAIN's text form (explain.c: ExplainNode), as psql shows them. */
 import type { NodeUsage } from '../postgres/plan/node-usage.ts';
-import type { PlanNode } from '../workload/planner/plan.ts';
+import type { PlanNode } from '../sql/compile/plan.ts';
 import { ActualUsage } from './plan-usage.ts';
 
 /** Renders a plan without VERBOSE details and without a trailing newline. */

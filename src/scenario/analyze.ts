@@ -5,10 +5,10 @@
  */
 import { type Nanoseconds, SECOND } from '../kernel/index.ts';
 import type { StatementUsage } from '../postgres/protocol/statement.ts';
+import type { Environment } from '../sql/script/pgbench/functions.ts';
+import type { Program } from '../sql/script/program.ts';
+import { fillIn } from '../sql/script/template.ts';
 import type { Execution, Script, ScriptClient, Step } from '../workload/script.ts';
-import type { Environment } from '../workload/sql/functions.ts';
-import type { Program } from '../workload/sql/program.ts';
-import { fillIn } from '../workload/sql/template.ts';
 import { readScripts } from './build/scripts.ts';
 import { buildWorld } from './build/world.ts';
 import type { Scenario } from './model.ts';

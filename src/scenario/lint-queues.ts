@@ -1,13 +1,14 @@
 /** Warns about job queues and descending scans whose behaviour the model does not reproduce. */
-import type { CatalogTable } from '../workload/planner/catalog.ts';
-import { namesIn } from '../workload/planner/gin-keys.ts';
-import { lexStatement } from '../workload/planner/lex.ts';
-import { factsFor } from '../workload/planner/partitions.ts';
-import { childrenOf, nodesOf, type PlanNode } from '../workload/planner/plan.ts';
-import { locksFirstRows } from '../workload/planner/queue-scans.ts';
-import type { PlanAnswer } from '../workload/planner/request.ts';
-import { orderOf } from '../workload/planner/tables.ts';
-import { changedColumns, rowLockWords } from '../workload/planner/words.ts';
+
+import { lexStatement } from '../sql/compile/lex.ts';
+import { factsFor } from '../sql/compile/partitions/hierarchy.ts';
+import { childrenOf, nodesOf, type PlanNode } from '../sql/compile/plan.ts';
+import type { PlanAnswer } from '../sql/compile/request.ts';
+import { locksFirstRows } from '../sql/compile/scans/queue-scans.ts';
+import { changedColumns, rowLockWords } from '../sql/compile/statement-clauses.ts';
+import type { CatalogTable } from '../sql/compile/tables/catalog.ts';
+import { orderOf } from '../sql/compile/tables/definitions.ts';
+import { namesIn } from '../sql/compile/tables/gin-keys.ts';
 import type { Scenario } from './model.ts';
 import type { Finding } from './problem.ts';
 import { explainedStatements } from './resolve/plans.ts';

@@ -1,16 +1,17 @@
 /** Warnings about statistics that are missing or guessed, and that results depend on. */
-import { type CatalogTable, tableName } from '../workload/planner/catalog.ts';
-import { columnsIn, conditionsOf } from '../workload/planner/conditions.ts';
-import { ginColumns, ginIndexes } from '../workload/planner/gin-keys.ts';
-import { missesOf } from '../workload/planner/misses.ts';
-import { tableFinder } from '../workload/planner/names.ts';
-import { factsFor, leavesOf, rootOf } from '../workload/planner/partitions.ts';
-import { nodesOf, type PlanNode } from '../workload/planner/plan.ts';
-import type { PlanAnswer } from '../workload/planner/request.ts';
-import { sampledValues } from '../workload/planner/samples.ts';
-import { collectScripts } from '../workload/planner/scripts.ts';
-import { DEFAULT_DISTINCT, knownDistinct } from '../workload/planner/tables.ts';
-import { toastingOf } from '../workload/planner/toasting.ts';
+
+import { factsFor, leavesOf, rootOf } from '../sql/compile/partitions/hierarchy.ts';
+import { nodesOf, type PlanNode } from '../sql/compile/plan.ts';
+import type { PlanAnswer } from '../sql/compile/request.ts';
+import { sampledValues } from '../sql/compile/samples.ts';
+import { columnsIn, conditionsOf } from '../sql/compile/scans/conditions.ts';
+import { missesOf } from '../sql/compile/scans/misses.ts';
+import { collectScripts } from '../sql/compile/scripts.ts';
+import { type CatalogTable, tableName } from '../sql/compile/tables/catalog.ts';
+import { DEFAULT_DISTINCT, knownDistinct } from '../sql/compile/tables/definitions.ts';
+import { ginColumns, ginIndexes } from '../sql/compile/tables/gin-keys.ts';
+import { tableFinder } from '../sql/compile/tables/names.ts';
+import { toastingOf } from '../sql/compile/tables/toasting.ts';
 import type { Scenario } from './model.ts';
 import type { Finding } from './problem.ts';
 import { plannedScripts } from './resolve/pgbench-plans.ts';

@@ -6,12 +6,12 @@ import { readCalibrationData } from '../../bench/fidelity/calibration-data.ts';
 import { FAR_MS, scenarioOf } from '../../bench/fidelity/citus/cluster.ts';
 import { EXPERIMENTS } from '../../bench/fidelity/experiments/index.ts';
 import { PLANS } from '../../bench/fidelity/plans.ts';
-import { ask } from '../../src/cli/plans/ask.ts';
-import { planKey, readPlans, writePlans } from '../../src/cli/plans/cache.ts';
-import { startPglite } from '../../src/cli/plans/pglite.ts';
 import { loadScenario } from '../../src/scenario/load.ts';
 import { formatProblem } from '../../src/scenario/problem.ts';
-import type { PlanRequest } from '../../src/workload/planner/request.ts';
+import type { PlanRequest } from '../../src/sql/compile/request.ts';
+import { ask } from '../../src/sql/planner/ask.ts';
+import { planKey, readPlans, writePlans } from '../../src/sql/planner/cache.ts';
+import { startPglite } from '../../src/sql/planner/pglite.ts';
 import { withFewSamples } from './measurements.ts';
 
 /** `UPDATE=1` regenerates the plans with PGlite. */

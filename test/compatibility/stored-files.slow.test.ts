@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
-import { plansFor } from '../../src/cli/plans/library.ts';
 import { loadScenario, renderJson, simulate, summarize } from '../../src/index.ts';
+import { plansFor } from '../../src/plans.ts';
 import { PGHERD } from '../helpers/program.ts';
 
 const FOLDER = fileURLToPath(new URL('v1/', import.meta.url));

@@ -15,8 +15,8 @@ import { DIST } from '../helpers/program.ts';
 import { disturb } from './disturb.ts';
 
 const compiled = (module: string) => import(new URL(module, DIST).href);
-const { shippedPlans }: typeof import('../../src/cli/plans/cache.ts') =
-  await compiled('cli/plans/cache.js');
+const { shippedPlans }: typeof import('../../src/sql/planner/cache.ts') =
+  await compiled('sql/planner/cache.js');
 const { unbuilt }: typeof import('../../src/scenario/build/unbuilt.ts') = await compiled(
   'scenario/build/unbuilt.js',
 );

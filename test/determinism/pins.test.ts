@@ -1,10 +1,10 @@
 /** Holds the start of every bundled run still while the code is restructured. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
-import { shippedPlans } from '../../src/cli/plans/cache.ts';
 import { MILLISECOND } from '../../src/kernel/index.ts';
 import { buildWorld } from '../../src/scenario/build/world.ts';
 import { loadScenario, type Run } from '../../src/scenario/index.ts';
+import { shippedPlans } from '../../src/sql/planner/cache.ts';
 import { ROOT } from './support.ts';
 
 const PINS = `${ROOT}test/determinism/pins.json`;

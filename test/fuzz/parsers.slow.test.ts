@@ -4,17 +4,17 @@
  */
 import { expect, test } from 'vitest';
 import { ImportError } from '../../src/import/reader.ts';
-import { loadParser } from '../../src/import/sql/parser.ts';
-import { scriptItems } from '../../src/import/sql/psql-script.ts';
 import { parseFormula } from '../../src/postgres/guc/settings-formula.ts';
 import { parseStandbyNames } from '../../src/replication/standby-names.ts';
 import { evaluate, parseComparison } from '../../src/scenario/expression.ts';
 import { loadScenario } from '../../src/scenario/load.ts';
 import * as units from '../../src/scenario/units.ts';
+import { lexStatement } from '../../src/sql/compile/lex.ts';
+import { loadParser } from '../../src/sql/parse/parser.ts';
+import { scriptItems } from '../../src/sql/parse/psql-script.ts';
+import { parseScript } from '../../src/sql/script/parse.ts';
+import { Refusal } from '../../src/sql/script/problem.ts';
 import { oneOf } from '../../src/testing/choices.ts';
-import { lexStatement } from '../../src/workload/planner/lex.ts';
-import { parseScript } from '../../src/workload/sql/parse.ts';
-import { Refusal } from '../../src/workload/sql/problem.ts';
 import { importTexts } from '../import/harness.ts';
 import { strays } from '../scenario/support.ts';
 import { choicesOf } from './draw-case.ts';

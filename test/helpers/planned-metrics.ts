@@ -1,8 +1,8 @@
-import { ask } from '../../src/cli/plans/ask.ts';
-import type { PlanningServer } from '../../src/cli/plans/pglite.ts';
 import { formatProblem, loadScenario } from '../../src/scenario/index.ts';
 import { simulate } from '../../src/scenario/simulate.ts';
-import type { Planned, PlanRequest } from '../../src/workload/planner/request.ts';
+import type { Planned, PlanRequest } from '../../src/sql/compile/request.ts';
+import { ask } from '../../src/sql/planner/ask.ts';
+import type { PlanningServer } from '../../src/sql/planner/pglite.ts';
 
 const answers = new Map<string, Planned>();
 

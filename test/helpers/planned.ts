@@ -1,12 +1,12 @@
-import { ask } from '../../src/cli/plans/ask.ts';
-import type { PlanningServer } from '../../src/cli/plans/pglite.ts';
 import { SECOND } from '../../src/kernel/index.ts';
 import type { Instance } from '../../src/replication/instance.ts';
 import { unbuilt } from '../../src/scenario/build/unbuilt.ts';
 import { buildWorld } from '../../src/scenario/build/world.ts';
 import { formatProblem, loadScenario, type Scenario } from '../../src/scenario/index.ts';
+import type { Planned, PlanRequest } from '../../src/sql/compile/request.ts';
+import { ask } from '../../src/sql/planner/ask.ts';
+import type { PlanningServer } from '../../src/sql/planner/pglite.ts';
 import { FAILURES } from '../../src/workload/events.ts';
-import type { Planned, PlanRequest } from '../../src/workload/planner/request.ts';
 
 /** A client that runs a transaction once at a given time, or periodically. */
 export interface Runner {

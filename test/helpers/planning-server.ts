@@ -1,5 +1,5 @@
 import { beforeAll } from 'vitest';
-import { type PlanningServer, startPglite } from '../../src/cli/plans/pglite.ts';
+import { type PlanningServer, startPglite } from '../../src/sql/planner/pglite.ts';
 
 let server: PlanningServer;
 

@@ -1,10 +1,10 @@
 import { expect } from 'vitest';
 import { MILLISECOND, type Process, Random, SECOND } from '../../src/kernel/index.ts';
 import { STATEMENT_BYTES, type Statement } from '../../src/postgres/protocol/statement.ts';
-import { constantOf } from '../../src/workload/sql/expression.ts';
-import { lex, Tokens } from '../../src/workload/sql/lexer.ts';
-import { readStatement } from '../../src/workload/sql/sql.ts';
-import { fillIn } from '../../src/workload/sql/template.ts';
+import { lex, Tokens } from '../../src/sql/script/lexer.ts';
+import { constantOf } from '../../src/sql/script/pgbench/expression.ts';
+import { readStatement } from '../../src/sql/script/statements/unplanned.ts';
+import { fillIn } from '../../src/sql/script/template.ts';
 import { type Client, ONE_WAY, type ServerPlan, World } from './world.ts';
 
 /** A client's statements, each timed in milliseconds after the first second. */

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { afterAll } from 'vitest';
 import type { Model } from '../../src/cli/model.ts';
 import { modelWith } from '../../src/cli/pgherd.ts';
-import { usualSources } from '../../src/cli/plans/plans.ts';
 import { runProgram } from '../../src/cli/program.ts';
 import {
   type CheckResult,
@@ -14,6 +13,7 @@ import {
   importScenario,
 } from '../../src/import/import.ts';
 import { formatProblem } from '../../src/scenario/problem.ts';
+import { usualSources } from '../../src/sql/planner/plans.ts';
 
 export function fixture(name: string): string {
   return readFileSync(new URL(`fixtures/${name}`, import.meta.url), 'utf8');

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { shippedPlans } from '../../src/cli/plans/cache.ts';
 import type { RunResult } from '../../src/measure/result.ts';
 import { loadScenario } from '../../src/scenario/load.ts';
 import { simulate } from '../../src/scenario/simulate.ts';
+import { shippedPlans } from '../../src/sql/planner/cache.ts';
 import { bundled, packed, play, repliesTo } from './play.ts';
 
 /** Simulates as the command line does, with nothing watching. */

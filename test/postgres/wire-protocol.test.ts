@@ -8,7 +8,7 @@ import {
   type TlsOptions,
   tlsOptionsOf,
 } from '../../src/postgres/protocol/tls.ts';
-import { parseScript } from '../../src/workload/sql/parse.ts';
+import { parseScript } from '../../src/sql/script/parse.ts';
 import { statementOf } from '../helpers/sql.ts';
 import { ONE_WAY, World } from '../helpers/world.ts';
 

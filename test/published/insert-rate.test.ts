@@ -7,8 +7,8 @@
  */
 import { describe, expect, test } from 'vitest';
 import { BuiltTree } from '../../src/postgres/btree/btree-layout.ts';
-import type { PlanAnswer } from '../../src/workload/planner/request.ts';
-import { answer, bigint, column, index, node, table } from '../workload/planner/fixtures.ts';
+import type { PlanAnswer } from '../../src/sql/compile/request.ts';
+import { answer, bigint, column, index, node, table } from '../sql/compile/fixtures.ts';
 import { metric, play } from './run.ts';
 
 const MILLION = 1_000_000;

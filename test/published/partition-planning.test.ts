@@ -13,9 +13,9 @@
  */
 import { describe, expect, test } from 'vitest';
 import { DEFAULT_COSTS } from '../../src/postgres/costs.ts';
-import type { CatalogTable } from '../../src/workload/planner/catalog.ts';
-import type { PlanAnswer } from '../../src/workload/planner/request.ts';
-import { answer, column, index, node, table } from '../workload/planner/fixtures.ts';
+import type { PlanAnswer } from '../../src/sql/compile/request.ts';
+import type { CatalogTable } from '../../src/sql/compile/tables/catalog.ts';
+import { answer, column, index, node, table } from '../sql/compile/fixtures.ts';
 import { plusMinus, publishedIn } from './compare.ts';
 import { metric, play } from './run.ts';
 

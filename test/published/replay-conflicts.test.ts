@@ -7,7 +7,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { shippedPlans } from '../../src/cli/plans/cache.ts';
+import { shippedPlans } from '../../src/sql/planner/cache.ts';
 import { between, publishedIn } from './compare.ts';
 import { metric, play } from './run.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { NodeUsage } from '../../src/postgres/plan/node-usage.ts';
 import { renderPlan } from '../../src/report/plan.ts';
-import { node, onItems } from '../workload/planner/fixtures.ts';
+import { node, onItems } from '../sql/compile/fixtures.ts';
 
 const NOTHING: NodeUsage = {
   ...{ loops: 0, rows: 0, time: 0, workerTime: 0, accesses: 0, reads: 0, startup: -1 },

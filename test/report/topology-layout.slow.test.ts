@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { shippedPlans } from '../../src/cli/plans/cache.ts';
 import { layOut, type Rectangle } from '../../src/report/topology/layout.ts';
 import { route } from '../../src/report/topology/route.ts';
 import { topologySvg } from '../../src/report/topology/svg.ts';
 import { type Topology, topologyOf } from '../../src/report/topology/topology.ts';
+import { shippedPlans } from '../../src/sql/planner/cache.ts';
 import { load } from '../scenario/support.ts';
 
 const FOLDER = new URL('../../scenarios/', import.meta.url);

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { defaultOf, findSetting, settingNames } from '../../src/postgres/guc/settings.ts';
 import { formatProblem, type LoadOptions } from '../../src/scenario/index.ts';
 import * as units from '../../src/scenario/units.ts';
-import { plannerSettings } from '../../src/workload/planner/settings.ts';
+import { plannerSettings } from '../../src/sql/compile/settings.ts';
 import { load, minimal, problems, warnings } from './support.ts';
 
 const [S, MB, GB] = [1e9, 2 ** 20, 2 ** 30];

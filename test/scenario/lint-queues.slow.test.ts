@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { ask } from '../../src/cli/plans/ask.ts';
 import { formatProblem, loadScenario } from '../../src/scenario/index.ts';
-import type { PlanRequest } from '../../src/workload/planner/request.ts';
+import type { PlanRequest } from '../../src/sql/compile/request.ts';
+import { ask } from '../../src/sql/planner/ask.ts';
 import { planningServer } from '../helpers/planning-server.ts';
 
 const server = planningServer();

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { formatProblem, loadScenario } from '../../src/scenario/index.ts';
 import { simulate } from '../../src/scenario/simulate.ts';
-import type { Planned, PlanRequest } from '../../src/workload/planner/request.ts';
-import { answer, ITEM_COLUMNS, ITEMS, index, node, table } from '../workload/planner/fixtures.ts';
+import type { Planned, PlanRequest } from '../../src/sql/compile/request.ts';
+import { answer, ITEM_COLUMNS, ITEMS, index, node, table } from '../sql/compile/fixtures.ts';
 
 const TEXT = `network: {zones: {a: us-east-1}}
 servers: {main: {zone: a}}

@@ -3,11 +3,11 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { runTimes } from '../../src/cli/bundled.ts';
 import { hashOf, readRecord } from '../../src/cli/claims/record.ts';
-import { shippedPlans } from '../../src/cli/plans/cache.ts';
 import { MILLISECOND, SECOND } from '../../src/kernel/index.ts';
 import type { RunResult } from '../../src/measure/result.ts';
 import { formatProblem, loadScenario, type Run } from '../../src/scenario/index.ts';
 import { type SimulateOptions, simulate } from '../../src/scenario/simulate.ts';
+import { shippedPlans } from '../../src/sql/planner/cache.ts';
 import { digestOf } from '../determinism/support.ts';
 import { EXHAUSTIVE } from '../helpers/exhaustive.ts';
 

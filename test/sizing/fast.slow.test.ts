@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { plansFor } from '../../src/cli/plans/library.ts';
 import {
   loadScenario,
   plainStyle,
@@ -10,6 +9,7 @@ import {
   simulate,
   simulateFast,
 } from '../../src/index.ts';
+import { plansFor } from '../../src/plans.ts';
 import { renderHtml } from '../../src/report/html/page.ts';
 import { mixtureQuantile } from '../../src/sizing/fast/mixture.ts';
 import { buildTwin, runTwin } from '../../src/sizing/fast/twin.ts';

@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Io } from '../../src/cli/io.ts';
 import { modelWith } from '../../src/cli/pgherd.ts';
-import type { PlanningServer } from '../../src/cli/plans/pglite.ts';
 import { simulatorFor } from '../../src/cli/simulator.ts';
 import { formatProblem } from '../../src/scenario/problem.ts';
 import type { Run } from '../../src/scenario/variants.ts';
 import { type Ladder, walkLadder } from '../../src/sizing/ladder/ladder.ts';
 import type { Simulator } from '../../src/sizing/simulator.ts';
+import type { PlanningServer } from '../../src/sql/planner/pglite.ts';
 
 export interface Loaded {
   readonly run: Run;
@@ -22,7 +22,7 @@ const model = modelWith({ folders: [plans], keep: plans, start: sharedPlanner })
 
 /** Starts PGlite once, and keeps it open between plans. */
 async function sharedPlanner(): Promise<PlanningServer> {
-  planner ??= import('../../src/cli/plans/pglite.ts').then(({ startPglite }) => startPglite());
+  planner ??= import('../../src/sql/planner/pglite.ts').then(({ startPglite }) => startPglite());
   return Object.assign(Object.create(await planner), { close: async () => {} });
 }
 

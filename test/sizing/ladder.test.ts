@@ -6,7 +6,7 @@ import { ladderAtPeak } from '../../src/sizing/ladder/at-peak.ts';
 import { type Ladder, STEPS, type TriedRung } from '../../src/sizing/ladder/ladder.ts';
 import { partitionedSchema } from '../../src/sizing/ladder/partition-ddl.ts';
 import type { Proposal, StepName } from '../../src/sizing/ladder/step.ts';
-import type { CatalogTable } from '../../src/workload/planner/catalog.ts';
+import type { CatalogTable } from '../../src/sql/compile/tables/catalog.ts';
 import { ladderOf, load, removePlans } from './ladder-harness.ts';
 
 afterAll(removePlans);

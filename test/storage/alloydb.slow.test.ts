@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { shippedPlans } from '../../src/cli/plans/cache.ts';
 import type { LoadOptions } from '../../src/scenario/index.ts';
 import { simulate } from '../../src/scenario/simulate.ts';
+import { shippedPlans } from '../../src/sql/planner/cache.ts';
 import { load, minimal, problems, warnings } from '../scenario/support.ts';
 
 const SCENARIO = `

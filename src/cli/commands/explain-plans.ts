@@ -2,7 +2,7 @@ import type { NodeUsage } from '../../postgres/plan/node-usage.ts';
 import type { StatementUsage } from '../../postgres/protocol/statement.ts';
 import { renderPlan } from '../../report/plan.ts';
 import { formatProblem } from '../../scenario/problem.ts';
-import { type PlanNode, shapeOf } from '../../workload/planner/plan.ts';
+import { type PlanNode, shapeOf } from '../../sql/compile/plan.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import { findScenario } from '../files.ts';
 import type { Io } from '../io.ts';

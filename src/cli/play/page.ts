@@ -7,7 +7,8 @@ import type { PackedScenario, PlayerData } from '../../player/protocol.ts';
 import { loadScenario } from '../../scenario/load.ts';
 import { knownMetric } from '../../scenario/metric-names.ts';
 import { formatProblem } from '../../scenario/problem.ts';
-import { type Planned, type PlanRequest, requestText } from '../../workload/planner/request.ts';
+import { type Planned, type PlanRequest, requestText } from '../../sql/compile/request.ts';
+import { Plans, usualSources } from '../../sql/planner/plans.ts';
 import { asset } from '../assets.ts';
 import { chooseRun } from '../commands/run.ts';
 import { bundledScenarios, filesOf, findScenario } from '../files.ts';
@@ -15,7 +16,6 @@ import { interruptibly } from '../interrupt.ts';
 import type { Io } from '../io.ts';
 import type { Source } from '../model.ts';
 import { inputsOf } from '../output-files.ts';
-import { Plans, usualSources } from '../plans/plans.ts';
 
 export interface PageOptions {
   variant?: string[];

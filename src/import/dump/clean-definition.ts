@@ -1,5 +1,5 @@
+import { type SqlToken, scanSql } from '../../sql/parse/parser.ts';
 import { isCredential } from '../secrets.ts';
-import { type SqlToken, scanSql } from '../sql/parser.ts';
 
 const MASK = "'removed'";
 

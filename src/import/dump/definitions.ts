@@ -12,7 +12,7 @@ import {
   parseSql,
   type SqlToken,
   scanSql,
-} from '../sql/parser.ts';
+} from '../../sql/parse/parser.ts';
 
 const DEFINITIONS: ReadonlySet<NodeKind> = new Set<NodeKind>([
   'AlterDomainStmt',

@@ -1,5 +1,5 @@
 /** Derives row counts and column aggregates from a dump's data. No value of a column is kept. */
-import { findNodes, type Node, namesOf, nodeAs } from '../sql/parser.ts';
+import { findNodes, type Node, namesOf, nodeAs } from '../../sql/parse/parser.ts';
 import { figuresOf, type ImportedWorkload, type TableFigures, tableKey } from '../workload.ts';
 
 /** The rows from which widths and null fractions are estimated. */

@@ -1,7 +1,8 @@
 /** Imports a live server. A part that cannot be read becomes a warning, and the rest continue. */
+
+import { loadParser } from '../../sql/parse/parser.ts';
 import type { Draft } from '../draft.ts';
 import { addSettingRow, type SettingRow } from '../settings-readers.ts';
-import { loadParser } from '../sql/parser.ts';
 import { readActivity, type Sampling } from './activity.ts';
 import { Connection, ConnectionError, QueryError } from './connection.ts';
 import { readReplicas } from './replicas.ts';

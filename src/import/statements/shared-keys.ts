@@ -3,7 +3,7 @@
  * transaction that reads a row, updates it and inserts a reference to it uses one key for all
  * three, and so dirties one page. Only integer keys of one column are handled.
  */
-import { scenarioName } from '../draft.ts';
+
 import {
   findNodes,
   type Node,
@@ -12,7 +12,8 @@ import {
   objectsIn,
   parseSql,
   type RangeVar,
-} from '../sql/parser.ts';
+} from '../../sql/parse/parser.ts';
+import { scenarioName } from '../draft.ts';
 import type { SchemaOutline, TableOutline } from '../table-outline.ts';
 import { type ImportedWorkload, tableKey } from '../workload.ts';
 import { replaceParameters } from './text.ts';

@@ -14,7 +14,7 @@ import {
   type SqlToken,
   scanSql,
   unitOffsets,
-} from '../sql/parser.ts';
+} from '../../sql/parse/parser.ts';
 import { quoteName, type SchemaOutline } from '../table-outline.ts';
 
 /** Marks the importer's own queries, so that a later import leaves them out. */

@@ -5,7 +5,7 @@
  * BEFORE ROW triggers run before each row changes; for UPDATE and DELETE the row is locked first,
  * which writes a WAL record (trigger.c: GetTupleForTrigger). AFTER ROW triggers run when the
  * statement and its foreign keys are done. The workload supplies the programs
- * (`workload/planner/routines`).
+ * (`sql/compile/routines`).
  */
 
 import { SLICE } from '../commands/copy.ts';

@@ -1,18 +1,18 @@
 /** Turns a scenario's transactions into scripts that clients can run. */
 
 import type { TableDefinition } from '../../postgres/heap/relation.ts';
-import { withBatches } from '../../workload/columnar/definitions.ts';
-import { routedBuiltin, withDirectRoutes } from '../../workload/distribution/direct.ts';
-import { checkUnplanned } from '../../workload/distribution/unplanned-rules.ts';
+import { withBatches } from '../../sql/compile/columnar/definitions.ts';
+import type { PartitionManagers } from '../../sql/compile/partitions/managers.ts';
+import { compileScripts } from '../../sql/compile/scripts.ts';
+import { PLAN_CACHE_MODE } from '../../sql/compile/settings.ts';
+import { routedBuiltin, withDirectRoutes } from '../../sql/compile/shards/direct.ts';
+import { checkUnplanned } from '../../sql/compile/shards/unplanned-rules.ts';
+import { tableDefinitions } from '../../sql/compile/tables/definitions.ts';
+import { type Parsed, parseScript } from '../../sql/script/parse.ts';
+import { sqlScript } from '../../sql/script/script.ts';
 import { builtinScript, pgbenchTables } from '../../workload/pgbench.ts';
-import type { PartitionManagers } from '../../workload/planner/managers.ts';
-import { compileScripts } from '../../workload/planner/scripts.ts';
-import { PLAN_CACHE_MODE } from '../../workload/planner/settings.ts';
-import { tableDefinitions } from '../../workload/planner/tables.ts';
 import { REREAD, rereadScript } from '../../workload/reread.ts';
 import type { Script } from '../../workload/script.ts';
-import { type Parsed, parseScript } from '../../workload/sql/parse.ts';
-import { sqlScript } from '../../workload/sql/script.ts';
 import type { Scenario, Server as ServerSpec } from '../model.ts';
 import type { Finding } from '../problem.ts';
 import { plannedScripts } from '../resolve/pgbench-plans.ts';

@@ -2,15 +2,15 @@
 
 import type { TableDefinition } from '../../postgres/heap/relation.ts';
 import { chunksOf } from '../../postgres/toast/toast.ts';
-import type { DistributedTables } from '../../workload/distribution/direct.ts';
-import type { DataLayout } from '../../workload/distribution/layout.ts';
-import { TableShare } from '../../workload/distribution/shares.ts';
+import type { DistributedTables } from '../../sql/compile/shards/direct.ts';
+import type { DataLayout } from '../../sql/compile/shards/layout.ts';
+import { TableShare } from '../../sql/compile/shards/shares.ts';
 import {
   type Distribution,
   distributionOf,
   pgbenchDistribution,
   REFERENCE,
-} from '../../workload/distribution/tables.ts';
+} from '../../sql/compile/shards/tables.ts';
 import type { Workload } from '../workload-model.ts';
 
 export function distributionIn({ plans, schema }: Workload, layout: DataLayout): Distribution {

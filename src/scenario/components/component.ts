@@ -19,7 +19,7 @@ import type { Address, Target } from '../../routing/address.ts';
 import type { CurrentPrimary } from '../../routing/current-primary.ts';
 import type { ConnectionOptions } from '../../routing/libpq.ts';
 import type { ReadRouter } from '../../routing/read-routing.ts';
-import type { DataLayout } from '../../workload/distribution/layout.ts';
+import type { DataLayout } from '../../sql/compile/shards/layout.ts';
 import type { Cluster } from '../build/cluster.ts';
 import type { Delay } from '../build/recovery-bound.ts';
 import type { Expansion } from '../expand/expansion.ts';

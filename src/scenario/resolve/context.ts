@@ -1,4 +1,4 @@
-import type { Planned, PlanRequest } from '../../workload/planner/request.ts';
+import type { Planned, PlanRequest } from '../../sql/compile/request.ts';
 import type { MetricScope } from '../metric-names.ts';
 import { Findings, type Path } from '../problem.ts';
 import type { ScenarioFile } from '../schema/root.ts';

@@ -1,15 +1,15 @@
 /** Checks `workload.distribute` against the schema. */
-import type { DataLayout } from '../../workload/distribution/layout.ts';
-import { schemaErrors, uniqueKeyError } from '../../workload/distribution/schema-rules.ts';
+import type { DataLayout } from '../../sql/compile/shards/layout.ts';
+import { schemaErrors, uniqueKeyError } from '../../sql/compile/shards/schema-rules.ts';
 import {
   type Distribution,
   distributionOf,
   pgbenchDistribution,
   REFERENCE,
-} from '../../workload/distribution/tables.ts';
-import { type Catalog, tableName } from '../../workload/planner/catalog.ts';
-import { columnFinder, tableFinder } from '../../workload/planner/names.ts';
-import { TABLES } from '../../workload/sql/tables.ts';
+} from '../../sql/compile/shards/tables.ts';
+import { type Catalog, tableName } from '../../sql/compile/tables/catalog.ts';
+import { columnFinder, tableFinder } from '../../sql/compile/tables/names.ts';
+import { TABLES } from '../../sql/script/pgbench/tables.ts';
 import type { Path } from '../problem.ts';
 import type { Context } from './context.ts';
 

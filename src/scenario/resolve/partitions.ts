@@ -1,5 +1,7 @@
 /** Expands `workload.partitions` into named ranges and their partition managers. */
 import { SECOND } from '../../kernel/time.ts';
+import type { Compression, PartitionManager } from '../../sql/compile/partitions/managers.ts';
+import { plainName } from '../../sql/compile/tables/names.ts';
 import {
   type CalendarStep,
   formatMoment,
@@ -10,8 +12,6 @@ import {
   partitionSuffix,
   stepsAfter,
 } from '../../workload/calendar.ts';
-import type { Compression, PartitionManager } from '../../workload/planner/managers.ts';
-import { plainName } from '../../workload/planner/names.ts';
 import { naturalEntries } from '../natural.ts';
 import type { Path } from '../problem.ts';
 import type { ScenarioFile } from '../schema/root.ts';

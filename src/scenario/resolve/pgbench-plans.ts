@@ -1,12 +1,12 @@
 /**
  * Scripts on pgbench's tables run without a planner where the built-in compiler can read them
- * (`../../workload/sql`). The others are planned, on the schema and statistics of `pgbench -i`.
+ * (`../../sql/script`). The others are planned, on the schema and statistics of `pgbench -i`.
  */
-import { readScript } from '../../workload/planner/reader.ts';
-import type { NamedScript } from '../../workload/planner/scripts.ts';
-import { parseScript } from '../../workload/sql/parse.ts';
-import type { ScriptProblem } from '../../workload/sql/problem.ts';
-import type { Predefined } from '../../workload/sql/variables.ts';
+import { readScript } from '../../sql/compile/reader.ts';
+import type { NamedScript } from '../../sql/compile/scripts.ts';
+import { parseScript } from '../../sql/script/parse.ts';
+import type { Predefined } from '../../sql/script/pgbench/variables.ts';
+import type { ScriptProblem } from '../../sql/script/problem.ts';
 import { nearest } from '../suggest.ts';
 import type { ColumnStatistics, TableStatistics } from '../workload-model.ts';
 

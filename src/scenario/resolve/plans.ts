@@ -4,13 +4,9 @@
  */
 
 import type { PostgresSettings } from '../../postgres/guc/settings.ts';
-import { formatMoment, type Moment } from '../../workload/calendar.ts';
-import type { DataLayout } from '../../workload/distribution/layout.ts';
-import type { CommandText } from '../../workload/planner/commands.ts';
-import type { Facts } from '../../workload/planner/facts.ts';
-import { plainName, sqlName } from '../../workload/planner/names.ts';
-import { planningMoment } from '../../workload/planner/planning-clock.ts';
-import type { ReadScript } from '../../workload/planner/reader.ts';
+import type { CommandText } from '../../sql/compile/partitions/commands.ts';
+import { planningMoment } from '../../sql/compile/planning-clock.ts';
+import type { ReadScript } from '../../sql/compile/reader.ts';
 import {
   errorText,
   MOST_SCHEMA_CHARACTERS,
@@ -19,12 +15,16 @@ import {
   type PlanError,
   type PlanRequest,
   type PlanWarning,
-} from '../../workload/planner/request.ts';
-import { statementRequests } from '../../workload/planner/samples.ts';
-import { collectScripts } from '../../workload/planner/scripts.ts';
-import { plannerSettings } from '../../workload/planner/settings.ts';
-import { type PlannedStatement, placeInScript } from '../../workload/planner/statements.ts';
-import { quoted } from '../../workload/planner/statistics.ts';
+} from '../../sql/compile/request.ts';
+import { statementRequests } from '../../sql/compile/samples.ts';
+import { collectScripts } from '../../sql/compile/scripts.ts';
+import { plannerSettings } from '../../sql/compile/settings.ts';
+import type { DataLayout } from '../../sql/compile/shards/layout.ts';
+import { type PlannedStatement, placeInScript } from '../../sql/compile/statements.ts';
+import type { Facts } from '../../sql/compile/tables/facts.ts';
+import { plainName, sqlName } from '../../sql/compile/tables/names.ts';
+import { quoted } from '../../sql/compile/tables/statistics.ts';
+import { formatMoment, type Moment } from '../../workload/calendar.ts';
 import type { Scenario } from '../model.ts';
 import type { Path } from '../problem.ts';
 import type {

@@ -1,5 +1,5 @@
-import type { ScriptProblem } from '../../workload/sql/problem.ts';
-import type { Predefined } from '../../workload/sql/variables.ts';
+import type { Predefined } from '../../sql/script/pgbench/variables.ts';
+import type { ScriptProblem } from '../../sql/script/problem.ts';
 import { type Finding, type Path, pathText } from '../problem.ts';
 import { nearest } from '../suggest.ts';
 import type { TransactionSpec } from '../workload-model.ts';

@@ -21,7 +21,7 @@ import {
   PLAN_CACHE_MODE,
   PLANNER_SETTINGS,
   PLANNER_WORK_MEM_LIMIT,
-} from '../../workload/planner/settings.ts';
+} from '../../sql/compile/settings.ts';
 import type { Machine } from '../model.ts';
 import { type Finding, listed, type Path } from '../problem.ts';
 import { nearest } from '../suggest.ts';

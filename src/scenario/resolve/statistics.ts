@@ -1,6 +1,6 @@
 /** Checks the names under `workload.statistics` against the schema, and locates their errors. */
-import { type Catalog, tableName } from '../../workload/planner/catalog.ts';
-import { columnFinder, plainName, tableFinder } from '../../workload/planner/names.ts';
+import { type Catalog, tableName } from '../../sql/compile/tables/catalog.ts';
+import { columnFinder, plainName, tableFinder } from '../../sql/compile/tables/names.ts';
 import { type Path, pathText } from '../problem.ts';
 import { nearest } from '../suggest.ts';
 import type { TableStatistics } from '../workload-model.ts';

@@ -4,10 +4,10 @@
  * key that found a row still finds one.
  */
 import type { TransactionSpec, Workload } from '../../scenario/workload-model.ts';
-import type { TableFacts } from '../../workload/planner/facts.ts';
-import type { ParameterDraw } from '../../workload/planner/parameters.ts';
-import { nodesOf, type PlanNode } from '../../workload/planner/plan.ts';
-import type { PlanAnswer } from '../../workload/planner/request.ts';
+import type { ParameterDraw } from '../../sql/compile/parameters.ts';
+import { nodesOf, type PlanNode } from '../../sql/compile/plan.ts';
+import type { PlanAnswer } from '../../sql/compile/request.ts';
+import type { TableFacts } from '../../sql/compile/tables/facts.ts';
 import { mapValues } from './parts.ts';
 
 /** Counts up to this are kept: lookup tables, status columns, percentages. */

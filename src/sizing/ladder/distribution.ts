@@ -1,6 +1,6 @@
 /** Guesses which tables Citus should distribute, and by which columns. */
 import type { Scenario } from '../../scenario/model.ts';
-import { type CatalogForeignKey, tableName } from '../../workload/planner/catalog.ts';
+import { type CatalogForeignKey, tableName } from '../../sql/compile/tables/catalog.ts';
 import { allowedKeys, byWeight, quoted, type TableUse, tableUses } from './table-use.ts';
 
 export interface Distribution {

@@ -1,8 +1,9 @@
 /** Edits a schema so that one of its tables is partitioned. */
-import type { CatalogTable } from '../../workload/planner/catalog.ts';
-import { lexStatement } from '../../workload/planner/lex.ts';
-import type { Token } from '../../workload/sql/lexer.ts';
-import { Refusal } from '../../workload/sql/problem.ts';
+
+import { lexStatement } from '../../sql/compile/lex.ts';
+import type { CatalogTable } from '../../sql/compile/tables/catalog.ts';
+import type { Token } from '../../sql/script/lexer.ts';
+import { Refusal } from '../../sql/script/problem.ts';
 
 type Edit = readonly [from: number, to: number, text: string];
 

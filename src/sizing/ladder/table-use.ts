@@ -1,10 +1,10 @@
 /** Reads from the query plans which tables and columns carry a workload's cost. */
 import type { Scenario } from '../../scenario/model.ts';
 import { explainedStatements } from '../../scenario/resolve/plans.ts';
-import { rootOf } from '../../workload/distribution/tables.ts';
-import { type Catalog, type CatalogTable, tableName } from '../../workload/planner/catalog.ts';
-import { columnsIn, conditionsOf } from '../../workload/planner/conditions.ts';
-import { nodesOf, type PlanNode } from '../../workload/planner/plan.ts';
+import { nodesOf, type PlanNode } from '../../sql/compile/plan.ts';
+import { columnsIn, conditionsOf } from '../../sql/compile/scans/conditions.ts';
+import { rootOf } from '../../sql/compile/shards/tables.ts';
+import { type Catalog, type CatalogTable, tableName } from '../../sql/compile/tables/catalog.ts';
 
 /** How the statements use one table. Weights are planner cost times relative frequency. */
 export interface TableUse {

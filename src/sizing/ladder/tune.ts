@@ -2,7 +2,7 @@
 import { SECOND } from '../../kernel/time.ts';
 import type { Machine, Scenario, Server } from '../../scenario/model.ts';
 import type { Run } from '../../scenario/variants.ts';
-import { nodesOf } from '../../workload/planner/plan.ts';
+import { nodesOf } from '../../sql/compile/plan.ts';
 import type { Step } from './step.ts';
 import { entryName, machineOf, sectionOf } from './topology.ts';
 

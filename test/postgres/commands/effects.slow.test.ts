@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { SECOND } from '../../../src/kernel/index.ts';
 import { PAGE_BYTES } from '../../../src/postgres/buffers/page.ts';
-import { parseScript } from '../../../src/workload/sql/parse.ts';
-import type { StatementCommand } from '../../../src/workload/sql/program.ts';
+import { parseScript } from '../../../src/sql/script/parse.ts';
+import type { StatementCommand } from '../../../src/sql/script/program.ts';
 import { converse, play, type Step } from '../../helpers/sql.ts';
 import { World } from '../../helpers/world.ts';
 

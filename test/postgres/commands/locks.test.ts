@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { MILLISECOND, SECOND } from '../../../src/kernel/index.ts';
-import { parseScript } from '../../../src/workload/sql/parse.ts';
+import { parseScript } from '../../../src/sql/script/parse.ts';
 import { converse, play, type Step, statementOf } from '../../helpers/sql.ts';
 import { World } from '../../helpers/world.ts';
 

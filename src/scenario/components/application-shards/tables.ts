@@ -3,9 +3,9 @@ import {
   distributionOf,
   pgbenchDistribution,
   REFERENCE,
-} from '../../../workload/distribution/tables.ts';
-import { tableName } from '../../../workload/planner/catalog.ts';
-import { TABLES } from '../../../workload/sql/tables.ts';
+} from '../../../sql/compile/shards/tables.ts';
+import { tableName } from '../../../sql/compile/tables/catalog.ts';
+import { TABLES } from '../../../sql/script/pgbench/tables.ts';
 import type { Workload } from '../../workload-model.ts';
 
 /** Returns the names of all tables, and of the sharded ones; null before they are planned. */

@@ -1,7 +1,7 @@
 /** Resolves the `citus` section. */
 import type { Rebalance } from '../../../sharding/citus/rebalancer.ts';
 import { CITUS_DEFAULTS, type CitusSettings } from '../../../sharding/citus/settings.ts';
-import type { DataLayout } from '../../../workload/distribution/layout.ts';
+import type { DataLayout } from '../../../sql/compile/shards/layout.ts';
 import type { Path } from '../../problem.ts';
 import type { Context } from '../../resolve/context.ts';
 import { checkInterval } from '../../resolve/intervals.ts';

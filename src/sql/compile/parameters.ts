@@ -1,0 +1,85 @@
+/**
+ * Values for `$1`, `$2` ... at each execution. How each one is drawn was decided when the statement
+ * was planned (`../planner/parameters`). Whatever its SQL type, a parameter is a number here:
+ * n stands for the n-th value of the column that it meets.
+ */
+import { z } from 'zod';
+import { constantOf, type Expression } from '../script/pgbench/expression.ts';
+import type { Environment } from '../script/pgbench/functions.ts';
+import type { Value } from '../script/pgbench/values.ts';
+
+const source = z.discriminatedUnion('kind', [
+  /** A variable of the script. */
+  z.object({ kind: z.literal('script') }),
+  z.object({ kind: z.literal('uniform'), low: z.number(), high: z.number() }),
+  /** The value of another parameter (1 for `$1`) plus `by`. */
+  z.object({ kind: z.literal('after'), parameter: z.number(), by: z.number() }),
+]);
+
+export const parameterSchema = z.object({
+  source,
+  /** Set unless its SQL type is a number. */
+  type: z.enum(['time', 'other']).optional(),
+  /** `new`: written to a unique key that no row has yet. `stored`: written to any other column. */
+  written: z.enum(['new', 'stored']).optional(),
+  /**
+   * Set if the parameter is passed to a routine, whose statements draw it from their own columns.
+   */
+  isArgument: z.literal(true).optional(),
+  /** For times: value n is `first + (n - 1) * step` seconds after 1970. */
+  clock: z.object({ first: z.number(), step: z.number() }).optional(),
+});
+
+/** How a parameter gets its value. */
+export type ParameterDraw = z.output<typeof parameterSchema>;
+
+export type Parameter = Expression & { readonly draw?: ParameterDraw };
+
+export interface BoundParameters {
+  readonly parameters: readonly Parameter[];
+  /** Draws the values of one execution and returns an environment that holds them. */
+  readonly draw: (environment: Environment) => Environment;
+}
+
+/** `given`: the script's expressions, by parameter. Drawn values are appended to the variables. */
+export function bindParameters(
+  given: readonly Expression[],
+  draws: readonly ParameterDraw[],
+): BoundParameters {
+  const random = draws.flatMap(({ source }) =>
+    source.kind === 'uniform' && source.low < source.high ? [source] : [],
+  );
+  const expressionOf = (place: number): Expression => {
+    const { source } = draws[place]!;
+    if (source.kind === 'script') return given[place]!;
+    if (source.kind === 'after') {
+      const base = expressionOf(source.parameter - 1);
+      return { isConstant: false, value: (at) => plus(base.value(at), source.by) };
+    }
+    if (!random.includes(source)) return constantOf(BigInt(source.low));
+    const fromEnd = random.length - random.indexOf(source);
+    return { isConstant: false, value: ({ variables }) => variables[variables.length - fromEnd] };
+  };
+  return {
+    parameters: draws.map((draw, place) => ({ ...expressionOf(place), draw })),
+    draw: (environment) => {
+      const variables = [...environment.variables];
+      for (const { low, high } of random) {
+        variables.push(BigInt(environment.random.integer(low, high)));
+      }
+      return { ...environment, variables };
+    },
+  };
+}
+
+function plus(value: Value, by: number): Value {
+  if (typeof value === 'bigint') return value + BigInt(by);
+  return typeof value === 'number' ? value + by : value;
+}
+
+const ALONE = /^\(*\$(\d+)\)*(?:::[\w ".(),]+)*$/;
+
+/** The parameter that an expression of a plan consists of, apart from casts. */
+export function parameterIn(text: string, parameters: readonly Parameter[]): Parameter | undefined {
+  return parameters[Number(ALONE.exec(text)?.[1]) - 1];
+}

@@ -1,0 +1,201 @@
+/**
+ * Determines which partitions each execution of a statement reads (partprune.c). Postgres plans one
+ * sample. Its conditions on the partition key, with parameters in place of the sample's values,
+ * select the partitions for other values, which are scanned the same way with the matching index.
+ *
+ * The key must be a single integer or timestamp (`sql/compile/scans/timestamps.ts`). Not pruned: text keys compared with
+ * parameters, which use the sample's partitions, and partitions below a join.
+ */
+import type { Expression } from '../../script/pgbench/expression.ts';
+import type { Environment } from '../../script/pgbench/functions.ts';
+import type { Value } from '../../script/pgbench/values.ts';
+import { parameterIn } from '../parameters.ts';
+import { nodesOf, type PlanNode } from '../plan.ts';
+import { type Condition, conditionsOf, operandOf } from '../scans/conditions.ts';
+import { momentOf, secondsOf } from '../scans/timestamps.ts';
+import type { CatalogIndex, CatalogTable } from '../tables/catalog.ts';
+import { builtIndexes } from '../tables/definitions.ts';
+import type { PlannedTable, PlannedWorld } from '../tables/planned-tables.ts';
+import { takesNumber } from './bounds.ts';
+import { placeByHash } from './hash-partition.ts';
+import { keyColumnOf, leavesOf, rangeOf } from './hierarchy.ts';
+import { ancestorsOf } from './opened-relations.ts';
+
+/** A table's partitions, a plan for each, and a function that selects among them. */
+export interface Pruning {
+  readonly leaves: readonly PlannedTable[];
+  readonly plans: readonly PlanNode[];
+  /** The partition key column. */
+  readonly key: string;
+  /** Returns the indexes of the selected partitions, or undefined if a parameter has no value. */
+  readonly choose: (environment: Environment) => readonly number[] | undefined;
+}
+
+/** A condition on the key that depends on the values of an execution. */
+interface KeyCondition {
+  readonly operator: string;
+  readonly value: (environment: Environment) => Value;
+}
+
+/** Builds the pruning of a plan. Returns null if the partitions do not depend on the values. */
+export function pruningOf(
+  world: PlannedWorld,
+  plan: PlanNode,
+  parameters: readonly Expression[],
+  generalised: (condition: Condition) => Condition,
+): Pruning | null {
+  const scans = nodesOf(plan).filter((node) => node['Relation Name'] !== undefined);
+  const [first] = scans;
+  const table = first && world.tableOf(first);
+  const root = table && ancestorsOf(world, table.catalog)[0];
+  const key = root === undefined ? null : keyColumnOf(root);
+  if (first === undefined || root === undefined || key === null) return null;
+  const texts = nodesOf(first).flatMap((node) => [node['Index Cond'], node.Filter]);
+  const conditions = texts
+    .flatMap((text) => conditionsOf(text))
+    .filter(({ column }) => column === key)
+    .map(generalised);
+  const isOther = ({ text }: Condition) => parameterIn(text, parameters)?.draw?.type === 'other';
+  if (conditions.some(isOther) && !root.partitionKey?.startsWith('HASH')) return null;
+  const known = keyConditions(conditions, parameters);
+  const leaves = leavesOf(world.catalog, root).map((leaf) => world.plannedOf(leaf)!);
+  const tests = known === null ? null : leaves.map(({ catalog }) => testOf(catalog, known));
+  const plans = leaves.map((leaf) => planFor(plan, scans, leaf.catalog, table!.catalog));
+  if (tests === null || !areAll(tests) || !areAll(plans)) return null;
+  const rest = leaves.findIndex(({ catalog }) => catalog.bound === 'DEFAULT');
+  const places = placesOf(leaves, tests, known!);
+  return { leaves, plans, key, choose: chooser(places, known!, rest < 0 ? [] : [rest]) };
+}
+
+function areAll<Item>(items: readonly (Item | null)[]): items is readonly Item[] {
+  return items.every((each) => each !== null);
+}
+
+/** Compiles the conditions. Returns null if none has a parameter or any is not numeric. */
+function keyConditions(
+  conditions: readonly Condition[],
+  parameters: readonly Expression[],
+): KeyCondition[] | null {
+  if (!conditions.some(({ text }) => text.includes('$'))) return null;
+  const known = conditions.map(({ operator, text }): KeyCondition | null => {
+    const operand = operandOf(text, parameters);
+    if (!/^([<>]=?|=)$/.test(operator)) return null;
+    const moment = momentOf(text, parameters);
+    if (moment !== null) return { operator, value: moment };
+    if (operand.kind !== 'number') return null;
+    return { operator, value: (environment) => operand.expression.value(environment) };
+  });
+  return areAll(known) ? [...known] : null;
+}
+
+/** Whether a partition may have rows for these values of the conditions. */
+type Test = (values: readonly number[]) => boolean;
+
+function testOf(leaf: CatalogTable, conditions: readonly KeyCondition[]): Test | null {
+  // selected only if no other partition is; see chooser
+  if (leaf.bound === 'DEFAULT') return () => false;
+  const [from, to] = (rangeOf(leaf) ?? []).map(edgeOf);
+  const isRange = from !== undefined && Number.isFinite(from);
+  const takes = takesNumber(leaf.bound ?? '');
+  const areEqual = conditions.every(({ operator }) => operator === '=');
+  if (areEqual && !isRange) return (values) => values.every(takes);
+  if (from === undefined || !Number.isFinite(from) || !Number.isFinite(to)) return null;
+  return (values) => values.every((value, i) => meets(conditions[i]!.operator, value, from, to!));
+}
+
+/** Converts a bound to a number, using seconds for a timestamp. */
+function edgeOf(text: string): number {
+  const number = Number(text);
+  return Number.isNaN(number) ? secondsOf(text) : number;
+}
+
+/** Whether any value in [from, to) can satisfy the comparison, treating values as continuous. */
+function meets(operator: string, value: number, from: number, to: number): boolean {
+  switch (operator) {
+    case '<':
+      return from < value;
+    case '<=':
+      return from <= value;
+    case '>':
+    case '>=':
+      return to > value;
+    default:
+      return from <= value && value < to;
+  }
+}
+
+/** Builds a function that returns the indexes of the partitions that may match the values. */
+function placesOf(
+  leaves: readonly PlannedTable[],
+  tests: readonly Test[],
+  conditions: readonly KeyCondition[],
+): (values: readonly number[]) => readonly number[] {
+  const hashed = placeByHash(leaves.map(({ catalog }) => catalog.bound ?? ''));
+  if (hashed !== null && conditions.length === 1) {
+    return ([value]) => [hashed(value!)].filter((place) => place >= 0);
+  }
+  return (values) => tests.flatMap((test, place) => (test(values) ? [place] : []));
+}
+
+/** Builds the selector. `rest` is the default partition, read if no other has the values. */
+function chooser(
+  places: (values: readonly number[]) => readonly number[],
+  conditions: readonly KeyCondition[],
+  rest: readonly number[],
+): Pruning['choose'] {
+  return (environment) => {
+    const values = conditions.map(({ value }) => value(environment));
+    if (values.includes(undefined)) return undefined;
+    if (values.includes(null)) return [];
+    const found = places(values.map(Number));
+    return found.length > 0 ? found : rest;
+  };
+}
+
+/** Returns the plan for one partition, using its own scan if present or else the first scan. */
+function planFor(
+  plan: PlanNode,
+  scans: readonly PlanNode[],
+  leaf: CatalogTable,
+  sample: CatalogTable,
+): PlanNode | null {
+  const own = scans.find(
+    (node) => node['Relation Name'] === leaf.name && (node.Schema ?? 'public') === leaf.schema,
+  );
+  const scan = own ?? renamed(scans[0]!, leaf, sample);
+  return scan === null ? null : withScan(plan, scan);
+}
+
+/** Retargets a node to another partition. Returns null if that has no matching index. */
+function renamed(node: PlanNode, leaf: CatalogTable, sample: CatalogTable): PlanNode | null {
+  const below = (node.Plans ?? []).map((each) => renamed(each, leaf, sample));
+  if (!areAll(below)) return null;
+  const name = node['Index Name'];
+  const index = name === undefined ? null : counterpart(name, leaf, sample);
+  if (name !== undefined && index === null) return null;
+  return {
+    ...node,
+    ...(node['Relation Name'] !== undefined && { 'Relation Name': leaf.name, Schema: leaf.schema }),
+    ...(index !== null && { 'Index Name': index.name }),
+    ...(node.Plans !== undefined && { Plans: [...below] }),
+  };
+}
+
+function counterpart(name: string, leaf: CatalogTable, sample: CatalogTable): CatalogIndex | null {
+  const index = sample.indexes.find((each) => each.name === name);
+  const same = ({ columns, unique, predicate }: CatalogIndex) =>
+    String(columns) === String(index?.columns) &&
+    unique === index?.unique &&
+    predicate === index.predicate;
+  return builtIndexes(leaf).find(same) ?? null;
+}
+
+/** Replaces a plan's Append, or its only scan, with the given scan. */
+function withScan(plan: PlanNode, scan: PlanNode): PlanNode {
+  if (plan['Relation Name'] !== undefined && plan['Node Type'] !== 'ModifyTable') return scan;
+  // partitions pruned at execution time were still planned
+  const isPlanned = plan['Subplans Removed'] !== undefined;
+  if (plan['Node Type'] === 'Append') return isPlanned ? { ...plan, Plans: [scan] } : scan;
+  const [first] = plan.Plans ?? [];
+  return first === undefined ? plan : { ...plan, Plans: [withScan(first, scan)] };
+}

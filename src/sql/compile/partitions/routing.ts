@@ -1,0 +1,209 @@
+/**
+ * Routes an inserted row to its partition, if its key is known before the statement is sent.
+ * Integers and constants are matched against range, list and hash bounds. The current time follows
+ * the run's clock (`workload.now`), or goes to the newest partition without one. Any other key is
+ * assumed to fit, and goes to a random partition other than the default.
+ */
+import { type Nanoseconds, SECOND } from '../../../kernel/time.ts';
+import type { ChunkMaker } from '../../../postgres/partitioning/chunks.ts';
+import type { RoutedPartition, Routing } from '../../../postgres/partitioning/routing.ts';
+import type { RowKey } from '../../../postgres/partitioning/strays.ts';
+import type { Relation } from '../../../postgres/protocol/statement.ts';
+import { type Moment, parseMoment } from '../../../workload/calendar.ts';
+import type { Expression } from '../../script/pgbench/expression.ts';
+import type { Environment } from '../../script/pgbench/functions.ts';
+import { parameterIn } from '../parameters.ts';
+import { nodesOf, type PlanNode } from '../plan.ts';
+import { type Columns, operandOf } from '../scans/conditions.ts';
+import { changedColumns } from '../statement-clauses.ts';
+import type { PlannedStatement } from '../statements.ts';
+import { type CatalogTable, tableName } from '../tables/catalog.ts';
+import { goesToLast } from '../tables/definitions.ts';
+import type { PlannedTable, PlannedWorld } from '../tables/planned-tables.ts';
+import { instantOf, rangeTexts, takesNumber, takesText } from './bounds.ts';
+import { commandOf } from './commands.ts';
+import { keyColumnOf, leavesOf } from './hierarchy.ts';
+
+/**
+ * Returns the partitions whose bounds accept the row's key: just one, unless scripts replace one
+ * partition with another. Returns null if the key is unknown.
+ */
+export type ChoosePartition = (
+  environment: Environment,
+) => { readonly given: readonly Relation[]; readonly key: RowKey } | null;
+
+export interface RowRouting extends Routing {
+  readonly choose: ChoosePartition | null;
+  /** For keys based on the clock: the offset before now. */
+  readonly before?: (environment: Environment) => Nanoseconds;
+}
+
+interface Bounded {
+  readonly table: PlannedTable;
+  readonly isPart: boolean;
+  readonly bound: string;
+}
+
+const NOW = /^(now|statement_timestamp|clock_timestamp|transaction_timestamp)\(\)|^CURRENT_TIME/;
+
+/** Builds a table's routing. `written` is the row's key expression, as EXPLAIN prints it. */
+export function routingOf(
+  world: PlannedWorld,
+  root: CatalogTable,
+  written: string | null,
+  parameters: readonly Expression[],
+  columns?: Columns,
+): RowRouting {
+  const keyText = written === null ? null : routedBy(written, root, parameters);
+  const all = boundedOf(world, root);
+  const ranged = all.filter(({ bound }) => bound !== 'DEFAULT');
+  const fallback = all.find(({ bound }) => bound === 'DEFAULT');
+  const place = (each: Bounded) => routed(each, world.now);
+  const common = {
+    partitions: ranged.map(place),
+    fallback: fallback === undefined ? null : place(fallback),
+    ...chunksOf(world, root),
+  };
+  const { catalog, facts } = world;
+  const before = keyText === null ? null : timeBefore(keyText, parameters);
+  if (before !== null && world.now !== null) {
+    return { ...common, how: 'clock', choose: null, before };
+  }
+  const isByTime = keyText === null ? goesToLast(catalog, facts, root) : NOW.test(keyText);
+  if (isByTime || (keyText !== null && goesToLast(catalog, facts, root) && !isKnown(keyText))) {
+    return { ...common, how: world.now === null ? 'newest' : 'clock', choose: null };
+  }
+  const choose = keyText === null ? null : chooser(keyText, ranged, parameters, world.now, columns);
+  return { ...common, how: 'given', choose };
+}
+
+/** A drawn key is the current time, or else unknown: its number need not fit any bound. */
+function routedBy(text: string, root: CatalogTable, parameters: readonly Expression[]) {
+  const draw = parameterIn(text, parameters)?.draw;
+  if (draw === undefined || root.partitionKey?.startsWith('HASH')) return text;
+  if (draw.source.kind === 'script' && draw.type === undefined) return text;
+  return draw.type === 'time' ? 'now()' : null;
+}
+
+/** For a hypertable, describes how its chunks are created. */
+function chunksOf(world: PlannedWorld, root: CatalogTable): { readonly chunks?: ChunkMaker } {
+  if (world.managers.get(tableName(root))?.kind !== 'hypertable') return {};
+  const leaves = leavesOf(world.catalog, root);
+  const commands = leaves.map((leaf) => {
+    const text = { kind: 'create', bound: leaf.bound } as const;
+    const command = { ...commandOf(text, leaf, root, world), made: 'chunk' as const };
+    return [world.lockIds.get(leaf)!, command] as const;
+  });
+  return { chunks: { hypertable: world.lockIds.get(root)!, commands: new Map(commands) } };
+}
+
+/** Routes the rows of an UPDATE that sets the partition key. Returns null for other updates. */
+export function movesOf(
+  world: PlannedWorld,
+  plan: PlanNode,
+  generic: PlanNode,
+  statement: PlannedStatement,
+): RowRouting | null {
+  const root = world.namedIn(plan);
+  const key = root === undefined ? null : keyColumnOf(root);
+  const changed = changedColumns(statement);
+  if (root?.kind !== 'p' || key === null || !changed.includes(key)) return null;
+  const set = root.columns.filter(({ name }) => changed.includes(name));
+  const at = set.findIndex(({ name }) => name === key);
+  return routingOf(world, root, outputsOf(generic)?.[at] ?? null, statement.parameters);
+}
+
+/** Returns an UPDATE's new values in column order. They are the same in each of its scans. */
+function outputsOf(plan: PlanNode): readonly string[] | null {
+  const scan = nodesOf(plan).find(({ Output: output }) => {
+    return Array.isArray(output) && output.some((text) => /\.ctid$|^ctid$/.test(String(text)));
+  });
+  const output = scan?.['Output'];
+  return Array.isArray(output) ? output.map(String) : null;
+}
+
+function isKnown(text: string): boolean {
+  return /^\(*\$\d|^\(*'|^-?\d/.test(text);
+}
+
+/** Returns a table's partitions, plus the tables that scripts attach to it. */
+function boundedOf(world: PlannedWorld, root: CatalogTable): Bounded[] {
+  const tableOf = (leaf: CatalogTable) => world.tables.find(({ catalog }) => catalog === leaf)!;
+  const leaves = leavesOf(world.catalog, root);
+  const parts = leaves.map((leaf) => ({
+    table: tableOf(leaf),
+    isPart: true,
+    bound: leaf.bound ?? '',
+  }));
+  const attached = world.commands.flatMap(({ kind, parent, table, bound }) => {
+    const added = world.tables.find((each) => each.definition.name === table.value);
+    const isOther = kind !== 'attach' || parent?.value !== tableName(root);
+    if (isOther || added === undefined || leaves.includes(added.catalog)) return [];
+    return [{ table: added, isPart: false, bound: bound! }];
+  });
+  return [...parts, ...attached];
+}
+
+function routed({ table, isPart, bound }: Bounded, now: Moment | null): RoutedPartition {
+  const [from = '', to = ''] = rangeTexts(bound) ?? [];
+  const { relation } = table;
+  return { relation, isPart, from: instantOf(from, now), to: instantOf(to, now) };
+}
+
+/** Builds the routing for an integer or constant key. Returns null for any other key. */
+function chooser(
+  text: string,
+  parts: readonly Bounded[],
+  parameters: readonly Expression[],
+  now: Moment | null,
+  columns?: Columns,
+): ChoosePartition | null {
+  const operand = operandOf(text, parameters, columns);
+  if (operand.kind === 'number') {
+    const tests = parts.map(({ bound }) => takesNumber(bound));
+    return (environment) => {
+      const value = operand.expression.value(environment);
+      if (typeof value !== 'bigint' && typeof value !== 'number') return null;
+      const key = Number(value);
+      const given = parts.flatMap(({ table }, i) => (tests[i]!(key) ? [table.relation] : []));
+      return { given, key };
+    };
+  }
+  const constant = /^\(*'((?:[^']|'')*)'(::[\w ]+)?\)*$/.exec(text)?.[1];
+  if (constant === undefined) return null;
+  const found = parts.filter(({ bound }) => takesText(bound, constant));
+  const relations = found.map(({ table }) => table.relation);
+  const key = keyOf(constant, now);
+  return () => ({ given: relations, key });
+}
+
+/** Converts a timestamp constant to simulated time, if the run's start time is known. */
+function keyOf(constant: string, now: Moment | null): RowKey {
+  return now !== null && parseMoment(constant).ok ? instantOf(constant, now) : constant;
+}
+
+const AGO = /^\(now\(\) - '([^']+)'::interval\)$/;
+const TIMES_AGO = /^\(now\(\) - \(\(?(\$\d+)\)?(?:::double precision)? \* '([^']+)'::interval\)\)$/;
+
+/** Compiles `now() - interval '3 days'`, including intervals multiplied by a parameter. */
+function timeBefore(
+  text: string,
+  parameters: readonly Expression[],
+): ((environment: Environment) => Nanoseconds) | null {
+  const [, once] = AGO.exec(text) ?? [];
+  const [, parameter, unit] = TIMES_AGO.exec(text) ?? [];
+  const length = intervalOf(once ?? unit ?? '');
+  if (length === null) return null;
+  if (parameter === undefined) return () => length;
+  const operand = operandOf(parameter, parameters);
+  if (operand.kind !== 'number') return null;
+  return (environment) => Math.round(Number(operand.expression.value(environment)) * length);
+}
+
+/** Parses `3 days`, `02:00:00` or `1 day 00:00:10`, as Postgres prints them, but not months. */
+export function intervalOf(text: string): Nanoseconds | null {
+  const found = /^(?:(\d+) days?)?\s*(?:(\d+):(\d\d):(\d\d(?:\.\d+)?))?$/.exec(text);
+  if (found === null || text === '') return null;
+  const [days, hours, minutes, seconds] = found.slice(1).map((each) => Number(each ?? 0));
+  return Math.round((((days! * 24 + hours!) * 60 + minutes!) * 60 + seconds!) * SECOND);
+}

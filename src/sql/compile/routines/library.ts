@@ -1,0 +1,166 @@
+/** The compiled routines of a workload, and their attachment to the statements of its scripts. */
+import type { Random } from '../../../kernel/index.ts';
+import { changes } from '../../../postgres/executor/statement-rows.ts';
+import type { Statement, StatementDetails } from '../../../postgres/protocol/statement.ts';
+import { lex, Tokens } from '../../script/lexer.ts';
+import type { Environment } from '../../script/pgbench/functions.ts';
+import { warningAt } from '../../script/problem.ts';
+import { advisoryStatement } from '../../script/statements/advisory-locks.ts';
+import { fillIn, type Template } from '../../script/template.ts';
+import { bindParameters, type Parameter } from '../parameters.ts';
+import type { PlanCacheSettings } from '../plan-cache.ts';
+import type { StatementPlans } from '../request.ts';
+import { fraction } from '../scans/conditions.ts';
+import type { PlannedStatement } from '../statements.ts';
+import { tableName } from '../tables/catalog.ts';
+import type { PlannedTable, PlannedWorld } from '../tables/planned-tables.ts';
+import type { CopyText } from '../writes/copy.ts';
+import { CompiledStatement } from './inner-statement.ts';
+import { StatementExecution } from './interpreter.ts';
+import { allSteps, type Effects, type Routines, type RowTriggerSet, type Step } from './model.ts';
+import { type Cell, Unknown } from './values.ts';
+
+/** Keys of advisory locks are drawn from this many values, so that they seldom meet. */
+const LOCK_KEYS = 0x8000_0000;
+
+export class RoutineLibrary {
+  readonly routines: Routines;
+  readonly world: PlannedWorld;
+  readonly settings: PlanCacheSettings;
+  readonly statements: readonly CompiledStatement[];
+  private readonly relations = new Map<RowTriggerSet, ReadonlySet<number>>();
+  private readonly updates = new Map<string, Partial<StatementDetails>>();
+  private readonly columns = new Map<string, ReturnType<PlannedTable['valueOf']>>();
+  private readonly locks = new Map<string, Template>();
+
+  constructor(routines: Routines | undefined, world: PlannedWorld, settings: PlanCacheSettings) {
+    this.routines = routines ?? { bodies: [], statements: [] };
+    this.world = world;
+    this.settings = { ...settings, asTrees: false };
+    this.statements = this.routines.statements.map((each) => new CompiledStatement(this, each));
+  }
+
+  /** Adds to a script's statement the routines that it calls or fires. */
+  attach(template: Template, statement: PlannedStatement, plans: StatementPlans): Template {
+    const { effects, parameters: draws } = plans;
+    if (effects === undefined) return template;
+    if (statement.isCursor) {
+      const why = 'is the query of a cursor; the functions that it calls are not simulated';
+      return { ...template, warnings: [warningAt(statement.tokens[0]!, why)] };
+    }
+    const parameters: readonly Parameter[] =
+      draws === undefined
+        ? statement.parameters
+        : bindParameters(statement.parameters, draws).parameters;
+    const routines = (environment: Environment) => {
+      const frame = parameters.map((each) => cellOfParameter(each, environment));
+      return new StatementExecution(this, effects, frame, environment.random);
+    };
+    const reached = this.reachedFrom(effects);
+    const writes = reached.some(
+      ({ template: own }) => own !== null && (changes(own.verb) || own.details?.rowLock != null),
+    );
+    const refusals = reached.flatMap(({ refusal, planned }) =>
+      refusal === null
+        ? []
+        : `reaches a statement in ${planned.origin.subject} that is not simulated: ${refusal}`,
+    );
+    const warnings = [...new Set(refusals)].map((why) => warningAt(statement.tokens[0]!, why));
+    return {
+      ...template,
+      rows: template.rows.kind === 'none' ? COUNTED : template.rows,
+      routines,
+      ...(writes && { writes }),
+      warnings: [...(template.warnings ?? []), ...warnings],
+    };
+  }
+
+  /** Warns of the triggers that a COPY would fire. */
+  attachToCopy(template: Template, { table }: CopyText): Template {
+    const warnings = (this.routines.insertTriggers ?? [])
+      .filter((each) => tableName(each.table) === table.value)
+      .map(({ name }) =>
+        warningAt(table, `has the trigger ${name}, which COPY does not fire here`),
+      );
+    return { ...template, warnings: [...(template.warnings ?? []), ...warnings] };
+  }
+
+  /** The numbers of the relations on which the triggers fire. */
+  relationsOf(set: RowTriggerSet): ReadonlySet<number> {
+    return remembered(this.relations, set, () => {
+      const isListed = ({ catalog }: PlannedTable) =>
+        set.tables.some(({ schema, name }) => schema === catalog.schema && name === catalog.name);
+      return new Set(this.world.tables.filter(isListed).map(({ relation }) => relation.index));
+    });
+  }
+
+  /** What an UPDATE of these columns does to a row's indexes, bytes and lock. */
+  updateOf(table: PlannedTable, columns: readonly string[]): Partial<StatementDetails> {
+    const key = `${table.relation.index} ${JSON.stringify(columns)}`;
+    return remembered(this.updates, key, () => table.updateOf(columns));
+  }
+
+  /** The value of a column in a row (numbered from 0), as far as the statistics imply one. */
+  cellOf(table: PlannedTable, column: string, row: number): Cell {
+    const key = `${table.relation.index} ${column}`;
+    const place = remembered(this.columns, key, () => table.valueOf(column))?.(row + table.before);
+    return place === null ? null : new Unknown(place, true);
+  }
+
+  /** The statement for a call of an advisory lock function. */
+  advisoryCall(name: string, cells: readonly Cell[], random: Random): Statement | undefined {
+    const keys = cells.map((cell) => {
+      if (!(cell instanceof Unknown)) return String(cell);
+      cell.place ??= random.integer(1, LOCK_KEYS);
+      return String(cell.place);
+    });
+    const [only = '0'] = keys;
+    const isNumber = keys.length < 2 && /^-?\d+$/.test(only);
+    const key = isNumber ? BigInt(only) : BigInt(Math.floor(fraction(keys.join()) * LOCK_KEYS));
+    const template = remembered(this.locks, name, () => {
+      const text = `SELECT ${name}(${cells.length > 0 ? ':key' : ''})`;
+      const variable = () => ({ isConstant: false, value: (at: Environment) => at.variables[0] });
+      return advisoryStatement(new Tokens(lex(text, 0, 'sql').tokens), { variable })!;
+    });
+    return fillIn(template, { random, variables: [key] }, true);
+  }
+
+  /** Lists the statements that can run, through any depth of calls and triggers. */
+  private reachedFrom(effects: Effects): CompiledStatement[] {
+    const listsOf = ({ before, after, triggers }: Effects) => [
+      before,
+      after,
+      ...triggers.flatMap((each) => [each.before, each.after]),
+    ];
+    const lists = new Set<readonly Step[]>(listsOf(effects));
+    const reached = new Set<CompiledStatement>();
+    for (const steps of lists) {
+      for (const step of allSteps(steps)) {
+        if (step.kind === 'call') lists.add(this.routines.bodies[step.body]!);
+        if (step.kind !== 'statement') continue;
+        const statement = this.statements[step.statement]!;
+        reached.add(statement);
+        const { effects: own } = statement.planned;
+        for (const each of own === undefined ? [] : listsOf(own)) lists.add(each);
+      }
+    }
+    return [...reached];
+  }
+}
+
+/** No rows of its own, but its buffers and time are counted as a planned statement's. */
+const COUNTED = { kind: 'planned', simple: { kind: 'none' }, prepared: { kind: 'none' } } as const;
+
+/** A script's numbers are real values. Drawn ones, and stand-ins for other types, are only keys. */
+function cellOfParameter({ value, draw }: Parameter, environment: Environment): Cell {
+  const own = value(environment);
+  if (own === undefined || draw?.written === 'new' || draw?.isArgument) return new Unknown();
+  if (own === null || typeof own === 'boolean') return own;
+  const isReal = draw === undefined || (draw.source.kind === 'script' && draw.type === undefined);
+  return isReal ? Number(own) : new Unknown(Number(own));
+}
+
+function remembered<Key, Result>(map: Map<Key, Result>, key: Key, compute: () => Result): Result {
+  if (!map.has(key)) map.set(key, compute());
+  return map.get(key)!;
+}

@@ -1,0 +1,287 @@
+/**
+ * Determines which index entries a scan reads for the values of one execution. Equality conditions
+ * narrow the index to one key, and a range on the next column narrows it further.
+ *
+ * A column's distinct values are numbered from 1 in sort order and are equally frequent. A number
+ * is its own position; any other value is hashed to one. The planner's estimate gives the number of
+ * entries if a range bound is not numeric, or if the condition uses an expression (`lower(name)`)
+ * or another operator (LIKE). If unconstrained columns precede a compared one, the matching entries
+ * are spread over the whole range and the scan skips between them.
+ */
+
+import { hashOf } from '../../../postgres/buffers/page.ts';
+import type { Skip } from '../../../postgres/executor/access.ts';
+import type { Slice } from '../../../postgres/heap/slice.ts';
+import type { Expression } from '../../script/pgbench/expression.ts';
+import type { Environment } from '../../script/pgbench/functions.ts';
+import type { Value } from '../../script/pgbench/values.ts';
+import { parameterIn } from '../parameters.ts';
+import type { PlannedIndex } from '../tables/planned-tables.ts';
+import {
+  type Columns,
+  type Condition,
+  columnsIn,
+  NO_COLUMNS,
+  type Operand,
+  operandOf,
+} from './conditions.ts';
+
+/** A range of an index, in fractions of its entries. */
+interface Part {
+  readonly from: number;
+  readonly share: number;
+}
+
+/** The part of an index that a scan reads: the row of a unique key, or a range of entries. */
+export type Reach =
+  | { readonly kind: 'row'; readonly key: number }
+  | {
+      readonly kind: 'entries';
+      readonly from: number;
+      readonly entries: number;
+      /** True if there is no condition, so the scan reads the whole index. */
+      readonly isWhole: boolean;
+      readonly skip?: Skip;
+      readonly slice?: Slice;
+    };
+
+export type ReachOf = (environment: Environment) => Reach | undefined;
+
+interface Bounds {
+  readonly lower: { readonly operand: Operand; readonly included: boolean } | null;
+  readonly upper: { readonly operand: Operand; readonly included: boolean } | null;
+}
+
+const NOWHERE: Reach = { kind: 'row', key: 0 };
+
+/** The context of a scan. */
+export interface Scanned {
+  readonly rows: number;
+  /** In a partition, unique keys start after this number. */
+  readonly before?: number;
+  /** The planner's row estimate for the scan. */
+  readonly estimate: number;
+  /** The partition key, if pruning selected this partition; its value is then within the bounds. */
+  readonly bounded?: string | null;
+  /** The columns of other tables in the plan. */
+  readonly columns?: Columns;
+}
+
+/** Compiles the part of an index that a scan reads; of a distributed table, that of one shard. */
+export function reachOf(
+  index: PlannedIndex,
+  conditions: readonly Condition[],
+  parameters: readonly Expression[],
+  scanned: Scanned,
+): ReachOf {
+  const { share } = index;
+  if (share === undefined) return wholeReachOf(index, conditions, parameters, scanned);
+  const equal = conditions.find((each) => each.column === share.column && each.operator === '=');
+  const estimate = scanned.estimate * (equal ? 1 : share.shards);
+  const whole = wholeReachOf(index, conditions, parameters, { ...scanned, estimate });
+  const given = equal && columnsIn(equal.text).length === 0 && operandOf(equal.text, parameters);
+  return (environment) => {
+    const { task } = environment;
+    const reach = whole(environment);
+    if (reach === undefined || equal === undefined) return reach && share.ofAll(reach, task);
+    // Each shard gets the whole IN list, and finds only its own values.
+    if (given && given.kind === 'number' && task?.values?.length) {
+      if (!task.values.includes(Number(given.expression.value(environment)))) return NOWHERE;
+    }
+    return share.ofValue(reach, task);
+  };
+}
+
+function wholeReachOf(
+  index: PlannedIndex,
+  conditions: readonly Condition[],
+  parameters: readonly Expression[],
+  { rows, before = 0, estimate, bounded = null, columns = NO_COLUMNS }: Scanned,
+): ReachOf {
+  const of = (name: string | null, operators: readonly string[]) =>
+    conditions.find((each) => each.column === name && operators.includes(each.operator));
+  const equal: { operand: Operand; distinct: number; isBounded: boolean; runsOn: boolean }[] = [];
+  for (const { name, distinct, runsOn } of index.columns) {
+    const condition = of(name, ['=']);
+    if (condition === undefined) break;
+    const plain = operandOf(condition.text, parameters, columns);
+    const operand = index.constants.placed(plain, condition, distinct);
+    equal.push({ operand, distinct, isBounded: name === bounded, runsOn });
+  }
+  const isPoint = index.unique && equal.length === index.columns.length;
+  const next = index.columns[equal.length];
+  const bound = (operators: readonly [string, string]) => {
+    const condition = next && of(next.name, operators);
+    if (!condition) return null;
+    const included = condition.operator.endsWith('=');
+    return { operand: operandOf(condition.text, parameters, columns), included };
+  };
+  const bounds = { lower: bound(['>', '>=']), upper: bound(['<', '<=']) };
+  const expected = rows > 0 ? Math.min(1, estimate / rows) : 0;
+  const hasRange = bounds.lower !== null || bounds.upper !== null;
+  const used = equal.length + (hasRange ? 1 : 0);
+  const other = conditions.find(({ operator }) => operator === '?');
+  const isChecked = other !== undefined || checksFurther(index, conditions, used);
+  const unknown = other === undefined ? null : operandOf(other.text, parameters, columns);
+  const skipped = skippedBy(index, conditions, equal.length, parameters, columns);
+  const isDrawn = index.columns.slice(0, equal.length).some(({ name }) => {
+    return parameterIn(of(name, ['='])!.text, parameters)?.draw?.source.kind === 'uniform';
+  });
+  return (environment) => {
+    let part: Part | undefined = { from: 0, share: 1 };
+    for (const { operand, distinct, isBounded, runsOn } of equal) {
+      const first = runsOn ? before : 0;
+      const value = placeOf(operand, { distinct, first }, isBounded, environment);
+      if (value === undefined) return undefined;
+      if (value.key !== null && isPoint && runsOn) return { kind: 'row', key: value.key };
+      if (value.slot === null) return NOWHERE;
+      const share: number = part.share / Math.max(1, distinct);
+      part = { from: part.from + part.share * value.slot, share };
+    }
+    if (isPoint) return { kind: 'row', key: 1 + Math.floor(part.from * rows) };
+    // Independent draws rarely give a combination that exists, but applications ask for those.
+    if (isDrawn && rows >= 1 && part.share * rows < 1) {
+      part = { from: Math.floor(part.from * rows) / rows, share: 1 / rows };
+    }
+    const { share: ofPrefix } = part;
+    if (next !== undefined && hasRange) {
+      const first = next.runsOn ? before : 0;
+      part = ranged(part, bounds, { distinct: next.distinct, first }, environment, expected);
+    }
+    if (part === undefined) return undefined;
+    const first = part.from * rows;
+    const found = Math.floor(first + part.share * rows + 1e-6) - Math.floor(first + 1e-6);
+    const entries = isChecked ? Math.min(found, Math.max(1, Math.round(estimate))) : found;
+    if (skipped !== null && found > entries) {
+      const stride = found / entries;
+      const values = Math.min(found, Math.max(1, (skipped.values * part.share) / ofPrefix));
+      const skip = {
+        stride,
+        offset: stride * shareOf(skipped.operand, environment),
+        gap: found / values,
+        descents: next?.isDiscrete ? 1 : 2,
+      };
+      return { kind: 'entries', from: Math.floor(first + 1e-6), entries, isWhole: false, skip };
+    }
+    const place = unknown?.kind === 'opaque' ? unknown.place(environment) : 0;
+    const from = Math.floor(first + place * (found - entries) + 1e-6);
+    const isWhole = used === 0 && !isChecked;
+    return { kind: 'entries', from, entries: Math.max(0, entries), isWhole };
+  };
+}
+
+/**
+ * A condition on a later column of the index, with no equality on some before it: the number of
+ * value combinations of those columns, and what the later one is compared with. Null if none.
+ */
+function skippedBy(
+  { columns: keys }: PlannedIndex,
+  conditions: readonly Condition[],
+  equal: number,
+  parameters: readonly Expression[],
+  columns: Columns,
+): { readonly values: number; readonly operand: Operand } | null {
+  // An expression or IS NULL may be what narrows the first columns.
+  if (conditions.some(({ operator }) => operator === '?')) return null;
+  let values = keys[equal]?.distinct ?? 1;
+  for (const { name, distinct } of keys.slice(equal + 1)) {
+    const condition = conditions.find(({ column }) => column === name);
+    if (condition) return { values, operand: operandOf(condition.text, parameters, columns) };
+    values *= distinct;
+  }
+  return null;
+}
+
+/** A number from 0 up to 1 that is the same for equal values. */
+function shareOf(operand: Operand, environment: Environment): number {
+  if (operand.kind === 'opaque') return operand.place(environment);
+  return (hashOf(0, numberOf(operand.expression.value(environment)) || 0) >>> 0) / 0x1_0000_0000;
+}
+
+/** Whether there are conditions on index columns after those that narrow the range. */
+function checksFurther(
+  { columns }: PlannedIndex,
+  conditions: readonly Condition[],
+  used: number,
+): boolean {
+  const names = columns.slice(used).map(({ name }) => name);
+  return conditions.some(({ column }) => names.includes(column));
+}
+
+interface Place {
+  /** The value, if it is a number. */
+  readonly key: number | null;
+  /** The fraction of the column's values that are smaller; null if the value does not occur. */
+  readonly slot: number | null;
+}
+
+const NO_PLACE: Place = { key: 0, slot: null };
+
+function placeOf(
+  operand: Operand,
+  { distinct, first }: Values,
+  isBounded: boolean,
+  environment: Environment,
+): Place | undefined {
+  const count = Math.max(1, distinct);
+  if (operand.kind === 'opaque') {
+    return { key: null, slot: Math.floor(operand.place(environment) * count) / count };
+  }
+  const given = numberOf(operand.expression.value(environment));
+  if (given === undefined) return undefined;
+  if (!Number.isSafeInteger(given)) return NO_PLACE;
+  const isFar = given >= 1 && (given <= first || given > first + count);
+  const value = isBounded && isFar ? 1 + ((given - 1) % count) : given - first;
+  return { key: value, slot: value >= 1 && value <= count ? (value - 1) / count : null };
+}
+
+/** Converts null to NaN, which equals nothing, and a boolean to one of two numbers. */
+function numberOf(value: Value): number | undefined {
+  if (value === undefined) return undefined;
+  if (value === null) return Number.NaN;
+  return typeof value === 'boolean' ? (value ? 2 : 1) : Number(value);
+}
+
+/** A column's `distinct` values, which start after `first`. */
+interface Values {
+  readonly distinct: number;
+  readonly first: number;
+}
+
+function ranged(
+  part: Part,
+  bounds: Bounds,
+  values: Values,
+  environment: Environment,
+  expected: number,
+): Part | undefined {
+  const { lower, upper } = bounds;
+  const low = lower === null ? 0 : edge(lower.operand, lower.included, values, environment);
+  const high = upper === null ? 1 : edge(upper.operand, !upper.included, values, environment);
+  if (low === undefined || high === undefined) return undefined;
+  if (Number.isNaN(low) || Number.isNaN(high)) return { from: part.from, share: 0 };
+  if (typeof low === 'number' && typeof high === 'number') {
+    return { from: part.from + part.share * low, share: part.share * Math.max(0, high - low) };
+  }
+  const share = Math.min(part.share, expected);
+  const free = part.share - share;
+  if (upper === null) return { from: part.from + free, share };
+  if (lower === null) return { from: part.from, share };
+  const at = typeof low === 'number' ? low : low.place;
+  return { from: part.from + free * at, share };
+}
+
+/** Returns the fraction of values below a bound, exclusive or inclusive; NaN if none match. */
+function edge(
+  operand: Operand,
+  isBelow: boolean,
+  { distinct, first }: Values,
+  environment: Environment,
+): number | { readonly place: number } | undefined {
+  if (operand.kind === 'opaque') return { place: operand.place(environment) };
+  const value = numberOf(operand.expression.value(environment));
+  if (value === undefined) return undefined;
+  if (Number.isNaN(value)) return Number.NaN;
+  const below = (isBelow ? Math.ceil(value) - 1 : Math.floor(value)) - first;
+  return Math.min(1, Math.max(0, below / Math.max(1, distinct)));
+}

@@ -1,0 +1,238 @@
+/** Compiles the scan nodes of a plan tree: their table, index and rows. */
+import type {
+  BitmapNode,
+  PlanValues,
+  PlanWork,
+  Reaches,
+  RowsNode,
+  Slots,
+} from '../../../postgres/plan/plan-work.ts';
+import type { Environment } from '../../script/pgbench/functions.ts';
+import { distinctReaches, entriesOf, spreadFrom } from '../../script/template.ts';
+import { childrenOf, nodesOf, type PlanNode } from '../plan.ts';
+import { ginQuery } from '../tables/gin-keys.ts';
+import type { PlannedTable } from '../tables/planned-tables.ts';
+import { rowLocksOf } from '../writes/row-locks.ts';
+import { scannedColumnsOf } from './column-uses.ts';
+import { type Condition, columnsIn, conditionsOf, elementsOf, operandOf } from './conditions.ts';
+import { detoastingOf } from './detoasting.ts';
+import { dealtRows, EQUAL } from './filters.ts';
+import { reachesOf } from './index-ranges.ts';
+import type { PlanColumns } from './plan-columns.ts';
+import type { QueryContext } from './query.ts';
+import { locksFirstRows } from './queue-scans.ts';
+
+const KINDS = { 'Index Only Scan': 'index only', 'Index Scan': 'index' } as const;
+
+export class ScanCompiler {
+  /** The partition key whose bounds have led to the scan that is being compiled. */
+  bounded: string | null = null;
+  private readonly root: PlanNode;
+  private readonly context: QueryContext;
+  private readonly columns: PlanColumns;
+  private readonly number: (node: PlanNode) => number;
+
+  constructor(
+    root: PlanNode,
+    context: QueryContext,
+    columns: PlanColumns,
+    number: (node: PlanNode) => number,
+  ) {
+    this.root = root;
+    this.context = context;
+    this.columns = columns;
+    this.number = number;
+  }
+
+  /** Compiles a scan. `divisor` is the number of processes that a parallel estimate assumes. */
+  scan(node: PlanNode, divisor: number): PlanWork {
+    const table = this.context.tableOf(node);
+    const { relation, before: first } = table;
+    const slot = this.columns.slotOf(node.Alias);
+    const isNamed = this.columns.wanted.has(slot);
+    const isPartition = relation.isPartition === true;
+    const isParallel = node['Parallel Aware'];
+    const tableSlot = this.columns.tableSlotOf(this.context.baseOf(node));
+    const common = {
+      ...{ number: this.number(node), relation, isPartition, slot, tableSlot, first },
+      ...{ isNamed, isParallel },
+      ...(table.definition.toast && { detoasting: detoastingOf(this.root, node, table) }),
+    };
+    const rows = node['Plan Rows'] * (isParallel ? divisor : 1);
+    const kept = node.Filter === undefined ? null : rows;
+    const [below] = childrenOf(node);
+    switch (node['Node Type']) {
+      case 'Seq Scan': {
+        const share =
+          kept === null ? 1 : Math.min(1, rows / Math.max(1, table.share?.shardRows ?? table.rows));
+        const slice = ({ environment }: PlanValues) =>
+          table.share!.sliceOf((environment as Environment).task);
+        return {
+          kind: 'sequential',
+          ...(table.share && { slice }),
+          ...common,
+          share,
+          scannedColumns: scannedColumnsOf(this.root, node, table),
+          only: isNamed ? this.only(table, node, rows) : null,
+        };
+      }
+      case 'Tid Scan':
+        return { kind: 'rows', ...common, rows: this.places(node) };
+      case 'Bitmap Heap Scan':
+        return { kind: 'bitmap heap', ...common, kept, bitmap: this.bitmap(table, below!) };
+      default: {
+        if (!hasTree(table, node)) {
+          const bitmap = this.someRows(table, node, rows);
+          return { kind: 'bitmap heap', ...common, kept: null, bitmap };
+        }
+        const kind = KINDS[node['Node Type'] as keyof typeof KINDS];
+        const reaches = this.reaches(table, node, kind, rows);
+        const skips = rowLocksOf(this.context.statement)?.details.lockedRows === 'skip';
+        const isPartialIndex = table.catalog.indexes.some(
+          ({ name, predicate }) => name === node['Index Name'] && predicate !== null,
+        );
+        const claim = skips && locksFirstRows(this.root, node) && { claim: { isPartialIndex } };
+        if (node['Scan Direction'] !== 'Backward')
+          return { kind: 'index', ...common, kept, reaches, ...claim };
+        const backward: Reaches = (slots, values) =>
+          reaches(slots, values).map((access) => ({ isBackward: true, ...access }));
+        return { kind: 'index', ...common, kept, reaches: backward };
+      }
+    }
+  }
+
+  /** Returns the rows that pass a filter on a unique key or a column value. */
+  private only(table: PlannedTable, node: PlanNode, rows: number): Reaches | null {
+    const conditions = conditionsOf(node.Filter).map((each) => this.context.generalised(each));
+    const byKey = this.onlyOfKey(table, node, conditions);
+    if (byKey !== null) return byKey;
+    const { parameters } = this.context.statement;
+    const dealt = dealtRows(table, conditions, parameters, this.columns.columns);
+    if (dealt === null) return null;
+    return (slots, { environment }) =>
+      spreadFrom(dealt({ ...(environment as Environment), slots }), rows);
+  }
+
+  private onlyOfKey(
+    table: PlannedTable,
+    node: PlanNode,
+    conditions: readonly Condition[],
+  ): Reaches | null {
+    const isKnown = ({ operator, text }: Condition) =>
+      operator !== '= ANY' || elementsOf(text) !== null;
+    if (!conditions.every(isKnown)) return null;
+    const equal = conditions.filter(({ operator }) => EQUAL.includes(operator));
+    const isCompared = (name: string | null) => equal.some(({ column }) => column === name);
+    const index = table.indexes.find(
+      ({ unique, columns }) => unique && columns.every(({ name }) => isCompared(name)),
+    );
+    if (index === undefined) return null;
+    const found = { 'Index Name': index.definition.name, 'Index Cond': node.Filter };
+    return this.reaches(table, { ...node, ...found }, 'index', 1);
+  }
+
+  /** Compiles a lookup by ctid, which comes from a current row or an InitPlan. */
+  private places(node: PlanNode): RowsNode['rows'] {
+    const found = /ctid = (?:ANY \()?(.+?)\)+$/.exec(node['TID Cond'] ?? '');
+    const text = found?.[1] ?? '';
+    const list = this.listOf(text);
+    if (list >= 0) return (_slots, { lists }) => (lists.get(list) ?? []).map((place) => place - 1);
+    const operand = operandOf(text, [], this.columns.columns);
+    if (operand.kind !== 'number') return this.context.refuse(node);
+    return (slots, { environment }) => {
+      const value = operand.expression.value({ ...(environment as Environment), slots });
+      return typeof value === 'number' ? [value - 1] : [];
+    };
+  }
+
+  /** Returns the slot of an array that an InitPlan produces, or -1 if the text is not one. */
+  private listOf(text: string): number {
+    const [found] = columnsIn(text);
+    const node = nodesOf(this.root).find((each) => each['Subplan Name'] === found?.[0]);
+    const isInitial = node?.['Parent Relationship'] === 'InitPlan';
+    if (found === undefined || !isInitial) return -1;
+    const place = Number(found[1].replace('col', '')) - 1;
+    return this.columns.initialOf(node)?.slots.get(place) ?? -1;
+  }
+
+  /** Compiles a scan of an index that is not a b-tree. */
+  private someRows(table: PlannedTable, node: PlanNode, expected: number): BitmapNode {
+    const { parameters } = this.context.statement;
+    const text = `${node['Index Name']} ${this.context.generalOf(node)['Index Cond'] ?? ''}`;
+    const operand = operandOf(text, parameters, this.columns.columns);
+    const place = (slots: Slots, { environment }: PlanValues) =>
+      operand.kind === 'number' ? 0 : operand.place({ ...(environment as Environment), slots });
+    const found = { kind: 'some rows', number: this.number(node), expected, place } as const;
+    const gin = table.gin(node['Index Name']);
+    if (gin === undefined) return found;
+    const scanned = table.share?.shardRows ?? table.rows;
+    const share = expected / Math.max(1, scanned);
+    const { frequencies, selectivity } = ginQuery(gin.columns, node['Index Cond'] ?? '', share);
+    const rows = selectivity === null ? expected : Math.max(1, selectivity * scanned);
+    return { ...found, expected: rows, gin: { number: gin.number, frequencies } };
+  }
+
+  private bitmap(table: PlannedTable, node: PlanNode): BitmapNode {
+    const number = this.number(node);
+    const of = () => (node.Plans ?? []).map((each) => this.bitmap(table, each));
+    const expected = node['Plan Rows'];
+    if (node['Node Type'] === 'BitmapAnd') return { kind: 'and', number, expected, of: of() };
+    if (node['Node Type'] === 'BitmapOr') return { kind: 'or', number, expected, of: of() };
+    if (!hasTree(table, node)) return this.someRows(table, node, expected);
+    return { kind: 'bitmap index', number, reaches: this.reaches(table, node, 'bitmap', expected) };
+  }
+
+  private reaches(
+    table: PlannedTable,
+    node: PlanNode,
+    scan: 'index' | 'index only' | 'bitmap',
+    estimate: number,
+  ): Reaches {
+    const { context } = this;
+    const name = node['Index Name'];
+    const index = table.indexes.find(({ definition }) => definition.name === name);
+    if (index === undefined) return context.refuse(node, `a scan of the non-b-tree index ${name}`);
+    const stated = conditionsOf(node['Index Cond']).map((each) => context.generalised(each));
+    const list = stated.find(({ operator }) => operator === '= ANY');
+    const slot = list === undefined ? -1 : this.listOf(list.text);
+    const one = (each: Condition) =>
+      slot >= 0 && each === list ? { ...each, operator: '=', text: listElement(each.text) } : each;
+    const conditions = stated.map(one);
+    const { rows, before } = table;
+    const scanned = {
+      rows,
+      before,
+      estimate,
+      bounded: this.bounded,
+      columns: this.columns.columns,
+    };
+    const all = reachesOf(index, conditions, context.statement.parameters, scanned);
+    return (slots, { environment, lists }) => {
+      const at: Environment = { ...(environment as Environment), slots };
+      const each = () => all.flatMap((reach) => reach(at) ?? []);
+      const found =
+        slot < 0
+          ? each()
+          : (lists.get(slot) ?? []).flatMap((value) => {
+              slots[slot] = value;
+              return each();
+            });
+      return distinctReaches(found).map((each) => ({
+        index: index.number,
+        scan,
+        ...entriesOf(each),
+      }));
+    };
+  }
+}
+
+/** Returns the column reference that iterates over the elements of an InitPlan's array. */
+function listElement(text: string): string {
+  const [found] = columnsIn(text);
+  return found === undefined ? text : `"${found[0]}".${found[1]}`;
+}
+
+/** Whether a node's index is a b-tree with simulated pages. */
+function hasTree({ indexes }: PlannedTable, { 'Index Name': name }: PlanNode): boolean {
+  return indexes.some(({ definition }) => definition.name === name);
+}

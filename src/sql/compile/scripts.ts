@@ -1,0 +1,91 @@
+/** Collects a workload's scripts for planning, and compiles them with Postgres's answer. */
+
+import type { Moment } from '../../workload/calendar.ts';
+import type { Parsed } from '../script/parse.ts';
+import type { Predefined } from '../script/pgbench/variables.ts';
+import { Refusal } from '../script/problem.ts';
+import type { Template } from '../script/template.ts';
+import { templateOf } from './compile.ts';
+import { commandTemplate } from './partitions/commands.ts';
+import { jobTemplate } from './partitions/jobs.ts';
+import type { PartitionManagers } from './partitions/managers.ts';
+import type { PlanCacheSettings } from './plan-cache.ts';
+import { type ReadScript, readScript, type UtilityText } from './reader.ts';
+import type { PlanAnswer } from './request.ts';
+import { plannedSource } from './results.ts';
+import { RoutineLibrary } from './routines/library.ts';
+import type { DataLayout } from './shards/layout.ts';
+import { withRoute } from './shards/planned.ts';
+import { ddlSchema } from './tables/ddl-schema.ts';
+import { PlannedWorld } from './tables/planned-tables.ts';
+import { copyTemplate } from './writes/copy.ts';
+import { vacuumTemplate } from './writes/vacuum.ts';
+
+export interface NamedScript {
+  readonly name: string;
+  readonly text: string;
+}
+
+/** Parses the scripts without plans. Returns them by name. */
+export function collectScripts(
+  scripts: readonly NamedScript[],
+  predefined: Predefined,
+): ReadonlyMap<string, ReadScript> {
+  return new Map(scripts.map(({ name, text }) => [name, readScript(text, predefined)]));
+}
+
+/**
+ * Compiles the scripts for the simulator and returns them by name. Unsupported statements become
+ * script problems. `answer` must come from a request for these scripts, in this order.
+ */
+export function compileScripts(
+  scripts: readonly NamedScript[],
+  predefined: Predefined,
+  answer: PlanAnswer,
+  version: number,
+  settings: PlanCacheSettings,
+  now: Moment | null = null,
+  managers: PartitionManagers = new Map(),
+  layout: DataLayout | null = null,
+): ReadonlyMap<string, Parsed> {
+  const commands = scripts.flatMap(({ text }) => readScript(text, predefined).commands);
+  const world = new PlannedWorld(answer, version, now, commands, managers, layout);
+  const routines = new RoutineLibrary(answer.routines, world, settings);
+  const schema = ddlSchema(world);
+  let first = 0;
+  const compiled = new Map<string, Parsed>();
+  for (const { name, text } of scripts) {
+    const start = first;
+    const { parsed, count } = readScript(
+      text,
+      predefined,
+      (statement, number) => {
+        const plans = answer.statements[start + number];
+        const { offset, tokens } = statement;
+        const at = { offset, text: tokens[0]!.text };
+        if (plans === undefined) throw new Refusal(at, 'has no stored plan');
+        const source = plannedSource(plans.custom[0] ?? plans.generic, world);
+        const own = routines.attach(
+          templateOf(statement, plans, world, settings),
+          statement,
+          plans,
+        );
+        return { ...withRoute(own, statement, plans, world), source };
+      },
+      {
+        schema,
+        command: (command) => utilityTemplate(command, world),
+        job: (job) => jobTemplate(job, world),
+        copy: (copy) => routines.attachToCopy(copyTemplate(copy, world), copy),
+      },
+    );
+    compiled.set(name, parsed);
+    first += count;
+  }
+  return compiled;
+}
+
+function utilityTemplate(command: UtilityText, world: PlannedWorld): Template {
+  if (command.kind === 'vacuum') return vacuumTemplate(command, world);
+  return commandTemplate(command, world);
+}

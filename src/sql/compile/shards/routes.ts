@@ -1,0 +1,111 @@
+/** Gives statements their routes, and builds the statement that one shard runs. */
+import { changes, PLAIN } from '../../../postgres/executor/statement-rows.ts';
+import type { ShardRoute, ShardTask } from '../../../postgres/protocol/shard-route.ts';
+import type { Keys, Statement } from '../../../postgres/protocol/statement.ts';
+import type { Environment } from '../../script/pgbench/functions.ts';
+import type { Template } from '../../script/template.ts';
+import type { TableShare } from './shares.ts';
+
+/** The share of each distributed table, by relation number. */
+export type Shares = readonly (TableShare | undefined)[];
+
+/** The part of a route that the statement's text and values determine. */
+export type Destination = Pick<ShardRoute, 'kind' | 'tables' | 'values' | 'range'>;
+
+export function writesRows({ verb, details, commit }: Statement): boolean {
+  return changes(verb) || verb === 'lock' || commit !== null || (details?.rowLock ?? null) !== null;
+}
+
+/** Returns the `route` of a planned template, whose tasks are filled in again for their shard. */
+export function plannedRoute(
+  destination: (environment: Environment) => Destination,
+  shares: Shares,
+): NonNullable<Template['route']> {
+  return (filled, environment, fill) => {
+    const own = { ...environment, variables: [...environment.variables] };
+    const found = destination(own);
+    const task = (sent: Statement, given: ShardTask): Statement => {
+      const task = { ...given, values: given.values ?? found.values };
+      const mine = sliced(fill({ ...own, task }) ?? filled, shares, task);
+      const { commit, usage, session, origin = null } = sent;
+      const { effects = null, result = null } = sent.details ?? {};
+      const details =
+        (effects ?? result) ? { ...(mine.details ?? PLAIN), effects, result } : mine.details;
+      return { ...mine, commit, usage, session, origin, details };
+    };
+    return { ...found, writes: writesRows(filled), task };
+  };
+}
+
+/** Returns the route of a statement whose keys are row numbers of the whole table. */
+export function directRoute(filled: Statement, found: Destination, shares: Shares): ShardRoute {
+  const task = ({ route: _, ...sent }: Statement, given: ShardTask): Statement => {
+    const share = shares[sent.relation?.index ?? -1];
+    if (share === undefined) return sent;
+    const task = { ...given, values: given.values ?? found.values };
+    const { details } = sent;
+    const rows = details?.rows ?? null;
+    if (rows === null) {
+      const reach = share.ofAll({ kind: 'row', key: sent.key }, task);
+      return { ...sent, key: reach.kind === 'row' ? reach.key : 0 };
+    }
+    if (typeof rows === 'string' || rows.kind === 'copy') return sliced(sent, shares, task);
+    return { ...sent, details: { ...details!, rows: keysIn(rows, found, share, task) } };
+  };
+  return { ...found, writes: writesRows(filled), task };
+}
+
+function keysIn(
+  keys: Exclude<Keys, { kind: 'copy' }>,
+  { values }: Destination,
+  share: TableShare,
+  task: ShardTask,
+): Keys {
+  if (keys.kind === 'list') {
+    const isHere = (key: number, at: number) =>
+      values.length > 0 ? task.values!.includes(values[at]!) : key % share.shards === task.shard;
+    return { kind: 'list', list: keys.list.filter(isHere).map((key) => share.keyOf(key, task)) };
+  }
+  const from = Math.max(0, keys.first - 1);
+  const whole = { from, entries: Math.max(0, keys.last - from), isWhole: false };
+  const own = share.ofAll({ kind: 'entries', ...whole }, task);
+  return own.kind === 'row' ? keys : { ...keys, first: own.from + 1, last: own.from + own.entries };
+}
+
+/** Limits sequential scans and new rows to one shard's. Index scans are limited when filled in. */
+function sliced(statement: Statement, shares: Shares, task: ShardTask): Statement {
+  const { details, relation, verb, planning } = statement;
+  const share = shares[relation?.index ?? -1];
+  if (details === null || share === undefined) return statement;
+  const custom = planning?.custom;
+  const own = custom
+    ? { ...statement, planning: { ...planning, custom: () => slicedIf(custom(), shares, task) } }
+    : statement;
+  const { rows, access } = details;
+  if (rows === 'parts') {
+    const parts = details.parts.map((part) => sliced(part, shares, task));
+    return { ...own, details: { ...details, parts } };
+  }
+  if (rows === 'all') {
+    const slice = share.sliceOf(task);
+    const within = access !== null && access.index < 0 ? { ...access, slice } : access;
+    const further = within?.further?.map((each) => (each.index < 0 ? { ...each, slice } : each));
+    const all = within && { ...within, ...(further && { further }) };
+    return { ...own, details: { ...details, slice, access: all } };
+  }
+  if (rows === null || typeof rows === 'string' || verb !== 'insert') return own;
+  if (rows.kind === 'copy') {
+    const count = Math.ceil((rows.count - task.shard) / share.shards);
+    return { ...own, details: { ...details, rows: { kind: 'copy', count: Math.max(0, count) } } };
+  }
+  if (rows.kind !== 'list') return own;
+  const list = rows.list.slice(
+    0,
+    task.values?.length || Math.ceil(rows.list.length / share.shards),
+  );
+  return { ...own, details: { ...details, rows: { kind: 'list', list } } };
+}
+
+function slicedIf(statement: Statement | undefined, shares: Shares, task: ShardTask) {
+  return statement && sliced(statement, shares, task);
+}

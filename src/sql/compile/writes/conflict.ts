@@ -1,0 +1,140 @@
+/**
+ * INSERT ... ON CONFLICT on a user-defined table: finds the conflicting row from the values that
+ * the plan puts in the arbiter index's columns (execIndexing.c). A freshly generated value (a
+ * sequence, a random uuid) never conflicts, and an opaque value conflicts with an arbitrary row. A
+ * multi-column key has more combinations than rows, so a fixed subset of them conflicts, in
+ * proportion to the number of rows.
+ */
+import type { StatementDetails } from '../../../postgres/protocol/statement.ts';
+import type { Environment } from '../../script/pgbench/functions.ts';
+import type { Rows } from '../../script/template.ts';
+import { parameterIn } from '../parameters.ts';
+import type { PlanNode } from '../plan.ts';
+import { type Columns, type Condition, fraction, operandOf } from '../scans/conditions.ts';
+import { reachOf } from '../scans/index-entries.ts';
+import { changedColumns } from '../statement-clauses.ts';
+import type { PlannedStatement } from '../statements.ts';
+import type { PlannedIndex, PlannedTable } from '../tables/planned-tables.ts';
+
+const FRESH = /(nextval|gen_random_uuid|uuidv[47]|uuid_generate_v4|clock_timestamp)\(/;
+
+/** The conflict that a new row runs into. */
+export interface Conflict {
+  /** The conflicting row's key; 0 if there is no conflict; undefined if a value is missing. */
+  readonly key: (environment: Environment) => number | undefined;
+  readonly details: Partial<StatementDetails>;
+}
+
+/** A table without a unique index never has a conflict. */
+const NOTHING_TO_MEET: Conflict = { key: () => 0, details: {} };
+
+function isUnique({ catalog }: PlannedTable): boolean {
+  return catalog.indexes.some(({ unique }) => unique);
+}
+
+/**
+ * `values`: what the new row has in each column. `whole`: for a partition, the key and the rows of
+ * the partitioned table. Returns null if the arbiter is not a b-tree.
+ */
+export function conflictOf(
+  statement: PlannedStatement,
+  plan: PlanNode,
+  values: readonly string[],
+  table: PlannedTable,
+  columns?: Columns,
+  whole?: { readonly key: string | null; readonly rows: number },
+): Conflict | null {
+  const [name] = plan['Conflict Arbiter Indexes'] ?? [];
+  const index = table.indexes.find(({ definition, unique }) =>
+    name === undefined ? unique : definition.name === name,
+  );
+  if (index === undefined) return isUnique(table) ? null : NOTHING_TO_MEET;
+  const conditions = index.columns.map(({ name: column }) => {
+    const place = table.catalog.columns.findIndex((each) => each.name === column);
+    return { column: column ?? '', operator: '=', text: values[place] ?? 'NULL' };
+  });
+  const isFresh = conditions.some(({ text }) => FRESH.test(text) || isNew(text, statement));
+  const bounded = whole?.key ?? null;
+  const about = { rows: table.rows, before: table.before, estimate: 1, bounded };
+  const scanned = columns === undefined ? about : { ...about, columns };
+  const reach = reachOf(index, conditions, statement.parameters, scanned);
+  const isTaken = taken(index, conditions, statement, whole?.rows ?? table.rows, columns);
+  const changed = changedColumns(statement);
+  const isUpdate = plan['Conflict Resolution'] === 'UPDATE';
+  const details: Partial<StatementDetails> = {
+    isKeyGiven: true,
+    onConflict: isUpdate ? 'update' : 'nothing',
+    access: { index: index.number, scan: 'index', from: 0, entries: 1 },
+    ...(isUpdate ? table.updateOf(changed) : {}),
+  };
+  const key = (environment: Environment) => {
+    if (isFresh || !isTaken(environment)) return 0;
+    const found = reach(environment);
+    if (found === undefined) return undefined;
+    return found.kind === 'row' ? found.key : found.from + 1;
+  };
+  return { key, details };
+}
+
+/** Whether a value is a parameter that gets a key which no row has. */
+function isNew(text: string, { parameters }: PlannedStatement): boolean {
+  return parameterIn(text, parameters)?.draw?.written === 'new';
+}
+
+/** Builds a test for whether a row with this combination of values exists. */
+function taken(
+  { columns: key }: PlannedIndex,
+  conditions: readonly Condition[],
+  { parameters }: PlannedStatement,
+  rows: number,
+  columns?: Columns,
+): (environment: Environment) => boolean {
+  const combinations = key.reduce((product, { distinct }) => product * Math.max(1, distinct), 1);
+  if (key.length < 2 || combinations <= rows) return () => true;
+  const operands = conditions.map(({ text }) => operandOf(text, parameters, columns));
+  return (environment) => {
+    const values = operands.map((each) =>
+      each.kind === 'number'
+        ? String(each.expression.value(environment))
+        : String(each.place(environment)),
+    );
+    return fraction(values.join()) < rows / combinations;
+  };
+}
+
+/**
+ * Returns the row of an INSERT with an explicit numeric key. It conflicts with an existing row of
+ * that key (_bt_check_unique), and foreign key checks can find it. Returns null if the key is
+ * generated, has several columns, or is opaque.
+ */
+export function givenKey(
+  statement: PlannedStatement,
+  values: readonly string[],
+  table: PlannedTable,
+): Rows | null {
+  const { parameters } = statement;
+  const index = table.indexes.find(({ unique }) => unique);
+  const column = index?.columns.length === 1 ? index.columns[0]!.name : null;
+  const text = values[table.catalog.columns.findIndex(({ name }) => name === column)];
+  if (index?.definition.correlation !== 'exact' || column === null || text === undefined) {
+    return null;
+  }
+  if (operandOf(text, parameters).kind !== 'number' || isNew(text, statement)) return null;
+  const about = { rows: table.rows, before: table.before, estimate: 1 };
+  const reach = reachOf(index, [{ column, operator: '=', text }], parameters, about);
+  return rowsOfConflict({
+    key: (environment) => {
+      const found = reach(environment);
+      return found?.kind === 'row' ? found.key : undefined;
+    },
+  });
+}
+
+/** Converts the conflict of one VALUES row into the rows to access. */
+export function rowsOfConflict({ key }: Pick<Conflict, 'key'>): Rows {
+  const value = (environment: Environment) => {
+    const found = key(environment);
+    return found === undefined ? undefined : BigInt(found);
+  };
+  return { kind: 'one', key: { isConstant: false, value } };
+}

@@ -1,0 +1,35 @@
+/** REFRESH MATERIALIZED VIEW: the view's planned query, run as one step of a command. */
+import { Command } from '../../script/ddl/command.ts';
+import { readRefresh } from '../../script/ddl/maintenance.ts';
+import type { ScriptSchema } from '../../script/ddl/schema.ts';
+import type { Tokens } from '../../script/lexer.ts';
+import type { ReadTemplate } from '../../script/program.ts';
+import { PLAIN } from '../../script/template.ts';
+import type { PlannedStatement } from '../statements.ts';
+
+export interface Refresh {
+  /** The statement to plan; null for WITH NO DATA. */
+  readonly statement: PlannedStatement | null;
+  /** The statement's template, given that of the view's query. */
+  readonly around: (query: ReadTemplate | null) => ReadTemplate;
+}
+
+/** Returns null if no REFRESH begins here. */
+export function readPlannedRefresh(tokens: Tokens, schema: ScriptSchema): Refresh | null {
+  const place = tokens.next;
+  if (!tokens.skipWords('refresh', 'materialized', 'view')) return null;
+  const command = new Command(tokens, schema);
+  const name = readRefresh(command, place);
+  const { template } = command;
+  const { tableCommand } = template.details!;
+  const around = (query: ReadTemplate | null): ReadTemplate => {
+    if (query?.relation) {
+      return { ...query, writes: true, details: { ...(query.details ?? PLAIN), tableCommand } };
+    }
+    const steps = command.steps.filter(({ kind }) => kind !== 'query');
+    return { ...template, details: { ...PLAIN, tableCommand: { ...tableCommand!, steps } } };
+  };
+  const sql = `REFRESH MATERIALIZED VIEW ${name?.map(({ text }) => text).join('')}`;
+  const statement = { sql, parameters: [], tokens: [place], offset: place.offset, shifts: [] };
+  return { statement: name === null ? null : statement, around };
+}

@@ -1,0 +1,93 @@
+/**
+ * Asks Postgres about one workload: loads its schema, makes the tables look full and plans each
+ * statement. Afterwards the transaction is rolled back or the database is discarded, so that the
+ * next workload finds an empty one.
+ */
+
+import { clockCommands } from '../compile/planning-clock.ts';
+import {
+  PLAN_FORMAT,
+  type PlanAnswer,
+  type Planned,
+  type PlanRequest,
+} from '../compile/request.ts';
+import { withoutFiles } from '../compile/tables/catalog.ts';
+import { quoted } from '../compile/tables/statistics.ts';
+import { loadParser } from '../parse/parser.ts';
+import { fillStatistics } from './fill-statistics.ts';
+import type { PlanningServer } from './pglite.ts';
+import { withViewQueries } from './refresh.ts';
+import { readRoutineCatalog } from './routines/catalog.ts';
+import { RoutinePlanner } from './routines/planner.ts';
+import { planWithRoutines } from './routines/script-statement.ts';
+import { type LoadedSchema, loadSchema } from './schema/load.ts';
+import { warnOfTables } from './schema/table-warnings.ts';
+import { ServerStopped } from './server-stopped.ts';
+import { PlanningSession } from './session.ts';
+
+export async function ask(server: PlanningServer, request: PlanRequest): Promise<Planned> {
+  await loadParser();
+  const session = new PlanningSession(server);
+  let isRunning = true;
+  try {
+    return await answer(session, request);
+  } catch (thrown) {
+    if (!(thrown instanceof ServerStopped)) throw thrown;
+    isRunning = false;
+    session.error(session.position.at, session.position.offset, thrown);
+    return failure(session);
+  } finally {
+    if (session.hasCommitted) await server.discard?.();
+    else if (isRunning) await session.must('ROLLBACK');
+  }
+}
+
+async function answer(session: PlanningSession, given: PlanRequest): Promise<Planned> {
+  const { errors, warnings } = session;
+  const schema = await loadSchema(session, given);
+  if (schema === null) return failure(session);
+  const request = await withViewQueries(session, given);
+  const { catalog } = schema;
+  const facts = await fillStatistics(session, catalog, request, schema.dumped);
+  await configure(session, request);
+  const contents = { catalog, facts, now: request.now };
+  const planner = new RoutinePlanner(session, request, contents, await readRoutineCatalog(session));
+  const statements: PlanAnswer['statements'] = [];
+  for (const index of request.statements.keys()) {
+    session.position = { at: { kind: 'statement', index }, offset: -1 };
+    const plans = await planWithRoutines(planner, index);
+    if (plans !== null) statements.push({ ...plans, custom: [...plans.custom] });
+  }
+  if (errors.length > 0) return failure(session, schema);
+  await warnOfTables(session, statements);
+  return {
+    ok: true,
+    answer: {
+      format: PLAN_FORMAT,
+      planner: session.server.version,
+      catalog: withoutFiles(catalog),
+      facts,
+      statements,
+      ...(planner.planned && { routines: planner.planned }),
+      ...(warnings.length > 0 ? { warnings } : {}),
+    },
+  };
+}
+
+/** The session's errors: those of the schema in its order, those of statements with hints. */
+function failure({ errors }: PlanningSession, schema?: LoadedSchema): Planned {
+  const ofSchema = errors.filter(({ at }) => at.kind === 'schema');
+  const others = errors
+    .filter(({ at }) => at.kind !== 'schema')
+    .map((error) => ({ ...error, hint: schema?.hintFor(error.message) ?? error.hint }));
+  return { ok: false, errors: [...ofSchema.sort((a, b) => a.offset - b.offset), ...others] };
+}
+
+/** Applies the planner's settings and the scenario's clock. */
+async function configure(session: PlanningSession, { settings, now }: PlanRequest): Promise<void> {
+  for (const [name, value] of settings) {
+    const set = await session.guarded(`SET LOCAL ${name} = ${quoted(value)}`);
+    if (!set.ok) session.error({ kind: 'settings', name }, -1, set.error);
+  }
+  for (const sql of now === undefined ? [] : clockCommands(now)) await session.must(sql);
+}

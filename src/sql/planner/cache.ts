@@ -1,0 +1,110 @@
+/**
+ * The on-disk plan cache. Plans for the bundled scenarios ship with the package; others go in the
+ * user's cache directory (XDG Base Directory Specification, `~/Library/Caches` or
+ * `%LOCALAPPDATA%`). Each file is named by a hash of the request and the planner version. An
+ * unreadable file counts as a cache miss.
+ *
+ * Each file includes a hash of its answer. If it matches, the file is unmodified and skips
+ * validation of every plan node, which would otherwise dominate startup time.
+ */
+import { createHash } from 'node:crypto';
+import { mkdirSync, readFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { ROOT } from '../../cli/assets.ts';
+import { writeWhole } from '../../cli/output-files.ts';
+import {
+  answerSchema,
+  PLAN_FORMAT,
+  type PlanAnswer,
+  type Planned,
+  type PlanRequest,
+  requestText,
+} from '../compile/request.ts';
+
+/** The planner version is part of the key, because another version may plan differently. */
+export const PLANNER = 'PostgreSQL 18.6 (PGlite 0.5.16)';
+
+/** The directory of the plans that ship with the package. */
+export const SHIPPED = fileURLToPath(new URL('scenarios/plans', ROOT));
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+/** Returns the user's plan cache directory. */
+export function cacheFolder(env: Environment, platform: string, home = homedir()): string {
+  const { XDG_CACHE_HOME: xdg, LOCALAPPDATA: local } = env;
+  const base = xdg?.startsWith('/')
+    ? xdg
+    : platform === 'darwin'
+      ? join(home, 'Library', 'Caches')
+      : platform === 'win32'
+        ? (local ?? join(home, 'AppData', 'Local'))
+        : join(home, '.cache');
+  return join(base, 'pgherd', 'plans');
+}
+
+/** Returns the cache key of a request. */
+export function planKey(request: PlanRequest): string {
+  const text = `${PLANNER}\n${requestText(request)}`;
+  return createHash('sha256').update(text).digest('hex').slice(0, 32);
+}
+
+/** A file starts with the hash of its body, which extends to the closing brace. */
+const HEAD = '{"sha256":"';
+const HASH_LENGTH = 64;
+const MIDDLE = '","answer":';
+const END = '}\n';
+const BODY = HEAD.length + HASH_LENGTH + MIDDLE.length;
+
+/** Returns the text of a cache file. */
+export function planFile(answer: PlanAnswer): string {
+  const body = JSON.stringify(answer);
+  return `${HEAD}${hashOf(Buffer.from(body))}${MIDDLE}${body}${END}`;
+}
+
+function hashOf(text: Buffer): string {
+  return createHash('sha256').update(text).digest('hex');
+}
+
+/** Returns a file's answer if its hash matches, otherwise undefined. */
+function answerIn(file: Buffer): PlanAnswer | undefined {
+  const head = file.toString('latin1', 0, BODY);
+  if (!head.startsWith(HEAD) || !head.endsWith(MIDDLE)) return undefined;
+  const body = file.subarray(BODY, file.length - END.length);
+  if (hashOf(body) !== head.slice(HEAD.length, HEAD.length + HASH_LENGTH)) return undefined;
+  const answer = JSON.parse(body.toString('utf8')) as PlanAnswer;
+  return answer.format === PLAN_FORMAT ? answer : undefined;
+}
+
+/** Returns the answer from the first folder that has it. */
+export function readPlans(folders: readonly string[], key: string): PlanAnswer | undefined {
+  for (const folder of folders) {
+    try {
+      const file = readFileSync(join(folder, `${key}.json`));
+      const known = answerIn(file);
+      if (known !== undefined) return known;
+      const parsed = answerSchema.safeParse(JSON.parse(file.toString('utf8')));
+      if (parsed.success) return parsed.data;
+    } catch {
+      // the file is missing or is not JSON
+    }
+  }
+  return undefined;
+}
+
+/** Looks a request up in the plans that ship with the package. */
+export function shippedPlans(request: PlanRequest): Planned | undefined {
+  const answer = readPlans([SHIPPED], planKey(request));
+  return answer && { ok: true, answer };
+}
+
+/** Writes an answer to the cache. Returns an error message, or null on success. */
+export function writePlans(folder: string, key: string, answer: PlanAnswer): string | null {
+  try {
+    mkdirSync(folder, { recursive: true });
+  } catch (error) {
+    return String(error);
+  }
+  return writeWhole(join(folder, `${key}.json`), planFile(answer));
+}

@@ -1,0 +1,320 @@
+/**
+ * Turns a statement with parameters that have no values (`$1`), or with variables of the wrong
+ * type, into one that Postgres can plan: types, sample values, and a rule for drawing each one.
+ */
+
+import { Random } from '../../../kernel/index.ts';
+import type { ParameterDraw } from '../../compile/parameters.ts';
+import { listTexts } from '../../compile/partitions/bounds.ts';
+import { keyColumnOf, partitionsOf } from '../../compile/partitions/hierarchy.ts';
+import type { StatementRequest } from '../../compile/request.ts';
+import { quoted } from '../../compile/tables/statistics.ts';
+import { findNodes, type Node, objectsIn, parseSql } from '../../parse/parser.ts';
+import type { PlanningSession } from '../session.ts';
+import { type Contents, clockOf, factsOf, guessFor, mainUse } from './draws.ts';
+import { type Failure, inferTypes } from './infer-types.ts';
+import { isGuessedNull, NULL_SHARE, statisticsFor } from './statistics.ts';
+import { isSquashed, type Rewritten, rewrite } from './text.ts';
+import { type Met, type Use, type Uses, usesIn } from './uses.ts';
+import { describeType, nthValue, type SqlType } from './values.ts';
+import { columnsInPlan } from './views.ts';
+
+/** The number of elements in an array parameter or a shortened IN list. */
+const LIST_LENGTH = 10;
+const SAMPLES = 3;
+
+export interface Bound {
+  readonly text: Rewritten;
+  readonly types: readonly string[];
+  readonly samples: StatementRequest['samples'];
+  readonly draws: readonly ParameterDraw[];
+  /** Commands that give the planner statistics that fit the samples. */
+  readonly statistics: readonly string[];
+  /** The guesses to warn about; empty if none matters. */
+  readonly guesses: string;
+}
+
+interface Parameter {
+  readonly use: Use | undefined;
+  readonly type: SqlType;
+  readonly draw: ParameterDraw;
+}
+
+/** Returns null if the statement does not parse; Postgres then reports the error. */
+export async function bind(
+  session: PlanningSession,
+  statement: StatementRequest,
+  contents: Contents,
+): Promise<Bound | Failure | null> {
+  const { sql, open = 0 } = statement;
+  const parsed = parseSql(sql);
+  const node = parsed.ok ? parsed.value[0]?.node : undefined;
+  if (node === undefined) return null;
+  const twins = twinsIn(node, open);
+  const written = usesIn(node, contents.catalog);
+  const copies = copiesIn(written.uses, statement);
+  const renumbered = ({ uses, comparisons }: Uses): Uses => ({
+    comparisons,
+    uses: uses.map((use) => {
+      const place = copies.findIndex(({ location }) => location === use.location);
+      return place < 0 ? use : { ...use, number: statement.types.length + place + 1 };
+    }),
+  });
+  let found = renumbered(written);
+  const fixed = ({ number, literal }: Use) => {
+    if (number > open) return undefined;
+    return literal ?? (twins.has(number) ? `$${twins.get(number)}` : undefined);
+  };
+  const first = rewrite(sql, found.uses, fixed);
+  const kept = found.uses.filter((use) => fixed(use) === undefined);
+  const given = [...statement.types, ...copies.map(({ number }) => statement.types[number - 1]!)];
+  const declared = given.map((type, place) => {
+    const own = kept.filter(({ number }) => number === place + 1);
+    return own.length === 0 ? 'text' : declaredType(own, type);
+  });
+  const names = await inferTypes(session, sql, first, kept, declared);
+  if (!Array.isArray(names)) return names;
+  if (found.uses.some(({ role, met }) => met === undefined && role !== 'free')) {
+    const fallback = await columnsInPlan(session, first, names, contents.catalog);
+    found = renumbered(usesIn(node, contents.catalog, fallback));
+  }
+  const types = new Map<string, SqlType>();
+  const met = [...found.comparisons, ...found.uses.flatMap((use) => use.met ?? [])];
+  for (const name of new Set([...names, ...met.map(({ column }) => column.type)])) {
+    types.set(name, await describeType(session, name));
+  }
+  const binder = new Binder(statement, contents, found, types);
+  binder.decide(
+    names.map((name) => types.get(name)!),
+    copies,
+  );
+  return binder.result((use) => {
+    const number = twins.get(use.number) ?? use.number;
+    return (number <= open ? use.literal : undefined) ?? binder.textOf(number);
+  });
+}
+
+/** Uses of a variable that need a parameter of their own, as they meet a column of another type. */
+function copiesIn(uses: readonly Use[], { open = 0 }: StatementRequest): Use[] {
+  const typeOf = (use: Use | undefined) => `${use?.met?.column.type} ${use?.isArray === true}`;
+  return uses.filter(
+    (use) =>
+      use.number > open && typeOf(use) !== typeOf(uses.find(({ number }) => number === use.number)),
+  );
+}
+
+const NUMBERS = /^(smallint|integer|bigint|numeric|real|double)/;
+
+/** `given`: the type of a variable's values, or `unknown`. */
+function declaredType(uses: readonly Use[], given: string): string {
+  const { met, isElement, isIndirect, isArray } = mainUse(uses)!;
+  if (isElement && !isIndirect && met !== undefined) return met.column.type;
+  if (given === 'unknown') return met ? given : (uses.find(({ type }) => type)?.type ?? given);
+  const isOther = met !== undefined && !NUMBERS.test(met.column.type);
+  return isArray || isOther ? 'unknown' : given;
+}
+
+/**
+ * Parameters that have to equal another one. pg_stat_statements numbers the constants of a grouped
+ * expression differently in the select list and in GROUP BY, which Postgres then rejects.
+ */
+function twinsIn(statement: Node, open: number): Map<number, number> {
+  const twins = new Map<number, number>();
+  const shape = (tree: unknown) =>
+    JSON.stringify(tree, (key, value) => (/location|^number$|list_/.test(key) ? 0 : value));
+  const numbers = (tree: unknown) => findNodes(tree, 'ParamRef').map(({ number }) => number!);
+  for (const select of findNodes(statement, 'SelectStmt')) {
+    const { groupClause = [], distinctClause, targetList, havingClause, sortClause } = select;
+    const distinct = distinctClause && [...distinctClause, ...findNodes(sortClause, 'SortBy')];
+    const keys = [...groupClause, ...(distinct ?? [])].map((key) =>
+      'node' in key ? key.node : key,
+    );
+    for (const key of keys) {
+      const own = numbers(key);
+      if (own.length === 0 || own.some((number) => twins.has(number))) continue;
+      for (const other of objectsIn([targetList, havingClause, sortClause])) {
+        if (shape(other) !== shape(key)) continue;
+        numbers(other).forEach((number, i) => {
+          if (number <= open && number !== own[i]) twins.set(number, own[i]!);
+        });
+      }
+    }
+  }
+  return twins;
+}
+
+class Binder {
+  private readonly parameters: Parameter[] = [];
+  /** The SQL that replaces a parameter: a constant, or a list of parameters. */
+  private readonly texts = new Map<number, string>();
+  /** Parameters by what was guessed about them. */
+  private readonly notes = new Map<string, number[]>();
+  private readonly statement: StatementRequest;
+  private readonly contents: Contents;
+  private readonly found: Uses;
+  /** The types of the parameters and of the columns that they meet, by name. */
+  private readonly types: ReadonlyMap<string, SqlType>;
+
+  constructor(
+    statement: StatementRequest,
+    contents: Contents,
+    found: Uses,
+    types: ReadonlyMap<string, SqlType>,
+  ) {
+    this.types = types;
+    this.statement = statement;
+    this.contents = contents;
+    this.found = found;
+  }
+
+  textOf(number: number): string {
+    return this.texts.get(number) ?? `$${number}`;
+  }
+
+  /** `copies`: the uses of variables that the last parameters stand for. */
+  decide(types: readonly SqlType[], copies: readonly Use[]): void {
+    const lists = types.flatMap((type, place) => {
+      const original = copies[place - this.statement.types.length]?.number;
+      return this.add(place + 1, type, original) ? [place + 1] : [];
+    });
+    for (const number of lists) {
+      const first = this.parameters[number - 1]!;
+      const numbers = [number];
+      for (let by = 1; by < LIST_LENGTH; by++) {
+        const { source } = first.draw;
+        const next = source.kind === 'uniform' ? source : { kind: 'after', parameter: number, by };
+        const draw = { ...first.draw, source: { ...next } as typeof source };
+        numbers.push(this.parameters.push({ ...first, draw }));
+      }
+      const list = numbers.map((each) => `$${each}`).join(', ');
+      this.texts.set(number, types[number - 1]!.element === null ? list : `(ARRAY[${list}])`);
+    }
+  }
+
+  /** Adds a parameter. Returns true if it stands for a list. */
+  private add(number: number, declared: SqlType, original: number | undefined): boolean {
+    const { statement, contents, found } = this;
+    const uses = found.uses.filter((each) => each.number === number);
+    const use = mainUse(uses);
+    const isArray = declared.element !== null && uses.some((each) => each.isArray);
+    const isList = isArray || (use !== undefined && isSquashed(statement.sql, use));
+    const type = isArray ? declared.element! : declared;
+    const clock = clockOf(contents, use?.met);
+    const kind: Partial<ParameterDraw> =
+      type.category === 'N' ? {} : type.category === 'D' ? { type: 'time', clock } : OTHER;
+    const list = `a list of ${LIST_LENGTH}`;
+    if (number > (statement.open ?? 0)) {
+      const source: ParameterDraw['source'] =
+        original === undefined ? { kind: 'script' } : { kind: 'after', parameter: original, by: 0 };
+      this.parameters.push({ use, type, draw: { source, ...kind } });
+      if (isList) this.note(`${list} consecutive values`, number);
+      return isList;
+    }
+    const guess = use === undefined || use.literal ? null : guessFor(use, found, contents);
+    if (guess === null && !isList && contents.routineArguments?.has(number)) {
+      this.parameters.push({ use, type, draw: { source: ONE, ...kind, isArgument: true } });
+      this.note('drawn inside the function, from the column met there', number);
+      return false;
+    }
+    const { source, written, note } = guess ?? { source: isList ? ANY_NUMBER : ONE, note: null };
+    this.parameters.push({ use, type, draw: { source, ...kind, ...(written && { written }) } });
+    if (isList) this.note(note === null ? list : `${list}, each ${note}`, number);
+    else if (note !== null) this.note(note, number);
+    else if (guess === null && use !== undefined) {
+      const value = constantOf(type, nthValue(type, 1, clock));
+      this.texts.set(number, `CAST(${value} AS ${type.name})`);
+      const matters = /^'1( hour)?'$|^10$/.test(use.literal ?? '') || type.name === 'interval';
+      this.note(matters ? (use.literal ?? value) : 'constant', number);
+    }
+    return isList;
+  }
+
+  private note(text: string, number: number): void {
+    this.notes.set(text, [...(this.notes.get(text) ?? []), number]);
+  }
+
+  result(replace: (use: Use) => string): Bound {
+    const { parameters, statement } = this;
+    const guesses = [...this.notes].map(([text, numbers]) => {
+      const names = numbers.map((each) =>
+        each > (statement.open ?? 0) ? 'a variable' : `$${each}`,
+      );
+      const shown = names.length > 4 ? [...names.slice(0, 2), '...', names.at(-1)] : names;
+      return `${shown.join(', ')} ${numbers.length > 1 ? 'are' : 'is'} ${text}`;
+    });
+    for (const each of this.found.comparisons) {
+      const note = `${each.column.name} is taken to be null in ${NULL_SHARE * 100}% of the rows`;
+      if (isGuessedNull(each, this.contents) && !guesses.includes(note)) guesses.push(note);
+    }
+    const random = new Random(`parameters/${statement.sql}`);
+    const given = statement.samples;
+    const samples = Array.from({ length: given.length > 0 ? SAMPLES : 0 }, (_, i) =>
+      this.sample(given[i % given.length]!, random),
+    );
+    return {
+      text: rewrite(statement.sql, this.found.uses, replace),
+      types: parameters.map(({ type }) => type.name),
+      samples,
+      draws: parameters.map(({ draw }) => draw),
+      statistics: statisticsFor(this.found.comparisons, this.contents, this.types),
+      guesses: guesses.join('; '),
+    };
+  }
+
+  /** `given`: the values of the script's variables. */
+  private sample(given: readonly (string | null)[], random: Random): (string | null)[] {
+    const own = this.parameters.map(({ draw: { source } }, place) => {
+      if (source.kind === 'uniform') return random.integer(source.low, source.high);
+      return Number(given[place] ?? Number.NaN);
+    });
+    const numberOf = (place: number): number => {
+      const { source } = this.parameters[place]!.draw;
+      return source.kind === 'after' ? numberOf(source.parameter - 1) + source.by : own[place]!;
+    };
+    return this.parameters.map((parameter, place) => {
+      const { source } = parameter.draw;
+      const n = numberOf(place);
+      const isAsGiven = Number.isNaN(n) || (source.kind === 'script' && !parameter.draw.type);
+      return isAsGiven ? (given[place] ?? null) : this.valueOf(parameter, n);
+    });
+  }
+
+  private valueOf({ use, type, draw }: Parameter, n: number): string | null {
+    const { met, role, isIndirect } = use ?? {};
+    const own = met && this.types.get(met.column.type);
+    // Text that is cast to the column's type, as in CAST($1::text AS state).
+    if (type.category === 'S' && own?.category === 'E')
+      return nthValue(own, n, draw.clock ?? NO_CLOCK);
+    const known =
+      met && draw.type && own?.category === type.category ? this.knownValue(met, n) : undefined;
+    if (known !== undefined && (role === 'equal' || draw.written)) return known;
+    // A short value, which fits any length or precision that the column is limited to.
+    if (draw.written && type.category === 'S') return '1';
+    const value = nthValue(type, n, draw.clock ?? NO_CLOCK);
+    if (role !== 'like' || value === null) return value;
+    return isIndirect ? `%${value}%` : `${value}%`;
+  }
+
+  /** A value that the column is known to have: one of its partitions', or a most common one. */
+  private knownValue({ source: { table }, column }: Met, n: number): string | undefined {
+    const parts =
+      keyColumnOf(table) === column.name ? partitionsOf(this.contents.catalog, table) : [];
+    const listed = parts.flatMap(({ bound }) => listTexts(bound ?? ''));
+    if (listed.length > 0) return listed[Math.abs(n - 1) % listed.length];
+    return factsOf(this.contents, table)?.columns[column.name]?.common[n - 1]?.value;
+  }
+}
+
+const NO_CLOCK = { first: 0, step: 0 };
+const OTHER = { type: 'other' } as const;
+const ONE = { kind: 'uniform', low: 1, high: 1 } as const;
+/** Elements of a list that meets no column only have to differ between executions. */
+const ANY_NUMBER = { kind: 'uniform', low: 1, high: 30_000 } as const;
+
+/** The SQL for a parameter that meets no column. */
+function constantOf({ category }: SqlType, first: string | null): string {
+  if (category === 'B') return 'true';
+  if (category === 'N' && first === '1') return '1';
+  if (category === 'S') return "'1'";
+  return first === null ? 'NULL' : quoted(first);
+}

@@ -1,0 +1,74 @@
+/**
+ * PGlite in a worker thread. PGlite cannot be interrupted and ignores statement_timeout, so a
+ * statement that does not end can only be stopped by terminating its thread.
+ */
+import { once } from 'node:events';
+import type { Worker } from 'node:worker_threads';
+import { startThread } from '../../cli/threads.ts';
+import type { PlanningServer, ServerAnswer } from './pglite.ts';
+import type { WorkerReply, WorkerRequest } from './pglite-worker.ts';
+import { ServerStopped } from './server-stopped.ts';
+
+/** The time limit of a query that names none. */
+const DEFAULT_SECONDS = 60;
+
+const ENTRY = new URL(`./pglite-worker${import.meta.url.slice(-3)}`, import.meta.url);
+
+/** Starts PGlite in a thread. `mostSeconds` caps the time limit of every query. */
+export async function startPgliteThread(mostSeconds = Infinity): Promise<PlanningServer> {
+  let worker: Worker | null = null;
+  /** An error of the thread itself, such as a failed resize. The next query throws it. */
+  let failure: Error | null = null;
+  /** The database is to be replaced before the next query, if there is one. */
+  let isUsed = false;
+
+  const start = async () => {
+    worker = startThread(ENTRY).on('error', (error) => {
+      failure = error;
+    });
+    return (await once(worker, 'message'))[0] as string;
+  };
+  const send = (request: WorkerRequest) => worker!.postMessage(request);
+  const stop = async () => {
+    const stopping = worker;
+    worker = null;
+    await stopping?.terminate();
+  };
+
+  return {
+    version: await start(),
+    async query(sql, asked = DEFAULT_SECONDS) {
+      if (failure !== null) throw failure;
+      if (worker === null) await start();
+      else if (isUsed) {
+        send({ kind: 'discard' });
+        await once(worker, 'message');
+      }
+      isUsed = false;
+      const seconds = Math.min(asked, mostSeconds);
+      send({ kind: 'query', sql });
+      const reply = await replyWithin(worker!, seconds);
+      if (reply !== null && reply !== undefined) return reply as ServerAnswer;
+      await stop();
+      throw reply === null ? ServerStopped.crashed() : ServerStopped.timedOut(seconds);
+    },
+    resize: (file, pages, height) => send({ kind: 'resize', file, pages, height }),
+    async discard() {
+      isUsed = true;
+    },
+    close: stop,
+  };
+}
+
+/** Returns the worker's next message, or undefined when the time is up. */
+async function replyWithin(worker: Worker, seconds: number): Promise<WorkerReply | undefined> {
+  let timer: NodeJS.Timeout | undefined;
+  const late = new Promise<[undefined]>((resolve) => {
+    timer = setTimeout(resolve, seconds * 1000, [undefined]);
+  });
+  try {
+    return (await Promise.race([once(worker, 'message'), late]))[0];
+  } finally {
+    clearTimeout(timer);
+  }
+}

@@ -1,0 +1,134 @@
+/** Plans one statement with PREPARE and EXPLAIN: a generic plan, and a custom one per sample. */
+import type { PlanNode } from '../compile/plan.ts';
+import { withClock } from '../compile/planning-clock.ts';
+import type {
+  PlanError,
+  PlanRequest,
+  StatementPlans,
+  StatementRequest,
+} from '../compile/request.ts';
+import { quoted } from '../compile/tables/statistics.ts';
+import { addLimits } from './limits.ts';
+import { type Bound, bind } from './parameters/bind.ts';
+import type { Contents } from './parameters/draws.ts';
+import { type Failure, prepare } from './parameters/infer-types.ts';
+import { ownPlan, plansIn } from './routines/explain.ts';
+import type { PlanningSession } from './session.ts';
+
+type At = Extract<PlanError['at'], { kind: 'statement' }>;
+
+/** `rewritten`: the generic plans of all statements that rules make of this one. */
+type RewrittenPlans = StatementPlans & { readonly rewritten: readonly PlanNode[] };
+
+/** Plans `request.statements[index]`. Returns null after recording an error in the session. */
+export async function planStatement(
+  session: PlanningSession,
+  request: PlanRequest,
+  index: number,
+  tables: Omit<Contents, 'now'>,
+): Promise<RewrittenPlans | null> {
+  const { now } = request;
+  const given = request.statements[index]!;
+  const statement = now === undefined ? given : { ...given, sql: withClock(given.sql) };
+  const { sql, types, open } = statement;
+  const at = { kind: 'statement', index } as const;
+  const asWritten = () => prepare(session, { sql, original: (offset) => offset }, types);
+  let failure: Failure | null = null;
+  if (open === undefined) {
+    failure = await asWritten();
+    if (failure === null) return await planPrepared(session, statement, at, false);
+  }
+  const bound = types.length > 0 ? await bind(session, statement, { ...tables, now }) : null;
+  if (bound !== null && 'draws' in bound) return await planBound(session, statement, bound, at);
+  failure = bound ?? failure ?? (await asWritten());
+  if (failure === null) return await planPrepared(session, statement, at, false);
+  session.error(at, failure.offset, failure.error);
+  return null;
+}
+
+/** Plans a statement whose parameters were given types and values here. */
+async function planBound(
+  session: PlanningSession,
+  statement: StatementRequest,
+  { text, types, samples, draws, statistics, guesses }: Bound,
+  at: At,
+): Promise<RewrittenPlans | null> {
+  const failure = await prepare(session, text, types);
+  if (failure !== null) {
+    session.error(at, failure.offset, failure.error);
+    return null;
+  }
+  await session.must('SAVEPOINT histograms');
+  for (const sql of statistics) await session.guarded(sql);
+  const own = { ...statement, sql: text.sql, types, samples };
+  const plans = await planPrepared(session, own, at, true);
+  await session.must('ROLLBACK TO histograms; RELEASE histograms');
+  if (guesses !== '') session.warn(at, -1, 'guessed parameter values', guesses);
+  return plans && { ...plans, parameters: [...draws] };
+}
+
+/**
+ * Plans and deallocates what PREPARE has accepted. `areGuessed`: a sample that Postgres rejects is
+ * not the user's mistake and is left out.
+ */
+async function planPrepared(
+  session: PlanningSession,
+  { sql, types, samples, isCursor }: StatementRequest,
+  at: At,
+  areGuessed: boolean,
+): Promise<RewrittenPlans | null> {
+  // DECLARE applies cursor_tuple_fraction.
+  const declare = (value: (place: number) => string) => {
+    const typed = (place: number) =>
+      areGuessed ? `CAST(${value(place)} AS ${types[place]})` : value(place);
+    return `DECLARE c CURSOR FOR ${sql.replace(/\$(\d+)/g, (_, n) => typed(Number(n) - 1))}`;
+  };
+  const custom: PlanNode[] = [];
+  const accepted: Values[] = [];
+  await session.must('SET LOCAL plan_cache_mode = force_custom_plan');
+  for (const values of samples) {
+    const command = isCursor ? declare((place) => literal(values[place]!)) : execute(values);
+    const plans = await explain(session, command, areGuessed ? null : at);
+    if (plans === null) continue;
+    custom.push(ownPlan(sql, plans));
+    accepted.push(values);
+  }
+  await session.must('SET LOCAL plan_cache_mode = force_generic_plan');
+  // Executed with values, so that run-time pruning leaves some partitions in the plan.
+  const [values] = accepted;
+  const command = isCursor
+    ? declare((place) => `$${place + 1}`)
+    : execute(values ?? types.map(() => null));
+  const options = isCursor || values === undefined ? 'GENERIC_PLAN, ' : '';
+  const rewritten = await explain(session, command, at, options);
+  await session.must('DEALLOCATE statement');
+  if (rewritten === null) return null;
+  const generic = ownPlan(sql, rewritten);
+  addLimits(sql, [generic, ...custom]);
+  return { generic, custom, rewritten };
+}
+
+type Values = readonly (string | null)[];
+
+/** `at`: where to record an error; null to ignore it. */
+async function explain(
+  session: PlanningSession,
+  statement: string,
+  at: At | null,
+  options = '',
+): Promise<PlanNode[] | null> {
+  const answer = await session.guarded(`EXPLAIN (${options}VERBOSE, FORMAT JSON) ${statement}`);
+  if (!answer.ok) {
+    if (at !== null) session.error(at, -1, answer.error);
+    return null;
+  }
+  return plansIn(answer.rows);
+}
+
+function execute(values: Values): string {
+  return `EXECUTE statement${values.length > 0 ? `(${values.map(literal).join(', ')})` : ''}`;
+}
+
+function literal(value: string | null): string {
+  return value === null ? 'NULL' : quoted(value);
+}

@@ -1,0 +1,83 @@
+/**
+ * Provides a scenario's plans from the cache, starting Postgres only for missing ones. In that case
+ * the scenario is loaded twice: once to collect the requests, and again with the answers.
+ */
+import type { Planned, PlanRequest } from '../compile/request.ts';
+import { cacheFolder, planKey, readPlans, SHIPPED, writePlans } from './cache.ts';
+import type { PlanningServer } from './pglite.ts';
+
+/** The plan caches and the planner to fall back on. */
+export interface PlanSources {
+  /** The folders to search, in order. */
+  readonly folders: readonly string[];
+  /** The folder that new plans are written to. */
+  readonly keep: string;
+  start(): Promise<PlanningServer>;
+}
+
+/** The package's plans, the user's cache, and PGlite. */
+export function usualSources(): PlanSources {
+  const own = cacheFolder(process.env, process.platform);
+  return {
+    folders: [SHIPPED, own],
+    keep: own,
+    start: async () => (await import('./pglite-thread.ts')).startPgliteThread(),
+  };
+}
+
+/** No cache and no planner, for scenarios that must bring their own plans. */
+export const NO_SOURCES: PlanSources = {
+  folders: [],
+  keep: '',
+  start: () => Promise.reject(new Error('a query plan was not sent with the scenario')),
+};
+
+/** Answers by cache key. They are passed to worker threads that run the same scenario. */
+export type KnownPlans = Map<string, Planned>;
+
+export class Plans {
+  private readonly missing = new Map<string, PlanRequest>();
+  private readonly sources: PlanSources;
+  private readonly known: KnownPlans;
+
+  constructor(sources: PlanSources, known: KnownPlans) {
+    this.sources = sources;
+    this.known = known;
+  }
+
+  /** Returns the cached answer, or records the request as missing and returns undefined. */
+  readonly lookUp = (request: PlanRequest): Planned | undefined => {
+    const key = planKey(request);
+    const found = this.known.get(key);
+    if (found !== undefined) return found;
+    const answer = readPlans(this.sources.folders, key);
+    if (answer === undefined) {
+      this.missing.set(key, request);
+      return undefined;
+    }
+    const planned: Planned = { ok: true, answer };
+    this.known.set(key, planned);
+    return planned;
+  };
+
+  /** Whether any lookup missed the cache. */
+  get areMissing(): boolean {
+    return this.missing.size > 0;
+  }
+
+  /** Asks Postgres for all missing plans. Errors are recorded as answers too. */
+  async make(): Promise<void> {
+    const { ask } = await import('./ask.ts');
+    const server = await this.sources.start();
+    try {
+      for (const [key, request] of this.missing) {
+        const planned = await ask(server, request);
+        this.known.set(key, planned);
+        if (planned.ok) writePlans(this.sources.keep, key, planned.answer);
+      }
+    } finally {
+      await server.close();
+    }
+    this.missing.clear();
+  }
+}

@@ -1,0 +1,299 @@
+/** Builds the steps of one body: its expressions, statements, calls and branches. */
+
+import {
+  allSteps,
+  NULL,
+  type Origin,
+  operation,
+  type Step,
+  type Term,
+  UNKNOWN,
+} from '../../compile/routines/model.ts';
+import {
+  type FuncCall,
+  findNodes,
+  kindOf,
+  type Node,
+  namesOf,
+  nodeAs,
+  parseSql,
+} from '../../parse/parser.ts';
+import type { DataType, Routine } from './catalog.ts';
+import { planInnerStatement } from './inner-statement.ts';
+import type { RoutinePlanner } from './planner.ts';
+import type { Scope } from './scope.ts';
+import { callsIn, parseExpression, termOf } from './terms.ts';
+
+/** The rows of a statement: an array of records. */
+export interface Rows {
+  readonly term: Term;
+  /** Set where the statement is a list of expressions, which needs no plan. */
+  readonly values?: readonly Term[];
+  readonly fields: () => Promise<ReadonlyMap<string, DataType>>;
+}
+
+const PLANNED = ['SelectStmt', 'InsertStmt', 'UpdateStmt', 'DeleteStmt', 'MergeStmt'];
+const SIMULATED_BUILTINS =
+  /^pg_(notify|sleep|((try_)?advisory_(xact_)?lock|advisory_unlock)(_shared)?)$/;
+const IGNORED_BUILTINS = /^(pg_sleep_\w+|dblink\w*|lo_\w+|pg_logical_emit_message)$/;
+
+export const NOTIFY: Step = { kind: 'builtin', name: 'pg_notify', arguments: [] };
+
+export class BodyBuilder {
+  readonly planner: RoutinePlanner;
+  readonly scope: Scope;
+  /** Where warnings point; the translator moves it from statement to statement. */
+  origin: Origin;
+  transitions: ReadonlyMap<string, string> = new Map();
+  steps: Step[] = [];
+  /** A script's own calls of built-in functions are read with the script, not here. */
+  isScriptStatement = false;
+  /** Warnings about control flow, which matter only if the body does any work. */
+  private readonly guesses: { origin: Origin; message: string }[] = [];
+  private loops = 0;
+
+  constructor(planner: RoutinePlanner, scope: Scope, origin: Origin) {
+    this.planner = planner;
+    this.scope = scope;
+    this.origin = origin;
+  }
+
+  warn(message: string): void {
+    this.planner.warn(this.origin, message);
+  }
+
+  guessed(message: string): void {
+    this.guesses.push({ origin: this.origin, message });
+  }
+
+  /** Returns the body's steps and reports its guesses. */
+  finish(): Step[] {
+    const matters =
+      this.work(this.steps) > 0 || raises(allSteps(this.steps)) || this.scope.knownFields !== null;
+    for (const { origin, message } of matters ? this.guesses : []) {
+      this.planner.warn(origin, message);
+    }
+    return this.steps;
+  }
+
+  /** Returns the steps that `build` emits, instead of appending them. */
+  async collect(build: () => Promise<unknown>): Promise<Step[]> {
+    const outer = this.steps;
+    const inner: Step[] = [];
+    this.steps = inner;
+    await build();
+    this.steps = outer;
+    return inner;
+  }
+
+  newLoop(): number {
+    return this.loops++;
+  }
+
+  assign(variable: number, value: Term): void {
+    this.scope.assigned(variable, this.scope.argumentOf(value));
+    this.steps.push({ kind: 'assign', variable, value });
+  }
+
+  /** Stores a value in a new variable. */
+  keep(value: Term): { readonly variable: number } {
+    const variable = this.scope.allocate();
+    this.assign(variable, value);
+    return { variable };
+  }
+
+  /** Counts the statements that steps can reach, to compare branches. */
+  work(steps: readonly Step[]): number {
+    return allSteps(steps).reduce((sum, step) => {
+      if (step.kind === 'call') return sum + this.planner.workOf(step.body);
+      return sum + (step.kind === 'statement' || step.kind === 'builtin' ? 1 : 0);
+    }, 0);
+  }
+
+  /** Evaluates an expression of the routine, which may contain queries. */
+  async expression(text: string): Promise<Term> {
+    const rows = await this.statement(`SELECT ${text}`, 1);
+    return rows.values?.[0] ?? operation('field', firstOf(rows), { value: '#1' });
+  }
+
+  /** Emits the calls in an expression without queries, and returns its value. */
+  async term(node: Node | undefined): Promise<Term> {
+    const results = new Map<FuncCall, Term>();
+    for (const call of callsIn(node)) {
+      const result = await this.call(call, results);
+      if (result !== undefined) results.set(call, result);
+    }
+    return termOf(node, this.scope, results);
+  }
+
+  /** Emits an SQL statement. `wanted` is the number of its rows that the routine looks at. */
+  async statement(sql: string, wanted: number): Promise<Rows> {
+    const parsed = parseSql(sql);
+    const node = parsed.ok ? parsed.value[0]?.node : undefined;
+    if (node === undefined) return this.skipped('has a statement that cannot be parsed');
+    if ('CallStmt' in node) {
+      await this.procedure(node.CallStmt.funccall!);
+      return UNKNOWN_ROWS;
+    }
+    if ('NotifyStmt' in node) {
+      this.steps.push(NOTIFY);
+      return UNKNOWN_ROWS;
+    }
+    if (!PLANNED.includes(kindOf(node))) return this.skipped(`runs ${excerpt(sql)}`);
+    const expressions = this.bareExpressions(node);
+    if (expressions === undefined) return await planInnerStatement(this, sql, node, wanted);
+    const values: Term[] = [];
+    for (const { val } of expressions) values.push(await this.term(val));
+    const pairs = values.flatMap((value, i) => [{ value: expressions[i]!.name ?? '' }, value]);
+    return { ...UNKNOWN_ROWS, term: operation('array', operation('record', ...pairs)), values };
+  }
+
+  /** Warns of a statement that is left out. */
+  skipped(why: string): Rows {
+    this.warn(`${why}; that statement is not simulated`);
+    return UNKNOWN_ROWS;
+  }
+
+  /** Emits CALL and assigns its OUT parameters. Returns false if there is no such procedure. */
+  async procedure(call: FuncCall): Promise<boolean> {
+    const routine = this.planner.resolve(call, true, this.origin);
+    if (routine === undefined) {
+      const name = namesOf(call.funcname).join('.');
+      this.skipped(`calls the procedure ${name}, which the schema does not define`);
+      return false;
+    }
+    const nodes = argumentNodes(routine, call);
+    const values: Term[] = [];
+    for (const node of nodes) values.push(node === undefined ? NULL : await this.term(node));
+    const result = await this.invoke(routine, values);
+    routine.parameters.forEach(({ mode, name }, i) => {
+      const target = values[i]!;
+      if ((mode !== 'o' && mode !== 'b') || !('variable' in target)) return;
+      this.assign(target.variable, operation('field', result, { value: name }));
+    });
+    return true;
+  }
+
+  /** Emits one function call. Returns undefined for a built-in function that does no work. */
+  async call(call: FuncCall, results: ReadonlyMap<FuncCall, Term>): Promise<Term | undefined> {
+    const of = (node: Node | undefined) => (node ? termOf(node, this.scope, results) : NULL);
+    const routine = this.planner.resolve(call, false, this.origin);
+    if (routine !== undefined) return this.invoke(routine, argumentNodes(routine, call).map(of));
+    const name = namesOf(call.funcname).at(-1)!;
+    if (IGNORED_BUILTINS.test(name)) this.warn(`calls ${name}(), which is not simulated there`);
+    if (!SIMULATED_BUILTINS.test(name)) return undefined;
+    if (this.isScriptStatement) return undefined;
+    const values = name === 'pg_notify' ? [] : (call.args ?? []).map(of);
+    if (name === 'pg_sleep' && !values.every((each) => this.scope.isKnown(each))) {
+      this.warn('calls pg_sleep() with a duration that is unknown; it does not sleep');
+    }
+    this.steps.push({ kind: 'builtin', name, arguments: values });
+    return UNKNOWN;
+  }
+
+  /**
+   * Emits an IF. A condition that the simulator cannot decide is guessed: no exception is raised,
+   * and otherwise the branch with more statements is taken.
+   */
+  async branch(
+    condition: Term,
+    text: string,
+    whenTrue: () => Promise<unknown>,
+    whenFalse: () => Promise<unknown> = async () => {},
+  ): Promise<void> {
+    const { scope, origin } = this;
+    const constant = scope.constantTruth(condition);
+    if (constant !== undefined) {
+      await (constant ? whenTrue() : whenFalse());
+      return;
+    }
+    const isDecided = scope.isKnown(condition);
+    const [yes, no] = [await this.collect(whenTrue), await this.collect(whenFalse)];
+    // Filters are not evaluated, so FOUND can be true where a real query finds nothing.
+    const found = scope.named('found')?.term;
+    const assumed = new Map(found && 'variable' in found ? [[found.variable, true]] : []);
+    const ifFound = scope.constantTruth(condition, assumed);
+    const raisesIfFound = ifFound !== undefined && raises(ifFound ? yes : no);
+    const isKnown = isDecided && !raisesIfFound;
+    const leaves = yes.some(({ kind }) => kind === 'leave');
+    const guess = (isKnown && leaves) || this.preference(yes) > this.preference(no);
+    const own = raisesIfFound ? UNKNOWN : condition;
+    this.steps.push({ kind: 'if', condition: own, guess, whenTrue: yes, whenFalse: no });
+    if (isKnown) return;
+    for (const step of allSteps([...yes, ...no])) {
+      if (step.kind === 'assign') scope.assigned(step.variable, { isKnown: false });
+    }
+    if (this.preference(yes) === 0 && this.preference(no) === 0) return;
+    const message = `tests ${excerpt(text)}, which depends on data that is not simulated`;
+    this.guesses.push({ origin, message: `${message}; it is assumed to be always ${guess}` });
+  }
+
+  private preference(steps: readonly Step[]): number {
+    if (raises(steps)) return Number.NEGATIVE_INFINITY;
+    const nested = allSteps(steps);
+    const setsField = nested.some(
+      (step) =>
+        step.kind === 'assign' && 'operator' in step.value && step.value.operator === 'with',
+    );
+    const jumps = nested.some(({ kind }) => kind === 'return' || kind === 'leave');
+    return this.work(steps) || (setsField ? 0.5 : jumps ? -0.5 : 0);
+  }
+
+  private async invoke(routine: Routine, values: readonly Term[]): Promise<Term> {
+    const { planner, scope } = this;
+    const known = values.map((each) => scope.argumentOf(each));
+    const body = await planner.functionBody(routine, known, scope.depth);
+    if (body === undefined) return UNKNOWN;
+    const result = scope.allocate({ isKnown: planner.returnsKnown(body) });
+    this.steps.push({ kind: 'call', body, arguments: values, result });
+    return { variable: result };
+  }
+
+  /** The select list of a SELECT that has nothing else: no table, subquery or set of rows. */
+  private bareExpressions(node: Node) {
+    const select = nodeAs(node, 'SelectStmt');
+    const { targetList, limitOption, op, ...clauses } = select ?? {};
+    if (targetList === undefined || Object.keys(clauses).length > 0) return undefined;
+    if (findNodes(node, 'SubLink').length > 0) return undefined;
+    const returnsSet = callsIn(node).some(({ funcname }) =>
+      ['unnest', 'generate_series'].includes(namesOf(funcname).at(-1)!),
+    );
+    return returnsSet ? undefined : targetList.map((each) => nodeAs(each, 'ResTarget')!);
+  }
+}
+
+/** One row of unknown values. */
+export const UNKNOWN_ROWS: Rows = {
+  term: operation('array', operation('record')),
+  fields: async () => new Map(),
+};
+
+export function firstOf({ term }: Rows): Term {
+  return operation('element', term, { value: 1 });
+}
+
+/** Quotes the start of a user's text on one line. */
+export function excerpt(text: string): string {
+  const line = text.trim().replace(/[\s\p{Cc}]+/gu, ' ');
+  return `"${line.length > 60 ? `${line.slice(0, 57)}...` : line}"`;
+}
+
+function raises(steps: readonly Step[]): boolean {
+  return steps.some(({ kind }) => kind === 'raise');
+}
+
+/** Matches a call's arguments, by position or name, and defaults to all of the parameters. */
+function argumentNodes(routine: Routine, call: FuncCall): (Node | undefined)[] {
+  const given = call.args ?? [];
+  const positional = given.filter((each) => !('NamedArgExpr' in each));
+  return routine.parameters.map(({ name, mode, default: fallback }) => {
+    if (mode === 't' || (mode === 'o' && !routine.isProcedure)) return undefined;
+    if (mode === 'v' && !call.func_variadic && positional.length > 0) {
+      return { A_ArrayExpr: { elements: positional.splice(0) } };
+    }
+    const named = given.find((each) => nodeAs(each, 'NamedArgExpr')?.name === name);
+    return (
+      positional.shift() ?? named ?? (fallback === null ? undefined : parseExpression(fallback))
+    );
+  });
+}

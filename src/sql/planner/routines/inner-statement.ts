@@ -1,0 +1,121 @@
+/** Plans a statement inside a routine, with the routine's variables as its parameters. */
+
+import type { PlanNode } from '../../compile/plan.ts';
+import type { InnerStatement } from '../../compile/routines/model.ts';
+import { type Node, namesOf, nodeAs, parseSql, unitsOf } from '../../parse/parser.ts';
+import { addLimits } from '../limits.ts';
+import { guessFor, mainUse } from '../parameters/draws.ts';
+import { usesIn } from '../parameters/uses.ts';
+import { Binding, GUESSED_LENGTH } from './bind.ts';
+import { type BodyBuilder, excerpt, type Rows } from './builder.ts';
+import { resultTypesOf, UNTYPED } from './catalog.ts';
+import { type ExplainedStatement, effectsOf } from './effects.ts';
+import { ownPlan } from './explain.ts';
+import type { RoutinePlanner } from './planner.ts';
+import { parsePlanExpression } from './terms.ts';
+
+/** Bounds the time that planning takes, however routines call each other. */
+const MOST_STATEMENTS = 5000;
+
+export async function planInnerStatement(
+  builder: BodyBuilder,
+  written: string,
+  node: Node,
+  wanted: number,
+): Promise<Rows> {
+  const { planner, scope, origin } = builder;
+  if (planner.statements.length >= MOST_STATEMENTS) {
+    return builder.skipped(`exceeds the limit of ${MOST_STATEMENTS} statements inside routines`);
+  }
+  const binding = new Binding(written, node, scope, builder.transitions);
+  let typed = binding.text('typed').sql;
+  let explained = await planner.explain(typed);
+  while (!explained.ok && binding.retryAt(unitsOf(typed, explained.position))) {
+    typed = binding.text('typed').sql;
+    explained = await planner.explain(typed);
+  }
+  if (!explained.ok) {
+    return builder.skipped(`runs ${excerpt(written)}, which fails to plan (${explained.message})`);
+  }
+  const { sql, arguments: values } = binding.text('plain');
+  if (binding.hasGuessedLength) {
+    builder.warn(`uses an array of unknown length; ${GUESSED_LENGTH} elements are assumed`);
+  }
+  const sampled = binding.text('sampled').sql;
+  const custom = sampled === typed ? undefined : await planner.explain(sampled);
+  const parsed = parseSql(sql);
+  const explainedStatement: ExplainedStatement = {
+    sql,
+    node: parsed.ok ? parsed.value[0]!.node : node,
+    plan: ownPlan(sql, explained.plans),
+    rewritten: explained.plans,
+    arguments: values.map((each) => scope.argumentOf(each)),
+    depth: scope.depth,
+    origin,
+  };
+  const { effects, adapt } = await effectsOf(planner, explainedStatement);
+  const generic = adapt(explainedStatement.plan);
+  const outputs = outputsOf(node, generic);
+  const inner: InnerStatement = {
+    sql,
+    draws: drawsOf(planner, explainedStatement),
+    generic,
+    custom: custom?.ok ? [adapt(ownPlan(sql, custom.plans))] : [],
+    outputs: wanted > 0 ? outputs : [],
+    ...(effects && { effects }),
+    origin,
+  };
+  addLimits(sql, [generic, ...inner.custom]);
+  const statement = planner.statements.push(inner) - 1;
+  const result = scope.allocate();
+  const rows = wanted > 0 ? { result, rows: wanted } : {};
+  builder.steps.push({ kind: 'statement', statement, arguments: values, ...rows });
+  const fields = async () => {
+    const types = await resultTypesOf(planner.session, typed);
+    return new Map(outputs.map(({ name }, i) => [name, types[i] ?? UNTYPED]));
+  };
+  return { term: { variable: result }, fields };
+}
+
+/** Decides for each parameter how it is drawn if its value turns out to be unknown. */
+export function drawsOf(
+  { contents }: RoutinePlanner,
+  { node, arguments: given }: ExplainedStatement,
+): InnerStatement['draws'] {
+  const found = usesIn(node, contents.catalog);
+  return given.map(({ isKnown }, place) => {
+    const use = mainUse(found.uses.filter(({ number }) => number === place + 1));
+    const guess = use && guessFor(use, found, contents);
+    if (!guess) return null;
+    // An unknown value that is inserted into a unique key is taken to be new.
+    const isNew = guess.written === 'new' && !isKnown;
+    return { source: guess.source, ...(isNew && { written: 'new' as const }) };
+  });
+}
+
+/** Names the result's columns as written; those of a `*` are named as the plan lists them. */
+function outputsOf(node: Node, plan: PlanNode): InnerStatement['outputs'] {
+  const change =
+    nodeAs(node, 'InsertStmt') ?? nodeAs(node, 'UpdateStmt') ?? nodeAs(node, 'DeleteStmt');
+  let select = nodeAs(node, 'SelectStmt');
+  while (select?.larg !== undefined) select = select.larg;
+  const list = select?.targetList ?? change?.returningClause?.exprs ?? [];
+  const targets = list.map((each) => nodeAs(each, 'ResTarget')!);
+  const isStar = (value: Node | undefined) =>
+    nodeAs(value, 'ColumnRef')?.fields?.some((each) => 'A_Star' in each) === true;
+  const planned = (plan.Output ?? []).map((text) => columnName(parsePlanExpression(text)));
+  const names = targets.some(({ val }) => isStar(val))
+    ? planned
+    : targets.map(
+        ({ name, val }) =>
+          name ?? columnName(val) ?? namesOf(nodeAs(val, 'FuncCall')?.funcname).at(-1),
+      );
+  return names.map((name, i) => {
+    const column = planned[i];
+    return { name: name ?? '', ...(column !== undefined && { column }) };
+  });
+}
+
+function columnName(node: Node | undefined): string | undefined {
+  return namesOf(nodeAs(nodeAs(node, 'TypeCast')?.arg ?? node, 'ColumnRef')?.fields).at(-1);
+}

@@ -1,0 +1,49 @@
+/** One request's session on the planning server, and the errors and warnings that it collects. */
+import type { PlanError, PlanWarning } from '../compile/request.ts';
+import type { PlanningServer, ServerAnswer, ServerError } from './pglite.ts';
+
+export class PlanningSession {
+  readonly server: PlanningServer;
+  readonly errors: PlanError[] = [];
+  readonly warnings: PlanWarning[] = [];
+  /** The input being worked on, where a crash or a timeout of the server is reported. */
+  position: Pick<PlanError, 'at' | 'offset'> = { at: { kind: 'schema' }, offset: -1 };
+  /** The schema was committed, so a rollback does not remove it. */
+  hasCommitted = false;
+
+  constructor(server: PlanningServer) {
+    this.server = server;
+  }
+
+  /** Runs one of pgherd's own commands and returns its rows. A failure is an internal error. */
+  async must(sql: string): Promise<readonly Record<string, unknown>[]> {
+    const answer = await this.server.query(sql);
+    if (!answer.ok) throw new Error(`${answer.error.message}: ${sql}`);
+    return answer.rows;
+  }
+
+  /** Runs a command that may fail. A failure leaves the transaction as it was before. */
+  async guarded(sql: string): Promise<ServerAnswer> {
+    await this.must('SAVEPOINT before');
+    const answer = await this.server.query(sql);
+    await this.must(answer.ok ? 'RELEASE before' : 'ROLLBACK TO before; RELEASE before');
+    return answer;
+  }
+
+  /** Records an error once. `offset` is in UTF-16 units of the schema or statement, or -1. */
+  error(at: PlanError['at'], offset: number, error: Omit<ServerError, 'position'>): void {
+    const { message, detail, hint } = error;
+    const known = this.errors.some((each) => each.at === at && each.message === message);
+    if (!known) this.errors.push({ at, offset, message, detail, hint });
+  }
+
+  /**
+   * Records a warning once. `subject` and `message` are printed as one sentence, such as
+   * "the trigger audit" and "never fires". `offset` is as for errors.
+   */
+  warn(at: PlanWarning['at'], offset: number, subject: string, message: string): void {
+    const warning = { at, offset, subject, message };
+    const text = JSON.stringify(warning);
+    if (!this.warnings.some((each) => JSON.stringify(each) === text)) this.warnings.push(warning);
+  }
+}

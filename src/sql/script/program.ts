@@ -1,0 +1,53 @@
+/** A script after parsing: a list of commands with forward jumps. */
+import type { Nanoseconds } from '../../kernel/index.ts';
+import type { StatementOrigin } from '../../postgres/protocol/session-state.ts';
+import type { Expression } from './pgbench/expression.ts';
+import type { Value } from './pgbench/values.ts';
+import type { ScriptProblem } from './problem.ts';
+import type { ResultSource } from './results.ts';
+import type { EffectsFor } from './statements/calls.ts';
+import type { Template } from './template.ts';
+
+/** A statement as a reader returns it. */
+export interface ReadTemplate extends Template {
+  /** Effects on the session that depend on variables. */
+  readonly effects?: EffectsFor;
+  /** The tables that its result comes from; absent until Postgres has planned it. */
+  readonly source?: ResultSource;
+  /** COMMIT or ROLLBACK with AND CHAIN. */
+  readonly chains?: true;
+}
+
+export interface StatementCommand {
+  readonly kind: 'statement';
+  readonly template: Template;
+  readonly effects: EffectsFor | null;
+  readonly origin: StatementOrigin;
+  /** `\gset` or `\aset` reads its result. */
+  storesResult: boolean;
+}
+
+/** One step of a script. */
+export type Command =
+  | { readonly kind: 'set'; readonly variable: number; readonly expression: Expression }
+  | { readonly kind: 'sleep'; readonly amount: Expression; readonly unit: Nanoseconds }
+  | StatementCommand
+  /** Statements from `start` to `end` are sent together: a pipeline or a compound command. */
+  | { readonly kind: 'batch'; readonly does: 'start' | 'sync' | 'end' }
+  | { readonly kind: 'jump'; to: number }
+  /** Jumps unless the condition is true. */
+  | { readonly kind: 'unless'; readonly condition: Expression; to: number };
+
+export interface Program {
+  readonly commands: readonly Command[];
+  /** The initial value of each variable; undefined: not set yet. */
+  readonly variables: readonly Value[];
+  /** The variable that holds the client's number. */
+  readonly clientId: number;
+  readonly writes: boolean;
+  /** Warnings of all commands, in the order of the script. */
+  readonly warnings: readonly ScriptProblem[];
+  /** Why clients cannot run it with the simple protocol, or with the other two; null: they can. */
+  readonly unlessExtended: ScriptProblem | null;
+  readonly unlessSimple: ScriptProblem | null;
+}

@@ -1,0 +1,123 @@
+/** Interprets a parsed script, with one program counter per session. */
+import { type Nanoseconds, NEVER } from '../../kernel/index.ts';
+import { batchOf } from '../../postgres/protocol/batch.ts';
+import type { Statement } from '../../postgres/protocol/statement.ts';
+import type { Execution, Script, ScriptClient, Step } from '../../workload/script.ts';
+import type { Expression } from './pgbench/expression.ts';
+import type { Environment } from './pgbench/functions.ts';
+import { isTrue, toInteger, type Value } from './pgbench/values.ts';
+import type { Program, StatementCommand } from './program.ts';
+import { fillIn, PLAIN } from './template.ts';
+
+/** Returns a user-defined script. `readOnly` overrides what its statements imply. */
+export function sqlScript(
+  name: string,
+  index: number,
+  program: Program,
+  readOnly: boolean | null = null,
+): Script {
+  const writes = readOnly === null ? program.writes : !readOnly;
+  const statements = roundTrips(program);
+  const execution = (client: ScriptClient) => new ProgramExecution(program, client);
+  return { name, index, writes, statements, execution };
+}
+
+/** A pipeline or a compound command counts once. */
+function roundTrips({ commands }: Program): number {
+  let count = 0;
+  let inBatch = false;
+  for (const command of commands) {
+    if (command.kind === 'batch') inBatch = command.does !== 'end';
+    if (!inBatch && (command.kind === 'statement' || command.kind === 'batch')) count++;
+  }
+  return Math.max(1, count);
+}
+
+class ProgramExecution implements Execution {
+  private at = 0;
+  private readonly program: Program;
+  private readonly prepared: boolean;
+  /** Variables keep their values between executions, as in pgbench. */
+  private readonly variables: Value[];
+  private environment: Environment;
+  /** The statements of the open batch, between its sync points; null outside of one. */
+  private segments: Statement[][] | null = null;
+
+  constructor(program: Program, client: ScriptClient) {
+    this.program = program;
+    this.prepared = client.prepared;
+    this.variables = [...program.variables];
+    this.variables[program.clientId] = BigInt(client.number);
+    this.environment = { random: client.random, variables: this.variables };
+  }
+
+  start(): void {
+    this.at = 0;
+    this.segments = null;
+  }
+
+  next(): Step {
+    const { environment, variables } = this;
+    const { commands } = this.program;
+    while (this.at < commands.length) {
+      const command = commands[this.at++]!;
+      switch (command.kind) {
+        case 'statement': {
+          const statement = this.statementOf(command);
+          if (statement === undefined) return 'no value';
+          statement.origin = command.origin;
+          if (this.segments === null) return statement;
+          this.segments.at(-1)!.push(statement);
+          break;
+        }
+        case 'batch': {
+          const { segments } = this;
+          if ((command.does === 'start') !== (segments === null)) return 'no value';
+          this.segments = command.does === 'end' ? null : [...(segments ?? []), []];
+          if (command.does === 'end') return batchOf(segments!);
+          break;
+        }
+        case 'sleep': {
+          const time = this.timeOf(command.amount, command.unit);
+          if (time === undefined) return 'no value';
+          if (time > 0) return time;
+          break;
+        }
+        case 'set': {
+          const value = command.expression.value(environment);
+          if (value === undefined) return 'no value';
+          variables[command.variable] = value;
+          break;
+        }
+        case 'unless': {
+          const value = command.condition.value(environment);
+          if (value === undefined) return 'no value';
+          if (!isTrue(value)) this.at = command.to;
+          break;
+        }
+        case 'jump':
+          this.at = command.to;
+      }
+    }
+    return this.segments === null ? null : 'no value';
+  }
+
+  private statementOf({ template, effects: effectsFor, storesResult }: StatementCommand) {
+    const { environment } = this;
+    const filled = fillIn(template, environment, this.prepared);
+    if (filled === undefined || (effectsFor === null && !storesResult)) return filled;
+    const effects =
+      effectsFor === null ? (filled.details?.effects ?? null) : effectsFor(environment);
+    if (effects === undefined) return undefined;
+    const place = storesResult ? environment.random.uniform() : 0;
+    const result = storesResult ? { isEmpty: false, relation: -1, row: -1, place } : null;
+    if (result !== null) this.environment = { ...environment, result };
+    return { ...filled, details: { ...(filled.details ?? PLAIN), effects, result } };
+  }
+
+  private timeOf(amount: Expression, unit: Nanoseconds): Nanoseconds | undefined {
+    const value = toInteger(amount.value(this.environment));
+    if (typeof value !== 'bigint') return undefined;
+    return Math.max(0, Math.min(Number(value) * unit, NEVER));
+  }
+}

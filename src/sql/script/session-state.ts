@@ -1,0 +1,121 @@
+/**
+ * Follows the session state through a script, so that poolers can tell which statements create or
+ * need it. Also reads the statements on temporary tables, which cost only a round trip.
+ */
+import {
+  ADVISORY_LOCK,
+  ALL_SESSION_STATE,
+  HELD_CURSOR,
+  LISTEN,
+  SESSION_SETTING,
+  type SessionState,
+  SQL_PREPARE,
+  type StatementOrigin,
+  TEMPORARY_TABLE,
+} from '../../postgres/protocol/session-state.ts';
+import type { Token, Tokens } from './lexer.ts';
+import { ROUND_TRIP } from './statements/session.ts';
+import type { Template } from './template.ts';
+
+const CREATE_TEMPORARY = /^create (?:global |local )?temp(?:orary)? table (?:if not exists )?(\S+)/;
+const BEFORE_TABLE = [
+  'from',
+  'join',
+  'into',
+  'update',
+  'table',
+  'truncate',
+  'analyze',
+  'on',
+  'copy',
+];
+
+/** Patterns over a statement's `wordsOf`. */
+const RULES: readonly (readonly [RegExp, Partial<SessionState>])[] = [
+  [/^set (?!local |transaction |constraints )/, { creates: SESSION_SETTING }],
+  [/\bset_config \( .*?, (?:false|'f'|'false'|'off') \)/, { creates: SESSION_SETTING }],
+  [/^reset /, { ends: SESSION_SETTING }],
+  [/^listen /, { creates: LISTEN }],
+  [/^unlisten /, { needs: LISTEN, ends: LISTEN }],
+  [/\bpg_(?:try_)?advisory_lock(?:_shared)? \(/, { creates: ADVISORY_LOCK }],
+  [/\bpg_advisory_unlock(?:_shared)? \(/, { needs: ADVISORY_LOCK, ends: ADVISORY_LOCK }],
+  [/\bpg_advisory_unlock_all \(/, { ends: ADVISORY_LOCK }],
+  [/^discard all/, { ends: ALL_SESSION_STATE }],
+  [/^discard temp/, { ends: TEMPORARY_TABLE }],
+  [/^prepare (?!transaction ')/, { creates: SQL_PREPARE }],
+  [/^execute /, { needs: SQL_PREPARE }],
+  [/^deallocate (?:prepare )?all$/, { ends: SQL_PREPARE }],
+  [/^deallocate (?!(?:prepare )?all$)/, { needs: SQL_PREPARE, ends: SQL_PREPARE }],
+];
+
+/** The tokens in lower case, separated by single spaces. Longer string literals are emptied. */
+function wordsOf(tokens: readonly Token[]): string {
+  const word = ({ kind, value }: Token) =>
+    kind === 'text' ? `'${/^\w*$/.test(value) ? value.toLowerCase() : ''}'` : value;
+  return tokens.slice(0, -1).map(word).join(' ');
+}
+
+export class ScriptSessionState {
+  /** The script's temporary tables so far, and whether each outlives its transaction. */
+  private readonly temporaryTables = new Map<string, boolean>();
+  private readonly heldCursors = new Set<string>();
+
+  /** Reads a statement that creates or names a temporary table; null if it is another one. */
+  temporaryTableStatement(tokens: Tokens): Template | null {
+    const words = wordsOf(tokens.all);
+    const created = CREATE_TEMPORARY.exec(words)?.[1];
+    if (created !== undefined) this.temporaryTables.set(created, !/ on commit drop\b/.test(words));
+    const table = this.temporaryTableIn(tokens.all);
+    if (created === undefined && table === undefined) return null;
+    const why = 'is a temporary table: the whole statement only costs a round trip';
+    tokens.warn(table ?? tokens.next, why);
+    tokens.takeRest();
+    return ROUND_TRIP;
+  }
+
+  /** Describes a statement. Call it once for each statement, in the order of the script. */
+  originOf(tokens: readonly Token[], text: string): StatementOrigin {
+    const words = wordsOf(tokens);
+    const matches = RULES.filter(([pattern]) => pattern.test(words)).map(([, state]) => state);
+    const states = [...matches, this.ofTable(tokens, words), this.ofCursor(tokens, words)];
+    const mask = (key: keyof SessionState) => states.reduce((sum, one) => sum | (one[key] ?? 0), 0);
+    const named = /^(?:prepare(?! transaction ')|execute|deallocate(?: prepare)?) (\S+)/.exec(
+      words,
+    );
+    return {
+      creates: mask('creates'),
+      needs: mask('needs'),
+      ends: mask('ends'),
+      sql: text.slice(tokens[0]!.offset, tokens.at(-1)!.offset).trim(),
+      sqlName: named?.[1] ?? null,
+    };
+  }
+
+  private temporaryTableIn(tokens: readonly Token[]): Token | undefined {
+    return tokens.find(({ kind, value }, at) => {
+      if (kind !== 'name' || !this.temporaryTables.has(value)) return false;
+      const before = tokens[at - 1]?.value ?? '';
+      return before === 'exists' || BEFORE_TABLE.includes(before);
+    });
+  }
+
+  private ofTable(tokens: readonly Token[], words: string): Partial<SessionState> {
+    const table = this.temporaryTableIn(tokens);
+    if (table === undefined || !this.temporaryTables.get(table.value)) return {};
+    if (CREATE_TEMPORARY.test(words)) return { creates: TEMPORARY_TABLE };
+    if (words.startsWith('drop table if exists ')) return { ends: TEMPORARY_TABLE };
+    return { needs: TEMPORARY_TABLE, ends: words.startsWith('drop table ') ? TEMPORARY_TABLE : 0 };
+  }
+
+  private ofCursor(tokens: readonly Token[], words: string): Partial<SessionState> {
+    const declared = /^declare (\S+) .*?cursor with hold /.exec(words)?.[1];
+    if (declared !== undefined) {
+      this.heldCursors.add(declared);
+      return { creates: HELD_CURSOR };
+    }
+    if (words === 'close all') return { ends: HELD_CURSOR };
+    const isHeld = this.heldCursors.has(tokens.at(-2)?.value ?? '');
+    if (!isHeld || !/^(?:fetch|move|close) /.test(words)) return {};
+    return { needs: HELD_CURSOR, ends: words.startsWith('close ') ? HELD_CURSOR : 0 };
+  }
+}

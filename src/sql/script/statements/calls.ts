@@ -1,0 +1,208 @@
+/** Finds calls of pg_sleep, pg_notify and set_config anywhere in a query. */
+import { MICROSECOND, MILLISECOND, MINUTE, NEVER, SECOND } from '../../../kernel/index.ts';
+import type { SessionEffects } from '../../../postgres/executor/session-effects.ts';
+import type { Token, Tokens } from '../lexer.ts';
+import { constantOf, type Expression, type Names } from '../pgbench/expression.ts';
+import type { Environment } from '../pgbench/functions.ts';
+import { toDouble } from '../pgbench/values.ts';
+import { Refusal } from '../problem.ts';
+import type { Template } from '../template.ts';
+import { closingBracket, splitList, sqlValue } from './computed-values.ts';
+import { settingChange } from './settings.ts';
+
+/** The effects of one execution; undefined if an argument has no value. */
+export type EffectsFor = (environment: Environment) => SessionEffects | undefined;
+
+interface Call {
+  readonly name: Token;
+  readonly given: readonly Token[][];
+  /** The indexes of the call's first and last tokens. */
+  readonly from: number;
+  readonly to: number;
+}
+
+const ARGUMENTS: ReadonlyMap<string, number> = new Map([
+  ['pg_sleep', 1],
+  ['pg_sleep_for', 1],
+  ['pg_sleep_until', 1],
+  ['pg_notify', 2],
+  ['set_config', 3],
+]);
+
+const QUERIES = ['select', 'insert', 'update', 'delete', 'with', 'values', 'merge', 'declare'];
+
+const NO_TABLE: Template = {
+  verb: 'select',
+  relation: null,
+  rows: { kind: 'none' },
+  details: null,
+};
+
+export interface Calls {
+  readonly effects: EffectsFor;
+  readonly notifies: boolean;
+  /** The whole statement, if it consists of these calls only and so needs no plan. */
+  readonly template: Template | null;
+}
+
+/** Finds the calls without taking a token; null if there is none. */
+export function readCalls(tokens: Tokens, names: Names): Calls | null {
+  const { all } = tokens;
+  const calls = tokens.isWord(...QUERIES) ? callsIn(all) : [];
+  if (calls.length === 0) return null;
+  if (tokens.isWord('declare')) {
+    for (const { name } of calls) tokens.warn(name, 'is ignored in a cursor');
+    return null;
+  }
+  const isAlone = standAlone(all, calls);
+  const isPerRow = all.some(({ kind, value }) => kind === 'name' && PER_ROW.includes(value));
+  const parts = calls.flatMap((call) => {
+    if (!isAlone && isPerRow && call.name.value.startsWith('pg_sleep')) {
+      tokens.warn(call.name, 'is simulated as one sleep after the query, however many rows it has');
+    }
+    return effectOf(call, tokens, names) ?? [];
+  });
+  const effects: EffectsFor = (environment) => {
+    const each = parts.map((part) => part(environment));
+    if (!each.every((one) => one !== undefined)) return undefined;
+    return {
+      sleep: each.reduce((sum, { sleep = 0 }) => sum + sleep, 0),
+      settings: each.flatMap(({ settings = [] }) => settings),
+      notifies: each.some(({ notifies }) => notifies),
+    };
+  };
+  const notifies = calls.some(({ name }) => name.value === 'pg_notify');
+  return { effects, notifies, template: isAlone ? NO_TABLE : null };
+}
+
+/** Words after which a call may be evaluated more often than once, or never. */
+const PER_ROW = ['from', 'where', 'case', 'update', 'values'];
+
+function callsIn(all: readonly Token[]): Call[] {
+  return all.flatMap((name, at) => {
+    const wanted = name.kind === 'name' ? ARGUMENTS.get(name.value) : undefined;
+    if (wanted === undefined || all[at + 1]?.text !== '(') return [];
+    const to = closingBracket(all, at + 1);
+    if (to < 0) throw new Refusal(all[at + 1]!, 'has no closing bracket');
+    const given = splitList(all.slice(at + 2, to));
+    if (given.length !== wanted || given.some((each) => each.length === 0)) {
+      throw new Refusal(name, `takes ${wanted} argument${wanted > 1 ? 's' : ''}`);
+    }
+    return [{ name, given, from: all[at - 1]?.text === '.' ? at - 2 : at, to }];
+  });
+}
+
+/** `SELECT call [AS name], ...` or `SELECT * FROM call`, without subqueries in the arguments. */
+function standAlone(all: readonly Token[], calls: readonly Call[]): boolean {
+  const shape = all.slice(0, -1).map(({ kind, text, value }, at) => {
+    const call = calls.find(({ from, to }) => from <= at && at <= to);
+    const isKeyword = kind === 'name' && ['select', 'from', 'as'].includes(value);
+    if (call !== undefined && value !== 'select') return at === call.from ? 'f' : '';
+    return isKeyword
+      ? value.toUpperCase()
+      : kind === 'name'
+        ? 'n'
+        : text === '*' || text === ','
+          ? text
+          : '?';
+  });
+  return /^SELECT(\*FROMf|f((AS)?n)?(,f((AS)?n)?)*)$/.test(shape.join(''));
+}
+
+function effectOf({ name, given }: Call, tokens: Tokens, names: Names): EffectsFor | null {
+  if (name.value === 'pg_notify') return () => ({ notifies: true });
+  if (name.value === 'set_config') {
+    try {
+      return configOf(name, given, tokens, names);
+    } catch (thrown) {
+      if (!(thrown instanceof Refusal) || thrown.token.startsWith(':')) throw thrown;
+      tokens.warn(name, `is ignored: ${thrown.token} ${thrown.why}`);
+      return null;
+    }
+  }
+  const [argument] = given;
+  const seconds =
+    name.value === 'pg_sleep' ? sqlValue(argument!, names) : intervalOf(argument!, names);
+  if (seconds === null || name.value === 'pg_sleep_until') {
+    tokens.warn(name, 'takes no time, because its duration is not known; write pg_sleep(SECONDS)');
+    return null;
+  }
+  return (environment) => {
+    const value = seconds.value(environment);
+    if (value === undefined) return undefined;
+    return {
+      sleep: Math.min(NEVER, Math.max(0, Math.round((toDouble(value) ?? 0) * SECOND))) || 0,
+    };
+  };
+}
+
+function configOf(
+  call: Token,
+  given: Call['given'],
+  tokens: Tokens,
+  names: Names,
+): EffectsFor | null {
+  const [name, value, isLocal] = given.map(withoutCast) as [Token[], Token[], Token[]];
+  const scope = isLocal.length === 1 ? isLocal[0]!.value.toLowerCase() : '';
+  const setting = name[0]!;
+  if (name.length !== 1 || setting.kind !== 'text' || !/^(t|true|on|f|false|off)$/.test(scope)) {
+    tokens.warn(call, 'is ignored, because its name or is_local is not a literal value');
+    return null;
+  }
+  const named = { ...setting, value: setting.value.toLowerCase() };
+  const isDefault = value[0]!.kind === 'name' && value[0]!.value === 'null';
+  const isForSession = /^(f|off)/.test(scope);
+  const change = settingChange(tokens, names, named, isDefault ? null : value, isForSession);
+  if (change === null) return null;
+  return (environment) => {
+    const settings = typeof change === 'function' ? change(environment) : change;
+    return settings && { settings: [settings] };
+  };
+}
+
+function withoutCast(tokens: readonly Token[]): readonly Token[] {
+  return tokens.at(-2)?.text === '::' ? tokens.slice(0, -2) : tokens;
+}
+
+const INTERVAL_UNITS: readonly (readonly [RegExp, number])[] = [
+  [/^(us|usecs?|microseconds?)$/, MICROSECOND],
+  [/^(ms|msecs?|milliseconds?)$/, MILLISECOND],
+  [/^(|s|secs?|seconds?)$/, SECOND],
+  [/^(m|mins?|minutes?)$/, MINUTE],
+  [/^(h|hrs?|hours?)$/, 60 * MINUTE],
+  [/^(d|days?)$/, 24 * 60 * MINUTE],
+];
+
+/** The seconds of `'1 min 5 s'`, `interval '00:00:01'` or `:n * interval '1 ms'`; else null. */
+function intervalOf(tokens: readonly Token[], names: Names): Expression | null {
+  const rest = tokens.filter(
+    ({ kind, value }, at) =>
+      !(kind === 'name' && value === 'interval') &&
+      !(value === '::' && tokens[at + 1]?.value === 'interval'),
+  );
+  const literal = rest.find(({ kind }) => kind === 'text');
+  const seconds = literal === undefined ? null : secondsOf(literal.value);
+  if (seconds === null) return null;
+  if (rest.length === 1) return constantOf(seconds);
+  const number: Token = { ...literal!, kind: 'double', text: String(seconds) };
+  return sqlValue(
+    rest.map((each) => (each === literal ? number : each)),
+    names,
+  );
+}
+
+function secondsOf(text: string): number | null {
+  const clock = /^(\d+):(\d+)(?::(\d+(?:\.\d+)?))?$/.exec(text.trim());
+  if (clock !== null)
+    return Number(clock[1]) * 3600 + Number(clock[2]) * 60 + Number(clock[3] ?? 0);
+  const part = /\s*(\d+\.?\d*|\.\d+)\s*([a-z]*)\s*/gy;
+  const parts = [...text.toLowerCase().matchAll(part)];
+  if (text === '' || parts.map(([whole]) => whole).join('').length !== text.length) return null;
+  let seconds = 0;
+  for (const [, amount, word] of parts) {
+    const unit = INTERVAL_UNITS.find(([pattern]) => pattern.test(word!));
+    if (unit === undefined) return null;
+    seconds += (Number(amount) * unit[1]) / SECOND;
+  }
+  return seconds;
+}

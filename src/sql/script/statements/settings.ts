@@ -1,0 +1,97 @@
+/** Maps a setting's new value to its effect on the model, for SET, RESET and set_config. */
+
+import { SESSION_SETTINGS } from '../../../postgres/guc/session-settings.ts';
+import {
+  findSetting,
+  POSTGRES_VERSIONS,
+  parseSetting,
+  type SettingFact,
+  settingNames,
+} from '../../../postgres/guc/settings.ts';
+import type { Isolation } from '../../../postgres/procarray/entry.ts';
+import type { TransactionSettings } from '../../../postgres/protocol/statement.ts';
+import { PLAN_CACHE_MODE, PLANNER_SETTINGS } from '../../compile/settings.ts';
+import type { Token, Tokens } from '../lexer.ts';
+import type { Expression, Names } from '../pgbench/expression.ts';
+import type { Environment } from '../pgbench/functions.ts';
+import { Refusal } from '../problem.ts';
+import { hasParameter } from './computed-values.ts';
+
+/** A change of settings; a function where it depends on variables, undefined for a bad value. */
+export type SettingChange =
+  | TransactionSettings
+  | ((environment: Environment) => TransactionSettings | undefined);
+
+/** Settings that pg_settings does not list. */
+const HIDDEN = ['role', 'session_authorization', 'seed', 'is_superuser'];
+const OF_PLANS: readonly string[] = [...PLANNER_SETTINGS, PLAN_CACHE_MODE];
+const NEWEST_FIRST = POSTGRES_VERSIONS.toReversed();
+
+/** The definition of a setting; null for one of an extension or an application. */
+export function settingNamed(name: Token): SettingFact | null {
+  if (name.value.includes('.') || HIDDEN.includes(name.value)) return null;
+  for (const version of NEWEST_FIRST) {
+    const fact = findSetting(name.value, version);
+    if (fact !== undefined) return fact;
+  }
+  throw new Refusal(name, 'is not a setting of PostgreSQL', settingNames(NEWEST_FIRST[0]!));
+}
+
+/**
+ * The change that a value makes; `value` is null for DEFAULT. Returns null, with a warning, where
+ * the model ignores the change.
+ */
+export function settingChange(
+  tokens: Tokens,
+  names: Names,
+  name: Token,
+  value: readonly Token[] | null,
+  isForSession: boolean,
+): SettingChange | null {
+  const fact = settingNamed(name);
+  const variables = value?.filter(({ kind }) => kind === 'variable').map((v) => names.variable(v));
+  const key = SESSION_SETTINGS.get(fact?.name ?? '');
+  const isOfTransaction = ['transaction_isolation', 'transaction_read_only'].includes(name.value);
+  if (fact === null || (key === undefined && !isOfTransaction)) {
+    if (value !== null) tokens.warn(name, ignoredBecause(name.value));
+    return null;
+  }
+  const scope = isForSession && !isOfTransaction ? { isForSession } : {};
+  if (value === null) return key === undefined ? null : { ...scope, resets: [key] };
+  if (value.length !== 1 || hasParameter(value)) {
+    tokens.warn(name, 'keeps its value, because the new one is not known; write a literal value');
+    return null;
+  }
+  if (key === 'workMemory') {
+    tokens.warn(name, "changes the memory of sorts and hashes, but plans use the server's value");
+  }
+  const read = (text: string) => {
+    const parsed = parseSetting(fact, text);
+    if (!parsed.ok) return parsed;
+    const given = parsed.value === 'read uncommitted' ? 'read committed' : parsed.value;
+    if (key !== undefined) return { ...scope, [key]: given } as TransactionSettings;
+    return typeof given === 'boolean' ? { readOnly: given } : { isolation: given as Isolation };
+  };
+  const variable: Expression | undefined = variables?.[0];
+  if (variable !== undefined) {
+    return (environment) => {
+      const settings = read(String(variable.value(environment)));
+      return 'why' in settings ? undefined : settings;
+    };
+  }
+  const settings = read(value[0]!.value);
+  if (!('why' in settings)) return settings;
+  const why = `is not a valid value for ${fact.name}: ${settings.why}`;
+  throw new Refusal(value[0]!, why, settings.candidates);
+}
+
+function ignoredBecause(name: string): string {
+  if (OF_PLANS.includes(name)) {
+    return "is ignored: plans use the server's value; set it under postgresql to change them";
+  }
+  if (name === 'search_path') return 'is ignored: names are resolved as in a new session';
+  if (name === 'role' || name === 'session_authorization') {
+    return 'is ignored: privileges and row-level security are not simulated';
+  }
+  return 'has no effect in the model; the statement only costs a round trip';
+}
