@@ -1,5 +1,5 @@
 import { performance } from 'node:perf_hooks';
-import { loadScenario } from '../src/scenario/index.ts';
+import { loadScenario } from '../src/run/index.ts';
 import type { Row } from './table.ts';
 
 const KIBIBYTE = 1024;

@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { performance } from 'node:perf_hooks';
 import { parentPort } from 'node:worker_threads';
-import type { Run } from '../src/scenario/index.ts';
+import type { Run } from '../src/run/index.ts';
 import { built } from './built.ts';
 
 const ROUNDS = 4;
@@ -22,12 +22,11 @@ export interface Rounds {
   readonly simulatedSeconds: number;
 }
 
-type Scenarios = typeof import('../src/scenario/index.ts');
-const { buildWorld }: typeof import('../src/scenario/build/world.ts') =
-  await built('scenario/build/world.js');
-const { simulate }: typeof import('../src/scenario/simulate.ts') =
-  await built('scenario/simulate.js');
-const { loadScenario }: Scenarios = await built('scenario/index.js');
+type Scenarios = typeof import('../src/run/index.ts');
+const { buildWorld }: typeof import('../src/run/build/world.ts') =
+  await built('run/build/world.js');
+const { simulate }: typeof import('../src/run/simulate.ts') = await built('run/simulate.js');
+const { loadScenario }: Scenarios = await built('run/index.js');
 
 /** Enough load that transactions, not idle daemons, dominate the run time. */
 const LOAD = [

@@ -8,7 +8,7 @@
  */
 import { performance } from 'node:perf_hooks';
 import { parentPort } from 'node:worker_threads';
-import type { Run } from '../src/scenario/index.ts';
+import type { Run } from '../src/run/index.ts';
 import { built } from './built.ts';
 import { median } from './timing.ts';
 
@@ -26,13 +26,12 @@ export interface StandbyRounds {
   readonly ofLags: number;
 }
 
-type Scenarios = typeof import('../src/scenario/index.ts');
-const { buildWorld }: typeof import('../src/scenario/build/world.ts') =
-  await built('scenario/build/world.js');
-const { simulate }: typeof import('../src/scenario/simulate.ts') =
-  await built('scenario/simulate.js');
+type Scenarios = typeof import('../src/run/index.ts');
+const { buildWorld }: typeof import('../src/run/build/world.ts') =
+  await built('run/build/world.js');
+const { simulate }: typeof import('../src/run/simulate.ts') = await built('run/simulate.js');
 const { MetricSheet }: typeof import('../src/measure/family.ts') = await built('measure/family.js');
-const { loadScenario }: Scenarios = await built('scenario/index.js');
+const { loadScenario }: Scenarios = await built('run/index.js');
 const { SharedMeters }: typeof import('../src/measure/shared-meters.ts') = await built(
   'measure/shared-meters.js',
 );

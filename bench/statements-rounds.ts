@@ -6,7 +6,7 @@
 import { type Profiler, Session } from 'node:inspector';
 import { performance } from 'node:perf_hooks';
 import { parentPort } from 'node:worker_threads';
-import type { Run } from '../src/scenario/index.ts';
+import type { Run } from '../src/run/index.ts';
 
 const ROUNDS = 3;
 /**
@@ -29,10 +29,9 @@ export interface StatementRounds {
 /** A module of the built package, with the types of its source. */
 const built = (path: string) => import(new URL(`../dist/${path}`, import.meta.url).href);
 
-type Scenarios = typeof import('../src/scenario/index.ts');
-const { simulate }: typeof import('../src/scenario/simulate.ts') =
-  await built('scenario/simulate.js');
-const { loadScenario }: Scenarios = await built('scenario/index.js');
+type Scenarios = typeof import('../src/run/index.ts');
+const { simulate }: typeof import('../src/run/simulate.ts') = await built('run/simulate.js');
+const { loadScenario }: Scenarios = await built('run/index.js');
 
 const SCRIPT = {
   select: 'builtin: select-only',

@@ -46,16 +46,16 @@ export {
   type Run,
   type Scenario,
   scenarioJsonSchema,
-} from './scenario/index.ts';
-export { simulate } from './scenario/simulate.ts';
-export { type CapacityResult, findCapacity } from './sizing/capacity/capacity.ts';
-export type { CapacityReport, Probe, VariantCapacity } from './sizing/capacity/result.ts';
-export type { CapacityOptions } from './sizing/capacity/search.ts';
-export { type FastOptions, simulateFast } from './sizing/fast/simulate-fast.ts';
-export { localSimulator } from './sizing/local-simulator.ts';
-export type { Simulator } from './sizing/simulator.ts';
-export { CannotSize } from './sizing/size/plan.ts';
-export type { SizedCandidate, Sizing } from './sizing/size/result.ts';
-export { findSize, type SizeOptions } from './sizing/size/size.ts';
-export { bottleneck, type Resource, utilizations } from './sizing/utilization.ts';
+} from './run/index.ts';
+export { simulate } from './run/simulate.ts';
 export type { PlanAnswer, Planned, PlanRequest } from './sql/compile/request.ts';
+export { type CapacityResult, findCapacity } from './studies/capacity/capacity.ts';
+export type { CapacityReport, Probe, VariantCapacity } from './studies/capacity/result.ts';
+export type { CapacityOptions } from './studies/capacity/search.ts';
+export { type FastOptions, simulateFast } from './studies/fast/simulate-fast.ts';
+export { localSimulator } from './studies/local-simulator.ts';
+export type { Simulator } from './studies/simulator.ts';
+export { CannotSize } from './studies/size/plan.ts';
+export type { SizedCandidate, Sizing } from './studies/size/result.ts';
+export { findSize, type SizeOptions } from './studies/size/size.ts';
+export { bottleneck, type Resource, utilizations } from './studies/utilization.ts';

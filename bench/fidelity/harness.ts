@@ -1,6 +1,6 @@
 /** Runs the experiments of a directory of measurements and returns their rows. */
 import { readdirSync } from 'node:fs';
-import { naturalCompare } from '../../src/scenario/natural.ts';
+import { naturalCompare } from '../../src/scenario/natural-order.ts';
 import { ABLATIONS } from './ablations.ts';
 import { type Calibration, calibrate } from './calibrate.ts';
 import { readCalibrationData } from './calibration-data.ts';

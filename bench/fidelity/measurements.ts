@@ -6,10 +6,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { lineStartsOf, position } from '../../src/scenario/document.ts';
-import { findingsOf } from '../../src/scenario/issues.ts';
+import { lineStartsOf, position } from '../../src/scenario/document/document.ts';
+import { readYaml } from '../../src/scenario/document/yaml.ts';
 import { type Problem, pathText } from '../../src/scenario/problem.ts';
-import { readYaml } from '../../src/scenario/yaml.ts';
+import { findingsOf } from '../../src/scenario/schema/issues.ts';
 
 /** The problems of a directory, which `main` prints. */
 export class BadMeasurements extends Error {

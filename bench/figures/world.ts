@@ -1,7 +1,7 @@
 import type { Nanoseconds } from '../../src/kernel/index.ts';
 import type { Observed } from '../../src/measure/observed.ts';
-import { buildWorld } from '../../src/scenario/build/world.ts';
-import { formatProblem, loadScenario, type Scenario } from '../../src/scenario/index.ts';
+import { buildWorld } from '../../src/run/build/world.ts';
+import { formatProblem, loadScenario, type Scenario } from '../../src/run/index.ts';
 
 /** Loads a scenario; throws if it is invalid. */
 export function scenarioOf(text: string, set: readonly string[] = []): Scenario {

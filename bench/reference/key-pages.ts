@@ -1,4 +1,7 @@
 /** The pages about the keys of a scenario file. */
+
+import { COMPONENTS } from '../../src/components/catalog.ts';
+import { FAULT_NAMES } from '../../src/components/faults/catalog.ts';
 import { faultListing } from '../../src/report/reference/faults.ts';
 import { sentence, splitDefault } from '../../src/report/reference/listing.ts';
 import {
@@ -8,8 +11,6 @@ import {
   type ScenarioKey,
   scenarioKeys,
 } from '../../src/report/reference/scenario-keys.ts';
-import { COMPONENTS } from '../../src/scenario/components/catalog.ts';
-import { FAULT_NAMES } from '../../src/scenario/faults/catalog.ts';
 import { VALUE_KINDS } from '../../src/scenario/schema/values.ts';
 import { code, entryTable, type Page, prose, table } from './markdown.ts';
 

@@ -6,7 +6,7 @@ import { hardwareListing } from '../../src/report/reference/hardware.ts';
 import { sentence, splitDefault } from '../../src/report/reference/listing.ts';
 import { metricListing } from '../../src/report/reference/metrics.ts';
 import { settingListing } from '../../src/report/reference/settings.ts';
-import { POSTGRESQL_KEYS } from '../../src/scenario/json-schema.ts';
+import { POSTGRESQL_KEYS } from '../../src/run/json-schema.ts';
 import { commandPages } from './command-pages.ts';
 import { keyPages } from './key-pages.ts';
 import { code, entryTable, listingBlocks, type Page, table } from './markdown.ts';

@@ -1,7 +1,7 @@
 /** Measures how fast this machine runs JavaScript, for estimates of run time. */
 
 /**
- * The CPU seconds of one round on the core that `scenario/run-time.ts` assumes. A 2 GHz Xeon takes
+ * The CPU seconds of one round on the core that `run/run-time.ts` assumes. A 2 GHz Xeon takes
  * 3 ms for a round, and 1.5 times the assumed time for a simulation.
  */
 const REFERENCE_SECONDS = 0.002;

@@ -2,12 +2,12 @@ import { performance } from 'node:perf_hooks';
 import { toSeconds } from '../kernel/time.ts';
 import type { StatementUsage } from '../postgres/protocol/statement.ts';
 import { renderHistory } from '../report/history.ts';
-import { scenarioJsonSchema } from '../scenario/json-schema.ts';
-import { loadScenario } from '../scenario/load.ts';
-import { knownMetric } from '../scenario/metric-names.ts';
+import { scenarioJsonSchema } from '../run/json-schema.ts';
+import { loadScenario } from '../run/load.ts';
+import { knownMetric } from '../scenario/checks/metric-names.ts';
 import type { Scenario } from '../scenario/model.ts';
 import type { ResolveOptions } from '../scenario/resolve/context.ts';
-import { explainedStatements } from '../scenario/resolve/plans.ts';
+import { explainedStatements } from '../scenario/resolve/workload/plans.ts';
 import { starterScenario } from '../scenario/starter.ts';
 import type { Run } from '../scenario/variants.ts';
 import { NO_SOURCES, type PlanSources, Plans, usualSources } from '../sql/planner/plans.ts';
@@ -23,7 +23,7 @@ import type {
   Source,
 } from './model.ts';
 
-type Simulate = typeof import('../scenario/simulate.ts').simulate;
+type Simulate = typeof import('../run/simulate.ts').simulate;
 
 /* The simulation modules are imported lazily, because module loading is half of startup time. */
 
@@ -79,7 +79,7 @@ function readWith(source: Source, set: readonly string[], plans: Plans): LoadOut
 
 /** Returns the statements, each with its resource usage when run alone. */
 async function withUsage(scenario: Scenario): Promise<ExplainedStatement[]> {
-  const { analyzed } = await import('../scenario/analyze.ts');
+  const { analyzed } = await import('../run/analyze.ts');
   const seen = new Map<string, (StatementUsage | null)[]>();
   return interruptibly(() =>
     explainedStatements(scenario).map((statement) => {
@@ -104,19 +104,19 @@ function planned(run: Run): PlannedRun {
     seed: run.scenario.seed,
     durationSeconds: toSeconds(run.scenario.duration),
     async refusals() {
-      const { unbuilt } = await import('../scenario/build/unbuilt.ts');
+      const { unbuilt } = await import('../run/build/unbuilt.ts');
       return interruptibly(() => unbuilt(run.scenario).map((each) => run.locate(each)));
     },
     async causes(outages) {
-      const { causesFor } = await import('../scenario/outage-causes.ts');
+      const { causesFor } = await import('../run/causes/outages.ts');
       return outages.map((outage) => causesFor(run.scenario, outage));
     },
     async waysBack(groups) {
-      const { wayBack } = await import('../scenario/client-causes.ts');
+      const { wayBack } = await import('../run/causes/clients.ts');
       return new Map(groups.map((name) => [name, wayBack(run.scenario, name)]));
     },
     async look(view, seed, at, onProgress) {
-      const { worldAt } = await import('../scenario/look.ts');
+      const { worldAt } = await import('../run/world-at.ts');
       const { VIEWS } = await import('../report/views/catalog.ts');
       const advance = (simulated: number) => onProgress(toSeconds(simulated));
       const world = await interruptibly(() => worldAt(run, seed, at, advance));
@@ -136,8 +136,8 @@ function planned(run: Run): PlannedRun {
     },
     async simulate(seed, onProgress, format = null, { precision, fast, record } = {}) {
       const simulate: Simulate = fast
-        ? (await import('../sizing/fast/simulate-fast.ts')).simulateFast
-        : (await import('../scenario/simulate.ts')).simulate;
+        ? (await import('../studies/fast/simulate-fast.ts')).simulateFast
+        : (await import('../run/simulate.ts')).simulate;
       const recorder =
         record && new (await import('../report/exports/recording.ts')).Recorder(record);
       const started = performance.now();

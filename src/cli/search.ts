@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { toSeconds } from '../kernel/time.ts';
 import type { Style } from '../report/style.ts';
 import { formatProblem } from '../scenario/problem.ts';
-import type { SimulationRequest, Simulator } from '../sizing/simulator.ts';
+import type { SimulationRequest, Simulator } from '../studies/simulator.ts';
 import { replayCommand } from './commands/replay.ts';
 import { explainFault, prepare, refuse, warn } from './commands/run.ts';
 import { EXIT, type ExitStatus } from './exit.ts';

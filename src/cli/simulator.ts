@@ -2,7 +2,7 @@
 import type { RunResult } from '../measure/result.ts';
 import { formatProblem, type Problem } from '../scenario/problem.ts';
 import type { Run } from '../scenario/variants.ts';
-import type { SimulationRequest, Simulator } from '../sizing/simulator.ts';
+import type { SimulationRequest, Simulator } from '../studies/simulator.ts';
 import type { Io } from './io.ts';
 import type { Source } from './model.ts';
 import type { ExecutionHooks, Fault, TaskOutcome } from './tasks.ts';

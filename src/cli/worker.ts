@@ -1,4 +1,4 @@
-import '../scenario/simulate.ts'; // preload the simulator at thread startup
+import '../run/simulate.ts'; // preload the simulator at thread startup
 import { model } from './pgherd.ts';
 import { serve } from './serve.ts';
 

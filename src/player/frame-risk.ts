@@ -2,7 +2,7 @@
 import type { Lsn } from '../postgres/lsn.ts';
 import { type Branch, lastCommon } from '../postgres/wal/timeline.ts';
 import type { Instance } from '../replication/instance.ts';
-import type { World } from '../scenario/build/world.ts';
+import type { World } from '../run/build/world.ts';
 
 interface Commits {
   /** In ascending order. */

@@ -1,12 +1,13 @@
 /** Records the state of a running world as frames, without changing the run. */
+
+import { managerOf } from '../components/managers/catalog.ts';
 import type { Program } from '../faults/world.ts';
 import { clusterWithoutLeader } from '../ha/events.ts';
 import { SECOND } from '../kernel/time.ts';
 import { groupsOfSessions } from '../measure/observed.ts';
 import { SYNC_REP } from '../postgres/waits.ts';
 import type { Instance } from '../replication/instance.ts';
-import type { World } from '../scenario/build/world.ts';
-import { managerOf } from '../scenario/components/managers/catalog.ts';
+import type { World } from '../run/build/world.ts';
 import type { Scenario } from '../scenario/model.ts';
 import type { ClientFrame, Frame, LeaseFrame, PoolFrame, ServerFrame } from './frame-model.ts';
 import { CommitRisk } from './frame-risk.ts';

@@ -1,9 +1,9 @@
 /** Simulates one request and streams its frames. The worker is a thin shell around this. */
 import { MILLISECOND, type Nanoseconds, toSeconds } from '../kernel/time.ts';
 import { topologyOf } from '../report/topology/topology.ts';
-import type { World } from '../scenario/build/world.ts';
+import type { World } from '../run/build/world.ts';
+import { simulate } from '../run/simulate.ts';
 import type { Scenario } from '../scenario/model.ts';
-import { simulate } from '../scenario/simulate.ts';
 import { FrameRecorder } from './frame.ts';
 import type { Frame } from './frame-model.ts';
 import { messageOf, prepareRun } from './prepare.ts';

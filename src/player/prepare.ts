@@ -1,12 +1,12 @@
 /** Turns a request of the page into a run. */
 
-import { applyOptions } from '../scenario/changes.ts';
-import { documentOf } from '../scenario/document.ts';
-import { unusedThroughout } from '../scenario/lint.ts';
-import { loadScenario } from '../scenario/load.ts';
+import { loadScenario } from '../run/load.ts';
+import { applyOptions } from '../scenario/document/changes.ts';
+import { documentOf } from '../scenario/document/document.ts';
+import { readYaml } from '../scenario/document/yaml.ts';
+import { unusedThroughout } from '../scenario/lint/lint.ts';
 import type { Problem } from '../scenario/problem.ts';
 import type { Run } from '../scenario/variants.ts';
-import { readYaml } from '../scenario/yaml.ts';
 import { type PlanRequest, requestText } from '../sql/compile/request.ts';
 import type { PackedScenario, RunRequest, RunStart } from './protocol.ts';
 import { editedValues, scenarioText } from './saved.ts';

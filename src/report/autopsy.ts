@@ -1,7 +1,7 @@
 import { type BusyShare, busyShares } from '../measure/busy-time.ts';
 import type { Outage, RunResult } from '../measure/result.ts';
 import { pairedDifference } from '../measure/statistics.ts';
-import type { Cause, Causes } from '../scenario/outage-causes.ts';
+import type { Cause, Causes } from '../run/causes/outages.ts';
 import { type Style, wrap } from './style.ts';
 import { formatSeconds, formatValue } from './units.ts';
 

@@ -1,7 +1,7 @@
 import { checksOf } from '../measure/checks.ts';
 import type { RunResult } from '../measure/result.ts';
 import { conditionName } from '../postgres/protocol/sqlstates.ts';
-import { metricsOf, parseComparison } from '../scenario/expression.ts';
+import { metricsOf, parseComparison } from '../scenario/checks/expression.ts';
 import { shorten } from './style.ts';
 import { type Unit, unitOf } from './units.ts';
 

@@ -1,7 +1,7 @@
 /** Renders the scaling ladder for the terminal. */
 import { Document, visit } from 'yaml';
-import type { Ladder, Rung, TriedRung } from '../sizing/ladder/ladder.ts';
-import type { Outcome } from '../sizing/ladder/outcome.ts';
+import type { Ladder, Rung, TriedRung } from '../studies/ladder/ladder.ts';
+import type { Outcome } from '../studies/ladder/outcome.ts';
 import { withEscapedControls } from './control-characters.ts';
 import { type Style, wrap } from './style.ts';
 import { formatValue } from './units.ts';

@@ -1,5 +1,5 @@
 /** The tables and sentences that the text and HTML forms of a sizing result share. */
-import type { SizedCandidate, Sizing, Winner } from '../sizing/size/result.ts';
+import type { SizedCandidate, Sizing, Winner } from '../studies/size/result.ts';
 import { formatDollars, formatQuantity, formatUnitPrice } from './bill.ts';
 import { formatBytes, formatCount, formatValue } from './units.ts';
 import { sides } from './verdicts.ts';

@@ -1,6 +1,6 @@
 /** Renders the result of `pgherd size` for a terminal, and its winner as a scenario file. */
 import { Document, isMap, isSeq, visit } from 'yaml';
-import type { Sizing, Winner } from '../sizing/size/result.ts';
+import type { Sizing, Winner } from '../studies/size/result.ts';
 import { withEscapedControls } from './control-characters.ts';
 import {
   billRows,

@@ -1,5 +1,5 @@
 import { acceptedName, unitOfName } from '../measure/catalog.ts';
-import type { Expression } from '../scenario/expression.ts';
+import type { Expression } from '../scenario/checks/expression.ts';
 
 /** The display unit of a metric. Values are in SI base units. */
 export type Unit =

@@ -1,6 +1,6 @@
 import { checksOf, failedChecksOf, isChecked } from '../measure/checks.ts';
 import type { ComparisonResult, InvariantResult, RunResult, Verdict } from '../measure/result.ts';
-import { parseComparison } from '../scenario/expression.ts';
+import { parseComparison } from '../scenario/checks/expression.ts';
 import { type Style, wrap } from './style.ts';
 import { formatSeconds, formatValue, isNumber, type Unit, unitOfExpression } from './units.ts';
 

@@ -1,10 +1,11 @@
 /** Collects the names of the events that can trigger a fault (`when`). */
+
+import { COMPONENTS } from '../components/catalog.ts';
 import { FaultEvents } from '../faults/events.ts';
 import { HaEvents } from '../ha/events.ts';
 import { Trace } from '../kernel/index.ts';
 import { PostgresEvents } from '../postgres/events.ts';
 import { WorkloadEvents } from '../workload/events.ts';
-import { COMPONENTS } from './components/catalog.ts';
 import type { ScenarioFile } from './schema/root.ts';
 
 class Declarations extends Trace {

@@ -1,3 +1,5 @@
+import type { ComponentFields, ComponentTarget } from '../components/catalog.ts';
+import type { Fault, FaultKind } from '../components/faults/catalog.ts';
 import type { PatroniTags } from '../ha/patroni-settings.ts';
 import type { DiskSpec } from '../hardware/disk.ts';
 import type { VolumeSize } from '../hardware/presets/disks.ts';
@@ -8,10 +10,8 @@ import type { PostgresSettings } from '../postgres/guc/settings.ts';
 import type { HbaLine } from '../postgres/protocol/host-based-authentication.ts';
 import type { ArchiveTarget } from '../postgres/wal/archive.ts';
 import type { SemiSyncSettings } from '../replication/semi-sync.ts';
-import type { ComponentFields, ComponentTarget } from './components/catalog.ts';
-import type { Comparison } from './expression.ts';
-import type { Fault, FaultKind } from './faults/catalog.ts';
-import type { DurationSpec } from './law.ts';
+import type { Comparison } from './checks/expression.ts';
+import type { DurationSpec } from './duration-spec.ts';
 import type { Profile } from './profile-model.ts';
 import type { ScenarioFile } from './schema/root.ts';
 import type { Workload } from './workload-model.ts';

@@ -1,19 +1,19 @@
 import type { Patch } from 'immer';
-import { applyOptions } from './changes.ts';
+import type { Comparison } from './checks/expression.ts';
+import { applyOptions } from './document/changes.ts';
 import {
   appendValues,
   Locator,
   type ScenarioDocument,
   type SetResult,
   setValue,
-} from './document.ts';
-import type { Comparison } from './expression.ts';
+} from './document/document.ts';
+import { maskedOptions, overriddenPaths, withValuesOf } from './document/overrides.ts';
+import { pointName, sweepPoints } from './document/sweep.ts';
 import type { Scenario } from './model.ts';
-import { type Normalised, normalise } from './normalise.ts';
-import { maskedOptions, overriddenPaths, withValuesOf } from './overrides.ts';
+import { type Normalised, normalise } from './normalize.ts';
 import { type Finding, type Path, type Problem, problemText } from './problem.ts';
 import type { ResolveOptions } from './resolve/context.ts';
-import { pointName, sweepPoints } from './sweep.ts';
 
 /** One scenario to simulate: the base, one of its variants or a point of its sweep. */
 export interface Run {

@@ -8,7 +8,7 @@ import type { DataLayout } from '../sql/compile/shards/layout.ts';
 import type { CalendarStep, Moment } from '../workload/calendar.ts';
 import type { Curve, Job } from '../workload/load-curve.ts';
 import type { PoolOptions } from '../workload/pool.ts';
-import type { DurationSpec } from './law.ts';
+import type { DurationSpec } from './duration-spec.ts';
 import type { ConnectTarget } from './model.ts';
 
 /** The tables, the transactions, and the client groups that run them. */

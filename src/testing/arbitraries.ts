@@ -4,7 +4,7 @@
  * does, to fewer items and to shorter, rounder times.
  */
 import { Arbitrary, type Random, Stream, Value } from 'fast-check';
-import type { PlainFault } from '../scenario/reschedule.ts';
+import type { PlainFault } from '../run/reschedule.ts';
 import type { Choices } from './choices.ts';
 import { drawScenario, drawWorkload, runs } from './draw-scenario.ts';
 import { drawSettings, type PlainValues } from './draw-settings.ts';

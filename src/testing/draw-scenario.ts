@@ -1,6 +1,6 @@
 /** Generates scenarios as plain values, within the ranges of each tool's settings table. */
-import { unbuilt } from '../scenario/build/unbuilt.ts';
-import { loadScenario } from '../scenario/load.ts';
+import { unbuilt } from '../run/build/unbuilt.ts';
+import { loadScenario } from '../run/load.ts';
 import { type Choices, durationText, onceIn, oneOf, scaled } from './choices.ts';
 import { drawSettings, type PlainValues } from './draw-settings.ts';
 import { clientKeys, drawTopology, waysToPrimary } from './draw-topology.ts';

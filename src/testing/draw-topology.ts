@@ -4,10 +4,10 @@
  * generated again.
  */
 
-import { COMPONENTS } from '../scenario/components/catalog.ts';
-import { MANAGERS } from '../scenario/components/managers/catalog.ts';
-import type { Arbitrary } from '../scenario/components/managers/manager.ts';
-import { STORAGE_KINDS } from '../scenario/components/storage/catalog.ts';
+import { COMPONENTS } from '../components/catalog.ts';
+import { MANAGERS } from '../components/managers/catalog.ts';
+import type { Arbitrary } from '../components/managers/manager.ts';
+import { STORAGE_KINDS } from '../components/storage/catalog.ts';
 import { tags } from '../scenario/schema/machines.ts';
 import { type Choices, onceIn, oneOf, shuffled } from './choices.ts';
 import { drawTool, type PlainValues } from './draw-settings.ts';

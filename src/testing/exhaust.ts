@@ -5,11 +5,11 @@
  * same events in the same order) are extended only once.
  */
 
+import { managerOf } from '../components/managers/catalog.ts';
 import { MILLISECOND, type Nanoseconds, SECOND } from '../kernel/time.ts';
 import type { RunEvent } from '../measure/result.ts';
-import { buildWorld } from '../scenario/build/world.ts';
-import { managerOf } from '../scenario/components/managers/catalog.ts';
-import type { PlainFault } from '../scenario/reschedule.ts';
+import { buildWorld } from '../run/build/world.ts';
+import type { PlainFault } from '../run/reschedule.ts';
 import { durationText } from './choices.ts';
 import type { Hunt } from './hunt.ts';
 import { spanOf } from './rounder.ts';

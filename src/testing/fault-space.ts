@@ -3,16 +3,16 @@
  * gives their shapes and decides which are valid.
  */
 import { z } from 'zod';
-import { MILLISECOND, type Nanoseconds, SECOND } from '../kernel/time.ts';
 import {
   definitionOf,
   FAULTS,
   type Fault,
   type FaultKind,
   refusalOf,
-} from '../scenario/faults/catalog.ts';
+} from '../components/faults/catalog.ts';
+import { MILLISECOND, type Nanoseconds, SECOND } from '../kernel/time.ts';
+import { type PlainFault, reschedule, strikable } from '../run/reschedule.ts';
 import type { HuntedKind, Scenario } from '../scenario/model.ts';
-import { type PlainFault, reschedule, strikable } from '../scenario/reschedule.ts';
 import { type Choices, durationText, onceIn, oneOf, scaled } from './choices.ts';
 import { drawValue, Names, type ValueSchema } from './draw-value.ts';
 import { everyValue } from './every-value.ts';

@@ -7,17 +7,17 @@
  * n, so a hunt can be split across threads and resumed later.
  */
 
+import type { FaultKind } from '../components/faults/catalog.ts';
+import { managerOf } from '../components/managers/catalog.ts';
 import { Random } from '../kernel/random.ts';
 import { type Nanoseconds, SECOND, toSeconds } from '../kernel/time.ts';
 import { findInvariant } from '../measure/invariants/catalog.ts';
 import type { Promised } from '../measure/invariants/watches.ts';
-import { recoveryBound } from '../scenario/build/recovery-bound.ts';
-import { unbuilt } from '../scenario/build/unbuilt.ts';
-import { managerOf } from '../scenario/components/managers/catalog.ts';
-import type { FaultKind } from '../scenario/faults/catalog.ts';
+import { recoveryBound } from '../run/build/recovery-bound.ts';
+import { unbuilt } from '../run/build/unbuilt.ts';
+import { FAULTS_AT_MOST } from '../scenario/checks/resolve.ts';
 import type { Scenario } from '../scenario/model.ts';
 import type { Finding } from '../scenario/problem.ts';
-import { FAULTS_AT_MOST } from '../scenario/resolve/judgement.ts';
 import type { Run } from '../scenario/variants.ts';
 import { exhaust, type OnLevel } from './exhaust.ts';
 import { FaultSpace } from './fault-space.ts';

@@ -7,7 +7,7 @@
  * pass terminates.
  */
 import { type Nanoseconds, SECOND } from '../kernel/time.ts';
-import type { PlainFault } from '../scenario/reschedule.ts';
+import type { PlainFault } from '../run/reschedule.ts';
 import { rounderTimes, spanOf } from './rounder.ts';
 import { simplerValues } from './simpler-values.ts';
 import type { Subject } from './subject.ts';

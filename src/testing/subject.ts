@@ -7,11 +7,11 @@ import { consistencyChecks } from '../measure/consistency/catalog.ts';
 import { InvariantWatches, type Promised } from '../measure/invariants/watches.ts';
 import type { InvariantResult } from '../measure/result.ts';
 import { SharedMeters } from '../measure/shared-meters.ts';
-import { buildScripts } from '../scenario/build/scripts.ts';
-import { buildWorld } from '../scenario/build/world.ts';
+import { buildWorld } from '../run/build/world.ts';
+import { type Rescheduled, reschedule } from '../run/reschedule.ts';
 import type { Scenario } from '../scenario/model.ts';
 import { pathText } from '../scenario/problem.ts';
-import { type Rescheduled, reschedule } from '../scenario/reschedule.ts';
+import { buildScripts } from '../scenario/scripts.ts';
 import type { Script } from '../workload/script.ts';
 import { CONSISTENCY, type Trial, type Tried, type Violation } from './trial.ts';
 

@@ -1,6 +1,6 @@
 import type { Nanoseconds } from '../kernel/time.ts';
 import type { RunEvent } from '../measure/result.ts';
-import type { PlainFault } from '../scenario/reschedule.ts';
+import type { PlainFault } from '../run/reschedule.ts';
 
 /** The parts of a scenario that one trial overrides. Plain data, so it can cross threads. */
 export interface Trial {

@@ -11,7 +11,7 @@ import {
   spread,
 } from '../../bench/fidelity/statistics.ts';
 import { DEFAULT_COSTS } from '../../src/postgres/costs.ts';
-import { loadScenario } from '../../src/scenario/load.ts';
+import { loadScenario } from '../../src/run/load.ts';
 import { directoryOf, syntheticFiles, TRUTH } from './measurements.ts';
 
 function derived(calibration: Calibration): Map<string, number> {

@@ -6,7 +6,7 @@ import { readCalibrationData } from '../../bench/fidelity/calibration-data.ts';
 import { FAR_MS, scenarioOf } from '../../bench/fidelity/citus/cluster.ts';
 import { EXPERIMENTS } from '../../bench/fidelity/experiments/index.ts';
 import { PLANS } from '../../bench/fidelity/plans.ts';
-import { loadScenario } from '../../src/scenario/load.ts';
+import { loadScenario } from '../../src/run/load.ts';
 import { formatProblem } from '../../src/scenario/problem.ts';
 import type { PlanRequest } from '../../src/sql/compile/request.ts';
 import { ask } from '../../src/sql/planner/ask.ts';

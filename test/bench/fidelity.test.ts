@@ -9,7 +9,7 @@ import { EXPERIMENTS } from '../../bench/fidelity/experiments/index.ts';
 import { main } from '../../bench/fidelity/main.ts';
 import type { Row } from '../../bench/fidelity/row.ts';
 import { LINUX_SWITCHING } from '../../src/hardware/cores/switch-costs.ts';
-import { loadScenario } from '../../src/scenario/load.ts';
+import { loadScenario } from '../../src/run/load.ts';
 import { formatProblem } from '../../src/scenario/problem.ts';
 import { EXHAUSTIVE } from '../helpers/exhaustive.ts';
 import { directoryOf, syntheticFiles, syntheticV1, TRUTH, withFewSamples } from './measurements.ts';

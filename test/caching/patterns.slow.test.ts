@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { formatProblem } from '../../src/scenario/index.ts';
+import { formatProblem } from '../../src/run/index.ts';
 import { load, READ, run, WRITE } from './support.ts';
 
 const crash = (target: string, duration: string, at = '5.5s') => ({

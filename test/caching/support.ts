@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
-import { formatProblem, loadScenario } from '../../src/scenario/index.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
+import { formatProblem, loadScenario } from '../../src/run/index.ts';
+import { simulate } from '../../src/run/simulate.ts';
 
 const KEY = '\\set aid random(1, :keys)\n';
 export const READ = 'SELECT abalance FROM pgbench_accounts WHERE aid = :aid;';

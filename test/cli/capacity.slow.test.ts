@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import type { CapacityReport } from '../../src/sizing/capacity/result.ts';
+import type { CapacityReport } from '../../src/studies/capacity/result.ts';
 import { PGHERD } from '../helpers/program.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pgherd-capacity-'));

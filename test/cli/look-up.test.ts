@@ -5,9 +5,9 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { FIRST_SCENARIOS } from '../../src/cli/bundled.ts';
 import { bundledScenarios } from '../../src/cli/files.ts';
 import { runProgram } from '../../src/cli/program.ts';
+import { FAULT_NAMES } from '../../src/components/faults/catalog.ts';
 import { diskKinds, instanceNames } from '../../src/hardware/presets/index.ts';
 import { MODELLED } from '../../src/postgres/guc/settings.ts';
-import { FAULT_NAMES } from '../../src/scenario/faults/catalog.ts';
 import { ROOT } from '../helpers/source.ts';
 import { Recorder, stubIo } from './stub.ts';
 

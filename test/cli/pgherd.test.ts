@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { model } from '../../src/cli/pgherd.ts';
-import { formatProblem } from '../../src/scenario/index.ts';
+import { formatProblem } from '../../src/run/index.ts';
 
 const folder = fileURLToPath(new URL('../../scenarios/', import.meta.url));
 const bundled = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((path) =>

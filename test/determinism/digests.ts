@@ -9,21 +9,19 @@
  */
 import { readFileSync } from 'node:fs';
 import { parse, stringify } from 'yaml';
-import type { World } from '../../src/scenario/build/world.ts';
-import type { Run } from '../../src/scenario/index.ts';
+import type { World } from '../../src/run/build/world.ts';
+import type { Run } from '../../src/run/index.ts';
 import { DIST } from '../helpers/program.ts';
 import { disturb } from './disturb.ts';
 
 const compiled = (module: string) => import(new URL(module, DIST).href);
 const { shippedPlans }: typeof import('../../src/sql/planner/cache.ts') =
   await compiled('sql/planner/cache.js');
-const { unbuilt }: typeof import('../../src/scenario/build/unbuilt.ts') = await compiled(
-  'scenario/build/unbuilt.js',
-);
-const { buildWorld }: typeof import('../../src/scenario/build/world.ts') =
-  await compiled('scenario/build/world.js');
-const { loadScenario }: typeof import('../../src/scenario/index.ts') =
-  await compiled('scenario/index.js');
+const { unbuilt }: typeof import('../../src/run/build/unbuilt.ts') =
+  await compiled('run/build/unbuilt.js');
+const { buildWorld }: typeof import('../../src/run/build/world.ts') =
+  await compiled('run/build/world.js');
+const { loadScenario }: typeof import('../../src/run/index.ts') = await compiled('run/index.js');
 
 export const MARK_EVERY = 400;
 

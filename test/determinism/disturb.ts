@@ -1,6 +1,6 @@
 import type { Host } from '../../src/hardware/host.ts';
 import { type Nanoseconds, SECOND } from '../../src/kernel/time.ts';
-import type { World } from '../../src/scenario/build/world.ts';
+import type { World } from '../../src/run/build/world.ts';
 
 /** When the planted nondeterminism takes effect. */
 export const DISTURBED_AT: Nanoseconds = 3 * SECOND;

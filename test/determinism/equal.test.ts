@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { SECOND } from '../../src/kernel/index.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
+import { simulate } from '../../src/run/simulate.ts';
 import { PGHERD } from '../helpers/program.ts';
 import { DISTURBED_AT, disturb } from './disturb.ts';
 import { divergence, fingerprints } from './nodes.ts';

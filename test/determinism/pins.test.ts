@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
 import { MILLISECOND } from '../../src/kernel/index.ts';
-import { buildWorld } from '../../src/scenario/build/world.ts';
-import { loadScenario, type Run } from '../../src/scenario/index.ts';
+import { buildWorld } from '../../src/run/build/world.ts';
+import { loadScenario, type Run } from '../../src/run/index.ts';
 import { shippedPlans } from '../../src/sql/planner/cache.ts';
 import { ROOT } from './support.ts';
 

@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parse, stringify } from 'yaml';
 import type { Nanoseconds } from '../../src/kernel/index.ts';
-import { buildWorld } from '../../src/scenario/build/world.ts';
-import { formatProblem, loadScenario, type Run } from '../../src/scenario/index.ts';
+import { buildWorld } from '../../src/run/build/world.ts';
+import { formatProblem, loadScenario, type Run } from '../../src/run/index.ts';
 
 export const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 /** A whole failover at a light load. */

@@ -1,6 +1,6 @@
 import type { Nanoseconds } from '../../src/kernel/index.ts';
-import { buildWorld, type World } from '../../src/scenario/build/world.ts';
-import type { Run } from '../../src/scenario/index.ts';
+import { buildWorld, type World } from '../../src/run/build/world.ts';
+import type { Run } from '../../src/run/index.ts';
 
 interface Seen {
   readonly at: Nanoseconds;

@@ -1,7 +1,12 @@
 import { describe, expect, it } from 'vitest';
+import {
+  definitionOf,
+  FAULT_NAMES,
+  FAULTS,
+  refusalOf,
+} from '../../src/components/faults/catalog.ts';
 import { MILLISECOND, SECOND } from '../../src/kernel/index.ts';
-import { definitionOf, FAULT_NAMES, FAULTS, refusalOf } from '../../src/scenario/faults/catalog.ts';
-import { loadScenario } from '../../src/scenario/load.ts';
+import { loadScenario } from '../../src/run/load.ts';
 import type { FaultyWorld } from './fixtures.ts';
 import { fault, faultyWorld, host, patroni, play, server, story, zone } from './fixtures.ts';
 

@@ -1,3 +1,9 @@
+import {
+  definitionOf,
+  type Fault,
+  type FaultKind,
+  type FaultOf,
+} from '../../src/components/faults/catalog.ts';
 import { FaultEvents } from '../../src/faults/events.ts';
 import type { FaultTarget } from '../../src/faults/fault.ts';
 import { scheduleFaults } from '../../src/faults/schedule.ts';
@@ -10,12 +16,6 @@ import { defaultSettings } from '../../src/postgres/guc/settings.ts';
 import { Server } from '../../src/postgres/server.ts';
 import { History } from '../../src/postgres/wal/timeline.ts';
 import { Instance } from '../../src/replication/instance.ts';
-import {
-  definitionOf,
-  type Fault,
-  type FaultKind,
-  type FaultOf,
-} from '../../src/scenario/faults/catalog.ts';
 import { world } from '../hardware/network-fixtures.ts';
 import { unimagedTables } from '../helpers/world.ts';
 

@@ -1,8 +1,8 @@
 /** The property that every scenario must have, whatever its topology and faults. */
 import type { RunResult } from '../../src/measure/result.ts';
-import { loadScenario } from '../../src/scenario/load.ts';
+import { loadScenario } from '../../src/run/load.ts';
+import { simulate } from '../../src/run/simulate.ts';
 import { problemText } from '../../src/scenario/problem.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
 import type { Run } from '../../src/scenario/variants.ts';
 
 /** Runs a scenario given as YAML text. Throws if it is refused. */

@@ -3,8 +3,8 @@
  * clients and faults. Rates are low and timeouts short, so that a short run sees a whole failover.
  */
 import { Random } from '../../src/kernel/index.ts';
-import { unbuilt } from '../../src/scenario/build/unbuilt.ts';
-import { loadScenario } from '../../src/scenario/load.ts';
+import { unbuilt } from '../../src/run/build/unbuilt.ts';
+import { loadScenario } from '../../src/run/load.ts';
 import type { Run } from '../../src/scenario/variants.ts';
 import { type Choices, onceIn, oneOf } from '../../src/testing/choices.ts';
 import { drawSettings, type PlainValues } from '../../src/testing/draw-settings.ts';

@@ -1,6 +1,6 @@
 /** A sample of the random scenarios. `npm run fuzz` runs any number of them; see `main.ts`. */
 import { describe, expect, test } from 'vitest';
-import { FAULT_NAMES } from '../../src/scenario/faults/catalog.ts';
+import { FAULT_NAMES } from '../../src/components/faults/catalog.ts';
 import { defectsOf } from './check-case.ts';
 import { drawCase } from './draw-case.ts';
 

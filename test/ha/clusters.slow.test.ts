@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { RunResult } from '../../src/measure/result.ts';
 import { patronictlList } from '../../src/report/views/patronictl.ts';
-import type { World } from '../../src/scenario/build/world.ts';
-import { worldAt } from '../../src/scenario/look.ts';
-import { causesFor } from '../../src/scenario/outage-causes.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
+import type { World } from '../../src/run/build/world.ts';
+import { causesFor } from '../../src/run/causes/outages.ts';
+import { simulate } from '../../src/run/simulate.ts';
+import { worldAt } from '../../src/run/world-at.ts';
 import { load, minimal, problems, warnings } from '../scenario/support.ts';
 
 const PATRONI = 'patroni: {ttl: 20, loop_wait: 2, retry_timeout: 3}';

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { SECOND } from '../../src/kernel/index.ts';
 import { NO_XID } from '../../src/postgres/procarray/ordered-xids.ts';
-import { worldAt } from '../../src/scenario/look.ts';
+import { worldAt } from '../../src/run/world-at.ts';
 import { load } from '../scenario/support.ts';
 
 const PAIR = 'pg1: {zone: a}, pg2: {zone: b, standby_of: pg1}';

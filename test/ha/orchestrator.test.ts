@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { analyze, type Topology } from '../../src/ha/orchestrator/analysis.ts';
 import { choosePromotion, type PromotionRule } from '../../src/ha/orchestrator/candidates.ts';
 import type { RunResult } from '../../src/measure/result.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
+import { simulate } from '../../src/run/simulate.ts';
 import { load } from '../scenario/support.ts';
 import { saidAt } from './patroni/run.ts';
 

@@ -1,5 +1,5 @@
-import { formatProblem, loadScenario } from '../../src/scenario/index.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
+import { formatProblem, loadScenario } from '../../src/run/index.ts';
+import { simulate } from '../../src/run/simulate.ts';
 import type { Planned, PlanRequest } from '../../src/sql/compile/request.ts';
 import { ask } from '../../src/sql/planner/ask.ts';
 import type { PlanningServer } from '../../src/sql/planner/pglite.ts';

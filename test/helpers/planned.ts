@@ -1,8 +1,8 @@
 import { SECOND } from '../../src/kernel/index.ts';
 import type { Instance } from '../../src/replication/instance.ts';
-import { unbuilt } from '../../src/scenario/build/unbuilt.ts';
-import { buildWorld } from '../../src/scenario/build/world.ts';
-import { formatProblem, loadScenario, type Scenario } from '../../src/scenario/index.ts';
+import { unbuilt } from '../../src/run/build/unbuilt.ts';
+import { buildWorld } from '../../src/run/build/world.ts';
+import { formatProblem, loadScenario, type Scenario } from '../../src/run/index.ts';
 import type { Planned, PlanRequest } from '../../src/sql/compile/request.ts';
 import { ask } from '../../src/sql/planner/ask.ts';
 import type { PlanningServer } from '../../src/sql/planner/pglite.ts';

@@ -4,7 +4,7 @@ import { completeServers } from '../../src/import/servers.ts';
 import { completeSettings } from '../../src/import/settings.ts';
 import { completeTopology } from '../../src/import/topology/cluster.ts';
 import { TOPOLOGY_READERS } from '../../src/import/topology/readers.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
+import { simulate } from '../../src/run/simulate.ts';
 import { load } from '../scenario/support.ts';
 
 const [S, MB, GB] = [1e9, 2 ** 20, 2 ** 30];

@@ -3,9 +3,9 @@ import { RULES } from '../../src/ha/patroni/rules.ts';
 import { SECOND } from '../../src/kernel/index.ts';
 import { Measures } from '../../src/measure/measures.ts';
 import type { Outage } from '../../src/measure/result.ts';
-import { loadScenario } from '../../src/scenario/index.ts';
-import { causesFor, causesOf } from '../../src/scenario/outage-causes.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
+import { causesFor, causesOf } from '../../src/run/causes/outages.ts';
+import { loadScenario } from '../../src/run/index.ts';
+import { simulate } from '../../src/run/simulate.ts';
 import { Stage } from './stage.ts';
 
 const BASE = `

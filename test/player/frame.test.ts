@@ -6,8 +6,8 @@ import { liveEdges } from '../../src/player/page/diagram-edges.ts';
 import { formatLsn } from '../../src/postgres/lsn.ts';
 import { topologyOf } from '../../src/report/topology/topology.ts';
 import { VIEWS } from '../../src/report/views/catalog.ts';
-import type { World } from '../../src/scenario/build/world.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
+import type { World } from '../../src/run/build/world.ts';
+import { simulate } from '../../src/run/simulate.ts';
 import { load } from '../scenario/support.ts';
 
 const bundled = (name: string) =>

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { RunResult } from '../../src/measure/result.ts';
-import { loadScenario } from '../../src/scenario/load.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
+import { loadScenario } from '../../src/run/load.ts';
+import { simulate } from '../../src/run/simulate.ts';
 import { shippedPlans } from '../../src/sql/planner/cache.ts';
 import { bundled, packed, play, repliesTo } from './play.ts';
 

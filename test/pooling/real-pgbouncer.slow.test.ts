@@ -4,7 +4,7 @@ import type pg from 'pg';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { SECOND } from '../../src/kernel/index.ts';
 import { pgbouncerErrors } from '../../src/pooling/errors.ts';
-import { worldAt } from '../../src/scenario/look.ts';
+import { worldAt } from '../../src/run/world-at.ts';
 import { resultOf } from '../fuzz/check-case.ts';
 import { PGBOUNCER, pgbouncerVersion, RealPgbouncer } from '../helpers/real-pgbouncer.ts';
 import { freePort, RealPostgres } from '../helpers/real-postgres.ts';

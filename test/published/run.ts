@@ -1,6 +1,6 @@
 import type { RunResult } from '../../src/measure/result.ts';
-import { type LoadOptions, loadScenario } from '../../src/scenario/index.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
+import { type LoadOptions, loadScenario } from '../../src/run/index.ts';
+import { simulate } from '../../src/run/simulate.ts';
 
 /** Plays the base of a scenario; throws if it cannot be read or played. */
 export function play(text: string, options: LoadOptions = {}): RunResult {

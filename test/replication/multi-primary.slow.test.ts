@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { unbuilt } from '../../src/scenario/build/unbuilt.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
+import { unbuilt } from '../../src/run/build/unbuilt.ts';
+import { simulate } from '../../src/run/simulate.ts';
 import { load } from '../scenario/support.ts';
 
 const UPDATE = 'UPDATE pgbench_accounts SET abalance = abalance + 1 WHERE aid = :aid;';

@@ -5,7 +5,7 @@ import type { RunResult } from '../../src/measure/result.ts';
 import { backlogLines } from '../../src/report/backlog.ts';
 import { resultTables } from '../../src/report/result-table.ts';
 import type { Style } from '../../src/report/style.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
+import { simulate } from '../../src/run/simulate.ts';
 import { load } from '../scenario/support.ts';
 
 function run(duration: string, clients: string, more = 'servers: {pg1: {}}'): RunResult {

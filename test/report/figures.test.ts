@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { DERIVED, figuresOf, KEY_FIGURES, narrowFigures } from '../../src/report/figures.ts';
-import { knownMetric } from '../../src/scenario/index.ts';
+import { knownMetric } from '../../src/run/index.ts';
 import { compared, run } from './fixtures.ts';
 
 const scope = { servers: [], transactions: [], clients: [], pools: [], members: [], alerts: [] };

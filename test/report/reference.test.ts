@@ -5,7 +5,7 @@ import { prose, table } from '../../bench/reference/markdown.ts';
 import { REFERENCE_FOLDER, referencePages } from '../../bench/reference/pages.ts';
 import { SETTING_DESCRIPTIONS } from '../../src/postgres/guc/setting-descriptions.ts';
 import { scenarioKeys } from '../../src/report/reference/scenario-keys.ts';
-import { describedSettings, scenarioJsonSchema } from '../../src/scenario/json-schema.ts';
+import { describedSettings, scenarioJsonSchema } from '../../src/run/json-schema.ts';
 import { duration, flag, named, optional, section } from '../../src/scenario/schema/values.ts';
 
 const undescribed = (schema?) =>

@@ -8,7 +8,7 @@ import { renderJson } from '../../src/report/json.ts';
 import { runWarnings } from '../../src/report/story.ts';
 import { plainStyle } from '../../src/report/style.ts';
 import { figureTable, summaryTable } from '../../src/report/tables.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
+import { simulate } from '../../src/run/simulate.ts';
 import { load } from '../scenario/support.ts';
 import { base, failover, run } from './fixtures.ts';
 

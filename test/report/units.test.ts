@@ -8,7 +8,7 @@ import {
   unitOf,
   unitOfExpression,
 } from '../../src/report/units.ts';
-import { parseComparison } from '../../src/scenario/expression.ts';
+import { parseComparison } from '../../src/scenario/checks/expression.ts';
 
 describe('number formatting', () => {
   it.each([

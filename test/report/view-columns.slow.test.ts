@@ -4,8 +4,8 @@ import { pg_stat_statements } from '@electric-sql/pglite/contrib/pg_stat_stateme
 import { afterAll, expect, it } from 'vitest';
 import { SECOND } from '../../src/kernel/index.ts';
 import { findView } from '../../src/report/views/catalog.ts';
-import type { World } from '../../src/scenario/build/world.ts';
-import { worldAt } from '../../src/scenario/look.ts';
+import type { World } from '../../src/run/build/world.ts';
+import { worldAt } from '../../src/run/world-at.ts';
 import { load } from '../scenario/support.ts';
 
 const SCENARIO = `

@@ -7,8 +7,8 @@ import {
   type RouteOptions,
   WRITES,
 } from '../../src/routing/read-routing.ts';
-import { loadScenario } from '../../src/scenario/load.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
+import { loadScenario } from '../../src/run/load.ts';
+import { simulate } from '../../src/run/simulate.ts';
 import { Reread, rereadScript } from '../../src/workload/reread.ts';
 import { World } from '../helpers/world.ts';
 import { clients, WRITE } from '../workload/fixtures.ts';

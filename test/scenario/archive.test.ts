@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { SECOND } from '../../src/kernel/index.ts';
 import { NEVER } from '../../src/kernel/time.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
+import { simulate } from '../../src/run/simulate.ts';
 import { load, minimal, problems } from './support.ts';
 
 const MIB = 1 << 20;

@@ -6,9 +6,9 @@ import { renderJson } from '../../src/report/json.ts';
 import type { Report } from '../../src/report/report.ts';
 import { plainStyle } from '../../src/report/style.ts';
 import { renderText } from '../../src/report/text.ts';
-import { loadScenario } from '../../src/scenario/load.ts';
+import { loadScenario } from '../../src/run/load.ts';
+import { simulate } from '../../src/run/simulate.ts';
 import { formatProblem } from '../../src/scenario/problem.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
 
 const GIB = 2 ** 30;
 const SECONDS_PER_MONTH = 730 * 3600;

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { unbuilt } from '../../src/scenario/build/unbuilt.ts';
-import { COMPONENTS } from '../../src/scenario/components/catalog.ts';
-import { clientTargets, endpointsUsed, namesIn, OFFERS } from '../../src/scenario/endpoints.ts';
+import { COMPONENTS } from '../../src/components/catalog.ts';
+import { clientTargets, endpointsUsed, namesIn, OFFERS } from '../../src/components/endpoints.ts';
+import { unbuilt } from '../../src/run/build/unbuilt.ts';
 import { importsOf, type SourceFile, sourceFile, sourceFiles } from '../helpers/source.ts';
 import { load } from './support.ts';
 
-const FOLDER = 'src/scenario/components/';
+const FOLDER = 'src/components/';
 const CATALOG = `${FOLDER}catalog.ts`;
 const SHARED = [
   ...['catalog.ts', 'component.ts', 'parts.ts'],
@@ -40,7 +40,7 @@ describe('imports', () => {
   test('the check finds an import of a single component', () => {
     const text = "import { dns } from './components/dns.ts';\nimport './components/catalog.ts';";
     expect(singleImports([sourceFile('src/scenario/x.ts', text)])).toEqual([
-      'src/scenario/x.ts imports src/scenario/components/dns.ts',
+      'src/scenario/x.ts imports src/components/dns.ts',
     ]);
   });
 

@@ -6,7 +6,7 @@ import { renderHtml } from '../../src/report/html/page.ts';
 import { renderJson } from '../../src/report/json.ts';
 import { plainStyle } from '../../src/report/style.ts';
 import { renderText } from '../../src/report/text.ts';
-import { confidenceOf } from '../../src/scenario/confidence.ts';
+import { confidenceOf } from '../../src/run/confidence.ts';
 import { failover, run } from '../report/fixtures.ts';
 
 function loaded(hardware: string, clients = 'count: 24') {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { defaultOf, findSetting, settingNames } from '../../src/postgres/guc/settings.ts';
-import { formatProblem, type LoadOptions } from '../../src/scenario/index.ts';
+import { formatProblem, type LoadOptions } from '../../src/run/index.ts';
 import * as units from '../../src/scenario/units.ts';
 import { plannerSettings } from '../../src/sql/compile/settings.ts';
 import { load, minimal, problems, warnings } from './support.ts';

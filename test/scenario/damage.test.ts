@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../src/kernel/random.ts';
-import { loadScenario } from '../../src/scenario/index.ts';
+import { loadScenario } from '../../src/run/index.ts';
 import { sampleOf } from '../helpers/exhaustive.ts';
 import { examples, strays } from './support.ts';
 

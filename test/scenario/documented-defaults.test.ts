@@ -1,9 +1,9 @@
 /** The resolver is the oracle: writing out a key's documented default must change nothing. */
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { STORAGE_KINDS } from '../../src/components/storage/catalog.ts';
 import { splitDefault } from '../../src/report/reference/listing.ts';
 import { scenarioKeys } from '../../src/report/reference/scenario-keys.ts';
-import { STORAGE_KINDS } from '../../src/scenario/components/storage/catalog.ts';
 import { load } from './support.ts';
 
 const SAMPLE = parse(`

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { loadDocument } from '../../src/scenario/index.ts';
+import { loadDocument } from '../../src/run/index.ts';
 import { examples, load } from './support.ts';
 
 const MS = 1_000_000;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { metricNames } from '../../src/measure/catalog.ts';
-import { evaluate, knownMetric, metricsOf, parseComparison } from '../../src/scenario/index.ts';
+import { evaluate, knownMetric, metricsOf, parseComparison } from '../../src/run/index.ts';
 import { examples, load, minimal, problems } from './support.ts';
 
 /** The outcome of a comparison over a few metrics. */

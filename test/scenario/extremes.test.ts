@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { MILLISECOND } from '../../src/kernel/time.ts';
-import { loadScenario } from '../../src/scenario/index.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
+import { loadScenario } from '../../src/run/index.ts';
+import { simulate } from '../../src/run/simulate.ts';
 
 /** A cluster in which each `@NAME` is a quantity that can be replaced. */
 const SCENARIO = `

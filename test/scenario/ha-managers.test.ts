@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { RULES } from '../../src/ha/patroni/rules.ts';
 import type { Outage } from '../../src/measure/result.ts';
-import { recoveryBound } from '../../src/scenario/build/recovery-bound.ts';
-import { applyOptions } from '../../src/scenario/changes.ts';
-import { loadDocument } from '../../src/scenario/index.ts';
-import { causesFor, causesOf } from '../../src/scenario/outage-causes.ts';
+import { recoveryBound } from '../../src/run/build/recovery-bound.ts';
+import { causesFor, causesOf } from '../../src/run/causes/outages.ts';
+import { loadDocument } from '../../src/run/index.ts';
+import { applyOptions } from '../../src/scenario/document/changes.ts';
 import { load, minimal, problems, warnings } from './support.ts';
 
 const S = 1_000_000_000;

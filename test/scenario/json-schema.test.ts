@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { scenarioJsonSchema, starterScenario } from '../../src/scenario/index.ts';
+import { scenarioJsonSchema, starterScenario } from '../../src/run/index.ts';
 import { examples, load } from './support.ts';
 
 type Schema = { readonly [key: string]: unknown };

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { unbuilt } from '../../src/scenario/build/unbuilt.ts';
-import { buildWorld } from '../../src/scenario/build/world.ts';
-import { agreedOptions } from '../../src/scenario/components/logical/subscription-options.ts';
+import { agreedOptions } from '../../src/components/logical/subscription-options.ts';
+import { unbuilt } from '../../src/run/build/unbuilt.ts';
+import { buildWorld } from '../../src/run/build/world.ts';
 import { load, problems } from './support.ts';
 
 const scenario = (logical: string, pg1 = '{postgresql: {wal_level: logical}}') =>

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { loadScenario } from '../../src/scenario/load.ts';
+import { loadScenario } from '../../src/run/load.ts';
 import { formatProblem } from '../../src/scenario/problem.ts';
 
 const FILES: Record<string, string> = {

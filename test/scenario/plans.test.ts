@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { formatProblem, loadScenario } from '../../src/scenario/index.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
+import { formatProblem, loadScenario } from '../../src/run/index.ts';
+import { simulate } from '../../src/run/simulate.ts';
 import type { Planned, PlanRequest } from '../../src/sql/compile/request.ts';
 import { answer, ITEM_COLUMNS, ITEMS, index, node, table } from '../sql/compile/fixtures.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { loadScenario } from '../../src/scenario/index.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
+import { loadScenario } from '../../src/run/index.ts';
+import { simulate } from '../../src/run/simulate.ts';
 
 interface Setup {
   readonly pooler?: string;

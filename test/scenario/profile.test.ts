@@ -2,10 +2,10 @@ import { describe, expect, test } from 'vitest';
 import { MICROSECOND } from '../../src/kernel/index.ts';
 import { DEFAULT_COSTS } from '../../src/postgres/costs.ts';
 import { DEFAULT_LOAD, NO_LOAD } from '../../src/postgres/load-costs.ts';
-import { loadScenario } from '../../src/scenario/load.ts';
+import { loadScenario } from '../../src/run/load.ts';
+import { simulate } from '../../src/run/simulate.ts';
 import { formatProblem } from '../../src/scenario/problem.ts';
 import type { ProfileText } from '../../src/scenario/resolve/context.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
 
 const REST = `
 hosts: {box: {hardware: m}}

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { loadScenario } from '../../src/scenario/index.ts';
+import { loadScenario } from '../../src/run/index.ts';
 import { sampleOf } from '../helpers/exhaustive.ts';
 import { examples, load, minimal, problems, strays } from './support.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { loadScenario } from '../../src/scenario/index.ts';
+import { loadScenario } from '../../src/run/index.ts';
 import { load, minimal, problems, warnings } from './support.ts';
 
 const S = 1_000_000_000;

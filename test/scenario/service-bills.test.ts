@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { loadScenario } from '../../src/scenario/load.ts';
+import { loadScenario } from '../../src/run/load.ts';
+import { simulate } from '../../src/run/simulate.ts';
 import { formatProblem } from '../../src/scenario/problem.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
 
 /** Runs one client, so that each commit is a log write of its own, on data that fits in memory. */
 function run(storage: string, more = '', hardware = 'instance: r6g.xlarge') {

@@ -7,7 +7,7 @@ import { renderJson } from '../../src/report/json.ts';
 import type { Report } from '../../src/report/report.ts';
 import { plainStyle } from '../../src/report/style.ts';
 import { renderText } from '../../src/report/text.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
+import { simulate } from '../../src/run/simulate.ts';
 import { replayText } from '../../src/testing/replay.ts';
 import type { Found } from '../../src/testing/trial.ts';
 import { load, problems } from './support.ts';

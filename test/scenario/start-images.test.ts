@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { loadScenario } from '../../src/scenario/load.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
+import { loadScenario } from '../../src/run/load.ts';
+import { simulate } from '../../src/run/simulate.ts';
 
 function images(start: string, duration: string): number {
   const loaded = loadScenario(`

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { SECOND } from '../../src/kernel/index.ts';
-import { buildWorld } from '../../src/scenario/build/world.ts';
-import { loadScenario } from '../../src/scenario/load.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
+import { buildWorld } from '../../src/run/build/world.ts';
+import { loadScenario } from '../../src/run/load.ts';
+import { simulate } from '../../src/run/simulate.ts';
 
 function load(text: string) {
   const loaded = loadScenario(text);

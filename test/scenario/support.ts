@@ -1,10 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import {
-  formatProblem,
-  type Loaded,
-  type LoadOptions,
-  loadScenario,
-} from '../../src/scenario/index.ts';
+import { formatProblem, type Loaded, type LoadOptions, loadScenario } from '../../src/run/index.ts';
 
 const folder = new URL('./examples/', import.meta.url);
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { toDistribution } from '../../src/scenario/index.ts';
-import { naturalCompare } from '../../src/scenario/natural.ts';
+import { toDistribution } from '../../src/run/index.ts';
+import { naturalCompare } from '../../src/scenario/natural-order.ts';
 import { editDistance, nearest } from '../../src/scenario/suggest.ts';
 import {
   parseBandwidth,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { applySet, loadDocument, type Run } from '../../src/scenario/index.ts';
+import { applySet, loadDocument, type Run } from '../../src/run/index.ts';
 import { load, minimal, problems } from './support.ts';
 
 function runsOf(text: string): readonly Run[] {

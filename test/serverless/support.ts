@@ -1,6 +1,6 @@
 import type { RunResult } from '../../src/measure/result.ts';
-import { formatProblem, loadScenario } from '../../src/scenario/index.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
+import { formatProblem, loadScenario } from '../../src/run/index.ts';
+import { simulate } from '../../src/run/simulate.ts';
 
 export const NEON = { storage: { kind: 'neon' } };
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { RunResult } from '../../src/measure/result.ts';
-import { loadScenario } from '../../src/scenario/load.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
+import { loadScenario } from '../../src/run/load.ts';
+import { simulate } from '../../src/run/simulate.ts';
 import { always, invariants, scenarioUnderTest } from '../../src/testing/index.ts';
 
 /** Accounts 1 and 2 are on different workers. Each node has an asynchronous standby. */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { unbuilt } from '../../src/scenario/build/unbuilt.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
+import { unbuilt } from '../../src/run/build/unbuilt.ts';
+import { simulate } from '../../src/run/simulate.ts';
 import { shardOf } from '../../src/sharding/citus/hash.ts';
 import { nextMove } from '../../src/sharding/citus/rebalancer.ts';
 import { load, problems, warnings } from '../scenario/support.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import type { LoadOptions } from '../../src/scenario/index.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
+import type { LoadOptions } from '../../src/run/index.ts';
+import { simulate } from '../../src/run/simulate.ts';
 import { shippedPlans } from '../../src/sql/planner/cache.ts';
 import { load, minimal, problems, warnings } from '../scenario/support.ts';
 

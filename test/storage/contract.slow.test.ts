@@ -1,9 +1,9 @@
 /** What every storage back end guarantees. A kind joins the suite by being in the catalog. */
 import { describe, expect, test } from 'vitest';
-import { STORAGE_KINDS, storageKind } from '../../src/scenario/components/storage/catalog.ts';
-import { loadScenario, type Run } from '../../src/scenario/index.ts';
-import { strikable } from '../../src/scenario/reschedule.ts';
-import { simulate } from '../../src/scenario/simulate.ts';
+import { STORAGE_KINDS, storageKind } from '../../src/components/storage/catalog.ts';
+import { loadScenario, type Run } from '../../src/run/index.ts';
+import { strikable } from '../../src/run/reschedule.ts';
+import { simulate } from '../../src/run/simulate.ts';
 
 const SEPARATED = STORAGE_KINDS.filter(({ build }) => build).map(({ kind }) => kind);
 const STANDBY = { pg2: { zone: 'b', standby_of: 'pg1' } };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { PlainFault } from '../../src/scenario/reschedule.ts';
+import type { PlainFault } from '../../src/run/reschedule.ts';
 import type { Level } from '../../src/testing/exhaust.ts';
 import { type Hunt, scenarioUnderTest } from '../../src/testing/index.ts';
 import { conduct, type Search, type Trial, type Tried } from '../../src/testing/trial.ts';

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { STORE_NAMES } from '../../src/components/stores/catalog.ts';
 import * as pgherd from '../../src/index.ts';
 import { INVARIANTS } from '../../src/measure/invariants/catalog.ts';
-import { STORE_NAMES } from '../../src/scenario/components/stores/catalog.ts';
 import * as testing from '../../src/testing/index.ts';
 
 const GUIDE = readFileSync(new URL('../../docs/property-tests.md', import.meta.url), 'utf8');

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { PlainFault } from '../../src/scenario/reschedule.ts';
+import type { PlainFault } from '../../src/run/reschedule.ts';
 import { always, eventually, invariants, scenarioUnderTest } from '../../src/testing/index.ts';
 
 /** What differs between runs of the same pair of servers. */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { MINUTE, NEVER, SECOND, Simulation } from '../../src/kernel/index.ts';
-import { buildWorld } from '../../src/scenario/build/world.ts';
+import { buildWorld } from '../../src/run/build/world.ts';
 import {
   loadAt,
   loadVaries,
@@ -8,8 +8,8 @@ import {
   peakLoad,
   scheduleOf,
 } from '../../src/scenario/offered-load.ts';
-import { freezeLoad, scaleLoad } from '../../src/sizing/load.ts';
-import type { Changes } from '../../src/sizing/simulator.ts';
+import { freezeLoad, scaleLoad } from '../../src/studies/load.ts';
+import type { Changes } from '../../src/studies/simulator.ts';
 import { ArrivalTimes } from '../../src/workload/arrival-times.ts';
 import { DAY } from '../../src/workload/load-curve.ts';
 import { load, problems, warnings } from '../scenario/support.ts';

@@ -67,7 +67,7 @@ async function capacity(
   options: CapacityCommandOptions,
   io: Io,
 ): Promise<ExitStatus> {
-  const { findCapacity } = await import('../../sizing/capacity/capacity.ts');
+  const { findCapacity } = await import('../../studies/capacity/capacity.ts');
   const { renderCapacityText } = await import('../../report/capacity/text.ts');
   const { meetsSloToday } = await import('../../report/capacity/wording.ts');
   const { importGuesses } = await import('../import-guesses.ts');

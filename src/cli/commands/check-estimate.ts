@@ -18,8 +18,8 @@ const LONG_SECONDS = 60;
 const FAST_FROM_SECONDS = 1800;
 
 export async function estimateLines(runs: readonly Run[]): Promise<string[]> {
-  const { runSeconds } = await import('../../scenario/run-time.ts');
-  const { targetsOf } = await import('../../scenario/precision/targets.ts');
+  const { runSeconds } = await import('../../run/run-time.ts');
+  const { targetsOf } = await import('../../run/precision/targets.ts');
   // Before the trial, whose compilation on other threads would count as CPU time.
   const slower = slowdown();
   let seconds: number[];

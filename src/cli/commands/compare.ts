@@ -3,7 +3,7 @@ import type { RunResult } from '../../measure/result.ts';
 import { summarize } from '../../measure/summary.ts';
 import type { Report } from '../../report/report.ts';
 import { formatSeconds } from '../../report/units.ts';
-import type { Causes } from '../../scenario/outage-causes.ts';
+import type { Causes } from '../../run/causes/outages.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import { type ExportOptions, exportProblem } from '../exports.ts';
 import type { Io } from '../io.ts';

@@ -1,7 +1,7 @@
 import type { Outage, RunResult } from '../../measure/result.ts';
 import { begunPhases, lateLines, lengthOf, outageLines } from '../../report/autopsy.ts';
 import type { Style } from '../../report/style.ts';
-import type { Cause, Causes, Settings } from '../../scenario/outage-causes.ts';
+import type { Cause, Causes, Settings } from '../../run/causes/outages.ts';
 
 /** A period of write downtime that `pgherd explain` reports. */
 export interface Delay {

@@ -8,7 +8,7 @@ import { renderJson } from '../../report/json.ts';
 import type { Report } from '../../report/report.ts';
 import { renderText } from '../../report/text.ts';
 import { firstOfEach } from '../../report/verdicts.ts';
-import type { Causes } from '../../scenario/outage-causes.ts';
+import type { Causes } from '../../run/causes/outages.ts';
 import { formatProblem, problemText } from '../../scenario/problem.ts';
 import { nearest } from '../../scenario/suggest.ts';
 import { reportAssets } from '../assets.ts';

@@ -4,7 +4,7 @@ import { readFacts, type SettingFact } from '../../postgres/guc/settings.ts';
 /**
  * The control plane's health checks. Amazon publishes only total failover times, so these values
  * are chosen to detect a dead host after 12 to 17 s, or after 47 to 52 s for a Multi-AZ instance,
- * which has a different unreachable_threshold (scenario/components/managers/rds.ts).
+ * which has a different unreachable_threshold (components/managers/rds.ts).
  */
 export interface HealthCheckSettings {
   readonly health_check_interval: Nanoseconds;

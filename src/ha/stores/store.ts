@@ -1,4 +1,4 @@
-/** The interfaces common to all DCS types, which `scenario/components/stores/catalog.ts` lists. */
+/** The interfaces common to all DCS types, which `components/stores/catalog.ts` lists. */
 import type { Host } from '../../hardware/host.ts';
 import type { Network } from '../../hardware/network.ts';
 import type { Nanoseconds, ProcessGroup, Random } from '../../kernel/index.ts';

@@ -2,7 +2,7 @@
  * The servers of a cluster. A patroni.yml describes one member and a haproxy.cfg lists addresses,
  * so their readers only record hints, which `completeTopology` applies after all sources are read.
  */
-import type { StoreName } from '../../scenario/components/stores/catalog.ts';
+import type { StoreName } from '../../components/stores/catalog.ts';
 import { type Draft, type DraftMap, scenarioName } from '../draft.ts';
 import { counted, listOf } from '../notes.ts';
 

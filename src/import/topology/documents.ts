@@ -1,6 +1,6 @@
 /** Helpers for the readers of YAML files. No message quotes a value, which may be a password. */
 import { parseSetting, type SettingFact } from '../../postgres/guc/settings.ts';
-import { readYamlDocuments } from '../../scenario/yaml.ts';
+import { readYamlDocuments } from '../../scenario/document/yaml.ts';
 import { type Draft, type DraftMap, isMap } from '../draft.ts';
 import { listOf } from '../notes.ts';
 import { ImportError, positionAt, type SourceFile } from '../reader.ts';

@@ -1,4 +1,6 @@
 /** Reads `haproxy.cfg`: the proxy for the primary, and the health check of the one for replicas. */
+
+import { schema as haproxySchema } from '../../components/haproxy/section.ts';
 import { parseCheck } from '../../ha/patroni/rest.ts';
 import {
   isPrimaryCheck,
@@ -6,7 +8,6 @@ import {
   readServerOptions,
 } from '../../routing/haproxy-keywords.ts';
 import { HAPROXY_FLAGS, HAPROXY_OF_SERVERS } from '../../routing/haproxy-settings.ts';
-import { schema as haproxySchema } from '../../scenario/components/haproxy/section.ts';
 import type { Draft } from '../draft.ts';
 import { listOf } from '../notes.ts';
 import { ImportError, type Reader, type SourceFile } from '../reader.ts';

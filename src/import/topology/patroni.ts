@@ -1,11 +1,12 @@
 /** Reads a member's `patroni.yml`, or the dynamic configuration of `patronictl show-config`. */
+
+import type { StoreName } from '../../components/stores/catalog.ts';
 import {
   PATRONI_CLUSTER_WIDE,
   PATRONI_FACTS,
   PATRONI_RENAMED,
   WATCHDOG_FACTS,
 } from '../../ha/patroni-settings.ts';
-import type { StoreName } from '../../scenario/components/stores/catalog.ts';
 import { tags as tagsSchema } from '../../scenario/schema/machines.ts';
 import { type Draft, type DraftMap, isMap, scenarioName } from '../draft.ts';
 import { listOf } from '../notes.ts';

@@ -1,18 +1,18 @@
 /** Reads `pgbouncer.ini`. `completePoolers` places the pooler once the servers are known. */
 
-import { parseSetting } from '../../postgres/guc/settings.ts';
 import {
   plainValue,
   poolOf,
   usualDatabase,
   usualUser,
-} from '../../scenario/components/pgbouncer-ini/pool.ts';
+} from '../../components/pgbouncer-ini/pool.ts';
 import {
   type IniPosition,
   includeCandidates,
   PgbouncerIni,
-} from '../../scenario/components/pgbouncer-ini/syntax.ts';
-import { PGBOUNCER_FACTS } from '../../scenario/components/pgbouncer-settings.ts';
+} from '../../components/pgbouncer-ini/syntax.ts';
+import { PGBOUNCER_FACTS } from '../../components/pgbouncer-settings.ts';
+import { parseSetting } from '../../postgres/guc/settings.ts';
 import type { Draft, DraftMap } from '../draft.ts';
 import { listOf } from '../notes.ts';
 import { ImportError, positionAt, type Reader, type SourceFile } from '../reader.ts';

@@ -1,6 +1,6 @@
 /** The points and axes of a plot of latency against load. */
 import { scaleLinear, scaleLog } from 'd3-scale';
-import type { Probe, VariantCapacity } from '../../sizing/capacity/result.ts';
+import type { Probe, VariantCapacity } from '../../studies/capacity/result.ts';
 
 /** A probe that is further beyond the capacity than this would squeeze the curve. */
 const BEYOND = 1.25;

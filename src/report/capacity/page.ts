@@ -1,5 +1,5 @@
 /** Renders the result of a capacity search as a self-contained HTML page. */
-import type { CapacityReport, VariantCapacity } from '../../sizing/capacity/result.ts';
+import type { CapacityReport, VariantCapacity } from '../../studies/capacity/result.ts';
 import { capacityCharts } from '../charts/sections.ts';
 import { type Document, renderDocument, warningSection } from '../html/document.ts';
 import { html, type Markup } from '../html/markup.ts';

@@ -1,5 +1,5 @@
 /** Renders the result of a capacity search for a terminal. */
-import type { CapacityReport, VariantCapacity } from '../../sizing/capacity/result.ts';
+import type { CapacityReport, VariantCapacity } from '../../studies/capacity/result.ts';
 import { type Style, shorten, wrap } from '../style.ts';
 import { pointNames } from '../tables.ts';
 import { formatNumber, formatSeconds } from '../units.ts';

@@ -1,6 +1,6 @@
 /** The sentences and table cells that the text and HTML capacity reports share. */
 import { SATURATED } from '../../measure/busiest.ts';
-import type { CheckAtCapacity, Probe, VariantCapacity } from '../../sizing/capacity/result.ts';
+import type { CheckAtCapacity, Probe, VariantCapacity } from '../../studies/capacity/result.ts';
 import { confidenceNotes } from '../confidence.ts';
 import { formatNumber, formatSeconds, formatValue } from '../units.ts';
 import { sides } from '../verdicts.ts';

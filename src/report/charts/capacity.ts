@@ -1,5 +1,5 @@
 /** Latency and throughput against load, from the probes of a capacity search. */
-import type { CapacityReport, Probe, VariantCapacity } from '../../sizing/capacity/result.ts';
+import type { CapacityReport, Probe, VariantCapacity } from '../../studies/capacity/result.ts';
 import { curveOf } from '../capacity/curve.ts';
 import { pointNames } from '../tables.ts';
 import type { Unit } from '../units.ts';

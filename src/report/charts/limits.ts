@@ -1,4 +1,4 @@
-import { parseComparison } from '../../scenario/expression.ts';
+import { parseComparison } from '../../scenario/checks/expression.ts';
 import type { Chart } from './spec.ts';
 
 /** Returns a rule for each check that compares `metric` with a number. */

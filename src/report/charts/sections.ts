@@ -1,6 +1,6 @@
 /** The markup of the chart sections. `browser/main.ts` draws their embedded data. */
-import type { CapacityReport } from '../../sizing/capacity/result.ts';
-import type { Sizing } from '../../sizing/size/result.ts';
+import type { CapacityReport } from '../../studies/capacity/result.ts';
+import type { Sizing } from '../../studies/size/result.ts';
 import { html, Markup } from '../html/markup.ts';
 import type { Report } from '../report.ts';
 import { firstOfEach } from '../verdicts.ts';

@@ -1,5 +1,5 @@
 /** Latency, lost commits and downtime against cost, for the candidates that were simulated. */
-import type { SizedCandidate, Sizing } from '../../sizing/size/result.ts';
+import type { SizedCandidate, Sizing } from '../../studies/size/result.ts';
 import { reasonText } from '../sizing-figures.ts';
 import type { Unit } from '../units.ts';
 import { limitsOf } from './limits.ts';

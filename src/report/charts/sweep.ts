@@ -1,6 +1,6 @@
 /** The figures of a sweep, plotted against its parameter. */
 import type { RunResult, VariantSummary } from '../../measure/result.ts';
-import { valueText } from '../../scenario/sweep.ts';
+import { valueText } from '../../scenario/document/sweep.ts';
 import {
   parseBandwidth,
   parseCount,

@@ -1,6 +1,6 @@
 /** Observations that only the exports need. They are collected on request and change no run. */
 import type { RunResult } from '../../measure/result.ts';
-import type { World } from '../../scenario/build/world.ts';
+import type { World } from '../../run/build/world.ts';
 import { type ScrapedSeries, Scraper } from './scraper.ts';
 import { type StateSpan, StateSpans } from './state-spans.ts';
 import { type SampledTransaction, TransactionSampler } from './transaction-sampler.ts';

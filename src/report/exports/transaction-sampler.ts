@@ -6,7 +6,7 @@ import type { Executor } from '../../postgres/executor/executor.ts';
 import type { Statement } from '../../postgres/protocol/statement.ts';
 import type { StatementProbe } from '../../postgres/protocol/statement-meter.ts';
 import { textOf } from '../../postgres/protocol/statement-text.ts';
-import type { World } from '../../scenario/build/world.ts';
+import type { World } from '../../run/build/world.ts';
 import { FAILURES } from '../../workload/events.ts';
 
 /** The size of each of the two samples of slow transactions: by latency and by service time. */

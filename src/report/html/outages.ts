@@ -1,6 +1,6 @@
 /** Draws each outage as a bar of its phases, in time order. */
 import type { OutagePhase, RunResult } from '../../measure/result.ts';
-import type { Causes } from '../../scenario/outage-causes.ts';
+import type { Causes } from '../../run/causes/outages.ts';
 import { begunPhases, lengthOf, titleOf } from '../autopsy.ts';
 import type { Report } from '../report.ts';
 import { formatSeconds } from '../units.ts';

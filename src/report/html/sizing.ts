@@ -1,6 +1,6 @@
 /** Renders the result of `pgherd size` as one HTML page. */
-import type { Ladder } from '../../sizing/ladder/ladder.ts';
-import type { SizedCandidate, Sizing, Winner } from '../../sizing/size/result.ts';
+import type { Ladder } from '../../studies/ladder/ladder.ts';
+import type { SizedCandidate, Sizing, Winner } from '../../studies/size/result.ts';
 import { sizingCharts } from '../charts/sections.ts';
 import { ladderText } from '../ladder.ts';
 import {

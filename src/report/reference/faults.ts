@@ -1,4 +1,4 @@
-import { FAULTS } from '../../scenario/faults/catalog.ts';
+import { FAULTS } from '../../components/faults/catalog.ts';
 import { type Entry, type Listing, sentence } from './listing.ts';
 import { keyEntry, keysBelow, scenarioKeys } from './scenario-keys.ts';
 

@@ -1,8 +1,8 @@
 /** Lists the nodes of a scenario, one per client group, process and storage host. */
-import { COMPONENTS } from '../../scenario/components/catalog.ts';
-import { managerOf } from '../../scenario/components/managers/catalog.ts';
-import { kindOf } from '../../scenario/components/storage/catalog.ts';
-import { freeHostName } from '../../scenario/free-hosts.ts';
+import { COMPONENTS } from '../../components/catalog.ts';
+import { freeHostName } from '../../components/free-hosts.ts';
+import { managerOf } from '../../components/managers/catalog.ts';
+import { kindOf } from '../../components/storage/catalog.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { formatBytes, formatCount } from '../units.ts';
 import type { NodeKind, TopologyNode } from './model.ts';

@@ -1,9 +1,9 @@
 /** Derives a scenario's topology from its servers and the hooks of its components. */
-import { COMPONENTS } from '../../scenario/components/catalog.ts';
-import type { Endpoint, Link } from '../../scenario/components/component.ts';
-import { managerOf } from '../../scenario/components/managers/catalog.ts';
-import { kindOf } from '../../scenario/components/storage/catalog.ts';
-import { endpointsOf, namesIn } from '../../scenario/endpoints.ts';
+import { COMPONENTS } from '../../components/catalog.ts';
+import type { Endpoint, Link } from '../../components/component.ts';
+import { endpointsOf, namesIn } from '../../components/endpoints.ts';
+import { managerOf } from '../../components/managers/catalog.ts';
+import { kindOf } from '../../components/storage/catalog.ts';
 import type { ConnectTarget, Scenario } from '../../scenario/model.ts';
 import { firstPrimary } from '../../scenario/resolve/servers.ts';
 import { collapse } from './collapse.ts';

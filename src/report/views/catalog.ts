@@ -1,4 +1,4 @@
-import { COMPONENTS } from '../../scenario/components/catalog.ts';
+import { COMPONENTS } from '../../components/catalog.ts';
 import { pgStatActivity } from './activity.ts';
 import { pgStatIo } from './io.ts';
 import { pgLocks } from './locks.ts';

@@ -1,10 +1,11 @@
 /** Snapshots of a running simulation, formatted like the real system views and tools. */
+
+import type { Sheet } from '../../components/component.ts';
 import type { Nanoseconds } from '../../kernel/index.ts';
 import { formatLsn, type Lsn } from '../../postgres/lsn.ts';
 import { NO_XID, type Xid } from '../../postgres/procarray/ordered-xids.ts';
 import type { Instance } from '../../replication/instance.ts';
-import type { World } from '../../scenario/build/world.ts';
-import type { Sheet } from '../../scenario/components/component.ts';
+import type { World } from '../../run/build/world.ts';
 
 export type { Sheet };
 

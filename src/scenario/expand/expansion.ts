@@ -1,5 +1,11 @@
 import { produce } from 'immer';
-import { Locator, lineStartsOf, position, type ScenarioDocument, startsWith } from '../document.ts';
+import {
+  Locator,
+  lineStartsOf,
+  position,
+  type ScenarioDocument,
+  startsWith,
+} from '../document/document.ts';
 import { type Finding, type Path, type Problem, pathText } from '../problem.ts';
 import type { ResolveOptions } from '../resolve/context.ts';
 

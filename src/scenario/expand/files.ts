@@ -1,7 +1,8 @@
 /** Replaces `{file: PATH}` in the workload and the names of hardware profiles by their content. */
+
+import { readYaml } from '../document/yaml.ts';
 import type { Path } from '../problem.ts';
 import { profile } from '../schema/profile.ts';
-import { readYaml } from '../yaml.ts';
 import type { Expansion } from './expansion.ts';
 
 export function inlineFiles(expansion: Expansion): void {

@@ -1,6 +1,6 @@
-import { COMPONENTS } from '../components/catalog.ts';
-import { MANAGERS } from '../components/managers/catalog.ts';
-import type { ScenarioDocument } from '../document.ts';
+import { COMPONENTS } from '../../components/catalog.ts';
+import { MANAGERS } from '../../components/managers/catalog.ts';
+import type { ScenarioDocument } from '../document/document.ts';
 import type { ResolveOptions } from '../resolve/context.ts';
 import { Expansion } from './expansion.ts';
 import { inlineFiles } from './files.ts';

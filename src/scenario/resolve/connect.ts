@@ -1,5 +1,5 @@
-import { MANAGERS } from '../components/managers/catalog.ts';
-import { OFFERS, offerOf } from '../endpoints.ts';
+import { OFFERS, offerOf } from '../../components/endpoints.ts';
+import { MANAGERS } from '../../components/managers/catalog.ts';
 import type { ConnectTarget, LibpqTarget } from '../model.ts';
 import type { Path } from '../problem.ts';
 import type { ScenarioFile } from '../schema/root.ts';

@@ -1,5 +1,5 @@
 import type { Planned, PlanRequest } from '../../sql/compile/request.ts';
-import type { MetricScope } from '../metric-names.ts';
+import type { MetricScope } from '../checks/metric-names.ts';
 import { Findings, type Path } from '../problem.ts';
 import type { ScenarioFile } from '../schema/root.ts';
 import { nearest } from '../suggest.ts';

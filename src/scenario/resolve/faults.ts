@@ -1,8 +1,8 @@
+import { definitionOf, type Fault } from '../../components/faults/catalog.ts';
 import type { FaultStart } from '../../faults/fault.ts';
 import { type Nanoseconds, toSeconds } from '../../kernel/time.ts';
+import { leastOf, toDistribution } from '../duration-spec.ts';
 import { eventNames } from '../event-names.ts';
-import { definitionOf, type Fault } from '../faults/catalog.ts';
-import { leastOf, toDistribution } from '../law.ts';
 import type { Path } from '../problem.ts';
 import type { ScenarioFile } from '../schema/root.ts';
 import { nearest } from '../suggest.ts';

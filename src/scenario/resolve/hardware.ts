@@ -1,3 +1,4 @@
+import { managerIn } from '../../components/managers/catalog.ts';
 import type { DiskSpec } from '../../hardware/disk.ts';
 import {
   type DiskKind,
@@ -8,9 +9,8 @@ import {
 import { findInstance, type Instance, instanceNames } from '../../hardware/presets/instances.ts';
 import { rdsDiskKinds, stripedByRds } from '../../hardware/presets/rds-volumes.ts';
 import { type DiskOptions, diskSpec, volumeMonthlyPrice } from '../../hardware/presets/volume.ts';
-import { managerIn } from '../components/managers/catalog.ts';
 import type { Machine } from '../model.ts';
-import { naturalEntries } from '../natural.ts';
+import { naturalEntries } from '../natural-order.ts';
 import type { Path } from '../problem.ts';
 import type { ScenarioFile } from '../schema/root.ts';
 import { nearest } from '../suggest.ts';

@@ -1,5 +1,5 @@
 import type { HostSpec, Machine, Network } from '../model.ts';
-import { naturalCompare, naturalEntries } from '../natural.ts';
+import { naturalCompare, naturalEntries } from '../natural-order.ts';
 import type { Path } from '../problem.ts';
 import { type Context, namedZones, unknownName } from './context.ts';
 import { defaultMachine, machineFor } from './hardware.ts';

@@ -1,5 +1,5 @@
-import { managerIn } from '../components/managers/catalog.ts';
-import type { SettingValues } from '../components/managers/manager.ts';
+import { managerIn } from '../../components/managers/catalog.ts';
+import type { SettingValues } from '../../components/managers/manager.ts';
 import type { Path } from '../problem.ts';
 import type { Context } from './context.ts';
 

@@ -1,8 +1,8 @@
 import { regionNames, regionRoundTrip } from '../../hardware/presets/regions.ts';
 import { MICROSECOND, MILLISECOND } from '../../kernel/time.ts';
-import { constantDuration, type DurationSpec } from '../law.ts';
+import { constantDuration, type DurationSpec } from '../duration-spec.ts';
 import type { Network, NetworkPath, Zone } from '../model.ts';
-import { naturalCompare, naturalEntries } from '../natural.ts';
+import { naturalCompare, naturalEntries } from '../natural-order.ts';
 import { nearest } from '../suggest.ts';
 import type { Context } from './context.ts';
 

@@ -1,10 +1,10 @@
 /** Applies the default parameter group of a managed service to the servers that run in it. */
 
+import { managerIn } from '../../components/managers/catalog.ts';
 import { type ParameterGroup, rdsParameterGroup } from '../../hardware/presets/parameter-groups.ts';
 import { findSetting, parseSetting, type SettingValue } from '../../postgres/guc/settings.ts';
 import { isFormula, parseFormula } from '../../postgres/guc/settings-formula.ts';
 import { REQUIRED_PARAMETERS } from '../../replication/required-parameters.ts';
-import { managerIn } from '../components/managers/catalog.ts';
 import type { Machine, Server } from '../model.ts';
 import type { Context } from './context.ts';
 import type { Hosts } from './hosts.ts';

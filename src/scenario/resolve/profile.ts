@@ -4,12 +4,12 @@ import type { DiskOptions } from '../../hardware/presets/index.ts';
 import { type CostProfile, DEFAULT_COSTS, type StatementCost } from '../../postgres/costs.ts';
 import { DEFAULT_LOAD, type LoadCosts } from '../../postgres/load-costs.ts';
 import type { MeasuredVerb } from '../../postgres/protocol/statement.ts';
-import { lineStartsOf, position } from '../document.ts';
-import { findingsOf } from '../issues.ts';
+import { lineStartsOf, position } from '../document/document.ts';
+import { readYaml } from '../document/yaml.ts';
 import { type Path, pathText } from '../problem.ts';
 import type { Profile } from '../profile-model.ts';
+import { findingsOf } from '../schema/issues.ts';
 import { profile as profileSchema } from '../schema/profile.ts';
-import { readYaml } from '../yaml.ts';
 import type { Context } from './context.ts';
 
 type ProfileFile = z.output<typeof profileSchema>;

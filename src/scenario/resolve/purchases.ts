@@ -1,9 +1,9 @@
 /** Warns of hardware that no provider sells. Such hardware is simulated as written. */
 
+import { managerIn } from '../../components/managers/catalog.ts';
 import type { DiskKind, VolumeSize } from '../../hardware/presets/disks.ts';
 import { findInstance, type Instance } from '../../hardware/presets/instances.ts';
 import { brokenRdsRules, rdsDiskKinds } from '../../hardware/presets/rds-volumes.ts';
-import { managerIn } from '../components/managers/catalog.ts';
 import type { Path } from '../problem.ts';
 import type { Context } from './context.ts';
 

@@ -1,9 +1,16 @@
+import { COMPONENTS, resolveComponents } from '../../components/catalog.ts';
+import { managerIn } from '../../components/managers/catalog.ts';
 import { NEVER, SECOND } from '../../kernel/time.ts';
 import { type ArchiveTarget, ORDINARY_ARCHIVE } from '../../postgres/wal/archive.ts';
 import { REREAD } from '../../workload/reread.ts';
-import { COMPONENTS, resolveComponents } from '../components/catalog.ts';
-import { managerIn } from '../components/managers/catalog.ts';
-import type { MetricScope } from '../metric-names.ts';
+import type { MetricScope } from '../checks/metric-names.ts';
+import {
+  resolveAlerts,
+  resolveClaims,
+  resolveComparisons,
+  resolveHunt,
+  resolveInvariants,
+} from '../checks/resolve.ts';
 import type { Scenario } from '../model.ts';
 import type { ScenarioFile } from '../schema/root.ts';
 import { Targets } from './connect.ts';
@@ -12,20 +19,13 @@ import { resolveFaults } from './faults.ts';
 import { resolveHardware } from './hardware.ts';
 import { Hosts } from './hosts.ts';
 import { checkIntervals } from './intervals.ts';
-import {
-  resolveAlerts,
-  resolveClaims,
-  resolveComparisons,
-  resolveHunt,
-  resolveInvariants,
-} from './judgement.ts';
 import { withUnmanaged } from './managed-cluster.ts';
 import { resolveNetwork } from './network.ts';
 import { withParameterGroups } from './parameter-groups.ts';
 import { resolveServers } from './servers.ts';
 import { withStorage } from './storage.ts';
 import type { Named } from './targets.ts';
-import { resolveWorkload } from './workload.ts';
+import { resolveWorkload } from './workload/workload.ts';
 
 const DURATION = 60 * SECOND;
 

@@ -1,3 +1,4 @@
+import { managerIn } from '../../components/managers/catalog.ts';
 import type { PatroniTags } from '../../ha/patroni-settings.ts';
 import { SECOND } from '../../kernel/time.ts';
 import {
@@ -10,9 +11,8 @@ import {
 } from '../../postgres/guc/settings.ts';
 import type { SemiSyncSettings } from '../../replication/semi-sync.ts';
 import { parseStandbyNames } from '../../replication/standby-names.ts';
-import { managerIn } from '../components/managers/catalog.ts';
 import type { Network, Server } from '../model.ts';
-import { naturalCompare, naturalEntries } from '../natural.ts';
+import { naturalCompare, naturalEntries } from '../natural-order.ts';
 import type { Path } from '../problem.ts';
 import type { ScenarioFile } from '../schema/root.ts';
 import { type Context, unknownName } from './context.ts';

@@ -1,6 +1,7 @@
 /** Gives each server its storage, and the settings that this storage imposes. */
+
+import { STORAGE_KINDS, storageKind } from '../../components/storage/catalog.ts';
 import { findSetting } from '../../postgres/guc/settings.ts';
-import { STORAGE_KINDS, storageKind } from '../components/storage/catalog.ts';
 import type { Server, Storage } from '../model.ts';
 import type { Path } from '../problem.ts';
 import type { Context } from './context.ts';

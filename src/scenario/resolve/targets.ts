@@ -1,7 +1,7 @@
+import { type ComponentFields, daemonsOf } from '../../components/catalog.ts';
+import type { DaemonSpec } from '../../components/component.ts';
+import { agentTarget, managerOf } from '../../components/managers/catalog.ts';
 import type { FaultTarget } from '../../faults/fault.ts';
-import { type ComponentFields, daemonsOf } from '../components/catalog.ts';
-import type { DaemonSpec } from '../components/component.ts';
-import { agentTarget, managerOf } from '../components/managers/catalog.ts';
 import type { Scenario } from '../model.ts';
 import type { Path } from '../problem.ts';
 import { type Context, unknownName } from './context.ts';

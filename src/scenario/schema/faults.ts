@@ -1,7 +1,12 @@
 /** The `faults` and `hunt` sections. */
 import { z } from 'zod';
-import { type Definitions, FAULT_NAMES, FAULTS, type FaultKind } from '../faults/catalog.ts';
-import { targetNames } from '../faults/definition.ts';
+import {
+  type Definitions,
+  FAULT_NAMES,
+  FAULTS,
+  type FaultKind,
+} from '../../components/faults/catalog.ts';
+import { targetNames } from '../../components/faults/definition.ts';
 import { count, duration, law, optional, refuse, section, text, withCandidates } from './values.ts';
 
 const optionalKinds = Object.fromEntries(

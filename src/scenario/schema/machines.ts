@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { STORAGE_SCHEMA } from '../components/storage/catalog.ts';
+import { STORAGE_SCHEMA } from '../../components/storage/catalog.ts';
 import { profile } from './profile.ts';
 import {
   amount,

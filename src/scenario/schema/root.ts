@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { SECTIONS } from '../components/catalog.ts';
+import { SECTIONS } from '../../components/catalog.ts';
 import { faults, hunt } from './faults.ts';
 import {
   archive,

@@ -5,7 +5,7 @@ import {
   type SettingFact,
   type SettingValue,
 } from '../../postgres/guc/settings.ts';
-import type { DurationSpec } from '../law.ts';
+import type { DurationSpec } from '../duration-spec.ts';
 import {
   type Parsed,
   parseBandwidth,

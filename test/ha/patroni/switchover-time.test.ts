@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { formatProblem, loadScenario } from '../../../src/index.ts';
 import { MILLISECOND } from '../../../src/kernel/index.ts';
 import { SERVER_STATES } from '../../../src/postgres/events.ts';
-import { buildWorld } from '../../../src/scenario/build/world.ts';
+import { buildWorld } from '../../../src/run/build/world.ts';
 
 /** By the logs, from "received fast shutdown request" to the successor's "ready to accept". */
 const MEASURED_MILLISECONDS = [

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { publishedTags } from '../../../src/components/managers/patroni/build.ts';
 import { decide } from '../../../src/ha/patroni/decide.ts';
 import { failoverCandidates, isFailoverPossible } from '../../../src/ha/patroni/failover.ts';
 import { syncSlots, wantedSlots } from '../../../src/ha/patroni/member-slots.ts';
@@ -6,7 +7,6 @@ import { restStatus } from '../../../src/ha/patroni/rest.ts';
 import { beforePromotion } from '../../../src/ha/patroni/synchronous.ts';
 import { behaviourOf, type CHANGES } from '../../../src/ha/patroni/versions.ts';
 import { loadScenario } from '../../../src/index.ts';
-import { publishedTags } from '../../../src/scenario/components/managers/patroni/build.ts';
 import { World } from '../../helpers/world.ts';
 import { Stage } from '../stores/stage.ts';
 import {

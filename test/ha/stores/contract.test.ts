@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { STORE_NAMES } from '../../../src/components/stores/catalog.ts';
 import { MILLISECOND, SECOND } from '../../../src/kernel/index.ts';
-import { STORE_NAMES } from '../../../src/scenario/components/stores/catalog.ts';
 import { AGENTS, Stage } from './stage.ts';
 
 /** The contract that Patroni relies on (dcs/__init__.py:AbstractDCS), tested on every DCS. */

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { storeKind } from '../../../src/components/stores/catalog.ts';
 import type { StoreNode } from '../../../src/ha/stores/node.ts';
 import { MILLISECOND, type Nanoseconds, SECOND } from '../../../src/kernel/index.ts';
-import { storeKind } from '../../../src/scenario/components/stores/catalog.ts';
 import { withDefaults } from '../../../src/scenario/resolve/tool-settings.ts';
 import { Stage } from './stage.ts';
 

@@ -1,3 +1,4 @@
+import { type StoreName, storeKind } from '../../../src/components/stores/catalog.ts';
 import { HaEvents } from '../../../src/ha/events.ts';
 import type { Dcs, Waiting } from '../../../src/ha/patroni/dcs/dcs.ts';
 import { Interpreter } from '../../../src/ha/patroni/interpreter.ts';
@@ -6,7 +7,6 @@ import { behaviourOf } from '../../../src/ha/patroni/versions.ts';
 import { PATRONI_FACTS, type PatroniSettings } from '../../../src/ha/patroni-settings.ts';
 import type { Store } from '../../../src/ha/stores/store.ts';
 import type { Nanoseconds } from '../../../src/kernel/index.ts';
-import { type StoreName, storeKind } from '../../../src/scenario/components/stores/catalog.ts';
 import { withDefaults } from '../../../src/scenario/resolve/tool-settings.ts';
 import { World } from '../../helpers/world.ts';
 

@@ -5,9 +5,9 @@ import { OperationHistory } from '../../../src/measure/history/history.ts';
 import type { Observed } from '../../../src/measure/observed.ts';
 import type { RunResult } from '../../../src/measure/result.ts';
 import type { Instance } from '../../../src/replication/instance.ts';
-import { buildWorld } from '../../../src/scenario/build/world.ts';
-import { loadScenario, type Run } from '../../../src/scenario/index.ts';
-import { simulate } from '../../../src/scenario/simulate.ts';
+import { buildWorld } from '../../../src/run/build/world.ts';
+import { loadScenario, type Run } from '../../../src/run/index.ts';
+import { simulate } from '../../../src/run/simulate.ts';
 import { Stage } from '../stage.ts';
 
 /** Half of the writers wait for the standby, half do not; readers look at four rows at once. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { loadScenario } from '../../../src/scenario/index.ts';
-import { simulate } from '../../../src/scenario/simulate.ts';
+import { loadScenario } from '../../../src/run/index.ts';
+import { simulate } from '../../../src/run/simulate.ts';
 
 /** One client updates the same row all the time; another may hold a snapshot meanwhile. */
 const TEXT = `

@@ -6,9 +6,9 @@ import { pageOf } from '../../../src/postgres/buffers/page.ts';
 import { NOT_SAMPLED, PageSample } from '../../../src/postgres/buffers/sampling.ts';
 import { sampleLines } from '../../../src/report/story.ts';
 import { plainStyle } from '../../../src/report/style.ts';
-import { buildWorld } from '../../../src/scenario/build/world.ts';
-import { loadScenario } from '../../../src/scenario/index.ts';
-import { simulate } from '../../../src/scenario/simulate.ts';
+import { buildWorld } from '../../../src/run/build/world.ts';
+import { loadScenario } from '../../../src/run/index.ts';
+import { simulate } from '../../../src/run/simulate.ts';
 import { EXHAUSTIVE } from '../../helpers/exhaustive.ts';
 import { sweptPool } from '../buffers/sweep.ts';
 

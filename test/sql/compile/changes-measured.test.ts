@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { SECOND } from '../../../src/kernel/index.ts';
 import type { Instance } from '../../../src/replication/instance.ts';
-import { buildWorld } from '../../../src/scenario/build/world.ts';
-import { formatProblem, loadScenario } from '../../../src/scenario/index.ts';
+import { buildWorld } from '../../../src/run/build/world.ts';
+import { formatProblem, loadScenario } from '../../../src/run/index.ts';
 import type { PlanNode } from '../../../src/sql/compile/plan.ts';
 import type { Catalog } from '../../../src/sql/compile/tables/catalog.ts';
 import { answer, column, index, node, table } from './fixtures.ts';

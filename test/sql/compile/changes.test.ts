@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { SECOND } from '../../../src/kernel/index.ts';
 import type { Instance } from '../../../src/replication/instance.ts';
-import { buildWorld } from '../../../src/scenario/build/world.ts';
-import { formatProblem, loadScenario } from '../../../src/scenario/index.ts';
-import { simulate } from '../../../src/scenario/simulate.ts';
+import { buildWorld } from '../../../src/run/build/world.ts';
+import { formatProblem, loadScenario } from '../../../src/run/index.ts';
+import { simulate } from '../../../src/run/simulate.ts';
 import type { PlanNode } from '../../../src/sql/compile/plan.ts';
 import { answer, FACTS, ITEMS, node, onItems } from './fixtures.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { formatProblem, loadScenario } from '../../../src/scenario/index.ts';
-import { simulate } from '../../../src/scenario/simulate.ts';
+import { formatProblem, loadScenario } from '../../../src/run/index.ts';
+import { simulate } from '../../../src/run/simulate.ts';
 import { answer, FACTS, node, onItems } from './fixtures.ts';
 
 /** Inserts rows into a small table, then has a client look some up by key. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { formatProblem, loadScenario } from '../../../src/scenario/index.ts';
+import { formatProblem, loadScenario } from '../../../src/run/index.ts';
 import { type Played, play, textOf } from '../../helpers/planned.ts';
 import { planningServer } from '../../helpers/planning-server.ts';
 

@@ -1,6 +1,6 @@
 /** Names in statistics, what is derived from a schema, warnings, and scans that skip. */
 import { describe, expect, test } from 'vitest';
-import { formatProblem, loadScenario } from '../../../src/scenario/index.ts';
+import { formatProblem, loadScenario } from '../../../src/run/index.ts';
 import type { PlanRequest } from '../../../src/sql/compile/request.ts';
 import { ask } from '../../../src/sql/planner/ask.ts';
 import { type Played, play, textOf } from '../../helpers/planned.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { modelWith } from '../../../src/cli/pgherd.ts';
-import { formatProblem, loadScenario } from '../../../src/scenario/index.ts';
+import { formatProblem, loadScenario } from '../../../src/run/index.ts';
 import type { PlanRequest } from '../../../src/sql/compile/request.ts';
 import { ask } from '../../../src/sql/planner/ask.ts';
 import {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { loadScenario } from '../../../src/scenario/index.ts';
+import { loadScenario } from '../../../src/run/index.ts';
 import { nodesOf } from '../../../src/sql/compile/plan.ts';
 import type { PlanRequest } from '../../../src/sql/compile/request.ts';
 import { ask } from '../../../src/sql/planner/ask.ts';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, test, vi } from 'vitest';
 import { filesBeside, loadScenarioFile, plansFor } from '../../../src/plans.ts';
-import { formatProblem, type Loaded, loadScenario } from '../../../src/scenario/index.ts';
+import { formatProblem, type Loaded, loadScenario } from '../../../src/run/index.ts';
 import { planningServer } from '../../helpers/planning-server.ts';
 
 const server = planningServer();

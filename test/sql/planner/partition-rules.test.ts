@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { formatProblem, loadScenario } from '../../../src/scenario/index.ts';
+import { formatProblem, loadScenario } from '../../../src/run/index.ts';
 import type { Planned, PlanRequest } from '../../../src/sql/compile/request.ts';
 import { ask } from '../../../src/sql/planner/ask.ts';
 import { planningServer } from '../../helpers/planning-server.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { loadScenario } from '../../../src/scenario/index.ts';
-import { simulate } from '../../../src/scenario/simulate.ts';
+import { loadScenario } from '../../../src/run/index.ts';
+import { simulate } from '../../../src/run/simulate.ts';
 import type { Planned, PlanRequest } from '../../../src/sql/compile/request.ts';
 import { ask } from '../../../src/sql/planner/ask.ts';
 import { planningServer } from '../../helpers/planning-server.ts';

@@ -1,7 +1,7 @@
 import { SECOND } from '../../../src/kernel/index.ts';
 import type { Instance } from '../../../src/replication/instance.ts';
-import { buildWorld } from '../../../src/scenario/build/world.ts';
-import { formatProblem, loadScenario } from '../../../src/scenario/index.ts';
+import { buildWorld } from '../../../src/run/build/world.ts';
+import { formatProblem, loadScenario } from '../../../src/run/index.ts';
 import type { PlanAnswer } from '../../../src/sql/compile/request.ts';
 import { FAILURES } from '../../../src/workload/events.ts';
 

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../../src/kernel/index.ts';
 import type { Statement } from '../../../src/postgres/protocol/statement.ts';
-import { formatProblem, loadScenario } from '../../../src/scenario/index.ts';
+import { formatProblem, loadScenario } from '../../../src/run/index.ts';
 import { parseScript } from '../../../src/sql/script/parse.ts';
 import { sqlScript } from '../../../src/sql/script/script.ts';
 import type { Step } from '../../../src/workload/script.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { MILLISECOND } from '../../../src/kernel/index.ts';
 import { WAIT_EVENTS } from '../../../src/postgres/waits.ts';
-import { simulate } from '../../../src/scenario/simulate.ts';
+import { simulate } from '../../../src/run/simulate.ts';
 import { permute } from '../../../src/sql/script/pgbench/permute.ts';
 import { answer, FACTS, node, onItems } from '../compile/fixtures.ts';
 import { loadScript, runScript, WRITE } from './fixtures.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Keys } from '../../../src/postgres/protocol/statement.ts';
-import { tablesOf, unbuiltScripts } from '../../../src/scenario/build/scripts.ts';
-import { loadScenario } from '../../../src/scenario/load.ts';
+import { loadScenario } from '../../../src/run/load.ts';
+import { tablesOf, unbuiltScripts } from '../../../src/scenario/scripts.ts';
 import { shardedText, statementsOf, tasksOf } from './sharded.ts';
 
 const distribute = {

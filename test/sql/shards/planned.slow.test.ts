@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { blocksIn } from '../../../src/postgres/heap/slice.ts';
-import { unbuiltScripts } from '../../../src/scenario/build/scripts.ts';
-import { formatProblem, loadScenario } from '../../../src/scenario/index.ts';
-import { scriptWarnings } from '../../../src/scenario/lint-scripts.ts';
+import { formatProblem, loadScenario } from '../../../src/run/index.ts';
+import { scriptWarnings } from '../../../src/scenario/lint/scripts.ts';
+import { unbuiltScripts } from '../../../src/scenario/scripts.ts';
 import type { PlanRequest } from '../../../src/sql/compile/request.ts';
 import { ask } from '../../../src/sql/planner/ask.ts';
 import { planningServer } from '../../helpers/planning-server.ts';

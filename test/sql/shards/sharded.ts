@@ -1,7 +1,7 @@
 import { Random } from '../../../src/kernel/index.ts';
 import type { Statement } from '../../../src/postgres/protocol/statement.ts';
-import { buildScripts } from '../../../src/scenario/build/scripts.ts';
 import type { Scenario } from '../../../src/scenario/model.ts';
+import { buildScripts } from '../../../src/scenario/scripts.ts';
 
 export const SHARDS = 8;
 

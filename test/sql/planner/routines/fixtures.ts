@@ -3,8 +3,8 @@
 import { SECOND } from '../../../../src/kernel/index.ts';
 import { partsOfRowId } from '../../../../src/postgres/locking/row-locks.ts';
 import type { Instance } from '../../../../src/replication/instance.ts';
-import { buildWorld } from '../../../../src/scenario/build/world.ts';
-import { formatProblem, loadScenario } from '../../../../src/scenario/index.ts';
+import { buildWorld } from '../../../../src/run/build/world.ts';
+import { formatProblem, loadScenario } from '../../../../src/run/index.ts';
 import { answerSchema, type PlanRequest } from '../../../../src/sql/compile/request.ts';
 import { ask } from '../../../../src/sql/planner/ask.ts';
 import type { PlanningServer } from '../../../../src/sql/planner/pglite.ts';

@@ -1,6 +1,6 @@
 /** A scenario on the shop of schema.sql, for any statements. */
 import { readFileSync } from 'node:fs';
-import { loadScenario } from '../../../../src/scenario/index.ts';
+import { loadScenario } from '../../../../src/run/index.ts';
 import type { Planned, PlanRequest } from '../../../../src/sql/compile/request.ts';
 import { ask } from '../../../../src/sql/planner/ask.ts';
 import type { PlanningServer } from '../../../../src/sql/planner/pglite.ts';

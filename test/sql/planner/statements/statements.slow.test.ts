@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { analyzed } from '../../../../src/scenario/analyze.ts';
-import { loadScenario } from '../../../../src/scenario/index.ts';
-import { simulate } from '../../../../src/scenario/simulate.ts';
+import { analyzed } from '../../../../src/run/analyze.ts';
+import { loadScenario } from '../../../../src/run/index.ts';
+import { simulate } from '../../../../src/run/simulate.ts';
 import { planningServer } from '../../../helpers/planning-server.ts';
 import { APPLICATION_STATEMENTS, loadPlanned, loadScript } from './shop.ts';
 

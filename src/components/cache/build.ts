@@ -1,0 +1,132 @@
+/** Builds the caches, their daemons and the clients' access to them. */
+import { Cache } from '../../caching/cache.ts';
+import { CacheClient } from '../../caching/client.ts';
+import { Flusher } from '../../caching/flusher.ts';
+import type { CachedTables } from '../../caching/keys.ts';
+import { Listener } from '../../caching/listener.ts';
+import type { Program } from '../../faults/world.ts';
+import type { Host } from '../../hardware/host.ts';
+import { toSeconds } from '../../kernel/time.ts';
+import { cacheFamily } from '../../measure/metrics/caches.ts';
+import type { Table } from '../../postgres/heap/relation.ts';
+import { rowId } from '../../postgres/locking/row-locks.ts';
+import type { Scenario } from '../../scenario/model.ts';
+import type { Built, Sheet, Site } from '../component.ts';
+import { freeHostName } from '../free-hosts.ts';
+import { firstCluster, killable } from '../helpers.ts';
+import type { CacheSpec } from './section.ts';
+import { cacheOf, holds } from './users.ts';
+
+export const INFO_REPLICATION = 'INFO replication';
+
+/** An assumed size for the key and Redis's bookkeeping. */
+const ENTRY_OVERHEAD = 64;
+const PAGE_BYTES = 8192;
+
+export function build(site: Site, scenario: Scenario): Built {
+  if (scenario.caches.size === 0) return {};
+  const { primary, members } = firstCluster(site, scenario);
+  const tables = () => primary.server.storage.tables;
+  const daemons = new Map<string, Program>();
+  const caches = new Map<string, Cache>();
+  for (const spec of scenario.caches.values()) {
+    const cache = start(site, spec, daemons);
+    caches.set(spec.name, cache);
+    if (spec.settings.invalidate !== 'notify') continue;
+    for (const { definition } of tables().filter((table) => holds(spec, table.definition))) {
+      for (const { server } of members) server.notifications.addTrigger(definition.relation);
+    }
+  }
+  const all = [...caches.values()];
+  const mesh = all.filter(({ settings }) => settings.invalidate === 'mesh');
+  for (const cache of mesh) cache.peers = mesh.filter((peer) => peer !== cache);
+  const users = [...scenario.workload.clients.values()].flatMap((group) => {
+    const spec = cacheOf(scenario, group);
+    if (spec === undefined) return [];
+    const cached = cachedTables(spec, tables);
+    const client = (host: Host, session: number) =>
+      new CacheClient(caches.get(spec.name)!, cached, host, session);
+    return [[group.name, client] as const];
+  });
+  const notified = () =>
+    members.reduce((sum, { server }) => sum + server.notifications.committed, 0);
+  return {
+    caches: new Map(users),
+    daemons,
+    measured: [cacheFamily.of({ caches: all, notified })],
+    observed: { deferredWrites: () => all.flatMap(({ deferred }) => deferred) },
+    views: new Map([[INFO_REPLICATION, () => all.flatMap(replicationInfo)]]),
+  };
+}
+
+/** Starts a cache and adds its processes to `daemons`. */
+function start(site: Site, spec: CacheSpec, daemons: Map<string, Program>): Cache {
+  const { name, settings, sharesHost } = spec;
+  const hosts = spec.hosts.map((each) => site.hosts.get(each)!);
+  const cache = new Cache(site.network, { name, settings, hosts, sharesHost });
+  const [first, replica] = cache.nodes;
+  daemons.set(`cache.${name}`, { ...killable(first!), isDown: () => !first!.isRunning });
+  if (replica) {
+    const isDown = () => !replica.isRunning;
+    daemons.set(`cache.${name}.replica`, { ...killable(replica), isDown });
+  }
+  const connection = () => site.connectionTo(spec.connect);
+  for (const part of workersOf(spec)) {
+    const Worker = part === 'listener' ? Listener : Flusher;
+    const worker = new Worker(cache, part, site.hosts.get(workerHost(spec))!, connection);
+    worker.start();
+    daemons.set(`cache.${name}.${part}`, killable(worker));
+  }
+  return cache;
+}
+
+export function workersOf({ settings }: CacheSpec): ('listener' | 'flusher')[] {
+  return [
+    ...(settings.invalidate === 'notify' ? (['listener'] as const) : []),
+    ...(settings.pattern === 'write-behind' ? (['flusher'] as const) : []),
+  ];
+}
+
+/** The workers are part of the application, so they outlive the cache's host. */
+export function workerHost({ zone }: CacheSpec): string {
+  return freeHostName('cache-workers', zone);
+}
+
+function cachedTables(spec: CacheSpec, tables: () => readonly Table[]): CachedTables {
+  return {
+    has: ({ index }) => holds(spec, tables()[index]!.definition),
+    rowId: ({ index }, key) => rowId(tables()[index]!.definition.relation, key),
+    entryBytes: ({ index }) =>
+      spec.entryBytes ??
+      ENTRY_OVERHEAD + Math.round(PAGE_BYTES / tables()[index]!.heap.rowsPerPage),
+  };
+}
+
+/** Returns the fields of Redis's `INFO replication` that the model has, for each process. */
+function replicationInfo({ name, nodes, primary, link, sim }: Cache): Sheet[] {
+  const downSince = link?.downSince ?? null;
+  return nodes.map((node) => {
+    const title = `cache ${name} on ${node.host.name}`;
+    if (!node.isRunning) return { title, rows: [['error'], ['Connection refused']] };
+    const isConnected = link !== null && downSince === null;
+    const ofPrimary = {
+      role: 'master',
+      connected_slaves: isConnected ? 1 : 0,
+      ...(isConnected && {
+        slave0: `ip=${link.replica.host.name},state=online,offset=${link.replica.offset}`,
+      }),
+      master_repl_offset: node.offset,
+    };
+    const ofReplica = {
+      role: 'slave',
+      master_host: primary.host.name,
+      master_link_status: isConnected ? 'up' : 'down',
+      slave_repl_offset: node.offset,
+      ...(downSince !== null && {
+        master_link_down_since_seconds: Math.floor(toSeconds(sim.now - downSince)),
+      }),
+    };
+    const fields = Object.entries(node === primary ? ofPrimary : ofReplica);
+    return { title, rows: [['field', 'value'], ...fields.map((pair) => pair.map(String))] };
+  });
+}

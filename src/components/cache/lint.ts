@@ -1,0 +1,114 @@
+/** Warns about the statements and keys that a cache ignores. */
+import {
+  changedKeys,
+  changesExistingRows,
+  readsTables,
+  whyUncacheable,
+} from '../../caching/keys.ts';
+import { Random } from '../../kernel/index.ts';
+import { endsBlock } from '../../postgres/executor/statement-rows.ts';
+import type { Statement } from '../../postgres/protocol/statement.ts';
+import type { Scenario } from '../../scenario/model.ts';
+import type { Finding } from '../../scenario/problem.ts';
+import type { ScenarioFile } from '../../scenario/schema/root.ts';
+import { buildScripts, readScripts, tablesOf } from '../../scenario/scripts.ts';
+import type { Script } from '../../workload/script.ts';
+import { workersOf } from './build.ts';
+import type { CacheSpec } from './section.ts';
+import { cacheOf, holds } from './users.ts';
+
+/** How often a script is run on trial, so that its branches are taken. */
+const TRIALS = 20;
+
+const isPlanned = ({ workload }: Scenario) => workload.schema === null || workload.plans !== null;
+
+function tablesIn(scenario: Scenario) {
+  return tablesOf(scenario, [...scenario.servers.values()][0]!);
+}
+
+export function refusals(scenario: Scenario): Finding[] {
+  return [...scenario.caches.values()].flatMap((spec) => {
+    const findings: Finding[] = [];
+    if (workersOf(spec).length > 0 && spec.connect.kind === 'routing') {
+      const why = 'must be a server, a proxy or a pooler, not a route of the application';
+      findings.push({ path: ['cache', spec.name, 'connect'], why });
+    }
+    if (spec.tables === null || !isPlanned(scenario)) return findings;
+    const names = new Set(tablesIn(scenario).flatMap(({ name, parent }) => [name, parent ?? name]));
+    for (const table of spec.tables.filter((each) => !names.has(each))) {
+      const why = `${table} is not a table; expected one of ${[...names].slice(0, 8).join(', ')}`;
+      findings.push({ path: ['cache', spec.name, 'tables'], why });
+    }
+    return findings;
+  });
+}
+
+export function lint(scenario: Scenario, file: ScenarioFile): Finding[] {
+  if (scenario.caches.size === 0) return [];
+  const scripts = isPlanned(scenario) ? buildScripts(scenario) : new Map<string, Script>();
+  const parsed = readScripts(scenario);
+  const groups = [...scenario.workload.clients.values()];
+  return [...scenario.caches.values()].flatMap((spec) => {
+    const path = ['cache', spec.name];
+    const users = groups.filter((group) => cacheOf(scenario, group) === spec);
+    const used = new Set(users.flatMap(({ run }) => run.map(({ transaction }) => transaction)));
+    const notes = [...used].flatMap((name) => {
+      const script = scripts.get(name);
+      if (script === undefined || parsed.get(name)?.ok === false) return [];
+      return [...omissions(scenario, spec, script)].map((why) => `transaction ${name}: ${why}`);
+    });
+    if (users.length === 0) notes.push('no client group uses it; list one under `clients`');
+    if (users.some(({ reread }) => reread > 0)) {
+      notes.push('`reread` bypasses the cache; cache.stale_reads counts the stale hits');
+    }
+    if (file.cache?.[spec.name]?.flush_interval && spec.settings.pattern !== 'write-behind') {
+      notes.push('flush_interval has no effect without pattern: write-behind');
+    }
+    return notes.map((why) => ({ path, why, atKey: true }));
+  });
+}
+
+/** Returns what the cache leaves to Postgres in a script, as sentences. */
+function omissions(scenario: Scenario, spec: CacheSpec, script: Script): Set<string> {
+  const tables = tablesIn(scenario);
+  const { pattern, invalidate } = spec.settings;
+  const found = new Set<string>();
+  for (const { statement, inBlock, isBatched } of trialStatements(script)) {
+    const { relation, verb } = statement;
+    const table = relation && tables[relation.index];
+    if (table && !holds(spec, table)) continue;
+    const subject = `${verb.toUpperCase()}${table ? ` on ${table.parent ?? table.name}` : ''}`;
+    const why = isBatched ? 'is part of a pipeline' : whyUncacheable(statement, inBlock);
+    if (readsTables(statement) && why) found.add(`${subject} is not cached because it ${why}`);
+    if (!changesExistingRows(statement)) continue;
+    if (pattern === 'write-behind' && verb === 'update' && why) {
+      found.add(`${subject} goes straight to Postgres because it ${why}`);
+    }
+    if (invalidate !== 'notify' && invalidate !== 'none' && changedKeys(statement) === null) {
+      found.add(`${subject} invalidates nothing because it names no keys; use invalidate: notify`);
+    }
+  }
+  return found;
+}
+
+function* trialStatements(
+  script: Script,
+): Generator<{ statement: Statement; inBlock: boolean; isBatched: boolean }> {
+  const execution = script.execution({ number: 0, random: new Random('lint'), prepared: false });
+  for (let trial = 0; trial < TRIALS; trial++) {
+    let inBlock = false;
+    execution.start();
+    for (
+      let step = execution.next();
+      step !== null && step !== 'no value';
+      step = execution.next()
+    ) {
+      if (typeof step === 'number') continue;
+      const isBatched = step.type === 'batch';
+      for (const statement of step.type === 'batch' ? step.segments.flat() : [step]) {
+        yield { statement, inBlock, isBatched };
+        inBlock = statement.verb === 'begin' || (inBlock && !endsBlock(statement.verb));
+      }
+    }
+  }
+}

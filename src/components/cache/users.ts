@@ -1,0 +1,24 @@
+import type { Scenario } from '../../scenario/model.ts';
+import type { ClientGroup } from '../../scenario/workload-model.ts';
+import type { CacheSpec } from './section.ts';
+
+/** Returns the cache that lists a group, or else the nearest of those that list no groups. */
+export function cacheOf({ caches, network }: Scenario, group: ClientGroup): CacheSpec | undefined {
+  const all = [...caches.values()];
+  const open = all.filter(({ clients }) => clients === null);
+  const regionOf = (zone: string) => network.zones.get(zone)?.region;
+  return (
+    all.find(({ clients }) => clients?.includes(group.name)) ??
+    open.find(({ zone }) => zone === group.zone) ??
+    open.find(({ zone }) => regionOf(zone) === regionOf(group.zone)) ??
+    open[0]
+  );
+}
+
+/** Whether a cache holds the rows of a table, which may be a partition of a listed table. */
+export function holds(
+  { tables }: CacheSpec,
+  { name, parent }: { readonly name: string; readonly parent?: string },
+): boolean {
+  return tables === null || tables.includes(name) || tables.includes(parent ?? name);
+}

@@ -1,0 +1,78 @@
+/** The list of components, and the types and lookups that are derived from it. */
+
+import type { z } from 'zod';
+import type { ConnectTarget } from '../scenario/model.ts';
+import { cache } from './cache/definition.ts';
+import { citus } from './citus/definition.ts';
+import type { Component, DaemonSpec, Resolving } from './component.ts';
+import { dns } from './dns.ts';
+import { fencing } from './fencing/definition.ts';
+import { haproxy } from './haproxy/definition.ts';
+import { highAvailability } from './high-availability.ts';
+import { logical } from './logical/definition.ts';
+import type { ListedManager } from './managers/catalog.ts';
+import { multiPrimary } from './multi-primary.ts';
+import { neonCompute } from './neon-compute/definition.ts';
+import { odyssey } from './odyssey.ts';
+import { pgbouncer } from './pgbouncer.ts';
+import { prices } from './prices.ts';
+import { proxysql } from './proxysql/definition.ts';
+import { readRouting } from './read-routing.ts';
+import { shards } from './shards.ts';
+import { storage } from './storage/definition.ts';
+import { vip } from './vip.ts';
+
+/** In the order of the reference, of resolution and of building. Reordering changes digests. */
+const CATALOG = [
+  highAvailability,
+  fencing,
+  haproxy,
+  pgbouncer,
+  odyssey,
+  proxysql,
+  dns,
+  vip,
+  readRouting,
+  cache,
+  citus,
+  shards,
+  multiPrimary,
+  logical,
+  storage,
+  neonCompute,
+  prices,
+] as const;
+
+export const COMPONENTS: readonly Component<z.ZodRawShape, object, ConnectTarget>[] = CATALOG;
+
+type Listed = (typeof CATALOG)[number];
+
+/** The intersection of the members of a union. */
+export type AllOf<Union> = (Union extends unknown ? (each: Union) => void : never) extends (
+  all: infer All,
+) => void
+  ? All
+  : never;
+
+/** The fields that components add to `Scenario`. */
+export type ComponentFields = AllOf<ReturnType<Listed['resolve']>>;
+
+/** The connection targets that components offer. */
+export type ComponentTarget = ReturnType<
+  NonNullable<(Listed | ListedManager)['endpoints']>['target']
+>;
+
+/** The keys that components add to a scenario file. */
+export const SECTIONS: AllOf<Listed['sections']> = Object.assign(
+  {},
+  ...COMPONENTS.map(({ sections }) => sections),
+);
+
+export function resolveComponents(resolving: Resolving): ComponentFields {
+  return Object.assign({}, ...COMPONENTS.map((each) => each.resolve(resolving)));
+}
+
+/** Returns the components' processes that faults can name. */
+export function daemonsOf(fields: ComponentFields): DaemonSpec[] {
+  return COMPONENTS.flatMap((each) => each.daemons?.(fields) ?? []);
+}

@@ -1,0 +1,71 @@
+/** A Citus cluster: a coordinator that runs statements on the shards of its workers. */
+
+import { ignoredKeys, NO_EFFECT } from '../../scenario/lint/ignored.ts';
+import type { ConnectTarget, Scenario } from '../../scenario/model.ts';
+import type { Finding } from '../../scenario/problem.ts';
+import type { ScenarioFile } from '../../scenario/schema/root.ts';
+import { ShardingEvents } from '../../sharding/events.ts';
+import type { Component } from '../component.ts';
+import { generatedCitus } from './arbitrary.ts';
+import { buildCitus } from './build.ts';
+import { type CitusSpec, citusLayout, resolveCitus } from './resolve.ts';
+import { sections } from './section.ts';
+
+export const citus: Component<typeof sections, { readonly citus: CitusSpec | null }> = {
+  sections,
+  links: ({ citus: spec }) =>
+    spec ? [{ kind: 'shard', from: spec.coordinator, to: spec.workers }] : [],
+  page: 'topology.md',
+  arbitrary: generatedCitus,
+  resolve: (resolving) => ({ citus: resolveCitus(resolving) }),
+  events: (file) => (file.citus === undefined ? null : ShardingEvents),
+  layout: citusLayout,
+  whyUnmeasured: (metric, { citus: spec }) =>
+    spec === null && metric.startsWith('citus.') ? 'the scenario has no citus section' : null,
+  lint,
+  refusals: ({ citus: spec }) =>
+    (spec?.unsimulated ?? []).map(([key, why]) => ({ path: ['citus', key], why })),
+  build: buildCitus,
+};
+
+const INDEX_BUILD = /\bcreate\s+(?:unique\s+)?index\b/i;
+
+function lint({ citus: spec, servers, workload }: Scenario, file: ScenarioFile): Finding[] {
+  if (spec === null) return [];
+  const findings = ignoredKeys(file, { 'citus.version': NO_EFFECT });
+  if (spec.settings.shardCount < spec.initialWorkers) {
+    const why = `is below the ${spec.initialWorkers} workers, so some of them hold no shard`;
+    findings.push({ path: ['citus', 'shard_count'], why });
+  }
+  if (spec.rebalance !== null) {
+    const why =
+      'assumes shards of equal size and keeps the table sizes of the start, so scans and cache ' +
+      'hit ratios do not improve afterwards';
+    findings.push({ path: ['citus', 'rebalance'], why, atKey: true });
+  }
+  for (const each of workload.transactions.values()) {
+    if (each.kind !== 'script' || !INDEX_BUILD.test(each.script)) continue;
+    const why =
+      'builds an index on the shards of a worker one after another, which is slower than Citus ' +
+      'when cores are idle';
+    findings.push({ path: ['workload', 'transactions', each.name], why, atKey: true });
+  }
+  for (const [name, { connect }] of workload.clients) {
+    const worker = serversOf(connect).find((each) =>
+      spec.workers.includes(servers.get(each)?.primary ?? ''),
+    );
+    if (worker === undefined) continue;
+    const why =
+      `reaches the Citus worker ${worker}, where statements are not routed and see only its ` +
+      `share of the rows; set connect to ${spec.coordinator}`;
+    findings.push({ path: ['workload', 'clients', name], why, atKey: true });
+  }
+  return findings;
+}
+
+/** Returns the servers that a target names directly. */
+function serversOf(target: ConnectTarget): readonly string[] {
+  if (target.kind === 'server') return [target.server];
+  if (target.kind === 'group') return target.servers;
+  return target.kind === 'hosts' ? target.hosts : [];
+}

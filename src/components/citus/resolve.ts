@@ -1,0 +1,124 @@
+/** Resolves the `citus` section. */
+
+import type { Path } from '../../scenario/problem.ts';
+import type { Context } from '../../scenario/resolve/context.ts';
+import { checkInterval } from '../../scenario/resolve/intervals.ts';
+import type { Servers } from '../../scenario/resolve/servers.ts';
+import type { ScenarioFile } from '../../scenario/schema/root.ts';
+import type { Rebalance } from '../../sharding/citus/rebalancer.ts';
+import { CITUS_DEFAULTS, type CitusSettings } from '../../sharding/citus/settings.ts';
+import type { DataLayout } from '../../sql/compile/shards/layout.ts';
+import type { Resolving } from '../component.ts';
+
+/** A Citus cluster. Each node is named by its first primary. */
+export interface CitusSpec {
+  readonly coordinator: string;
+  /** The workers that start with shards, followed by those that a rebalance adds. */
+  readonly workers: readonly string[];
+  readonly initialWorkers: number;
+  readonly settings: CitusSettings;
+  readonly rebalance: Rebalance | null;
+  /** The keys whose values are not simulated, each with the reason and the fix. */
+  readonly unsimulated: readonly (readonly [key: string, why: string])[];
+}
+
+type Given = NonNullable<ScenarioFile['citus']>;
+
+export function resolveCitus(resolving: Resolving): CitusSpec | null {
+  const { context, targets, duration } = resolving;
+  const { findings, file } = context;
+  const given = file.citus;
+  if (given === undefined) return null;
+  const taken = new Set<string>();
+  const nodes = (path: Path, names: string | readonly string[] = []) => {
+    const found = targets.allServers(path, [names].flat());
+    for (const name of found) checkNode(resolving, path, name, taken);
+    return found;
+  };
+  const [coordinator = '', ...more] = nodes(['citus', 'coordinator'], given.coordinator);
+  if (more.length > 0)
+    findings.problem(['citus', 'coordinator'], 'is a group of several servers; name one server');
+  const initial = nodes(['citus', 'workers'], given.workers);
+  const workers = [...initial, ...nodes(['citus', 'rebalance', 'add'], given.rebalance?.add)];
+  if (given.recover_2pc_interval !== 0)
+    checkInterval(context, ['citus', 'recover_2pc_interval'], given.recover_2pc_interval, duration);
+  return {
+    coordinator,
+    workers,
+    initialWorkers: initial.length,
+    settings: settingsOf(given),
+    rebalance: rebalanceOf(resolving, given, workers),
+    unsimulated: unsimulatedIn(given),
+  };
+}
+
+function unsimulatedIn(given: Given): CitusSpec['unsimulated'] {
+  const found: [string, string][] = [];
+  if ((given.shard_replication_factor ?? 1) > 1) {
+    const why = 'replicated shards are not simulated; use 1, and give the workers standbys';
+    found.push(['shard_replication_factor', why]);
+  }
+  if (given.use_secondary_nodes === 'always')
+    found.push([
+      'use_secondary_nodes',
+      "reads on the workers' standbys are not simulated; use never",
+    ]);
+  return found;
+}
+
+function checkNode({ context, servers }: Resolving, path: Path, name: string, taken: Set<string>) {
+  const primary = servers.servers.get(name)?.primary ?? name;
+  if (taken.has(name))
+    context.findings.problem(path, `names ${name} again; each Citus node needs its own server`);
+  else if (primary !== name)
+    context.findings.problem(path, `names the standby ${name}; name its primary, ${primary}`);
+  taken.add(name);
+}
+
+function settingsOf(given: Given): CitusSettings {
+  const usual = CITUS_DEFAULTS;
+  return {
+    shardCount: given.shard_count ?? usual.shardCount,
+    poolSize: given.max_adaptive_executor_pool_size ?? usual.poolSize,
+    slowStartInterval: given.executor_slow_start_interval ?? usual.slowStartInterval,
+    sharedPoolSize: given.max_shared_pool_size ?? usual.sharedPoolSize,
+    cachedConnections: given.max_cached_conns_per_worker ?? usual.cachedConnections,
+    cachedLifetime: given.max_cached_connection_lifetime ?? usual.cachedLifetime,
+    connectionTimeout: given.node_connection_timeout ?? usual.connectionTimeout,
+    recoveryInterval: given.recover_2pc_interval ?? usual.recoveryInterval,
+    deadlockFactor: given.distributed_deadlock_detection_factor ?? usual.deadlockFactor,
+  };
+}
+
+function rebalanceOf(
+  { context: { findings }, targets, duration }: Resolving,
+  { rebalance }: Given,
+  workers: readonly string[],
+): Rebalance | null {
+  if (rebalance === undefined) return null;
+  const path = ['citus', 'rebalance'];
+  const drained = targets.allServers([...path, 'drain'], [rebalance.drain ?? []].flat());
+  for (const name of drained.filter((each) => !workers.includes(each)))
+    findings.problem([...path, 'drain'], `names ${name}, which is not in citus.workers`);
+  const onto = workers.flatMap((name, number) => (drained.includes(name) ? [] : [number]));
+  if (onto.length === 0 && drained.length > 0)
+    findings.problem([...path, 'drain'], 'leaves no worker; keep one, or name one in `add`');
+  if (rebalance.at >= duration)
+    findings.warning([...path, 'at'], 'is not before the end of the run, so no shard moves');
+  if (rebalance.add === undefined && rebalance.drain === undefined)
+    findings.warning(path, 'moves no shard, because they start balanced; set `add` or `drain`');
+  return { at: rebalance.at, onto };
+}
+
+export function citusLayout({ file }: Context, { groups }: Servers): DataLayout | undefined {
+  const { citus, workload } = file;
+  if (citus === undefined) return undefined;
+  const members = (name: string) => groups.get(name) ?? [name];
+  return {
+    rules: 'citus',
+    distribute: new Map(Object.entries(workload?.distribute ?? {})),
+    shardCount: citus.shard_count ?? CITUS_DEFAULTS.shardCount,
+    nodeCount: Math.max(1, [citus.workers].flat().flatMap(members).length),
+    withoutShards: members(citus.coordinator),
+  };
+}

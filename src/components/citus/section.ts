@@ -1,0 +1,78 @@
+/** The `citus` section. */
+import {
+  count,
+  duration,
+  name,
+  oneOrMore,
+  optional,
+  section,
+  text,
+  word,
+} from '../../scenario/schema/values.ts';
+
+const rebalance = section('a rebalance', {
+  at: duration.describe('when citus_rebalance_start() is called'),
+  add: optional(oneOrMore(name), 'the servers that join as workers; they start without shards'),
+  drain: optional(oneOrMore(name), 'the workers that give up all their shards'),
+});
+
+const schema = section('Citus', {
+  version: optional(text, 'the Citus release; has no effect, the model follows 13.2'),
+  coordinator: name.describe('the coordinator server, to which clients connect'),
+  workers: oneOrMore(name).describe('the worker servers or groups, without their standbys'),
+  shard_count: optional(count(1, 64_000), 'the shards of each distributed table; default 32'),
+  shard_replication_factor: optional(
+    count(1, 100),
+    'the copies of each shard; only 1 is simulated',
+  ),
+  max_adaptive_executor_pool_size: optional(
+    count(1),
+    'the maximum connections of one session to a worker; default 16',
+  ),
+  executor_slow_start_interval: optional(
+    duration,
+    'the delay between rounds of new connections to a worker, or 0s for none; default 10ms',
+  ),
+  max_shared_pool_size: optional(
+    count(0),
+    "the maximum connections of all sessions to a worker; 0 is the coordinator's " +
+      'max_connections; default 0',
+  ),
+  max_cached_conns_per_worker: optional(
+    count(0),
+    'the connections to a worker that a session keeps open between transactions; default 1',
+  ),
+  max_cached_connection_lifetime: optional(
+    duration,
+    'the age at which a cached connection is closed when a transaction ends; default 10min',
+  ),
+  node_connection_timeout: optional(
+    duration,
+    'the timeout for connecting to a worker; default 30s',
+  ),
+  recover_2pc_interval: optional(
+    duration,
+    'how often prepared transactions are recovered, or 0s for never; default 60s',
+  ),
+  distributed_deadlock_detection_factor: optional(
+    count(0),
+    'the interval of distributed deadlock checks, as a multiple of deadlock_timeout, or 0 for ' +
+      'none; default 2',
+  ),
+  use_secondary_nodes: optional(
+    word('never', 'always'),
+    "whether reads go to the workers' standbys; only `never` is simulated",
+  ),
+  rebalance: optional(
+    rebalance,
+    'moves shards during the run until the workers hold equal numbers',
+  ),
+});
+
+export const sections = {
+  citus: optional(
+    schema,
+    'a Citus cluster, whose coordinator runs statements on the tables of `workload.distribute` ' +
+      'on its workers',
+  ),
+};

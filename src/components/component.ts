@@ -1,0 +1,224 @@
+/**
+ * The interface between the scenario pipeline and a component, such as a proxy or an HA manager.
+ * Every hook is called for every scenario, also one without the component's sections.
+ */
+
+import type { z } from 'zod';
+import type { CacheClient } from '../caching/client.ts';
+import type { FaultTarget } from '../faults/fault.ts';
+import type { FaultWorld, Program } from '../faults/world.ts';
+import type { HaEvents } from '../ha/events.ts';
+import type { Host } from '../hardware/host.ts';
+import type { Trace } from '../kernel/index.ts';
+import type { Nanoseconds } from '../kernel/time.ts';
+import type { MetricSubjects } from '../measure/catalog.ts';
+import type { Billing, CostCategory } from '../measure/charges.ts';
+import type { Observed, ObservedComponent } from '../measure/observed.ts';
+import type { ServerContext } from '../postgres/context.ts';
+import type { Address, Target } from '../routing/address.ts';
+import type { CurrentPrimary } from '../routing/current-primary.ts';
+import type { ConnectionOptions } from '../routing/libpq.ts';
+import type { ReadRouter } from '../routing/read-routing.ts';
+import type { Cluster } from '../run/build/cluster.ts';
+import type { Delay } from '../run/build/recovery-bound.ts';
+import type { Cause } from '../run/causes/outages.ts';
+import type { Expansion } from '../scenario/expand/expansion.ts';
+import type { ConnectTarget, Network, Scenario } from '../scenario/model.ts';
+import type { Finding, Path } from '../scenario/problem.ts';
+import type { Targets } from '../scenario/resolve/connect.ts';
+import type { Context } from '../scenario/resolve/context.ts';
+import type { Hosts } from '../scenario/resolve/hosts.ts';
+import type { Servers } from '../scenario/resolve/servers.ts';
+import type { ScenarioFile } from '../scenario/schema/root.ts';
+import type { ClientGroup } from '../scenario/workload-model.ts';
+import type { DataLayout } from '../sql/compile/shards/layout.ts';
+import type { Arbitrary } from './managers/manager.ts';
+
+/**
+ * A component's definition. `Sections` become keys of a scenario file, `Fields` become fields of
+ * `Scenario`, and `Offered` becomes a kind of `ConnectTarget`. Those types are derived from the
+ * catalog, so a definition must be annotated with this type rather than inferred.
+ */
+export interface Component<
+  Sections extends z.ZodRawShape = z.ZodRawShape,
+  Fields extends object = object,
+  Offered extends { readonly kind: string } = never,
+> {
+  /** The top-level keys, each as `optional(schema, description)`. */
+  readonly sections: Sections;
+  /** The page of docs/reference that describes the sections, once they are simulated. */
+  readonly page?: 'topology.md' | 'high-availability.md' | 'routing.md';
+  /** Rewrites pasted configuration to the section's own keys, before the schema is checked. */
+  expand?(expansion: Expansion): void;
+  /** Looks up names and applies defaults. `hosts.place` creates a host that faults can hit. */
+  resolve(resolving: Resolving): Fields;
+  /** Returns how the component divides the tables among servers, if the file uses it. */
+  layout?(context: Context, servers: Servers): DataLayout | undefined;
+  readonly endpoints?: Endpoints<Offered>;
+  /** Returns the processes that faults can name. */
+  daemons?(fields: Fields): readonly DaemonSpec[];
+  /** Bills the hosts of its `daemons` under this category, unless a server runs there. */
+  readonly billedAs?: CostCategory;
+  /** How the topology diagram draws its `daemons` and endpoints. The default is `proxy`. */
+  readonly drawnAs?: 'pooler' | 'cache' | 'dcs';
+  /** Returns the links that the topology diagram cannot derive from `Endpoint.next`. */
+  links?(scenario: Scenario): readonly Link[];
+  /** Names one of its processes in the event log; undefined for any other target. */
+  daemonTitle?(target: FaultTarget): string | undefined;
+  /** Returns the values of its metrics' placeholders, such as `{pools: ['main']}` for `<pool>`. */
+  metricSubjects?(fields: Fields): MetricSubjects;
+  /** Returns the component's event class, if the file uses it. Faults can wait for its events. */
+  events?(file: ScenarioFile): (new (trace: Trace) => object) | null;
+  /** Returns why the scenario does not measure one of the component's metrics, or null. */
+  whyUnmeasured?(metric: string, scenario: Scenario): string | null;
+  /** Returns the cost-free hosts to create; `freeHostName` gives their names. */
+  freeHosts?(scenario: Scenario): readonly { readonly use: string; readonly zone: string }[];
+  /** Returns warnings about valid but probably unintended configurations. */
+  lint?(scenario: Scenario, file: ScenarioFile): Finding[];
+  /** Returns the reasons why the scenario cannot be run. */
+  refusals?(scenario: Scenario): Finding[];
+  /** Set if the component becomes part of the servers, and so is built before the others. */
+  readonly extendsServers?: true;
+  /** Creates and starts the component's models. */
+  build?(site: Site, scenario: Scenario): Built;
+  /** Returns the longest waits that the component adds to the recovery from a fault. */
+  recoveryDelays?(scenario: Scenario): Delay[];
+  /** The commands, such as `SHOW POOLS`, that `pgherd at` passes to `Built.views`. */
+  readonly views?: readonly { readonly name: string; readonly doc: string }[];
+  /** Adds the component to the scenarios that property-based tests generate. */
+  readonly arbitrary?: Generated;
+}
+
+type PlainValues = Readonly<Record<string, unknown>>;
+
+/** How a component is generated. Invalid combinations fail to load and are generated again. */
+export interface Generated {
+  /**
+   * Returns the component's sections, or nothing to leave it out. `ways` are the `connect` values
+   * that reach the primary also after a failover; there may be none. Keys of a section that exists
+   * already are added to it.
+   */
+  sections(draw: Arbitrary, ways: readonly string[]): PlainValues;
+  /** Set if `sections` uses `ways`, so that it runs after the components that provide them. */
+  readonly isInFront?: true;
+  /** The endpoints `SECTION.NAME` that reach the primary, if the topology has them. */
+  readonly ways?: readonly string[];
+  /** Returns the keys by which a client group uses the component, if the topology has it. */
+  clientKeys?(topology: PlainValues): PlainValues;
+}
+
+/** One table of a view. The first row is the header. */
+export interface Sheet {
+  readonly title: string;
+  readonly rows: readonly (readonly string[])[];
+}
+
+/** The parts of a scenario that are resolved before its components. */
+export interface Resolving {
+  readonly context: Context;
+  readonly duration: Nanoseconds;
+  readonly network: Network;
+  readonly hosts: Hosts;
+  readonly servers: Servers;
+  /** Resolves servers and the endpoints of any component, whatever its place in the catalog. */
+  readonly targets: Targets;
+}
+
+/** The endpoints `SECTION.NAME` that clients and other components can connect to. */
+export interface Endpoints<Offered extends { readonly kind: string }> {
+  readonly section: string;
+  readonly kind: Offered['kind'];
+  /** Whether an endpoint accepts connections, so that it can be a host in a connection string. */
+  readonly isHost: boolean;
+  /** The NAME to which clients without `connect` connect, if the file has the section. */
+  readonly defaultName?: string;
+  /** Returns each NAME of a file that has the section. */
+  names(file: ScenarioFile): readonly string[];
+  target(name: string): Offered;
+  /** The inverse of `target`. */
+  nameOf(target: Offered): string;
+  /** Describes the endpoints of a resolved scenario, by NAME. */
+  describe(scenario: Scenario): Iterable<readonly [string, Endpoint]>;
+}
+
+/** How an endpoint takes part in lint and in the explanation of an outage. */
+export interface Endpoint {
+  /** The key that gets a warning if nothing connects to any endpoint that it defines. */
+  readonly definedAt?: Path;
+  /** The target to which writes are passed on, and the key that names it. */
+  readonly next?: { readonly target: ConnectTarget; readonly path: Path };
+  /** The first primary of the only cluster that it leads to, if the file names one. */
+  readonly cluster?: string | undefined;
+  /** Why the endpoint takes time to lead to a new primary. */
+  readonly routingCause?: Cause;
+  /** Set if the endpoint moves to a new primary while connections stay with the old one. */
+  readonly leavesConnections?: true;
+  /** For a proxy: why its clients take time to reconnect, to a new primary or to the same one. */
+  readonly reconnectCauses?: { readonly failover: Cause; readonly restart: Cause };
+}
+
+/** Connections from one server, daemon, endpoint or client group (`clients.NAME`) to others. */
+export interface Link {
+  /** `shard` is a connection to whichever server is the primary of the named server's cluster. */
+  readonly kind: 'connection' | 'shard' | 'logical' | 'cache';
+  readonly from: string;
+  readonly to: readonly string[];
+}
+
+/** A process that faults can name. */
+export interface DaemonSpec {
+  /** The name in a fault, such as `pgbouncer.main`. */
+  readonly name: string;
+  /** The value that stands for the process in `Scenario.faults`. */
+  readonly target: FaultTarget;
+  /** The name of its host, which may be cost-free; null if the process is not simulated. */
+  readonly host: string | null;
+  /** Set if clients cannot reach the servers without the process. `title` names it in messages. */
+  readonly gateway?: { readonly title: string; readonly zone: string };
+}
+
+/** The running system to which a component is added. */
+export interface Site extends ServerContext {
+  readonly ha: HaEvents;
+  readonly hosts: ReadonlyMap<string, Host>;
+  readonly cluster: Cluster;
+  /** The endpoints through which any client group writes. */
+  readonly usedEndpoints: ReadonlySet<string>;
+  /**
+   * Returns the options for connecting to servers or to an endpoint that is a host. Call it when a
+   * connection is needed, not during `build`: the other component may be built later.
+   */
+  connectionTo(target: ConnectTarget): ConnectionOptions;
+  /** Tracks the current primary of the cluster that `server` belongs to. Call it during `build`. */
+  primaryOf(server: string): CurrentPrimary;
+  /** Returns the options for connecting to `primaryOf(server)`. Call it during `build`. */
+  connectionToPrimaryOf(server: string): ConnectionOptions;
+}
+
+/** A built component's interface to clients, faults and measurement. */
+export interface Built {
+  /** The endpoints that are hosts, by `SECTION.NAME`. */
+  readonly endpoints?: ReadonlyMap<string, Target | Address>;
+  /** The endpoints that are part of the application, by `SECTION.NAME`. */
+  readonly drivers?: ReadonlyMap<string, Driver>;
+  /** By the name of each client group that uses a cache: creates a session's cache client. */
+  readonly caches?: ReadonlyMap<string, (host: Host, session: number) => CacheClient>;
+  /** By `DaemonSpec.name`. */
+  readonly daemons?: ReadonlyMap<string, Program>;
+  /** The operations that only this component offers to faults. */
+  readonly controls?: Partial<FaultWorld>;
+  /** The component's metric families with their state, each as `family.of(state)`. */
+  readonly measured?: readonly ObservedComponent[];
+  /** What the component adds to the bill, and the hosts that this pays for. */
+  readonly billing?: readonly Billing[];
+  /** Facts that the general metrics need to know about the component. */
+  readonly observed?: Partial<Observed>;
+  /** By the names in `Component.views`. Each returns one table per process and changes nothing. */
+  readonly views?: ReadonlyMap<string, () => readonly Sheet[]>;
+}
+
+/** Returns how one client group, running on `host`, connects for writes and routes its reads. */
+export type Driver = (
+  clients: ClientGroup,
+  host: Host,
+) => { readonly connection: ConnectionOptions; readonly router: ReadRouter | null };

@@ -1,0 +1,171 @@
+/** DNS records, which follow the primary, point to one server or rotate over standbys. */
+
+import { type Nanoseconds, SECOND } from '../kernel/time.ts';
+import { readerEndpointFamily } from '../measure/metrics/reader-endpoints.ts';
+import type { Address } from '../routing/address.ts';
+import { DnsName } from '../routing/dns.ts';
+import { ReaderEndpoint } from '../routing/reader-endpoint.ts';
+import type { Cause } from '../run/causes/outages.ts';
+import type { Scenario } from '../scenario/model.ts';
+import { unknownName } from '../scenario/resolve/context.ts';
+import {
+  duration,
+  name,
+  named,
+  oneOrMore,
+  optional,
+  section,
+  text,
+} from '../scenario/schema/values.ts';
+import type { Built, Component, Resolving, Site } from './component.ts';
+import { firstCluster, namesOf, resolveEach, targetOf } from './helpers.ts';
+import { clusterKey, type RoutedCluster, routedCluster } from './routed-cluster.ts';
+import { seconds, shorter } from './suggested-settings.ts';
+
+const schema = named(
+  section('DNS', {
+    target: optional(
+      text,
+      'a server that the record always points to; default the current primary',
+    ),
+    readers: optional(
+      oneOrMore(name),
+      'makes the record a reader endpoint, which rotates over those of these servers that are ' +
+        'running standbys',
+    ),
+    ...clusterKey,
+    ttl: optional(duration, 'how long resolvers cache the record; default 60s'),
+    resolver_cache: optional(
+      duration,
+      'how long applications cache an answer themselves; default 0s',
+    ),
+    update: optional(duration, 'the delay from a promotion until the record changes; default 0s'),
+  }),
+);
+
+const sections = {
+  dns: optional(
+    schema,
+    'named DNS records for the primary or for standbys; clients connect to dns.NAME',
+  ),
+};
+
+/** A DNS record. */
+export interface DnsSpec extends RoutedCluster {
+  /** The fixed target server; null if the record follows the primary. */
+  readonly target: string | null;
+  /** The servers of a reader endpoint; absent for other records. */
+  readonly readers?: readonly string[];
+  readonly ttl: Nanoseconds;
+  readonly resolverCache: Nanoseconds;
+  readonly update: Nanoseconds;
+}
+
+export const dns: Component<
+  typeof sections,
+  { readonly dns: ReadonlyMap<string, DnsSpec> },
+  { readonly kind: 'dns'; readonly name: string }
+> = {
+  sections,
+  links: (scenario) =>
+    [...scenario.dns].flatMap(([name, { readers }]) =>
+      readers ? [{ kind: 'connection' as const, from: `dns.${name}`, to: readers }] : [],
+    ),
+  page: 'routing.md',
+  arbitrary: {
+    sections: (draw) =>
+      draw.onceIn(4) ? { dns: { primary: { ttl: `${draw.integer(1, 9)}s` } } } : {},
+    ways: ['dns.primary'],
+  },
+  resolve: (resolving) => ({ dns: resolve(resolving) }),
+  endpoints: {
+    section: 'dns',
+    kind: 'dns',
+    isHost: true,
+    names: (file) => namesOf(file.dns),
+    target: (name) => ({ kind: 'dns', name }),
+    nameOf: ({ name }) => name,
+    describe: (scenario) =>
+      [...scenario.dns].map(([name, spec]) => [
+        name,
+        spec.readers
+          ? { definedAt: ['dns', name] }
+          : {
+              definedAt: ['dns', name],
+              cluster: spec.cluster,
+              routingCause: routingCause(name, spec),
+              leavesConnections: true,
+            },
+      ]),
+  },
+  metricSubjects: (fields) => ({
+    records: [...fields.dns].flatMap(([name, { readers }]) => (readers ? [name] : [])),
+  }),
+  build,
+};
+
+/** The default TTL of a DNS record, as is common in hosted zones. */
+const TTL = 60 * SECOND;
+
+function resolve(resolving: Resolving): ReadonlyMap<string, DnsSpec> {
+  const { context, targets } = resolving;
+  const { servers } = resolving.servers;
+  return resolveEach(context.file.dns, (name, given): DnsSpec => {
+    const { target, ttl = TTL, resolver_cache: resolverCache = 0, update = 0 } = given;
+    if (target !== undefined && !servers.has(target))
+      unknownName(context, ['dns', name, 'target'], target, 'a server', servers.keys());
+    if (target !== undefined && given.cluster !== undefined) {
+      const why = 'cannot be combined with `target`, which fixes the server; remove one of them';
+      context.findings.problem(['dns', name, 'cluster'], why, { atKey: true });
+    }
+    const routed = target === undefined && routedCluster(resolving, ['dns', name], given.cluster);
+    const spec = { target: target ?? null, ttl, resolverCache, update, ...routed };
+    if (given.readers === undefined) return spec;
+    for (const key of ['target', 'update'] as const) {
+      const why = 'does not apply to a record with `readers`; remove one of the two';
+      if (given[key] !== undefined)
+        context.findings.problem(['dns', name, key], why, { atKey: true });
+    }
+    return { readers: targets.allServers(['dns', name, 'readers'], given.readers), ...spec };
+  });
+}
+
+function build(site: Site, scenario: Scenario): Built {
+  const { instances, leaderships } = site.cluster;
+  const endpoints = new Map<string, Address>();
+  const observed: { name: string; connections(): number[] }[] = [];
+  for (const [name, { target, readers, cluster, ...options }] of scenario.dns) {
+    const { primary, members } = firstCluster(site, scenario, cluster);
+    const leadership = leaderships?.get(primary.server.name);
+    if (readers !== undefined) {
+      const servers = { readers: readers.map((each) => instances.get(each)!), cluster: members };
+      const endpoint = new ReaderEndpoint(site.sim, name, servers, options);
+      endpoints.set(`dns.${name}`, endpoint);
+      observed.push({ name, connections: () => endpoint.connections() });
+      continue;
+    }
+    const first = targetOf(target === null ? primary : instances.get(target)!);
+    const record = new DnsName(site.sim, name, first, options);
+    if (target === null) record.follow(members, (each) => (leadership?.leader ?? each) === each);
+    endpoints.set(`dns.${name}`, record);
+  }
+  return { endpoints, measured: observed.length > 0 ? [readerEndpointFamily.of(observed)] : [] };
+}
+
+function routingCause(name: string, { ttl, update, resolverCache }: DnsSpec): Cause {
+  const changes = update > 0 ? `is changed after update (${seconds(update)}) and ` : '';
+  const kept =
+    resolverCache > 0
+      ? `, and applications cache it for resolver_cache (${seconds(resolverCache)})`
+      : '';
+  return {
+    why: `the DNS record ${name} ${changes}is cached for its ttl (${seconds(ttl)})${kept}`,
+    instead: [
+      ...shorter(
+        { [`dns.${name}.ttl`]: ttl, [`dns.${name}.resolver_cache`]: resolverCache },
+        5 * SECOND,
+      ),
+      ...shorter({ [`dns.${name}.update`]: update }, SECOND),
+    ],
+  };
+}

@@ -1,0 +1,75 @@
+import type { z } from 'zod';
+import type { Targets, Timing } from '../../faults/fault.ts';
+import type { FaultEffect } from '../../faults/schedule.ts';
+import type { Nanoseconds } from '../../kernel/index.ts';
+import type { Scenario } from '../../scenario/model.ts';
+import type { Path } from '../../scenario/problem.ts';
+import type { Context } from '../../scenario/resolve/context.ts';
+import type { FaultTargets } from '../../scenario/resolve/targets.ts';
+import { ofKind, oneOrMore, text } from '../../scenario/schema/values.ts';
+
+/** One fault target, as written in a scenario. */
+export const targetName = ofKind('target', text);
+export const targetNames = oneOrMore(targetName);
+
+/**
+ * A kind of fault. `Scenario` and the file's schema are derived from the catalog, so a definition
+ * must be annotated with this type rather than inferred.
+ */
+export interface FaultDefinition<Kind extends string, Schema extends z.ZodType, Parameters>
+  extends FaultEffect<Parameters & Timing> {
+  /** The fault's key in a scenario. */
+  readonly kind: Kind;
+  /** The description shown in the reference. */
+  readonly doc: string;
+  /** The value of the key, with a one-line description. Hunts draw faults from it. */
+  readonly schema: Schema;
+  /** Looks up names and applies defaults. Returns null only after reporting a problem. */
+  resolve(given: z.output<Schema>, reader: FaultReader): Parameters | null;
+  /** The reason this fault cannot be injected, or null. It rejects only the runs that have it. */
+  refusal?(fault: Parameters & Timing, scenario: Scenario): string | null;
+  /** A warning about a valid but probably unintended fault, or null. */
+  lint?(fault: Parameters & Timing, scenario: Scenario): string | null;
+  /** The targets whose servers count as hit when an outage is explained; default none. */
+  victims?(fault: Parameters): Targets;
+  /** The server whose data directory the fault needs; separated storage has none. */
+  dataDirectory?(fault: Parameters): string;
+  /** The targets whose disks the fault affects. */
+  disks?(fault: Parameters): Targets;
+  /** The zone in which the fault needs a host for ad-hoc clients. */
+  clientZone?(fault: Parameters, scenario: Scenario): string;
+  /** The entry of `hardware` that the fault uses. */
+  hardware?(fault: Parameters): string;
+  /** The fault can target single processes, rather than only hosts or network links. */
+  readonly targetsProcesses?: true;
+  /**
+   * What a cluster needs to survive this fault. By default a hunt draws only faults that the
+   * cluster is equipped for. Omitted for faults that no cluster is expected to survive, such as
+   * operator errors and exhausted resources; null for such forms of an otherwise survivable fault.
+   */
+  demands?(fault: Parameters): Demand | null;
+}
+
+/** The state for resolving one fault. */
+export interface FaultReader {
+  readonly context: Context;
+  readonly targets: FaultTargets;
+  /** The path of the fault's key, such as `faults.0.crash`. */
+  readonly path: Path;
+  /** The value of `for`; null if it is absent. */
+  readonly lasts: Nanoseconds | null;
+}
+
+/**
+ * What a cluster needs to keep its invariants under a fault. `outside fencing` means a watchdog or
+ * STONITH, to stop a primary that cannot stop itself.
+ */
+export type Demand = 'nothing' | 'outside fencing';
+
+export interface OnTargets {
+  readonly targets: Targets;
+}
+
+export interface OnServer {
+  readonly server: string;
+}

@@ -1,0 +1,37 @@
+import { programsOf } from '../../../faults/world.ts';
+import { type FaultDefinition, type OnTargets, targetNames } from '../definition.ts';
+import { processRefusal } from '../shared/refusals.ts';
+import { verb } from '../shared/target-names.ts';
+
+/** SIGKILL: the kernel sends what the process had written and closes its connections. */
+export const crash: FaultDefinition<'crash', typeof targetNames, OnTargets> = {
+  kind: 'crash',
+  doc: `Kills a process: a Postgres server, an HA agent, an etcd member or a proxy. Data
+    already sent is delivered, then its connections close. With \`for\`, it restarts after that
+    time; Patroni restarts its own Postgres regardless. Crashing one backend (\`pg1.backend\`, the
+    oldest connection) makes the postmaster terminate all others and run crash recovery, unless
+    restart_after_crash is off.`,
+  schema: targetNames.describe('kills a process'),
+  resolve: (names, { targets, path }) => ({ targets: targets.read(path, names) }),
+  refusal: ({ targets }, scenario) =>
+    processRefusal({ targets: targets.filter(({ kind }) => kind !== 'backend') }, scenario),
+  targetsProcesses: true,
+  demands: ({ targets }) =>
+    targets.some(({ kind }) => kind === 'patroni' || kind === 'agent')
+      ? 'outside fencing'
+      : 'nothing',
+  victims: ({ targets }) => targets,
+  begins: ({ targets }) => verb(targets, 'crashes', 'crash'),
+  ends: ({ targets }) => verb(targets, 'is started again', 'are started again'),
+  apply(world, { targets }) {
+    const { overlaps } = world;
+    const programs = programsOf(world, targets);
+    for (const program of programs) {
+      overlaps.enter('crashed', program);
+      program.crash();
+    }
+    return () => {
+      for (const program of programs) if (overlaps.leave('crashed', program)) program.start();
+    };
+  },
+};

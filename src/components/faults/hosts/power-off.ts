@@ -1,0 +1,29 @@
+import type { Targets } from '../../../faults/fault.ts';
+import { type FaultWorld, hostsOfAll } from '../../../faults/world.ts';
+import { type FaultDefinition, type OnTargets, targetNames } from '../definition.ts';
+import { targetRefusal } from '../shared/refusals.ts';
+import { machineOf, verb } from '../shared/target-names.ts';
+
+/** Powers hosts off at once. The returned undo boots those that no other fault keeps off. */
+export function switchOff(world: FaultWorld, targets: Targets): () => void {
+  const boots = hostsOfAll(world, targets).map((host) => host.cutPower());
+  return () => {
+    for (const boot of boots) boot();
+  };
+}
+
+export const powerOff: FaultDefinition<'power_off', typeof targetNames, OnTargets> = {
+  kind: 'power_off',
+  doc: `Cuts power to hosts: processes, memory and socket buffers are lost. Packets already
+    sent are delivered, and peers are not notified. With \`for\`, the hosts then boot and start
+    their services (HA agents, etcd, a proxy, and Postgres unless Patroni manages it).`,
+  schema: targetNames.describe('cuts the power of hosts'),
+  resolve: (names, { targets, path }) => ({ targets: targets.read(path, names) }),
+  refusal: targetRefusal,
+  demands: () => 'nothing',
+  victims: ({ targets }) => targets,
+  begins: ({ targets }) => verb(targets, 'loses power', 'lose power', machineOf),
+  ends: ({ targets }) =>
+    verb(targets, 'regains power and boots', 'regain power and boot', machineOf),
+  apply: (world, { targets }) => switchOff(world, targets),
+};

@@ -1,0 +1,92 @@
+import type { Targets } from '../../../faults/fault.ts';
+import { type FaultWorld, hostsOfAll } from '../../../faults/world.ts';
+import { stopped } from '../../../ha/postgres-control.ts';
+import type { Pace } from '../../../hardware/cores/pace.ts';
+import type { Host } from '../../../hardware/host.ts';
+import type { Process } from '../../../kernel/index.ts';
+import type { Instance } from '../../../replication/instance.ts';
+import { unknownName } from '../../../scenario/resolve/context.ts';
+import { name, section } from '../../../scenario/schema/values.ts';
+import { type FaultDefinition, targetName } from '../definition.ts';
+import { verb } from '../shared/target-names.ts';
+
+const schema = section('resize', {
+  target: targetName.describe('the server whose host changes'),
+  hardware: name.describe('the entry of `hardware` to take the cores and memory from'),
+}).describe('gives a host other cores and memory; needs `for`, the time that the host is down');
+
+export interface Resize {
+  /** One server. */
+  readonly targets: Targets;
+  readonly hardware: string;
+  readonly cores: number;
+  readonly memoryBytes: number;
+  readonly pace: Pace;
+}
+
+/** One resize: shutdown, hardware change and boot. */
+class Resizing {
+  private powerOn: (() => void) | null = null;
+  private isOver = false;
+  private readonly host: Host;
+  private readonly fault: Resize;
+
+  constructor(world: FaultWorld, fault: Resize) {
+    this.fault = fault;
+    this.host = hostsOfAll(world, fault.targets)[0]!;
+  }
+
+  /** Shuts Postgres down cleanly, then the host. `instance` is null if its manager restarts it. */
+  *shutDown(instance: Instance | null): Process {
+    if (instance) yield* stopped(instance);
+    this.powerOn = this.host.cutPower();
+    if (this.isOver) this.boot();
+  }
+
+  boot(): void {
+    this.isOver = true;
+    if (!this.powerOn) return;
+    this.host.resize(this.fault.cores, this.fault.memoryBytes, this.fault.pace);
+    this.powerOn();
+  }
+}
+
+export const resize: FaultDefinition<'resize', typeof schema, Resize> = {
+  kind: 'resize',
+  doc: `Changes a host to the CPUs and memory of another \`hardware\` entry, keeping its
+    volume. Postgres does a fast shutdown, the host is down for the time given by \`for\`, and
+    then it boots. Under Patroni this acts like a power loss, so switch over first. Settings and
+    cost do not change.`,
+  schema,
+  resolve({ target, hardware }, { context, targets, path, lasts }) {
+    const { hosts, servers, hardware: entries } = targets.named;
+    const server = targets.server([...path, 'target'], target);
+    const host = server === null ? undefined : hosts.get(servers.get(server)!.host);
+    if (host && host.host !== host.name)
+      context.findings.problem(
+        [...path, 'target'],
+        `${target} runs in a container on ${host.host}`,
+      );
+    const machine = entries.get(hardware);
+    if (!machine)
+      unknownName(context, [...path, 'hardware'], hardware, 'a hardware entry', entries.keys());
+    if (lasts === null) context.findings.problem(path, 'needs `for`: how long the host is down');
+    if (server === null || !machine) return null;
+    const { cores, memoryBytes, speed, threadsPerCore } = machine;
+    const pace = { speed, threadsPerCore };
+    return { targets: [{ kind: 'server', server }], hardware, cores, memoryBytes, pace };
+  },
+  victims: ({ targets }) => targets,
+  hardware: ({ hardware }) => hardware,
+  begins: ({ targets, hardware }) =>
+    `${verb(targets, 'is stopped', 'are stopped')} for a resize to ${hardware}`,
+  ends: ({ targets }) => verb(targets, 'boots with the new hardware', 'boot with the new hardware'),
+  apply(world, fault) {
+    const [target] = fault.targets;
+    const server = target?.kind === 'server' ? target.server : '';
+    const managed = world.restartsPostgres?.(server);
+    const change = new Resizing(world, fault);
+    world.sim.spawn(change.shutDown(managed ? null : world.instance(server)));
+    return () => change.boot();
+  },
+};

@@ -1,0 +1,37 @@
+import { daemonsOf } from '../../catalog.ts';
+import { type FaultDefinition, type OnTargets, targetNames } from '../definition.ts';
+import { verb } from '../shared/target-names.ts';
+import { switchOff } from './power-off.ts';
+
+export const zoneOutage: FaultDefinition<'zone_outage', typeof targetNames, OnTargets> = {
+  kind: 'zone_outage',
+  doc: `Cuts power to all hosts in the given zones at once, including clients and proxies. With
+    \`for\`, all of them boot after that time.`,
+  schema: targetNames.describe('cuts the power of all hosts in zones'),
+  resolve(names, { context, targets, path }) {
+    const found = targets.read(path, names, true);
+    for (const { kind } of found)
+      if (kind !== 'zone') context.findings.problem(path, 'can only target zones');
+    return { targets: found };
+  },
+  refusal: ({ targets }) =>
+    targets.every(({ kind }) => kind === 'zone') ? null : 'zone_outage can only target zones',
+  demands: () => 'nothing',
+  /** Warns if the outage also takes out the clients or a proxy, so that no failover is observed. */
+  lint({ targets, for: duration }, scenario) {
+    if (duration !== null) return null;
+    const isDark = ({ zone }: { readonly zone: string }) =>
+      targets.some((target) => target.kind === 'zone' && target.zone === zone);
+    const gateways = daemonsOf(scenario).flatMap(({ gateway }) => gateway ?? []);
+    const away = [
+      ...([...scenario.workload.clients.values()].every(isDark) ? ['all clients'] : []),
+      ...gateways.filter(isDark).map(({ title }) => title),
+    ];
+    if (away.length === 0) return null;
+    return `also takes down ${away.join(' and ')}, so no failover can end the outage`;
+  },
+  victims: ({ targets }) => targets,
+  begins: ({ targets }) => verb(targets, 'has an outage', 'have an outage'),
+  ends: ({ targets }) => verb(targets, 'is back', 'are back'),
+  apply: (world, { targets }) => switchOff(world, targets),
+};

@@ -1,0 +1,126 @@
+import { AdHocClient } from '../../../faults/ad-hoc-client.ts';
+import type { Timing } from '../../../faults/fault.ts';
+import type { FaultWorld } from '../../../faults/world.ts';
+import { MILLISECOND, type Process, SECOND } from '../../../kernel/index.ts';
+import type { Table, TableDefinition } from '../../../postgres/heap/relation.ts';
+import type { Statement } from '../../../postgres/protocol/statement.ts';
+import { databaseOf } from '../../../run/build/instances.ts';
+import { optional, section, size, text, throughput } from '../../../scenario/schema/values.ts';
+import { nearest } from '../../../scenario/suggest.ts';
+import { PLAIN } from '../../../sql/script/template.ts';
+import { commitRecord, statement } from '../../../workload/script.ts';
+import { type FaultDefinition, targetName } from '../definition.ts';
+
+const schema = section('bulk_load', {
+  target: targetName.describe('the server to load into'),
+  size: size.describe('the amount of data'),
+  rate: optional(throughput, 'the loading speed; default as fast as possible'),
+  table: optional(text, 'the table to load; default the largest'),
+}).describe('loads data with COPY in one transaction');
+
+export interface BulkLoad {
+  readonly server: string;
+  readonly bytes: number;
+  /** Null loads as fast as possible. */
+  readonly bytesPerSecond: number | null;
+  /** Null means the largest table. */
+  readonly table: string | null;
+}
+
+/** With a rate, rows are sent in batches covering this interval, about what a socket buffers. */
+const PIECE = 100 * MILLISECOND;
+/** The batch size without a rate. COPY itself works in smaller units. */
+const PIECE_BYTES = 4 << 20;
+
+export const bulkLoad: FaultDefinition<'bulk_load', typeof schema, BulkLoad> = {
+  kind: 'bulk_load',
+  doc: `Loads the given amount of data into \`table\` (default: the largest) with COPY in one
+    transaction, from the server's own zone, at \`rate\` or as fast as possible. With \`for\`, a
+    load that is still running after that time is rolled back.`,
+  schema,
+  resolve({ target, size: bytes, rate = null, table = null }, { targets, path }) {
+    const server = targets.server([...path, 'target'], target);
+    return server === null ? null : { server, bytes, bytesPerSecond: rate, table };
+  },
+  /** The table must exist. A partitioned table has no storage, so it is rejected. */
+  refusal({ server, table }, scenario) {
+    if (table === null) return null;
+    const { tables } = databaseOf(scenario, scenario.servers.get(server)!);
+    const names = tables.map(({ definition }) => definition.name);
+    if (names.includes(table)) return null;
+    const near = nearest(table, names) ?? names[0];
+    return `table ${table} does not exist or has no rows; did you mean ${near}?`;
+  },
+  clientZone: ({ server }, { hosts, servers }) => hosts.get(servers.get(server)!.host)!.zone,
+  begins: ({ bytes, server, table }) =>
+    `bulk load of ${megabytes(bytes)} into ${table ?? 'the largest table'} on ${server} starts`,
+  ends: ({ server }) => `bulk load on ${server} reaches its time limit`,
+  apply(world, fault) {
+    const load = new Load(world, fault);
+    world.sim.spawn(load.run());
+    return () => load.giveUp();
+  },
+};
+
+class Load {
+  private isGivenUp = false;
+  private readonly world: FaultWorld;
+  private readonly fault: BulkLoad & Timing;
+
+  constructor(world: FaultWorld, fault: BulkLoad & Timing) {
+    this.world = world;
+    this.fault = fault;
+  }
+
+  *run(): Process {
+    const { world, fault } = this;
+    const { sim } = world;
+    const { server } = world.instance(fault.server);
+    const index = tableOf(server.storage.tables, fault.table);
+    const { definition } = server.storage.tables[index]!;
+    const random = sim.random(`faults/${fault.index}`);
+    const visitor = new AdHocClient(world, world.clientHost(server.host.zone), random);
+    const began = sim.now;
+    const isIn = yield* visitor.connect(fault.server);
+    let error = isIn ? yield* visitor.say(statement('begin', null, 0, false)) : 'no connection';
+    const rate = fault.bytesPerSecond;
+    const piece = rate === null ? PIECE_BYTES : (rate * PIECE) / SECOND;
+    let loaded = 0;
+    while (error === null && loaded < fault.bytes && !this.isGivenUp) {
+      const bytes = Math.min(piece, fault.bytes - loaded);
+      loaded += bytes;
+      if (rate !== null) yield sim.holdUntil(began + Math.round((loaded / rate) * SECOND));
+      error = yield* visitor.say(copy(index, definition, bytes));
+    }
+    const ends = this.isGivenUp ? 'rollback' : 'commit';
+    if (error === null) {
+      error = yield* visitor.say(statement(ends, null, 0, false, commitRecord()));
+    }
+    visitor.leave();
+    const how = error === null ? ends : `fails with ${error}`;
+    sim.trace.note('fault', `bulk load on ${fault.server} ends after ${megabytes(loaded)}: ${how}`);
+  }
+
+  giveUp(): void {
+    this.isGivenUp = true;
+  }
+}
+
+/** The index of the named table, or else of the table with the most pages. */
+function tableOf(tables: readonly Table[], name: string | null): number {
+  const named = tables.findIndex(({ definition }) => definition.name === name);
+  if (named >= 0) return named;
+  const largest = Math.max(
+    ...tables.map(({ pages, definition }) => (definition.isToast ? 0 : pages)),
+  );
+  return tables.findIndex(({ pages }) => pages === largest);
+}
+
+function copy(index: number, { name, tupleBytes }: TableDefinition, bytes: number): Statement {
+  const relation = { index, name, changedBytes: 0 };
+  const count = Math.max(1, Math.round(bytes / tupleBytes));
+  const details = { ...PLAIN, rows: { kind: 'copy', count } as const };
+  return statement('insert', relation, 0, false, commitRecord(), details);
+}
+
+const megabytes = (bytes: number) => `${Math.round(bytes / 1e6)} MB`;

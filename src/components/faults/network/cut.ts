@@ -1,0 +1,33 @@
+import type { Targets } from '../../../faults/fault.ts';
+import { hostsOfAll } from '../../../faults/world.ts';
+import { section } from '../../../scenario/schema/values.ts';
+import { type FaultDefinition, targetNames } from '../definition.ts';
+import { namesOf } from '../shared/target-names.ts';
+import { closePaths } from './partition.ts';
+
+const schema = section('cut', {
+  from: targetNames.describe('the senders whose packets are dropped'),
+  to: targetNames.describe('the receivers that the packets no longer reach'),
+}).describe('drops packets in one direction');
+
+export interface Cut {
+  readonly from: Targets;
+  readonly to: Targets;
+}
+
+export const cut: FaultDefinition<'cut', typeof schema, Cut> = {
+  kind: 'cut',
+  doc: `Creates a one-way network partition: packets from \`from\` to \`to\` are dropped,
+    including those in flight. The opposite direction still works.`,
+  schema,
+  resolve: ({ from, to }, { targets, path }) => ({
+    from: targets.read([...path, 'from'], from, true),
+    to: targets.read([...path, 'to'], to, true),
+  }),
+  demands: () => 'nothing',
+  victims: ({ from, to }) => [...from, ...to],
+  begins: ({ from, to }) => `one-way partition: ${namesOf(from)} cannot reach ${namesOf(to)}`,
+  ends: ({ from, to }) => `${namesOf(from)} can reach ${namesOf(to)} again`,
+  apply: (world, { from, to }) =>
+    closePaths(world.network.pathsBetween(hostsOfAll(world, from), hostsOfAll(world, to))),
+};

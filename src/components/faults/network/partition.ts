@@ -1,0 +1,61 @@
+import { z } from 'zod';
+import type { Targets } from '../../../faults/fault.ts';
+import { type FaultWorld, hostsOfAll } from '../../../faults/world.ts';
+import type { Path } from '../../../hardware/network.ts';
+import { type FaultDefinition, targetNames } from '../definition.ts';
+import { namesOf } from '../shared/target-names.ts';
+
+const schema = z
+  .array(targetNames)
+  .min(2, 'a partition needs at least two sides')
+  .describe('splits the network into the listed sides');
+
+export interface Partition {
+  readonly sides: readonly Targets[];
+}
+
+/** Closes network paths. The returned undo leaves closures by other faults in place. */
+export function closePaths(paths: Iterable<Path>): () => void {
+  const closed = [...new Set(paths)];
+  for (const path of closed) path.close();
+  return () => {
+    for (const path of closed) path.reopen();
+  };
+}
+
+export const partition: FaultDefinition<'partition', typeof schema, Partition> = {
+  kind: 'partition',
+  doc: `Partitions the network: hosts on different sides cannot reach each other in either
+    direction, and packets in flight are dropped. Hosts on no side can still reach every host.`,
+  schema,
+  resolve(given, { context, targets, path }) {
+    const sides = given.map((names, i) => targets.read([...path, i], names, true));
+    const seen = new Set<string>();
+    for (const [i, side] of sides.entries()) {
+      for (const target of side) {
+        const key = Object.values(target).join('.');
+        if (seen.has(key))
+          context.findings.problem([...path, i], 'appears on two sides of the partition');
+        seen.add(key);
+      }
+    }
+    return { sides };
+  },
+  demands: () => 'nothing',
+  /** All sides but the largest. */
+  victims({ sides }) {
+    const largest = Math.max(...sides.map((side) => side.length));
+    const smaller = sides.filter((side) => side.length < largest);
+    return (smaller.length > 0 ? smaller : sides).flat();
+  },
+  begins: ({ sides }) => `network partition: ${sides.map(namesOf).join(' | ')}`,
+  ends: ({ sides }) => `network partition heals: ${sides.map(namesOf).join(', ')}`,
+  apply: (world, { sides }) => closePaths(pathsAcross(world, sides)),
+};
+
+function pathsAcross(world: FaultWorld, sides: readonly Targets[]): Path[] {
+  const hosts = sides.map((side) => hostsOfAll(world, side));
+  return hosts.flatMap((side, i) =>
+    hosts.flatMap((other, j) => (i === j ? [] : world.network.pathsBetween(side, other))),
+  );
+}

@@ -1,0 +1,75 @@
+import { z } from 'zod';
+import { durationText } from '../../../faults/duration-text.ts';
+import type { PatronictlCommand } from '../../../ha/patroni/patronictl.ts';
+import { duration, name, optional, section, word } from '../../../scenario/schema/values.ts';
+import type { FaultDefinition } from '../definition.ts';
+import { outsiderRefusal } from '../shared/refusals.ts';
+
+const schema = z
+  .union([
+    word('pause', 'resume'),
+    section('patronictl', {
+      failover: optional(name, 'the server to fail over to'),
+      restart: optional(name, 'the server to restart'),
+      reinit: optional(name, 'the server to rebuild'),
+      switchover: optional(name, 'the server to switch over to'),
+      scheduled: optional(
+        duration,
+        'with `switchover`: when it takes place, from the start of the run; default at once',
+      ),
+    }),
+  ])
+  .describe('runs one patronictl command');
+
+export interface Patronictl {
+  readonly given: PatronictlCommand;
+}
+
+export const patronictl: FaultDefinition<'patronictl', typeof schema, Patronictl> = {
+  kind: 'patronictl',
+  doc: `Runs a patronictl command: pause (with \`for\`, resume after that time), resume,
+    failover to a server, restart, reinit, or a scheduled switchover.`,
+  schema,
+  resolve(given, { context, targets, path }) {
+    if (typeof given === 'string') return { given: { command: given } };
+    const [command, ...others] = (['failover', 'restart', 'reinit', 'switchover'] as const).filter(
+      (each) => given[each] !== undefined,
+    );
+    if (command === undefined || others.length > 0) {
+      const why = 'needs exactly one of failover, restart, reinit and switchover';
+      context.findings.problem(path, why);
+      return null;
+    }
+    const server = targets.server([...path, command], given[command]!);
+    if (server === null) return null;
+    if (command === 'failover') return { given: { command, candidate: server } };
+    if (command !== 'switchover') return { given: { command, member: server } };
+    const scheduledAt = given.scheduled ?? null;
+    return { given: { command, leader: null, candidate: server, scheduledAt } };
+  },
+  refusal({ given, for: duration }, scenario) {
+    if (!scenario.patroni) return 'patronictl needs Patroni; add a `patroni` section';
+    const server = 'member' in given ? given.member : 'candidate' in given ? given.candidate : null;
+    const outsider = outsiderRefusal(scenario, server);
+    if (outsider !== null) return outsider;
+    const mayEnd = duration === null || given.command === 'pause';
+    return mayEnd ? null : `patronictl ${given.command} cannot be undone; remove \`for\``;
+  },
+  begins: ({ given }) => `an operator runs patronictl ${wordsOf(given)}`,
+  ends: () => 'an operator runs patronictl resume',
+  apply(world, { given }) {
+    world.patronictl(given);
+    return given.command === 'pause' ? () => world.patronictl({ command: 'resume' }) : null;
+  },
+};
+
+function wordsOf(given: PatronictlCommand): string {
+  if (given.command === 'switchover') {
+    const { candidate, scheduledAt } = given;
+    const to = candidate === null ? '' : ` --candidate ${candidate}`;
+    const later = scheduledAt === null ? '' : ` --scheduled ${durationText(scheduledAt)}`;
+    return `switchover${to}${later}`;
+  }
+  if (given.command === 'failover') return `failover --candidate ${given.candidate}`;
+  return 'member' in given ? `${given.command} ${given.member}` : given.command;
+}

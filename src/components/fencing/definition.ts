@@ -1,0 +1,147 @@
+/** The `fencing` and `stonith` sections. `build.ts` builds the agents for a manager. */
+
+import { longestFencing } from '../../ha/fencing/stonith.ts';
+import { STONITH_FACTS, type StonithSettings } from '../../ha/stonith-settings.ts';
+import type { Delay } from '../../run/build/recovery-bound.ts';
+import type { Scenario, Server } from '../../scenario/model.ts';
+import type { Finding } from '../../scenario/problem.ts';
+import { type Context, unknownName } from '../../scenario/resolve/context.ts';
+import { withDefaults } from '../../scenario/resolve/tool-settings.ts';
+import type { ScenarioFile } from '../../scenario/schema/root.ts';
+import {
+  type Descriptions,
+  fraction,
+  name,
+  named,
+  oneOrMore,
+  optional,
+  section,
+  settingsShape,
+  word,
+} from '../../scenario/schema/values.ts';
+import type { Component } from '../component.ts';
+import { managerIn } from '../managers/catalog.ts';
+import { BOOT_TIME } from './build.ts';
+
+const STONITH: Descriptions = {
+  delay: 'the wait before fencing starts',
+  power_wait: 'the wait between a power command and the first status check',
+  power_timeout: 'how long the agent waits for the power state to change',
+  ipmitool_timeout: 'the timeout of each ipmitool attempt',
+  action: 'whether a fenced host boots again or stays off',
+  network: 'whether a power controller has its own network, or is partitioned with its host',
+  power: 'whether a power controller has its own supply, or loses power with its host',
+};
+
+/** The fence agent of `fencing: stonith`. */
+const stonith = section('STONITH', {
+  ...settingsShape(STONITH_FACTS, STONITH),
+  pcmk_host_map: optional(
+    named(name),
+    'for each server, the server whose power controller the agent calls; use it to ' +
+      "simulate a wrong mapping; default each server's own",
+  ),
+  failure: optional(fraction, 'the share of calls that a controller does not answer; default 0%'),
+});
+
+const sections = {
+  fencing: optional(
+    oneOrMore(word('none', 'lease', 'watchdog', 'stonith', 'storage')),
+    'how a former primary is stopped. `lease`: Patroni demotes it before its key expires, ' +
+      'unless `none` is listed. `watchdog`: its host resets if Patroni hangs. `stonith`: ' +
+      'its successor powers it off. `storage`: its successor revokes its disk access. ' +
+      'repmgr supports the last two; default lease under Patroni',
+  ),
+  stonith: optional(stonith, 'the IPMI fence agent of `fencing: stonith`'),
+};
+
+/**
+ * A fencing mechanism:
+ * - `lease`: the agent demotes its server when it cannot renew the leader key.
+ * - `watchdog`: the host is reset if its watchdog device is not fed.
+ * - `stonith`: the host is power-cycled before another server is promoted.
+ * - `storage`: the host's volume is detached before another server is promoted.
+ */
+export type FencingLayer = 'lease' | 'watchdog' | 'stonith' | 'storage';
+
+export interface StonithSpec {
+  readonly settings: StonithSettings;
+  /** Servers that are mapped to another server's power controller. */
+  readonly hostMap: ReadonlyMap<string, string>;
+  /** The fraction of calls that a controller does not answer. */
+  readonly silence: number;
+}
+
+export interface FencingFields {
+  /** The mechanisms that stop a former primary from writing. */
+  readonly fencing: readonly FencingLayer[];
+  readonly stonith: StonithSpec;
+}
+
+export const fencing: Component<typeof sections, FencingFields> = {
+  sections,
+  resolve: ({ context, servers }) => ({
+    fencing: resolveLayers(context),
+    stonith: resolveStonith(context, servers.servers),
+  }),
+  lint: (scenario, file) => [
+    ...unsupportedLayers(scenario, file),
+    ...unusedStonith(scenario, file),
+  ],
+  recoveryDelays: fencingDelays,
+};
+
+/** Returns the listed layers that the manager supports. `lease` is on unless `none` is listed. */
+function resolveLayers({ file, findings }: Context): FencingLayer[] {
+  const { fencing: listed = [] } = file;
+  if (listed.includes('none') && listed.includes('lease')) {
+    findings.problem(
+      ['fencing'],
+      'lists both lease and none, which contradict each other; remove one',
+    );
+  }
+  const supported = managerIn(file).manager?.fencing ?? [];
+  return supported.filter((layer) =>
+    layer === 'lease' ? !listed.includes('none') : listed.includes(layer),
+  );
+}
+
+function resolveStonith(context: Context, servers: ReadonlyMap<string, Server>): StonithSpec {
+  const given = context.file.stonith ?? {};
+  const hostMap = new Map(Object.entries(given.pcmk_host_map ?? {}));
+  for (const [server, controller] of hostMap) {
+    const path = ['stonith', 'pcmk_host_map', server];
+    for (const name of [server, controller]) {
+      if (!servers.has(name)) unknownName(context, path, name, 'a server', servers.keys());
+    }
+  }
+  const settings = withDefaults<StonithSettings>(STONITH_FACTS, given);
+  return { settings, hostMap, silence: given.failure ?? 0 };
+}
+
+function unsupportedLayers(scenario: Scenario, file: ScenarioFile): Finding[] {
+  const { fencing = [] } = file;
+  if (fencing.includes('none')) return [];
+  const idle = fencing.filter((layer) => !scenario.fencing.includes(layer as FencingLayer));
+  if (idle.length === 0) return [];
+  const why = `${idle.join(' and ')}: has no effect without a \`patroni\` section`;
+  return [{ path: ['fencing'], why }];
+}
+
+function unusedStonith({ fencing }: Scenario, file: ScenarioFile): Finding[] {
+  if (!file.stonith || fencing.includes('stonith')) return [];
+  const why = 'has no effect unless `fencing` includes stonith';
+  return [{ path: ['stonith'], why, atKey: true }];
+}
+
+/** The last hosts to be reset may be the DCS majority, or the only surviving servers. */
+function fencingDelays({ fencing, stonith }: Scenario): Delay[] {
+  const fences = fencing.includes('stonith');
+  const what = 'the old primary is fenced (power_wait, power_timeout)';
+  return [
+    ...(fences ? [{ what, duration: longestFencing(stonith.settings) }] : []),
+    ...(fences || fencing.includes('watchdog')
+      ? [{ what: 'fenced hosts reboot', duration: BOOT_TIME }]
+      : []),
+  ];
+}

@@ -1,0 +1,362 @@
+/** HAProxy, with one port for the primary and one for the replicas. */
+import { parseCheck, type RestCheck } from '../../ha/patroni/rest.ts';
+import type { Host } from '../../hardware/host.ts';
+import { MICROSECOND, SECOND } from '../../kernel/time.ts';
+import type { Instance } from '../../replication/instance.ts';
+import { isAddress, type Target } from '../../routing/address.ts';
+import { type FrontendName, Haproxy, type HaproxyServerOptions } from '../../routing/haproxy.ts';
+import { HaproxyAgent, IDLE_SHARE } from '../../routing/haproxy-agent.ts';
+import {
+  HAPROXY_FACTS,
+  HAPROXY_GLOBAL_UNUSED,
+  HAPROXY_UNUSED,
+  type HaproxySettings,
+  type Stickiness,
+} from '../../routing/haproxy-settings.ts';
+import { parseStickTable } from '../../routing/stick-table.ts';
+import type { Cause } from '../../run/causes/outages.ts';
+import type { ConnectTarget, Scenario } from '../../scenario/model.ts';
+import { naturalEntries } from '../../scenario/natural-order.ts';
+import type { Path } from '../../scenario/problem.ts';
+import type { Context } from '../../scenario/resolve/context.ts';
+import type { Hosts } from '../../scenario/resolve/hosts.ts';
+import { clusterOnly } from '../../scenario/resolve/managed-cluster.ts';
+import { firstPrimary, type Servers } from '../../scenario/resolve/servers.ts';
+import { warnUnused, withDefaults } from '../../scenario/resolve/tool-settings.ts';
+import type { ScenarioFile } from '../../scenario/schema/root.ts';
+import { checkAgentLine } from '../agent-line.ts';
+import type { Built, Component, Endpoint, Resolving, Site } from '../component.ts';
+import { freeHostName } from '../free-hosts.ts';
+import { killable, targetOf } from '../helpers.ts';
+import { type RoutedCluster, routedCluster } from '../routed-cluster.ts';
+import { seconds, shorter } from '../suggested-settings.ts';
+import { expand, sections } from './section.ts';
+
+export interface HaproxySpec extends RoutedCluster {
+  readonly zone: string;
+  /** Null if HAProxy runs on a cost-free host. */
+  readonly host: string | null;
+  readonly settings: HaproxySettings;
+  /** The servers marked `backup`, in both backends. */
+  readonly backups: readonly string[];
+  /** Each server's `weight` (default 1). A server with weight 0 receives no connections. */
+  readonly weights: ReadonlyMap<string, number>;
+  /** The poolers that get the connections for some servers, by server. */
+  readonly poolers: ReadonlyMap<string, ConnectTarget>;
+  /** All of those poolers, as one target. */
+  readonly poolerList: ConnectTarget;
+  /** The reply of each server's agent check; null if there is no agent check. */
+  readonly agentLine: string | null;
+}
+
+const FRONTENDS = ['primary', 'replica'] as const;
+
+export const haproxy: Component<
+  typeof sections,
+  { readonly haproxy: HaproxySpec | null },
+  { readonly kind: 'haproxy'; readonly frontend: FrontendName }
+> = {
+  sections,
+  links({ haproxy: spec, servers }) {
+    if (spec === null || spec.poolers.size > 0) return [];
+    const cluster = spec.cluster ?? firstPrimary(servers);
+    const to = [...servers.values()]
+      .filter((each) => each.primary === cluster && each.standbyOf !== null)
+      .map(({ name }) => name);
+    return [{ kind: 'connection', from: 'haproxy.replica', to }];
+  },
+  page: 'routing.md',
+  billedAs: 'proxies',
+  arbitrary: {
+    sections: (draw) => (draw.onceIn(3) ? { haproxy: draw.settings(HAPROXY_FACTS) } : {}),
+    ways: ['haproxy.primary'],
+  },
+  expand,
+  resolve: (resolving) => ({ haproxy: resolve(resolving) }),
+  endpoints: {
+    section: 'haproxy',
+    kind: 'haproxy',
+    isHost: true,
+    defaultName: 'primary',
+    names: () => FRONTENDS,
+    target: (name) => ({ kind: 'haproxy', frontend: name as FrontendName }),
+    nameOf: ({ frontend }) => frontend,
+    describe: ({ haproxy: spec }) =>
+      spec === null
+        ? []
+        : [...frontends(spec)].map(([name, each]) => [name, { ...each, cluster: spec.cluster }]),
+  },
+  daemons({ haproxy: spec }) {
+    if (spec === null) return [];
+    const gateway = { title: 'HAProxy', zone: spec.zone };
+    return [{ name: 'haproxy', target: { kind: 'haproxy' }, host: hostOf(spec), gateway }];
+  },
+  daemonTitle: ({ kind }) => (kind === 'haproxy' ? 'HAProxy' : undefined),
+  freeHosts: ({ haproxy: spec }) =>
+    spec?.host === null ? [{ use: 'haproxy', zone: spec.zone }] : [],
+  build,
+  recoveryDelays({ haproxy: spec }) {
+    if (spec === null) return [];
+    const { inter, rise, fastinter, downinter } = spec.settings;
+    const interval = Math.max(inter, fastinter ?? 0, downinter ?? 0);
+    const what = 'HAProxy detects the new primary (inter, rise)';
+    return [{ what, duration: (rise + 1) * 2 * interval }];
+  },
+};
+
+/** Hints for haproxy.cfg keywords that are written differently in a scenario. */
+const HAPROXY_ELSEWHERE: Readonly<Record<string, string>> = {
+  option:
+    'has no effect here; put httpchk, redispatch, persist and allbackups directly under `haproxy`',
+};
+
+/** Resolves HAProxy. If it is placed in a zone rather than on a host, it is cost-free. */
+function resolve(resolving: Resolving): HaproxySpec | null {
+  const { context, servers, hosts, targets } = resolving;
+  const given = context.file.haproxy;
+  if (given === undefined) return null;
+  const { global = {}, frontend = {}, defaults = {} } = given;
+  warnUnused(context, ['haproxy'], given, HAPROXY_UNUSED, HAPROXY_ELSEWHERE);
+  warnUnused(context, ['haproxy', 'defaults'], defaults, HAPROXY_UNUSED, HAPROXY_ELSEWHERE);
+  warnUnused(context, ['haproxy', 'frontend'], frontend, HAPROXY_UNUSED, HAPROXY_ELSEWHERE);
+  warnUnused(context, ['haproxy', 'global'], global, HAPROXY_GLOBAL_UNUSED);
+  const settings = withDefaults<HaproxySettings>(HAPROXY_FACTS, {
+    'spread-checks': global['spread-checks'],
+    ...ofSection({ ...defaults, maxconn: undefined }), // there it applies to a frontend
+    ...ofSection(given),
+  });
+  const check = parseCheck(settings.httpchk!);
+  if (typeof check === 'string') context.findings.problem(['haproxy', 'httpchk'], check);
+  const { backup = [] } = given;
+  if (backup.length === 0 && settings['on-marked-up'] !== 'none') {
+    const why = 'applies to backup servers, but `backup` lists none';
+    context.findings.warning(['haproxy', 'on-marked-up'], why, { atKey: true });
+  }
+  const backups = backup.flatMap((each, i) => targets.servers(['haproxy', 'backup', i], each));
+  const weights = naturalEntries(given.weight ?? {}).flatMap(([each, weight]) => {
+    const members = targets.servers(['haproxy', 'weight', each], each);
+    return members.map((member) => [member, weight] as const);
+  });
+  const place = proxyPlace(['haproxy'], given, hosts);
+  const { 'agent-check': agentLine = null } = given;
+  const limits = {
+    global: clientLimit(global),
+    frontend: clientLimit({ ...defaults, ...frontend }),
+  };
+  const more = { ...limits, stick: stickiness(context, given) };
+  const spec = {
+    ...place,
+    ...routedCluster(resolving, ['haproxy'], given.cluster),
+    settings: { ...settings, ...more },
+    backups,
+    ...readPoolers(context, targets, given.poolers ?? {}),
+    agentLine,
+    weights: new Map(weights),
+  };
+  if (agentLine !== null) checkAgents(context, agentLine, servers, spec.weights);
+  return spec;
+}
+
+function readPoolers(
+  context: Context,
+  targets: Resolving['targets'],
+  given: Readonly<Record<string, string>>,
+): Pick<HaproxySpec, 'poolers' | 'poolerList'> {
+  const poolers = new Map<string, ConnectTarget>();
+  const hosts: string[] = [];
+  for (const [name, pooler] of naturalEntries(given)) {
+    const path = ['haproxy', 'poolers', name];
+    const target = targets.read(path, pooler);
+    if ('pool' in target) hosts.push(pooler);
+    else context.findings.problem(path, 'must be a pooler, such as pgbouncer.NAME');
+    for (const server of targets.servers(path, name)) poolers.set(server, target);
+  }
+  return { poolers, poolerList: targets.libpq(['haproxy', 'poolers'], { hosts }) };
+}
+
+/** Returns a pooler as a target. It is looked up on use, because it is built after HAProxy. */
+function poolerTarget(connectionTo: Site['connectionTo'], pooler: ConnectTarget, from: Host) {
+  const find = (): Target => {
+    const found = connectionTo(pooler).targets[0]!;
+    return isAddress(found) ? found.lookUp(from)! : found;
+  };
+  return {
+    get host() {
+      return find().host;
+    },
+    listener: () => find().listener(),
+  };
+}
+
+interface HaproxyLines extends Readonly<Record<string, unknown>> {
+  readonly 'default-server'?: object | undefined;
+}
+
+/** Merges `default-server` under the section's own settings. */
+function ofSection({ 'default-server': servers, ...own }: HaproxyLines) {
+  return { ...servers, ...own };
+}
+
+function clientLimit({ maxconn }: { readonly maxconn?: number | undefined }) {
+  return maxconn === undefined ? undefined : { maxconn };
+}
+
+/** Validates the agent check reply, and checks whether it would take servers out of service. */
+function checkAgents(
+  context: Context,
+  line: string,
+  { servers }: Servers,
+  weights: HaproxySpec['weights'],
+): void {
+  const path = ['haproxy', 'agent-check'];
+  checkAgentLine(context, path, line);
+  const isShare = line.includes(IDLE_SHARE) || /\b\d\d?%/.test(line);
+  const light = [...servers.keys()].find((each) => !weights.has(each));
+  if (!isShare || light === undefined) return;
+  const why =
+    `excludes ${light}: any percentage below 100% of its weight of 1 rounds to 0; use a ` +
+    'weight of 100';
+  context.findings.warning(path, why);
+}
+
+function stickiness(
+  context: Context,
+  given: NonNullable<ScenarioFile['haproxy']>,
+): Stickiness | null {
+  const { 'stick on': on, 'stick-table': text } = given;
+  if (on === undefined && text === undefined) return null;
+  const unpaired = text === undefined ? 'stick on' : 'stick-table';
+  const table = text === undefined ? null : parseStickTable(text);
+  if (table === null || on === undefined) {
+    const why = 'has no effect alone; set both `stick-table` and `stick on`';
+    context.findings.problem(['haproxy', unpaired], why, { atKey: true });
+    return null;
+  }
+  if (typeof table !== 'string') return { on, table };
+  context.findings.problem(['haproxy', 'stick-table'], table);
+  return null;
+}
+
+function proxyPlace(
+  path: Path,
+  given: { readonly zone?: string | undefined; readonly host?: string | undefined },
+  hosts: Hosts,
+): { zone: string; host: string | null } {
+  if (given.host === undefined) return { zone: hosts.zone(path, given.zone), host: null };
+  const host = hosts.find([...path, 'host'], given.host);
+  return { zone: host?.zone ?? hosts.zone(path, given.zone), host: given.host };
+}
+
+function hostOf({ host, zone }: HaproxySpec): string {
+  return host ?? freeHostName('haproxy', zone);
+}
+
+function build(site: Site, scenario: Scenario): Built {
+  if (scenario.haproxy === null) return {};
+  const proxy = start(site, scenario, scenario.haproxy);
+  return {
+    endpoints: new Map(FRONTENDS.map((name) => [`haproxy.${name}`, proxy.target(name)])),
+    daemons: new Map([['haproxy', { ...killable(proxy), reload: () => proxy.reload() }]]),
+    controls: { checkAgent: (server) => proxy.agents.get(server) ?? null },
+    observed: { isProxied: site.usedEndpoints.has('haproxy.primary') },
+  };
+}
+
+/** The cost of relaying one message: two system calls. */
+const RELAY_COST = 10 * MICROSECOND;
+
+/** Builds HAProxy. Roles come from Patroni's REST API, or without Patroni from the scenario. */
+function start(
+  { network, ha, hosts, cluster, connectionTo }: Site,
+  scenario: Scenario,
+  spec: HaproxySpec,
+): Haproxy {
+  const host = hosts.get(hostOf(spec))!;
+  const { servers } = scenario;
+  const behind =
+    cluster.manager || spec.cluster
+      ? clusterOnly(servers, spec.cluster ?? firstPrimary(servers), cluster.instances)
+      : cluster.instances;
+  const instances = [...behind.values()];
+  const isPrimary = ({ server }: Instance) => scenario.servers.get(server.name)!.standbyOf === null;
+  const isBackup = ({ server }: Instance) => spec.backups.includes(server.name);
+  const isUnmanaged = servers.get(spec.cluster ?? '')?.isUnmanaged;
+  const apis = isUnmanaged ? undefined : cluster.manager?.roleApis;
+  const managed = apis !== undefined;
+  // already validated when the scenario was loaded
+  const forReplicas = parseCheck(spec.settings.httpchk!) as RestCheck;
+  const line = (instance: Instance, inService: boolean): HaproxyServerOptions => ({
+    name: instance.server.name,
+    index: instance.server.index,
+    target: spec.poolers.has(instance.server.name)
+      ? poolerTarget(connectionTo, spec.poolers.get(instance.server.name)!, host)
+      : targetOf(instance),
+    check: apis?.get(instance.server.name)?.status ?? null,
+    inService,
+    backup: isBackup(instance),
+    weight: spec.weights.get(instance.server.name) ?? 1,
+  });
+  const has = (role: (instance: Instance) => boolean) =>
+    instances.filter((each) => managed || role(each) || isBackup(each));
+  const primaries = has(isPrimary);
+  const replicas = has((each) => !isPrimary(each));
+  const { agentLine } = spec;
+  const agentOf = ({ server: { name, host } }: Instance, line: string) =>
+    [name, new HaproxyAgent(network.sim, host, line)] as const;
+  const proxy = new Haproxy(network, ha, {
+    host,
+    settings: spec.settings,
+    agents: new Map(agentLine === null ? [] : instances.map((each) => agentOf(each, agentLine))),
+    relayCost: spec.host === null ? 0 : RELAY_COST,
+    servers: {
+      primary: primaries.map((each) => line(each, !managed || isPrimary(each))),
+      replica: replicas.map((each) => ({
+        ...line(each, !managed || !isPrimary(each)),
+        check: apis?.get(each.server.name)?.answersTo(forReplicas) ?? null,
+      })),
+    },
+  });
+  proxy.beginInService();
+  return proxy;
+}
+
+function frontends({ settings, poolers, poolerList }: HaproxySpec): [FrontendName, Endpoint][] {
+  const next = poolers.size > 0 && { next: { target: poolerList, path: ['haproxy', 'poolers'] } };
+  const { inter, rise, fall } = settings;
+  const instead = shorter({ 'haproxy.inter': inter }, SECOND);
+  const routing =
+    `HAProxy checks each server every inter (${seconds(inter)}), and routes to the new ` +
+    `primary after rise (${rise}) successful checks`;
+  const restart =
+    'clients wait for their `reconnect` delay after losing a connection; if HAProxy has ' +
+    `marked the server down after fall (${fall}) failed checks, it must pass rise (${rise}) ` +
+    `checks, inter (${seconds(inter)}) apart`;
+  const primary = {
+    definedAt: ['haproxy'],
+    ...next,
+    routingCause: { why: routing, instead },
+    reconnectCauses: {
+      failover: keptConnectionCause(settings),
+      restart: { why: restart, instead },
+    },
+  };
+  return [
+    ['primary', primary],
+    ['replica', { definedAt: ['haproxy'], ...next }],
+  ];
+}
+
+/** Explains a connection that HAProxy keeps open to a dead host or to a read-only standby. */
+function keptConnectionCause(settings: HaproxySettings): Cause {
+  const { fall, inter } = settings;
+  if (settings['on-marked-down'] === 'none') {
+    const why =
+      'unless on-marked-down is shutdown-sessions, HAProxy keeps existing connections to a ' +
+      'server that is marked down, even a dead host or a read-only standby';
+    return { why, instead: [['haproxy.on-marked-down=shutdown-sessions']] };
+  }
+  const why =
+    `HAProxy keeps clients on the old primary until fall (${fall}) checks have failed, inter ` +
+    `(${seconds(inter)}) apart; they then wait for their \`reconnect\` delay`;
+  return { why, instead: fall > 1 ? [['haproxy.fall=1']] : [] };
+}

@@ -1,0 +1,244 @@
+/** The `haproxy` section: its schema, and the lines of `haproxy.cfg` that it accepts as keys. */
+
+import { parseCheck } from '../../ha/patroni/rest.ts';
+import type { SettingValue } from '../../postgres/guc/settings.ts';
+import {
+  isOtherServerOption,
+  isPrimaryCheck,
+  readHaproxyLine,
+  readServerOptions,
+} from '../../routing/haproxy-keywords.ts';
+import {
+  HAPROXY_FACTS,
+  HAPROXY_FLAGS,
+  HAPROXY_GLOBAL_UNUSED,
+  HAPROXY_OF_SERVERS,
+  HAPROXY_UNUSED,
+} from '../../routing/haproxy-settings.ts';
+import { type Expansion, isMap } from '../../scenario/expand/expansion.ts';
+import { listed, type Path } from '../../scenario/problem.ts';
+import {
+  count,
+  type Descriptions,
+  name,
+  named,
+  oneOrMore,
+  optional,
+  placement,
+  refuse,
+  section,
+  settingsShape,
+  text,
+  unused,
+  word,
+} from '../../scenario/schema/values.ts';
+import { clusterKey } from '../routed-cluster.ts';
+
+const DESCRIPTIONS: Descriptions = {
+  inter: 'the time between health checks',
+  fastinter: 'the time between checks while a server is going up or down; default `inter`',
+  downinter: 'the time between checks while a server is down; default `inter`',
+  fall: 'the consecutive failed checks that mark a server down',
+  rise: 'the consecutive passed checks that mark a server up',
+  'timeout check':
+    'how long a check waits for its reply once connected; default `inter` for the whole check',
+  'timeout connect': 'the timeout for connecting to a server; default none',
+  'timeout client': 'how long the client side of a session may be inactive; default none',
+  'timeout server': 'how long the server side of a session may be inactive; default none',
+  'timeout tunnel':
+    'replaces the client and server timeouts once a session is established; default none',
+  'timeout queue':
+    'how long a connection waits for a free slot on a server; default `timeout connect`',
+  'on-marked-down': 'whether sessions are closed when their server is marked down',
+  'on-marked-up':
+    'whether sessions on backup servers are closed when a regular server is marked up',
+  balance: 'the load-balancing algorithm',
+  maxconn:
+    'the maximum number of connections to one server, beyond which they queue; default no limit',
+  retries: 'the retries of a failed connection to a server',
+  redispatch: 'let a retry go to another server',
+  persist: 'try the server in the stick table even while it is down',
+  allbackups: 'balance over all backup servers instead of using the first',
+  observe: '`layer4` counts failed client connections towards error-limit',
+  'error-limit': 'the consecutive observed errors that trigger on-error',
+  'on-error': 'what happens to a server at error-limit',
+  'spread-checks': 'the random variation of the check interval, in percent',
+  slowstart: 'the time over which a recovered server returns to its full weight',
+  'agent-inter': 'the time between agent checks',
+  httpchk: 'the Patroni URI that is checked for haproxy.replica, such as /replica?lag=10MB',
+};
+
+/** Converts HAProxy's `30m` (doc/configuration.txt, 2.5) to Postgres's `30min`. */
+const withMinutes = (raw: string | number | boolean) =>
+  typeof raw === 'string' ? raw.replace(/^(\d+)m$/, '$1min') : raw;
+
+const keywords = settingsShape(HAPROXY_FACTS, DESCRIPTIONS, withMinutes);
+
+/** `default-server inter 3s fall 3 rise 2 on-marked-down shutdown-sessions`. */
+const serverLine = text.transform((line, context): Record<string, SettingValue> => {
+  const words = line.trim().split(/\s+/).filter(Boolean);
+  const settings: Record<string, SettingValue> = {};
+  while (words.length > 0) {
+    const word = words.shift()!;
+    if (HAPROXY_FLAGS.includes(word)) continue;
+    const keyword = HAPROXY_OF_SERVERS.includes(word) ? keywords[word] : undefined;
+    const value = keyword?.safeParse(words.shift());
+    if (value?.success && value.data !== undefined) settings[word] = value.data;
+    else {
+      const why = value === undefined ? 'is not a known server option' : 'has an invalid value';
+      const names = [...HAPROXY_OF_SERVERS, ...HAPROXY_FLAGS];
+      return refuse(context, word, `${word} ${why}`, { candidates: value ? [] : names });
+    }
+  }
+  return settings;
+});
+
+const inAllSections = {
+  ...keywords,
+  'default-server': optional(
+    serverLine,
+    'server options as in haproxy.cfg, such as `inter 3s fall 3 rise 2`',
+  ),
+};
+
+export const schema = section('HAProxy', {
+  ...placement,
+  ...inAllSections,
+  defaults: optional(
+    section('the section defaults', {
+      ...inAllSections,
+      ...unused(HAPROXY_UNUSED),
+    }),
+    'the `defaults` section of haproxy.cfg, which keys directly under `haproxy` override; ' +
+      'here `maxconn` limits the clients of each port',
+  ),
+  ...clusterKey,
+  backup: optional(oneOrMore(name), 'servers that get sessions only while no other server is up'),
+  poolers: optional(
+    named(text),
+    'the pooler, such as pgbouncer.a, that gets the connections for each server; the health ' +
+      'check still goes to the server’s host',
+  ),
+  weight: optional(
+    named(count(0, 256)),
+    'the load-balancing weight of each server, from 0 to 256; default 1',
+  ),
+  global: optional(
+    section('the section global', {
+      maxconn: optional(count(1), 'the maximum number of client connections to the process'),
+      'spread-checks': keywords['spread-checks']!,
+      ...unused(HAPROXY_GLOBAL_UNUSED),
+    }),
+    'the `global` section of haproxy.cfg',
+  ),
+  frontend: optional(
+    section('a frontend', {
+      maxconn: optional(count(1), 'the maximum number of client connections to one port'),
+      ...unused(HAPROXY_UNUSED),
+    }),
+    'settings of each listening port',
+  ),
+  'agent-check': optional(
+    text,
+    "enables agent checks and gives every agent's reply, such as `up 100%`; `idle%` " +
+      "stands for the idle CPU share of the server's host",
+  ),
+  'stick-table': optional(
+    text,
+    'the stick table, as in haproxy.cfg, such as `type ip size 1`; needs `stick on`',
+  ),
+  'stick on': optional(
+    word('src', 'dst'),
+    'whether sessions stick to a server by source or by destination address',
+  ),
+  ...unused(HAPROXY_UNUSED),
+});
+
+export const sections = {
+  haproxy: optional(
+    schema,
+    'an HAProxy that routes by health checks; clients connect to haproxy.primary or ' +
+      'haproxy.replica',
+  ),
+};
+
+/** A keyword that has no effect, and the key under which it was written. */
+type Ignored = readonly [path: Path, keyword: string];
+
+/** Keys whose values continue the line, as in `option: [redispatch, tcplog]`. */
+const LINE_STARTS = ['option', 'timeout', 'http-check'];
+
+/** Rewrites keys such as `option httpchk: GET /replica` to the settings that they stand for. */
+export function expand(expansion: Expansion): void {
+  const ignored: Ignored[] = [];
+  for (const section of [['haproxy'], ['haproxy', 'defaults'], ['haproxy', 'frontend']]) {
+    for (const [key, value] of expansion.entries(section)) {
+      const path = [...section, key];
+      if (key === 'default-server') ignored.push(...trimServerOptions(expansion, path));
+      else if (LINE_STARTS.includes(key) || !HAPROXY_UNUSED.includes(key))
+        ignored.push(...rewrite(expansion, path, linesOf(key, value)));
+    }
+  }
+  for (const [key] of expansion.entries(['haproxy', 'global'])) {
+    const first = key.split(' ')[0]!;
+    const isKnown = HAPROXY_GLOBAL_UNUSED.includes(first) || /^(?:tune\.|ssl-|lua-)/.test(key);
+    if (!isKnown || HAPROXY_GLOBAL_UNUSED.includes(key)) continue;
+    ignored.push([['haproxy', 'global', key], key]);
+    expansion.set(['haproxy', 'global', key], undefined);
+  }
+  if (ignored.length === 0) return;
+  const keywords = [...new Set(ignored.map(([, keyword]) => keyword))];
+  const why = `recognized but not modelled: ${listed(keywords)}`;
+  expansion.warning(ignored[0]![0], why, { what: 'haproxy', atKey: true });
+}
+
+function wordsOf(text: string): string[] {
+  return text.split(/\s+/).filter((word) => word !== '');
+}
+
+function linesOf(start: string, value: unknown): string[][] {
+  if (Array.isArray(value)) return value.flatMap((each) => linesOf(start, each));
+  if (isMap(value))
+    return Object.entries(value).flatMap(([key, each]) => linesOf(`${start} ${key}`, each));
+  if (value === null || /^(?:true|on|yes)$/.test(String(value))) return [wordsOf(start)];
+  if (/^(?:false|off|no)$/.test(String(value))) return [['no', ...wordsOf(start)]];
+  return [wordsOf(`${start} ${value}`)];
+}
+
+/** Replaces a key by the settings that its lines stand for. Unknown keys are left to the schema. */
+function rewrite(expansion: Expansion, path: Path, lines: readonly string[][]): Ignored[] {
+  const key = String(path.at(-1));
+  const isInFrontend = path[1] === 'frontend' && path.length === 3 && key !== 'maxconn';
+  const read = lines.map(readHaproxyLine);
+  const isOwnKey = read.some((line) => line.kind === 'setting' && line.name === key);
+  if (read.length === 0 || read.some(({ kind }) => kind === 'unknown')) return [];
+  if (isOwnKey && !isInFrontend) return [];
+  const section = isInFrontend ? ['haproxy'] : path.slice(0, -1);
+  const add = (name: string, value: unknown) => {
+    const to = name.startsWith('stick') ? ['haproxy', name] : [...section, name];
+    if (expansion.get(to) !== undefined) return;
+    expansion.set(to, value);
+    expansion.setOrigin(to, expansion.originAt(path, to));
+  };
+  expansion.set(path, undefined);
+  return read.flatMap((line): Ignored[] => {
+    if (line.kind === 'setting') add(line.name, line.value);
+    if (line.kind === 'ignored') return [[path, line.keyword]];
+    // The primary's port always asks for /primary; `httpchk` is the check of the replicas' port.
+    if (line.kind !== 'check' || isPrimaryCheck(line.uri)) return [];
+    if (typeof parseCheck(line.uri) === 'string') return [[path, `a check of ${line.uri}`]];
+    add('httpchk', line.uri);
+    return [];
+  });
+}
+
+function trimServerOptions(expansion: Expansion, path: Path): Ignored[] {
+  const line = expansion.get(path);
+  if (typeof line !== 'string') return [];
+  const options = readServerOptions(wordsOf(line));
+  const others = options.filter(([name]) => isOtherServerOption(name));
+  if (others.length === 0) return [];
+  const kept = options.filter((option) => !others.includes(option));
+  expansion.set(path, kept.flat().join(' '));
+  return others.map(([name]) => [path, `default-server ${name}`]);
+}

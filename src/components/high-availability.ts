@@ -1,0 +1,90 @@
+/** Connects a scenario's HA manager and DCS, from their two catalogs, to the scenario pipeline. */
+
+import { managedPrimaries, managedServers } from '../scenario/resolve/managed-cluster.ts';
+import type { AllOf } from './catalog.ts';
+import type { Component } from './component.ts';
+import { killable } from './helpers.ts';
+import {
+  fieldsOf,
+  type ListedManager,
+  MANAGERS,
+  type ManagerFields,
+  managerIn,
+  managerOf,
+} from './managers/catalog.ts';
+import { clusterRefusals, lintClusters } from './managers/clusters.ts';
+import { RESTART_DELAY } from './managers/helpers.ts';
+import { lintStore, resolveStore, type Store, storeSections } from './stores/section.ts';
+
+export interface HaFields extends ManagerFields {
+  /** The DCS in which the manager keeps its leader key. */
+  readonly store: Store | null;
+}
+
+type Sections = AllOf<ListedManager['sections']> & typeof storeSections;
+
+export const highAvailability: Component<Sections, HaFields> = {
+  sections: Object.assign({}, ...MANAGERS.map(({ sections }) => sections), storeSections),
+  drawnAs: 'dcs',
+  page: 'high-availability.md',
+  resolve(resolving) {
+    const { file, findings } = resolving.context;
+    const { manager, given } = managerIn(file);
+    const second = MANAGERS.find((each) => each !== manager && each.name in file);
+    if (manager && second) {
+      const why = 'a cluster can have only one HA manager, and this one already has';
+      findings.problem([second.name], `${why} ${manager.name}`, { atKey: true });
+    }
+    const managed = { ...resolving, servers: managedServers(resolving.servers.servers) };
+    const spec = manager?.resolve(managed, given) ?? {};
+    const store = resolveStore(managed, manager?.leaderKey?.(spec).ttl ?? null);
+    return { ...fieldsOf(manager, spec), store };
+  },
+  daemons: ({ store }) =>
+    store?.members.map(({ name, host }) => ({
+      name: `${store.name}.${name}`,
+      target: { kind: 'store', store: store.name, member: name },
+      host,
+    })) ?? [],
+  daemonTitle(target) {
+    if (target.kind === 'store') return `${target.store} member ${target.member}`;
+    if (target.kind === 'agent') return `${target.program} on ${target.server}`;
+    return MANAGERS.map((each) => each.daemonTitle?.(target)).find((title) => title !== undefined);
+  },
+  metricSubjects: ({ store }) => ({ members: store?.members.map(({ name }) => name) ?? [] }),
+  freeHosts: (scenario) => managerOf(scenario).spec.machines ?? [],
+  lint(scenario, file) {
+    const { manager, spec } = managerOf(scenario);
+    return [
+      ...(scenario.store ? lintStore(scenario.store, manager?.leaderKey !== undefined, file) : []),
+      ...(manager?.lint?.(spec, file) ?? []),
+      ...lintClusters(scenario),
+    ];
+  },
+  refusals: clusterRefusals,
+  // `buildCluster` has built the manager already, because other components depend on it.
+  build({ cluster: { manager: running } }, scenario) {
+    const { manager, spec } = managerOf(scenario);
+    if (!manager || !running) return {};
+    const { endpoints = new Map(), controls = {}, dcs } = running;
+    const members = [...(dcs?.members ?? [])];
+    const names = [...scenario.servers.keys()];
+    const leaders = managedPrimaries(scenario.servers).map(({ name }) => names.indexOf(name));
+    return {
+      endpoints,
+      controls,
+      daemons: new Map(
+        members.map(([name, each]) => [`${scenario.store!.name}.${name}`, killable(each)]),
+      ),
+      observed: {
+        initialLeader: leaders[0]!,
+        otherLeaders: leaders.slice(1),
+        leaderTtl: manager.leaderKey?.(spec).ttl ?? null,
+      },
+    };
+  },
+  recoveryDelays(scenario) {
+    const { manager, spec } = managerOf(scenario);
+    return [...(manager?.recoveryDelays?.(spec, scenario) ?? [RESTART_DELAY])];
+  },
+};

@@ -1,0 +1,94 @@
+/** Logical replication: publications, each with its subscriptions. */
+
+import { NEVER } from '../../kernel/time.ts';
+import { familyOf } from '../../measure/catalog.ts';
+import { subscriptionFamily } from '../../measure/metrics/subscriptions.ts';
+import { LogicalEvents } from '../../replication/logical/events.ts';
+import { syncObstacle } from '../../replication/logical/slot-sync.ts';
+import type { Context } from '../../scenario/resolve/context.ts';
+import { checkInterval } from '../../scenario/resolve/intervals.ts';
+import type { Servers } from '../../scenario/resolve/servers.ts';
+import type { ScenarioFile } from '../../scenario/schema/root.ts';
+import type { Component, Resolving } from '../component.ts';
+import { resolveEach } from '../helpers.ts';
+import { managerIn } from '../managers/catalog.ts';
+import { build } from './build.ts';
+import { logicalFindings } from './refusals.ts';
+import { sections } from './section.ts';
+import type { LogicalSpec } from './spec.ts';
+
+export const logical: Component<
+  typeof sections,
+  { readonly logical: ReadonlyMap<string, LogicalSpec> }
+> = {
+  sections,
+  links: (scenario) =>
+    [...scenario.logical.values()].map(({ publisher, subscribers }) => ({
+      kind: 'logical',
+      from: publisher,
+      to: subscribers,
+    })),
+  page: 'topology.md',
+  resolve: (resolving) => ({ logical: resolve(resolving) }),
+  refusals: logicalFindings,
+  extendsServers: true,
+  build,
+  events: (file) => (Object.keys(file.logical ?? {}).length > 0 ? LogicalEvents : null),
+  whyUnmeasured: (metric, { logical: { size } }) =>
+    size === 0 && familyOf(metric) === subscriptionFamily ? 'it has no `logical` section' : null,
+};
+
+type LogicalFile = NonNullable<ScenarioFile['logical']>[string];
+
+/** Warns about standbys that cannot synchronize slots. Postgres logs this and keeps running. */
+function warnOfSlots({ file, findings }: Context, { servers }: Servers, publisher: string): void {
+  for (const { name, group, primary, standbyOf, slot, settings } of servers.values()) {
+    if (standbyOf === null || primary !== servers.get(publisher)?.primary) continue;
+    if (!settings.sync_replication_slots) continue;
+    const isManaged = managerIn(file).manager?.slots !== undefined;
+    const why = syncObstacle(settings, slot || isManaged || settings.primary_slot_name !== '');
+    if (why === null) continue;
+    const at = ['servers', group ?? name, 'postgresql'];
+    const isOwn = file.servers[group ?? name]?.postgresql?.['sync_replication_slots'] !== undefined;
+    const path = [...(isOwn ? at : ['postgresql']), 'sync_replication_slots'];
+    findings.warning(path, `has no effect on ${name}: ${why}`, { atKey: true });
+  }
+}
+
+/** Resolves publications with Postgres's defaults. Table names are checked at build time. */
+function resolve({
+  context,
+  servers,
+  targets,
+  duration,
+}: Resolving): ReadonlyMap<string, LogicalSpec> {
+  return resolveEach(context.file.logical, (name, given): LogicalSpec => {
+    const path = ['logical', name];
+    const [publisher = ''] = targets.servers([...path, 'publisher'], given.publisher);
+    const subscribers = targets.allServers([...path, 'subscribers'], given.subscribers);
+    checkInterval(context, [...path, 'slot_copies'], given.slot_copies, duration);
+    if (given.failover) warnOfSlots(context, servers, publisher);
+    return { name, publisher, subscribers, ...optionsOf(given) };
+  });
+}
+
+function optionsOf(given: LogicalFile) {
+  const { starts, cutover } = given;
+  return {
+    tables: given.tables ?? null,
+    publish: given.publish ?? (['insert', 'update', 'delete'] as const),
+    identityFull: given.replica_identity_full ?? [],
+    starts: starts ?? null,
+    copiesData: starts !== undefined && (given.copy_data ?? true),
+    streaming: given.streaming ?? null,
+    twoPhase: given.two_phase ?? false,
+    synchronousCommit: given.synchronous_commit ?? 'off',
+    disableOnError: given.disable_on_error ?? false,
+    origin: given.origin ?? 'any',
+    connectTimeout: given.connect_timeout ?? NEVER,
+    isFailover: given.failover ?? false,
+    slotCopies: given.slot_copies ?? null,
+    slotRecreated: given.slot_recreated ?? null,
+    cutover: cutover ? { at: cutover.at, setsSequences: cutover.sequences ?? false } : null,
+  };
+}

@@ -1,0 +1,83 @@
+/** Finds publications and subscriptions that Postgres would reject, with its error messages. */
+import { requiresLogical } from '../../replication/logical/logical-slots.ts';
+import type { Scenario, Server } from '../../scenario/model.ts';
+import type { Finding } from '../../scenario/problem.ts';
+import { tablesOf } from '../../scenario/scripts.ts';
+import { nearest } from '../../scenario/suggest.ts';
+import type { LogicalSpec } from './spec.ts';
+import { unknownOptions } from './subscription-options.ts';
+
+export function logicalFindings(scenario: Scenario): Finding[] {
+  return [...scenario.logical.values()].flatMap((spec) => {
+    const publisher = scenario.servers.get(spec.publisher)!;
+    return [
+      ...ofPublisher(spec, publisher),
+      ...ofSubscribers(scenario, spec, publisher),
+      ...ofTables(scenario, spec, publisher),
+    ];
+  });
+}
+
+function finding({ name }: LogicalSpec, at: readonly (string | number)[], why: string): Finding {
+  return { path: ['logical', name, ...at], why };
+}
+
+function ofPublisher(spec: LogicalSpec, publisher: Server): Finding[] {
+  const { settings, version, standbyOf, name } = publisher;
+  const findings: Finding[] = [];
+  if (settings.wal_level !== 'logical') {
+    const why = `${requiresLogical(settings)}; set it on ${name}`;
+    findings.push(finding(spec, ['publisher'], why));
+  }
+  if (standbyOf !== null && version < 16) {
+    const why = 'logical decoding cannot be used while in recovery before version 16';
+    findings.push(finding(spec, ['publisher'], why));
+  }
+  if (spec.isFailover && version < 17) {
+    const why = `unrecognized option: failover requires version 17; ${name} runs ${version}`;
+    findings.push(finding(spec, ['failover'], why));
+  }
+  if (spec.twoPhase)
+    findings.push(
+      finding(spec, ['two_phase'], 'two-phase commit is not implemented for subscriptions'),
+    );
+  return findings;
+}
+
+function ofSubscribers(scenario: Scenario, spec: LogicalSpec, publisher: Server): Finding[] {
+  return spec.subscribers.flatMap((name, i) => {
+    const { primary, standbyOf, version } = scenario.servers.get(name)!;
+    if (standbyOf !== null) {
+      return [
+        finding(spec, ['subscribers', i], `${name} is a standby; only a primary can subscribe`),
+      ];
+    }
+    if (primary !== publisher.primary) {
+      const unknown = unknownOptions(spec, version);
+      return unknown.map(([at, why]) =>
+        finding(spec, [at], `${why}; ${name} runs version ${version}`),
+      );
+    }
+    return [
+      finding(
+        spec,
+        ['subscribers', i],
+        `${name} is in the same cluster as the publisher; subscribe from another cluster`,
+      ),
+    ];
+  });
+}
+
+function ofTables(scenario: Scenario, spec: LogicalSpec, { primary }: Server): Finding[] {
+  const names = tablesOf(scenario, scenario.servers.get(primary)!).map(({ name }) => name);
+  const check = (at: string, tables: readonly string[]) =>
+    tables.flatMap((table, i): Finding[] => {
+      if (names.includes(table)) return [];
+      const why = `relation "${table}" does not exist`;
+      return [{ ...finding(spec, [at, i], why), nearest: nearest(table, names) }];
+    });
+  return [
+    ...check('tables', spec.tables ?? []),
+    ...check('replica_identity_full', spec.identityFull),
+  ];
+}

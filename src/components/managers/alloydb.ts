@@ -1,0 +1,133 @@
+/** An AlloyDB highly available instance: an active node and a standby node on regional storage. */
+
+import { StandbyNode } from '../../ha/alloydb/standby-node.ts';
+import { HEALTH_CHECK_FACTS } from '../../ha/aws/settings.ts';
+import { SECOND } from '../../kernel/time.ts';
+import { type DurationSpec, mostOf, toDistribution } from '../../scenario/duration-spec.ts';
+import { unknownName } from '../../scenario/resolve/context.ts';
+import { flag, law, name, optional, section, settingsShape } from '../../scenario/schema/values.ts';
+import {
+  type AwsSpec,
+  buildControlPlane,
+  healthCheckCause,
+  healthCheckDelays,
+  MISSING_ENDPOINT,
+  resolveControlPlane,
+} from './aws.ts';
+import { NEW_TIMELINE, OLD_PRIMARY_STOPS, RESTART_DELAY, standbyNamesBy } from './helpers.ts';
+import type { Given, Manager, ManagerResolving } from './manager.ts';
+
+/** Google documents detection in "up to 30 seconds". These values take 20 to 27 s. */
+const THRESHOLDS = { unreachable_threshold: 5, unresponsive_threshold: 5 };
+
+/** Google documents that the start typically takes less than 30 s; the range is an assumption. */
+const STARTUP = { kind: 'uniform', min: 10 * SECOND, max: 25 * SECOND } as const;
+
+const HEALTH_CHECK = HEALTH_CHECK_FACTS.map((fact) => {
+  const own = THRESHOLDS[fact.name as keyof typeof THRESHOLDS];
+  return own === undefined ? fact : { ...fact, default: String(own) };
+});
+
+const schema = section('alloydb', {
+  standby: optional(
+    name,
+    'the standby node; default the first standby. Other standbys are read pool nodes, which are ' +
+      'never promoted',
+  ),
+  hot_standby: optional(
+    flag,
+    'whether the standby node is promoted without a restart, as in new PostgreSQL 18 instances; ' +
+      'default false',
+  ),
+  startup: optional(
+    law,
+    'the time to start Postgres on the standby node, unless it is a hot standby (an estimate); ' +
+      'default {min: 10s, max: 25s}',
+  ),
+  ...settingsShape(HEALTH_CHECK, {
+    health_check_interval: 'how often the health monitor checks a node (an estimate)',
+    health_check_timeout: 'the timeout of a check (an estimate)',
+    unreachable_threshold:
+      'the consecutive checks that find no host before a failover starts (an estimate)',
+    unresponsive_threshold:
+      'the consecutive checks that find a host without Postgres before a failover starts (an ' +
+      'estimate)',
+  }),
+});
+
+const sections = {
+  alloydb: optional(
+    schema,
+    "fail over as a highly available AlloyDB instance does; implies AlloyDB's storage",
+  ),
+};
+
+export interface AlloyDbSpec extends AwsSpec {
+  readonly kind: 'alloydb';
+  /** The active node and the standby node. */
+  readonly nodes: readonly string[];
+  /** The time to start Postgres on the standby node; null for a hot standby. */
+  readonly startup: DurationSpec | null;
+}
+
+export const alloyDb: Manager<typeof sections, AlloyDbSpec> = {
+  name: 'alloydb',
+  sections,
+  switchesOver: true,
+  // The storage definition bills the nodes.
+  hosting: 'unpriced',
+  missingEndpoint: MISSING_ENDPOINT,
+  imposedSettings: () => standbyNamesBy('AlloyDB'),
+  resolve,
+  lint() {
+    const why =
+      "failover times follow Google's claims of up to 30 s for detection and less than 30 s " +
+      'for the start on the standby node; they are not measurements';
+    return [{ path: ['alloydb'], why, atKey: true }];
+  },
+  isLossless: () => true,
+  build(site, spec) {
+    const startup = spec.startup && toDistribution(spec.startup);
+    const deployment = new StandbyNode(site.instances, { nodes: spec.nodes, startup });
+    return buildControlPlane(site, spec, deployment, 'alloydb');
+  },
+  recoveryDelays: ({ health, startup }) => [
+    RESTART_DELAY,
+    ...healthCheckDelays(health),
+    ...(startup ? [{ what: 'the standby node starts (startup)', duration: mostOf(startup) }] : []),
+  ],
+  causes(spec) {
+    const starts = {
+      why: 'Postgres starts on the standby node (startup)',
+      instead: [['alloydb.hot_standby=true']],
+    };
+    const promotion = spec.startup === null ? NEW_TIMELINE : starts;
+    const failover = { detection: healthCheckCause(spec), promotion };
+    return { failover, switchover: { race: OLD_PRIMARY_STOPS, promotion } };
+  },
+  arbitrary: (draw) => ({
+    alloydb: { ...draw.settings(HEALTH_CHECK), hot_standby: draw.onceIn(2) },
+  }),
+};
+
+function resolve(resolving: ManagerResolving, given: Given<typeof sections>): AlloyDbSpec {
+  const { context, servers, network } = resolving;
+  const standbys = [...servers.values()].filter(({ standbyOf }) => standbyOf !== null);
+  const names = standbys.map(({ name }) => name);
+  const { standby = names[0], startup = STARTUP } = given;
+  if (standby === undefined) {
+    const why = 'needs a standby node; add a server with standby_of in another zone';
+    context.findings.problem(['alloydb'], why, { atKey: true });
+  } else if (!names.includes(standby)) {
+    unknownName(context, ['alloydb', 'standby'], standby, 'a standby', names);
+  }
+  if (given.hot_standby && given.startup !== undefined) {
+    context.findings.warning(['alloydb', 'startup'], 'has no effect with hot_standby');
+  }
+  return {
+    kind: 'alloydb',
+    ...resolveControlPlane(network, given, THRESHOLDS, 'alloydb'),
+    nodes: [...servers.keys()].filter((name) => name === standby || !names.includes(name)),
+    startup: given.hot_standby ? null : startup,
+  };
+}

@@ -1,0 +1,102 @@
+/** The control plane that RDS and Aurora share, which also stands in for AlloyDB's. */
+
+import { ControlPlane } from '../../ha/aws/control-plane.ts';
+import type { Deployment } from '../../ha/aws/deployment.ts';
+import { HostManager } from '../../ha/aws/host-manager.ts';
+import { Majority } from '../../ha/aws/majority.ts';
+import { HEALTH_CHECK_FACTS, type HealthCheckSettings } from '../../ha/aws/settings.ts';
+import { SECOND } from '../../kernel/time.ts';
+import type { Delay } from '../../run/build/recovery-bound.ts';
+import type { Cause } from '../../run/causes/outages.ts';
+import type { Network } from '../../scenario/model.ts';
+import { withDefaults } from '../../scenario/resolve/tool-settings.ts';
+import { type Descriptions, settingsShape } from '../../scenario/schema/values.ts';
+import { freeHostName } from '../free-hosts.ts';
+import { seconds } from '../suggested-settings.ts';
+import type { HaManagerNeeds, ManagerSite, RunningManager } from './manager.ts';
+
+/** Amazon publishes only total failover times, so the defaults are estimates. */
+const AWS: Descriptions = {
+  health_check_interval: 'how often the control plane checks an instance (an estimate)',
+  health_check_timeout: 'the timeout of a check (an estimate)',
+  unreachable_threshold:
+    'the consecutive checks that find no host before a failover starts (an estimate); default ' +
+    '10 for an RDS Multi-AZ instance, else 3',
+  unresponsive_threshold:
+    'the consecutive checks that find a host without Postgres before a failover starts (an ' +
+    'estimate)',
+};
+
+export const healthCheckKeys = settingsShape(HEALTH_CHECK_FACTS, AWS);
+
+/** The AWS control plane, with one host in each of `zones`. */
+export interface AwsSpec extends HaManagerNeeds {
+  readonly zones: readonly string[];
+  readonly health: HealthCheckSettings;
+}
+
+export const MISSING_ENDPOINT =
+  "is not a known target: define a managed database's endpoint as a DNS record, such as " +
+  'dns: {endpoint: {ttl: 5s}}, and connect to dns.endpoint';
+
+export const ZONES = 3;
+
+/** Places the control plane in three zones. With fewer it uses the last, away from the writer. */
+export function resolveControlPlane(
+  network: Network,
+  given: Readonly<Record<string, unknown>>,
+  defaults = {},
+  use = 'aws',
+): AwsSpec {
+  const all = [...network.zones.keys()];
+  const zones = all.length < ZONES ? all.slice(-1) : all.slice(0, ZONES);
+  const health = withDefaults<HealthCheckSettings>(HEALTH_CHECK_FACTS, given, defaults);
+  const machines = zones.map((zone) => ({ use, zone }));
+  return { zones, health, machines };
+}
+
+export function controlHosts(
+  { network, hosts }: ManagerSite,
+  { zones }: AwsSpec,
+  use = 'aws',
+): Majority {
+  return new Majority(
+    network,
+    zones.map((zone) => hosts.get(freeHostName(use, zone))!),
+  );
+}
+
+/** Builds the control plane that watches a deployment. */
+export function buildControlPlane(
+  site: ManagerSite,
+  spec: AwsSpec,
+  deployment: Deployment,
+  use = 'aws',
+): RunningManager {
+  const { network, leadership, instances } = site;
+  const managers = [...instances.values()].map((instance) => {
+    return new HostManager(instance, leadership.leader, deployment);
+  });
+  const machines = controlHosts(site, spec, use);
+  const { health } = spec;
+  const plane = new ControlPlane(network, machines, leadership, managers, deployment, health, use);
+  return { startsServers: true, switchOver: (to) => plane.switchOver(to) };
+}
+
+export function healthCheckDelays(health: HealthCheckSettings): readonly Delay[] {
+  const { health_check_interval: interval, health_check_timeout: checkTimeout } = health;
+  const duration = health.unresponsive_threshold * Math.max(interval, checkTimeout);
+  return [{ what: 'the writer is declared failed (unresponsive_threshold)', duration }];
+}
+
+export function healthCheckCause({ kind, health }: AwsSpec & { readonly kind: string }): Cause {
+  const { health_check_interval: interval, unreachable_threshold: checks } = health;
+  const { unresponsive_threshold: silences } = health;
+  return {
+    why:
+      `the control plane polls every health_check_interval (${seconds(interval)}); it fails ` +
+      `over after unreachable_threshold (${checks}) failed checks if the host is unreachable, ` +
+      `or unresponsive_threshold (${silences}) if only Postgres is unresponsive`,
+    instead: interval > SECOND ? [[`${kind}.health_check_interval=1s`]] : [],
+  };
+}

@@ -1,0 +1,85 @@
+/** The list of HA managers, and the lookups through which shared code reaches them. */
+
+import type { z } from 'zod';
+import type { FaultTarget } from '../../faults/fault.ts';
+import type { ConnectTarget, Machine } from '../../scenario/model.ts';
+import type { ScenarioFile } from '../../scenario/schema/root.ts';
+import { alloyDb } from './alloydb.ts';
+import { aurora } from './aurora.ts';
+import { cloudNativePg } from './cloudnative-pg.ts';
+import type { HaManagerNeeds, Manager } from './manager.ts';
+import { onCall } from './on-call.ts';
+import { orchestrator } from './orchestrator.ts';
+import { patroni } from './patroni/definition.ts';
+import type { Patroni } from './patroni/resolve.ts';
+import { autoFailover } from './pg-auto-failover.ts';
+import { rds } from './rds.ts';
+import { repmgr } from './repmgr.ts';
+
+/** In the order of the reference. */
+const CATALOG = [
+  patroni,
+  onCall,
+  autoFailover,
+  cloudNativePg,
+  repmgr,
+  rds,
+  aurora,
+  alloyDb,
+  orchestrator,
+] as const;
+
+type AnyManager = Manager<z.ZodRawShape, object, ConnectTarget, object>;
+export type ListedManager = (typeof CATALOG)[number];
+
+export const MANAGERS: readonly AnyManager[] = CATALOG;
+
+/** The settings of an HA manager other than Patroni. */
+export type HaManagerSpec = HaManagerNeeds & Exclude<ReturnType<ListedManager['resolve']>, Patroni>;
+
+/**
+ * The fields of `Scenario` that hold the manager's settings. There are two because programs read
+ * them; inside pgherd, use `managerOf`.
+ */
+export interface ManagerFields {
+  readonly patroni: Patroni | null;
+  /** The HA manager; null if there is none or it is Patroni. */
+  readonly brain: HaManagerSpec | null;
+}
+
+/** Stores a manager's resolved settings in the fields of `Scenario`. */
+export function fieldsOf(manager: AnyManager | undefined, spec: object): ManagerFields {
+  if (manager === undefined) return { patroni: null, brain: null };
+  if (manager.name === patroni.name) return { patroni: spec as Patroni, brain: null };
+  const { agent, switchesOver } = manager;
+  const brain = { ...spec, ...(agent && { agent }), ...(switchesOver && { switchesOver }) };
+  return { patroni: null, brain: brain as HaManagerSpec };
+}
+
+/** Returns a scenario's manager, if any, with the settings to pass to its hooks. */
+export function managerOf(fields: ManagerFields): {
+  manager: AnyManager | undefined;
+  spec: HaManagerNeeds;
+} {
+  const name = fields.patroni ? patroni.name : fields.brain?.kind;
+  const spec: object = fields.patroni ?? fields.brain ?? {};
+  return { manager: MANAGERS.find((each) => each.name === name), spec };
+}
+
+/** Returns the first manager that has a section in the file, if any, with that section. */
+export function managerIn(file: ScenarioFile): { manager: AnyManager | undefined; given: object } {
+  const sections: Readonly<Record<string, unknown>> = file;
+  const manager = MANAGERS.find(({ name }) => sections[name] !== undefined);
+  return { manager, given: (manager && sections[manager.name]) ?? {} };
+}
+
+/** Returns the fault target for a manager's daemon on a server. */
+export function agentTarget(manager: AnyManager, server: string): FaultTarget {
+  return manager.agentTarget?.(server) ?? { kind: 'agent', server, program: manager.agent! };
+}
+
+/** Returns the monthly price of a server's machine, which is higher in a managed service. */
+export function serverPrice(fields: ManagerFields, machine: Machine): number | null {
+  const { hosting = 'own' } = managerOf(fields).manager ?? {};
+  return hosting === 'own' ? machine.priceMonthly : machine.managedPriceMonthly;
+}

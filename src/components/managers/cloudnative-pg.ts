@@ -1,0 +1,490 @@
+/** The CloudNativePG operator, in a Kubernetes cluster with one server per node. */
+
+import { ApiServer, type PodState } from '../../ha/cloudnative-pg/api-server.ts';
+import { InstanceManager, type ManagerOptions } from '../../ha/cloudnative-pg/instance-manager.ts';
+import { Kubelet } from '../../ha/cloudnative-pg/kubelet.ts';
+import { Operator } from '../../ha/cloudnative-pg/operator.ts';
+import {
+  CLOUDNATIVE_PG_FACTS,
+  CLOUDNATIVE_PG_PARAMETERS,
+  CLOUDNATIVE_PG_UNUSED,
+  CLUSTER_NESTED_UNUSED,
+  CLUSTER_POSTGRESQL_UNUSED,
+  type CloudNativePgSettings,
+  HA_SLOTS_FACTS,
+  ISOLATION_CHECK_FACTS,
+  type IsolationCheckSettings,
+  PRIMARY_LEASE_FACTS,
+  PROBE_FACTS,
+  type PrimaryLeaseSettings,
+  type ProbeSettings,
+  REPLICATION_SLOTS_FACTS,
+  type SlotSettings,
+  SYNCHRONOUS_FACTS,
+  type SynchronousSettings,
+} from '../../ha/cloudnative-pg/settings.ts';
+import { slotNameOf } from '../../ha/cloudnative-pg/slots.ts';
+import { standbyNames } from '../../ha/cloudnative-pg/standby-names.ts';
+import { type Behaviour, behaviourOf, SINCE } from '../../ha/cloudnative-pg/versions.ts';
+import { SECOND } from '../../kernel/time.ts';
+import { KubernetesService, SERVICES } from '../../routing/kubernetes-service.ts';
+import type { Delay } from '../../run/build/recovery-bound.ts';
+import type { Cause, Causes } from '../../run/causes/outages.ts';
+import { type Expansion, isMap } from '../../scenario/expand/expansion.ts';
+import type { PastedSetting } from '../../scenario/expand/pasted.ts';
+import { ignoredKeys, NO_EFFECT } from '../../scenario/lint/ignored.ts';
+import { listed, type Path } from '../../scenario/problem.ts';
+import type { Context } from '../../scenario/resolve/context.ts';
+import { versionText, warnUnused, withDefaults } from '../../scenario/resolve/tool-settings.ts';
+import {
+  type Descriptions,
+  optional,
+  section,
+  settingsShape,
+  text,
+  unused,
+} from '../../scenario/schema/values.ts';
+import { seconds } from '../suggested-settings.ts';
+import {
+  OLD_PRIMARY_STOPS,
+  place,
+  RESTART_DELAY,
+  SERVERS_ELSEWHERE,
+  standbyNamesBy,
+  takeParameters,
+  withoutCascades,
+  withPrimaryLimits,
+} from './helpers.ts';
+import type {
+  Given,
+  HaManagerNeeds,
+  Manager,
+  ManagerResolving,
+  ManagerSite,
+  Overrides,
+  RunningManager,
+  SettingValues,
+} from './manager.ts';
+
+/** The Cluster spec with its probes, lease and synchronous replication. */
+const CLOUDNATIVE_PG: Descriptions = {
+  failoverDelay: 'how long the primary must be unhealthy before a failover starts',
+  switchoverDelay:
+    'the time that a former primary gets for a fast shutdown, before an immediate one',
+  stopDelay: 'the time that a pod gets to stop before it is killed',
+  smartShutdownTimeout: 'the part of stopDelay in which existing sessions may continue',
+  livenessProbeTimeout: 'how long the liveness probe may fail before the pod is restarted',
+  nodeMonitorGracePeriod: 'how long a Kubernetes node may be silent before it counts as not ready',
+  enabled: 'whether the isolation check runs; off by default before version 1.27',
+  requestTimeout: 'the timeout of a request to another instance',
+  connectionTimeout: 'the timeout of connecting to another instance',
+  periodSeconds: 'how often the probe runs',
+  failureThreshold:
+    'the consecutive failures after which the probe fails; default 3 for readiness, ' +
+    'livenessProbeTimeout / periodSeconds for liveness',
+  leaseDurationSeconds: 'how long the lease lasts without renewal',
+  renewDeadlineSeconds:
+    'only checked to lie between 1.2 times retryPeriodSeconds and leaseDurationSeconds',
+  retryPeriodSeconds: 'how often the lease is renewed or requested',
+  method: 'quorum-based or priority-based synchronous replication',
+  number: 'the standbys that must confirm a commit',
+  dataDurability: 'whether commits wait, or proceed, when too few standbys are available',
+  failoverQuorum: 'fail over only if a reachable standby is sure to have every acknowledged commit',
+  updateInterval: "how often standbys copy the positions of the primary's slots",
+};
+
+const HA_SLOTS: Descriptions = {
+  enabled: 'whether each standby gets a slot',
+  slotPrefix: 'the prefix of the slot names',
+};
+
+const isolationCheck = section(
+  'isolationCheck',
+  settingsShape(ISOLATION_CHECK_FACTS, CLOUDNATIVE_PG),
+);
+
+const probe = settingsShape(PROBE_FACTS, CLOUDNATIVE_PG);
+
+const probes = section('probes', {
+  readiness: optional(section('readiness', probe), "the kubelet's readiness probe"),
+  liveness: optional(
+    section('liveness', {
+      ...probe,
+      isolationCheck: optional(
+        isolationCheck,
+        'makes the probe fail on a primary that can reach neither the API server nor its ' +
+          'peers',
+      ),
+    }),
+    "the kubelet's liveness probe",
+  ),
+});
+
+/** The keys under `postgresql` in a Cluster's spec. */
+const clusterPostgresql = section("the Cluster's postgresql", {
+  synchronous: optional(
+    section('synchronous', settingsShape(SYNCHRONOUS_FACTS, CLOUDNATIVE_PG)),
+    'synchronous replication; default none',
+  ),
+  ...unused(CLUSTER_POSTGRESQL_UNUSED),
+});
+
+const replicationSlots = section('replicationSlots', {
+  ...settingsShape(REPLICATION_SLOTS_FACTS, CLOUDNATIVE_PG),
+  highAvailability: optional(
+    section('highAvailability', settingsShape(HA_SLOTS_FACTS, HA_SLOTS)),
+    'the replication slots that the operator keeps for standbys',
+  ),
+  ...unused(['synchronizeReplicas']),
+});
+
+const schema = section('cloudnative_pg', {
+  version: optional(text, 'the CloudNativePG release whose behaviour is simulated; default 1.30'),
+  ...place,
+  ...settingsShape(CLOUDNATIVE_PG_FACTS, CLOUDNATIVE_PG),
+  probes: optional(probes, "the kubelet's probes of each pod"),
+  primaryLease: optional(
+    section('primaryLease', settingsShape(PRIMARY_LEASE_FACTS, CLOUDNATIVE_PG)),
+    'the lease that an instance must hold before it promotes (1.30 and later)',
+  ),
+  postgresql: optional(clusterPostgresql, 'the `postgresql` section of the Cluster `spec`'),
+  replicationSlots: optional(replicationSlots, 'replication slots that survive a failover'),
+  ...unused(CLOUDNATIVE_PG_UNUSED),
+});
+
+const sections = {
+  cloudnative_pg: optional(
+    schema,
+    'run the servers under CloudNativePG, with these parts of the Cluster `spec`; clients ' +
+      'connect to cloudnative_pg.rw, .ro or .r',
+  ),
+};
+
+type Service = { readonly kind: 'service'; readonly name: string };
+
+export const cloudNativePg: Manager<typeof sections, CloudNativePgSpec, Service> = {
+  name: 'cloudnative_pg',
+  sections,
+  switchesOver: true,
+  endpoints: {
+    section: 'cloudnative_pg',
+    kind: 'service',
+    isHost: true,
+    names: () => SERVICES,
+    target: (name) => ({ kind: 'service', name: `cloudnative_pg.${name}` }),
+    nameOf: ({ name }) => name.slice(name.indexOf('.') + 1),
+    describe: () => [['rw', { routingCause: SERVICE }]],
+  },
+  primaryEndpoint: 'rw',
+  expand: expandManifest,
+  // The operator always turns archive_mode on, but without an archive its command does nothing.
+  defaultSettings: ({ archive }) => ({
+    ...CLOUDNATIVE_PG_PARAMETERS,
+    ...(archive ? { archive_mode: 'on' } : {}),
+  }),
+  imposedSettings(_, written, context, path) {
+    warnOfStandIns(context, path, written);
+    return CLOUDNATIVE_PG_OVERRIDES;
+  },
+  arrangeServers: (context, servers) =>
+    withPrimaryLimits(context, 'CloudNativePG', withoutCascades(context, 'CloudNativePG', servers)),
+  resolve: resolveCloudNativePg,
+  lint: (_, file) =>
+    ignoredKeys(file, { 'cloudnative_pg.replicationSlots.synchronizeReplicas': NO_EFFECT }),
+  slots: ({ slots }) =>
+    slots && {
+      nameOf: (server) => slotNameOf(slots.slotPrefix, server),
+      isOnCandidates: true,
+      includesPrimary: false,
+    },
+  build: buildCloudNativePg,
+  recoveryDelays: cloudNativePgDelays,
+  causes: (spec) => ({
+    failover: cloudNativePgCauses(spec),
+    switchover: { promotion: OLD_PRIMARY_STOPS },
+  }),
+  arbitrary(draw) {
+    const settings = draw.settings(CLOUDNATIVE_PG_FACTS);
+    const synchronous = draw.servers > 1 && draw.onceIn(2) && draw.settings(SYNCHRONOUS_FACTS);
+    return { cloudnative_pg: { ...settings, ...(synchronous && { postgresql: { synchronous } }) } };
+  },
+};
+
+/** Moves the keys of a pasted manifest to the section, and returns its PostgreSQL parameters. */
+function expandManifest(expansion: Expansion): PastedSetting[] {
+  liftClusterSpec(expansion);
+  dropUnusedFields(expansion);
+  return takeParameters(expansion, ['cloudnative_pg']);
+}
+
+/** A whole manifest may be pasted: its `spec` is the section, and keys beside it override it. */
+function liftClusterSpec(expansion: Expansion): void {
+  const section = ['cloudnative_pg'];
+  if (!isMap(expansion.get([...section, 'spec']))) return;
+  const lift = (keys: Path) => {
+    const [from, to] = [
+      [...section, 'spec', ...keys],
+      [...section, ...keys],
+    ];
+    if (!isMap(expansion.get(from)) || !isMap(expansion.get(to))) expansion.move(from, to);
+    else for (const [key] of expansion.entries(from)) lift([...keys, key]);
+  };
+  lift([]);
+  for (const key of ['apiVersion', 'kind', 'metadata', 'spec', 'status'])
+    expansion.set([...section, key], undefined);
+}
+
+function dropUnusedFields(expansion: Expansion): void {
+  if (expansion.get(['cloudnative_pg']) === undefined) return;
+  const paths = Object.entries(CLUSTER_NESTED_UNUSED)
+    .flatMap(([parent, keys]) => keys.map((key) => ['cloudnative_pg', ...parent.split('.'), key]))
+    .filter((path) => expansion.get(path) !== undefined);
+  if (paths.length === 0) return;
+  const names = paths.map((path) => path.slice(1).join('.'));
+  const why = `recognized but not modelled: ${listed(names)}`;
+  expansion.warning(paths[0]!, why, { what: 'cloudnative_pg', atKey: true });
+  for (const path of paths) expansion.set(path, undefined);
+}
+
+export interface CloudNativePgSpec extends HaManagerNeeds, ManagerOptions {
+  readonly kind: 'cloudnative_pg';
+  /** The host of the API server and the operator. */
+  readonly host: string;
+}
+
+const VERSION = '1.30';
+
+function resolveCloudNativePg(
+  { context, hosts, servers }: ManagerResolving,
+  given: Given<typeof sections>,
+): CloudNativePgSpec {
+  const path = ['cloudnative_pg'];
+  warnUnused(context, path, given, CLOUDNATIVE_PG_UNUSED);
+  const { postgresql = {} } = given;
+  const at = [...path, 'postgresql'];
+  warnUnused(context, at, postgresql, CLUSTER_POSTGRESQL_UNUSED, SERVERS_ELSEWHERE);
+  const settings = withDefaults<CloudNativePgSettings>(CLOUDNATIVE_PG_FACTS, given);
+  const { readiness = {}, liveness = {} } = given.probes ?? {};
+  const behaviour = behaviourOf(versionText(context, [...path, 'version'], given.version, VERSION));
+  const { periodSeconds } = withDefaults<ProbeSettings>(PROBE_FACTS, liveness);
+  const failureThreshold = Math.ceil(settings.livenessProbeTimeout / periodSeconds);
+  return {
+    kind: 'cloudnative_pg',
+    host: hosts.place(path, given, 'kubernetes').name,
+    behaviour,
+    settings,
+    isolationCheck: isolationCheckOf(context, behaviour, liveness.isolationCheck),
+    readiness: withDefaults<ProbeSettings>(PROBE_FACTS, readiness),
+    liveness: withDefaults<ProbeSettings>(PROBE_FACTS, liveness, { failureThreshold }),
+    primaryLease: leaseOf(context, behaviour, path, given),
+    slots: slotsOf(given),
+    synchronous: synchronousOf(context, behaviour, path, given, servers.size - 1),
+  };
+}
+
+/** Warns that the chosen version does not have a key yet. */
+function warnTooOld(
+  { findings }: Context,
+  keys: readonly string[],
+  change: keyof Behaviour,
+  effect = 'it is ignored',
+): void {
+  const why = `requires CloudNativePG 1.${SINCE[change]}; in this version ${effect}`;
+  findings.warning(['cloudnative_pg', ...keys], why, { atKey: true });
+}
+
+function isolationCheckOf(
+  context: Context,
+  behaviour: Behaviour,
+  given: Readonly<Record<string, unknown>> = {},
+): IsolationCheckSettings {
+  const defaults = { enabled: behaviour.checksIsolationByDefault };
+  const check = withDefaults<IsolationCheckSettings>(ISOLATION_CHECK_FACTS, given, defaults);
+  if (behaviour.hasIsolationCheck || !check.enabled) return check;
+  warnTooOld(context, ['probes', 'liveness', 'isolationCheck'], 'hasIsolationCheck');
+  return { ...check, enabled: false };
+}
+
+/** Returns the slot settings, or null if replication slots are disabled. */
+function slotsOf({ replicationSlots = {} }: Given<typeof sections>): SlotSettings | null {
+  const { highAvailability = {} } = replicationSlots;
+  const facts = [...REPLICATION_SLOTS_FACTS, ...HA_SLOTS_FACTS];
+  const slots = withDefaults<SlotSettings>(facts, { ...replicationSlots, ...highAvailability });
+  return slots.enabled ? slots : null;
+}
+
+/** Returns the primary lease settings, or null for versions without the lease. */
+function leaseOf(
+  context: Context,
+  behaviour: Behaviour,
+  path: string[],
+  given: Given<typeof sections>,
+): PrimaryLeaseSettings | null {
+  const { findings } = context;
+  const at = [...path, 'primaryLease'];
+  if (!behaviour.hasPrimaryLease) {
+    if (given.primaryLease) findings.problem(at, `requires version ${VERSION}`, { atKey: true });
+    return null;
+  }
+  const lease = withDefaults<PrimaryLeaseSettings>(PRIMARY_LEASE_FACTS, given.primaryLease ?? {});
+  const { leaseDurationSeconds, renewDeadlineSeconds, retryPeriodSeconds } = lease;
+  if (leaseDurationSeconds <= renewDeadlineSeconds) {
+    findings.problem(at, 'leaseDurationSeconds must be greater than renewDeadlineSeconds');
+  } else if (renewDeadlineSeconds <= 1.2 * retryPeriodSeconds) {
+    findings.problem(at, 'renewDeadlineSeconds must be greater than 1.2 times retryPeriodSeconds');
+  }
+  return lease;
+}
+
+function synchronousOf(
+  context: Context,
+  behaviour: Behaviour,
+  path: string[],
+  { postgresql }: Given<typeof sections>,
+  standbys: number,
+): SynchronousSettings | null {
+  if (postgresql?.synchronous === undefined) return null;
+  const settings = withDefaults<SynchronousSettings>(SYNCHRONOUS_FACTS, postgresql.synchronous);
+  if (settings.number > standbys) {
+    const at = [...path, 'postgresql', 'synchronous', 'number'];
+    context.findings.problem(at, `exceeds the number of other instances (${standbys})`);
+  }
+  const keys = ['postgresql', 'synchronous'];
+  if (!behaviour.hasSynchronous) {
+    warnTooOld(context, keys, 'hasSynchronous', 'it is simulated as in 1.24');
+  }
+  let { dataDurability, failoverQuorum } = settings;
+  if (dataDurability !== 'required' && !behaviour.hasDataDurability) {
+    warnTooOld(context, [...keys, 'dataDurability'], 'hasDataDurability');
+    dataDurability = 'required';
+  }
+  if (failoverQuorum && !behaviour.hasFailoverQuorum) {
+    warnTooOld(context, [...keys, 'failoverQuorum'], 'hasFailoverQuorum');
+    failoverQuorum = false;
+  }
+  return { ...settings, dataDurability, failoverQuorum };
+}
+
+/** pkg/postgres/configuration.go: FixedConfigurationParameters, MandatorySettings. */
+const CLOUDNATIVE_PG_OVERRIDES: Overrides = {
+  hot_standby: { value: true, why: 'CloudNativePG always turns it on' },
+  restart_after_crash: { value: false, why: 'CloudNativePG always turns it off' },
+  primary_slot_name: { value: '', why: 'CloudNativePG names slots after its instances' },
+  recovery_min_apply_delay: { value: 0, why: 'CloudNativePG delays only whole replica clusters' },
+  recovery_target_timeline: { value: 'latest', why: 'CloudNativePG always sets it to latest' },
+  ...standbyNamesBy('CloudNativePG', 'postgresql.synchronous'),
+};
+
+/** Fixed parameters that the operator derives from parts of the spec that are not modelled. */
+const STAND_INS: Readonly<Record<string, string>> = {
+  archive_command: 'backup or plugins',
+  restore_command: 'backup or plugins',
+  synchronized_standby_slots: 'synchronizeLogicalDecoding',
+  temp_tablespaces: 'tablespaces',
+};
+
+function warnOfStandIns({ findings }: Context, path: Path, given: SettingValues): void {
+  for (const [name, source] of Object.entries(STAND_INS)) {
+    if (!given[name]) continue;
+    const why = `is simulated as given, but CloudNativePG rejects it and sets it from ${source}`;
+    findings.warning([...path, name], why, { atKey: true });
+  }
+}
+
+/** Builds a running cluster, with every pod ready. */
+function buildCloudNativePg(site: ManagerSite, spec: CloudNativePgSpec): RunningManager {
+  const { network, leadership, hosts, instances } = site;
+  const { settings, synchronous } = spec;
+  const primary = leadership.leader.server.name;
+  const pods = new Map(
+    [...instances.keys()].map((name): [string, PodState] => {
+      return [name, { isReady: true, role: name === primary ? 'primary' : 'replica' }];
+    }),
+  );
+  const { quorum } = standbyNames(synchronous, primary, pods);
+  const state = { currentPrimary: primary, targetPrimary: primary, pods, quorum };
+  const host = hosts.get(spec.host)!;
+  const api = new ApiServer(network, host, state, settings.nodeMonitorGracePeriod);
+  const managers = [...instances.values()].map((instance) => {
+    return new InstanceManager(network, api, instance, instances, spec);
+  });
+  for (const manager of managers) {
+    const others = managers.filter((each) => each !== manager);
+    const instance = instances.get(manager.name)!;
+    new Kubelet(network, api, instance, manager, others, spec);
+  }
+  const { failoverDelay } = settings;
+  const operator = new Operator(network, api, leadership, instances, managers, failoverDelay);
+  const endpoints = new Map(
+    SERVICES.map((name) => {
+      return [`cloudnative_pg.${name}`, new KubernetesService(network, api, instances, name)];
+    }),
+  );
+  return {
+    startsServers: true,
+    endpoints,
+    restart: (server) => managers.find(({ name }) => name === server)!.restart(),
+    switchOver: (to) => operator.switchOver(to),
+  };
+}
+
+function cloudNativePgDelays(spec: CloudNativePgSpec): readonly Delay[] {
+  const { settings, readiness, primaryLease: lease } = spec;
+  return [
+    RESTART_DELAY,
+    {
+      what: 'Kubernetes marks the primary not ready (nodeMonitorGracePeriod, readiness probe)',
+      duration:
+        settings.nodeMonitorGracePeriod + readiness.failureThreshold * readiness.periodSeconds,
+    },
+    { what: 'the operator waits (failoverDelay)', duration: settings.failoverDelay },
+    {
+      what: 'the old primary waits for its sessions to end (smartShutdownTimeout)',
+      duration: settings.smartShutdownTimeout,
+    },
+    {
+      what: "the old primary's lease expires (leaseDurationSeconds, retryPeriodSeconds)",
+      duration: lease === null ? 0 : lease.leaseDurationSeconds + 3 * lease.retryPeriodSeconds,
+    },
+    { what: 'containers start and pass their readiness probe', duration: 20 * SECOND },
+  ];
+}
+
+/** The lease must outlast the renewal deadline, which must allow for several retries. */
+const SHORT_LEASE = [
+  'cloudnative_pg.primaryLease.leaseDurationSeconds=5',
+  'cloudnative_pg.primaryLease.renewDeadlineSeconds=3',
+  'cloudnative_pg.primaryLease.retryPeriodSeconds=1',
+];
+
+function cloudNativePgCauses({ settings, primaryLease: lease }: CloudNativePgSpec): Causes {
+  const { nodeMonitorGracePeriod: silence, smartShutdownTimeout: smartTimeout } = settings;
+  const hurry = smartTimeout > 0 ? [['cloudnative_pg.smartShutdownTimeout=0']] : [];
+  return {
+    detection: {
+      why:
+        'Kubernetes marks the pods of an unreachable node as not ready after ' +
+        `nodeMonitorGracePeriod (${seconds(silence)}); on a reachable node, the readiness ` +
+        'probe reports the failure',
+      instead: [['cloudnative_pg.nodeMonitorGracePeriod=20s']],
+    },
+    promotion: {
+      why:
+        lease === null
+          ? 'the new primary replays the WAL that it has received'
+          : 'an unreleased lease lasts another leaseDurationSeconds ' +
+            `(${seconds(lease.leaseDurationSeconds)}), and an old primary that is shutting ` +
+            'down holds it until its last session ends or smartShutdownTimeout ' +
+            `(${seconds(smartTimeout)}) expires`,
+      instead:
+        lease === null
+          ? []
+          : [...(lease.leaseDurationSeconds > 5 * SECOND ? [SHORT_LEASE] : []), ...hurry],
+    },
+  };
+}
+
+const SERVICE: Cause = {
+  why: 'the service cloudnative_pg.rw routes to the new primary as soon as its pod is ready',
+  instead: [],
+};

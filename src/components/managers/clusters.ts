@@ -1,0 +1,59 @@
+/** Runs one instance of an HA manager per cluster, and presents them as one. */
+import type { Scenario } from '../../scenario/model.ts';
+import type { Finding } from '../../scenario/problem.ts';
+import { managedPrimaries } from '../../scenario/resolve/managed-cluster.ts';
+import { MANAGERS, managerOf } from './catalog.ts';
+import type { ManagerSite, RunningManager } from './manager.ts';
+
+/** Builds the scenario's HA manager, which must exist. `sites` has one entry per cluster. */
+export function buildManager(sites: readonly ManagerSite[], scenario: Scenario): RunningManager {
+  const { manager, spec } = managerOf(scenario);
+  if (manager!.buildAll) return manager!.buildAll(sites, spec, scenario);
+  const all = sites.map((site) => manager!.build!(site, spec, scenario));
+  if (all.length === 1) return all[0]!;
+  const of = (server: string) => all[sites.findIndex(({ instances }) => instances.has(server))]!;
+  const { startsServers, restart, restartAgent, switchOver, roleApis } = all[0]!;
+  return {
+    startsServers,
+    agents: new Map(all.flatMap(({ agents = [] }) => [...agents])),
+    ...(roleApis && { roleApis: new Map(all.flatMap((each) => [...each.roleApis!])) }),
+    ...(restart && { restart: (server) => of(server).restart!(server) }),
+    ...(restartAgent && { restartAgent: (server) => of(server).restartAgent!(server) }),
+    ...(switchOver && {
+      switchOver: (to, from) => {
+        const member = to ?? from;
+        (member ? of(member) : all[0]!).switchOver!(to, from);
+      },
+    }),
+  };
+}
+
+/** Refuses a second cluster if the manager's model cannot run it. */
+export function clusterRefusals(scenario: Scenario): Finding[] {
+  const { manager, spec } = managerOf(scenario);
+  const [first, second] = managedPrimaries(scenario.servers);
+  if (!manager || !second) return [];
+  const able = MANAGERS.filter((each) => each.clustersObjection).map(({ name }) => name);
+  const objection = manager.clustersObjection
+    ? manager.clustersObjection(spec)
+    : `two clusters under ${manager.name} are not implemented, only under ${able.join(', ')}`;
+  if (objection === null) return [];
+  const why =
+    `is a primary, and so is ${first!.name}; add standby_of: ${first!.name} if they are one ` +
+    `cluster; ${objection}`;
+  return [{ path: ['servers', second.group ?? second.name], why, atKey: true }];
+}
+
+/** Warns of primaries without a standby beside other clusters: `standby_of` may be missing. */
+export function lintClusters(scenario: Scenario): Finding[] {
+  const { manager } = managerOf(scenario);
+  const primaries = managedPrimaries(scenario.servers);
+  if (!manager || primaries.length < 2 || clusterRefusals(scenario).length > 0) return [];
+  const upstreams = new Set([...scenario.servers.values()].map(({ standbyOf }) => standbyOf));
+  const alone = primaries.filter(({ name }) => !upstreams.has(name));
+  const why =
+    `has no standby, so ${manager.name} runs it as a cluster of its own that cannot fail over; ` +
+    'add standby_of if it belongs to another cluster';
+  const entries = new Set(alone.map(({ name, group }) => group ?? name));
+  return [...entries].map((entry) => ({ path: ['servers', entry], why, atKey: true }));
+}

@@ -1,0 +1,197 @@
+/** The interface between the scenario pipeline and an HA manager. */
+
+import type { z } from 'zod';
+import type { FaultTarget } from '../../faults/fault.ts';
+import type { Program } from '../../faults/world.ts';
+import type { HaEvents } from '../../ha/events.ts';
+import type { FenceAgent } from '../../ha/fencing/fence-agent.ts';
+import type { Leadership } from '../../ha/leadership.ts';
+import type { RestApi } from '../../ha/patroni/rest-api.ts';
+import type { Store } from '../../ha/stores/store.ts';
+import type { Host } from '../../hardware/host.ts';
+import type { Network } from '../../hardware/network.ts';
+import type { Instance as InstanceType } from '../../hardware/presets/instances.ts';
+import type { ParameterGroup } from '../../hardware/presets/parameter-groups.ts';
+import type { Nanoseconds } from '../../kernel/time.ts';
+import type { Outage } from '../../measure/result.ts';
+import type { SettingFact, SettingValue } from '../../postgres/guc/settings.ts';
+import type { Instance } from '../../replication/instance.ts';
+import type { Delay } from '../../run/build/recovery-bound.ts';
+import type { Causes, CausesByKind } from '../../run/causes/outages.ts';
+import type { Expansion } from '../../scenario/expand/expansion.ts';
+import type { PastedSetting } from '../../scenario/expand/pasted.ts';
+import type { Scenario, Server } from '../../scenario/model.ts';
+import type { Finding, Path } from '../../scenario/problem.ts';
+import type { Context } from '../../scenario/resolve/context.ts';
+import type { ScenarioFile } from '../../scenario/schema/root.ts';
+import type { Built, Component, Resolving } from '../component.ts';
+import type { FencingLayer } from '../fencing/definition.ts';
+import type { RunningVolume } from '../storage/kind.ts';
+
+/**
+ * An HA manager's definition. Unlike those of a `Component`, its hooks from `defaultSettings` on
+ * are called only if the file has its section. `Spec` is what `resolve` returns, and must have a
+ * `kind` equal to `name`.
+ */
+export interface Manager<
+  Sections extends z.ZodRawShape = z.ZodRawShape,
+  Spec extends object = object,
+  Offered extends { readonly kind: string } = never,
+  Section = Given<Sections>,
+> extends Pick<Component<Sections, object, Offered>, 'sections' | 'endpoints' | 'daemonTitle'> {
+  /** The only key of `sections`. */
+  readonly name: string;
+  /** The name of its per-server daemon, as used in fault targets such as `pg1.repmgrd`. */
+  readonly agent?: string;
+  /** Returns the fault target for a server's daemon, if it is not of the kind `agent`. */
+  agentTarget?(server: string): FaultTarget;
+  /** Set if it supports the `switchover` fault. */
+  readonly switchesOver?: true;
+  /** Set if it obeys `servers.NAME.tags`. */
+  readonly readsTags?: true;
+  /** The fencing layers that it supports, in the order in which they act. */
+  readonly fencing?: readonly FencingLayer[];
+  /**
+   * Where the servers are known to run, which decides their prices: on the user's own hosts, on RDS
+   * instances, or in a service whose storage definition bills them (`unpriced`).
+   */
+  readonly hosting?: 'own' | 'rds' | 'unpriced';
+  /** The service's default settings, where they are not those of RDS for PostgreSQL. */
+  readonly parameterGroup?: ParameterGroup;
+  /** The one of its `endpoints` that leads to the primary. */
+  readonly primaryEndpoint?: string;
+  /** The error for a connection to `SECTION.NAME`, if users may expect such an endpoint. */
+  readonly missingEndpoint?: string;
+  /** The error for the `restore` fault, if the manager does not allow it. */
+  readonly restoreRefusal?: string;
+
+  /**
+   * Rewrites pasted configuration to the section's own keys. Returns the PostgreSQL settings found
+   * in it, in rising order of precedence.
+   */
+  expand?(expansion: Expansion): PastedSetting[];
+  /** Returns why the service has no database server of this instance type, or null if it has. */
+  classObjection?(given: Section, type: InstanceType): string | null;
+  /** Returns the settings that it gives every server unless the scenario sets them. */
+  defaultSettings?(file: ScenarioFile): SettingValues;
+  /** Returns the settings that it imposes on a server whose settings at `path` are `written`. */
+  imposedSettings?(given: Section, written: SettingValues, context: Context, path: Path): Overrides;
+  /** Returns the servers with the upstreams and settings that they have in its steady state. */
+  arrangeServers?(context: Context, servers: Servers): Servers;
+  /** The key of a server from which `arrangeServers` takes its upstream, if not `standby_of`. */
+  readonly upstreamKey?: readonly string[];
+  resolve(resolving: ManagerResolving, given: Section): Spec;
+  /** Returns warnings about valid but probably unintended configurations. */
+  lint?(spec: Spec, file: ScenarioFile): Finding[];
+
+  /** Returns the replication slots that it keeps, or null if they are disabled. */
+  slots?(spec: Spec): SlotPolicy | null;
+  /**
+   * Returns the lifetime and renewal interval of its leader key. A manager with this hook gets a
+   * DCS.
+   */
+  leaderKey?(spec: Spec): { readonly ttl: Nanoseconds; readonly renewal: Nanoseconds };
+  /** Whether it guarantees that a failover loses no acknowledged commit. */
+  isLossless?(spec: Spec): boolean;
+  /**
+   * Returns why it cannot run several clusters with these settings, or null if it can. Without this
+   * hook a second cluster is refused, as it must be if `build` returns endpoints or controls.
+   */
+  clustersObjection?(spec: Spec): string | null;
+  /** Creates and starts its models for one cluster. The servers are running already. */
+  build?(site: ManagerSite, spec: Spec, scenario: Scenario): RunningManager;
+  /** Replaces `build` if the clusters share a model, such as a DCS. */
+  buildAll?(sites: readonly ManagerSite[], spec: Spec, scenario: Scenario): RunningManager;
+
+  /** Returns the longest waits of a failover. Omit it if there is no bound. */
+  recoveryDelays?(spec: Spec, scenario: Scenario): readonly Delay[];
+  /** Explains the phases of each kind of outage that depend on the manager. */
+  causes(spec: Spec, scenario: Scenario): Partial<CausesByKind>;
+  /** Returns the causes that replace those of `causes` for one observed outage. */
+  refineCauses?(spec: Spec, scenario: Scenario, outage: Outage): Causes;
+  /** Generates its section, and any that go with it, for property-based tests. */
+  arbitrary(draw: Arbitrary): Readonly<Record<string, unknown>>;
+}
+
+/** The parsed value of a manager's section. */
+export type Given<Sections extends z.ZodRawShape> = NonNullable<z.output<Sections[keyof Sections]>>;
+
+export type Servers = ReadonlyMap<string, Server>;
+export type SettingValues = Readonly<Record<string, SettingValue>>;
+
+/** By setting: the value that a manager uses instead of the given one, and the reason. */
+export type Overrides = Record<string, { readonly value: SettingValue; readonly why: string }>;
+
+/** The inputs needed to resolve an HA manager's section. */
+export interface ManagerResolving extends Omit<Resolving, 'servers'> {
+  /** The servers that the manager runs. */
+  readonly servers: Servers;
+}
+
+/** The resources and capabilities that an HA manager declares besides its settings. */
+export interface HaManagerNeeds {
+  /** Cost-free hosts to create, one per purpose and zone. */
+  readonly machines?: readonly { readonly use: string; readonly zone: string }[];
+  /** Servers on which Postgres is not running in normal operation. */
+  readonly idle?: readonly string[];
+  /** Copied from the definition. */
+  readonly agent?: string;
+  /** Copied from the definition. */
+  readonly switchesOver?: boolean;
+}
+
+/** The physical replication slots that a manager keeps: one per standby, on its upstream. */
+export interface SlotPolicy {
+  nameOf(server: string): string;
+  /** Whether every promotion candidate has the slots too. */
+  readonly isOnCandidates: boolean;
+  /** Whether the primary is treated as a member with a slot, like the standbys. */
+  readonly includesPrimary: boolean;
+}
+
+/** The parts of the simulation that an HA manager is built on. */
+export interface ManagerSite {
+  readonly network: Network;
+  readonly events: HaEvents;
+  readonly leadership: Leadership;
+  readonly hosts: ReadonlyMap<string, Host>;
+  /** The servers of one cluster, in natural order of name. */
+  readonly instances: ReadonlyMap<string, Instance>;
+  /** The agents that fence a former primary, in the order of the fencing layers. */
+  readonly fenceAgents: readonly FenceAgent[];
+  /** The separated storage of each cluster that has it, by the name of its first primary. */
+  readonly volumes: ReadonlyMap<string, RunningVolume>;
+}
+
+/** The interface of a built HA manager to the rest of the simulation. */
+export interface RunningManager extends Pick<Built, 'endpoints' | 'controls'> {
+  /** If true, only the HA manager starts Postgres; no service manager does, even at boot. */
+  readonly startsServers: boolean;
+  /** Set if a key in a DCS names the leader, so that `ManagerSite.leadership` is not kept up. */
+  readonly dcs?: Store;
+  /** Restarts a server in place. Defined only if Postgres is a child of the manager's daemon. */
+  readonly restart?: (server: string) => void;
+  /** Requests a switchover. If `to` is null, the manager picks the best candidate. */
+  readonly switchOver?: (to: string | null, from?: string | null) => void;
+  /** The manager's per-server daemons. */
+  readonly agents?: ReadonlyMap<string, Omit<Program, 'restart'>>;
+  /** Restarts a server's daemon gracefully. Without it, a restart is a kill and a start. */
+  readonly restartAgent?: (server: string) => void;
+  /** The HTTP endpoints from which health checks learn the role of each server. */
+  readonly roleApis?: ReadonlyMap<string, Pick<RestApi, 'status' | 'answersTo'>>;
+}
+
+/** The random choices from which `Manager.arbitrary` generates a section. */
+export interface Arbitrary {
+  /** The number of servers in the cluster. */
+  readonly servers: number;
+  readonly zones: readonly string[];
+  /** From `low` to `high`, both included. */
+  integer(low: number, high: number): number;
+  /** True once in `times` calls, on average. */
+  onceIn(times: number): boolean;
+  oneOf<T>(list: readonly T[]): T;
+  shuffled<T>(list: readonly T[]): T[];
+  /** Returns values for some of a tool's settings. */
+  settings(facts: readonly SettingFact[]): Readonly<Record<string, unknown>>;
+}

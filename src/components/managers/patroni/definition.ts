@@ -1,0 +1,85 @@
+/** Patroni: an agent on each server, and a leader key in a DCS. */
+
+import { slotNameOf } from '../../../ha/patroni/member-slots.ts';
+import { behaviourOf } from '../../../ha/patroni/versions.ts';
+import { PATRONI_FACTS, PATRONI_PARAMETERS, WATCHDOG_FACTS } from '../../../ha/patroni-settings.ts';
+import { STONITH_FACTS } from '../../../ha/stonith-settings.ts';
+import { MILLISECOND, SECOND } from '../../../kernel/time.ts';
+import type { Delay } from '../../../run/build/recovery-bound.ts';
+import { STORE_NAMES, storeKind } from '../../stores/catalog.ts';
+import type { Store } from '../../stores/section.ts';
+import { withPrimaryLimits } from '../helpers.ts';
+import type { Manager } from '../manager.ts';
+import { buildPatroni } from './build.ts';
+import { causesOf, refineCauses } from './causes.ts';
+import { type Patroni, resolvePatroni } from './resolve.ts';
+import { liftPatroni, sections } from './section.ts';
+import { patroniOverrides, withPatroniUpstreams } from './servers.ts';
+
+export const patroni: Manager<typeof sections, Patroni> = {
+  name: 'patroni',
+  sections,
+  agent: 'patroni',
+  agentTarget: (server) => ({ kind: 'patroni', server }),
+  daemonTitle: (target) => (target.kind === 'patroni' ? `Patroni on ${target.server}` : undefined),
+  switchesOver: true,
+  readsTags: true,
+  fencing: ['lease', 'watchdog', 'stonith', 'storage'],
+  hosting: 'own',
+  restoreRefusal:
+    'Patroni rebuilds members from the leader; use patronictl: {reinit: SERVER} instead',
+  expand: liftPatroni,
+  defaultSettings: () => PATRONI_PARAMETERS,
+  imposedSettings: patroniOverrides,
+  arrangeServers: (context, servers) =>
+    withPatroniUpstreams(context, withPrimaryLimits(context, 'Patroni', servers)),
+  upstreamKey: ['tags', 'replicatefrom'],
+  resolve: resolvePatroni,
+  slots({ settings, version }) {
+    const isOnCandidates = behaviourOf(version).keepsMemberSlots && settings.member_slots_ttl > 0;
+    return settings.use_slots
+      ? { nameOf: slotNameOf, isOnCandidates, includesPrimary: true }
+      : null;
+  },
+  leaderKey: ({ settings }) => ({ ttl: settings.ttl, renewal: settings.loop_wait }),
+  isLossless: ({ settings }) => settings.synchronous_mode !== 'off',
+  clustersObjection: () => null,
+  buildAll: buildPatroni,
+  recoveryDelays: (spec, { store }) => failoverDelays(spec, store!),
+  causes: causesOf,
+  refineCauses,
+  arbitrary(draw) {
+    const store = draw.oneOf(STORE_NAMES);
+    const members = draw.shuffled(draw.zones).slice(0, draw.oneOf([1, 3, 3]));
+    const layers = ['none', 'watchdog', 'stonith', 'storage'].filter(() => draw.onceIn(4));
+    const watchdog = layers.includes('watchdog') ? draw.settings(WATCHDOG_FACTS) : null;
+    return {
+      patroni: { ...draw.settings(PATRONI_FACTS), ...(watchdog ? { watchdog } : {}) },
+      [store]: { members, ...draw.settings(storeKind(store).facts) },
+      ...(layers.length > 0 ? { fencing: layers } : {}),
+      ...(layers.includes('stonith') ? { stonith: draw.settings(STONITH_FACTS) } : {}),
+    };
+  },
+};
+
+/** An election can fail and be retried after another timeout. */
+const ELECTIONS = 3;
+
+/** The interval at which etcd's lessor.go checks for expired leases. */
+const EXPIRY_CHECK = 500 * MILLISECOND;
+
+function failoverDelays({ settings }: Patroni, store: Store): Delay[] {
+  const { ttl, loop_wait, retry_timeout } = settings;
+  return [
+    {
+      what: 'the DCS elects a leader',
+      duration: ELECTIONS * storeKind(store.name).longestElection(store.settings),
+    },
+    { what: 'the leader key expires (ttl)', duration: ttl + EXPIRY_CHECK },
+    {
+      what: 'Patroni finishes its current HA cycle (loop_wait, retry_timeout)',
+      duration: loop_wait + 2 * retry_timeout,
+    },
+    { what: 'leader race and promotion', duration: 5 * SECOND },
+  ];
+}

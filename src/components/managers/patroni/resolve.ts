@@ -1,0 +1,128 @@
+/** Resolves the `patroni` section for the chosen version of Patroni. */
+
+import { type Behaviour, behaviourOf, CHANGES } from '../../../ha/patroni/versions.ts';
+import {
+  adjustTimings,
+  PATRONI_FACTS,
+  PATRONI_POSTGRESQL_UNUSED,
+  PATRONI_RENAMED,
+  PATRONI_UNUSED,
+  type PatroniSettings,
+  WATCHDOG_FACTS,
+  WATCHDOG_UNUSED,
+  type WatchdogSettings,
+} from '../../../ha/patroni-settings.ts';
+import type { Path } from '../../../scenario/problem.ts';
+import type { Context } from '../../../scenario/resolve/context.ts';
+import { versionText, warnUnused, withDefaults } from '../../../scenario/resolve/tool-settings.ts';
+import { STORE_NAMES } from '../../stores/catalog.ts';
+import { SERVERS_ELSEWHERE } from '../helpers.ts';
+import type { Given, ManagerResolving } from '../manager.ts';
+import type { sections } from './section.ts';
+
+export interface Patroni {
+  readonly version: string;
+  readonly settings: PatroniSettings;
+  readonly watchdog: WatchdogSettings;
+}
+
+const PATRONI_VERSION = '4.1.4';
+
+/** Hints for patroni.yml keys that belong elsewhere in a scenario. */
+const PATRONI_ELSEWHERE: Readonly<Record<string, string>> = {
+  tags: 'has no effect here; set servers.NAME.tags',
+  etcd3: 'has no effect here; use the top-level `etcd` section',
+  ...Object.fromEntries(
+    STORE_NAMES.map((each) => [each, 'has no effect here; make it a top-level section']),
+  ),
+  bootstrap: 'only bootstrap.dcs is used; the rest is not simulated',
+  pause: 'has no effect here; use the fault patronictl: pause',
+};
+
+/** Resolves the `patroni` section to the settings that Patroni would actually use. */
+export function resolvePatroni(
+  { context }: ManagerResolving,
+  file: Given<typeof sections>,
+): Patroni {
+  warnUnusedPatroni(context, file);
+  const given: Record<string, unknown> = { ...file, ...file.postgresql };
+  for (const [former, now] of Object.entries(PATRONI_RENAMED)) {
+    if (given[former] === undefined) continue;
+    given[now] ??= given[former];
+    context.findings.warning(['patroni', former], `is now called ${now}`, { atKey: true });
+  }
+  const version = versionText(context, ['patroni', 'version'], file.version, PATRONI_VERSION);
+  if (Number.parseInt(version.replace('v', ''), 10) < 3) {
+    const why = 'is older than the simulated versions and is treated as 3.0';
+    context.findings.warning(['patroni', 'version'], why);
+  }
+  const settings = withDefaults<PatroniSettings>(PATRONI_FACTS, given);
+  if (settings.maximum_lag_on_failover < 0) {
+    const why =
+      'a negative value does not disable the limit: only a standby ahead of the last ' +
+      'published LSN can then be promoted; use 1TB to allow any lag';
+    context.findings.warning(['patroni', 'maximum_lag_on_failover'], why);
+  }
+  return {
+    version,
+    settings: settingsOf(context, behaviourOf(version), settings),
+    watchdog: withDefaults<WatchdogSettings>(WATCHDOG_FACTS, file.watchdog ?? {}),
+  };
+}
+
+function warnUnusedPatroni(context: Context, file: Given<typeof sections>): void {
+  const { postgresql = {}, watchdog = {} } = file;
+  warnUnused(context, ['patroni'], file, PATRONI_UNUSED, PATRONI_ELSEWHERE);
+  const path = ['patroni', 'postgresql'];
+  warnUnused(context, path, postgresql, PATRONI_POSTGRESQL_UNUSED, SERVERS_ELSEWHERE);
+  warnUnused(context, ['patroni', 'watchdog'], watchdog, WATCHDOG_UNUSED);
+}
+
+/** Tags that only newer Patroni versions support. */
+const TAGS = [
+  ['failover_priority', 'hasFailoverPriority'],
+  ['sync_priority', 'hasSyncPriority'],
+] as const;
+
+/**
+ * Returns the effective settings for a Patroni version. Adjusts the three timing settings if that
+ * version does, and ignores newer settings with a warning.
+ */
+function settingsOf(
+  context: Context,
+  behaviour: Behaviour,
+  given: PatroniSettings,
+): PatroniSettings {
+  const settings = { ...given };
+  if (behaviour.adjustsTimings) {
+    const { timing, notes } = adjustTimings(given);
+    for (const { name, why } of notes) context.findings.warning(['patroni', name], why);
+    Object.assign(settings, timing);
+  }
+  if (!behaviour.hasQuorumCommit && given.synchronous_mode === 'quorum') {
+    settings.synchronous_mode = 'off';
+    later(context, ['patroni', 'synchronous_mode'], 'hasQuorumCommit', 'it is treated as off');
+  }
+  if (!behaviour.hasRaceBackoff && given.primary_race_backoff > 0) {
+    settings.primary_race_backoff = 0;
+    later(context, ['patroni', 'primary_race_backoff'], 'hasRaceBackoff');
+  }
+  for (const [server, { tags }] of Object.entries(context.file.servers ?? {})) {
+    for (const [tag, change] of TAGS) {
+      if (tags?.[tag] === undefined || behaviour[change]) continue;
+      later(context, ['servers', server, 'tags', tag], change);
+    }
+  }
+  return settings;
+}
+
+function later(
+  context: Context,
+  path: Path,
+  change: keyof typeof CHANGES,
+  effect = 'it is ignored',
+): void {
+  const [since] = CHANGES[change].since;
+  const why = `requires Patroni ${since}; in this version ${effect}`;
+  context.findings.warning(path, why, { atKey: true });
+}

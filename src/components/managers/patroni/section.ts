@@ -1,0 +1,139 @@
+/** The `patroni` section: its keys, and the `patroni.yml` that can be pasted into it. */
+
+import {
+  PATRONI_CLUSTER_WIDE,
+  PATRONI_FACTS,
+  PATRONI_POSTGRESQL_UNUSED,
+  PATRONI_RENAMED,
+  PATRONI_UNUSED,
+  WATCHDOG_FACTS,
+  WATCHDOG_UNUSED,
+} from '../../../ha/patroni-settings.ts';
+import { type Expansion, isMap } from '../../../scenario/expand/expansion.ts';
+import type { PastedSetting } from '../../../scenario/expand/pasted.ts';
+import { listed, type Path } from '../../../scenario/problem.ts';
+import {
+  type Descriptions,
+  optional,
+  section,
+  setting,
+  settingsShape,
+  text,
+  unused,
+} from '../../../scenario/schema/values.ts';
+import { takeParameters } from '../helpers.ts';
+
+const PATRONI: Descriptions = {
+  ttl: 'the lifetime of the leader key after its last renewal',
+  loop_wait: 'the pause between two cycles of the HA loop',
+  retry_timeout: 'how long DCS requests are retried before a leader demotes itself',
+  maximum_lag_on_failover:
+    "a standby further than this behind the leader's last published LSN is not promoted",
+  maximum_lag_on_syncnode:
+    'a synchronous standby that lags more than this is replaced, unless the value is 0 or less',
+  primary_start_timeout:
+    'how long a crashed primary may take to start before Patroni fails over, where 0 fails over ' +
+    'at once',
+  primary_stop_timeout:
+    'in synchronous mode: how long Postgres may take to stop before it is killed, where 0 means ' +
+    'no limit',
+  primary_race_backoff: 'how long standbys postpone the leader race while they still receive WAL',
+  synchronous_mode: 'let Patroni manage synchronous standbys, and promote only those',
+  synchronous_mode_strict: 'block commits when no synchronous standby is available',
+  synchronous_node_count: 'the number of synchronous standbys',
+  failsafe_mode: 'keep the primary running during a DCS outage if it can reach all members',
+  check_timeline: 'do not promote a standby that is on an older timeline',
+  member_slots_ttl: 'how long the replication slot of an absent member is kept',
+  use_pg_rewind: 'rejoin a diverged former primary with pg_rewind',
+  use_slots: 'give each member a physical replication slot',
+  remove_data_directory_on_rewind_failure: 'rebuild a member from a base backup if pg_rewind fails',
+  remove_data_directory_on_diverged_timelines:
+    'rebuild a diverged member from a base backup if pg_rewind cannot be used',
+};
+
+const WATCHDOG: Descriptions = {
+  mode: 'whether the watchdog is used, and whether a leader must have one',
+  safety_margin:
+    'how long before the leader key expires the watchdog fires, where -1 means half of ttl',
+};
+
+const renamed = Object.fromEntries(
+  Object.entries(PATRONI_RENAMED).map(([former, now]) => [
+    former,
+    optional(
+      setting(PATRONI_FACTS.find((fact) => fact.name === now)!),
+      `the former name of ${now}`,
+    ),
+  ]),
+);
+
+/** The keys under `postgresql` in `patroni.yml` that configure Patroni itself. */
+const patroniPostgresql = section("Patroni's postgresql", {
+  ...settingsShape(
+    PATRONI_FACTS.filter((fact) => /^(use_|remove_data_directory)/.test(fact.name)),
+    PATRONI,
+  ),
+  ...unused(PATRONI_POSTGRESQL_UNUSED),
+});
+
+const schema = section('Patroni', {
+  version: optional(
+    text,
+    'the Patroni release whose behaviour is simulated, 3.0 or later; default 4.1.4',
+  ),
+  ...settingsShape(PATRONI_FACTS, PATRONI),
+  ...renamed,
+  watchdog: optional(
+    section("Patroni's watchdog", {
+      ...settingsShape(WATCHDOG_FACTS, WATCHDOG),
+      ...unused(WATCHDOG_UNUSED),
+    }),
+    'settings of the watchdog that `fencing: watchdog` provides',
+  ),
+  postgresql: optional(patroniPostgresql, 'the `postgresql` section of patroni.yml'),
+  ...unused(PATRONI_UNUSED),
+});
+
+export const sections = {
+  patroni: optional(
+    schema,
+    'run the servers under Patroni, with these settings; the DCS is etcd unless another ' +
+      'has a section',
+  ),
+};
+
+/** Moves `bootstrap.dcs` to the section, and returns the PostgreSQL parameters. */
+export function liftPatroni(expansion: Expansion): PastedSetting[] {
+  const dcs = ['patroni', 'bootstrap', 'dcs'];
+  const local = takeParameters(expansion, ['patroni']);
+  if (!isMap(expansion.get(dcs))) return local;
+  const dynamic = takeParameters(expansion, dcs);
+  for (const [key] of expansion.entries([...dcs, 'postgresql']))
+    liftValid(expansion, dcs, ['postgresql', key]);
+  for (const [key] of expansion.entries(dcs))
+    if (key !== 'postgresql' && key !== 'bootstrap') liftValid(expansion, dcs, [key]);
+  expansion.set(dcs, undefined);
+  if (expansion.entries(['patroni', 'bootstrap']).length === 0)
+    expansion.set(['patroni', 'bootstrap'], undefined);
+  const ignored = local.filter(({ name }) => PATRONI_CLUSTER_WIDE.includes(name));
+  if (ignored.length > 0) {
+    const names = listed(ignored.map(({ name }) => name));
+    const why = `Patroni ignores ${names} here; move to bootstrap.dcs.postgresql.parameters`;
+    expansion.warnings.push(ignored[0]!.locate({ path: [], why, atKey: true }));
+  }
+  return [...dynamic, ...local.filter((setting) => !ignored.includes(setting))];
+}
+
+/** Patroni ignores what it cannot use in its dynamic configuration, so that is only a warning. */
+function liftValid(expansion: Expansion, dcs: Path, keys: readonly string[]): void {
+  const from = [...dcs, ...keys];
+  const value = expansion.get(from);
+  if (value === null) return;
+  const alone = keys.reduceRight((inner: unknown, key) => ({ [key]: inner }), value);
+  const issue = schema.safeParse(alone).error?.issues[0];
+  if (issue === undefined) expansion.move(from, ['patroni', ...keys]);
+  else {
+    const why = issue.code === 'unrecognized_keys' ? 'Patroni has no such setting' : issue.message;
+    expansion.warning(from, `is ignored: ${why}`, { atKey: true });
+  }
+}

@@ -1,0 +1,143 @@
+/** Neon's computes: scale to zero, autoscaling, the proxy and branches. */
+import { computeFamily, type ObservedCompute } from '../../measure/metrics/computes.ts';
+import { Pooler } from '../../pooling/pooler.ts';
+import { PoolerStatistics } from '../../pooling/statistics.ts';
+import type { Target } from '../../routing/address.ts';
+import type { Scenario } from '../../scenario/model.ts';
+import type { Finding } from '../../scenario/problem.ts';
+import { Autoscaler, BYTES_PER_UNIT } from '../../serverless/autoscaler.ts';
+import { ComputeBranch } from '../../serverless/branch.ts';
+import { Compute } from '../../serverless/compute.ts';
+import { ComputeProxy } from '../../serverless/proxy.ts';
+import type { Built, Component, Site } from '../component.ts';
+import { freeHostName } from '../free-hosts.ts';
+import { namesOf, targetOf } from '../helpers.ts';
+import { FILE_CACHE_SHARE, type NeonSpec, type RunningNeon } from '../storage/neon.ts';
+import { type ComputeSpec, POOLED, resolveComputes, sections } from './section.ts';
+
+const PROXY = 'neon-proxy';
+
+export const neonCompute: Component<
+  typeof sections,
+  { readonly neon: ReadonlyMap<string, ComputeSpec> },
+  { readonly kind: 'neon'; readonly name: string }
+> = {
+  sections,
+  page: 'topology.md',
+  resolve: (resolving) => ({ neon: resolveComputes(resolving) }),
+  endpoints: {
+    section: 'neon',
+    kind: 'neon',
+    isHost: true,
+    names: (file) => namesOf(file.neon).flatMap((name) => [name, name + POOLED]),
+    target: (name) => ({ kind: 'neon', name }),
+    nameOf: ({ name }) => name,
+    describe: (scenario) =>
+      [...scenario.neon].flatMap(([name, { server }]) => {
+        const next = { target: { kind: 'server', server }, path: ['neon', name] } as const;
+        return [name, name + POOLED].map((each) => [each, { next }] as const);
+      }),
+  },
+  metricSubjects: (fields) => ({ computes: [...fields.neon.keys()] }),
+  freeHosts: ({ neon, servers }) =>
+    [...neon.values()].map(({ server }) => ({ use: PROXY, zone: servers.get(server)!.zone })),
+  lint: (scenario) => [...bypassedProxies(scenario), ...uncopiedRows(scenario)],
+  recoveryDelays: ({ neon }) =>
+    [...neon].map(([name, spec]) => ({ what: `neon.${name} wakes`, duration: spec.provisionTime })),
+  build,
+};
+
+function bypassedProxies({ neon, workload }: Scenario): Finding[] {
+  return [...workload.clients.values()].flatMap(({ name, connect }) =>
+    [...neon]
+      .filter(([, { server }]) => connect.kind === 'server' && connect.server === server)
+      .map(([compute, { server }]) => ({
+        path: ['workload', 'clients', name],
+        why: `connects directly to ${server} and cannot wake it; set \`connect: neon.${compute}\``,
+        atKey: true,
+      })),
+  );
+}
+
+function uncopiedRows({ neon }: Scenario): Finding[] {
+  const why =
+    "a branch's tables start with the sizes and dead rows that they had at the start of the " +
+    'run, not at the branch point';
+  const isLater = ([, { branch }]: [string, ComputeSpec]) =>
+    branch !== null && branch.createdAt > 0;
+  const first = [...neon].find(isLater);
+  return first ? [{ path: ['neon', first[0], 'branch'], why, atKey: true }] : [];
+}
+
+function build(site: Site, scenario: Scenario): Built {
+  if (scenario.neon.size === 0) return {};
+  const computes = new Map<string, Compute>();
+  for (const [key, spec] of scenario.neon) {
+    const initialState = spec.branch ? 'absent' : spec.isSuspended ? 'suspended' : 'active';
+    const instance = site.cluster.instances.get(spec.server)!;
+    computes.set(key, new Compute(instance, { ...spec, name: `neon.${key}`, initialState }));
+  }
+  const endpoints = new Map<string, Target>();
+  const all = [...scenario.neon].map(([key, spec]): ObservedCompute => {
+    const name = `neon.${key}`;
+    const compute = computes.get(key)!;
+    const { host } = compute.instance.server;
+    const proxy = new ComputeProxy(site.hosts.get(freeHostName(PROXY, host.zone))!, compute);
+    endpoints.set(name, proxy.endpointFor(targetOf(compute.instance)));
+    endpoints.set(name + POOLED, proxy.endpointFor(poolerOn(site, compute, name, spec)));
+    const fixed = { units: Math.max(host.cores, host.memoryBytes / BYTES_PER_UNIT), listeners: [] };
+    const size = spec.units ? new Autoscaler(compute, spec.units) : fixed;
+    const branch =
+      spec.branch && new ComputeBranch(compute, computes.get(spec.branch.parent)!, spec.branch);
+    const observed = { name, compute, proxy, size, branch };
+    if (scenario.volumes.get(key)?.kind === 'neon') connectStorage(site, scenario, observed);
+    return observed;
+  });
+  const byServer = new Map(all.map(({ compute }) => [compute.instance.server.index, compute]));
+  return {
+    endpoints,
+    measured: [computeFamily.of(all)],
+    observed: { isScaledToZero: (server) => byServer.get(server)?.isScaledToZero ?? false },
+  };
+}
+
+/** Lets a branch read its parent's layers, and the local file cache follow the compute's size. */
+function connectStorage(site: Site, scenario: Scenario, parts: ObservedCompute): void {
+  const { server } = parts.compute.instance;
+  const volumeOf = (name: string) => site.cluster.volumes.get(name) as RunningNeon;
+  const { storage, computes } = volumeOf(server.name);
+  const { branch, units } = scenario.neon.get(server.name)!;
+  if (branch && parts.branch) {
+    parts.branch.onCreated = (lsn) => {
+      storage.ancestor = { storage: volumeOf(branch.parent).storage, lsn };
+    };
+  }
+  const { fileCacheBytes } = scenario.volumes.get(server.name)!.spec as NeonSpec;
+  if (units === null || fileCacheBytes !== null) return;
+  const backend = computes.get(server.name)!;
+  const resizeCache = () => {
+    const localCacheBytes = FILE_CACHE_SHARE * server.host.memoryBytes;
+    if (localCacheBytes === backend.traits.localCacheBytes) return;
+    backend.traits = { ...backend.traits, localCacheBytes };
+    server.storage.reads.resizeLocalCache(localCacheBytes);
+  };
+  resizeCache();
+  parts.size.listeners.push(resizeCache);
+}
+
+/** Returns the address of the PgBouncer on a compute's host, which runs only if it is used. */
+function poolerOn(site: Site, { instance }: Compute, name: string, spec: ComputeSpec): Target {
+  const { host } = instance.server;
+  let pooler: Pooler | undefined;
+  const listener = () => {
+    pooler ??= new Pooler(site.network, host, {
+      name: name + POOLED,
+      settings: spec.pooler,
+      statistics: new PoolerStatistics(),
+      server: () => site.connectionTo({ kind: 'server', server: spec.server }),
+      sharesCores: true,
+    });
+    return pooler.target.listener();
+  };
+  return { host, listener };
+}

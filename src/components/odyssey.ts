@@ -1,0 +1,198 @@
+/** Odyssey: a pooler whose worker threads share its pools. */
+import { LINUX_SOCKET } from '../hardware/tcp.ts';
+import { MILLISECOND, NEVER, SECOND } from '../kernel/time.ts';
+import { odysseyFamily } from '../measure/metrics/poolers.ts';
+import { odysseyErrors } from '../pooling/errors.ts';
+import type { PoolerSettings } from '../pooling/settings.ts';
+import { readFacts } from '../postgres/guc/settings.ts';
+import type { Cause } from '../run/causes/outages.ts';
+import { withDefaults } from '../scenario/resolve/tool-settings.ts';
+import {
+  type Descriptions,
+  named,
+  optional,
+  section,
+  settingsShape,
+} from '../scenario/schema/values.ts';
+import type { Component } from './component.ts';
+import { namesOf, resolveEach } from './helpers.ts';
+import { poolerViews, SHOW_POOLS } from './pooler-views.ts';
+import {
+  buildPoolers,
+  describePooler,
+  lintPoolers,
+  type PoolerSpecs,
+  placePooler,
+  poolerDaemons,
+  poolerKeys,
+  poolerRefusals,
+  zeroIsUnlimited,
+} from './poolers.ts';
+
+const DESCRIPTIONS: Descriptions = {
+  workers: 'the worker threads, which share the pools',
+  pool: 'when a server connection returns to the pool',
+  pool_size: 'the server connections per pool, or 0 for no limit',
+  min_pool_size: 'the server connections that a pool keeps open',
+  pool_timeout: 'how long a client may wait for a server connection, or 0 for no limit',
+  pool_ttl: 'the idle time after which a server connection is closed, or 0 for never',
+  pool_discard: 'reset the session whenever a server connection returns to the pool',
+  pool_cancel: 'cancel the running query of a client that disconnects',
+  pool_rollback: 'roll back the transaction of a client that disconnects, and keep the connection',
+  pool_client_idle_timeout: 'the idle time after which a client is disconnected, or 0 for never',
+  pool_idle_in_transaction_timeout: 'how long a client may be idle in a transaction, or 0',
+  pool_reserve_prepared_statement: 'prepare statements again where transaction pooling needs them',
+  server_pstmt_cache_size: 'the prepared statements kept per server connection, or 0 for no limit',
+  server_lifetime: 'the age after which an unused server connection is closed, or 0 for never',
+  server_max_routing: 'the server logins that can be in progress, or 0 for one per worker',
+  backend_connect_timeout_ms: 'the timeout for connecting to the server',
+  client_max: 'the maximum number of client connections, or 0 for no limit',
+  authentication: 'how clients authenticate',
+};
+
+/** Odyssey's settings and defaults (docs/configuration, sources/pool.c), in `readFacts` format. */
+const ODYSSEY_FACTS = readFacts(`
+workers|integer|1||1|1024
+pool|enum|session|session,transaction
+pool_size|integer|0||0|
+min_pool_size|integer|0||0|
+pool_timeout|integer|0|ms|0|
+pool_ttl|integer|0|s|0|
+pool_discard|bool|1
+pool_cancel|bool|1
+pool_rollback|bool|1
+pool_client_idle_timeout|integer|0|s|0|
+pool_idle_in_transaction_timeout|integer|0|s|0|
+pool_reserve_prepared_statement|bool|1
+server_pstmt_cache_size|integer|0||0|
+server_lifetime|integer|3600|s|0|
+server_max_routing|integer|0||0|
+backend_connect_timeout_ms|integer|30000|ms|1|
+client_max|integer|0||0|
+authentication|enum|md5|none,clear_text,md5,scram-sha-256
+`);
+
+const sections = {
+  odyssey: optional(
+    named(section('Odyssey', { ...poolerKeys, ...settingsShape(ODYSSEY_FACTS, DESCRIPTIONS) })),
+    'named Odyssey poolers; clients connect to odyssey.NAME',
+  ),
+};
+
+/** Odyssey's SHOW POOLS has the columns of PgBouncer 1.15 (console.c). */
+const SAME_COLUMNS_AS = 15;
+
+const STALE_CONNECTIONS: Cause = {
+  why:
+    'Odyssey uses its server connections until they fail, and a client waits for a login to an ' +
+    'unreachable host for up to backend_connect_timeout_ms',
+  instead: [],
+};
+
+export const odyssey: Component<
+  typeof sections,
+  { readonly odyssey: PoolerSpecs },
+  { readonly kind: 'odyssey'; readonly pool: string }
+> = {
+  sections,
+  drawnAs: 'pooler',
+  page: 'routing.md',
+  billedAs: 'poolers',
+  views: [SHOW_POOLS],
+  arbitrary: {
+    isInFront: true,
+    ways: ['odyssey.main'],
+    sections(draw, ways) {
+      if (ways.length === 0 || !draw.onceIn(5)) return {};
+      const pool = draw.onceIn(4) ? 'session' : 'transaction';
+      const main = { server: draw.oneOf(ways), pool, ...draw.settings(ODYSSEY_FACTS) };
+      return { odyssey: { main } };
+    },
+  },
+  resolve: (resolving) => ({
+    odyssey: resolveEach(resolving.context.file.odyssey, (name, given) => ({
+      model: modelOf(withDefaults(ODYSSEY_FACTS, given), given.pool_per === 'client-group'),
+      ...placePooler(resolving, ['odyssey', name], given),
+    })),
+  }),
+  endpoints: {
+    section: 'odyssey',
+    kind: 'odyssey',
+    isHost: true,
+    names: (file) => namesOf(file.odyssey),
+    target: (pool) => ({ kind: 'odyssey', pool }),
+    nameOf: ({ pool }) => pool,
+    describe: (scenario) =>
+      [...scenario.odyssey].map(([name, spec]) => {
+        const reconnectCauses = { failover: STALE_CONNECTIONS, restart: STALE_CONNECTIONS };
+        return [name, { reconnectCauses, ...describePooler('odyssey', spec) }];
+      }),
+  },
+  daemons: (fields) => poolerDaemons('odyssey', fields.odyssey),
+  daemonTitle: (target) => (target.kind === 'odyssey' ? `Odyssey ${target.pool}` : undefined),
+  metricSubjects: (fields) => ({ poolers: [...fields.odyssey.keys()] }),
+  refusals: (scenario) => poolerRefusals('odyssey', scenario.odyssey, scenario),
+  lint: (scenario) => lintPoolers('odyssey', scenario.odyssey, scenario),
+  build(site, scenario) {
+    if (scenario.odyssey.size === 0) return {};
+    const built = buildPoolers(site, scenario, 'odyssey', scenario.odyssey);
+    const { endpoints, daemons, observed, instances } = built;
+    const views = poolerViews(instances, () => SAME_COLUMNS_AS);
+    return { endpoints, daemons, views, measured: [odysseyFamily.of(observed)] };
+  },
+  recoveryDelays(scenario) {
+    const times = [...scenario.odyssey.values()].map(({ model }) => model.connectTimeout);
+    const what = 'Odyssey gives up a server login (backend_connect_timeout_ms)';
+    return times.length === 0 ? [] : [{ what, duration: Math.max(...times) }];
+  },
+};
+
+function modelOf(given: Readonly<Record<string, unknown>>, poolPerUser: boolean): PoolerSettings {
+  const number = (name: string) => given[name] as number;
+  const limit = (name: string) => zeroIsUnlimited(number(name));
+  const mode = given['pool'] as 'session' | 'transaction';
+  const tracks = mode === 'transaction' && given['pool_reserve_prepared_statement'] === true;
+  const method = given['authentication'];
+  const discard = tracks ? 'keep prepared' : 'all'; // rules.c switches to pool_smart_discard
+  return {
+    mode,
+    processes: 1,
+    workers: number('workers'),
+    hasPeers: false,
+    poolPerUser,
+    authentication: method === 'none' ? 'none' : method === 'scram-sha-256' ? 'scram' : 'password',
+    acceptsTls: false,
+    serverTls: null,
+    poolSize: limit('pool_size'),
+    minPoolSize: number('min_pool_size'),
+    reserveSize: 0,
+    reserveTimeout: NEVER,
+    maxClients: limit('client_max'),
+    maxPerDatabase: NEVER,
+    maxPerUser: NEVER,
+    concurrentLogins: number('server_max_routing') || number('workers'),
+    roundRobin: false,
+    loginRetry: null,
+    connectTimeout: number('backend_connect_timeout_ms'),
+    waitTimeout: limit('pool_timeout'),
+    queryTimeout: NEVER,
+    transactionTimeout: NEVER,
+    idleTransactionTimeout: limit('pool_idle_in_transaction_timeout'),
+    clientIdleTimeout: limit('pool_client_idle_timeout'),
+    clientLoginTimeout: NEVER,
+    serverIdleTimeout: limit('pool_ttl'),
+    serverLifetime: limit('server_lifetime'),
+    checkDelay: NEVER,
+    reset: given['pool_discard'] ? discard : 'none',
+    fastClose: false,
+    rollsBack: given['pool_rollback'] === true,
+    cancelsAbandoned: given['pool_cancel'] === true,
+    watchesWaiters: true,
+    maxPrepared: tracks ? limit('server_pstmt_cache_size') : 0,
+    dnsTtl: 0,
+    // Odyssey times each wait exactly; checks at this interval are at most 5% late.
+    tick: Math.min(SECOND, Math.max(MILLISECOND, Math.round(limit('pool_timeout') / 20))),
+    socket: LINUX_SOCKET,
+    errors: odysseyErrors(number('pool_size'), number('client_max')),
+  };
+}

@@ -1,0 +1,210 @@
+/** PgBouncer's settings: their defaults by version, and their translation to the pooler model. */
+import { LINUX_SOCKET } from '../hardware/tcp.ts';
+import { NEVER, SECOND } from '../kernel/time.ts';
+import { pgbouncerErrors } from '../pooling/errors.ts';
+import type { PoolerSettings, PoolMode } from '../pooling/settings.ts';
+import { readFacts, type SettingValue } from '../postgres/guc/settings.ts';
+import { tlsOptionsOf } from '../postgres/protocol/tls.ts';
+import type { Context } from '../scenario/resolve/context.ts';
+import { warnUnused, withDefaults } from '../scenario/resolve/tool-settings.ts';
+import type { Descriptions } from '../scenario/schema/values.ts';
+import { zeroIsUnlimited } from './poolers.ts';
+
+export type PgbouncerSettings = Readonly<Record<string, SettingValue | null>>;
+
+export const PGBOUNCER_DESCRIPTIONS: Descriptions = {
+  pool_mode: 'when a server connection returns to the pool',
+  default_pool_size: 'the server connections per pool',
+  min_pool_size: 'the server connections that a pool keeps open',
+  reserve_pool_size: 'the additional server connections for waiting clients',
+  reserve_pool_timeout: 'how long a client waits before the reserve is used',
+  max_client_conn: 'the maximum number of client connections',
+  max_db_connections: 'the maximum server connections per database',
+  max_user_connections: 'the maximum server connections per user',
+  query_wait_timeout: 'how long a query may wait for a server connection',
+  query_wait_notify: 'how long a client waits before it is told that it is queued',
+  server_idle_timeout: 'the idle time after which a server connection is closed',
+  server_lifetime: 'the age after which an unused server connection is closed',
+  server_connect_timeout: 'the timeout for connecting to the server',
+  server_login_retry: 'the pause after a failed server login',
+  server_check_delay: 'the idle time after which a server connection is tested before use',
+  server_reset_query: 'the query that resets a released server connection',
+  server_reset_query_always: 'run that query in every pool mode',
+  server_round_robin: 'reuse server connections in turn instead of newest first',
+  server_fast_close: 'close an outdated server connection without waiting for its session to end',
+  max_prepared_statements: 'the prepared statements that are tracked per server connection',
+  client_idle_timeout: 'the idle time after which a client is disconnected',
+  idle_transaction_timeout: 'how long a client may be idle in a transaction',
+  transaction_timeout: 'how long a transaction may last',
+  query_timeout: 'how long a query may run',
+  client_login_timeout: 'how long a client may take to log in',
+  cancel_wait_timeout: 'how long a cancel request may wait',
+  dns_max_ttl: 'how long DNS answers are cached',
+  dns_nxdomain_ttl: 'how long DNS errors are cached',
+  listen_backlog: 'the length of the queue of unaccepted connections',
+  pkt_buf: 'the size of the packet buffer',
+  so_reuseport: 'let several processes listen on one port',
+  tcp_user_timeout: 'how long sent data may stay unacknowledged',
+  tcp_keepalive: 'whether TCP keepalives are sent',
+  tcp_keepidle: 'the idle time before the first keepalive',
+  tcp_keepintvl: 'the time between unanswered keepalives',
+  tcp_keepcnt: 'the unanswered keepalives after which a connection is closed',
+  peer_id: 'the ID of this process among peers that forward cancel requests',
+  auth_type: 'how clients authenticate',
+  client_tls_sslmode: 'unless `disable`, clients with sslmode=prefer use TLS',
+  server_tls_sslmode: 'whether server connections use TLS',
+};
+
+/**
+ * PgBouncer's settings and defaults (doc/config.md, 1.24); a bare number counts seconds, as in
+ * `pgbouncer.ini`. Columns: name, type, default, then unit, minimum and maximum, or the values.
+ */
+export const PGBOUNCER_FACTS = readFacts(`
+pool_mode|enum|session|session,transaction,statement
+default_pool_size|integer|20||0|
+min_pool_size|integer|0||0|
+reserve_pool_size|integer|0||0|
+reserve_pool_timeout|real|5|s|0|
+max_client_conn|integer|100||1|
+max_db_connections|integer|0||0|
+max_user_connections|integer|0||0|
+query_wait_timeout|real|120|s|0|
+query_wait_notify|real|5|s|0|
+server_idle_timeout|real|600|s|0|
+server_lifetime|real|3600|s|0|
+server_connect_timeout|real|15|s|0|
+server_login_retry|real|15|s|0|
+server_check_delay|real|30|s|0|
+server_reset_query|string|DISCARD ALL
+server_reset_query_always|bool|0
+server_round_robin|bool|0
+server_fast_close|bool|0
+max_prepared_statements|integer|200||0|
+client_idle_timeout|real|0|s|0|
+idle_transaction_timeout|real|0|s|0|
+transaction_timeout|real|0|s|0|
+query_timeout|real|0|s|0|
+client_login_timeout|real|60|s|0|
+cancel_wait_timeout|real|10|s|0|
+dns_max_ttl|real|15|s|0|
+dns_nxdomain_ttl|real|15|s|0|
+listen_backlog|integer|128||1|
+pkt_buf|integer|4096|B|1|
+so_reuseport|bool|0
+tcp_user_timeout|integer|0|ms|0|
+tcp_keepalive|bool|1
+tcp_keepidle|integer|0|s|0|
+tcp_keepintvl|integer|0|s|0|
+tcp_keepcnt|integer|0||0|
+peer_id|integer|0||0|
+auth_type|enum|md5|trust,any,plain,md5,scram-sha-256
+client_tls_sslmode|enum|disable|disable,allow,prefer,require,verify-ca,verify-full
+server_tls_sslmode|enum|disable|disable,allow,prefer,require,verify-ca,verify-full
+`);
+
+const UNUSED = [
+  'query_wait_notify',
+  'cancel_wait_timeout',
+  'dns_nxdomain_ttl',
+  'listen_backlog',
+  'pkt_buf',
+];
+
+/** The release 1.N that introduced each of the newer settings (NEWS.md). */
+const INTRODUCED: Readonly<Record<string, number>> = {
+  server_fast_close: 9,
+  so_reuseport: 12,
+  tcp_user_timeout: 13,
+  peer_id: 19,
+  max_prepared_statements: 21,
+  transaction_timeout: 25,
+};
+
+/** The release whose defaults and error texts apply if the scenario names none. */
+export const DEFAULT_RELEASE = 25;
+
+/** Applies the defaults of release 1.`release`, and warns of settings that have no effect. */
+export function resolveSettings(
+  context: Context,
+  path: readonly string[],
+  given: Readonly<Record<string, unknown>>,
+  release: number,
+): PgbouncerSettings {
+  const warn = (key: string, why: string) =>
+    context.findings.warning([...path, key], why, { atKey: true });
+  warnUnused(context, path, given, UNUSED);
+  const known = { ...given };
+  for (const [key, since] of Object.entries(INTRODUCED)) {
+    if (release >= since || given[key] === undefined) continue;
+    warn(key, `needs PgBouncer 1.${since}, so it is ignored in 1.${release}`);
+    known[key] = undefined;
+  }
+  const query = given['server_reset_query'];
+  if (typeof query === 'string' && !/^\s*(discard\s+all\s*;?\s*)?$/i.test(query)) {
+    warn('server_reset_query', 'is simulated as DISCARD ALL; only an empty query differs');
+  }
+  if (given['so_reuseport'] === false && Number(given['processes']) > 1) {
+    warn('so_reuseport', 'is taken to be on, because several processes share one port');
+  }
+  return withDefaults(PGBOUNCER_FACTS, known, release < 24 ? { max_prepared_statements: 0 } : {});
+}
+
+export function modelOf(
+  given: PgbouncerSettings,
+  release: number,
+  { processes, poolPerUser }: Pick<PoolerSettings, 'processes' | 'poolPerUser'>,
+): PoolerSettings {
+  const number = (name: string) => Math.round(given[name] as number);
+  const limit = (name: string) => zeroIsUnlimited(number(name));
+  const mode = given['pool_mode'] as PoolMode;
+  const hasResetQuery = String(given['server_reset_query']).trim() !== '';
+  const resets = hasResetQuery && (mode === 'session' || given['server_reset_query_always']);
+  const method = given['auth_type'];
+  const withPassword = method === 'scram-sha-256' ? 'scram' : 'password';
+  const keepaliveIdle = number('tcp_keepidle') || LINUX_SOCKET.keepaliveIdle;
+  return {
+    mode,
+    processes,
+    workers: 1,
+    hasPeers: number('peer_id') > 0,
+    poolPerUser,
+    authentication: method === 'trust' || method === 'any' ? 'none' : withPassword,
+    acceptsTls: given['client_tls_sslmode'] !== 'disable',
+    serverTls: tlsOptionsOf(given['server_tls_sslmode'] as Parameters<typeof tlsOptionsOf>[0]),
+    poolSize: limit('default_pool_size'),
+    minPoolSize: number('min_pool_size'),
+    reserveSize: number('reserve_pool_size'),
+    reserveTimeout: limit('reserve_pool_timeout'),
+    maxClients: number('max_client_conn'),
+    maxPerDatabase: limit('max_db_connections'),
+    maxPerUser: limit('max_user_connections'),
+    concurrentLogins: 1,
+    roundRobin: given['server_round_robin'] === true,
+    loginRetry: number('server_login_retry'),
+    connectTimeout: number('server_connect_timeout'),
+    waitTimeout: limit('query_wait_timeout'),
+    queryTimeout: limit('query_timeout'),
+    transactionTimeout: limit('transaction_timeout'),
+    idleTransactionTimeout: limit('idle_transaction_timeout'),
+    clientIdleTimeout: limit('client_idle_timeout'),
+    clientLoginTimeout: limit('client_login_timeout'),
+    serverIdleTimeout: limit('server_idle_timeout'),
+    serverLifetime: number('server_lifetime'),
+    checkDelay: number('server_check_delay'),
+    reset: resets ? 'all' : 'none',
+    fastClose: given['server_fast_close'] === true,
+    rollsBack: false,
+    cancelsAbandoned: false,
+    watchesWaiters: false,
+    maxPrepared: mode === 'session' ? 0 : number('max_prepared_statements'),
+    dnsTtl: number('dns_max_ttl'),
+    tick: Math.round(SECOND / 3),
+    socket: {
+      userTimeout: number('tcp_user_timeout'),
+      keepaliveIdle: given['tcp_keepalive'] ? keepaliveIdle : NEVER,
+      keepaliveInterval: number('tcp_keepintvl') || LINUX_SOCKET.keepaliveInterval,
+      keepaliveCount: number('tcp_keepcnt') || LINUX_SOCKET.keepaliveCount,
+    },
+    errors: pgbouncerErrors(release >= 24),
+  };
+}

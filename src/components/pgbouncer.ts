@@ -1,0 +1,210 @@
+/** PgBouncer poolers. */
+import { SECOND } from '../kernel/time.ts';
+import { pgbouncerFamily } from '../measure/metrics/poolers.ts';
+import type { Cause } from '../run/causes/outages.ts';
+import type { Scenario } from '../scenario/model.ts';
+import { count, named, optional, section, settingsShape, text } from '../scenario/schema/values.ts';
+import type { Built, Component, Endpoint, Resolving, Site } from './component.ts';
+import { namesOf, resolveEach } from './helpers.ts';
+import { expandPgbouncerIni, INI_KEYS } from './pgbouncer-ini/expand.ts';
+import {
+  DEFAULT_RELEASE,
+  modelOf,
+  PGBOUNCER_DESCRIPTIONS,
+  PGBOUNCER_FACTS,
+  type PgbouncerSettings,
+  resolveSettings,
+} from './pgbouncer-settings.ts';
+import {
+  connectionViews,
+  poolerViews,
+  SHOW_CLIENTS,
+  SHOW_POOLS,
+  SHOW_SERVERS,
+} from './pooler-views.ts';
+import {
+  buildPoolers,
+  describePooler,
+  lintPoolers,
+  type PoolerSpec,
+  placePooler,
+  poolerDaemons,
+  poolerKeys,
+  poolerRefusals,
+} from './poolers.ts';
+import { seconds, shorter } from './suggested-settings.ts';
+
+const schema = named(
+  section('PgBouncer', {
+    ...poolerKeys,
+    ...INI_KEYS,
+    version: optional(
+      text,
+      'the PgBouncer release, which decides the settings that exist, their defaults and error ' +
+        `texts; default 1.${DEFAULT_RELEASE}`,
+    ),
+    processes: optional(
+      count(1, 1024),
+      'the number of PgBouncer processes, each with one core and its own pools; default 1',
+    ),
+    ...settingsShape(PGBOUNCER_FACTS, PGBOUNCER_DESCRIPTIONS),
+  }),
+);
+
+const sections = {
+  pgbouncer: optional(schema, 'named PgBouncer poolers; clients connect to pgbouncer.NAME'),
+};
+
+export interface Pooler extends PoolerSpec {
+  /** N of the version 1.N. */
+  readonly release: number;
+  readonly processes: number;
+  readonly settings: PgbouncerSettings;
+}
+
+export const pgbouncer: Component<
+  typeof sections,
+  { readonly pgbouncer: ReadonlyMap<string, Pooler> },
+  { readonly kind: 'pgbouncer'; readonly pool: string }
+> = {
+  sections,
+  drawnAs: 'pooler',
+  page: 'routing.md',
+  billedAs: 'poolers',
+  views: [SHOW_POOLS, SHOW_CLIENTS, SHOW_SERVERS],
+  expand: (expansion) =>
+    expandPgbouncerIni(expansion, (setting) =>
+      PGBOUNCER_FACTS.some(({ name }) => name === setting),
+    ),
+  arbitrary: {
+    isInFront: true,
+    ways: ['pgbouncer.main'],
+    sections(draw, ways) {
+      if (ways.length === 0 || !draw.onceIn(3)) return {};
+      const main = {
+        server: draw.oneOf(ways),
+        ...draw.oneOf([{}, { sidecar: true }, { processes: 2 }]),
+        default_pool_size: draw.integer(1, 8),
+        ...draw.settings(PGBOUNCER_FACTS),
+        // Statement mode rejects the transaction blocks of the generated workloads.
+        pool_mode: draw.onceIn(4) ? 'session' : 'transaction',
+      };
+      if (main.server !== 'haproxy.primary' || draw.onceIn(2)) return { pgbouncer: { main } };
+      const behindProxy = { ...main, server: 'pg1', sidecar: false, host: 'pg1' };
+      return {
+        pgbouncer: { main, pg1: behindProxy },
+        haproxy: { poolers: { pg1: 'pgbouncer.pg1' } },
+      };
+    },
+  },
+  resolve: (resolving) => ({ pgbouncer: resolve(resolving) }),
+  endpoints: {
+    section: 'pgbouncer',
+    kind: 'pgbouncer',
+    isHost: true,
+    names: (file) => namesOf(file.pgbouncer),
+    target: (pool) => ({ kind: 'pgbouncer', pool }),
+    nameOf: ({ pool }) => pool,
+    describe: (scenario) =>
+      [...scenario.pgbouncer].map(([name, spec]) => [
+        name,
+        { reconnectCauses: reconnectCauses(spec), ...describePooler('pgbouncer', spec) },
+      ]),
+  },
+  daemons: (fields) => poolerDaemons('pgbouncer', fields.pgbouncer),
+  metricSubjects: (fields) => ({ pools: [...fields.pgbouncer.keys()] }),
+  daemonTitle: (target) => (target.kind === 'pgbouncer' ? `PgBouncer ${target.pool}` : undefined),
+  refusals: (scenario) => poolerRefusals('pgbouncer', scenario.pgbouncer, scenario),
+  lint: (scenario) => lintPoolers('pgbouncer', scenario.pgbouncer, scenario),
+  build,
+  recoveryDelays(scenario) {
+    const times = [...scenario.pgbouncer.values()].map(({ model, target }) => {
+      const retry = Math.max(model.loginRetry!, model.connectTimeout) + model.tick;
+      return retry + (target.kind === 'dns' ? model.dnsTtl : 0);
+    });
+    const what =
+      'PgBouncer logs in to the server again (server_login_retry, server_connect_timeout, ' +
+      'dns_max_ttl)';
+    return times.length === 0 ? [] : [{ what, duration: Math.max(...times) }];
+  },
+};
+
+function resolve(resolving: Resolving): ReadonlyMap<string, Pooler> {
+  const { context } = resolving;
+  return resolveEach(context.file.pgbouncer, (name, given): Pooler => {
+    const path = ['pgbouncer', name] as const;
+    const release = releaseOf(resolving, name, given.version);
+    const settings = resolveSettings(context, path, given, release);
+    const processes = given.processes ?? 1;
+    const poolPerUser = given.pool_per === 'client-group';
+    const model = modelOf(settings, release, { processes, poolPerUser });
+    return { release, processes, settings, model, ...placePooler(resolving, path, given) };
+  });
+}
+
+/** Returns N of the version 1.N. YAML reads 1.20 as the number 1.2, so that means 1.20. */
+function releaseOf({ context }: Resolving, name: string, version: string | undefined): number {
+  if (version === undefined) return DEFAULT_RELEASE;
+  if (version === '1.1' || version === '1.2') return Number(`${version.at(-1)}0`);
+  const minor = /^v?1\.(\d+)(\.\d+)?$/.exec(version)?.[1];
+  if (minor !== undefined) return Number(minor);
+  const why = `is not a PgBouncer release such as 1.21, so 1.${DEFAULT_RELEASE} is simulated`;
+  context.findings.warning(['pgbouncer', name, 'version'], why);
+  return DEFAULT_RELEASE;
+}
+
+function build(site: Site, scenario: Scenario): Built {
+  if (scenario.pgbouncer.size === 0) return {};
+  const built = buildPoolers(site, scenario, 'pgbouncer', scenario.pgbouncer);
+  const { endpoints, daemons, observed, instances } = built;
+  return {
+    endpoints,
+    daemons,
+    views: new Map([
+      ...poolerViews(instances, (name) => scenario.pgbouncer.get(name)!.release),
+      ...connectionViews(instances),
+    ]),
+    measured: [pgbouncerFamily.of(observed)],
+    controls: {
+      poolerCommand(pool, command, server) {
+        const to = server === null ? null : () => site.connectionTo({ kind: 'server', server });
+        for (const pooler of instances.get(pool)!) pooler.command(command, to);
+      },
+    },
+  };
+}
+
+/** Explains the time from the server's return until PgBouncer serves its clients again. */
+function reconnectCauses({
+  name,
+  model,
+  target,
+}: Pooler): NonNullable<Endpoint['reconnectCauses']> {
+  const { loginRetry, connectTimeout, dnsTtl, socket } = model;
+  const key = (setting: string) => `pgbouncer.${name}.${setting}`;
+  const restart: Cause = {
+    why:
+      `after a failed login, PgBouncer ${name} does not try the server again for ` +
+      `server_login_retry (${seconds(loginRetry!)})`,
+    instead: shorter({ [key('server_login_retry')]: loginRetry! }, SECOND),
+  };
+  const isDns = target.kind === 'dns';
+  const isFixed = target.kind === 'server';
+  const keepsDeadConnections = socket.userTimeout === 0 && target.kind !== 'haproxy';
+  const why = [
+    `${restart.why}, and waits for an unreachable host for server_connect_timeout ` +
+      `(${seconds(connectTimeout)})`,
+    ...(isDns ? [`it caches the address for dns_max_ttl (${seconds(dnsTtl)})`] : []),
+    ...(isFixed ? [`it stays with ${target.server} until a reload repoints it`] : []),
+    ...(keepsDeadConnections ? ['without tcp_user_timeout, it keeps using dead connections'] : []),
+  ].join('; ');
+  const timeouts = {
+    [key('server_login_retry')]: loginRetry!,
+    [key('server_connect_timeout')]: connectTimeout,
+    ...(isDns && { [key('dns_max_ttl')]: dnsTtl }),
+  };
+  const instead = shorter(timeouts, SECOND);
+  const withTimeout = [...instead.flat(), `${key('tcp_user_timeout')}=3s`];
+  const failover = { why, instead: keepsDeadConnections ? [...instead, withTimeout] : instead };
+  return { failover, restart };
+}

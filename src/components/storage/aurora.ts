@@ -1,0 +1,196 @@
+/** Aurora's storage: six copies in three zones of a volume that a cluster's servers share. */
+import { z } from 'zod';
+import { SECOND } from '../../kernel/time.ts';
+import { auroraFamily } from '../../measure/metrics/aurora.ts';
+import type { Cause } from '../../run/causes/outages.ts';
+import type { Network, Scenario, Server } from '../../scenario/model.ts';
+import type { Finding } from '../../scenario/problem.ts';
+import {
+  count,
+  duration,
+  flag,
+  name,
+  optional,
+  section,
+  size,
+} from '../../scenario/schema/values.ts';
+import { AURORA_DEFAULTS, type AuroraSettings, COPIES } from '../../storage/aurora/settings.ts';
+import { AuroraVolume } from '../../storage/aurora/volume.ts';
+import type { Resolving } from '../component.ts';
+import { seconds } from '../suggested-settings.ts';
+import { auroraBilling } from './billing.ts';
+import type { RunningVolume, StorageKind, StorageSite, Volume } from './kind.ts';
+import { checkZones } from './zones.ts';
+
+const schema = section('storage', {
+  kind: z.literal('aurora').describe('`aurora` is a volume on a quorum of storage nodes'),
+  segment_size: optional(size, 'aurora: the unit of growth and of repair; default 10GB'),
+  copies: optional(
+    count(1, 15),
+    'aurora: the copies of the volume, on hosts named PRIMARY-storage-1 and up; default 6',
+  ),
+  write_quorum: optional(
+    count(1, 15),
+    'aurora: the copies that must confirm a write; default a majority, 4 of 6',
+  ),
+  read_quorum: optional(
+    count(1, 15),
+    'aurora: the copies that recovery and repair read; default the fewest that overlap every ' +
+      'write quorum, 3 of 6',
+  ),
+  zones: optional(
+    z.array(name).min(1),
+    "aurora: the zones of the storage nodes; default the first three of the primary's region",
+  ),
+  hardware: optional(name, 'aurora: the hardware entry of the storage nodes; default local NVMe'),
+  batch_interval: optional(
+    duration,
+    'aurora: the shortest time between two batches of WAL (an estimate); default 500us',
+  ),
+  repair_after: optional(
+    duration,
+    'aurora: how long a copy is unreachable before it is rebuilt (an estimate); default 10s',
+  ),
+  io_optimized: optional(
+    flag,
+    'aurora: bill as I/O-Optimized, without charges for I/O requests; default false',
+  ),
+});
+
+type Given = z.output<typeof schema>;
+
+export interface AuroraStorageSpec {
+  readonly settings: AuroraSettings;
+  /** The host names of each copy's node, and of the spare node in its zone. */
+  readonly nodes: readonly { readonly home: string; readonly spare: string }[];
+  readonly zones: readonly string[];
+  readonly isIoOptimized: boolean;
+}
+
+export interface RunningAuroraVolume extends RunningVolume {
+  readonly volume: AuroraVolume;
+}
+
+const ZONES = 3;
+
+export const auroraStorage: StorageKind<Given, AuroraStorageSpec> = {
+  kind: 'aurora',
+  title: 'Aurora',
+  schema,
+  impliedBy: (file) => ('aurora' in file ? { kind: 'aurora' } : undefined),
+  imposedSettings: () => ({ full_page_writes: false }),
+  resolve,
+  hosts: ({ nodes }) => nodes.map(({ home }) => home),
+  build,
+  lint,
+  refusals({ path, spec: { settings, nodes } }) {
+    const quorums = { write_quorum: settings.writeQuorum, read_quorum: settings.readQuorum };
+    const why = `is more than the ${nodes.length} copies; lower it or raise copies`;
+    const findings = Object.entries(quorums).flatMap(([key, quorum]): Finding[] =>
+      quorum > nodes.length ? [{ path: [...path, key], why }] : [],
+    );
+    const empty = { path: [...path, 'segment_size'], why: 'must be positive, such as 10GB' };
+    return settings.segmentBytes > 0 ? findings : [...findings, empty];
+  },
+  recoveryDelays: () => [{ what: 'the writer reaches its storage again', duration: 2 * SECOND }],
+  stallCause,
+  arbitrary: (draw) => ({ kind: 'aurora', repair_after: `${draw.integer(1, 20)}s` }),
+};
+
+function resolve(
+  resolving: Resolving,
+  given: Given,
+  volume: Omit<Volume, 'spec'>,
+): AuroraStorageSpec {
+  const { path, name: primary } = volume;
+  checkZones(resolving, [...path, 'zones'], given.zones);
+  const zones = storageZones(resolving.network, resolving.servers.servers.get(primary)!);
+  const { copies = COPIES, hardware } = given;
+  const placed = new Set<string>();
+  const place = (suffix: string, zone: string) => {
+    const host = `${primary}-storage-${suffix}`;
+    if (!placed.has(host)) resolving.hosts.placeStorageNode(path, { zone, hardware }, host);
+    placed.add(host);
+    return host;
+  };
+  const nodes = Array.from({ length: copies }, (_, i) => {
+    const zone = zones[Math.floor((i * zones.length) / copies)]!;
+    return { home: place(`${i + 1}`, zone), spare: place(`spare-${zone}`, zone) };
+  });
+  const writeQuorum = given.write_quorum ?? Math.floor(copies / 2) + 1;
+  const settings = {
+    writeQuorum,
+    readQuorum: given.read_quorum ?? Math.max(1, copies - writeQuorum + 1),
+    segmentBytes: given.segment_size ?? AURORA_DEFAULTS.segmentBytes,
+    batchInterval: given.batch_interval ?? AURORA_DEFAULTS.batchInterval,
+    repairAfter: given.repair_after ?? AURORA_DEFAULTS.repairAfter,
+  };
+  return { settings, nodes, zones, isIoOptimized: given.io_optimized ?? false };
+}
+
+/** Returns the zones of a primary's storage nodes. Unknown zones are left to `checkZones`. */
+export function storageZones({ zones }: Network, { zone: own, storage }: Server): string[] {
+  const given = (storage as Given).zones;
+  if (given?.every((zone) => zones.has(zone))) return given;
+  const near = [...zones.values()].filter(({ region }) => region === zones.get(own)?.region);
+  return near.length > 0 ? near.slice(0, ZONES).map(({ name }) => name) : [own];
+}
+
+function stallCause({ path, spec }: Volume<AuroraStorageSpec>): Cause {
+  const { writeQuorum, readQuorum, repairAfter } = spec.settings;
+  const why =
+    `a commit needs ${writeQuorum} of the ${spec.nodes.length} copies; a lost copy is rebuilt ` +
+    `after repair_after (${seconds(repairAfter)}), if its zone is up and ${readQuorum} copies ` +
+    'remain';
+  const key = `servers.${path[1]}.storage`;
+  const sooner = [`${key}.kind=aurora`, `${key}.repair_after=1s`];
+  return { why, instead: repairAfter > SECOND ? [sooner] : [] };
+}
+
+function lint({ path, spec }: Volume<AuroraStorageSpec>): Finding[] {
+  const { writeQuorum, readQuorum } = spec.settings;
+  const copies = spec.nodes.length;
+  const zones = new Set(spec.zones).size;
+  const reasons: string[] = [];
+  if (zones < ZONES) {
+    reasons.push(
+      `has its Aurora storage in ${zones} of the usual ${ZONES} zones, so commit latency and the ` +
+        "effect of a zone outage differ from Aurora's; give the region three zones",
+    );
+  }
+  if (writeQuorum + readQuorum <= copies || 2 * writeQuorum <= copies) {
+    reasons.push(
+      'has quorums that need not overlap, so a recovery can lose commits; write_quorum must ' +
+        'exceed half of copies, and write_quorum + read_quorum must exceed copies',
+    );
+  }
+  return reasons.map((why) => ({ path, why, atKey: true }));
+}
+
+function build(
+  { network, hosts, databaseBytes: bytes, firstLsn: lsn }: StorageSite,
+  { name, servers, spec }: Volume<AuroraStorageSpec>,
+  scenario: Scenario,
+): RunningAuroraVolume {
+  const nodes = spec.nodes.map(({ home, spare }) => {
+    return { home: hosts.get(home)!, spare: hosts.get(spare)! };
+  });
+  const volume = new AuroraVolume(network, { name, settings: spec.settings, nodes, bytes, lsn });
+  const billing = auroraBilling(scenario, {
+    servers,
+    storageHosts: [...new Set(spec.nodes.flatMap(({ home, spare }) => [home, spare]))],
+    isIoOptimized: spec.isIoOptimized,
+    storedBytes: () => volume.bytes,
+    ioRequests: () => volume.counts.readIos + volume.counts.writeIos,
+  });
+  return {
+    volume,
+    attach: (server, host) => volume.attach(server.name, host),
+    start({ cluster }) {
+      const all = [...scenario.volumes.values()]
+        .filter(({ kind }) => kind === 'aurora')
+        .map((each) => (cluster.volumes.get(each.name) as RunningAuroraVolume).volume);
+      return { billing: [billing], measured: all[0] === volume ? [auroraFamily.of(all)] : [] };
+    },
+  };
+}

@@ -1,0 +1,32 @@
+/** The interface between the scenario pipeline and a DCS. */
+
+import type { StoreKind } from '../../ha/stores/store.ts';
+import type { Cause } from '../../run/causes/outages.ts';
+import type { Descriptions } from '../../scenario/schema/values.ts';
+
+/** A DCS's definition: its model from `ha/stores/`, and what its section accepts. */
+export interface StoreDefinition<Settings> extends StoreKind<Settings> {
+  readonly title: string;
+  /** The default release. */
+  readonly version: string;
+  /** The description of each of the `facts`. */
+  readonly descriptions: Descriptions;
+  /** Settings of the real tool that are accepted but not modelled. */
+  readonly unused: readonly string[];
+  /** The `facts` that have no effect on the simulation. */
+  readonly ignored?: readonly string[];
+  /** A section of the tool's configuration file, with the `facts` and unused settings inside it. */
+  readonly nested?: {
+    readonly name: string;
+    readonly facts: readonly string[];
+    readonly unused: readonly string[];
+  };
+  /** Explains a delay before an expired leader key can be acquired; null if there is none. */
+  lockCause?(settings: Settings): Cause | null;
+}
+
+/** DCS connection settings in `patroni.yml`. They are unused, because scenarios give `members`. */
+export const CLIENT_UNUSED: readonly string[] = [
+  ...['host', 'hosts', 'port', 'url', 'protocol', 'scheme', 'proxy', 'use_proxies'],
+  ...['srv', 'srv_suffix', 'username', 'password', 'cacert', 'cert', 'key', 'verify'],
+];

@@ -1,0 +1,44 @@
+/** Collects everything that a run is billed for. */
+
+import { freeHostName } from '../../components/free-hosts.ts';
+import { managerOf } from '../../components/managers/catalog.ts';
+import type { Network } from '../../hardware/network.ts';
+import type { Billing, Charge } from '../../measure/charges.ts';
+import type { Scenario } from '../../scenario/model.ts';
+import { billedInstance, hostCharges, proxyCharges } from './hosts.ts';
+import { trafficCharges } from './traffic.ts';
+
+/** Returns all charges, with the scenario's `prices` in place of the built-in ones. */
+export function chargesOf(
+  scenario: Scenario,
+  network: Network,
+  services: readonly Billing[],
+): Charge[] {
+  const covered = new Set(services.flatMap(({ hosts }) => hosts));
+  const proxies = proxyCharges(scenario);
+  const inService = new Set([...covered, ...managedServerHosts(scenario)]);
+  // The remaining cost-free hosts are parts of a service, such as its control plane.
+  const isInService = (host: string) =>
+    inService.has(host) ||
+    !(
+      scenario.hosts.has(host) ||
+      proxies.hosts.includes(host) ||
+      host.startsWith(freeHostName('clients', ''))
+    );
+  return [
+    ...services.flatMap(({ charges }) => charges),
+    ...hostCharges(scenario, covered),
+    ...proxies.charges,
+    ...trafficCharges(scenario, network, isInService),
+  ].map((charge) => {
+    const own = scenario.prices.get(charge.price.key);
+    return own ? { ...charge, price: { ...charge.price, ...own } } : charge;
+  });
+}
+
+function managedServerHosts(scenario: Scenario): string[] {
+  const { hosting = 'own' } = managerOf(scenario).manager ?? {};
+  const isManaged = (host: string) =>
+    hosting !== 'own' || billedInstance(scenario, scenario.hosts.get(host)!)?.provider === 'rds';
+  return [...scenario.servers.values()].map(({ host }) => host).filter(isManaged);
+}

@@ -1,0 +1,59 @@
+/** A running cluster: the servers and the components that manage them. */
+
+import { buildFenceAgents } from '../../components/fencing/build.ts';
+import { managerOf } from '../../components/managers/catalog.ts';
+import { buildManager } from '../../components/managers/clusters.ts';
+import type { RunningManager } from '../../components/managers/manager.ts';
+import type { RunningVolume } from '../../components/storage/kind.ts';
+import type { HaEvents } from '../../ha/events.ts';
+import { Leadership } from '../../ha/leadership.ts';
+import type { Host } from '../../hardware/host.ts';
+import type { ServerContext } from '../../postgres/context.ts';
+import type { Instance } from '../../replication/instance.ts';
+import type { Scenario } from '../../scenario/model.ts';
+import {
+  clusterOnly,
+  managedOnly,
+  managedPrimaries,
+} from '../../scenario/resolve/managed-cluster.ts';
+import { buildInstances } from './instances.ts';
+import { buildVolumes } from './volumes.ts';
+
+export interface Cluster {
+  /** By name, in natural order. */
+  readonly instances: ReadonlyMap<string, Instance>;
+  /** The separated storage of each cluster that has it, by the name of its first primary. */
+  readonly volumes: ReadonlyMap<string, RunningVolume>;
+  readonly manager: RunningManager | null;
+  /** Tracks the primary that the manager chose; null without a manager, or if a DCS does that. */
+  readonly leadership: Leadership | null;
+  /** The `leadership` of each managed server's own cluster; `leadership` is that of the first. */
+  readonly leaderships?: ReadonlyMap<string, Leadership>;
+}
+
+export function buildCluster(
+  context: ServerContext,
+  events: HaEvents,
+  scenario: Scenario,
+  hosts: ReadonlyMap<string, Host>,
+): Cluster {
+  const { network } = context;
+  const volumes = buildVolumes(context, scenario, hosts);
+  const instances = buildInstances(context, scenario, hosts, volumes);
+  if (!managerOf(scenario).manager) return { instances, volumes, manager: null, leadership: null };
+  const { servers } = scenario;
+  const fenceAgents = buildFenceAgents(network, events, scenario, managedOnly(servers, instances));
+  const sites = managedPrimaries(servers).map(({ name }, i) => ({
+    ...{ network, events, hosts, fenceAgents, volumes },
+    leadership: new Leadership(events, instances.get(name)!, i),
+    instances: clusterOnly(servers, name, instances),
+  }));
+  const manager = buildManager(sites, scenario);
+  if (manager.dcs) return { instances, volumes, manager, leadership: null };
+  const leaderships = new Map(
+    sites.flatMap((site) =>
+      [...site.instances.keys()].map((name) => [name, site.leadership] as const),
+    ),
+  );
+  return { instances, volumes, manager, leadership: sites[0]!.leadership, leaderships };
+}

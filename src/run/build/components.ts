@@ -1,0 +1,127 @@
+/** Builds the components of the catalog, and connects clients and components to their endpoints. */
+
+import { COMPONENTS } from '../../components/catalog.ts';
+import type { Built, Driver, Sheet, Site } from '../../components/component.ts';
+import { namesIn } from '../../components/endpoints.ts';
+import { targetOf } from '../../components/helpers.ts';
+import { LINUX_SOCKET, type SocketOptions } from '../../hardware/tcp.ts';
+import { SECOND } from '../../kernel/time.ts';
+import type { Address, Target } from '../../routing/address.ts';
+import { CurrentPrimary } from '../../routing/current-primary.ts';
+import {
+  type ConnectionOptions,
+  effectiveConnectTimeout,
+  type TargetSessionAttrs,
+} from '../../routing/libpq.ts';
+import type { ConnectTarget, LibpqTarget, Scenario } from '../../scenario/model.ts';
+
+/** Everything that the built components offer. */
+export interface BuiltComponents extends Required<Omit<Built, 'drivers' | 'views'>> {
+  /** Returns the tables of all components that offer the view. */
+  view(name: string): Sheet[];
+  /** Connects a client group to its target. */
+  readonly connect: Driver;
+}
+
+type SiteBase = Omit<Site, 'connectionTo' | 'primaryOf' | 'connectionToPrimaryOf'>;
+
+export function buildComponents(base: SiteBase, scenario: Scenario): BuiltComponents {
+  // The clients' libpq is taken to have the version of the newest server.
+  const libpqVersion = Math.max(...[...scenario.servers.values()].map(({ version }) => version));
+  const hostOf = (name: string): Target | Address => {
+    const instance = base.cluster.instances.get(name);
+    return instance ? targetOf(instance) : endpoints.get(name)!;
+  };
+  const connectionTo = (target: ConnectTarget) => connectionOptions(target, hostOf, libpqVersion);
+  const primaryOf = primaryTracker(base, scenario);
+  const connectionToPrimaryOf = (server: string) => plain([primaryOf(server)]);
+  const site = { ...base, connectionTo, primaryOf, connectionToPrimaryOf };
+  const built = [
+    ...COMPONENTS.filter((each) => each.extendsServers),
+    ...COMPONENTS.filter((each) => !each.extendsServers),
+  ].map((each) => each.build?.(site, scenario) ?? {});
+  const endpoints = new Map(built.flatMap((each) => [...(each.endpoints ?? [])]));
+  const drivers = new Map(built.flatMap((each) => [...(each.drivers ?? [])]));
+  return {
+    endpoints,
+    daemons: new Map(built.flatMap((each) => [...(each.daemons ?? [])])),
+    caches: new Map(built.flatMap((each) => [...(each.caches ?? [])])),
+    controls: Object.assign({}, ...built.map((each) => each.controls)),
+    measured: built.flatMap((each) => each.measured ?? []),
+    billing: built.flatMap((each) => each.billing ?? []),
+    observed: Object.assign({}, ...built.map((each) => each.observed)),
+    view: (name) => built.flatMap((each) => each.views?.get(name)?.() ?? []),
+    connect(clients, host) {
+      const driver = drivers.get(namesIn(clients.connect)[0] ?? '');
+      const way = driver?.(clients, host) ?? {
+        connection: connectionTo(clients.connect),
+        router: null,
+      };
+      return { ...way, connection: { user: clients.name, ...way.connection } };
+    },
+  };
+}
+
+/** Returns `Site.primaryOf`, which creates one tracker per cluster on first use. */
+function primaryTracker({ events, cluster }: SiteBase, { servers }: Scenario): Site['primaryOf'] {
+  const trackers = new Map<string, CurrentPrimary>();
+  return (server) => {
+    const { primary } = servers.get(server)!;
+    if (!trackers.has(primary)) {
+      const members = [...cluster.instances.values()].filter(
+        (each) => servers.get(each.server.name)!.primary === primary,
+      );
+      trackers.set(primary, new CurrentPrimary(events, cluster.instances.get(primary)!, members));
+    }
+    return trackers.get(primary)!;
+  };
+}
+
+function connectionOptions(
+  target: ConnectTarget,
+  hostOf: (name: string) => Target | Address,
+  libpqVersion: number,
+): ConnectionOptions {
+  switch (target.kind) {
+    case 'server':
+      return plain([hostOf(target.server)]);
+    case 'group':
+      return plain(target.servers.map(hostOf));
+    case 'hosts':
+      return {
+        targets: target.hosts.map(hostOf),
+        targetSessionAttrs: target.target_session_attrs as TargetSessionAttrs,
+        loadBalanceHosts: target.load_balance_hosts === 'random',
+        oneHostPerAttempt: target.one_host_per_attempt,
+        connectTimeout: effectiveConnectTimeout(target.connect_timeout ?? 0, libpqVersion),
+        socket: socketOf(target),
+      };
+    default:
+      return plain(namesIn(target).map(hostOf));
+  }
+}
+
+function plain(targets: readonly (Target | Address)[]): ConnectionOptions {
+  return {
+    targets,
+    targetSessionAttrs: 'any',
+    loadBalanceHosts: false,
+    connectTimeout: 0,
+    socket: LINUX_SOCKET,
+  };
+}
+
+/** libpq enables keepalives by default; unset intervals use the kernel's defaults. */
+function socketOf(target: LibpqTarget): SocketOptions {
+  return {
+    userTimeout: target.tcp_user_timeout ?? 0,
+    keepaliveIdle: target.keepalives
+      ? (target.keepalives_idle ?? LINUX_SOCKET.keepaliveIdle)
+      : NEVER_PROBED,
+    keepaliveInterval: target.keepalives_interval ?? LINUX_SOCKET.keepaliveInterval,
+    keepaliveCount: target.keepalives_count ?? LINUX_SOCKET.keepaliveCount,
+  };
+}
+
+/** A year: longer than any run. */
+const NEVER_PROBED = 365 * 24 * 3600 * SECOND;

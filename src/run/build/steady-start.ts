@@ -1,0 +1,74 @@
+/** Applies `start.steady` and `start.burst_credits` to a world that has not run yet. */
+import { MILLISECOND, type Nanoseconds, SECOND, toSeconds } from '../../kernel/index.ts';
+import { enterSteadyState } from '../../postgres/steady/steady-state.ts';
+import { type WriteLoad, WriteLoadProbe } from '../../postgres/steady/write-load.ts';
+import type { Scenario } from '../../scenario/model.ts';
+import { heldAtStart, withGroups } from '../../scenario/offered-load.ts';
+import type { World } from './world.ts';
+
+/** A pilot run ignores this much time, in which clients connect. */
+const SETTLE: Nanoseconds = 500 * MILLISECOND;
+const STEP: Nanoseconds = 100 * MILLISECOND;
+/** A pilot ends at this time, or once it has seen this many page changes or buffer accesses. */
+const LONGEST_PILOT: Nanoseconds = 20 * SECOND;
+const ENOUGH_CHANGES = 40_000;
+const ENOUGH_ACCESSES = 2_000_000;
+const MOST_PILOTS = 5;
+/** Pilots stop when the measured change rate is within this fraction of the assumed one. */
+const TOLERANCE = 0.1;
+
+type Loads = ReadonlyMap<string, WriteLoad>;
+
+/** Builds a world with `build`, in the state that `start` asks for. Pilot runs use it too. */
+export function startAsAsked(scenario: Scenario, build: (scenario: Scenario) => World): World {
+  const start = (variant: Scenario, loads: Loads) => {
+    const world = build(variant);
+    for (const { name, start } of scenario.servers.values()) {
+      const { server } = world.cluster.instances.get(name)!;
+      const load = loads.get(name);
+      if (load) enterSteadyState(server, load, scenario);
+      if (!start.hasNoCredits) continue;
+      server.host.disk.emptyCredits();
+      world.network.cardOf(server.host).emptyCredits();
+    }
+    return world;
+  };
+  const primaries = [...scenario.servers.values()]
+    .filter(({ start, standbyOf }) => start.isSteady && standbyOf === null)
+    .map(({ name }) => name);
+  // The state at the start is the result of the load before it, not of what a curve does next.
+  const before = { ...withGroups(scenario, heldAtStart), faults: [] };
+  let loads: Loads = new Map();
+  for (let round = 0; round < MOST_PILOTS && primaries.length > 0; round++) {
+    const next = pilot(start(before, loads), primaries, loads);
+    loads = next.loads;
+    if (next.agrees) break;
+  }
+  return start(scenario, loads);
+}
+
+/** Runs a pilot. Returns loads halfway between the `assumed` and the measured ones. */
+function pilot({ sim, cluster }: World, primaries: readonly string[], assumed: Loads) {
+  sim.run(SETTLE);
+  const servers = primaries.map((name) => cluster.instances.get(name)!.server);
+  const probes = servers.map((server) => new WriteLoadProbe(server));
+  const needsMore = (probe: WriteLoadProbe, i: number) =>
+    probe.changes < ENOUGH_CHANGES && servers[i]!.storage.pool.accesses < ENOUGH_ACCESSES;
+  do sim.run(sim.now + STEP);
+  while (sim.now < LONGEST_PILOT && probes.every(needsMore));
+  const loads = new Map<string, WriteLoad>();
+  let agrees = true;
+  for (const [i, probe] of probes.entries()) {
+    const before = assumed.get(primaries[i]!);
+    const measured = probe.changes / toSeconds(sim.now - SETTLE);
+    if (measured === 0) {
+      if (before) loads.set(primaries[i]!, before);
+      continue;
+    }
+    const ratio = before ? before.changeRate / measured : 1;
+    if (!before || Math.abs(ratio - 1) > TOLERANCE) agrees = false;
+    const load = probe.load((1 + ratio) / 2);
+    loads.set(primaries[i]!, { ...load, imageBytes: before?.imageBytes ?? load.imageBytes });
+  }
+  return { loads, agrees };
+}

@@ -1,0 +1,117 @@
+/**
+ * Finds what the scenario language accepts but the simulator cannot run. Only a run that needs such
+ * a feature is rejected, with its location; the file's other runs are unaffected.
+ */
+
+import { COMPONENTS } from '../../components/catalog.ts';
+import { endpointsOf, endpointsUsed, offerOf } from '../../components/endpoints.ts';
+import { refusalOf } from '../../components/faults/catalog.ts';
+import { PAGE_BYTES } from '../../postgres/buffers/page.ts';
+import type { ConnectTarget, Scenario } from '../../scenario/model.ts';
+import type { Finding } from '../../scenario/problem.ts';
+import { unbuiltScripts } from '../../scenario/scripts.ts';
+import { databaseOf } from './instances.ts';
+import { standbyFindings } from './standbys.ts';
+import { startFindings } from './start.ts';
+
+export function unbuilt(scenario: Scenario): Finding[] {
+  return [
+    ...room(scenario),
+    ...sharedMemory(scenario),
+    ...startFindings(scenario),
+    ...standbyFindings(scenario),
+    ...COMPONENTS.flatMap((each) => each.refusals?.(scenario) ?? []),
+    ...workload(scenario),
+    ...clients(scenario),
+    ...faults(scenario),
+  ];
+}
+
+function refuse(path: Finding['path'], what: string, atKey = true): Finding {
+  return { path, why: `${what} not implemented`, atKey };
+}
+
+const GIGABYTE = 1 << 30;
+
+/** Checks that the tables fit on each disk. Every server holds a full copy. */
+function room(scenario: Scenario): Finding[] {
+  const taken = new Map<string, number>();
+  const findings: Finding[] = [];
+  for (const spec of scenario.servers.values()) {
+    if (spec.storage.kind !== 'local') continue;
+    const bytes = databaseOf(scenario, spec).pages * PAGE_BYTES;
+    const { disk } = scenario.hosts.get(spec.host)!.machine;
+    const all = (taken.get(spec.host) ?? spec.settings.wal_segment_size) + bytes;
+    taken.set(spec.host, all);
+    if (all <= disk.sizeBytes) continue;
+    const [tables, size] = [all, disk.sizeBytes].map((each) => (each / GIGABYTE).toFixed(1));
+    const why =
+      `its tables and WAL need ${tables} GB, but its disk has ${size} GB; use a larger disk ` +
+      'or less data';
+    findings.push({ path: ['servers', spec.group ?? spec.name], why, atKey: true });
+  }
+  return findings;
+}
+
+/**
+ * Linux rejects a mapping larger than physical memory (__vm_enough_memory, with overcommit_memory =
+ * 0 and no swap), so the postmaster would exit at startup.
+ */
+function sharedMemory(scenario: Scenario): Finding[] {
+  return [...scenario.servers.values()].flatMap(({ name, group, host, settings }) => {
+    const { memoryBytes } = scenario.hosts.get(host)!.machine;
+    if (settings.shared_buffers <= memoryBytes) return [];
+    const [asked, size] = [settings.shared_buffers, memoryBytes].map((each) => each / GIGABYTE);
+    const why =
+      `could not map anonymous shared memory: shared_buffers is ${asked!.toFixed(1)} GB, but ` +
+      `the host has ${size!.toFixed(1)} GB; lower it or use a larger host`;
+    return [{ path: ['servers', group ?? name], why, atKey: true }];
+  });
+}
+
+function workload(scenario: Scenario): Finding[] {
+  const { schema, plans, partitions, pgbench } = scenario.workload;
+  const findings: Finding[] = [];
+  const at = 'workload';
+  if (plans !== null || schema === null) findings.push(...unbuiltScripts(scenario));
+  else {
+    const why =
+      'its statements have no plans; get them with plansFor from pgherd/plans and pass them ' +
+      'to loadScenario';
+    findings.push({ path: [at, 'schema'], why, atKey: true });
+  }
+  if (schema !== null && pgbench !== null) {
+    findings.push(
+      refuse([at, 'pgbench'], 'pgbench tables together with a user-defined schema are'),
+    );
+  }
+  if (partitions.size > 0 && schema === null) {
+    findings.push(refuse([at, 'partitions'], 'partitioned pgbench tables are'));
+  }
+  if (pgbench && pgbench.partitions > 0) {
+    findings.push(refuse([at, 'pgbench', 'partitions'], 'partitions are'));
+  }
+  return findings;
+}
+
+/** Refuses clients whose writes are passed on to an endpoint that is not a host. */
+function clients(scenario: Scenario): Finding[] {
+  const endpoints = endpointsOf(scenario);
+  const connecting = (path: Finding['path'], { kind }: ConnectTarget) =>
+    refuse(path, `connecting to ${kind} is`, false);
+  return [...scenario.workload.clients.values()].flatMap(({ connect }) => {
+    return [...endpointsUsed(scenario, [connect])].flatMap((each) => {
+      const next = endpoints.get(each)?.next;
+      return next && offerOf(next.target)?.isHost === false
+        ? [connecting(next.path, next.target)]
+        : [];
+    });
+  });
+}
+
+function faults(scenario: Scenario): Finding[] {
+  return scenario.faults.flatMap((fault) => {
+    const why = refusalOf(scenario, fault);
+    return why === null ? [] : [{ path: ['faults', fault.index, fault.kind], why, atKey: true }];
+  });
+}

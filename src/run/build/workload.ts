@@ -1,0 +1,70 @@
+/** Builds the client groups. */
+
+import type { Built, Driver } from '../../components/component.ts';
+import { freeHostName } from '../../components/free-hosts.ts';
+import type { Host } from '../../hardware/host.ts';
+import { NEVER } from '../../kernel/index.ts';
+import { toDistribution } from '../../scenario/duration-spec.ts';
+import type { Scenario } from '../../scenario/model.ts';
+import { isScheduled, scheduleOf } from '../../scenario/offered-load.ts';
+import { ClientGroup, type WorkloadContext } from '../../workload/clients.ts';
+import { REREAD } from '../../workload/reread.ts';
+import type { Script } from '../../workload/script.ts';
+
+export function buildClients(
+  context: WorkloadContext,
+  scenario: Scenario,
+  hosts: ReadonlyMap<string, Host>,
+  connect: Driver,
+  scripts: ReadonlyMap<string, Script>,
+  caches?: Built['caches'],
+): ClientGroup[] {
+  const reread = scripts.get(REREAD);
+  let firstSession = 0;
+  return [...scenario.workload.clients.values()].map((spec, index) => {
+    const host = hosts.get(spec.host ?? freeHostName('clients', spec.zone))!;
+    const { settings, database } = spec;
+    const { connection, router } = connect(spec, host);
+    const cacheClient = caches?.get(spec.name);
+    const group = new ClientGroup(context, {
+      name: spec.name,
+      index,
+      host,
+      sessions: spec.count,
+      firstSession,
+      rate: spec.rate,
+      schedule: isScheduled(spec)
+        ? { ...scheduleOf(spec), ends: Math.min(spec.ends ?? NEVER, scenario.duration + 1) }
+        : null,
+      think: spec.think && toDistribution(spec.think),
+      every: spec.every,
+      mix: spec.run.map(({ transaction, weight }) => ({
+        script: scripts.get(transaction)!,
+        weight,
+      })),
+      connection: {
+        ...connection,
+        loginTimeout: spec.loginTimeout || NEVER,
+        settings,
+        database,
+        tls: spec.tls ?? null,
+      },
+      router,
+      cache: cacheClient ? (session) => cacheClient(host, session) : null,
+      connectionPerTransaction: spec.connection === 'per-transaction',
+      pool: spec.pool,
+      prepared: spec.protocol === 'prepared',
+      queryTimeout: spec.queryTimeout || NEVER,
+      socketTimeout: spec.socketTimeout || NEVER,
+      starts: spec.starts,
+      ends: spec.ends ?? NEVER,
+      reconnect: toDistribution(spec.reconnect),
+      cpu: spec.cpu && toDistribution(spec.cpu),
+      threads: spec.threads,
+      reread: reread && spec.reread > 0 ? { probability: spec.reread, script: reread } : null,
+      retry: spec.retry && { ...spec.retry, wait: toDistribution(spec.retry.wait) },
+    });
+    firstSession += spec.count;
+    return group;
+  });
+}

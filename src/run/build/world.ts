@@ -1,0 +1,105 @@
+/** A complete simulated system, with all components running and the faults scheduled. */
+
+import { clientTargets, endpointsUsed } from '../../components/endpoints.ts';
+import { definitionOf } from '../../components/faults/catalog.ts';
+import { FaultEvents } from '../../faults/events.ts';
+import { scheduleFaults } from '../../faults/schedule.ts';
+import { HaEvents } from '../../ha/events.ts';
+import type { Network } from '../../hardware/network.ts';
+import { Simulation } from '../../kernel/index.ts';
+import type { Observed } from '../../measure/observed.ts';
+import { PostgresEvents } from '../../postgres/events.ts';
+import { History } from '../../postgres/wal/timeline.ts';
+import { isAddress } from '../../routing/address.ts';
+import type { Scenario } from '../../scenario/model.ts';
+import { buildScripts } from '../../scenario/scripts.ts';
+import { WorkloadEvents } from '../../workload/events.ts';
+import type { Script } from '../../workload/script.ts';
+import { chargesOf } from '../billing/charges.ts';
+import { buildCluster, type Cluster } from './cluster.ts';
+import { type BuiltComponents, buildComponents } from './components.ts';
+import { faultVictims, faultWorld } from './faults.ts';
+import { buildMachines } from './machines.ts';
+import { recoveryBound } from './recovery-bound.ts';
+import { startAsAsked } from './steady-start.ts';
+import { buildClients } from './workload.ts';
+
+export interface World {
+  readonly sim: Simulation;
+  readonly observed: Observed;
+  readonly cluster: Cluster;
+  readonly network: Network;
+  readonly daemons: BuiltComponents['daemons'];
+  readonly view: BuiltComponents['view'];
+}
+
+/** Builds a scenario's world. If given, `own` replaces the scenario's scripts. */
+export function buildWorld(
+  scenario: Scenario,
+  seed: number,
+  own?: ReadonlyMap<string, Script>,
+): World {
+  return startAsAsked(scenario, (each) => assemble(each, each === scenario ? seed : seed + 1, own));
+}
+
+function assemble(scenario: Scenario, seed: number, own?: ReadonlyMap<string, Script>): World {
+  const sim = new Simulation(seed);
+  const { network, hosts } = buildMachines(sim, scenario);
+  const postgres = new PostgresEvents(sim.trace);
+  const ha = new HaEvents(sim.trace);
+  const workload = new WorkloadEvents(sim.trace);
+  const faults = new FaultEvents(sim.trace);
+  const history = new History();
+  const servers = { sim, network, events: postgres, history };
+  const cluster = buildCluster(servers, ha, scenario, hosts);
+  const usedEndpoints = endpointsUsed(scenario, clientTargets(scenario));
+  const components = buildComponents({ ...servers, ha, hosts, cluster, usedEndpoints }, scenario);
+  const scripts = own ?? buildScripts(scenario);
+  const context = { sim, network, events: workload };
+  const groups = buildClients(
+    context,
+    scenario,
+    hosts,
+    components.connect,
+    scripts,
+    components.caches,
+  );
+  const reach = faultWorld(scenario, { sim, network, hosts, cluster, components });
+  scheduleFaults(reach, faults, scenario.faults, definitionOf);
+  const observed: Observed = {
+    clock: sim,
+    postgres,
+    workload,
+    ha,
+    faults,
+    components: components.measured,
+    instances: [...cluster.instances.values()],
+    clusterOf: clusterOf(scenario),
+    branches: history.branches,
+    groups,
+    transactions: [...scripts.values()],
+    hosts: [...hosts.values()],
+    addresses: [...components.endpoints].flatMap(([name, each]) =>
+      usedEndpoints.has(name) && isAddress(each) ? [each] : [],
+    ),
+    isProxied: false,
+    packets: network.packets,
+    faultVictims: faultVictims(scenario),
+    initialLeader: -1,
+    leaderTtl: null,
+    recoveryBound: recoveryBound(scenario),
+    postgresVersion: scenario.postgresVersion,
+    warmup: scenario.warmup,
+    duration: scenario.duration,
+    charges: chargesOf(scenario, network, components.billing),
+    ...components.observed,
+  };
+  return { sim, observed, cluster, network, daemons: components.daemons, view: components.view };
+}
+
+/** One cluster for each server without an upstream, numbered in natural order. */
+function clusterOf(scenario: Scenario): number[] {
+  const servers = [...scenario.servers.values()];
+  const primaries = servers.filter(({ standbyOf }) => standbyOf === null).map(({ name }) => name);
+  return servers.map(({ primary }) => primaries.indexOf(primary));
+}

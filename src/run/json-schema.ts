@@ -1,0 +1,108 @@
+import { z } from 'zod';
+import { SETTING_DESCRIPTIONS } from '../postgres/guc/setting-descriptions.ts';
+import {
+  defaultOf,
+  findSetting,
+  isSettable,
+  POSTGRES_VERSIONS,
+  SETTING_FACTS,
+  type SettingFact,
+} from '../postgres/guc/settings.ts';
+import { INCLUDES } from '../postgres/guc/settings-text.ts';
+import { isModelledSetting } from '../scenario/resolve/settings.ts';
+import { postgresql } from '../scenario/schema/machines.ts';
+import { scenarioSchema } from '../scenario/schema/root.ts';
+import { defaultText, settingDescription } from '../scenario/schema/values.ts';
+
+/**
+ * Returns the JSON Schema (draft 2020-12) of scenario files, for editors. It checks the structure,
+ * but not the syntax of quantities or whether names exist.
+ */
+export function scenarioJsonSchema(): Record<string, unknown> {
+  const schema = z.toJSONSchema(scenarioSchema, {
+    io: 'input',
+    unrepresentable: 'any',
+    reused: 'ref',
+    override: ({ zodSchema, jsonSchema }) => {
+      if (zodSchema === (postgresql as unknown)) Object.assign(jsonSchema, settingsSchema());
+    },
+  });
+  // Strict validators reject keywords that are not in the standard.
+  const standard = JSON.stringify(schema, (key, value) =>
+    key === 'valueKind' ? undefined : value,
+  );
+  return { ...JSON.parse(standard), title: 'pgherd scenario' };
+}
+
+const [OLDEST, NEWEST] = [POSTGRES_VERSIONS[0], POSTGRES_VERSIONS.at(-1)];
+
+/** The keys of a `postgresql` section that are not settings. */
+export const POSTGRESQL_KEYS = {
+  version: {
+    anyOf: [{ enum: POSTGRES_VERSIONS }, { type: ['number', 'string'] }],
+    description:
+      `the PostgreSQL version, from ${OLDEST} to ${NEWEST}, such as 17 or 16.4; ` +
+      `default ${NEWEST}, or for a standby that of its upstream server`,
+  },
+  file: {
+    type: 'string',
+    description: 'the path of a postgresql.conf or of the output of SHOW ALL',
+  },
+  conf: { type: 'string', description: 'the text of a postgresql.conf or of SHOW ALL' },
+  parameters: { type: 'object', description: 'settings, nested as in patroni.yml' },
+  ...Object.fromEntries(
+    INCLUDES.map((each) => [
+      each,
+      { description: 'accepted, but the included files are not read' },
+    ]),
+  ),
+};
+
+/** A setting that a scenario can give, as the newest version that has it defines it. */
+export interface DescribedSetting {
+  readonly fact: SettingFact;
+  readonly isModelled: boolean;
+  /** What it does, its values and unit, the versions that have it, and its default. */
+  readonly description: string;
+}
+
+/** Returns every PostgreSQL setting that a scenario can give. */
+export function describedSettings(): DescribedSetting[] {
+  const names = [...new Set(SETTING_FACTS.map((fact) => fact.name))];
+  return names.flatMap((name) => {
+    const versions = POSTGRES_VERSIONS.filter((version) => findSetting(name, version));
+    const fact = versions.length === 0 ? undefined : findSetting(name, versions.at(-1)!);
+    if (fact === undefined || !isSettable(fact)) return [];
+    const isModelled = isModelledSetting(name);
+    const what = [
+      isModelled ? (SETTING_DESCRIPTIONS[name] ?? 'modelled') : 'accepted, but not modelled',
+      ...(versions[0] === OLDEST ? [] : [`from version ${versions[0]}`]),
+      ...(versions.at(-1) === NEWEST ? [] : [`until version ${versions.at(-1)}`]),
+    ].join('; ');
+    const description = settingDescription(what, fact, defaultsText(name, versions));
+    return [{ fact, isModelled, description }];
+  });
+}
+
+/** The newest default, followed by earlier ones: `0.9 (0.5 up to version 13)`. */
+function defaultsText(name: string, versions: readonly number[]): string {
+  const values = versions.map((version) => {
+    const fact = findSetting(name, version)!;
+    return defaultText(fact, defaultOf(fact, version));
+  });
+  const earlier = values.flatMap((value, i) =>
+    value === (values[i + 1] ?? value) ? [] : [`${value} up to version ${versions[i]}`],
+  );
+  return earlier.length === 0 ? values.at(-1)! : `${values.at(-1)} (${earlier.join(', ')})`;
+}
+
+/** The known settings by name. A name with a dot belongs to an extension and is always allowed. */
+function settingsSchema(): Record<string, unknown> {
+  const settings = describedSettings().map(({ fact, description }) => [fact.name, { description }]);
+  return {
+    type: ['object', 'string'],
+    properties: { ...POSTGRESQL_KEYS, ...Object.fromEntries(settings) },
+    patternProperties: { '\\.': { description: "an extension's setting; not modelled" } },
+    additionalProperties: false,
+  };
+}

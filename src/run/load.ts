@@ -1,0 +1,92 @@
+import { applyOptions } from '../scenario/document/changes.ts';
+import {
+  documentOf,
+  lineStartsOf,
+  position,
+  type ScenarioDocument,
+} from '../scenario/document/document.ts';
+import { readYaml } from '../scenario/document/yaml.ts';
+import { unusedThroughout } from '../scenario/lint/lint.ts';
+import { unmeasuredMetrics } from '../scenario/lint/metrics.ts';
+import type { Scenario } from '../scenario/model.ts';
+import { inTextOrder, normalise } from '../scenario/normalize.ts';
+import type { Problem } from '../scenario/problem.ts';
+import type { ResolveOptions } from '../scenario/resolve/context.ts';
+import { expandRuns, type Run } from '../scenario/variants.ts';
+
+/** Options for loading a scenario. */
+export interface LoadOptions extends ResolveOptions {
+  /** The file name to show in problems. */
+  readonly file?: string;
+  /** Changes from the command line, each `path=value`. */
+  readonly set?: readonly string[];
+}
+
+/** A runnable scenario, or all the problems that prevent it from running. */
+export type Loaded =
+  | {
+      readonly ok: true;
+      readonly scenario: Scenario;
+      /** The base run, then the variants in file order, then the sweep points. */
+      readonly runs: readonly Run[];
+      /** The file's values, from which variants and sweeps are derived. */
+      readonly document: ScenarioDocument;
+      readonly warnings: readonly Problem[];
+    }
+  | { readonly ok: false; readonly problems: readonly Problem[] };
+
+/**
+ * Parses and validates a scenario, including its variants and sweep points. Never throws, whatever
+ * the text. Problems are returned in source order.
+ */
+export function loadScenario(given: string, options: LoadOptions = {}): Loaded {
+  // The YAML parser does not take a lone CR for a line end.
+  const text = given.includes('\n') ? given : given.replaceAll('\r', '\n');
+  const file = options.file ?? 'scenario.yaml';
+  const yaml = readYaml(text);
+  if (!yaml.ok) {
+    const lineStarts = lineStartsOf(text);
+    const problems = yaml.errors.map(({ offset, why }) => ({
+      file,
+      ...position(lineStarts, Math.min(offset, text.length)),
+      what: 'YAML',
+      why,
+    }));
+    return { ok: false, problems };
+  }
+  const { value } = yaml.source;
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+    const why = 'a scenario is a map of sections such as servers and workload';
+    return { ok: false, problems: [{ file, line: 1, column: 1, what: 'the file', why }] };
+  }
+  return loadDocument(documentOf(file, text, yaml.source), options);
+}
+
+/** Adds a warning for each metric that the run's checks name and the run does not measure. */
+function withMetricWarnings(run: Run): Run {
+  const { scenario } = run;
+  const checked = [
+    ...unmeasuredMetrics(scenario, ['observe'], run.observe),
+    ...unmeasuredMetrics(scenario, ['slo'], scenario.slo),
+    ...unmeasuredMetrics(scenario, [run.kind === 'point' ? 'sweep_expect' : 'expect'], run.expect),
+  ];
+  const added = checked.map((each) => run.locate(each));
+  return { ...run, warnings: [...run.warnings, ...added] };
+}
+
+/** Applies the command line's changes to a document and checks the result. */
+export function loadDocument(unchanged: ScenarioDocument, options: LoadOptions = {}): Loaded {
+  const changed = applyOptions(unchanged, options.set ?? []);
+  if (!changed.ok) return changed;
+  const { document } = changed;
+  const base = normalise(document, options);
+  if (!base.ok) return base;
+  const runs = expandRuns(document, base, options);
+  if (!runs.ok) return runs;
+  const scenarios = runs.runs.map((run) => run.scenario);
+  const unused = unusedThroughout(base.scenario, scenarios).map((each) => base.locate(each));
+  const [first, ...others] = runs.runs.map(withMetricWarnings);
+  const warnings = inTextOrder([...base.warnings, ...unused, ...first!.warnings]);
+  const { scenario } = base;
+  return { ok: true, scenario, runs: [{ ...first!, warnings }, ...others], document, warnings };
+}

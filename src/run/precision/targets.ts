@@ -1,0 +1,100 @@
+/** Decides from a scenario which metrics get intervals, and whether its run may end early. */
+import { type Nanoseconds, SECOND } from '../../kernel/index.ts';
+import { definitionOf } from '../../measure/catalog.ts';
+import { quantileOf } from '../../measure/slices.ts';
+import { type Comparison, evaluate, metricsOf } from '../../scenario/checks/expression.ts';
+import { toDistribution } from '../../scenario/duration-spec.ts';
+import type { Scenario } from '../../scenario/model.ts';
+import { loadVaries } from '../../scenario/offered-load.ts';
+import { listed } from '../../scenario/problem.ts';
+import type { Run } from '../../scenario/variants.ts';
+
+/** The metrics whose precision ends a run that checks no steady-state metric. */
+export const DEFAULT_METRICS: readonly string[] = ['throughput.tps', 'latency.mean'];
+
+/** Gauges that fluctuate around a level. The others, such as a table's size, accumulate. */
+const LEVEL = /_lag\.|\.lag\.|replay_age\.|connections\.|^pgbouncer\.|^odyssey\./;
+/** Metrics that stay at 0 while nothing fails. */
+const FAILURES = [
+  /^((clients|transactions)\.[^.]+\.)?errors(\.|$)/,
+  /^(clients\.[^.]+\.)?(outage\.|commits\.(lost|unknown|phantom|unreplicated)$)/,
+  /^((failover|switchover|promotions)\.count$|split_brain\.)/,
+];
+const AVAILABILITY = /(^|\.)availability\.(read|write)$/;
+/** Every client group must have had time for this many transactions. */
+const LEAST_TURNS = 10;
+
+export interface Targets {
+  /** The metrics whose intervals must be narrow. */
+  readonly metrics: readonly string[];
+  /** Checked metrics that keep their value for as long as no transaction fails. */
+  readonly failureMetrics: readonly string[];
+  /** The reasons why the run must last its whole duration; empty if it may end early. */
+  readonly obstacles: readonly string[];
+  /** The shortest measured time in which every client group is represented. */
+  readonly leastTime: Nanoseconds;
+}
+
+export function targetsOf(run: Run): Targets {
+  const { scenario } = run;
+  const comparisons = comparisonsOf(run);
+  const names = namesIn(comparisons);
+  const expectsFailure = (comparison: Comparison) =>
+    namesIn([comparison]).every((name) => valueWithoutFailures(name) !== undefined) &&
+    !evaluate(comparison, valueWithoutFailures).holds;
+  const awaited = namesIn(comparisons.filter(expectsFailure));
+  const failureMetrics = names.filter(
+    (name) => valueWithoutFailures(name) !== undefined && !awaited.includes(name),
+  );
+  const others = names.filter((name) => !failureMetrics.includes(name));
+  const steady = others.filter(isSteadyMetric);
+  const totals = others.filter((name) => !steady.includes(name));
+  const onlyCosts = steady.every((name) => name.startsWith('cost.'));
+  const obstacles = [
+    scenario.faults.length > 0 && 'the scenario has faults',
+    loadVaries(scenario) && 'the load varies over time',
+    scenario.workload.clients.size === 0 && 'the scenario has no clients',
+    scenario.invariants.length > 0 && 'invariants are checked over the whole run',
+    totals.length > 0 &&
+      `the checks use a total, extreme or accumulating value (${listed(totals, 3)})`,
+  ];
+  return {
+    metrics: onlyCosts ? [...DEFAULT_METRICS, ...steady] : steady,
+    failureMetrics,
+    obstacles: obstacles.filter((each) => each !== false),
+    leastTime: LEAST_TURNS * longestTurn(scenario),
+  };
+}
+
+function comparisonsOf({ scenario, observe, expect, variant }: Run): Comparison[] {
+  const claims = scenario.claims.filter((claim) => (claim.variant ?? 'base') === variant);
+  return [...scenario.slo, ...expect, ...observe, ...claims.flatMap((claim) => claim.expect)];
+}
+
+function namesIn(comparisons: readonly Comparison[]): string[] {
+  return [...new Set(comparisons.flatMap(metricsOf).map(({ name }) => name))];
+}
+
+function valueWithoutFailures(name: string): number | undefined {
+  if (AVAILABILITY.test(name)) return 1;
+  return FAILURES.some((pattern) => pattern.test(name)) ? 0 : undefined;
+}
+
+/** Whether a metric tends to a limit as a steady run gets longer. */
+function isSteadyMetric(name: string): boolean {
+  const definition = definitionOf(name);
+  if (definition === null || AVAILABILITY.test(name)) return false;
+  const { kind, unit } = definition;
+  if (kind === 'number') return ['1/s', 'bytes/s', 'fraction', 'dollars'].includes(unit);
+  if (!name.endsWith('.mean') && quantileOf(name) === undefined) return false;
+  return kind === 'distribution' || LEVEL.test(name);
+}
+
+/** Returns the mean time between transactions of the client group that runs least often. */
+function longestTurn({ workload }: Scenario): Nanoseconds {
+  const turns = [...workload.clients.values()].map(({ rate, every, think, count }) => {
+    if (rate) return SECOND / rate;
+    return every ?? (think ? toDistribution(think).mean / count : 0);
+  });
+  return Math.max(0, ...turns);
+}

@@ -1,0 +1,203 @@
+/**
+ * Warns when a result depends on a state that does not last: burst credits that are running out, or
+ * dirty pages whose write-back has not begun. Rates are taken over the second half of the measured
+ * window, so that a burst that is over by then causes no warning. Under a repeating load they are
+ * taken over whole cycles, so that credits spent by day and earned back by night cause none either.
+ */
+import type { Disk, DiskLimit, DiskUsage } from '../hardware/disk.ts';
+import type { Host } from '../hardware/host.ts';
+import { type Nanoseconds, toSeconds } from '../kernel/index.ts';
+import type { WriteBackEstimate } from '../measure/result.ts';
+import type { Server } from '../postgres/server.ts';
+import type { Scenario } from '../scenario/model.ts';
+import { periodOf } from '../scenario/offered-load.ts';
+import type { World } from './build/world.ts';
+import { type DirtyState, dirtyState, estimateWriteBack } from './write-back.ts';
+
+/** Credits matter if the load exceeds the baseline by this factor. */
+const OVER_BASELINE = 1.1;
+/** Write-back matters if it adds this much disk utilization, and takes the total to `BUSY`. */
+const NOTICEABLE = 0.15;
+const BUSY = 0.8;
+/** The start of the warning about write-back. */
+export const BEFORE_CHECKPOINT = 'the run ends before';
+
+interface Reading {
+  readonly server: Server;
+  readonly disk: Disk;
+  readonly usage: DiskUsage;
+  /** The network card's credits in bits. */
+  readonly networkCredits: number;
+}
+
+/** Returns the middle of the measured window, moved back to cover whole cycles of the load. */
+function windowStart(scenario: Scenario): Nanoseconds {
+  const { warmup, duration } = scenario;
+  const period = periodOf(scenario);
+  if (period === null) return (warmup + duration) / 2;
+  return Math.max(warmup, duration - Math.ceil((duration - warmup) / 2 / period) * period);
+}
+
+export class Transients {
+  private readonly world: World;
+  private readonly scenario: Scenario;
+  private readonly halfway: Nanoseconds;
+  private readings: readonly Reading[] | null = null;
+  private readonly dirty = new Map<Server, DirtyState | null>();
+  private estimates: WriteBackEstimate[] | null = null;
+
+  /** Rates are taken from the first sample at or after `halfway`. */
+  constructor(world: World, scenario: Scenario, halfway = windowStart(scenario)) {
+    this.world = world;
+    this.scenario = scenario;
+    this.halfway = halfway;
+  }
+
+  /** Call periodically during the run. It never changes the model. */
+  sample(): void {
+    if (this.readings !== null || this.world.sim.now < this.halfway) return;
+    const instances = [...this.world.cluster.instances.values()];
+    this.readings = instances.map(({ server }) => this.read(server));
+    for (const { server } of instances) this.dirty.set(server, dirtyState(server));
+  }
+
+  /** Estimates the write-back that the run ended too early to see. Call at the end of the run. */
+  writeBack(): WriteBackEstimate[] {
+    this.estimates ??= (this.readings ?? []).flatMap(({ server, disk }) => {
+      const before = this.dirty.get(server);
+      const after = before && disk === server.host.disk ? dirtyState(server) : null;
+      const { hasNoCredits } = this.scenario.servers.get(server.name)!.start;
+      return (before && after && estimateWriteBack(server, before, after, !hasNoCredits)) ?? [];
+    });
+    return this.estimates;
+  }
+
+  /** Returns the warnings. Call at the end of the run. */
+  warnings(): string[] {
+    const machines = new Set<Host>();
+    const warnings: (string | null)[] = this.steadyStartLimits();
+    for (const before of this.readings ?? []) {
+      const after = this.read(before.server);
+      const seconds = toSeconds(after.usage.at - before.usage.at);
+      if (seconds <= 0 || after.disk !== before.disk) continue;
+      const { isSteady = false } = this.scenario.servers.get(before.server.name)!.start;
+      const estimate = this.writeBack().find(({ server }) => server === before.server.name);
+      if (estimate)
+        warnings.push(writeBackWarning(estimate, after.disk.utilization(before.usage), isSteady));
+      const { machine } = before.server.host;
+      if (machines.has(machine)) continue;
+      machines.add(machine);
+      warnings.push(diskCredits(before, after, seconds), networkCredits(before, after, seconds));
+    }
+    return warnings.filter((warning) => warning !== null);
+  }
+
+  /** Whether a server's load so far exceeds what it can sustain without burst credits. */
+  spendsCredits(): boolean {
+    return (this.readings ?? []).some((before) => {
+      const after = this.read(before.server);
+      const seconds = toSeconds(after.usage.at - before.usage.at);
+      if (seconds <= 0 || after.disk !== before.disk) return false;
+      if (this.scenario.servers.get(before.server.name)!.start.hasNoCredits) return false;
+      return Boolean(diskCredits(before, after, seconds) ?? networkCredits(before, after, seconds));
+    });
+  }
+
+  private read(server: Server): Reading {
+    const { host } = server;
+    return {
+      server,
+      disk: host.disk,
+      usage: host.disk.usage(),
+      networkCredits: this.world.network.cardOf(host).creditBits(this.world.sim.now),
+    };
+  }
+
+  /** Describes the parts of a steady start that this scenario needs and does not get. */
+  private steadyStartLimits(): string[] {
+    const { servers, faults } = this.scenario;
+    const steady = [...servers.values()].filter(
+      ({ start, storage }) => start.isSteady && storage.kind === 'local',
+    );
+    const crashes = faults.some(({ kind }) => kind === 'crash' || kind === 'power_off');
+    return [
+      ...(steady.length > 0 && crashes ? [NO_EARLIER_WAL] : []),
+      ...(steady.some(({ standbyOf }) => standbyOf !== null) ? [CLEAN_STANDBYS] : []),
+    ];
+  }
+}
+
+const NO_EARLIER_WAL =
+  '`start.steady` does not create the WAL written before the run, so crash recovery is too ' +
+  'short until a checkpoint that began during the run has completed';
+const CLEAN_STANDBYS =
+  '`start.steady` applies to primaries only: standbys start with clean buffers, so their disk ' +
+  'load is too low until their first restartpoint';
+const NO_CREDITS = 'Set `start: {burst_credits: empty}` to measure what can be sustained';
+
+/** Describes the disk's credits that will run out first; null if the load is sustainable. */
+function diskCredits(before: Reading, after: Reading, seconds: number): string | null {
+  const spent = after.disk.spec.limits.flatMap((limit, i) => {
+    const rate = (after.usage.taken[i]! - before.usage.taken[i]!) / seconds;
+    if (!limit.name.endsWith('credits') || rate < OVER_BASELINE * limit.perSecond) return [];
+    return [{ limit, rate, left: after.usage.balances[i]! / (rate - limit.perSecond) }];
+  });
+  const [first] = spent.sort((a, b) => a.left - b.left);
+  if (first === undefined) return null;
+  const { limit, rate, left } = first;
+  const whose = limit.name.startsWith('instance')
+    ? "the instance's"
+    : `the ${after.disk.spec.kind} volume's`;
+  const when =
+    left < 1
+      ? 'They ran out during the run'
+      : `At this rate they run out ${timeText(toSeconds(after.usage.at) + left)} after the start`;
+  return (
+    `${after.server.name} depends on burst credits: its disk does ${rateText(limit, rate)}, and ` +
+    `${whose} baseline is ${rateText(limit, limit.perSecond)}. ${when}, which leaves ` +
+    `${Math.round((100 * limit.perSecond) / rate)}% of this I/O rate. ${NO_CREDITS}`
+  );
+}
+
+function networkCredits(before: Reading, after: Reading, seconds: number): string | null {
+  const { name, host } = after.server;
+  const baseline = host.machine.nicBitsPerSecond;
+  const excess = (before.networkCredits - after.networkCredits) / seconds;
+  if (baseline + excess < OVER_BASELINE * baseline || excess <= 0) return null;
+  const end = toSeconds(after.usage.at) + after.networkCredits / excess;
+  const text = (bits: number) => `${Math.round(bits / 1e6)} Mbit/s`;
+  return (
+    `${name} depends on burst credits: it sends ${text(baseline + excess)}, and the instance's ` +
+    `baseline is ${text(baseline)}. At this rate they run out ${timeText(end)} after the start. ` +
+    NO_CREDITS
+  );
+}
+
+/** Describes the write-back that a run ended too early to see, if it would load the disk. */
+function writeBackWarning(
+  { server, cycleSeconds, pagesPerSecond, demand }: WriteBackEstimate,
+  measured: number,
+  isSteady: boolean,
+): string | null {
+  if (!(demand - measured >= NOTICEABLE && demand >= BUSY)) return null;
+  const advice = isSteady
+    ? '`start.steady` saw no writes at the start of the run; lengthen `duration` instead'
+    : 'Set `start: {steady: true}` to include it';
+  return (
+    `${BEFORE_CHECKPOINT} ${server}'s first checkpoint, due about ${timeText(cycleSeconds)} ` +
+    'after the start, while dirty pages accumulate. Writing them back (about ' +
+    `${Math.round(pagesPerSecond)} pages/s) would take the disk to ${Math.round(100 * demand)}% ` +
+    `of its capacity, so these figures are optimistic. ${advice}`
+  );
+}
+
+function rateText({ counts }: DiskLimit, rate: number): string {
+  return counts === 'bytes'
+    ? `${Math.round(rate / (1024 * 1024))} MB/s`
+    : `${Math.round(rate)} IOPS`;
+}
+
+function timeText(seconds: number): string {
+  if (seconds < 120) return `${Math.round(seconds)} s`;
+  return seconds < 7200 ? `${Math.round(seconds / 60)} min` : `${(seconds / 3600).toFixed(1)} h`;
+}

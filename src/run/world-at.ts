@@ -1,0 +1,27 @@
+import type { Nanoseconds } from '../kernel/index.ts';
+import { Statements } from '../measure/statements.ts';
+import type { Run } from '../scenario/variants.ts';
+import { unbuilt } from './build/unbuilt.ts';
+import { buildWorld, type World } from './build/world.ts';
+import type { Refused } from './simulate.ts';
+
+const STEPS = 100;
+
+/** Simulates a run up to `at` and returns its world. Skipping measurement does not change it. */
+export function worldAt(
+  run: Run,
+  seed: number,
+  at: Nanoseconds,
+  onProgress: (simulated: Nanoseconds) => void = () => {},
+): World | Refused {
+  const findings = unbuilt(run.scenario);
+  if (findings.length > 0) return { refused: findings.map((each) => run.locate(each)) };
+  const world = buildWorld(run.scenario, seed);
+  Statements.of(world.observed); // starts collecting for pg_stat_statements
+  for (let step = 1; step <= STEPS; step++) {
+    const until = Math.floor((at * step) / STEPS);
+    if (until > world.sim.now) world.sim.run(until);
+    onProgress(until);
+  }
+  return world;
+}

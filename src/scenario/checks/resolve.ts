@@ -1,0 +1,201 @@
+import type { FaultKind } from '../../components/faults/catalog.ts';
+import { MINUTE } from '../../kernel/time.ts';
+import { familyOfGauge } from '../../measure/catalog.ts';
+import { findInvariant, INVARIANTS } from '../../measure/invariants/catalog.ts';
+import type { InvariantDefinition } from '../../measure/invariants/invariant.ts';
+import type { Promised } from '../../measure/invariants/watches.ts';
+import type { Alert, Claim, Hunt, HuntedKind } from '../model.ts';
+import { naturalEntries } from '../natural-order.ts';
+import type { Path } from '../problem.ts';
+import type { Context } from '../resolve/context.ts';
+import { FaultTargets, type Named } from '../resolve/targets.ts';
+import type { ScenarioFile } from '../schema/root.ts';
+import { nearest } from '../suggest.ts';
+import { parseDuration, parseSize } from '../units.ts';
+import { findMissingUnits, findWrongUnit } from './dimensions.ts';
+import { type Comparison, metricsOf, parseComparison } from './expression.ts';
+import { knownMetric, type MetricScope } from './metric-names.ts';
+
+/** Parses a list of comparisons and checks that each metric can exist. */
+export function resolveComparisons(
+  context: Context,
+  path: Path,
+  texts: readonly string[] | undefined,
+  scope: MetricScope,
+): Comparison[] {
+  return (texts ?? []).flatMap((text, i) => {
+    const at = [...path, i];
+    const parsed = parseComparison(text);
+    if (parsed.ok) {
+      checkMetrics(context, at, parsed.comparison, scope);
+      return [parsed.comparison];
+    }
+    const { why, offset, nearest: hint } = parsed.error;
+    context.findings.problem(at, why, { offset, nearest: hint, what: quoted(text) });
+    return [];
+  });
+}
+
+function quoted(text: string): string {
+  return `"${text.length > 60 ? `${text.slice(0, 60)}...` : text}"`;
+}
+
+function checkMetrics(
+  context: Context,
+  path: Path,
+  comparison: Comparison,
+  scope: MetricScope,
+): void {
+  const isKnown = context.options.knownMetric ?? knownMetric;
+  for (const { name, offset } of metricsOf(comparison)) {
+    const verdict = isKnown(name, scope);
+    if (verdict.known) continue;
+    context.findings.problem(path, 'is not a metric of this scenario', {
+      offset,
+      what: quoted(name),
+      nearest: verdict.nearest,
+    });
+  }
+  checkUnits(context, path, comparison);
+}
+
+function checkUnits({ findings }: Context, path: Path, comparison: Comparison): void {
+  for (const { why, offset } of findMissingUnits(comparison))
+    findings.warning(path, why, { offset, what: quoted(comparison.text) });
+  const wrong = findWrongUnit(comparison);
+  if (wrong === undefined) return;
+  findings.problem(path, wrong.why, { offset: wrong.offset, what: quoted(comparison.text) });
+}
+
+/** Resolves the scenario's claims and checks that their ids are unique. */
+export function resolveClaims(context: Context, scope: MetricScope): Claim[] {
+  const ids = new Set<string>();
+  return (context.file.claims ?? []).map((given, i) => {
+    const path = ['claims', i];
+    const { id, says, source, variant } = given;
+    if (ids.has(id))
+      context.findings.problem([...path, 'id'], `another claim already has the id ${id}`);
+    ids.add(id);
+    if (variant !== undefined) checkVariant(context, [...path, 'variant'], variant);
+    checkEvidence(context, path, given);
+    const expect = resolveComparisons(context, [...path, 'expect'], given.expect ?? [], scope);
+    const { command, not_simulated: notSimulated, fact, fact_source: factSource } = given;
+    const notes = { command, notSimulated, fact, factSource };
+    return { id, says, source: source ?? '', variant: variant ?? null, expect, ...notes };
+  });
+}
+
+type ClaimFile = NonNullable<ScenarioFile['claims']>[number];
+
+/** Checks that a claim has exactly one kind of evidence, and no key that would be ignored. */
+function checkEvidence({ findings }: Context, path: Path, given: ClaimFile): void {
+  const keys = ['expect', 'command', 'not_simulated'] as const;
+  const [first, second] = keys.filter((key) => given[key] !== undefined);
+  if (first === undefined) {
+    findings.problem(path, 'needs expect, or else command or not_simulated');
+  } else if (second !== undefined) {
+    findings.problem([...path, second], `cannot be combined with ${first}; remove one of them`);
+  } else if (first !== 'expect' && given.variant !== undefined) {
+    findings.problem([...path, 'variant'], `has no effect with ${first}; remove it`);
+  }
+  if (given.fact_source !== undefined && given.fact === undefined) {
+    findings.problem([...path, 'fact_source'], 'needs a fact; add one, or use source');
+  }
+}
+
+function checkVariant(context: Context, path: Path, variant: string): void {
+  const names = Object.keys(context.file.variants ?? {});
+  if (variant === 'base' || names.includes(variant)) return;
+  const why = 'is not a variant of this scenario';
+  context.findings.problem(path, why, { nearest: nearest(variant, ['base', ...names]) });
+}
+
+/** Prometheus's default evaluation interval. */
+const EVALUATION_INTERVAL = MINUTE;
+
+/** Resolves the alerts, in natural order. They may use only metrics with a current value. */
+export function resolveAlerts(context: Context, scope: MetricScope): Alert[] {
+  return naturalEntries(context.file.alerts ?? {}).flatMap(([name, given]) => {
+    const { when, for: holdsFor = 0, every = EVALUATION_INTERVAL } = given;
+    const path = ['alerts', name, 'when'];
+    const parsed = parseComparison(when);
+    if (parsed.ok) {
+      checkGauges(context, path, parsed.comparison, scope);
+      return [{ name, when: parsed.comparison, holdsFor, every }];
+    }
+    const { why, offset, nearest: hint } = parsed.error;
+    context.findings.problem(path, why, { offset, nearest: hint, what: quoted(when) });
+    return [];
+  });
+}
+
+function checkGauges(context: Context, path: Path, when: Comparison, scope: MetricScope): void {
+  for (const { name, offset } of metricsOf(when)) {
+    const verdict = knownMetric(`${name}.end`, scope);
+    if (verdict.known && familyOfGauge(name)) continue;
+    const hint = verdict.known ? undefined : verdict.nearest?.replace(/\.\w+$/, '');
+    const why =
+      'has no instantaneous value; an alert needs a gauge, named without a suffix such as .max';
+    context.findings.problem(path, why, { offset, what: quoted(name), nearest: hint });
+  }
+  checkUnits(context, path, when);
+}
+
+/** Resolves the invariants and their limits, rejecting unknown names. */
+export function resolveInvariants(context: Context): Promised[] {
+  return (context.file.invariants ?? []).flatMap((given, i) => {
+    const path = ['invariants', i];
+    const entries = typeof given === 'string' ? [[given, null] as const] : Object.entries(given);
+    return entries.flatMap(([name, limit]) => {
+      const found = findInvariant(name);
+      if (found) return [{ name, limit: limitOf(context, [...path, name], found, limit) }];
+      const names = INVARIANTS.map((each) => each.name);
+      const why = `is not an invariant; expected one of ${names.join(', ')}`;
+      context.findings.problem(path, why, { what: quoted(name), nearest: nearest(name, names) });
+      return [];
+    });
+  });
+}
+
+function limitOf(
+  context: Context,
+  path: Path,
+  { name, limit }: InvariantDefinition,
+  given: string | number | null,
+): number {
+  if (limit === null) {
+    if (given !== null)
+      context.findings.problem(path, `${name} does not take a limit`, { atKey: true });
+    return 0;
+  }
+  if (given === null) return limit.default;
+  const parsed = limit.unit === 'seconds' ? parseDuration(given) : parseSize(given);
+  if (parsed.ok) return parsed.value;
+  context.findings.problem(path, parsed.why, { nearest: parsed.nearest });
+  return limit.default;
+}
+
+/** The default maximum number of faults in one schedule. */
+export const FAULTS_AT_MOST = 3;
+
+/** Resolves the faults that a hunt may draw, in file order. */
+export function resolveHunt(context: Context, named: Named): Hunt | null {
+  const { hunt } = context.file;
+  if (hunt === undefined) return null;
+  return {
+    faults: hunt.faults?.flatMap((given, i) => kindsOf(context, named, i, given)) ?? null,
+    atMost: hunt.at_most ?? FAULTS_AT_MOST,
+    duration: hunt.duration ?? null,
+  };
+}
+
+type HuntedFile = NonNullable<NonNullable<ScenarioFile['hunt']>['faults']>[number];
+
+function kindsOf(context: Context, named: Named, i: number, given: HuntedFile): HuntedKind[] {
+  if (typeof given === 'string') return [{ kind: given, targets: null }];
+  const targets = new FaultTargets(context, named);
+  return Object.entries(given).map(([kind, names]) => {
+    targets.read(['hunt', 'faults', i, kind], names, true);
+    return { kind: kind as FaultKind, targets: names };
+  });
+}

@@ -1,0 +1,31 @@
+/** Warns of keys that the schema accepts and the simulation does not use. */
+import type { Finding, Path } from '../problem.ts';
+import type { ScenarioFile } from '../schema/root.ts';
+
+export const NO_EFFECT = 'is recognized but not modelled, so it has no effect';
+
+/** Dotted paths, in which `*` stands for any name, each with its warning. */
+const IGNORED: Readonly<Record<string, string>> = {
+  'workload.pgbench.foreign_keys': `${NO_EFFECT}; to simulate foreign keys, use workload.schema`,
+  'workload.pgbench.partition_method': NO_EFFECT,
+};
+
+/** The keys that are ignored unless the tables are sharded. */
+export const UNSHARDED = {
+  'workload.distribute': 'has no effect without a section that shards the tables',
+};
+
+/** Returns a warning for each ignored key. The tools' lists of unused settings warn elsewhere. */
+export function ignoredKeys(file: ScenarioFile, ignored = IGNORED): Finding[] {
+  return Object.entries(ignored).flatMap(([pattern, why]) =>
+    pathsIn(file, pattern.split('.')).map((path) => ({ path, why, atKey: true })),
+  );
+}
+
+function pathsIn(node: unknown, [step, ...rest]: readonly string[]): Path[] {
+  if (step === undefined) return node === undefined ? [] : [[]];
+  if (typeof node !== 'object' || node === null) return [];
+  return Object.entries(node)
+    .filter(([key]) => step === '*' || key === step)
+    .flatMap(([key, child]) => pathsIn(child, rest).map((path) => [key, ...path]));
+}

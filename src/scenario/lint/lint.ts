@@ -1,0 +1,209 @@
+import { COMPONENTS } from '../../components/catalog.ts';
+import { clientTargets, endpointsOf, namesIn } from '../../components/endpoints.ts';
+import { definitionOf } from '../../components/faults/catalog.ts';
+import { volumeWarnings } from '../../components/storage/lint.ts';
+import { connectionsForAll } from '../../postgres/guc/modelled-settings.ts';
+import { isUsedOption } from '../../postgres/heap/table-options.ts';
+import { parseStandbyNames, priorityOf } from '../../replication/standby-names.ts';
+import type { Scenario } from '../model.ts';
+import { mostSessions } from '../offered-load.ts';
+import type { Finding, Path } from '../problem.ts';
+import { explainedStatements } from '../resolve/workload/plans.ts';
+import type { ScenarioFile } from '../schema/root.ts';
+import type { ClientGroup } from '../workload-model.ts';
+import { ignoredKeys, UNSHARDED } from './ignored.ts';
+import { loadWarnings } from './load.ts';
+import { queueWarnings } from './queues.ts';
+import { scriptWarnings } from './scripts.ts';
+import { statisticsWarnings, usedTables } from './statistics.ts';
+
+/** Finds configurations that are valid but probably unintended. */
+export function lint(scenario: Scenario, file: ScenarioFile): Finding[] {
+  const queues = queueWarnings(scenario);
+  const isNew = ({ path }: Finding) => !queues.some((each) => each.path[2] === path[2]);
+  return [
+    ...syncNamesWithoutStandby(scenario),
+    ...faultsInWarmup(scenario),
+    ...faultWarnings(scenario),
+    ...ignoredKeys(file),
+    ...(scenario.workload.layout ? unroutedRereads(scenario) : ignoredKeys(file, UNSHARDED)),
+    ...volumeWarnings(scenario),
+    ...COMPONENTS.flatMap((each) => each.lint?.(scenario, file) ?? []),
+    ...crowdedServers(scenario),
+    ...disksFullOfWal(scenario),
+    ...otherIndexes(scenario),
+    ...unusedOptions(scenario),
+    ...scriptWarnings(scenario),
+    ...loadWarnings(scenario, file),
+    ...queues,
+    ...rowsFoundAgain(scenario).filter(isNew),
+    ...statisticsWarnings(scenario),
+  ];
+}
+
+function unroutedRereads({ workload }: Scenario): Finding[] {
+  const why =
+    'is not routed to the shard of the row, so the `reads` metrics and the latency of rereads ' +
+    'are wrong on a sharded database; remove it';
+  return [...workload.clients.values()]
+    .filter(({ reread }) => reread > 0)
+    .map(({ name }) => ({ path: ['workload', 'clients', name, 'reread'], why }));
+}
+
+/** Finds definitions that none of the file's runs uses. */
+export function unusedThroughout(base: Scenario, runs: readonly Scenario[]): Finding[] {
+  const machines = new Set(runs.flatMap(machinesOf));
+  const transactions = new Set(
+    runs.flatMap(({ workload }) =>
+      [...workload.clients.values()].flatMap((group) => group.run.map((each) => each.transaction)),
+    ),
+  );
+  const unused = (path: string[], names: Iterable<string>, used: Set<string>, why: string) =>
+    [...names]
+      .filter((name) => !used.has(name))
+      .map((name) => ({ path: [...path, name], why, atKey: true }));
+  const scripts = base.workload.transactions.keys();
+  return [
+    ...unused(['hardware'], base.hardware.keys(), machines, 'nothing runs on it'),
+    ...unused(['workload', 'transactions'], scripts, transactions, 'no client group runs it'),
+    ...unusedEndpoints(base, runs),
+  ];
+}
+
+/** Warns about each key that defines endpoints, if no client or component connects to any. */
+function unusedEndpoints(base: Scenario, runs: readonly Scenario[]): Finding[] {
+  const targets = runs.flatMap((run) => [
+    ...clientTargets(run),
+    ...[...endpointsOf(run).values()].flatMap(({ next }) => next?.target ?? []),
+  ]);
+  const used = new Set(targets.flatMap(namesIn));
+  const unused = new Map<string, Path>();
+  const endpoints = [...endpointsOf(base)];
+  for (const [, { definedAt }] of endpoints) if (definedAt) unused.set(definedAt.join(), definedAt);
+  for (const [name, { definedAt = [] }] of endpoints)
+    if (used.has(name)) unused.delete(definedAt.join());
+  return [...unused.values()].map((path) => ({
+    path,
+    why: 'no client connects to it',
+    atKey: true,
+  }));
+}
+
+function machinesOf({ hosts, faults }: Scenario): string[] {
+  const resized = faults.flatMap((fault) => definitionOf(fault).hardware?.(fault) ?? []);
+  return [...[...hosts.values()].map((host) => host.machine.name), ...resized];
+}
+
+/** A primary hangs on its first commit if too few standbys match synchronous_standby_names. */
+function syncNamesWithoutStandby(scenario: Scenario): Finding[] {
+  const servers = [...scenario.servers.values()];
+  const publishers = new Set([...scenario.logical.values()].map(({ publisher }) => publisher));
+  return servers.flatMap(({ name, group, standbyOf, settings }) => {
+    const parsed = parseStandbyNames(settings.synchronous_standby_names);
+    const names = parsed.ok ? parsed.value : null;
+    if (names === null || standbyOf !== null || publishers.has(name)) return [];
+    const own = servers.filter((other) => other.standbyOf === name);
+    const meant = own.filter(({ applicationName }) => priorityOf(names, applicationName) > 0);
+    if (meant.length >= names.count) return [];
+    const setting = `synchronous_standby_names = '${settings.synchronous_standby_names}'`;
+    const there = meant.length === 0 ? 'none' : `only ${meant.length}`;
+    const why = `has ${setting} but ${there} of these standbys, so commits will wait forever`;
+    return [{ path: ['servers', group ?? name], why, atKey: true }];
+  });
+}
+
+/** A running server keeps up to max_wal_size of WAL segments, written or recycled. */
+function disksFullOfWal({ servers, hosts }: Scenario): Finding[] {
+  return [...servers.values()].flatMap(({ name, group, host, settings, storage }) => {
+    const { sizeBytes } = hosts.get(host)!.machine.disk;
+    if (settings.max_wal_size < sizeBytes || storage.kind !== 'local') return [];
+    const why =
+      'has a disk no larger than max_wal_size, so WAL will fill it and tables cannot grow';
+    return [{ path: ['servers', group ?? name], why, atKey: true }];
+  });
+}
+
+function faultsInWarmup(scenario: Scenario): Finding[] {
+  return scenario.faults
+    .filter(({ start }) => start.kind === 'time' && start.at < scenario.warmup)
+    .map(({ index }) => ({
+      path: ['faults', index, 'at'],
+      why: 'starts during the warm-up, which is excluded from the metrics',
+    }));
+}
+
+function faultWarnings(scenario: Scenario): Finding[] {
+  return scenario.faults.flatMap((fault) => {
+    const why = definitionOf(fault).lint?.(fault, scenario);
+    return why ? [{ path: ['faults', fault.index], why }] : [];
+  });
+}
+
+/** Warns if the sessions exceed the connection limit, so that some would be rejected. */
+function crowdedServers(scenario: Scenario): Finding[] {
+  const groups = new Map<string, ClientGroup[]>();
+  for (const group of scenario.workload.clients.values()) {
+    const { connect, connection } = group;
+    if (connect.kind !== 'server' || connection !== 'session') continue;
+    groups.set(connect.server, [...(groups.get(connect.server) ?? []), group]);
+  }
+  return [...groups].flatMap(([name, own]) => {
+    const count = mostSessions(scenario, own);
+    const { settings, group } = scenario.servers.get(name)!;
+    const free = connectionsForAll(settings);
+    if (count <= free) return [];
+    const why = `gets ${count} sessions, but max_connections allows only ${free}`;
+    return [{ path: ['servers', group ?? name], why, atKey: true }];
+  });
+}
+
+/** Queries use these indexes, but their pages and maintenance writes are not modelled. */
+function otherIndexes({ workload: { plans } }: Scenario): Finding[] {
+  const all = plans === null ? [] : [...usedTables(plans)];
+  const isModelled = (method: string) => method === 'btree' || method === 'gin';
+  const others = all.flatMap(({ indexes }) => indexes.filter(({ method }) => !isModelled(method)));
+  return others.map(({ name, method }) => ({
+    path: ['workload', 'schema'],
+    what: `the index ${name}`,
+    why: `uses the ${method} access method, whose pages and WAL are not simulated`,
+    atKey: true,
+  }));
+}
+
+/** Column values are not stored, so `SET state = 'done' WHERE state = 'new'` always matches. */
+function rowsFoundAgain(scenario: Scenario): Finding[] {
+  const update = /^\s*UPDATE\b.*?\bSET\b(.*?)\bWHERE\b(.*)/is;
+  return explainedStatements(scenario).flatMap(({ transaction, sql }) => {
+    const [, set = '', where = ''] = update.exec(sql) ?? [];
+    const wanted = new Map(comparedIn(where));
+    const left = comparedIn(set).find(([column, value]) => {
+      const before = wanted.get(column);
+      return before !== undefined && before !== value;
+    });
+    if (left === undefined) return [];
+    const [column, value] = left;
+    const why =
+      `selects rows by ${column} = ${wanted.get(column)} and sets ${value}, but column values ` +
+      'are not simulated: the same rows match again, so a queue never empties. DELETE does ' +
+      'remove rows';
+    return [{ path: ['workload', 'transactions', transaction], why, atKey: true }];
+  });
+}
+
+/** Returns the `column = constant` pairs in a piece of SQL. */
+function comparedIn(sql: string): [column: string, value: string][] {
+  const found = sql.matchAll(/([a-z_][\w$]*)\s*=\s*('[^']*'|\d+|true|false)(?![\w.])/gi);
+  return [...found].map(([, column, value]) => [column!.toLowerCase(), value!]);
+}
+
+/** Warns about unmodelled storage parameters (CREATE TABLE ... WITH), as for settings. */
+function unusedOptions({ workload: { plans } }: Scenario): Finding[] {
+  const given = (plans?.catalog.tables ?? []).flatMap(({ options }) => Object.keys(options ?? {}));
+  const unused = [...new Set(given)].filter((name) => !isUsedOption(name));
+  return unused.map((name) => ({
+    path: ['workload', 'schema'],
+    what: `the storage parameter ${name}`,
+    why: 'is recognized but not modelled, so it has no effect',
+    atKey: true,
+  }));
+}

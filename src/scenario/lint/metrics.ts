@@ -1,0 +1,150 @@
+/** Warns of checks on metrics that have a valid name but get no value in a run. */
+
+import { COMPONENTS } from '../../components/catalog.ts';
+import { managerOf, serverPrice } from '../../components/managers/catalog.ts';
+import { familyOf, knownMetric, subjectOf } from '../../measure/catalog.ts';
+import { ALL_STATES } from '../../measure/metrics/errors.ts';
+import { readFamily } from '../../measure/metrics/reads.ts';
+import { waitEventName, waitFamily } from '../../measure/metrics/waits.ts';
+import { WAIT_EVENTS } from '../../postgres/waits.ts';
+import { type Comparison, metricsOf } from '../checks/expression.ts';
+import type { Scenario } from '../model.ts';
+import type { Finding, Path } from '../problem.ts';
+import { nearest } from '../suggest.ts';
+import type { TransactionSpec } from '../workload-model.ts';
+
+/** Returns why a scenario does not measure a metric, or null if the rule sees no obstacle. */
+type Rule = (name: string, scenario: Scenario) => string | null;
+
+/** Returns a warning for each unmeasured metric in `comparisons`, which are listed at `path`. */
+export function unmeasuredMetrics(
+  scenario: Scenario,
+  path: Path,
+  comparisons: readonly Comparison[],
+): Finding[] {
+  return comparisons.flatMap((comparison, i) =>
+    metricsOf(comparison).flatMap(({ name, offset }) => {
+      const reason = RULES.reduce<string | null>((why, rule) => why ?? rule(name, scenario), null);
+      if (reason === null) return [];
+      const why = `is not measured in this scenario: ${reason}`;
+      return [{ path: [...path, i], what: `"${name}"`, why, offset }];
+    }),
+  );
+}
+
+const notImplemented: Rule = (name) => {
+  if (knownMetric(name)) return null;
+  const other = [name.replace(/\.\w+$/, ''), `${name}.max`].find((each) => knownMetric(each));
+  return other ? `use ${other}` : 'no run reports it; `pgherd metrics` lists those that exist';
+};
+
+const neverStandby: Rule = (name, scenario) => {
+  const { servers, faults } = scenario;
+  const { manager } = managerOf(scenario);
+  const ofStandby = /^servers\.([^.]+)\.(replication\.(?!senders)|startup\.)/;
+  const server = servers.get(ofStandby.exec(name)?.[1] ?? '');
+  if (!server || server.standbyOf !== null) return null;
+  const standby = [...servers.values()].find(({ standbyOf }) => standbyOf === server.name);
+  if (!standby) return `${server.name} is a primary without standbys`;
+  if (faults.length > 0 && (manager || faults.length > 1)) return null; // it may rejoin
+  return `${server.name} is the primary; name a standby, such as ${standby.name}`;
+};
+
+const noManager: Rule = (name, scenario) =>
+  /^(failover\.\w+\.(?!count)|leader_key\.)/.test(name) && !managerOf(scenario).manager
+    ? 'it has no HA manager; outage.write measures the downtime of a manual failover'
+    : null;
+
+const noRereads: Rule = (name, { workload }) =>
+  familyOf(name) === readFamily && ![...workload.clients.values()].some(({ reread }) => reread > 0)
+    ? 'no client group has `reread`'
+    : null;
+
+const noPrice: Rule = (name, scenario) => {
+  if (!/^cost\.(?:monthly|instances|per_million_transactions)$/.test(name)) return null;
+  const { servers, hosts } = scenario;
+  // Separated storage has price lists of its own.
+  const unpriced = [...servers.values()].find(
+    ({ host, storage }) =>
+      storage.kind === 'local' && serverPrice(scenario, hosts.get(host)!.machine) === null,
+  );
+  return unpriced ? `the hardware of ${unpriced.name} has no known price` : null;
+};
+
+const noSuchTransactions: Rule = (name, { workload }) => {
+  const timed = /^(?:(clients|transactions)\.([^.]+)\.)?(?:latency|outage|availability)\.(\w+)/;
+  const [, scope, subject, kind] = timed.exec(name) ?? [];
+  if (kind === undefined) return null;
+  if (scope === 'transactions' && !workload.transactions.has(subject!)) return null;
+  const groups = [...workload.clients.values()].filter(
+    (group) => scope !== 'clients' || group.name === subject,
+  );
+  const run = groups
+    .flatMap((group) => group.run.map(({ transaction }) => transaction))
+    .filter((each) => scope !== 'transactions' || each === subject);
+  if (run.length === 0 && scope === 'transactions') return `no client group runs ${subject}`;
+  if (kind !== 'read' && kind !== 'write') return null;
+  if (kind === 'read' && scope !== 'transactions' && groups.some(({ reread }) => reread > 0))
+    return null;
+  const other = kind === 'read' ? 'write' : 'read';
+  const kinds = run.map((each) => kindOf(workload.transactions.get(each)));
+  if (!kinds.every((each) => each === other)) return null;
+  const covered = kind === 'read' ? 'read-only' : 'writing';
+  return `it covers only ${covered} transactions, and none is run`;
+};
+
+/** Whether a transaction reads or writes; null if that depends on its plans. */
+function kindOf(spec: TransactionSpec | undefined): 'read' | 'write' | null {
+  if (spec === undefined) return null;
+  if (spec.kind === 'builtin') return spec.builtin === 'select-only' ? 'read' : 'write';
+  if (spec.readOnly) return 'read';
+  return /(^|;)\s*(insert|update|delete|merge)\b/im.test(spec.script) ? 'write' : null;
+}
+
+const PGBENCH_TABLE = /^pgbench_(accounts|branches|tellers|history)$/;
+
+const noSuchTable: Rule = (name, { workload: { schema, plans, partitions } }) => {
+  const table = subjectOf(name, 'table')?.replace(/^pg_toast_(?=.)/, '');
+  if (table === undefined) return null;
+  const mayExist =
+    schema === null
+      ? PGBENCH_TABLE.test(table)
+      : plans === null ||
+        plans.catalog.tables.some((each) => each.name === table) ||
+        [...partitions.keys()].some((parent) => table.startsWith(parent));
+  return mayExist ? null : `there is no table ${table}`;
+};
+
+const noSuchWait: Rule = (name, { postgresVersion }) => {
+  if (familyOf(name) !== waitFamily) return null;
+  const names = WAIT_EVENTS.map((event) => `waits.${waitEventName(event, postgresVersion)}`);
+  if (names.includes(name)) return null;
+  const near = nearest(name, names);
+  const hint = near === undefined ? '' : `; the nearest is ${near}`;
+  return `no such wait event is simulated for PostgreSQL ${postgresVersion}${hint}`;
+};
+
+const noSuchError: Rule = (name) => {
+  const state = subjectOf(name, 'sqlstate');
+  if (state === undefined || ALL_STATES.includes(state)) return null;
+  return `no simulated error has the SQLSTATE ${state}`;
+};
+
+function notSharded(metric: string, { workload }: Scenario): string | null {
+  const needsShards = /^sharding\.|(^|\.)(shards|nodes)_touched\./.test(metric);
+  return needsShards && !workload.layout ? 'the scenario has no sharded database' : null;
+}
+
+const RULES: readonly Rule[] = [
+  notImplemented,
+  neverStandby,
+  noManager,
+  noRereads,
+  noPrice,
+  noSuchTransactions,
+  noSuchTable,
+  notSharded,
+  ...COMPONENTS.flatMap(({ whyUnmeasured }) => whyUnmeasured ?? []),
+  noSuchWait,
+  noSuchError,
+];

@@ -1,0 +1,59 @@
+import type { ScenarioDocument } from './document/document.ts';
+import type { Locate, Values } from './expand/expansion.ts';
+import { expand } from './expand/index.ts';
+import { lint } from './lint/lint.ts';
+import type { Scenario } from './model.ts';
+import type { Finding, Problem } from './problem.ts';
+import { contextOf, type ResolveOptions } from './resolve/context.ts';
+import { resolveScenario } from './resolve/scenario.ts';
+import { findingsOf } from './schema/issues.ts';
+import { scenarioSchema } from './schema/root.ts';
+
+const MOST_PROBLEMS = 50;
+
+/** One document resolved into a scenario, ignoring its variants. */
+export type Normalised =
+  | {
+      readonly ok: true;
+      readonly scenario: Scenario;
+      readonly warnings: readonly Problem[];
+      /** The document's values with the content of the files that they name. */
+      readonly values: Values;
+      readonly locate: Locate;
+    }
+  | { readonly ok: false; readonly problems: readonly Problem[] };
+
+/** Validates and resolves the values of one document. */
+export function normalise(document: ScenarioDocument, options: ResolveOptions): Normalised {
+  const expansion = expand(document, options);
+  const { value: values, locate } = expansion;
+  if (expansion.problems.length > 0)
+    return { ok: false, problems: inTextOrder(expansion.problems.slice(0, MOST_PROBLEMS)) };
+  const parsed = scenarioSchema.safeParse(values, { reportInput: true });
+  if (!parsed.success) return failed(locate, findingsOf(parsed.error.issues));
+  const context = contextOf({ name: nameOf(document.file), ...parsed.data }, options);
+  const scenario = resolveScenario(context);
+  const { problems, warnings } = context.findings;
+  if (problems.length > 0) return failed(locate, problems);
+  const all = [...warnings, ...lint(scenario, parsed.data)].map((each) => locate(each));
+  return { ok: true, scenario, warnings: [...expansion.warnings, ...all], values, locate };
+}
+
+/** Returns the default scenario name: the file name without directory or extension. */
+function nameOf(file: string): string {
+  return file.replace(/^.*[\\/]/, '').replace(/\.ya?ml$/, '');
+}
+
+function failed(locate: Locate, findings: readonly Finding[]): Normalised {
+  const problems = findings.slice(0, MOST_PROBLEMS).map((each) => locate(each));
+  return { ok: false, problems: inTextOrder(problems) };
+}
+
+/** Problems file by file, each in the order of its text. */
+export function inTextOrder(problems: readonly Problem[]): Problem[] {
+  const files = [...new Set(problems.map(({ file }) => file))];
+  return [...problems].sort(
+    (a, b) =>
+      files.indexOf(a.file) - files.indexOf(b.file) || a.line - b.line || a.column - b.column,
+  );
+}

@@ -1,0 +1,40 @@
+import { SESSION_SETTINGS } from '../../../postgres/guc/session-settings.ts';
+import type { TransactionSettings } from '../../../postgres/protocol/statement.ts';
+import type { Path } from '../../problem.ts';
+import type { Context } from '../context.ts';
+import { DEFAULT_VERSION, readSettings } from '../settings.ts';
+
+/** Matches one command-line setting: `-c name=value` or `--name=value`. */
+const OPTION = /\s*(?:-c\s*|--)([A-Za-z_][\w.-]*)=((?:\\.|[^\s\\])*)/y;
+
+/** Parses libpq's `options` (PGOPTIONS), which the server treats as command-line arguments. */
+export function sessionSettings(
+  context: Context,
+  path: Path,
+  given: string | undefined,
+): TransactionSettings | null {
+  if (given === undefined) return null;
+  const raw: Record<string, string> = {};
+  const text = given.trimEnd();
+  OPTION.lastIndex = 0;
+  while (OPTION.lastIndex < text.length) {
+    const match = OPTION.exec(text);
+    if (match === null) {
+      context.findings.problem(path, 'must be server options of the form -c name=value ...');
+      return null;
+    }
+    raw[match[1]!.replaceAll('-', '_')] = match[2]!.replaceAll(/\\(.)/g, '$1');
+  }
+  const values = readSettings(context, path, raw, DEFAULT_VERSION);
+  const settings: Record<string, unknown> = { isForSession: true };
+  for (const [name, value] of Object.entries(values)) {
+    const known = SESSION_SETTINGS.get(name);
+    if (known !== undefined) settings[known] = value;
+    else
+      context.findings.warning(
+        path,
+        `${name} is not modelled as a session setting, so it has no effect`,
+      );
+  }
+  return settings;
+}

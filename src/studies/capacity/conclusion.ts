@@ -1,0 +1,139 @@
+/** Turns the probes of one variant into its result. */
+import { toSeconds } from '../../kernel/time.ts';
+import { SATURATED } from '../../measure/busiest.ts';
+import { BEFORE_CHECKPOINT } from '../../run/transients.ts';
+import { loadVaries, peakLoad } from '../../scenario/offered-load.ts';
+import { problemText } from '../../scenario/problem.ts';
+import type { Run } from '../../scenario/variants.ts';
+import { scaleLoad } from '../load.ts';
+import type { SimulationRequest } from '../simulator.ts';
+import { isDevice } from '../utilization.ts';
+import { bracketOf, isPlateau } from './next-loads.ts';
+import { checksOf } from './probe.ts';
+import type { CapacityOutcome, Probe, VariantCapacity } from './result.ts';
+import { capacityOf, type Explored, type Judged } from './search.ts';
+
+/** With fewer transactions, fewer than 20 lie above the 99th percentile. */
+const FEW_TRANSACTIONS = 2000;
+
+const START_WARNINGS: Readonly<Record<string, string>> = {
+  'start.burst_credits':
+    'the load would use up burst credits, so the search used `start.burst_credits: empty`. Set ' +
+    'it to `full` for the capacity during a burst',
+};
+
+export function conclude({ run, seed }: SimulationRequest, explored: Explored): VariantCapacity {
+  const { isClosed, start, windows, fullRuns } = explored;
+  const isLowered = fullRuns[0]?.passes === false;
+  const deciding = isLowered ? fullRuns : windows;
+  const capacity = capacityOf(deciding, isClosed);
+  const { low, high } = bracketOf(deciding);
+  const isFlat = isClosed && capacity !== null && (capacity !== low || isPlateau(deciding));
+  const next = isFlat ? null : high;
+  const today = windows[0]!;
+  const shown = capacity ?? high!;
+  const limit = next ?? shown;
+  const ascending = (probes: readonly Judged[]) => [...probes].sort((a, b) => a.factor - b.factor);
+  const known = new Set(run.warnings.map(problemText));
+  const judged = isLowered ? shown : (fullRuns[0] ?? shown);
+  return {
+    variant: run.variant,
+    seed,
+    loop: isClosed ? 'closed' : 'open',
+    peakAt: loadVaries(run.scenario) ? toSeconds(peakLoad(run.scenario).at) : null,
+    outcome: outcomeOf(capacity, next, isFlat),
+    today: plain(today),
+    capacity: capacity && plain(capacity),
+    next: next && plain(next),
+    headroom: capacity && headroomOf(capacity, today, isClosed),
+    resolution: capacity && next && next.factor / capacity.factor - 1,
+    bottleneck: limit.bottleneck,
+    checks: checksOf(judged.trial),
+    set: capacity && { ...scaleLoad(run, capacity.factor), ...start },
+    probes: [...ascending(windows), ...ascending(fullRuns)].map(plain),
+    warnings: [
+      ...Object.keys(start).map((key) => START_WARNINGS[key]!),
+      ...ownWarnings(run, limit, isClosed),
+      ...new Set(primaryWarnings(shown)),
+      ...judged.trial.result.warnings.filter(
+        (warning) =>
+          !known.has(warning) && (judged.isFullRun || !warning.startsWith(BEFORE_CHECKPOINT)),
+      ),
+    ],
+    confidence: limit.trial.result.confidence ?? [],
+  };
+}
+
+function plain({ trial, ...probe }: Judged): Probe {
+  return probe;
+}
+
+function outcomeOf(capacity: Probe | null, next: Probe | null, isFlat: boolean): CapacityOutcome {
+  if (capacity === null) return 'none';
+  if (isFlat) return 'plateau';
+  return next === null ? 'at least' : 'found';
+}
+
+function headroomOf(capacity: Probe, today: Probe, isClosed: boolean): number {
+  const byThroughput = isClosed && !capacity.isFullRun && today.throughput > 0;
+  return byThroughput ? capacity.throughput / today.throughput : capacity.factor;
+}
+
+function ownWarnings({ scenario }: Run, limit: Judged, isClosed: boolean): string[] {
+  const warnings: string[] = [];
+  const { bottleneck, resources, throughput, measuredSeconds, isFullRun } = limit;
+  const device = resources.find(isDevice);
+  if (bottleneck?.kind === 'sessions' && bottleneck.utilization > 0.5 && device) {
+    const { subject } = bottleneck;
+    const { count } = scenario.workload.clients.get(subject)!;
+    warnings.push(
+      `the ${count} sessions of ${subject} are the limit, while ${device.name} is at ` +
+        `${Math.round(100 * device.utilization)} %. If the application would open more ` +
+        `connections, raise workload.clients.${subject}.count`,
+    );
+  }
+  const writeBack = limit.trial.result.writeBack?.find(({ demand }) => demand >= SATURATED);
+  if (writeBack && !isFullRun) {
+    warnings.push(
+      `the disk load of ${writeBack.server} includes an estimate of write-back, because the ` +
+        'runs end before the first checkpoint. Latencies leave it out, and are higher near the ' +
+        'capacity. To simulate it, add --set start.steady=true (slow)' +
+        (isClosed ? '. Closed-loop sessions would then slow down rather than fail' : ''),
+    );
+  }
+  const measured = Math.round(throughput * measuredSeconds);
+  if (measured < FEW_TRANSACTIONS && limit.factor > 1 / 8) {
+    warnings.push(
+      `only ${measured} transactions were measured near the capacity, so it varies with the seed`,
+    );
+  }
+  const isCold = [...scenario.servers.values()].some(({ start }) => start.buffers === 'cold');
+  if (isCold && !isFullRun)
+    warnings.push('servers start with cold caches, which a short run does not fill');
+  return warnings;
+}
+
+/** Describes what the load at the capacity costs or leaves out on each primary. */
+function primaryWarnings({ trial: { run, result } }: Judged): string[] {
+  const { servers, hosts } = run.scenario;
+  const primaries = [...servers.values()].filter(({ standbyOf }) => standbyOf === null);
+  return primaries.flatMap(({ name, host, start }) => {
+    const of = (metric: string) => result.metrics[`servers.${name}.${metric}`] ?? 0;
+    const { instance } = hosts.get(host)!.machine;
+    const baseline = instance?.cpuCredits?.baseline ?? Number.POSITIVE_INFINITY;
+    const warnings: string[] = [];
+    if (of('cpu.utilization') > baseline) {
+      warnings.push(
+        `${instance?.name} is burstable: above ${Math.round(100 * baseline)} % CPU it needs ` +
+          'unlimited mode, and the CPU time costs extra',
+      );
+    }
+    if (start.areImagesLogged && of('wal.bytes') > 0 && of('wal.fpi_bytes') === 0) {
+      warnings.push(
+        '`start.full_page_images: logged` leaves out full-page images, which a higher load would ' +
+          'log more often. To include them, add --set start.full_page_images=due',
+      );
+    }
+    return warnings;
+  });
+}

@@ -1,0 +1,126 @@
+/** The reasons why a scenario cannot be estimated from a scaled-down twin. */
+import { toSeconds } from '../../kernel/time.ts';
+import { busiestDevice, busiestResource } from '../../measure/busiest.ts';
+import { busyShares } from '../../measure/busy-time.ts';
+import { poolLoads } from '../../measure/pool-load.ts';
+import { toDistribution } from '../../scenario/duration-spec.ts';
+import type { Scenario } from '../../scenario/model.ts';
+import type { Finding, Path } from '../../scenario/problem.ts';
+import type { ClientGroup } from '../../scenario/workload-model.ts';
+import type { Window } from './windows.ts';
+
+/** Above this utilization, a queue takes longer to settle than a window lasts. */
+const SATURATED = 0.9;
+/** The share of the backends' busy time in lock waits from which rows count as hot. */
+const CONTENDED = 0.4;
+
+export const RUN_IN_FULL = 'run it without --fast, with a shorter `duration` if necessary';
+
+/** Ends an estimate. `simulateFast` turns it into a refusal. */
+export class NotScalable extends Error {
+  readonly finding: Finding;
+
+  constructor(path: Path, reason: string, advice: string = RUN_IN_FULL) {
+    super(reason);
+    const why = `--fast cannot scale this scenario: ${reason}; ${advice}`;
+    this.finding = { path, why, atKey: true };
+  }
+}
+
+export function pathOfGroup({ name }: Pick<ClientGroup, 'name'>): Path {
+  return ['workload', 'clients', name];
+}
+
+/** Formats a time of the run, given in seconds. */
+export function timeText(seconds: number): string {
+  if (seconds < 120) return `${Math.round(seconds)} s`;
+  return seconds < 7200 ? `${Math.round(seconds / 60)} min` : `${(seconds / 3600).toFixed(1)} h`;
+}
+
+/** Throws `NotScalable` for the obstacles that show without simulating. */
+export function checkScenario(scenario: Scenario): void {
+  if (scenario.faults.length > 0) {
+    throw new NotScalable(
+      ['faults'],
+      'recovery from a fault depends on the real amounts of data and load',
+      'study the faults in a short run without --fast, and remove them here with --set faults=null',
+    );
+  }
+  const unscaled = unscaledComponent(scenario);
+  if (unscaled) throw new NotScalable(['servers'], `the twin does not scale ${unscaled}`);
+  const tables = scenario.workload.plans?.catalog.tables ?? [];
+  if (tables.some(({ bound }) => /^FOR VALUES FROM \('?-?\d+'?\)/.test(bound ?? ''))) {
+    throw new NotScalable(['workload'], 'the twin does not scale numeric partition bounds');
+  }
+  for (const group of scenario.workload.clients.values()) {
+    if (!isUnpaced(scenario, group)) continue;
+    throw new NotScalable(
+      pathOfGroup(group),
+      'a closed loop without think time runs as fast as its bottleneck allows, and the twin has ' +
+        'no bottleneck',
+      'give the group a `rate` or a `think` time, or run without --fast',
+    );
+  }
+}
+
+function unscaledComponent(scenario: Scenario): string | null {
+  const { caches, citus, shards, multiPrimary, logical, servers } = scenario;
+  if (caches.size > 0) return 'the contents of a cache';
+  if (citus || shards) return 'sharded tables';
+  if (multiPrimary) return 'conflicts between primaries';
+  if (logical.size > 0) return 'logical replication';
+  const remote = [...servers.values()].find(({ storage }) => storage.kind !== 'local');
+  return remote ? `${remote.storage.kind} storage` : null;
+}
+
+/** Whether nothing but the server's speed limits the group's rate. */
+function isUnpaced({ workload }: Scenario, group: ClientGroup): boolean {
+  const { rate, think, every, job, run } = group;
+  if (rate !== null || every !== null || job?.lasts === null) return false;
+  if (think !== null && toDistribution(think).mean > 0) return false;
+  return !run.some(({ transaction }) => {
+    const spec = workload.transactions.get(transaction);
+    return spec?.kind === 'script' && /\\sleep|pg_sleep/i.test(spec.script);
+  });
+}
+
+/** Throws `NotScalable` if a full-scale window has a hot row or a saturated resource. */
+export function checkWindow(
+  { level, result: { metrics } }: Window,
+  when: string = `at the load of ${timeText(toSeconds(level.at))} into the run`,
+): void {
+  if (level.job !== null) return;
+  const locked = busyShares(metrics)
+    .filter(({ event }) => /^Lock\.(tuple|transactionid)$/.test(event))
+    .reduce((sum, { share }) => sum + share, 0);
+  if (locked >= CONTENDED) {
+    throw new NotScalable(
+      ['workload'],
+      `it has hot rows: ${when}, backends spend ${percent(locked)} of their busy time waiting ` +
+        'for row locks',
+      `spread the updates over more rows, or ${RUN_IN_FULL}`,
+    );
+  }
+  const busiest = busiestResource(metrics);
+  const isQueued =
+    busiest?.resource.endsWith(' sessions') && busiest.resource !== 'client sessions';
+  const full = [
+    busiestDevice(metrics),
+    ...poolLoads(metrics).map(({ name, cpu, utilization }) => ({
+      resource: name,
+      utilization: Math.max(cpu, utilization),
+    })),
+    isQueued ? busiest : null,
+  ].find((each) => each && each.utilization >= SATURATED);
+  if (!full) return;
+  throw new NotScalable(
+    ['workload'],
+    `a resource is saturated: ${when}, ${full.resource} is at ${percent(full.utilization)}, and ` +
+      'the twin would miss the backlog',
+    `lower the load, add capacity, or ${RUN_IN_FULL}`,
+  );
+}
+
+export function percent(fraction: number): string {
+  return `${Math.round(100 * fraction)}%`;
+}

@@ -1,0 +1,216 @@
+/**
+ * Estimates a long run from a scaled-down twin, for what changes slowly, and from short full-scale
+ * windows, for what depends on queueing.
+ */
+import { type Nanoseconds, toSeconds } from '../../kernel/time.ts';
+import { busiestResource } from '../../measure/busiest.ts';
+import type { EstimationWindow } from '../../measure/estimation.ts';
+import type { ComparisonResult, InvariantResult, RunResult } from '../../measure/result.ts';
+import { unbuilt } from '../../run/build/unbuilt.ts';
+import { claimsOf, judge, type Refused, simulate, verdictOf } from '../../run/simulate.ts';
+import { type Comparison, metricsOf } from '../../scenario/checks/expression.ts';
+import { problemText } from '../../scenario/problem.ts';
+import type { Run } from '../../scenario/variants.ts';
+import { combinedBill } from './bill.ts';
+import { caveats } from './caveats.ts';
+import { combinedMetrics, combinedSeries, type Parts } from './combine.ts';
+import { type Exhaustion, exhaustions } from './credits.ts';
+import { chooseFactor } from './factor.ts';
+import { withFirstCycle } from './first-cycle.ts';
+import { loadLevels, slicesOf, totalRate } from './load-levels.ts';
+import { checkScenario, checkWindow, NotScalable, timeText } from './obstacles.ts';
+import { methodOf } from './origins.ts';
+import { checkSameWork } from './same-work.ts';
+import { mapValues } from './scenario-copies.ts';
+import { buildTwin, runTwin } from './twin.ts';
+import { runWindow, type Window, type WindowOptions, weighted } from './windows.ts';
+
+export interface FastOptions {
+  /** Defaults to the scenario's seed. */
+  readonly seed?: number;
+  /** Called periodically with the simulated time that the twin has reached. */
+  readonly onProgress?: (simulated: Nanoseconds) => void;
+  /** Replaces the automatic factor, as far as the tables allow. At least 2. */
+  readonly factor?: number;
+  /** The transactions that each window aims to measure. */
+  readonly windowTransactions?: number;
+}
+
+const WINDOW_TRANSACTIONS = 15_000;
+/** Estimating a run of fewer transactions would save nothing. */
+const WORTH_ESTIMATING = 100_000;
+
+/**
+ * Like `simulate`, but returns an estimate, whose `estimated` field gives the origin of each
+ * figure. A scenario that cannot be scaled is refused. A short run is simulated in full.
+ */
+export function simulateFast(run: Run, options: FastOptions = {}): RunResult | Refused {
+  if (options.factor !== undefined && !(options.factor >= 2)) {
+    throw new RangeError('the factor must be at least 2');
+  }
+  const findings = unbuilt(run.scenario);
+  if (findings.length > 0) return { refused: findings.map((each) => run.locate(each)) };
+  try {
+    return estimate(run, options);
+  } catch (thrown) {
+    if (thrown instanceof NotScalable) return { refused: [run.locate(thrown.finding)] };
+    throw thrown;
+  }
+}
+
+function estimate(run: Run, options: FastOptions): RunResult | Refused {
+  const { scenario } = run;
+  const { seed = scenario.seed, windowTransactions = WINDOW_TRANSACTIONS } = options;
+  const { onProgress = () => {} } = options;
+  checkScenario(scenario);
+  const transactions = slicesOf({ ...scenario, warmup: 0 }).reduce(
+    (sum, { from, to, at }) => sum + toSeconds(to - from) * totalRate(scenario, at),
+    0,
+  );
+  if (transactions < WORTH_ESTIMATING && options.factor === undefined) {
+    const full = simulate(run, { seed, onProgress });
+    if ('refused' in full) return full;
+    const note = 'the run has too few transactions to gain from --fast, and was simulated in full';
+    return { ...full, warnings: [...full.warnings, note] };
+  }
+  const factor = chooseFactor(scenario, transactions, options.factor);
+  const windowOptions = { seed, transactions: windowTransactions };
+  const { windows: steady, drained } = measureWindows(run, windowOptions);
+  const twin = buildTwin(scenario, factor, steady);
+  checkSameWork(scenario, twin);
+  const twinRun = runTwin(run, twin, { seed, onProgress });
+  const windows = withFirstCycle(run, steady, twinRun, windowOptions);
+  const parts = { twin, windows, ...twinRun };
+  checkTwin(parts);
+  return resultOf(run, parts, drained);
+}
+
+/** Runs a window at each level of load, and again without credits where they will have run out. */
+function measureWindows(run: Run, options: WindowOptions) {
+  const first = loadLevels(run.scenario).map((level) => {
+    const window = runWindow(run, level, options);
+    checkWindow(window);
+    return window;
+  });
+  const drained = exhaustions(run.scenario, first);
+  const windows = first.flatMap((window) => {
+    const { level } = window;
+    const own = drained.filter(({ slices }) => level.slices.some((each) => slices.has(each)));
+    if (own.length === 0) return [window];
+    const late = level.slices.filter((slice) => own.some(({ slices }) => slices.has(slice)));
+    const early = level.slices.filter((slice) => !late.includes(slice));
+    const servers = new Set(own.map(({ server }) => server));
+    const again = runWindow(run, { ...level, slices: late }, { ...options, drained: servers });
+    const after = timeText(toSeconds(own[0]!.at));
+    checkWindow(again, `once the burst credits have run out, about ${after} into the run`);
+    const standsFor = window.standsFor - again.standsFor;
+    return [{ ...window, level: { ...level, slices: early }, standsFor }, again];
+  });
+  return { windows: weighted(windows), drained };
+}
+
+/** Throws `NotScalable` if the twin reached a limit that does not scale. */
+function checkTwin({ small: { metrics } }: Parts): void {
+  for (const [name, value] of Object.entries(metrics)) {
+    if (name.endsWith('.oom_kills') && value) {
+      throw new NotScalable(['servers'], 'the memory of its queries does not fit a smaller host');
+    }
+  }
+}
+
+function resultOf(run: Run, parts: Parts, drained: readonly Exhaustion[]): RunResult {
+  const { scenario } = run;
+  const { twin, small, windows } = parts;
+  const results = [small, ...windows.map(({ result }) => result)];
+  const bill = combinedBill(scenario, windows);
+  const figures = combinedMetrics(parts, bill);
+  const series = combinedSeries(parts);
+  const metrics = mapValues(figures, ({ value }) => value);
+  const origins = Object.fromEntries(mapValues(figures, ({ origin }) => origin));
+  const invariants = invariantsOf(windows);
+  const { confidence } = windows[0]!.result;
+  const checks = checked(run, metrics, invariants, (name) => {
+    return (origins[name] ?? (methodOf(name) ? 'windows' : 'unavailable')) !== 'unavailable';
+  });
+  return {
+    variant: run.variant,
+    title: run.title,
+    set: small.set,
+    seed: small.seed,
+    digest: small.digest,
+    metrics: Object.fromEntries(metrics),
+    ...checks,
+    claims: claimsOf(scenario, run.variant, metrics, checks.observe),
+    invariants,
+    warnings: [...run.warnings.map(problemText), ...caveats(scenario, parts, drained)],
+    ...(confidence && { confidence }),
+    bill,
+    series: Object.fromEntries(mapValues(series, ({ value }) => value)),
+    events: [],
+    outages: [],
+    losses: [],
+    lawsBroken: results.flatMap(({ lawsBroken }) => lawsBroken),
+    estimated: {
+      factor: twin.factor,
+      windows: windows.map((each) => described(each, scenario.duration - scenario.warmup)),
+      origins,
+      seriesOrigins: Object.fromEntries(mapValues(series, ({ origin }) => origin)),
+    },
+    cost: {
+      ...small.cost,
+      transactions: results.reduce((sum, { cost }) => sum + cost.transactions, 0),
+    },
+  };
+}
+
+/** Evaluates the checks. One that needs an unavailable metric makes the run inconclusive. */
+function checked(
+  run: Run,
+  metrics: ReadonlyMap<string, number | null>,
+  invariants: readonly InvariantResult[],
+  isAvailable: (metric: string) => boolean,
+): Pick<RunResult, 'verdict' | 'observe' | 'slo' | 'expect'> {
+  const evaluated = (comparison: Comparison): ComparisonResult => {
+    const missing = metricsOf(comparison).find(({ name }) => !isAvailable(name));
+    if (!missing) return judge(comparison, metrics);
+    const reason = `${missing.name} cannot be estimated; run without --fast`;
+    const { text } = comparison;
+    return { text, left: null, right: null, holds: false, reason, undecided: true };
+  };
+  const observe = run.observe.map(evaluated);
+  const slo = run.scenario.slo.map(evaluated);
+  const expect = run.expect.map(evaluated);
+  const decided = [...slo, ...expect].filter((each) => !each.undecided);
+  const isComplete = decided.length === slo.length + expect.length;
+  const verdict = verdictOf(observe, invariants, decided);
+  return {
+    verdict: verdict === 'held' && !isComplete ? 'inconclusive' : verdict,
+    observe,
+    ...(slo.length > 0 && { slo }),
+    expect,
+  };
+}
+
+/** A window can break an invariant, but cannot show that it holds throughout the run. */
+function invariantsOf(windows: readonly Window[]): InvariantResult[] {
+  return windows[0]!.result.invariants.map(({ name }, i) => {
+    const window = windows.find(({ result }) => result.invariants[i]!.verdict === 'broken');
+    if (!window) return { name, verdict: 'not observed' };
+    return { ...window.result.invariants[i]!, at: toSeconds(window.level.at) };
+  });
+}
+
+function described(window: Window, measured: Nanoseconds): EstimationWindow {
+  const { level, seconds, standsFor, withoutCredits, withoutCheckpoint, result } = window;
+  return {
+    at: toSeconds(level.at),
+    label: level.job ? `job ${level.job.name}` : level.isPeak ? 'peak' : 'load',
+    seconds,
+    weight: standsFor / toSeconds(measured),
+    withoutCredits,
+    ...(withoutCheckpoint && { withoutCheckpoint }),
+    tps: result.metrics['throughput.tps'] ?? 0,
+    latencyP99: result.metrics['latency.p99'] ?? null,
+    busiest: busiestResource(result.metrics),
+  };
+}

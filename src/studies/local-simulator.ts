@@ -1,0 +1,28 @@
+/** A simulator for searches that runs every candidate in the calling thread. */
+import { unbuilt } from '../run/build/unbuilt.ts';
+import { type LoadOptions, loadScenario } from '../run/load.ts';
+import { simulate } from '../run/simulate.ts';
+import { formatProblem } from '../scenario/problem.ts';
+import type { Simulator } from './simulator.ts';
+
+/** Pass the options that the scenario was loaded with. Their `set` is not applied again. */
+export function localSimulator(options: LoadOptions = {}): Simulator {
+  return {
+    async derive(run, changes) {
+      const set = Object.entries(changes).map(([path, to]) => `${path}=${JSON.stringify(to)}`);
+      const loaded = loadScenario(JSON.stringify(run.values), { ...options, set });
+      if (!loaded.ok) return loaded;
+      const derived = { ...loaded.runs[0]!, variant: run.variant, title: run.title };
+      const problems = unbuilt(derived.scenario).map((each) => run.locate(each));
+      return problems.length > 0 ? { ok: false, problems } : { ok: true, run: derived };
+    },
+    async simulate(requests) {
+      return requests.map(({ run, seed }) => {
+        const result = simulate(run, { seed });
+        if ('refused' in result) throw new Error(result.refused.map(formatProblem).join('\n'));
+        if (result.lawsBroken.length === 0) return result;
+        throw new Error(`consistency check failed: ${result.lawsBroken.join('; ')}`);
+      });
+    },
+  };
+}

@@ -1,0 +1,96 @@
+/** Rules out candidates without simulating them, by the utilization law and by capacity. */
+import { SMT_GAIN, smtSlowdown } from '../../hardware/cores/pace.ts';
+import type { RunResult } from '../../measure/result.ts';
+import { evaluate, metricsOf } from '../../scenario/checks/expression.ts';
+import type { Run } from '../../scenario/variants.ts';
+import { type Candidate, machineOf } from './candidate.ts';
+import type { Plan } from './plan.ts';
+import { isOpenLoop } from './requirements.ts';
+import { hasDisk, neededBytes } from './space.ts';
+import { GIB } from './values.ts';
+
+/**
+ * Without context switches and cache refills, the work per transaction hardly depends on the host.
+ * A busy one groups more commits, so the bound assumes that it needs only this share.
+ */
+const LEAST_DEMAND = 0.9;
+/** The share that applies if more memory may save work, or paced sessions may skip some. */
+const LEAST_UNSURE_DEMAND = 0.5;
+
+/** A screening run on the largest hardware of a topology. */
+export interface Pilot {
+  readonly run: Run;
+  readonly result: RunResult;
+}
+
+/** Returns why the candidate's disk is too small or its price too high, or null. */
+export function staticObjection(plan: Plan, { choice, run, fixed }: Candidate): string | null {
+  const { current } = plan;
+  const days = plan.section?.growth_days ?? 0;
+  const needed = neededBytes(current) + days * current.bytesPerDay;
+  const { sizeBytes } = machineOf(run!, current.primary.name).disk;
+  if (hasDisk(choice.storage) && sizeBytes < needed) {
+    const gigabytes = (bytes: number) => `${Number((bytes / GIB).toFixed(2))} GB`;
+    const when = days > 0 ? ` after ${days} days` : '';
+    const need = `data and WAL need ${gigabytes(needed)}${when}`;
+    return `${need}, but the disk has ${gigabytes(sizeBytes)}`;
+  }
+  const budget = current.run.scenario.slo.find(
+    (check) =>
+      check.operator.startsWith('<') &&
+      check.left.kind === 'metric' &&
+      metricsOf(check).every(({ name }) => name === 'cost.monthly') &&
+      check.right.kind === 'number' &&
+      !evaluate(check, () => fixed).holds,
+  );
+  return budget ? `its fixed charges alone miss ${budget.text}` : null;
+}
+
+/** Returns the share of the pilot's demand that `server` in `run` has at least. */
+function leastShare(pilot: Pilot, run: Run, server: string): number {
+  const hasMoreMemory =
+    machineOf(run, server).memoryBytes > machineOf(pilot.run, server).memoryBytes;
+  const isPaced = [...run.scenario.workload.clients.values()].some(({ rate }) => rate === null);
+  return hasMoreMemory || isPaced ? LEAST_UNSURE_DEMAND : LEAST_DEMAND;
+}
+
+/** Returns a lower bound for the CPU utilization of `server` in `run` at the pilot's throughput. */
+export function leastCpu(pilot: Pilot, run: Run, server: string): number {
+  const of = (name: string) => pilot.result.metrics[`servers.${server}.cpu.${name}`] ?? 0;
+  const [from, to] = [machineOf(pilot.run, server), machineOf(run, server)];
+  const work = (of('utilization') - of('switching')) * from.cores * from.speed;
+  // Two busy threads of one core each run slower, which the pilot counts as more CPU time.
+  const shared = from.threadsPerCore === 2 ? 1 + of('utilization') : 1;
+  const alone = (leastShare(pilot, run, server) * work) / shared / (to.cores * to.speed);
+  if (to.threadsPerCore === 1) return alone;
+  const busy = Math.min(1, alone) * to.cores;
+  return alone * smtSlowdown(busy, to.cores, SMT_GAIN.short);
+}
+
+/**
+ * Returns the resource that cannot carry the pilot's load, or null. Closed-loop clients slow down
+ * with the server, and an autoscaling compute changes its size, so neither has such a bound.
+ */
+export function overloadBound(plan: Plan, pilot: Pilot, { choice, run }: Candidate): string | null {
+  if (!isOpenLoop(run!.scenario) || 'neon' in run!.values) return null;
+  const limit = plan.section?.max_utilization ?? 1;
+  const atLeast = (share: number) => `would be at least ${Math.floor(100 * share)}% utilized`;
+  for (const { name, standbyOf } of run!.scenario.servers.values()) {
+    const cpu = leastCpu(pilot, run!, name);
+    // An overloaded standby falls behind, which only a requirement on its lag would notice.
+    if (standbyOf !== null) continue;
+    if (cpu > limit) return `${name} CPU ${atLeast(cpu)}`;
+    const disk = hasDisk(choice.storage) ? leastDisk(pilot, run!, name) : 0;
+    if (disk > limit) return `${name} disk ${atLeast(disk)} by WAL alone`;
+  }
+  return null;
+}
+
+/** Every byte of WAL is written at least once, whatever the size of the caches. */
+function leastDisk(pilot: Pilot, run: Run, server: string): number {
+  const { scenario } = pilot.run;
+  const { throughputBytesPerSecond: most } = machineOf(run, server).volume;
+  const bytes = pilot.result.metrics[`servers.${server}.wal.bytes`] ?? 0;
+  const perSecond = (1e9 * bytes) / (scenario.duration - scenario.warmup);
+  return most ? (leastShare(pilot, run, server) * perSecond) / most : 0;
+}

@@ -1,0 +1,87 @@
+/** Describes the scenario as written, in the terms of the search space. */
+
+import { managerOf } from '../../components/managers/catalog.ts';
+import type { RunResult } from '../../measure/result.ts';
+import type { Machine, Scenario, Server } from '../../scenario/model.ts';
+import type { Run } from '../../scenario/variants.ts';
+import { dailyGrowth, tablePrefixes } from './growth.ts';
+import type { CommitLevel, StorageKind } from './result.ts';
+import { entriesAt } from './values.ts';
+
+export interface Current {
+  readonly run: Run;
+  readonly primary: Server;
+  readonly machine: Machine;
+  /** The name of the HA manager's section; null if there is none. */
+  readonly manager: string | null;
+  /** Whether there is only one primary, so that replicas, commit level and storage can vary. */
+  readonly isOneCluster: boolean;
+  readonly storage: StorageKind;
+  readonly replicas: number;
+  readonly commit: CommitLevel;
+  /** The pool size of the first PgBouncer or Odyssey; null without a pooler. */
+  readonly poolSize: number | null;
+  /** The tables and indexes of the largest server. */
+  readonly dataBytes: number;
+  /** The growth of the fastest-growing server at the mean load. */
+  readonly bytesPerDay: number;
+  /** The transactions that committed writes, and those that only read. */
+  readonly writers: readonly string[];
+  readonly readers: readonly string[];
+}
+
+/** `metrics` come from `window`, a short run of `run`. */
+export function currentOf(run: Run, window: Run, { metrics }: RunResult): Current {
+  const { scenario } = run;
+  const servers = [...scenario.servers.values()];
+  const primaries = servers.filter(({ standbyOf }) => standbyOf === null);
+  const primary = primaries[0]!;
+  const { machine } = scenario.hosts.get(primary.host)!;
+  const manager = managerOf(scenario).manager?.name ?? null;
+  const isRds = manager === 'rds' || (manager === null && machine.instance?.provider === 'rds');
+  const kind = primary.storage.kind as StorageKind;
+  const doing = (what: string) =>
+    [...scenario.workload.transactions.keys()].filter(
+      (name) => (metrics[`transactions.${name}.throughput.${what}`] ?? 0) > 0,
+    );
+  return {
+    run,
+    primary,
+    machine,
+    manager,
+    isOneCluster: primaries.length === 1,
+    storage: kind === 'local' && isRds ? 'rds' : kind,
+    replicas: servers.length - primaries.length,
+    commit: commitOf(scenario, primary),
+    poolSize: poolSizeOf(run),
+    dataBytes: Math.max(...servers.map(({ name }) => dataBytesOf(metrics, name))),
+    bytesPerDay: dailyGrowth(run, window, metrics),
+    writers: doing('write'),
+    readers: doing('read'),
+  };
+}
+
+function commitOf(scenario: Scenario, { settings }: Server): CommitLevel {
+  const level = settings.synchronous_commit as CommitLevel;
+  if (level === 'off') return level;
+  const mode = scenario.patroni?.settings.synchronous_mode ?? 'off';
+  return mode !== 'off' || settings.synchronous_standby_names ? level : 'local';
+}
+
+function poolSizeOf({ scenario, values }: Run): number | null {
+  const [pgbouncer] = scenario.pgbouncer.values();
+  if (pgbouncer) return Number(pgbouncer.settings['default_pool_size']);
+  const [odyssey] = entriesAt(values, 'odyssey');
+  return odyssey ? Number(odyssey[1]['pool_size'] ?? 0) : null;
+}
+
+/** The disk of a server on separated storage is empty, so its tables are summed instead. */
+function dataBytesOf(metrics: RunResult['metrics'], server: string): number {
+  const of = (name: string) => metrics[`servers.${server}.${name}`] ?? 0;
+  const tables = tablePrefixes(metrics, server).reduce(
+    (sum, prefix) => sum + (metrics[`${prefix}bytes.max`] ?? 0),
+    0,
+  );
+  const onDisk = of('disk.used.max') - of('wal.size.max');
+  return onDisk > tables / 4 ? onDisk : tables;
+}

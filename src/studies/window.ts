@@ -1,0 +1,117 @@
+/** Makes a short window of a run at a constant load, and tells which checks it can judge. */
+import { distributionOf } from '../hardware/presets/laws.ts';
+import { toSeconds } from '../kernel/time.ts';
+import { acceptedName, unitOfName } from '../measure/catalog.ts';
+import { type Comparison, metricsOf } from '../scenario/checks/expression.ts';
+import { offersLoad, peakLoad } from '../scenario/offered-load.ts';
+import type { Run } from '../scenario/variants.ts';
+import { freezeLoad } from './load.ts';
+import type { Changes, Derived, Simulator } from './simulator.ts';
+
+export interface WindowOptions {
+  /** The number of transactions to measure; default 20,000. */
+  readonly transactions?: number | undefined;
+  /** The expected throughput, which sets the window's length. Give it for closed-loop clients. */
+  readonly tps?: number | undefined;
+}
+
+/**
+ * What a check needs: a `window` of steady load, the scenario's `faults`, or its whole `duration`
+ * because the metric accumulates or changes slowly.
+ */
+export type CheckScope = 'window' | 'faults' | 'duration';
+
+export const WINDOW_TRANSACTIONS = 20_000;
+const SHORTEST_SECONDS = 1;
+/** A window is at most as long as the scenario's measured time, clamped to this range. */
+const LONGEST_SECONDS = [30, 300] as const;
+const WARMUP_SHARE = 0.2;
+/** Long enough for sessions to connect and work off the arrivals that waited for them. */
+const SHORTEST_WARMUP_SECONDS = 0.5;
+/** Assumed for a closed-loop session until its throughput has been measured. */
+const ASSUMED_LATENCY_SECONDS = 0.002;
+
+/** Parts of the names of metrics that describe faults, and of those that change slowly. */
+const OF_FAULTS = [
+  ...['outage', 'availability', 'failover', 'switchover', 'promotions', 'split_brain', 'fencing'],
+  ...['redundancy', 'store', 'commits.lost', 'commits.unknown', 'commits.phantom'],
+  'commits.unreplicated',
+];
+const SLOW = [
+  ...['resharding', 'alerts', 'tables', 'checkpoints', 'autovacuum', 'slots', 'archiver'],
+  ...['multixacts', 'xmin_horizon', 'wal.size', 'disk.used'],
+];
+
+/** Returns `run` at its peak load, without faults, for a bounded number of transactions. */
+export async function steadyWindow(
+  simulator: Simulator,
+  run: Run,
+  options: WindowOptions = {},
+): Promise<Derived> {
+  const peak = await simulator.derive(run, peakChanges(run));
+  return peak.ok ? simulator.derive(peak.run, windowChanges(peak.run, options)) : peak;
+}
+
+/** Returns the changes that hold the load at its peak. */
+export function peakChanges(run: Run): Changes {
+  return freezeLoad(run, peakLoad(run.scenario).at);
+}
+
+/**
+ * Returns the changes that shorten `run` and remove its faults and every kind of check but `slo`.
+ * The load is left as it is.
+ */
+export function windowChanges(run: Run, options: WindowOptions = {}): Changes {
+  const { transactions = WINDOW_TRANSACTIONS, tps = expectedTps(run) } = options;
+  const { duration, warmup } = run.scenario;
+  const longest = clamp(toSeconds(duration - warmup), ...LONGEST_SECONDS);
+  const measured = clamp(transactions / tps, SHORTEST_SECONDS, longest);
+  const settling = Math.max(SHORTEST_WARMUP_SECONDS, WARMUP_SHARE * measured);
+  const text = (seconds: number) => `${Math.round(1000 * seconds)}ms`;
+  const dropped = ['faults', 'observe', 'expect', 'invariants', 'alerts', 'hunt'];
+  return {
+    duration: text(settling + measured),
+    warmup: text(settling),
+    ...Object.fromEntries(dropped.filter((key) => key in run.values).map((key) => [key, null])),
+  };
+}
+
+/** Returns what kind of run can judge a check. */
+export function scopeOf(check: Comparison): CheckScope {
+  const names = metricsOf(check).map(({ name }) => name);
+  // The catalog's name has placeholders, so a server called `store` is not taken for the DCS.
+  const patterns = names.map((name) =>
+    `.${acceptedName(name)?.name ?? name}.`.replace(/[{,}]/g, '.'),
+  );
+  const mentions = (part: string) =>
+    patterns.some((pattern) => pattern.replaceAll('..', '.').includes(`.${part}.`));
+  if (OF_FAULTS.some(mentions)) return 'faults';
+  if (SLOW.some(mentions)) return 'duration';
+  const isAgainstZero = [check.left, check.right].some(
+    (side) => side.kind === 'number' && side.value === 0,
+  );
+  return names.some(isTotal) && !isAgainstZero ? 'duration' : 'window';
+}
+
+/** Whether a metric is a count or a number of bytes that grows with the length of the run. */
+function isTotal(name: string): boolean {
+  const metric = acceptedName(name);
+  if (!metric || (metric.kind !== 'number' && !name.endsWith('.count'))) return false;
+  if (/\.(sessions|connections\.\w+)$|_per_commit$|skew$/.test(name)) return false;
+  return ['count', 'bytes'].includes(unitOfName(name, metric));
+}
+
+/** Returns the arrival rate of open-loop and paced clients, plus a guess for closed-loop ones. */
+export function expectedTps({ scenario }: Run): number {
+  const groups = [...scenario.workload.clients.values()];
+  return groups.reduce((sum, group) => {
+    const { rate, count, every, think, job } = group;
+    if (!offersLoad(group, scenario.warmup, scenario.duration) || job?.lasts === null) return sum;
+    const pause = every ?? (think ? distributionOf(think).mean : 0);
+    return sum + (rate ?? count / (toSeconds(pause) + (every ? 0 : ASSUMED_LATENCY_SECONDS)));
+  }, 0);
+}
+
+function clamp(value: number, least: number, most: number): number {
+  return Math.min(most, Math.max(least, value));
+}
