@@ -6,8 +6,8 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { BATCHES, halfWidth, meanOf } from '../src/measure/batch-means.ts';
-import type { Precision } from '../src/measure/precision.ts';
+import { BATCHES, halfWidth, meanOf } from '../src/measure/statistics/batch-means.ts';
+import type { Precision } from '../src/measure/statistics/precision.ts';
 import { RealPostgres } from '../test/helpers/real-postgres.ts';
 
 export interface Question {

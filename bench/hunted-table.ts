@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
-import type { Hunt } from '../src/cli/model.ts';
+import type { Hunt } from '../src/workers/model.ts';
 
 /** The progress of the hunt for one kind of fencing. */
 export interface Row {

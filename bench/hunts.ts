@@ -8,13 +8,17 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import type { Hunt } from '../src/cli/model.ts';
+import type { Hunt } from '../src/workers/model.ts';
 import { built } from './built.ts';
 import { fingerprintOf, huntedTable, type Row, readRows } from './hunted-table.ts';
 
-const { model }: typeof import('../src/cli/pgherd.ts') = await built('cli/pgherd.js');
-const { Searcher }: typeof import('../src/cli/searcher.ts') = await built('cli/searcher.js');
-const { threadExecutor }: typeof import('../src/cli/threads.ts') = await built('cli/threads.js');
+const { model }: typeof import('../src/workers/simulator-model.ts') = await built(
+  'workers/simulator-model.js',
+);
+const { Searcher }: typeof import('../src/cli/trial-runner.ts') =
+  await built('cli/trial-runner.js');
+const { threadExecutor }: typeof import('../src/workers/threads.ts') =
+  await built('workers/threads.js');
 const { explain }: typeof import('../src/testing/replay.ts') = await built('testing/replay.js');
 
 const GOAL = 20_000;
@@ -38,7 +42,7 @@ const { runs, seed } = loaded.scenario;
 const commit = execFileSync('git', ['rev-parse', '--short', 'HEAD'], { encoding: 'utf8' }).trim();
 const io = {
   stderr: process.stderr,
-  execute: threadExecutor(new URL('../dist/cli/worker.js', import.meta.url)),
+  execute: threadExecutor(new URL('../dist/workers/worker.js', import.meta.url)),
   interrupted: new AbortController().signal,
 };
 

@@ -4,7 +4,7 @@
  * least.
  */
 import { once } from 'node:events';
-import { startThread } from '../src/cli/threads.ts';
+import { startThread } from '../src/workers/threads.ts';
 import type { Rounds } from './rounds.ts';
 import type { Row } from './table.ts';
 

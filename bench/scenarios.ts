@@ -15,11 +15,11 @@ import { formatRunTime, RUN_TIMES_FILE, runTimes } from '../src/cli/bundled.ts';
 import { hashOf, RECORD_FILE, readRecord, recordText } from '../src/cli/claims/record.ts';
 import { EXIT, statusOf } from '../src/cli/exit.ts';
 import { bundledScenarios } from '../src/cli/files.ts';
-import { model } from '../src/cli/pgherd.ts';
-import { threadExecutor } from '../src/cli/threads.ts';
 import type { RunResult } from '../src/measure/result.ts';
 import { type ListedClaim, listedClaims } from '../src/report/claims.ts';
 import { formatProblem } from '../src/scenario/problem.ts';
+import { model } from '../src/workers/simulator-model.ts';
+import { threadExecutor } from '../src/workers/threads.ts';
 
 const ROOT = new URL('../', import.meta.url);
 const FOLDER = fileURLToPath(new URL('scenarios', ROOT));
@@ -38,7 +38,7 @@ run time is the sum over all runs, each on one core (${HOST}).
 | --- | ---: | ---: | --- | ---: |`;
 
 /** Shared by all scenarios, so that its threads are reused. */
-const execute = threadExecutor(new URL('src/cli/worker.ts', ROOT));
+const execute = threadExecutor(new URL('src/workers/worker.ts', ROOT));
 
 interface Outcome {
   readonly runs: readonly RunResult[];

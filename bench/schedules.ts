@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import type { Hunt } from '../src/cli/model.ts';
+import type { Hunt } from '../src/workers/model.ts';
 import { built } from './built.ts';
 import type { Row } from './table.ts';
 
@@ -13,8 +13,11 @@ const SCHEDULES = 1000;
 const SET = ['workload.clients.app.rate=10/s', 'hunt.duration=180s'];
 
 export async function schedules(): Promise<Row[]> {
-  const { model }: typeof import('../src/cli/pgherd.ts') = await built('cli/pgherd.js');
-  const { threadExecutor }: typeof import('../src/cli/threads.ts') = await built('cli/threads.js');
+  const { model }: typeof import('../src/workers/simulator-model.ts') = await built(
+    'workers/simulator-model.js',
+  );
+  const { threadExecutor }: typeof import('../src/workers/threads.ts') =
+    await built('workers/threads.js');
   const file = fileURLToPath(new URL('../scenarios/failover/hunted-cluster.yaml', import.meta.url));
   const source = { file, text: readFileSync(file, 'utf8') };
   const loaded = await model.load(source, SET);
@@ -24,7 +27,7 @@ export async function schedules(): Promise<Row[]> {
   const tasks = Array.from({ length: SCHEDULES }, (_, n) => {
     return { run: 0, seed: seed + n, trial: hunt.trial(n) };
   });
-  const execute = threadExecutor(new URL('../dist/cli/worker.js', import.meta.url));
+  const execute = threadExecutor(new URL('../dist/workers/worker.js', import.meta.url));
   const jobs = availableParallelism();
   const signal = new AbortController().signal;
   const began = performance.now();

@@ -35,12 +35,10 @@ const { loadScenario }: Scenarios = await built('run/index.js');
 const { SharedMeters }: typeof import('../src/measure/shared-meters.ts') = await built(
   'measure/shared-meters.js',
 );
-const { replicationFamily }: typeof import('../src/measure/metrics/replication.ts') = await built(
-  'measure/metrics/replication.js',
-);
-const { replayAgeFamily }: typeof import('../src/measure/metrics/replay-age.ts') = await built(
-  'measure/metrics/replay-age.js',
-);
+const { replicationFamily }: typeof import('../src/measure/metrics/replication/replication.ts') =
+  await built('measure/metrics/replication/replication.js');
+const { replayAgeFamily }: typeof import('../src/measure/metrics/replication/replay-age.ts') =
+  await built('measure/metrics/replication/replay-age.js');
 
 function runWith(standbys: number): Run {
   const loaded = loadScenario(`

@@ -11,7 +11,7 @@ import { fileURLToPath } from 'node:url';
 import type { Row } from './table.ts';
 
 const PROGRAM = fileURLToPath(new URL('../dist/bin/main.js', import.meta.url));
-const MODEL = new URL('../dist/cli/pgherd.js', import.meta.url).href;
+const MODEL = new URL('../dist/workers/simulator-model.js', import.meta.url).href;
 const ROUNDS = 9;
 
 const STATEMENTS = [

@@ -1,2 +1,2 @@
-/** Style sheets that browser scripts import; the build bundles them (see `cli/assets.ts`). */
+/** Style sheets that browser scripts import; the build bundles them (see `platform/assets.ts`). */
 declare module '*.css';

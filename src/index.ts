@@ -9,7 +9,6 @@
  */
 export type { ErrorRange } from './measure/error-ranges.ts';
 export type { Estimation, EstimationWindow, Origin } from './measure/estimation.ts';
-export type { MetricInterval, Precision } from './measure/precision.ts';
 export type {
   BillItem,
   ClaimResult,
@@ -22,7 +21,7 @@ export type {
   VariantSummary,
   Verdict,
 } from './measure/result.ts';
-export type { SeriesPoints } from './measure/series.ts';
+export type { SeriesPoints } from './measure/series/series.ts';
 export {
   type Estimate,
   estimate,
@@ -30,13 +29,14 @@ export {
   pairedDifference,
   poissonInterval,
   wilsonInterval,
-} from './measure/statistics.ts';
-export { summarize } from './measure/summary.ts';
+} from './measure/statistics/estimates.ts';
+export type { MetricInterval, Precision } from './measure/statistics/precision.ts';
+export { summarize } from './measure/statistics/summary.ts';
 export { renderJson } from './report/json.ts';
 export type { Report } from './report/report.ts';
-export { renderSizing } from './report/sizing.ts';
-export { colourStyle, plainStyle, type Style } from './report/style.ts';
-export { renderText } from './report/text.ts';
+export { renderSizing } from './report/terminal/sizing.ts';
+export { colourStyle, plainStyle, type Style } from './report/terminal/style.ts';
+export { renderText } from './report/terminal/text.ts';
 export {
   formatProblem,
   type Loaded,

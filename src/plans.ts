@@ -10,7 +10,7 @@
  */
 
 import { filesOf } from './cli/files.ts';
-import { readRegularFile } from './cli/text-file.ts';
+import { readRegularFile } from './platform/text-file.ts';
 import { type Loaded, type LoadOptions, loadScenario } from './run/index.ts';
 import type { Planned, PlanRequest } from './sql/compile/request.ts';
 import { Plans, usualSources } from './sql/planner/plans.ts';

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join, normalize } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { SCRIPTS } from '../src/cli/assets.ts';
+import { SCRIPTS } from '../src/platform/assets.ts';
 import * as house from './helpers/house.ts';
 import {
   functionsOf,
@@ -155,7 +155,7 @@ describe('finish', () => {
     const doors = ['src/index.ts', 'src/testing/index.ts', 'src/plans.ts'];
     const programs = [
       'src/cli/main.ts',
-      'src/cli/worker.ts',
+      'src/workers/worker.ts',
       'src/sql/planner/pglite-worker.ts',
       'src/cli/write-schema.ts',
       'src/cli/write-assets.ts',

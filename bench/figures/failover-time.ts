@@ -4,8 +4,13 @@
  * leader are judged separately, because a new etcd leader restarts every lease.
  */
 import { Random, toSeconds } from '../../src/kernel/index.ts';
-import { type Failover, Failovers, PHASES, type Phase } from '../../src/measure/failovers.ts';
-import { estimate, wilsonInterval } from '../../src/measure/statistics.ts';
+import {
+  type Failover,
+  Failovers,
+  PHASES,
+  type Phase,
+} from '../../src/measure/outages/failovers.ts';
+import { estimate, wilsonInterval } from '../../src/measure/statistics/estimates.ts';
 import { digits, type Figure } from './figure.ts';
 import { kolmogorov } from './kolmogorov.ts';
 import { play, scenarioOf } from './world.ts';

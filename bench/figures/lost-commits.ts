@@ -16,8 +16,8 @@ import {
   Random,
   SECOND,
 } from '../../src/kernel/index.ts';
-import { Ledger } from '../../src/measure/ledger.ts';
-import { type Estimate, estimate } from '../../src/measure/statistics.ts';
+import { Ledger } from '../../src/measure/loss/ledger.ts';
+import { type Estimate, estimate } from '../../src/measure/statistics/estimates.ts';
 import type { Lsn } from '../../src/postgres/lsn.ts';
 import { digits, type Figure } from './figure.ts';
 import { play, scenarioOf } from './world.ts';

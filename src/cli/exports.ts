@@ -1,10 +1,10 @@
 /** The options of `run` and `compare` that write results in the formats of other tools. */
 import { type Command, InvalidArgumentError } from 'commander';
+import { interruptibly } from '../platform/interrupt.ts';
+import { writeWhole } from '../platform/output-files.ts';
 import type { RecordingRequest } from '../report/exports/recording.ts';
 import type { Report } from '../report/report.ts';
-import { interruptibly } from './interrupt.ts';
 import type { Io } from './io.ts';
-import { writeWhole } from './output-files.ts';
 
 export interface ExportOptions {
   csv?: string;

@@ -1,10 +1,10 @@
 import { readdirSync, statSync } from 'node:fs';
 import { basename, dirname, extname, isAbsolute, join, resolve, sep } from 'node:path';
+import { whileBlocked } from '../platform/interrupt.ts';
+import { readRegularFile, readStream } from '../platform/text-file.ts';
 import type { FileText } from '../scenario/resolve/context.ts';
 import { nearest } from '../scenario/suggest.ts';
-import { whileBlocked } from './interrupt.ts';
-import type { Source } from './model.ts';
-import { readRegularFile, readStream } from './text-file.ts';
+import type { Source } from '../workers/model.ts';
 
 const STANDARD_INPUT = 0;
 

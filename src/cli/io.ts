@@ -1,5 +1,5 @@
-import type { Model } from './model.ts';
-import type { Executor } from './tasks.ts';
+import type { Model } from '../workers/model.ts';
+import type { Executor } from '../workers/tasks.ts';
 import type { TerminalEnvironment } from './terminal.ts';
 
 /** An output stream of the process, or a string buffer in tests. */

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-import { model } from './pgherd.ts';
+import { model } from '../workers/simulator-model.ts';
 import { runProcess } from './process.ts';
 
-const worker = import.meta.url.endsWith('.ts') ? './worker.ts' : './worker.js';
+const worker = import.meta.url.endsWith('.ts') ? '../workers/worker.ts' : './worker.js';
 await runProcess(model, new URL(worker, import.meta.url));

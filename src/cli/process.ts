@@ -1,15 +1,15 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { withoutPasswords } from '../import/secrets.ts';
-import { ROOT } from './assets.ts';
+import { ROOT } from '../platform/assets.ts';
+import { interruptedBySignal } from '../platform/interrupt.ts';
+import type { Model } from '../workers/model.ts';
+import { threadAhead, threadExecutor } from '../workers/threads.ts';
 import { commandLine } from './commands/replay.ts';
 import { EXIT } from './exit.ts';
-import { interruptedBySignal } from './interrupt.ts';
 import type { Io } from './io.ts';
-import type { Model } from './model.ts';
 import { runProgram } from './program.ts';
 import { safeOutput } from './safe-output.ts';
-import { threadAhead, threadExecutor } from './threads.ts';
 
 /**
  * Runs the command line with the process's streams, signals and exit status. `worker` is the entry

@@ -1,5 +1,6 @@
 import { Command, CommanderError, Option } from 'commander';
 import { withoutPasswords } from '../import/secrets.ts';
+import { QueueError } from '../workers/queue/errors.ts';
 import { type AtOptions, atCommand } from './commands/at.ts';
 import { addCalibrate } from './commands/calibrate.ts';
 import { addCapacity } from './commands/capacity.ts';
@@ -20,8 +21,7 @@ import { addExportOptions } from './exports.ts';
 import type { Io } from './io.ts';
 import { collect, wholeNumber } from './option-values.ts';
 import { precisionOption } from './precision-option.ts';
-import { QueueError } from './queue/errors.ts';
-import { addQueueOption, addWorker } from './queue/options.ts';
+import { addQueueOption, addWorker } from './queue-options.ts';
 
 const DESCRIPTION = `A deterministic simulator of distributed Postgres. Describe servers,
 replication, failover, pooling, workload and faults in a YAML file, and pgherd reports latency,

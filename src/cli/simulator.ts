@@ -3,9 +3,9 @@ import type { RunResult } from '../measure/result.ts';
 import { formatProblem, type Problem } from '../scenario/problem.ts';
 import type { Run } from '../scenario/variants.ts';
 import type { SimulationRequest, Simulator } from '../studies/simulator.ts';
+import type { Source } from '../workers/model.ts';
+import type { ExecutionHooks, Fault, TaskOutcome } from '../workers/tasks.ts';
 import type { Io } from './io.ts';
-import type { Source } from './model.ts';
-import type { ExecutionHooks, Fault, TaskOutcome } from './tasks.ts';
 
 /** Identifies a simulation by its run in the user's file and the `--set` options that derive it. */
 export interface Candidate {

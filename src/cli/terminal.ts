@@ -1,4 +1,4 @@
-import { colourStyle, plainStyle, type Style } from '../report/style.ts';
+import { colourStyle, plainStyle, type Style } from '../report/terminal/style.ts';
 import type { Output } from './io.ts';
 
 const WIDTH = 100;

@@ -6,7 +6,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { ROOT } from './assets.ts';
+import { ROOT } from '../platform/assets.ts';
 import { englishOnly } from './english-only.ts';
 import { licenceComment } from './licences.ts';
 
@@ -22,7 +22,7 @@ const { metafile } = await build({
   absWorkingDir: root,
   entryPoints: {
     main: 'dist/cli/main.js',
-    worker: 'dist/cli/worker.js',
+    worker: 'dist/workers/worker.js',
     'pglite-worker': 'dist/sql/planner/pglite-worker.js',
   },
   outdir,

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { model } from './pgherd.ts';
+import { model } from '../workers/simulator-model.ts';
 
 /** Writes `dist/schema.json` for editors; the build runs it after the compiler. */
 const target = fileURLToPath(new URL('../schema.json', import.meta.url));

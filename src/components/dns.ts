@@ -1,7 +1,7 @@
 /** DNS records, which follow the primary, point to one server or rotate over standbys. */
 
 import { type Nanoseconds, SECOND } from '../kernel/time.ts';
-import { readerEndpointFamily } from '../measure/metrics/reader-endpoints.ts';
+import { readerEndpointFamily } from '../measure/metrics/routing/reader-endpoints.ts';
 import type { Address } from '../routing/address.ts';
 import { DnsName } from '../routing/dns.ts';
 import { ReaderEndpoint } from '../routing/reader-endpoint.ts';

@@ -1,7 +1,10 @@
 /** Multi-primary replication: a full mesh of logical subscriptions with conflict resolution. */
 import { type Nanoseconds, NEVER } from '../kernel/time.ts';
 import { familyOf } from '../measure/catalog.ts';
-import { conflictLosses, multiPrimaryFamily } from '../measure/metrics/multi-primary.ts';
+import {
+  conflictLosses,
+  multiPrimaryFamily,
+} from '../measure/metrics/replication/multi-primary.ts';
 import { beginSubscribed, subscriptionTo } from '../replication/logical/create-subscription.ts';
 import { LogicalReplication } from '../replication/logical/logical-replication.ts';
 import { requiresLogical } from '../replication/logical/logical-slots.ts';

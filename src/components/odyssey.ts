@@ -1,7 +1,7 @@
 /** Odyssey: a pooler whose worker threads share its pools. */
 import { LINUX_SOCKET } from '../hardware/tcp.ts';
 import { MILLISECOND, NEVER, SECOND } from '../kernel/time.ts';
-import { odysseyFamily } from '../measure/metrics/poolers.ts';
+import { odysseyFamily } from '../measure/metrics/routing/poolers.ts';
 import { odysseyErrors } from '../pooling/errors.ts';
 import type { PoolerSettings } from '../pooling/settings.ts';
 import { readFacts } from '../postgres/guc/settings.ts';

@@ -1,6 +1,6 @@
 /** PgBouncer poolers. */
 import { SECOND } from '../kernel/time.ts';
-import { pgbouncerFamily } from '../measure/metrics/poolers.ts';
+import { pgbouncerFamily } from '../measure/metrics/routing/poolers.ts';
 import type { Cause } from '../run/causes/outages.ts';
 import type { Scenario } from '../scenario/model.ts';
 import { count, named, optional, section, settingsShape, text } from '../scenario/schema/values.ts';

@@ -4,7 +4,7 @@ import type { FaultTarget } from '../faults/fault.ts';
 import type { Program } from '../faults/world.ts';
 import type { Host } from '../hardware/host.ts';
 import { type Nanoseconds, NEVER } from '../kernel/time.ts';
-import type { ObservedPooler } from '../measure/metrics/poolers.ts';
+import type { ObservedPooler } from '../measure/metrics/routing/poolers.ts';
 import { Pooler } from '../pooling/pooler.ts';
 import type { PoolerSettings } from '../pooling/settings.ts';
 import { PoolerStatistics } from '../pooling/statistics.ts';

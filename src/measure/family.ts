@@ -1,9 +1,9 @@
 import { type Nanoseconds, SECOND } from '../kernel/time.ts';
-import type { GaugeSummary } from './gauge.ts';
-import type { Histogram } from './histogram.ts';
+import type { Histogram } from './latency/histogram.ts';
 import type { Observed, ObservedComponent } from './observed.ts';
 import type { BillItem } from './result.ts';
-import type { SeriesPoints } from './series.ts';
+import type { GaugeSummary } from './series/gauge.ts';
+import type { SeriesPoints } from './series/series.ts';
 import type { SharedMeters } from './shared-meters.ts';
 
 export type MetricKind = 'number' | 'distribution' | 'gauge';

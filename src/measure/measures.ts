@@ -3,15 +3,14 @@ import { type AlertRule, Alerts } from './alerts.ts';
 import { FAMILIES, familyOfGauge } from './catalog.ts';
 import { consistencyChecks } from './consistency/catalog.ts';
 import type { ConsistencyCheck } from './consistency/check.ts';
-import type { Failover } from './failovers.ts';
 import { allOf, type Meter, MetricSheet } from './family.ts';
 import type { OperationHistory } from './history/history.ts';
 import { InvariantWatches, type Promised } from './invariants/watches.ts';
-import type { LedgerReport } from './ledger.ts';
-import { Marks } from './marks.ts';
+import { Statements } from './latency/statements.ts';
+import type { LedgerReport } from './loss/ledger.ts';
 import type { Observed } from './observed.ts';
-import { Outages } from './outages.ts';
-import { OverTime } from './over-time.ts';
+import type { Failover } from './outages/failovers.ts';
+import { Outages } from './outages/outages.ts';
 import type {
   BillItem,
   InvariantResult,
@@ -21,9 +20,10 @@ import type {
   RunMark,
   StatementResult,
 } from './result.ts';
-import type { SeriesPoints } from './series.ts';
+import { Marks } from './series/marks.ts';
+import { OverTime } from './series/over-time.ts';
+import type { SeriesPoints } from './series/series.ts';
 import { SharedMeters } from './shared-meters.ts';
-import { Statements } from './statements.ts';
 
 /** The measurements of one run. */
 export interface Measured {

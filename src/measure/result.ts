@@ -2,11 +2,11 @@ import type { Rule } from '../ha/patroni/rules.ts';
 import type { CostCategory } from './charges.ts';
 import type { ErrorRange } from './error-ranges.ts';
 import type { Estimation } from './estimation.ts';
-import type { Phase } from './failovers.ts';
 import type { OperationHistory } from './history/history.ts';
-import type { Precision } from './precision.ts';
-import type { SeriesPoints } from './series.ts';
-import type { Estimate } from './statistics.ts';
+import type { Phase } from './outages/failovers.ts';
+import type { SeriesPoints } from './series/series.ts';
+import type { Estimate } from './statistics/estimates.ts';
+import type { Precision } from './statistics/precision.ts';
 
 /**
  * The result of a run. Everything except `history` is plain data and can be passed between threads.

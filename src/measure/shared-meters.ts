@@ -1,10 +1,10 @@
 import type { Topic } from '../kernel/trace.ts';
-import { Failovers } from './failovers.ts';
 import { OperationHistory } from './history/history.ts';
-import { InFlight } from './in-flight.ts';
 import { Journal } from './journal.ts';
-import { Ledger } from './ledger.ts';
+import { InFlight } from './latency/in-flight.ts';
+import { Ledger } from './loss/ledger.ts';
 import type { Observed } from './observed.ts';
+import { Failovers } from './outages/failovers.ts';
 
 /**
  * Meters shared by metric families, consistency checks and invariants. Each is created on first

@@ -3,7 +3,7 @@
 import type { BillItem, RunResult } from '../measure/result.ts';
 import { listed } from '../scenario/problem.ts';
 import type { Report } from './report.ts';
-import { type Style, wrap } from './style.ts';
+import { type Style, wrap } from './terminal/style.ts';
 import { formatCount } from './units.ts';
 import { firstOfEach } from './verdicts.ts';
 

@@ -1,7 +1,7 @@
 /** The claims of scenarios with their verdicts, as `pgherd claims` lists them. */
 import type { ComparisonResult, RunResult } from '../measure/result.ts';
 import type { Claim } from '../scenario/model.ts';
-import { type Style, wrap } from './style.ts';
+import { type Style, wrap } from './terminal/style.ts';
 import { sides } from './verdicts.ts';
 
 export const CLAIM_VERDICTS = [

@@ -1,7 +1,7 @@
 /** States the origin of the costs behind CPU-bound figures, and the error measured for them. */
 import { type ErrorRange, MANY_VCPUS } from '../measure/error-ranges.ts';
 import type { Confidence, RunResult } from '../measure/result.ts';
-import { type Style, wrap } from './style.ts';
+import { type Style, wrap } from './terminal/style.ts';
 
 const MOST_NAMES = 4;
 

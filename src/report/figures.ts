@@ -2,7 +2,7 @@ import { checksOf } from '../measure/checks.ts';
 import type { RunResult } from '../measure/result.ts';
 import { conditionName } from '../postgres/protocol/sqlstates.ts';
 import { metricsOf, parseComparison } from '../scenario/checks/expression.ts';
-import { shorten } from './style.ts';
+import { shorten } from './terminal/style.ts';
 import { type Unit, unitOf } from './units.ts';
 
 const MOST_ASKED = 12;

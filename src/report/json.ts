@@ -1,6 +1,6 @@
-import { busiestResource } from '../measure/busiest.ts';
 import { isChecked } from '../measure/checks.ts';
 import type { RunResult, VariantSummary } from '../measure/result.ts';
+import { busiestResource } from '../measure/utilization/busiest.ts';
 import type { Report } from './report.ts';
 
 /**

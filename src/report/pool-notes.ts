@@ -1,9 +1,10 @@
 /** Says when a connection pooler limits a run, and whether a larger pool would help. */
-import { busiestDevice, SATURATED } from '../measure/busiest.ts';
-import { busyShares } from '../measure/busy-time.ts';
-import { type PoolLoad, poolLoads } from '../measure/pool-load.ts';
+
 import type { RunResult } from '../measure/result.ts';
-import { type Style, wrap } from './style.ts';
+import { busiestDevice, SATURATED } from '../measure/utilization/busiest.ts';
+import { busyShares } from '../measure/utilization/busy-time.ts';
+import { type PoolLoad, poolLoads } from '../measure/utilization/pool-load.ts';
+import { type Style, wrap } from './terminal/style.ts';
 import { formatValue } from './units.ts';
 
 type Metrics = RunResult['metrics'];

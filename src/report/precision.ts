@@ -1,7 +1,8 @@
 /** Shows the outcome of `--precision`: intervals, warm-up and stop time. */
-import type { MetricInterval, Precision } from '../measure/precision.ts';
+
 import type { RunResult } from '../measure/result.ts';
-import { type Style, table, wrap } from './style.ts';
+import type { MetricInterval, Precision } from '../measure/statistics/precision.ts';
+import { type Style, table, wrap } from './terminal/style.ts';
 import { formatNumber, formatSeconds, formatValue, unitOf } from './units.ts';
 
 /** With more runs, the terminal shows those that missed the target first. */

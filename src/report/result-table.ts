@@ -1,10 +1,10 @@
 /** The content of the results table, which the text and HTML reports lay out. */
 
-import { busiestResource } from '../measure/busiest.ts';
-import { poolLoads } from '../measure/pool-load.ts';
 import type { RunResult, VariantSummary } from '../measure/result.ts';
-import type { Estimate } from '../measure/statistics.ts';
-import { summarize } from '../measure/summary.ts';
+import type { Estimate } from '../measure/statistics/estimates.ts';
+import { summarize } from '../measure/statistics/summary.ts';
+import { busiestResource } from '../measure/utilization/busiest.ts';
+import { poolLoads } from '../measure/utilization/pool-load.ts';
 import { withoutOrdinaryGaps } from './downtime.ts';
 import { withOrigin } from './estimation.ts';
 import { DERIVED, type Figure, figuresOf, storageFiguresOf, unitOfFigure } from './figures.ts';

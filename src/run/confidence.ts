@@ -1,5 +1,5 @@
 /** Says where the CPU costs of a CPU-bound result come from, and how accurate such results were. */
-import { cpuBoundServers } from '../measure/cpu-bound.ts';
+
 import {
   CLOUD_ERROR,
   type ErrorRange,
@@ -9,6 +9,7 @@ import {
   symmetricRange,
 } from '../measure/error-ranges.ts';
 import type { Confidence, RunResult } from '../measure/result.ts';
+import { cpuBoundServers } from '../measure/utilization/cpu-bound.ts';
 import type { Machine, Scenario } from '../scenario/model.ts';
 
 /** Returns one entry for each CPU-bound server. */

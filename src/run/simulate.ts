@@ -6,7 +6,7 @@ import { type Nanoseconds, type Note, SECOND, toSeconds } from '../kernel/index.
 import type { AlertRule } from '../measure/alerts.ts';
 import { OperationHistory } from '../measure/history/history.ts';
 import { Measures } from '../measure/measures.ts';
-import type { Precision } from '../measure/precision.ts';
+import { stillDownWarnings } from '../measure/outages/still-down.ts';
 import type {
   ClaimResult,
   ComparisonResult,
@@ -16,7 +16,7 @@ import type {
   RunResult,
   Verdict,
 } from '../measure/result.ts';
-import { stillDownWarnings } from '../measure/still-down.ts';
+import type { Precision } from '../measure/statistics/precision.ts';
 import { type Comparison, evaluate, metricsOf } from '../scenario/checks/expression.ts';
 import { billWarnings } from '../scenario/lint/load.ts';
 import type { Alert, Scenario } from '../scenario/model.ts';

@@ -1,5 +1,5 @@
 import type { Nanoseconds } from '../kernel/index.ts';
-import { Statements } from '../measure/statements.ts';
+import { Statements } from '../measure/latency/statements.ts';
 import type { Run } from '../scenario/variants.ts';
 import { unbuilt } from './build/unbuilt.ts';
 import { buildWorld, type World } from './build/world.ts';

@@ -1,8 +1,8 @@
 /** Lists how busy each resource was during a run, and names the bottleneck. */
 import { toSeconds } from '../kernel/time.ts';
-import { SATURATED } from '../measure/busiest.ts';
-import { poolLoads } from '../measure/pool-load.ts';
 import type { RunResult } from '../measure/result.ts';
+import { SATURATED } from '../measure/utilization/busiest.ts';
+import { poolLoads } from '../measure/utilization/pool-load.ts';
 import type { Scenario } from '../scenario/model.ts';
 import type { Run } from '../scenario/variants.ts';
 

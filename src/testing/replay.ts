@@ -1,6 +1,6 @@
 /** The output of a hunt: a scenario that reproduces the violation, and an explanation. */
 import { Document, isMap, isSeq, visit, type YAMLMap, type YAMLSeq } from 'yaml';
-import { instant } from '../measure/causes.ts';
+import { instant } from '../measure/loss/causes.ts';
 import type { RunEvent } from '../measure/result.ts';
 import { durationText } from './choices.ts';
 import { CONSISTENCY, type Found } from './trial.ts';

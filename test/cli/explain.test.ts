@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { model } from '../../src/cli/pgherd.ts';
 import { runProgram } from '../../src/cli/program.ts';
+import { model } from '../../src/workers/simulator-model.ts';
 import { inlineExecutor } from './inline-executor.ts';
 import { stubIo } from './stub.ts';
 

@@ -1,5 +1,5 @@
-import type { Model } from '../../src/cli/model.ts';
-import { type Executor, endsAll, perform, type TaskOutcome } from '../../src/cli/tasks.ts';
+import type { Model } from '../../src/workers/model.ts';
+import { type Executor, endsAll, perform, type TaskOutcome } from '../../src/workers/tasks.ts';
 
 /** Returns an executor that runs tasks sequentially without threads. */
 export function inlineExecutor(model: Model): Executor {

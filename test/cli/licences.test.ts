@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { asset, ROOT } from '../../src/cli/assets.ts';
+import { asset, ROOT } from '../../src/platform/assets.ts';
 
 it.each([
   ['report.js', ['uplot', 'd3-scale']],

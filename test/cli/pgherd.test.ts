@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { model } from '../../src/cli/pgherd.ts';
 import { formatProblem } from '../../src/run/index.ts';
+import { model } from '../../src/workers/simulator-model.ts';
 
 const folder = fileURLToPath(new URL('../../scenarios/', import.meta.url));
 const bundled = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((path) =>

@@ -2,8 +2,8 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { model } from '../../src/cli/pgherd.ts';
 import { formatProblem } from '../../src/scenario/problem.ts';
+import { model } from '../../src/workers/simulator-model.ts';
 
 const TEXT = `
 hardware: {m: {cores: 2, profile: mine.json}}

@@ -145,7 +145,7 @@ describe('Ctrl-C', () => {
   ])('ends an endless computation when it arrives %s', (_, before, during) => {
     const program = `
       import { setTimeout } from 'node:timers/promises';
-      import { interruptedBySignal, interruptibly } from '${new URL('cli/interrupt.js', DIST)}';
+      import { interruptedBySignal, interruptibly } from '${new URL('platform/interrupt.js', DIST)}';
       interruptedBySignal();
       ${before};
       await interruptibly(() => { ${during}; for (;;); });`;

@@ -1,4 +1,4 @@
-import { serve } from '../../src/cli/serve.ts';
+import { serve } from '../../src/workers/serve.ts';
 import { stubModel } from './stub.ts';
 
 serve(stubModel);

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import type { Io, Output } from '../../src/cli/io.ts';
-import type { LoadOutcome, Model, PlannedRun } from '../../src/cli/model.ts';
 import type { RunResult, Verdict } from '../../src/measure/result.ts';
+import type { LoadOutcome, Model, PlannedRun } from '../../src/workers/model.ts';
 import { inlineExecutor } from './inline-executor.ts';
 
 /** A stub model whose scenarios specify their own results. */

@@ -3,8 +3,8 @@ import { devNull, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { filesOf, findScenario, readBeside } from '../../src/cli/files.ts';
-import { rebased } from '../../src/cli/rebase.ts';
-import { readRegularFile } from '../../src/cli/text-file.ts';
+import { rebased } from '../../src/cli/relative-paths.ts';
+import { readRegularFile } from '../../src/platform/text-file.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pgherd-text-'));
 const scenario = join(folder, 'scenario.yaml');

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { runProgram } from '../../src/cli/program.ts';
-import type { Job, TaskOutcome } from '../../src/cli/tasks.ts';
-import { threadExecutor } from '../../src/cli/threads.ts';
+import type { Job, TaskOutcome } from '../../src/workers/tasks.ts';
+import { threadExecutor } from '../../src/workers/threads.ts';
 import { inlineExecutor } from './inline-executor.ts';
 import { stubIo, stubModel } from './stub.ts';
 

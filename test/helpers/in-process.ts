@@ -1,8 +1,8 @@
 /** Runs `pgherd` with the real model, in this process and without threads. */
 import { join } from 'node:path';
-import { model } from '../../src/cli/pgherd.ts';
 import { runProgram } from '../../src/cli/program.ts';
-import { perform, type TaskOutcome } from '../../src/cli/tasks.ts';
+import { model } from '../../src/workers/simulator-model.ts';
+import { perform, type TaskOutcome } from '../../src/workers/tasks.ts';
 import { ROOT } from './source.ts';
 
 export const BUNDLED = join(ROOT, 'scenarios');

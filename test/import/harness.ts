@@ -3,8 +3,6 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll } from 'vitest';
-import type { Model } from '../../src/cli/model.ts';
-import { modelWith } from '../../src/cli/pgherd.ts';
 import { runProgram } from '../../src/cli/program.ts';
 import {
   type CheckResult,
@@ -14,6 +12,8 @@ import {
 } from '../../src/import/import.ts';
 import { formatProblem } from '../../src/scenario/problem.ts';
 import { usualSources } from '../../src/sql/planner/plans.ts';
+import type { Model } from '../../src/workers/model.ts';
+import { modelWith } from '../../src/workers/simulator-model.ts';
 
 export function fixture(name: string): string {
   return readFileSync(new URL(`fixtures/${name}`, import.meta.url), 'utf8');

@@ -1,5 +1,10 @@
 import { expect, test } from 'vitest';
-import { BATCHES, halfWidth, meanOf, warmupBatches } from '../../src/measure/batch-means.ts';
+import {
+  BATCHES,
+  halfWidth,
+  meanOf,
+  warmupBatches,
+} from '../../src/measure/statistics/batch-means.ts';
 
 /** Park and Miller's minimal standard generator. */
 function uniform(seed: number): () => number {

@@ -8,7 +8,7 @@ import {
   metricNames,
 } from '../../src/measure/catalog.ts';
 import { Measures } from '../../src/measure/measures.ts';
-import { applicationPoolFamily } from '../../src/measure/metrics/application-pools.ts';
+import { applicationPoolFamily } from '../../src/measure/metrics/clients/application-pools.ts';
 import { Stage } from './stage.ts';
 
 const SUBJECTS = {

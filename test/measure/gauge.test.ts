@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { NEVER } from '../../src/kernel/time.ts';
-import { AgeGauge, Gauge } from '../../src/measure/gauge.ts';
+import { AgeGauge, Gauge } from '../../src/measure/series/gauge.ts';
 
 const steps = fc.array(
   fc.record({ value: fc.integer({ min: 0, max: 200 }), lasts: fc.integer({ min: 0, max: 50 }) }),

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { Histogram } from '../../src/measure/histogram.ts';
+import { Histogram } from '../../src/measure/latency/histogram.ts';
 
 /** The naive twin: a sorted array and the nearest rank. */
 function quantileOf(values: readonly number[], p: number): number {

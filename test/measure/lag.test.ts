@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { Lag } from '../../src/measure/metrics/lag.ts';
-import { TimedPositions } from '../../src/measure/metrics/timed-positions.ts';
+import { Lag } from '../../src/measure/metrics/replication/lag.ts';
+import { TimedPositions } from '../../src/measure/metrics/replication/timed-positions.ts';
 import { metric, play } from '../published/run.ts';
 
 /** After a pause, either the primary flushes more WAL or the standby advances. */

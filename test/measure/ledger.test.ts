@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { SECOND } from '../../src/kernel/index.ts';
-import { Ledger, type LedgerReport } from '../../src/measure/ledger.ts';
+import { Ledger, type LedgerReport } from '../../src/measure/loss/ledger.ts';
 import { contains } from '../../src/postgres/wal/timeline.ts';
 import { Stage } from './stage.ts';
 

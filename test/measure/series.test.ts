@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { SECOND } from '../../src/kernel/time.ts';
-import { Series } from '../../src/measure/series.ts';
+import { Series } from '../../src/measure/series/series.ts';
 
 describe('Series', () => {
   it('counts events per second', () => {

@@ -1,7 +1,7 @@
 /** Checks the statements, marks and series of a run against metrics that are counted separately. */
 import { describe, expect, it } from 'vitest';
 import type { RunResult } from '../../src/measure/result.ts';
-import type { SeriesPoints } from '../../src/measure/series.ts';
+import type { SeriesPoints } from '../../src/measure/series/series.ts';
 import { resultOf } from '../fuzz/check-case.ts';
 
 const sum = (values: readonly (number | null)[]) =>

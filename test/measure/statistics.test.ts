@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { Random } from '../../src/kernel/random.ts';
-import { incompleteGamma, lnGamma } from '../../src/measure/special-functions.ts';
 import {
   estimate,
   pairedDifference,
@@ -8,7 +7,8 @@ import {
   studentProbability,
   studentQuantile,
   wilsonInterval,
-} from '../../src/measure/statistics.ts';
+} from '../../src/measure/statistics/estimates.ts';
+import { incompleteGamma, lnGamma } from '../../src/measure/statistics/special-functions.ts';
 
 /** Two-sided 95 % and 99 % points of Student's t (NIST/SEMATECH e-Handbook, 1.3.6.7.2). */
 const STUDENT: [degrees: number, at975: number, at995: number][] = [

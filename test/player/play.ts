@@ -1,10 +1,10 @@
 /** Plays bundled scenarios through the worker's engine, without a browser. */
 import { fileURLToPath } from 'node:url';
 import { findScenario } from '../../src/cli/files.ts';
-import type { Source } from '../../src/cli/model.ts';
 import { packSource } from '../../src/cli/play/page.ts';
 import { playRun } from '../../src/player/playback.ts';
 import type { PackedScenario, RunRequest, WorkerReply } from '../../src/player/protocol.ts';
+import type { Source } from '../../src/workers/model.ts';
 
 export function bundled(name: string): Source {
   const found = findScenario(name, fileURLToPath(new URL('../../scenarios', import.meta.url)));

@@ -5,7 +5,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { exp, ln, MINUTE, type Process, Random, SECOND } from '../../src/kernel/index.ts';
-import { Histogram } from '../../src/measure/histogram.ts';
+import { Histogram } from '../../src/measure/latency/histogram.ts';
 import { DEFAULT_COSTS } from '../../src/postgres/costs.ts';
 import { WAL_SEGMENT_BYTES } from '../helpers/wal-segment.ts';
 import { World } from '../helpers/world.ts';

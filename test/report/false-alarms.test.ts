@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { MINUTE, SECOND } from '../../src/kernel/index.ts';
-import { Demand } from '../../src/measure/demand.ts';
+import { Demand } from '../../src/measure/outages/demand.ts';
 import type { RunResult } from '../../src/measure/result.ts';
-import { backlogLines } from '../../src/report/backlog.ts';
 import { resultTables } from '../../src/report/result-table.ts';
-import type { Style } from '../../src/report/style.ts';
+import { backlogLines } from '../../src/report/terminal/backlog.ts';
+import type { Style } from '../../src/report/terminal/style.ts';
 import { simulate } from '../../src/run/simulate.ts';
 import { load } from '../scenario/support.ts';
 

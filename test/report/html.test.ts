@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { pageCommand } from '../../src/cli/page-command.ts';
 import type { RunResult } from '../../src/measure/result.ts';
-import { summarize } from '../../src/measure/summary.ts';
+import { summarize } from '../../src/measure/statistics/summary.ts';
 import { renderJunit } from '../../src/report/exports/junit.ts';
 import { renderHtml } from '../../src/report/html/page.ts';
 import { base, compared, failover, run, sync } from './fixtures.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { summarize } from '../../src/measure/summary.ts';
+import { summarize } from '../../src/measure/statistics/summary.ts';
 import { renderJson } from '../../src/report/json.ts';
 import { base, failover, run, sync } from './fixtures.ts';
 

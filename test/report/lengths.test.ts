@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { renderHtml } from '../../src/report/html/page.ts';
-import { plainStyle } from '../../src/report/style.ts';
-import { renderText } from '../../src/report/text.ts';
+import { plainStyle } from '../../src/report/terminal/style.ts';
+import { renderText } from '../../src/report/terminal/text.ts';
 import { base, failover, run } from './fixtures.ts';
 
 describe('a variant with a third of the duration of its base', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { NodeUsage } from '../../src/postgres/plan/node-usage.ts';
-import { renderPlan } from '../../src/report/plan.ts';
+import { renderPlan } from '../../src/report/terminal/plan.ts';
 import { node, onItems } from '../sql/compile/fixtures.ts';
 
 const NOTHING: NodeUsage = {

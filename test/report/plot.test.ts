@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { marks, peak, scale, sparkline } from '../../src/report/plot.ts';
+import { marks, peak, scale, sparkline } from '../../src/report/terminal/plot.ts';
 
 const points = (v: (number | null)[]) => ({ t: v.map((_, i) => i), v });
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { busiestResource } from '../../src/measure/busiest.ts';
+import { busiestResource } from '../../src/measure/utilization/busiest.ts';
 import { renderHtml } from '../../src/report/html/page.ts';
 import { poolNotes } from '../../src/report/pool-notes.ts';
-import { plainStyle } from '../../src/report/style.ts';
-import { renderText } from '../../src/report/text.ts';
+import { plainStyle } from '../../src/report/terminal/style.ts';
+import { renderText } from '../../src/report/terminal/text.ts';
 import { failover, run } from './fixtures.ts';
 
 const full = {

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { RunResult } from '../../src/measure/result.ts';
-import { summarize } from '../../src/measure/summary.ts';
-import { alternativeLines } from '../../src/report/autopsy.ts';
+import { summarize } from '../../src/measure/statistics/summary.ts';
 import type { Report } from '../../src/report/report.ts';
-import { colourStyle, plainStyle } from '../../src/report/style.ts';
-import { renderText } from '../../src/report/text.ts';
+import { alternativeLines } from '../../src/report/terminal/outages.ts';
+import { colourStyle, plainStyle } from '../../src/report/terminal/style.ts';
+import { renderText } from '../../src/report/terminal/text.ts';
 import { base, compared, failover, run, sync } from './fixtures.ts';
 
 /** The golden texts beside this file are rewritten by `vitest -u` and reviewed as a diff. */

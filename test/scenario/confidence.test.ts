@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { loadScenario, type RunResult, simulate } from '../../src/index.ts';
-import { cpuBoundServers } from '../../src/measure/cpu-bound.ts';
+import { cpuBoundServers } from '../../src/measure/utilization/cpu-bound.ts';
 import { confidenceNotes } from '../../src/report/confidence.ts';
 import { renderHtml } from '../../src/report/html/page.ts';
 import { renderJson } from '../../src/report/json.ts';
-import { plainStyle } from '../../src/report/style.ts';
-import { renderText } from '../../src/report/text.ts';
+import { plainStyle } from '../../src/report/terminal/style.ts';
+import { renderText } from '../../src/report/terminal/text.ts';
 import { confidenceOf } from '../../src/run/confidence.ts';
 import { failover, run } from '../report/fixtures.ts';
 

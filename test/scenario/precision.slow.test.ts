@@ -3,7 +3,7 @@ import { replayCommand } from '../../src/cli/commands/replay.ts';
 import { precisionOption } from '../../src/cli/precision-option.ts';
 import { SECOND } from '../../src/kernel/index.ts';
 import { precisionLines } from '../../src/report/precision.ts';
-import { plainStyle } from '../../src/report/style.ts';
+import { plainStyle } from '../../src/report/terminal/style.ts';
 import { buildWorld } from '../../src/run/build/world.ts';
 import { loadScenario } from '../../src/run/index.ts';
 import { runSeconds, workOf } from '../../src/run/run-time.ts';

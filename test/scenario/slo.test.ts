@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { statusOf } from '../../src/cli/exit.ts';
 import type { RunResult } from '../../src/measure/result.ts';
-import { summarize } from '../../src/measure/summary.ts';
+import { summarize } from '../../src/measure/statistics/summary.ts';
 import { renderHtml } from '../../src/report/html/page.ts';
 import { renderJson } from '../../src/report/json.ts';
 import type { Report } from '../../src/report/report.ts';
-import { plainStyle } from '../../src/report/style.ts';
-import { renderText } from '../../src/report/text.ts';
+import { plainStyle } from '../../src/report/terminal/style.ts';
+import { renderText } from '../../src/report/terminal/text.ts';
 import { simulate } from '../../src/run/simulate.ts';
 import { replayText } from '../../src/testing/replay.ts';
 import type { Found } from '../../src/testing/trial.ts';

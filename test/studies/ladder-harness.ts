@@ -3,13 +3,13 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Io } from '../../src/cli/io.ts';
-import { modelWith } from '../../src/cli/pgherd.ts';
 import { simulatorFor } from '../../src/cli/simulator.ts';
 import { formatProblem } from '../../src/scenario/problem.ts';
 import type { Run } from '../../src/scenario/variants.ts';
 import type { PlanningServer } from '../../src/sql/planner/pglite.ts';
 import { type Ladder, walkLadder } from '../../src/studies/ladder/ladder.ts';
 import type { Simulator } from '../../src/studies/simulator.ts';
+import { modelWith } from '../../src/workers/simulator-model.ts';
 
 export interface Loaded {
   readonly run: Run;

@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { ladderText } from '../../src/report/ladder.ts';
-import { plainStyle } from '../../src/report/style.ts';
+import { ladderText } from '../../src/report/terminal/ladder.ts';
+import { plainStyle } from '../../src/report/terminal/style.ts';
 import type { CatalogTable } from '../../src/sql/compile/tables/catalog.ts';
 import { ladderAtPeak } from '../../src/studies/ladder/at-peak.ts';
 import { type Ladder, STEPS, type TriedRung } from '../../src/studies/ladder/ladder.ts';

@@ -1,7 +1,7 @@
 /** The exhaustive search and a plain run of the written winner are the oracles. */
 import { expect, test } from 'vitest';
-import { renderSizing, winnerText } from '../../src/report/sizing.ts';
-import { plainStyle } from '../../src/report/style.ts';
+import { renderSizing, winnerText } from '../../src/report/terminal/sizing.ts';
+import { plainStyle } from '../../src/report/terminal/style.ts';
 import { loadScenario } from '../../src/run/load.ts';
 import { simulate } from '../../src/run/simulate.ts';
 import { ladderAtPeak } from '../../src/studies/ladder/at-peak.ts';

@@ -7,14 +7,14 @@ import { CalibrationError } from '../../calibrate/session.ts';
 import { isServerUrl } from '../../import/live/connection.ts';
 import { ImportError } from '../../import/reader.ts';
 import { printable } from '../../import/secrets.ts';
+import { extendGrace } from '../../platform/interrupt.ts';
+import { isDevice, obstacleTo, writeWhole } from '../../platform/output-files.ts';
 import { formatProblem } from '../../scenario/problem.ts';
+import type { Model } from '../../workers/model.ts';
 import type { CalibrateOptions } from '../commands/calibrate.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import { isFile } from '../files.ts';
-import { extendGrace } from '../interrupt.ts';
 import type { Io } from '../io.ts';
-import type { Model } from '../model.ts';
-import { isDevice, obstacleTo, writeWhole } from '../output-files.ts';
 
 const DEFAULT_SECONDS = 60;
 /** The time for the statement in progress, a new connection and the DROP SCHEMA to time out. */

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import type { ListedClaim } from '../../report/claims.ts';
+import type { Source } from '../../workers/model.ts';
 import { bundledScenarios, findScenario, isFile, isFolder, reasonOf } from '../files.ts';
-import type { Source } from '../model.ts';
 import type { Searchable } from './filter.ts';
 import { hashOf, readRecord } from './record.ts';
 

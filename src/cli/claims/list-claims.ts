@@ -10,14 +10,14 @@ import {
 } from '../../report/claims.ts';
 import type { Claim } from '../../scenario/model.ts';
 import { formatProblem } from '../../scenario/problem.ts';
+import type { FinishedRun, LoadedScenario, Source } from '../../workers/model.ts';
+import type { Fault, TaskOutcome } from '../../workers/tasks.ts';
 import type { ClaimsOptions } from '../commands/claims.ts';
 import { replayCommand } from '../commands/replay.ts';
 import { explainFault, refuse } from '../commands/run.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import type { Io } from '../io.ts';
-import type { FinishedRun, LoadedScenario, Source } from '../model.ts';
 import { Progress } from '../progress.ts';
-import type { Fault, TaskOutcome } from '../tasks.ts';
 import { styleFor } from '../terminal.ts';
 import { filterFor } from './filter.ts';
 import { type Input, inputsFor, type Stated } from './inputs.ts';

@@ -1,7 +1,7 @@
 /** `pgherd capacity FILE`. The search and its reports are loaded only when it runs. */
 import { type Command, Option } from 'commander';
+import { reportAssets } from '../../platform/assets.ts';
 import { formatProblem } from '../../scenario/problem.ts';
-import { reportAssets } from '../assets.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import type { Io } from '../io.ts';
 import { collect, wholeNumber } from '../option-values.ts';

@@ -1,8 +1,8 @@
 /** The lines in which `pgherd check` says how long a scenario's runs will take. */
 import { availableParallelism } from 'node:os';
 import { toSeconds } from '../../kernel/time.ts';
+import { interruptibly } from '../../platform/interrupt.ts';
 import type { Run } from '../../scenario/variants.ts';
-import { interruptibly } from '../interrupt.ts';
 import { slowdown } from '../machine-speed.ts';
 import { roughTime } from '../progress.ts';
 

@@ -1,9 +1,9 @@
-import { shortNames } from '../../report/tables.ts';
+import { shortNames } from '../../report/terminal/tables.ts';
 import { formatProblem, listed, problemText } from '../../scenario/problem.ts';
+import type { LoadedScenario } from '../../workers/model.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import { findScenario } from '../files.ts';
 import type { Io } from '../io.ts';
-import type { LoadedScenario } from '../model.ts';
 import { estimateLines } from './check-estimate.ts';
 
 const MOST_NAMES = 8;

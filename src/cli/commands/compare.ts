@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks';
 import type { RunResult } from '../../measure/result.ts';
-import { summarize } from '../../measure/summary.ts';
+import { summarize } from '../../measure/statistics/summary.ts';
 import type { Report } from '../../report/report.ts';
 import { formatSeconds } from '../../report/units.ts';
 import type { Causes } from '../../run/causes/outages.ts';

@@ -1,6 +1,6 @@
 /** Saves what a hunt found, without ever losing it or replacing another file by surprise. */
 import { lstatSync, readFileSync, rmSync } from 'node:fs';
-import { writeWhole } from '../output-files.ts';
+import { writeWhole } from '../../platform/output-files.ts';
 
 /** Leaves room for a number, an extension and the temporary name within 255 bytes. */
 const MOST_NAME_CHARACTERS = 50;

@@ -1,6 +1,6 @@
 import type { Outage, RunResult } from '../../measure/result.ts';
-import { begunPhases, lateLines, lengthOf, outageLines } from '../../report/autopsy.ts';
-import type { Style } from '../../report/style.ts';
+import { begunPhases, lateLines, lengthOf, outageLines } from '../../report/terminal/outages.ts';
+import type { Style } from '../../report/terminal/style.ts';
 import type { Cause, Causes, Settings } from '../../run/causes/outages.ts';
 
 /** A period of write downtime that `pgherd explain` reports. */

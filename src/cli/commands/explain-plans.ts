@@ -1,12 +1,12 @@
 import type { NodeUsage } from '../../postgres/plan/node-usage.ts';
 import type { StatementUsage } from '../../postgres/protocol/statement.ts';
-import { renderPlan } from '../../report/plan.ts';
+import { renderPlan } from '../../report/terminal/plan.ts';
 import { formatProblem } from '../../scenario/problem.ts';
 import { type PlanNode, shapeOf } from '../../sql/compile/plan.ts';
+import type { ExplainedStatement } from '../../workers/model.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import { findScenario } from '../files.ts';
 import type { Io } from '../io.ts';
-import type { ExplainedStatement } from '../model.ts';
 
 /** `pgherd explain FILE --plans`: each statement's plan, as psql would print it. */
 export async function explainPlans(

@@ -1,20 +1,25 @@
 import { availableParallelism } from 'node:os';
 import type { RunResult } from '../../measure/result.ts';
-import { type Alternative, alternativeLines, lengthOf, waitLines } from '../../report/autopsy.ts';
-import { backlogLines, deadlockLines } from '../../report/backlog.ts';
 import { poolLines } from '../../report/pool-notes.ts';
-import { eventLines, lossLines, warningLines } from '../../report/story.ts';
-import { type Style, wrap } from '../../report/style.ts';
+import { backlogLines, deadlockLines } from '../../report/terminal/backlog.ts';
+import { eventLines, lossLines, warningLines } from '../../report/terminal/events.ts';
+import {
+  type Alternative,
+  alternativeLines,
+  lengthOf,
+  waitLines,
+} from '../../report/terminal/outages.ts';
+import { type Style, wrap } from '../../report/terminal/style.ts';
 import { formatValue } from '../../report/units.ts';
 import type { Settings } from '../../run/causes/outages.ts';
 import { overriddenPaths } from '../../scenario/document/overrides.ts';
 import { formatProblem } from '../../scenario/problem.ts';
+import type { LoadedScenario, PlannedRun, Source } from '../../workers/model.ts';
+import type { TaskOutcome } from '../../workers/tasks.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import { findScenario } from '../files.ts';
 import type { Io } from '../io.ts';
-import type { LoadedScenario, PlannedRun, Source } from '../model.ts';
 import { Progress } from '../progress.ts';
-import type { TaskOutcome } from '../tasks.ts';
 import { styleFor } from '../terminal.ts';
 import { type Delay, lateDelays, lateGroups, outageDelays } from './delays.ts';
 import { chooseRun } from './run.ts';

@@ -1,7 +1,7 @@
 import { extname } from 'node:path';
+import { writeWhole } from '../../platform/output-files.ts';
 import type { HistoryFormat } from '../../report/history.ts';
-import type { FinishedRun } from '../model.ts';
-import { writeWhole } from '../output-files.ts';
+import type { FinishedRun } from '../../workers/model.ts';
 
 /** Chooses the format by extension: JSON for `.json`, otherwise Jepsen's EDN. */
 export function formatOf(file: string): HistoryFormat {

@@ -1,15 +1,15 @@
 import { availableParallelism } from 'node:os';
+import { collisionOf, inputsOf, isDevice, obstacleTo } from '../../platform/output-files.ts';
 import { formatSeconds } from '../../report/units.ts';
 import { formatProblem } from '../../scenario/problem.ts';
 import type { Level } from '../../testing/exhaust.ts';
 import { explain } from '../../testing/replay.ts';
 import { CONSISTENCY, type Found } from '../../testing/trial.ts';
+import type { Hunt, LoadedScenario } from '../../workers/model.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import { findScenario } from '../files.ts';
 import type { Io } from '../io.ts';
-import type { Hunt, LoadedScenario } from '../model.ts';
-import { collisionOf, inputsOf, isDevice, obstacleTo } from '../output-files.ts';
-import { type Ground, Searcher, type Stopped } from '../searcher.ts';
+import { type Ground, Searcher, type Stopped } from '../trial-runner.ts';
 import { CounterexampleFile } from './counterexample.ts';
 import { commandLine, pathArgument } from './replay.ts';
 import { chooseRun } from './run.ts';

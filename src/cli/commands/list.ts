@@ -1,5 +1,5 @@
 import { search } from '../../report/reference/listing.ts';
-import { shorten, wrap } from '../../report/style.ts';
+import { shorten, wrap } from '../../report/terminal/style.ts';
 import { FIRST_SCENARIOS, formatRunTime, runTimes, scenarioListing } from '../bundled.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import type { Io } from '../io.ts';

@@ -1,9 +1,9 @@
 import { basename } from 'node:path';
+import { obstacleTo, writeWhole } from '../../platform/output-files.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import { findScenario, isFile } from '../files.ts';
 import type { Io } from '../io.ts';
-import { obstacleTo, writeWhole } from '../output-files.ts';
-import { rebased } from '../rebase.ts';
+import { rebased } from '../relative-paths.ts';
 import { commandLine, pathArgument } from './replay.ts';
 
 export interface NewOptions {

@@ -2,16 +2,20 @@ import { availableParallelism } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import { withoutPasswords } from '../../import/secrets.ts';
 import type { RunResult } from '../../measure/result.ts';
-import { summarize } from '../../measure/summary.ts';
+import { summarize } from '../../measure/statistics/summary.ts';
+import { reportAssets } from '../../platform/assets.ts';
+import { interruptibly } from '../../platform/interrupt.ts';
+import { collisionOf, inputsOf, obstacleTo, writeWhole } from '../../platform/output-files.ts';
 import { withPriceWarning } from '../../report/bill.ts';
 import { renderJson } from '../../report/json.ts';
 import type { Report } from '../../report/report.ts';
-import { renderText } from '../../report/text.ts';
+import { renderText } from '../../report/terminal/text.ts';
 import { firstOfEach } from '../../report/verdicts.ts';
 import type { Causes } from '../../run/causes/outages.ts';
 import { formatProblem, problemText } from '../../scenario/problem.ts';
 import { nearest } from '../../scenario/suggest.ts';
-import { reportAssets } from '../assets.ts';
+import type { LoadedScenario, Source } from '../../workers/model.ts';
+import type { Fault, Task, TaskOutcome } from '../../workers/tasks.ts';
 import { EXIT, type ExitStatus, statusOf } from '../exit.ts';
 import {
   type ExportOptions,
@@ -22,13 +26,9 @@ import {
   writeExports,
 } from '../exports.ts';
 import { findScenario } from '../files.ts';
-import { interruptibly } from '../interrupt.ts';
 import type { Io } from '../io.ts';
-import type { LoadedScenario, Source } from '../model.ts';
-import { collisionOf, inputsOf, obstacleTo, writeWhole } from '../output-files.ts';
 import { pageCommand } from '../page-command.ts';
 import { Progress } from '../progress.ts';
-import type { Fault, Task, TaskOutcome } from '../tasks.ts';
 import { styleFor } from '../terminal.ts';
 import { formatOf, historyFiles, writeHistories } from './histories.ts';
 import { replayCommand } from './replay.ts';

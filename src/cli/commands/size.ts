@@ -1,8 +1,10 @@
 /** `pgherd size`: finds the cheapest configuration that meets `slo`, and writes it out. */
 import type { Command } from 'commander';
+import { reportAssets } from '../../platform/assets.ts';
+import { writeWhole } from '../../platform/output-files.ts';
 import { renderSizingHtml } from '../../report/html/sizing.ts';
-import { ladderText } from '../../report/ladder.ts';
-import { renderSizing, winnerText } from '../../report/sizing.ts';
+import { ladderText } from '../../report/terminal/ladder.ts';
+import { renderSizing, winnerText } from '../../report/terminal/sizing.ts';
 import { peakLoad } from '../../scenario/offered-load.ts';
 import { formatProblem } from '../../scenario/problem.ts';
 import { ladderAtPeak } from '../../studies/ladder/at-peak.ts';
@@ -10,11 +12,9 @@ import type { Ladder } from '../../studies/ladder/ladder.ts';
 import { CannotSize } from '../../studies/size/plan.ts';
 import type { Sizing } from '../../studies/size/result.ts';
 import { findSize } from '../../studies/size/size.ts';
-import { reportAssets } from '../assets.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import { importGuesses } from '../import-guesses.ts';
 import type { Io } from '../io.ts';
-import { writeWhole } from '../output-files.ts';
 import { pageCommand } from '../page-command.ts';
 import {
   addSearchOptions,

@@ -1,8 +1,8 @@
 /** Chooses the file for the winner of `pgherd size`, without replacing another file by surprise. */
 import { readFileSync } from 'node:fs';
-import { WINNER_HEADER } from '../../report/sizing.ts';
+import { collisionOf, inputsOf, isDevice, obstacleTo } from '../../platform/output-files.ts';
+import { WINNER_HEADER } from '../../report/terminal/sizing.ts';
 import { isFile } from '../files.ts';
-import { collisionOf, inputsOf, isDevice, obstacleTo } from '../output-files.ts';
 import type { Search } from '../search.ts';
 import { exists, fileNameOf, holds } from './counterexample.ts';
 

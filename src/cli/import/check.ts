@@ -1,7 +1,7 @@
 /** Checks an imported scenario before it is written: loads it and runs it briefly. */
 import type { CheckResult, ScenarioFiles } from '../../import/import.ts';
 import type { KnownPlans } from '../../sql/planner/plans.ts';
-import type { FinishedRun, Model, Source } from '../model.ts';
+import type { FinishedRun, Model, Source } from '../../workers/model.ts';
 
 const TRIAL_TRANSACTIONS = 1000;
 const MAX_TRIAL_SECONDS = 10;

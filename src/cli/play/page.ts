@@ -1,5 +1,8 @@
 /** Builds the player's page from a scenario file, or from the course's bundled scenarios. */
 import { readFileSync } from 'node:fs';
+import { asset } from '../../platform/assets.ts';
+import { interruptibly } from '../../platform/interrupt.ts';
+import { inputsOf } from '../../platform/output-files.ts';
 import { LESSONS } from '../../player/course.ts';
 import { renderPlayer } from '../../player/html.ts';
 import { packScenario } from '../../player/pack.ts';
@@ -9,13 +12,10 @@ import { knownMetric } from '../../scenario/checks/metric-names.ts';
 import { formatProblem } from '../../scenario/problem.ts';
 import { type Planned, type PlanRequest, requestText } from '../../sql/compile/request.ts';
 import { Plans, usualSources } from '../../sql/planner/plans.ts';
-import { asset } from '../assets.ts';
+import type { Source } from '../../workers/model.ts';
 import { chooseRun } from '../commands/run.ts';
 import { bundledScenarios, filesOf, findScenario } from '../files.ts';
-import { interruptibly } from '../interrupt.ts';
 import type { Io } from '../io.ts';
-import type { Source } from '../model.ts';
-import { inputsOf } from '../output-files.ts';
 
 export interface PageOptions {
   variant?: string[];

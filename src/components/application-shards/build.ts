@@ -1,8 +1,8 @@
 /** Builds the shards, a sharding layer for each client group, and the resharding process. */
 import { LINUX_SOCKET } from '../../hardware/tcp.ts';
 import type { Process } from '../../kernel/index.ts';
-import { reshardingFamily } from '../../measure/metrics/resharding.ts';
-import { shardingFamily } from '../../measure/metrics/sharding.ts';
+import { reshardingFamily } from '../../measure/metrics/sharding/resharding.ts';
+import { shardingFamily } from '../../measure/metrics/sharding/sharding.ts';
 import type { ConnectionOptions } from '../../routing/libpq.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { ShardSet } from '../../sharding/application/shard-set.ts';

@@ -7,7 +7,7 @@ import { Listener } from '../../caching/listener.ts';
 import type { Program } from '../../faults/world.ts';
 import type { Host } from '../../hardware/host.ts';
 import { toSeconds } from '../../kernel/time.ts';
-import { cacheFamily } from '../../measure/metrics/caches.ts';
+import { cacheFamily } from '../../measure/metrics/routing/caches.ts';
 import type { Table } from '../../postgres/heap/relation.ts';
 import { rowId } from '../../postgres/locking/row-locks.ts';
 import type { Scenario } from '../../scenario/model.ts';

@@ -1,7 +1,7 @@
 /** Builds publications, their slots, and subscriptions. */
 import { slotNameOf } from '../../ha/patroni/member-slots.ts';
 import type { Nanoseconds, Process, Simulation } from '../../kernel/index.ts';
-import { subscriptionFamily } from '../../measure/metrics/subscriptions.ts';
+import { subscriptionFamily } from '../../measure/metrics/replication/subscriptions.ts';
 import type { ServerContext } from '../../postgres/context.ts';
 import type { Instance } from '../../replication/instance.ts';
 import { hasNumbersAsKeys } from '../../replication/logical/apply.ts';

@@ -2,7 +2,7 @@
 
 import { NEVER } from '../../kernel/time.ts';
 import { familyOf } from '../../measure/catalog.ts';
-import { subscriptionFamily } from '../../measure/metrics/subscriptions.ts';
+import { subscriptionFamily } from '../../measure/metrics/replication/subscriptions.ts';
 import { LogicalEvents } from '../../replication/logical/events.ts';
 import { syncObstacle } from '../../replication/logical/slot-sync.ts';
 import type { Context } from '../../scenario/resolve/context.ts';

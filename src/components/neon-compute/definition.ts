@@ -1,5 +1,5 @@
 /** Neon's computes: scale to zero, autoscaling, the proxy and branches. */
-import { computeFamily, type ObservedCompute } from '../../measure/metrics/computes.ts';
+import { computeFamily, type ObservedCompute } from '../../measure/metrics/services/computes.ts';
 import { Pooler } from '../../pooling/pooler.ts';
 import { PoolerStatistics } from '../../pooling/statistics.ts';
 import type { Target } from '../../routing/address.ts';

@@ -1,7 +1,7 @@
 /** ProxySQL, as one shared process or as a sidecar beside each client group. */
 import type { Program } from '../../faults/world.ts';
 import { MICROSECOND, MILLISECOND, SECOND } from '../../kernel/time.ts';
-import { proxysqlFamily } from '../../measure/metrics/proxysql.ts';
+import { proxysqlFamily } from '../../measure/metrics/routing/proxysql.ts';
 import type { Address } from '../../routing/address.ts';
 import { type ProxysqlServer, ProxysqlStatistics } from '../../routing/proxysql/context.ts';
 import { Proxysql } from '../../routing/proxysql/proxysql.ts';

@@ -1,6 +1,6 @@
 /** AlloyDB's storage: a regional log, log processing, the ultra-fast cache and columnar engine. */
 import { z } from 'zod';
-import { alloyDbFamily } from '../../measure/metrics/alloydb.ts';
+import { alloyDbFamily } from '../../measure/metrics/services/alloydb.ts';
 import { ColumnarEngine } from '../../postgres/columnar/columnar-engine.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import type { Finding } from '../../scenario/problem.ts';

@@ -1,7 +1,7 @@
 /** Aurora's storage: six copies in three zones of a volume that a cluster's servers share. */
 import { z } from 'zod';
 import { SECOND } from '../../kernel/time.ts';
-import { auroraFamily } from '../../measure/metrics/aurora.ts';
+import { auroraFamily } from '../../measure/metrics/services/aurora.ts';
 import type { Cause } from '../../run/causes/outages.ts';
 import type { Network, Scenario, Server } from '../../scenario/model.ts';
 import type { Finding } from '../../scenario/problem.ts';

@@ -1,5 +1,5 @@
 /** Separated storage as a component: passes each step of the pipeline on to the volumes' kinds. */
-import { storageFamily } from '../../measure/metrics/storage.ts';
+import { storageFamily } from '../../measure/metrics/server/storage.ts';
 import type { Server } from '../../scenario/model.ts';
 import type { Path } from '../../scenario/problem.ts';
 import type { Built, Component, Resolving, Site } from '../component.ts';

@@ -1,7 +1,7 @@
 /** Neon's storage: safekeepers for WAL, pageservers for pages, and stateless computes. */
 import { z } from 'zod';
 import { MICROSECOND, SECOND } from '../../kernel/time.ts';
-import { neonFamily, type ObservedCompute } from '../../measure/metrics/neon.ts';
+import { neonFamily, type ObservedCompute } from '../../measure/metrics/services/neon.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import type { Finding } from '../../scenario/problem.ts';
 import { checkInterval } from '../../scenario/resolve/intervals.ts';

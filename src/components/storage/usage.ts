@@ -1,6 +1,6 @@
 /** Collects the counters from which the common storage metrics are computed. */
 import { findDisk } from '../../hardware/presets/index.ts';
-import type { StorageUse } from '../../measure/metrics/storage.ts';
+import type { StorageUse } from '../../measure/metrics/server/storage.ts';
 import type { Server } from '../../postgres/server.ts';
 import type { Traffic } from '../../storage/wal-store.ts';
 

@@ -1,4 +1,4 @@
-import { instant } from '../causes.ts';
+import { instant } from '../loss/causes.ts';
 
 /** A consistency check that must hold in every run. A failure is an internal error. */
 export interface ConsistencyCheck {

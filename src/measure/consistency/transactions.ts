@@ -1,5 +1,5 @@
-import type { InFlight } from '../in-flight.ts';
-import type { Ledger } from '../ledger.ts';
+import type { InFlight } from '../latency/in-flight.ts';
+import type { Ledger } from '../loss/ledger.ts';
 import type { Observed } from '../observed.ts';
 import { type ConsistencyCheck, isClose } from './check.ts';
 

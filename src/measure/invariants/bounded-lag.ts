@@ -1,8 +1,8 @@
 import { type Nanoseconds, SECOND } from '../../kernel/time.ts';
 import { SERVER_STATES } from '../../postgres/events.ts';
 import type { Lsn } from '../../postgres/lsn.ts';
-import { instant } from '../causes.ts';
-import { TimedPositions } from '../metrics/timed-positions.ts';
+import { instant } from '../loss/causes.ts';
+import { TimedPositions } from '../metrics/replication/timed-positions.ts';
 import type { Observed } from '../observed.ts';
 import { FaultTimes } from './fault-times.ts';
 import type { Breach, InvariantDefinition } from './invariant.ts';

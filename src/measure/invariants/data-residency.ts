@@ -1,4 +1,4 @@
-import { type ObservedShards, reshardingFamily } from '../metrics/resharding.ts';
+import { type ObservedShards, reshardingFamily } from '../metrics/sharding/resharding.ts';
 import type { InvariantDefinition } from './invariant.ts';
 
 export const dataResidency: InvariantDefinition = {

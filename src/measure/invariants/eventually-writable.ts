@@ -1,7 +1,7 @@
 import type { Nanoseconds } from '../../kernel/time.ts';
-import { instant } from '../causes.ts';
-import { Demand, longestSilence } from '../demand.ts';
+import { instant } from '../loss/causes.ts';
 import { groupsOfSessions, type Observed, type ObservedGroup } from '../observed.ts';
+import { Demand, longestSilence } from '../outages/demand.ts';
 import { FaultTimes } from './fault-times.ts';
 import type { InvariantDefinition } from './invariant.ts';
 

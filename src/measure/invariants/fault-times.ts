@@ -1,5 +1,5 @@
 import type { Nanoseconds } from '../../kernel/time.ts';
-import { instant } from '../causes.ts';
+import { instant } from '../loss/causes.ts';
 import type { Observed } from '../observed.ts';
 
 /** Tracks when faults start and end, for invariants that apply only after recovery. */

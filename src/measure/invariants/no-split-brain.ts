@@ -1,7 +1,7 @@
 import { SERVER_STATES } from '../../postgres/events.ts';
-import { instant } from '../causes.ts';
+import { instant } from '../loss/causes.ts';
 import type { Observed } from '../observed.ts';
-import { ReadyPrimaries } from '../ready-primaries.ts';
+import { ReadyPrimaries } from '../outages/ready-primaries.ts';
 import type { Breach, InvariantDefinition } from './invariant.ts';
 
 const PRIMARY = SERVER_STATES.indexOf('primary');

@@ -3,10 +3,10 @@
  * 1994), checked against each session's reads and writes.
  */
 import type { RowId } from '../../postgres/locking/row-locks.ts';
-import { instant } from '../causes.ts';
 import { Dependencies } from '../history/dependencies.ts';
 import type { Operation } from '../history/history.ts';
 import { readsOutOfTime } from '../history/staleness.ts';
+import { instant } from '../loss/causes.ts';
 import { sessionName } from '../observed.ts';
 import type { InvariantDefinition } from './invariant.ts';
 

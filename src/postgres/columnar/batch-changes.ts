@@ -1,5 +1,5 @@
 /** Inserts and deletes compressed batches tuple by tuple, each with its index entry. */
-import type { PartsExecutor } from '../partitioning/parts.ts';
+import type { PartsExecutor } from '../partitioning/append.ts';
 import type { ErrorResponse, Statement, Verb } from '../protocol/statement.ts';
 import type { CompressedChunk } from './chunk.ts';
 

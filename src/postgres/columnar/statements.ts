@@ -9,7 +9,7 @@
  * beyond what the plan's index provides.
  */
 import { type Access, type Account, entriesIn } from '../executor/access.ts';
-import type { PartsExecutor } from '../partitioning/parts.ts';
+import type { PartsExecutor } from '../partitioning/append.ts';
 import { ERRORS, type ErrorResponse, type Statement } from '../protocol/statement.ts';
 import { deleteBatch, insertRows } from './batch-changes.ts';
 import { type CompressedChunk, rowsOfBatch } from './chunk.ts';

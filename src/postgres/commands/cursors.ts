@@ -11,8 +11,8 @@
  * rows that exist at that time, not those of the snapshot.
  */
 import { ACCESS_SHARE } from '../locking/lock-modes.ts';
+import type { PartsExecutor } from '../partitioning/append.ts';
 import { openRelations } from '../partitioning/opening.ts';
-import type { PartsExecutor } from '../partitioning/parts.ts';
 import type { PlanHost } from '../plan/plan-host.ts';
 import { PlanRunner, type Running } from '../plan/plan-runner.ts';
 import { type ErrorResponse, errorOf } from '../protocol/messages.ts';

@@ -23,9 +23,9 @@ import type { RowLockMode } from '../locking/lock-modes.ts';
 import type { LockOwner } from '../locking/lock-table.ts';
 import { rowId } from '../locking/row-locks.ts';
 import type { BackendMemory } from '../memory.ts';
+import { eachPart, routeRow } from '../partitioning/append.ts';
 import { hasMoved, moveRows, notePartitioned } from '../partitioning/movement.ts';
 import { lockError, RelationCache } from '../partitioning/opening.ts';
-import { eachPart, routeRow } from '../partitioning/parts.ts';
 import type { Routing } from '../partitioning/routing.ts';
 import {
   type PlanBackend,

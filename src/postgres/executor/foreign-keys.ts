@@ -16,8 +16,8 @@
 import { vacuumTables } from '../autovacuum/command.ts';
 import { executeTableCommand } from '../commands/table-command.ts';
 import { callAdvisory } from '../locking/advisory-locks.ts';
+import { openAndExecute, type PartsExecutor } from '../partitioning/append.ts';
 import { lockError } from '../partitioning/opening.ts';
-import { openAndExecute, type PartsExecutor } from '../partitioning/parts.ts';
 import {
   ERRORS,
   type ErrorResponse,

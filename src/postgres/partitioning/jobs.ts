@@ -1,8 +1,8 @@
 /** Partition maintenance functions of extensions, as statements call them. */
 import { type CompressionJob, compressChunks } from '../columnar/compression.ts';
 import type { ErrorResponse } from '../protocol/statement.ts';
+import type { PartsExecutor } from './append.ts';
 import { type MaintenanceJob, runMaintenance } from './maintenance.ts';
-import type { PartsExecutor } from './parts.ts';
 
 export type PartitionJob = MaintenanceJob | CompressionJob;
 

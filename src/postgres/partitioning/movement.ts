@@ -21,8 +21,8 @@ import {
   type StatementDetails,
 } from '../protocol/statement.ts';
 import type { Storage } from '../storage/storage.ts';
+import type { PartsExecutor } from './append.ts';
 import { lockError } from './opening.ts';
-import type { PartsExecutor } from './parts.ts';
 import { partitionFor, type RoutedRow } from './routing.ts';
 
 type Moving = Generator<undefined, ErrorResponse | null, undefined>;

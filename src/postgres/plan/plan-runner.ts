@@ -15,7 +15,6 @@ import type { Table } from '../heap/relation.ts';
 import { ACCESS_SHARE, ROW_EXCLUSIVE, ROW_SHARE } from '../locking/lock-modes.ts';
 import { ERRORS, type ErrorResponse, type Relation } from '../protocol/statement.ts';
 import { BufferUsage } from '../waits.ts';
-import { runAggregate, runLimit, runPass, runSort } from './above.ts';
 import { runChange, type Seen } from './changes.ts';
 import { runGather, type SharedScans } from './gather.ts';
 import { runHashJoin, runNestedLoop } from './joins.ts';
@@ -33,6 +32,7 @@ import { type Row, runRecursive, runSetOperation, runWorkTable } from './recursi
 import { runMaterialize, runMemoize } from './rescans.ts';
 import { runBitmapHeap, runIndex, runRows, runSequential } from './scans.ts';
 import { TemporaryFile } from './temporary-file.ts';
+import { runAggregate, runLimit, runPass, runSort } from './upper-nodes.ts';
 
 /** Consumes `rows` rows; returns false to stop the producer. */
 export type Sink = (rows: number) => Running;

@@ -1,9 +1,10 @@
 /** Nodes that avoid rescanning an inner side (nodeMaterial.c, nodeMemoize.c). */
-import { give } from './above.ts';
+
 import type { PlanRunner, Running, Sink } from './plan-runner.ts';
 import type { MaterializeNode, MemoizeNode } from './plan-work.ts';
 import { Store } from './store.ts';
 import type { TemporaryFile } from './temporary-file.ts';
+import { give } from './upper-nodes.ts';
 import { groupBytes, storedBytes } from './work-memory.ts';
 
 interface Materialized {

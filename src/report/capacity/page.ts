@@ -3,10 +3,10 @@ import type { CapacityReport, VariantCapacity } from '../../studies/capacity/res
 import { capacityCharts } from '../charts/sections.ts';
 import { type Document, renderDocument, warningSection } from '../html/document.ts';
 import { html, type Markup } from '../html/markup.ts';
-import { table, tabs, variantsLeftOut } from '../html/parts.ts';
 import { named } from '../html/prose.ts';
 import type { Assets } from '../html/shell.ts';
-import { pointNames } from '../tables.ts';
+import { table, tabs, variantsLeftOut } from '../html/tables-and-tabs.ts';
+import { pointNames } from '../terminal/tables.ts';
 import {
   answerOf,
   criterionOf,

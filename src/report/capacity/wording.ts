@@ -1,5 +1,5 @@
 /** The sentences and table cells that the text and HTML capacity reports share. */
-import { SATURATED } from '../../measure/busiest.ts';
+import { SATURATED } from '../../measure/utilization/busiest.ts';
 import type { CheckAtCapacity, Probe, VariantCapacity } from '../../studies/capacity/result.ts';
 import { confidenceNotes } from '../confidence.ts';
 import { formatNumber, formatSeconds, formatValue } from '../units.ts';

@@ -1,7 +1,7 @@
 /** Latency and throughput against load, from the probes of a capacity search. */
 import type { CapacityReport, Probe, VariantCapacity } from '../../studies/capacity/result.ts';
 import { curveOf } from '../capacity/curve.ts';
-import { pointNames } from '../tables.ts';
+import { pointNames } from '../terminal/tables.ts';
 import type { Unit } from '../units.ts';
 import { limitsOf } from './limits.ts';
 import { type Chart, type Point, type Section, STYLES } from './spec.ts';

@@ -1,7 +1,7 @@
 /** The time charts of a set of runs. */
 import type { RunResult } from '../../measure/result.ts';
-import type { SeriesPoints } from '../../measure/series.ts';
-import { pointNames } from '../tables.ts';
+import type { SeriesPoints } from '../../measure/series/series.ts';
+import { pointNames } from '../terminal/tables.ts';
 import type { Unit } from '../units.ts';
 import { marksOf, type NamedRun } from './marks.ts';
 import { sessionCharts } from './sessions.ts';

@@ -1,5 +1,5 @@
 /** Active sessions stacked by wait event, in one chart per run. */
-import type { SeriesPoints } from '../../measure/series.ts';
+import type { SeriesPoints } from '../../measure/series/series.ts';
 import type { NamedRun } from './marks.ts';
 import type { Chart, Line } from './spec.ts';
 

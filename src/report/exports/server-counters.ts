@@ -1,6 +1,6 @@
 /** The statistics that postgres_exporter reads and that the model's servers do not keep. */
 import type { Nanoseconds } from '../../kernel/time.ts';
-import { TimedPositions } from '../../measure/metrics/timed-positions.ts';
+import { TimedPositions } from '../../measure/metrics/replication/timed-positions.ts';
 import type { Observed } from '../../measure/observed.ts';
 import type { Executor } from '../../postgres/executor/executor.ts';
 import { CONFLICT_REASONS } from '../../postgres/protocol/recovery-conflict.ts';

@@ -1,6 +1,6 @@
 /** Keeps a bounded sample of a run's transactions, with their statements and wait events. */
 import type { Nanoseconds } from '../../kernel/time.ts';
-import { waitEventName } from '../../measure/metrics/waits.ts';
+import { waitEventName } from '../../measure/metrics/server/waits.ts';
 import { groupsOfSessions, type Observed, sessionName } from '../../measure/observed.ts';
 import type { Executor } from '../../postgres/executor/executor.ts';
 import type { Statement } from '../../postgres/protocol/statement.ts';

@@ -3,7 +3,7 @@ import { checksOf, failedChecksOf, isChecked } from '../../measure/checks.ts';
 import type { RunResult } from '../../measure/result.ts';
 import type { Report } from '../report.ts';
 import type { ResultTable } from '../result-table.ts';
-import { shortNames } from '../tables.ts';
+import { shortNames } from '../terminal/tables.ts';
 import { type Standing, sides, standingOf } from '../verdicts.ts';
 import { findings } from './findings.ts';
 import { type Content, html, type Markup } from './markup.ts';

@@ -11,8 +11,8 @@ import {
   usageNote,
 } from '../bill.ts';
 import { html, type Markup } from './markup.ts';
-import { table, tabs, variantsLeftOut, within } from './parts.ts';
 import { detailed, label, type Shown } from './shown.ts';
+import { table, tabs, variantsLeftOut, within } from './tables-and-tabs.ts';
 
 const MOST_ROWS = 64;
 const MOST_BYTES = 100_000;

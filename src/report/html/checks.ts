@@ -1,12 +1,12 @@
 /** Each variant's checks, claims, event log and lost commits. */
 import { checksOf } from '../../measure/checks.ts';
 import type { ComparisonResult, RunResult } from '../../measure/result.ts';
-import { withoutRepetitions } from '../story.ts';
+import { withoutRepetitions } from '../terminal/events.ts';
 import { formatCount } from '../units.ts';
 import { invariantLabel, outcomeOf, sides } from '../verdicts.ts';
 import { type Content, html, type Markup } from './markup.ts';
-import { leftOut, table, variantsLeftOut, within } from './parts.ts';
 import { detailed, type Shown, sign } from './shown.ts';
+import { leftOut, table, variantsLeftOut, within } from './tables-and-tabs.ts';
 
 const MOST_EVENTS = 200;
 const MOST_LOSSES = 50;

@@ -2,8 +2,8 @@
 import type { Standing } from '../verdicts.ts';
 import { DOCUMENT_STYLE } from './document-style.ts';
 import { type Content, html, type Markup } from './markup.ts';
-import { leftOut } from './parts.ts';
 import { type Assets, renderPage } from './shell.ts';
+import { leftOut } from './tables-and-tabs.ts';
 
 export interface Document {
   readonly title: string;

@@ -2,7 +2,7 @@
 import type { RunResult } from '../../measure/result.ts';
 import { estimationNote, estimationTables } from '../estimation.ts';
 import { html, type Markup } from './markup.ts';
-import { table } from './parts.ts';
+import { table } from './tables-and-tabs.ts';
 
 const CHARTS =
   'In the charts, throughput and WAL come from the twin; other lines come from the windows.';

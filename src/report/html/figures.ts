@@ -3,10 +3,10 @@ import { isChecked } from '../../measure/checks.ts';
 import { listed } from '../../scenario/problem.ts';
 import { DERIVED, type Figure, narrowFigures, unitOfFigure } from '../figures.ts';
 import type { ResultTable } from '../result-table.ts';
-import { sweptPaths } from '../tables.ts';
+import { sweptPaths } from '../terminal/tables.ts';
 import { html, Markup } from './markup.ts';
-import { leftOut, scrolling } from './parts.ts';
 import { detailed, dot, type Shown, sign } from './shown.ts';
+import { leftOut, scrolling } from './tables-and-tabs.ts';
 
 /** With more variants than this, the table has one row per variant and fewer figures. */
 const MOST_COLUMNS = 8;

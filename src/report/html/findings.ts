@@ -1,5 +1,5 @@
 /** Picks the figures that matter from the results table, and states them in two sentences. */
-import { pairedDifference } from '../../measure/statistics.ts';
+import { pairedDifference } from '../../measure/statistics/estimates.ts';
 import { DERIVED, unitOfFigure } from '../figures.ts';
 import type { Column, ResultTable } from '../result-table.ts';
 import { formatValue } from '../units.ts';

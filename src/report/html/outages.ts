@@ -1,12 +1,12 @@
 /** Draws each outage as a bar of its phases, in time order. */
 import type { OutagePhase, RunResult } from '../../measure/result.ts';
 import type { Causes } from '../../run/causes/outages.ts';
-import { begunPhases, lengthOf, titleOf } from '../autopsy.ts';
 import type { Report } from '../report.ts';
+import { begunPhases, lengthOf, titleOf } from '../terminal/outages.ts';
 import { formatSeconds } from '../units.ts';
 import { html, type Markup } from './markup.ts';
-import { leftOut } from './parts.ts';
 import { dot, type Shown } from './shown.ts';
+import { leftOut } from './tables-and-tabs.ts';
 
 const MOST_OUTAGES = 24;
 /** The minimum share of the page width at which a phase is labelled. */

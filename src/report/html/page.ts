@@ -1,13 +1,14 @@
 /** Renders the report of `run` or `compare` as a self-contained HTML page. */
-import { backlogLines, deadlockLines } from '../backlog.ts';
+
 import { reportCharts } from '../charts/sections.ts';
 import { confidenceNotes } from '../confidence.ts';
 import { lengthsOf, warmupOf } from '../lengths.ts';
 import { poolNotes } from '../pool-notes.ts';
 import type { Report } from '../report.ts';
 import { resultTables } from '../result-table.ts';
-import { runWarnings } from '../story.ts';
-import { plainStyle } from '../style.ts';
+import { backlogLines, deadlockLines } from '../terminal/backlog.ts';
+import { runWarnings } from '../terminal/events.ts';
+import { plainStyle } from '../terminal/style.ts';
 import { TOPOLOGY_CSS } from '../topology/style.ts';
 import { firstOfEach, standingOf } from '../verdicts.ts';
 import { answer, caveatOf } from './answer.ts';

@@ -1,8 +1,8 @@
 /** The confidence intervals of `--precision`, for the first seed of each variant. */
 import { outcomeText, percent, rowOf } from '../precision.ts';
 import { html, type Markup } from './markup.ts';
-import { table, tabs, variantsLeftOut } from './parts.ts';
 import { detailed, label, type Shown } from './shown.ts';
+import { table, tabs, variantsLeftOut } from './tables-and-tabs.ts';
 
 export function precision(all: readonly Shown[]): Markup | null {
   const shown = all.filter(({ run }) => run.precision);

@@ -1,6 +1,7 @@
 /** The head, Content-Security-Policy and embedded scripts of every self-contained page. */
-import { LOOK } from './look.ts';
+
 import { type Content, html, Markup } from './markup.ts';
+import { LOOK } from './shared-style.ts';
 
 /** A bundled browser script and the style sheets that it imports. */
 export interface Assets {

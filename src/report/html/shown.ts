@@ -1,8 +1,8 @@
 import type { RunResult } from '../../measure/result.ts';
-import { pointNames } from '../tables.ts';
+import { pointNames } from '../terminal/tables.ts';
 import { SIGNS, type Standing, standingOf } from '../verdicts.ts';
-import { SERIES } from './look.ts';
 import { html, type Markup } from './markup.ts';
+import { SERIES } from './shared-style.ts';
 
 /** A variant with its display name and line colour. */
 export interface Shown {

@@ -2,7 +2,6 @@
 import type { Ladder } from '../../studies/ladder/ladder.ts';
 import type { SizedCandidate, Sizing, Winner } from '../../studies/size/result.ts';
 import { sizingCharts } from '../charts/sections.ts';
-import { ladderText } from '../ladder.ts';
 import {
   billRows,
   checkLines,
@@ -14,11 +13,12 @@ import {
   headroomLines,
   reasonText,
 } from '../sizing-figures.ts';
-import { plainStyle } from '../style.ts';
+import { ladderText } from '../terminal/ladder.ts';
+import { plainStyle } from '../terminal/style.ts';
 import { type Document, renderDocument, warningSection } from './document.ts';
 import { html, type Markup } from './markup.ts';
-import { scrolling, table } from './parts.ts';
 import type { Assets } from './shell.ts';
+import { scrolling, table } from './tables-and-tabs.ts';
 
 export function renderSizingHtml(
   sizing: Sizing,

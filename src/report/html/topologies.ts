@@ -3,8 +3,8 @@ import type { Report } from '../report.ts';
 import { topologySvg } from '../topology/svg.ts';
 import { topologyOf } from '../topology/topology.ts';
 import { html, type Markup } from './markup.ts';
-import { leftOut, scrolling, tabs, within } from './parts.ts';
 import type { Shown } from './shown.ts';
+import { leftOut, scrolling, tabs, within } from './tables-and-tabs.ts';
 
 const MOST_DRAWINGS = 8;
 /** Variants after these are not compared, because each needs a layout. */

@@ -2,12 +2,13 @@
  * Draws client backend time by wait event, with one bar per variant and one colour per event. Time
  * spent waiting for the client is excluded.
  */
-import { busyShares } from '../../measure/busy-time.ts';
+
 import type { RunResult } from '../../measure/result.ts';
+import { busyShares } from '../../measure/utilization/busy-time.ts';
 import { formatValue } from '../units.ts';
 import { html, type Markup } from './markup.ts';
-import { variantsLeftOut } from './parts.ts';
 import { detailed, dot, type Shown } from './shown.ts';
+import { variantsLeftOut } from './tables-and-tabs.ts';
 
 /** Light colours, on which dark labels are legible in both colour schemes. */
 const COLOURS = [

@@ -1,5 +1,5 @@
 /** Renders a listing for the terminal. */
-import { type Style, table, wrap } from '../style.ts';
+import { type Style, table, wrap } from '../terminal/style.ts';
 import type { Entry, Group, Listing } from './listing.ts';
 import { KEY_COLUMNS } from './scenario-keys.ts';
 

@@ -1,5 +1,5 @@
 import { MILLISECOND, type Nanoseconds } from '../../kernel/index.ts';
-import { Statements, type StatementTotals } from '../../measure/statements.ts';
+import { Statements, type StatementTotals } from '../../measure/latency/statements.ts';
 import { ofServers } from './view.ts';
 
 const milliseconds = (time: Nanoseconds) => (time / MILLISECOND).toFixed(3);

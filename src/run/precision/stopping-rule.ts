@@ -1,9 +1,14 @@
 /** Ends a steady-state run once its confidence intervals are narrow enough (docs/precision.md). */
 import { MILLISECOND, type Nanoseconds, SECOND, toSeconds } from '../../kernel/index.ts';
-import { autocorrelation, BATCHES, halfWidth, warmupBatches } from '../../measure/batch-means.ts';
-import { observeErrors } from '../../measure/metrics/errors.ts';
-import type { MetricInterval, Precision } from '../../measure/precision.ts';
-import { quantileOf, Slices } from '../../measure/slices.ts';
+import { observeErrors } from '../../measure/metrics/clients/errors.ts';
+import { quantileOf, Slices } from '../../measure/series/slices.ts';
+import {
+  autocorrelation,
+  BATCHES,
+  halfWidth,
+  warmupBatches,
+} from '../../measure/statistics/batch-means.ts';
+import type { MetricInterval, Precision } from '../../measure/statistics/precision.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { listed } from '../../scenario/problem.ts';
 import type { World } from '../build/world.ts';

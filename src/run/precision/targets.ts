@@ -1,7 +1,7 @@
 /** Decides from a scenario which metrics get intervals, and whether its run may end early. */
 import { type Nanoseconds, SECOND } from '../../kernel/index.ts';
 import { definitionOf } from '../../measure/catalog.ts';
-import { quantileOf } from '../../measure/slices.ts';
+import { quantileOf } from '../../measure/series/slices.ts';
 import { type Comparison, evaluate, metricsOf } from '../../scenario/checks/expression.ts';
 import { toDistribution } from '../../scenario/duration-spec.ts';
 import type { Scenario } from '../../scenario/model.ts';

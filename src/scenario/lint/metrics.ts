@@ -3,9 +3,9 @@
 import { COMPONENTS } from '../../components/catalog.ts';
 import { managerOf, serverPrice } from '../../components/managers/catalog.ts';
 import { familyOf, knownMetric, subjectOf } from '../../measure/catalog.ts';
-import { ALL_STATES } from '../../measure/metrics/errors.ts';
-import { readFamily } from '../../measure/metrics/reads.ts';
-import { waitEventName, waitFamily } from '../../measure/metrics/waits.ts';
+import { ALL_STATES } from '../../measure/metrics/clients/errors.ts';
+import { readFamily } from '../../measure/metrics/clients/reads.ts';
+import { waitEventName, waitFamily } from '../../measure/metrics/server/waits.ts';
 import { WAIT_EVENTS } from '../../postgres/waits.ts';
 import { type Comparison, metricsOf } from '../checks/expression.ts';
 import type { Scenario } from '../model.ts';

@@ -12,8 +12,8 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ROOT } from '../../cli/assets.ts';
-import { writeWhole } from '../../cli/output-files.ts';
+import { ROOT } from '../../platform/assets.ts';
+import { writeWhole } from '../../platform/output-files.ts';
 import {
   answerSchema,
   PLAN_FORMAT,

@@ -7,7 +7,7 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
 import type { PGlite } from '@electric-sql/pglite';
-import { ASSETS } from '../../cli/assets.ts';
+import { ASSETS } from '../../platform/assets.ts';
 
 /** The name has PGlite's version, because a user's installation may have a newer one. */
 function archive(): URL {

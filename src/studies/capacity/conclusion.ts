@@ -1,6 +1,6 @@
 /** Turns the probes of one variant into its result. */
 import { toSeconds } from '../../kernel/time.ts';
-import { SATURATED } from '../../measure/busiest.ts';
+import { SATURATED } from '../../measure/utilization/busiest.ts';
 import { BEFORE_CHECKPOINT } from '../../run/transients.ts';
 import { loadVaries, peakLoad } from '../../scenario/offered-load.ts';
 import { problemText } from '../../scenario/problem.ts';

@@ -2,7 +2,7 @@
 import { SECOND } from '../../kernel/time.ts';
 import type { Origin } from '../../measure/estimation.ts';
 import type { BillItem } from '../../measure/result.ts';
-import type { SeriesPoints } from '../../measure/series.ts';
+import type { SeriesPoints } from '../../measure/series/series.ts';
 import { PAGE_BYTES } from '../../postgres/buffers/page.ts';
 import { costMetrics } from './bill.ts';
 import { type Method, methodOf } from './origins.ts';

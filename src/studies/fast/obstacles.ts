@@ -1,8 +1,8 @@
 /** The reasons why a scenario cannot be estimated from a scaled-down twin. */
 import { toSeconds } from '../../kernel/time.ts';
-import { busiestDevice, busiestResource } from '../../measure/busiest.ts';
-import { busyShares } from '../../measure/busy-time.ts';
-import { poolLoads } from '../../measure/pool-load.ts';
+import { busiestDevice, busiestResource } from '../../measure/utilization/busiest.ts';
+import { busyShares } from '../../measure/utilization/busy-time.ts';
+import { poolLoads } from '../../measure/utilization/pool-load.ts';
 import { toDistribution } from '../../scenario/duration-spec.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import type { Finding, Path } from '../../scenario/problem.ts';

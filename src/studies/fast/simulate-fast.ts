@@ -3,9 +3,9 @@
  * windows, for what depends on queueing.
  */
 import { type Nanoseconds, toSeconds } from '../../kernel/time.ts';
-import { busiestResource } from '../../measure/busiest.ts';
 import type { EstimationWindow } from '../../measure/estimation.ts';
 import type { ComparisonResult, InvariantResult, RunResult } from '../../measure/result.ts';
+import { busiestResource } from '../../measure/utilization/busiest.ts';
 import { unbuilt } from '../../run/build/unbuilt.ts';
 import { claimsOf, judge, type Refused, simulate, verdictOf } from '../../run/simulate.ts';
 import { type Comparison, metricsOf } from '../../scenario/checks/expression.ts';

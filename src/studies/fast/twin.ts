@@ -1,6 +1,6 @@
 /** Builds and runs the scaled-down twin. */
 import { type Nanoseconds, NEVER, toSeconds } from '../../kernel/time.ts';
-import { ALL_STATES, observeErrors } from '../../measure/metrics/errors.ts';
+import { ALL_STATES, observeErrors } from '../../measure/metrics/clients/errors.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { SKIP_PAGES_THRESHOLD } from '../../postgres/heap/vacuum-skip.ts';
 import type { World } from '../../run/build/world.ts';

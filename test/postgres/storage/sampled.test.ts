@@ -4,8 +4,8 @@ import { BackgroundWriterTurns } from '../../../src/postgres/buffers/bgwriter-tu
 import { BufferPool } from '../../../src/postgres/buffers/buffer-pool.ts';
 import { pageOf } from '../../../src/postgres/buffers/page.ts';
 import { NOT_SAMPLED, PageSample } from '../../../src/postgres/buffers/sampling.ts';
-import { sampleLines } from '../../../src/report/story.ts';
-import { plainStyle } from '../../../src/report/style.ts';
+import { sampleLines } from '../../../src/report/terminal/events.ts';
+import { plainStyle } from '../../../src/report/terminal/style.ts';
 import { buildWorld } from '../../../src/run/build/world.ts';
 import { loadScenario } from '../../../src/run/index.ts';
 import { simulate } from '../../../src/run/simulate.ts';

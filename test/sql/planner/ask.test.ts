@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { Table } from '../../../src/postgres/heap/relation.ts';
-import { renderPlan } from '../../../src/report/plan.ts';
+import { renderPlan } from '../../../src/report/terminal/plan.ts';
 import { explainSchema, nodesOf, type PlanNode } from '../../../src/sql/compile/plan.ts';
 import {
   errorText,

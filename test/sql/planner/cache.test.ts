@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { modelWith } from '../../../src/cli/pgherd.ts';
 import { formatProblem, loadScenario } from '../../../src/run/index.ts';
 import type { PlanRequest } from '../../../src/sql/compile/request.ts';
 import { ask } from '../../../src/sql/planner/ask.ts';
@@ -16,6 +15,7 @@ import {
   SHIPPED,
 } from '../../../src/sql/planner/cache.ts';
 import type { PlanSources } from '../../../src/sql/planner/plans.ts';
+import { modelWith } from '../../../src/workers/simulator-model.ts';
 import { planningServer } from '../../helpers/planning-server.ts';
 import { PGHERD } from '../../helpers/program.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../../src/kernel/index.ts';
 import type { Statement } from '../../../src/postgres/protocol/statement.ts';
-import { renderPlan } from '../../../src/report/plan.ts';
+import { renderPlan } from '../../../src/report/terminal/plan.ts';
 import { nodesOf } from '../../../src/sql/compile/plan.ts';
 import { PLAN_FORMAT, type PlanAnswer } from '../../../src/sql/compile/request.ts';
 import { compileScripts } from '../../../src/sql/compile/scripts.ts';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Targets } from '../../../faults/fault.ts';
-import { waitEventName } from '../../../measure/metrics/waits.ts';
+import { waitEventName } from '../../../measure/metrics/server/waits.ts';
 import { WAIT_EVENTS } from '../../../postgres/waits.ts';
 import { unknownName } from '../../../scenario/resolve/context.ts';
 import { DEFAULT_VERSION } from '../../../scenario/resolve/settings.ts';

@@ -1,0 +1,65 @@
+/** `--queue` and `pgherd worker`. The queue and pg-boss are loaded only when they are used. */
+import type { Command } from 'commander';
+import type { Submitter } from '../workers/queue/submitter.ts';
+import type { Executor } from '../workers/tasks.ts';
+import { EXIT, type ExitStatus } from './exit.ts';
+import type { Io } from './io.ts';
+import { wholeNumber } from './option-values.ts';
+
+export interface WorkerOptions {
+  queue: string;
+  jobs?: number;
+  quiet?: boolean;
+}
+
+const QUEUED_COMMANDS = ['run', 'compare', 'hunt', 'capacity', 'size'];
+const MOST_JOBS = 1024;
+
+const EXAMPLES = `
+Every machine needs the same build of pgherd. The password may come from the URL, PGPASSWORD or
+~/.pgpass. Ctrl-C or SIGTERM returns the running simulations to the queue.
+
+Examples:
+  $ pgherd worker --queue postgres://pgherd@db.internal/jobs
+  $ pgherd run my.yaml --seeds 200 --queue postgres://pgherd@db.internal/jobs`;
+
+/**
+ * Adds `--queue` to the commands that simulate in bulk. When one of them starts with the option,
+ * the queue replaces the local threads in `io`.
+ */
+export function addQueueOption(program: Command, io: Io & { execute: Executor }): void {
+  for (const command of program.commands) {
+    if (!QUEUED_COMMANDS.includes(command.name())) continue;
+    let submitter: Submitter | null = null;
+    command
+      .option('--queue <url>', 'simulate on the workers of this postgres:// queue; ignores --jobs')
+      .hook('preAction', async () => {
+        const { queue, quiet } = command.opts<{ queue?: string; quiet?: boolean }>();
+        if (queue === undefined) return;
+        const { Submitter } = await import('../workers/queue/submitter.ts');
+        submitter = new Submitter(queue, io, quiet === true);
+        io.execute = submitter.execute;
+      })
+      .hook('postAction', () => submitter?.close());
+  }
+}
+
+export function addWorker(program: Command, io: Io, finish: (status: ExitStatus) => void): void {
+  program
+    .command('worker')
+    .summary('run simulations that other machines submit with --queue')
+    .description('Takes simulations from a queue in a PostgreSQL database until it is stopped.')
+    .requiredOption('--queue <url>', 'the database, as postgres://USER@HOST:PORT/DATABASE')
+    .option(
+      '--jobs <n>',
+      'simulations to run in parallel (default: one per core)',
+      wholeNumber(1, MOST_JOBS),
+    )
+    .option('--quiet', 'print only problems')
+    .addHelpText('after', EXAMPLES)
+    .action(async (options: WorkerOptions) => {
+      const { runWorker } = await import('../workers/queue/worker.ts');
+      await runWorker(options, io);
+      finish(EXIT.held);
+    });
+}

@@ -1,0 +1,85 @@
+import type { Search, Trial, Tried } from '../testing/trial.ts';
+import type { Fault, Job } from '../workers/tasks.ts';
+import type { Io } from './io.ts';
+import { StatusLine, timeLeft } from './progress.ts';
+
+/** The run to search, and the number of threads. */
+export interface Ground extends Omit<Job, 'tasks'> {
+  readonly run: number;
+}
+
+/** The reason a search stopped early: an interrupt or an internal error. */
+export interface Stopped {
+  readonly stopped: Fault | 'interrupted';
+}
+
+/** Runs fault searches in threads and shows their progress. */
+export class Searcher {
+  /** The number of consecutive trials completed since `begin()`. */
+  tried = 0;
+  private readonly ground: Ground;
+  private readonly io: Pick<Io, 'stderr' | 'execute' | 'interrupted'>;
+  private readonly line: StatusLine;
+  private purpose = '';
+  private expected = 0;
+  private done = 0;
+  private started = 0;
+
+  constructor(ground: Ground, io: Searcher['io'], quiet: boolean) {
+    this.ground = ground;
+    this.io = io;
+    this.line = new StatusLine(io.stderr, quiet);
+  }
+
+  /** Starts a stage of `expected` trials; 0 means the number is unknown. */
+  begin(purpose: string, expected: number): void {
+    this.purpose = purpose;
+    this.expected = expected;
+    this.done = 0;
+    this.tried = 0;
+    this.started = performance.now();
+  }
+
+  /** Mean wall-clock seconds per trial so far, across all threads. */
+  get secondsEach(): number {
+    return (performance.now() - this.started) / 1000 / Math.max(1, this.done);
+  }
+
+  async conduct<Answer>(search: Search<Answer>): Promise<{ answer: Answer } | Stopped> {
+    let step = search.next();
+    while (!step.done) {
+      const answers = await this.attempt(step.value);
+      if ('stopped' in answers) return answers;
+      step = search.next(answers);
+    }
+    this.line.clear();
+    return { answer: step.value };
+  }
+
+  private async attempt(trials: readonly Trial[]): Promise<readonly Tried[] | Stopped> {
+    const { run, ...job } = this.ground;
+    const { interrupted } = this.io;
+    const tasks = trials.map((trial) => ({ run, seed: trial.seed, trial }));
+    const outcomes = await this.io.execute(
+      { ...job, tasks },
+      { onProgress: () => {}, onDone: () => this.advance(), signal: interrupted },
+    );
+    const answers = outcomes.flatMap((outcome) => ('tried' in outcome ? [outcome.tried] : []));
+    this.tried += answers.length;
+    const last = outcomes.at(-1);
+    const fault = last && 'fault' in last ? last.fault : null;
+    if (fault === null && !interrupted.aborted) return answers;
+    this.line.clear();
+    return { stopped: fault ?? 'interrupted' };
+  }
+
+  private advance(): void {
+    this.done++;
+    this.line.show(() => {
+      const { done, expected } = this;
+      const share = done / expected;
+      const far = expected > 0 ? ` of ${expected}, ${Math.floor(100 * share)} %` : '';
+      return `${this.purpose}: ${done}${far}${expected > 0 ? timeLeft(this.started, share) : ''}`;
+    });
+  }
+}

@@ -1,0 +1,155 @@
+/** Totals per SQL statement and server, as pg_stat_statements keeps them. */
+import { type Nanoseconds, toSeconds } from '../../kernel/time.ts';
+import type { Statement, Verb } from '../../postgres/protocol/statement.ts';
+import type { StatementExecution } from '../../postgres/protocol/statement-meter.ts';
+import { textOf } from '../../postgres/protocol/statement-text.ts';
+import type { Observed } from '../observed.ts';
+import type { StatementResult } from '../result.ts';
+
+/** A result keeps at most this many statements: those with the highest total time. */
+const MOST_STATEMENTS = 500;
+
+/** The totals of one statement on one server. A figure that the model does not know is NaN. */
+export class StatementTotals {
+  readonly query: string;
+  /** The indexes of the transactions that sent the statement. */
+  readonly transactions: number[] = [];
+  calls = 0;
+  errors = 0;
+  time: Nanoseconds = 0;
+  maxTime: Nanoseconds = 0;
+  executionTime: Nanoseconds = 0;
+  minExecutionTime: Nanoseconds = Number.POSITIVE_INFINITY;
+  maxExecutionTime: Nanoseconds = 0;
+  rows = 0;
+  hits = 0;
+  reads = 0;
+  walBytes = 0;
+
+  constructor(query: string) {
+    this.query = query;
+  }
+
+  add({ time, executionTime, rows, hits, reads, walBytes }: StatementExecution): void {
+    this.calls++;
+    this.time += time;
+    if (time > this.maxTime) this.maxTime = time;
+    this.executionTime += executionTime;
+    if (executionTime < this.minExecutionTime) this.minExecutionTime = executionTime;
+    if (executionTime > this.maxExecutionTime) this.maxExecutionTime = executionTime;
+    this.rows += rows;
+    this.hits += hits;
+    this.reads += reads;
+    this.walBytes += walBytes;
+  }
+}
+
+/** One server's statements. Those with the same text share their totals. */
+class ServerStatements {
+  readonly byText = new Map<string, StatementTotals>();
+  /** Avoids building the text. The key is a statement's origin, else its table, else null. */
+  private readonly known = new Map<object | null, { verb: Verb; totals: StatementTotals }[]>();
+
+  totalsOf(statement: Statement): StatementTotals {
+    const { verb } = statement;
+    const key = statement.origin ?? statement.relation;
+    const candidates = this.known.get(key) ?? [];
+    for (let i = 0; i < candidates.length; i++) {
+      if (candidates[i]!.verb === verb) return candidates[i]!.totals;
+    }
+    const query = queryOf(statement);
+    const totals = this.byText.get(query) ?? new StatementTotals(query);
+    this.byText.set(query, totals);
+    this.known.set(key, [...candidates, { verb, totals }]);
+    return totals;
+  }
+}
+
+function queryOf(statement: Statement): string {
+  const isBuiltIn = statement.verb === 'replay position' && !statement.origin;
+  return isBuiltIn ? 'SELECT pg_last_wal_replay_lsn()' : textOf(statement);
+}
+
+const COLLECTORS = new WeakMap<object, Statements>();
+
+/** Collects the statements of all servers from its creation on. */
+export class Statements {
+  private readonly run: Observed;
+  private servers: ServerStatements[] = [];
+  /** Per session, the index of the transaction that it is running. */
+  private readonly running: number[] = [];
+
+  /** Returns the run's collector, starting it if there is none yet. */
+  static of(run: Observed): Statements {
+    const statements = COLLECTORS.get(run.postgres) ?? new Statements(run);
+    COLLECTORS.set(run.postgres, statements);
+    return statements;
+  }
+
+  private constructor(run: Observed) {
+    this.run = run;
+    this.restart();
+    const started = (_: Nanoseconds, session: number, transaction: number) => {
+      if (session >= 0) this.running[session] = transaction;
+    };
+    for (const { options } of run.groups) {
+      while (this.running.length < options.firstSession + options.sessions) this.running.push(-1);
+    }
+    run.workload.invoked.observe(started);
+    run.workload.began.observe(started);
+    run.postgres.statementObserver = (server, statement, execution) =>
+      this.record(server, statement, execution);
+  }
+
+  /** Discards the totals at the end of the warm-up. */
+  restart(): void {
+    this.servers = this.run.instances.map(() => new ServerStatements());
+  }
+
+  /** The statements of the server with this index, in order of first use. */
+  onServer(server: number): StatementTotals[] {
+    return [...this.servers[server]!.byText.values()];
+  }
+
+  /** The statements of all servers, highest total time first. */
+  results(): StatementResult[] {
+    return this.run.instances
+      .flatMap(({ server }, i) => this.onServer(i).map((each) => this.resultOf(server.name, each)))
+      .sort((a, b) => b.totalTime - a.totalTime)
+      .slice(0, MOST_STATEMENTS);
+  }
+
+  private record(server: number, statement: Statement, execution: StatementExecution | null): void {
+    const { session, origin } = statement;
+    if (session < 0 && !origin) return; // a proxy's own check, which has no SQL text
+    const totals = this.servers[server]!.totalsOf(statement);
+    if (execution === null) totals.errors++;
+    else totals.add(execution);
+    const transaction = session < 0 ? -1 : (this.running[session] ?? -1);
+    const { transactions } = totals;
+    if (transaction < 0 || transactions[0] === transaction) return;
+    if (!transactions.includes(transaction)) transactions.push(transaction);
+  }
+
+  private resultOf(server: string, totals: StatementTotals): StatementResult {
+    const { query, calls, errors, time, maxTime } = totals;
+    const known = (value: number) => (Number.isNaN(value) ? null : value);
+    const senders = this.run.transactions.filter(({ index }) =>
+      totals.transactions.includes(index),
+    );
+    return {
+      server,
+      query,
+      transactions: senders.map(({ name }) => name),
+      calls,
+      errors,
+      totalTime: toSeconds(time),
+      meanTime: calls > 0 ? toSeconds(Math.round(time / calls)) : null,
+      maxTime: calls > 0 ? toSeconds(maxTime) : null,
+      rows: known(totals.rows),
+      buffersHit: known(totals.hits),
+      buffersRead: known(totals.reads),
+      walBytes: known(totals.walBytes),
+    };
+  }
+}

@@ -1,0 +1,148 @@
+import { MILLISECOND, type Nanoseconds, toSeconds } from '../../../kernel/time.ts';
+import type { MetricDefinition, MetricFamily, MetricSheet } from '../../family.ts';
+import { groupsOfSessions, type Observed } from '../../observed.ts';
+import { Demand, longestSilence } from '../../outages/demand.ts';
+import type { SharedMeters } from '../../shared-meters.ts';
+
+const DEFINITIONS: readonly MetricDefinition[] = ['', 'clients.<clients>.'].flatMap((prefix) => [
+  {
+    name: `${prefix}outage.{read,write}`,
+    kind: 'number' as const,
+    unit: 'seconds' as const,
+    doc:
+      'Downtime: the longest interval with pending requests and no success. It starts at a ' +
+      'success, or at the first request after it, and ends at the next success or the end of ' +
+      'the run. Measured over all clients, or over one group under `clients.`.',
+  },
+  {
+    name: `${prefix}outage.{read,write}.ongoing`,
+    kind: 'number' as const,
+    unit: 'seconds' as const,
+    doc:
+      'How long clients had been trying without a success when the run ended. 0 if that is ' +
+      'less than a second, or less than three times the median service time of their slowest ' +
+      'transaction type.',
+  },
+  {
+    name: `${prefix}unfinished`,
+    kind: 'number' as const,
+    unit: 'count' as const,
+    doc:
+      'Transactions that were running or waiting for a session when the run ended. The ' +
+      'latency metrics leave them out.',
+  },
+  {
+    name: `${prefix}availability.{read,write}`,
+    kind: 'number' as const,
+    unit: 'fraction' as const,
+    doc:
+      'Acknowledged transactions per attempt. A transaction still running at the end counts ' +
+      'as an attempt if it has already taken longer than every acknowledged one.',
+  },
+]);
+
+/** A gap of this many median service times is an outage rather than a slow transaction. */
+const TIMES_USUAL = 3;
+/** However short the run is, a shorter wait at its end is not an outage. */
+const SHORTEST_OUTAGE = 100 * MILLISECOND;
+
+/** Keeps a pair of `Demand`s (reads, then writes) for all clients, followed by a pair per group. */
+class OutageMeter {
+  private readonly run: Observed;
+  private readonly shared: SharedMeters;
+  private readonly demands: readonly Demand[];
+  private readonly isSingle: boolean;
+  private readonly groupOf: Int32Array;
+  private readonly kindOf: Uint8Array;
+
+  constructor(run: Observed, shared: SharedMeters) {
+    this.run = run;
+    this.shared = shared;
+    const pair = () => [new Demand(longestSilence(run)), new Demand(longestSilence(run))];
+    const all = pair();
+    this.isSingle = run.groups.length === 1;
+    const ofGroup = () => (this.isSingle ? all : pair());
+    this.demands = [...all, ...run.groups.flatMap(ofGroup)];
+    this.groupOf = groupsOfSessions(run.groups);
+    this.kindOf = Uint8Array.from(run.transactions, ({ writes }) => (writes ? 1 : 0));
+    this.observe(run);
+  }
+
+  restart(): void {
+    for (const demand of this.demands) demand.restart(this.run.clock.now);
+  }
+
+  report(sheet: MetricSheet): void {
+    const { now } = this.run.clock;
+    const stuck = this.demands.map(() => 0);
+    this.shared.inFlight.forEach((group, transaction, since) => {
+      const kind = this.kindOf[transaction]!;
+      for (const place of [kind, 2 * group + 2 + kind]) {
+        if (now - since > this.demands[place]!.slowest) stuck[place]!++;
+      }
+    });
+    const prefixes = ['', ...this.run.groups.map(({ options }) => `clients.${options.name}.`)];
+    this.demands.forEach((demand, place) => {
+      const prefix = prefixes[place >> 1]!;
+      const kind = place & 1 ? 'write' : 'read';
+      const outage = demand.longestOutage(now);
+      const ongoing = this.ongoing(sheet, place);
+      sheet.put(`${prefix}outage.${kind}.ongoing`, outage === null ? null : ongoing);
+      if (kind === 'write')
+        sheet.put(`${prefix}unfinished`, this.demands[place - 1]!.pending + demand.pending);
+      const attempts = demand.attempts + stuck[place]!;
+      sheet.put(`${prefix}outage.${kind}`, outage === null ? null : toSeconds(outage.lasted));
+      const availability = attempts === 0 ? null : demand.acknowledged / attempts;
+      sheet.put(`${prefix}availability.${kind}`, availability);
+    });
+  }
+
+  /** The seconds of a demand's outage in progress, or 0. Needs the latencies on the sheet. */
+  private ongoing(sheet: MetricSheet, place: number): number {
+    const { clock, transactions, groups } = this.run;
+    const lasted = this.demands[place]!.currentOutage(clock.now);
+    if (lasted < Math.max(sheet.shortestStall, SHORTEST_OUTAGE)) return 0;
+    const mix = groups[(place >> 1) - 1]?.options.mix.map(({ script }) => script) ?? transactions;
+    const usual = mix
+      .filter(({ writes }) => Number(writes) === (place & 1))
+      .map(({ name }) => sheet.values.get(`transactions.${name}.latency.service.p50`) ?? 0);
+    return toSeconds(lasted) >= TIMES_USUAL * Math.max(0, ...usual) ? toSeconds(lasted) : 0;
+  }
+
+  private observe({ workload, groups }: Observed): void {
+    const { demands, groupOf, kindOf, isSingle } = this;
+    workload.invoked.observe((at, session, transaction) => {
+      const kind = kindOf[transaction]!;
+      demands[kind]!.ask(at);
+      if (isSingle) return;
+      const group = session < 0 ? -1 - session : groupOf[session]!;
+      demands[2 * group + 2 + kind]!.ask(at);
+    });
+    workload.acknowledged.observe((at, session, transaction, latency) => {
+      const kind = kindOf[transaction]!;
+      demands[kind]!.succeed(at, latency);
+      if (!isSingle) demands[2 * groupOf[session]! + 2 + kind]!.succeed(at, latency);
+    });
+    const fail = (at: Nanoseconds, session: number, transaction: number) => {
+      const kind = kindOf[transaction]!;
+      demands[kind]!.fail(at);
+      if (!isSingle) demands[2 * groupOf[session]! + 2 + kind]!.fail(at);
+    };
+    workload.failed.observe(fail);
+    workload.unknown.observe(fail);
+    workload.connectionFailed.observe((at, session) => {
+      const group = groupOf[session]!;
+      for (const { script } of groups[group]!.options.mix) {
+        const kind = script.writes ? 1 : 0;
+        demands[kind]!.miss(at);
+        demands[2 * group + 2 + kind]!.miss(at);
+      }
+    });
+  }
+}
+
+/** Downtime and availability. */
+export const outageFamily: MetricFamily = {
+  metrics: DEFINITIONS,
+  measure: (run, shared) => new OutageMeter(run, shared),
+};

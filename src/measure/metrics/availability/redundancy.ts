@@ -1,0 +1,114 @@
+import type { Nanoseconds } from '../../../kernel/time.ts';
+import type { Meter, MetricDefinition, MetricFamily, MetricSheet } from '../../family.ts';
+import type { Observed } from '../../observed.ts';
+
+function number(name: string, unit: MetricDefinition['unit'], doc: string): MetricDefinition {
+  return { name, kind: 'number', unit, doc };
+}
+
+const TOOLS = ['basebackup', 'rewind'] as const;
+
+const DEFINITIONS: readonly MetricDefinition[] = [
+  number(
+    'redundancy.reduced',
+    'seconds',
+    'Time with fewer streaming standbys than at the start of the run.',
+  ),
+  number(
+    'servers.<server>.{basebackup,rewind}.count',
+    'count',
+    'Successful runs of pg_basebackup or pg_rewind on this server.',
+  ),
+  number(
+    'servers.<server>.{basebackup,rewind}.time',
+    'seconds',
+    'Total time spent in pg_basebackup or pg_rewind on this server.',
+  ),
+  number(
+    'servers.<server>.{basebackup,rewind}.bytes',
+    'bytes',
+    'Bytes copied to this server by pg_basebackup or pg_rewind.',
+  ),
+  number(
+    'servers.<server>.rewind.diverged_bytes',
+    'bytes',
+    'Diverged WAL that pg_rewind discarded and that no other server has.',
+  ),
+  number('servers.<server>.wal.restored', 'count', 'WAL segments fetched by restore_command.'),
+];
+
+/** One server's base backups, rewinds and restored segments. */
+class Rebuilt {
+  readonly tools = TOOLS.map(() => ({ count: 0, time: 0, bytes: 0 }));
+  divergedBytes = 0;
+  restored = 0;
+}
+
+/** Measures the time with missing standbys, and the work done to restore them. */
+class RedundancyMeter implements Meter {
+  private readonly run: Observed;
+  private readonly wanted: number;
+  private readonly streaming: boolean[];
+  private servers: Rebuilt[];
+  private reduced: Nanoseconds = 0;
+  private since: Nanoseconds;
+
+  constructor(run: Observed) {
+    const { instances, postgres, clock } = run;
+    this.run = run;
+    this.streaming = instances.map(({ server }) => server.state === 'hot standby');
+    this.wanted = this.streaming.filter(Boolean).length;
+    this.servers = instances.map(() => new Rebuilt());
+    this.since = clock.now;
+    postgres.streaming.observe((_, standby, isStreaming) => {
+      this.settle();
+      this.streaming[standby] = isStreaming === 1;
+    });
+    postgres.rebuilt.observe((_, server, how, bytes, duration) => {
+      const tool = this.servers[server]!.tools[how]!;
+      tool.count++;
+      tool.time += duration;
+      tool.bytes += bytes;
+    });
+    postgres.diverged.observe((_, server, bytes) => {
+      this.servers[server]!.divergedBytes += bytes;
+    });
+    postgres.restored.observe((_, standby) => {
+      // On separated storage the WAL comes from the shared log, not from an archive.
+      if (!instances[standby]!.server.storage.isSeparated) this.servers[standby]!.restored++;
+    });
+  }
+
+  restart(): void {
+    this.settle();
+    this.reduced = 0;
+    this.servers = this.servers.map(() => new Rebuilt());
+  }
+
+  report(sheet: MetricSheet): void {
+    this.settle();
+    sheet.put('redundancy.reduced', this.reduced * 1e-9);
+    this.run.instances.forEach(({ server: { name } }, index) => {
+      const { tools, divergedBytes, restored } = this.servers[index]!;
+      TOOLS.forEach((tool, i) => {
+        const { count, time, bytes } = tools[i]!;
+        sheet.put(`servers.${name}.${tool}.count`, count);
+        sheet.put(`servers.${name}.${tool}.time`, time * 1e-9);
+        sheet.put(`servers.${name}.${tool}.bytes`, bytes);
+      });
+      sheet.put(`servers.${name}.rewind.diverged_bytes`, divergedBytes);
+      sheet.put(`servers.${name}.wal.restored`, restored);
+    });
+  }
+
+  private settle(): void {
+    const { now } = this.run.clock;
+    if (this.streaming.filter(Boolean).length < this.wanted) this.reduced += now - this.since;
+    this.since = now;
+  }
+}
+
+export const redundancyFamily: MetricFamily = {
+  metrics: DEFINITIONS,
+  measure: (run) => new RedundancyMeter(run),
+};

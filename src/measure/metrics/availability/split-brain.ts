@@ -1,0 +1,85 @@
+import { type Nanoseconds, toSeconds } from '../../../kernel/time.ts';
+import type { MetricDefinition, MetricFamily, MetricSheet } from '../../family.ts';
+import type { Observed } from '../../observed.ts';
+import { ReadyPrimaries } from '../../outages/ready-primaries.ts';
+
+const DEFINITIONS: readonly MetricDefinition[] = [
+  {
+    name: 'split_brain.duration',
+    kind: 'number',
+    unit: 'seconds',
+    doc:
+      'Time during which two or more servers of one cluster were running as primary and not ' +
+      'paused, whether or not clients could reach them.',
+  },
+  {
+    name: 'split_brain.commits',
+    kind: 'number',
+    unit: 'count',
+    doc: 'Commits acknowledged by any primary during a split brain.',
+  },
+];
+
+class SplitBrainMeter {
+  private readonly run: Observed;
+  private readonly primaries: ReadyPrimaries;
+  private readonly clusterOfBranch: number[] = [];
+  /** The number of clusters that currently have two primaries. */
+  private split = 0;
+  private splitSince: Nanoseconds = 0;
+  private duration: Nanoseconds = 0;
+  private commits = 0;
+  private counting = false;
+
+  constructor(run: Observed) {
+    this.run = run;
+    this.primaries = new ReadyPrimaries(run, (_, before, now) => {
+      if (before === 1 && now === 2) this.change(1);
+      if (before === 2 && now === 1) this.change(-1);
+    });
+  }
+
+  restart(): void {
+    this.duration = this.commits = 0;
+    this.splitSince = this.run.clock.now;
+  }
+
+  report(sheet: MetricSheet): void {
+    const current = this.split > 0 ? this.run.clock.now - this.splitSince : 0;
+    sheet.put('split_brain.duration', toSeconds(this.duration + current));
+    sheet.put('split_brain.commits', this.commits);
+  }
+
+  private change(by: number): void {
+    const { now } = this.run.clock;
+    if (!this.counting) this.countCommits();
+    if (this.split > 0) this.duration += now - this.splitSince;
+    this.splitSince = now;
+    this.split += by;
+  }
+
+  /** Observes commits only from the first split brain on, to keep other runs fast. */
+  private countCommits(): void {
+    this.counting = true;
+    this.run.workload.commitAcknowledged.observe((_, __, branch) => {
+      if (this.split > 0 && this.primaries.countIn(this.clusterOf(branch)) > 1) this.commits++;
+    });
+  }
+
+  /** The cluster of the server that started a branch. */
+  private clusterOf(branch: number): number {
+    const known = this.clusterOfBranch[branch];
+    if (known !== undefined) return known;
+    const { server: name } = this.run.branches[branch]!;
+    const server = this.run.instances.findIndex((instance) => instance.server.name === name);
+    const cluster = this.run.clusterOf[server] ?? 0;
+    this.clusterOfBranch[branch] = cluster;
+    return cluster;
+  }
+}
+
+/** Two primaries at once. */
+export const splitBrainFamily: MetricFamily = {
+  metrics: DEFINITIONS,
+  measure: (run) => new SplitBrainMeter(run),
+};

@@ -1,0 +1,47 @@
+import type { MetricDefinition, MetricFamily } from '../../family.ts';
+import { Histogram } from '../../latency/histogram.ts';
+
+const DEFINITIONS: readonly MetricDefinition[] = [
+  {
+    name: 'store.elections',
+    kind: 'number',
+    unit: 'count',
+    doc: 'DCS leader elections, not counting the initial leader.',
+  },
+  {
+    name: 'leader_key.age',
+    kind: 'distribution',
+    unit: 'seconds',
+    doc:
+      'Interval between renewals of the leader key, normally loop_wait. After a further ' +
+      'retry_timeout the primary demotes itself, and after ttl the key expires.',
+  },
+];
+
+/** DCS leader elections, and the interval between leader key renewals. */
+export const storeFamily: MetricFamily = {
+  metrics: DEFINITIONS,
+  measure: ({ ha, clusterOf }) => {
+    let ages = new Histogram();
+    let elections = -1;
+    const latest = new Map<number, { server: number; at: number }>();
+    ha.etcdLeader.observe(() => {
+      elections++;
+    });
+    ha.renewed.observe((at, server) => {
+      const before = latest.get(clusterOf[server]!);
+      if (server === before?.server) ages.record(at - before.at);
+      latest.set(clusterOf[server]!, { server, at });
+    });
+    return {
+      restart: () => {
+        elections = 0;
+        ages = new Histogram();
+      },
+      report: (sheet) => {
+        sheet.put('store.elections', Math.max(0, elections));
+        sheet.distribution('leader_key.age', ages, 1e-9);
+      },
+    };
+  },
+};

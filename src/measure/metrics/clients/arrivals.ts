@@ -1,0 +1,62 @@
+import { toSeconds } from '../../../kernel/time.ts';
+import type { MetricDefinition, MetricFamily } from '../../family.ts';
+import { groupsOfSessions } from '../../observed.ts';
+
+const DEFINITIONS: readonly MetricDefinition[] = [
+  {
+    name: 'clients.<clients>.offered.tps',
+    kind: 'number',
+    unit: '1/s',
+    doc: 'Transactions that arrived per second, whatever became of them. Null in a closed loop.',
+  },
+  {
+    name: 'clients.<clients>.queue.fraction',
+    kind: 'number',
+    unit: 'fraction',
+    doc: 'The share of arrivals that found no free session. Null in a closed loop.',
+  },
+  {
+    name: 'clients.<clients>.queue.longest_wait',
+    kind: 'number',
+    unit: 'seconds',
+    doc: 'The longest time that an arrival waited before a session took it. Null in a closed loop.',
+  },
+];
+
+/** The arrivals of open-loop client groups, and their wait for a session. */
+export const arrivalsFamily: MetricFamily = {
+  metrics: DEFINITIONS,
+  measure: ({ groups, workload }) => {
+    const empty = () => groups.map(() => ({ arrived: 0, queued: 0, longestWait: 0 }));
+    let counts = empty();
+    if (groups.some(({ options }) => options.rate !== null)) {
+      const groupOf = groupsOfSessions(groups);
+      workload.invoked.observe((_, session) => {
+        if (session < 0) counts[-1 - session]!.arrived++;
+      });
+      workload.queued.observe((_, group) => {
+        counts[group]!.queued++;
+      });
+      workload.began.observe((_, session, __, waited) => {
+        const own = counts[groupOf[session]!]!;
+        if (waited > own.longestWait) own.longestWait = waited;
+      });
+    }
+    return {
+      restart: () => {
+        counts = empty();
+      },
+      report: (sheet) => {
+        for (const [i, { options }] of groups.entries()) {
+          const { arrived, queued, longestWait } = counts[i]!;
+          const isMeasured = options.rate !== null && sheet.elapsed > 0;
+          const put = (name: string, value: number) =>
+            sheet.put(`clients.${options.name}.${name}`, isMeasured ? value : null);
+          put('offered.tps', arrived / toSeconds(sheet.elapsed));
+          put('queue.fraction', arrived && queued / arrived);
+          put('queue.longest_wait', toSeconds(longestWait));
+        }
+      },
+    };
+  },
+};

@@ -1,0 +1,52 @@
+import type { MetricDefinition, MetricFamily, MetricSheet } from '../../family.ts';
+import type { CommitCounts } from '../../loss/ledger.ts';
+import type { Observed } from '../../observed.ts';
+import type { SharedMeters } from '../../shared-meters.ts';
+
+const KINDS: readonly (readonly [name: keyof CommitCounts, doc: string])[] = [
+  ['acknowledged', 'Commits acknowledged to a client.'],
+  ['lost', 'Acknowledged commits that are missing on the final primary.'],
+  [
+    'unreplicated',
+    'Commits acknowledged with a warning after the wait for synchronous replication was cancelled.',
+  ],
+  ['unknown', 'Commits whose outcome the client never learned, because the connection broke.'],
+  ['phantom', 'Commits with an unknown outcome that are present on the final primary.'],
+];
+
+const DEFINITIONS: readonly MetricDefinition[] = ['', 'clients.<clients>.'].flatMap((prefix) =>
+  KINDS.map(([name, doc]) => ({
+    name: `${prefix}commits.${name}`,
+    kind: 'number',
+    unit: 'count',
+    doc,
+  })),
+);
+
+class CommitMeter {
+  private readonly run: Observed;
+  private readonly shared: SharedMeters;
+
+  constructor(run: Observed, shared: SharedMeters) {
+    this.run = run;
+    this.shared = shared;
+  }
+
+  restart(): void {} // the ledger separates the warm-up itself
+
+  report(sheet: MetricSheet): void {
+    const { counted, byGroup } = this.shared.ledger.report;
+    for (const [name] of KINDS) {
+      sheet.put(`commits.${name}`, counted[name]);
+      this.run.groups.forEach(({ options }, group) => {
+        sheet.put(`clients.${options.name}.commits.${name}`, byGroup[group]![name]);
+      });
+    }
+  }
+}
+
+/** Commit outcomes: acknowledged, lost, unreplicated, unknown and phantom. */
+export const commitFamily: MetricFamily = {
+  metrics: DEFINITIONS,
+  measure: (run, shared) => new CommitMeter(run, shared),
+};

@@ -1,0 +1,167 @@
+import { toSeconds } from '../../../kernel/time.ts';
+import {
+  type MetricDefinition,
+  type MetricFamily,
+  type MetricSheet,
+  type Scope,
+  SUFFIXES,
+  scopesOf,
+  underScopes,
+} from '../../family.ts';
+import { Histogram } from '../../latency/histogram.ts';
+import type { InFlight } from '../../latency/in-flight.ts';
+import { groupsOfSessions, type Observed } from '../../observed.ts';
+
+const DEFINITIONS: readonly MetricDefinition[] = [
+  {
+    name: 'throughput.{tps,read,write}',
+    kind: 'number',
+    unit: '1/s',
+    doc: 'Acknowledged transactions per second: total, read-only and writing.',
+  },
+  {
+    name: 'latency',
+    kind: 'distribution',
+    looseSuffix: 'any',
+    unit: 'seconds',
+    doc: 'Time from a transaction’s arrival (its start, in a closed loop) to its last reply.',
+  },
+  {
+    name: 'latency.{read,write}',
+    kind: 'distribution',
+    looseSuffix: 'any',
+    unit: 'seconds',
+    doc: 'Latency of read-only or of writing transactions, from arrival to the last reply.',
+  },
+  {
+    name: 'latency.service',
+    kind: 'distribution',
+    looseSuffix: 'any',
+    unit: 'seconds',
+    doc:
+      'Service time: from when a session starts the transaction to its last reply, without ' +
+      'queueing.',
+  },
+];
+
+const SESSIONS: MetricDefinition = {
+  name: 'clients.<clients>.sessions',
+  kind: 'number',
+  unit: 'count',
+  doc: 'The number of sessions in a client group, which limits its concurrent transactions.',
+};
+
+/** The statistics that a stalled transaction can raise. */
+const RAISED = SUFFIXES.distribution.filter((suffix) => suffix !== 'min' && suffix !== 'count');
+
+/**
+ * The latencies of one transaction type in one client group; every scope is merged from these. Most
+ * transactions do not queue, so their latency equals their service time and is stored once.
+ */
+class Cell {
+  readonly same = new Histogram();
+  readonly latency = new Histogram();
+  readonly service = new Histogram();
+
+  record(latency: number, service: number): void {
+    if (latency === service) this.same.record(latency);
+    else {
+      this.latency.record(latency);
+      this.service.record(service);
+    }
+  }
+}
+
+class LatencyMeter {
+  private readonly run: Observed;
+  private readonly cells: (Cell | undefined)[] = [];
+  private readonly inFlight: InFlight;
+
+  constructor(run: Observed, inFlight: InFlight) {
+    this.run = run;
+    this.inFlight = inFlight;
+    const groupOf = groupsOfSessions(run.groups);
+    const width = run.transactions.length;
+    const { cells } = this;
+    run.workload.acknowledged.observe((_, session, transaction, latency, service) => {
+      const place = groupOf[session]! * width + transaction;
+      let cell = cells[place];
+      if (!cell) {
+        cell = new Cell();
+        cells[place] = cell;
+      }
+      cell.record(latency, service);
+    });
+  }
+
+  restart(): void {
+    this.cells.length = 0;
+  }
+
+  report(sheet: MetricSheet): void {
+    for (const scope of scopesOf(this.run)) this.reportScope(sheet, scope);
+    for (const { options } of this.run.groups)
+      sheet.put(`clients.${options.name}.sessions`, options.sessions);
+  }
+
+  private reportScope(sheet: MetricSheet, scope: Scope): void {
+    const [all, read, write, service] = [1, 2, 3, 4].map(() => new Histogram()) as Histogram[];
+    this.run.groups.forEach((_, group) => {
+      for (const { index, writes } of this.run.transactions) {
+        const cell = this.cells[group * this.run.transactions.length + index];
+        if (!cell || (scope.group ?? group) !== group) continue;
+        if ((scope.transaction ?? index) !== index) continue;
+        const ofKind = writes ? write! : read!;
+        for (const part of [cell.same, cell.latency]) {
+          all!.merge(part);
+          ofKind.merge(part);
+        }
+        service!.merge(cell.same);
+        service!.merge(cell.service);
+      }
+    });
+    const { prefix } = scope;
+    const seconds = toSeconds(sheet.elapsed);
+    const perSecond = (count: number) => (seconds > 0 ? count / seconds : null);
+    sheet.put(`${prefix}throughput.tps`, perSecond(all!.count));
+    sheet.put(`${prefix}throughput.read`, perSecond(read!.count));
+    sheet.put(`${prefix}throughput.write`, perSecond(write!.count));
+    sheet.distribution(`${prefix}latency`, all!, 1e-9);
+    sheet.distribution(`${prefix}latency.read`, read!, 1e-9);
+    sheet.distribution(`${prefix}latency.write`, write!, 1e-9);
+    sheet.distribution(`${prefix}latency.service`, service!, 1e-9);
+    if (!this.addStalled(scope, sheet.shortestStall, all!, [read!, write!])) return;
+    putRaised(sheet, `${prefix}latency`, all!);
+    putRaised(sheet, `${prefix}latency.read`, read!);
+    putRaised(sheet, `${prefix}latency.write`, write!);
+  }
+
+  /** Records the age of each transaction in flight for at least `least`; false if none is. */
+  private addStalled(scope: Scope, least: number, all: Histogram, byKind: Histogram[]): boolean {
+    const { clock, transactions } = this.run;
+    const before = all.count;
+    this.inFlight.forEach((group, transaction, since) => {
+      if (clock.now - since < least || (scope.group ?? group) !== group) return;
+      if ((scope.transaction ?? transaction) !== transaction) return;
+      all.record(clock.now - since);
+      byKind[Number(transactions[transaction]!.writes)]!.record(clock.now - since);
+    });
+    return all.count > before;
+  }
+}
+
+/** Notes the statistics of `histogram` that exceed those on the sheet. */
+function putRaised(sheet: MetricSheet, name: string, histogram: Histogram): void {
+  const summary = histogram.summary(1e-9);
+  for (const suffix of RAISED) {
+    const value = summary[suffix as keyof typeof summary] ?? 0;
+    const metric = `${name}.${suffix}`;
+    if (value > (sheet.values.get(metric) ?? 0)) sheet.withUnfinished.set(metric, value);
+  }
+}
+
+/** Throughput and latency. */
+export const latencyFamily: MetricFamily = {
+  metrics: [...underScopes(DEFINITIONS), SESSIONS],
+  measure: (run, shared) => new LatencyMeter(run, shared.inFlight),
+};

@@ -1,0 +1,172 @@
+import { WAL_STATUSES } from '../../../postgres/wal/retention.ts';
+import type { MetricDefinition, MetricFamily, MetricSheet } from '../../family.ts';
+import type { Observed, ObservedServer, ObservedSlot } from '../../observed.ts';
+import { Gauge } from '../../series/gauge.ts';
+
+const PREFIX = 'servers.<server>.slots.<slot>.';
+
+const DEFINITIONS: readonly MetricDefinition[] = [
+  {
+    name: `${PREFIX}retained_bytes`,
+    kind: 'gauge',
+    unit: 'bytes',
+    doc:
+      'WAL retained by the slot: pg_wal_lsn_diff(pg_current_wal_lsn(), restart_lsn), to ' +
+      'within 64 kB.',
+  },
+  {
+    name: `${PREFIX}active`,
+    kind: 'number',
+    unit: 'fraction',
+    doc: 'Share of time the slot was active.',
+  },
+  {
+    name: `${PREFIX}wal_status.{reserved,extended,unreserved,lost}`,
+    kind: 'number',
+    unit: 'fraction',
+    doc: 'Share of time the slot had this wal_status in pg_replication_slots.',
+  },
+  {
+    name: `${PREFIX}safe_wal_size`,
+    kind: 'number',
+    unit: 'bytes',
+    doc:
+      'Minimum safe_wal_size of the slot. Below 0, the next checkpoint invalidates the slot. ' +
+      'Null if max_slot_wal_keep_size is not set or the slot is lost.',
+  },
+  {
+    name: `${PREFIX}catalog_xmin_age`,
+    kind: 'gauge',
+    unit: 'count',
+    doc: 'The age of the slot’s catalog_xmin, in transaction IDs; 0 for a physical slot.',
+  },
+  {
+    name: `${PREFIX}invalidated`,
+    kind: 'number',
+    unit: 'count',
+    doc: 'Times a checkpoint invalidated the slot.',
+  },
+];
+
+/** The amount of WAL written between samples of the slots. */
+const STEP_BYTES = 64 * 1024;
+
+class SlotMeter {
+  readonly slot: ObservedSlot;
+  invalidated = 0;
+  private readonly retained: Gauge;
+  private readonly active: Gauge;
+  private readonly catalogAge: Gauge;
+  private readonly statuses: readonly Gauge[];
+  private safe = Number.POSITIVE_INFINITY;
+  private readonly server: ObservedServer;
+
+  constructor({ clock }: Observed, server: ObservedServer, slot: ObservedSlot) {
+    this.slot = slot;
+    this.server = server;
+    this.retained = new Gauge(clock);
+    this.active = new Gauge(clock);
+    this.catalogAge = new Gauge(clock);
+    this.statuses = WAL_STATUSES.map(() => new Gauge(clock));
+    this.sample();
+  }
+
+  sample(): void {
+    const { slots, wal, storage } = this.server;
+    const { restartLsn, owner, catalogXmin } = this.slot;
+    const isThere = slots.find(this.slot.name) === this.slot;
+    const kept = isThere && restartLsn > 0 ? wal.written - restartLsn : 0;
+    this.retained.set(Math.max(0, kept));
+    this.active.set(isThere && owner !== null ? 1 : 0);
+    this.catalogAge.set(catalogXmin.xid === 0 ? 0 : storage.database.nextXid - catalogXmin.xid);
+    const status = isThere ? slots.statusOf(this.slot) : null;
+    this.statuses.forEach((gauge, i) => {
+      gauge.set(WAL_STATUSES[i] === status ? 1 : 0);
+    });
+    const safe = isThere ? slots.safeBytesOf(this.slot) : null;
+    if (safe !== null && safe < this.safe) this.safe = safe;
+  }
+
+  restart(): void {
+    this.sample();
+    for (const gauge of [this.retained, this.active, this.catalogAge, ...this.statuses])
+      gauge.restart();
+    this.invalidated = 0;
+    this.safe = Number.POSITIVE_INFINITY;
+    this.sample();
+  }
+
+  report(sheet: MetricSheet): void {
+    this.sample();
+    const prefix = `servers.${this.server.name}.slots.${this.slot.name}.`;
+    sheet.gauge(`${prefix}retained_bytes`, this.retained.summary());
+    sheet.put(`${prefix}active`, this.active.mean);
+    sheet.gauge(`${prefix}catalog_xmin_age`, this.catalogAge.summary());
+    WAL_STATUSES.forEach((status, i) => {
+      sheet.put(`${prefix}wal_status.${status}`, this.statuses[i]!.mean);
+    });
+    sheet.put(`${prefix}safe_wal_size`, Number.isFinite(this.safe) ? this.safe : null);
+    sheet.put(`${prefix}invalidated`, this.invalidated);
+  }
+}
+
+/** All slots of one server. */
+class ServerSlots {
+  private readonly run: Observed;
+  private readonly server: ObservedServer;
+  private readonly meters: SlotMeter[] = [];
+  private sampledLsn = 0;
+
+  constructor(run: Observed, server: ObservedServer) {
+    this.run = run;
+    this.server = server;
+    this.notice();
+  }
+
+  /** Picks up slots that were created, dropped or changed. */
+  notice(): void {
+    const { all } = this.server.slots;
+    for (let i = this.meters.length; i < all.length; i++) {
+      this.meters.push(new SlotMeter(this.run, this.server, all[i]!));
+    }
+    this.each((meter) => meter.sample());
+  }
+
+  flushed(lsn: number): void {
+    if (this.meters.length === 0 || Math.abs(lsn - this.sampledLsn) < STEP_BYTES) return;
+    this.sampledLsn = lsn;
+    this.each((meter) => meter.sample());
+  }
+
+  invalidated(slot: number): void {
+    this.meters[slot]!.invalidated++;
+  }
+
+  /** Visits permanent slots in creation order, so the last slot with a reused name is reported. */
+  each(visit: (meter: SlotMeter) => void): void {
+    for (const meter of this.meters) if (!meter.slot.isTemporary) visit(meter);
+  }
+}
+
+/** What pg_replication_slots shows of each slot, over time. */
+export const slotFamily: MetricFamily = {
+  metrics: DEFINITIONS,
+  placeholders: { slot: /^[a-z0-9_]+$/ },
+  measure: (run) => {
+    const { postgres, instances } = run;
+    const servers = instances.map(({ server }) => new ServerSlots(run, server));
+    postgres.slot.observe((_, server) => servers[server]!.notice());
+    postgres.slotInvalidated.observe((_, server, slot) => servers[server]!.invalidated(slot));
+    postgres.walFiles.observe((_, server) => servers[server]!.notice());
+    postgres.flushed.observe((_, server, lsn) => servers[server]!.flushed(lsn));
+    postgres.standbyFlushed.observe((_, server, lsn) => servers[server]!.flushed(lsn));
+    return {
+      restart: () => {
+        for (const server of servers) server.each((meter) => meter.restart());
+      },
+      report: (sheet) => {
+        for (const server of servers) server.each((meter) => meter.report(sheet));
+      },
+    };
+  },
+};

@@ -1,0 +1,211 @@
+import { type Nanoseconds, NEVER } from '../../../kernel/time.ts';
+import type { LogicalEvents } from '../../../replication/logical/events.ts';
+import { allOf, componentFamily, type MetricDefinition, type MetricSheet } from '../../family.ts';
+import { Histogram } from '../../latency/histogram.ts';
+import { survivorsOf } from '../../loss/survivor.ts';
+import type { Observed } from '../../observed.ts';
+import { AgeGauge } from '../../series/gauge.ts';
+import { commitKey, type ObservedPublication, PublishedCommits } from './published-commits.ts';
+import { TimedPositions } from './timed-positions.ts';
+
+interface ObservedSubscription {
+  readonly name: string;
+  readonly publication: ObservedPublication;
+  readonly statistics: {
+    readonly applyErrors: number;
+    readonly syncErrors: number;
+    readonly insertExists: number;
+    readonly updateMissing: number;
+    readonly deleteMissing: number;
+  };
+}
+
+/** Logical replication: subscriptions by index, and each one's publishing server. */
+export interface ObservedLogical {
+  readonly events: LogicalEvents;
+  readonly subscriptions: readonly ObservedSubscription[];
+  readonly publishers: readonly number[];
+}
+
+const PREFIX = 'subscriptions.<subscription>.';
+
+const DEFINITIONS: readonly MetricDefinition[] = [
+  {
+    name: `${PREFIX}delay`,
+    kind: 'distribution',
+    unit: 'seconds',
+    doc: 'Time from a transaction’s commit on the publisher to its commit on the subscriber.',
+  },
+  {
+    name: `${PREFIX}lag`,
+    kind: 'gauge',
+    unit: 'seconds',
+    doc:
+      'Age of the oldest publisher commit that the subscriber has not yet processed: an upper ' +
+      'bound on how stale its tables are.',
+  },
+  {
+    name: `${PREFIX}{errors,copy_errors}`,
+    kind: 'number',
+    unit: 'count',
+    doc: 'Workers that exited with an error (apply_error_count, sync_error_count).',
+  },
+  {
+    name: `${PREFIX}conflicts.{insert_exists,update_missing,delete_missing}`,
+    kind: 'number',
+    unit: 'count',
+    doc:
+      'The confl_* columns of pg_stat_subscription_stats (added in 18; counted for all ' +
+      'versions).',
+  },
+  {
+    name: `${PREFIX}missing`,
+    kind: 'number',
+    unit: 'count',
+    doc: 'Surviving publisher transactions that the subscriber skipped without applying.',
+  },
+  {
+    name: `${PREFIX}ahead`,
+    kind: 'number',
+    unit: 'count',
+    doc: 'Transactions that the subscriber applied and the publisher later lost.',
+  },
+  {
+    name: `${PREFIX}repeated`,
+    kind: 'number',
+    unit: 'count',
+    doc: 'Transactions that the subscriber applied more than once.',
+  },
+];
+
+class SubscriptionMeter {
+  private readonly delay = new Histogram();
+  private readonly lag: AgeGauge;
+  private readonly commits = new TimedPositions();
+  /** The sequence number of the first commit that the subscriber has not processed. */
+  private next = 0;
+  /** The publisher LSN up to which the subscriber has processed changes. */
+  private position = 0;
+  private readonly applied = new Map<string, number>();
+  /** When the initial copy finished. Earlier commits count as part of the copy. */
+  private completeAt: Nanoseconds = -1;
+  private readonly history: PublishedCommits;
+  private readonly run: Observed;
+  private readonly subscription: ObservedSubscription;
+  private readonly cluster: number;
+  private before: ReturnType<SubscriptionMeter['counts']>;
+
+  constructor(run: Observed, subscription: ObservedSubscription, publisher: number) {
+    const { branch } = run.instances[publisher]!.server.wal;
+    this.run = run;
+    this.subscription = subscription;
+    this.cluster = run.clusterOf[publisher]!;
+    this.lag = new AgeGauge(run.clock);
+    this.history = new PublishedCommits(branch, subscription.publication);
+    this.before = this.counts();
+  }
+
+  committed(server: number, lsn: number): void {
+    if (this.run.clusterOf[server] !== this.cluster) return;
+    this.commits.push(lsn, this.run.clock.now);
+    this.catchUp();
+  }
+
+  /** Handles a publisher promotion, discarding commits beyond the fork. */
+  forked(server: number, branch: number, lsn: number): void {
+    if (this.run.clusterOf[server] !== this.cluster) return;
+    this.history.noticeFork(this.run.branches[branch]!);
+    this.commits.dropBeyond(lsn);
+    this.next = Math.min(this.next, this.commits.end);
+    this.catchUp();
+  }
+
+  appliedTo(lsn: number, committedAt: Nanoseconds): void {
+    this.delay.record(Math.max(0, this.run.clock.now - committedAt));
+    const key = commitKey(lsn, committedAt);
+    this.applied.set(key, (this.applied.get(key) ?? 0) + 1);
+    this.processedTo(lsn);
+  }
+
+  processedTo(lsn: number): void {
+    this.position = Math.max(this.position, lsn);
+    this.catchUp();
+  }
+
+  synchronized(): void {
+    this.completeAt = this.run.clock.now;
+  }
+
+  private catchUp(): void {
+    const { commits } = this;
+    while (this.next < commits.end && commits.lsnOf(this.next) <= this.position) this.next++;
+    commits.dropBefore(this.next);
+    this.lag.bornAt(this.next < commits.end ? commits.atOf(this.next) : NEVER);
+  }
+
+  restart(): void {
+    this.delay.clear();
+    this.lag.restart();
+    this.before = this.counts();
+  }
+
+  private counts() {
+    return { ...this.subscription.statistics };
+  }
+
+  report(sheet: MetricSheet): void {
+    const prefix = `subscriptions.${this.subscription.name}.`;
+    const { statistics } = this.subscription;
+    const since = (of: keyof typeof statistics) => statistics[of] - this.before[of];
+    sheet.distribution(`${prefix}delay`, this.delay, 1e-9);
+    sheet.gauge(`${prefix}lag`, this.lag.summary(1e-9));
+    sheet.put(`${prefix}errors`, since('applyErrors'));
+    sheet.put(`${prefix}copy_errors`, since('syncErrors'));
+    sheet.put(`${prefix}conflicts.insert_exists`, since('insertExists'));
+    sheet.put(`${prefix}conflicts.update_missing`, since('updateMissing'));
+    sheet.put(`${prefix}conflicts.delete_missing`, since('deleteMissing'));
+    const { missing, ahead, repeated } = this.compare();
+    sheet.put(`${prefix}missing`, missing);
+    sheet.put(`${prefix}ahead`, ahead);
+    sheet.put(`${prefix}repeated`, repeated);
+  }
+
+  /** Compares all applied transactions of the run with the publisher's surviving history. */
+  private compare() {
+    const { applied, position, completeAt } = this;
+    const survivor = survivorsOf(this.run, [])[this.cluster]!;
+    const unaccounted = new Set(applied.keys());
+    let missing = 0;
+    for (const { lsn, at, isPublished } of this.history.read(survivor)) {
+      const isApplied = unaccounted.delete(commitKey(lsn, at));
+      if (isPublished && !isApplied && lsn <= position && at > completeAt) missing++;
+    }
+    const repeated = [...applied.values()].filter((times) => times > 1).length;
+    return { missing, ahead: unaccounted.size, repeated };
+  }
+}
+
+function meters(run: Observed, { subscriptions, publishers, events }: ObservedLogical) {
+  const { postgres } = run;
+  const all = subscriptions.map((each, i) => new SubscriptionMeter(run, each, publishers[i]!));
+  postgres.committed.observe((_, server, __, lsn) => {
+    for (const meter of all) meter.committed(server, lsn);
+  });
+  postgres.promoted.observe((_, server, branch, lsn) => {
+    for (const meter of all) meter.forked(server, branch, lsn);
+  });
+  events.applied.observe((_, subscription, end, at) => all[subscription]!.appliedTo(end, at));
+  events.heard.observe((_, subscription, lsn) => all[subscription]!.processedTo(lsn));
+  events.synchronized.observe((_, subscription) => all[subscription]!.synchronized());
+  return all;
+}
+
+/** Subscription lag, errors, conflicts, and missing or repeated transactions. */
+export const subscriptionFamily = componentFamily<ObservedLogical>(
+  {
+    metrics: DEFINITIONS,
+    placeholders: { subscription: /^[a-z0-9_]+$/ },
+    topic: 'Logical replication',
+  },
+  (logical, run) => allOf(meters(run, logical)),
+);

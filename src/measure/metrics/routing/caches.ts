@@ -1,0 +1,204 @@
+import type { Cache } from '../../../caching/cache.ts';
+import { CacheCounts } from '../../../caching/events.ts';
+import { componentFamily, type MetricDefinition, type MetricSheet } from '../../family.ts';
+import { CachedVersions } from '../../history/cached-versions.ts';
+import { Histogram } from '../../latency/histogram.ts';
+import type { Observed } from '../../observed.ts';
+
+export interface ObservedCaches {
+  readonly caches: readonly Cache[];
+  /** Returns the number of notifications that invalidation triggers have committed. */
+  notified(): number;
+}
+
+/** The counters that are reported as they are. */
+const COUNTERS: readonly (readonly [name: string, field: keyof CacheCounts, doc: string])[] = [
+  ['hits', 'hits', 'Reads that found their entry.'],
+  ['misses', 'misses', 'Cacheable reads that found no entry or got no reply from the cache.'],
+  ['coalesced', 'coalesced', 'Misses that waited for another session’s query (single_flight).'],
+  [
+    'duplicate_loads',
+    'duplicateLoads',
+    'Queries for a key that another session was already loading: the size of stampedes.',
+  ],
+  ['uncached_reads', 'uncachedReads', 'Queries on tables that went to Postgres as uncacheable.'],
+  [
+    'untracked_writes',
+    'untrackedWrites',
+    'Updates and deletes whose keys the application does not know, and so cannot invalidate.',
+  ],
+  ['errors', 'errors', 'Commands that timed out, were refused, or found no free memory.'],
+  ['evictions', 'evictions', 'Entries evicted to free memory.'],
+  ['invalidations', 'invalidations', 'Keys that clients, peers or the listener tried to delete.'],
+  ['lost_invalidations', 'lostInvalidations', 'Invalidations that the cache did not confirm.'],
+  [
+    'divergent_writes',
+    'divergentWrites',
+    'Values written through to the cache whose transaction then failed in Postgres.',
+  ],
+  ['failovers', 'failovers', 'Promotions of the cache’s replica.'],
+];
+
+const number = (name: string, unit: MetricDefinition['unit'], doc: string): MetricDefinition => ({
+  name,
+  kind: 'number',
+  unit,
+  doc,
+});
+
+const OF_ANY_SCOPE: readonly MetricDefinition[] = [
+  number('hit_ratio', 'fraction', 'Hits as a share of cacheable reads.'),
+  number(
+    'stale_reads',
+    'count',
+    'Reads served by the cache that lacked a write acknowledged before they began.',
+  ),
+  number(
+    'stale_fraction',
+    'fraction',
+    'Stale reads as a share of the reads that the cache served.',
+  ),
+  {
+    name: 'staleness',
+    kind: 'distribution',
+    unit: 'seconds',
+    doc: 'For each stale read, the time since the oldest write that it lacked was acknowledged.',
+  },
+  number('dirty_reads', 'count', 'Hits on a value whose write had failed or been lost.'),
+  number(
+    'offload',
+    'fraction',
+    'The share of the statements of the cache’s clients that Postgres did not have to run.',
+  ),
+  number(
+    'utilization',
+    'fraction',
+    'The busy share of the cache’s one thread; the highest of all.',
+  ),
+  ...COUNTERS.map(([name, , doc]) => number(name, 'count', doc)),
+  number(
+    'lost_notifications',
+    'count',
+    'Committed notifications that the listener has not received, including any still in transit.',
+  ),
+  number('keys', 'count', 'Entries at the end of the run.'),
+  number('unflushed', 'count', 'Writes in the write-behind queue at the end of the run.'),
+];
+
+const DEFINITIONS = [
+  ...OF_ANY_SCOPE.map((each) => ({ ...each, name: `cache.${each.name}` })),
+  ...OF_ANY_SCOPE.map((each) => ({
+    ...each,
+    name: `caches.<cache>.${each.name}`,
+    doc: `As cache.${each.name}, for one cache.`,
+  })),
+];
+
+/** What is measured for one cache, or for all together. */
+class Tally {
+  readonly staleness = new Histogram();
+  dirtyReads = 0;
+  private before = new CacheCounts();
+  private missedBefore = 0;
+  private readonly prefix: string;
+  private readonly caches: readonly Cache[];
+  private readonly notified: () => number;
+
+  constructor(prefix: string, caches: readonly Cache[], notified: () => number) {
+    this.prefix = prefix;
+    this.caches = caches;
+    this.notified = notified;
+  }
+
+  restart(): void {
+    this.staleness.clear();
+    this.dirtyReads = 0;
+    this.before = this.counts();
+    this.missedBefore = this.missedNotifications();
+  }
+
+  report(sheet: MetricSheet, busiest: number): void {
+    const now = this.counts();
+    const since = (field: keyof CacheCounts) => now[field] - this.before[field];
+    const put = (name: string, value: number | null) => sheet.put(this.prefix + name, value);
+    const share = (part: number, whole: number) => (whole > 0 ? part / whole : null);
+    const statements = since('statements');
+    put('hit_ratio', share(since('hits'), since('hits') + since('misses')));
+    put('stale_reads', this.staleness.count);
+    put('stale_fraction', share(this.staleness.count, since('hits') + since('coalesced')));
+    sheet.distribution(`${this.prefix}staleness`, this.staleness, 1e-9);
+    put('dirty_reads', this.dirtyReads);
+    put('offload', share(Math.max(0, statements - since('sentStatements')), statements));
+    put('utilization', busiest);
+    for (const [name, field] of COUNTERS) put(name, since(field));
+    put('lost_notifications', Math.max(0, this.missedNotifications() - this.missedBefore));
+    put(
+      'keys',
+      this.sum(({ primary }) => primary.keys.size),
+    );
+    put(
+      'unflushed',
+      this.sum(({ primary }) => primary.queue.size),
+    );
+  }
+
+  /** The mean utilization of the caches' threads since the warm-up. */
+  utilization({ elapsed }: MetricSheet): number {
+    return elapsed > 0 ? Math.min(1, (this.counts().busyTime - this.before.busyTime) / elapsed) : 0;
+  }
+
+  private missedNotifications(): number {
+    return this.sum(({ settings, counts }) =>
+      settings.invalidate === 'notify' ? this.notified() - counts.notifications : 0,
+    );
+  }
+
+  private sum(of: (cache: Cache) => number): number {
+    return this.caches.reduce((sum, cache) => sum + of(cache), 0);
+  }
+
+  private counts(): CacheCounts {
+    const total = new CacheCounts();
+    for (const field of Object.keys(total) as (keyof CacheCounts)[]) {
+      total[field] = this.sum(({ counts }) => counts[field]);
+    }
+    return total;
+  }
+}
+
+function meter({ caches, notified }: ObservedCaches, run: Observed) {
+  const versions = new CachedVersions(run);
+  const total = new Tally('cache.', caches, notified);
+  const tallies = caches.map((cache) => {
+    const own = new Tally(`caches.${cache.name}.`, [cache], notified);
+    cache.observer = {
+      loaded: (session, value) => versions.loaded(session, value),
+      writing: (session, value) => versions.writing(session, value),
+      deferred: (value) => versions.deferred(value),
+      served(value, since) {
+        const outdatedAt = versions.outdatedAt(value, since);
+        if (outdatedAt === null && !value.isAbandoned) return;
+        for (const tally of [own, total]) {
+          if (value.isAbandoned) tally.dirtyReads++;
+          if (outdatedAt !== null) tally.staleness.record(since - outdatedAt);
+        }
+      },
+    };
+    return own;
+  });
+  return {
+    restart() {
+      for (const tally of [total, ...tallies]) tally.restart();
+    },
+    report(sheet: MetricSheet) {
+      total.report(sheet, Math.max(...tallies.map((tally) => tally.utilization(sheet))));
+      for (const tally of tallies) tally.report(sheet, tally.utilization(sheet));
+    },
+  };
+}
+
+/** Hit ratio, staleness and the load taken off Postgres. */
+export const cacheFamily = componentFamily<ObservedCaches>(
+  { metrics: DEFINITIONS, topic: 'Caches' },
+  meter,
+);

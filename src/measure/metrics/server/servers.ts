@@ -1,0 +1,358 @@
+import type { DiskUsage } from '../../../hardware/disk.ts';
+import { type Nanoseconds, SECOND } from '../../../kernel/time.ts';
+import { PAGE_BYTES } from '../../../postgres/buffers/page.ts';
+import { loose, type MetricDefinition, type MetricFamily, type MetricSheet } from '../../family.ts';
+import { Histogram } from '../../latency/histogram.ts';
+import type { Observed, ObservedServer } from '../../observed.ts';
+import { Gauge } from '../../series/gauge.ts';
+
+function number(name: string, unit: MetricDefinition['unit'], doc: string): MetricDefinition {
+  return { name: `servers.<server>.${name}`, kind: 'number', unit, doc };
+}
+
+function gauge(name: string, doc: string): MetricDefinition {
+  return { name: `servers.<server>.${name}`, kind: 'gauge', unit: 'bytes', doc };
+}
+
+const DEFINITIONS: readonly MetricDefinition[] = [
+  loose(
+    number(
+      'cpu.utilization',
+      'fraction',
+      'CPU utilization of the host: busy time as a share of all core time.',
+    ),
+  ),
+  number(
+    'cpu.switching',
+    'fraction',
+    'Share of the host’s core time spent on context switches, including cache refills.',
+  ),
+  number('cpu.switches', 'count', 'Times a process had to wait for a context switch.'),
+  loose(
+    number(
+      'disk.utilization',
+      'fraction',
+      'Utilization of the host’s volume against its tightest limit (parallel requests, IOPS or ' +
+        'throughput). At 1 the disk is the bottleneck.',
+    ),
+  ),
+  number('wal.bytes', 'bytes', 'WAL inserted, page headers included.'),
+  number('wal.records', 'count', 'WAL records inserted.'),
+  number('wal.flushes', 'count', 'WAL flushes performed by the server.'),
+  number('wal.fpi', 'count', 'Full-page images in the WAL.'),
+  number('wal.fpi_bytes', 'bytes', 'Bytes of full-page images in the WAL.'),
+  number(
+    'wal.buffers_full',
+    'count',
+    'WAL pages that a backend had to write out itself because the WAL buffers were full.',
+  ),
+  loose(gauge('wal.size', 'Size of pg_wal, including recycled segments.')),
+  number('oom_kills', 'count', 'Backends killed by the host’s OOM killer.'),
+  number('panics', 'count', 'PANIC crashes caused by running out of disk space for WAL.'),
+  number('archiver.archived', 'count', 'WAL segments archived.'),
+  number('archiver.failed', 'count', 'Failed attempts to archive a WAL segment.'),
+  loose(gauge('archiver.backlog', 'Completed WAL segments waiting to be archived.')),
+  loose(gauge('disk.used', 'Used space on the host’s volume: data, WAL and anything else.')),
+  {
+    name: 'servers.<server>.wal.rate',
+    kind: 'distribution',
+    looseSuffix: 'any',
+    unit: 'bytes/s',
+    doc: 'WAL flushed per second as a primary; one sample for each full second after the warm-up.',
+  },
+  number(
+    'checkpoints.{timed,requested}',
+    'count',
+    'Checkpoints started by checkpoint_timeout (timed), or by max_wal_size or a request ' +
+      '(requested). As in pg_stat_checkpointer, skipped checkpoints are included.',
+  ),
+  number('checkpoints.buffers', 'count', 'Pages written by completed checkpoints.'),
+  number(
+    'checkpoints.write_time',
+    'seconds',
+    'Time checkpoints spent in the write phase, including sleeps.',
+  ),
+  number('checkpoints.sync_time', 'seconds', 'Time checkpoints spent syncing data files.'),
+  {
+    name: 'servers.<server>.checkpoints.duration',
+    kind: 'distribution',
+    looseSuffix: 'any',
+    unit: 'seconds',
+    doc:
+      'Duration (write and sync) of each checkpoint or restartpoint that ended after the ' +
+      'warm-up.',
+  },
+  number(
+    'locks.waits',
+    'count',
+    'Waits for heavyweight locks. Waiting for a row can count twice (tuple and transactionid).',
+  ),
+  loose(number('buffers.hits', 'count', 'Page accesses served from shared buffers.')),
+  loose(number('buffers.reads', 'count', 'Pages read into shared buffers.')),
+  number(
+    'temporary.files',
+    'count',
+    'Temporary files created. Each hash join batch uses one per side.',
+  ),
+  number(
+    'temporary.bytes',
+    'bytes',
+    'Bytes written to temporary files (pg_stat_database.temp_bytes).',
+  ),
+  loose(
+    number(
+      'buffers.hit_ratio',
+      'fraction',
+      'Buffer hits as a share of all page accesses; null if there were none.',
+    ),
+  ),
+  number(
+    'buffers.hit_ratio.error',
+    'fraction',
+    'Sampling error of hit_ratio at 99 % confidence; 0 if every page is simulated.',
+  ),
+  number(
+    'buffers.sampled_one_of',
+    'count',
+    'The buffer cache simulates 1 page in this many and extrapolates; 1 means every page.',
+  ),
+  number(
+    'buffers.written_by.{checkpointer,bgwriter,backend}',
+    'count',
+    'Pages written from shared buffers to the operating system, by process type.',
+  ),
+  number('locks.deadlocks', 'count', 'Deadlocks detected. Each aborts one transaction.'),
+  {
+    name: 'servers.<server>.connections',
+    kind: 'gauge',
+    looseSuffix: 'optional',
+    unit: 'count',
+    doc: 'Number of client backends, each counted from fork to exit.',
+  },
+];
+
+/** WAL flushed in each second, from the positions of the flushes. */
+class WalRate {
+  private readonly bytes: number[] = [];
+  private start: Nanoseconds;
+  private position: number;
+
+  constructor(start: Nanoseconds, position: number) {
+    this.start = start;
+    this.position = position;
+  }
+
+  /** Moves the position without counting a flush, after a start, role change or new timeline. */
+  jump(position: number): void {
+    this.position = position;
+  }
+
+  flushed(at: Nanoseconds, position: number): void {
+    const second = Math.floor((at - this.start) / SECOND);
+    while (this.bytes.length <= second) this.bytes.push(0);
+    this.bytes[second]! += Math.max(0, position - this.position);
+    this.position = position;
+  }
+
+  restart(at: Nanoseconds): void {
+    this.bytes.length = 0;
+    this.start = at;
+  }
+
+  /** Over whole seconds, those without any WAL included; none if nothing was flushed at all. */
+  distribution(until: Nanoseconds): Histogram {
+    const rates = new Histogram();
+    const seconds = Math.floor((until - this.start) / SECOND);
+    for (let i = 0; i < seconds && this.bytes.length > 0; i++) rates.record(this.bytes[i] ?? 0);
+    return rates;
+  }
+}
+
+const COUNTS = [
+  ...(['wal.bytes', 'wal.records', 'wal.flushes', 'wal.fpi', 'wal.fpi_bytes'] as const),
+  ...(['wal.buffers_full', 'archiver.archived', 'archiver.failed'] as const),
+  ...(['locks.waits', 'locks.deadlocks', 'buffers.hits', 'buffers.reads'] as const),
+  ...(['temporary.files', 'temporary.bytes'] as const),
+  'buffers.written_by.checkpointer',
+  'buffers.written_by.bgwriter',
+  'buffers.written_by.backend',
+  'checkpoints.timed',
+  'checkpoints.requested',
+] as const;
+type Counts = Readonly<Record<(typeof COUNTS)[number], number>>;
+
+function countsOf(server: ObservedServer): Counts {
+  const { wal, storage, checkpointer, lockWaits, deadlocks, temporary } = server;
+  const { pool, written } = storage;
+  return {
+    'wal.bytes': wal.bytes,
+    'wal.records': wal.records,
+    'wal.flushes': wal.flushes,
+    'wal.fpi': wal.images,
+    'wal.fpi_bytes': wal.imageBytes,
+    'wal.buffers_full': wal.buffersFull,
+    'archiver.archived': wal.archiver.archived,
+    'archiver.failed': wal.archiver.failed,
+    'locks.waits': lockWaits,
+    'locks.deadlocks': deadlocks,
+    'buffers.hits': pool.hits,
+    'buffers.reads': pool.reads,
+    'temporary.files': temporary.files,
+    'temporary.bytes': temporary.pages * PAGE_BYTES,
+    'checkpoints.timed': checkpointer.timed,
+    'checkpoints.requested': checkpointer.requested,
+    'buffers.written_by.checkpointer': written.checkpointer,
+    'buffers.written_by.bgwriter': written.bgwriter,
+    'buffers.written_by.backend': written.backend,
+  };
+}
+
+function switchingOf({ host }: ObservedServer): [count: number, time: Nanoseconds] {
+  const { switches = 0, switchTime = 0 } = host.cpu;
+  return [switches, switchTime];
+}
+
+const NONE_SAMPLED = new Float64Array(0);
+
+/** The metrics derived from one server's counters. */
+class ServerMeter {
+  readonly connections: Gauge;
+  readonly rate: WalRate;
+  /** Totals for completed checkpoints: pages written, and nanoseconds in each phase. */
+  readonly phases: [buffers: number, writeTime: number, syncTime: number] = [0, 0, 0];
+  durations = new Histogram();
+  private readonly server: ObservedServer;
+  private served = 0;
+  private offered = 0;
+  private kills = 0;
+  private switching: [count: number, time: Nanoseconds] = [0, 0];
+  private disk: DiskUsage;
+  panics = 0;
+  readonly walSize: Gauge;
+  readonly backlog: Gauge;
+  readonly used: Gauge;
+  private before: Counts;
+  private sampledBefore = NONE_SAMPLED;
+
+  constructor(run: Observed, server: ObservedServer) {
+    this.server = server;
+    this.connections = new Gauge(run.clock);
+    this.rate = new WalRate(run.clock.now, server.wal.flushed.value);
+    this.disk = server.host.disk.usage();
+    this.walSize = new Gauge(run.clock, server.wal.segments.bytes);
+    this.backlog = new Gauge(run.clock);
+    this.used = new Gauge(run.clock, server.host.disk.occupiedBytes);
+    this.before = countsOf(server);
+    this.remember();
+  }
+
+  restart(now: Nanoseconds): void {
+    for (const gauge of [this.connections, this.walSize, this.backlog, this.used]) gauge.restart();
+    this.rate.restart(now);
+    this.phases.fill(0);
+    this.durations = new Histogram();
+    this.panics = 0;
+    this.remember();
+  }
+
+  sampleDisk(): void {
+    this.used.set(this.server.host.disk.occupiedBytes);
+  }
+
+  report(sheet: MetricSheet, now: Nanoseconds): void {
+    this.sampleDisk();
+    const { host, name } = this.server;
+    const prefix = `servers.${name}.`;
+    const { elapsed } = sheet;
+    const busy = host.cpu.served - this.served;
+    const offered = (host.cpu.offered ?? elapsed * host.cores) - this.offered;
+    sheet.put(`${prefix}cpu.utilization`, offered > 0 ? busy / offered : null);
+    const [switches, time] = switchingOf(this.server);
+    const lost = time - this.switching[1];
+    sheet.put(`${prefix}cpu.switching`, offered > 0 ? lost / offered : null);
+    sheet.put(`${prefix}cpu.switches`, switches - this.switching[0]);
+    sheet.put(`${prefix}disk.utilization`, elapsed > 0 ? host.disk.utilization(this.disk) : null);
+    const counts = countsOf(this.server);
+    for (const each of COUNTS) sheet.put(`${prefix}${each}`, counts[each] - this.before[each]);
+    sheet.put(`${prefix}oom_kills`, host.memory.kills - this.kills);
+    sheet.put(`${prefix}panics`, this.panics);
+    sheet.gauge(`${prefix}wal.size`, this.walSize.summary());
+    sheet.gauge(`${prefix}archiver.backlog`, this.backlog.summary());
+    sheet.gauge(`${prefix}disk.used`, this.used.summary());
+    sheet.distribution(`${prefix}wal.rate`, this.rate.distribution(now), 1);
+    sheet.put(`${prefix}checkpoints.buffers`, this.phases[0]);
+    sheet.put(`${prefix}checkpoints.write_time`, this.phases[1] / SECOND);
+    sheet.put(`${prefix}checkpoints.sync_time`, this.phases[2] / SECOND);
+    sheet.distribution(`${prefix}checkpoints.duration`, this.durations, 1e-9);
+    const used = counts['buffers.hits'] - this.before['buffers.hits'];
+    const read = counts['buffers.reads'] - this.before['buffers.reads'];
+    const ratio = used + read > 0 ? used / (used + read) : null;
+    sheet.put(`${prefix}buffers.hit_ratio`, ratio);
+    sheet.put(`${prefix}buffers.hit_ratio.error`, ratio === null ? null : this.errorOf(ratio));
+    sheet.put(`${prefix}buffers.sampled_one_of`, this.server.storage.sampled?.sample.oneOf ?? 1);
+    sheet.gauge(`${prefix}connections`, this.connections.summary());
+  }
+
+  /** The sampling error, plus the distance between the sample's estimate and the counted ratio. */
+  private errorOf(ratio: number): number {
+    const { sampled } = this.server.storage;
+    if (!sampled) return 0;
+    const { share, error } = sampled.hitRatio(this.sampledBefore);
+    return Math.min(1, error + Math.abs(ratio - share));
+  }
+
+  private remember(): void {
+    const { host, storage } = this.server;
+    this.sampledBefore = storage.sampled?.sample.counts.slice() ?? NONE_SAMPLED;
+    this.served = host.cpu.served;
+    this.offered = host.cpu.offered ?? 0;
+    this.kills = host.memory.kills;
+    this.switching = switchingOf(this.server);
+    this.disk = host.disk.usage();
+    this.before = countsOf(this.server);
+  }
+}
+
+/** Per-server resource use, WAL, checkpoints, locks and buffers. */
+export const serverFamily: MetricFamily = {
+  metrics: DEFINITIONS,
+  measure: (run) => {
+    const { postgres, clock } = run;
+    const meters = run.instances.map(({ server }) => new ServerMeter(run, server));
+    postgres.connections.observe((_, server, count) => meters[server]!.connections.set(count));
+    postgres.checkpointCompleted.observe((_, server, buffers, writeTime, syncTime) => {
+      const { phases, durations } = meters[server]!;
+      durations.record(writeTime + syncTime);
+      phases[0] += buffers;
+      phases[1] += writeTime;
+      phases[2] += syncTime;
+    });
+    const sample = () => {
+      for (const meter of meters) meter.sampleDisk();
+    };
+    run.faults.began.observe(sample);
+    run.faults.ended.observe(sample);
+    postgres.panic.observe((_, server) => {
+      meters[server]!.panics++;
+    });
+    postgres.walFiles.observe((_, server, bytes, backlog) => {
+      const meter = meters[server]!;
+      meter.walSize.set(bytes);
+      meter.backlog.set(backlog);
+      meter.sampleDisk();
+    });
+    postgres.flushed.observe((at, server, lsn) => meters[server]!.rate.flushed(at, lsn));
+    postgres.state.observe((_, index) => {
+      meters[index]!.rate.jump(run.instances[index]!.server.wal.flushed.value);
+    });
+    return {
+      sample,
+      restart: () => {
+        for (const meter of meters) meter.restart(clock.now);
+      },
+      report: (sheet) => {
+        for (const meter of meters) meter.report(sheet, clock.now);
+      },
+    };
+  },
+};

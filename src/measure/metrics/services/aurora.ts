@@ -1,0 +1,74 @@
+import { toSeconds } from '../../../kernel/time.ts';
+import { type AuroraVolume, VolumeCounts } from '../../../storage/aurora/volume.ts';
+import { componentFamily, type Meter, type MetricDefinition } from '../../family.ts';
+
+type Unit = MetricDefinition['unit'];
+
+const COUNTERS: readonly (readonly [name: string, field: keyof VolumeCounts, Unit, doc: string])[] =
+  [
+    ['read_ios', 'readIos', 'count', 'Billable reads: pages that any server read from storage.'],
+    ['write_ios', 'writeIos', 'count', 'Billable writes: 4 KB units of each batch, for one copy.'],
+    ['batches', 'batches', 'count', 'Batches of WAL that the writer sent.'],
+    ['network_writes', 'networkWrites', 'count', 'Messages with WAL, over all copies.'],
+    ['bytes_sent', 'bytesSent', 'bytes', 'The size of the messages with WAL, over all copies.'],
+    ['repairs', 'repairs', 'count', 'Copies that were rebuilt on another node.'],
+    ['recoveries', 'recoveries', 'count', 'Times that a writer opened the volume in a new epoch.'],
+    [
+      'without_write_quorum',
+      'withoutWriteQuorum',
+      'seconds',
+      'The time with too few reachable copies for a commit, sampled every second.',
+    ],
+    [
+      'without_read_quorum',
+      'withoutReadQuorum',
+      'seconds',
+      'The time with too few reachable copies for a repair, sampled every second.',
+    ],
+  ];
+
+const number = (name: string, unit: Unit, doc: string): MetricDefinition => {
+  return { name: `aurora.${name}`, kind: 'number', unit, doc };
+};
+
+function meter(volumes: readonly AuroraVolume[]): Meter {
+  const sum = (of: (volume: AuroraVolume) => number) =>
+    volumes.reduce((total, volume) => total + of(volume), 0);
+  const before = new VolumeCounts();
+  let bytesBefore = sum(({ bytes }) => bytes);
+  return {
+    restart() {
+      for (const [, field] of COUNTERS) before[field] = sum(({ counts }) => counts[field]);
+      bytesBefore = sum(({ bytes }) => bytes);
+    },
+    report(sheet) {
+      for (const [name, field, unit] of COUNTERS) {
+        const value = sum(({ counts }) => counts[field]) - before[field];
+        sheet.put(`aurora.${name}`, unit === 'seconds' ? toSeconds(value) : value);
+      }
+      const bytes = sum((volume) => volume.bytes);
+      sheet.put('aurora.volume_bytes', bytes);
+      sheet.put('aurora.growth', bytes - bytesBefore);
+      sheet.put(
+        'aurora.segments',
+        sum(({ segments }) => segments),
+      );
+      sheet.put('aurora.copies', Math.min(...volumes.map(({ healthyCopies }) => healthyCopies)));
+    },
+  };
+}
+
+/** The traffic, size and health of Aurora volumes, summed if there are several. */
+export const auroraFamily = componentFamily<readonly AuroraVolume[]>(
+  {
+    metrics: [
+      ...COUNTERS.map(([name, , unit, doc]) => number(name, unit, doc)),
+      number('volume_bytes', 'bytes', 'The size of one copy of the tables at the end of the run.'),
+      number('growth', 'bytes', 'The change in aurora.volume_bytes since the warm-up.'),
+      number('segments', 'count', 'The segments that hold the volume at the end of the run.'),
+      number('copies', 'count', 'The reachable copies at the end of the run.'),
+    ],
+    topic: 'Aurora storage',
+  },
+  meter,
+);

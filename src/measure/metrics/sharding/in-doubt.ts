@@ -1,0 +1,91 @@
+/** Measures prepared transactions that their router has left behind, and the waits they cause. */
+import { type Nanoseconds, toSeconds } from '../../../kernel/time.ts';
+import type { LockOwner } from '../../../postgres/locking/lock-table.ts';
+import { primaryOf, type ShardedDatabase } from '../../../sharding/nodes.ts';
+import type { Meter, MetricDefinition, MetricSheet } from '../../family.ts';
+import type { Observed } from '../../observed.ts';
+import { Gauge } from '../../series/gauge.ts';
+
+const SAMPLED = 'Sampled about 200 times per run.';
+
+export const IN_DOUBT_METRICS: readonly MetricDefinition[] = [
+  {
+    name: 'sharding.in_doubt.transactions',
+    kind: 'gauge',
+    unit: 'count',
+    doc: `Prepared transactions on all nodes that only recovery can finish. ${SAMPLED}`,
+  },
+  {
+    name: 'sharding.in_doubt.longest',
+    kind: 'number',
+    unit: 'seconds',
+    doc: `The greatest age of an in-doubt transaction, from the start of its commit. ${SAMPLED}`,
+  },
+  {
+    name: 'sharding.in_doubt.blocked_time',
+    kind: 'number',
+    unit: 'seconds',
+    doc:
+      'Time that backends waited for locks of in-doubt transactions, directly or behind other ' +
+      `waiters on the same node, summed over backends. ${SAMPLED}`,
+  },
+];
+
+export class InDoubtMeter implements Meter {
+  private readonly database: ShardedDatabase;
+  private readonly run: Observed;
+  private readonly transactions: Gauge;
+  private count = 0;
+  private longest: Nanoseconds = 0;
+  private blocked: Nanoseconds = 0;
+  private sampledAt: Nanoseconds = 0;
+
+  constructor(database: ShardedDatabase, run: Observed) {
+    this.database = database;
+    this.run = run;
+    this.transactions = new Gauge(run.clock);
+  }
+
+  restart(): void {
+    this.transactions.restart();
+    this.longest = this.blocked = 0;
+    this.sampledAt = this.run.clock.now;
+  }
+
+  sample(): void {
+    const { now } = this.run.clock;
+    const { unresolved, nodes, network } = this.database;
+    const holders: LockOwner[] = [];
+    let count = 0;
+    for (const commit of unresolved) {
+      if (commit.isActive(network.sim)) continue;
+      for (const { node, gid } of commit.parts) {
+        if (gid === null) continue;
+        const prepared = nodes[node]!.servers[0]!.storage.database.prepared.get(gid);
+        if (prepared === undefined) continue;
+        count++;
+        this.longest = Math.max(this.longest, now - commit.startedAt);
+        if (primaryOf(nodes[node]!) !== null) holders.push(prepared.owner);
+      }
+    }
+    this.transactions.add(count - this.count);
+    this.count = count;
+    this.blocked += waitersBehind(holders) * (now - this.sampledAt);
+    this.sampledAt = now;
+  }
+
+  report(sheet: MetricSheet): void {
+    sheet.gauge('sharding.in_doubt.transactions', this.transactions.summary());
+    sheet.put('sharding.in_doubt.longest', toSeconds(this.longest));
+    sheet.put('sharding.in_doubt.blocked_time', toSeconds(this.blocked));
+  }
+}
+
+/** Returns the number of backends that wait for one of `holders`, directly or indirectly. */
+function waitersBehind(holders: readonly LockOwner[]): number {
+  const reached = new Set(holders);
+  for (const { locks } of reached) {
+    for (const { queue } of locks) for (const waiter of queue) reached.add(waiter);
+  }
+  return reached.size - holders.length;
+}

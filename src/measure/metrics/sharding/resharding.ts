@@ -1,0 +1,68 @@
+import type { ShardSet } from '../../../sharding/application/shard-set.ts';
+import type { MoveStatistics } from '../../../sharding/shard-mover.ts';
+import { componentFamily, type MetricDefinition } from '../../family.ts';
+import { Histogram } from '../../latency/histogram.ts';
+
+export interface ObservedShards {
+  readonly shards: Pick<ShardSet, 'misplaced' | 'movedFraction' | 'reshardingTime'>;
+  readonly moves: MoveStatistics;
+}
+
+const DEFINITIONS: readonly MetricDefinition[] = [
+  {
+    name: 'shards.misplaced_copies',
+    kind: 'number',
+    unit: 'count',
+    doc: 'Copies of a server’s sharded rows that are stored outside their allowed regions.',
+  },
+  {
+    name: 'resharding.moved_fraction',
+    kind: 'number',
+    unit: 'fraction',
+    doc: 'The fraction of the sharded rows that changed its server, warm-up included.',
+  },
+  {
+    name: 'resharding.copied_bytes',
+    kind: 'number',
+    unit: 'bytes',
+    doc: 'Table and index bytes that shard moves copied, including moves that failed.',
+  },
+  {
+    name: 'resharding.moves.{completed,failed}',
+    kind: 'number',
+    unit: 'count',
+    doc: 'Shard moves that reached their cutover, or that had to start again.',
+  },
+  {
+    name: 'resharding.duration',
+    kind: 'number',
+    unit: 'seconds',
+    doc: 'Time from the start of the resharding to its last cutover; null if it did not finish.',
+  },
+  {
+    name: 'resharding.cutover',
+    kind: 'distribution',
+    unit: 'seconds',
+    doc: 'Time for which a cutover held writes to the shards that moved.',
+  },
+];
+
+/** Data movement and cutovers of the application's shards, over the whole run. */
+export const reshardingFamily = componentFamily<ObservedShards>(
+  { metrics: DEFINITIONS, topic: 'Sharding' },
+  ({ shards, moves }) => ({
+    restart() {},
+    report(sheet) {
+      const { movedFraction, reshardingTime } = shards;
+      const cutovers = new Histogram();
+      for (const time of moves.cutovers) cutovers.record(time);
+      sheet.put('shards.misplaced_copies', shards.misplaced.length);
+      sheet.put('resharding.moved_fraction', movedFraction);
+      sheet.put('resharding.copied_bytes', moves.copiedBytes);
+      sheet.put('resharding.moves.completed', moves.completed);
+      sheet.put('resharding.moves.failed', moves.failed);
+      sheet.put('resharding.duration', reshardingTime === null ? null : reshardingTime * 1e-9);
+      sheet.distribution('resharding.cutover', cutovers, 1e-9);
+    },
+  }),
+);

@@ -1,0 +1,79 @@
+/** Makes Ctrl-C end every command promptly, with exit status 130. */
+import { setImmediate } from 'node:timers/promises';
+import { Script } from 'node:vm';
+import { isMainThread } from 'node:worker_threads';
+import { EXIT } from '../cli/exit.ts';
+
+/** How long a command may take to stop cleanly, such as to print how to resume a hunt. */
+const GRACE_MILLISECONDS = 600;
+
+let handler: (() => void) | null = null;
+let graceMilliseconds = GRACE_MILLISECONDS;
+let isInterrupted = false;
+
+/** Returns a signal that the first SIGINT aborts. A second one, or the grace period, exits. */
+export function interruptedBySignal(): AbortSignal {
+  const controller = new AbortController();
+  const exit = () => process.exit(EXIT.interrupted);
+  handler = () => {
+    if (isInterrupted) exit();
+    isInterrupted = true;
+    setTimeout(exit, graceMilliseconds).unref();
+    controller.abort();
+  };
+  process.on('SIGINT', handler);
+  return controller.signal;
+}
+
+/** Allows a command `milliseconds` to clean up after SIGINT, until the returned function runs. */
+export function extendGrace(milliseconds: number): () => void {
+  graceMilliseconds = milliseconds;
+  return () => {
+    graceMilliseconds = GRACE_MILLISECONDS;
+  };
+}
+
+const CALL = new Script('work()');
+const STOPPED = new Set(['ERR_SCRIPT_EXECUTION_INTERRUPTED', 'ERR_SCRIPT_EXECUTION_TIMEOUT']);
+
+/**
+ * Runs a long synchronous computation and exits if SIGINT arrives meanwhile. A signal handler alone
+ * would not run until the computation returned. After an earlier SIGINT, the computation gets only
+ * the grace period.
+ */
+export async function interruptibly<Result>(work: () => Result): Promise<Result> {
+  if (handler === null || !isMainThread) return work();
+  // `breakOnSigint` discards a signal that has arrived but has not reached its handler yet. The
+  // event loop polls for signals between two immediates.
+  await setImmediate();
+  await setImmediate();
+  const limit = isInterrupted ? { timeout: graceMilliseconds } : {};
+  try {
+    const options = { breakOnSigint: true, displayErrors: false, ...limit };
+    return CALL.runInNewContext({ work }, options) as Result;
+  } catch (error) {
+    if (STOPPED.has((error as NodeJS.ErrnoException).code ?? '')) process.exit(EXIT.interrupted);
+    throw error;
+  }
+}
+
+/**
+ * Gives SIGINT its default action until the returned function is called. The default action needs
+ * no JavaScript to run, and a shell also reports it as status 130.
+ */
+export function suspendHandler(): () => void {
+  const suspended = handler;
+  if (suspended === null) return () => {};
+  process.off('SIGINT', suspended);
+  return () => process.on('SIGINT', suspended);
+}
+
+/** Runs a system call that may block forever, such as a read from a pipe. */
+export function whileBlocked<Result>(call: () => Result): Result {
+  const resume = suspendHandler();
+  try {
+    return call();
+  } finally {
+    resume();
+  }
+}

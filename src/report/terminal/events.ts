@@ -1,0 +1,206 @@
+import type { RunEvent, RunResult } from '../../measure/result.ts';
+import { listed } from '../../scenario/problem.ts';
+import { longestOf } from '../lengths.ts';
+import { formatCount, formatSeconds, formatValue } from '../units.ts';
+import { marks, scale, sparkline } from './plot.ts';
+import { type Style, shorten, wrap } from './style.ts';
+import { pointNames, shortNames } from './tables.ts';
+
+const THROUGHPUT = 'throughput.tps';
+const OFFERED = 'offered.tps';
+const OFFERED_LABEL = '  offered';
+const MOST_PLOTS = 12;
+const MOST_EVENTS = 14;
+const MOST_LOSSES = 5;
+const MOST_REPEATED = 3;
+/** The figures by which warnings of the same unfinished outage differ between runs. */
+const MEASURED = /(?<=run, after )[\d.]+|\d+(?= unfinished)/g;
+
+/** Plots throughput over time: one line per run on a shared scale, with fault markers. */
+export function throughputPlot(runs: readonly RunResult[], style: Style): string[] {
+  const plotted = runs.filter((run) => run.series[THROUGHPUT]).slice(0, MOST_PLOTS);
+  if (plotted.length === 0) return [];
+  const { top, peak } = scale(
+    plotted.flatMap(({ series }) => [series[THROUGHPUT]!, series[OFFERED] ?? []].flat()),
+  );
+  const durationSeconds = longestOf(plotted);
+  const names = pointNames(plotted.map((run) => run.variant));
+  const labels = plotted.some((run) => run.series[OFFERED]) ? [...names, OFFERED_LABEL] : names;
+  const label = Math.min(28, Math.max(...labels.map((name) => name.length)));
+  const columns = Math.min(72, style.width - label - 4);
+  const burst = peak > top ? ` (peaks of up to ${formatCount(peak)} are clipped)` : '';
+  const title = `transactions per second over time, 0 to ${formatCount(top)}${burst}`;
+  const lines = [style.strong(`  ${title}`)];
+  plotted.forEach((run, index) => {
+    const name = shorten(names[index]!, label).padEnd(label);
+    const own = Math.ceil((columns * run.cost.simulatedSeconds) / durationSeconds);
+    lines.push(`  ${name}  ${sparkline(run.series[THROUGHPUT]!, own, top)}`);
+    const offered = run.series[OFFERED];
+    if (offered)
+      lines.push(style.faint(`  ${OFFERED_LABEL.padEnd(label)}  ${sparkline(offered, own, top)}`));
+  });
+  const faults = faultsOf(plotted);
+  const under = marks(
+    faults.map(({ t }) => t),
+    durationSeconds,
+    columns,
+  );
+  const margin = ' '.repeat(label + 4);
+  if (under) lines.push(margin + style.bad(under));
+  const end = formatSeconds(durationSeconds);
+  const legend = under ? '▲ fault starts or ends' : '';
+  lines.push(margin + style.faint(`0 s${beside(legend, end, columns - 3)}`));
+  return lines;
+}
+
+/** Right-aligns `end` in `width` columns, and centres `middle` if it fits. */
+function beside(middle: string, end: string, width: number): string {
+  const left = Math.floor((width - middle.length) / 2);
+  if (left < 2 || left + middle.length + 2 + end.length > width) return end.padStart(width);
+  return (' '.repeat(left) + middle).padEnd(width - end.length) + end;
+}
+
+/** Returns the distinct fault events of all runs, in time order. */
+export function faultsOf(runs: readonly RunResult[]): RunEvent[] {
+  const seen = new Map<string, RunEvent>();
+  for (const run of runs) {
+    for (const event of run.events) {
+      if (event.kind.startsWith('fault')) seen.set(`${event.t} ${event.text}`, event);
+    }
+  }
+  return [...seen.values()].sort((a, b) => a.t - b.t);
+}
+
+/** Renders a run's event log. */
+export function eventLines(run: RunResult, style: Style): string[] {
+  if (run.events.length === 0) return [];
+  const events = withoutRepetitions(run.events);
+  const shown = mostTelling(events);
+  const times = shown.map(({ t }) => `${t.toFixed(3)} s`);
+  const width = Math.max(...times.map((time) => time.length));
+  const lines = [style.strong(`  events in ${run.variant}`)];
+  shown.forEach((event, index) => {
+    const indent = width + 4;
+    const [first, ...rest] = wrap(event.text, style.width - indent);
+    lines.push(`  ${times[index]!.padStart(width)}  ${first}`);
+    lines.push(...rest.map((line) => ' '.repeat(indent) + line));
+  });
+  return [...lines, ...andMore(events.length, shown.length, width + 4)];
+}
+
+/** Collapses a frequently repeated event into its first occurrence and a count. */
+export function withoutRepetitions(events: readonly RunEvent[]): readonly RunEvent[] {
+  const alike = new Map<string, RunEvent[]>();
+  for (const event of events) {
+    const same = alike.get(event.text);
+    if (same) same.push(event);
+    else alike.set(event.text, [event]);
+  }
+  return events.flatMap((event) => {
+    const same = alike.get(event.text)!;
+    if (same.length <= MOST_REPEATED || event.kind.startsWith('fault')) return [event];
+    if (event !== same[0]) return [];
+    const until = `${same.at(-1)!.t.toFixed(3)} s`;
+    return [{ ...event, text: `${event.text} (${formatCount(same.length)} times until ${until})` }];
+  });
+}
+
+/** Picks at most MOST_EVENTS events, dropping vacuums and checkpoints first. */
+function mostTelling(events: readonly RunEvent[]): readonly RunEvent[] {
+  const isDaily = ({ kind }: RunEvent) => kind === 'vacuum' || kind === 'checkpoint';
+  const telling = events.filter((event) => !isDaily(event)).slice(0, MOST_EVENTS);
+  const daily = events.filter(isDaily).slice(0, MOST_EVENTS - telling.length);
+  const shown = new Set([...telling, ...daily]);
+  return events.filter((event) => shown.has(event));
+}
+
+/** Renders the first few lost commits, grouped by cause. */
+export function lossLines(run: RunResult, style: Style): string[] {
+  const lost = run.metrics['commits.lost'] ?? 0;
+  if (run.losses.length === 0 || lost === 0) return [];
+  const shown = run.losses.slice(0, MOST_LOSSES);
+  const session = Math.max(...shown.map((loss) => loss.session.length));
+  const lsn = Math.max(...shown.map((loss) => loss.lsn.length));
+  const noun = lost === 1 ? 'acknowledged commit' : 'acknowledged commits';
+  const lines = [style.strong(`  ${formatCount(lost)} ${noun} lost in ${run.variant}`)];
+  let cause: string | null = null;
+  for (const loss of shown) {
+    if (loss.cause !== cause) lines.push(...wrap(loss.cause, style.width - 2).map((l) => `  ${l}`));
+    cause = loss.cause;
+    const at = `acknowledged at ${loss.acknowledgedAt.toFixed(3)} s`;
+    lines.push(`    ${loss.session.padEnd(session)}  ${loss.lsn.padEnd(lsn)}  ${at}`);
+  }
+  return [...lines, ...andMore(lost, shown.length, 4)];
+}
+
+/** Renders each claim with its verdict and source. */
+export function claimLines(run: RunResult, style: Style): string[] {
+  return run.claims.flatMap((claim) => {
+    const text = `${claim.id} ${claim.verdict}: ${claim.says} (${claim.source})`;
+    const paint =
+      claim.verdict === 'holds'
+        ? style.good
+        : claim.verdict === 'contradicted'
+          ? style.bad
+          : style.doubtful;
+    return wrap(text, style.width - 2, 4).map((line) => `  ${paint(line)}`);
+  });
+}
+
+/** Renders the hit ratio and its error for servers whose buffer cache was sampled. */
+export function sampleLines(runs: readonly RunResult[], style: Style): string[] {
+  return runs.flatMap(({ variant, metrics }) =>
+    Object.keys(metrics).flatMap((name) => {
+      const [, server] = /^servers\.(.+)\.buffers\.sampled_one_of$/.exec(name) ?? [];
+      const oneOf = metrics[name] ?? 1;
+      if (server === undefined || oneOf <= 1) return [];
+      const of = (what: string) => metrics[`servers.${server}.buffers.${what}`] ?? null;
+      const [ratio, error] = [of('hit_ratio'), of('hit_ratio.error')];
+      const where = runs.length > 1 ? `${variant}, ${server}` : server;
+      const known =
+        ratio === null || error === null
+          ? 'no buffer accesses'
+          : `buffer hit ratio ${formatValue(ratio, 'fraction')} ± ` +
+            formatValue(error, 'fraction');
+      const text = `${where}: ${known} (estimated by sampling 1 page in ${formatCount(oneOf)})`;
+      return wrap(text, style.width - 2, 4).map((line) => `  ${line}`);
+    }),
+  );
+}
+
+/** Renders the warnings of `runWarnings`. */
+export function warningLines(
+  runs: readonly RunResult[],
+  style: Style,
+  known: readonly string[] = [],
+): string[] {
+  return runWarnings(runs, known).flatMap((text) =>
+    wrap(`warning: ${text}`, style.width - 2, 4).map((line) => style.doubtful(`  ${line}`)),
+  );
+}
+
+/** Returns each warning not in `known` once, naming its variants unless it applies to all. */
+export function runWarnings(runs: readonly RunResult[], known: readonly string[]): string[] {
+  const alike = new Map<string, { text: string; first: RunResult; variants: Set<string> }>();
+  const varying = new Set<string>();
+  for (const run of runs) {
+    for (const text of run.warnings.filter((each) => !known.includes(each))) {
+      const shape = text.replace(MEASURED, '');
+      if (!alike.has(shape)) alike.set(shape, { text, first: run, variants: new Set() });
+      alike.get(shape)!.variants.add(run.variant);
+      if (alike.get(shape)!.text !== text) varying.add(shape);
+    }
+  }
+  const all = new Set(runs.map((run) => run.variant)).size;
+  return [...alike].map(([shape, { text, first, variants }]) => {
+    const notes = [
+      ...(variants.size === all ? [] : [listed(shortNames([...variants]), 6)]),
+      ...(varying.has(shape) ? [`figures from ${first.variant}, seed ${first.seed}`] : []),
+    ];
+    return notes.length === 0 ? text : `${text} (${notes.join('; ')})`;
+  });
+}
+
+function andMore(all: number, shown: number, indent: number): string[] {
+  return all > shown ? [`${' '.repeat(indent)}and ${formatCount(all - shown)} more`] : [];
+}

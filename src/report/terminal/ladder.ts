@@ -1,0 +1,114 @@
+/** Renders the scaling ladder for the terminal. */
+import { Document, visit } from 'yaml';
+import type { Ladder, Rung, TriedRung } from '../../studies/ladder/ladder.ts';
+import type { Outcome } from '../../studies/ladder/outcome.ts';
+import { withEscapedControls } from '../control-characters.ts';
+import { formatValue } from '../units.ts';
+import { sides } from '../verdicts.ts';
+import { type Style, wrap } from './style.ts';
+
+const INDENT = 13;
+/** The ancestors of the `set` map in its document: the document, its map and the pair. */
+const DEPTH_OF_SET = 3;
+
+/** Returns the answer, then today's result and each step with its changes and side effects. */
+export function ladderText(given: Ladder, style: Style): string[] {
+  const ladder = withEscapedControls(given);
+  const { today, rungs, first } = ladder;
+  const heading = wrap(`Scaling ladder on today's hardware: ${answerOf(ladder)}`, style.width);
+  const unneeded = rungs.filter(({ status }) => status === 'not needed').map(({ step }) => step);
+  const standing = today.suffices ? style.good('suffices') : style.bad('falls short');
+  return [
+    ...heading.map(style.strong),
+    ...uncheckedLines(ladder, style),
+    '',
+    `${label('today')}${standing}`,
+    ...outcomeLines(today, style),
+    ...rungs.flatMap((rung) => rungLines(rung, style)),
+    ...(first !== 'today' && unneeded.length > 0
+      ? ['', style.faint(`  Not needed: ${unneeded.join(', ')}`)]
+      : []),
+  ];
+}
+
+function uncheckedLines({ unchecked }: Ladder, style: Style): string[] {
+  if (unchecked.length === 0) return [];
+  const text = `Not checked in these short runs without faults: ${unchecked.join(', ')}`;
+  return wrap(text, style.width).map(style.doubtful);
+}
+
+function answerOf({ first, rungs, unchecked }: Ladder): string {
+  if (first === 'today') return `no step is needed${unchecked.length > 0 ? ' for the load' : ''}`;
+  const rung = rungs.find((each): each is TriedRung => each.status === 'suffices');
+  if (rung === undefined) return 'no step suffices';
+  return `the first step that suffices is ${rung.step} (${description(rung)})`;
+}
+
+function description({ summary, buildsOn }: TriedRung): string {
+  return buildsOn.length === 0 ? summary : `${summary}, on top of ${buildsOn.join(' and ')}`;
+}
+
+function rungLines(rung: Rung, style: Style): string[] {
+  if (rung.status === 'not needed') return [];
+  const paint = { suffices: style.good, helps: style.doubtful }[rung.status as string];
+  const detail = 'reason' in rung ? rung.reason : description(rung);
+  const [head, ...rest] = paragraph(`${rung.status}: ${detail}`, style);
+  const status = (paint ?? style.faint)(rung.status);
+  const title = ['', label(rung.step) + status + head!.slice(INDENT + rung.status.length), ...rest];
+  if ('reason' in rung) return title;
+  return [
+    ...title,
+    ...outcomeLines(rung.outcome, style),
+    ...(rung.adds.length > 0 ? paragraph(`adds: ${rung.adds.join('; ')}`, style) : []),
+    ...(rung.guesses ?? []).flatMap((guess) => paragraph(`note: ${guess}`, style)),
+    ...changeLines(rung, style),
+  ];
+}
+
+function outcomeLines(outcome: Outcome, style: Style): string[] {
+  const { slo, objection, bottleneck, servers, monthlyCost } = outcome;
+  const share = (value: number | null, what: string) =>
+    value ? [`${formatValue(value, 'fraction')} ${what}`] : [];
+  const figures = [
+    formatValue(outcome.throughput, 'per second'),
+    ...share(outcome.errorShare, 'errors'),
+    ...share(outcome.staleShare, 'stale reads'),
+    ...share(outcome.cacheHitRatio, 'cache hits'),
+    ...(bottleneck
+      ? [`busiest: ${bottleneck.name} at ${formatValue(bottleneck.utilization, 'fraction')}`]
+      : []),
+    `${servers} server${servers === 1 ? '' : 's'}`,
+    monthlyCost === null ? 'cost unknown' : `${formatValue(monthlyCost, 'dollars')} a month`,
+  ];
+  return [
+    ...slo.map((check) => `${check.holds ? '✓' : '✗'} ${check.text}: ${sides(check)}`),
+    ...(objection === null ? [] : [`✗ ${objection}`]),
+    figures.join(', '),
+  ].flatMap((text) => paragraph(text, style));
+}
+
+/** Renders the changes as the `set` of a variant. A new schema appears as its edits. */
+function changeLines({ changes, schemaEdits = [] }: TriedRung, style: Style): string[] {
+  const { 'workload.schema': _, ...set } = changes;
+  const document = new Document({ set });
+  visit(document, {
+    Collection(_key, node, path) {
+      node.flow = path.length > DEPTH_OF_SET;
+    },
+  });
+  const yaml = document.toString({ lineWidth: 0, flowCollectionPadding: false });
+  const [key, ...entries] = yaml.trimEnd().split('\n');
+  const wrapped = entries.flatMap((entry) => wrap(entry.trim(), style.width - INDENT - 2, 2));
+  return [
+    ...[key, ...wrapped.map((line) => `  ${line}`)].map((line) => ' '.repeat(INDENT) + line),
+    ...schemaEdits.flatMap((edit) => paragraph(`in the schema: ${edit}`, style)),
+  ].map(style.faint);
+}
+
+function label(name: string): string {
+  return `  ${name}`.padEnd(INDENT);
+}
+
+function paragraph(text: string, style: Style): string[] {
+  return wrap(text, style.width - INDENT, 2).map((line) => ' '.repeat(INDENT) + line);
+}

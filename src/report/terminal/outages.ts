@@ -1,0 +1,205 @@
+import type { Outage, RunResult } from '../../measure/result.ts';
+import { pairedDifference } from '../../measure/statistics/estimates.ts';
+import { type BusyShare, busyShares } from '../../measure/utilization/busy-time.ts';
+import type { Cause, Causes } from '../../run/causes/outages.ts';
+import { formatSeconds, formatValue } from '../units.ts';
+import { type Style, wrap } from './style.ts';
+
+const BAR = 24;
+const MOST_WAITS = 8;
+/** Wait events with a smaller share of the busy time are not listed. */
+const LEAST_WAIT = 0.005;
+
+/** The result of one outage across several seeds. */
+export interface Outcome {
+  /** Outage length in seconds per seed. Infinity: it never ended. Null: it did not happen. */
+  readonly totals: readonly (number | null)[];
+  /** Commits lost per run, averaged over the seeds. */
+  readonly lost: number;
+}
+
+/** The outcome of a rerun with different settings. */
+export interface Alternative extends Outcome {
+  /** The overrides, each as `path=value`. */
+  readonly set: readonly string[];
+}
+
+/** Returns the outage length in seconds, or null if it was still ongoing when the run ended. */
+export function lengthOf({ phases }: Outage): number | null {
+  let sum = 0;
+  for (const { seconds } of phases) {
+    if (seconds === null) return null;
+    sum += seconds;
+  }
+  return sum;
+}
+
+/** Returns the phases up to and including the first unfinished one. */
+export function begunPhases({ phases }: Outage): Outage['phases'] {
+  const last = phases.findIndex(({ seconds }) => seconds === null);
+  return last < 0 ? phases : phases.slice(0, last + 1);
+}
+
+/**
+ * Renders an outage phase by phase, with the cause of each phase's length. `withoutWrites` is the
+ * run's write downtime in seconds. If the outage is longer than that, clients were still writing to
+ * the old primary during part of it.
+ */
+export function outageLines(
+  outage: Outage,
+  causes: Causes,
+  withoutWrites: number,
+  style: Style,
+): string[] {
+  const total = lengthOf(outage);
+  const what =
+    total !== null && total > withoutWrites + 1
+      ? `until ${outage.to} accepted writes`
+      : 'of write downtime';
+  const lasted =
+    total === null ? 'still ongoing at the end of the run' : `${formatSeconds(total)} ${what}`;
+  const title = `${titleOf(outage)}: ${lasted}, starting at ${outage.at.toFixed(3)} s`;
+  const lines = [style.strong(`  ${title}`)];
+  const longest = Math.max(...outage.phases.map(({ seconds }) => seconds ?? 0));
+  for (const { name, seconds } of begunPhases(outage)) {
+    const took = seconds === null ? 'ongoing' : formatSeconds(seconds);
+    const share = longest > 0 ? (seconds ?? 0) / longest : 0;
+    const bar = '█'.repeat(Math.round(share * BAR)).padEnd(BAR);
+    lines.push(`    ${name.padEnd(10)} ${took.padStart(8)}  ${style.faint(bar)}`.trimEnd());
+    if (seconds !== 0) lines.push(...reason(causes[name], style));
+  }
+  if (outage.storeElected) {
+    const why =
+      'The DCS also had to elect a new leader, which renews every lease, so the leader key ' +
+      'lasted up to one more ttl. Run the DCS members on separate hosts from Postgres.';
+    lines.push(...wrap(why, style.width - 4).map((line) => `    ${line}`));
+  }
+  return lines;
+}
+
+/** Renders a client group whose write downtime exceeded every outage, with the cause. */
+export function lateLines(group: string, seconds: number, { why }: Cause, style: Style): string[] {
+  const time = formatSeconds(seconds);
+  const title = `clients ${group}: ${time} of write downtime, longer than any outage`;
+  const lines = wrap(why, style.width - 4).map((line) => style.faint(`    ${line}`));
+  return [style.strong(`  ${title}`), ...lines];
+}
+
+export function titleOf({ kind, from, to }: Outage): string {
+  const after = to === null ? 'and no server takes over' : 'and is primary again';
+  switch (kind) {
+    case 'restart':
+      return `${from} restarts`;
+    case 'demotion':
+      return `${from} steps down, ${after}`;
+    case 'vacancy':
+      return `${from} is lost, ${after}`;
+    case 'confirmation':
+      return `commits on ${from} wait for synchronous standbys`;
+    case 'storage':
+      return `commits on ${from} wait for storage nodes`;
+    default:
+      return `${kind} from ${from} to ${to}`;
+  }
+}
+
+function reason(cause: Cause | undefined, style: Style): string[] {
+  if (!cause) return [];
+  return wrap(cause.why, style.width - 15).map((line) => style.faint(`${' '.repeat(15)}${line}`));
+}
+
+/** Renders one line per alternative: `with patroni.loop_wait=5s: 31.2 s instead of 38.6 s`. */
+export function alternativeLines(
+  { totals, lost: lostBefore }: Outcome,
+  alternatives: readonly Alternative[],
+  style: Style,
+): string[] {
+  if (alternatives.length === 0) return [];
+  const seeds = totals.length;
+  const of = seeds > 1 ? `mean of ${seeds} seeds` : 'one seed; use --seeds 5 to rule out noise';
+  return [
+    `    with other settings (${of})`,
+    ...alternatives.flatMap(({ set, totals: others, lost }) => {
+      const change = difference(totals, others);
+      const price =
+        lostBefore === 0 && lost > 0 ? `, and ${formatValue(lost, 'count')} commits lost` : '';
+      const lines = wrap(`with ${set.join(', ')}: ${change}${price}`, style.width - 6, 2);
+      return lines.map((line) => `      ${line}`);
+    }),
+  ];
+}
+
+/** Describes the change, paired by seed. It is significant if its interval excludes zero. */
+function difference(totals: Outcome['totals'], others: Outcome['totals']): string {
+  const [before, after] = [formatTotals(totals), formatTotals(others)];
+  if (after === before) return 'no difference';
+  const ended = (all: Outcome['totals']) => all.map((each) => (each === Infinity ? null : each));
+  const { low, high, n } = pairedDifference(ended(totals), ended(others)) ?? { n: 0 };
+  const isChance = n === totals.length && low != null && high != null && low <= 0 && high >= 0;
+  return isChance
+    ? `no significant difference (${after} vs. ${before})`
+    : `${after} instead of ${before}`;
+}
+
+const NONE = 'no outage';
+
+function formatTotals(totals: readonly (number | null)[]): string {
+  const ended = totals.filter((each) => each !== null && each < Infinity) as number[];
+  if (ended.length === 0) return totals.includes(Infinity) ? 'no recovery' : NONE;
+  const mean = ended.reduce((sum, each) => sum + each, 0) / ended.length;
+  const of = ended.length < totals.length ? ` (in ${ended.length} of ${totals.length} runs)` : '';
+  return `${formatSeconds(mean)}${of}`;
+}
+
+/**
+ * Renders each wait event's share of the time in which client backends were not idle, and explains
+ * the largest. `standbyNames` is the scenario's synchronous_standby_names, if it sets any.
+ */
+export function waitLines({ metrics }: RunResult, style: Style, standbyNames = ''): string[] {
+  const shares = busyShares(metrics).filter(({ share }) => share >= LEAST_WAIT);
+  if (shares.length === 0) return [];
+  const notes = [mainCost(shares[0]!, standbyNames), ...idleInTransaction(metrics)];
+  return [
+    style.strong('  client backend time by wait event, without idle time'),
+    ...shares.slice(0, MOST_WAITS).map(({ event, share }) => {
+      const bar = '█'.repeat(Math.round(share * BAR));
+      const shown = formatValue(share, 'fraction').padStart(7);
+      return `    ${event.padEnd(28)} ${shown}  ${style.faint(bar)}`.trimEnd();
+    }),
+    ...wrap(notes.join(' '), style.width - 4).map((line) => `    ${line}`),
+  ];
+}
+
+const MEANINGS: readonly (readonly [RegExp, string])[] = [
+  [/^CPU$/, 'running on a CPU or waiting for one'],
+  [/^IPC\.SyncRep$/, 'commits waiting for the synchronous standby'],
+  [/^(IO\.Wal|LWLock\.WALWrite)/i, 'commits waiting for the WAL flush'],
+  [/^Lock\.(transactionid|tuple)$/, 'waiting for row locks'],
+  [/^Lock\.relation$/, 'waiting for table locks'],
+  [/^LWLock\.LockManager$/, 'locking more tables and indexes than the fast path has slots for'],
+  [/^LWLock\.WALInsert$/, 'many cores queueing to insert WAL'],
+  [/^LWLock\.BufferContent$/, 'queueing to change the same pages'],
+  [/^LWLock\.BufferMapping$/, 'queueing to find or replace pages in shared buffers'],
+  [/^IO\.(DataFileRead|Aio)/, 'reading data from disk'],
+];
+
+function mainCost({ event }: BusyShare, standbyNames: string): string {
+  const [, meaning = `waiting in ${event}`] = MEANINGS.find(([each]) => each.test(event)) ?? [];
+  const isNamed = event === 'IPC.SyncRep' && standbyNames !== '';
+  const which = isNamed ? ` (synchronous_standby_names = '${standbyNames}')` : '';
+  return `The main cost is ${meaning}${which}.`;
+}
+
+/** Notes when backends waited longer for their clients inside transactions than they were busy. */
+function idleInTransaction(metrics: RunResult['metrics']): string[] {
+  const total = (state: string) =>
+    Object.keys(metrics)
+      .filter((name) => name.endsWith(`.connections.${state}`))
+      .reduce((sum, name) => sum + (metrics[name] ?? 0), 0);
+  const ratio = total('idle_in_transaction') / total('active');
+  if (!(ratio > 1)) return [];
+  return [
+    `Backends were idle in transaction, waiting for the client, ${formatValue(ratio, 'count')} ` +
+      'times as long as they were busy.',
+  ];
+}

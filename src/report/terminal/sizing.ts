@@ -1,0 +1,121 @@
+/** Renders the result of `pgherd size` for a terminal, and its winner as a scenario file. */
+import { Document, isMap, isSeq, visit } from 'yaml';
+import type { Sizing, Winner } from '../../studies/size/result.ts';
+import { withEscapedControls } from '../control-characters.ts';
+import {
+  billRows,
+  checkLines,
+  costText,
+  countsText,
+  currentText,
+  exclusionLines,
+  frontierNote,
+  frontierRows,
+  headroomLines,
+  reasonText,
+} from '../sizing-figures.ts';
+import { type Style, table, wrap } from './style.ts';
+
+/** The first words of a written scenario, by which a later search recognizes its own output. */
+export const WINNER_HEADER = '# Written by `pgherd size`';
+
+export function renderSizing(given: Sizing, style: Style): string {
+  const sizing = withEscapedControls(given);
+  const { winner, scenario, variant, warnings } = sizing;
+  const excluded = exclusionLines(sizing, winner ? ['unavailable'] : ['unavailable', 'pruned']);
+  const sections = [
+    [
+      style.strong(`${scenario}${variant === 'base' ? '' : `, ${variant}`}`),
+      ...indented([currentText(sizing)], style).map(style.faint),
+    ],
+    ...(winner ? winnerSections(sizing, winner, style) : [missSection(sizing, style)]),
+    runnersUpSection(sizing, style),
+    frontierSection(sizing, style),
+    [style.strong('search'), ...indented([countsText(sizing), ...excluded], style)],
+    warnings.flatMap((text) => wrap(`warning: ${text}`, style.width, 2).map(style.doubtful)),
+  ];
+  const shown = sections.filter((lines) => lines.length > 0);
+  return `${shown.map((lines) => lines.join('\n')).join('\n\n')}\n`;
+}
+
+function indented(texts: readonly string[], style: Style, by = 2): string[] {
+  return texts.flatMap((text) => wrap(text, style.width - by, 2).map((l) => ' '.repeat(by) + l));
+}
+
+function winnerSections(sizing: Sizing, winner: Winner, style: Style): string[][] {
+  return [
+    [
+      style.good(`★ cheapest that meets the requirements: ${costText(winner)} a month`),
+      ...indented(winner.shoppingList, style),
+    ],
+    table(billRows(winner), style),
+    [
+      style.strong('requirements and headroom'),
+      ...indented([...checkLines(sizing, winner), ...headroomLines(winner)], style),
+    ],
+  ];
+}
+
+function missSection(sizing: Sizing, style: Style): string[] {
+  const { nearestMiss: miss } = sizing;
+  const heading = style.bad('✗ no candidate meets the requirements');
+  if (!miss) return [heading];
+  return [
+    heading,
+    ...indented([`nearest miss: ${miss.label}, ${costText(miss)} a month`], style),
+    ...indented(checkLines(sizing, miss), style, 4),
+  ];
+}
+
+function runnersUpSection({ runnersUp, candidates }: Sizing, style: Style): string[] {
+  if (runnersUp.length === 0) return [];
+  const shown = runnersUp.map((index) => candidates[index]!);
+  const width = Math.max(...shown.map((each) => costText(each).length));
+  const lines = shown.flatMap((each) => [
+    `  ${costText(each).padStart(width)}  ${each.label}`,
+    ...indented([reasonText(each)], style, width + 6).map(style.faint),
+  ]);
+  return [style.strong('runners-up'), ...lines];
+}
+
+function frontierSection(sizing: Sizing, style: Style): string[] {
+  if (sizing.frontier.length === 0) return [];
+  return [
+    style.strong('frontier: what more money buys in latency, loss and downtime'),
+    ...table(frontierRows(sizing), style),
+    ...indented([frontierNote(sizing)], style).map(style.faint),
+  ];
+}
+
+/** Returns the text of the winner's scenario file. `caveats` go into its opening comment. */
+export function winnerText(
+  { scenario, requirements }: Sizing,
+  winner: Winner,
+  caveats: readonly string[] = [],
+): string {
+  const document = new Document(winner.scenario, { aliasDuplicateObjects: false });
+  visit(document, {
+    Collection(_, node, path) {
+      const text = JSON.stringify(node);
+      const fits = text.length <= 80 && !text.includes('\\n');
+      if ((isMap(node) || isSeq(node)) && path.length > 3 && fits) node.flow = true;
+    },
+  });
+  const isTested = 'faults' in winner.scenario;
+  const separate = isTested ? [] : requirements.filter(({ isAboutFailure }) => isAboutFailure);
+  const comments = [
+    ...winner.shoppingList,
+    ...separate.map(({ text }) => `Also met in a separate run with a primary failure: ${text}`),
+    ...caveats.flatMap((text) => wrap(`In ${scenario}, ${text}`, 96, 2)),
+  ];
+  const lines = withEscapedControls([
+    `${WINNER_HEADER} for ${scenario}.`,
+    ...comments.map((text) => `#   ${text}`),
+  ]).map((line) => line.replaceAll('\n', ' '));
+  const body = document.toString({
+    lineWidth: 100,
+    blockQuote: 'literal',
+    flowCollectionPadding: false,
+  });
+  return `${lines.join('\n')}\n${body}`;
+}

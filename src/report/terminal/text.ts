@@ -1,0 +1,103 @@
+import type { RunResult } from '../../measure/result.ts';
+import { billHint, billSections } from '../bill.ts';
+import { confidenceLines } from '../confidence.ts';
+import { withEscapedControls } from '../control-characters.ts';
+import { estimationSections } from '../estimation.ts';
+import { lengthsOf, warmupOf } from '../lengths.ts';
+import { poolLines } from '../pool-notes.ts';
+import { precisionLines } from '../precision.ts';
+import type { Report } from '../report.ts';
+import { formatCount, formatNumber, formatSeconds } from '../units.ts';
+import { firstOfEach, verdictLines } from '../verdicts.ts';
+import { backlogLines, deadlockLines } from './backlog.ts';
+import {
+  claimLines,
+  eventLines,
+  lossLines,
+  sampleLines,
+  throughputPlot,
+  warningLines,
+} from './events.ts';
+import { type Style, wrap } from './style.ts';
+import { figureTable, summaryTable } from './tables.ts';
+
+const MOST_STORIES = 3;
+
+/** Renders the terminal report, with a blank line between sections. */
+export function renderText(given: Report, style: Style): string {
+  const report = withEscapedControls(given);
+  const { runs } = report;
+  if (runs.length === 0) return 'no runs\n';
+  const first = firstOfEach(runs);
+  const sections = [
+    header(report, style),
+    verdictLines(runs, style),
+    report.summary ? summaryTable(runs, report.summary, style) : figureTable(runs, style),
+    ...estimationSections(first, style),
+    ...(report.showsBill ? billSections(first, style) : [billHint(first, style)]),
+    precisionLines(runs, style),
+    confidenceLines(runs, style),
+    warningLines(runs, style, report.warned),
+    [...backlogLines(first, style), ...poolLines(first, style), ...deadlockLines(first, style)],
+    throughputPlot(first, style),
+    ...storiesOf(first, style),
+    sampleLines(runs, style),
+    footer(report, style),
+  ];
+  const shown = sections.filter((lines) => lines.length > 0);
+  return `${shown.map((lines) => lines.join('\n')).join('\n\n')}\n`;
+}
+
+function header(report: Report, style: Style): string[] {
+  const { name, title } = report.scenario;
+  const variants = firstOfEach(report.runs).length;
+  const noun = report.comparesScenarios ? 'scenarios' : 'variants';
+  const facts = [
+    variants === 1 ? `variant ${report.runs[0]!.variant}` : `${variants} ${noun}`,
+    seedsIn(report),
+    `${lengthsOf(report.runs)} simulated each`,
+    ...warmupOf(report),
+  ];
+  const headline = wrap(title && title !== name ? `${name}: ${title}` : name, style.width).map(
+    style.strong,
+  );
+  return [...headline, ...wrap(facts.join(', '), style.width).map(style.faint)];
+}
+
+function seedsIn({ runs, summary }: Report): string {
+  const seeds = [...new Set(runs.map((run) => run.seed))];
+  if (seeds.length === 1) return `seed ${seeds[0]}`;
+  return summary ? `seeds ${seeds[0]} to ${seeds.at(-1)}` : `seeds ${seeds.join(' and ')}`;
+}
+
+/** Renders events, losses and claims. With many runs, shows only the base and failed runs. */
+function storiesOf(runs: readonly RunResult[], style: Style): string[][] {
+  const shown = runs.length <= MOST_STORIES ? runs : chosen(runs);
+  return shown.flatMap((run) => [
+    eventLines(run, style),
+    lossLines(run, style),
+    claimLines(run, style),
+  ]);
+}
+
+function chosen(runs: readonly RunResult[]): RunResult[] {
+  const telling = runs.filter((run, index) => index === 0 || run.verdict !== 'held');
+  return telling.slice(0, MOST_STORIES);
+}
+
+/** Reports the simulator's speed, the only part of a report that depends on the computer. */
+function footer({ runs, elapsedSeconds }: Report, style: Style): string[] {
+  let [inTurn, simulated, transactions] = [0, 0, 0];
+  for (const { cost } of runs) {
+    inTurn += cost.machineSeconds;
+    simulated += cost.simulatedSeconds;
+    transactions += cost.transactions;
+  }
+  const elapsed = elapsedSeconds ?? inTurn;
+  const seconds = Math.max(elapsed, 1e-9);
+  const speed =
+    `${formatCount(transactions)} transactions in ${formatSeconds(elapsed)} of real time: ` +
+    `${formatCount(Math.round(transactions / seconds))} transactions/s; ` +
+    `${formatSeconds(simulated)} simulated, ${formatNumber(simulated / seconds)} times real time`;
+  return wrap(speed, style.width);
+}

@@ -1,0 +1,162 @@
+import { performance } from 'node:perf_hooks';
+import { filesOf } from '../cli/files.ts';
+import { toSeconds } from '../kernel/time.ts';
+import { interruptibly } from '../platform/interrupt.ts';
+import type { StatementUsage } from '../postgres/protocol/statement.ts';
+import { renderHistory } from '../report/history.ts';
+import { scenarioJsonSchema } from '../run/json-schema.ts';
+import { loadScenario } from '../run/load.ts';
+import { knownMetric } from '../scenario/checks/metric-names.ts';
+import type { Scenario } from '../scenario/model.ts';
+import type { ResolveOptions } from '../scenario/resolve/context.ts';
+import { explainedStatements } from '../scenario/resolve/workload/plans.ts';
+import { starterScenario } from '../scenario/starter.ts';
+import type { Run } from '../scenario/variants.ts';
+import { NO_SOURCES, type PlanSources, Plans, usualSources } from '../sql/planner/plans.ts';
+import type { Subject } from '../testing/subject.ts';
+import type {
+  ExplainedStatement,
+  LoadedScenario,
+  LoadOutcome,
+  Model,
+  PlannedRun,
+  Source,
+} from './model.ts';
+
+type Simulate = typeof import('../run/simulate.ts').simulate;
+
+/* The simulation modules are imported lazily, because module loading is half of startup time. */
+
+/** Returns the command line's model, which takes query plans from `sources`. */
+export function modelWith(sources: PlanSources): Model {
+  return {
+    load: async (source, set) => load(source, set, sources),
+    schema: scenarioJsonSchema,
+    starter: starterScenario,
+  };
+}
+
+export const model: Model = modelWith(usualSources());
+
+/** Loads a scenario. If plans are missing, generates them and loads it again. */
+async function load(
+  source: Source,
+  set: readonly string[],
+  sources: PlanSources,
+): Promise<LoadOutcome> {
+  source.plans ??= new Map();
+  source.files ??= new Map();
+  const plans = new Plans(source.sealed ? NO_SOURCES : sources, source.plans);
+  const read = () => interruptibly(() => readWith(source, set, plans));
+  const loaded = await read();
+  if (!loaded.ok || !plans.areMissing) return loaded;
+  await plans.make();
+  return read();
+}
+
+function optionsFor(source: Source, plans: Plans): ResolveOptions {
+  return { knownMetric, readFile: filesOf(source), plans: plans.lookUp };
+}
+
+function readWith(source: Source, set: readonly string[], plans: Plans): LoadOutcome {
+  const { file, text } = source;
+  const loaded = loadScenario(text, { ...optionsFor(source, plans), file, set });
+  if (!loaded.ok) return loaded;
+  const { name, title, lesson, seed, duration, warmup } = loaded.scenario;
+  const scenario: LoadedScenario = {
+    name,
+    ...(title === '' ? {} : { title }),
+    lesson,
+    seed,
+    durationSeconds: toSeconds(duration),
+    warmupSeconds: toSeconds(warmup),
+    warnings: loaded.warnings,
+    runs: loaded.runs.map(planned),
+    statements: () => withUsage(loaded.scenario),
+  };
+  return { ok: true, scenario };
+}
+
+/** Returns the statements, each with its resource usage when run alone. */
+async function withUsage(scenario: Scenario): Promise<ExplainedStatement[]> {
+  const { analyzed } = await import('../run/analyze.ts');
+  const seen = new Map<string, (StatementUsage | null)[]>();
+  return interruptibly(() =>
+    explainedStatements(scenario).map((statement) => {
+      const { transaction } = statement;
+      const usages = seen.get(transaction) ?? analyzed(scenario, transaction);
+      seen.set(transaction, usages);
+      return { ...statement, usage: usages.shift() ?? null };
+    }),
+  );
+}
+
+/** Wall-clock time is measured here, because the simulator must not read the real clock. */
+function planned(run: Run): PlannedRun {
+  let subject: Subject | null = null;
+  const primary = [...run.scenario.servers.values()].find(({ standbyOf }) => standbyOf === null);
+  return {
+    variant: run.variant,
+    run,
+    aliases: run.aliases ?? [],
+    warnings: run.warnings,
+    standbyNames: primary?.settings.synchronous_standby_names ?? '',
+    seed: run.scenario.seed,
+    durationSeconds: toSeconds(run.scenario.duration),
+    async refusals() {
+      const { unbuilt } = await import('../run/build/unbuilt.ts');
+      return interruptibly(() => unbuilt(run.scenario).map((each) => run.locate(each)));
+    },
+    async causes(outages) {
+      const { causesFor } = await import('../run/causes/outages.ts');
+      return outages.map((outage) => causesFor(run.scenario, outage));
+    },
+    async waysBack(groups) {
+      const { wayBack } = await import('../run/causes/clients.ts');
+      return new Map(groups.map((name) => [name, wayBack(run.scenario, name)]));
+    },
+    async look(view, seed, at, onProgress) {
+      const { worldAt } = await import('../run/world-at.ts');
+      const { VIEWS } = await import('../report/views/catalog.ts');
+      const advance = (simulated: number) => onProgress(toSeconds(simulated));
+      const world = await interruptibly(() => worldAt(run, seed, at, advance));
+      if ('refused' in world) return world;
+      return VIEWS.find(({ name }) => name === view)!.look(world);
+    },
+    async hunt(seed) {
+      const { Hunt, huntFindings } = await import('../testing/hunt.ts');
+      const findings = huntFindings(run.scenario);
+      if (findings.length > 0) return { refused: findings.map((each) => run.locate(each)) };
+      return interruptibly(() => new Hunt(run, seed));
+    },
+    async attempt(trial) {
+      const { subjectOf } = await import('../testing/hunt.ts');
+      subject ??= subjectOf(run.scenario);
+      return subject.attempt(trial);
+    },
+    async simulate(seed, onProgress, format = null, { precision, fast, record } = {}) {
+      const simulate: Simulate = fast
+        ? (await import('../studies/fast/simulate-fast.ts')).simulateFast
+        : (await import('../run/simulate.ts')).simulate;
+      const recorder =
+        record && new (await import('../report/exports/recording.ts')).Recorder(record);
+      const started = performance.now();
+      const outcome = await interruptibly(() =>
+        simulate(run, {
+          seed,
+          history: format !== null,
+          precision,
+          ...(recorder && { onBuilt: recorder.onBuilt, onSample: recorder.onSample }),
+          onProgress: (simulated) => onProgress(toSeconds(simulated)),
+        }),
+      );
+      if ('refused' in outcome) return outcome;
+      const machineSeconds = (performance.now() - started) / 1000;
+      const cost = { ...outcome.cost, machineSeconds };
+      const recorded = recorder && { recording: recorder.finish() };
+      const { history, ...result } = { ...outcome, ...recorded, cost };
+      if (format === null || !history) return result;
+      return { ...result, historyText: renderHistory(history, format) };
+    },
+  };
+}
