@@ -1,6 +1,6 @@
 /** Times a transaction through PgBouncer against a direct one. The target is at most 1.5 times. */
 import { once } from 'node:events';
-import { startThread } from '../src/workers/threads.ts';
+import { startThread } from '../src/platform/start-thread.ts';
 import type { PoolingTimes } from './pooling-rounds.ts';
 import type { Row } from './table.ts';
 

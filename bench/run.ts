@@ -4,7 +4,7 @@
  * least.
  */
 import { once } from 'node:events';
-import { startThread } from '../src/workers/threads.ts';
+import { startThread } from '../src/platform/start-thread.ts';
 import type { Rounds } from './rounds.ts';
 import type { Row } from './table.ts';
 

@@ -3,7 +3,7 @@
  * commits. `standbys-rounds.ts` does the runs.
  */
 import { once } from 'node:events';
-import { startThread } from '../src/workers/threads.ts';
+import { startThread } from '../src/platform/start-thread.ts';
 import type { StandbyRounds } from './standbys-rounds.ts';
 import type { Row } from './table.ts';
 import { median } from './timing.ts';

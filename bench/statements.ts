@@ -3,7 +3,7 @@
  * folder with a CPU profile. The fastest round counts, because it was disturbed least.
  */
 import { once } from 'node:events';
-import { startThread } from '../src/workers/threads.ts';
+import { startThread } from '../src/platform/start-thread.ts';
 import type { StatementRounds } from './statements-rounds.ts';
 import type { Row } from './table.ts';
 import { median } from './timing.ts';

@@ -9,11 +9,11 @@
  *     const loaded = await loadScenarioFile('shop/scenario.yaml');
  */
 
-import { filesOf } from './cli/files.ts';
 import { readRegularFile } from './platform/text-file.ts';
 import { type Loaded, type LoadOptions, loadScenario } from './run/index.ts';
 import type { Planned, PlanRequest } from './sql/compile/request.ts';
 import { Plans, usualSources } from './sql/planner/plans.ts';
+import { filesOf } from './workers/source-files.ts';
 
 /** A `readFile` option that reads files relative to the scenario at `path`. */
 export function filesBeside(path: string): NonNullable<LoadOptions['readFile']> {

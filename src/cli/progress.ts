@@ -1,5 +1,5 @@
+import type { Output } from '../platform/output.ts';
 import { formatSeconds } from '../report/units.ts';
-import type { Output } from './io.ts';
 
 const PERIOD_MILLISECONDS = 100;
 const FIRST_ESTIMATE_SECONDS = 0.5;

@@ -1,7 +1,7 @@
 import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import { isScalar, isSeq, parseDocument, type Scalar, visit } from 'yaml';
+import { isFile } from '../platform/paths.ts';
 import { readYaml } from '../scenario/document/yaml.ts';
-import { isFile } from './files.ts';
 
 /** Keys that name a file, and the paths under `set` and `sweep` that end in one. */
 const FILE_KEY = /(?:^|\.)(?:file|profile)$/;

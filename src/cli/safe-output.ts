@@ -1,7 +1,8 @@
 /** Wraps the process's output streams, so that no command has to sanitize what it prints. */
+
+import type { Output } from '../platform/output.ts';
 import { escapeControls } from '../report/control-characters.ts';
 import { EXIT } from './exit.ts';
-import type { Output } from './io.ts';
 
 /**
  * Returns an output that escapes control characters, except those that pgherd itself marks with

@@ -1,5 +1,5 @@
+import type { Output } from '../platform/output.ts';
 import { colourStyle, plainStyle, type Style } from '../report/terminal/style.ts';
-import type { Output } from './io.ts';
 
 const WIDTH = 100;
 

@@ -7,7 +7,7 @@ export const SCRIPTS = {
   'player-worker': 'src/player/worker.ts',
 } as const;
 
-/** The package's root, whether this module runs from `src/cli`, `dist/cli` or `dist/bin`. */
+/** The package root, whether this runs from `src/platform`, `dist/platform` or `dist/bin`. */
 export const ROOT = new URL('../../', import.meta.url);
 export const ASSETS = new URL('dist/assets/', ROOT);
 

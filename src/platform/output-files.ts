@@ -13,15 +13,8 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { isFile, isFolder, reasonOf } from '../cli/files.ts';
-import type { Source } from '../workers/model.ts';
 import { whileBlocked } from './interrupt.ts';
-
-/** The paths of a loaded scenario and of the files that it names. `-` is standard input. */
-export function inputsOf({ file, files }: Source): string[] {
-  const named = [...(files?.values() ?? [])].flatMap((read) => (read.ok && read.path) || []);
-  return [file, ...named];
-}
+import { isFile, isFolder, reasonOf } from './paths.ts';
 
 /** Returns why a file cannot be written, or null. Call it before a long run rather than after. */
 export function obstacleTo(path: string): string | null {

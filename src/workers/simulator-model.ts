@@ -1,5 +1,4 @@
 import { performance } from 'node:perf_hooks';
-import { filesOf } from '../cli/files.ts';
 import { toSeconds } from '../kernel/time.ts';
 import { interruptibly } from '../platform/interrupt.ts';
 import type { StatementUsage } from '../postgres/protocol/statement.ts';
@@ -22,6 +21,7 @@ import type {
   PlannedRun,
   Source,
 } from './model.ts';
+import { filesOf } from './source-files.ts';
 
 type Simulate = typeof import('../run/simulate.ts').simulate;
 

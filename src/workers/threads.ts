@@ -1,6 +1,5 @@
-import { createRequire } from 'node:module';
-import { pathToFileURL } from 'node:url';
-import { Worker } from 'node:worker_threads';
+import type { Worker } from 'node:worker_threads';
+import { startThread } from '../platform/start-thread.ts';
 import type { Assignment, Beginning, Reply } from './serve.ts';
 import {
   type ExecutionHooks,
@@ -29,21 +28,6 @@ export function threadAhead(entry: URL): Worker {
   const worker = startThread(entry);
   worker.unref();
   return worker;
-}
-
-/** Most allocations are short-lived, so a large young generation saves garbage collections. */
-const resourceLimits = { maxYoungGenerationSizeMb: 192 };
-
-/** Starts a worker thread. A TypeScript entry point, used only in tests, is compiled on load. */
-export function startThread(entry: URL): Worker {
-  if (!entry.pathname.endsWith('.ts')) return new Worker(entry, { resourceLimits });
-  const resolved = createRequire(import.meta.url).resolve('tsx/esm/api');
-  const compiler = pathToFileURL(resolved.replace(/\.cjs$/, '.mjs')).href;
-  const bootstrap = `import('${compiler}').then(({ register }) => {
-    register();
-    return import('${entry.href}');
-  });`;
-  return new Worker(bootstrap, { eval: true, resourceLimits });
 }
 
 class Crew {

@@ -1,7 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { parse } from 'yaml';
-import type { Io, Output } from '../../src/cli/io.ts';
+import type { Io } from '../../src/cli/io.ts';
 import type { RunResult, Verdict } from '../../src/measure/result.ts';
+import type { Output } from '../../src/platform/output.ts';
 import type { LoadOutcome, Model, PlannedRun } from '../../src/workers/model.ts';
 import { inlineExecutor } from './inline-executor.ts';
 

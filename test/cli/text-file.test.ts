@@ -2,9 +2,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { devNull, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { filesOf, findScenario, readBeside } from '../../src/cli/files.ts';
+import { findScenario } from '../../src/cli/files.ts';
 import { rebased } from '../../src/cli/relative-paths.ts';
 import { readRegularFile } from '../../src/platform/text-file.ts';
+import { filesOf, readBeside } from '../../src/workers/source-files.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pgherd-text-'));
 const scenario = join(folder, 'scenario.yaml');

@@ -9,11 +9,11 @@ import { ImportError } from '../../import/reader.ts';
 import { printable } from '../../import/secrets.ts';
 import { extendGrace } from '../../platform/interrupt.ts';
 import { isDevice, obstacleTo, writeWhole } from '../../platform/output-files.ts';
+import { isFile } from '../../platform/paths.ts';
 import { formatProblem } from '../../scenario/problem.ts';
 import type { Model } from '../../workers/model.ts';
 import type { CalibrateOptions } from '../commands/calibrate.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
-import { isFile } from '../files.ts';
 import type { Io } from '../io.ts';
 
 const DEFAULT_SECONDS = 60;

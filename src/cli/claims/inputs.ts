@@ -3,9 +3,10 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
+import { isFile, isFolder, reasonOf } from '../../platform/paths.ts';
 import type { ListedClaim } from '../../report/claims.ts';
 import type { Source } from '../../workers/model.ts';
-import { bundledScenarios, findScenario, isFile, isFolder, reasonOf } from '../files.ts';
+import { bundledScenarios, findScenario } from '../files.ts';
 import type { Searchable } from './filter.ts';
 import { hashOf, readRecord } from './record.ts';
 

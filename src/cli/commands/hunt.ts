@@ -1,11 +1,12 @@
 import { availableParallelism } from 'node:os';
-import { collisionOf, inputsOf, isDevice, obstacleTo } from '../../platform/output-files.ts';
+import { collisionOf, isDevice, obstacleTo } from '../../platform/output-files.ts';
 import { formatSeconds } from '../../report/units.ts';
 import { formatProblem } from '../../scenario/problem.ts';
 import type { Level } from '../../testing/exhaust.ts';
 import { explain } from '../../testing/replay.ts';
 import { CONSISTENCY, type Found } from '../../testing/trial.ts';
 import type { Hunt, LoadedScenario } from '../../workers/model.ts';
+import { inputsOf } from '../../workers/source-files.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import { findScenario } from '../files.ts';
 import type { Io } from '../io.ts';

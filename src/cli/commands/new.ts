@@ -1,7 +1,8 @@
 import { basename } from 'node:path';
 import { obstacleTo, writeWhole } from '../../platform/output-files.ts';
+import { isFile } from '../../platform/paths.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
-import { findScenario, isFile } from '../files.ts';
+import { findScenario } from '../files.ts';
 import type { Io } from '../io.ts';
 import { rebased } from '../relative-paths.ts';
 import { commandLine, pathArgument } from './replay.ts';

@@ -5,7 +5,7 @@ import type { RunResult } from '../../measure/result.ts';
 import { summarize } from '../../measure/statistics/summary.ts';
 import { reportAssets } from '../../platform/assets.ts';
 import { interruptibly } from '../../platform/interrupt.ts';
-import { collisionOf, inputsOf, obstacleTo, writeWhole } from '../../platform/output-files.ts';
+import { collisionOf, obstacleTo, writeWhole } from '../../platform/output-files.ts';
 import { withPriceWarning } from '../../report/bill.ts';
 import { renderJson } from '../../report/json.ts';
 import type { Report } from '../../report/report.ts';
@@ -15,6 +15,7 @@ import type { Causes } from '../../run/causes/outages.ts';
 import { formatProblem, problemText } from '../../scenario/problem.ts';
 import { nearest } from '../../scenario/suggest.ts';
 import type { LoadedScenario, Source } from '../../workers/model.ts';
+import { inputsOf } from '../../workers/source-files.ts';
 import type { Fault, Task, TaskOutcome } from '../../workers/tasks.ts';
 import { EXIT, type ExitStatus, statusOf } from '../exit.ts';
 import {

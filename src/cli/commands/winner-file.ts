@@ -1,8 +1,9 @@
 /** Chooses the file for the winner of `pgherd size`, without replacing another file by surprise. */
 import { readFileSync } from 'node:fs';
-import { collisionOf, inputsOf, isDevice, obstacleTo } from '../../platform/output-files.ts';
+import { collisionOf, isDevice, obstacleTo } from '../../platform/output-files.ts';
+import { isFile } from '../../platform/paths.ts';
 import { WINNER_HEADER } from '../../report/terminal/sizing.ts';
-import { isFile } from '../files.ts';
+import { inputsOf } from '../../workers/source-files.ts';
 import type { Search } from '../search.ts';
 import { exists, fileNameOf, holds } from './counterexample.ts';
 

@@ -3,7 +3,7 @@ import { renameSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { ImportError } from '../../import/reader.ts';
 import { identityOf, obstacleTo, writeWhole } from '../../platform/output-files.ts';
-import { isFile } from '../files.ts';
+import { isFile } from '../../platform/paths.ts';
 
 export interface OutputPaths {
   readonly scenario: string;

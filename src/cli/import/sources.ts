@@ -3,8 +3,8 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { ImportError, type SourceFile } from '../../import/reader.ts';
 import { withoutPasswords } from '../../import/secrets.ts';
+import { isFile, isFolder } from '../../platform/paths.ts';
 import { readStream } from '../../platform/text-file.ts';
-import { isFile, isFolder } from '../files.ts';
 
 /** A file is read into memory whole, data included. */
 export const MAX_SOURCE_BYTES = 256 * 1024 * 1024;

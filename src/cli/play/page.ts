@@ -2,7 +2,6 @@
 import { readFileSync } from 'node:fs';
 import { asset } from '../../platform/assets.ts';
 import { interruptibly } from '../../platform/interrupt.ts';
-import { inputsOf } from '../../platform/output-files.ts';
 import { LESSONS } from '../../player/course.ts';
 import { renderPlayer } from '../../player/html.ts';
 import { packScenario } from '../../player/pack.ts';
@@ -13,8 +12,9 @@ import { formatProblem } from '../../scenario/problem.ts';
 import { type Planned, type PlanRequest, requestText } from '../../sql/compile/request.ts';
 import { Plans, usualSources } from '../../sql/planner/plans.ts';
 import type { Source } from '../../workers/model.ts';
+import { filesOf, inputsOf } from '../../workers/source-files.ts';
 import { chooseRun } from '../commands/run.ts';
-import { bundledScenarios, filesOf, findScenario } from '../files.ts';
+import { bundledScenarios, findScenario } from '../files.ts';
 import type { Io } from '../io.ts';
 
 export interface PageOptions {

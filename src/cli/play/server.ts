@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { reasonOf } from '../files.ts';
+import { reasonOf } from '../../platform/paths.ts';
 
 const LOOPBACK = '127.0.0.1';
 /** Any port is accepted, so that the page also works through an SSH tunnel. */

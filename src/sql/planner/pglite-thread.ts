@@ -4,7 +4,7 @@
  */
 import { once } from 'node:events';
 import type { Worker } from 'node:worker_threads';
-import { startThread } from '../../workers/threads.ts';
+import { startThread } from '../../platform/start-thread.ts';
 import type { PlanningServer, ServerAnswer } from './pglite.ts';
 import type { WorkerReply, WorkerRequest } from './pglite-worker.ts';
 import { ServerStopped } from './server-stopped.ts';

@@ -1,5 +1,5 @@
-import type { Output } from '../../cli/io.ts';
 import { printable } from '../../import/secrets.ts';
+import type { Output } from '../../platform/output.ts';
 
 /** Prints the queue's messages on standard error. */
 export class Notices {

@@ -1,5 +1,5 @@
 /** The executor behind `--queue`: queues a job's tasks and collects their outcomes. */
-import type { Io } from '../../cli/io.ts';
+import type { Environment } from '../environment.ts';
 import type { ExecutionHooks, Executor, TaskOutcome } from '../tasks.ts';
 import { Alarm } from './alarm.ts';
 import { Batch } from './batch.ts';
@@ -55,7 +55,7 @@ export class Submitter {
   /** When the database became unavailable; null while it works. */
   private failingSince: number | null = null;
 
-  constructor(url: string, io: Pick<Io, 'stderr' | 'version'>, quiet: boolean) {
+  constructor(url: string, io: Pick<Environment, 'stderr' | 'version'>, quiet: boolean) {
     this.database = new Database(url);
     this.store = new Store(this.database, buildId());
     this.version = io.version;

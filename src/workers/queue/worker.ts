@@ -1,9 +1,9 @@
 /** `pgherd worker`: takes tasks from the queue until it is stopped. */
 import { availableParallelism } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Io } from '../../cli/io.ts';
 import type { WorkerOptions } from '../../cli/queue-options.ts';
 import { extendGrace } from '../../platform/interrupt.ts';
+import type { Environment } from '../environment.ts';
 import { Alarm } from './alarm.ts';
 import { buildId, buildName } from './build.ts';
 import { Database } from './database.ts';
@@ -28,7 +28,7 @@ const UNWANTED_HEARTBEATS = 10;
 const HEARTBEATS_PER_CLEANUP = 3600;
 const SHUTDOWN_MILLISECONDS = 5000;
 
-export async function runWorker(options: WorkerOptions, io: Io): Promise<void> {
+export async function runWorker(options: WorkerOptions, io: Environment): Promise<void> {
   const worker = new QueueWorker(options, io);
   const terminate = () => {
     // The database may not answer. The lease then returns the tasks.
@@ -63,7 +63,10 @@ class QueueWorker {
   /** The error that stopped the worker. */
   private failure: unknown = null;
 
-  constructor({ queue, jobs = availableParallelism(), quiet = false }: WorkerOptions, io: Io) {
+  constructor(
+    { queue, jobs = availableParallelism(), quiet = false }: WorkerOptions,
+    io: Environment,
+  ) {
     const build = buildId();
     this.store = new Store(new Database(queue), build);
     this.control = new Store(new Database(queue), build);
