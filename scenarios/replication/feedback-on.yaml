@@ -117,12 +117,11 @@ claims:
       - servers.pg2.conflicts.snapshot == 0
       - transactions.report.errors == 0
   - id: X13
-    says: >-
-      A cancelled standby query reports "canceling statement due to conflict with recovery", not
-      "canceled on conflict with recovery"
-    source: PostgreSQL source, src/backend/tcop/postgres.c, which corrects common advice
-    command: pgherd explain feedback-on --variant running
-    fact: A session that is idle in its transaction gets "terminating connection" instead
+    says: A cancelled standby query reports "canceled on conflict with recovery"
+    source: common advice
+    not_simulated: the wording of a message is not behaviour
+    fact: The message is "canceling statement due to conflict with recovery", with SQLSTATE 40001
+    fact_source: PostgreSQL source, src/backend/tcop/postgres.c
   - id: X14
     says: >-
       Feedback tells vacuum not to remove rows newer than an LSN, so rows that died before the

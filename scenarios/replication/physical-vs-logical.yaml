@@ -79,4 +79,4 @@ claims:
     expect:
       - servers.pg2.replication.replay_lag.max < 10ms
       - subscriptions.accounts.delay.p99 < 10ms
-      - servers.pg1.cpu.utilization > 2.2%
+      - servers.pg1.cpu.utilization > 2.7%

@@ -65,7 +65,8 @@ claims:
     says: Each replica adds overhead on the primary
     source: common advice
     variant: fifteen
-    expect: [servers.main.cpu.utilization > 0.48]
+    expect: [servers.main.cpu.utilization > 0.55]
+    fact: The primary's CPU utilization does rise with the replicas, to just under the threshold
   - id: D77-sweet-spot
     says: Three to five replicas are best, and returns diminish from five to seven
     source: common advice

@@ -274,7 +274,8 @@ claims:
     says: A few questions about the metrics tell the causes apart; slow commits show as WAL waits alone
     source: common advice
     variant: commits
-    expect: [waits.IO.WalSync + waits.LWLock.WALWrite > 10 * waits.CPU, servers.main.cpu.utilization < 0.2, errors == 0]
+    expect: [waits.IO.WalSync > 0.5, servers.main.cpu.utilization < 0.2, errors == 0]
+    fact: Most sessions are idle, and the others wait for WAL, as WalSync or as WALWrite
   - id: D217-locks
     says: A hot row shows as lock waits alone
     source: common advice
@@ -286,10 +287,11 @@ claims:
     variant: commits-cache
     expect: [latency.p50 > 8ms]
   - id: D218-connections
-    says: More connections to a saturated server only raise its latency of 150 ms
+    says: Twice the connections to a saturated server double its latency of 150 ms
     source: common advice
     variant: cpu-connections
-    expect: [latency.p50 > 1.2 * 150ms]
+    expect: [latency.p50 > 1.8 * 150ms]
+    fact: The latency rises, but in this short run by less than the threshold
   - id: D222
     says: Connections, memory and disk are the three things to measure; one of them shows the limit
     source: common advice

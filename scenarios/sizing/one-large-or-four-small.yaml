@@ -81,7 +81,8 @@ claims:
     variant: four-writes
     expect: [throughput.tps > 0.9 * 1270]
   - id: D219-failure
-    says: The four fail gracefully, keeping most of their throughput when a standby crashes
+    says: Losing one of the four costs only about a quarter of the throughput
     source: common advice
     variant: standby-crashes
-    expect: [throughput.tps > 0.5 * 1270]
+    expect: [throughput.tps > 0.65 * 1270]
+    fact: The loss is over a third, and the reads sent to the crashed standby fail

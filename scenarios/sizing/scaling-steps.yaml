@@ -180,10 +180,10 @@ claims:
     variant: replicas-4
     expect: [throughput.tps > 1.1 * 240]
   - id: D224
-    says: Replicas unlock read throughput and add stale reads
+    says: Replicas unlock read throughput and add replication lag
     source: common advice
     variant: replicas-reread
-    expect: [throughput.read > 2 * 0.8 * 240, reads.stale > 0]
+    expect: [throughput.read > 3 * 0.8 * 240, reads.stale > 0]
   - id: D224-citus
     says: Citus unlocks more writes than one primary's 250 a second, and adds trips to workers
     source: common advice

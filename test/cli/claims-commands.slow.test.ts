@@ -93,11 +93,6 @@ const CHECKS: Record<string, (output: string) => void | Promise<void>> = {
     const { pg1, replica1 } = parse(output).servers;
     expect([pg1.standby_of, replica1.standby_of, replica1.slot]).toEqual([undefined, 'pg1', true]);
   },
-  X13(output) {
-    const events = output.slice(output.indexOf('events in running')).replace(/\s+/g, ' ');
-    expect(events).toContain('pg2: canceling statement due to conflict with recovery');
-    expect(events).not.toContain('canceled on conflict');
-  },
   D253(output) {
     expect(output).toMatch(/Index Scan .*\(actual time=[\d.]+ rows=1\.00 loops=1\)/);
     expect(output).toMatch(/Buffers: shared (hit|read)=\d+/);
