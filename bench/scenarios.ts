@@ -103,6 +103,7 @@ function rowOf(name: string, { runs, refusals, internalErrors }: Outcome, second
     passed === checks.length ? `${passed} of ${passed}` : `**${passed} of ${checks.length}**`,
     counts(
       [count('holds'), 'confirmed'],
+      [count('by construction'), 'by construction'],
       [count('contradicted'), 'contradicted'],
       [count('not observed'), 'not observed'],
     ),

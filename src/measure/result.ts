@@ -41,13 +41,16 @@ export interface InvariantResult {
   why?: string;
 }
 
-/** A statement of a book, vendor or post, and whether this run bears it out. */
+/** A scenario's claim, and whether this run bears it out. */
 export interface ClaimResult {
   id: string;
   says: string;
   source: string;
-  verdict: 'holds' | 'contradicted' | 'not observed';
+  /** A true claim that has `byConstruction` is 'by construction' instead of 'holds'. */
+  verdict: 'holds' | 'by construction' | 'contradicted' | 'not observed';
   expect: ComparisonResult[];
+  /** Why the result was fixed before the run; absent if the claim is a test. */
+  byConstruction?: string;
 }
 
 /** A single event, such as a fault or a failover step. `t` is in seconds. */

@@ -4,13 +4,15 @@ import type { Claim } from '../scenario/model.ts';
 import { type Style, wrap } from './terminal/style.ts';
 import { sides } from './verdicts.ts';
 
-export const CLAIM_VERDICTS = [
+/** The verdicts that a run can give. */
+export const MEASURED_VERDICTS = [
   'holds',
+  'by construction',
   'contradicted',
   'not observed',
-  'demonstrated',
-  'not simulated',
 ] as const;
+
+export const CLAIM_VERDICTS = [...MEASURED_VERDICTS, 'demonstrated', 'not simulated'] as const;
 
 export type ClaimVerdict = (typeof CLAIM_VERDICTS)[number];
 
@@ -23,6 +25,8 @@ export interface ListedClaim {
   variant: string | null;
   verdict: ClaimVerdict;
   expect: ComparisonResult[];
+  /** Why the result was fixed before the run; absent if the claim is a test. */
+  byConstruction?: string | undefined;
   /** The command that demonstrates the claim. */
   command?: string | undefined;
   /** Why the claim is not simulated, or which precondition of its run was false. */
@@ -60,7 +64,8 @@ export function listedClaims(
     if (!run || !result) return [];
     const unmet = run.observe.find(({ holds }) => !holds);
     const reason = unmet && `the precondition ${unmet.text} is false (${sides(unmet)})`;
-    return [{ ...head, verdict: result.verdict, expect: result.expect, reason, fact, factSource }];
+    const { verdict, expect, byConstruction } = result;
+    return [{ ...head, verdict, expect, byConstruction, reason, fact, factSource }];
   });
 }
 
@@ -78,6 +83,11 @@ export function countsOf(claims: readonly ListedClaim[]): Record<ClaimVerdict, n
   const count = (verdict: ClaimVerdict) => claims.filter((each) => each.verdict === verdict).length;
   const entries = CLAIM_VERDICTS.map((verdict) => [verdict, count(verdict)]);
   return Object.fromEntries(entries) as Record<ClaimVerdict, number>;
+}
+
+/** Whether the source is one that a reader can open: a link, a manual, or a section or chapter. */
+export function isCited({ source }: ListedClaim): boolean {
+  return /https?:\/\/|\bmanual\b|\b(section|chapter) \d/i.test(source);
 }
 
 /** Renders one paragraph per claim, and then the counts. */
@@ -100,6 +110,7 @@ function claimBlock(claim: ListedClaim, style: Style): string[] {
     ...row('says', says),
     ...row('source', source),
     ...claim.expect.flatMap((each) => row(truthOf(each), `${each.text} (${sides(each)})`)),
+    ...row('no test', claim.byConstruction),
     // A command stays on one line, so that it can be copied.
     ...(command ? [labelOf('command') + command.trim()] : []),
     ...row('reason', reason),
@@ -132,8 +143,15 @@ function summary(claims: readonly ShownClaim[], style: Style): string[] {
       ? 'The figures are recorded from an earlier run; --run simulates them now.'
       : `The figures of ${recorded} are recorded from an earlier run, and those of ` +
         `${judged.length - recorded} were simulated now; --run simulates all.`;
+  const cited = claims.filter(isCited).length;
+  const marked = claims.filter((each) => each.verdict === 'contradicted' && each.byConstruction);
+  const notes = [
+    recorded > 0 && note,
+    claims.length > 0 && `Sources that a reader can open: ${cited} of ${claims.length}.`,
+    marked.length > 0 && `Contradicted by construction, and so not tested: ${marked.length}.`,
+  ];
   return [
-    ...(recorded > 0 ? wrap(note, style.width).map(style.faint) : []),
+    ...notes.flatMap((text) => (text ? wrap(text, style.width).map(style.faint) : [])),
     style.strong(counts.length > 0 ? `${total}: ${counts.join(', ')}` : total),
   ];
 }

@@ -250,11 +250,13 @@ export function claimsOf(
   return scenario.claims
     .filter((claim) => claim.command === undefined && claim.notSimulated === undefined)
     .filter((claim) => (claim.variant ?? 'base') === variant)
-    .map(({ id, says, source, expect }) => {
+    .map(({ id, says, source, expect, byConstruction }): ClaimResult => {
       const results = expect.map((each) => judge(each, metrics));
       const measured = happened && results.every(({ reason }) => reason === undefined);
       const holds = results.every((result) => result.holds);
-      const verdict = !measured ? 'not observed' : holds ? 'holds' : 'contradicted';
-      return { id, says, source, verdict, expect: results };
+      const ifTrue = byConstruction === undefined ? 'holds' : 'by construction';
+      const verdict = !measured ? 'not observed' : holds ? ifTrue : 'contradicted';
+      const mark = byConstruction === undefined ? {} : { byConstruction };
+      return { id, says, source, verdict, expect: results, ...mark };
     });
 }

@@ -186,7 +186,7 @@ export interface LibpqTarget {
   readonly sslnegotiation: 'postgres' | 'direct';
 }
 
-/** A claim from a book, vendor or article, in testable form. */
+/** A statement, such as common advice or a line of a manual, in testable form. */
 export interface Claim {
   readonly id: string;
   readonly says: string;
@@ -195,6 +195,8 @@ export interface Claim {
   readonly variant: string | null;
   /** Empty if the claim has a `command` or is `notSimulated`. */
   readonly expect: readonly Comparison[];
+  /** Why an input or a single rule of the model fixes the result of `expect`. */
+  readonly byConstruction?: string | undefined;
   /** A command whose output demonstrates the claim. No run judges such a claim. */
   readonly command?: string | undefined;
   /** Why no simulation can test the claim. */

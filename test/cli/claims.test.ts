@@ -96,7 +96,7 @@ describe("a user's scenarios", () => {
     [[file, 'D1'], 'no claim matches "D1"'],
     [['missing.yaml'], 'missing.yaml: no such file'],
     [[folderWith({})], 'found no claims'],
-    [['--verdict', 'true'], 'Expected one of holds, contradicted'],
+    [['--verdict', 'true'], 'Expected one of holds, by-construction, contradicted'],
     [['--jobs', '0'], 'at least 1'],
   ])('bad input exits 2: %#', async (words, message) => {
     const { status, out, err } = await pgherd(['claims', ...words]);
@@ -108,6 +108,8 @@ describe("a user's scenarios", () => {
     ['', 'needs expect, or else command or not_simulated'],
     [', expect: errors == 0, not_simulated: x', 'cannot be combined with expect'],
     [', command: x, variant: slow', 'has no effect with command'],
+    [', not_simulated: x, by_construction: y', 'has no effect with not_simulated'],
+    [', expect: errors == 0, by_construction: ""', 'needs the reason'],
     [', command: x, fact_source: y', 'needs a fact'],
   ])('a claim with the keys "%s" is an error', async (keys, message) => {
     const wrong = folderWith({ 'a.yaml': `${BASE}claims: [{id: A, says: x${keys}}]\n` });
@@ -119,8 +121,77 @@ describe("a user's scenarios", () => {
   it('can use the example of docs/claims.md', async () => {
     const [, example] = /```yaml\n([^`]+)```/.exec(readFileSync(`${ROOT}/docs/claims.md`, 'utf8'))!;
     const { ids } = await listed([folderWith({ 'my.yaml': BASE + example })]);
-    expect(ids).toHaveLength(3);
+    expect(ids).toHaveLength(4);
   });
+});
+
+describe('a claim that is marked by_construction', () => {
+  const MARKED = `${BASE}claims:
+  - {id: test, says: Reads are quick, expect: latency.p50 < 1s}
+  - {id: echo, says: It is slow, expect: throughput.tps < 51, by_construction: think is 20 ms}
+  - {id: wrong, says: It is fast, expect: throughput.tps > 51, by_construction: one <client>}
+  - {id: unmet, says: No errors, variant: unmet, expect: errors == 0, by_construction: no faults}
+`;
+  const folder = folderWith({ 'tiny.yaml': MARKED });
+
+  it('never holds, and keeps any other verdict', async () => {
+    const { claims, counts } = JSON.parse((await pgherd(['claims', folder, '--json'])).out);
+    expect(claims.map((each: ShownClaim) => [each.id, each.verdict, each.byConstruction])).toEqual([
+      ['echo', 'by construction', 'think is 20 ms'],
+      ['test', 'holds', undefined],
+      ['unmet', 'not observed', 'no faults'],
+      ['wrong', 'contradicted', 'one <client>'],
+    ]);
+    expect(counts).toMatchObject({ holds: 1, 'by construction': 1, contradicted: 1 });
+  });
+
+  it('is selected by its own verdict only', async () => {
+    expect((await listed([folder, '--verdict', 'by-construction'])).ids).toEqual(['echo']);
+    expect((await listed([folder, '--verdict', 'holds'])).ids).toEqual(['test']);
+  });
+
+  it('is listed with its reason and counted apart', async () => {
+    const { out } = await pgherd(['claims', folder]);
+    expect(out).toMatch(/^ {2}no test +think is 20 ms$/m);
+    expect(out.split('\n').slice(-3, -1)).toEqual([
+      'Contradicted by construction, and so not tested: 1.',
+      '4 claims: 1 holds, 1 by construction, 1 contradicted, 1 not observed',
+    ]);
+  });
+
+  it('has its reason in the text, HTML and JSON of a run, which it does not fail', async () => {
+    const [page, json] = [join(scratch, 'marked.html'), join(scratch, 'marked.json')];
+    const file = join(folder, 'tiny.yaml');
+    const run = await pgherd(['run', file, '--base-only', '--html', page, '--json', json]);
+    expect(run.status).toBe(0);
+    expect(run.out).toMatch(/echo by construction: It is slow.*; no test: think is 20 ms/);
+    expect(readFileSync(page, 'utf8')).toContain('(no test: one &lt;client&gt;)');
+    expect(JSON.parse(readFileSync(json, 'utf8')).runs[0].claims[1]).toMatchObject({
+      verdict: 'by construction',
+      byConstruction: 'think is 20 ms',
+    });
+  });
+
+  it('keeps its reason in the record', async () => {
+    const { claims } = await listed([folder]);
+    const record = recordText([{ name: 'tiny', hash: hashOf(MARKED), claims }]);
+    const read = await listed([], folderWith({ 'tiny.yaml': MARKED, [RECORD_FILE]: record }));
+    expect(read.claims).toEqual(claims.map((claim) => ({ ...claim, recorded: true })));
+  });
+});
+
+it.each([
+  ['a vendor, https://example.com/post', 1],
+  ['Patroni manual, Dynamic Configuration Settings', 1],
+  ['Verbitski et al., SIGMOD 2017, section 3', 1],
+  ['common advice, which cites GitHub', 0],
+  ['vendor claim', 0],
+  ['', 0],
+])('the source "%s" counts as %i that a reader can open', async (source, cited) => {
+  const claims = `claims: [{id: A, says: x, not_simulated: y, source: "${source}"}]\n`;
+  const folder = folderWith({ 'a.yaml': BASE + claims });
+  expect(JSON.parse((await pgherd(['claims', folder, '--json'])).out).cited).toBe(cited);
+  expect((await pgherd(['claims', folder])).out).toContain(`can open: ${cited} of 1.`);
 });
 
 describe('the record', () => {

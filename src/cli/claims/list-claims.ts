@@ -2,7 +2,9 @@
 import { availableParallelism } from 'node:os';
 import {
   countsOf,
+  isCited,
   listedClaims,
+  MEASURED_VERDICTS,
   renderClaims,
   type ShownClaim,
   sortedClaims,
@@ -63,12 +65,19 @@ function isWanted(verdict: string, options: ClaimsOptions): boolean {
 /** Whether `--verdict` may select the claim, as far as that is known without a run. */
 function mayBeWanted({ variant, command }: Stated, options: ClaimsOptions): boolean {
   const unmeasured = command === undefined ? 'not simulated' : 'demonstrated';
-  const possible = variant === null ? [unmeasured] : ['holds', 'contradicted', 'not observed'];
+  const possible = variant === null ? [unmeasured] : MEASURED_VERDICTS;
   return possible.some((verdict) => isWanted(verdict, options));
 }
 
 function print(claims: readonly ShownClaim[], { json }: ClaimsOptions, io: Io): void {
-  const document = { version: io.version, total: claims.length, counts: countsOf(claims), claims };
+  const cited = claims.filter(isCited).length;
+  const document = {
+    version: io.version,
+    total: claims.length,
+    counts: countsOf(claims),
+    cited,
+    claims,
+  };
   const style = styleFor(io.stdout, io.env);
   io.stdout.write(json ? `${JSON.stringify(document, null, 2)}\n` : renderClaims(claims, style));
 }

@@ -32,6 +32,7 @@ const claim = z.object({
   variant: z.string().nullable(),
   verdict: z.enum(CLAIM_VERDICTS),
   expect: z.array(comparison),
+  byConstruction: z.string().optional(),
   command: z.string().optional(),
   reason: z.string().optional(),
   fact: z.string().optional(),

@@ -32,10 +32,10 @@ The exit status is 0 whatever the verdicts are.`;
 export function addClaims(program: Command, io: Io, finish: (status: ExitStatus) => void): void {
   program
     .command('claims')
-    .summary('list published claims with their verdicts')
+    .summary('list the claims of scenarios with their verdicts')
     .description(
-      'Lists the statements from books, vendors and articles that scenarios test, each with ' +
-        'its verdict, figures, source and scenario.',
+      'Lists the statements that scenarios test, each with its verdict, figures, source and ' +
+        'scenario. Most bundled ones are common advice, with no source to open.',
     )
     .argument('[filter-or-path...]', 'ids, words, scenario names, files or folders')
     .option('--verdict <verdict>', `only this verdict (repeatable): ${VERDICT_NAMES}`, verdicts)

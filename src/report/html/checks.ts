@@ -85,8 +85,10 @@ function judged(holds: boolean): Markup {
 
 function claims(run: RunResult): Markup | null {
   if (run.claims.length === 0) return null;
-  const lines = run.claims.map(({ says, source, verdict }) => {
-    return html`<li>${says} <span class="why">(${source})</span>: <strong>${verdict}</strong></li>`;
+  const lines = run.claims.map(({ says, source, verdict, byConstruction }) => {
+    const mark = byConstruction ? ` (no test: ${byConstruction})` : '';
+    const outcome = html`<strong>${verdict}</strong>${mark}`;
+    return html`<li>${says} <span class="why">(${source})</span>: ${outcome}</li>`;
   });
   return html`<h3>Claims tested</h3><ul>${lines}</ul>`;
 }

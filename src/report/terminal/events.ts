@@ -136,7 +136,8 @@ export function lossLines(run: RunResult, style: Style): string[] {
 /** Renders each claim with its verdict and source. */
 export function claimLines(run: RunResult, style: Style): string[] {
   return run.claims.flatMap((claim) => {
-    const text = `${claim.id} ${claim.verdict}: ${claim.says} (${claim.source})`;
+    const mark = claim.byConstruction ? `; no test: ${claim.byConstruction}` : '';
+    const text = `${claim.id} ${claim.verdict}: ${claim.says} (${claim.source})${mark}`;
     const paint =
       claim.verdict === 'holds'
         ? style.good

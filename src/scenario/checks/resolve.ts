@@ -80,7 +80,13 @@ export function resolveClaims(context: Context, scope: MetricScope): Claim[] {
     checkEvidence(context, path, given);
     const expect = resolveComparisons(context, [...path, 'expect'], given.expect ?? [], scope);
     const { command, not_simulated: notSimulated, fact, fact_source: factSource } = given;
-    const notes = { command, notSimulated, fact, factSource };
+    const notes = {
+      byConstruction: given.by_construction,
+      command,
+      notSimulated,
+      fact,
+      factSource,
+    };
     return { id, says, source: source ?? '', variant: variant ?? null, expect, ...notes };
   });
 }
@@ -95,8 +101,11 @@ function checkEvidence({ findings }: Context, path: Path, given: ClaimFile): voi
     findings.problem(path, 'needs expect, or else command or not_simulated');
   } else if (second !== undefined) {
     findings.problem([...path, second], `cannot be combined with ${first}; remove one of them`);
-  } else if (first !== 'expect' && given.variant !== undefined) {
-    findings.problem([...path, 'variant'], `has no effect with ${first}; remove it`);
+  } else if (first !== 'expect') {
+    for (const key of ['variant', 'by_construction'] as const) {
+      if (given[key] === undefined) continue;
+      findings.problem([...path, key], `has no effect with ${first}; remove it`);
+    }
   }
   if (given.fact_source !== undefined && given.fact === undefined) {
     findings.problem([...path, 'fact_source'], 'needs a fact; add one, or use source');

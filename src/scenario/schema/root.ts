@@ -34,6 +34,11 @@ const claim = section('a claim', {
     'the comparisons that must all be true for the claim to hold',
   ),
   variant: optional(text, 'the variant whose run tests the claim; default base'),
+  by_construction: optional(
+    z.string().trim().min(1, 'needs the reason, in a few words'),
+    'why an input or a single rule of the model fixes the result; the claim is then not ' +
+      'counted as holding',
+  ),
   command: optional(
     text,
     'instead of expect: a command whose output demonstrates the claim; it is listed, never run',
@@ -151,8 +156,8 @@ const checks = {
   ),
   claims: optional(
     z.array(claim),
-    'published statements to test; each is reported as holding, contradicted or not ' +
-      'observed, and never fails the run',
+    'statements to test; each is reported as holding, true by construction, contradicted or ' +
+      'not observed, and never fails the run',
   ),
   invariants: optional(
     z.array(invariant),
