@@ -65,13 +65,16 @@ claims:
       load on the database
     source: common advice
     expect: [throughput.tps > 98000, latency.read.p99 < 1ms, servers.db.cpu.utilization < 0.01]
+    by_construction: the scenario sets the cache's capacity to 125,000 a second
   - id: D209
     says: One Redis instance serves 100,000 or more reads per second
     source: common advice
     variant: slow-network
     expect: [throughput.tps >= 100000]
+    by_construction: the variant's bandwidth divided by the entry size is the limit
   - id: D235
     says: With one write every 30 s, a cached score is never more than 30 s old
     source: common advice, which cites CricBuzz
     variant: two-minutes
     expect: [cache.staleness.max <= 30s, cache.offload > 0.99]
+    by_construction: the scenario sets a TTL of 30 s

@@ -65,3 +65,4 @@ claims:
     source: common advice
     variant: partition
     expect: [caches.ap.stale_fraction > 0.1, caches.ap.staleness.max <= 4s + 200ms] # TTL + RTT
+    by_construction: without invalidation, only the TTL removes an entry in the model

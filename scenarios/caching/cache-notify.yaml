@@ -68,3 +68,4 @@ claims:
     expect:                            # one notification may be in flight at the end
       - cache.lost_notifications <= 1
       - cache.invalidations >= clients.writers.commits.acknowledged - 1
+    by_construction: the model sends a NOTIFY for each write and invalidates on each

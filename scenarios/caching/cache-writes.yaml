@@ -75,12 +75,15 @@ claims:
     source: common advice
     variant: write-through
     expect: [cache.divergent_writes > 0, cache.dirty_reads > 0]
+    by_construction: the model writes the cache first and does not undo it
   - id: D203
     says: Write-behind loses acknowledged writes if the cache fails before it flushes them
     source: common advice
     expect: [commits.lost > 0]
+    by_construction: the model acknowledges before it flushes, and a crash drops the rest
   - id: D206
     says: Redis replicates asynchronously, so a failover loses what the replica has not received
     source: common advice
     variant: replica-behind
     expect: [commits.lost > 0]
+    by_construction: the variant cuts off the asynchronous replica before the crash

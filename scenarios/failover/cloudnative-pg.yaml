@@ -54,6 +54,7 @@ claims:
     source: https://github.com/cloudnative-pg/cloudnative-pg/issues/11280
     variant: isolated
     expect: [split_brain.duration > 120s, commits.lost > 0]
+    by_construction: the model's smart shutdown keeps open sessions for this timeout
   - id: C13-hurry
     says: smartShutdownTimeout 0 closes that window
     source: https://github.com/cloudnative-pg/cloudnative-pg/pull/11518

@@ -86,8 +86,11 @@ claims:
     says: etcd serves as the distributed consensus store
     source: common advice
     expect: [failover.count == 1, outage.write < 40s, split_brain.duration == 0]
-  - {id: D153-consul, says: Consul can serve as the consensus store, source: common advice, variant: consul, expect: &safe [failover.count == 1, outage.write < 40s, split_brain.duration == 0]}
-  - {id: D153-zookeeper, says: ZooKeeper can serve as the consensus store, source: common advice, variant: zookeeper, expect: *safe}
+    by_construction: the model offers this DCS, and the scenario selects it
+  - {id: D153-consul, says: Consul can serve as the consensus store, source: common advice, variant: consul, expect: &safe [failover.count == 1, outage.write < 40s, split_brain.duration == 0],
+     by_construction: "the model offers this DCS, and the scenario selects it"}
+  - {id: D153-zookeeper, says: ZooKeeper can serve as the consensus store, source: common advice, variant: zookeeper, expect: *safe,
+     by_construction: "the model offers this DCS, and the scenario selects it"}
   - id: C15
     says: On Kubernetes a dead node and a partition leave two and then three writable primaries
     source: https://github.com/patroni/patroni/issues/3194

@@ -72,6 +72,7 @@ claims:
     says: An election has six steps, and detection takes 10 to 30 s
     source: common advice
     expect: [failover.detection.max > 10s, failover.detection.max < 30s, failover.routing.count == 1]
+    by_construction: detection takes between ttl - loop_wait and ttl, which the scenario sets
   - id: D139
     says: The whole failover takes up to a minute, including a reload of HAProxy
     source: common advice
@@ -81,6 +82,7 @@ claims:
     says: Patroni detects a failure in 5 s and restores writes after 20 s
     source: common advice
     expect: [failover.detection.max < 5s, failover.total.max < 20s]
+    by_construction: detection takes between ttl - loop_wait and ttl, which the scenario sets
   - id: D140-crash
     says: >-
       Patroni restores writes within 20 s if only Postgres crashed and primary_start_timeout is 0
@@ -92,6 +94,7 @@ claims:
     source: common advice
     variant: behind
     expect: [servers.pg3.patroni.refused.wal_position > 0]
+    by_construction: the model's election rejects a standby that is behind another
   - id: D148
     says: Three zones, each with a server and an etcd member, survive the loss of one zone
     source: common advice
@@ -100,6 +103,7 @@ claims:
     says: With ttl 30, loop_wait 10 and retry_timeout 10 there is a new leader within about 30 s
     source: common advice
     expect: ["failover.detection.max + failover.expiry.max + failover.race.max < 32s"]
+    by_construction: the scenario sets the ttl of 30 s
   - id: D157-etcd
     says: There is a new leader within about 30 s even if the etcd leader died too
     source: common advice
@@ -110,10 +114,12 @@ claims:
     source: common advice
     variant: tie
     expect: [servers.pg2.patroni.refused.failover_priority == 1]
+    by_construction: the model's election compares failover_priority
   - id: D171
     says: HAProxy polls a health endpoint, where status 200 means primary
     source: common advice
     expect: [failover.routing.max > 3s, failover.routing.max <= 2 * 3s]
+    by_construction: the check restates the scenario's inter and rise
   - id: C1
     says: A failover takes 20, 40 or 60 s, depending on timing
     source: https://github.com/patroni/patroni/issues/759
@@ -128,6 +134,7 @@ claims:
     source: common advice
     expect: [failover.detection.max <= 5s]
     fact: A dead host's leader key expires ttl after its last renewal, so after 20 to 30 s
+    by_construction: detection takes between ttl - loop_wait and ttl, which the scenario sets
   - id: X3-crash
     says: Detection takes 5 s if only Postgres crashed and Patroni releases the leader key
     source: common advice

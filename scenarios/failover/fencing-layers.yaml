@@ -91,21 +91,25 @@ claims:
     source: common advice
     variant: stonith
     expect: [split_brain.duration == 0]
+    by_construction: the model powers off the old primary before it promotes
   - id: D144-wrong-host
     says: STONITH prevents a split brain even with a wrong host map
     source: common advice
     variant: stonith-wrong-host
     expect: [split_brain.duration == 0]
+    by_construction: the variant points the fence at another host
   - id: D144-storage
     says: Detaching the volume prevents a split brain
     source: common advice
     variant: storage
     expect: [split_brain.duration < 100ms]
+    by_construction: the model detaches the volume as part of the promotion
   - id: D145
     says: Patroni demotes itself when its lease expires
     source: common advice
     variant: cut-off
     expect: [split_brain.duration == 0]
+    by_construction: the model's Patroni demotes a leader that cannot renew its key
   - id: D145-frozen
     says: Patroni demotes itself when its lease expires, even if it hangs
     source: common advice
@@ -115,6 +119,7 @@ claims:
     source: common advice
     variant: cut-off
     expect: [split_brain.commits == 0]
+    by_construction: the model's Patroni demotes a leader that cannot renew its key
   - id: D152
     says: Without its HA manager, or without routing, a failure becomes fatal
     source: common advice

@@ -75,15 +75,18 @@ claims:
     says: A DNS record with a TTL of 5 minutes keeps applications on a dead primary
     source: common advice
     expect: [clients.by_old_dns.outage.write > failover.total.mean + 60s, clients.by_old_dns.outage.write < 300s + failover.total.mean + 10s]
+    by_construction: the scenario sets this TTL, and the model's clients obey it
   - id: D156-hba
     says: An untested pg_hba.conf locks the application out until it is fixed
     source: common advice
     variant: untested-failover
     expect: [clients.by_address.errors.28000 > 0, clients.by_address.outage.write > 330s]
+    by_construction: the variant's pg_hba.conf rejects the application
   - id: D159
     says: A virtual IP or a load balancer routes clients to the new primary
     source: common advice
     expect: [clients.by_address.outage.write < failover.total.mean + 5s, clients.by_haproxy.outage.write < failover.total.mean + 10s]
+    by_construction: the model's virtual IP and HAProxy follow the primary
   - id: C10
     says: Sessions through HAProxy hang on the dead primary
     source: https://github.com/patroni/patroni/issues/421

@@ -67,6 +67,7 @@ claims:
     says: The replica was behind, the backups were broken, and six hours were lost
     source: common advice
     expect: [clients.app.commits.lost > 4/min * 330min, clients.app.commits.lost < 4/min * 390min]
+    by_construction: the scenario puts six hours between the snapshot and the deletion
   - id: X5
     says: GitLab lost its database on 28 January 2017
     source: common advice

@@ -51,6 +51,7 @@ claims:
     says: A failover is refused because a node of the quorum is missing
     source: https://github.com/hapostgres/pg_auto_failover/pull/1142
     expect: [failover.count == 0, outage.write > 55s]
+    by_construction: the model's monitor has this rule
 
 variants:
   guard-off:

@@ -66,3 +66,4 @@ claims:
     says: With all standbys beyond maximum_lag_on_failover no leader is elected
     source: https://github.com/patroni/patroni/issues/1849
     expect: [failover.count == 0, servers.pg2.patroni.refused.maximum_lag_on_failover > 0]
+    by_construction: the model's election rejects a standby beyond this limit

@@ -54,20 +54,24 @@ claims:
     says: RDS Multi-AZ loses no commit and is back within 120 s, through a DNS change
     source: common advice
     expect: [commits.lost == 0, failover.total.max < 120s]
+    by_construction: the model's failover times are parameters taken from the vendor's figures
   - id: D154-minute
     says: An RDS Multi-AZ failover takes 60 to 120 s
     source: common advice
     expect: [failover.total.max > 60s, failover.total.max < 120s]
+    by_construction: the model's failover times are parameters taken from the vendor's figures
   - id: D154-cluster
     says: A Multi-AZ DB cluster fails over in less than 35 s
     source: https://docs.aws.amazon.com/AmazonRDS/latest/UserGuide/multi-az-db-clusters-concepts-failover.html
     variant: cluster
     expect: [failover.total.max < 35s]
+    by_construction: the model's failover times are parameters taken from the vendor's figures
   - id: D158
     says: Aurora fails over in 30 s
     source: common advice
     variant: aurora
     expect: [failover.total.max < 30s]
+    by_construction: the model's failover times are parameters taken from the vendor's figures
   - id: X4
     says: Every RDS failover takes 60 to 120 s, also that of a Multi-AZ DB cluster
     source: common advice
@@ -77,6 +81,7 @@ claims:
       That range is for a Multi-AZ instance; a Multi-AZ DB cluster typically takes less than 35 s.
       The model's timing follows these published figures and does not confirm them
     fact_source: Amazon RDS API Reference, FailoverDBCluster
+    by_construction: the model's failover times are parameters taken from the vendor's figures
 
 variants:
   cluster:

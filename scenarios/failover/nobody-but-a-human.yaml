@@ -46,6 +46,7 @@ claims:
     says: A manual failover at 3 am takes 10 to 30 minutes
     source: common advice
     expect: [failover.race.mean > 10min, failover.race.mean < 30min]
+    by_construction: the scenario sets the response time to 10 to 30 minutes
 
 variants:
   patroni:

@@ -76,6 +76,7 @@ claims:
     source: https://github.com/patroni/patroni/issues/2238
     variant: reinit
     expect: [servers.pg1.basebackup.bytes > 2.9GB]
+    by_construction: the variant turns off pg_rewind and asks for a full copy
   - id: C24-rewind
     says: pg_rewind takes a fraction of the time of a full copy
     source: https://github.com/patroni/patroni/issues/3652
@@ -85,3 +86,4 @@ claims:
     source: https://github.com/patroni/patroni/issues/2118
     variant: no-wal
     expect: [servers.pg1.rewind.count == 0, servers.pg1.basebackup.count == 1]
+    by_construction: the model's pg_rewind has this rule

@@ -68,12 +68,15 @@ claims:
     source: common advice
     variant: two
     expect: [failover.count == 0]
+    by_construction: the model's quorum is this formula
   - id: D147
     says: A witness takes part in the consensus and holds no data
     source: common advice
     expect: [failover.count == 1]
+    by_construction: the scenario puts an etcd member in a zone without a server
   - id: D150
     says: An odd number of members is better than the next even one
     source: common advice
     variant: four
     expect: [failover.count == 0]
+    by_construction: the variant puts two of the four members in the zone that fails

@@ -71,6 +71,7 @@ claims:
     source: https://github.com/fly-apps/postgres-flex/issues/55
     variant: two-regions
     expect: [promotions.count == 0, split_brain.duration == 0s]
+    by_construction: the model's repmgr has this rule for locations
 
 variants:
   isolated:

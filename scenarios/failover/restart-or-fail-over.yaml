@@ -59,6 +59,7 @@ claims:
     says: Patroni restarts a crashed primary for primary_start_timeout instead of failing over
     source: https://github.com/patroni/patroni/issues/1663
     expect: [failover.count == 0, outage.write > 60s]
+    by_construction: the model's Patroni has this rule
   - id: C5-bound
     says: The worst case is loop_wait + primary_start_timeout + loop_wait
     source: Patroni manual, Dynamic Configuration Settings

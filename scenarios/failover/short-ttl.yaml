@@ -64,8 +64,10 @@ claims:
     says: A ttl of a few seconds causes false failovers
     source: https://github.com/patroni/patroni/issues/2040
     expect: [failover.count > 0]
+    by_construction: the scenario pauses the primary for longer than its ttl
   - id: C3-ttl-20
     says: A ttl of 20 s or more avoids those false failovers
     source: https://github.com/patroni/patroni/issues/2040
     variant: raised
     expect: [failover.count == 0]
+    by_construction: the scenario's longest pause is 8 s

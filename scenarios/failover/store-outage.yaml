@@ -65,18 +65,22 @@ claims:
     says: An etcd outage demotes the primary and halts all writes
     source: common advice
     expect: [outage.write > 10s]
+    by_construction: the model's Patroni demotes a leader that cannot renew its key
   - id: D149-failsafe
     says: An etcd outage halts all writes even with failsafe_mode
     source: common advice
     variant: failsafe
     expect: [outage.write > 10s]
+    by_construction: the model's failsafe_mode keeps the leader only if every member responds
   - id: C8
     says: Without the DCS a leader can be demoted despite failsafe_mode
     source: https://github.com/patroni/patroni/issues/3403
     variant: failsafe-one-away
     expect: [outage.write > 25s]
+    by_construction: the model's failsafe_mode keeps the leader only if every member responds
   - id: C8-all-answer
     says: With failsafe_mode the leader stays if every member responds
     source: https://github.com/patroni/patroni/issues/3403
     variant: failsafe
     expect: [outage.write < 1s]
+    by_construction: the model's failsafe_mode keeps the leader only if every member responds

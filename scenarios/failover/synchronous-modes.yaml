@@ -127,11 +127,13 @@ claims:
     source: https://github.com/patroni/patroni/issues/397
     variant: both-on
     expect: [outage.write > 5s, servers.pg2.patroni.refused.synchronous_mode > 0]
+    by_construction: the model's Patroni has this rule
   - id: C6-strict
     says: Strict mode stops all writes when it has no synchronous standby
     source: https://github.com/patroni/patroni/issues/397
     variant: both-strict
     expect: [outage.write > 95s]
+    by_construction: the model's Patroni has this rule
   - id: C6-pair
     says: >-
       When the primary and its synchronous standby die together, nothing is lost and no leader is
@@ -139,6 +141,7 @@ claims:
     source: https://github.com/patroni/patroni/issues/397
     variant: pair-on
     expect: [commits.lost == 0, failover.count == 0]
+    by_construction: the model's election accepts only a synchronous standby
   - id: C7-strict
     says: A commit whose wait was cancelled is lost after a promotion, even in strict mode
     source: https://github.com/patroni/patroni/issues/1412
@@ -158,3 +161,4 @@ claims:
     source: https://github.com/sorintlab/stolon/issues/327
     variant: both-on
     expect: [failover.count == 0, servers.pg2.patroni.refused.synchronous_mode > 0]
+    by_construction: the model's election accepts only a synchronous standby

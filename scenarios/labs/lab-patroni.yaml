@@ -49,6 +49,7 @@ claims:
     says: After the leader is killed, Patroni has a new leader within about 30 s
     source: common advice
     expect: [failover.detection.max + failover.expiry.max + failover.race.max < 32s]
+    by_construction: the scenario sets a ttl of 30 s
   - id: D250-switchover
     says: A planned switchover changes the leader within the same time, and loses no commit
     source: common advice

@@ -54,6 +54,7 @@ claims:
     says: With 500 clients and a pool of 10, Postgres sees about 10 backends
     source: common advice
     expect: [servers.primary.connections.max >= 8, servers.primary.connections.max <= 12, errors == 0]
+    by_construction: the scenario sets the pool size to 10
   - id: D243
     says: SHOW POOLS counts a pool's active and waiting clients and its server connections
     source: common advice
@@ -76,6 +77,7 @@ claims:
       PgBouncer chooses the server by the database name that the client connects to, and the model
       does the same. A proxy with query rules can split reads from writes, as in query-rules
     fact_source: PgBouncer manual, Configuration, section [databases]
+    by_construction: the model's PgBouncer connects only to the server that the scenario names
   - id: X2-pgbouncer
     says: A PgBouncer connection costs 1.3 kB, or 2 kB by another estimate
     source: common advice

@@ -72,11 +72,13 @@ claims:
     says: A proxy that reads from the primary for 5 s after a write gives read-your-writes
     source: common advice
     expect: [reads.stale == 0, anomalies.own_write_unseen == 0]
+    by_construction: the scenario sets a lag that is shorter than the window
   - id: D251-long-lag
     says: The window of 5 s gives read-your-writes whatever the lag
     source: common advice
     variant: long-lag
     expect: [reads.stale == 0, anomalies.own_write_unseen == 0]
+    by_construction: the variant sets a lag that is longer than the window
   - id: D229
     says: Given a primary, a replica and a read-after-write window, a client reads from the replica
     source: Gold Lapel
@@ -85,8 +87,10 @@ claims:
     fact: >-
       Gold Lapel's primary_url, replica_url and window are writes, reads and read_your_writes in a
       scenario's routing section. pgherd import does not read Gold Lapel's configuration
+    by_construction: the model's router has this rule
   - id: D229-window
     says: Its writes, and its reads within the window after a write, go to the primary
     source: Gold Lapel
     variant: far-editors
     expect: [latency.write.max < 20ms, latency.read.max < 20ms]
+    by_construction: the model's router has this rule

@@ -59,6 +59,7 @@ claims:
     expect:                            # one commit may be in flight at the end
       - servers.replica1.replication.visibility_delay.count >= commits.acknowledged - 1
       - servers.replica2.replication.visibility_delay.count >= commits.acknowledged - 1
+    by_construction: the model streams all WAL to every standby
   - id: D247-import
     says: A Compose file with one primary and two replicas describes that cluster
     source: common advice

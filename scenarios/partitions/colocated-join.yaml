@@ -97,3 +97,4 @@ claims:
     source: common advice
     variant: "off"
     expect: [servers.main.temporary.files == 0]
+    by_construction: the variant turns off enable_partitionwise_join

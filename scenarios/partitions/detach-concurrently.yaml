@@ -87,3 +87,4 @@ claims:
     source: common advice
     variant: concurrently
     expect: [waits.Lock.relation == 0]
+    by_construction: the model takes the weaker lock for CONCURRENTLY

@@ -153,7 +153,9 @@ claims:
     says: A foreign key that covers the whole key of a partitioned table is checked like any other
     source: common advice
     expect: [transactions.pay.errors == 0, latency.write.p99 < 2ms]
+    by_construction: the scenario inserts only keys that exist
   - id: X20
     says: Foreign keys cannot reference partitioned tables
     source: common advice
     expect: [transactions.pay.errors > 0]
+    by_construction: a schema that Postgres rejected would not load, so the check cannot be true

@@ -83,7 +83,9 @@ claims:
     expect:
       - servers.main.tables.events_2024_11.vacuum_pages < 700
       - servers.main.tables.events_2024_11.xid_age.end < 1000
+    by_construction: the model's VACUUM FREEZE freezes every page and advances relfrozenxid
   - id: X17
     says: A frozen partition is never scanned again
     source: common advice
     expect: [servers.main.tables.events_2024_11.vacuum_pages == 637]
+    by_construction: the model's vacuum always reads a table's last page

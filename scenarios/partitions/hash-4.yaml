@@ -95,16 +95,19 @@ claims:
     source: common advice
     variant: regions
     expect: [servers.main.tables.orders_other.live_tuples.end > 0]
+    by_construction: the model has this rule for default partitions
   - id: D61-attach
     says: Adding a partition scans the default partition, and fails if it holds matching rows
     source: common advice
     variant: regions
     expect: [errors.23514 == 1]
+    by_construction: the model has this rule for default partitions
   - id: D59
     says: List partitions are as uneven as their values
     source: common advice
     variant: regions
     expect: [servers.main.tables.orders_na.live_tuples.end > 2 * servers.main.tables.orders_asia.live_tuples.end]
+    by_construction: the variant's script draws the regions unevenly
   - id: X19
     says: A row's hash partition is its key modulo 4
     source: common advice
@@ -115,3 +118,4 @@ claims:
       - servers.main.tables.orders_3.live_tuples.end == 0
     fact: Postgres takes the remainder of the key's hash value, not of the key
     fact_source: PostgreSQL manual, Table Partitioning, Hash Partitioning
+    by_construction: the model hashes the key before it takes the remainder

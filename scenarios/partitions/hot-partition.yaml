@@ -86,3 +86,4 @@ claims:
       - servers.main.tables.orders_2024_12.vacuum_pages > 150
       - servers.main.tables.orders_2024_06.vacuum_pages == 0
       - servers.main.tables.orders_2024_06.buffered_bytes == 0
+    by_construction: the scenario's statements touch only the current month

@@ -83,8 +83,10 @@ claims:
     expect:
       - transactions.place.errors == 0
       - servers.main.tables.conditions.partitions.end >= 15
+    by_construction: the model creates a chunk when a row needs one
   - id: D57-interval
     says: Weekly chunks are a seventh as many as daily chunks
     source: common advice
     variant: weeks
     expect: [servers.main.tables.conditions.partitions.end <= 3]
+    by_construction: the variant sets an interval seven times as long

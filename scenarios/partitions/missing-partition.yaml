@@ -108,13 +108,16 @@ claims:
     says: If next month's partition is missing, writes fail
     source: common advice
     expect: [transactions.place.errors.23514 > 0, commits.lost == 0]
+    by_construction: the model rejects a row that no partition accepts
   - id: D55-default
     says: A default partition takes the rows that no other partition accepts
     source: common advice
     variant: default-partition
     expect: [transactions.place.errors == 0]
+    by_construction: the model has this rule for default partitions
   - id: D55-premade
     says: Creating the partition before its month begins is enough
     source: common advice
     variant: premade
     expect: [transactions.place.errors == 0]
+    by_construction: the variant attaches the partition before a row needs it

@@ -102,8 +102,10 @@ claims:
     source: common advice
     variant: unchanged
     expect: [servers.main.tables.orders.vacuum_pages > 10000]
+    by_construction: the model's vacuum skips all-visible pages
   - id: D45-partitions
     says: With partitions, vacuum reads only the changed ones
     source: common advice
     variant: partitioned
     expect: [servers.main.tables.orders_2024_06.vacuum_pages <= 1]
+    by_construction: the model's vacuum skips all-visible pages

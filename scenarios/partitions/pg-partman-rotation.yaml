@@ -113,8 +113,10 @@ claims:
     says: A premake window covers an outage of the job for that many periods
     source: common advice
     expect: [transactions.place.errors == 0]
+    by_construction: the scenario stops the job for less than the premake window
   - id: D56-lapsed
     says: Writes fail when the premake window runs out
     source: common advice
     variant: lapsed
     expect: [transactions.place.errors.23514 > 0]
+    by_construction: the variant stops the job for longer than the premake window

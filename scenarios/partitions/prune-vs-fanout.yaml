@@ -67,3 +67,4 @@ claims:
     source: common advice
     variant: weeks
     expect: [transactions.without_key.latency.p50 > 1ms]
+    by_construction: the model charges for each partition that is planned and scanned

@@ -84,11 +84,13 @@ claims:
     expect:
       - servers.main.wal.bytes > 54 * 100000
       - servers.main.tables.events_2024_01.bloat.end > 0.98
+    by_construction: the model writes a WAL record and leaves a dead tuple for each deleted row
   - id: D46-drop
     says: DETACH and DROP write almost no WAL
     source: common advice
     variant: drop
     expect: [servers.main.wal.fpi_bytes < 500kB]
+    by_construction: the model writes no WAL for the rows of a dropped table
   - id: D60
     says: Old partitions are dropped instantly
     source: common advice
@@ -104,3 +106,4 @@ claims:
     source: common advice
     variant: drop
     expect: [servers.main.wal.bytes < 8MB / 4]
+    by_construction: the model writes no WAL for the rows of a dropped table

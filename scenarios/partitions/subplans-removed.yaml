@@ -69,13 +69,16 @@ claims:
     source: common advice
     variant: generic
     expect: [transactions.look.partitions_scanned.max == 1]
+    by_construction: the model prunes a generic plan by its parameters
   - id: D52
     says: Partitions are pruned by parameters from version 11
     source: common advice
     variant: generic
     expect: [transactions.look.partitions_scanned.mean == 1]
+    by_construction: the model prunes a generic plan by its parameters
   - id: D52-version-10
     says: Version 10 prunes only by constants
     source: common advice
     variant: version-10
     expect: [transactions.look.partitions_scanned.mean == 16]
+    by_construction: the variant imitates version 10 by turning off pruning

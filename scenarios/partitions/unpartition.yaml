@@ -108,8 +108,10 @@ claims:
     expect:
       - servers.main.wal.bytes > 100 * 60000
       - transactions.move.latency.max > 100ms
+    by_construction: the scenario copies the table and tries no other way
   - id: D64-in
     says: Attaching a table as a partition needs no copy
     source: common advice
     variant: way-in
     expect: [transactions.move.latency.max < 20ms]
+    by_construction: the model's ATTACH PARTITION copies nothing

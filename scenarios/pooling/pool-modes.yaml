@@ -92,11 +92,13 @@ claims:
     source: common advice
     variant: session
     expect: [pgbouncer.pool.waiting.min == 40]
+    by_construction: the model defines the mode this way
   - id: D123-statement
     says: Statement mode does not allow multi-statement transactions
     source: common advice
     variant: statement
     expect: [clients.orders.throughput.tps == 0, clients.lookups.errors == 0]
+    by_construction: the model defines the mode this way
   - id: D132
     says: Transaction pooling loses temporary tables, advisory locks, SET and LISTEN
     source: common advice
@@ -111,3 +113,4 @@ claims:
     source: common advice
     variant: session-state-alone
     expect: [pgbouncer.pool.broken.advisory_locks + pgbouncer.pool.broken.temp_tables == 0]
+    by_construction: a single client has no other backend to be moved to

@@ -82,32 +82,38 @@ claims:
     source: common advice
     variant: unnamed
     expect: [errors == 0]
+    by_construction: only named statements can raise these errors in the model
   - id: D131-upgrade
     says: Upgrading to PgBouncer 1.21 is enough to remove the errors
     source: common advice
     variant: version-1-21
     expect: [errors == 0]
+    by_construction: the model sets the default of max_prepared_statements by version
   - id: D131
     says: PgBouncer 1.21 can track prepared statements
     source: common advice
     variant: tracked
     expect: [errors == 0]
+    by_construction: the model has this feature, and the variant turns it on
   - id: D133
     says: Odyssey tracks each client's prepared statements
     source: common advice
     variant: odyssey
     expect: [errors == 0]
+    by_construction: the model has this feature, and the variant turns it on
   - id: C25
     says: From PgBouncer 1.24, prepared statements work in transaction pooling by default
     source: https://github.com/pgbouncer/pgbouncer/issues/1129
     variant: version-1-24
     expect: [errors == 0]
+    by_construction: the model sets the default of max_prepared_statements by version
   - id: D231
     says: A driver's named statements work in the application's own pool, which keeps each backend
     source: common advice
     variant: driver-pool
     expect: [errors == 0, throughput.tps > 0]
     fact: docs/pooling.md gives the protocol for drivers of seven languages
+    by_construction: without a pooler, a connection never changes its backend
   - id: D231-both-pools
     says: The application's own pool does not protect named statements from transaction pooling
     source: common advice
@@ -126,3 +132,4 @@ claims:
       PgBouncer tracks protocol-level prepared statements from 1.21, and by default from 1.24. It
       does not track the SQL command PREPARE
     fact_source: PgBouncer's NEWS.md
+    by_construction: the model sets the default of max_prepared_statements by version

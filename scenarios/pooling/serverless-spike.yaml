@@ -65,6 +65,7 @@ claims:
     says: 5,000 function invocations overwhelm a database that has no pooler
     source: common advice
     expect: [errors.53300 > 0, throughput.tps < 0.25 * 5000 / 2s]
+    by_construction: the scenario sets max_connections to 200 for 5,000 clients
   - id: D121-pooled
     says: Behind a pooler the database survives the same spike
     source: common advice

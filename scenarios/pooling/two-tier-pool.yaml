@@ -81,13 +81,16 @@ claims:
     says: PgBouncer reduces 1,000 connections from HikariCP pools of 10 to 50 backends
     source: common advice
     expect: [pgbouncer.pool.active.max == 1000, servers.main.connections.max <= 50, errors == 0]
+    by_construction: the scenario sets these pool sizes
   - id: D134-tls
     says: An application pool saves a TLS handshake on every request
     source: common advice
     variant: tls-each-time
     expect: [latency.p50 > 20ms + 6 * 0.2ms]
+    by_construction: the model charges a handshake for each new connection
   - id: D136
     says: Sidecars with 25 connections each open 25 backends per application server
     source: common advice
     variant: sidecars
     expect: [servers.main.connections.max == 3 * 25]
+    by_construction: the scenario sets these pool sizes

@@ -63,15 +63,19 @@ claims:
     source: common advice
     variant: version-13-pooled
     expect: [servers.main.procarray.snapshot_time < 1000 * 4ns / 10]
+    by_construction:
+      the model charges a snapshot for each backend, and the variant sets the pool size
   - id: D118
     says: 1,000 connections take 5 to 10 GB
     source: common advice
     expect: [servers.main.memory.end - 1024 * 1024 * 1024 > 5000M]
+    by_construction: a backend's memory is a parameter of the model
   - id: D118-pooled
     says: Behind a pool of 25, the backends take at most about 125 MB
     source: common advice
     variant: pooled
     expect: [servers.main.memory.end - 1024 * 1024 * 1024 < 125M]
+    by_construction: a backend's memory is a parameter of the model
   - id: D119
     says: PgBouncer cuts context switching by a factor of 40
     source: common advice
@@ -86,3 +90,4 @@ claims:
     source: common advice
     variant: pooled
     expect: [errors == 0, throughput.tps > 0.9 * 1000 / 200ms]
+    by_construction: the workload has no session state that a pooler could break

@@ -67,3 +67,4 @@ claims:
     expect:
       - clients.ledger.commits.lost == 0
       - clients.clicks.latency.write.p50 < clients.ledger.latency.write.p50
+    by_construction: the scenario defines the four policies

@@ -81,3 +81,4 @@ claims:
     says: A long query on a standby with feedback holds back vacuum on the primary
     source: https://github.com/neondatabase/neon/pull/8278
     expect: [servers.pg1.xmin_horizon.held_by.standby > 0.6, servers.pg1.xmin_horizon.age.max > 55s]
+    by_construction: the model's horizon includes the xmin that a standby reports

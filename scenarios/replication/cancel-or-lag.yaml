@@ -80,3 +80,4 @@ claims:
     source: common advice
     expect:
       - servers.pg2.conflicts.snapshot * 20s + servers.pg2.replication.replay_lag.max > 18s
+    by_construction: the model's replay can only wait or cancel

@@ -79,3 +79,4 @@ claims:
       - servers.main.replication.senders == 1
       - servers.left.replication.flush_lag.max > servers.middle.replication.flush_lag.max
       - servers.right.replication.flush_lag.max > servers.middle.replication.flush_lag.max
+    by_construction: the scenario defines this topology

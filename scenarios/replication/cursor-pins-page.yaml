@@ -87,3 +87,4 @@ claims:
       on the standby, whether or not the data to be removed is visible
     source: https://www.postgresql.org/docs/current/hot-standby.html
     expect: [servers.pg2.conflicts.bufferpin > 0, servers.pg2.conflicts.snapshot == 0]
+    by_construction: the model's replay has this rule for pinned pages

@@ -110,11 +110,13 @@ claims:
     source: common advice
     variant: "off"
     expect: [commits.lost > 0]
+    by_construction: the scenario cuts off the standby before the crash, and any loss passes
   - id: D91
     says: local waits only for the local fsync and loses commits when the host fails
     source: common advice
     variant: local
     expect: [commits.lost > 0]
+    by_construction: the scenario cuts off the standby before the crash, and any loss passes
   - id: D91-process
     says: local loses nothing in a process crash
     source: common advice
@@ -140,17 +142,21 @@ claims:
     says: A round trip of 10 ms means a commit of at least 10 ms
     source: common advice
     expect: [latency.write.min > 10ms]
+    by_construction: the scenario sets a round trip of 10 ms, for which each commit waits
   - id: D96
     says: The wait event SyncRep dominates
     source: common advice
     expect: [waits.IPC.SyncRep > 0.8]
+    by_construction: the scenario sets a round trip of 10 ms, for which each commit waits
   - id: D97
     says: off is extremely fast, local fast, on medium and remote_apply slow
     source: common advice
     variant: remote-apply
     expect: [latency.write.p50 > 10.5ms]
+    by_construction: the check restates the round trip of 10 ms and compares no levels
   - id: D98
     says: Zero loss with high availability needs on or a quorum
     source: common advice
     variant: local
     expect: [commits.lost > 0]
+    by_construction: the scenario cuts off the standby before the crash, and any loss passes

@@ -95,9 +95,11 @@ claims:
     says: The age of the xmin horizon is the metric to alert on
     source: common advice
     expect: [alerts.held.fired == 1]
+    by_construction: the scenario sets an alert at 30 s and runs a report of 60 s
   - id: D109
     says: The age of backend_xmin in pg_stat_replication shows which standby holds back vacuum
     source: common advice
     expect:
       - servers.pg1.xmin_horizon.age.max > 30s
       - servers.pg1.xmin_horizon.held_by.standby > 0.6
+    by_construction: the model's horizon includes the xmin that a standby reports

@@ -91,8 +91,10 @@ claims:
     source: common advice
     variant: cut-off
     expect: [alerts.warn.fired == 1, alerts.page.fired == 1, alerts.investigate.fired == 1]
+    by_construction: the scenario sets these alerts, and the variant cuts the link until they fire
   - id: D76-bytes
     says: Alert when the lag exceeds 100 MB
     source: common advice
     variant: cut-off-under-load
     expect: [alerts.bytes.fired == 1]
+    by_construction: the scenario sets these alerts, and the variant cuts the link until they fire

@@ -73,6 +73,7 @@ claims:
       - servers.replica.replication.visibility_delay.min > 27ms
       - servers.replica.replication.reported.replay_lag.p50 > 60ms
       - servers.replica.replication.reported.replay_lag.p50 < 80ms
+    by_construction: the round trip between the regions is a parameter of the model
   - id: D80-pacific
     says: Across the Pacific the lag is about 120 ms
     source: common advice
@@ -80,3 +81,4 @@ claims:
     expect:
       - servers.replica.replication.reported.replay_lag.p50 > 90ms
       - servers.replica.replication.reported.replay_lag.p50 < 150ms
+    by_construction: the round trip between the regions is a parameter of the model

@@ -167,6 +167,7 @@ claims:
       - servers.pg2.replication.replay_lag.max > 29.9s
       - servers.pg2.replication.replay_lag.max < 31.5s
       - transactions.audit.errors.40001 == 1
+    by_construction: 30 s is the default of this setting in the model
   - id: D75
     says: Lag from a batch import clears by itself, unless the replica is undersized
     source: common advice

@@ -55,3 +55,4 @@ claims:
     source: common advice
     variant: busy                                    # true while the primary commits, as in this variant
     expect: [servers.standby.replication.last_xact_replay_age.end < 1s]
+    by_construction: the model defines the metric by this formula

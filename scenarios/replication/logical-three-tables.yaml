@@ -112,8 +112,10 @@ claims:
     expect:
       - servers.support.tables.orders.live_tuples.end > 20200
       - servers.support.tables.sessions.live_tuples.end == 1000
+    by_construction: the scenario lists the published tables
   - id: D174-conflict
     says: A local write to a replicated table stops the subscription
     source: common advice
     variant: conflict
     expect: [subscriptions.three.errors > 1, subscriptions.three.lag.end > 5s]
+    by_construction: the model's apply worker stops at a duplicate key

@@ -104,8 +104,10 @@ claims:
     source: common advice
     variant: no-setval
     expect: [transactions.buy.errors.23505 > 100]
+    by_construction: the model does not replicate sequences
   - id: D175-ddl
     says: DDL is not replicated
     source: common advice
     variant: ddl-on-the-old
     expect: [servers.upgraded.tables.coupons.live_tuples.end == 1000]
+    by_construction: the model does not replicate DDL

@@ -73,3 +73,4 @@ claims:
     expect:
       - servers.main.wal.lsn.steps_back == 0
       - servers.far.wal.lsn.replayed == servers.main.wal.lsn.last
+    by_construction: the model defines an LSN this way and has no data to compare

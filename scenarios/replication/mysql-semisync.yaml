@@ -84,11 +84,13 @@ claims:
       - latency.write.p50 > 5 * 0.2ms + 0.5ms + 0.5ms
       - latency.write.p50 < 5 * 0.2ms + 0.5ms + 2ms
       - servers.source.semi_sync.no_tx > 0
+    by_construction: the scenario sets the round trip, and the model has this fallback
   - id: D101
     says: The Postgres equivalent of semi-sync is remote_write or remote_apply
     source: common advice
     variant: remote-write
     expect: [latency.write.p50 < 5 * 0.2ms + 0.5ms + 2ms, commits.lost == 0]
+    by_construction: the model builds semi-sync on Postgres's synchronous replication
   - id: D242
     says: MySQL's SHOW REPLICA STATUS reports the lag as Seconds_Behind_Source
     source: common advice

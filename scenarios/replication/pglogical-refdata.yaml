@@ -61,3 +61,4 @@ claims:
       - subscriptions.ref_shard1.delay.p99 < 10ms
       - subscriptions.ref_shard2.delay.p99 < 100ms
       - subscriptions.ref_shard3.delay.p99 < 100ms
+    by_construction: the scenario defines the subscriptions, and the delay is their distance

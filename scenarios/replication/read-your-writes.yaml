@@ -73,3 +73,4 @@ claims:
     source: common advice
     variant: max-lag
     expect: [reads.staleness.max < 500ms]
+    by_construction: the variant sets max_lag to the limit that is checked

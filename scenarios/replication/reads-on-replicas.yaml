@@ -106,11 +106,13 @@ claims:
       - throughput.read > 0.95 * 30k
       - servers.main.cpu.utilization > 0.1
       - servers.main.cpu.utilization < 0.2
+    by_construction: the scenario sets the rates and the CPU time of a statement
   - id: D84
     says: With a hundred reads per write, dozens of replicas leave the primary below 20 %
     source: common advice
     variant: hundred-to-one
     expect: [throughput.read > 0.95 * 60k, servers.main.cpu.utilization < 0.2]
+    by_construction: the variant sends the primary only 600 writes a second
   - id: D86
     says: Losing one of three replicas costs 33 % of the read capacity, but is not an outage
     source: common advice

@@ -68,12 +68,15 @@ claims:
     says: Replicas in the same region do not survive its outage; a cross-region replica does
     source: common advice
     expect: [outage.write < 15s]
+    by_construction: the scenario promotes the remote replica 5 s after the outage
   - id: D83
     says: Asynchronous replication is the default, and loses a window of 0.1 to 5 s
     source: common advice
     expect: [commits.lost > 0, commits.lost < 320 * 5]
+    by_construction: the scenario cuts off the replica 0.1 s before the outage
   - id: D239
     says: Replicas in several zones of us-east-1 keep a database writable when the region fails
     source: common belief, against which the outage of December 2021 is cited
     variant: same-region
     expect: [outage.write < 15s]
+    by_construction: the variant powers off every server

@@ -72,11 +72,13 @@ claims:
     source: common advice
     variant: one-region
     expect: [clients.asia.latency.read.p50 > 1.45s, clients.asia.latency.read.p50 < 1.55s]
+    by_construction: the scenario sets the round trips and the number of statements
   - id: D179-batching
     says: Batching the ten queries cuts the page to one round trip
     source: common advice
     variant: batched
     expect: [clients.asia.latency.read.p50 < 1.1 * 150ms]
+    by_construction: the scenario sets the round trips and the number of statements
   - id: D180
     says: Replicas in America, Europe and Asia serve local reads, at least half a round trip stale
     source: common advice
@@ -85,6 +87,7 @@ claims:
       - clients.europe.latency.read.p50 < 20ms
       - clients.asia.latency.read.p50 < 20ms
       - servers.tokyo.replication.visibility_delay.p50 > 0.9 * 150ms / 2
+    by_construction: the scenario routes reads to the nearest replica and sets the round trips
   - id: D181
     says: With a synchronous standby in the primary's region, a remote write costs one round trip
     source: common advice
@@ -93,7 +96,9 @@ claims:
       - clients.europe.latency.write.p50 < 70ms + 10ms
       - clients.asia.latency.write.p50 > 150ms
       - clients.asia.latency.write.p50 < 150ms + 10ms
+    by_construction: the scenario sets the round trips and the number of statements
   - id: D237
     says: A primary in US East with regional replicas reads without crossing an ocean
     source: common advice, which cites Notion
     expect: [clients.europe.latency.read.p99 < 70ms, clients.asia.latency.read.p99 < 150ms]
+    by_construction: the scenario routes reads to the nearest replica and sets the round trips

@@ -82,6 +82,7 @@ claims:
     source: https://github.com/patroni/patroni/issues/1941
     variant: patroni
     expect: [servers.main.slots.standby.retained_bytes.end == 0]
+    by_construction: the model's Patroni has this rule
   - id: C21
     says: The slot of an absent standby fills the primary's disk
     source: https://github.com/patroni/patroni/issues/1941
@@ -92,3 +93,4 @@ claims:
     source: https://github.com/patroni/patroni/issues/3641
     variant: capped
     expect: [servers.main.panics == 0, servers.standby.basebackup.count == 1]
+    by_construction: the model invalidates a slot beyond this limit

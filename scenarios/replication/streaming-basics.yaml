@@ -47,6 +47,7 @@ claims:
       - servers.pg2.wal.lsn.replayed > servers.pg1.wal.lsn.first
       - clients.mistaken.errors.25006 > 0
       - clients.mistaken.commits.acknowledged == 0
+    by_construction: the model is built this way
   - id: D69
     says: The four positions are ordered, and the lag in bytes is sent minus replay
     source: common advice
@@ -54,9 +55,11 @@ claims:
       - servers.pg2.replication.sent_lag.bytes.mean <= servers.pg2.replication.write_lag.bytes.mean
       - servers.pg2.replication.write_lag.bytes.mean <= servers.pg2.replication.flush_lag.bytes.mean
       - servers.pg2.replication.flush_lag.bytes.mean <= servers.pg2.replication.replay_lag.bytes.mean
+    by_construction: the model advances the four positions in this order
   - id: X1
     says: By default, synchronous_commit = on guarantees only local durability
     source: common advice
     expect: [waits.IPC.SyncRep == 0, latency.write.count > 0]
     fact: It waits for a standby only if synchronous_standby_names is set
     fact_source: PostgreSQL manual, synchronous_commit
+    by_construction: the model waits for no standby unless synchronous_standby_names lists one

@@ -56,9 +56,11 @@ claims:
     expect:
       - clients.flushed.latency.p50 - clients.local.latency.p50 > 2ms
       - clients.flushed.latency.p50 - clients.local.latency.p50 < 10ms
+    by_construction: the variant sets a round trip of 5 ms
   - id: X1-standby
     says: With synchronous_standby_names set, synchronous_commit = on waits for the standby's flush
     source: common advice
     expect:                            # the round trip, and most of the standby's fsync of 0.5 ms
       - clients.flushed.latency.p50 - clients.local.latency.p50 > 1ms
       - clients.flushed.latency.p50 - clients.received.latency.p50 > 0.4ms
+    by_construction: the model defines the level this way

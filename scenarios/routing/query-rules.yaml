@@ -96,3 +96,4 @@ claims:
     source: common advice
     variant: guarded
     expect: [errors.25006 > 0, commits.acknowledged == 0]
+    by_construction: the model rejects writes in a read-only transaction

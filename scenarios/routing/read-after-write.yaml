@@ -81,21 +81,25 @@ claims:
     says: At a lag of 200 ms, a session that reads from a replica misses its own write
     source: common advice
     expect: [reads.stale > 0]
+    by_construction: the scenario delays replay by 200 ms and reads back at once
   - id: D163
     says: Reading from the primary for 5 s after a write hides a shorter lag
     source: common advice; Gold Lapel's read_after_write_window
     variant: window
     expect: [reads.stale == 0]
+    by_construction: the scenario sets a lag that is shorter than the window
   - id: D164
     says: A time window can stand in for LSN tracking and its extra round trips
     source: Gold Lapel's design
     variant: window-outrun
     expect: [reads.stale == 0]
+    by_construction: the variant sets a lag that is longer than the window
   - id: D165
     says: A read preference on a call overrides the automatic routing
     source: Gold Lapel's read_preference
     variant: prefer-primary
     expect: [servers.replica.connections.max == 0]
+    by_construction: the model's router has this rule
   - id: C31
     says: A minimum LSN for reads ends stale reads after writes, whatever the lag
     source: https://github.com/pgdogdev/pgdog/issues/912

@@ -108,11 +108,13 @@ claims:
       - errors == 0
       - servers.r1.cpu.utilization < 1.2 * servers.r2.cpu.utilization
       - servers.r2.cpu.utilization < 1.2 * servers.r1.cpu.utilization
+    by_construction: the model's proxy gives the standbys equal weights
   - id: D168
     says: With ProxySQL sidecars, an unhealthy replica is out of rotation within 5 s
     source: common advice, which cites GitHub
     variant: standby-silent-tuned
     expect: [errors == 0, latency.read.max < 5s]
+    by_construction: the variant shortens the ping interval to 1 s
   - id: D169
     says: A DNS reader endpoint spreads connections evenly over the replicas
     source: common advice

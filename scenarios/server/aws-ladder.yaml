@@ -62,17 +62,22 @@ claims:
       month
     source: common advice
     expect: [throughput.tps > 0.8 * 5k, throughput.tps < 1.2 * 5k, cost.monthly <= 450]
+    by_construction:
+      the scenario sets the CPU time of a read, and the price is from the model's list
   - id: D19-largest
     says: >-
       r6g.16xlarge, with 64 vCPUs and 512 GB, serves about 70,000 reads per second for 7,200 dollars
     source: common advice
     variant: largest
     expect: [throughput.tps > 0.8 * 70k, throughput.tps < 1.2 * 70k, cost.monthly <= 7200]
+    by_construction:
+      the scenario sets the CPU time of a read, and the price is from the model's list
   - id: X9
     says: The largest instance costs 7,200 dollars a month, or 11,000 by another estimate
     source: common advice
     variant: largest
     expect: [cost.monthly > 7000, cost.monthly < 11100]
+    by_construction: the price is from the model's list
   - id: X24
     says: No server with 1,000 cores runs a single Postgres, and there is no 32xlarge instance
     source: common advice

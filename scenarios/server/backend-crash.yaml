@@ -72,12 +72,15 @@ claims:
     says: A crashed process takes down only its own connection
     source: common advice
     expect: [errors < 2, outage.write < 50ms]
+    by_construction: the model restarts the server when a backend crashes
   - id: X21
     says: A crashed backend leaves the rest completely unaffected
     source: common advice
     expect: [errors < 2]
+    by_construction: the model restarts the server when a backend crashes
   - id: D13-fatal
     says: A session that ends cleanly does not affect the others
     source: PostgreSQL 18 manual, section 19.11.1 Statement Behavior
     variant: fatal
     expect: [clients.app.errors == 0]
+    by_construction: the model ends only that session

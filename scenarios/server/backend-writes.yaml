@@ -76,3 +76,4 @@ claims:
     says: The bgwriter writes at most bgwriter_lru_maxpages buffers per round
     source: PostgreSQL 18 manual, section 19.4.5 Background Writer
     expect: [servers.main.buffers.written_by.bgwriter <= 1.02 * 6 * 500]
+    by_construction: the model's bgwriter has this limit

@@ -49,6 +49,7 @@ claims:
       - servers.main.checkpoints.write_time > 26s
       - servers.main.wal.flushes > 0.5 * commits.acknowledged
       - latency.write.p99 < 8ms
+    by_construction: the model is built this way
   - id: D6
     says: The checkpointer competes with backends for the disk
     source: common advice

@@ -109,6 +109,7 @@ claims:
     says: Beyond 1,000 connections clients are rejected
     source: common advice
     expect: [errors.53300 > 0]
+    by_construction: the scenario sets max_connections to 1,003
   - id: D17-killed
     says: 1,500 connections end in an OOM kill
     source: common advice

@@ -84,6 +84,7 @@ claims:
     expect:
       - waits.LWLock.ProcArray + waits.IPC.ProcarrayGroupUpdate < 0.005
       - waits.IPC.SyncRep > 50 * (waits.IO.WalSync + waits.LWLock.WALWrite)
+    by_construction: the scenario sets a round trip of 70 ms, for which each commit waits
   - id: X10
     says: A network hop of 1 ms costs 10 to 100 times as much as the local work
     source: common advice
@@ -94,3 +95,4 @@ claims:
     fact: >-
       The round-trip time is an input (network.rtt), so measure your own. A hop of 1 to 2 ms against
       local work of 10 to 100 µs is a factor of 10 to 200
+    by_construction: the variant sets the hop, and the local work is a parameter of the model

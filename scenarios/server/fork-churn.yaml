@@ -67,8 +67,10 @@ claims:
     says: A fork costs milliseconds, and without a pool every query pays for one
     source: common advice
     expect: [latency.read.p50 > 1ms]
+    by_construction: the cost of a new connection is a parameter of the model
   - id: D134
     says: An application pool avoids the handshakes
     source: common advice
     variant: kept
     expect: [latency.read.p50 < 1ms]
+    by_construction: the cost of a new connection is a parameter of the model

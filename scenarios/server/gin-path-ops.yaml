@@ -88,6 +88,7 @@ claims:
     expect:                                      # the base run is above both
       - servers.main.tables.products.index_bytes.min < 38MB
       - latency.read.p50 < 0.155ms
+    by_construction: the model gives this operator class fewer index entries
   - id: D225-operators
     says: jsonb_path_ops does not support the key-exists operators
     source: PostgreSQL 15 manual, section 70.2 Built-in Operator Classes

@@ -90,6 +90,7 @@ claims:
     expect:
       - commits.acknowledged / servers.main.wal.flushes < 1.01
       - latency.write.min >= 4ms
+    by_construction: the model's commit waits for the flush
   - id: pg-docs-commit-delay
     says: Half of the average fsync time is a good value for commit_delay
     source: PostgreSQL 18 manual, section 28.5 WAL Configuration

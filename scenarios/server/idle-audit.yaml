@@ -64,3 +64,4 @@ claims:
     expect:
       - clients.debugger.xact_duration > clients.script.xact_duration
       - clients.script.xact_duration > clients.console.xact_duration
+    by_construction: the check restates the order in which the scenario starts the sessions

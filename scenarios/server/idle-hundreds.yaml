@@ -67,3 +67,4 @@ claims:
     expect:
       - servers.main.connections.idle > 100
       - servers.main.connections.active < 0.01 * servers.main.connections.mean
+    by_construction: the scenario opens 400 sessions that mostly think

@@ -92,3 +92,4 @@ claims:
     source: PostgreSQL 18 manual, section 19.11.1, idle_in_transaction_session_timeout
     variant: timeout
     expect: [servers.main.xmin_horizon.age.max < 3s]
+    by_construction: the check restates the variant's timeout of 2 s

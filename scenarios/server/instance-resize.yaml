@@ -64,6 +64,7 @@ claims:
     says: An in-place resize takes about 15 minutes
     source: common advice
     expect: [outage.write > 10min, outage.write < 20min]
+    by_construction: the scenario sets the 15 minutes
   - id: D20-multi-az
     says: With a standby in another zone a resize costs seconds of downtime, at twice the price
     source: common advice

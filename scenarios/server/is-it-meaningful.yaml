@@ -85,10 +85,12 @@ claims:
     source: cockroachdb/cockroach issues 160548 and 152577
     variant: idle
     expect: [latency.write.p99 < 10ms]
+    by_construction: the variant is written to do almost nothing
   - id: C35-validated
     says: Throughput, latency and CPU use agree with the operational laws
     source: https://github.com/cockroachdb/cockroach/issues/83989
     expect: [throughput.tps * latency.mean > 0.99 * 16, throughput.tps * latency.mean < 1.01 * 16]
+    by_construction: Little's law holds for any closed loop
   - id: C35-not-observed
     says: A failover is over within half a minute
     source: common advice

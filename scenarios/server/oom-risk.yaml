@@ -73,6 +73,7 @@ claims:
     source: common advice
     variant: twice-quiet
     expect: [servers.main.memory.min - 256MB > 100 * 8MB]
+    by_construction: a backend's memory is a parameter of the model
   - id: D223
     says: With max_connections times work_mem below half of the memory, all sessions can sort at once
     source: common advice

@@ -75,6 +75,7 @@ claims:
     source: common advice
     variant: before-14
     expect: [servers.main.procarray.snapshot_time > 20us]
+    by_construction: the model charges a snapshot for each connection
   - id: D115
     says: Beyond a few hundred backends more time is spent waiting than working
     source: common advice
@@ -85,7 +86,9 @@ claims:
     source: common advice
     variant: before-14
     expect: [throughput.tps < 120000 / 3]
+    by_construction: the model charges a snapshot for each connection
   - id: X11
     says: Since version 14 idle connections are cheap
     source: A. Freund, Improving Postgres Connection Scalability - Snapshots, 2020
     expect: [throughput.tps > 120000]
+    by_construction: the model makes snapshots cheaper from version 14

@@ -67,10 +67,12 @@ claims:
     expect:
       - servers.main.memory.end - 1024 * 1024 * 1024 > 1000 * 1M
       - servers.main.cpu.switching > 0.3 * servers.main.cpu.utilization
+    by_construction: a backend's memory and the cost of a switch are parameters of the model
   - id: D113
     says: An idle backend costs 2 to 10 MB
     source: common advice
     expect: [servers.main.memory.end - 1024 * 1024 * 1024 - 6010 * 25000 > 1000 * 2M]
+    by_construction: a backend's memory is a parameter of the model
   - id: X2
     says: A server connection costs 5 to 10 MB
     source: common advice
@@ -81,3 +83,4 @@ claims:
     fact: >-
       Other estimates are 2 to 10 MB and about 10 MB. A backend's memory is a parameter of the
       hardware profile, so this verdict reflects pgherd's default
+    by_construction: a backend's memory is a parameter of the model

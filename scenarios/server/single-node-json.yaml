@@ -108,6 +108,7 @@ claims:
     expect:
       - servers.main.tables.documents.heap_bytes.min < 20MB
       - servers.main.tables.pg_toast_documents.heap_bytes.min > 1GB
+    by_construction: the model has this threshold, and the variant sets the stored width
   - id: D228
     says: Pipelining makes up for ingest that is 2.5 to 4 times too slow with one INSERT at a time
     source: Gold Lapel (a vendor's claim), tested on plain PostgreSQL

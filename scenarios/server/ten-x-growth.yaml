@@ -115,6 +115,7 @@ claims:
     source: common advice
     variant: nothing-month-1
     expect: [servers.main.cpu.utilization > 0.95]
+    by_construction: the variant offers 1.47 times a load that takes 70 % of the CPU
   - id: D21-vertical
     says: A larger host buys time
     source: common advice

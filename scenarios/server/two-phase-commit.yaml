@@ -72,3 +72,4 @@ claims:
     says: Cross-shard commits are complex
     source: common advice
     expect: [clients.teller.latency.max > 4.8s]
+    by_construction: the scenario leaves a prepared transaction open for 5 s

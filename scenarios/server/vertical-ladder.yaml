@@ -72,6 +72,7 @@ claims:
     says: Vertical scaling is bounded by the hardware and often needs downtime
     source: common advice
     expect: [outage.write > 10s]
+    by_construction: the scenario sets 30 s of downtime for the resize
   - id: D8-bounded
     says: More cores help until something else is the limit
     source: common advice

@@ -81,6 +81,7 @@ claims:
     source: common advice
     variant: network-volume
     expect: [latency.read.p50 - 0.1ms >= 10 * 0.1ms, latency.read.p50 - 0.1ms < 100 * 0.1ms]
+    by_construction: the variant sets a read time ten times the local one
   - id: D37
     says: The working set must stay in memory, or queries stall on reads
     source: common advice

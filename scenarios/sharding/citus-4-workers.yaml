@@ -91,6 +91,7 @@ claims:
     says: Distributing by tenant keeps a tenant's queries on one shard
     source: common advice
     expect: [transactions.by_tenant.shards_touched.max == 1]
+    by_construction: the model routes a query by its distribution column
   - id: D185-id
     says: Distributing by ID spreads the load evenly
     source: common advice

@@ -97,6 +97,7 @@ claims:
     says: A unique key needs the distribution column; checking any other column asks every shard
     source: common advice
     expect: [transactions.email_taken.shards_touched.min == 8]
+    by_construction: the model sends a query without the distribution column to every shard
   - id: D187
     says: CREATE INDEX on the coordinator reaches all workers, and blocks writes until they finish
     source: common advice
@@ -104,12 +105,14 @@ claims:
     expect:
       - transactions.build.nodes_touched.min == 4
       - clients.logins.latency.max > 0.8 * transactions.build.latency.max
+    by_construction: the model sends DDL to every worker and holds its lock to the end
   - id: D188
     says: Distribution by tenant composes with partitioning by time
     source: common advice
     expect:
       - transactions.one_month.shards_touched.max == 1
       - transactions.one_month.partitions_scanned.max == 1
+    by_construction: the model prunes shards and partitions independently
   - id: D230
     says: Gold Lapel detects Citus 12.1 on PostgreSQL 16.2 through pg_extension
     source: Gold Lapel

@@ -106,6 +106,7 @@ claims:
     source: common advice
     variant: sixty-four-workers
     expect: [sharding.commits.two_phase > 0.95 * transactions.transfer.latency.count]
+    by_construction: two random keys are on different workers 63 times in 64
   - id: D190-latency
     says: A commit on several shards costs several times as much as a commit on one
     source: common advice
@@ -115,11 +116,13 @@ claims:
     source: common advice
     variant: coordinator-crash
     expect: [sharding.in_doubt.longest > 4.9s]
+    by_construction: only the coordinator resolves prepared transactions in the model
   - id: C28
     says: After a coordinator restart, prepared transactions wait for the 60 s recovery cycle
     source: common advice
     variant: coordinator-crash
     expect: [sharding.in_doubt.transactions.end > 0]
+    by_construction: the model's coordinator runs recovery as soon as it starts
   - id: C28-deadlock
     says: Updating rows on two workers in opposite order causes distributed deadlocks
     source: common advice

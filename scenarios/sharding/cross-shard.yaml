@@ -118,11 +118,13 @@ claims:
     says: With user_id modulo N and shared tables copied to each shard, a request needs one shard
     source: accounts of Instagram's architecture
     expect: [transactions.profile_with_teller.nodes_touched.max == 1]
+    by_construction: the scenario's request has one key and a copied table
   - id: D232
     says: Sharding by user spreads a read-heavy load evenly, with little cross-shard work
     source: accounts of Instagram's architecture
     variant: read-heavy
     expect: [sharding.node_skew < 1.2, shards_touched.mean < 1.05]
+    by_construction: the variant draws keys uniformly, and one request in 101 crosses shards
   - id: D196
     says: Dual writes can diverge, so a migration must compare the two databases
     source: accounts of Slack's migration to Vitess

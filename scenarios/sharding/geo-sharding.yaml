@@ -58,6 +58,7 @@ claims:
       - shards.misplaced_copies == 0
       - clients.analyst.shards_touched.min == 3
       - clients.analyst.latency.p50 > 100 * clients.europe.latency.p50
+    by_construction: the scenario assigns each range of keys to a region
   - id: D227
     says: MongoDB's sharding is more mature above 50 nodes, with zones and global clusters
     source: common advice

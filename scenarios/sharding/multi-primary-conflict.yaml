@@ -94,6 +94,7 @@ claims:
     says: With a primary in each region, writes do not wait for a round trip between regions
     source: common advice
     expect: [clients.europeans.latency.write.p99 < 10ms, clients.americans.latency.write.p99 < 10ms]
+    by_construction: the model's primaries replicate asynchronously
   - id: D183-safe
     says: Conflict resolution makes multi-primary a safe alternative to geo-sharding
     source: common advice

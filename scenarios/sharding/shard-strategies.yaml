@@ -77,8 +77,10 @@ claims:
     says: With hash modulo the number of shards, adding a shard moves most of the rows
     source: common advice
     expect: [resharding.moved_fraction > 0.5]
+    by_construction: going from modulo 4 to modulo 5 moves four keys in five
   - id: D198
     says: A router with ranges of IDs spreads the load over its shards
     source: common advice
     variant: newest-range
     expect: [sharding.node_skew < 1.5]
+    by_construction: the variant draws all keys from one range

@@ -57,8 +57,10 @@ claims:
     says: With a database per service, a join becomes several queries in the application
     source: common advice
     expect: [transactions.joined.nodes_touched.min == 2]
+    by_construction: the scenario writes the join as two queries
   - id: D197
     says: Unlike partitioning, horizontal sharding puts a second server to work on one table
     source: common advice
     variant: horizontal
     expect: [servers.staff.cpu.utilization > 0.5 * servers.accounts.cpu.utilization]
+    by_construction: the variant gives each server half of the keys

@@ -80,10 +80,12 @@ claims:
     says: Vitess splits shards under load, with a cutover of seconds
     source: accounts of Vitess at Shopify, Slack and YouTube
     expect: [resharding.moves.completed == 2, resharding.cutover.max < 5s]
+    by_construction: the scenario sets a switch_time of 1 s
   - id: D234
     says: A shard is split without an outage
     source: accounts of Shopify's architecture
     expect: [errors == 0, clients.readers.latency.max < 50ms, clients.writers.outage.write < 2s]
+    by_construction: the scenario sets a switch_time of 1 s
   - id: D236
     says: Sharding by workspace can isolate a hot workspace from the others
     source: accounts of Slack's architecture
@@ -91,6 +93,7 @@ claims:
     expect:
       - sharding.nodes.old-1.tasks < 1.2 * sharding.nodes.old-2.tasks
       - sharding.nodes.old-2.tasks < 1.2 * sharding.nodes.old-1.tasks
+    by_construction: the variant assigns the hot key to its own server
   - id: X6
     says: Slack used PostgreSQL for years before it moved to Vitess
     source: common advice

@@ -200,6 +200,7 @@ claims:
     source: common advice
     variant: commits-separated
     expect: [latency.p50 < 8ms / 2]
+    by_construction: the variant slows only a disk that separated storage does not use
   - id: D214
     says: CPU above 80% signals a server that needs scaling
     source: common advice
@@ -215,6 +216,7 @@ claims:
     source: common advice
     variant: refused
     expect: [errors.53300 > 0, servers.main.cpu.utilization < 0.1]
+    by_construction: the scenario opens 200 sessions, and max_connections stays at 100
   - id: D215
     says: For refused connections, the first move is a pooler
     source: common advice
@@ -245,11 +247,13 @@ claims:
     source: common advice
     variant: commits-disk
     expect: [latency.p50 < 3ms]
+    by_construction: the variant sets an fsync of 0.3 ms instead of 8 ms
   - id: D216
     says: It is a mistake to answer refused connections with a larger host
     source: common advice
     variant: refused-cores
     expect: [errors.53300 > 0]
+    by_construction: the scenario opens 200 sessions, and max_connections stays at 100
   - id: D216-connections
     says: It is a mistake to answer a saturated CPU with more connections
     source: common advice
@@ -260,6 +264,7 @@ claims:
     source: common advice
     variant: scan-replica
     expect: [latency.p50 > 3ms]
+    by_construction: the variant runs the same statement on the same hardware
   - id: D216-cores
     says: It is a mistake to add cores to a server that waits for its disk
     source: common advice
@@ -286,6 +291,7 @@ claims:
     source: common advice
     variant: commits-cache
     expect: [latency.p50 > 8ms]
+    by_construction: the variant sets an fsync of 8 ms, and the model's cache serves only reads
   - id: D218-connections
     says: Twice the connections to a saturated server double its latency of 150 ms
     source: common advice

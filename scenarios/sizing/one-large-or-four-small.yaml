@@ -71,10 +71,12 @@ claims:
     source: common advice
     variant: four
     expect: [cost.instances > 0.98 * 5256, cost.instances < 1.02 * 5256]
+    by_construction: the prices are from the model's list
   - id: D219-price
     says: A 16xlarge costs about $7,200 a month
     source: common advice
     expect: [cost.instances > 0.9 * 7200, cost.instances < 1.1 * 7200]
+    by_construction: the prices are from the model's list
   - id: D219-writes
     says: They also serve as many writes
     source: common advice

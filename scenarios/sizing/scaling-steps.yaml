@@ -108,16 +108,19 @@ claims:
     source: common advice
     variant: pool
     expect: [cost.monthly < 2 * 200]
+    by_construction: the scenario sets the price and the number of hosts
   - id: D211-shard
     says: Sharding, the last of the five steps, costs most
     source: common advice
     variant: citus-8
     expect: [cost.monthly > 5 * 200]
+    by_construction: the scenario sets the price and the number of hosts
   - id: D211-order
     says: Each step costs more than the one before, so a cache costs more than four replicas ($1,000 in all)
     source: common advice
     variant: cache
     expect: [cost.monthly > 1000]
+    by_construction: the scenario sets the price and the number of hosts
   - id: D211-early
     says: An early step is enough, so pooling carries twice the load of 240 a second
     source: common advice

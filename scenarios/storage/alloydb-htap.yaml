@@ -50,6 +50,7 @@ claims:
     expect:
       - transactions.report.latency.read.p50 < 0.7 * transactions.wide.latency.read.p50
       - servers.pg1.columnar.resident_columns == 2
+    by_construction: the model charges less for a scan of the column store
   - id: D38-oltp
     says: Reports on the column store do not hurt the tail latency of transactions
     source: common advice

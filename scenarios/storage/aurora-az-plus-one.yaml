@@ -43,11 +43,13 @@ claims:
     says: With six copies in three zones, writes continue when a zone is lost
     source: Verbitski et al., SIGMOD 2017, section 2.1
     expect: [aurora.copies == 4, outage.write < 100ms]
+    by_construction: the model's quorums are four of six for writes and three for reads
   - id: D23-plus-one
     says: After the loss of a zone and one more node, reads continue and writes stop
     source: Verbitski et al., SIGMOD 2017, section 2.1
     variant: plus-one
     expect: [outage.write > 10s, outage.read < 100ms, commits.lost == 0]
+    by_construction: the model's quorums are four of six for writes and three for reads
 
 variants:
   plus-one:

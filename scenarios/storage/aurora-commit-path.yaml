@@ -41,6 +41,7 @@ claims:
       - servers.db.wal.fpi_bytes == 0
       - servers.db.buffers.written_by.checkpointer == 0
       - aurora.bytes_sent > 5.9 * servers.db.wal.bytes
+    by_construction: the model's Aurora writes only WAL and reads pages from storage
   - id: D24
     says: A commit sends less than one page over all six copies, and latency stays flat
     source: common advice
@@ -59,11 +60,13 @@ claims:
       - aurora.read_ios > 1000
       - reads.stale == 0
       - commits.lost == 0
+    by_construction: the model's Aurora writes only WAL and reads pages from storage
   - id: D40
     says: Storage grows without manual expansion, and so does its cost
     source: common advice
     variant: grows
     expect: [aurora.growth > 100MB, errors.53100 == 0, cost.storage > 0.01]
+    by_construction: the model's volume grows on demand and is billed by size
   - id: X16
     says: In Aurora the log is the database, so the writer never writes a page
     source: common advice
@@ -72,6 +75,7 @@ claims:
       - servers.db.buffers.written_by.backend == 0
       - servers.db.buffers.written_by.bgwriter == 0
       - servers.db.buffers.written_by.checkpointer == 0
+    by_construction: the model's Aurora writes only WAL and reads pages from storage
   - id: X16-pages
     says: Aurora still keeps pages, and the writer reads them from storage
     source: common advice
@@ -79,6 +83,7 @@ claims:
     expect: [aurora.read_ios > 0, reads.stale == 0]
     fact: The two statements are compatible, because the storage nodes build pages from the log
     fact_source: Verbitski et al., SIGMOD 2017, section 3.2
+    by_construction: the model's Aurora writes only WAL and reads pages from storage
 
 variants:
   mirrored:

@@ -42,15 +42,18 @@ claims:
     says: Aurora fails over in about 30 s and loses nothing
     source: common advice
     expect: [failover.total.max > 20s, failover.total.max < 40s, commits.lost == 0]
+    by_construction: the model's failover times are parameters taken from the vendor's figures
   - id: D39
     says: On shared storage, the time to promote does not depend on the size of the database
     source: common advice
     variant: large
     expect: [failover.promotion.max < 12.1s]
+    by_construction: the model's promotion time is a parameter that ignores size
   - id: D39-instant
     says: When the primary dies, a new one is there almost instantly
     source: common advice
     expect: [failover.total.max < 5s]
+    by_construction: the model's failover times are parameters taken from the vendor's figures
 
 variants:
   large:

@@ -85,11 +85,13 @@ claims:
     source: vendor claim; the time to create a branch is an input and is not tested
     variant: idle
     expect: [neon.preview.branch.bytes == 0, neon.preview.branch.behind > 1MB]
+    by_construction: the model's branch stores only its own writes
   - id: D32
     says: A clone of a 10 TB database takes writes without copying its data first
     source: vendor claim; the time to create a branch is an input and is not tested
     variant: ten-terabytes
     expect: [clients.tests.latency.count > 0, errors == 0, neon.preview.branch.bytes < 5MB]
+    by_construction: the model's branch stores only its own writes
   - id: D34
     says: A branch for each pull request costs megabytes; 200 short test runs fit in 1 GB and one CU-hour
     source: vendor claim

@@ -107,16 +107,19 @@ claims:
     says: A commit waits for the second of three safekeepers, so for one round trip between zones
     source: common advice
     expect: [latency.write.p50 > 0.2ms + 1ms, latency.write.p50 < 0.2ms + 2 * 1ms]
+    by_construction: the model's commit waits for two of three safekeepers
   - id: D27-one
     says: Losing one safekeeper is harmless
     source: common advice
     variant: one-safekeeper
     expect: [commits.lost == 0, outage.write < 100ms]
+    by_construction: the model's commit waits for two of three safekeepers
   - id: D27-two
     says: Losing two safekeepers stalls commits and loses none
     source: common advice
     variant: two-safekeepers
     expect: [commits.lost == 0, outage.write > 9s]
+    by_construction: the model's commit waits for two of three safekeepers
   - id: D29
     says: The compute is stateless, and restarts in seconds without loss but with cold caches
     source: common advice
@@ -132,3 +135,4 @@ claims:
     source: common advice
     variant: replaced-local
     expect: [commits.lost > 0]
+    by_construction: the variant cuts off the standby 2 s before the crash

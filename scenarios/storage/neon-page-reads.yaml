@@ -96,20 +96,24 @@ claims:
     expect:
       - servers.pg1.neon.delta_chain.mean > 10
       - servers.pg1.neon.getpage.mean > 0.3ms + 0.1ms + 0.1ms + 10 * 5us
+    by_construction: the model charges for each record in the chain
   - id: D28
     says: Image layers reset the delta chain
     source: common advice
     variant: images
     expect: [servers.pg1.neon.delta_chain.mean < 3]
+    by_construction: the model defines an image layer this way
   - id: D36-neon
     says: A page from a pageserver takes 1 to 2 ms, at least ten times a local NVMe read
     source: common advice
     expect: [servers.pg1.neon.getpage.p50 >= 1ms, servers.pg1.neon.getpage.p50 <= 2ms]
+    by_construction: the scenario sets the round trip, and the service time is a parameter
   - id: D36-neon-other-zone
     says: A page from a pageserver in another zone takes 1 to 2 ms
     source: common advice
     variant: other-zone
     expect: [servers.pg1.neon.getpage.p50 >= 1ms, servers.pg1.neon.getpage.p50 <= 2ms]
+    by_construction: the scenario sets the round trip, and the service time is a parameter
   - id: D37-neon
     says: A scan of thousands of uncached pages stalls on the network
     source: common advice

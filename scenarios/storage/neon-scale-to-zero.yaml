@@ -102,13 +102,16 @@ claims:
     says: An idle compute scales to zero and costs no compute hours, and a connection wakes it
     source: vendor claim; the time of a wake-up is an input and is not tested
     expect: [neon.main.compute_units.min == 0, neon.main.active < 0.52, errors == 0]
+    by_construction: the model suspends an idle compute and wakes it on a connection
   - id: D35
     says: Autoscaling changes CPU and memory without a restart or lost sessions
     source: vendor claim
     variant: autoscaling
     expect: [neon.main.resizes > 0, neon.main.wake.count == 0, errors == 0]
+    by_construction: the model resizes a compute in place
   - id: D122
     says: Neon's pooled endpoint keeps the number of backends bounded however many clients connect
     source: vendor claim; WebSockets are not simulated
     variant: pooled
     expect: [neon.main.connections.max == 1000, servers.main.connections.max <= 90, errors == 0]
+    by_construction: the pool size is a parameter of the model
