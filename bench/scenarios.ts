@@ -7,6 +7,7 @@
  * `npm run scenarios -- NAME ...` runs only these, and `npm run scenarios -- --from NAME` resumes
  * at that one. The rows, times and verdicts of the other scenarios are kept.
  */
+
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism, cpus } from 'node:os';
 import { join } from 'node:path';
@@ -18,6 +19,7 @@ import { bundledScenarios } from '../src/cli/files.ts';
 import type { RunResult } from '../src/measure/result.ts';
 import { type ListedClaim, listedClaims } from '../src/report/claims.ts';
 import { formatProblem } from '../src/scenario/problem.ts';
+import { judgeOutcomes } from '../src/workers/referenced-tasks.ts';
 import { model } from '../src/workers/simulator-model.ts';
 import { threadExecutor } from '../src/workers/threads.ts';
 
@@ -57,10 +59,11 @@ async function runScenario(path: string): Promise<Outcome> {
   const loaded = await model.load(source, []);
   if (!loaded.ok) throw new Error(loaded.problems.map(formatProblem).join('\n'));
   const tasks = loaded.scenario.runs.map((run, i) => ({ run: i, seed: run.seed }));
-  const outcomes = await execute(
+  const executed = await execute(
     { source, set: [], tasks, jobs: availableParallelism() },
     { onProgress: () => {}, onDone: () => {}, signal: new AbortController().signal },
   );
+  const outcomes = judgeOutcomes(loaded.scenario.runs, tasks, executed, false);
   const runs = outcomes.flatMap((each) => ('result' in each ? [each.result] : []));
   const isSound = runs.length === tasks.length && runs.every((run) => run.lawsBroken.length === 0);
   const { claims } = loaded.scenario.runs[0]!.run!.scenario;

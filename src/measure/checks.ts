@@ -5,7 +5,7 @@ export function checksOf({ slo = [], expect }: RunResult): ComparisonResult[] {
   return [...slo, ...expect];
 }
 
-/** Returns the checks that failed. One that an estimate cannot decide has not. */
+/** Returns the checks that failed. An undecided one has not. */
 export function failedChecksOf(run: RunResult): ComparisonResult[] {
   return checksOf(run).filter(({ holds, undecided }) => !holds && !undecided);
 }

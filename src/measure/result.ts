@@ -26,7 +26,10 @@ export interface ComparisonResult {
   holds: boolean;
   /** Why it failed when the values do not show it, such as a metric without observations. */
   reason?: string;
-  /** Present if `--fast` cannot estimate one of its metrics, so it neither passed nor failed. */
+  /**
+   * Present if it neither passed nor failed: `--fast` cannot estimate one of its metrics, or a run
+   * that it names gave no conclusive result.
+   */
   undecided?: true;
 }
 

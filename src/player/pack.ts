@@ -2,6 +2,7 @@
 import { withoutPasswords } from '../import/secrets.ts';
 import type { PlainValue } from '../measure/result.ts';
 import { lessonMarkup } from '../report/html/lesson.ts';
+import { hasReferences } from '../scenario/checks/expression.ts';
 import type { Run } from '../scenario/variants.ts';
 import type { PackedScenario } from './protocol.ts';
 import { yamlText } from './saved.ts';
@@ -21,6 +22,9 @@ export function packScenario(runs: readonly Run[], plans: PackedScenario['plans'
     keys: Object.entries(valuesOf(run))
       .filter(([, section]) => section !== undefined)
       .map(([key, section]) => [key, indexOf(section)] as const),
+    unchecked: [...run.observe, ...run.scenario.slo, ...run.expect]
+      .filter(hasReferences)
+      .map(({ text }) => text),
   }));
   return {
     name,

@@ -51,6 +51,8 @@ export function prepareRun(packed: PackedScenario, request: RunRequest): Prepare
     messageOf(base.locate(each)),
   );
   const warnings = base.warnings.filter((each) => !unused.includes(messageOf(each)));
+  const why = 'is left out, because the player does not compare runs; use `pgherd run`';
+  for (const what of variant.unchecked ?? []) warnings.push(base.locate({ path: [], what, why }));
   const run = { ...base, variant: variant.name, title: variant.title, warnings };
   return { ok: true, run, saved: { file, text } };
 }

@@ -44,6 +44,8 @@ export interface PackedVariant {
   readonly title: string;
   /** Its top-level keys, each with an index into `sections`. */
   readonly keys: readonly (readonly [key: string, section: number])[];
+  /** The checks that `keys` leaves out, because they name a run. */
+  readonly unchecked?: readonly string[];
 }
 
 /** A lesson of the course. All text is plain. */

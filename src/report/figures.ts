@@ -1,7 +1,7 @@
 import { checksOf } from '../measure/checks.ts';
 import type { RunResult } from '../measure/result.ts';
 import { conditionName } from '../postgres/protocol/sqlstates.ts';
-import { metricsOf, parseComparison } from '../scenario/checks/expression.ts';
+import { metricsOf, parseComparison, splitReference } from '../scenario/checks/expression.ts';
 import { shorten } from './terminal/style.ts';
 import { type Unit, unitOf } from './units.ts';
 
@@ -183,5 +183,5 @@ function askedMetrics(runs: readonly RunResult[]): Set<string> {
     const parsed = parseComparison(text);
     return parsed.ok ? metricsOf(parsed.comparison).map(({ name }) => name) : [];
   });
-  return new Set(names);
+  return new Set(names.map((name) => splitReference(name).metric));
 }

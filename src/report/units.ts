@@ -1,5 +1,5 @@
 import { acceptedName, unitOfName } from '../measure/catalog.ts';
-import type { Expression } from '../scenario/checks/expression.ts';
+import { type Expression, splitReference } from '../scenario/checks/expression.ts';
 
 /** The display unit of a metric. Values are in SI base units. */
 export type Unit =
@@ -32,7 +32,7 @@ export function unitOfExpression(expression: Expression): Unit {
     case 'number':
       return 'count';
     case 'metric':
-      return unitOf(expression.name);
+      return unitOf(splitReference(expression.name).metric);
     case 'negated':
       return unitOfExpression(expression.of);
     case 'arithmetic':

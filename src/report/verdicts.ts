@@ -100,7 +100,8 @@ export function outcomeOf(run: RunResult): string {
     failedChecksOf(run).length +
     invariants.filter((invariant) => invariant.verdict === 'broken').length;
   const undecided = expect.filter((each) => each.undecided).length;
-  const rest = undecided > 0 ? `, ${undecided} not estimated` : '';
+  const rest =
+    undecided > 0 ? `, ${undecided} ${run.estimated ? 'not estimated' : 'undecided'}` : '';
   return failed === 0 ? 'failed' : `${failed} of ${checks} failed${rest}`;
 }
 

@@ -1,3 +1,4 @@
+import { linkRuns, referenceProblems } from '../scenario/checks/references.ts';
 import { applyOptions } from '../scenario/document/changes.ts';
 import {
   documentOf,
@@ -63,12 +64,17 @@ export function loadScenario(given: string, options: LoadOptions = {}): Loaded {
 }
 
 /** Adds a warning for each metric that the run's checks name and the run does not measure. */
-function withMetricWarnings(run: Run): Run {
-  const { scenario } = run;
+function withMetricWarnings(run: Run, runs: readonly Run[]): Run {
+  const scenarioOf = (variant: string | null) =>
+    (variant === null ? run : runs.find((each) => each.variant === variant)!).scenario;
   const checked = [
-    ...unmeasuredMetrics(scenario, ['observe'], run.observe),
-    ...unmeasuredMetrics(scenario, ['slo'], scenario.slo),
-    ...unmeasuredMetrics(scenario, [run.kind === 'point' ? 'sweep_expect' : 'expect'], run.expect),
+    ...unmeasuredMetrics(scenarioOf, ['observe'], run.observe),
+    ...unmeasuredMetrics(scenarioOf, ['slo'], run.scenario.slo),
+    ...unmeasuredMetrics(
+      scenarioOf,
+      [run.kind === 'point' ? 'sweep_expect' : 'expect'],
+      run.expect,
+    ),
   ];
   const added = checked.map((each) => run.locate(each));
   return { ...run, warnings: [...run.warnings, ...added] };
@@ -83,10 +89,13 @@ export function loadDocument(unchanged: ScenarioDocument, options: LoadOptions =
   if (!base.ok) return base;
   const runs = expandRuns(document, base, options);
   if (!runs.ok) return runs;
+  const problems = referenceProblems(runs.runs, options);
+  if (problems.length > 0) return { ok: false, problems: inTextOrder(problems) };
   const scenarios = runs.runs.map((run) => run.scenario);
   const unused = unusedThroughout(base.scenario, scenarios).map((each) => base.locate(each));
-  const [first, ...others] = runs.runs.map(withMetricWarnings);
+  const [first, ...others] = runs.runs.map((run) => withMetricWarnings(run, runs.runs));
   const warnings = inTextOrder([...base.warnings, ...unused, ...first!.warnings]);
   const { scenario } = base;
-  return { ok: true, scenario, runs: [{ ...first!, warnings }, ...others], document, warnings };
+  const linked = linkRuns([{ ...first!, warnings }, ...others]);
+  return { ok: true, scenario, runs: linked, document, warnings };
 }

@@ -2,25 +2,25 @@
  * Runs a scenario and computes its verdict: first the simulator's consistency checks, then the
  * preconditions (`observe`), then the expectations.
  */
+
 import { type Nanoseconds, type Note, SECOND, toSeconds } from '../kernel/index.ts';
 import type { AlertRule } from '../measure/alerts.ts';
 import { OperationHistory } from '../measure/history/history.ts';
 import { Measures } from '../measure/measures.ts';
 import { stillDownWarnings } from '../measure/outages/still-down.ts';
-import type {
-  ClaimResult,
-  ComparisonResult,
-  InvariantResult,
-  PlainValue,
-  RunEvent,
-  RunResult,
-  Verdict,
-} from '../measure/result.ts';
-import type { Precision } from '../measure/statistics/precision.ts';
+import type { PlainValue, RunEvent, RunResult } from '../measure/result.ts';
+import {
+  claimsOf,
+  closeCalls,
+  judge,
+  judgeReferences,
+  type Refused,
+  verdictOf,
+} from '../run/verdict.ts';
 import { type Comparison, evaluate, metricsOf } from '../scenario/checks/expression.ts';
 import { billWarnings } from '../scenario/lint/load.ts';
 import type { Alert, Scenario } from '../scenario/model.ts';
-import { type Problem, problemText } from '../scenario/problem.ts';
+import { problemText } from '../scenario/problem.ts';
 import type { Run } from '../scenario/variants.ts';
 import { unbuilt } from './build/unbuilt.ts';
 import { buildWorld, type World } from './build/world.ts';
@@ -29,6 +29,8 @@ import { Driver } from './driver.ts';
 import { notSteady, StoppingRule } from './precision/stopping-rule.ts';
 import { targetsOf } from './precision/targets.ts';
 import { Transients } from './transients.ts';
+
+export type { Refused };
 
 export interface SimulateOptions {
   /** Defaults to the scenario's seed. */
@@ -48,11 +50,11 @@ export interface SimulateOptions {
    * fraction of their values, such as 0.02. The outcome is in `result.precision`.
    */
   readonly precision?: number | undefined;
-}
-
-/** Returned if the run needs a feature that is not simulated. */
-export interface Refused {
-  readonly refused: readonly Problem[];
+  /**
+   * Results of the scenario's other runs, made with the same options. A run that the checks name is
+   * simulated too, unless a result with its variant and seed is here.
+   */
+  readonly results?: readonly RunResult[];
 }
 
 /** The measured time for which a run that may end early is prepared. */
@@ -66,6 +68,29 @@ export function simulate(run: Run, options: SimulateOptions = {}): RunResult | R
   if (!run?.scenario || !run.locate) {
     throw new TypeError('simulate takes one run of a scenario: simulate(loaded.runs[0])');
   }
+  const { until, precision } = options;
+  return withReferences(run, simulateAlone(run, options), options, (other, seed) =>
+    simulateAlone(other, { seed, precision, ...(until !== undefined && { until }) }),
+  );
+}
+
+/** Completes a run's outcome, calling `simulateOther` for each run that `options` lacks. */
+export function withReferences(
+  run: Run,
+  outcome: RunResult | Refused,
+  options: Pick<SimulateOptions, 'seed' | 'results'>,
+  simulateOther: (other: Run, seed: number) => RunResult | Refused,
+): RunResult | Refused {
+  if ('refused' in outcome) return outcome;
+  return judgeReferences(run, outcome, (other) => {
+    const { seed = other.scenario.seed, results = [] } = options;
+    const known = results.find((each) => each.variant === other.variant && each.seed === seed);
+    return known ?? simulateOther(other, seed);
+  });
+}
+
+/** Like `simulate`, but leaves the checks that name a run undecided, for `judgeReferences`. */
+export function simulateAlone(run: Run, options: SimulateOptions = {}): RunResult | Refused {
   const { scenario } = run;
   const findings = unbuilt(scenario);
   if (findings.length > 0) return { refused: findings.map((each) => run.locate(each)) };
@@ -102,7 +127,13 @@ export function simulate(run: Run, options: SimulateOptions = {}): RunResult | R
   const writeBack = transients.writeBack();
   const confidence = confidenceOf(scenario, record);
   const precision = rule?.report(metrics) ?? (targets && notSteady(capped, target!, targets));
-  precision?.notes.push(...closeCalls([...scenario.slo, ...run.expect], metrics, precision));
+  precision?.notes.push(
+    ...closeCalls(
+      [...scenario.slo, ...run.expect],
+      (name) => metrics.get(name),
+      precision.intervals,
+    ),
+  );
   const isChecked = slo.length + expect.length + measured.invariants.length > 0;
   return {
     variant: run.variant,
@@ -116,7 +147,7 @@ export function simulate(run: Run, options: SimulateOptions = {}): RunResult | R
     observe,
     ...(slo.length > 0 ? { slo } : {}),
     expect,
-    claims: claimsOf(scenario, run.variant, metrics, observe),
+    claims: claimsOf(run, observe, (each) => judge(each, metrics)),
     invariants: measured.invariants,
     warnings: [
       ...run.warnings.map(problemText),
@@ -153,23 +184,6 @@ function sizedForEarlyEnd(scenario: Scenario): Scenario {
   return { ...scenario, duration: Math.min(scenario.duration, scenario.warmup + LIKELY_WINDOW) };
 }
 
-/** Returns a note for each check whose outcome changes within a confidence interval. */
-function closeCalls(
-  checks: readonly Comparison[],
-  metrics: ReadonlyMap<string, number | null>,
-  { intervals }: Precision,
-): string[] {
-  const isClose = (check: Comparison) =>
-    intervals.some(({ metric, low, high }) => {
-      if (low === null || high === null) return false;
-      const holdsAt = (value: number) => judge(check, metrics, new Map([[metric, value]])).holds;
-      return holdsAt(low) !== holdsAt(high);
-    });
-  return checks
-    .filter(isClose)
-    .map(({ text }) => `${text} is too close to call: its limit lies within the interval`);
-}
-
 /** Like `Object.fromEntries`, but starts in V8's dictionary mode, which suits thousands of keys. */
 function recordOf<T>(entries: ReadonlyMap<string, T>): Record<string, T> {
   const record: Record<string, T> = Object.create(null);
@@ -178,7 +192,8 @@ function recordOf<T>(entries: ReadonlyMap<string, T>): Record<string, T> {
 }
 
 /** Whether the run checks for anomalies, which requires recording the operation history. */
-function asksForAnomalies({ observe, expect, scenario }: Run): boolean {
+function asksForAnomalies({ observe, expect, scenario, referencedMetrics }: Run): boolean {
+  if (referencedMetrics?.some((name) => name.startsWith('anomalies.'))) return true;
   const claimed = scenario.claims.flatMap((claim) => claim.expect);
   return [...observe, ...scenario.slo, ...expect, ...claimed].some(namesAnomalies);
 }
@@ -214,49 +229,4 @@ function ruleOf({ name, when, holdsFor, every }: Alert): AlertRule {
 function eventsOf(notes: readonly Note[], alerts: readonly RunEvent[]): RunEvent[] {
   const events = notes.map(({ at, kind, text }) => ({ t: toSeconds(at), kind, text }));
   return alerts.length === 0 ? events : [...events, ...alerts].sort((a, b) => a.t - b.t);
-}
-
-/** Evaluates a comparison, taking a metric's value from `raised` if it is there. */
-export function judge(
-  comparison: Comparison,
-  metrics: ReadonlyMap<string, number | null>,
-  raised?: ReadonlyMap<string, number>,
-): ComparisonResult {
-  const { text, left, right, holds, why } = evaluate(
-    comparison,
-    (name) => raised?.get(name) ?? metrics.get(name),
-  );
-  return { text, left, right, holds, ...(why === undefined ? {} : { reason: why }) };
-}
-
-export function verdictOf(
-  observe: readonly ComparisonResult[],
-  invariants: readonly InvariantResult[],
-  expect: readonly ComparisonResult[],
-): Verdict {
-  if (!observe.every(({ holds }) => holds)) return 'inconclusive';
-  if (invariants.some(({ verdict }) => verdict === 'broken')) return 'failed';
-  if (invariants.some(({ verdict }) => verdict === 'not observed')) return 'inconclusive';
-  return expect.every(({ holds }) => holds) ? 'held' : 'failed';
-}
-
-export function claimsOf(
-  scenario: Scenario,
-  variant: string,
-  metrics: ReadonlyMap<string, number | null>,
-  observe: readonly ComparisonResult[],
-): ClaimResult[] {
-  const happened = observe.every(({ holds }) => holds);
-  return scenario.claims
-    .filter((claim) => claim.command === undefined && claim.notSimulated === undefined)
-    .filter((claim) => (claim.variant ?? 'base') === variant)
-    .map(({ id, says, source, expect, byConstruction }): ClaimResult => {
-      const results = expect.map((each) => judge(each, metrics));
-      const measured = happened && results.every(({ reason }) => reason === undefined);
-      const holds = results.every((result) => result.holds);
-      const ifTrue = byConstruction === undefined ? 'holds' : 'by construction';
-      const verdict = !measured ? 'not observed' : holds ? ifTrue : 'contradicted';
-      const mark = byConstruction === undefined ? {} : { byConstruction };
-      return { id, says, source, verdict, expect: results, ...mark };
-    });
 }

@@ -10,7 +10,7 @@ import {
 } from './document/document.ts';
 import { maskedOptions, overriddenPaths, withValuesOf } from './document/overrides.ts';
 import { pointName, sweepPoints } from './document/sweep.ts';
-import type { Scenario } from './model.ts';
+import type { Claim, Scenario } from './model.ts';
 import { type Normalised, normalise } from './normalize.ts';
 import { type Finding, type Path, type Problem, problemText } from './problem.ts';
 import type { ResolveOptions } from './resolve/context.ts';
@@ -28,16 +28,33 @@ export interface Run {
   /** The differences from the base file, as immer patches. */
   readonly patches: readonly Patch[];
   readonly scenario: Scenario;
-  /** The values of a self-contained file that describes only this run. */
+  /** The values of a self-contained file for only this run, so without checks that name a run. */
   readonly values: Readonly<Record<string, unknown>>;
   readonly observe: readonly Comparison[];
   readonly expect: readonly Comparison[];
   /** The base's `expect`, for a variant or point. It only causes a warning in an unchecked run. */
   readonly baseExpect?: readonly Comparison[];
+  /** The runs that its checks and claims name, by variant. Absent if they name none. */
+  readonly references?: ReadonlyMap<string, Run>;
+  /** Its metrics that a check or claim of any run names with a prefix. */
+  readonly referencedMetrics?: readonly string[];
   /** Warnings about valid but probably unintended configuration. */
   readonly warnings: readonly Problem[];
   /** Maps a finding to its source location. */
   readonly locate: (finding: Finding) => Problem;
+}
+
+/** Returns the claims that a run's simulation tests. */
+export function claimsFor({ scenario, variant }: Run): Claim[] {
+  return scenario.claims
+    .filter((claim) => claim.command === undefined && claim.notSimulated === undefined)
+    .filter((claim) => (claim.variant ?? 'base') === variant);
+}
+
+/** Returns every comparison that is evaluated for a run, including those of its claims. */
+export function comparisonsOf(run: Run): Comparison[] {
+  const claimed = claimsFor(run).flatMap((claim) => claim.expect);
+  return [...run.scenario.slo, ...run.expect, ...run.observe, ...claimed];
 }
 
 /** `set` has the command line's changes, which the document already includes. */
@@ -310,7 +327,7 @@ function inVariant(name: string, problems: readonly Problem[]): MadeRun {
 const MOST_PROBLEMS = 50;
 
 /** Removes duplicate problems, which several sweep points may report. */
-function unique(problems: readonly Problem[]): Problem[] {
+export function unique(problems: readonly Problem[]): Problem[] {
   const seen = new Map<string, Problem>();
   for (const each of problems) {
     const key = `${each.file}:${each.line}:${each.column}:${each.what}`;

@@ -87,7 +87,10 @@ export interface PlannedRun {
   causes?(outages: readonly Outage[]): Promise<readonly Causes[]>;
   /** Returns what determines how long each client group takes to find a new primary. */
   waysBack?(groups: readonly string[]): Promise<ReadonlyMap<string, Cause>>;
-  /** Runs the simulation. `onProgress` receives the simulated time in seconds. */
+  /**
+   * Runs the simulation, and leaves the checks that name a run to `judgeOutcomes`. `onProgress`
+   * receives the simulated time in seconds.
+   */
   simulate(
     seed: number,
     onProgress: (simulatedSeconds: number) => void,

@@ -23,7 +23,7 @@ import type {
 } from './model.ts';
 import { filesOf } from './source-files.ts';
 
-type Simulate = typeof import('../run/simulate.ts').simulate;
+type Simulate = typeof import('../run/simulate.ts').simulateAlone;
 
 /* The simulation modules are imported lazily, because module loading is half of startup time. */
 
@@ -136,8 +136,8 @@ function planned(run: Run): PlannedRun {
     },
     async simulate(seed, onProgress, format = null, { precision, fast, record } = {}) {
       const simulate: Simulate = fast
-        ? (await import('../studies/fast/simulate-fast.ts')).simulateFast
-        : (await import('../run/simulate.ts')).simulate;
+        ? (await import('../studies/fast/simulate-fast.ts')).estimateAlone
+        : (await import('../run/simulate.ts')).simulateAlone;
       const recorder =
         record && new (await import('../report/exports/recording.ts')).Recorder(record);
       const started = performance.now();

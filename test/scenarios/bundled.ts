@@ -6,8 +6,8 @@ import { hashOf, readRecord } from '../../src/cli/claims/record.ts';
 import { MILLISECOND, SECOND } from '../../src/kernel/index.ts';
 import type { RunResult } from '../../src/measure/result.ts';
 import { formatProblem, loadScenario, type Run } from '../../src/run/index.ts';
-import { type SimulateOptions, simulate } from '../../src/run/simulate.ts';
-import { shippedPlans } from '../../src/sql/planner/cache.ts';
+import { type SimulateOptions, simulateAlone } from '../../src/run/simulate.ts';
+import { judgeReferences } from '../../src/run/verdict.ts';
 import { digestOf } from '../determinism/support.ts';
 import { EXHAUSTIVE } from '../helpers/exhaustive.ts';
 
@@ -38,9 +38,18 @@ function runsOf(folder: string): readonly Bundled[] {
 }
 
 function resultOf(run: Run, options: SimulateOptions = {}): RunResult {
-  const outcome = simulate(run, options);
+  const outcome = simulateAlone(run, options);
   if ('refused' in outcome) throw new Error(outcome.refused.map(formatProblem).join('\n'));
   return outcome;
+}
+
+const FULL_RESULTS = new Map<Run, RunResult>();
+
+/** Simulates a run at full length, once, however many checks name it. */
+function fullResultOf(run: Run): RunResult {
+  const result = FULL_RESULTS.get(run) ?? resultOf(run);
+  if (run.referencedMetrics) FULL_RESULTS.set(run, result);
+  return result;
 }
 
 const RECORD = [...readRecord(FOLDER).values()];
@@ -74,7 +83,8 @@ export function judgeFolder(folder: string, long: Long): void {
 
   describe('full length: expectations and consistency checks pass', () => {
     it.each(whole)('$name', ({ run, hash }) => {
-      const { verdict, observe, expect: expected, lawsBroken, claims } = resultOf(run);
+      const result = judgeReferences(run, fullResultOf(run), fullResultOf);
+      const { verdict, observe, expect: expected, lawsBroken, claims } = result;
       expect([...observe, ...expected].filter(({ holds }) => !holds)).toEqual([]);
       expect(observe.length + expected.length).toBeGreaterThan(0);
       expect(verdict).toBe('held');

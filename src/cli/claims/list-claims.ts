@@ -1,4 +1,5 @@
 /** `pgherd claims`: takes verdicts from the record where it can, and simulates the rest. */
+
 import { availableParallelism } from 'node:os';
 import {
   countsOf,
@@ -13,6 +14,7 @@ import {
 import type { Claim } from '../../scenario/model.ts';
 import { formatProblem } from '../../scenario/problem.ts';
 import type { FinishedRun, LoadedScenario, Source } from '../../workers/model.ts';
+import { judgeOutcomes, withReferencedTasks } from '../../workers/referenced-tasks.ts';
 import type { Fault, TaskOutcome } from '../../workers/tasks.ts';
 import type { ClaimsOptions } from '../commands/claims.ts';
 import { replayCommand } from '../commands/replay.ts';
@@ -143,9 +145,10 @@ class Lister {
     const variants = new Set(claims.map(variantOf));
     const chosen = runs.filter(({ variant }) => variants.has(variant));
     if (chosen.length === 0) return [];
-    const tasks = chosen.map((run) => ({ run: runs.indexOf(run), seed: run.seed }));
-    const names = chosen.map(({ variant }) => `${label}, ${variant}`);
-    const lengths = chosen.map((run) => run.durationSeconds);
+    const own = chosen.map((run) => ({ run: runs.indexOf(run), seed: run.seed }));
+    const tasks = withReferencedTasks(runs, own, false);
+    const names = tasks.map(({ run }) => `${label}, ${runs[run]!.variant}`);
+    const lengths = tasks.map(({ run }) => runs[run]!.durationSeconds);
     const progress = new Progress(io.stderr, names, lengths, options.quiet === true);
     const outcomes = await io.execute(
       { source, set: [], tasks, jobs: options.jobs ?? availableParallelism() },
@@ -157,12 +160,12 @@ class Lister {
     );
     progress.clear();
     if (io.interrupted.aborted) return [];
-    return outcomes.flatMap((outcome, i) => {
-      const { variant, seed } = chosen[i]!;
+    return judgeOutcomes(runs, tasks, outcomes, false).flatMap((outcome, i) => {
+      const { variant, seed } = runs[tasks[i]!.run]!;
       const fault = faultIn(outcome);
       if (fault) this.fail(explainFault(fault, replayCommand(source.file, variant, seed, {}), io));
       if ('refused' in outcome) this.fail(refuse(outcome.refused.map(formatProblem), io));
-      return 'result' in outcome && !fault ? [outcome.result] : [];
+      return 'result' in outcome && !fault && i < own.length ? [outcome.result] : [];
     });
   }
 

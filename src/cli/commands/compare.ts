@@ -40,10 +40,11 @@ export async function compareCommand(
   io: Io,
 ): Promise<ExitStatus> {
   const began = performance.now();
+  const { seeds = SEEDS } = options;
   const plans: Plan[] = [];
   for (const file of files) {
     const seed = options.seed ?? plans[0]?.scenario.seed;
-    const sameSeeds = { seeds: options.seeds ?? SEEDS, ...(seed === undefined ? {} : { seed }) };
+    const sameSeeds = { seeds, ...(seed === undefined ? {} : { seed }) };
     const plan = await prepare(file, { ...options, ...sameSeeds, baseOnly: true }, io);
     if (!plan.ok) return refuse(plan.messages, io);
     plans.push(plan);
@@ -63,7 +64,7 @@ export async function compareCommand(
   const runs: RunResult[] = [];
   const causes: Record<string, readonly Causes[]> = {};
   for (const [i, plan] of plans.entries()) {
-    const played = await play(plan, files[i]!, options, io);
+    const played = await play(plan, files[i]!, { ...options, seeds }, io);
     if ('status' in played) return played.status;
     if (played.isPartial) return EXIT.badInput;
     const own = options.html ? await causesOf(plan.scenario, played.runs) : {};

@@ -15,6 +15,7 @@ import type { Causes } from '../../run/causes/outages.ts';
 import { formatProblem, problemText } from '../../scenario/problem.ts';
 import { nearest } from '../../scenario/suggest.ts';
 import type { LoadedScenario, Source } from '../../workers/model.ts';
+import { judgeOutcomes, withReferencedTasks } from '../../workers/referenced-tasks.ts';
 import { inputsOf } from '../../workers/source-files.ts';
 import type { Fault, Task, TaskOutcome } from '../../workers/tasks.ts';
 import { EXIT, type ExitStatus, statusOf } from '../exit.ts';
@@ -150,17 +151,23 @@ export function refuse(messages: readonly string[], io: Io): ExitStatus {
 type Played = { runs: RunResult[]; isPartial: boolean } | { status: ExitStatus };
 
 export async function play(plan: Plan, file: string, options: RunOptions, io: Io): Promise<Played> {
-  const { scenario, tasks } = plan;
+  const { scenario } = plan;
+  const sharesSeed = options.seed !== undefined || options.seeds !== undefined;
+  const tasks = withReferencedTasks(scenario.runs, plan.tasks, sharesSeed);
   if (!options.quiet) for (const each of scenario.warnings) warn(io, formatProblem(each));
-  const outcomes = await execute(plan, options, io);
+  const executed = await execute({ ...plan, tasks }, options, io);
   if (io.interrupted.aborted) return { status: EXIT.interrupted };
-  const fault = outcomes.find((outcome) => 'fault' in outcome);
+  const fault = executed.find((outcome) => 'fault' in outcome);
   if (fault) {
-    const task = tasks[outcomes.indexOf(fault)]!;
+    const task = tasks[executed.indexOf(fault)]!;
     const { variant } = scenario.runs[task.run]!;
     const replay = replayCommand(file, variant, task.seed, options);
     return { status: explainFault(fault.fault, replay, io) };
   }
+  const outcomes = judgeOutcomes(scenario.runs, tasks, executed, sharesSeed).slice(
+    0,
+    plan.tasks.length,
+  );
   const refusals = outcomes.flatMap((outcome) => ('refused' in outcome ? outcome.refused : []));
   refuse([...new Set(refusals.map(formatProblem))], io);
   const runs = outcomes.flatMap((outcome) => ('result' in outcome ? [outcome.result] : []));

@@ -1,6 +1,8 @@
 /** The two or three sentences that a report begins with: the verdict, then what differs. */
+
 import { checksOf, failedChecksOf, isChecked } from '../../measure/checks.ts';
 import type { RunResult } from '../../measure/result.ts';
+import { namesRun } from '../../scenario/checks/expression.ts';
 import type { Report } from '../report.ts';
 import type { ResultTable } from '../result-table.ts';
 import { shortNames } from '../terminal/tables.ts';
@@ -99,6 +101,8 @@ function failure(failed: readonly Shown[]): Markup {
 function unmet(runs: readonly RunResult[]): Content {
   const precondition = runs.flatMap(({ observe }) => observe).find(({ holds }) => !holds);
   const undecided = precondition ?? runs.flatMap(checksOf).find((each) => each.undecided);
+  if (undecided?.undecided && namesRun(undecided.text))
+    return html`, because <code>${undecided.text}</code> is undecided (${sides(undecided)})`;
   if (undecided?.undecided)
     return html`, because --fast cannot decide <code>${undecided.text}</code>`;
   if (precondition)

@@ -2,12 +2,18 @@
 import { type Nanoseconds, SECOND } from '../../kernel/index.ts';
 import { definitionOf } from '../../measure/catalog.ts';
 import { quantileOf } from '../../measure/series/slices.ts';
-import { type Comparison, evaluate, metricsOf } from '../../scenario/checks/expression.ts';
+import {
+  type Comparison,
+  evaluate,
+  hasReferences,
+  metricsOf,
+  splitReference,
+} from '../../scenario/checks/expression.ts';
 import { toDistribution } from '../../scenario/duration-spec.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { loadVaries } from '../../scenario/offered-load.ts';
 import { listed } from '../../scenario/problem.ts';
-import type { Run } from '../../scenario/variants.ts';
+import { comparisonsOf, type Run } from '../../scenario/variants.ts';
 
 /** The metrics whose precision ends a run that checks no steady-state metric. */
 export const DEFAULT_METRICS: readonly string[] = ['throughput.tps', 'latency.mean'];
@@ -38,11 +44,14 @@ export interface Targets {
 export function targetsOf(run: Run): Targets {
   const { scenario } = run;
   const comparisons = comparisonsOf(run);
-  const names = namesIn(comparisons);
+  const { referencedMetrics = [] } = run;
+  const names = [...new Set([...namesIn(comparisons), ...referencedMetrics])];
   const expectsFailure = (comparison: Comparison) =>
     namesIn([comparison]).every((name) => valueWithoutFailures(name) !== undefined) &&
     !evaluate(comparison, valueWithoutFailures).holds;
-  const awaited = namesIn(comparisons.filter(expectsFailure));
+  // A comparison between runs may depend on a failure in either of them.
+  const mayNeedFailure = (each: Comparison) => hasReferences(each) || expectsFailure(each);
+  const awaited = [...namesIn(comparisons.filter(mayNeedFailure)), ...referencedMetrics];
   const failureMetrics = names.filter(
     (name) => valueWithoutFailures(name) !== undefined && !awaited.includes(name),
   );
@@ -66,13 +75,10 @@ export function targetsOf(run: Run): Targets {
   };
 }
 
-function comparisonsOf({ scenario, observe, expect, variant }: Run): Comparison[] {
-  const claims = scenario.claims.filter((claim) => (claim.variant ?? 'base') === variant);
-  return [...scenario.slo, ...expect, ...observe, ...claims.flatMap((claim) => claim.expect)];
-}
-
+/** Returns the names without a prefix. */
 function namesIn(comparisons: readonly Comparison[]): string[] {
-  return [...new Set(comparisons.flatMap(metricsOf).map(({ name }) => name))];
+  const names = comparisons.flatMap(metricsOf).map(({ name }) => name);
+  return names.filter((name) => splitReference(name).variant === null);
 }
 
 function valueWithoutFailures(name: string): number | undefined {

@@ -1,7 +1,12 @@
 import { definitionOf, unitOfName } from '../../measure/catalog.ts';
 import type { MetricDefinition } from '../../measure/family.ts';
 import { COUNT_UNITS, SIZE_UNITS, TIME_UNITS } from '../units.ts';
-import type { Comparison, Expression, ExpressionError } from './expression.ts';
+import {
+  type Comparison,
+  type Expression,
+  type ExpressionError,
+  splitReference,
+} from './expression.ts';
 
 /**
  * Dimensional analysis of comparisons, which rejects `outage.write < 60GB`. A metric has the unit
@@ -53,7 +58,8 @@ function dimensionOf(expression: Expression): Dimension | null {
 }
 
 /** An alert refers to a gauge without its suffix. */
-function unitOfMetric(name: string): MetricDefinition['unit'] | undefined {
+function unitOfMetric(written: string): MetricDefinition['unit'] | undefined {
+  const name = splitReference(written).metric;
   const definition = definitionOf(name) ?? definitionOf(`${name}.end`);
   return definition ? unitOfName(name, definition) : undefined;
 }

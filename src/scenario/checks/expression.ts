@@ -4,7 +4,8 @@ import { LITERAL_UNITS, literalUnit } from '../units.ts';
  * Comparisons over metrics, as used in `expect` and `observe`: `transactions.fan_out.latency.p50 >
  * 5 * transactions.by_key.latency.p50`. Numbers may have units and, like metrics, are converted to
  * SI base units. A hyphen between letters is part of a name (`servers.replica-1.wal.bytes`);
- * subtraction needs spaces around it.
+ * subtraction needs spaces around it. The prefix `base.` or `variants.NAME.` makes a name a
+ * reference to that run's metric.
  */
 export type Expression =
   | {
@@ -79,6 +80,40 @@ function metricsIn(expression: Expression): { name: string; offset: number }[] {
   }
 }
 
+const REFERENCE = /^(?:base|variants\.([\w-]+))\./;
+
+/** Splits a name into the run that it refers to, null if it has no prefix, and the metric. */
+export function splitReference(name: string): { variant: string | null; metric: string } {
+  const match = REFERENCE.exec(name);
+  if (match === null) return { variant: null, metric: name };
+  return { variant: match[1] ?? 'base', metric: name.slice(match[0].length) };
+}
+
+/** A metric of a named run. `name` is the text at `offset`, with its prefix. */
+export interface Reference {
+  readonly name: string;
+  readonly offset: number;
+  readonly variant: string;
+  readonly metric: string;
+}
+
+export function referencesOf(comparison: Comparison): Reference[] {
+  return metricsOf(comparison).flatMap(({ name, offset }) => {
+    const { variant, metric } = splitReference(name);
+    return variant === null ? [] : [{ name, offset, variant, metric }];
+  });
+}
+
+export function hasReferences(comparison: Comparison): boolean {
+  return referencesOf(comparison).length > 0;
+}
+
+/** Whether `text` is a valid comparison that has a reference. */
+export function namesRun(text: string): boolean {
+  const parsed = parseComparison(text);
+  return parsed.ok && hasReferences(parsed.comparison);
+}
+
 /** Looks up a metric. Returns null or undefined if it has no observations. */
 export type Metrics = (name: string) => number | null | undefined;
 
@@ -96,7 +131,8 @@ export function evaluate(comparison: Comparison, metrics: Metrics): Outcome {
 function whyNot(comparison: Comparison, metrics: Metrics): string {
   const missing = metricsOf(comparison).find(({ name }) => (metrics(name) ?? null) === null);
   if (missing === undefined) return 'division by zero';
-  return `${missing.name} has no samples in this run`;
+  const { variant, metric } = splitReference(missing.name);
+  return `${metric} has no samples in ${variant ?? 'this run'}`;
 }
 
 function compare(left: number, operator: Comparator, right: number): boolean {
@@ -160,7 +196,7 @@ const NUMBER = String.raw`(?:\d[\d_]*\.?\d*|\.\d+)(?:[eE][+-]?\d+)?`;
 const PER = String.raw`\/(?:min|s|h)`;
 const APART = String.raw`\s+(?:(?:${LITERAL_UNITS.join('|')})(?:${PER})?|${PER})(?![\w.])`;
 const UNIT = String.raw`(?:[A-Za-zµ]*${PER}\b|[A-Za-zµ%]+|${APART})?`;
-const NAME = String.raw`[A-Za-z_]\w*(?:[.-]\w+)*`;
+const NAME = String.raw`(?:variants\.[\w-]+\.)?[A-Za-z_]\w*(?:[.-]\w+)*`;
 const COMPARATOR = '<=|>=|==|!=|<|>|=';
 const TOKEN = new RegExp(
   String.raw`\s*(?:(${NUMBER}${UNIT})|(${NAME})|(${COMPARATOR})|([()+\-*/])|(\S))`,

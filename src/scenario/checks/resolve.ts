@@ -13,7 +13,7 @@ import type { ScenarioFile } from '../schema/root.ts';
 import { nearest } from '../suggest.ts';
 import { parseDuration, parseSize } from '../units.ts';
 import { findMissingUnits, findWrongUnit } from './dimensions.ts';
-import { type Comparison, metricsOf, parseComparison } from './expression.ts';
+import { type Comparison, metricsOf, parseComparison, splitReference } from './expression.ts';
 import { knownMetric, type MetricScope } from './metric-names.ts';
 
 /** Parses a list of comparisons and checks that each metric can exist. */
@@ -48,6 +48,7 @@ function checkMetrics(
 ): void {
   const isKnown = context.options.knownMetric ?? knownMetric;
   for (const { name, offset } of metricsOf(comparison)) {
+    if (splitReference(name).variant !== null) continue; // checked once all runs are resolved
     const verdict = isKnown(name, scope);
     if (verdict.known) continue;
     context.findings.problem(path, 'is not a metric of this scenario', {
@@ -140,6 +141,11 @@ export function resolveAlerts(context: Context, scope: MetricScope): Alert[] {
 
 function checkGauges(context: Context, path: Path, when: Comparison, scope: MetricScope): void {
   for (const { name, offset } of metricsOf(when)) {
+    if (splitReference(name).variant !== null) {
+      const why = 'names a run, but an alert is evaluated during its own run; use a number';
+      context.findings.problem(path, why, { offset, what: quoted(name) });
+      continue;
+    }
     const verdict = knownMetric(`${name}.end`, scope);
     if (verdict.known && familyOfGauge(name)) continue;
     const hint = verdict.known ? undefined : verdict.nearest?.replace(/\.\w+$/, '');

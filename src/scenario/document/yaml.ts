@@ -271,6 +271,7 @@ class Reader implements YamlSource {
     let node: Node | null = this.document.contents;
     let key: Node | null = null;
     for (const step of path) {
+      if (step === 0 && isScalar(node)) continue; // a single value may stand for a list of one
       const next = this.child(node, step);
       if (next === undefined) return startOf(key) ?? startOf(node) ?? 0;
       key = next.key ?? key;

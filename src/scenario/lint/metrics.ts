@@ -7,7 +7,7 @@ import { ALL_STATES } from '../../measure/metrics/clients/errors.ts';
 import { readFamily } from '../../measure/metrics/clients/reads.ts';
 import { waitEventName, waitFamily } from '../../measure/metrics/server/waits.ts';
 import { WAIT_EVENTS } from '../../postgres/waits.ts';
-import { type Comparison, metricsOf } from '../checks/expression.ts';
+import { type Comparison, metricsOf, splitReference } from '../checks/expression.ts';
 import type { Scenario } from '../model.ts';
 import type { Finding, Path } from '../problem.ts';
 import { nearest } from '../suggest.ts';
@@ -16,17 +16,25 @@ import type { TransactionSpec } from '../workload-model.ts';
 /** Returns why a scenario does not measure a metric, or null if the rule sees no obstacle. */
 type Rule = (name: string, scenario: Scenario) => string | null;
 
-/** Returns a warning for each unmeasured metric in `comparisons`, which are listed at `path`. */
+/**
+ * Returns a warning for each unmeasured metric in `comparisons`, which are listed at `path`.
+ * `scenarioOf` gets the variant that a metric's prefix names, or null if it has no prefix.
+ */
 export function unmeasuredMetrics(
-  scenario: Scenario,
+  scenarioOf: (variant: string | null) => Scenario,
   path: Path,
   comparisons: readonly Comparison[],
 ): Finding[] {
   return comparisons.flatMap((comparison, i) =>
     metricsOf(comparison).flatMap(({ name, offset }) => {
-      const reason = RULES.reduce<string | null>((why, rule) => why ?? rule(name, scenario), null);
+      const { variant, metric } = splitReference(name);
+      const scenario = scenarioOf(variant);
+      const reason = RULES.reduce<string | null>(
+        (why, rule) => why ?? rule(metric, scenario),
+        null,
+      );
       if (reason === null) return [];
-      const why = `is not measured in this scenario: ${reason}`;
+      const why = `is not measured in ${variant ?? 'this scenario'}: ${reason}`;
       return [{ path: [...path, i], what: `"${name}"`, why, offset }];
     }),
   );

@@ -1,4 +1,4 @@
-import { COMPONENTS, resolveComponents } from '../../components/catalog.ts';
+import { COMPONENTS, type ComponentFields, resolveComponents } from '../../components/catalog.ts';
 import { managerIn } from '../../components/managers/catalog.ts';
 import { NEVER, SECOND } from '../../kernel/time.ts';
 import { type ArchiveTarget, ORDINARY_ARCHIVE } from '../../postgres/wal/archive.ts';
@@ -51,7 +51,7 @@ export function resolveScenario(context: Context): Scenario {
     ...topology,
     other: { proxysql, cache, citus, shards, multi_primary },
     faults,
-    ...judgementOf(context, topology, scopeOf(topology, file)),
+    ...judgementOf(context, topology, metricScope(topology, Object.keys(file.alerts ?? {}))),
   };
 }
 
@@ -107,9 +107,10 @@ function resolveArchive({ archive }: ScenarioFile): ArchiveTarget | null {
   };
 }
 
-function scopeOf(
-  topology: ReturnType<typeof resolveTopology>,
-  { alerts = {} }: ScenarioFile,
+/** Returns the names that may appear in a scenario's metrics. */
+export function metricScope(
+  topology: ComponentFields & Pick<Scenario, 'servers' | 'workload'>,
+  alerts: readonly string[],
 ): MetricScope {
   const { servers, workload } = topology;
   const rereads = [...workload.clients.values()].some(({ reread }) => reread > 0);
@@ -117,7 +118,7 @@ function scopeOf(
     servers: [...servers.keys()],
     transactions: [...workload.transactions.keys(), ...(rereads ? [REREAD] : [])],
     clients: [...workload.clients.keys()],
-    alerts: Object.keys(alerts),
+    alerts,
     ...Object.assign({}, ...COMPONENTS.map((each) => each.metricSubjects?.(topology))),
   };
 }

@@ -78,7 +78,8 @@ const variant = section('a variant', {
   observe: optional(comparisons, 'preconditions of this variant; default those of the base'),
   expect: optional(
     comparisons,
-    "checks on this variant besides `slo`; it does not inherit the base's `expect`",
+    'checks on this variant besides `slo`, such as latency.p99 <= 0.5 * base.latency.p99; ' +
+      "it does not inherit the base's `expect`",
   ),
 });
 
@@ -152,7 +153,8 @@ const checks = {
   expect: optional(
     comparisons,
     'checks on the base run only, as comparisons such as commits.lost > 0; if one is ' +
-      'false, the run fails',
+      "false, the run fails. Any check can name another run's metric, as base.METRIC or " +
+      'variants.NAME.METRIC',
   ),
   claims: optional(
     z.array(claim),

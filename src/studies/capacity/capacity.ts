@@ -1,6 +1,8 @@
 /** Finds the highest load at which each run of a scenario meets its `slo`. */
 import type { RunResult } from '../../measure/result.ts';
+import { referencesInSlo } from '../../scenario/checks/references.ts';
 import type { Problem } from '../../scenario/problem.ts';
+import { unique } from '../../scenario/variants.ts';
 import type { SimulationRequest, Simulator } from '../simulator.ts';
 import { conclude } from './conclusion.ts';
 import type { VariantCapacity } from './result.ts';
@@ -19,6 +21,8 @@ export async function findCapacity(
   requests: readonly SimulationRequest[],
   options: CapacityOptions & { readonly onRound?: (round: number) => void } = {},
 ): Promise<CapacityResult> {
+  const problems = unique(requests.flatMap(({ run }) => referencesInSlo(run)));
+  if (problems.length > 0) return { ok: false, problems };
   const variants: VariantCapacity[] = [];
   let active = requests.map((request, index) => ({
     index,

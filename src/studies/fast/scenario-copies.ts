@@ -1,6 +1,6 @@
 /** What the twin and the windows have in common: both are changed copies of a resolved scenario. */
 import type { RunResult } from '../../measure/result.ts';
-import { type SimulateOptions, simulate } from '../../run/simulate.ts';
+import { type SimulateOptions, simulateAlone } from '../../run/simulate.ts';
 import type { Scenario, Server } from '../../scenario/model.ts';
 import { problemText } from '../../scenario/problem.ts';
 import type { Run } from '../../scenario/variants.ts';
@@ -28,8 +28,14 @@ export function withFrozenTables(server: Server): Server {
 /** Simulates a changed copy of a run's scenario, without its checks and alerts. */
 export function simulatePart(run: Run, changed: Scenario, options: SimulateOptions): RunResult {
   const scenario = { ...changed, slo: [], claims: [], alerts: [] };
-  const unchecked = { observe: [], expect: [], baseExpect: [], warnings: [] };
-  const outcome = simulate({ ...run, ...unchecked, scenario }, options);
+  const unchecked = {
+    observe: [],
+    expect: [],
+    baseExpect: [],
+    warnings: [],
+    referencedMetrics: [],
+  };
+  const outcome = simulateAlone({ ...run, ...unchecked, scenario }, options);
   if (!('refused' in outcome)) return outcome;
   throw new NotScalable([], `its twin cannot run (${problemText(outcome.refused[0]!)})`);
 }

@@ -2,13 +2,15 @@
  * Estimates a long run from a scaled-down twin, for what changes slowly, and from short full-scale
  * windows, for what depends on queueing.
  */
+
 import { type Nanoseconds, toSeconds } from '../../kernel/time.ts';
 import type { EstimationWindow } from '../../measure/estimation.ts';
 import type { ComparisonResult, InvariantResult, RunResult } from '../../measure/result.ts';
 import { busiestResource } from '../../measure/utilization/busiest.ts';
 import { unbuilt } from '../../run/build/unbuilt.ts';
-import { claimsOf, judge, type Refused, simulate, verdictOf } from '../../run/simulate.ts';
-import { type Comparison, metricsOf } from '../../scenario/checks/expression.ts';
+import { simulateAlone, withReferences } from '../../run/simulate.ts';
+import { claimsOf, judge, type Refused, undecided, verdictOf } from '../../run/verdict.ts';
+import { type Comparison, hasReferences, metricsOf } from '../../scenario/checks/expression.ts';
 import { problemText } from '../../scenario/problem.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { combinedBill } from './bill.ts';
@@ -34,6 +36,8 @@ export interface FastOptions {
   readonly factor?: number;
   /** The transactions that each window aims to measure. */
   readonly windowTransactions?: number;
+  /** Estimates of the scenario's other runs, as for `simulate`. */
+  readonly results?: readonly RunResult[];
 }
 
 const WINDOW_TRANSACTIONS = 15_000;
@@ -45,6 +49,13 @@ const WORTH_ESTIMATING = 100_000;
  * figure. A scenario that cannot be scaled is refused. A short run is simulated in full.
  */
 export function simulateFast(run: Run, options: FastOptions = {}): RunResult | Refused {
+  return withReferences(run, estimateAlone(run, options), options, (other, seed) =>
+    estimateAlone(other, { ...options, seed, onProgress: () => {} }),
+  );
+}
+
+/** Like `simulateFast`, but leaves the checks that name a run undecided. */
+export function estimateAlone(run: Run, options: FastOptions = {}): RunResult | Refused {
   if (options.factor !== undefined && !(options.factor >= 2)) {
     throw new RangeError('the factor must be at least 2');
   }
@@ -68,7 +79,7 @@ function estimate(run: Run, options: FastOptions): RunResult | Refused {
     0,
   );
   if (transactions < WORTH_ESTIMATING && options.factor === undefined) {
-    const full = simulate(run, { seed, onProgress });
+    const full = simulateAlone(run, { seed, onProgress });
     if ('refused' in full) return full;
     const note = 'the run has too few transactions to gain from --fast, and was simulated in full';
     return { ...full, warnings: [...full.warnings, note] };
@@ -140,7 +151,7 @@ function resultOf(run: Run, parts: Parts, drained: readonly Exhaustion[]): RunRe
     digest: small.digest,
     metrics: Object.fromEntries(metrics),
     ...checks,
-    claims: claimsOf(scenario, run.variant, metrics, checks.observe),
+    claims: claimsOf(run, checks.observe, (each) => judge(each, metrics)),
     invariants,
     warnings: [...run.warnings.map(problemText), ...caveats(scenario, parts, drained)],
     ...(confidence && { confidence }),
@@ -172,19 +183,14 @@ function checked(
 ): Pick<RunResult, 'verdict' | 'observe' | 'slo' | 'expect'> {
   const evaluated = (comparison: Comparison): ComparisonResult => {
     const missing = metricsOf(comparison).find(({ name }) => !isAvailable(name));
-    if (!missing) return judge(comparison, metrics);
-    const reason = `${missing.name} cannot be estimated; run without --fast`;
-    const { text } = comparison;
-    return { text, left: null, right: null, holds: false, reason, undecided: true };
+    if (!missing || hasReferences(comparison)) return judge(comparison, metrics);
+    return undecided(comparison, `${missing.name} cannot be estimated; run without --fast`);
   };
   const observe = run.observe.map(evaluated);
   const slo = run.scenario.slo.map(evaluated);
   const expect = run.expect.map(evaluated);
-  const decided = [...slo, ...expect].filter((each) => !each.undecided);
-  const isComplete = decided.length === slo.length + expect.length;
-  const verdict = verdictOf(observe, invariants, decided);
   return {
-    verdict: verdict === 'held' && !isComplete ? 'inconclusive' : verdict,
+    verdict: verdictOf(observe, invariants, [...slo, ...expect]),
     observe,
     ...(slo.length > 0 && { slo }),
     expect,

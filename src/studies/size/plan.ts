@@ -2,6 +2,7 @@
 import { toSeconds } from '../../kernel/time.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { type Comparison, parseComparison } from '../../scenario/checks/expression.ts';
+import { referencesInSlo } from '../../scenario/checks/references.ts';
 import { loadVaries, meanLoad, peakLoad } from '../../scenario/offered-load.ts';
 import type { Problem } from '../../scenario/problem.ts';
 import { type SizeSection, sizeSection } from '../../scenario/schema/size.ts';
@@ -60,6 +61,8 @@ export interface Plan {
 }
 
 export async function planSearch(given: Run, simulator: Simulator, seed: number): Promise<Plan> {
+  const problems = referencesInSlo(given);
+  if (problems.length > 0) throw new CannotSize(problems);
   const derive = async (from: Run, changes: Changes) => {
     const derived = await simulator.derive(from, changes);
     if (!derived.ok) throw new CannotSize(derived.problems);

@@ -1,0 +1,98 @@
+/** Validates and links the checks that name another run's metric, such as `base.latency.p99`. */
+
+import { type Finding, listed, type Path, type Problem } from '../problem.ts';
+import type { ResolveOptions } from '../resolve/context.ts';
+import { metricScope } from '../resolve/scenario.ts';
+import { nearest } from '../suggest.ts';
+import { comparisonsOf, type Run, unique } from '../variants.ts';
+import { type Comparison, namesRun, type Reference, referencesOf } from './expression.ts';
+import { knownMetric } from './metric-names.ts';
+
+/** Returns a problem for each reference to a variant or a metric that does not exist. */
+export function referenceProblems(runs: readonly Run[], options: ResolveOptions): Problem[] {
+  const named = runs.filter(({ kind }) => kind !== 'point');
+  const check = (run: Run, path: Path, comparisons: readonly Comparison[]) =>
+    comparisons.flatMap((comparison, i) =>
+      referencesOf(comparison).flatMap((reference) => {
+        const { name, offset } = reference;
+        const wrong = whyUnknown(reference, named, options);
+        return wrong
+          ? [run.locate({ path: [...path, i], what: `"${name}"`, offset, ...wrong })]
+          : [];
+      }),
+    );
+  const base = runs[0]!;
+  const { slo, sweepExpect, claims } = base.scenario;
+  return unique([
+    ...check(base, ['slo'], slo),
+    ...check(base, ['sweep_expect'], sweepExpect),
+    ...claims.flatMap((claim, i) => check(base, ['claims', i, 'expect'], claim.expect)),
+    ...named.flatMap((run) => check(run, ['observe'], run.observe)),
+    ...named.flatMap((run) => check(run, ['expect'], run.expect)),
+  ]);
+}
+
+function whyUnknown(
+  { name, variant, metric }: Reference,
+  named: readonly Run[],
+  { knownMetric: isKnown = knownMetric }: ResolveOptions,
+): Pick<Finding, 'why' | 'nearest'> | null {
+  const scenario = named.find((run) => run.variant === variant)?.scenario;
+  if (scenario === undefined) {
+    const names = named.map((run) => run.variant);
+    const near = nearest(variant, names);
+    return {
+      why: `${variant} is not a variant of this scenario; expected one of ${listed(names, 8)}`,
+      nearest: near && `${near === 'base' ? '' : 'variants.'}${near}.${metric}`,
+    };
+  }
+  const alerts = scenario.alerts.map((alert) => alert.name);
+  const verdict = isKnown(metric, metricScope(scenario, alerts));
+  if (verdict.known) return null;
+  const prefix = name.slice(0, -metric.length);
+  return {
+    why: `is not a metric of ${variant}`,
+    nearest: verdict.nearest && prefix + verdict.nearest,
+  };
+}
+
+/** Fills in each run's `references` and `referencedMetrics`. The references must be valid. */
+export function linkRuns(runs: readonly Run[]): readonly Run[] {
+  const own = runs.map((run) => comparisonsOf(run).flatMap(referencesOf));
+  const all = own.flat();
+  const links = own.map((found) => (found.length > 0 ? new Map<string, Run>() : undefined));
+  const linked = runs.map((run, i): Run => {
+    const named = run.kind === 'point' ? [] : all.filter(({ variant }) => variant === run.variant);
+    return {
+      ...run,
+      values: withoutReferences(run.values),
+      ...(links[i] && { references: links[i] }),
+      ...(named.length > 0 && {
+        referencedMetrics: [...new Set(named.map((each) => each.metric))],
+      }),
+    };
+  });
+  for (const [i, found] of own.entries()) {
+    for (const { variant } of found)
+      links[i]!.set(variant, linked.find((run) => run.variant === variant)!);
+  }
+  return linked;
+}
+
+function withoutReferences(values: Run['values']): Run['values'] {
+  const lists = ['observe', 'slo', 'expect', 'sweep_expect'].flatMap((key) => {
+    const texts = values[key];
+    return Array.isArray(texts) ? [[key, texts.filter((text) => !namesRun(text))]] : [];
+  });
+  return { ...values, ...Object.fromEntries(lists) };
+}
+
+/** Returns a problem for each reference in `slo`, which a search cannot evaluate. */
+export function referencesInSlo({ scenario, locate }: Run): Problem[] {
+  const why = 'a search changes the scenario, so its `slo` cannot name a run; use a number';
+  return scenario.slo.flatMap((check, i) =>
+    referencesOf(check).map(({ name, offset }) =>
+      locate({ path: ['slo', i], what: `"${name}"`, offset, why }),
+    ),
+  );
+}
