@@ -7,8 +7,6 @@ import type { Machine } from '../scenario/model.ts';
 
 export { HOURS_PER_MONTH as HOURS } from '../hardware/presets/series.ts';
 
-export const GIB = 1024 * 1024 * 1024;
-
 export function fixed(quantity: number): Usage {
   return { kind: 'fixed', quantity };
 }

@@ -11,6 +11,7 @@ import { CacheFlushes } from './cache-flushes.ts';
 import { TokenBucket } from './limits.ts';
 import { Outstanding } from './outstanding.ts';
 import { type DurationSpec, distributionOf } from './presets/laws.ts';
+import { PAGE_BYTES } from './sizes.ts';
 
 /*
  * A block device: a local drive or a network volume.
@@ -98,8 +99,6 @@ interface Degraded {
   readonly laws: { [request in DiskRequest]?: Distribution };
   readonly limits: readonly Ceiling[];
 }
-
-const PAGE_BYTES = 8192;
 
 class Ceiling extends TokenBucket {
   readonly counts: 'operations' | 'bytes';

@@ -1,4 +1,6 @@
 /** Turns the imported statements into transactions, clients and the length of the run. */
+
+import { PAGE_BYTES } from '../hardware/sizes.ts';
 import type { SettingValue } from '../postgres/guc/settings.ts';
 import type { Draft } from './draft.ts';
 import { counted, listOf, type Notes } from './notes.ts';
@@ -16,8 +18,6 @@ const GUESSED_SECONDS = 60;
 const MAX_STATEMENTS_PER_RUN = 1_000_000;
 const MIN_TRANSACTIONS_PER_RUN = 200;
 const MIN_CLIENTS = 16;
-const PAGE_BYTES = 8192;
-
 export interface LoadInputs {
   readonly draft: Draft;
   readonly schema: SchemaOutline;

@@ -1,4 +1,6 @@
 /** Fills in the servers, zones and hardware that no source describes. */
+
+import { GIB } from '../hardware/sizes.ts';
 import type { SettingValue } from '../postgres/guc/settings.ts';
 import { parseStandbyNames, priorityOf } from '../replication/standby-names.ts';
 import { type Draft, scenarioName } from './draft.ts';
@@ -7,7 +9,6 @@ import { counted } from './notes.ts';
 /** The name of the primary, where no source names it. */
 export const PRIMARY = 'pg1';
 
-const GB = 2 ** 30;
 const ZONES = ['a', 'b', 'c'];
 const MANAGERS = ['patroni', 'cloudnative_pg', 'pg_auto_failover'];
 
@@ -41,7 +42,7 @@ export function completeServers(
 /** Postgres does not report its machine; shared_buffers is usually a quarter of the memory. */
 function guessHardware(draft: Draft, settings: ReadonlyMap<string, SettingValue>, busy: number) {
   const powerOfTwo = (least: number) => 2 ** Math.ceil(Math.log2(least));
-  const memory = powerOfTwo(Math.max(8, (4 * Number(settings.get('shared_buffers') ?? 0)) / GB));
+  const memory = powerOfTwo(Math.max(8, (4 * Number(settings.get('shared_buffers') ?? 0)) / GIB));
   const cores = Math.min(128, powerOfTwo(Math.max(4, 2 * busy, memory / 8)));
   const machine = { cores, memory: `${memory}GB`, disk: 'nvme' };
   draft.set(['hardware', 'db'], machine, 'guessed; latency depends on it');

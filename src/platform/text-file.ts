@@ -1,7 +1,6 @@
 /** Reads text files of any usual encoding, within a size limit. */
 import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
-
-const MIB = 1024 * 1024;
+import { MIB } from '../hardware/sizes.ts';
 
 /** The largest file that a scenario may name. */
 export const MOST_FILE_BYTES = 64 * MIB;

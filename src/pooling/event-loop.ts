@@ -11,8 +11,8 @@ import {
   type Process,
   type Simulation,
 } from '../kernel/index.ts';
+import { Queue } from '../kernel/queue.ts';
 import type { WireMessage } from '../postgres/protocol/statement.ts';
-import { Queue } from './queue.ts';
 
 export type WirePacket = Packet<WireMessage>;
 

@@ -4,6 +4,7 @@
  * (per_loop_activate).
  */
 import { type Nanoseconds, SECOND, type Simulation } from '../kernel/index.ts';
+import { Queue } from '../kernel/queue.ts';
 import { statusOf } from '../postgres/protocol/replies.ts';
 import { discardAll } from '../postgres/protocol/session-state.ts';
 import {
@@ -26,7 +27,6 @@ import {
 import { loginFailingError } from './errors.ts';
 import { prepare } from './prepared-statements.ts';
 import type { PoolerProcess } from './process.ts';
-import { Queue } from './queue.ts';
 import { clearSessionState, countBrokenState, recordSessionState } from './session-state.ts';
 import type { PoolerSettings } from './settings.ts';
 import type { PoolerStatistics, PoolRow } from './statistics.ts';

@@ -1,10 +1,13 @@
+import { PAGE_BYTES } from '../hardware/sizes.ts';
+
 /**
  * A position in the WAL: the number of bytes before it, page headers included. Postgres prints it
  * as two hexadecimal halves (`16/B374D848`). Exact up to 2^53.
  */
 export type Lsn = number;
 
-export const WAL_PAGE_BYTES = 8192;
+/** XLOG_BLCKSZ, which has the same default as BLCKSZ. */
+export const WAL_PAGE_BYTES = PAGE_BYTES;
 /** Header size of a segment's first page (access/xlog_internal.h). */
 export const LONG_HEADER_BYTES = 40;
 const SHORT_HEADER_BYTES = 24;

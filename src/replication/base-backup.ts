@@ -10,7 +10,7 @@
  * Left out: the second connection's own traffic (its WAL travels with the files), multiple
  * tablespaces, the size of the manifest, and incremental backups (17).
  */
-import { PAGE_BYTES } from '../postgres/buffers/page.ts';
+import { PAGE_BYTES } from '../hardware/sizes.ts';
 import type { Lsn } from '../postgres/lsn.ts';
 import type { SlotOwner } from '../postgres/wal/slots.ts';
 import { transfer } from './file-transfer.ts';

@@ -4,8 +4,9 @@
  *
  * Left out: replication slots. Neither tool copies them, and the server keeps the ones it had.
  */
+
+import { PAGE_BYTES } from '../hardware/sizes.ts';
 import type { Nanoseconds } from '../kernel/index.ts';
-import { PAGE_BYTES } from '../postgres/buffers/page.ts';
 import type { Lsn } from '../postgres/lsn.ts';
 import type { Branch } from '../postgres/wal/timeline.ts';
 import type { Instance } from './instance.ts';

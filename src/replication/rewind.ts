@@ -13,7 +13,7 @@
  * Left out: deduplicating pages changed in several checkpoint cycles, table growth on the source
  * since the divergence, and configuration and log files.
  */
-import { PAGE_BYTES } from '../postgres/buffers/page.ts';
+import { PAGE_BYTES } from '../hardware/sizes.ts';
 import { isSince, named } from '../postgres/guc/settings.ts';
 import { formatLsn, type Lsn } from '../postgres/lsn.ts';
 import {

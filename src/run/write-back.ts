@@ -8,10 +8,11 @@
  */
 import type { DiskUsage } from '../hardware/disk.ts';
 import { distributionOf } from '../hardware/presets/laws.ts';
+import { PAGE_BYTES } from '../hardware/sizes.ts';
 import { exp, ln, SECOND, toSeconds } from '../kernel/index.ts';
 import type { WriteBackEstimate } from '../measure/result.ts';
 import { DIRTY_EXPIRE } from '../postgres/buffers/dirty-pages.ts';
-import { fileOf, PAGE_BYTES } from '../postgres/buffers/page.ts';
+import { fileOf } from '../postgres/buffers/page.ts';
 import type { Server } from '../postgres/server.ts';
 import { firstTime } from '../postgres/steady/cycle.ts';
 import { checkpointSegments } from '../postgres/wal/retention.ts';

@@ -1,3 +1,4 @@
+import { KIB } from '../hardware/sizes.ts';
 import { MICROSECOND, MILLISECOND, MINUTE, SECOND } from '../kernel/time.ts';
 
 /**
@@ -9,8 +10,6 @@ export type Parsed<T> =
   | { readonly ok: false; readonly why: string; readonly nearest?: string | undefined };
 
 const HOUR = 60 * MINUTE;
-const KIB = 1024;
-
 export const TIME_UNITS: Units = {
   ns: 1,
   us: MICROSECOND,

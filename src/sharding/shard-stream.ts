@@ -3,12 +3,13 @@
  * replication and Vitess's VReplication do. Rows and changes are counted, not identified: they cost
  * CPU time, disk I/O, network bandwidth and WAL, but do not enter the target's tables.
  */
+
+import { PAGE_BYTES } from '../hardware/sizes.ts';
 import { connect, Endpoint, LINUX_SOCKET, type Packet } from '../hardware/tcp.ts';
 import { Mailbox, MILLISECOND, type Process, SECOND } from '../kernel/index.ts';
 import type { Server } from '../postgres/server.ts';
 import type { ShardGate } from './shard-gate.ts';
 
-const PAGE_BYTES = 8192;
 const PIECE_BYTES = 1 << 18;
 /** The most pieces that are sent and not yet written; stands in for the socket buffers. */
 const WINDOW = 16;

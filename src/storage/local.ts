@@ -1,8 +1,9 @@
 /** Storage on the host's own disk, which may be a network volume such as EBS. */
 import type { Disk } from '../hardware/disk.ts';
+import { PAGE_BYTES } from '../hardware/sizes.ts';
 import type { Nanoseconds } from '../kernel/index.ts';
 import type { StorageBackend, StorageTraits } from './backend.ts';
-import { BLOCK_BYTES, type PageStore } from './page-store.ts';
+import type { PageStore } from './page-store.ts';
 import type { LocalWalStore } from './wal-store.ts';
 
 const TRAITS: StorageTraits = { isSeparated: false, localCacheBytes: 0 };
@@ -19,7 +20,7 @@ export class DiskPages implements PageStore {
   }
 
   read(_page: number, count: number): Nanoseconds {
-    return this.disk.submit('read', count * BLOCK_BYTES);
+    return this.disk.submit('read', count * PAGE_BYTES);
   }
 
   waitToRetry(): undefined {
@@ -27,11 +28,11 @@ export class DiskPages implements PageStore {
   }
 
   write(_page: number, count: number): Nanoseconds {
-    return this.disk.submit('write', count * BLOCK_BYTES);
+    return this.disk.submit('write', count * PAGE_BYTES);
   }
 
   sync(): Nanoseconds {
-    return this.disk.submit('fsync', BLOCK_BYTES);
+    return this.disk.submit('fsync', PAGE_BYTES);
   }
 
   extend(bytes: number): boolean {

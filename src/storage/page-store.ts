@@ -1,9 +1,6 @@
 /** The place from which a server reads the pages that are in none of its caches (smgr.h). */
 import type { Nanoseconds } from '../kernel/index.ts';
 
-/** The size of a page in bytes (BLCKSZ). */
-export const BLOCK_BYTES = 8192;
-
 /** The result of a read that cannot be served now. */
 export const UNAVAILABLE: Nanoseconds = -1;
 

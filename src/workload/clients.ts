@@ -17,6 +17,7 @@ import {
   SECOND,
   type Simulation,
 } from '../kernel/index.ts';
+import { Queue } from '../kernel/queue.ts';
 import type { ConnectionOptions } from '../routing/libpq.ts';
 import type { ReadRouter } from '../routing/read-routing.ts';
 import { ArrivalTimes } from './arrival-times.ts';
@@ -25,7 +26,6 @@ import type { WorkloadEvents } from './events.ts';
 import { HikariPool } from './hikari-pool.ts';
 import type { Schedule } from './load-curve.ts';
 import { PoolEntry, type PoolOptions, type SessionPool } from './pool.ts';
-import { Queue } from './queue.ts';
 import { QueuePool } from './queue-pool.ts';
 import type { Retrying } from './retry.ts';
 import type { Script } from './script.ts';

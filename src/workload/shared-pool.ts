@@ -11,10 +11,10 @@ import {
   type Random,
   type Simulation,
 } from '../kernel/index.ts';
+import { Queue } from '../kernel/queue.ts';
 import type { ClientGroup } from './clients.ts';
 import { Connections } from './connections.ts';
 import { POOL_TIMEOUT, type PoolOptions, type SessionPool, type Working } from './pool.ts';
-import { Queue } from './queue.ts';
 
 export interface SharedPoolOptions {
   readonly preset: 'hikaricp' | 'sqlalchemy';

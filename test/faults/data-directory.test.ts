@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { AdHocClient } from '../../src/faults/ad-hoc-client.ts';
+import { PAGE_BYTES } from '../../src/hardware/sizes.ts';
 import { MINUTE, type Process, SECOND } from '../../src/kernel/index.ts';
-import { PAGE_BYTES } from '../../src/postgres/buffers/page.ts';
 import { commitRecord, statement } from '../../src/workload/script.ts';
 import { WAL_SEGMENT_BYTES } from '../helpers/wal-segment.ts';
 import { type FaultyWorld, fault, faultyWorld, play, story } from './fixtures.ts';

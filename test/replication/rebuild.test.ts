@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { PAGE_BYTES } from '../../src/hardware/sizes.ts';
 import { MILLISECOND, type Process, SECOND } from '../../src/kernel/index.ts';
-import { PAGE_BYTES } from '../../src/postgres/buffers/page.ts';
 import type { BaseBackupOptions } from '../../src/replication/base-backup.ts';
 import { WAL_SEGMENT_BYTES } from '../helpers/wal-segment.ts';
 import { World } from '../helpers/world.ts';

@@ -6,6 +6,7 @@ import type { CachedTables } from '../../caching/keys.ts';
 import { Listener } from '../../caching/listener.ts';
 import type { Program } from '../../faults/world.ts';
 import type { Host } from '../../hardware/host.ts';
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { toSeconds } from '../../kernel/time.ts';
 import { cacheFamily } from '../../measure/metrics/routing/caches.ts';
 import type { Table } from '../../postgres/heap/relation.ts';
@@ -21,8 +22,6 @@ export const INFO_REPLICATION = 'INFO replication';
 
 /** An assumed size for the key and Redis's bookkeeping. */
 const ENTRY_OVERHEAD = 64;
-const PAGE_BYTES = 8192;
-
 export function build(site: Site, scenario: Scenario): Built {
   if (scenario.caches.size === 0) return {};
   const { primary, members } = firstCluster(site, scenario);

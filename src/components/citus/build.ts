@@ -1,8 +1,9 @@
 /** Loads Citus into the coordinator's servers and starts the rebalancer. */
+
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { SECOND } from '../../kernel/time.ts';
 import { citusFamily } from '../../measure/metrics/sharding/citus.ts';
 import { shardingFamily } from '../../measure/metrics/sharding/sharding.ts';
-import { PAGE_BYTES } from '../../postgres/buffers/page.ts';
 import type { Server } from '../../postgres/server.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { CitusCluster } from '../../sharding/citus/cluster.ts';

@@ -1,12 +1,12 @@
 /** The bills of the services with separated storage. Pass the result as `Built.billing`. */
 
 import { auroraInstancePrice, type Price, SERVICE_PRICES } from '../../hardware/presets/prices.ts';
+import { GIB } from '../../hardware/sizes.ts';
 import type { Billing, Charge } from '../../measure/charges.ts';
 import type { Machine, Scenario } from '../../scenario/model.ts';
 import {
   creditCharges,
   fixed,
-  GIB,
   HOURS,
   ownPriceCharge,
   rdsClassOf,

@@ -1,5 +1,6 @@
 /** Neon's storage: safekeepers for WAL, pageservers for pages, and stateless computes. */
 import { z } from 'zod';
+import { MIB } from '../../hardware/sizes.ts';
 import { MICROSECOND, SECOND } from '../../kernel/time.ts';
 import { neonFamily, type ObservedCompute } from '../../measure/metrics/services/neon.ts';
 import type { Scenario } from '../../scenario/model.ts';
@@ -23,16 +24,14 @@ import { neonBilling } from './billing.ts';
 import type { RunningVolume, StorageKind, StorageSite, Volume } from './kind.ts';
 import { checkZones } from './zones.ts';
 
-const MB = 1024 * 1024;
-
 /** From libs/pageserver_api/src/config.rs and compute/manifest.yaml, but for the last three. */
 const DEFAULTS: NeonSettings = {
-  checkpoint_distance: 256 * MB,
+  checkpoint_distance: 256 * MIB,
   compaction_period: 20 * SECOND,
   compaction_threshold: 10,
   image_creation_threshold: 3,
-  max_replication_write_lag: 500 * MB,
-  max_replication_flush_lag: 10 * 1024 * MB,
+  max_replication_write_lag: 500 * MIB,
+  max_replication_flush_lag: 10 * 1024 * MIB,
   max_offline_interval: 30 * SECOND,
   ingest_rate: 100e6,
   getpage_time: 100 * MICROSECOND,

@@ -1,3 +1,4 @@
+import { GIB } from '../sizes.ts';
 import type { Instance } from './instances.ts';
 import { type SeriesTraits, type SizeRow, series } from './series.ts';
 
@@ -5,8 +6,6 @@ import { type SeriesTraits, type SizeRow, series } from './series.ts';
  * Azure sizes that commonly run Postgres. Columns follow `SizeRow`, with Azure's MB/s converted to
  * Mbit/s. A volume burst lasts 30 minutes, like Amazon's.
  */
-
-const GIB = 1024 * 1024 * 1024;
 
 const edsV5: SeriesTraits = {
   provider: 'azure',

@@ -1,4 +1,5 @@
 import { MICROSECOND, MILLISECOND } from '../../kernel/index.ts';
+import { GIB, KIB, MIB } from '../sizes.ts';
 import { type DurationSpec, type LogNormalSpec, logNormalSpec, type Provenance } from './laws.ts';
 
 /*
@@ -7,10 +8,6 @@ import { type DurationSpec, type LogNormalSpec, logNormalSpec, type Provenance }
  * published ranges with a median in the middle and a p99 of two to three medians (EBS promises 90%
  * of the provisioned rate 99% of the time, and single-digit ms).
  */
-
-const GIB = 1024 * 1024 * 1024;
-const MIB = 1024 * 1024;
-const KIB = 1024;
 
 /** A volume's baseline limits, and its burst limit while it has credits. */
 export interface Allowance {

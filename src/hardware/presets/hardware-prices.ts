@@ -1,12 +1,10 @@
 /** The unit prices of instance types and disk types, and the keys of all prices. */
 
+import { GIB, MIB } from '../sizes.ts';
 import { type DiskKind, diskKinds, findDisk, type VolumeSize } from './disks.ts';
 import { findInstance, type Instance, instanceNames } from './instances.ts';
 import type { Provenance } from './laws.ts';
 import { auroraInstancePrice, type Price, SERVICE_PRICES } from './prices.ts';
-
-const GIB = 1024 * 1024 * 1024;
-const MIB = 1024 * 1024;
 
 function priced(key: string, dollars: number, unit: string, from: Provenance): Price {
   const { source, date, isPriceEstimated = false } = from;

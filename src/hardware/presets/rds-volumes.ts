@@ -1,12 +1,10 @@
+import { GIB, MIB } from '../sizes.ts';
 import type { Allowance, DiskKind, VolumeSize } from './disks.ts';
 
 /*
  * Storage of Amazon RDS for PostgreSQL (RDS User Guide, "Amazon RDS DB instance storage", June
  * 2023; the io2 limits are those of EBS).
  */
-
-const GIB = 1024 * 1024 * 1024;
-const MIB = 1024 * 1024;
 
 /** From this size up, RDS stripes the storage over `STRIPES` EBS volumes. */
 const STRIPED_FROM = 400 * GIB;

@@ -1,9 +1,7 @@
 import type { DiskLimit, DiskSpec } from '../disk.ts';
+import { GIB, MIB } from '../sizes.ts';
 import type { DiskKind, DiskLatencies, VolumePrice, VolumeSize } from './disks.ts';
 import type { Instance, LocalDrives, VolumeLink } from './instances.ts';
-
-const GIB = 1024 * 1024 * 1024;
-const MIB = 1024 * 1024;
 
 /** A scenario's disk settings. Omitted values default to the disk kind's. */
 export interface DiskOptions extends DiskLatencies {

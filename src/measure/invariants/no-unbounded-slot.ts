@@ -1,10 +1,9 @@
+import { MIB } from '../../hardware/sizes.ts';
 import type { Observed } from '../observed.ts';
 import type { Breach, InvariantDefinition } from './invariant.ts';
 
 /** The amount of WAL written between checks of the slots. */
 const STEP_BYTES = 64 * 1024;
-const MEGABYTE = 1024 * 1024;
-
 /** Checks one server's slots as it writes WAL. */
 class SlotWatch {
   breach: Breach | null = null;
@@ -27,7 +26,7 @@ class SlotWatch {
     for (const slot of slots.all) {
       const kept = slot.restartLsn > 0 ? written - slot.restartLsn : 0;
       if (kept <= this.limit || slots.find(slot.name) !== slot) continue;
-      const [megabytes, most] = [kept, this.limit].map((each) => Math.round(each / MEGABYTE));
+      const [megabytes, most] = [kept, this.limit].map((each) => Math.round(each / MIB));
       const consumer = slot.owner === null ? 'it is inactive' : 'its consumer is lagging';
       const why = `retains ${megabytes} MB of WAL, over the limit of ${most} MB, and ${consumer}`;
       this.breach = { at: this.run.clock.now, who: `slot ${slot.name} on ${name}`, why };
@@ -42,7 +41,7 @@ export const noUnboundedSlot: InvariantDefinition = {
   doc:
     'No replication slot retains more WAL than the limit (default 1 GB). An abandoned slot ' +
     'fills the disk unless max_slot_wal_keep_size is set.',
-  limit: { unit: 'bytes', default: 1024 * MEGABYTE },
+  limit: { unit: 'bytes', default: 1024 * MIB },
   watch(run, _, limit) {
     const watches = run.instances.map((_, index) => new SlotWatch(run, index, limit));
     run.postgres.flushed.observe((_, server) => watches[server]!.flushed());

@@ -11,9 +11,9 @@
  * given to keys with duplicates, and rows moving to other pages.
  */
 
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import type { DeadVersions } from '../heap/dead-versions.ts';
 
-const BLOCK_BYTES = 8192;
 /** heapam.c: BOTTOMUP_MAX_NBLOCKS and BOTTOMUP_TOLERANCE_NBLOCKS. */
 const MAX_HEAP_PAGES = 6;
 const TOLERANCE = 3;
@@ -48,7 +48,7 @@ export class FullLeaf {
   visited(dead: DeadVersions, head: number, horizon: number, entryBytes: number): number[] {
     const order = this.count(dead, head, horizon).mostPromising();
     let near = contiguous(order);
-    let wanted = BLOCK_BYTES / 16;
+    let wanted = PAGE_BYTES / 16;
     let freed = 0;
     let visits = 0;
     for (const { removable } of order) {

@@ -8,6 +8,7 @@
  * number.
  */
 
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { align } from '../heap/page-layout.ts';
 
 /** 8192 less the page header of 24 and the special space of 16. */
@@ -61,7 +62,7 @@ export function freeBytes(usedBytes: number, highKeyBytes: number): number {
  * becomes the first of the next page.
  */
 function builtEntries(entry: number, fillfactor: number): number {
-  const reserve = Math.floor((8192 * (100 - fillfactor)) / 100);
+  const reserve = Math.floor((PAGE_BYTES * (100 - fillfactor)) / 100);
   const least = USABLE_BYTES - LINE_POINTER_BYTES - reserve;
   return Math.max(2, Math.floor((least - LINE_POINTER_BYTES) / entry));
 }
@@ -75,7 +76,7 @@ export function builtRowsPerLeaf(keyBytes: number, fillfactor: number, rowsPerKe
 /** Children of an inner page that CREATE INDEX filled; its first entry has no key. */
 export function builtFanOut(keyBytes: number): number {
   const entry = entryBytes(keyBytes);
-  const reserve = Math.floor((8192 * (100 - INNER_FILLFACTOR)) / 100);
+  const reserve = Math.floor((PAGE_BYTES * (100 - INNER_FILLFACTOR)) / 100);
   const free = USABLE_BYTES - LINE_POINTER_BYTES * 2 + (entry - 12);
   return Math.floor((free - reserve) / entry);
 }

@@ -13,6 +13,7 @@
  * in the middle, suffix truncation, and the fast root.
  */
 
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { DeadVersions, LEAF_ENTRY } from '../heap/dead-versions.ts';
 import type { Lsn } from '../lsn.ts';
 import type { RegisteredBlock, WalRecord } from '../wal/wal-record.ts';
@@ -25,7 +26,7 @@ import { PageLsns } from './page-lsns.ts';
 import { endsKey, keptEntries, medianDeviation, SINGLE_VALUE_FILLFACTOR } from './split-point.ts';
 
 /** If bottom-up deletion frees this much, deduplication is skipped (_bt_bottomupdel_pass). */
-const ENOUGH_BYTES = Math.floor(8192 / 24);
+const ENOUGH_BYTES = Math.floor(PAGE_BYTES / 24);
 
 export interface IndexDefinition {
   readonly relation: number;

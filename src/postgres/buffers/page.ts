@@ -3,8 +3,6 @@
  * fork of each relation file has one number, and a page is one number below 2^53.
  */
 
-/** BLCKSZ. */
-export const PAGE_BYTES = 8192;
 /** RELSEG_SIZE: blocks in one file of the file system, 1 GB. */
 export const SEGMENT_BLOCKS = 131_072;
 

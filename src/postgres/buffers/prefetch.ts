@@ -9,7 +9,7 @@
  *
  * Left out: a stream's distance growing and shrinking with misses and hits.
  */
-import { PAGE_BYTES } from './page.ts';
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 
 export type ScanKind =
   | 'sequential'

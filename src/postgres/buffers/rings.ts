@@ -6,7 +6,7 @@
  * in clock-sweep.ts and buffer-pool.ts. Left out: synchronized scans of one table
  * (synchronize_seqscans).
  */
-import { PAGE_BYTES } from './page.ts';
+import { KIB, PAGE_BYTES } from '../../hardware/sizes.ts';
 
 /** The rings for large sequential scans, for COPY, and for VACUUM and ANALYZE. */
 export type RingKind = 'bulk read' | 'bulk write' | 'vacuum';
@@ -23,8 +23,6 @@ export interface RingSettings {
   /** MaxBackends plus NUM_AUXILIARY_PROCS: in v18 a process may pin its share of the pool. */
   readonly processes: number;
 }
-
-const KIB = 1024;
 
 /** The number of buffers in a ring; 0 if the operation uses the whole pool. */
 export function ringBuffers(kind: RingKind, settings: RingSettings): number {

@@ -13,6 +13,8 @@
  * Left out: `checkpoint_warning`, and all log_checkpoints messages except the start of checkpoints
  * triggered by max_wal_size.
  */
+
+import { MIB } from '../../hardware/sizes.ts';
 import { type Nanoseconds, type Process, SECOND, Signal } from '../../kernel/index.ts';
 import { isSince } from '../guc/settings.ts';
 import type { Lsn } from '../lsn.ts';
@@ -28,8 +30,6 @@ import { logStandbySnapshot } from './running-transactions.ts';
 const COMMIT_POLL: Nanoseconds = SECOND / 100;
 /** The retry delay for a restartpoint that finds no new checkpoint record. */
 const RESTARTPOINT_RETRY: Nanoseconds = 15 * SECOND;
-
-const MEBIBYTE = 1 << 20;
 
 /** `spread` follows the schedule; `shutdown` is immediate and writes unlogged pages too. */
 export type CheckpointKind = 'spread' | 'immediate' | 'shutdown';
@@ -267,7 +267,7 @@ export class Checkpointer {
     this.count();
     this.redoLsn = redoLsn;
     if (this.current?.force === false && !inRecovery) {
-      const size = `max_wal_size ${Math.round(settings.max_wal_size / MEBIBYTE)}MB`;
+      const size = `max_wal_size ${Math.round(settings.max_wal_size / MIB)}MB`;
       context.sim.trace.note('checkpoint', `${name}: checkpoint starting: wal (${size})`);
     }
     context.events.checkpoint.emit(index, redoLsn, this.current === null ? 0 : 1);

@@ -11,8 +11,10 @@
  * changed during that wait is written in its old state and stays dirty; in Postgres the backend
  * would have waited for its lock and then dirtied it again.
  */
+
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import type { Nanoseconds, ProcessGroup } from '../../kernel/index.ts';
-import { PAGE_BYTES, type Page } from '../buffers/page.ts';
+import type { Page } from '../buffers/page.ts';
 import type { Server } from '../server.ts';
 import type { PageWriter } from '../storage/owner.ts';
 

@@ -2,9 +2,10 @@
  * The work of building one index (nbtsort.c, gininsert.c): scan the heap, sort the entries, then
  * write each page once and log it whole.
  */
+
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { ln } from '../../kernel/index.ts';
 import * as layout from '../btree/btree-layout.ts';
-import { PAGE_BYTES } from '../buffers/page.ts';
 import type { Gin } from '../gin/gin.ts';
 import type { PostgresSettings } from '../guc/settings.ts';
 import type { Table, TableIndexDefinition } from '../heap/relation.ts';

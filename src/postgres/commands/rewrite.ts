@@ -3,8 +3,9 @@
  * TABLE (tablecmds.c: ATRewriteTable), REFRESH MATERIALIZED VIEW, SET TABLESPACE and TRUNCATE.
  * The old table stays intact until the commit, so a rollback only has to put it back.
  */
+
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { catalogEntry } from '../autovacuum/catalog.ts';
-import { PAGE_BYTES } from '../buffers/page.ts';
 import type { RewrittenContents } from '../heap/heap-change.ts';
 import { insertRecord } from '../heap/heap-records.ts';
 import { KeptRows } from '../heap/kept-rows.ts';

@@ -1,6 +1,7 @@
 /** The bulk work of a command: CPU time in slices, scans, sorts, and writing new files. */
+
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { ln, MICROSECOND, type Nanoseconds, type Process } from '../../kernel/index.ts';
-import { PAGE_BYTES } from '../buffers/page.ts';
 import { FURTHER_ROWS } from '../costs.ts';
 import { eachPage } from '../executor/table-scan.ts';
 import { type Table, tablePage } from '../heap/relation.ts';

@@ -5,9 +5,11 @@
  *
  * Operations are synchronous, like those of the heap: they return pages to read and records to log.
  */
+
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { exp, ln, pow } from '../../kernel/index.ts';
 import { PageLsns } from '../btree/page-lsns.ts';
-import { hashOf, PAGE_BYTES } from '../buffers/page.ts';
+import { hashOf } from '../buffers/page.ts';
 import type { TablePage } from '../heap/relation.ts';
 import type { Lsn } from '../lsn.ts';
 import type { WalRecord } from '../wal/wal-record.ts';

@@ -1,3 +1,4 @@
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { MICROSECOND, MILLISECOND, MINUTE, SECOND } from '../../kernel/time.ts';
 import { MODELLED, type ModelledSettings, type SettingMeasure } from './modelled-settings.ts';
 import { PG_SETTINGS } from './pg-settings.ts';
@@ -239,7 +240,7 @@ const TIME_UNITS: Readonly<Record<string, number>> = {
 const MEMORY_UNITS: Readonly<Record<string, number>> = {
   B: 1,
   kB: 1024,
-  '8kB': 8192,
+  '8kB': PAGE_BYTES,
   MB: 1024 * 1024,
   GB: 1024 * 1024 * 1024,
   TB: 1024 * 1024 * 1024 * 1024,

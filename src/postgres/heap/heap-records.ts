@@ -6,6 +6,7 @@
  * is 8 bytes for the first change of a page after vacuum, and the map's image in each checkpoint.
  */
 
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { RegisteredBlock, type WalRecord } from '../wal/wal-record.ts';
 import { align, TUPLE_HEADER_BYTES } from './page-layout.ts';
 
@@ -183,7 +184,7 @@ export function visibleRecord(
 ): WalRecord {
   const { relation } = page;
   const ofMap = { relation, block: mapBlock };
-  const map = new RegisteredBlock(ofMap, 0, align(8192), false, 'visibility map');
+  const map = new RegisteredBlock(ofMap, 0, align(PAGE_BYTES), false, 'visibility map');
   const heap = new RegisteredBlock(page, 0, page.pageBytes, !hasChecksums);
   const blocks = [map, heap];
   return { kind: 'Heap2/VISIBLE', mainBytes: XL_HEAP_VISIBLE, blocks, snapshotConflictHorizon };

@@ -5,8 +5,8 @@
  * and tuples that grow downwards, each aligned to 8. What lies between is the hole: free space, and
  * what a full-page image leaves out. Everything here is exact for tuples of one width.
  */
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 
-export const PAGE_BYTES = 8192;
 export const PAGE_HEADER_BYTES = 24;
 export const LINE_POINTER_BYTES = 4;
 /** The fixed part of a tuple's header; with a null bitmap or not it is padded to 24 at least. */

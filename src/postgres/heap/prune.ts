@@ -8,8 +8,9 @@
  * it later.
  */
 
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { CHAIN_END, type DeadVersions, HEAP_ONLY, ROOT } from './dead-versions.ts';
-import { PAGE_BYTES, reservedBytes } from './page-layout.ts';
+import { reservedBytes } from './page-layout.ts';
 import { PAGE_FULL, type PagePopulation } from './page-population.ts';
 
 export interface Pruning {

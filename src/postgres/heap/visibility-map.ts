@@ -7,11 +7,12 @@
  * pages and holds the LSNs of those pages.
  */
 
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import type { Lsn } from '../lsn.ts';
 import { ALL_FROZEN, ALL_VISIBLE, type PagePopulation } from './page-population.ts';
 
 /** visibilitymap.c:HEAPBLOCKS_PER_PAGE: four heap pages a byte. */
-export const HEAP_BLOCKS_PER_MAP_PAGE = (8192 - 24) * 4;
+export const HEAP_BLOCKS_PER_MAP_PAGE = (PAGE_BYTES - 24) * 4;
 
 export function mapBlockOf(heapBlock: number): number {
   return Math.floor(heapBlock / HEAP_BLOCKS_PER_MAP_PAGE);

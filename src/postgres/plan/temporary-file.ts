@@ -4,7 +4,9 @@
  *
  * Left out: other tablespaces, temp_file_limit and 1 GB segments.
  */
-import { PAGE_BYTES, pageOf } from '../buffers/page.ts';
+
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
+import { pageOf } from '../buffers/page.ts';
 import type { Storage } from '../storage/storage.ts';
 import { BUF_FILE_READ, BUF_FILE_WRITE, CPU, type WaitState } from '../waits.ts';
 

@@ -2,6 +2,7 @@
  * The memory use and spill sizes of hash tables and sorts (nodeHash.c: ExecChooseHashTableSize;
  * nodeAgg.c: hash_agg_set_limits; tuplesort.c: mergeruns).
  */
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 
 /** HJTUPLE_OVERHEAD and the header of a minimal tuple. */
 const HASH_TUPLE_BYTES = 16 + 16;
@@ -11,8 +12,8 @@ const FIRST_BUCKETS = 1024;
 /** Entries of a hash aggregate: the tuple, its hash and the states of its aggregates. */
 const GROUP_BYTES = 16 + 24 + 64;
 /** BLCKSZ for each tape that a merge reads from (tuplesort.c: MERGE_BUFFER_SIZE, 32 blocks). */
-const MERGE_BUFFER_BYTES = 32 * 8192;
-const TAPE_OVERHEAD_BYTES = 8192;
+const MERGE_BUFFER_BYTES = 32 * PAGE_BYTES;
+const TAPE_OVERHEAD_BYTES = PAGE_BYTES;
 /** tuplesort.c: MINORDER and MAXORDER. */
 const LEAST_ORDER = 6;
 const MOST_ORDER = 500;

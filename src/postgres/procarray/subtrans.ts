@@ -18,6 +18,8 @@
  * index (two of four lookups, none a miss); changes before the run's first savepoint; writing
  * evicted pages (one per 2048 IDs); and the newest page's permanent buffer.
  */
+
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { type Nanoseconds, Signal, type Simulation } from '../../kernel/index.ts';
 import type { PostgresSettings } from '../guc/settings.ts';
 import type { RowId } from '../locking/row-locks.ts';
@@ -29,7 +31,6 @@ import type { Snapshot } from './snapshot.ts';
 export const CACHED_SUBXIDS = 64;
 
 const IDS_ON_PAGE = 2048; // 8 kB, 4 bytes each
-const PAGE_BYTES = 8192;
 const BUFFERS_IN_BANK = 16; // SLRU_BANK_SIZE
 
 export interface Author {

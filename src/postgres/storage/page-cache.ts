@@ -11,6 +11,7 @@
  */
 
 import type { Host } from '../../hardware/host.ts';
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { type Nanoseconds, type Process, Signal, type Simulation } from '../../kernel/index.ts';
 import { DiskPages } from '../../storage/local.ts';
 import {
@@ -23,7 +24,7 @@ import {
   OperatingSystemCache,
   pageCacheBytes,
 } from '../buffers/operating-system-cache.ts';
-import { fileOf, PAGE_BYTES, type Page, pageOf } from '../buffers/page.ts';
+import { fileOf, type Page, pageOf } from '../buffers/page.ts';
 
 /** Temporary files for sorts and hashes are numbered above all relation files. */
 const FIRST_TEMPORARY = 1 << 20;

@@ -3,11 +3,13 @@
  * system's cache. On separated storage they pass through the local cache, if there is one, and
  * prefetched pages wait in a buffer of their own.
  */
+
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import type { Nanoseconds, Simulation } from '../../kernel/index.ts';
 import type { StorageBackend } from '../../storage/backend.ts';
 import { type PageStore, UNAVAILABLE } from '../../storage/page-store.ts';
 import { OperatingSystemCache } from '../buffers/operating-system-cache.ts';
-import { PAGE_BYTES, type Page } from '../buffers/page.ts';
+import type { Page } from '../buffers/page.ts';
 import type { ReadAhead } from '../buffers/read-ahead.ts';
 import type { Lsn } from '../lsn.ts';
 import type { PageCache } from './page-cache.ts';

@@ -10,11 +10,12 @@
  * is left out.
  */
 
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { type Nanoseconds, Signal, type Simulation } from '../../kernel/index.ts';
 import { UNAVAILABLE } from '../../storage/page-store.ts';
 import { BufferPool, MISS, NO_UNPINNED_BUFFERS, VICTIM_TAKEN } from '../buffers/buffer-pool.ts';
 import { UnflushedCommits } from '../buffers/hint-bits.ts';
-import { fileOf, NO_PAGE, PAGE_BYTES, type Page, pageOf } from '../buffers/page.ts';
+import { fileOf, NO_PAGE, type Page, pageOf } from '../buffers/page.ts';
 import type { ReadAhead } from '../buffers/read-ahead.ts';
 import type { BufferRing } from '../buffers/rings.ts';
 import type { Table, TablePage } from '../heap/relation.ts';

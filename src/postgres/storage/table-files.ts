@@ -7,8 +7,9 @@
  * whose index split finds no space fails, but later statements see the leaf as split. A standby's
  * files grow only after its promotion.
  */
+
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import type { PageStore } from '../../storage/page-store.ts';
-import { PAGE_BYTES } from '../buffers/page.ts';
 import { placementOf } from '../heap/hot.ts';
 import { findPage } from '../heap/insert-page.ts';
 import { align, wantedFreeBytes } from '../heap/page-layout.ts';

@@ -10,6 +10,7 @@
  * out: images forced by a running base backup, and compression ratios that depend on the data.
  */
 
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import type { PostgresSettings } from '../guc/settings.ts';
 import type { Lsn } from '../lsn.ts';
 import type { Compression } from './compression.ts';
@@ -28,8 +29,6 @@ const IMAGE_HEADER = 5;
 const COMPRESSED_HOLE = 2;
 const SHORT_MAIN_HEADER = 2;
 const LONG_MAIN_HEADER = 5;
-const PAGE_BYTES = 8192;
-
 /**
  * Records whose blocks keep their data beside an image at wal_level = logical, for decoding reads
  * only that (heapam.c: REGBUF_KEEP_DATA where RelationIsLogicallyLogged).

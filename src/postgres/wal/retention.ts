@@ -4,8 +4,10 @@
  * at n times the segment size.
  */
 
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import type { PostgresSettings } from '../guc/settings.ts';
 import type { Lsn } from '../lsn.ts';
+import { WAL_PAGE_BYTES } from '../lsn.ts';
 
 export function segmentOf(lsn: Lsn, segmentBytes: number): number {
   return Math.floor(lsn / segmentBytes);
@@ -129,7 +131,7 @@ export function safeWalBytes(lsn: Lsn, written: Lsn, settings: PostgresSettings)
 /** xlog.c:XLOGChooseNumBuffers: pages of WAL in memory; -1 is a 32nd of shared_buffers. */
 export function walBufferPages(settings: PostgresSettings): number {
   const { wal_buffers, shared_buffers } = settings;
-  if (wal_buffers >= 0) return Math.max(4, Math.floor(wal_buffers / 8192));
-  const share = Math.floor(shared_buffers / 8192 / 32);
-  return Math.max(8, Math.min(share, settings.wal_segment_size / 8192));
+  if (wal_buffers >= 0) return Math.max(4, Math.floor(wal_buffers / WAL_PAGE_BYTES));
+  const share = Math.floor(shared_buffers / PAGE_BYTES / 32);
+  return Math.max(8, Math.min(share, settings.wal_segment_size / WAL_PAGE_BYTES));
 }

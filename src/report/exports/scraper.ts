@@ -1,9 +1,10 @@
 /** Reads the simulated servers as postgres_exporter's queries read real ones. */
+
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { toSeconds } from '../../kernel/time.ts';
 import { waitEventName } from '../../measure/metrics/server/waits.ts';
 import { groupsOfSessions, type Observed } from '../../measure/observed.ts';
 import type { SeriesPoints } from '../../measure/series/series.ts';
-import { PAGE_BYTES } from '../../postgres/buffers/page.ts';
 import { CONFLICT_REASONS } from '../../postgres/protocol/recovery-conflict.ts';
 import type { Server } from '../../postgres/server.ts';
 import { CPU } from '../../postgres/waits.ts';

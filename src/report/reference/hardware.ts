@@ -8,6 +8,7 @@ import {
   instanceNames,
   type Provenance,
 } from '../../hardware/presets/index.ts';
+import { GIB } from '../../hardware/sizes.ts';
 import { type Entry, type Group, type Listing, sentence } from './listing.ts';
 
 const PROVIDERS: Readonly<Record<Instance['provider'], string>> = {
@@ -22,8 +23,6 @@ const GRADES: Readonly<Record<Provenance['grade'], string>> = {
   M: 'measured',
   K: 'approximate, so check before you spend money',
 };
-
-const GIB = 1024 * 1024 * 1024;
 
 const rounded = (value: number) => String(Number(value.toFixed(2)));
 

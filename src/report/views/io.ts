@@ -2,7 +2,7 @@
  * pg_stat_io. The model tells only the checkpointer's and the background writer's I/O apart, so one
  * row holds the sum over all other backend types and contexts.
  */
-import { PAGE_BYTES } from '../../postgres/buffers/page.ts';
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { isSince } from '../../postgres/guc/settings.ts';
 import type { Server } from '../../postgres/server.ts';
 import { perServer } from './view.ts';

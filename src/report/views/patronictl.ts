@@ -1,9 +1,9 @@
 import { PatroniAgent } from '../../ha/patroni/agent.ts';
 import { viewOf } from '../../ha/patroni/postgres-view.ts';
+import { MIB } from '../../hardware/sizes.ts';
 import { priorityOf } from '../../replication/standby-names.ts';
 import type { View } from './view.ts';
 
-const MEGABYTE = 1024 * 1024;
 const HEAD = ['Member', 'Role', 'State', 'TL', 'Lag in MB'];
 
 /**
@@ -40,7 +40,7 @@ function rowsOf(agents: readonly PatroniAgent[]): string[][] {
       leads(agent) ? 'Leader' : standbyRole(agent, members),
       state === 'running' && isReplica ? (replicationState ?? state) : state,
       String(timeline ?? ''),
-      isReplica && leaders.length > 0 ? String(Math.round(Math.max(0, lag) / MEGABYTE)) : '',
+      isReplica && leaders.length > 0 ? String(Math.round(Math.max(0, lag) / MIB)) : '',
     ];
   });
 }

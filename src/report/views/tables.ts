@@ -1,5 +1,5 @@
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import type { TableCounters } from '../../postgres/autovacuum/statistics.ts';
-import { PAGE_BYTES } from '../../postgres/buffers/page.ts';
 import { formatBytes } from '../units.ts';
 import { ofServers } from './view.ts';
 

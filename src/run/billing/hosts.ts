@@ -4,7 +4,6 @@ import { COMPONENTS } from '../../components/catalog.ts';
 import {
   creditCharges,
   fixed,
-  GIB,
   HOURS,
   ownPriceCharge,
   rdsClassOf,
@@ -20,6 +19,7 @@ import {
 } from '../../hardware/presets/hardware-prices.ts';
 import type { Instance } from '../../hardware/presets/instances.ts';
 import { SERVICE_PRICES } from '../../hardware/presets/prices.ts';
+import { GIB } from '../../hardware/sizes.ts';
 import type { Charge, CostCategory } from '../../measure/charges.ts';
 import type { HostSpec, Scenario } from '../../scenario/model.ts';
 

@@ -1,8 +1,8 @@
 /** The charges for traffic between zones and between regions. */
 
-import { GIB } from '../../components/charges.ts';
 import type { Network, Path } from '../../hardware/network.ts';
 import { SERVICE_PRICES, zoneTrafficPrice } from '../../hardware/presets/prices.ts';
+import { GIB } from '../../hardware/sizes.ts';
 import type { Charge } from '../../measure/charges.ts';
 import type { Scenario } from '../../scenario/model.ts';
 

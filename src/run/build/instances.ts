@@ -3,8 +3,8 @@
 import { managerOf } from '../../components/managers/catalog.ts';
 import type { RunningVolume } from '../../components/storage/kind.ts';
 import type { Host } from '../../hardware/host.ts';
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import type { Simulation } from '../../kernel/index.ts';
-import { PAGE_BYTES } from '../../postgres/buffers/page.ts';
 import type { ServerContext } from '../../postgres/context.ts';
 import type { PostgresSettings } from '../../postgres/guc/settings.ts';
 import { Server } from '../../postgres/server.ts';

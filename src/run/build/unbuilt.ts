@@ -6,7 +6,7 @@
 import { COMPONENTS } from '../../components/catalog.ts';
 import { endpointsOf, endpointsUsed, offerOf } from '../../components/endpoints.ts';
 import { refusalOf } from '../../components/faults/catalog.ts';
-import { PAGE_BYTES } from '../../postgres/buffers/page.ts';
+import { GIB, PAGE_BYTES } from '../../hardware/sizes.ts';
 import type { ConnectTarget, Scenario } from '../../scenario/model.ts';
 import type { Finding } from '../../scenario/problem.ts';
 import { unbuiltScripts } from '../../scenario/scripts.ts';
@@ -31,8 +31,6 @@ function refuse(path: Finding['path'], what: string, atKey = true): Finding {
   return { path, why: `${what} not implemented`, atKey };
 }
 
-const GIGABYTE = 1 << 30;
-
 /** Checks that the tables fit on each disk. Every server holds a full copy. */
 function room(scenario: Scenario): Finding[] {
   const taken = new Map<string, number>();
@@ -44,7 +42,7 @@ function room(scenario: Scenario): Finding[] {
     const all = (taken.get(spec.host) ?? spec.settings.wal_segment_size) + bytes;
     taken.set(spec.host, all);
     if (all <= disk.sizeBytes) continue;
-    const [tables, size] = [all, disk.sizeBytes].map((each) => (each / GIGABYTE).toFixed(1));
+    const [tables, size] = [all, disk.sizeBytes].map((each) => (each / GIB).toFixed(1));
     const why =
       `its tables and WAL need ${tables} GB, but its disk has ${size} GB; use a larger disk ` +
       'or less data';
@@ -61,7 +59,7 @@ function sharedMemory(scenario: Scenario): Finding[] {
   return [...scenario.servers.values()].flatMap(({ name, group, host, settings }) => {
     const { memoryBytes } = scenario.hosts.get(host)!.machine;
     if (settings.shared_buffers <= memoryBytes) return [];
-    const [asked, size] = [settings.shared_buffers, memoryBytes].map((each) => each / GIGABYTE);
+    const [asked, size] = [settings.shared_buffers, memoryBytes].map((each) => each / GIB);
     const why =
       `could not map anonymous shared memory: shared_buffers is ${asked!.toFixed(1)} GB, but ` +
       `the host has ${size!.toFixed(1)} GB; lower it or use a larger host`;

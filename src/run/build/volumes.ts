@@ -3,7 +3,7 @@
 import { kindOf } from '../../components/storage/catalog.ts';
 import type { RunningVolume } from '../../components/storage/kind.ts';
 import type { Host } from '../../hardware/host.ts';
-import { PAGE_BYTES } from '../../postgres/buffers/page.ts';
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import type { ServerContext } from '../../postgres/context.ts';
 import { FIRST_LSN } from '../../postgres/lsn.ts';
 import type { Scenario } from '../../scenario/model.ts';

@@ -9,6 +9,7 @@ import {
 import { findInstance, type Instance, instanceNames } from '../../hardware/presets/instances.ts';
 import { rdsDiskKinds, stripedByRds } from '../../hardware/presets/rds-volumes.ts';
 import { type DiskOptions, diskSpec, volumeMonthlyPrice } from '../../hardware/presets/volume.ts';
+import { GIB } from '../../hardware/sizes.ts';
 import type { Machine } from '../model.ts';
 import { naturalEntries } from '../natural-order.ts';
 import type { Path } from '../problem.ts';
@@ -21,8 +22,6 @@ import { checkClass, checkDisk, hasServer, isOnRds } from './purchases.ts';
 
 type MachineFile = NonNullable<ScenarioFile['hardware']>[string];
 type DiskFile = Exclude<NonNullable<MachineFile['disk']>, string>;
-
-const GIB = 1024 * 1024 * 1024;
 
 /** The default hardware: a small server with a local disk. */
 const DEFAULTS = { cores: 4, memoryBytes: 16 * GIB, networkBitsPerSecond: 10e9 };

@@ -4,10 +4,10 @@ import { managerIn } from '../../components/managers/catalog.ts';
 import type { DiskKind, VolumeSize } from '../../hardware/presets/disks.ts';
 import { findInstance, type Instance } from '../../hardware/presets/instances.ts';
 import { brokenRdsRules, rdsDiskKinds } from '../../hardware/presets/rds-volumes.ts';
+import { GIB } from '../../hardware/sizes.ts';
 import type { Path } from '../problem.ts';
 import type { Context } from './context.ts';
 
-const GIB = 1024 * 1024 * 1024;
 const AS_WRITTEN = 'it is simulated as written';
 
 /** The disk kinds that each provider attaches over the network. */

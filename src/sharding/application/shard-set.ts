@@ -1,10 +1,11 @@
 /** An application's shards: where each one is, where it may be stored, and their resharding. */
+
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { type Nanoseconds, type Process, SECOND, type Simulation } from '../../kernel/index.ts';
 import type { Server } from '../../postgres/server.ts';
 import { ShardGate } from '../shard-gate.ts';
 import type { ShardMove, ShardMover } from '../shard-mover.ts';
 
-const PAGE_BYTES = 8192;
 /** The wait before a failed move starts again from the beginning. */
 const RETRY_DELAY = 5 * SECOND;
 

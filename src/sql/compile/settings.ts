@@ -1,4 +1,6 @@
 /** Converts a server's planner settings to SET syntax. */
+
+import { KIB } from '../../hardware/sizes.ts';
 import { findSetting, measureOf, type PostgresSettings } from '../../postgres/guc/settings.ts';
 
 /** Version 18's planner settings, except those that no simulated plan needs (JIT, GEQO tuning). */
@@ -55,10 +57,8 @@ export const PLANNER_SETTINGS: readonly string[] = [
 export const PLAN_CACHE_MODE = 'plan_cache_mode';
 
 const VERSION_THAT_PLANS = 18;
-const KILOBYTE = 1024;
-
 /** PGlite is a 32-bit server, whose `work_mem` ends 1kB short of this many bytes. */
-export const PLANNER_WORK_MEM_LIMIT = 2 * 1024 * 1024 * KILOBYTE;
+export const PLANNER_WORK_MEM_LIMIT = 2 * 1024 * 1024 * KIB;
 
 /**
  * Returns each planner setting with its value. A feature that the simulated version lacks
@@ -72,7 +72,7 @@ export function plannerSettings(settings: PostgresSettings): (readonly [string, 
     if (value === undefined || fact === undefined) return [];
     if (typeof value === 'boolean') return [[name, value ? 'on' : 'off'] as const];
     if (measureOf(fact) !== 'bytes') return [[name, String(value)] as const];
-    const most = name === 'work_mem' ? PLANNER_WORK_MEM_LIMIT - KILOBYTE : Number.POSITIVE_INFINITY;
-    return [[name, `${Math.round(Math.min(Number(value), most) / KILOBYTE)}kB`] as const];
+    const most = name === 'work_mem' ? PLANNER_WORK_MEM_LIMIT - KIB : Number.POSITIVE_INFINITY;
+    return [[name, `${Math.round(Math.min(Number(value), most) / KIB)}kB`] as const];
   });
 }

@@ -3,7 +3,8 @@
  * one page per level down to an empty leaf (access/nbtree.h, storage/bufpage.h). The planner reads
  * the height from the metapage, and may descend the tree to find the largest key.
  */
-const PAGE_BYTES = 8192;
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
+
 const HEADER_BYTES = 24;
 const SPECIAL = PAGE_BYTES - 16;
 /** pd_pagesize_version: the size and layout version 4. */

@@ -5,6 +5,7 @@
  * sees only this file system and cannot start programs.
  */
 import type { PGlite } from '@electric-sql/pglite';
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { btreePages } from './btree-file.ts';
 import { contribExtensions } from './contrib.ts';
 import { emptyCluster } from './empty-cluster.ts';
@@ -41,7 +42,6 @@ export interface PlanningServer {
   close(): Promise<void>;
 }
 
-const PAGE_BYTES = 8192;
 /** Pages per 1 GB segment. */
 const SEGMENT = 131_072;
 

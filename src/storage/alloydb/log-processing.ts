@@ -4,8 +4,9 @@
  * the commit, so only a read of a page whose last change is not yet replayed waits for it.
  */
 import type { Host } from '../../hardware/host.ts';
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { type Nanoseconds, SECOND } from '../../kernel/index.ts';
-import { BLOCK_BYTES, type PageStore, UNAVAILABLE } from '../page-store.ts';
+import { type PageStore, UNAVAILABLE } from '../page-store.ts';
 import { RETRY_INTERVAL, type RegionalLog, reaches, transit } from './regional-log.ts';
 
 /** Pages share this many slots for their last LSN. A collision can only lengthen a wait. */
@@ -118,7 +119,7 @@ export class BlockClient implements PageStore {
     if (wait > 0) this.delayedReads++;
     if (node.zone !== host.zone) this.remoteReads++;
     const { now } = network.sim;
-    const bytes = count * BLOCK_BYTES;
+    const bytes = count * PAGE_BYTES;
     const there = transit(network.path(host, node), 0, now);
     const back = transit(network.path(node, host), bytes, now);
     return node.disk.submit('read', bytes) + Math.max(there, wait) + back;
@@ -129,7 +130,7 @@ export class BlockClient implements PageStore {
   }
 
   readCached(_page: number, count: number): Nanoseconds {
-    return this.host.disk.submit('read', count * BLOCK_BYTES);
+    return this.host.disk.submit('read', count * PAGE_BYTES);
   }
 
   write(page: number, count: number, lsn: number): Nanoseconds {

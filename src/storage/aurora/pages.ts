@@ -2,8 +2,10 @@
  * Page reads. A read needs no quorum: it goes to one copy that is known to be complete, the one
  * that has answered fastest (2018 paper, section 3.1). Pages are never written.
  */
+
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { MICROSECOND, MILLISECOND, type Nanoseconds, NEVER, SECOND } from '../../kernel/index.ts';
-import { BLOCK_BYTES, type PageStore, UNAVAILABLE } from '../page-store.ts';
+import { type PageStore, UNAVAILABLE } from '../page-store.ts';
 import type { AuroraLog } from './log.ts';
 import { HEADER_BYTES } from './settings.ts';
 import type { AuroraVolume } from './volume.ts';
@@ -53,7 +55,7 @@ export class AuroraPages implements PageStore {
     const node = copies[index]!.host;
     const there = network.path(this.log.host, node);
     const back = network.path(node, this.log.host);
-    const bytes = count * BLOCK_BYTES;
+    const bytes = count * PAGE_BYTES;
     if (there.loses() || back.loses(bytes)) return NEVER;
     const last = this.lastReads[index]!;
     last.at = network.sim.now;

@@ -3,9 +3,10 @@
  * walproposer for WAL, page requests to the pageserver, and back-pressure.
  */
 import type { Host } from '../../hardware/host.ts';
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { MILLISECOND, type Nanoseconds, type Random, type Simulation } from '../../kernel/index.ts';
 import type { StorageBackend, StorageTraits } from '../backend.ts';
-import { BLOCK_BYTES, type PageStore, UNAVAILABLE } from '../page-store.ts';
+import { type PageStore, UNAVAILABLE } from '../page-store.ts';
 import type { LogWriter, RemoteWalStore } from '../wal-store.ts';
 import { ComputeCounters, type ComputeObserver } from './counters.ts';
 import type { Lsn } from './lsn.ts';
@@ -145,7 +146,7 @@ export class NeonCompute implements StorageBackend, PageStore, RemoteWalStore {
     const { host, sim, traits } = this;
     const inMemory = host.memory.cacheBytes / traits.localCacheBytes;
     if (inMemory >= 1 || this.random.chance(inMemory)) return sim.now;
-    return host.disk.submit('read', count * BLOCK_BYTES);
+    return host.disk.submit('read', count * PAGE_BYTES);
   }
 
   write(): Nanoseconds {

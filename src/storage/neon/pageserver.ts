@@ -4,8 +4,8 @@
  */
 import type { Host } from '../../hardware/host.ts';
 import type { Network } from '../../hardware/network.ts';
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import type { Nanoseconds } from '../../kernel/index.ts';
-import { BLOCK_BYTES } from '../page-store.ts';
 import { HEADER_BYTES, transmit } from './channel.ts';
 import type { Reconstruction } from './layers.ts';
 import type { NeonSettings } from './settings.ts';
@@ -37,10 +37,10 @@ export class Pageserver {
     const there = transmit(network.path(client, host), HEADER_BYTES) - now;
     let read = now;
     for (let file = 0; file < files; file++) {
-      read = Math.max(read, host.disk.submit('read', (file === 0 ? count : 1) * BLOCK_BYTES));
+      read = Math.max(read, host.disk.submit('read', (file === 0 ? count : 1) * PAGE_BYTES));
     }
     const cpu = this.compute(count * settings.getpage_time + deltas * settings.redo_time);
-    const back = transmit(network.path(host, client), HEADER_BYTES + count * BLOCK_BYTES) - now;
+    const back = transmit(network.path(host, client), HEADER_BYTES + count * PAGE_BYTES) - now;
     return read + there + cpu + back;
   }
 

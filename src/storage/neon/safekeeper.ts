@@ -4,8 +4,8 @@
  * terms, and acknowledges WAL after one fsync for everything that has arrived.
  */
 import type { Host } from '../../hardware/host.ts';
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { Mailbox, type Process, type Simulation } from '../../kernel/index.ts';
-import { BLOCK_BYTES } from '../page-store.ts';
 import { type Envelope, takeDelivered } from './channel.ts';
 import type { Lsn } from './lsn.ts';
 import { commonEnd, type Log, type TermHistory } from './term-history.ts';
@@ -68,7 +68,7 @@ export class Safekeeper implements Log {
       }
       if (appender !== null) {
         const bytes = this.writeLsn - this.flushLsn;
-        if (bytes > 0) yield this.host.disk.fsync(Math.max(BLOCK_BYTES, bytes));
+        if (bytes > 0) yield this.host.disk.fsync(Math.max(PAGE_BYTES, bytes));
         this.flushLsn = this.writeLsn;
         this.respond(appender, 'flushed');
         appender = null;

@@ -1,6 +1,7 @@
 /** Warnings about what an estimate leaves out in a particular scenario. */
+
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { NEVER, toSeconds } from '../../kernel/time.ts';
-import { PAGE_BYTES } from '../../postgres/buffers/page.ts';
 import { SKIP_PAGES_THRESHOLD } from '../../postgres/heap/vacuum-skip.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { lateErrors, type Parts } from './combine.ts';

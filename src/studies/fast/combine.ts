@@ -1,9 +1,10 @@
 /** Puts together the metrics and series of an estimate, each with its origin. */
+
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { SECOND } from '../../kernel/time.ts';
 import type { Origin } from '../../measure/estimation.ts';
 import type { BillItem } from '../../measure/result.ts';
 import type { SeriesPoints } from '../../measure/series/series.ts';
-import { PAGE_BYTES } from '../../postgres/buffers/page.ts';
 import { costMetrics } from './bill.ts';
 import { type Method, methodOf } from './origins.ts';
 import type { Twin, TwinRun } from './twin.ts';

@@ -1,5 +1,5 @@
 /** Chooses how much smaller the twin is. The choice depends only on the scenario. */
-import { PAGE_BYTES } from '../../postgres/buffers/page.ts';
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { NotScalable } from './obstacles.ts';
 import { LARGEST_KEPT } from './scaled-data.ts';

@@ -1,13 +1,12 @@
 /** The tuning step. It changes no setting on which durability or isolation depends. */
+
+import { GIB, MIB } from '../../hardware/sizes.ts';
 import { SECOND } from '../../kernel/time.ts';
 import type { Machine, Scenario, Server } from '../../scenario/model.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { nodesOf } from '../../sql/compile/plan.ts';
 import type { Step } from './step.ts';
 import { entryName, machineOf, sectionOf } from './topology.ts';
-
-const MB = 1024 * 1024;
-const GB = 1024 * MB;
 
 type Settings = Record<string, string | number>;
 
@@ -62,17 +61,17 @@ function tunedSettings({ settings, storage }: Server, machine: Machine, sorts: b
   const memory = machine.memoryBytes;
   const tuned: Settings = {};
   const raise = (name: string, bytes: number) => {
-    const megabytes = Math.floor(bytes / MB);
-    if (megabytes * MB < 1.25 * Number(settings[name])) return;
+    const megabytes = Math.floor(bytes / MIB);
+    if (megabytes * MIB < 1.25 * Number(settings[name])) return;
     tuned[name] = megabytes % 1024 === 0 ? `${megabytes / 1024}GB` : `${megabytes}MB`;
   };
   raise('shared_buffers', memory / 4);
-  if (sorts) raise('work_mem', Math.min(64 * MB, memory / 4 / settings.max_connections));
-  raise('maintenance_work_mem', Math.min(GB, memory / 16));
+  if (sorts) raise('work_mem', Math.min(64 * MIB, memory / 4 / settings.max_connections));
+  raise('maintenance_work_mem', Math.min(GIB, memory / 16));
   if (settings.autovacuum_vacuum_cost_limit < 0 && settings.vacuum_cost_limit < 1000)
     tuned['autovacuum_vacuum_cost_limit'] = 1000;
   if ((typeof storage === 'string' ? storage : storage.kind) !== 'local') return tuned;
-  raise('max_wal_size', Math.min(16 * GB, machine.volume.sizeBytes / 10));
+  raise('max_wal_size', Math.min(16 * GIB, machine.volume.sizeBytes / 10));
   if ('max_wal_size' in tuned && settings.checkpoint_timeout < 900 * SECOND)
     tuned['checkpoint_timeout'] = '15min';
   return tuned;

@@ -1,5 +1,6 @@
 /** Rules out candidates without simulating them, by the utilization law and by capacity. */
 import { SMT_GAIN, smtSlowdown } from '../../hardware/cores/pace.ts';
+import { GIB } from '../../hardware/sizes.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { evaluate, metricsOf } from '../../scenario/checks/expression.ts';
 import type { Run } from '../../scenario/variants.ts';
@@ -7,7 +8,6 @@ import { type Candidate, machineOf } from './candidate.ts';
 import type { Plan } from './plan.ts';
 import { isOpenLoop } from './requirements.ts';
 import { hasDisk, neededBytes } from './space.ts';
-import { GIB } from './values.ts';
 
 /**
  * Without context switches and cache refills, the work per transaction hardly depends on the host.

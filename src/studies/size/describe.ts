@@ -1,5 +1,6 @@
 /** Names candidates, and writes the winner's shopping list and scenario. */
 import { findInstance } from '../../hardware/presets/instances.ts';
+import { MIB } from '../../hardware/sizes.ts';
 import type { RunResult } from '../../measure/result.ts';
 import type { Machine } from '../../scenario/model.ts';
 import type { Run } from '../../scenario/variants.ts';
@@ -7,7 +8,7 @@ import { machineOf } from './candidate.ts';
 import type { Current } from './current.ts';
 import type { Choice, DiskChoice, StorageKind } from './result.ts';
 import { hasDisk, waitsForStandby } from './space.ts';
-import { copyOf, entriesAt, MIB, remove, sizeText, type Values } from './values.ts';
+import { copyOf, entriesAt, remove, sizeText, type Values } from './values.ts';
 
 const SERVICES: Readonly<Record<StorageKind, string>> = {
   local: 'self-managed PostgreSQL',

@@ -1,8 +1,9 @@
 /** Gives a scenario's servers the instance type and disk of a choice. */
 import { findInstance, type Instance } from '../../hardware/presets/instances.ts';
+import { MIB } from '../../hardware/sizes.ts';
 import type { Current } from './current.ts';
 import type { Choice, DiskChoice } from './result.ts';
-import { entriesAt, freeName, MIB, mapAt, remove, sizeText, type Values } from './values.ts';
+import { entriesAt, freeName, mapAt, remove, sizeText, type Values } from './values.ts';
 
 export function applyHardware(values: Values, current: Current, choice: Choice): void {
   if (choice.instance === null && choice.disk === null) return;

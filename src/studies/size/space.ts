@@ -1,12 +1,12 @@
 /** Lists the candidates: those of the `size` section, or a default space around the scenario. */
 import { findDisk } from '../../hardware/presets/disks.ts';
 import { findInstance, type Instance } from '../../hardware/presets/instances.ts';
+import { GIB, MIB } from '../../hardware/sizes.ts';
 import { instancesMatching, type SizeSection } from '../../scenario/schema/size.ts';
 import type { Current } from './current.ts';
 import { GROWTH_DAYS } from './growth.ts';
 import { limitsDowntime, limitsLoss } from './requirements.ts';
 import type { Choice, CommitLevel, DiskChoice, StorageKind } from './result.ts';
-import { GIB, MIB } from './values.ts';
 
 /** From the least durable to the most. */
 export const COMMIT_LEVELS: readonly CommitLevel[] = [

@@ -1,4 +1,6 @@
 /** Helpers for editing a copy of a scenario's values. */
+
+import { GIB, MIB } from '../../hardware/sizes.ts';
 import type { Nanoseconds } from '../../kernel/time.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { Changes } from '../simulator.ts';
@@ -48,9 +50,6 @@ export function timeText(time: Nanoseconds): string {
   const milliseconds = Math.round(time / 1e6);
   return milliseconds % 1000 === 0 ? `${milliseconds / 1000}s` : `${milliseconds}ms`;
 }
-
-export const MIB = 1024 * 1024;
-export const GIB = 1024 * MIB;
 
 export function sizeText(bytes: number): string {
   return bytes % GIB === 0 ? `${bytes / GIB}GB` : `${Math.floor(bytes / MIB)}MB`;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { PAGE_BYTES } from '../../../src/hardware/sizes.ts';
 import { SECOND } from '../../../src/kernel/index.ts';
-import { PAGE_BYTES } from '../../../src/postgres/buffers/page.ts';
 import { parseScript } from '../../../src/sql/script/parse.ts';
 import type { StatementCommand } from '../../../src/sql/script/program.ts';
 import { converse, play, type Step } from '../../helpers/sql.ts';

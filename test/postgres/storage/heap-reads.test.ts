@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { PAGE_BYTES } from '../../../src/hardware/sizes.ts';
 import type { Process } from '../../../src/kernel/index.ts';
-import { PAGE_BYTES } from '../../../src/postgres/buffers/page.ts';
 import { DEFAULT_COSTS } from '../../../src/postgres/costs.ts';
 import { tablePage } from '../../../src/postgres/heap/relation.ts';
 import { HeapReads } from '../../../src/postgres/storage/heap-reads.ts';

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { PAGE_BYTES } from '../../../src/hardware/sizes.ts';
 import { type Nanoseconds, type Process, SECOND } from '../../../src/kernel/index.ts';
-import { PAGE_BYTES, pageOf } from '../../../src/postgres/buffers/page.ts';
+import { pageOf } from '../../../src/postgres/buffers/page.ts';
 import { costsOf, DEFAULT_COSTS } from '../../../src/postgres/costs.ts';
 import { PLAIN } from '../../../src/postgres/executor/statement-rows.ts';
 import type { StorageStart } from '../../../src/postgres/storage/owner.ts';

@@ -1,6 +1,6 @@
 import type { DiskUsage } from '../../../hardware/disk.ts';
+import { PAGE_BYTES } from '../../../hardware/sizes.ts';
 import { type Nanoseconds, SECOND } from '../../../kernel/time.ts';
-import { PAGE_BYTES } from '../../../postgres/buffers/page.ts';
 import { loose, type MetricDefinition, type MetricFamily, type MetricSheet } from '../../family.ts';
 import { Histogram } from '../../latency/histogram.ts';
 import type { Observed, ObservedServer } from '../../observed.ts';

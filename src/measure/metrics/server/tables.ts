@@ -1,5 +1,5 @@
+import { PAGE_BYTES } from '../../../hardware/sizes.ts';
 import { type Nanoseconds, SECOND } from '../../../kernel/time.ts';
-import { PAGE_BYTES } from '../../../postgres/buffers/page.ts';
 import {
   allOf,
   loose,

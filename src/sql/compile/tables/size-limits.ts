@@ -1,5 +1,5 @@
 /** Refuses tables that are too large to plan, before any time is spent on their files. */
-import { PAGE_BYTES } from '../../../postgres/buffers/page.ts';
+import { PAGE_BYTES } from '../../../hardware/sizes.ts';
 import { Table, type TableDefinition } from '../../../postgres/heap/relation.ts';
 import type { PlanError } from '../request.ts';
 

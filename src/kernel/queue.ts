@@ -8,6 +8,10 @@ export class Queue<T> {
     return this.count;
   }
 
+  get first(): T | undefined {
+    return this.items[this.head];
+  }
+
   push(item: T): void {
     if (this.count === this.items.length) this.grow();
     this.items[(this.head + this.count++) & (this.items.length - 1)] = item;
@@ -20,6 +24,12 @@ export class Queue<T> {
     this.head = (this.head + 1) & (this.items.length - 1);
     this.count--;
     return item;
+  }
+
+  /** Returns the items, oldest first. */
+  toArray(): T[] {
+    const { items, head, count } = this;
+    return Array.from({ length: count }, (_, i) => items[(head + i) & (items.length - 1)]!);
   }
 
   private grow(): void {
