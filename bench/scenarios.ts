@@ -12,10 +12,11 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism, cpus } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { formatRunTime, RUN_TIMES_FILE, runTimes } from '../src/cli/bundled.ts';
+import { RUN_TIMES_FILE, runTimes } from '../src/cli/bundled.ts';
 import { hashOf, RECORD_FILE, readRecord, recordText } from '../src/cli/claims/record.ts';
 import { EXIT, statusOf } from '../src/cli/exit.ts';
 import { bundledScenarios } from '../src/cli/files.ts';
+import { formatRoughSeconds } from '../src/kernel/format.ts';
 import type { RunResult } from '../src/measure/result.ts';
 import { type ListedClaim, listedClaims } from '../src/report/claims.ts';
 import { formatProblem } from '../src/scenario/problem.ts';
@@ -110,7 +111,7 @@ function rowOf(name: string, { runs, refusals, internalErrors }: Outcome, second
       [count('contradicted'), 'contradicted'],
       [count('not observed'), 'not observed'],
     ),
-    formatRunTime(seconds),
+    formatRoughSeconds(Math.ceil(seconds) || 1),
   ];
   return `| ${cells.map((cell) => [cell].flat().join(', ')).join(' | ')} |`;
 }

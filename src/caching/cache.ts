@@ -1,13 +1,13 @@
 /** A cache as its clients see it: a primary, perhaps a replica that can take over, and peers. */
 import type { Host } from '../hardware/host.ts';
 import { type Network, roundTripOf } from '../hardware/network.ts';
+import { formatInstant } from '../kernel/format.ts';
 import {
   MILLISECOND,
   type Nanoseconds,
   type Process,
   type Signal,
   type Simulation,
-  toSeconds,
 } from '../kernel/index.ts';
 import type { RowId } from '../postgres/locking/row-locks.ts';
 import { CacheCounts, type CacheObserver } from './events.ts';
@@ -200,7 +200,7 @@ export class Cache {
   }
 
   private nodeEnded(node: CacheNode, how: string): void {
-    if (node === this.primary) this.lastFailure = `${how} at ${this.instant()}`;
+    if (node === this.primary) this.lastFailure = `${how} at ${formatInstant(this.sim.now)}`;
     const { link } = this;
     link?.disconnect();
     // A replica that cannot be promoted is of no use: it copies the restarted, empty primary.
@@ -238,14 +238,11 @@ export class Cache {
       if (failoverAfter === null || !link.replica.isResponsive) continue;
       // A former primary that has not resynchronized is no candidate while the new one runs.
       if (unreachableFor < failoverAfter || (link.isSwapped && link.primary.isResponsive)) continue;
-      if (link.primary.isRunning) this.lastFailure = `failed over at ${this.instant()}`;
+      if (link.primary.isRunning)
+        this.lastFailure = `failed over at ${formatInstant(this.sim.now)}`;
       link.swapRoles();
       this.counts.failovers++;
       this.loseUnqueued(', and not on its replica');
     }
-  }
-
-  private instant(): string {
-    return `${Number(toSeconds(this.sim.now).toFixed(3))} s`;
   }
 }

@@ -1,4 +1,6 @@
 /** Turns measurements into the values of a hardware profile. */
+
+import { rounded } from '../kernel/format.ts';
 import { MICROSECOND } from '../kernel/index.ts';
 import { DEFAULT_COSTS } from '../postgres/costs.ts';
 import type { ConnectionTimes, RoundTrip, StatementTimes } from './probes.ts';
@@ -26,7 +28,7 @@ const FLUSH_SAMPLES = 50;
 const MESSAGE_SHARE = 0.8;
 
 /** Formats microseconds as a duration. Noise can make a difference negative, which becomes 0. */
-export const micros = (value: number): string => `${Math.max(0, Number(value.toFixed(2)))}us`;
+export const micros = (value: number): string => `${Math.max(0, rounded(value, 2))}us`;
 
 export function fitProfile({
   statements: times,

@@ -1,6 +1,7 @@
 /** The texts of a calibration: its plan, its report and the profile file. */
 import { stringify } from 'yaml';
 import { printable } from '../import/secrets.ts';
+import { formatPercent, formatSeconds, formatWhole } from '../kernel/format.ts';
 import type { Calibration, Check, Plan } from './calibrate.ts';
 import { median } from './samples.ts';
 
@@ -8,10 +9,7 @@ import { median } from './samples.ts';
 const LARGE_ERROR = 0.25;
 
 const lines = (texts: readonly string[]): string => `${texts.map(printable).join('\n')}\n`;
-const whole = (value: number): string => Math.round(value).toLocaleString('en-US');
-const time = (microseconds: number): string =>
-  microseconds < 1000 ? `${microseconds.toFixed(1)} us` : `${(microseconds / 1000).toFixed(2)} ms`;
-
+const time = (microseconds: number): string => formatSeconds(microseconds / 1e6);
 export function renderPlan({ server, schema, seconds }: Plan, output: string | null): string {
   return lines([
     `Calibrating ${server.label} (PostgreSQL ${server.version}) will:`,
@@ -50,8 +48,8 @@ function findings({ measurements, parallelism, cores, fit, checks }: Calibration
     ...checks.map(({ name, clients, measured, predicted, error }) =>
       row(
         `${name}, ${clients} clients`,
-        `measured ${whole(measured)}/s, simulated ${whole(predicted)}/s, ` +
-          `error ${error < 0 ? '-' : '+'}${whole(100 * Math.abs(error))}%`,
+        `measured ${formatWhole(measured)}/s, simulated ${formatWhole(predicted)}/s, ` +
+          `error ${error < 0 ? '-' : '+'}${formatPercent(Math.abs(error))}`,
       ),
     ),
   ];
@@ -67,8 +65,8 @@ function warnings({ server, parallelism, checks }: Calibration): string[] {
   }
   if (checkError(checks) > LARGE_ERROR) {
     found.push(
-      `a check is off by more than ${100 * LARGE_ERROR}%; if the server or this host was busy, ` +
-        'calibrate again',
+      `a check is off by more than ${formatPercent(LARGE_ERROR)}; if the server or this host was ` +
+        'busy, calibrate again',
     );
   }
   return found.map((text) => `warning: ${text}`);

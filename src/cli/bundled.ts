@@ -63,11 +63,6 @@ export function runTimes(folder: string): Map<string, number> {
   }
 }
 
-/** Rounds up to whole seconds, or to whole minutes from 100 s. */
-export function formatRunTime(seconds: number): string {
-  return seconds < 100 ? `${Math.max(1, Math.ceil(seconds))} s` : `${Math.round(seconds / 60)} min`;
-}
-
 /** The text of a top-level key with its value. Loading every scenario would take seconds. */
 function blockIn(text: string, key: string): string {
   return new RegExp(`^${key}:.*(\\n+[ \\t]+.*)*`, 'm').exec(text)?.[0] ?? '';

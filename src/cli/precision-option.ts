@@ -1,4 +1,5 @@
 import { InvalidArgumentError, Option } from 'commander';
+import { significant } from '../kernel/format.ts';
 
 const LEAST = 0.005;
 const MOST = 0.5;
@@ -22,5 +23,5 @@ function parsePrecision(text: string): number {
 /** Returns the arguments that select `precision`; none if it is undefined. */
 export function precisionArguments(precision: number | undefined): string[] {
   if (precision === undefined) return [];
-  return ['--precision', `${Number((100 * precision).toPrecision(12))}%`];
+  return ['--precision', `${significant(100 * precision, 12)}%`];
 }

@@ -1,5 +1,5 @@
+import { formatPercentDown, formatRoughSeconds } from '../kernel/format.ts';
 import type { Output } from '../platform/output.ts';
-import { formatSeconds } from '../report/units.ts';
 
 const PERIOD_MILLISECONDS = 100;
 const FIRST_ESTIMATE_SECONDS = 0.5;
@@ -47,13 +47,7 @@ export class StatusLine {
 export function timeLeft(startedMilliseconds: number, share: number): string {
   const elapsed = (performance.now() - startedMilliseconds) / 1000;
   if (share <= 0 || (share <= 0.02 && elapsed < FIRST_ESTIMATE_SECONDS)) return '';
-  return `, ${roughTime((elapsed / share) * (1 - share))} left`;
-}
-
-/** Formats an estimate in whole seconds, or in whole minutes from two minutes on. */
-export function roughTime(seconds: number): string {
-  if (seconds >= 120) return formatSeconds(60 * Math.round(seconds / 60));
-  return `${Math.ceil(seconds)} s`;
+  return `, ${formatRoughSeconds(Math.ceil((elapsed / share) * (1 - share)))} left`;
 }
 
 /** Shows the progress of a scenario's runs. */
@@ -111,7 +105,7 @@ export class Progress {
     const from = this.marks[0]!;
     if (share <= from.share) return '';
     const seconds = (((at - from.at) / 1000) * (1 - share)) / (share - from.share);
-    return `, ${this.mayEndEarly ? 'at most ' : ''}${roughTime(seconds)} left`;
+    return `, ${this.mayEndEarly ? 'at most ' : ''}${formatRoughSeconds(Math.ceil(seconds))} left`;
   }
 
   private draw(task: number): void {
@@ -119,7 +113,7 @@ export class Progress {
       const share =
         this.done.reduce((sum, part, i) => sum + part * this.seconds[i]!, 0) / this.total;
       const left = this.left(share);
-      const far = `${this.finished} of ${this.names.length} runs, ${Math.floor(share * 100)} %`;
+      const far = `${this.finished} of ${this.names.length} runs, ${formatPercentDown(share)}`;
       return `${far}${left}: ${this.names[task]}`;
     });
   }

@@ -1,3 +1,4 @@
+import { formatPercentDown } from '../kernel/format.ts';
 import type { Search, Trial, Tried } from '../testing/trial.ts';
 import type { Fault, Job } from '../workers/tasks.ts';
 import type { Io } from './io.ts';
@@ -78,7 +79,7 @@ export class Searcher {
     this.line.show(() => {
       const { done, expected } = this;
       const share = done / expected;
-      const far = expected > 0 ? ` of ${expected}, ${Math.floor(100 * share)} %` : '';
+      const far = expected > 0 ? ` of ${expected}, ${formatPercentDown(share)}` : '';
       return `${this.purpose}: ${done}${far}${expected > 0 ? timeLeft(this.started, share) : ''}`;
     });
   }

@@ -17,10 +17,11 @@ import {
   section,
   text,
 } from '../scenario/schema/values.ts';
+import { writeDuration } from '../scenario/units.ts';
 import type { Built, Component, Resolving, Site } from './component.ts';
 import { firstCluster, namesOf, resolveEach, targetOf } from './helpers.ts';
 import { clusterKey, type RoutedCluster, routedCluster } from './routed-cluster.ts';
-import { seconds, shorter } from './suggested-settings.ts';
+import { shorter } from './suggested-settings.ts';
 
 const schema = named(
   section('DNS', {
@@ -153,13 +154,13 @@ function build(site: Site, scenario: Scenario): Built {
 }
 
 function routingCause(name: string, { ttl, update, resolverCache }: DnsSpec): Cause {
-  const changes = update > 0 ? `is changed after update (${seconds(update)}) and ` : '';
+  const changes = update > 0 ? `is changed after update (${writeDuration(update)}) and ` : '';
   const kept =
     resolverCache > 0
-      ? `, and applications cache it for resolver_cache (${seconds(resolverCache)})`
+      ? `, and applications cache it for resolver_cache (${writeDuration(resolverCache)})`
       : '';
   return {
-    why: `the DNS record ${name} ${changes}is cached for its ttl (${seconds(ttl)})${kept}`,
+    why: `the DNS record ${name} ${changes}is cached for its ttl (${writeDuration(ttl)})${kept}`,
     instead: [
       ...shorter(
         { [`dns.${name}.ttl`]: ttl, [`dns.${name}.resolver_cache`]: resolverCache },

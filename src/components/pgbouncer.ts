@@ -4,6 +4,7 @@ import { pgbouncerFamily } from '../measure/metrics/routing/poolers.ts';
 import type { Cause } from '../run/causes/outages.ts';
 import type { Scenario } from '../scenario/model.ts';
 import { count, named, optional, section, settingsShape, text } from '../scenario/schema/values.ts';
+import { writeDuration } from '../scenario/units.ts';
 import type { Built, Component, Endpoint, Resolving, Site } from './component.ts';
 import { namesOf, resolveEach } from './helpers.ts';
 import { expandPgbouncerIni, INI_KEYS } from './pgbouncer-ini/expand.ts';
@@ -32,7 +33,7 @@ import {
   poolerKeys,
   poolerRefusals,
 } from './poolers.ts';
-import { seconds, shorter } from './suggested-settings.ts';
+import { shorter } from './suggested-settings.ts';
 
 const schema = named(
   section('PgBouncer', {
@@ -185,7 +186,7 @@ function reconnectCauses({
   const restart: Cause = {
     why:
       `after a failed login, PgBouncer ${name} does not try the server again for ` +
-      `server_login_retry (${seconds(loginRetry!)})`,
+      `server_login_retry (${writeDuration(loginRetry!)})`,
     instead: shorter({ [key('server_login_retry')]: loginRetry! }, SECOND),
   };
   const isDns = target.kind === 'dns';
@@ -193,8 +194,8 @@ function reconnectCauses({
   const keepsDeadConnections = socket.userTimeout === 0 && target.kind !== 'haproxy';
   const why = [
     `${restart.why}, and waits for an unreachable host for server_connect_timeout ` +
-      `(${seconds(connectTimeout)})`,
-    ...(isDns ? [`it caches the address for dns_max_ttl (${seconds(dnsTtl)})`] : []),
+      `(${writeDuration(connectTimeout)})`,
+    ...(isDns ? [`it caches the address for dns_max_ttl (${writeDuration(dnsTtl)})`] : []),
     ...(isFixed ? [`it stays with ${target.server} until a reload repoints it`] : []),
     ...(keepsDeadConnections ? ['without tcp_user_timeout, it keeps using dead connections'] : []),
   ].join('; ');

@@ -1,8 +1,7 @@
 /** Formats the alternative settings that the explanation of an outage suggests. */
-import { type Nanoseconds, SECOND } from '../kernel/time.ts';
+import type { Nanoseconds } from '../kernel/time.ts';
 import type { Settings } from '../run/causes/outages.ts';
-
-export const seconds = (time: Nanoseconds): string => `${time / SECOND}s`;
+import { writeDuration } from '../scenario/units.ts';
 
 /** Suggests lowering each setting that exceeds `to`, as separate alternatives. */
 export function shorter(
@@ -10,6 +9,6 @@ export function shorter(
   to: Nanoseconds,
 ): Settings[] {
   return Object.entries(settings).flatMap(([path, value]) =>
-    value > to ? [[`${path}=${seconds(to)}`]] : [],
+    value > to ? [[`${path}=${writeDuration(to)}`]] : [],
   );
 }

@@ -9,10 +9,11 @@ import type { Scenario } from '../scenario/model.ts';
 import { unknownName } from '../scenario/resolve/context.ts';
 import { checkInterval } from '../scenario/resolve/intervals.ts';
 import { duration, name, named, optional, section } from '../scenario/schema/values.ts';
+import { writeDuration } from '../scenario/units.ts';
 import type { Built, Component, Resolving, Site } from './component.ts';
 import { firstCluster, namesOf, resolveEach, targetOf } from './helpers.ts';
 import { clusterKey, type RoutedCluster, routedCluster } from './routed-cluster.ts';
-import { seconds, shorter } from './suggested-settings.ts';
+import { shorter } from './suggested-settings.ts';
 
 const schema = named(
   section('a virtual address', {
@@ -127,8 +128,8 @@ function build(site: Site, scenario: Scenario): Built {
 
 function routingCause(name: string, { interval, takeover }: VipSpec): Cause {
   const why =
-    `the new primary's host checks its role every interval (${seconds(interval)}), and ` +
-    `acquires vip.${name} within takeover (${seconds(takeover)})`;
+    `the new primary's host checks its role every interval (${writeDuration(interval)}), and ` +
+    `acquires vip.${name} within takeover (${writeDuration(takeover)})`;
   const settings = { [`vip.${name}.interval`]: interval, [`vip.${name}.takeover`]: takeover };
   return { why, instead: shorter(settings, SECOND) };
 }

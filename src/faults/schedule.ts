@@ -7,8 +7,8 @@
  * already ready.
  */
 import { distributionOf } from '../hardware/presets/laws.ts';
+import { formatDuration } from '../kernel/format.ts';
 import { type Nanoseconds, type Process, Signal } from '../kernel/index.ts';
-import { durationText } from './duration-text.ts';
 import type { FaultEvents } from './events.ts';
 import type { FaultStart, Timing } from './fault.ts';
 import type { FaultWorld } from './world.ts';
@@ -66,7 +66,7 @@ function* play<Fault extends Timing>(
   const { sim } = world;
   if (!waitedFor) yield sim.holdUntil(instantOf(world, fault.start, fault.index));
   else if (!waitedFor.given) yield waitedFor.signal.wait();
-  const span = fault.for === null ? '' : ` for ${durationText(fault.for)}`;
+  const span = fault.for === null ? '' : ` for ${formatDuration(fault.for)}`;
   sim.trace.note('fault', `${effect.begins(fault)}${span}`);
   const undo = effect.apply(world, fault);
   events.began.emit(fault.index);

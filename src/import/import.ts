@@ -1,4 +1,6 @@
 /** Reads all sources into a draft, and revises the scenario until it passes the check. */
+
+import { formatPercentDown } from '../kernel/format.ts';
 import { type Problem, problemText } from '../scenario/problem.ts';
 import { loadParser } from '../sql/parse/parser.ts';
 import { Draft } from './draft.ts';
@@ -13,7 +15,7 @@ import { READERS, readerFor } from './readers.ts';
 import { locate, renderScenario } from './render.ts';
 import { completeServers, PRIMARY } from './servers.ts';
 import { completeSettings } from './settings.ts';
-import { percent, type Statement, selectStatements, weightOf } from './statements/selection.ts';
+import { type Statement, selectStatements, weightOf } from './statements/selection.ts';
 import { outlineOf } from './table-outline.ts';
 import { completeTopology } from './topology/cluster.ts';
 import { completePoolers } from './topology/pgbouncer.ts';
@@ -192,7 +194,7 @@ class Revision {
     this.rejected.add(statement.sql);
     const { draft, selection } = this.inputs;
     if (!selection?.statements.includes(statement)) return; // a placeholder
-    const share = percent(weightOf([statement]), weightOf(selection.all));
+    const share = formatPercentDown(weightOf([statement]) / weightOf(selection.all) || 0, 1);
     const text = `${abbreviated(statement.sql)} (${share} of the load)`;
     draft.notes.warning(draft.workload.activity!.source, `cannot simulate ${text}: ${why}`);
   }

@@ -1,13 +1,20 @@
 /** Turns the imported statements into transactions, clients and the length of the run. */
 
 import { PAGE_BYTES } from '../hardware/sizes.ts';
+import {
+  counted,
+  formatPercentDown,
+  formatRoughSeconds,
+  rounded,
+  significant,
+} from '../kernel/format.ts';
 import type { SettingValue } from '../postgres/guc/settings.ts';
 import type { Draft } from './draft.ts';
-import { counted, listOf, type Notes } from './notes.ts';
+import { listOf, type Notes } from './notes.ts';
 import { type Group, groupStatements } from './statements/grouping.ts';
 import { placeholderStatements, statementOf } from './statements/placeholder.ts';
 import { type Transaction, transactionsOf } from './statements/scripts.ts';
-import { percent, type Selection, type Statement, weightOf } from './statements/selection.ts';
+import { type Selection, type Statement, weightOf } from './statements/selection.ts';
 import { statisticsOf } from './statistics.ts';
 import type { SchemaOutline } from './table-outline.ts';
 
@@ -102,7 +109,7 @@ function setTables(
   }
   for (const { name, lines, buffers, walBytes } of transactions) {
     const figures = [
-      ...(buffers === null ? [] : [`${Number(buffers.toFixed(1))} buffers`]),
+      ...(buffers === null ? [] : [`${rounded(buffers, 1)} buffers`]),
       ...(walBytes ? [`${Math.round(walBytes)} bytes of WAL before the commit`] : []),
     ];
     const script = lines.map(({ text }) => `${text}\n`).join('');
@@ -153,7 +160,7 @@ function setClients(
   const app = ['workload', 'clients', 'app'];
   const count = Math.min(limit, needed);
   draft.set([...app, 'count'], count, count === activity?.connections ? undefined : 'guessed');
-  const origin = seconds === null ? 'guessed' : `the mean over ${spellSeconds(seconds)}`;
+  const origin = seconds === null ? 'guessed' : `the mean over ${formatRoughSeconds(seconds)}`;
   draft.set(
     [...app, 'rate'],
     rate < 0.01 ? `${Math.max(0.01, short(rate * 86_400))}/d` : `${rate}/s`,
@@ -237,7 +244,7 @@ function hasFewImages({ workload }: Draft, settings: LoadInputs['settings']): bo
 function noteStatements({ draft }: LoadInputs, groups: readonly Group<Statement>[], notes: Notes) {
   const { source, seconds } = draft.workload.activity!;
   const statements = statementsIn(groups);
-  const period = seconds === null ? '' : `, with their rates over ${spellSeconds(seconds)}`;
+  const period = seconds === null ? '' : `, with their rates over ${formatRoughSeconds(seconds)}`;
   notes.mapped(source, `${counted(statements.length, 'statement')}${period}`);
   const grouped = counted(groups.length, 'transaction');
   notes.guessed(source, `their grouping into ${grouped}, from call and commit counts`);
@@ -263,20 +270,14 @@ function statementsIn(groups: readonly Group<Statement>[]): Statement[] {
 function coverageOf({ all, control }: Selection, groups: readonly Group<Statement>[]): string {
   const covered = groups.length === 0 ? [] : [...statementsIn(groups), ...control];
   const calls = (counters: typeof all) => counters.reduce((sum, each) => sum + each.calls, 0);
-  const ofCalls = `${percent(calls(covered), calls(all))} of the calls`;
+  const ofCalls = `${formatPercentDown(calls(covered) / calls(all) || 0, 1)} of the calls`;
   const hasTimes = all.every(({ time }) => time !== null);
-  const ofTime = `${percent(weightOf(covered), weightOf(all))} of the execution time and `;
+  const ofTime =
+    `${formatPercentDown(weightOf(covered) / weightOf(all) || 0, 1)} of ` +
+    `the execution time and `;
   return `The imported statements cover ${hasTimes ? ofTime : ''}${ofCalls}.`;
 }
 
 function short(value: number): number {
-  return Number(value.toPrecision(4));
-}
-
-function spellSeconds(seconds: number): string {
-  if (seconds < 600) return `${Number(seconds.toPrecision(3))} s`;
-  if (seconds < 7200) return `${Math.round(seconds / 60)} min`;
-  return seconds < 172_800
-    ? `${Math.round(seconds / 3600)} h`
-    : `${Math.round(seconds / 86_400)} days`;
+  return significant(value, 4);
 }

@@ -49,8 +49,3 @@ export function listOf(names: readonly string[], limit = 6): string {
   const shown = names.slice(0, limit).join(', ');
   return names.length > limit ? `${shown} and ${names.length - limit} more` : shown;
 }
-
-/** A count with its noun: `1 table`, `2 tables`. */
-export function counted(count: number, noun: string, plural = `${noun}s`): string {
-  return `${count.toLocaleString('en-US')} ${count === 1 ? noun : plural}`;
-}

@@ -1,10 +1,10 @@
 /** Fills in the servers, zones and hardware that no source describes. */
 
 import { GIB } from '../hardware/sizes.ts';
+import { counted } from '../kernel/format.ts';
 import type { SettingValue } from '../postgres/guc/settings.ts';
 import { parseStandbyNames, priorityOf } from '../replication/standby-names.ts';
 import { type Draft, scenarioName } from './draft.ts';
-import { counted } from './notes.ts';
 
 /** The name of the primary, where no source names it. */
 export const PRIMARY = 'pg1';

@@ -1,4 +1,6 @@
 /** Chooses the settings to write: those that the model uses and that differ from the default. */
+
+import { counted } from '../kernel/format.ts';
 import {
   defaultOf,
   findSetting,
@@ -12,7 +14,7 @@ import {
 import { isFormula } from '../postgres/guc/settings-formula.ts';
 import { PLAN_CACHE_MODE, PLANNER_SETTINGS } from '../sql/compile/settings.ts';
 import type { Draft } from './draft.ts';
-import { counted, listOf } from './notes.ts';
+import { listOf } from './notes.ts';
 
 /** Only their presence matters to the model, and their text may hold credentials. */
 const COMMANDS = ['archive_command', 'archive_library', 'restore_command'];

@@ -1,4 +1,6 @@
 /** Builds `workload.statistics`: row counts of all tables, column figures of those in use. */
+
+import { rounded, significant } from '../kernel/format.ts';
 import type { DraftMap } from './draft.ts';
 import type { SchemaOutline, TableOutline } from './table-outline.ts';
 import {
@@ -111,12 +113,12 @@ function columnEntry(
   const isKey = table.primaryKey.length === 1 && table.primaryKey[0] === name;
   const isIndexed = table.indexed.has(name);
   const isSearched = isIndexed || words.has(name.toLowerCase());
-  const short = (value: number) => Number(value.toPrecision(3));
+  const short = (value: number) => significant(value, 3);
   const entry: DraftMap = {};
   if (distinct && isSearched && !isKey)
     entry['distinct'] = distinct < 0 ? short(distinct) : distinct;
   if (width && !FIXED_WIDTH.test(table.columns.get(name)!)) entry['width'] = width;
   if (nullFraction !== null && nullFraction >= 0.005) entry['null_fraction'] = short(nullFraction);
-  if (correlation !== null && isIndexed) entry['correlation'] = Number(correlation.toFixed(2)) || 0;
+  if (correlation !== null && isIndexed) entry['correlation'] = rounded(correlation, 2) || 0;
   return entry;
 }

@@ -14,6 +14,7 @@
  * since the divergence, and configuration and log files.
  */
 import { PAGE_BYTES } from '../hardware/sizes.ts';
+import { formatMegabytes } from '../kernel/format.ts';
 import { isSince, named } from '../postgres/guc/settings.ts';
 import { formatLsn, type Lsn } from '../postgres/lsn.ts';
 import {
@@ -80,7 +81,7 @@ export function* rewind(instance: Instance, source: Instance): Working<string | 
   instance.data.adopt(source, checkpoint.redoLsn, instance.data.bytes);
   context.events.rebuilt.emit(server.index, 1, received, context.sim.now - began);
   context.events.diverged.emit(server.index, diverged);
-  const size = `discarding ${(diverged / 1e6).toFixed(1)} MB of diverged WAL`;
+  const size = `discarding ${formatMegabytes(diverged)} of diverged WAL`;
   const text = `rewound to ${formatLsn(common)}, ${size}`;
   context.sim.trace.note('replication', `${server.name}: ${text}`);
   return null;

@@ -1,10 +1,10 @@
 /** The itemized bill in the terminal, and its cells and warnings for all reports. */
 
+import { formatCount } from '../kernel/format.ts';
 import type { BillItem, RunResult } from '../measure/result.ts';
 import { listed } from '../scenario/problem.ts';
 import type { Report } from './report.ts';
 import { type Style, wrap } from './terminal/style.ts';
-import { formatCount } from './units.ts';
 import { firstOfEach } from './verdicts.ts';
 
 /** Formats an amount with cents; null is an unknown price. */

@@ -1,4 +1,6 @@
 /** States the origin of the costs behind CPU-bound figures, and the error measured for them. */
+
+import { formatPercent } from '../kernel/format.ts';
 import { type ErrorRange, MANY_VCPUS } from '../measure/error-ranges.ts';
 import type { Confidence, RunResult } from '../measure/result.ts';
 import { type Style, wrap } from './terminal/style.ts';
@@ -47,7 +49,7 @@ export function confidenceLines(runs: readonly RunResult[], style: Style): strin
 }
 
 function statementOf({ costs, error: { basis, median, low, high } }: Confidence): string {
-  const typical = median === null ? '' : ` (median error ${Math.round(100 * median)} %)`;
+  const typical = median === null ? '' : ` (median error ${formatPercent(median)})`;
   return (
     `costs come from ${ORIGINS[costs]}. ${COMPARISONS[basis]}, simulated throughput was ` +
     `${low.toFixed(2)} to ${high.toFixed(2)} times the real one${typical}.`

@@ -1,8 +1,10 @@
 /** Marks the figures of a `--fast` run as estimates, and explains where they come from. */
+
+import { formatNumber, formatSeconds } from '../kernel/format.ts';
 import type { Estimation, EstimationWindow } from '../measure/estimation.ts';
 import type { RunResult } from '../measure/result.ts';
 import { type Style, table, wrap } from './terminal/style.ts';
-import { formatNumber, formatSeconds, formatValue, unitOf } from './units.ts';
+import { formatValue, unitOf } from './units.ts';
 
 /** With more variants than this, only the JSON lists their windows and slow figures. */
 const MOST_DETAILED = 3;

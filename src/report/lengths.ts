@@ -1,7 +1,8 @@
 /** Describes run durations. Each variant can override the duration and the warm-up. */
+
+import { formatSeconds } from '../kernel/format.ts';
 import type { RunResult } from '../measure/result.ts';
 import type { Report } from './report.ts';
-import { formatSeconds } from './units.ts';
 
 /** Returns the longest simulated duration in seconds, for a shared time axis. */
 export function longestOf(runs: readonly RunResult[]): number {

@@ -1,9 +1,10 @@
 /** Shows the outcome of `--precision`: intervals, warm-up and stop time. */
 
+import { formatPercent, formatSeconds } from '../kernel/format.ts';
 import type { RunResult } from '../measure/result.ts';
 import type { MetricInterval, Precision } from '../measure/statistics/precision.ts';
 import { type Style, table, wrap } from './terminal/style.ts';
-import { formatNumber, formatSeconds, formatValue, unitOf } from './units.ts';
+import { formatValue, unitOf } from './units.ts';
 
 /** With more runs, the terminal shows those that missed the target first. */
 const MOST_RUNS = 10;
@@ -17,7 +18,9 @@ export function precisionLines(runs: readonly RunResult[], style: Style): string
   const hasSeeds = new Set(all.map(({ variant }) => variant)).size < all.length;
   const indented = (text: string, by: string) =>
     wrap(text, style.width - by.length, 2).map((line) => by + line);
-  const lines = [style.strong(`Precision ±${percent(all[0]!.precision!.target)}, 95% confidence`)];
+  const lines = [
+    style.strong(`Precision ±${formatPercent(all[0]!.precision!.target, 2)}, 95% confidence`),
+  ];
   const noted = new Set<string>();
   for (const { variant, seed, precision } of ordered.slice(0, MOST_RUNS)) {
     const { intervals, status, notes } = precision!;
@@ -53,9 +56,5 @@ export function rowOf({ metric, value, low, high }: MetricInterval): string[] {
   const text = (number: number | null) => formatValue(number, unitOf(metric));
   if (value === null || high === null) return [metric, text(value), '', 'too few observations'];
   const relative = value > 0 ? Math.round((1e4 * (high - value)) / value) / 1e4 : 0;
-  return [metric, text(value), `±${percent(relative)}`, `${text(low)} to ${text(high)}`];
-}
-
-export function percent(fraction: number): string {
-  return `${Number(formatNumber(100 * fraction).replaceAll(',', ''))}%`;
+  return [metric, text(value), `±${formatPercent(relative, 2)}`, `${text(low)} to ${text(high)}`];
 }

@@ -1,14 +1,14 @@
 /** The tables and sentences that the text and HTML forms of a sizing result share. */
+
+import { formatBytes, formatCount, formatPercent } from '../kernel/format.ts';
 import type { SizedCandidate, Sizing, Winner } from '../studies/size/result.ts';
 import { formatDollars, formatQuantity, formatUnitPrice } from './bill.ts';
-import { formatBytes, formatCount, formatValue } from './units.ts';
+import { formatValue } from './units.ts';
 import { sides } from './verdicts.ts';
 
 /** A header row and the rows below it. */
 export type Rows = readonly (readonly string[])[];
 
-const percent = (share: number) =>
-  share > 0 && share < 0.01 ? '<1%' : `${Math.round(100 * share)}%`;
 const seconds = (value: number | null | undefined) => formatValue(value, 'seconds');
 
 /** `+` marks a candidate of which only the fixed charges are known. */
@@ -39,14 +39,14 @@ export function billRows({ bill, load }: Winner): Rows {
 
 export function headroomLines({ load, busiest, cpuError, data }: Winner): string[] {
   const { cpu, disk } = load!;
-  const [low, high] = [cpuError.low, cpuError.high].map((ratio) => percent(cpu * ratio));
+  const [low, high] = [cpuError.low, cpuError.high].map((ratio) => formatPercent(cpu * ratio));
   const range = cpu < 0.01 ? '' : ` (${low} to ${high} within the model’s error)`;
   return [
-    `utilization: CPU ${percent(cpu)}${range}, disk I/O ${percent(disk)}`,
+    `utilization: CPU ${formatPercent(cpu)}${range}, disk I/O ${formatPercent(disk)}`,
     ...(busiest
       ? [
-          `busiest: ${busiest.resource} at ${percent(busiest.utilization)}; \`pgherd capacity\` ` +
-            'on the written scenario finds the highest load',
+          `busiest: ${busiest.resource} at ${formatPercent(busiest.utilization)}; \`pgherd ` +
+            'capacity` on the written scenario finds the highest load',
         ]
       : []),
     dataText(data),
@@ -73,7 +73,7 @@ export function frontierRows({ frontier, candidates }: Sizing): Rows {
         `${signs[status] ?? '✗'} ${label}`,
         formatDollars(load!.monthly),
         seconds(load!.latencyP99),
-        percent(load!.cpu),
+        formatPercent(load!.cpu),
         lost === null ? '-' : `${mark}${formatCount(lost)}`,
         failure?.downtime == null ? '-' : `${mark}${seconds(failure.downtime)}`,
       ];
@@ -112,7 +112,10 @@ export function exclusionLines({ candidates }: Sizing, statuses: readonly string
 export function currentText({ current }: Sizing): string {
   const cost =
     current.monthly === null ? 'no known price' : `${formatDollars(current.monthly)} a month`;
-  return `as written: ${cost}, p99 ${seconds(current.latencyP99)}, CPU ${percent(current.cpu)}`;
+  return (
+    `as written: ${cost}, p99 ${seconds(current.latencyP99)}, CPU ` +
+    `${formatPercent(current.cpu)}`
+  );
 }
 
 /** Returns one line for each check, with its sign, its value and where it comes from. */

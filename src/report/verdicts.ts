@@ -1,8 +1,9 @@
+import { formatSeconds } from '../kernel/format.ts';
 import { checksOf, failedChecksOf, isChecked } from '../measure/checks.ts';
 import type { ComparisonResult, InvariantResult, RunResult, Verdict } from '../measure/result.ts';
 import { parseComparison } from '../scenario/checks/expression.ts';
 import { type Style, wrap } from './terminal/style.ts';
-import { formatSeconds, formatValue, isNumber, type Unit, unitOfExpression } from './units.ts';
+import { formatValue, isNumber, type Unit, unitOfExpression } from './units.ts';
 
 /** A verdict as it is displayed: a run without checks has not passed anything. */
 export type Standing = Verdict | 'not checked';

@@ -6,6 +6,7 @@
  */
 import type { Disk, DiskLimit, DiskUsage } from '../hardware/disk.ts';
 import type { Host } from '../hardware/host.ts';
+import { formatBytes, formatPercent, formatRoughSeconds } from '../kernel/format.ts';
 import { type Nanoseconds, toSeconds } from '../kernel/index.ts';
 import type { WriteBackEstimate } from '../measure/result.ts';
 import type { Server } from '../postgres/server.ts';
@@ -151,11 +152,12 @@ function diskCredits(before: Reading, after: Reading, seconds: number): string |
   const when =
     left < 1
       ? 'They ran out during the run'
-      : `At this rate they run out ${timeText(toSeconds(after.usage.at) + left)} after the start`;
+      : `At this rate they run out ` +
+        `${formatRoughSeconds(toSeconds(after.usage.at) + left)} after the start`;
   return (
     `${after.server.name} depends on burst credits: its disk does ${rateText(limit, rate)}, and ` +
     `${whose} baseline is ${rateText(limit, limit.perSecond)}. ${when}, which leaves ` +
-    `${Math.round((100 * limit.perSecond) / rate)}% of this I/O rate. ${NO_CREDITS}`
+    `${formatPercent(limit.perSecond / rate)} of this I/O rate. ${NO_CREDITS}`
   );
 }
 
@@ -168,7 +170,8 @@ function networkCredits(before: Reading, after: Reading, seconds: number): strin
   const text = (bits: number) => `${Math.round(bits / 1e6)} Mbit/s`;
   return (
     `${name} depends on burst credits: it sends ${text(baseline + excess)}, and the instance's ` +
-    `baseline is ${text(baseline)}. At this rate they run out ${timeText(end)} after the start. ` +
+    `baseline is ${text(baseline)}. At this rate they run out ` +
+    `${formatRoughSeconds(end)} after the start. ` +
     NO_CREDITS
   );
 }
@@ -184,20 +187,14 @@ function writeBackWarning(
     ? '`start.steady` saw no writes at the start of the run; lengthen `duration` instead'
     : 'Set `start: {steady: true}` to include it';
   return (
-    `${BEFORE_CHECKPOINT} ${server}'s first checkpoint, due about ${timeText(cycleSeconds)} ` +
+    `${BEFORE_CHECKPOINT} ${server}'s first checkpoint, due about ` +
+    `${formatRoughSeconds(cycleSeconds)} ` +
     'after the start, while dirty pages accumulate. Writing them back (about ' +
-    `${Math.round(pagesPerSecond)} pages/s) would take the disk to ${Math.round(100 * demand)}% ` +
+    `${Math.round(pagesPerSecond)} pages/s) would take the disk to ${formatPercent(demand)} ` +
     `of its capacity, so these figures are optimistic. ${advice}`
   );
 }
 
 function rateText({ counts }: DiskLimit, rate: number): string {
-  return counts === 'bytes'
-    ? `${Math.round(rate / (1024 * 1024))} MB/s`
-    : `${Math.round(rate)} IOPS`;
-}
-
-function timeText(seconds: number): string {
-  if (seconds < 120) return `${Math.round(seconds)} s`;
-  return seconds < 7200 ? `${Math.round(seconds / 60)} min` : `${(seconds / 3600).toFixed(1)} h`;
+  return counts === 'bytes' ? `${formatBytes(rate)}/s` : `${Math.round(rate)} IOPS`;
 }

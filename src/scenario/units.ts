@@ -1,5 +1,5 @@
 import { KIB } from '../hardware/sizes.ts';
-import { MICROSECOND, MILLISECOND, MINUTE, SECOND } from '../kernel/time.ts';
+import { MICROSECOND, MILLISECOND, MINUTE, type Nanoseconds, SECOND } from '../kernel/time.ts';
 
 /**
  * Parses the quantities of a scenario, other than tool settings: a number with a required unit.
@@ -183,6 +183,22 @@ export function parseSize(raw: string | number): Parsed<number> {
   if (!parsed.ok) return parsed;
   if (parsed.value > LONGEST) return { ok: false, why: 'is larger than 8 petabytes' };
   return { ok: true, value: Math.round(parsed.value) };
+}
+
+/** Writes a duration so that `parseDuration` returns it exactly: `250ms`, `1.5s`. */
+export function writeDuration(time: Nanoseconds): string {
+  const [unit, name] = time > 0 && time < SECOND ? [MILLISECOND, 'ms'] : [SECOND, 's'];
+  return Math.round((time / unit) * unit) === time ? `${time / unit}${name}` : `${time}ns`;
+}
+
+/**
+ * Writes a size in the largest unit that keeps it exact, for `parseSize` or postgresql.conf: `8GB`,
+ * `1536MB`. It is first rounded down to a multiple of `step` bytes.
+ */
+export function writeSize(bytes: number, step = 1): string {
+  const size = bytes - (bytes % step);
+  const unit = ['GB', 'MB', 'kB'].find((each) => size % SIZE_UNITS[each]! === 0) ?? 'B';
+  return `${size / SIZE_UNITS[unit]!}${unit}`;
 }
 
 /** Parses a bandwidth (`10Gbit`, `500MB/s`) into bits per second. */

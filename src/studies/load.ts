@@ -1,6 +1,9 @@
 /** Changes to a scenario's load: multiplying it, and holding it at its value at one time. */
-import { type Nanoseconds, SECOND } from '../kernel/time.ts';
+
+import { significant } from '../kernel/format.ts';
+import type { Nanoseconds } from '../kernel/time.ts';
 import { clockText, scheduleOf } from '../scenario/offered-load.ts';
+import { writeDuration } from '../scenario/units.ts';
 import type { Run } from '../scenario/variants.ts';
 import type { ClientGroup } from '../scenario/workload-model.ts';
 import { type Curve, DAY, levelAt } from '../workload/load-curve.ts';
@@ -26,7 +29,7 @@ export function scaleLoad(run: Run, factor: number): Changes {
     if (rateCurve) return { rate: curveValue(rateCurve, (value) => rateText(value * factor)) };
     if (rate !== null) return { rate: rateText(rate * factor) };
     if (job || (every !== null && count === 1)) return {};
-    if (every !== null) return { every: durationText(Math.max(1, Math.round(every / factor))) };
+    if (every !== null) return { every: writeDuration(Math.max(1, Math.round(every / factor))) };
     return { count: countCurve ? curveValue(countCurve, sessions) : sessions(count) };
   });
 }
@@ -63,7 +66,7 @@ function frozenGroup(group: ClientGroup, at: Nanoseconds): Changes {
   if (rate !== null) return { at: null, for: null, rate: level > 0 ? rateText(level) : IDLE };
   if (!isSingle) return { at: null, for: null, count };
   if (job.cycle) return { count };
-  const later = job.times.filter((time) => time >= at).map((time) => durationText(time - at));
+  const later = job.times.filter((time) => time >= at).map((time) => writeDuration(time - at));
   return later.length > 0 ? { at: later, count } : { at: null, count: IDLE };
 }
 
@@ -82,18 +85,14 @@ function changesOf({ scenario }: Run, change: (group: ClientGroup) => Changes): 
 function curveValue(curve: Curve, write: (value: number) => string | number): object {
   const { points, isLinear, cycle } = curve;
   const isDaily = cycle?.period === DAY && (cycle.phase > 0 || points[0]!.at > 0);
-  const time = isDaily ? clockText : durationText;
+  const time = isDaily ? clockText : writeDuration;
   const shape = !isLinear ? 'steps' : isDaily ? 'daily' : 'ramp';
   return {
     [shape]: Object.fromEntries(points.map(({ at, value }) => [time(at), write(value)])),
-    ...(cycle && !isDaily && { repeat: durationText(cycle.period) }),
+    ...(cycle && !isDaily && { repeat: writeDuration(cycle.period) }),
   };
 }
 
 function rateText(perSecond: number): string {
-  return `${perSecond && Number(Math.max(LEAST_RATE, perSecond).toPrecision(12))}/s`;
-}
-
-function durationText(time: Nanoseconds): string {
-  return time % SECOND === 0 ? `${time / SECOND}s` : `${time}ns`;
+  return `${perSecond && significant(Math.max(LEAST_RATE, perSecond), 12)}/s`;
 }

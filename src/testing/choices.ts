@@ -1,5 +1,3 @@
-import { MILLISECOND, type Nanoseconds, SECOND } from '../kernel/time.ts';
-
 /** A source of randomness: a kernel stream, or fast-check's generator. */
 export interface Choices {
   /** From `low` to `high`, both included, each equally likely. */
@@ -31,11 +29,4 @@ export function shuffled<T>(choices: Choices, list: readonly T[]): T[] {
     [order[i], order[j]] = [order[j]!, order[i]!];
   }
   return order;
-}
-
-/** Formats a duration exactly, in scenario syntax: `1.5s`, `250ms`. */
-export function durationText(duration: Nanoseconds): string {
-  return duration > 0 && duration < SECOND
-    ? `${duration / MILLISECOND}ms`
-    : `${duration / SECOND}s`;
 }

@@ -1,7 +1,8 @@
 /** Generates scenarios as plain values, within the ranges of each tool's settings table. */
 import { unbuilt } from '../run/build/unbuilt.ts';
 import { loadScenario } from '../run/load.ts';
-import { type Choices, durationText, onceIn, oneOf, scaled } from './choices.ts';
+import { writeDuration } from '../scenario/units.ts';
+import { type Choices, onceIn, oneOf, scaled } from './choices.ts';
 import { drawSettings, type PlainValues } from './draw-settings.ts';
 import { clientKeys, drawTopology, waysToPrimary } from './draw-topology.ts';
 
@@ -33,7 +34,7 @@ export function drawScenario(choices: Choices): PlainValues {
   const topology = drawTopology(choices);
   return {
     seed: choices.integer(0, 1000),
-    duration: durationText(choices.integer(1, 10) * 1e9),
+    duration: writeDuration(choices.integer(1, 10) * 1e9),
     ...topology,
     postgresql: drawSettings(choices),
     workload: {

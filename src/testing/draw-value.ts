@@ -5,7 +5,8 @@
  */
 import { MILLISECOND } from '../kernel/time.ts';
 import type { ValueKind } from '../scenario/schema/values.ts';
-import { type Choices, durationText, onceIn, oneOf, scaled, shuffled } from './choices.ts';
+import { writeDuration } from '../scenario/units.ts';
+import { type Choices, onceIn, oneOf, scaled, shuffled } from './choices.ts';
 
 /** The subset of JSON Schema that zod emits for the scenario language. */
 export interface ValueSchema {
@@ -47,7 +48,7 @@ export class Names {
 
 type Draw = (choices: Choices, names: Names) => unknown;
 
-const drawDuration: Draw = (choices) => durationText(scaled(choices, 1, 10_000) * MILLISECOND);
+const drawDuration: Draw = (choices) => writeDuration(scaled(choices, 1, 10_000) * MILLISECOND);
 
 /** How each kind of value is drawn. Other kinds are drawn by their structure. */
 const DRAWS: Readonly<Partial<Record<ValueKind, Draw>>> = {

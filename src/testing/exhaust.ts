@@ -10,7 +10,7 @@ import { MILLISECOND, type Nanoseconds, SECOND } from '../kernel/time.ts';
 import type { RunEvent } from '../measure/result.ts';
 import { buildWorld } from '../run/build/world.ts';
 import type { PlainFault } from '../run/reschedule.ts';
-import { durationText } from './choices.ts';
+import { writeDuration } from '../scenario/units.ts';
 import type { Hunt } from './hunt.ts';
 import { spanOf } from './rounder.ts';
 import { type Found, foundIn, type Search, type Trial } from './trial.ts';
@@ -89,11 +89,11 @@ function* pairsAfter(
 
 function continued(hunt: Hunt, beginning: Beginning, forms: readonly PlainFault[]): Trial[] {
   return beginning.instants.flatMap((instant) => {
-    const at = durationText(instant);
+    const at = writeDuration(instant);
     const left = hunt.safetyPhase - instant;
     return forms.flatMap(({ for: lasts, ...what }) => {
       const spans =
-        lasts === undefined ? [{}] : [SHORT, left].map((s) => ({ for: durationText(s) }));
+        lasts === undefined ? [{}] : [SHORT, left].map((s) => ({ for: writeDuration(s) }));
       return spans.map((span) => hunt.with([...beginning.faults, { at, ...what, ...span }]));
     });
   });
@@ -114,7 +114,7 @@ function newStates(
   events: readonly RunEvent[],
   known: Set<string>,
 ): Beginning {
-  const spans = faults.map(({ for: lasts }) => (lasts === durationText(SHORT) ? 'short' : 'long'));
+  const spans = faults.map(({ for: lasts }) => (lasts === writeDuration(SHORT) ? 'short' : 'long'));
   const isNew = (instant: Nanoseconds) => {
     const past = events.filter(({ t }) => Math.round(t * SECOND) <= instant).map(withoutSpan);
     const state = [...spans, ...past].join('\n');

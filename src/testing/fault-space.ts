@@ -13,7 +13,8 @@ import {
 import { MILLISECOND, type Nanoseconds, SECOND } from '../kernel/time.ts';
 import { type PlainFault, reschedule, strikable } from '../run/reschedule.ts';
 import type { HuntedKind, Scenario } from '../scenario/model.ts';
-import { type Choices, durationText, onceIn, oneOf, scaled } from './choices.ts';
+import { writeDuration } from '../scenario/units.ts';
+import { type Choices, onceIn, oneOf, scaled } from './choices.ts';
 import { drawValue, Names, type ValueSchema } from './draw-value.ts';
 import { everyValue } from './every-value.ts';
 
@@ -65,7 +66,7 @@ export class FaultSpace {
       const what = this.drawWhat(choices, oneOf(choices, this.drawn))!;
       const { for: lasts, ...rest } = what;
       const span = lasts ? { for: drawSpan(choices, end - at) } : {};
-      faults.push({ at, fault: { at: durationText(at), ...rest, ...span } });
+      faults.push({ at, fault: { at: writeDuration(at), ...rest, ...span } });
     }
     return faults.sort((a, b) => a.at - b.at).map(({ fault }) => fault);
   }
@@ -124,7 +125,7 @@ export class FaultSpace {
 function drawSpan(choices: Choices, left: Nanoseconds): string {
   const most = Math.max(1, Math.floor(left / MILLISECOND));
   const span = onceIn(choices, 4) ? scaled(choices, 1, most) : choices.integer(1, most);
-  return durationText(span * MILLISECOND);
+  return writeDuration(span * MILLISECOND);
 }
 
 /** Whether a cluster with this fencing is expected to keep its invariants under the fault. */

@@ -1,8 +1,8 @@
 /** The output of a hunt: a scenario that reproduces the violation, and an explanation. */
 import { Document, isMap, isSeq, visit, type YAMLMap, type YAMLSeq } from 'yaml';
-import { instant } from '../measure/loss/causes.ts';
+import { formatInstant } from '../kernel/format.ts';
 import type { RunEvent } from '../measure/result.ts';
-import { durationText } from './choices.ts';
+import { writeDuration } from '../scenario/units.ts';
 import { CONSISTENCY, type Found } from './trial.ts';
 
 /** A longer event log is shortened to its faults and its last events. */
@@ -33,7 +33,7 @@ function shortened(events: readonly RunEvent[]): readonly RunEvent[] {
   return events.filter((event) => event.kind === 'fault' || last.includes(event));
 }
 
-const seconds = (t: number) => instant(Math.round(t * 1e9));
+const seconds = (t: number) => formatInstant(Math.round(t * 1e9));
 
 /** Scenario keys that do not apply to a single replayed trial. */
 const LEFT_OUT = ['title', 'lesson', 'warmup', 'observe', 'slo', 'expect', 'sweep_expect', 'hunt'];
@@ -59,7 +59,7 @@ export function replayText(
     lesson: `${explain(found)}\n`,
     ...Object.fromEntries(kept.filter(([key]) => key !== 'name')),
     seed: trial.seed,
-    duration: durationText(trial.duration),
+    duration: writeDuration(trial.duration),
     workload: withSessions(values['workload'] as WorkloadFile, trial.sessions),
     faults: trial.faults,
     ...(invariant === CONSISTENCY ? {} : { invariants: invariantsOf(values, invariant) }),

@@ -1,6 +1,5 @@
 import { MILLISECOND, type Nanoseconds, SECOND } from '../kernel/time.ts';
-import { parseDuration } from '../scenario/units.ts';
-import { durationText } from './choices.ts';
+import { parseDuration, writeDuration } from '../scenario/units.ts';
 
 /** The units that times are rounded to, coarsest first. */
 const GRAINS: readonly Nanoseconds[] = [
@@ -32,5 +31,5 @@ export function rounderTimes(text: unknown, goal: 'rounder' | 'shorter'): string
   const half = Math.floor(value / 2 / grain) * grain;
   const shorter =
     goal === 'shorter' ? [grain, half].filter((each) => each > 0 && each < value) : [];
-  return [...new Set([...shorter, ...rounder])].map(durationText);
+  return [...new Set([...shorter, ...rounder])].map(writeDuration);
 }

@@ -267,7 +267,7 @@ describe('run', () => {
 describe('the terminal', () => {
   it('gets progress on standard error, cleared before the results', async () => {
     const { err } = await pgherd(['run', 'alpha'], { stderr: new Recorder(true) });
-    expect(err).toContain('0 of 3 runs, 16 %');
+    expect(err).toContain('0 of 3 runs, 16%');
     expect(err.endsWith('\r\x1b[2K')).toBe(true);
     const quiet = await pgherd(['run', 'alpha', '--quiet'], { stderr: new Recorder(true) });
     expect(quiet.err).toBe('');

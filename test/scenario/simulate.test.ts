@@ -85,7 +85,7 @@ test('tables that do not fit on the disk are rejected at their server', () => {
   if (!('refused' in refused)) throw new Error('it ran');
   const { why } = refused.refused[0]!;
   expect(why).toMatch(
-    /^its tables and WAL need 0\.2 GB, but its disk has 0\.1 GB; use a larger disk or less data$/,
+    /^its tables and WAL need \d{3} MB, but its disk has 100 MB; use a larger disk or less data$/,
   );
   expect('refused' in sized('2GB')).toBe(false);
 });

@@ -106,6 +106,6 @@ workload:
 `,
     100,
   );
-  expect(warnings.join()).toContain('t4g.small is burstable: above 20 % CPU');
+  expect(warnings.join()).toContain('t4g.small is burstable: above 20% CPU');
   expect(warnings.join()).toContain('--set start.full_page_images=due');
 }, 120_000);

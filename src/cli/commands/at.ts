@@ -1,5 +1,5 @@
+import { formatSeconds } from '../../kernel/format.ts';
 import { toSeconds } from '../../kernel/time.ts';
-import { formatSeconds } from '../../report/units.ts';
 import { formatProblem } from '../../scenario/problem.ts';
 import { nearest } from '../../scenario/suggest.ts';
 import { parseDuration } from '../../scenario/units.ts';

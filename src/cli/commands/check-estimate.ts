@@ -1,10 +1,10 @@
 /** The lines in which `pgherd check` says how long a scenario's runs will take. */
 import { availableParallelism } from 'node:os';
+import { formatRoughSeconds } from '../../kernel/format.ts';
 import { toSeconds } from '../../kernel/time.ts';
 import { interruptibly } from '../../platform/interrupt.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { slowdown } from '../machine-speed.ts';
-import { roughTime } from '../progress.ts';
 
 /** The time to load the program. This and the next two are seconds of the reference core. */
 const START_UP_SECONDS = 0.5;
@@ -32,7 +32,7 @@ export async function estimateLines(runs: readonly Run[]): Promise<string[]> {
   const cores = Math.min(availableParallelism(), runs.length);
   const total = totalSeconds(seconds, cores, slower);
   const on = cores > 1 ? ` on ${cores} cores` : '';
-  const lines = [`estimated run time: about ${roughTime(total)}${on}`];
+  const lines = [`estimated run time: about ${formatRoughSeconds(Math.ceil(total))}${on}`];
   if (total < LONG_SECONDS) return lines;
   if (runs.some((run) => targetsOf(run).obstacles.length === 0))
     lines.push('--precision 2% ends a steady run once its metrics are that precise');

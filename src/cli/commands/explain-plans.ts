@@ -1,3 +1,4 @@
+import { formatMilliseconds } from '../../kernel/format.ts';
 import type { NodeUsage } from '../../postgres/plan/node-usage.ts';
 import type { StatementUsage } from '../../postgres/protocol/statement.ts';
 import { renderPlan } from '../../report/terminal/plan.ts';
@@ -57,7 +58,7 @@ function shown(title: string, plan: PlanNode, usage: readonly NodeUsage[] = []):
 function totals({ hits, reads }: StatementUsage, time: number): string {
   if (time === 0) return '    Simulated: stopped before completion\n';
   const buffers = `shared hit=${hits}${reads > 0 ? ` read=${reads}` : ''}`;
-  return `    Simulated: ${(time / 1e6).toFixed(3)} ms, ${buffers}\n`;
+  return `    Simulated: ${formatMilliseconds(time)}, ${buffers}\n`;
 }
 
 function indented(text: string): string {

@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
+import { formatSeconds } from '../../kernel/format.ts';
 import { collisionOf, isDevice, obstacleTo } from '../../platform/output-files.ts';
-import { formatSeconds } from '../../report/units.ts';
 import { formatProblem } from '../../scenario/problem.ts';
 import type { Level } from '../../testing/exhaust.ts';
 import { explain } from '../../testing/replay.ts';

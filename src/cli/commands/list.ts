@@ -1,6 +1,7 @@
+import { formatRoughSeconds } from '../../kernel/format.ts';
 import { search } from '../../report/reference/listing.ts';
 import { shorten, wrap } from '../../report/terminal/style.ts';
-import { FIRST_SCENARIOS, formatRunTime, runTimes, scenarioListing } from '../bundled.ts';
+import { FIRST_SCENARIOS, runTimes, scenarioListing } from '../bundled.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import type { Io } from '../io.ts';
 import { styleFor } from '../terminal.ts';
@@ -27,7 +28,7 @@ export function listCommand(term: string, io: Io): ExitStatus {
 
   const line = (name: string, title: string): string => {
     const mark = FIRST_SCENARIOS.includes(name) ? ' *' : '';
-    const time = times.has(name) ? ` ${formatRunTime(times.get(name)!)}` : '';
+    const time = times.has(name) ? ` ${formatRoughSeconds(Math.ceil(times.get(name)!) || 1)}` : '';
     const facts = `${mark}${time.padStart(headWidth - name.length - mark.length)}  `;
     const indent = name.length + facts.length;
     const room = io.stdout.isTTY ? style.width - indent : title.length;

@@ -24,12 +24,13 @@ import { clusterOnly } from '../../scenario/resolve/managed-cluster.ts';
 import { firstPrimary, type Servers } from '../../scenario/resolve/servers.ts';
 import { warnUnused, withDefaults } from '../../scenario/resolve/tool-settings.ts';
 import type { ScenarioFile } from '../../scenario/schema/root.ts';
+import { writeDuration } from '../../scenario/units.ts';
 import { checkAgentLine } from '../agent-line.ts';
 import type { Built, Component, Endpoint, Resolving, Site } from '../component.ts';
 import { freeHostName } from '../free-hosts.ts';
 import { killable, targetOf } from '../helpers.ts';
 import { type RoutedCluster, routedCluster } from '../routed-cluster.ts';
-import { seconds, shorter } from '../suggested-settings.ts';
+import { shorter } from '../suggested-settings.ts';
 import { expand, sections } from './section.ts';
 
 export interface HaproxySpec extends RoutedCluster {
@@ -325,12 +326,12 @@ function frontends({ settings, poolers, poolerList }: HaproxySpec): [FrontendNam
   const { inter, rise, fall } = settings;
   const instead = shorter({ 'haproxy.inter': inter }, SECOND);
   const routing =
-    `HAProxy checks each server every inter (${seconds(inter)}), and routes to the new ` +
+    `HAProxy checks each server every inter (${writeDuration(inter)}), and routes to the new ` +
     `primary after rise (${rise}) successful checks`;
   const restart =
     'clients wait for their `reconnect` delay after losing a connection; if HAProxy has ' +
     `marked the server down after fall (${fall}) failed checks, it must pass rise (${rise}) ` +
-    `checks, inter (${seconds(inter)}) apart`;
+    `checks, inter (${writeDuration(inter)}) apart`;
   const primary = {
     definedAt: ['haproxy'],
     ...next,
@@ -357,6 +358,6 @@ function keptConnectionCause(settings: HaproxySettings): Cause {
   }
   const why =
     `HAProxy keeps clients on the old primary until fall (${fall}) checks have failed, inter ` +
-    `(${seconds(inter)}) apart; they then wait for their \`reconnect\` delay`;
+    `(${writeDuration(inter)}) apart; they then wait for their \`reconnect\` delay`;
   return { why, instead: fall > 1 ? [['haproxy.fall=1']] : [] };
 }

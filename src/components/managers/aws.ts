@@ -11,8 +11,8 @@ import type { Cause } from '../../run/causes/outages.ts';
 import type { Network } from '../../scenario/model.ts';
 import { withDefaults } from '../../scenario/resolve/tool-settings.ts';
 import { type Descriptions, settingsShape } from '../../scenario/schema/values.ts';
+import { writeDuration } from '../../scenario/units.ts';
 import { freeHostName } from '../free-hosts.ts';
-import { seconds } from '../suggested-settings.ts';
 import type { HaManagerNeeds, ManagerSite, RunningManager } from './manager.ts';
 
 /** Amazon publishes only total failover times, so the defaults are estimates. */
@@ -94,9 +94,9 @@ export function healthCheckCause({ kind, health }: AwsSpec & { readonly kind: st
   const { unresponsive_threshold: silences } = health;
   return {
     why:
-      `the control plane polls every health_check_interval (${seconds(interval)}); it fails ` +
-      `over after unreachable_threshold (${checks}) failed checks if the host is unreachable, ` +
-      `or unresponsive_threshold (${silences}) if only Postgres is unresponsive`,
+      `the control plane polls every health_check_interval (${writeDuration(interval)}); it ` +
+      `fails over after unreachable_threshold (${checks}) failed checks if the host is ` +
+      `unreachable, or unresponsive_threshold (${silences}) if only Postgres is unresponsive`,
     instead: interval > SECOND ? [[`${kind}.health_check_interval=1s`]] : [],
   };
 }

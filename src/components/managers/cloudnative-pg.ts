@@ -44,7 +44,7 @@ import {
   text,
   unused,
 } from '../../scenario/schema/values.ts';
-import { seconds } from '../suggested-settings.ts';
+import { writeDuration } from '../../scenario/units.ts';
 import {
   OLD_PRIMARY_STOPS,
   place,
@@ -464,7 +464,7 @@ function cloudNativePgCauses({ settings, primaryLease: lease }: CloudNativePgSpe
     detection: {
       why:
         'Kubernetes marks the pods of an unreachable node as not ready after ' +
-        `nodeMonitorGracePeriod (${seconds(silence)}); on a reachable node, the readiness ` +
+        `nodeMonitorGracePeriod (${writeDuration(silence)}); on a reachable node, the readiness ` +
         'probe reports the failure',
       instead: [['cloudnative_pg.nodeMonitorGracePeriod=20s']],
     },
@@ -473,9 +473,9 @@ function cloudNativePgCauses({ settings, primaryLease: lease }: CloudNativePgSpe
         lease === null
           ? 'the new primary replays the WAL that it has received'
           : 'an unreleased lease lasts another leaseDurationSeconds ' +
-            `(${seconds(lease.leaseDurationSeconds)}), and an old primary that is shutting ` +
+            `(${writeDuration(lease.leaseDurationSeconds)}), and an old primary that is shutting ` +
             'down holds it until its last session ends or smartShutdownTimeout ' +
-            `(${seconds(smartTimeout)}) expires`,
+            `(${writeDuration(smartTimeout)}) expires`,
       instead:
         lease === null
           ? []

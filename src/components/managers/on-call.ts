@@ -6,8 +6,8 @@ import type { Causes } from '../../run/causes/outages.ts';
 import { type DurationSpec, mostOf, toDistribution } from '../../scenario/duration-spec.ts';
 import { checkInterval } from '../../scenario/resolve/intervals.ts';
 import { duration, law, name, optional, section } from '../../scenario/schema/values.ts';
+import { writeDuration } from '../../scenario/units.ts';
 import { freeHostName } from '../free-hosts.ts';
-import { seconds } from '../suggested-settings.ts';
 import type {
   Given,
   HaManagerNeeds,
@@ -85,9 +85,9 @@ function onCallCauses({ interval, holdsFor, response }: OnCallSpec): Causes {
   return {
     detection: {
       why:
-        `monitoring polls every interval (${seconds(interval)}) and pages the on-call ` +
+        `monitoring polls every interval (${writeDuration(interval)}) and pages the on-call ` +
         'engineer once there has been no primary for the time set by `for` ' +
-        `(${seconds(holdsFor)})`,
+        `(${writeDuration(holdsFor)})`,
       instead: holdsFor > 0 ? [['on_call.for=0s']] : [],
     },
     race: {

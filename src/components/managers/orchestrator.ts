@@ -24,8 +24,9 @@ import {
   unused,
   word,
 } from '../../scenario/schema/values.ts';
+import { writeDuration } from '../../scenario/units.ts';
 import { freeHostName } from '../free-hosts.ts';
-import { seconds, shorter } from '../suggested-settings.ts';
+import { shorter } from '../suggested-settings.ts';
 import { NEW_TIMELINE, OLD_PRIMARY_STOPS, RESTART_DELAY } from './helpers.ts';
 import type {
   Given,
@@ -188,9 +189,10 @@ function failoverCauses({ settings, replicaTimeout }: OrchestratorSpec): Causes 
   return {
     detection: {
       why:
-        `Orchestrator polls every InstancePollSeconds (${seconds(poll)}) and waits until the ` +
-        'replicas have lost the primary too, which for a silent host takes wal_receiver_timeout ' +
-        `(${seconds(replicaTimeout)})`,
+        `Orchestrator polls every InstancePollSeconds (${writeDuration(poll)}) and waits until ` +
+        'the replicas have lost the primary too, which for a silent host takes ' +
+        'wal_receiver_timeout ' +
+        `(${writeDuration(replicaTimeout)})`,
       instead: [
         ...shorter({ 'postgresql.wal_receiver_timeout': replicaTimeout }, 4 * SECOND),
         ...shorter({ 'orchestrator.InstancePollSeconds': poll }, SECOND),

@@ -25,7 +25,7 @@ import {
   settingsShape,
   unused,
 } from '../../scenario/schema/values.ts';
-import { seconds } from '../suggested-settings.ts';
+import { writeDuration } from '../../scenario/units.ts';
 import {
   OLD_PRIMARY_STOPS,
   place,
@@ -240,8 +240,8 @@ function autoFailoverCauses({ settings }: AutoFailoverSpec): Causes {
     detection: {
       why:
         'the monitor marks a node unhealthy after node_considered_unhealthy_timeout ' +
-        `(${seconds(silence)}) without a report and ${checks} failed health checks, each ` +
-        `taking up to health_check_timeout (${seconds(settings.health_check_timeout)})`,
+        `(${writeDuration(silence)}) without a report and ${checks} failed health checks, each ` +
+        `taking up to health_check_timeout (${writeDuration(settings.health_check_timeout)})`,
       instead: [
         [
           'pg_auto_failover.node_considered_unhealthy_timeout=10s',
@@ -259,7 +259,7 @@ function autoFailoverCauses({ settings }: AutoFailoverSpec): Causes {
     promotion: {
       why:
         'the new primary stays read-only until the old one has stopped or ' +
-        `primary_demote_timeout (${seconds(demote)}) has expired`,
+        `primary_demote_timeout (${writeDuration(demote)}) has expired`,
       instead: [['pg_auto_failover.primary_demote_timeout=15s', ...STOPS_SOONER]],
     },
   };

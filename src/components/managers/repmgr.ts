@@ -19,7 +19,7 @@ import {
   settingsShape,
   unused,
 } from '../../scenario/schema/values.ts';
-import { seconds } from '../suggested-settings.ts';
+import { writeDuration } from '../../scenario/units.ts';
 import { NEW_TIMELINE, OLD_PRIMARY_STOPS, place, RESTART_DELAY } from './helpers.ts';
 import type {
   Given,
@@ -207,7 +207,7 @@ function repmgrCauses({ settings }: RepmgrSpec): Causes {
     detection: {
       why:
         `repmgrd makes reconnect_attempts (${attempts}) attempts to reach the primary, ` +
-        `reconnect_interval (${seconds(interval)}) apart`,
+        `reconnect_interval (${writeDuration(interval)}) apart`,
       instead: [['repmgr.reconnect_attempts=3', 'repmgr.reconnect_interval=5s']],
     },
     race: {

@@ -8,10 +8,11 @@ import { Proxysql } from '../../routing/proxysql/proxysql.ts';
 import { QueryRules } from '../../routing/proxysql/rules.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import type { Finding } from '../../scenario/problem.ts';
+import { writeDuration } from '../../scenario/units.ts';
 import type { Built, Component, Driver, Endpoint, Site } from '../component.ts';
 import { freeHostName } from '../free-hosts.ts';
 import { killable, namesOf, resolveEach } from '../helpers.ts';
-import { seconds, shorter } from '../suggested-settings.ts';
+import { shorter } from '../suggested-settings.ts';
 import { lintProxysql } from './lint.ts';
 import { type ProxysqlProcess, type ProxysqlSpec, resolveProxysql } from './resolve.ts';
 import { sections } from './section.ts';
@@ -170,14 +171,14 @@ function endpoint(name: string, { settings, writesThrough }: ProxysqlSpec): Endp
   const routingCause = {
     why:
       `ProxySQL ${name} moves the new primary to the writer hostgroup at its next check, within ` +
-      `monitor_read_only_interval (${seconds(interval)})`,
+      `monitor_read_only_interval (${writeDuration(interval)})`,
     instead: shorter({ [key('monitor_read_only_interval')]: interval }, 200 * MILLISECOND),
   };
   const reconnect = {
     why:
       `ProxySQL ${name} keeps connections to a silent server until its checks have failed ` +
-      `(monitor_ping_interval is ${seconds(ping)}), and retries a shunned server only after a ` +
-      'second or more; clients that lost a transaction wait for their `reconnect` delay',
+      `(monitor_ping_interval is ${writeDuration(ping)}), and retries a shunned server only ` +
+      'after a second or more; clients that lost a transaction wait for their `reconnect` delay',
     instead: shorter({ [key('monitor_ping_interval')]: ping }, SECOND),
   };
   return { definedAt, routingCause, reconnectCauses: { failover: reconnect, restart: reconnect } };

@@ -1,5 +1,6 @@
 /** AlloyDB's storage: a regional log, log processing, the ultra-fast cache and columnar engine. */
 import { z } from 'zod';
+import { formatPercent } from '../../kernel/format.ts';
 import { alloyDbFamily } from '../../measure/metrics/services/alloydb.ts';
 import { ColumnarEngine } from '../../postgres/columnar/columnar-engine.ts';
 import type { Scenario } from '../../scenario/model.ts';
@@ -193,7 +194,7 @@ function columnSheets({ cluster }: Site): Sheet[] {
     const engine = server.storage.database.columnStores.get(server.index);
     if (!(engine instanceof ColumnarEngine)) return [];
     const rows = engine.list().map(({ table, column, status, bytes, scans, invalidShare }) => {
-      const invalid = `${Math.round(100 * invalidShare)}%`;
+      const invalid = formatPercent(invalidShare);
       return [table, column, status, String(bytes), String(scans), invalid];
     });
     return [{ title: server.name, rows: [header, ...rows] }];

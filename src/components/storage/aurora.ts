@@ -14,10 +14,10 @@ import {
   section,
   size,
 } from '../../scenario/schema/values.ts';
+import { writeDuration } from '../../scenario/units.ts';
 import { AURORA_DEFAULTS, type AuroraSettings, COPIES } from '../../storage/aurora/settings.ts';
 import { AuroraVolume } from '../../storage/aurora/volume.ts';
 import type { Resolving } from '../component.ts';
-import { seconds } from '../suggested-settings.ts';
 import { auroraBilling } from './billing.ts';
 import type { RunningVolume, StorageKind, StorageSite, Volume } from './kind.ts';
 import { checkZones } from './zones.ts';
@@ -140,8 +140,8 @@ function stallCause({ path, spec }: Volume<AuroraStorageSpec>): Cause {
   const { writeQuorum, readQuorum, repairAfter } = spec.settings;
   const why =
     `a commit needs ${writeQuorum} of the ${spec.nodes.length} copies; a lost copy is rebuilt ` +
-    `after repair_after (${seconds(repairAfter)}), if its zone is up and ${readQuorum} copies ` +
-    'remain';
+    `after repair_after (${writeDuration(repairAfter)}), if its zone is up and ${readQuorum} ` +
+    'copies remain';
   const key = `servers.${path[1]}.storage`;
   const sooner = [`${key}.kind=aurora`, `${key}.repair_after=1s`];
   return { why, instead: repairAfter > SECOND ? [sooner] : [] };

@@ -2,7 +2,7 @@
 
 import { type ConsulSettings, consul as model } from '../../ha/stores/consul.ts';
 import { SECOND } from '../../kernel/time.ts';
-import { seconds } from '../suggested-settings.ts';
+import { writeDuration } from '../../scenario/units.ts';
 import { CLIENT_UNUSED, type StoreDefinition } from './store.ts';
 
 /** Consul agent settings (agent/config/config.go) that do not affect elections or sessions. */
@@ -47,7 +47,7 @@ export const consul: StoreDefinition<ConsulSettings> = {
   },
   lockCause({ lock_delay: delay }) {
     const why =
-      `Consul blocks the key of an expired session for ${seconds(delay)} (lock_delay), and ` +
+      `Consul blocks the key of an expired session for ${writeDuration(delay)} (lock_delay), and ` +
       'sends no notification when that ends';
     return delay < SECOND ? null : { why, instead: [['consul.lock_delay=1ms']] };
   },

@@ -152,16 +152,3 @@ export function isNosync(tags: Tags): boolean {
 export function syncPriority(tags: Tags): number {
   return tags.nosync ? 0 : (tags.sync_priority ?? 1);
 }
-
-/** Formats a byte count for a message: `1 MB`, `2.1 MB`, `512 B`. */
-export function formatBytes(bytes: number): string {
-  const units = ['B', 'kB', 'MB', 'GB', 'TB'];
-  let value = bytes;
-  let unit = 0;
-  while (value >= 1024 && unit < units.length - 1) {
-    value /= 1024;
-    unit++;
-  }
-  const rounded = Math.round(value * 10) / 10;
-  return `${rounded} ${units[unit]}`;
-}

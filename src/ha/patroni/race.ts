@@ -1,10 +1,10 @@
+import { formatRoughBytes } from '../../kernel/format.ts';
 import { SECOND, toSeconds } from '../../kernel/time.ts';
 import { formatLsn, type Lsn } from '../../postgres/lsn.ts';
 import {
   type ClusterView,
   clusterTimeline,
   failoverPriority,
-  formatBytes,
   isNofailover,
   type Member,
   syncMatches,
@@ -160,8 +160,8 @@ export function lagText(
   const lag = optime - lsn;
   if (lag <= limit) return null;
   return (
-    `${formatLsn(lsn)} is ${formatBytes(lag)} behind the last published ${formatLsn(optime)}, ` +
-    `maximum_lag_on_failover is ${formatBytes(limit)}`
+    `${formatLsn(lsn)} is ${formatRoughBytes(lag)} behind the last published ` +
+    `${formatLsn(optime)}, maximum_lag_on_failover is ${formatRoughBytes(limit)}`
   );
 }
 
@@ -269,7 +269,8 @@ function compare(
   const syncActive = isSyncActive(input.settings, cluster);
   if (answer.lsn > mine) {
     if (syncActive && cluster.sync.leader === name) return NO_SAY; // a former leader may be ahead
-    const lead = `${formatBytes(answer.lsn - mine)} ahead of my wal position ${formatLsn(mine)}`;
+    const ahead = formatRoughBytes(answer.lsn - mine);
+    const lead = `${ahead} ahead of my wal position ${formatLsn(mine)}`;
     return yieldTo('wal_position', `Wal position of ${name} is ${lead}`);
   }
   if (answer.lsn <= 0) return NO_SAY; // its Postgres is down: neither better nor a vote

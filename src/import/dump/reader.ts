@@ -1,9 +1,10 @@
 /** Reads a plain-format dump or concatenated migrations: the DDL is kept, the data only counted. */
 
+import { counted } from '../../kernel/format.ts';
 import { loadParser, type Node, namesOf, nodeAs, type RangeVar } from '../../sql/parse/parser.ts';
 import { type ScriptStatement, scriptItems } from '../../sql/parse/psql-script.ts';
 import type { Draft } from '../draft.ts';
-import { counted, listOf } from '../notes.ts';
+import { listOf } from '../notes.ts';
 import { ImportError, positionAt, type Reader, type SourceFile } from '../reader.ts';
 import { figuresOf, tableKey } from '../workload.ts';
 import { cleanDefinition } from './clean-definition.ts';

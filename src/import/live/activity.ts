@@ -1,8 +1,9 @@
 /** Reads pg_stat_statements for one database, with the period that its counters cover. */
 import { setTimeout } from 'node:timers/promises';
+import { formatPercentDown } from '../../kernel/format.ts';
 import type { Draft } from '../draft.ts';
 import { combine, countersOf, HIDDEN_QUERY, noteNested } from '../statements/counters.ts';
-import { percent, weightOf } from '../statements/selection.ts';
+import { weightOf } from '../statements/selection.ts';
 import type { StatementCounters } from '../workload.ts';
 import { type Connection, QueryError } from './connection.ts';
 
@@ -93,7 +94,7 @@ export async function readActivity(
   }
   const whole = weightOf(topLevel.map(({ counters }) => counters));
   if (whole - weightOf(here) > 0.001 * whole) {
-    const share = percent(whole - weightOf(here), whole);
+    const share = formatPercentDown((whole - weightOf(here)) / whole || 0, 1);
     notes.ignored(label, `other databases, with ${share} of the server's execution time`);
   }
   draft.workload.activity = {

@@ -1,6 +1,8 @@
 /** Reads a server's streaming standbys from pg_stat_replication. */
+
+import { counted } from '../../kernel/format.ts';
 import { type Draft, scenarioName } from '../draft.ts';
-import { counted, listOf } from '../notes.ts';
+import { listOf } from '../notes.ts';
 import { PRIMARY } from '../servers.ts';
 import type { Connection } from './connection.ts';
 

@@ -1,8 +1,9 @@
 /** Rebuilds a live database's schema from its catalogs. */
+
+import { counted } from '../../kernel/format.ts';
 import type { Draft } from '../draft.ts';
 import { cleanDefinition } from '../dump/clean-definition.ts';
 import { checkSchemaSize } from '../dump/reader.ts';
-import { counted } from '../notes.ts';
 import { type Connection, QueryError } from './connection.ts';
 import { DEFINITION_QUERIES, DEPENDENCIES, USER_RELATION } from './schema-queries.ts';
 

@@ -1,6 +1,8 @@
 /** Reads row counts and the aggregates of pg_stats. Columns that hold values are never selected. */
+
+import { counted, formatBytes } from '../../kernel/format.ts';
 import type { Draft } from '../draft.ts';
-import { counted, listOf } from '../notes.ts';
+import { listOf } from '../notes.ts';
 import { type ColumnFigures, figuresOf, tableKey } from '../workload.ts';
 import type { Connection } from './connection.ts';
 import { USER_RELATION } from './schema-queries.ts';
@@ -60,8 +62,8 @@ export async function readStatistics(server: Connection, draft: Draft): Promise<
     if (!is_readable) unreadable.push(key);
     else if (rows === null || rows >= SMALL_TABLE_ROWS) unanalyzed.push(key);
   }
-  const megabytes = tables.reduce((sum, { bytes }) => sum + (bytes ?? 0), 0) / 2 ** 20;
-  const size = `${Math.ceil(megabytes).toLocaleString('en-US')} MB with indexes`;
+  const total = tables.reduce((sum, { bytes }) => sum + (bytes ?? 0), 0);
+  const size = `${formatBytes(total)} with indexes`;
   notes.mapped(server.label, `row counts of ${counted(tables.length, 'table')} (${size})`);
   const effect = 'so column widths and distinct counts are guessed';
   if (unreadable.length > 0) {

@@ -1,5 +1,7 @@
 /** Turns rows of pg_stat_statements, of versions 12 to 18, into counters. */
-import { counted, type Notes } from '../notes.ts';
+
+import { counted } from '../../kernel/format.ts';
+import type { Notes } from '../notes.ts';
 import type { StatementCounters } from '../workload.ts';
 
 /** The text of a statement that the reading role may not see. */

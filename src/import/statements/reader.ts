@@ -1,6 +1,7 @@
 /** Reads pg_stat_statements saved as CSV or JSON. */
+
+import { counted } from '../../kernel/format.ts';
 import type { Draft } from '../draft.ts';
-import { counted } from '../notes.ts';
 import { ImportError, type Reader, type SourceFile } from '../reader.ts';
 import { hasColumns, type ResultRow, readResultSet, rowError } from '../result-set.ts';
 import type { StatementCounters } from '../workload.ts';

@@ -1,5 +1,7 @@
 /** Chooses the statements to import, and accounts for those that are left out. */
-import { counted, type Notes } from '../notes.ts';
+
+import { counted, formatPercentDown } from '../../kernel/format.ts';
+import type { Notes } from '../notes.ts';
 import type { SchemaOutline } from '../table-outline.ts';
 import type { Activity, StatementCounters } from '../workload.ts';
 import { combine, HIDDEN_QUERY } from './counters.ts';
@@ -24,13 +26,6 @@ const RECURRING_CALLS = 100;
 /** A statement's execution time, or its calls if the source has no times. */
 export function weightOf(statements: readonly StatementCounters[]): number {
   return statements.reduce((sum, { time, calls }) => sum + (time ?? calls), 0);
-}
-
-/** A share as a percentage that is 0% or 100% only if it is exactly that. */
-export function percent(part: number, whole: number): string {
-  const share = whole === 0 ? 0 : (100 * part) / whole;
-  if (share > 0 && share < 0.1) return 'under 0.1%';
-  return `${Math.floor(share * 10 + 1e-6) / 10}%`;
 }
 
 /** Selects at most `top` statements; texts that differ only in constants or comments are one. */
@@ -74,7 +69,7 @@ export function selectStatements(
     else statements.push(statement);
   }
   for (const [reason, left] of leftOut) {
-    const share = percent(weightOf(left), weightOf(all));
+    const share = formatPercentDown(weightOf(left) / weightOf(all) || 0, 1);
     const text = `${counted(left.length, 'statement')} (${share} of the load) ${reason}`;
     if (reason === HIDDEN) notes.warning(activity.source, text);
     else notes.ignored(activity.source, text);

@@ -8,9 +8,10 @@ import {
   REPLICATION_SLOTS_FACTS,
   SYNCHRONOUS_FACTS,
 } from '../../ha/cloudnative-pg/settings.ts';
+import { counted } from '../../kernel/format.ts';
 import type { SettingFact } from '../../postgres/guc/settings.ts';
 import { type Draft, type DraftMap, isMap, scenarioName } from '../draft.ts';
-import { counted, listOf } from '../notes.ts';
+import { listOf } from '../notes.ts';
 import { ImportError, type Reader, type SourceFile } from '../reader.ts';
 import { MOST_SERVERS, managerOf } from './cluster.ts';
 import { addHardware, kubernetesQuantity, positive, versionOfImage } from './containers.ts';

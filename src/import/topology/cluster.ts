@@ -3,8 +3,9 @@
  * so their readers only record hints, which `completeTopology` applies after all sources are read.
  */
 import type { StoreName } from '../../components/stores/catalog.ts';
+import { counted } from '../../kernel/format.ts';
 import { type Draft, type DraftMap, scenarioName } from '../draft.ts';
-import { counted, listOf } from '../notes.ts';
+import { listOf } from '../notes.ts';
 
 /** A Patroni member, with the tags that differ from their defaults. */
 export interface Member {

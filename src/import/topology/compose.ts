@@ -1,6 +1,7 @@
 /** Reads a Compose file: one cluster of PostgreSQL or Patroni services, its DCS and HAProxy. */
 import { REPMGR_FACTS } from '../../ha/repmgr/settings.ts';
 import { ETCD_FACTS } from '../../ha/stores/etcd.ts';
+import { counted } from '../../kernel/format.ts';
 import {
   findSetting,
   MODELLED,
@@ -8,7 +9,7 @@ import {
   parseSetting,
 } from '../../postgres/guc/settings.ts';
 import type { Draft, DraftMap } from '../draft.ts';
-import { counted, listOf } from '../notes.ts';
+import { listOf } from '../notes.ts';
 import { ImportError, type Reader, type SourceFile } from '../reader.ts';
 import { freeName, hintsOf, MOST_SERVERS } from './cluster.ts';
 import { optionOf, type Service, servicesOf } from './compose-services.ts';

@@ -1,4 +1,7 @@
 /** Container images and resource limits, as Kubernetes and Docker write them. */
+
+import { MIB } from '../../hardware/sizes.ts';
+import { writeSize } from '../../scenario/units.ts';
 import type { Draft, DraftMap } from '../draft.ts';
 
 /** The last part of an image's name, and its tag: `postgresql` and `16.4`. */
@@ -43,19 +46,17 @@ export function positive(value: number): number | null {
   return value > 0 && Number.isFinite(value) ? value : null;
 }
 
-function sizeText(bytes: number): string {
-  const megabytes = Math.max(1, Math.round(bytes / 2 ** 20));
-  return megabytes % 1024 === 0 ? `${megabytes / 1024}GB` : `${megabytes}MB`;
-}
-
 /** Adds a machine with these resources under `hardware`. Returns false if none are given. */
 export function addHardware(draft: Draft, source: string, name: string, given: Resources): boolean {
   const { cpus, memory, disk = null } = given;
   if (cpus === null && memory === null && disk === null) return false;
   const machine: DraftMap = {
     cores: cpus === null ? 4 : Math.ceil(cpus),
-    memory: memory === null ? '16GB' : sizeText(memory),
-    disk: disk === null ? 'nvme' : { kind: 'nvme', size: sizeText(disk) },
+    memory: memory === null ? '16GB' : writeSize(Math.max(MIB, memory + MIB / 2), MIB),
+    disk:
+      disk === null
+        ? 'nvme'
+        : { kind: 'nvme', size: writeSize(Math.max(MIB, disk + MIB / 2), MIB) },
   };
   const guessed = [
     ...(cpus === null ? ['4 cores'] : []),

@@ -3,8 +3,10 @@
  * standby, and `primary_conninfo` names its upstream (PostgreSQL manual, "Setting Up a Standby
  * Server"). Of the connection string, only `application_name` reaches the scenario.
  */
+
+import { counted } from '../../kernel/format.ts';
 import { type Draft, type DraftMap, scenarioName } from '../draft.ts';
-import { counted, listOf } from '../notes.ts';
+import { listOf } from '../notes.ts';
 import type { Reader } from '../reader.ts';
 import { PRIMARY } from '../servers.ts';
 import { freeName } from './cluster.ts';

@@ -1,4 +1,4 @@
-import { instant } from '../loss/causes.ts';
+import { formatInstant } from '../../kernel/format.ts';
 
 /** A consistency check that must hold in every run. A failure is an internal error. */
 export interface ConsistencyCheck {
@@ -16,7 +16,7 @@ export class Violations {
   add(at: number, kind: string, text: () => string): void {
     const known = this.first.get(kind);
     if (known) known.more++;
-    else this.first.set(kind, { text: `${text()} at ${instant(at)} (${at} ns)`, more: 0 });
+    else this.first.set(kind, { text: `${text()} at ${formatInstant(at)} (${at} ns)`, more: 0 });
   }
 
   messages(): string[] {

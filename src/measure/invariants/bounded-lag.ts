@@ -1,7 +1,7 @@
+import { formatInstant } from '../../kernel/format.ts';
 import { type Nanoseconds, SECOND } from '../../kernel/time.ts';
 import { SERVER_STATES } from '../../postgres/events.ts';
 import type { Lsn } from '../../postgres/lsn.ts';
-import { instant } from '../loss/causes.ts';
 import { TimedPositions } from '../metrics/replication/timed-positions.ts';
 import type { Observed } from '../observed.ts';
 import { FaultTimes } from './fault-times.ts';
@@ -74,8 +74,8 @@ class ClusterLag {
     const { name } = run.instances[late]!.server;
     const primary = run.instances[this.leader]!.server.name;
     const why =
-      `has not replayed WAL that ${primary} flushed at ${instant(due - this.limit)}, ` +
-      `${instant(this.limit)} earlier; ${faults.words}`;
+      `has not replayed WAL that ${primary} flushed at ${formatInstant(due - this.limit)}, ` +
+      `${formatInstant(this.limit)} earlier; ${faults.words}`;
     this.breach = { at: due, who: name, why };
   }
 }

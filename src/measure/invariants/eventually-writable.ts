@@ -1,5 +1,5 @@
+import { formatInstant } from '../../kernel/format.ts';
 import type { Nanoseconds } from '../../kernel/time.ts';
-import { instant } from '../loss/causes.ts';
 import { groupsOfSessions, type Observed, type ObservedGroup } from '../observed.ts';
 import { Demand, longestSilence } from '../outages/demand.ts';
 import { FaultTimes } from './fault-times.ts';
@@ -70,8 +70,9 @@ export const eventuallyWritable: InvariantDefinition = {
           at: missing.from + bound,
           who,
           why:
-            `no write succeeded for ${instant(missing.lasted)} from ${instant(missing.from)}, ` +
-            `${faults.words}; recovery should take at most ${instant(bound)}`,
+            `no write succeeded for ${formatInstant(missing.lasted)} from ` +
+            `${formatInstant(missing.from)}, ` +
+            `${faults.words}; recovery should take at most ${formatInstant(bound)}`,
         };
       }
       return hasWritten ? 'held' : 'not observed';

@@ -1,5 +1,5 @@
+import { formatInstant } from '../../kernel/format.ts';
 import type { Nanoseconds } from '../../kernel/time.ts';
-import { instant } from '../loss/causes.ts';
 import type { Observed } from '../observed.ts';
 
 /** Tracks when faults start and end, for invariants that apply only after recovery. */
@@ -30,6 +30,8 @@ export class FaultTimes {
 
   /** A clause about the last fault, for violation messages. */
   get words(): string {
-    return this.happened ? `the last fault was at ${instant(this.last)}` : 'with no fault injected';
+    return this.happened
+      ? `the last fault was at ${formatInstant(this.last)}`
+      : 'with no fault injected';
   }
 }

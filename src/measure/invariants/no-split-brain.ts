@@ -1,5 +1,5 @@
+import { formatInstant } from '../../kernel/format.ts';
 import { SERVER_STATES } from '../../postgres/events.ts';
-import { instant } from '../loss/causes.ts';
 import type { Observed } from '../observed.ts';
 import { ReadyPrimaries } from '../outages/ready-primaries.ts';
 import type { Breach, InvariantDefinition } from './invariant.ts';
@@ -29,7 +29,7 @@ export const noSplitBrain: InvariantDefinition = {
       if (now < 2 || breach !== null) return;
       const both = primaries.of(cluster).sort((a, b) => since[a.index]! - since[b.index]!);
       const [old, other] = both;
-      const term = `primary since ${instant(since[old!.index]!)}`;
+      const term = `primary since ${formatInstant(since[old!.index]!)}`;
       breach = {
         at: run.clock.now,
         who: both.map(({ name }) => name).join(' and '),

@@ -2,11 +2,12 @@
  * Session guarantees (Terry et al., "Session Guarantees for Weakly Consistent Replicated Data",
  * 1994), checked against each session's reads and writes.
  */
+
+import { formatInstant } from '../../kernel/format.ts';
 import type { RowId } from '../../postgres/locking/row-locks.ts';
 import { Dependencies } from '../history/dependencies.ts';
 import type { Operation } from '../history/history.ts';
 import { readsOutOfTime } from '../history/staleness.ts';
-import { instant } from '../loss/causes.ts';
 import { sessionName } from '../observed.ts';
 import type { InvariantDefinition } from './invariant.ts';
 
@@ -54,7 +55,7 @@ export function sessionGuarantee(
         if (first === null) return wasTried ? 'held' : 'not observed';
         const { operation, row } = first;
         const { name: server } = run.instances[operation.server]!.server;
-        const since = instant(operation.invokedAt);
+        const since = formatInstant(operation.invokedAt);
         return {
           at: operation.endedAt,
           who: sessionName(run.groups, operation.session),

@@ -1,18 +1,14 @@
-import { type Nanoseconds, NEVER, toSeconds } from '../../kernel/time.ts';
+import { formatInstant } from '../../kernel/format.ts';
+import { type Nanoseconds, NEVER } from '../../kernel/time.ts';
 import type { Branch } from '../../postgres/wal/timeline.ts';
 import type { LeaderHistory, LeaderTerm, Promotion } from '../outages/leader-history.ts';
 import type { Crash } from './crash-losses.ts';
 import type { Kept } from './survivor.ts';
 
-/** Formats a time for reports: seconds, with up to three decimals and no trailing zeros. */
-export function instant(at: Nanoseconds): string {
-  return `${Number(toSeconds(at).toFixed(3))} s`;
-}
-
 export function crashCause(crash: Crash): string {
   const how = crash.power ? 'lost power' : 'crashed';
   const { name } = crash.server;
-  return `asynchronous commit, not flushed when ${name} ${how} at ${instant(crash.at)}`;
+  return `asynchronous commit, not flushed when ${name} ${how} at ${formatInstant(crash.at)}`;
 }
 
 /** Explains why the surviving history lacks a commit acknowledged at `acknowledgedAt`. */
@@ -47,12 +43,15 @@ function storageCause({ server }: LeaderTerm, next: Branch): string {
 }
 
 function unsyncedCause({ server, to }: LeaderTerm): string {
-  return `fsync = off, still in the OS page cache when ${server.name} lost power at ${instant(to)}`;
+  return (
+    `fsync = off, still in the OS page cache when ${server.name} lost power at ` +
+    `${formatInstant(to)}`
+  );
 }
 
 function restoreCause({ server, at }: Promotion, snapshotAt: Nanoseconds): string {
-  const restored = `${server.name} was restored at ${instant(at)}`;
-  return `not recovered when ${restored} from its snapshot of ${instant(snapshotAt)}`;
+  const restored = `${server.name} was restored at ${formatInstant(at)}`;
+  return `not recovered when ${restored} from its snapshot of ${formatInstant(snapshotAt)}`;
 }
 
 /** Explains a commit lost because a promotion forked the timeline before its LSN. */
@@ -63,12 +62,15 @@ function promotionCause(
 ): string {
   const { server, at, predecessor, bytesNotReceived } = promotion;
   if (term && acknowledgedAt >= at && term.to > at) return isolated(term, promotion);
-  const where = `not on ${server.name} when it was promoted at ${instant(at)}`;
+  const where = `not on ${server.name} when it was promoted at ${formatInstant(at)}`;
   if (!predecessor) return where;
   const bytes = `${bytesNotReceived} bytes not received`;
   const old = predecessor.server.name;
   if (predecessor.departure && predecessor.to <= at) {
-    return `${where}: ${old} ${predecessor.departure} at ${instant(predecessor.to)} with ${bytes}`;
+    return (
+      `${where}: ${old} ${predecessor.departure} at ` +
+      `${formatInstant(predecessor.to)} with ${bytes}`
+    );
   }
   return `${where}: ${old} continued as primary with ${bytes}`;
 }
@@ -77,11 +79,11 @@ function isolated(term: LeaderTerm, promotion: Promotion): string {
   const until =
     term.to === NEVER
       ? 'until the end of the run'
-      : `until it ${term.departure} at ${instant(term.to)}`;
-  const taken = `${promotion.server.name} was promoted at ${instant(promotion.at)}`;
+      : `until it ${term.departure} at ${formatInstant(term.to)}`;
+  const taken = `${promotion.server.name} was promoted at ${formatInstant(promotion.at)}`;
   const why =
     term.from > promotion.at
-      ? `which came back as a primary at ${instant(term.from)} although ${taken}`
+      ? `which came back as a primary at ${formatInstant(term.from)} although ${taken}`
       : `the isolated side of a split brain since ${taken}`;
   return `written on ${term.server.name}, ${why}, ${until}`;
 }

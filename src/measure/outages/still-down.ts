@@ -1,5 +1,6 @@
 /** Describes outages that lasted to the end of a run. */
 
+import { formatFixedSeconds } from '../../kernel/format.ts';
 import type { Outage, RunResult } from '../result.ts';
 import { busyShares } from '../utilization/busy-time.ts';
 import { poolLoads } from '../utilization/pool-load.ts';
@@ -29,7 +30,7 @@ export function stillDownWarnings(metrics: Metrics, outages: readonly Outage[]):
         : `${unfinished} unfinished ${unfinished === 1 ? 'transaction is' : 'transactions are'} ` +
           'missing from the latency metrics';
     return [
-      `${whose} were still down at the end of the run, after ${seconds.toFixed(1)} s: ` +
+      `${whose} were still down at the end of the run, after ${formatFixedSeconds(seconds, 1)}: ` +
         `${cause ?? symptom(metrics, prefix)}. ${left}, and the downtime is a lower bound`,
     ];
   });

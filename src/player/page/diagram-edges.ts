@@ -1,4 +1,6 @@
 /** Works out which edges exist at an instant, and draws them. */
+
+import { formatBytes } from '../../kernel/format.ts';
 import type { Layout } from '../../report/topology/layout.ts';
 import {
   edgeBetween,
@@ -8,7 +10,6 @@ import {
 } from '../../report/topology/model.ts';
 import { type Point, pathThrough, pointAlong, route } from '../../report/topology/route.ts';
 import { edgeShape, type Shape, shape, text } from '../../report/topology/shapes.ts';
-import { formatBytes } from '../../report/units.ts';
 import type { ClientFrame, Frame } from '../frame-model.ts';
 import { cutsOf } from './diagram-cuts.ts';
 

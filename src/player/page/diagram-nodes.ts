@@ -1,4 +1,6 @@
 /** Draws the nodes with their state at an instant, and the banner above the diagram. */
+
+import { counted, formatCount, significant } from '../../kernel/format.ts';
 import type { Box, Layout } from '../../report/topology/layout.ts';
 import type { Topology, TopologyNode } from '../../report/topology/model.ts';
 import {
@@ -9,9 +11,8 @@ import {
   shape,
   text,
 } from '../../report/topology/shapes.ts';
-import { formatCount } from '../../report/units.ts';
 import type { Frame } from '../frame-model.ts';
-import { counted, type Line, type Look, serverLook } from './diagram-server.ts';
+import { type Line, type Look, serverLook } from './diagram-server.ts';
 
 export const BANNER_HEIGHT = 36;
 
@@ -150,7 +151,7 @@ export function banner(frame: Frame | null, width: number): Shape[] {
 }
 
 function rate(perSecond: number): string {
-  return formatCount(perSecond >= 1 ? Math.round(perSecond) : Number(perSecond.toPrecision(1)));
+  return formatCount(perSecond >= 1 ? Math.round(perSecond) : significant(perSecond, 1));
 }
 
 function total<Key extends string>(items: readonly Record<Key, number>[], key: Key): number {

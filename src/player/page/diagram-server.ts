@@ -1,10 +1,11 @@
 /** Draws a server's box: its role, WAL position, what it waits for, and its leader lease. */
+
+import { counted, formatBytes, formatSeconds } from '../../kernel/format.ts';
 import { SECOND } from '../../kernel/time.ts';
 import { formatLsn } from '../../postgres/lsn.ts';
 import type { Box } from '../../report/topology/layout.ts';
 import type { TopologyNode } from '../../report/topology/model.ts';
 import { caption, PADDING, type Shape, shape, text } from '../../report/topology/shapes.ts';
-import { formatBytes, formatCount, formatSeconds } from '../../report/units.ts';
 import type { Frame, ServerFrame } from '../frame-model.ts';
 
 export type Line = readonly [text: string, style?: string];
@@ -173,8 +174,4 @@ function leaseShapes(
     shape('rect', { width: width - 88, class: 't-track', ...bar }),
     shape('rect', { width: ((width - 88) * share).toFixed(1), class: style, ...bar }),
   ];
-}
-
-export function counted(count: number, one: string, many = `${one}s`): string {
-  return `${formatCount(count)} ${count === 1 ? one : many}`;
 }

@@ -1,6 +1,7 @@
 /** The playback buttons and the timeline. */
 import { h } from 'preact';
 import { useMemo } from 'preact/hooks';
+import { formatPercentDown } from '../../kernel/format.ts';
 import type { RunEvent } from '../../measure/result.ts';
 import { eventClass } from './event-log.ts';
 import { type Playback, SPEEDS } from './playback.ts';
@@ -34,7 +35,7 @@ export function Transport({ playback }: { readonly playback: Playback }) {
       { 'aria-label': name, title: `${name} (${key})`, class: key === 'Space' ? 'primary' : '' },
     );
   const speeds = SPEEDS.map((speed) => [String(speed), `${speed}×`] as const);
-  const progress = `simulated ${Math.floor((100 * simulated) / (duration || 1))} %`;
+  const progress = `simulated ${formatPercentDown(simulated / (duration || 1))}`;
   return h(
     'div',
     { class: 'transport', role: 'group', 'aria-label': 'Playback' },
@@ -71,8 +72,8 @@ function Timeline({ playback }: { readonly playback: Playback }) {
     h(
       'div',
       { class: 'track' },
-      h('div', { class: 'simulated', style: { width: percent(simulated, duration) } }),
-      h('div', { class: 'played', style: { width: percent(time, duration) } }),
+      h('div', { class: 'simulated', style: { width: cssShare(simulated, duration) } }),
+      h('div', { class: 'played', style: { width: cssShare(time, duration) } }),
     ),
     sides.map(({ recording }, index) =>
       h(Marks, { playback, index, events: recording?.events ?? [] }),
@@ -108,7 +109,7 @@ function Marks({ playback, index, events }: MarksProps) {
     const marks = [...slots.values()].map((event) =>
       h('i', {
         class: eventClass(event),
-        style: { left: percent(event.t, duration) },
+        style: { left: cssShare(event.t, duration) },
         title: `${clockText(event.t)} ${event.text}`,
         onClick: () => playback.seek(event.t),
       }),
@@ -117,6 +118,6 @@ function Marks({ playback, index, events }: MarksProps) {
   }, [events, duration]);
 }
 
-function percent(part: number, whole: number): string {
+function cssShare(part: number, whole: number): string {
   return `${whole > 0 ? Math.min(100, (100 * part) / whole) : 0}%`;
 }

@@ -4,6 +4,8 @@
  * fewer than autovacuum_max_workers are running. All tables are in one database, so every worker
  * goes there.
  */
+
+import { formatFixedSeconds } from '../../kernel/format.ts';
 import {
   type Nanoseconds,
   NEVER,
@@ -232,7 +234,7 @@ export class Autovacuum {
     const { now } = context.sim;
     const holder = procArray.array.holder();
     if (holder === null || holder.since > now - duration) return null;
-    return `${holder.kind} ${holder.name}, since ${(holder.since / SECOND).toFixed(3)} s`;
+    return `${holder.kind} ${holder.name}, since ${formatFixedSeconds(holder.since / SECOND)}`;
   }
 
   workerEnded(worker: AutovacuumWorker): void {

@@ -1,5 +1,7 @@
 /** The trace note for a finished vacuum: a summary of the log_autovacuum_min_duration log line. */
-import { MILLISECOND, SECOND } from '../../kernel/index.ts';
+
+import { formatFixedSeconds, formatMilliseconds } from '../../kernel/format.ts';
+import { SECOND } from '../../kernel/index.ts';
 import type { Table } from '../heap/relation.ts';
 import type { VacuumReport } from './lazy-vacuum.ts';
 
@@ -22,9 +24,7 @@ export function vacuumNote(
   const how = isFailsafe ? ' (failsafe)' : isAggressive ? ' (aggressive)' : '';
   const end = outcome === 'done' ? 'took' : `was ${outcome} after`;
   const time =
-    duration < SECOND
-      ? `${(duration / MILLISECOND).toFixed(1)} ms`
-      : `${(duration / SECOND).toFixed(1)} s`;
+    duration < SECOND ? formatMilliseconds(duration, 1) : formatFixedSeconds(duration / SECOND, 1);
   const parts = [
     `pages: ${summary.scannedPages} scanned, ${summary.skippedPages} skipped`,
     `tuples: ${summary.tuplesRemoved} removed, ${summary.recentlyDead} dead but not yet removable`,

@@ -3,6 +3,8 @@
  * (lmgr.c: WaitForLockers; indexcmds.c: WaitForOlderSnapshots). Those waits are requests for the
  * other transaction's virtualxid lock, so lock_timeout and the deadlock check apply to them.
  */
+
+import { formatFixedSeconds } from '../../kernel/format.ts';
 import { SECOND } from '../../kernel/index.ts';
 import type { LockRequest } from '../locking/lock-manager.ts';
 import {
@@ -66,8 +68,8 @@ function* finishWait(runner: CommandRunner, request: LockRequest, what: () => st
   const outcome = yield* locks.finish(owner, request);
   const waited = context.sim.now - began;
   if (waited >= settings.deadlock_timeout) {
-    const seconds = (waited / SECOND).toFixed(1);
-    context.sim.trace.note('lock', `${name}: waited ${seconds} s for ${what()}`);
+    const seconds = formatFixedSeconds(waited / SECOND, 1);
+    context.sim.trace.note('lock', `${name}: waited ${seconds} for ${what()}`);
   }
   if (outcome !== 'granted') throw new CommandFailure(lockError(outcome, server, transaction));
 }
@@ -78,8 +80,8 @@ function oldestOf({ backends }: Server, owners: readonly LockOwner[]): string {
     .filter(({ owner }) => owners.includes(owner))
     .sort((a, b) => a.transaction.startedAt - b.transaction.startedAt);
   if (oldest === undefined) return '';
-  const since = (oldest.transaction.startedAt / SECOND).toFixed(3);
-  return `backend ${oldest.proc.entry.own.name}, in a transaction since ${since} s`;
+  const since = formatFixedSeconds(oldest.transaction.startedAt / SECOND);
+  return `backend ${oldest.proc.entry.own.name}, in a transaction since ${since}`;
 }
 
 /** The other holders of a lock on the table that conflicts with `mode` (GetLockConflicts). */

@@ -1,8 +1,9 @@
 /** Renders the result of a capacity search for a terminal. */
+
+import { formatNumber, formatSeconds } from '../../kernel/format.ts';
 import type { CapacityReport, VariantCapacity } from '../../studies/capacity/result.ts';
 import { type Style, shorten, wrap } from '../terminal/style.ts';
 import { pointNames } from '../terminal/tables.ts';
-import { formatNumber, formatSeconds } from '../units.ts';
 import { axesOf, curveOf } from './curve.ts';
 import {
   answerOf,

@@ -1,8 +1,10 @@
 /** The sentences and table cells that the text and HTML capacity reports share. */
+
+import { formatNumber, formatPercent, formatSeconds, significant } from '../../kernel/format.ts';
 import { SATURATED } from '../../measure/utilization/busiest.ts';
 import type { CheckAtCapacity, Probe, VariantCapacity } from '../../studies/capacity/result.ts';
 import { confidenceNotes } from '../confidence.ts';
-import { formatNumber, formatSeconds, formatValue } from '../units.ts';
+import { formatValue } from '../units.ts';
 import { sides } from '../verdicts.ts';
 
 type Variants = readonly VariantCapacity[];
@@ -20,7 +22,7 @@ export function meetsSloToday({ today, next, checks }: VariantCapacity): boolean
 }
 
 export function tps(load: number): string {
-  return `${formatNumber(Number(load.toPrecision(3)))} tps`;
+  return `${formatNumber(significant(load, 3))} tps`;
 }
 
 /** Returns the answer for one variant, in two or three sentences. */
@@ -54,7 +56,7 @@ export function summaryRows(variants: Variants, names: readonly string[]): strin
       tps(today.load),
       capacity ? atLeast + tps(capacity.load) : 'none',
       headroom === null ? '-' : atLeast + times(headroom),
-      bottleneck ? `${bottleneck.name} ${percent(bottleneck.utilization)}` : '-',
+      bottleneck ? `${bottleneck.name} ${formatPercent(bottleneck.utilization)}` : '-',
       next ? (next.failed[0]?.text ?? next.overload!) : '-',
     ];
   });
@@ -67,7 +69,9 @@ export function probeRows(found: VariantCapacity): string[][] {
     loadOf(probe, found, true) + (probe.isFullRun ? ' (full run)' : ''),
     formatValue(probe.latency.p50, 'seconds'),
     formatValue(probe.latency.p99, 'seconds'),
-    probe.bottleneck ? `${probe.bottleneck.name} ${percent(probe.bottleneck.utilization)}` : '-',
+    probe.bottleneck
+      ? `${probe.bottleneck.name} ${formatPercent(probe.bottleneck.utilization)}`
+      : '-',
     probe.passes ? 'passes' : failureOf(probe),
   ]);
   return [['load', 'p50', 'p99', 'busiest resource', 'result'], ...rows];
@@ -95,7 +99,7 @@ export function notesOf(variants: Variants): string[] {
   const method = [
     `${windows.length} short runs of ${least === most ? least : `${least} to ${most}`} at constant`,
     `load, without faults${hasFullRuns ? ', then full runs' : ''}.`,
-    ...(widest > 0 ? [`Resolution ${formatNumber(Number((100 * widest).toPrecision(2)))} %`] : []),
+    ...(widest > 0 ? [`Resolution ${formatPercent(widest, 1)}`] : []),
     widest > 0 ? 'for this seed; try another to see the noise.' : '',
     hasFullRuns
       ? ''
@@ -142,14 +146,10 @@ function limitOf({ bottleneck }: VariantCapacity): string {
   if (bottleneck === null) return '';
   const { name, utilization } = bottleneck;
   return utilization >= SATURATED
-    ? `First to saturate: ${name} (${percent(utilization)}).`
-    : `Nothing is saturated yet; the busiest is ${name} (${percent(utilization)}).`;
+    ? `First to saturate: ${name} (${formatPercent(utilization)}).`
+    : `Nothing is saturated yet; the busiest is ${name} (${formatPercent(utilization)}).`;
 }
 
 function times(factor: number): string {
   return `${formatNumber(factor)}×`;
-}
-
-function percent(share: number): string {
-  return `${Math.round(100 * share)} %`;
 }

@@ -1,6 +1,7 @@
 /** The faults, outages, recovery conflicts and checkpoints that time charts mark. */
+
+import { formatCount, formatSeconds } from '../../kernel/format.ts';
 import type { Outage, RunMark, RunResult } from '../../measure/result.ts';
-import { formatCount, formatSeconds } from '../units.ts';
 import type { Mark } from './spec.ts';
 
 /** Beyond this number of marks of one kind in a run, neighbours are merged into periods. */

@@ -1,4 +1,6 @@
 /** The compact JSON in which a page carries a section. */
+
+import { significant } from '../../kernel/format.ts';
 import type { Section } from './spec.ts';
 
 /** Significant digits of the plotted values; labels show three or four. */
@@ -9,7 +11,7 @@ export function pack(section: Section): string {
   const indexes = new Map<string, number>();
   const body = JSON.stringify(section, (key, value) => {
     if (!Array.isArray(value)) return value;
-    if (key === 'y') return value.map((y) => y && Number(y.toPrecision(DIGITS)));
+    if (key === 'y') return value.map((y) => y && significant(y, DIGITS));
     if (key !== 'x') return value;
     const text = JSON.stringify(value);
     if (!indexes.has(text)) indexes.set(text, indexes.size);

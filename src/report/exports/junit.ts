@@ -1,8 +1,9 @@
 /** Verdicts as JUnit XML, for CI systems: a suite per run, and a case per check or invariant. */
+
+import { formatSeconds } from '../../kernel/format.ts';
 import type { ComparisonResult, InvariantResult, RunResult } from '../../measure/result.ts';
 import { escapeControls } from '../control-characters.ts';
 import type { Report } from '../report.ts';
-import { formatSeconds } from '../units.ts';
 import { invariantLabel, sides } from '../verdicts.ts';
 
 interface TestCase {

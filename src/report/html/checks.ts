@@ -1,8 +1,9 @@
 /** Each variant's checks, claims, event log and lost commits. */
+
+import { formatCount, formatFixedSeconds } from '../../kernel/format.ts';
 import { checksOf } from '../../measure/checks.ts';
 import type { ComparisonResult, RunResult } from '../../measure/result.ts';
 import { withoutRepetitions } from '../terminal/events.ts';
-import { formatCount } from '../units.ts';
 import { invariantLabel, outcomeOf, sides } from '../verdicts.ts';
 import { type Content, html, type Markup } from './markup.ts';
 import { detailed, type Shown, sign } from './shown.ts';
@@ -97,7 +98,7 @@ function events(run: RunResult): Markup | null {
   if (run.events.length === 0) return null;
   const distinct = withoutRepetitions(run.events);
   const rows = distinct.slice(0, MOST_EVENTS).map(({ t, kind, text }) => {
-    return row(`${t.toFixed(3)} s`, kind.startsWith('fault') ? html`<b>${text}</b>` : text);
+    return row(formatFixedSeconds(t), kind.startsWith('fault') ? html`<b>${text}</b>` : text);
   });
   return html`<details class="log"><summary>Event log (${formatCount(distinct.length)})</summary>
 <table class="events">${rows}</table>${leftOut(distinct.length - rows.length, 'event')}</details>`;
@@ -107,7 +108,7 @@ function losses(run: RunResult): Markup | null {
   const lost = run.metrics['commits.lost'] ?? 0;
   if (run.losses.length === 0 || lost === 0) return null;
   const rows = run.losses.slice(0, MOST_LOSSES).map(({ session, lsn, acknowledgedAt, cause }) => {
-    const at = `${acknowledgedAt.toFixed(3)} s`;
+    const at = formatFixedSeconds(acknowledgedAt);
     return [session, html`<code>${lsn}</code>`, at, cause];
   });
   const noun = lost === 1 ? 'acknowledged commit' : 'acknowledged commits';

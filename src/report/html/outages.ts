@@ -1,9 +1,10 @@
 /** Draws each outage as a bar of its phases, in time order. */
+
+import { formatFixedSeconds, formatSeconds } from '../../kernel/format.ts';
 import type { OutagePhase, RunResult } from '../../measure/result.ts';
 import type { Causes } from '../../run/causes/outages.ts';
 import type { Report } from '../report.ts';
 import { begunPhases, lengthOf, titleOf } from '../terminal/outages.ts';
-import { formatSeconds } from '../units.ts';
 import { html, type Markup } from './markup.ts';
 import { dot, type Shown } from './shown.ts';
 import { leftOut } from './tables-and-tabs.ts';
@@ -68,7 +69,8 @@ function bar(
     const head = html`<td>${dot(COLOURS[phase])}${phase}</td><td>${took}</td>`;
     return html`<tr>${head}<td>${causes[phase]?.why ?? ''}</td></tr>`;
   });
-  return html`<h3>${name}: ${titleOf(outage)}, ${lasted}, starting at ${outage.at.toFixed(3)} s</h3>
+  const start = formatFixedSeconds(outage.at);
+  return html`<h3>${name}: ${titleOf(outage)}, ${lasted}, starting at ${start}</h3>
 <div class="phases" style="width:${width.toFixed(1)}%">${parts}</div>
 <details${isOpen ? ' open' : ''}><summary class="why">Phases and their causes</summary>
 <table class="why">${reasons}</table></details>

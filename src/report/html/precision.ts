@@ -1,5 +1,7 @@
 /** The confidence intervals of `--precision`, for the first seed of each variant. */
-import { outcomeText, percent, rowOf } from '../precision.ts';
+
+import { formatPercent } from '../../kernel/format.ts';
+import { outcomeText, rowOf } from '../precision.ts';
 import { html, type Markup } from './markup.ts';
 import { detailed, label, type Shown } from './shown.ts';
 import { table, tabs, variantsLeftOut } from './tables-and-tabs.ts';
@@ -18,7 +20,8 @@ ${intervals.length > 0 ? table(rows) : null}
 ${status === 'not steady' ? null : notes.map((note) => html`<p class="why">Note: ${note}</p>`)}`;
     return { label: label(each), body };
   });
-  return html`<h2>Precision ±${percent(shown[0]!.run.precision!.target)}, 95% confidence</h2>
+  const target = formatPercent(shown[0]!.run.precision!.target, 2);
+  return html`<h2>Precision ±${target}, 95% confidence</h2>
 ${runs.length > 1 ? html`<p>Reached in ${reached} of ${runs.length} runs.</p>` : null}
 ${all.length === 1 ? parts[0]!.body : tabs('precision', parts)}
 ${variantsLeftOut(shown.length - parts.length)}`;

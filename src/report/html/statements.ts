@@ -1,8 +1,10 @@
 /** A table of statements for each variant, with the columns of pg_stat_statements. */
+
+import { formatCount } from '../../kernel/format.ts';
 import type { StatementResult } from '../../measure/result.ts';
 import { listed } from '../../scenario/problem.ts';
 import { shorten } from '../terminal/style.ts';
-import { formatCount, formatValue, type Unit } from '../units.ts';
+import { formatValue, type Unit } from '../units.ts';
 import { type Content, html, type Markup } from './markup.ts';
 import { detailed, label, type Shown } from './shown.ts';
 import { leftOut, table, tabs, variantsLeftOut, within } from './tables-and-tabs.ts';

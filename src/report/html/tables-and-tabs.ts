@@ -1,5 +1,5 @@
 /** Tables, tabs and size limits that the sections of a page are made of. */
-import { formatCount } from '../units.ts';
+import { formatCount } from '../../kernel/format.ts';
 import { type Content, html, type Markup } from './markup.ts';
 
 /** Wraps content that scrolls sideways in a narrow window, also by keyboard. */

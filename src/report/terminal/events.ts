@@ -1,7 +1,8 @@
+import { formatCount, formatFixedSeconds, formatSeconds } from '../../kernel/format.ts';
 import type { RunEvent, RunResult } from '../../measure/result.ts';
 import { listed } from '../../scenario/problem.ts';
 import { longestOf } from '../lengths.ts';
-import { formatCount, formatSeconds, formatValue } from '../units.ts';
+import { formatValue } from '../units.ts';
 import { marks, scale, sparkline } from './plot.ts';
 import { type Style, shorten, wrap } from './style.ts';
 import { pointNames, shortNames } from './tables.ts';
@@ -76,7 +77,7 @@ export function eventLines(run: RunResult, style: Style): string[] {
   if (run.events.length === 0) return [];
   const events = withoutRepetitions(run.events);
   const shown = mostTelling(events);
-  const times = shown.map(({ t }) => `${t.toFixed(3)} s`);
+  const times = shown.map(({ t }) => formatFixedSeconds(t));
   const width = Math.max(...times.map((time) => time.length));
   const lines = [style.strong(`  events in ${run.variant}`)];
   shown.forEach((event, index) => {
@@ -100,7 +101,7 @@ export function withoutRepetitions(events: readonly RunEvent[]): readonly RunEve
     const same = alike.get(event.text)!;
     if (same.length <= MOST_REPEATED || event.kind.startsWith('fault')) return [event];
     if (event !== same[0]) return [];
-    const until = `${same.at(-1)!.t.toFixed(3)} s`;
+    const until = formatFixedSeconds(same.at(-1)!.t);
     return [{ ...event, text: `${event.text} (${formatCount(same.length)} times until ${until})` }];
   });
 }
@@ -127,7 +128,7 @@ export function lossLines(run: RunResult, style: Style): string[] {
   for (const loss of shown) {
     if (loss.cause !== cause) lines.push(...wrap(loss.cause, style.width - 2).map((l) => `  ${l}`));
     cause = loss.cause;
-    const at = `acknowledged at ${loss.acknowledgedAt.toFixed(3)} s`;
+    const at = `acknowledged at ${formatFixedSeconds(loss.acknowledgedAt)}`;
     lines.push(`    ${loss.session.padEnd(session)}  ${loss.lsn.padEnd(lsn)}  ${at}`);
   }
   return [...lines, ...andMore(lost, shown.length, 4)];

@@ -1,8 +1,9 @@
+import { formatFixedSeconds, formatSeconds } from '../../kernel/format.ts';
 import type { Outage, RunResult } from '../../measure/result.ts';
 import { pairedDifference } from '../../measure/statistics/estimates.ts';
 import { type BusyShare, busyShares } from '../../measure/utilization/busy-time.ts';
 import type { Cause, Causes } from '../../run/causes/outages.ts';
-import { formatSeconds, formatValue } from '../units.ts';
+import { formatValue } from '../units.ts';
 import { type Style, wrap } from './style.ts';
 
 const BAR = 24;
@@ -58,7 +59,7 @@ export function outageLines(
       : 'of write downtime';
   const lasted =
     total === null ? 'still ongoing at the end of the run' : `${formatSeconds(total)} ${what}`;
-  const title = `${titleOf(outage)}: ${lasted}, starting at ${outage.at.toFixed(3)} s`;
+  const title = `${titleOf(outage)}: ${lasted}, starting at ${formatFixedSeconds(outage.at)}`;
   const lines = [style.strong(`  ${title}`)];
   const longest = Math.max(...outage.phases.map(({ seconds }) => seconds ?? 0));
   for (const { name, seconds } of begunPhases(outage)) {

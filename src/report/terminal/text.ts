@@ -1,3 +1,4 @@
+import { formatCount, formatNumber, formatSeconds } from '../../kernel/format.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { billHint, billSections } from '../bill.ts';
 import { confidenceLines } from '../confidence.ts';
@@ -7,7 +8,6 @@ import { lengthsOf, warmupOf } from '../lengths.ts';
 import { poolLines } from '../pool-notes.ts';
 import { precisionLines } from '../precision.ts';
 import type { Report } from '../report.ts';
-import { formatCount, formatNumber, formatSeconds } from '../units.ts';
 import { firstOfEach, verdictLines } from '../verdicts.ts';
 import { backlogLines, deadlockLines } from './backlog.ts';
 import {

@@ -3,8 +3,8 @@ import { COMPONENTS } from '../../components/catalog.ts';
 import { freeHostName } from '../../components/free-hosts.ts';
 import { managerOf } from '../../components/managers/catalog.ts';
 import { kindOf } from '../../components/storage/catalog.ts';
+import { formatBytes, formatCount } from '../../kernel/format.ts';
 import type { Scenario } from '../../scenario/model.ts';
-import { formatBytes, formatCount } from '../units.ts';
 import type { NodeKind, TopologyNode } from './model.ts';
 
 export function nodesOf(scenario: Scenario): TopologyNode[] {

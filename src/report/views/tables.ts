@@ -1,6 +1,6 @@
 import { PAGE_BYTES } from '../../hardware/sizes.ts';
+import { formatBytes } from '../../kernel/format.ts';
 import type { TableCounters } from '../../postgres/autovacuum/statistics.ts';
-import { formatBytes } from '../units.ts';
 import { ofServers } from './view.ts';
 
 export const pgStatUserTables = ofServers(

@@ -6,7 +6,8 @@
 import { COMPONENTS } from '../../components/catalog.ts';
 import { endpointsOf, endpointsUsed, offerOf } from '../../components/endpoints.ts';
 import { refusalOf } from '../../components/faults/catalog.ts';
-import { GIB, PAGE_BYTES } from '../../hardware/sizes.ts';
+import { PAGE_BYTES } from '../../hardware/sizes.ts';
+import { formatBytes } from '../../kernel/format.ts';
 import type { ConnectTarget, Scenario } from '../../scenario/model.ts';
 import type { Finding } from '../../scenario/problem.ts';
 import { unbuiltScripts } from '../../scenario/scripts.ts';
@@ -42,9 +43,9 @@ function room(scenario: Scenario): Finding[] {
     const all = (taken.get(spec.host) ?? spec.settings.wal_segment_size) + bytes;
     taken.set(spec.host, all);
     if (all <= disk.sizeBytes) continue;
-    const [tables, size] = [all, disk.sizeBytes].map((each) => (each / GIB).toFixed(1));
+    const [tables, size] = [all, disk.sizeBytes].map(formatBytes);
     const why =
-      `its tables and WAL need ${tables} GB, but its disk has ${size} GB; use a larger disk ` +
+      `its tables and WAL need ${tables}, but its disk has ${size}; use a larger disk ` +
       'or less data';
     findings.push({ path: ['servers', spec.group ?? spec.name], why, atKey: true });
   }
@@ -59,10 +60,10 @@ function sharedMemory(scenario: Scenario): Finding[] {
   return [...scenario.servers.values()].flatMap(({ name, group, host, settings }) => {
     const { memoryBytes } = scenario.hosts.get(host)!.machine;
     if (settings.shared_buffers <= memoryBytes) return [];
-    const [asked, size] = [settings.shared_buffers, memoryBytes].map((each) => each / GIB);
+    const [asked, size] = [settings.shared_buffers, memoryBytes].map(formatBytes);
     const why =
-      `could not map anonymous shared memory: shared_buffers is ${asked!.toFixed(1)} GB, but ` +
-      `the host has ${size!.toFixed(1)} GB; lower it or use a larger host`;
+      `could not map anonymous shared memory: shared_buffers is ${asked}, but ` +
+      `the host has ${size}; lower it or use a larger host`;
     return [{ path: ['servers', group ?? name], why, atKey: true }];
   });
 }

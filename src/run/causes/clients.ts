@@ -2,10 +2,10 @@
 
 import type { Endpoint } from '../../components/component.ts';
 import { endpointsOf, endpointsUsed, namesIn } from '../../components/endpoints.ts';
-import { seconds } from '../../components/suggested-settings.ts';
 import { MILLISECOND, NEVER, SECOND } from '../../kernel/time.ts';
 import { mostOf } from '../../scenario/duration-spec.ts';
 import type { ConnectTarget, Scenario } from '../../scenario/model.ts';
+import { writeDuration } from '../../scenario/units.ts';
 import type { ClientGroup, TransactionSpec } from '../../scenario/workload-model.ts';
 import type { Cause, Causes } from './outages.ts';
 
@@ -69,7 +69,7 @@ function whereTheyLook(group: ClientGroup): Cause {
 function misledCauses(scenario: Scenario, { name, connect, pool }: ClientGroup): Cause[] {
   const path = `workload.clients.${name}.connect`;
   const life = pool?.maxLifetime
-    ? `for maxLifetime (${seconds(pool.maxLifetime)})`
+    ? `for maxLifetime (${writeDuration(pool.maxLifetime)})`
     : 'until it is closed';
   const why = `without target_session_attrs, a connection to a standby is kept ${life}`;
   if (!leavesConnections(scenario, connect)) return [];
@@ -168,13 +168,13 @@ function silenceCause(scenario: Scenario, groups: readonly ClientGroup[]): Cause
       return [
         {
           limit: connect.tcp_user_timeout ?? NEVER,
-          set: `${path}.tcp_user_timeout=${seconds(PROMPT)}`,
+          set: `${path}.tcp_user_timeout=${writeDuration(PROMPT)}`,
         },
       ];
     }
     if (!leavesConnections(scenario, connect)) return [];
     const [host] = namesIn(connect);
-    const set = `${path}={hosts: [${host}], tcp_user_timeout: ${seconds(PROMPT)}}`;
+    const set = `${path}={hosts: [${host}], tcp_user_timeout: ${writeDuration(PROMPT)}}`;
     return [{ limit: NEVER, set }];
   });
   if (waits.length === 0) return { why: '', instead: [] };
@@ -183,7 +183,7 @@ function silenceCause(scenario: Scenario, groups: readonly ClientGroup[]): Cause
     most === NEVER
       ? '; with no tcp_user_timeout, a connection to a dead host lasts until TCP times out or ' +
         'another host answers at that address'
-      : `; a connection to a dead host ends after tcp_user_timeout (${seconds(most)})`;
+      : `; a connection to a dead host ends after tcp_user_timeout (${writeDuration(most)})`;
   const set = waits.flatMap((each) => (each.limit > PROMPT ? [each.set] : []));
   return { why, instead: set.length > 0 ? [set] : [] };
 }

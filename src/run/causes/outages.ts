@@ -5,10 +5,11 @@
 
 import { managerOf } from '../../components/managers/catalog.ts';
 import { kindOf } from '../../components/storage/catalog.ts';
-import { seconds } from '../../components/suggested-settings.ts';
+import { formatFixedSeconds } from '../../kernel/format.ts';
 import { SECOND } from '../../kernel/time.ts';
 import type { Outage, OutagePhase } from '../../measure/result.ts';
 import type { Scenario } from '../../scenario/model.ts';
+import { writeDuration } from '../../scenario/units.ts';
 import { clientCauses, pinnedClientCause, returnCause } from './clients.ts';
 import { withClientsOf } from './cluster-clients.ts';
 
@@ -83,8 +84,8 @@ function both(one: Cause, other: Cause | undefined): Cause {
 /** Explains why the old primary kept serving clients after a new one was promoted. */
 function splitCause({ fencing }: Scenario, { from, servedUntil }: Outage): Cause {
   const why =
-    `${from} kept running as a primary until ${servedUntil!.toFixed(3)} s, and its clients ` +
-    'stayed connected (split brain)';
+    `${from} kept running as a primary until ${formatFixedSeconds(servedUntil!)}, and its ` +
+    'clients stayed connected (split brain)';
   return { why, instead: fencing.includes('watchdog') ? [] : [['fencing=watchdog']] };
 }
 
@@ -105,8 +106,8 @@ function recoveryCauses({ servers }: Scenario): Causes {
   const { checkpoint_timeout } = first.settings;
   const why =
     'crash recovery replays all WAL since the last checkpoint, which checkpoint_timeout ' +
-    `(${seconds(checkpoint_timeout)}) and max_wal_size limit`;
+    `(${writeDuration(checkpoint_timeout)}) and max_wal_size limit`;
   const half = Math.max(30 * SECOND, Math.round(checkpoint_timeout / 2 / SECOND) * SECOND);
-  const instead = [[`postgresql.checkpoint_timeout=${seconds(half)}`]];
+  const instead = [[`postgresql.checkpoint_timeout=${writeDuration(half)}`]];
   return { recovery: { why, instead: half < checkpoint_timeout ? instead : [] } };
 }

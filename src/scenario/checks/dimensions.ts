@@ -1,3 +1,4 @@
+import { formatWhole } from '../../kernel/format.ts';
 import { definitionOf, unitOfName } from '../../measure/catalog.ts';
 import type { MetricDefinition } from '../../measure/family.ts';
 import { COUNT_UNITS, SIZE_UNITS, TIME_UNITS } from '../units.ts';
@@ -135,11 +136,6 @@ export function findMissingUnits({ left, right }: Comparison): ExpressionError[]
   });
 }
 
-/** Rounds to a whole number and separates thousands: `6,000`. */
-function grouped(value: number): string {
-  return value.toFixed(0).replace(/\B(?=(\d{3})+$)/g, ',');
-}
-
 /** The operands of a sum or difference, without their signs. */
 function termsOf(expression: Expression): Expression[] {
   if (expression.kind === 'negated') return termsOf(expression.of);
@@ -153,7 +149,7 @@ function readingOf(value: number, measured: Expression): string | null {
     return `so it means ${value} s; write ${value}s or ${value}ms`;
   const unit = measured.kind === 'metric' ? unitOfMetric(measured.name) : undefined;
   if (unit === 'fraction' && value > 1)
-    return `so it means ${grouped(100 * value)} %; write ${value}%`;
+    return `so it means ${formatWhole(100 * value)}%; write ${value}%`;
   if ((unit !== 'bytes' && unit !== 'bytes/s') || value >= FEW_BYTES) return null;
   return `so it means ${value} ${unit}; add a unit, as in ${value}${unit.replace('bytes', 'MB')}`;
 }

@@ -1,4 +1,6 @@
 /** Warnings about load curves and jobs that do not fit the run. */
+
+import { formatPercent } from '../../kernel/format.ts';
 import { type Nanoseconds, toSeconds } from '../../kernel/time.ts';
 import type { BillItem } from '../../measure/result.ts';
 import { DAY, jobStarts } from '../../workload/load-curve.ts';
@@ -67,7 +69,7 @@ export function billWarnings(scenario: Scenario, bill: readonly BillItem[]): str
   const whole = period === DAY ? 'day' : 'cycle';
   return [
     'the monthly cost of traffic and I/O requests is extrapolated from this run, whose load is ' +
-      `${Math.round(100 * ratio)}% of the mean over a whole ${whole}; run a whole ${whole} to ` +
+      `${formatPercent(ratio)} of the mean over a whole ${whole}; run a whole ${whole} to ` +
       'price them',
   ];
 }

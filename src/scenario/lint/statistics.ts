@@ -1,5 +1,6 @@
 /** Warnings about statistics that are missing or guessed, and that results depend on. */
 
+import { formatPercent } from '../../kernel/format.ts';
 import { factsFor, leavesOf, rootOf } from '../../sql/compile/partitions/hierarchy.ts';
 import { nodesOf, type PlanNode } from '../../sql/compile/plan.ts';
 import type { PlanAnswer } from '../../sql/compile/request.ts';
@@ -172,7 +173,7 @@ function missingStatements({ workload }: Scenario, plans: PlanAnswer): Finding[]
       const worst = misses.find(({ found }) => found < RARELY);
       if (worst === undefined) return [];
       const { table, found, column, distinct, lowest, highest } = worst;
-      const often = found < 0.01 ? 'under 1%' : `about ${Math.round(100 * found)}%`;
+      const often = found < 0.01 ? 'under 1%' : `about ${formatPercent(found)}`;
       const drawn = lowest === highest ? lowest : `${lowest} to ${highest}`;
       const why =
         `finds a row of ${table} in ${often} of its executions: ${column} has the values 1 to ` +

@@ -1,4 +1,6 @@
 /** Turns the probes of one variant into its result. */
+
+import { formatPercent } from '../../kernel/format.ts';
 import { toSeconds } from '../../kernel/time.ts';
 import { SATURATED } from '../../measure/utilization/busiest.ts';
 import { BEFORE_CHECKPOINT } from '../../run/transients.ts';
@@ -88,7 +90,7 @@ function ownWarnings({ scenario }: Run, limit: Judged, isClosed: boolean): strin
     const { count } = scenario.workload.clients.get(subject)!;
     warnings.push(
       `the ${count} sessions of ${subject} are the limit, while ${device.name} is at ` +
-        `${Math.round(100 * device.utilization)} %. If the application would open more ` +
+        `${formatPercent(device.utilization)}. If the application would open more ` +
         `connections, raise workload.clients.${subject}.count`,
     );
   }
@@ -124,7 +126,7 @@ function primaryWarnings({ trial: { run, result } }: Judged): string[] {
     const warnings: string[] = [];
     if (of('cpu.utilization') > baseline) {
       warnings.push(
-        `${instance?.name} is burstable: above ${Math.round(100 * baseline)} % CPU it needs ` +
+        `${instance?.name} is burstable: above ${formatPercent(baseline)} CPU it needs ` +
           'unlimited mode, and the CPU time costs extra',
       );
     }

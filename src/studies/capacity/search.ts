@@ -1,4 +1,6 @@
 /** The capacity search of one variant. It yields the simulations that it needs, in rounds. */
+
+import { significant } from '../../kernel/format.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { peakLoad } from '../../scenario/offered-load.ts';
 import type { Problem } from '../../scenario/problem.ts';
@@ -128,7 +130,7 @@ export class VariantSearch {
       .map((factor) =>
         this.isClosed && sessions > 0
           ? Math.max(1, whole(factor * sessions)) / sessions
-          : Number(factor.toPrecision(4)),
+          : significant(factor, 4),
       )
       .filter((factor) => !known.has(keyOf(factor)) && known.add(keyOf(factor)));
   }

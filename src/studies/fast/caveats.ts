@@ -1,12 +1,12 @@
 /** Warnings about what an estimate leaves out in a particular scenario. */
 
 import { PAGE_BYTES } from '../../hardware/sizes.ts';
+import { formatPercent, formatRoughSeconds } from '../../kernel/format.ts';
 import { NEVER, toSeconds } from '../../kernel/time.ts';
 import { SKIP_PAGES_THRESHOLD } from '../../postgres/heap/vacuum-skip.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { lateErrors, type Parts } from './combine.ts';
 import type { Exhaustion } from './credits.ts';
-import { percent, timeText } from './obstacles.ts';
 
 /** Growth of the tables from which the windows' initial tables no longer stand for the run. */
 const NOTABLE_GROWTH = 0.25;
@@ -28,7 +28,8 @@ export function caveats(
     .filter(({ server }, i) => drained.findIndex((each) => each.server === server) === i)
     .map(
       ({ server, at }) =>
-        `the disk of ${server} runs out of burst credits about ${timeText(toSeconds(at))} into ` +
+        `the disk of ${server} runs out of burst credits about ` +
+        `${formatRoughSeconds(toSeconds(at))} into ` +
         'the run',
     );
   const ofWindows = parts.windows[0]!.result.warnings.filter((text) => /Mbit\/s/.test(text));
@@ -58,7 +59,9 @@ function errors(parts: Parts): string[] {
   if (late.length === 0) return [];
   const { firstErrors, small } = parts;
   const timeOf = (states: readonly string[]) =>
-    timeText(toSeconds(Math.min(...states.map((each) => firstErrors.get(each) ?? NEVER))));
+    formatRoughSeconds(
+      toSeconds(Math.min(...states.map((each) => firstErrors.get(each) ?? NEVER))),
+    );
   const stopped = Object.entries(small.metrics).flatMap(([name, value]) =>
     value ? (/^servers\.([^.]+)\.autovacuum\.refusals$/.exec(name)?.[1] ?? []) : [],
   );
@@ -82,7 +85,7 @@ function growth({ small: { metrics } }: Parts): string[] {
       .reduce((sum, name) => sum + (metrics[name] ?? 0), 0);
   const grown = total('end') / total('min') - 1;
   if (!(grown >= NOTABLE_GROWTH)) return [];
-  const amount = grown < 10 ? `by ${percent(grown)}` : 'more than tenfold';
+  const amount = grown < 10 ? `by ${formatPercent(grown)}` : 'more than tenfold';
   return [
     `the tables grow ${amount}, but latency and utilization were measured at their initial ` +
       'size; run again with the final size to see its effect',

@@ -1,4 +1,6 @@
 /** The reasons why a scenario cannot be estimated from a scaled-down twin. */
+
+import { formatPercent, formatRoughSeconds } from '../../kernel/format.ts';
 import { toSeconds } from '../../kernel/time.ts';
 import { busiestDevice, busiestResource } from '../../measure/utilization/busiest.ts';
 import { busyShares } from '../../measure/utilization/busy-time.ts';
@@ -29,12 +31,6 @@ export class NotScalable extends Error {
 
 export function pathOfGroup({ name }: Pick<ClientGroup, 'name'>): Path {
   return ['workload', 'clients', name];
-}
-
-/** Formats a time of the run, given in seconds. */
-export function timeText(seconds: number): string {
-  if (seconds < 120) return `${Math.round(seconds)} s`;
-  return seconds < 7200 ? `${Math.round(seconds / 60)} min` : `${(seconds / 3600).toFixed(1)} h`;
 }
 
 /** Throws `NotScalable` for the obstacles that show without simulating. */
@@ -87,7 +83,7 @@ function isUnpaced({ workload }: Scenario, group: ClientGroup): boolean {
 /** Throws `NotScalable` if a full-scale window has a hot row or a saturated resource. */
 export function checkWindow(
   { level, result: { metrics } }: Window,
-  when: string = `at the load of ${timeText(toSeconds(level.at))} into the run`,
+  when: string = `at the load of ${formatRoughSeconds(toSeconds(level.at))} into the run`,
 ): void {
   if (level.job !== null) return;
   const locked = busyShares(metrics)
@@ -96,8 +92,8 @@ export function checkWindow(
   if (locked >= CONTENDED) {
     throw new NotScalable(
       ['workload'],
-      `it has hot rows: ${when}, backends spend ${percent(locked)} of their busy time waiting ` +
-        'for row locks',
+      `it has hot rows: ${when}, backends spend ${formatPercent(locked)} of their busy time ` +
+        'waiting for row locks',
       `spread the updates over more rows, or ${RUN_IN_FULL}`,
     );
   }
@@ -115,12 +111,9 @@ export function checkWindow(
   if (!full) return;
   throw new NotScalable(
     ['workload'],
-    `a resource is saturated: ${when}, ${full.resource} is at ${percent(full.utilization)}, and ` +
+    `a resource is saturated: ${when}, ${full.resource} is at ` +
+      `${formatPercent(full.utilization)}, and ` +
       'the twin would miss the backlog',
     `lower the load, add capacity, or ${RUN_IN_FULL}`,
   );
-}
-
-export function percent(fraction: number): string {
-  return `${Math.round(100 * fraction)}%`;
 }

@@ -3,6 +3,7 @@
  * windows, for what depends on queueing.
  */
 
+import { formatRoughSeconds } from '../../kernel/format.ts';
 import { type Nanoseconds, toSeconds } from '../../kernel/time.ts';
 import type { EstimationWindow } from '../../measure/estimation.ts';
 import type { ComparisonResult, InvariantResult, RunResult } from '../../measure/result.ts';
@@ -20,7 +21,7 @@ import { type Exhaustion, exhaustions } from './credits.ts';
 import { chooseFactor } from './factor.ts';
 import { withFirstCycle } from './first-cycle.ts';
 import { loadLevels, slicesOf, totalRate } from './load-levels.ts';
-import { checkScenario, checkWindow, NotScalable, timeText } from './obstacles.ts';
+import { checkScenario, checkWindow, NotScalable } from './obstacles.ts';
 import { methodOf } from './origins.ts';
 import { checkSameWork } from './same-work.ts';
 import { mapValues } from './scenario-copies.ts';
@@ -112,7 +113,7 @@ function measureWindows(run: Run, options: WindowOptions) {
     const early = level.slices.filter((slice) => !late.includes(slice));
     const servers = new Set(own.map(({ server }) => server));
     const again = runWindow(run, { ...level, slices: late }, { ...options, drained: servers });
-    const after = timeText(toSeconds(own[0]!.at));
+    const after = formatRoughSeconds(toSeconds(own[0]!.at));
     checkWindow(again, `once the burst credits have run out, about ${after} into the run`);
     const standsFor = window.standsFor - again.standsFor;
     return [{ ...window, level: { ...level, slices: early }, standsFor }, again];

@@ -3,6 +3,7 @@
 import { GIB, MIB } from '../../hardware/sizes.ts';
 import { SECOND } from '../../kernel/time.ts';
 import type { Machine, Scenario, Server } from '../../scenario/model.ts';
+import { writeSize } from '../../scenario/units.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { nodesOf } from '../../sql/compile/plan.ts';
 import type { Step } from './step.ts';
@@ -61,9 +62,7 @@ function tunedSettings({ settings, storage }: Server, machine: Machine, sorts: b
   const memory = machine.memoryBytes;
   const tuned: Settings = {};
   const raise = (name: string, bytes: number) => {
-    const megabytes = Math.floor(bytes / MIB);
-    if (megabytes * MIB < 1.25 * Number(settings[name])) return;
-    tuned[name] = megabytes % 1024 === 0 ? `${megabytes / 1024}GB` : `${megabytes}MB`;
+    if (bytes - (bytes % MIB) >= 1.25 * Number(settings[name])) tuned[name] = writeSize(bytes, MIB);
   };
   raise('shared_buffers', memory / 4);
   if (sorts) raise('work_mem', Math.min(64 * MIB, memory / 4 / settings.max_connections));

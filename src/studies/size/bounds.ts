@@ -1,6 +1,6 @@
 /** Rules out candidates without simulating them, by the utilization law and by capacity. */
 import { SMT_GAIN, smtSlowdown } from '../../hardware/cores/pace.ts';
-import { GIB } from '../../hardware/sizes.ts';
+import { formatBytes, formatPercentDown } from '../../kernel/format.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { evaluate, metricsOf } from '../../scenario/checks/expression.ts';
 import type { Run } from '../../scenario/variants.ts';
@@ -30,10 +30,9 @@ export function staticObjection(plan: Plan, { choice, run, fixed }: Candidate): 
   const needed = neededBytes(current) + days * current.bytesPerDay;
   const { sizeBytes } = machineOf(run!, current.primary.name).disk;
   if (hasDisk(choice.storage) && sizeBytes < needed) {
-    const gigabytes = (bytes: number) => `${Number((bytes / GIB).toFixed(2))} GB`;
     const when = days > 0 ? ` after ${days} days` : '';
-    const need = `data and WAL need ${gigabytes(needed)}${when}`;
-    return `${need}, but the disk has ${gigabytes(sizeBytes)}`;
+    const need = `data and WAL need ${formatBytes(needed)}${when}`;
+    return `${need}, but the disk has ${formatBytes(sizeBytes)}`;
   }
   const budget = current.run.scenario.slo.find(
     (check) =>
@@ -74,7 +73,7 @@ export function leastCpu(pilot: Pilot, run: Run, server: string): number {
 export function overloadBound(plan: Plan, pilot: Pilot, { choice, run }: Candidate): string | null {
   if (!isOpenLoop(run!.scenario) || 'neon' in run!.values) return null;
   const limit = plan.section?.max_utilization ?? 1;
-  const atLeast = (share: number) => `would be at least ${Math.floor(100 * share)}% utilized`;
+  const atLeast = (share: number) => `would be at least ${formatPercentDown(share)} utilized`;
   for (const { name, standbyOf } of run!.scenario.servers.values()) {
     const cpu = leastCpu(pilot, run!, name);
     // An overloaded standby falls behind, which only a requirement on its lag would notice.

@@ -3,12 +3,13 @@ import { findInstance } from '../../hardware/presets/instances.ts';
 import { MIB } from '../../hardware/sizes.ts';
 import type { RunResult } from '../../measure/result.ts';
 import type { Machine } from '../../scenario/model.ts';
+import { writeSize } from '../../scenario/units.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { machineOf } from './candidate.ts';
 import type { Current } from './current.ts';
 import type { Choice, DiskChoice, StorageKind } from './result.ts';
 import { hasDisk, waitsForStandby } from './space.ts';
-import { copyOf, entriesAt, remove, sizeText, type Values } from './values.ts';
+import { copyOf, entriesAt, remove, type Values } from './values.ts';
 
 const SERVICES: Readonly<Record<StorageKind, string>> = {
   local: 'self-managed PostgreSQL',
@@ -28,7 +29,7 @@ export function labelOf(choice: Choice, current: Current): string {
   const instance = choice.instance === null ? null : findInstance(choice.instance)!;
   const isShape = storage === 'neon' || storage === 'alloydb';
   const shape =
-    instance && isShape ? `${instance.vcpus} vCPU ${sizeText(instance.memoryBytes)}` : null;
+    instance && isShape ? `${instance.vcpus} vCPU ${writeSize(instance.memoryBytes, MIB)}` : null;
   const machine = shape ?? instance?.name ?? current.machine.instance?.name ?? 'own hardware';
   return [
     storage === 'local' ? machine : `${SERVICES[storage]} ${machine}`,
@@ -50,7 +51,9 @@ const COMMITS = {
 function diskLabel({ kind, iops, bytesPerSecond, bytes }: DiskChoice): string {
   const throughput = bytesPerSecond !== null && iops === null && `${bytesPerSecond / MIB}MB/s`;
   const requests = iops !== null && `${iops % 1000 === 0 ? `${iops / 1000}k` : iops} IOPS`;
-  return [kind, bytes !== null && sizeText(bytes), requests, throughput].filter(Boolean).join(' ');
+  return [kind, bytes !== null && writeSize(bytes, MIB), requests, throughput]
+    .filter(Boolean)
+    .join(' ');
 }
 
 export function shoppingList(choice: Choice, run: Run, current: Current): string[] {
@@ -66,7 +69,7 @@ export function shoppingList(choice: Choice, run: Run, current: Current): string
   return [
     ...[...byMachine].map(([text, names]) => `${names.length} × ${text}: ${names.join(', ')}`),
     `${SERVICES[choice.storage]}, ${standbysText(choice.replicas)}${commitText(choice)}`,
-    `shared_buffers = ${sizeText(settings.shared_buffers)}`,
+    `shared_buffers = ${writeSize(settings.shared_buffers, MIB)}`,
     ...poolers.map(({ name, settings: { pool_mode: mode, default_pool_size: size } }) => {
       return `PgBouncer ${name} in ${mode} mode, default_pool_size = ${size}`;
     }),
@@ -80,12 +83,12 @@ export function shoppingList(choice: Choice, run: Run, current: Current): string
 }
 
 function machineText({ instance, cores, memoryBytes, disk, volume }: Machine, choice: Choice) {
-  const shape = `${cores} vCPU${cores === 1 ? '' : 's'}, ${sizeText(memoryBytes)}`;
+  const shape = `${cores} vCPU${cores === 1 ? '' : 's'}, ${writeSize(memoryBytes, MIB)}`;
   const host = instance ? `${instance.name} (${shape})` : shape;
   if (!hasDisk(choice.storage)) return host;
   const { sizeBytes, iops, throughputBytesPerSecond: throughput } = volume;
   const provisioned = [iops && `${iops} IOPS`, throughput && `${throughput / MIB}MB/s`];
-  const parts = [`${sizeText(sizeBytes)} ${disk.kind}`, ...provisioned.filter(Boolean)];
+  const parts = [`${writeSize(sizeBytes, MIB)} ${disk.kind}`, ...provisioned.filter(Boolean)];
   return `${host} with ${parts.join(', ')}`;
 }
 

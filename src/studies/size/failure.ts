@@ -1,8 +1,9 @@
 /** The standard failure, which measures loss and downtime if the scenario has no faults. */
 import { MILLISECOND, SECOND } from '../../kernel/time.ts';
+import { writeDuration } from '../../scenario/units.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { Current } from './current.ts';
-import { entriesAt, freeName, mapAt, timeText, type Values } from './values.ts';
+import { entriesAt, freeName, mapAt, type Values } from './values.ts';
 
 const CUT_OFF_AT = 3 * SECOND;
 const POWER_OFF_AT = 4 * SECOND;
@@ -24,15 +25,19 @@ export function addStandardFailure(values: Values, window: Run, current: Current
     .filter((server) => server.standbyOf !== null && server.primary === primary.name)
     .map(({ name }) => name);
   const away = primary.storage.kind === 'neon' ? NEON_RETURNS_AFTER : HOST_RETURNS_AFTER;
-  const cut = { at: timeText(CUT_OFF_AT), partition: [[primary.name], standbys], for: '1100ms' };
+  const cut = {
+    at: writeDuration(CUT_OFF_AT),
+    partition: [[primary.name], standbys],
+    for: '1100ms',
+  };
   // The cut exposes asynchronous replication. The model of a Multi-AZ instance would abandon its
   // synchronous mirror at once, and then never fail over.
   const isMirrored = 'rds' in values && standbys.length === 1;
   values['faults'] = [
     ...(standbys.length > 0 && !isMirrored ? [cut] : []),
-    { at: timeText(POWER_OFF_AT), power_off: primary.name, for: timeText(away) },
+    { at: writeDuration(POWER_OFF_AT), power_off: primary.name, for: writeDuration(away) },
   ];
-  values['duration'] = timeText(POWER_OFF_AT + away + RECOVERY);
+  values['duration'] = writeDuration(POWER_OFF_AT + away + RECOVERY);
   values['warmup'] = '0s';
   const groups = entriesAt(values, 'workload', 'clients');
   const clients = mapAt(values, 'workload', 'clients');
@@ -42,7 +47,7 @@ export function addStandardFailure(values: Values, window: Run, current: Current
   }
   for (const [name, group] of groups) {
     if (window.scenario.workload.clients.get(name)!.starts >= POWER_OFF_AT) group['starts'] = '0s';
-    group['ends'] = timeText(POWER_OFF_AT + MILLISECOND);
+    group['ends'] = writeDuration(POWER_OFF_AT + MILLISECOND);
   }
 }
 

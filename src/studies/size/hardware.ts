@@ -1,9 +1,10 @@
 /** Gives a scenario's servers the instance type and disk of a choice. */
 import { findInstance, type Instance } from '../../hardware/presets/instances.ts';
 import { MIB } from '../../hardware/sizes.ts';
+import { writeSize } from '../../scenario/units.ts';
 import type { Current } from './current.ts';
 import type { Choice, DiskChoice } from './result.ts';
-import { entriesAt, freeName, mapAt, remove, sizeText, type Values } from './values.ts';
+import { entriesAt, freeName, mapAt, remove, type Values } from './values.ts';
 
 export function applyHardware(values: Values, current: Current, choice: Choice): void {
   if (choice.instance === null && choice.disk === null) return;
@@ -37,13 +38,13 @@ function serverEntries(values: Values, { run: { scenario } }: Current): Set<stri
 
 function machineOf({ name, vcpus, memoryBytes }: Instance, { storage }: Choice): Values {
   const isShape = storage === 'neon' || storage === 'alloydb';
-  return isShape ? { cores: vcpus, memory: sizeText(memoryBytes) } : { instance: name };
+  return isShape ? { cores: vcpus, memory: writeSize(memoryBytes, MIB) } : { instance: name };
 }
 
 function diskOf({ kind, iops, bytesPerSecond, bytes }: DiskChoice): Values {
   return {
     kind,
-    ...(bytes !== null && { size: sizeText(bytes) }),
+    ...(bytes !== null && { size: writeSize(bytes, MIB) }),
     ...(iops !== null && { iops }),
     ...(bytesPerSecond !== null && { throughput: `${bytesPerSecond / MIB}MB/s` }),
   };
@@ -66,8 +67,8 @@ function applyMemory(values: Values, current: Current, instance: Instance, choic
   removeSettings(values, ...keys);
   if (isByGroup) return;
   const settings = mapAt(values, 'postgresql');
-  settings['shared_buffers'] = sizeText(instance.memoryBytes / 4);
-  if (isTooLarge) settings['maintenance_work_mem'] = sizeText(most);
+  settings['shared_buffers'] = writeSize(instance.memoryBytes / 4, MIB);
+  if (isTooLarge) settings['maintenance_work_mem'] = writeSize(most, MIB);
 }
 
 /** Removes PostgreSQL settings from the top level and from every server. */

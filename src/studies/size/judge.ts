@@ -1,4 +1,6 @@
 /** Evaluates the requirements in each kind of run. */
+
+import { formatPercent } from '../../kernel/format.ts';
 import type { ComparisonResult, RunResult } from '../../measure/result.ts';
 import { type Comparison, evaluate, metricsOf } from '../../scenario/checks/expression.ts';
 import type { Run } from '../../scenario/variants.ts';
@@ -51,10 +53,12 @@ export function impliedResults(plan: Plan, run: Run, result: RunResult): Compari
   const limit = plan.section?.max_utilization;
   if (limit === undefined) return checks;
   const left = Math.max(highest(result, 'cpu'), highest(result, 'disk'));
-  const percent = (share: number) => `${Number((100 * share).toFixed(1))}%`;
   const holds = left <= limit;
-  const text = `utilization <= ${percent(limit)}`;
-  return [...checks, { text, left, right: limit, holds, reason: `observed ${percent(left)}` }];
+  const text = `utilization <= ${formatPercent(limit, 1)}`;
+  return [
+    ...checks,
+    { text, left, right: limit, holds, reason: `observed ${formatPercent(left, 1)}` },
+  ];
 }
 
 /** Evaluates the checks that a screening run can judge and has observations for. */

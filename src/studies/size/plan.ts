@@ -6,6 +6,7 @@ import { referencesInSlo } from '../../scenario/checks/references.ts';
 import { loadVaries, meanLoad, peakLoad } from '../../scenario/offered-load.ts';
 import type { Problem } from '../../scenario/problem.ts';
 import { type SizeSection, sizeSection } from '../../scenario/schema/size.ts';
+import { writeDuration } from '../../scenario/units.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { freezeLoad } from '../load.ts';
 import type { Changes, Derived, Simulator } from '../simulator.ts';
@@ -23,7 +24,7 @@ import {
 } from './requirements.ts';
 import type { Choice, Requirement } from './result.ts';
 import { applyTopology } from './topology.ts';
-import { changesTo, copyOf, entriesAt, mapAt, remove, timeText, type Values } from './values.ts';
+import { changesTo, copyOf, entriesAt, mapAt, remove, type Values } from './values.ts';
 
 const SCREENING_TRANSACTIONS = 5000;
 /** A confirmation run is at least this many times as long as a screening run. */
@@ -152,8 +153,8 @@ function lengthened({ scenario }: Run, { scenario: window }: Run): Changes {
   const warmup = scenario.warmup === 0 && !isCold ? window.warmup : scenario.warmup;
   const least = warmup + CONFIRMATION_FACTOR * (window.duration - window.warmup);
   return {
-    ...(warmup !== scenario.warmup && { warmup: timeText(warmup) }),
-    ...(scenario.duration < least && { duration: timeText(least) }),
+    ...(warmup !== scenario.warmup && { warmup: writeDuration(warmup) }),
+    ...(scenario.duration < least && { duration: writeDuration(least) }),
   };
 }
 

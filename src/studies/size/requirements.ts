@@ -1,4 +1,6 @@
 /** Collects the requirements of a search, and sorts them by the run that can judge them. */
+
+import { significant } from '../../kernel/format.ts';
 import type { ComparisonResult, RunResult } from '../../measure/result.ts';
 import { type Comparison, metricsOf } from '../../scenario/checks/expression.ts';
 import type { Scenario } from '../../scenario/model.ts';
@@ -44,7 +46,7 @@ export function statedRequirements({ slo }: Scenario, current: RunResult): Requi
   if (slo.some((check) => !isAboutFailure(check) && !mentions(check, /^cost\./))) return stated;
   // Queueing for a session is left out, so that an overloaded scenario sets no lax limit.
   const twice = 2000 * (current.metrics['latency.service.p99'] ?? 0);
-  const limit = Math.max(DEFAULT_P99_MS, Number(twice.toPrecision(2)));
+  const limit = Math.max(DEFAULT_P99_MS, significant(twice, 2));
   return [
     { text: `latency.p99 < ${limit}ms`, origin: 'default', isAboutFailure: false },
     ...stated,
@@ -78,7 +80,7 @@ export function impliedChecks(
   const allowed = Math.ceil((0.01 + 1.5 * usualErrors) * Math.max(tps, offered) * seconds);
   const has = (pattern: RegExp) => slo.some((check) => mentions(check, pattern));
   return [
-    ...(has(/^throughput\.tps$/) ? [] : [`throughput.tps >= ${Number(least.toPrecision(3))}`]),
+    ...(has(/^throughput\.tps$/) ? [] : [`throughput.tps >= ${significant(least, 3)}`]),
     ...(has(/^errors$/) ? [] : [`errors <= ${allowed}`]),
   ];
 }

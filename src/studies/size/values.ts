@@ -1,7 +1,5 @@
 /** Helpers for editing a copy of a scenario's values. */
 
-import { GIB, MIB } from '../../hardware/sizes.ts';
-import type { Nanoseconds } from '../../kernel/time.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { Changes } from '../simulator.ts';
 
@@ -44,13 +42,4 @@ export function changesTo(run: Run, values: Values): Changes {
     (key) => JSON.stringify(run.values[key]) !== JSON.stringify(values[key]),
   );
   return Object.fromEntries(changed.map((key) => [key, values[key] ?? null]));
-}
-
-export function timeText(time: Nanoseconds): string {
-  const milliseconds = Math.round(time / 1e6);
-  return milliseconds % 1000 === 0 ? `${milliseconds / 1000}s` : `${milliseconds}ms`;
-}
-
-export function sizeText(bytes: number): string {
-  return bytes % GIB === 0 ? `${bytes / GIB}GB` : `${Math.floor(bytes / MIB)}MB`;
 }

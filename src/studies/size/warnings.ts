@@ -1,5 +1,6 @@
 /** Says what limits the trust in a search's result, and what the winner gives up. */
 import { findDisk } from '../../hardware/presets/disks.ts';
+import { formatPercent, formatPercentDown } from '../../kernel/format.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { problemText } from '../../scenario/problem.ts';
 import type { Run } from '../../scenario/variants.ts';
@@ -16,7 +17,6 @@ import { imageShare, overstatesTraffic, trafficShare } from './traffic.ts';
 /** Published peaks of Aurora and Neon are as low as this share of the simulated ones. */
 const SEPARATED_PEAK = 1 / 3;
 
-const percent = (share: number) => `${Math.round(100 * share)}%`;
 const when = (condition: unknown, text: string) => (condition ? [text] : []);
 
 export function searchWarnings(plan: Plan, all: readonly SizedCandidate[]): string[] {
@@ -69,7 +69,9 @@ export function winnerWarnings(
     ...when(
       isSeparated,
       'Aurora and Neon are two to three times too fast at saturation in the model' +
-        (load!.cpu > SEPARATED_PEAK ? `, which ${percent(load!.cpu)} CPU does not allow for` : ''),
+        (load!.cpu > SEPARATED_PEAK
+          ? `, which ${formatPercent(load!.cpu)} CPU does not allow for`
+          : ''),
     ),
     ...when(
       isEphemeral && choice.replicas === 0,
@@ -94,9 +96,10 @@ export function winnerWarnings(
 function trafficWarning(plan: Plan, run: Run, result: RunResult): string[] {
   return when(
     overstatesTraffic(plan, run, result),
-    `traffic is ${percent(trafficShare(result))} of the bill and may be overstated: the run is ` +
-      `shorter than checkpoint_timeout, and ${percent(imageShare(plan, result))} of its WAL is ` +
-      'full-page images, which become rarer later in a checkpoint cycle; run the written ' +
+    `traffic is ${formatPercent(trafficShare(result))} of the bill and may be overstated: the ` +
+      `run is shorter than checkpoint_timeout, and ${formatPercent(imageShare(plan, result))} of ` +
+      'its WAL is full-page images, which become rarer later in a checkpoint cycle; run ' +
+      'the written ' +
       'scenario for longer to see its bill',
   );
 }
@@ -148,9 +151,9 @@ function marginWarning({ load, cpuError }: Winner, all: readonly SizedCandidate[
   const [safer] = all
     .filter((each) => each.status === 'passed' && !isWithinError(each.load!.cpu))
     .sort((a, b) => a.load!.monthly! - b.load!.monthly!);
-  const limit = `${Math.floor(100 / cpuError.high)}%`;
+  const limit = formatPercentDown(1 / cpuError.high);
   return [
-    `the winner’s margin is inside the model’s error: at ${percent(load!.cpu)} CPU, a real ` +
+    `the winner’s margin is inside the model’s error: at ${formatPercent(load!.cpu)} CPU, a real ` +
       'server could be saturated. ' +
       (safer ? `${safer.label} has enough margin. ` : '') +
       `Set size.max_utilization to ${limit} to require such a margin, or run \`pgherd calibrate\``,

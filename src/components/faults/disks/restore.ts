@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { durationText } from '../../../faults/duration-text.ts';
 import type { FaultWorld } from '../../../faults/world.ts';
+import { formatDuration } from '../../../kernel/format.ts';
 import { MILLISECOND, type Process, SECOND } from '../../../kernel/index.ts';
 import type { Instance } from '../../../replication/instance.ts';
 import { optional, section, throughput } from '../../../scenario/schema/values.ts';
@@ -72,7 +72,7 @@ function* restoreFiles(
   if (!server.host.disk.allocate(lastSnapshot.bytes)) return note('no space left for the copy');
   data.place(lastSnapshot);
   const unit = time < SECOND ? MILLISECOND : SECOND;
-  note(`files restored after ${durationText(Math.round(time / unit) * unit)}`);
+  note(`files restored after ${formatDuration(Math.round(time / unit) * unit)}`);
   data.restoringFrom = lastSnapshot.takenAt;
   yield* recover(instance);
   data.restoringFrom = null;

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { durationText } from '../../../faults/duration-text.ts';
 import type { Targets } from '../../../faults/fault.ts';
 import { hostsOfAll } from '../../../faults/world.ts';
+import { formatDuration } from '../../../kernel/format.ts';
 import type { Nanoseconds } from '../../../kernel/index.ts';
 import { ofKind, section } from '../../../scenario/schema/values.ts';
 import { parseDuration } from '../../../scenario/units.ts';
@@ -39,7 +39,7 @@ export const clockJump: FaultDefinition<'clock_jump', typeof schema, ClockJump> 
   refusal: targetRefusal,
   victims: ({ targets }) => targets,
   begins: ({ targets, by }) =>
-    `the clock of ${namesOf(targets)} jumps ${way(by)} by ${durationText(Math.abs(by))}`,
+    `the clock of ${namesOf(targets)} jumps ${way(by)} by ${formatDuration(Math.abs(by))}`,
   ends: ({ targets }) => `the clock of ${namesOf(targets)} is corrected`,
   apply(world, { targets, by }) {
     const clocks = hostsOfAll(world, targets).map(({ clock }) => clock);

@@ -1,6 +1,7 @@
 import { AdHocClient } from '../../../faults/ad-hoc-client.ts';
 import type { Timing } from '../../../faults/fault.ts';
 import type { FaultWorld } from '../../../faults/world.ts';
+import { formatMegabytes } from '../../../kernel/format.ts';
 import { MILLISECOND, type Process, SECOND } from '../../../kernel/index.ts';
 import type { Table, TableDefinition } from '../../../postgres/heap/relation.ts';
 import type { Statement } from '../../../postgres/protocol/statement.ts';
@@ -53,7 +54,8 @@ export const bulkLoad: FaultDefinition<'bulk_load', typeof schema, BulkLoad> = {
   },
   clientZone: ({ server }, { hosts, servers }) => hosts.get(servers.get(server)!.host)!.zone,
   begins: ({ bytes, server, table }) =>
-    `bulk load of ${megabytes(bytes)} into ${table ?? 'the largest table'} on ${server} starts`,
+    `bulk load of ${formatMegabytes(bytes, 0)} into ${table ?? 'the largest table'} ` +
+    `on ${server} starts`,
   ends: ({ server }) => `bulk load on ${server} reaches its time limit`,
   apply(world, fault) {
     const load = new Load(world, fault);
@@ -98,7 +100,10 @@ class Load {
     }
     visitor.leave();
     const how = error === null ? ends : `fails with ${error}`;
-    sim.trace.note('fault', `bulk load on ${fault.server} ends after ${megabytes(loaded)}: ${how}`);
+    sim.trace.note(
+      'fault',
+      `bulk load on ${fault.server} ends after ${formatMegabytes(loaded, 0)}: ${how}`,
+    );
   }
 
   giveUp(): void {
@@ -122,5 +127,3 @@ function copy(index: number, { name, tupleBytes }: TableDefinition, bytes: numbe
   const details = { ...PLAIN, rows: { kind: 'copy', count } as const };
   return statement('insert', relation, 0, false, commitRecord(), details);
 }
-
-const megabytes = (bytes: number) => `${Math.round(bytes / 1e6)} MB`;

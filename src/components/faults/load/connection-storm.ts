@@ -1,7 +1,7 @@
 import { AdHocClient } from '../../../faults/ad-hoc-client.ts';
-import { durationText } from '../../../faults/duration-text.ts';
 import type { Timing } from '../../../faults/fault.ts';
 import type { FaultWorld } from '../../../faults/world.ts';
+import { formatDuration } from '../../../kernel/format.ts';
 import { type Nanoseconds, type Process, SECOND, Signal } from '../../../kernel/index.ts';
 import { unknownName } from '../../../scenario/resolve/context.ts';
 import { count, duration, optional, section, text } from '../../../scenario/schema/values.ts';
@@ -71,7 +71,7 @@ export const connectionStorm: FaultDefinition<'connection_storm', typeof schema,
   },
   clientZone: ({ zone }) => zone,
   begins: ({ count, server, over }) =>
-    `${count} clients connect to ${server}${over > 0 ? ` within ${durationText(over)}` : ''}`,
+    `${count} clients connect to ${server}${over > 0 ? ` within ${formatDuration(over)}` : ''}`,
   ends: ({ count, server }) => `the ${count} extra clients of ${server} disconnect`,
   apply(world, fault) {
     const clients = new Clients(world, fault);

@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { durationText } from '../../../faults/duration-text.ts';
 import type { PatronictlCommand } from '../../../ha/patroni/patronictl.ts';
+import { formatDuration } from '../../../kernel/format.ts';
 import { duration, name, optional, section, word } from '../../../scenario/schema/values.ts';
 import type { FaultDefinition } from '../definition.ts';
 import { outsiderRefusal } from '../shared/refusals.ts';
@@ -67,7 +67,7 @@ function wordsOf(given: PatronictlCommand): string {
   if (given.command === 'switchover') {
     const { candidate, scheduledAt } = given;
     const to = candidate === null ? '' : ` --candidate ${candidate}`;
-    const later = scheduledAt === null ? '' : ` --scheduled ${durationText(scheduledAt)}`;
+    const later = scheduledAt === null ? '' : ` --scheduled ${formatDuration(scheduledAt)}`;
     return `switchover${to}${later}`;
   }
   if (given.command === 'failover') return `failover --candidate ${given.candidate}`;

@@ -1,15 +1,15 @@
 /** Explains the length of an outage under Patroni. */
 
-import { formatBytes } from '../../../ha/patroni/cluster.ts';
 import { RULE_TEXTS, type Rule } from '../../../ha/patroni/rules.ts';
 import { API_TIMEOUT } from '../../../ha/patroni/steps.ts';
 import { LEAST_TIMING as least } from '../../../ha/patroni-settings.ts';
+import { formatRoughBytes } from '../../../kernel/format.ts';
 import { type Nanoseconds, SECOND } from '../../../kernel/time.ts';
 import type { Outage, OutagePhase } from '../../../measure/result.ts';
 import type { Cause, Causes, CausesByKind, Settings } from '../../../run/causes/outages.ts';
 import type { Scenario } from '../../../scenario/model.ts';
+import { writeDuration } from '../../../scenario/units.ts';
 import { storeKind } from '../../stores/catalog.ts';
-import { seconds } from '../../suggested-settings.ts';
 import { NEW_TIMELINE, OLD_PRIMARY_STOPS } from '../helpers.ts';
 import type { Patroni } from './resolve.ts';
 
@@ -45,16 +45,16 @@ function failoverCauses(patroni: Patroni, { store, fencing }: Scenario): Causes 
   // loop_wait + 2 * retry_timeout must not exceed ttl
   const calm = Math.floor(least.ttl / 3 / SECOND) * SECOND;
   const shorter = [
-    `patroni.ttl=${seconds(least.ttl)}`,
-    `patroni.loop_wait=${seconds(Math.min(loop_wait, calm))}`,
-    `patroni.retry_timeout=${seconds(Math.min(retry_timeout, calm))}`,
+    `patroni.ttl=${writeDuration(least.ttl)}`,
+    `patroni.loop_wait=${writeDuration(Math.min(loop_wait, calm))}`,
+    `patroni.retry_timeout=${writeDuration(Math.min(retry_timeout, calm))}`,
   ];
   const half = Math.max(least.loop_wait, Math.floor(loop_wait / 2 / SECOND) * SECOND);
   return {
     detection: {
       why:
-        `the leader key expires ttl (${seconds(ttl)}) after its last renewal, and the leader ` +
-        `renews it every loop_wait (${seconds(loop_wait)})`,
+        `the leader key expires ttl (${writeDuration(ttl)}) after its last renewal, and the ` +
+        `leader renews it every loop_wait (${writeDuration(loop_wait)})`,
       instead: ttl > least.ttl ? [shorter] : [],
     },
     expiry: {
@@ -64,8 +64,8 @@ function failoverCauses(patroni: Patroni, { store, fencing }: Scenario): Causes 
     race: raceCause(store, loop_wait, half),
     promotion: promotionCause(fencing),
     down: {
-      why: `Patroni checks Postgres every loop_wait (${seconds(loop_wait)})`,
-      instead: half < loop_wait ? [[`patroni.loop_wait=${seconds(half)}`]] : [],
+      why: `Patroni checks Postgres every loop_wait (${writeDuration(loop_wait)})`,
+      instead: half < loop_wait ? [[`patroni.loop_wait=${writeDuration(half)}`]] : [],
     },
   };
 }
@@ -86,9 +86,9 @@ function promotionCause(fencing: Scenario['fencing']): Cause {
 function raceCause(store: Scenario['store'], loopWait: Nanoseconds, half: Nanoseconds): Cause {
   const asked =
     'members are notified as soon as the leader key is free and compare WAL positions, ' +
-    `waiting ${seconds(API_TIMEOUT)} for an unreachable member; without a notification they ` +
-    `poll every loop_wait (${seconds(loopWait)})`;
-  const sooner = half < loopWait ? [[`patroni.loop_wait=${seconds(half)}`]] : [];
+    `waiting ${writeDuration(API_TIMEOUT)} for an unreachable member; without a notification ` +
+    `they poll every loop_wait (${writeDuration(loopWait)})`;
+  const sooner = half < loopWait ? [[`patroni.loop_wait=${writeDuration(half)}`]] : [];
   const held = store && storeKind(store.name).lockCause?.(store.settings);
   if (!held) return { why: asked, instead: sooner };
   return { why: `${held.why}; ${asked}`, instead: [...held.instead, ...sooner] };
@@ -111,8 +111,8 @@ function releaseCause(patroni: Patroni, scenario: Scenario, { phases, shutDown }
 function startTimeoutCause(patroni: Patroni): Cause {
   const { primary_start_timeout: timeout } = patroni.settings;
   const why =
-    `Patroni waits primary_start_timeout (${seconds(timeout)}) for Postgres to start before ` +
-    'it releases the leader key';
+    `Patroni waits primary_start_timeout (${writeDuration(timeout)}) for Postgres to start ` +
+    'before it releases the leader key';
   return { why, instead: timeout > 0 ? [['patroni.primary_start_timeout=0']] : [] };
 }
 
@@ -120,7 +120,7 @@ function startTimeoutCause(patroni: Patroni): Cause {
 function demotionCauses(patroni: Patroni, { store, servers }: Scenario): Causes {
   const { retry_timeout, failsafe_mode } = patroni.settings;
   const why =
-    `a leader that cannot renew its key within retry_timeout (${seconds(retry_timeout)}) ` +
+    `a leader that cannot renew its key within retry_timeout (${writeDuration(retry_timeout)}) ` +
     `demotes itself, and is promoted again once it can reach ${store?.name ?? 'the DCS'}`;
   const unless = '; failsafe_mode keeps it primary only if every member responds';
   const down = shutdownCause([...servers.values()][0]!.settings.wal_sender_timeout);
@@ -133,11 +133,11 @@ function demotionCauses(patroni: Patroni, { store, servers }: Scenario): Causes 
 function shutdownCause(silence: Nanoseconds): Cause {
   const why =
     'Postgres stops once its walsenders have sent all WAL; an unreachable standby delays this ' +
-    `until its connection closes or wal_sender_timeout (${seconds(silence)}) expires`;
+    `until its connection closes or wal_sender_timeout (${writeDuration(silence)}) expires`;
   const half = Math.max(SECOND, Math.floor(silence / 2 / SECOND) * SECOND);
   return {
     why,
-    instead: half < silence ? [[`postgresql.wal_sender_timeout=${seconds(half)}`]] : [],
+    instead: half < silence ? [[`postgresql.wal_sender_timeout=${writeDuration(half)}`]] : [],
   };
 }
 
@@ -157,7 +157,8 @@ const LIFTED: Readonly<Partial<Record<Rule, (servers: readonly string[]) => Sett
 function refusalCause(patroni: Patroni, refused: Refused): Cause {
   const rules = [...new Set(refused.map(({ rule }) => rule))];
   const settings: Readonly<Record<string, unknown>> = { ...patroni.settings };
-  const written = (value: unknown) => (typeof value === 'number' ? formatBytes(value) : `${value}`);
+  const written = (value: unknown) =>
+    typeof value === 'number' ? formatRoughBytes(value) : `${value}`;
   const reasons = rules.map((rule) => {
     const servers = refused.filter((each) => each.rule === rule).map(({ server }) => server);
     const value = settings[rule];
@@ -178,13 +179,13 @@ function choiceCause(patroni: Patroni, { servers }: Scenario): Cause {
   const { loop_wait, synchronous_mode } = patroni.settings;
   const half = Math.max(SECOND, Math.floor(silence / 2 / SECOND) * SECOND);
   const instead: Settings[] = [];
-  if (half < silence) instead.push([`postgresql.wal_sender_timeout=${seconds(half)}`]);
+  if (half < silence) instead.push([`postgresql.wal_sender_timeout=${writeDuration(half)}`]);
   if (synchronous_mode === 'on') instead.push(['patroni.synchronous_mode=quorum']);
   return {
     why:
       'Patroni chooses other synchronous standbys in its next cycle (loop_wait, ' +
-      `${seconds(loop_wait)}) after the lost standby's walsender exits, which takes ` +
-      `wal_sender_timeout (${seconds(silence)})`,
+      `${writeDuration(loop_wait)}) after the lost standby's walsender exits, which takes ` +
+      `wal_sender_timeout (${writeDuration(silence)})`,
     instead,
   };
 }
@@ -214,7 +215,7 @@ function replyCause(patroni: Patroni, { servers }: Scenario): Cause {
   return {
     why:
       'the new synchronous standby releases commits with its next reply, sent every ' +
-      `wal_receiver_status_interval (${seconds(interval)}) when there is no new WAL`,
+      `wal_receiver_status_interval (${writeDuration(interval)}) when there is no new WAL`,
     instead: interval > SECOND ? [['postgresql.wal_receiver_status_interval=1s']] : [],
   };
 }

@@ -3,6 +3,7 @@
  * type, into one that Postgres can plan: types, sample values, and a rule for drawing each one.
  */
 
+import { formatPercent } from '../../../kernel/format.ts';
 import { Random } from '../../../kernel/index.ts';
 import type { ParameterDraw } from '../../compile/parameters.ts';
 import { listTexts } from '../../compile/partitions/bounds.ts';
@@ -243,7 +244,8 @@ class Binder {
       return `${shown.join(', ')} ${numbers.length > 1 ? 'are' : 'is'} ${text}`;
     });
     for (const each of this.found.comparisons) {
-      const note = `${each.column.name} is taken to be null in ${NULL_SHARE * 100}% of the rows`;
+      const share = formatPercent(NULL_SHARE);
+      const note = `${each.column.name} is taken to be null in ${share} of the rows`;
       if (isGuessedNull(each, this.contents) && !guesses.includes(note)) guesses.push(note);
     }
     const random = new Random(`parameters/${statement.sql}`);

@@ -1,5 +1,6 @@
 /** Decides how a parameter is drawn from what it is used for, and describes the guess. */
 
+import { counted } from '../../../kernel/format.ts';
 import type { ParameterDraw } from '../../compile/parameters.ts';
 import { factsFor, wholeFacts } from '../../compile/partitions/hierarchy.ts';
 import { secondsOf } from '../../compile/scans/timestamps.ts';
@@ -90,10 +91,6 @@ function anyValue(met: Met, contents: Contents): Guess {
   const values = `${counted(count, 'value')}${isAssumed ? ' assumed' : ''}`;
   const note = `drawn from ${nameOf(met)} (${values})`;
   return { source: between(1, count), note };
-}
-
-function counted(count: number, noun: string): string {
-  return `${count.toLocaleString('en-US')} ${noun}${count === 1 ? '' : 's'}`;
 }
 
 function written({ role, isUpsert }: Use, met: Met, contents: Contents): Guess {
