@@ -1,4 +1,5 @@
 import type { RunResult } from '../measure/result.ts';
+import { INTERRUPTED_STATUS } from '../platform/interrupt.ts';
 
 /** The exit statuses of all commands. */
 export const EXIT = {
@@ -7,7 +8,7 @@ export const EXIT = {
   badInput: 2,
   inconclusive: 3,
   programFault: 70,
-  interrupted: 130,
+  interrupted: INTERRUPTED_STATUS,
 } as const;
 
 export type ExitStatus = (typeof EXIT)[keyof typeof EXIT];

@@ -1,16 +1,11 @@
 /** `--queue` and `pgherd worker`. The queue and pg-boss are loaded only when they are used. */
 import type { Command } from 'commander';
 import type { Submitter } from '../workers/queue/submitter.ts';
+import type { WorkerOptions } from '../workers/queue/worker.ts';
 import type { Executor } from '../workers/tasks.ts';
 import { EXIT, type ExitStatus } from './exit.ts';
 import type { Io } from './io.ts';
 import { wholeNumber } from './option-values.ts';
-
-export interface WorkerOptions {
-  queue: string;
-  jobs?: number;
-  quiet?: boolean;
-}
 
 const QUEUED_COMMANDS = ['run', 'compare', 'hunt', 'capacity', 'size'];
 const MOST_JOBS = 1024;

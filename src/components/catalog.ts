@@ -1,10 +1,12 @@
 /** The list of components, and the types and lookups that are derived from it. */
 
 import type { z } from 'zod';
+import type { FaultTarget } from '../faults/fault.ts';
+import type { DaemonSpec } from '../scenario/catalog.ts';
 import type { ConnectTarget } from '../scenario/model.ts';
 import { cache } from './cache/definition.ts';
 import { citus } from './citus/definition.ts';
-import type { Component, DaemonSpec, Resolving } from './component.ts';
+import type { Component } from './component.ts';
 import { dns } from './dns.ts';
 import { fencing } from './fencing/definition.ts';
 import { haproxy } from './haproxy/definition.ts';
@@ -55,12 +57,10 @@ export type AllOf<Union> = (Union extends unknown ? (each: Union) => void : neve
   : never;
 
 /** The fields that components add to `Scenario`. */
-export type ComponentFields = AllOf<ReturnType<Listed['resolve']>>;
+export type ListedFields = AllOf<ReturnType<Listed['resolve']>>;
 
 /** The connection targets that components offer. */
-export type ComponentTarget = ReturnType<
-  NonNullable<(Listed | ListedManager)['endpoints']>['target']
->;
+export type ListedTarget = ReturnType<NonNullable<(Listed | ListedManager)['endpoints']>['target']>;
 
 /** The keys that components add to a scenario file. */
 export const SECTIONS: AllOf<Listed['sections']> = Object.assign(
@@ -68,11 +68,12 @@ export const SECTIONS: AllOf<Listed['sections']> = Object.assign(
   ...COMPONENTS.map(({ sections }) => sections),
 );
 
-export function resolveComponents(resolving: Resolving): ComponentFields {
-  return Object.assign({}, ...COMPONENTS.map((each) => each.resolve(resolving)));
+/** Returns the components' processes that faults can name. */
+export function daemonsOf(fields: ListedFields): DaemonSpec[] {
+  return COMPONENTS.flatMap((each) => each.daemons?.(fields) ?? []);
 }
 
-/** Returns the components' processes that faults can name. */
-export function daemonsOf(fields: ComponentFields): DaemonSpec[] {
-  return COMPONENTS.flatMap((each) => each.daemons?.(fields) ?? []);
+/** Returns the component's process that a target stands for; undefined for any other target. */
+export function daemonOf(fields: ListedFields, target: FaultTarget): DaemonSpec | undefined {
+  return daemonsOf(fields).find((each) => JSON.stringify(each.target) === JSON.stringify(target));
 }

@@ -8,31 +8,30 @@ import type { CacheClient } from '../caching/client.ts';
 import type { FaultTarget } from '../faults/fault.ts';
 import type { FaultWorld, Program } from '../faults/world.ts';
 import type { HaEvents } from '../ha/events.ts';
+import type { Leadership } from '../ha/leadership.ts';
 import type { Host } from '../hardware/host.ts';
 import type { Trace } from '../kernel/index.ts';
-import type { Nanoseconds } from '../kernel/time.ts';
 import type { MetricSubjects } from '../measure/catalog.ts';
 import type { Billing, CostCategory } from '../measure/charges.ts';
 import type { Observed, ObservedComponent } from '../measure/observed.ts';
 import type { ServerContext } from '../postgres/context.ts';
+import type { Instance } from '../replication/instance.ts';
 import type { Address, Target } from '../routing/address.ts';
 import type { CurrentPrimary } from '../routing/current-primary.ts';
 import type { ConnectionOptions } from '../routing/libpq.ts';
 import type { ReadRouter } from '../routing/read-routing.ts';
-import type { Cluster } from '../run/build/cluster.ts';
-import type { Delay } from '../run/build/recovery-bound.ts';
-import type { Cause } from '../run/causes/outages.ts';
+import type { DaemonSpec, EndpointNames, Resolving } from '../scenario/catalog.ts';
 import type { Expansion } from '../scenario/expand/expansion.ts';
-import type { ConnectTarget, Network, Scenario } from '../scenario/model.ts';
+import type { ConnectTarget, Scenario } from '../scenario/model.ts';
 import type { Finding, Path } from '../scenario/problem.ts';
-import type { Targets } from '../scenario/resolve/connect.ts';
 import type { Context } from '../scenario/resolve/context.ts';
-import type { Hosts } from '../scenario/resolve/hosts.ts';
 import type { Servers } from '../scenario/resolve/servers.ts';
 import type { ScenarioFile } from '../scenario/schema/root.ts';
 import type { ClientGroup } from '../scenario/workload-model.ts';
 import type { DataLayout } from '../sql/compile/shards/layout.ts';
-import type { Arbitrary } from './managers/manager.ts';
+import type { Arbitrary, RunningManager } from './managers/manager.ts';
+import type { Cause, Delay } from './outage-causes.ts';
+import type { RunningVolume } from './storage/kind.ts';
 
 /**
  * A component's definition. `Sections` become keys of a scenario file, `Fields` become fields of
@@ -113,30 +112,9 @@ export interface Sheet {
   readonly rows: readonly (readonly string[])[];
 }
 
-/** The parts of a scenario that are resolved before its components. */
-export interface Resolving {
-  readonly context: Context;
-  readonly duration: Nanoseconds;
-  readonly network: Network;
-  readonly hosts: Hosts;
-  readonly servers: Servers;
-  /** Resolves servers and the endpoints of any component, whatever its place in the catalog. */
-  readonly targets: Targets;
-}
-
-/** The endpoints `SECTION.NAME` that clients and other components can connect to. */
-export interface Endpoints<Offered extends { readonly kind: string }> {
-  readonly section: string;
-  readonly kind: Offered['kind'];
-  /** Whether an endpoint accepts connections, so that it can be a host in a connection string. */
-  readonly isHost: boolean;
-  /** The NAME to which clients without `connect` connect, if the file has the section. */
-  readonly defaultName?: string;
-  /** Returns each NAME of a file that has the section. */
-  names(file: ScenarioFile): readonly string[];
-  target(name: string): Offered;
-  /** The inverse of `target`. */
-  nameOf(target: Offered): string;
+/** A component's endpoints: their names, and where each one leads. */
+export interface Endpoints<Offered extends { readonly kind: string }>
+  extends EndpointNames<Offered> {
   /** Describes the endpoints of a resolved scenario, by NAME. */
   describe(scenario: Scenario): Iterable<readonly [string, Endpoint]>;
 }
@@ -163,18 +141,6 @@ export interface Link {
   readonly kind: 'connection' | 'shard' | 'logical' | 'cache';
   readonly from: string;
   readonly to: readonly string[];
-}
-
-/** A process that faults can name. */
-export interface DaemonSpec {
-  /** The name in a fault, such as `pgbouncer.main`. */
-  readonly name: string;
-  /** The value that stands for the process in `Scenario.faults`. */
-  readonly target: FaultTarget;
-  /** The name of its host, which may be cost-free; null if the process is not simulated. */
-  readonly host: string | null;
-  /** Set if clients cannot reach the servers without the process. `title` names it in messages. */
-  readonly gateway?: { readonly title: string; readonly zone: string };
 }
 
 /** The running system to which a component is added. */
@@ -222,3 +188,15 @@ export type Driver = (
   clients: ClientGroup,
   host: Host,
 ) => { readonly connection: ConnectionOptions; readonly router: ReadRouter | null };
+
+export interface Cluster {
+  /** By name, in natural order. */
+  readonly instances: ReadonlyMap<string, Instance>;
+  /** The separated storage of each cluster that has it, by the name of its first primary. */
+  readonly volumes: ReadonlyMap<string, RunningVolume>;
+  readonly manager: RunningManager | null;
+  /** Tracks the primary that the manager chose; null without a manager, or if a DCS does that. */
+  readonly leadership: Leadership | null;
+  /** The `leadership` of each managed server's own cluster; `leadership` is that of the first. */
+  readonly leaderships?: ReadonlyMap<string, Leadership>;
+}

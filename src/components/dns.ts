@@ -5,7 +5,7 @@ import { readerEndpointFamily } from '../measure/metrics/routing/reader-endpoint
 import type { Address } from '../routing/address.ts';
 import { DnsName } from '../routing/dns.ts';
 import { ReaderEndpoint } from '../routing/reader-endpoint.ts';
-import type { Cause } from '../run/causes/outages.ts';
+import type { Resolving } from '../scenario/catalog.ts';
 import type { Scenario } from '../scenario/model.ts';
 import { unknownName } from '../scenario/resolve/context.ts';
 import {
@@ -18,8 +18,9 @@ import {
   text,
 } from '../scenario/schema/values.ts';
 import { writeDuration } from '../scenario/units.ts';
-import type { Built, Component, Resolving, Site } from './component.ts';
+import type { Built, Component, Site } from './component.ts';
 import { firstCluster, namesOf, resolveEach, targetOf } from './helpers.ts';
+import type { Cause } from './outage-causes.ts';
 import { clusterKey, type RoutedCluster, routedCluster } from './routed-cluster.ts';
 import { shorter } from './suggested-settings.ts';
 

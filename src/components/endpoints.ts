@@ -1,6 +1,7 @@
 /** Looks up the endpoints that components offer, and follows a target through them. */
 
 import type { ConnectTarget, Scenario } from '../scenario/model.ts';
+import type { Finding, Path } from '../scenario/problem.ts';
 import { COMPONENTS } from './catalog.ts';
 import type { Endpoint, Endpoints } from './component.ts';
 import { MANAGERS } from './managers/catalog.ts';
@@ -48,4 +49,23 @@ export function endpointsUsed(
 /** Returns the target of each client group. */
 export function clientTargets({ workload }: Scenario): ConnectTarget[] {
   return [...workload.clients.values()].map(({ connect }) => connect);
+}
+
+/** Warns about each key that defines endpoints, if no client or component connects to any. */
+export function unusedEndpoints(base: Scenario, runs: readonly Scenario[]): Finding[] {
+  const targets = runs.flatMap((run) => [
+    ...clientTargets(run),
+    ...[...endpointsOf(run).values()].flatMap(({ next }) => next?.target ?? []),
+  ]);
+  const used = new Set(targets.flatMap(namesIn));
+  const unused = new Map<string, Path>();
+  const endpoints = [...endpointsOf(base)];
+  for (const [, { definedAt }] of endpoints) if (definedAt) unused.set(definedAt.join(), definedAt);
+  for (const [name, { definedAt = [] }] of endpoints)
+    if (used.has(name)) unused.delete(definedAt.join());
+  return [...unused.values()].map((path) => ({
+    path,
+    why: 'no client connects to it',
+    atKey: true,
+  }));
 }

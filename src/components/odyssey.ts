@@ -5,7 +5,6 @@ import { odysseyFamily } from '../measure/metrics/routing/poolers.ts';
 import { odysseyErrors } from '../pooling/errors.ts';
 import type { PoolerSettings } from '../pooling/settings.ts';
 import { readFacts } from '../postgres/guc/settings.ts';
-import type { Cause } from '../run/causes/outages.ts';
 import { withDefaults } from '../scenario/resolve/tool-settings.ts';
 import {
   type Descriptions,
@@ -16,6 +15,7 @@ import {
 } from '../scenario/schema/values.ts';
 import type { Component } from './component.ts';
 import { namesOf, resolveEach } from './helpers.ts';
+import type { Cause } from './outage-causes.ts';
 import { poolerViews, SHOW_POOLS } from './pooler-views.ts';
 import {
   buildPoolers,

@@ -1,12 +1,13 @@
 /** PgBouncer poolers. */
 import { SECOND } from '../kernel/time.ts';
 import { pgbouncerFamily } from '../measure/metrics/routing/poolers.ts';
-import type { Cause } from '../run/causes/outages.ts';
+import type { Resolving } from '../scenario/catalog.ts';
 import type { Scenario } from '../scenario/model.ts';
 import { count, named, optional, section, settingsShape, text } from '../scenario/schema/values.ts';
 import { writeDuration } from '../scenario/units.ts';
-import type { Built, Component, Endpoint, Resolving, Site } from './component.ts';
+import type { Built, Component, Endpoint, Site } from './component.ts';
 import { namesOf, resolveEach } from './helpers.ts';
+import type { Cause } from './outage-causes.ts';
 import { expandPgbouncerIni, INI_KEYS } from './pgbouncer-ini/expand.ts';
 import {
   DEFAULT_RELEASE,

@@ -9,6 +9,7 @@ import { Pooler } from '../pooling/pooler.ts';
 import type { PoolerSettings } from '../pooling/settings.ts';
 import { PoolerStatistics } from '../pooling/statistics.ts';
 import type { Address, Target } from '../routing/address.ts';
+import type { DaemonSpec, Resolving } from '../scenario/catalog.ts';
 import type { ConnectTarget, Scenario } from '../scenario/model.ts';
 import type { Finding, Path } from '../scenario/problem.ts';
 import {
@@ -21,7 +22,7 @@ import {
   text,
   word,
 } from '../scenario/schema/values.ts';
-import type { DaemonSpec, Endpoint, Resolving, Site } from './component.ts';
+import type { Endpoint, Site } from './component.ts';
 import { freeHostName } from './free-hosts.ts';
 import { killable } from './helpers.ts';
 

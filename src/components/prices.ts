@@ -3,12 +3,13 @@
 import { z } from 'zod';
 import { priceKeys } from '../hardware/presets/hardware-prices.ts';
 import type { Price } from '../hardware/presets/prices.ts';
+import type { Resolving } from '../scenario/catalog.ts';
 import { readYaml } from '../scenario/document/yaml.ts';
 import { type Expansion, isMap, type Locate, type Values } from '../scenario/expand/expansion.ts';
 import type { Path } from '../scenario/problem.ts';
 import { optional, refuse, section, text } from '../scenario/schema/values.ts';
 import { nearest } from '../scenario/suggest.ts';
-import type { Component, Resolving } from './component.ts';
+import type { Component } from './component.ts';
 
 const NOT_DOLLARS = 'must be a number of US dollars, 0 or more and without a unit, such as 0.25';
 

@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { type Nanoseconds, NEVER } from '../kernel/time.ts';
 import { type ReadReplica, ReadRouter } from '../routing/read-routing.ts';
+import type { Resolving } from '../scenario/catalog.ts';
 import type { ConnectTarget, Scenario } from '../scenario/model.ts';
 import type { Finding } from '../scenario/problem.ts';
 import { firstPrimary } from '../scenario/resolve/servers.ts';
@@ -17,7 +18,7 @@ import {
   text,
   word,
 } from '../scenario/schema/values.ts';
-import type { Component, Driver, Resolving, Site } from './component.ts';
+import type { Component, Driver, Site } from './component.ts';
 import { checkPlacement, namesOf, resolveEach } from './helpers.ts';
 
 const readYourWrites = z.union([

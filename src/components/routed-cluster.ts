@@ -1,8 +1,9 @@
 /** The `cluster` key of components that route clients to one cluster's primary. */
+
+import type { Resolving } from '../scenario/catalog.ts';
 import type { Path } from '../scenario/problem.ts';
 import { managedPrimaries } from '../scenario/resolve/managed-cluster.ts';
 import { name, optional } from '../scenario/schema/values.ts';
-import type { Resolving } from './component.ts';
 import { managerIn } from './managers/catalog.ts';
 
 export const clusterKey = {

@@ -1,7 +1,7 @@
 /** Formats the alternative settings that the explanation of an outage suggests. */
 import type { Nanoseconds } from '../kernel/time.ts';
-import type { Settings } from '../run/causes/outages.ts';
 import { writeDuration } from '../scenario/units.ts';
+import type { Settings } from './outage-causes.ts';
 
 /** Suggests lowering each setting that exceeds `to`, as separate alternatives. */
 export function shorter(

@@ -3,15 +3,16 @@
 import { type Nanoseconds, SECOND } from '../kernel/time.ts';
 import type { Address } from '../routing/address.ts';
 import { VipManager, VirtualAddress } from '../routing/virtual-address.ts';
-import type { Cause } from '../run/causes/outages.ts';
+import type { Resolving } from '../scenario/catalog.ts';
 import { ignoredKeys, NO_EFFECT } from '../scenario/lint/ignored.ts';
 import type { Scenario } from '../scenario/model.ts';
 import { unknownName } from '../scenario/resolve/context.ts';
 import { checkInterval } from '../scenario/resolve/intervals.ts';
 import { duration, name, named, optional, section } from '../scenario/schema/values.ts';
 import { writeDuration } from '../scenario/units.ts';
-import type { Built, Component, Resolving, Site } from './component.ts';
+import type { Built, Component, Site } from './component.ts';
 import { firstCluster, namesOf, resolveEach, targetOf } from './helpers.ts';
+import type { Cause } from './outage-causes.ts';
 import { clusterKey, type RoutedCluster, routedCluster } from './routed-cluster.ts';
 import { shorter } from './suggested-settings.ts';
 

@@ -12,7 +12,7 @@ import {
   type SettingValue,
 } from '../postgres/guc/settings.ts';
 import { isFormula } from '../postgres/guc/settings-formula.ts';
-import { PLAN_CACHE_MODE, PLANNER_SETTINGS } from '../sql/compile/settings.ts';
+import { PLAN_CACHE_MODE, PLANNER_SETTINGS } from '../sql/script/planner-settings.ts';
 import type { Draft } from './draft.ts';
 import { listOf } from './notes.ts';
 

@@ -2,7 +2,9 @@
 import { setImmediate } from 'node:timers/promises';
 import { Script } from 'node:vm';
 import { isMainThread } from 'node:worker_threads';
-import { EXIT } from '../cli/exit.ts';
+
+/** The shell's exit status for a process that SIGINT ended. */
+export const INTERRUPTED_STATUS = 130;
 
 /** How long a command may take to stop cleanly, such as to print how to resume a hunt. */
 const GRACE_MILLISECONDS = 600;
@@ -14,7 +16,7 @@ let isInterrupted = false;
 /** Returns a signal that the first SIGINT aborts. A second one, or the grace period, exits. */
 export function interruptedBySignal(): AbortSignal {
   const controller = new AbortController();
-  const exit = () => process.exit(EXIT.interrupted);
+  const exit = () => process.exit(INTERRUPTED_STATUS);
   handler = () => {
     if (isInterrupted) exit();
     isInterrupted = true;
@@ -52,7 +54,7 @@ export async function interruptibly<Result>(work: () => Result): Promise<Result>
     const options = { breakOnSigint: true, displayErrors: false, ...limit };
     return CALL.runInNewContext({ work }, options) as Result;
   } catch (error) {
-    if (STOPPED.has((error as NodeJS.ErrnoException).code ?? '')) process.exit(EXIT.interrupted);
+    if (STOPPED.has((error as NodeJS.ErrnoException).code ?? '')) process.exit(INTERRUPTED_STATUS);
     throw error;
   }
 }

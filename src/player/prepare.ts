@@ -1,5 +1,6 @@
 /** Turns a request of the page into a run. */
 
+import { catalog } from '../components/language.ts';
 import { loadScenario } from '../run/load.ts';
 import { applyOptions } from '../scenario/document/changes.ts';
 import { documentOf } from '../scenario/document/document.ts';
@@ -47,7 +48,7 @@ export function prepareRun(packed: PackedScenario, request: RunRequest): Prepare
   if (lacksPlan) return { ok: false, problems: [missingPlan(variant.name, options)] };
   const base = loaded.runs[0]!;
   // What this run leaves unused is usually there for another variant.
-  const unused = unusedThroughout(base.scenario, [base.scenario]).map((each) =>
+  const unused = unusedThroughout(base.scenario, [base.scenario], catalog).map((each) =>
     messageOf(base.locate(each)),
   );
   const warnings = base.warnings.filter((each) => !unused.includes(messageOf(each)));

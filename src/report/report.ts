@@ -1,5 +1,5 @@
+import type { Causes } from '../components/outage-causes.ts';
 import type { RunResult, VariantSummary } from '../measure/result.ts';
-import type { Causes } from '../run/causes/outages.ts';
 import type { Run } from '../scenario/variants.ts';
 
 /** The results of one command, from which the text, JSON and HTML reports are rendered. */

@@ -1,7 +1,9 @@
 /** The scenario language: turns text into runnable scenarios or a list of problems. */
 
-export { FAULT_NAMES, type Fault, type FaultKind } from '../components/faults/catalog.ts';
+export { FAULT_NAMES } from '../components/faults/catalog.ts';
+export { scenarioSchema } from '../components/language.ts';
 export type { FaultStart, FaultTarget, Stretch } from '../faults/fault.ts';
+export type { Fault, FaultKind } from '../scenario/catalog-types.ts';
 export {
   type Comparison,
   type Expression,
@@ -21,7 +23,6 @@ export { formatProblem, type Problem } from '../scenario/problem.ts';
 export type { FileText, MetricVerdict, ResolveOptions } from '../scenario/resolve/context.ts';
 export { pathKey, pathOf } from '../scenario/resolve/network.ts';
 export { explainedStatements } from '../scenario/resolve/workload/plans.ts';
-export { scenarioSchema } from '../scenario/schema/root.ts';
 export { starterScenario } from '../scenario/starter.ts';
 export type { Run } from '../scenario/variants.ts';
 export type * from '../scenario/workload-model.ts';

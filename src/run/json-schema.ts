@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { scenarioSchema } from '../components/language.ts';
 import { SETTING_DESCRIPTIONS } from '../postgres/guc/setting-descriptions.ts';
 import {
   defaultOf,
@@ -11,7 +12,6 @@ import {
 import { INCLUDES } from '../postgres/guc/settings-text.ts';
 import { isModelledSetting } from '../scenario/resolve/settings.ts';
 import { postgresql } from '../scenario/schema/machines.ts';
-import { scenarioSchema } from '../scenario/schema/root.ts';
 import { defaultText, settingDescription } from '../scenario/schema/values.ts';
 
 /**

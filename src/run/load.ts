@@ -1,3 +1,4 @@
+import { catalog } from '../components/language.ts';
 import { linkRuns, referenceProblems } from '../scenario/checks/references.ts';
 import { applyOptions } from '../scenario/document/changes.ts';
 import {
@@ -10,7 +11,7 @@ import { readYaml } from '../scenario/document/yaml.ts';
 import { unusedThroughout } from '../scenario/lint/lint.ts';
 import { unmeasuredMetrics } from '../scenario/lint/metrics.ts';
 import type { Scenario } from '../scenario/model.ts';
-import { inTextOrder, normalise } from '../scenario/normalize.ts';
+import { inTextOrder, normalize } from '../scenario/normalize.ts';
 import type { Problem } from '../scenario/problem.ts';
 import type { ResolveOptions } from '../scenario/resolve/context.ts';
 import { expandRuns, type Run } from '../scenario/variants.ts';
@@ -68,12 +69,13 @@ function withMetricWarnings(run: Run, runs: readonly Run[]): Run {
   const scenarioOf = (variant: string | null) =>
     (variant === null ? run : runs.find((each) => each.variant === variant)!).scenario;
   const checked = [
-    ...unmeasuredMetrics(scenarioOf, ['observe'], run.observe),
-    ...unmeasuredMetrics(scenarioOf, ['slo'], run.scenario.slo),
+    ...unmeasuredMetrics(scenarioOf, ['observe'], run.observe, catalog),
+    ...unmeasuredMetrics(scenarioOf, ['slo'], run.scenario.slo, catalog),
     ...unmeasuredMetrics(
       scenarioOf,
       [run.kind === 'point' ? 'sweep_expect' : 'expect'],
       run.expect,
+      catalog,
     ),
   ];
   const added = checked.map((each) => run.locate(each));
@@ -85,14 +87,17 @@ export function loadDocument(unchanged: ScenarioDocument, options: LoadOptions =
   const changed = applyOptions(unchanged, options.set ?? []);
   if (!changed.ok) return changed;
   const { document } = changed;
-  const base = normalise(document, options);
+  const pipeline = { ...options, catalog };
+  const base = normalize(document, pipeline);
   if (!base.ok) return base;
-  const runs = expandRuns(document, base, options);
+  const runs = expandRuns(document, base, pipeline);
   if (!runs.ok) return runs;
-  const problems = referenceProblems(runs.runs, options);
+  const problems = referenceProblems(runs.runs, pipeline);
   if (problems.length > 0) return { ok: false, problems: inTextOrder(problems) };
   const scenarios = runs.runs.map((run) => run.scenario);
-  const unused = unusedThroughout(base.scenario, scenarios).map((each) => base.locate(each));
+  const unused = unusedThroughout(base.scenario, scenarios, catalog).map((each) =>
+    base.locate(each),
+  );
   const [first, ...others] = runs.runs.map((run) => withMetricWarnings(run, runs.runs));
   const warnings = inTextOrder([...base.warnings, ...unused, ...first!.warnings]);
   const { scenario } = base;

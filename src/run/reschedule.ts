@@ -1,13 +1,17 @@
 import { COMPONENTS } from '../components/catalog.ts';
+import { FAULT_SCHEMAS } from '../components/faults/catalog.ts';
+import { catalog } from '../components/language.ts';
 import type { Nanoseconds } from '../kernel/time.ts';
 import type { Scenario } from '../scenario/model.ts';
 import type { Finding } from '../scenario/problem.ts';
 import { contextOf } from '../scenario/resolve/context.ts';
 import { resolveFaults } from '../scenario/resolve/faults.ts';
 import { FaultTargets } from '../scenario/resolve/targets.ts';
-import { faults as faultsSchema } from '../scenario/schema/faults.ts';
+import { faultsWith } from '../scenario/schema/faults.ts';
 import { findingsOf } from '../scenario/schema/issues.ts';
 import { hostNames } from './build/faults.ts';
+
+const faultsSchema = faultsWith(FAULT_SCHEMAS);
 
 /** A fault as written in a scenario file: `{at: '60s', crash: 'pg1', for: '20s'}`. */
 export type PlainFault = { readonly [word: string]: unknown };
@@ -29,7 +33,7 @@ export function reschedule(
 ): Rescheduled {
   const parsed = faultsSchema.safeParse(faults, { reportInput: true });
   if (!parsed.success) return { ok: false, findings: findingsOf(parsed.error.issues, ['faults']) };
-  const context = contextOf({ servers: {}, workload: {}, faults: parsed.data }, {});
+  const context = contextOf({ servers: {}, workload: {}, faults: parsed.data }, { catalog });
   const resolved = resolveFaults(context, scenario, duration);
   const { problems } = context.findings;
   if (problems.length > 0) return { ok: false, findings: problems };
@@ -46,7 +50,7 @@ export interface Strikable {
 }
 
 export function strikable(scenario: Scenario): Strikable {
-  const context = contextOf({ servers: {}, workload: {} }, {});
+  const context = contextOf({ servers: {}, workload: {} }, { catalog });
   const targets = new FaultTargets(context, scenario);
   const machines = new Map<string, string>();
   const names = targets.names();

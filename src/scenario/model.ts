@@ -1,5 +1,3 @@
-import type { ComponentFields, ComponentTarget } from '../components/catalog.ts';
-import type { Fault, FaultKind } from '../components/faults/catalog.ts';
 import type { PatroniTags } from '../ha/patroni-settings.ts';
 import type { DiskSpec } from '../hardware/disk.ts';
 import type { VolumeSize } from '../hardware/presets/disks.ts';
@@ -10,6 +8,7 @@ import type { PostgresSettings } from '../postgres/guc/settings.ts';
 import type { HbaLine } from '../postgres/protocol/host-based-authentication.ts';
 import type { ArchiveTarget } from '../postgres/wal/archive.ts';
 import type { SemiSyncSettings } from '../replication/semi-sync.ts';
+import type { ComponentFields, ComponentTarget, Fault, FaultKind } from './catalog-types.ts';
 import type { Comparison } from './checks/expression.ts';
 import type { DurationSpec } from './duration-spec.ts';
 import type { Profile } from './profile-model.ts';
@@ -24,8 +23,6 @@ import type { Workload } from './workload-model.ts';
  * Each component declares its own fields in its definition under components/.
  */
 export interface Scenario extends ComponentFields {
-  /** These sections as written. Kept for programs that read them; pgherd uses the resolved ones. */
-  readonly other: Pick<ScenarioFile, 'proxysql' | 'cache' | 'citus' | 'shards' | 'multi_primary'>;
   readonly name: string;
   readonly title: string;
   /** Markdown. */

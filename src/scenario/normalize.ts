@@ -1,18 +1,17 @@
 import type { ScenarioDocument } from './document/document.ts';
-import type { Locate, Values } from './expand/expansion.ts';
-import { expand } from './expand/index.ts';
+import { Expansion, type Locate, type Values } from './expand/expansion.ts';
+import { inlineFiles } from './expand/files.ts';
 import { lint } from './lint/lint.ts';
 import type { Scenario } from './model.ts';
 import type { Finding, Problem } from './problem.ts';
-import { contextOf, type ResolveOptions } from './resolve/context.ts';
+import { contextOf, type PipelineOptions } from './resolve/context.ts';
 import { resolveScenario } from './resolve/scenario.ts';
 import { findingsOf } from './schema/issues.ts';
-import { scenarioSchema } from './schema/root.ts';
 
 const MOST_PROBLEMS = 50;
 
 /** One document resolved into a scenario, ignoring its variants. */
-export type Normalised =
+export type Normalized =
   | {
       readonly ok: true;
       readonly scenario: Scenario;
@@ -23,19 +22,25 @@ export type Normalised =
     }
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
-/** Validates and resolves the values of one document. */
-export function normalise(document: ScenarioDocument, options: ResolveOptions): Normalised {
-  const expansion = expand(document, options);
+/**
+ * Validates and resolves the values of one document, which `--set` and a variant have already
+ * changed. The files that it names and pasted configuration are expanded before the schema is checked.
+ */
+export function normalize(document: ScenarioDocument, options: PipelineOptions): Normalized {
+  const { catalog } = options;
+  const expansion = new Expansion(document, options);
+  inlineFiles(expansion);
+  catalog.expand(expansion);
   const { value: values, locate } = expansion;
   if (expansion.problems.length > 0)
     return { ok: false, problems: inTextOrder(expansion.problems.slice(0, MOST_PROBLEMS)) };
-  const parsed = scenarioSchema.safeParse(values, { reportInput: true });
+  const parsed = catalog.schema.safeParse(values, { reportInput: true });
   if (!parsed.success) return failed(locate, findingsOf(parsed.error.issues));
   const context = contextOf({ name: nameOf(document.file), ...parsed.data }, options);
   const scenario = resolveScenario(context);
   const { problems, warnings } = context.findings;
   if (problems.length > 0) return failed(locate, problems);
-  const all = [...warnings, ...lint(scenario, parsed.data)].map((each) => locate(each));
+  const all = [...warnings, ...lint(scenario, parsed.data, catalog)].map((each) => locate(each));
   return { ok: true, scenario, warnings: [...expansion.warnings, ...all], values, locate };
 }
 
@@ -44,7 +49,7 @@ function nameOf(file: string): string {
   return file.replace(/^.*[\\/]/, '').replace(/\.ya?ml$/, '');
 }
 
-function failed(locate: Locate, findings: readonly Finding[]): Normalised {
+function failed(locate: Locate, findings: readonly Finding[]): Normalized {
   const problems = findings.slice(0, MOST_PROBLEMS).map((each) => locate(each));
   return { ok: false, problems: inTextOrder(problems) };
 }

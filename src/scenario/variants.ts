@@ -11,9 +11,9 @@ import {
 import { maskedOptions, overriddenPaths, withValuesOf } from './document/overrides.ts';
 import { pointName, sweepPoints } from './document/sweep.ts';
 import type { Claim, Scenario } from './model.ts';
-import { type Normalised, normalise } from './normalize.ts';
+import { type Normalized, normalize } from './normalize.ts';
 import { type Finding, type Path, type Problem, problemText } from './problem.ts';
-import type { ResolveOptions } from './resolve/context.ts';
+import type { PipelineOptions } from './resolve/context.ts';
 
 /** One scenario to simulate: the base, one of its variants or a point of its sweep. */
 export interface Run {
@@ -58,7 +58,7 @@ export function comparisonsOf(run: Run): Comparison[] {
 }
 
 /** `set` has the command line's changes, which the document already includes. */
-type Options = ResolveOptions & { readonly set?: readonly string[] };
+type Options = PipelineOptions & { readonly set?: readonly string[] };
 
 /** The runs, or the problems in any variant or sweep point. */
 export type Runs =
@@ -72,12 +72,12 @@ export type Runs =
  */
 export function expandRuns(
   document: ScenarioDocument,
-  normalised: Extract<Normalised, { ok: true }>,
+  normalized: Extract<Normalized, { ok: true }>,
   options: Options,
 ): Runs {
-  const { scenario } = normalised;
+  const { scenario } = normalized;
   const base = plainDocument(document);
-  const runs: Run[] = [baseRun(normalised, document)];
+  const runs: Run[] = [baseRun(normalized, document)];
   const problems: Problem[] = [];
   const keep = (result: MadeRun) => {
     if (result.ok) runs.push({ ...result.run, baseExpect: scenario.expect });
@@ -132,7 +132,7 @@ function plainDocument(document: ScenarioDocument): ScenarioDocument {
   return { ...document, value };
 }
 
-function baseRun(made: Extract<Normalised, { ok: true }>, document: ScenarioDocument): Run {
+function baseRun(made: Extract<Normalized, { ok: true }>, document: ScenarioDocument): Run {
   const { scenario, locate } = made;
   const { title, observe, expect } = scenario;
   const judged = { observe, expect, warnings: [], locate };
@@ -226,7 +226,7 @@ function variantRun(
   name: string,
   variant: VariantFile,
   changes: RunChanges,
-  options: ResolveOptions,
+  options: PipelineOptions,
 ): MadeRun {
   const at = ['variants', name];
   const { set } = changes;
@@ -241,7 +241,7 @@ function variantRun(
     patches.push(...appended.patches);
   }
   const own = withJudgement(document, at, variant);
-  const made = normalise(own, options);
+  const made = normalize(own, options);
   if (!made.ok) return inVariant(name, made.problems);
   const scenario = ofBase(made.scenario, baseScenario);
   const { observe, expect } = scenario;
@@ -285,7 +285,7 @@ function pointRun(
   base: ScenarioDocument,
   baseScenario: Scenario,
   changes: RunChanges,
-  options: ResolveOptions,
+  options: PipelineOptions,
 ): MadeRun {
   const { set } = changes;
   const name = pointName(set);
@@ -297,7 +297,7 @@ function pointRun(
   const result = changed(base, changes, originOf, true);
   if (!result.ok) return result;
   const { observe: _, expect: __, ...value } = result.document.value;
-  const made = normalise({ ...result.document, value }, options);
+  const made = normalize({ ...result.document, value }, options);
   if (!made.ok) return inVariant(name, made.problems);
   const scenario = ofBase(made.scenario, baseScenario);
   const { patches } = result;

@@ -3,15 +3,10 @@
  * gives their shapes and decides which are valid.
  */
 import { z } from 'zod';
-import {
-  definitionOf,
-  FAULTS,
-  type Fault,
-  type FaultKind,
-  refusalOf,
-} from '../components/faults/catalog.ts';
+import { definitionOf, FAULTS, refusalOf } from '../components/faults/catalog.ts';
 import { MILLISECOND, type Nanoseconds, SECOND } from '../kernel/time.ts';
 import { type PlainFault, reschedule, strikable } from '../run/reschedule.ts';
+import type { Fault, FaultKind } from '../scenario/catalog-types.ts';
 import type { HuntedKind, Scenario } from '../scenario/model.ts';
 import { writeDuration } from '../scenario/units.ts';
 import { type Choices, onceIn, oneOf, scaled } from './choices.ts';

@@ -7,7 +7,6 @@
  * n, so a hunt can be split across threads and resumed later.
  */
 
-import type { FaultKind } from '../components/faults/catalog.ts';
 import { managerOf } from '../components/managers/catalog.ts';
 import { Random } from '../kernel/random.ts';
 import { type Nanoseconds, SECOND, toSeconds } from '../kernel/time.ts';
@@ -15,6 +14,7 @@ import { findInvariant } from '../measure/invariants/catalog.ts';
 import type { Promised } from '../measure/invariants/watches.ts';
 import { recoveryBound } from '../run/build/recovery-bound.ts';
 import { unbuilt } from '../run/build/unbuilt.ts';
+import type { FaultKind } from '../scenario/catalog-types.ts';
 import { FAULTS_AT_MOST } from '../scenario/checks/resolve.ts';
 import type { Scenario } from '../scenario/model.ts';
 import type { Finding } from '../scenario/problem.ts';

@@ -1,10 +1,10 @@
+import type { Cause, Causes } from '../components/outage-causes.ts';
 import type { Nanoseconds } from '../kernel/time.ts';
 import type { Outage, RunResult } from '../measure/result.ts';
 import type { StatementUsage } from '../postgres/protocol/statement.ts';
 import type { Recording, RecordingRequest } from '../report/exports/recording.ts';
 import type { HistoryFormat } from '../report/history.ts';
 import type { Sheet } from '../report/views/view.ts';
-import type { Cause, Causes } from '../run/causes/outages.ts';
 import type { Problem } from '../scenario/problem.ts';
 import type { FileText } from '../scenario/resolve/context.ts';
 import type { Run } from '../scenario/variants.ts';

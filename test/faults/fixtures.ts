@@ -1,9 +1,4 @@
-import {
-  definitionOf,
-  type Fault,
-  type FaultKind,
-  type FaultOf,
-} from '../../src/components/faults/catalog.ts';
+import { definitionOf, type FaultOf } from '../../src/components/faults/catalog.ts';
 import { FaultEvents } from '../../src/faults/events.ts';
 import type { FaultTarget } from '../../src/faults/fault.ts';
 import { scheduleFaults } from '../../src/faults/schedule.ts';
@@ -16,6 +11,7 @@ import { defaultSettings } from '../../src/postgres/guc/settings.ts';
 import { Server } from '../../src/postgres/server.ts';
 import { History } from '../../src/postgres/wal/timeline.ts';
 import { Instance } from '../../src/replication/instance.ts';
+import type { Fault, FaultKind } from '../../src/scenario/catalog-types.ts';
 import { world } from '../hardware/network-fixtures.ts';
 import { unimagedTables } from '../helpers/world.ts';
 

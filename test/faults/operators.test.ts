@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Fault } from '../../src/components/faults/catalog.ts';
 import { SECOND } from '../../src/kernel/index.ts';
+import type { Fault } from '../../src/scenario/catalog-types.ts';
 import { fault, faultyWorld, play, server, story } from './fixtures.ts';
 
 describe('a slot that is dropped', () => {

@@ -1,13 +1,9 @@
 /** Draws faults of every kind, including those that no topology is expected to survive. */
 import { z } from 'zod';
-import {
-  FAULT_NAMES,
-  FAULTS,
-  type FaultKind,
-  refusalOf,
-} from '../../src/components/faults/catalog.ts';
+import { FAULT_NAMES, FAULTS, refusalOf } from '../../src/components/faults/catalog.ts';
 import { POOLER_COMMANDS } from '../../src/pooling/pooler.ts';
 import { type PlainFault, reschedule, strikable } from '../../src/run/reschedule.ts';
+import type { FaultKind } from '../../src/scenario/catalog-types.ts';
 import type { Scenario } from '../../src/scenario/model.ts';
 import { type Choices, onceIn, oneOf, scaled } from '../../src/testing/choices.ts';
 import { drawValue, Names, type ValueSchema } from '../../src/testing/draw-value.ts';

@@ -1,9 +1,9 @@
 import { performance } from 'node:perf_hooks';
+import type { Causes } from '../../components/outage-causes.ts';
 import { formatSeconds } from '../../kernel/format.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { summarize } from '../../measure/statistics/summary.ts';
 import type { Report } from '../../report/report.ts';
-import type { Causes } from '../../run/causes/outages.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import { type ExportOptions, exportProblem } from '../exports.ts';
 import type { Io } from '../io.ts';

@@ -1,7 +1,7 @@
+import type { Cause, Causes, Settings } from '../../components/outage-causes.ts';
 import type { Outage, RunResult } from '../../measure/result.ts';
 import { begunPhases, lateLines, lengthOf, outageLines } from '../../report/terminal/outages.ts';
 import type { Style } from '../../report/terminal/style.ts';
-import type { Cause, Causes, Settings } from '../../run/causes/outages.ts';
 
 /** A period of write downtime that `pgherd explain` reports. */
 export interface Delay {

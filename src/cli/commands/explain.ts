@@ -1,4 +1,5 @@
 import { availableParallelism } from 'node:os';
+import type { Settings } from '../../components/outage-causes.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { poolLines } from '../../report/pool-notes.ts';
 import { backlogLines, deadlockLines } from '../../report/terminal/backlog.ts';
@@ -11,7 +12,6 @@ import {
 } from '../../report/terminal/outages.ts';
 import { type Style, wrap } from '../../report/terminal/style.ts';
 import { formatValue } from '../../report/units.ts';
-import type { Settings } from '../../run/causes/outages.ts';
 import { overriddenPaths } from '../../scenario/document/overrides.ts';
 import { formatProblem } from '../../scenario/problem.ts';
 import type { LoadedScenario, PlannedRun, Source } from '../../workers/model.ts';

@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { performance } from 'node:perf_hooks';
+import type { Causes } from '../../components/outage-causes.ts';
 import { withoutPasswords } from '../../import/secrets.ts';
 import type { RunResult } from '../../measure/result.ts';
 import { summarize } from '../../measure/statistics/summary.ts';
@@ -11,7 +12,6 @@ import { renderJson } from '../../report/json.ts';
 import type { Report } from '../../report/report.ts';
 import { renderText } from '../../report/terminal/text.ts';
 import { firstOfEach } from '../../report/verdicts.ts';
-import type { Causes } from '../../run/causes/outages.ts';
 import { formatProblem, problemText } from '../../scenario/problem.ts';
 import { nearest } from '../../scenario/suggest.ts';
 import type { LoadedScenario, Source } from '../../workers/model.ts';

@@ -1,5 +1,6 @@
 /** Resolves the `shards` section to a shard map and a plan for resharding. */
 import { type Nanoseconds, SECOND } from '../../kernel/time.ts';
+import type { Resolving } from '../../scenario/catalog.ts';
 import type { Path } from '../../scenario/problem.ts';
 import { unknownName } from '../../scenario/resolve/context.ts';
 import { checkInterval } from '../../scenario/resolve/intervals.ts';
@@ -14,7 +15,6 @@ import {
   roundRobin,
   type Sharding,
 } from '../../sharding/shard-map.ts';
-import type { Resolving } from '../component.ts';
 import type { ShardsSection } from './section.ts';
 
 /** The buckets over which a directory's unlisted keys are hashed. */

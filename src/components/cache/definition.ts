@@ -1,5 +1,7 @@
 /** Redis-style application caches. */
-import type { Component, DaemonSpec } from '../component.ts';
+
+import type { DaemonSpec } from '../../scenario/catalog.ts';
+import type { Component } from '../component.ts';
 import { build, INFO_REPLICATION, workerHost, workersOf } from './build.ts';
 import { lint, refusals } from './lint.ts';
 import { type CacheSpec, resolveCaches, sections } from './section.ts';

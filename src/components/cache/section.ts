@@ -1,6 +1,7 @@
 /** The keys of the section `cache`, and how they are resolved. */
 import { type CacheSettings, INVALIDATIONS, PATTERNS, POLICIES } from '../../caching/settings.ts';
 import { MILLISECOND, SECOND } from '../../kernel/time.ts';
+import type { Resolving } from '../../scenario/catalog.ts';
 import type { ConnectTarget } from '../../scenario/model.ts';
 import { unknownName } from '../../scenario/resolve/context.ts';
 import {
@@ -17,7 +18,6 @@ import {
   text,
   word,
 } from '../../scenario/schema/values.ts';
-import type { Resolving } from '../component.ts';
 import { resolveEach } from '../helpers.ts';
 
 const hardware = optional(name, 'an entry of `hardware` for its own host');

@@ -1,5 +1,6 @@
 /** Resolves the `citus` section. */
 
+import type { Resolving } from '../../scenario/catalog.ts';
 import type { Path } from '../../scenario/problem.ts';
 import type { Context } from '../../scenario/resolve/context.ts';
 import { checkInterval } from '../../scenario/resolve/intervals.ts';
@@ -8,7 +9,6 @@ import type { ScenarioFile } from '../../scenario/schema/root.ts';
 import type { Rebalance } from '../../sharding/citus/rebalancer.ts';
 import { CITUS_DEFAULTS, type CitusSettings } from '../../sharding/citus/settings.ts';
 import type { DataLayout } from '../../sql/compile/shards/layout.ts';
-import type { Resolving } from '../component.ts';
 
 /** A Citus cluster. Each node is named by its first primary. */
 export interface CitusSpec {

@@ -1,6 +1,8 @@
 import type { z } from 'zod';
 import type { Timing } from '../../faults/fault.ts';
+import type { Fault } from '../../scenario/catalog-types.ts';
 import type { Scenario } from '../../scenario/model.ts';
+import type { Finding } from '../../scenario/problem.ts';
 import type { FaultDefinition } from './definition.ts';
 import { diskFull } from './disks/disk-full.ts';
 import { removeDataDirectory } from './disks/remove-data-directory.ts';
@@ -70,7 +72,7 @@ export const FAULTS = [
 /** The definitions by kind. */
 export type Definitions = { [Each in (typeof FAULTS)[number] as Each['kind']]: Each };
 
-export type FaultKind = keyof Definitions;
+type FaultKind = keyof Definitions;
 
 /** One resolved fault of a schedule. */
 export type FaultOf<Kind extends FaultKind> = NonNullable<
@@ -78,9 +80,14 @@ export type FaultOf<Kind extends FaultKind> = NonNullable<
 > &
   Timing & { readonly kind: Kind };
 
-export type Fault = { [Kind in FaultKind]: FaultOf<Kind> }[FaultKind];
+export type ListedFault = { [Kind in FaultKind]: FaultOf<Kind> }[FaultKind];
 
 export const FAULT_NAMES: FaultKind[] = FAULTS.map(({ kind }) => kind);
+
+/** The schema of each fault's value, by kind. */
+export const FAULT_SCHEMAS = Object.fromEntries(
+  FAULTS.map(({ kind, schema }) => [kind, schema]),
+) as { [Kind in FaultKind]: Definitions[Kind]['schema'] };
 
 /** A definition of any kind. It only ever receives faults of its own kind. */
 type AnyDefinition = FaultDefinition<FaultKind, z.ZodType, object>;
@@ -104,4 +111,12 @@ export function refusalOf(scenario: Scenario, fault: Fault): string | null {
     );
   }
   return definition.refusal?.(fault, scenario) ?? null;
+}
+
+/** Returns the warnings that the definitions give about a schedule. */
+export function faultWarnings(scenario: Scenario): Finding[] {
+  return scenario.faults.flatMap((fault) => {
+    const why = definitionOf(fault).lint?.(fault, scenario);
+    return why ? [{ path: ['faults', fault.index], why }] : [];
+  });
 }

@@ -1,16 +1,8 @@
 import type { z } from 'zod';
 import type { Targets, Timing } from '../../faults/fault.ts';
 import type { FaultEffect } from '../../faults/schedule.ts';
-import type { Nanoseconds } from '../../kernel/index.ts';
+import type { FaultReader } from '../../scenario/catalog.ts';
 import type { Scenario } from '../../scenario/model.ts';
-import type { Path } from '../../scenario/problem.ts';
-import type { Context } from '../../scenario/resolve/context.ts';
-import type { FaultTargets } from '../../scenario/resolve/targets.ts';
-import { ofKind, oneOrMore, text } from '../../scenario/schema/values.ts';
-
-/** One fault target, as written in a scenario. */
-export const targetName = ofKind('target', text);
-export const targetNames = oneOrMore(targetName);
 
 /**
  * A kind of fault. `Scenario` and the file's schema are derived from the catalog, so a definition
@@ -48,16 +40,6 @@ export interface FaultDefinition<Kind extends string, Schema extends z.ZodType, 
    * operator errors and exhausted resources; null for such forms of an otherwise survivable fault.
    */
   demands?(fault: Parameters): Demand | null;
-}
-
-/** The state for resolving one fault. */
-export interface FaultReader {
-  readonly context: Context;
-  readonly targets: FaultTargets;
-  /** The path of the fault's key, such as `faults.0.crash`. */
-  readonly path: Path;
-  /** The value of `for`; null if it is absent. */
-  readonly lasts: Nanoseconds | null;
 }
 
 /**

@@ -2,7 +2,6 @@
 
 import { longestFencing } from '../../ha/fencing/stonith.ts';
 import { STONITH_FACTS, type StonithSettings } from '../../ha/stonith-settings.ts';
-import type { Delay } from '../../run/build/recovery-bound.ts';
 import type { Scenario, Server } from '../../scenario/model.ts';
 import type { Finding } from '../../scenario/problem.ts';
 import { type Context, unknownName } from '../../scenario/resolve/context.ts';
@@ -21,6 +20,7 @@ import {
 } from '../../scenario/schema/values.ts';
 import type { Component } from '../component.ts';
 import { managerIn } from '../managers/catalog.ts';
+import type { Delay } from '../outage-causes.ts';
 import { BOOT_TIME } from './build.ts';
 
 const STONITH: Descriptions = {

@@ -14,7 +14,7 @@ import {
   type Stickiness,
 } from '../../routing/haproxy-settings.ts';
 import { parseStickTable } from '../../routing/stick-table.ts';
-import type { Cause } from '../../run/causes/outages.ts';
+import type { Resolving } from '../../scenario/catalog.ts';
 import type { ConnectTarget, Scenario } from '../../scenario/model.ts';
 import { naturalEntries } from '../../scenario/natural-order.ts';
 import type { Path } from '../../scenario/problem.ts';
@@ -26,9 +26,10 @@ import { warnUnused, withDefaults } from '../../scenario/resolve/tool-settings.t
 import type { ScenarioFile } from '../../scenario/schema/root.ts';
 import { writeDuration } from '../../scenario/units.ts';
 import { checkAgentLine } from '../agent-line.ts';
-import type { Built, Component, Endpoint, Resolving, Site } from '../component.ts';
+import type { Built, Component, Endpoint, Site } from '../component.ts';
 import { freeHostName } from '../free-hosts.ts';
 import { killable, targetOf } from '../helpers.ts';
+import type { Cause } from '../outage-causes.ts';
 import { type RoutedCluster, routedCluster } from '../routed-cluster.ts';
 import { shorter } from '../suggested-settings.ts';
 import { expand, sections } from './section.ts';

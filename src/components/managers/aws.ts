@@ -6,13 +6,12 @@ import { HostManager } from '../../ha/aws/host-manager.ts';
 import { Majority } from '../../ha/aws/majority.ts';
 import { HEALTH_CHECK_FACTS, type HealthCheckSettings } from '../../ha/aws/settings.ts';
 import { SECOND } from '../../kernel/time.ts';
-import type { Delay } from '../../run/build/recovery-bound.ts';
-import type { Cause } from '../../run/causes/outages.ts';
 import type { Network } from '../../scenario/model.ts';
 import { withDefaults } from '../../scenario/resolve/tool-settings.ts';
 import { type Descriptions, settingsShape } from '../../scenario/schema/values.ts';
 import { writeDuration } from '../../scenario/units.ts';
 import { freeHostName } from '../free-hosts.ts';
+import type { Cause, Delay } from '../outage-causes.ts';
 import type { HaManagerNeeds, ManagerSite, RunningManager } from './manager.ts';
 
 /** Amazon publishes only total failover times, so the defaults are estimates. */

@@ -28,11 +28,10 @@ import { standbyNames } from '../../ha/cloudnative-pg/standby-names.ts';
 import { type Behaviour, behaviourOf, SINCE } from '../../ha/cloudnative-pg/versions.ts';
 import { SECOND } from '../../kernel/time.ts';
 import { KubernetesService, SERVICES } from '../../routing/kubernetes-service.ts';
-import type { Delay } from '../../run/build/recovery-bound.ts';
-import type { Cause, Causes } from '../../run/causes/outages.ts';
 import { type Expansion, isMap } from '../../scenario/expand/expansion.ts';
 import type { PastedSetting } from '../../scenario/expand/pasted.ts';
 import { ignoredKeys, NO_EFFECT } from '../../scenario/lint/ignored.ts';
+import type { Overrides, SettingValues } from '../../scenario/manager-rules.ts';
 import { listed, type Path } from '../../scenario/problem.ts';
 import type { Context } from '../../scenario/resolve/context.ts';
 import { versionText, warnUnused, withDefaults } from '../../scenario/resolve/tool-settings.ts';
@@ -45,6 +44,7 @@ import {
   unused,
 } from '../../scenario/schema/values.ts';
 import { writeDuration } from '../../scenario/units.ts';
+import type { Cause, Causes, Delay } from '../outage-causes.ts';
 import {
   OLD_PRIMARY_STOPS,
   place,
@@ -61,9 +61,7 @@ import type {
   Manager,
   ManagerResolving,
   ManagerSite,
-  Overrides,
   RunningManager,
-  SettingValues,
 } from './manager.ts';
 
 /** The Cluster spec with its probes, lease and synchronous replication. */

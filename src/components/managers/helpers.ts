@@ -2,16 +2,15 @@
 
 import { SECOND } from '../../kernel/time.ts';
 import { REQUIRED_PARAMETERS } from '../../replication/required-parameters.ts';
-import type { Delay } from '../../run/build/recovery-bound.ts';
-import type { Cause } from '../../run/causes/outages.ts';
 import type { Expansion } from '../../scenario/expand/expansion.ts';
 import type { PastedSetting } from '../../scenario/expand/pasted.ts';
 import { settingsAt } from '../../scenario/expand/settings.ts';
+import type { Overrides, Servers } from '../../scenario/manager-rules.ts';
 import type { Server } from '../../scenario/model.ts';
 import type { Path } from '../../scenario/problem.ts';
 import type { Context } from '../../scenario/resolve/context.ts';
 import { name, optional } from '../../scenario/schema/values.ts';
-import type { Overrides, Servers } from './manager.ts';
+import type { Cause, Delay } from '../outage-causes.ts';
 
 /** The keys that say where a part of the manager runs. */
 export const place = {

@@ -10,26 +10,24 @@ import type { RestApi } from '../../ha/patroni/rest-api.ts';
 import type { Store } from '../../ha/stores/store.ts';
 import type { Host } from '../../hardware/host.ts';
 import type { Network } from '../../hardware/network.ts';
-import type { Instance as InstanceType } from '../../hardware/presets/instances.ts';
-import type { ParameterGroup } from '../../hardware/presets/parameter-groups.ts';
 import type { Nanoseconds } from '../../kernel/time.ts';
 import type { Outage } from '../../measure/result.ts';
-import type { SettingFact, SettingValue } from '../../postgres/guc/settings.ts';
+import type { SettingFact } from '../../postgres/guc/settings.ts';
 import type { Instance } from '../../replication/instance.ts';
-import type { Delay } from '../../run/build/recovery-bound.ts';
-import type { Causes, CausesByKind } from '../../run/causes/outages.ts';
+import type { Resolving } from '../../scenario/catalog.ts';
 import type { Expansion } from '../../scenario/expand/expansion.ts';
 import type { PastedSetting } from '../../scenario/expand/pasted.ts';
-import type { Scenario, Server } from '../../scenario/model.ts';
-import type { Finding, Path } from '../../scenario/problem.ts';
-import type { Context } from '../../scenario/resolve/context.ts';
+import type { ManagerRules, Servers } from '../../scenario/manager-rules.ts';
+import type { Scenario } from '../../scenario/model.ts';
+import type { Finding } from '../../scenario/problem.ts';
 import type { ScenarioFile } from '../../scenario/schema/root.ts';
-import type { Built, Component, Resolving } from '../component.ts';
+import type { Built, Component } from '../component.ts';
 import type { FencingLayer } from '../fencing/definition.ts';
+import type { Causes, CausesByKind, Delay } from '../outage-causes.ts';
 import type { RunningVolume } from '../storage/kind.ts';
 
 /**
- * An HA manager's definition. Unlike those of a `Component`, its hooks from `defaultSettings` on
+ * An HA manager's definition. Unlike those of a `Component`, its hooks other than `expand`
  * are called only if the file has its section. `Spec` is what `resolve` returns, and must have a
  * `kind` equal to `name`.
  */
@@ -38,9 +36,8 @@ export interface Manager<
   Spec extends object = object,
   Offered extends { readonly kind: string } = never,
   Section = Given<Sections>,
-> extends Pick<Component<Sections, object, Offered>, 'sections' | 'endpoints' | 'daemonTitle'> {
-  /** The only key of `sections`. */
-  readonly name: string;
+> extends ManagerRules<Section>,
+    Pick<Component<Sections, object, Offered>, 'sections' | 'endpoints' | 'daemonTitle'> {
   /** The name of its per-server daemon, as used in fault targets such as `pg1.repmgrd`. */
   readonly agent?: string;
   /** Returns the fault target for a server's daemon, if it is not of the kind `agent`. */
@@ -51,13 +48,6 @@ export interface Manager<
   readonly readsTags?: true;
   /** The fencing layers that it supports, in the order in which they act. */
   readonly fencing?: readonly FencingLayer[];
-  /**
-   * Where the servers are known to run, which decides their prices: on the user's own hosts, on RDS
-   * instances, or in a service whose storage definition bills them (`unpriced`).
-   */
-  readonly hosting?: 'own' | 'rds' | 'unpriced';
-  /** The service's default settings, where they are not those of RDS for PostgreSQL. */
-  readonly parameterGroup?: ParameterGroup;
   /** The one of its `endpoints` that leads to the primary. */
   readonly primaryEndpoint?: string;
   /** The error for a connection to `SECTION.NAME`, if users may expect such an endpoint. */
@@ -70,16 +60,6 @@ export interface Manager<
    * in it, in rising order of precedence.
    */
   expand?(expansion: Expansion): PastedSetting[];
-  /** Returns why the service has no database server of this instance type, or null if it has. */
-  classObjection?(given: Section, type: InstanceType): string | null;
-  /** Returns the settings that it gives every server unless the scenario sets them. */
-  defaultSettings?(file: ScenarioFile): SettingValues;
-  /** Returns the settings that it imposes on a server whose settings at `path` are `written`. */
-  imposedSettings?(given: Section, written: SettingValues, context: Context, path: Path): Overrides;
-  /** Returns the servers with the upstreams and settings that they have in its steady state. */
-  arrangeServers?(context: Context, servers: Servers): Servers;
-  /** The key of a server from which `arrangeServers` takes its upstream, if not `standby_of`. */
-  readonly upstreamKey?: readonly string[];
   resolve(resolving: ManagerResolving, given: Section): Spec;
   /** Returns warnings about valid but probably unintended configurations. */
   lint?(spec: Spec, file: ScenarioFile): Finding[];
@@ -115,12 +95,6 @@ export interface Manager<
 
 /** The parsed value of a manager's section. */
 export type Given<Sections extends z.ZodRawShape> = NonNullable<z.output<Sections[keyof Sections]>>;
-
-export type Servers = ReadonlyMap<string, Server>;
-export type SettingValues = Readonly<Record<string, SettingValue>>;
-
-/** By setting: the value that a manager uses instead of the given one, and the reason. */
-export type Overrides = Record<string, { readonly value: SettingValue; readonly why: string }>;
 
 /** The inputs needed to resolve an HA manager's section. */
 export interface ManagerResolving extends Omit<Resolving, 'servers'> {

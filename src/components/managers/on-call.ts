@@ -2,12 +2,12 @@
 
 import { OnCall } from '../../ha/on-call/on-call.ts';
 import { MINUTE, type Nanoseconds, SECOND } from '../../kernel/time.ts';
-import type { Causes } from '../../run/causes/outages.ts';
 import { type DurationSpec, mostOf, toDistribution } from '../../scenario/duration-spec.ts';
 import { checkInterval } from '../../scenario/resolve/intervals.ts';
 import { duration, law, name, optional, section } from '../../scenario/schema/values.ts';
 import { writeDuration } from '../../scenario/units.ts';
 import { freeHostName } from '../free-hosts.ts';
+import type { Causes } from '../outage-causes.ts';
 import type {
   Given,
   HaManagerNeeds,

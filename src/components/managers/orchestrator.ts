@@ -8,7 +8,6 @@ import {
   type OrchestratorSettings,
 } from '../../ha/orchestrator/settings.ts';
 import { type Nanoseconds, SECOND } from '../../kernel/time.ts';
-import type { Causes } from '../../run/causes/outages.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { unknownName } from '../../scenario/resolve/context.ts';
 import { warnUnused, withDefaults } from '../../scenario/resolve/tool-settings.ts';
@@ -26,6 +25,7 @@ import {
 } from '../../scenario/schema/values.ts';
 import { writeDuration } from '../../scenario/units.ts';
 import { freeHostName } from '../free-hosts.ts';
+import type { Causes } from '../outage-causes.ts';
 import { shorter } from '../suggested-settings.ts';
 import { NEW_TIMELINE, OLD_PRIMARY_STOPS, RESTART_DELAY } from './helpers.ts';
 import type {

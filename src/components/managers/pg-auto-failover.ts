@@ -10,8 +10,6 @@ import {
 } from '../../ha/pg-auto-failover/settings.ts';
 import type { NodeRecord } from '../../ha/pg-auto-failover/states.ts';
 import { SECOND } from '../../kernel/time.ts';
-import type { Delay } from '../../run/build/recovery-bound.ts';
-import type { Causes } from '../../run/causes/outages.ts';
 import { unknownName } from '../../scenario/resolve/context.ts';
 import { managedPrimaries } from '../../scenario/resolve/managed-cluster.ts';
 import { warnUnused, withDefaults } from '../../scenario/resolve/tool-settings.ts';
@@ -26,6 +24,7 @@ import {
   unused,
 } from '../../scenario/schema/values.ts';
 import { writeDuration } from '../../scenario/units.ts';
+import type { Causes, Delay } from '../outage-causes.ts';
 import {
   OLD_PRIMARY_STOPS,
   place,

@@ -4,9 +4,9 @@ import { MultiAzCluster } from '../../ha/aws/multi-az-cluster.ts';
 import { MultiAzInstance } from '../../ha/aws/multi-az-instance.ts';
 import { HEALTH_CHECK_FACTS } from '../../ha/aws/settings.ts';
 import { SECOND } from '../../kernel/time.ts';
-import type { Cause } from '../../run/causes/outages.ts';
 import { type DurationSpec, mostOf, toDistribution } from '../../scenario/duration-spec.ts';
 import { law, optional, section, word } from '../../scenario/schema/values.ts';
+import type { Cause } from '../outage-causes.ts';
 import {
   type AwsSpec,
   buildControlPlane,

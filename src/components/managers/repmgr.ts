@@ -5,8 +5,6 @@ import { Repmgrd } from '../../ha/repmgr/repmgrd.ts';
 import { REPMGR_FACTS, REPMGR_UNUSED, type RepmgrSettings } from '../../ha/repmgr/settings.ts';
 import { Switchover } from '../../ha/repmgr/switchover.ts';
 import { SECOND } from '../../kernel/time.ts';
-import type { Delay } from '../../run/build/recovery-bound.ts';
-import type { Causes } from '../../run/causes/outages.ts';
 import { unknownName } from '../../scenario/resolve/context.ts';
 import { warnUnused, withDefaults } from '../../scenario/resolve/tool-settings.ts';
 import {
@@ -20,6 +18,7 @@ import {
   unused,
 } from '../../scenario/schema/values.ts';
 import { writeDuration } from '../../scenario/units.ts';
+import type { Causes, Delay } from '../outage-causes.ts';
 import { NEW_TIMELINE, OLD_PRIMARY_STOPS, place, RESTART_DELAY } from './helpers.ts';
 import type {
   Given,

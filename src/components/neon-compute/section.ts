@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { MILLISECOND, type Nanoseconds, SECOND } from '../../kernel/time.ts';
 import type { PoolerSettings } from '../../pooling/settings.ts';
 import { FIRST_LSN, formatLsn } from '../../postgres/lsn.ts';
+import type { Resolving } from '../../scenario/catalog.ts';
 import type { Server } from '../../scenario/model.ts';
 import type { Path } from '../../scenario/problem.ts';
 import { unknownName } from '../../scenario/resolve/context.ts';
@@ -17,7 +18,6 @@ import {
 } from '../../scenario/schema/values.ts';
 import { BYTES_PER_UNIT, UNIT_STEP, type UnitRange } from '../../serverless/autoscaler.ts';
 import type { BranchOptions } from '../../serverless/branch.ts';
-import type { Resolving } from '../component.ts';
 import { resolveEach } from '../helpers.ts';
 import { managerIn } from '../managers/catalog.ts';
 import { DEFAULT_RELEASE, modelOf, resolveSettings } from '../pgbouncer-settings.ts';

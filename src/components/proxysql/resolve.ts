@@ -2,13 +2,13 @@
 import { SECOND } from '../../kernel/time.ts';
 import type { QueryRule } from '../../routing/proxysql/rules.ts';
 import { PROXYSQL_DEFAULTS, type ProxysqlSettings } from '../../routing/proxysql/settings.ts';
+import type { Resolving } from '../../scenario/catalog.ts';
 import type { ConnectTarget } from '../../scenario/model.ts';
 import { naturalEntries } from '../../scenario/natural-order.ts';
 import type { Path } from '../../scenario/problem.ts';
 import type { Placement } from '../../scenario/resolve/hosts.ts';
 import { checkInterval } from '../../scenario/resolve/intervals.ts';
 import { firstPrimary } from '../../scenario/resolve/servers.ts';
-import type { Resolving } from '../component.ts';
 import { checkPlacement } from '../helpers.ts';
 import type { ProxysqlFile } from './section.ts';
 

@@ -1,8 +1,9 @@
 /** Aurora's storage: six copies in three zones of a volume that a cluster's servers share. */
+
 import { z } from 'zod';
 import { SECOND } from '../../kernel/time.ts';
 import { auroraFamily } from '../../measure/metrics/services/aurora.ts';
-import type { Cause } from '../../run/causes/outages.ts';
+import type { Resolving } from '../../scenario/catalog.ts';
 import type { Network, Scenario, Server } from '../../scenario/model.ts';
 import type { Finding } from '../../scenario/problem.ts';
 import {
@@ -17,7 +18,7 @@ import {
 import { writeDuration } from '../../scenario/units.ts';
 import { AURORA_DEFAULTS, type AuroraSettings, COPIES } from '../../storage/aurora/settings.ts';
 import { AuroraVolume } from '../../storage/aurora/volume.ts';
-import type { Resolving } from '../component.ts';
+import type { Cause } from '../outage-causes.ts';
 import { auroraBilling } from './billing.ts';
 import type { RunningVolume, StorageKind, StorageSite, Volume } from './kind.ts';
 import { checkZones } from './zones.ts';

@@ -1,8 +1,9 @@
 /** Separated storage as a component: passes each step of the pipeline on to the volumes' kinds. */
 import { storageFamily } from '../../measure/metrics/server/storage.ts';
+import type { Resolving } from '../../scenario/catalog.ts';
 import type { Server } from '../../scenario/model.ts';
 import type { Path } from '../../scenario/problem.ts';
-import type { Built, Component, Resolving, Site } from '../component.ts';
+import type { Built, Component, Site } from '../component.ts';
 import { kindOf, STORAGE_KINDS, storageKind } from './catalog.ts';
 import type { Volume } from './kind.ts';
 import { usageOf } from './usage.ts';

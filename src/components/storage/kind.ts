@@ -2,20 +2,13 @@
 import type { z } from 'zod';
 import type { Host } from '../../hardware/host.ts';
 import type { ServerContext } from '../../postgres/context.ts';
-import type { SettingValue } from '../../postgres/guc/settings.ts';
-import type { Delay } from '../../run/build/recovery-bound.ts';
-import type { Cause } from '../../run/causes/outages.ts';
+import type { GivenStorage, Resolving, StorageRules } from '../../scenario/catalog.ts';
 import type { Scenario, Server } from '../../scenario/model.ts';
 import type { Finding, Path } from '../../scenario/problem.ts';
-import type { ScenarioFile } from '../../scenario/schema/root.ts';
 import type { StorageBackend } from '../../storage/backend.ts';
-import type { Built, Component, Resolving, Site } from '../component.ts';
+import type { Built, Component, Site } from '../component.ts';
 import type { Arbitrary } from '../managers/manager.ts';
-
-/** The keys of `servers.X.storage`, before they are resolved. */
-export interface GivenStorage {
-  readonly kind: string;
-}
+import type { Cause, Delay } from '../outage-causes.ts';
 
 /** The separated storage of one cluster. Standbys share it unless they name another kind. */
 export interface Volume<Spec = unknown> {
@@ -32,16 +25,10 @@ export interface Volume<Spec = unknown> {
 }
 
 /** A storage kind's definition. Annotate it with this type, and list it in `catalog.ts`. */
-export interface StorageKind<Given extends GivenStorage = GivenStorage, Spec = unknown> {
-  readonly kind: Given['kind'];
-  /** The name in messages, such as `Aurora`. */
-  readonly title: string;
+export interface StorageKind<Given extends GivenStorage = GivenStorage, Spec = unknown>
+  extends StorageRules<Given> {
   /** The schema of `servers.X.storage`: a `section` whose `kind` is a literal. */
   readonly schema: z.ZodType<Given>;
-  /** Returns the storage of servers without a `storage` key, if another section implies it. */
-  impliedBy?(file: ScenarioFile): Given | undefined;
-  /** Returns the settings that the storage forces. Setting another value gets a warning. */
-  imposedSettings?(given: Given, server: Server): Readonly<Record<string, SettingValue>>;
   /** Looks up names and applies defaults. `hosts.place` creates a host that faults can hit. */
   resolve(resolving: Resolving, given: Given, volume: Omit<Volume, 'spec'>): Spec;
   /** Returns the names of the hosts that `resolve` placed. `hunt` injects faults into them. */

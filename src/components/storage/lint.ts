@@ -1,8 +1,9 @@
 /** Warnings about scenarios that ask of separated storage what its model cannot answer. */
 
+import type { Fault } from '../../scenario/catalog-types.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import type { Finding } from '../../scenario/problem.ts';
-import { definitionOf, type Fault } from '../faults/catalog.ts';
+import { definitionOf } from '../faults/catalog.ts';
 import { managerOf } from '../managers/catalog.ts';
 import { kindOf } from './catalog.ts';
 import type { Volume } from './kind.ts';

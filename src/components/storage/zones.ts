@@ -1,6 +1,6 @@
+import type { Resolving } from '../../scenario/catalog.ts';
 import type { Path } from '../../scenario/problem.ts';
 import { unknownName } from '../../scenario/resolve/context.ts';
-import type { Resolving } from '../component.ts';
 
 /** Reports the entries of the list at `path` that are not zones. Returns whether all are. */
 export function checkZones(

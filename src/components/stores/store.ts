@@ -1,8 +1,8 @@
 /** The interface between the scenario pipeline and a DCS. */
 
 import type { StoreKind } from '../../ha/stores/store.ts';
-import type { Cause } from '../../run/causes/outages.ts';
 import type { Descriptions } from '../../scenario/schema/values.ts';
+import type { Cause } from '../outage-causes.ts';
 
 /** A DCS's definition: its model from `ha/stores/`, and what its section accepts. */
 export interface StoreDefinition<Settings> extends StoreKind<Settings> {

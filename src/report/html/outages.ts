@@ -1,8 +1,8 @@
 /** Draws each outage as a bar of its phases, in time order. */
 
+import type { Causes } from '../../components/outage-causes.ts';
 import { formatFixedSeconds, formatSeconds } from '../../kernel/format.ts';
 import type { OutagePhase, RunResult } from '../../measure/result.ts';
-import type { Causes } from '../../run/causes/outages.ts';
 import type { Report } from '../report.ts';
 import { begunPhases, lengthOf, titleOf } from '../terminal/outages.ts';
 import { html, type Markup } from './markup.ts';

@@ -1,6 +1,6 @@
 /** Flattens the scenario schema into a list of keys with their descriptions. */
 import { z } from 'zod';
-import { scenarioSchema } from '../../scenario/schema/root.ts';
+import { scenarioSchema } from '../../components/language.ts';
 import { VALUE_KINDS, type ValueKind } from '../../scenario/schema/values.ts';
 import { type Entry, splitDefault } from './listing.ts';
 

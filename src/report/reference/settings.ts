@@ -1,5 +1,5 @@
 import { type DescribedSetting, describedSettings } from '../../run/json-schema.ts';
-import { PLANNER_SETTINGS } from '../../sql/compile/settings.ts';
+import { PLANNER_SETTINGS } from '../../sql/script/planner-settings.ts';
 import { byTopic, type Entry, type Listing, splitDefault } from './listing.ts';
 
 const TOPICS: readonly (readonly [string, RegExp])[] = [

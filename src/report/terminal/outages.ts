@@ -1,8 +1,8 @@
+import type { Cause, Causes } from '../../components/outage-causes.ts';
 import { formatFixedSeconds, formatSeconds } from '../../kernel/format.ts';
 import type { Outage, RunResult } from '../../measure/result.ts';
 import { pairedDifference } from '../../measure/statistics/estimates.ts';
 import { type BusyShare, busyShares } from '../../measure/utilization/busy-time.ts';
-import type { Cause, Causes } from '../../run/causes/outages.ts';
 import { formatValue } from '../units.ts';
 import { type Style, wrap } from './style.ts';
 

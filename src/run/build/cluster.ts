@@ -1,15 +1,13 @@
 /** A running cluster: the servers and the components that manage them. */
 
+import type { Cluster } from '../../components/component.ts';
 import { buildFenceAgents } from '../../components/fencing/build.ts';
 import { managerOf } from '../../components/managers/catalog.ts';
 import { buildManager } from '../../components/managers/clusters.ts';
-import type { RunningManager } from '../../components/managers/manager.ts';
-import type { RunningVolume } from '../../components/storage/kind.ts';
 import type { HaEvents } from '../../ha/events.ts';
 import { Leadership } from '../../ha/leadership.ts';
 import type { Host } from '../../hardware/host.ts';
 import type { ServerContext } from '../../postgres/context.ts';
-import type { Instance } from '../../replication/instance.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import {
   clusterOnly,
@@ -18,18 +16,6 @@ import {
 } from '../../scenario/resolve/managed-cluster.ts';
 import { buildInstances } from './instances.ts';
 import { buildVolumes } from './volumes.ts';
-
-export interface Cluster {
-  /** By name, in natural order. */
-  readonly instances: ReadonlyMap<string, Instance>;
-  /** The separated storage of each cluster that has it, by the name of its first primary. */
-  readonly volumes: ReadonlyMap<string, RunningVolume>;
-  readonly manager: RunningManager | null;
-  /** Tracks the primary that the manager chose; null without a manager, or if a DCS does that. */
-  readonly leadership: Leadership | null;
-  /** The `leadership` of each managed server's own cluster; `leadership` is that of the first. */
-  readonly leaderships?: ReadonlyMap<string, Leadership>;
-}
 
 export function buildCluster(
   context: ServerContext,

@@ -1,6 +1,7 @@
 /** The components that faults can affect. */
 
-import { daemonsOf } from '../../components/catalog.ts';
+import { daemonOf, daemonsOf } from '../../components/catalog.ts';
+import type { Cluster } from '../../components/component.ts';
 import { definitionOf } from '../../components/faults/catalog.ts';
 import { freeHostName } from '../../components/free-hosts.ts';
 import { killable } from '../../components/helpers.ts';
@@ -13,8 +14,6 @@ import type { Host } from '../../hardware/host.ts';
 import type { Network } from '../../hardware/network.ts';
 import type { Simulation } from '../../kernel/index.ts';
 import type { Scenario } from '../../scenario/model.ts';
-import { daemonOf } from '../../scenario/resolve/targets.ts';
-import type { Cluster } from './cluster.ts';
 import type { BuiltComponents } from './components.ts';
 
 export interface Reach {

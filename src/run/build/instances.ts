@@ -1,5 +1,6 @@
 /** Builds running Postgres servers, with their data loaded and their standbys streaming. */
 
+import { databaseOf } from '../../components/database.ts';
 import { managerOf } from '../../components/managers/catalog.ts';
 import type { RunningVolume } from '../../components/storage/kind.ts';
 import type { Host } from '../../hardware/host.ts';
@@ -8,7 +9,7 @@ import type { Simulation } from '../../kernel/index.ts';
 import type { ServerContext } from '../../postgres/context.ts';
 import type { PostgresSettings } from '../../postgres/guc/settings.ts';
 import { Server } from '../../postgres/server.ts';
-import { Database } from '../../postgres/storage/database.ts';
+import type { Database } from '../../postgres/storage/database.ts';
 import { PageCache } from '../../postgres/storage/page-cache.ts';
 import { ORDINARY_ARCHIVE, WalArchive } from '../../postgres/wal/archive.ts';
 import type { Branch } from '../../postgres/wal/timeline.ts';
@@ -16,7 +17,6 @@ import { Instance } from '../../replication/instance.ts';
 import { SemiSync, type SemiSyncSettings } from '../../replication/semi-sync.ts';
 import { SharedVolume } from '../../replication/shared-volume.ts';
 import type { Scenario, Server as ServerSpec } from '../../scenario/model.ts';
-import { tablesOf } from '../../scenario/scripts.ts';
 import { createSlots } from './slots.ts';
 
 export function buildInstances(
@@ -96,33 +96,6 @@ function hasArchive({ archive }: Scenario, settings: PostgresSettings): boolean 
   const { archive_mode: mode, archive_command, restore_command } = settings;
   if (archive !== null || archive_command !== '' || settings['archive_library']) return true;
   return mode === 'off' && restore_command !== '';
-}
-
-/** Builds a cluster's tables, using the settings of its primary. */
-export function databaseOf(scenario: Scenario, { primary }: ServerSpec): Database {
-  const spec = scenario.servers.get(primary)!;
-  const { xidAge, multixactAge = 0, multixactMembers = 0 } = spec.start;
-  // Aged tables have been vacuumed, but not frozen.
-  const isYoung = xidAge + multixactAge + multixactMembers === 0;
-  const tables = tablesOf(scenario, spec);
-  const copied = copiedTables(scenario, primary);
-  const database = new Database(
-    tables.map((table) => {
-      const isFrozen = isYoung && (table.isFrozen ?? true);
-      return Object.assign({}, table, { isFrozen, rows: copied(table.name) ? 0 : table.rows });
-    }),
-  );
-  database.nextXid += xidAge;
-  database.multixacts.startWith(multixactAge, multixactMembers);
-  return database;
-}
-
-/** Returns a test for the tables that a subscription will copy, which start out empty. */
-function copiedTables({ logical }: Scenario, subscriber: string): (table: string) => boolean {
-  const publications = [...logical.values()].filter(
-    ({ subscribers, copiesData }) => copiesData && subscribers.includes(subscriber),
-  );
-  return (table) => publications.some(({ tables }) => tables?.includes(table) ?? true);
 }
 
 /** Builds one page cache per server host, sized to the memory that shared memory leaves. */

@@ -4,6 +4,7 @@
  */
 
 import { COMPONENTS } from '../../components/catalog.ts';
+import { databaseOf } from '../../components/database.ts';
 import { endpointsOf, endpointsUsed, offerOf } from '../../components/endpoints.ts';
 import { refusalOf } from '../../components/faults/catalog.ts';
 import { PAGE_BYTES } from '../../hardware/sizes.ts';
@@ -11,7 +12,6 @@ import { formatBytes } from '../../kernel/format.ts';
 import type { ConnectTarget, Scenario } from '../../scenario/model.ts';
 import type { Finding } from '../../scenario/problem.ts';
 import { unbuiltScripts } from '../../scenario/scripts.ts';
-import { databaseOf } from './instances.ts';
 import { standbyFindings } from './standbys.ts';
 import { startFindings } from './start.ts';
 

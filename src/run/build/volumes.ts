@@ -1,5 +1,6 @@
 /** Builds the separated storage of the clusters that have it. */
 
+import { databaseOf } from '../../components/database.ts';
 import { kindOf } from '../../components/storage/catalog.ts';
 import type { RunningVolume } from '../../components/storage/kind.ts';
 import type { Host } from '../../hardware/host.ts';
@@ -7,7 +8,6 @@ import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import type { ServerContext } from '../../postgres/context.ts';
 import { FIRST_LSN } from '../../postgres/lsn.ts';
 import type { Scenario } from '../../scenario/model.ts';
-import { databaseOf } from './instances.ts';
 
 export function buildVolumes(
   context: ServerContext,

@@ -1,5 +1,6 @@
 /** A complete simulated system, with all components running and the faults scheduled. */
 
+import type { Cluster } from '../../components/component.ts';
 import { clientTargets, endpointsUsed } from '../../components/endpoints.ts';
 import { definitionOf } from '../../components/faults/catalog.ts';
 import { FaultEvents } from '../../faults/events.ts';
@@ -16,7 +17,7 @@ import { buildScripts } from '../../scenario/scripts.ts';
 import { WorkloadEvents } from '../../workload/events.ts';
 import type { Script } from '../../workload/script.ts';
 import { chargesOf } from '../billing/charges.ts';
-import { buildCluster, type Cluster } from './cluster.ts';
+import { buildCluster } from './cluster.ts';
 import { type BuiltComponents, buildComponents } from './components.ts';
 import { faultVictims, faultWorld } from './faults.ts';
 import { buildMachines } from './machines.ts';

@@ -2,12 +2,12 @@
 
 import type { Endpoint } from '../../components/component.ts';
 import { endpointsOf, endpointsUsed, namesIn } from '../../components/endpoints.ts';
+import type { Cause, Causes } from '../../components/outage-causes.ts';
 import { MILLISECOND, NEVER, SECOND } from '../../kernel/time.ts';
 import { mostOf } from '../../scenario/duration-spec.ts';
 import type { ConnectTarget, Scenario } from '../../scenario/model.ts';
 import { writeDuration } from '../../scenario/units.ts';
 import type { ClientGroup, TransactionSpec } from '../../scenario/workload-model.ts';
-import type { Cause, Causes } from './outages.ts';
 
 /** A short tcp_user_timeout that still allows a few retransmissions. */
 const PROMPT = 3 * SECOND;

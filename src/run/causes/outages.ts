@@ -4,6 +4,7 @@
  */
 
 import { managerOf } from '../../components/managers/catalog.ts';
+import type { Cause, Causes, CausesByKind } from '../../components/outage-causes.ts';
 import { kindOf } from '../../components/storage/catalog.ts';
 import { formatFixedSeconds } from '../../kernel/format.ts';
 import { SECOND } from '../../kernel/time.ts';
@@ -12,19 +13,6 @@ import type { Scenario } from '../../scenario/model.ts';
 import { writeDuration } from '../../scenario/units.ts';
 import { clientCauses, pinnedClientCause, returnCause } from './clients.ts';
 import { withClientsOf } from './cluster-clients.ts';
-
-export interface Cause {
-  /** What determines the length of the phase, with the current values. */
-  readonly why: string;
-  /** Alternatives to try separately; empty if no setting would help. */
-  readonly instead: readonly Settings[];
-}
-
-/** Settings to apply together, each as `path=value`. */
-export type Settings = readonly string[];
-
-export type Causes = Readonly<Partial<Record<OutagePhase, Cause>>>;
-export type CausesByKind = Readonly<Record<Outage['kind'], Causes>>;
 
 /** Returns the cause of each phase, for each kind of outage. */
 export function causesOf(scenario: Scenario): CausesByKind {

@@ -1,7 +1,7 @@
 /** Validates and links the checks that name another run's metric, such as `base.latency.p99`. */
 
 import { type Finding, listed, type Path, type Problem } from '../problem.ts';
-import type { ResolveOptions } from '../resolve/context.ts';
+import type { PipelineOptions } from '../resolve/context.ts';
 import { metricScope } from '../resolve/scenario.ts';
 import { nearest } from '../suggest.ts';
 import { comparisonsOf, type Run, unique } from '../variants.ts';
@@ -9,7 +9,7 @@ import { type Comparison, namesRun, type Reference, referencesOf } from './expre
 import { knownMetric } from './metric-names.ts';
 
 /** Returns a problem for each reference to a variant or a metric that does not exist. */
-export function referenceProblems(runs: readonly Run[], options: ResolveOptions): Problem[] {
+export function referenceProblems(runs: readonly Run[], options: PipelineOptions): Problem[] {
   const named = runs.filter(({ kind }) => kind !== 'point');
   const check = (run: Run, path: Path, comparisons: readonly Comparison[]) =>
     comparisons.flatMap((comparison, i) =>
@@ -35,7 +35,7 @@ export function referenceProblems(runs: readonly Run[], options: ResolveOptions)
 function whyUnknown(
   { name, variant, metric }: Reference,
   named: readonly Run[],
-  { knownMetric: isKnown = knownMetric }: ResolveOptions,
+  { knownMetric: isKnown = knownMetric, catalog }: PipelineOptions,
 ): Pick<Finding, 'why' | 'nearest'> | null {
   const scenario = named.find((run) => run.variant === variant)?.scenario;
   if (scenario === undefined) {
@@ -47,7 +47,7 @@ function whyUnknown(
     };
   }
   const alerts = scenario.alerts.map((alert) => alert.name);
-  const verdict = isKnown(metric, metricScope(scenario, alerts));
+  const verdict = isKnown(metric, metricScope(scenario, alerts, catalog));
   if (verdict.known) return null;
   const prefix = name.slice(0, -metric.length);
   return {

@@ -1,9 +1,9 @@
-import type { FaultKind } from '../../components/faults/catalog.ts';
 import { MINUTE } from '../../kernel/time.ts';
 import { familyOfGauge } from '../../measure/catalog.ts';
 import { findInvariant, INVARIANTS } from '../../measure/invariants/catalog.ts';
 import type { InvariantDefinition } from '../../measure/invariants/invariant.ts';
 import type { Promised } from '../../measure/invariants/watches.ts';
+import type { FaultKind } from '../catalog-types.ts';
 import type { Alert, Claim, Hunt, HuntedKind } from '../model.ts';
 import { naturalEntries } from '../natural-order.ts';
 import type { Path } from '../problem.ts';

@@ -1,13 +1,9 @@
-import { COMPONENTS } from '../../components/catalog.ts';
-import { clientTargets, endpointsOf, namesIn } from '../../components/endpoints.ts';
-import { definitionOf } from '../../components/faults/catalog.ts';
-import { volumeWarnings } from '../../components/storage/lint.ts';
 import { connectionsForAll } from '../../postgres/guc/modelled-settings.ts';
 import { isUsedOption } from '../../postgres/heap/table-options.ts';
-import { parseStandbyNames, priorityOf } from '../../replication/standby-names.ts';
+import type { Catalog } from '../catalog.ts';
 import type { Scenario } from '../model.ts';
 import { mostSessions } from '../offered-load.ts';
-import type { Finding, Path } from '../problem.ts';
+import type { Finding } from '../problem.ts';
 import { explainedStatements } from '../resolve/workload/plans.ts';
 import type { ScenarioFile } from '../schema/root.ts';
 import type { ClientGroup } from '../workload-model.ts';
@@ -18,17 +14,14 @@ import { scriptWarnings } from './scripts.ts';
 import { statisticsWarnings, usedTables } from './statistics.ts';
 
 /** Finds configurations that are valid but probably unintended. */
-export function lint(scenario: Scenario, file: ScenarioFile): Finding[] {
+export function lint(scenario: Scenario, file: ScenarioFile, catalog: Catalog): Finding[] {
   const queues = queueWarnings(scenario);
   const isNew = ({ path }: Finding) => !queues.some((each) => each.path[2] === path[2]);
   return [
-    ...syncNamesWithoutStandby(scenario),
     ...faultsInWarmup(scenario),
-    ...faultWarnings(scenario),
     ...ignoredKeys(file),
     ...(scenario.workload.layout ? unroutedRereads(scenario) : ignoredKeys(file, UNSHARDED)),
-    ...volumeWarnings(scenario),
-    ...COMPONENTS.flatMap((each) => each.lint?.(scenario, file) ?? []),
+    ...catalog.lint(scenario, file),
     ...crowdedServers(scenario),
     ...disksFullOfWal(scenario),
     ...otherIndexes(scenario),
@@ -51,8 +44,12 @@ function unroutedRereads({ workload }: Scenario): Finding[] {
 }
 
 /** Finds definitions that none of the file's runs uses. */
-export function unusedThroughout(base: Scenario, runs: readonly Scenario[]): Finding[] {
-  const machines = new Set(runs.flatMap(machinesOf));
+export function unusedThroughout(
+  base: Scenario,
+  runs: readonly Scenario[],
+  catalog: Catalog,
+): Finding[] {
+  const machines = new Set(runs.flatMap((run) => machinesOf(run, catalog)));
   const transactions = new Set(
     runs.flatMap(({ workload }) =>
       [...workload.clients.values()].flatMap((group) => group.run.map((each) => each.transaction)),
@@ -66,50 +63,13 @@ export function unusedThroughout(base: Scenario, runs: readonly Scenario[]): Fin
   return [
     ...unused(['hardware'], base.hardware.keys(), machines, 'nothing runs on it'),
     ...unused(['workload', 'transactions'], scripts, transactions, 'no client group runs it'),
-    ...unusedEndpoints(base, runs),
+    ...catalog.unusedEndpoints(base, runs),
   ];
 }
 
-/** Warns about each key that defines endpoints, if no client or component connects to any. */
-function unusedEndpoints(base: Scenario, runs: readonly Scenario[]): Finding[] {
-  const targets = runs.flatMap((run) => [
-    ...clientTargets(run),
-    ...[...endpointsOf(run).values()].flatMap(({ next }) => next?.target ?? []),
-  ]);
-  const used = new Set(targets.flatMap(namesIn));
-  const unused = new Map<string, Path>();
-  const endpoints = [...endpointsOf(base)];
-  for (const [, { definedAt }] of endpoints) if (definedAt) unused.set(definedAt.join(), definedAt);
-  for (const [name, { definedAt = [] }] of endpoints)
-    if (used.has(name)) unused.delete(definedAt.join());
-  return [...unused.values()].map((path) => ({
-    path,
-    why: 'no client connects to it',
-    atKey: true,
-  }));
-}
-
-function machinesOf({ hosts, faults }: Scenario): string[] {
-  const resized = faults.flatMap((fault) => definitionOf(fault).hardware?.(fault) ?? []);
+function machinesOf({ hosts, faults }: Scenario, catalog: Catalog): string[] {
+  const resized = faults.flatMap((fault) => catalog.hardwareOf(fault) ?? []);
   return [...[...hosts.values()].map((host) => host.machine.name), ...resized];
-}
-
-/** A primary hangs on its first commit if too few standbys match synchronous_standby_names. */
-function syncNamesWithoutStandby(scenario: Scenario): Finding[] {
-  const servers = [...scenario.servers.values()];
-  const publishers = new Set([...scenario.logical.values()].map(({ publisher }) => publisher));
-  return servers.flatMap(({ name, group, standbyOf, settings }) => {
-    const parsed = parseStandbyNames(settings.synchronous_standby_names);
-    const names = parsed.ok ? parsed.value : null;
-    if (names === null || standbyOf !== null || publishers.has(name)) return [];
-    const own = servers.filter((other) => other.standbyOf === name);
-    const meant = own.filter(({ applicationName }) => priorityOf(names, applicationName) > 0);
-    if (meant.length >= names.count) return [];
-    const setting = `synchronous_standby_names = '${settings.synchronous_standby_names}'`;
-    const there = meant.length === 0 ? 'none' : `only ${meant.length}`;
-    const why = `has ${setting} but ${there} of these standbys, so commits will wait forever`;
-    return [{ path: ['servers', group ?? name], why, atKey: true }];
-  });
 }
 
 /** A running server keeps up to max_wal_size of WAL segments, written or recycled. */
@@ -130,13 +90,6 @@ function faultsInWarmup(scenario: Scenario): Finding[] {
       path: ['faults', index, 'at'],
       why: 'starts during the warm-up, which is excluded from the metrics',
     }));
-}
-
-function faultWarnings(scenario: Scenario): Finding[] {
-  return scenario.faults.flatMap((fault) => {
-    const why = definitionOf(fault).lint?.(fault, scenario);
-    return why ? [{ path: ['faults', fault.index], why }] : [];
-  });
 }
 
 /** Warns if the sessions exceed the connection limit, so that some would be rejected. */

@@ -1,12 +1,11 @@
 /** Warns of checks on metrics that have a valid name but get no value in a run. */
 
-import { COMPONENTS } from '../../components/catalog.ts';
-import { managerOf, serverPrice } from '../../components/managers/catalog.ts';
 import { familyOf, knownMetric, subjectOf } from '../../measure/catalog.ts';
 import { ALL_STATES } from '../../measure/metrics/clients/errors.ts';
 import { readFamily } from '../../measure/metrics/clients/reads.ts';
 import { waitEventName, waitFamily } from '../../measure/metrics/server/waits.ts';
 import { WAIT_EVENTS } from '../../postgres/waits.ts';
+import type { Catalog } from '../catalog.ts';
 import { type Comparison, metricsOf, splitReference } from '../checks/expression.ts';
 import type { Scenario } from '../model.ts';
 import type { Finding, Path } from '../problem.ts';
@@ -14,7 +13,7 @@ import { nearest } from '../suggest.ts';
 import type { TransactionSpec } from '../workload-model.ts';
 
 /** Returns why a scenario does not measure a metric, or null if the rule sees no obstacle. */
-type Rule = (name: string, scenario: Scenario) => string | null;
+type Rule = (name: string, scenario: Scenario, catalog: Catalog) => string | null;
 
 /**
  * Returns a warning for each unmeasured metric in `comparisons`, which are listed at `path`.
@@ -24,13 +23,14 @@ export function unmeasuredMetrics(
   scenarioOf: (variant: string | null) => Scenario,
   path: Path,
   comparisons: readonly Comparison[],
+  catalog: Catalog,
 ): Finding[] {
   return comparisons.flatMap((comparison, i) =>
     metricsOf(comparison).flatMap(({ name, offset }) => {
       const { variant, metric } = splitReference(name);
       const scenario = scenarioOf(variant);
       const reason = RULES.reduce<string | null>(
-        (why, rule) => why ?? rule(metric, scenario),
+        (why, rule) => why ?? rule(metric, scenario, catalog),
         null,
       );
       if (reason === null) return [];
@@ -46,20 +46,19 @@ const notImplemented: Rule = (name) => {
   return other ? `use ${other}` : 'no run reports it; `pgherd metrics` lists those that exist';
 };
 
-const neverStandby: Rule = (name, scenario) => {
+const neverStandby: Rule = (name, scenario, catalog) => {
   const { servers, faults } = scenario;
-  const { manager } = managerOf(scenario);
   const ofStandby = /^servers\.([^.]+)\.(replication\.(?!senders)|startup\.)/;
   const server = servers.get(ofStandby.exec(name)?.[1] ?? '');
   if (!server || server.standbyOf !== null) return null;
   const standby = [...servers.values()].find(({ standbyOf }) => standbyOf === server.name);
   if (!standby) return `${server.name} is a primary without standbys`;
-  if (faults.length > 0 && (manager || faults.length > 1)) return null; // it may rejoin
+  if (faults.length > 0 && (catalog.hasManager(scenario) || faults.length > 1)) return null; // it may rejoin
   return `${server.name} is the primary; name a standby, such as ${standby.name}`;
 };
 
-const noManager: Rule = (name, scenario) =>
-  /^(failover\.\w+\.(?!count)|leader_key\.)/.test(name) && !managerOf(scenario).manager
+const noManager: Rule = (name, scenario, catalog) =>
+  /^(failover\.\w+\.(?!count)|leader_key\.)/.test(name) && !catalog.hasManager(scenario)
     ? 'it has no HA manager; outage.write measures the downtime of a manual failover'
     : null;
 
@@ -68,13 +67,13 @@ const noRereads: Rule = (name, { workload }) =>
     ? 'no client group has `reread`'
     : null;
 
-const noPrice: Rule = (name, scenario) => {
+const noPrice: Rule = (name, scenario, catalog) => {
   if (!/^cost\.(?:monthly|instances|per_million_transactions)$/.test(name)) return null;
   const { servers, hosts } = scenario;
   // Separated storage has price lists of its own.
   const unpriced = [...servers.values()].find(
     ({ host, storage }) =>
-      storage.kind === 'local' && serverPrice(scenario, hosts.get(host)!.machine) === null,
+      storage.kind === 'local' && catalog.serverPrice(scenario, hosts.get(host)!.machine) === null,
   );
   return unpriced ? `the hardware of ${unpriced.name} has no known price` : null;
 };
@@ -152,7 +151,7 @@ const RULES: readonly Rule[] = [
   noSuchTransactions,
   noSuchTable,
   notSharded,
-  ...COMPONENTS.flatMap(({ whyUnmeasured }) => whyUnmeasured ?? []),
+  (name, scenario, catalog) => catalog.whyUnmeasured(name, scenario),
   noSuchWait,
   noSuchError,
 ];

@@ -1,5 +1,3 @@
-import { OFFERS, offerOf } from '../../components/endpoints.ts';
-import { MANAGERS } from '../../components/managers/catalog.ts';
 import type { ConnectTarget, LibpqTarget } from '../model.ts';
 import type { Path } from '../problem.ts';
 import type { ScenarioFile } from '../schema/root.ts';
@@ -21,7 +19,9 @@ export class Targets {
   constructor(context: Context, servers: Servers) {
     this.context = context;
     this.known = servers;
-    for (const offer of OFFERS.filter(({ section }) => section in context.file)) {
+    for (const offer of context.catalog.endpoints.filter(
+      ({ section }) => section in context.file,
+    )) {
       for (const name of offer.names(context.file))
         this.offered.set(`${offer.section}.${name}`, offer.target(name));
     }
@@ -37,7 +37,7 @@ export class Targets {
     const found = this.offered.get(text);
     if (found !== undefined) return found;
     const [section, name] = text.split('.');
-    const hint = MANAGERS.find((each) => each.name === section)?.missingEndpoint;
+    const hint = this.context.catalog.missingEndpoint(section!);
     if (name !== undefined && this.isAbsent(section!))
       this.context.findings.problem(path, `needs a \`${section}\` section`);
     else if (hint !== undefined) this.context.findings.problem(path, hint);
@@ -47,7 +47,9 @@ export class Targets {
 
   /** Returns the target of a client group without `connect`. */
   usual(): ConnectTarget {
-    const offer = OFFERS.find((each) => each.defaultName && each.section in this.context.file);
+    const offer = this.context.catalog.endpoints.find(
+      (each) => each.defaultName && each.section in this.context.file,
+    );
     return (
       offer?.target(offer.defaultName!) ?? {
         kind: 'server',
@@ -58,7 +60,10 @@ export class Targets {
 
   /** Whether `section` is a valid kind of target that the file does not define. */
   private isAbsent(section: string): boolean {
-    return OFFERS.some((each) => each.section === section) && !(section in this.context.file);
+    return (
+      this.context.catalog.endpoints.some((each) => each.section === section) &&
+      !(section in this.context.file)
+    );
   }
 
   /** Returns all valid target names, for suggestions. */
@@ -82,7 +87,8 @@ export class Targets {
   /** Resolves one host of a connection string to servers or to an endpoint name. */
   private hosts(path: Path, name: string): readonly string[] {
     const found = this.offered.get(name);
-    return found !== undefined && offerOf(found)!.isHost ? [name] : this.servers(path, name);
+    const offer = this.context.catalog.endpoints.find(({ kind }) => kind === found?.kind);
+    return offer?.isHost ? [name] : this.servers(path, name);
   }
 
   /** Resolves a multi-host libpq connection string. */

@@ -1,4 +1,5 @@
 import type { Planned, PlanRequest } from '../../sql/compile/request.ts';
+import type { Catalog } from '../catalog.ts';
 import type { MetricScope } from '../checks/metric-names.ts';
 import { Findings, type Path } from '../problem.ts';
 import type { ScenarioFile } from '../schema/root.ts';
@@ -9,6 +10,7 @@ export interface Context {
   readonly file: ScenarioFile;
   readonly findings: Findings;
   readonly options: ResolveOptions;
+  readonly catalog: Catalog;
 }
 
 /** Hooks for information from outside the scenario text. */
@@ -21,6 +23,11 @@ export interface ResolveOptions {
   readonly readProfile?: ((file: string) => ProfileText) | undefined;
   /** Returns Postgres's answer to a plan request, or undefined if it is not available yet. */
   readonly plans?: ((request: PlanRequest) => Planned | undefined) | undefined;
+}
+
+/** The options of the loading steps: the caller's hooks, and the components that exist. */
+export interface PipelineOptions extends ResolveOptions {
+  readonly catalog: Catalog;
 }
 
 export type ProfileText = FileText;
@@ -36,8 +43,8 @@ export type MetricVerdict =
   | { readonly known: false; readonly nearest?: string | undefined };
 
 /** A context for one run of the resolver. */
-export function contextOf(file: ScenarioFile, options: ResolveOptions): Context {
-  return { file, findings: new Findings(), options };
+export function contextOf(file: ScenarioFile, options: PipelineOptions): Context {
+  return { file, findings: new Findings(), options, catalog: options.catalog };
 }
 
 /** Returns the zones that the file names. A file that names none gets one zone, `a`. */

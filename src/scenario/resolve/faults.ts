@@ -1,6 +1,6 @@
-import { definitionOf, type Fault } from '../../components/faults/catalog.ts';
 import type { FaultStart } from '../../faults/fault.ts';
 import { type Nanoseconds, toSeconds } from '../../kernel/time.ts';
+import type { Fault } from '../catalog-types.ts';
 import { leastOf, toDistribution } from '../duration-spec.ts';
 import { eventNames } from '../event-names.ts';
 import type { Path } from '../problem.ts';
@@ -18,7 +18,7 @@ export function resolveFaults(context: Context, named: Named, duration: Nanoseco
     const { kind, for: lasts = null } = given;
     const start = startOf(context, ['faults', index], given, duration);
     const reader = { context, targets, path: ['faults', index, kind], lasts };
-    const parameters = definitionOf(given).resolve(given[kind], reader);
+    const parameters = context.catalog.resolveFault(kind, given[kind], reader);
     return parameters === null ? [] : [{ index, start, for: lasts, kind, ...parameters } as Fault];
   });
 }
@@ -31,7 +31,7 @@ function startOf(
 ): FaultStart {
   const { at, when } = given;
   if (when !== undefined) {
-    const names = eventNames(context.file);
+    const names = eventNames(context);
     if (!names.includes(when.event)) {
       const hint = { nearest: nearest(when.event, names) };
       const why = 'is not an event such as txn.acknowledged';

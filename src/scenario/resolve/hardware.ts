@@ -1,4 +1,3 @@
-import { managerIn } from '../../components/managers/catalog.ts';
 import type { DiskSpec } from '../../hardware/disk.ts';
 import {
   type DiskKind,
@@ -104,8 +103,8 @@ function instanceOf(context: Context, path: Path, name: string | undefined): Ins
 }
 
 /** Returns the RDS version of an EC2 instance type, which has its own price. */
-function managedOf({ file }: Context, instance: Instance | null): Instance | null {
-  if (instance === null || managerIn(file).manager?.hosting === 'unpriced') return null;
+function managedOf({ file, catalog }: Context, instance: Instance | null): Instance | null {
+  if (instance === null || catalog.managerIn(file).manager?.hosting === 'unpriced') return null;
   return instance.provider === 'rds' ? instance : findInstance(`db.${instance.name}`);
 }
 

@@ -1,44 +1,5 @@
-/**
- * Which servers an HA manager runs. It runs every cluster, except those that are linked to a
- * managed one by logical replication, which have no failover.
- */
+/** Selects the servers that the HA manager runs, or those of one cluster. */
 import type { Server } from '../model.ts';
-import type { Context } from './context.ts';
-import type { Servers } from './servers.ts';
-
-/**
- * Marks the servers that the HA manager leaves alone, with a warning. It runs the only cluster that
- * has standbys, or else the only one that subscribes to nothing. Otherwise it runs all clusters
- * that subscribe to nothing, or all clusters if each is a subscriber.
- */
-export function withUnmanaged(
-  { file, findings }: Context,
-  found: Servers,
-  manager: string | undefined,
-): Servers {
-  const links = Object.values(file.logical ?? {});
-  if (manager === undefined || links.length === 0) return found;
-  const all = [...found.servers.values()];
-  const primariesOf = (name: string) =>
-    (found.groups.get(name) ?? []).map((each) => found.servers.get(each)!.primary);
-  const subscribers = links.flatMap((link) => link.subscribers).flatMap(primariesOf);
-  const linked = new Set([...subscribers, ...links.flatMap((link) => primariesOf(link.publisher))]);
-  const withStandbys = new Set(all.filter((s) => s.standbyOf !== null).map((s) => s.primary));
-  const sources = all.filter((s) => s.standbyOf === null && !subscribers.includes(s.name));
-  const candidates = withStandbys.size === 1 ? [...withStandbys] : sources.map((s) => s.name);
-  if (candidates.length === 0) return found;
-  for (const name of candidates) linked.delete(name);
-  const managed = `${candidates.length > 1 ? 'clusters' : 'cluster'} of ${candidates.join(', ')}`;
-  for (const name of linked) {
-    const why =
-      `has no failover, because ${manager} runs only the ${managed}; it still gets ` +
-      "the manager's PostgreSQL settings";
-    findings.warning(['servers', found.servers.get(name)!.group ?? name], why, { atKey: true });
-  }
-  const mark = (server: Server): Server =>
-    linked.has(server.primary) ? { isUnmanaged: true, ...server } : server;
-  return { ...found, servers: new Map(all.map((server) => [server.name, mark(server)])) };
-}
 
 /** The entries of a map by server name that belong to the HA manager's clusters. */
 export function managedOnly<T>(

@@ -1,5 +1,4 @@
-import { managerIn } from '../../components/managers/catalog.ts';
-import type { SettingValues } from '../../components/managers/manager.ts';
+import type { SettingValues } from '../manager-rules.ts';
 import type { Path } from '../problem.ts';
 import type { Context } from './context.ts';
 
@@ -9,7 +8,7 @@ export function withManagerOverrides(
   path: Path,
   written: SettingValues,
 ): SettingValues {
-  const { manager, given } = managerIn(context.file);
+  const { manager, given } = context.catalog.managerIn(context.file);
   const overrides = manager?.imposedSettings?.(given, written, context, path) ?? {};
   const settings = { ...written };
   for (const [name, { value, why }] of Object.entries(overrides)) {

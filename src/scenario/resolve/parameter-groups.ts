@@ -1,6 +1,5 @@
 /** Applies the default parameter group of a managed service to the servers that run in it. */
 
-import { managerIn } from '../../components/managers/catalog.ts';
 import { type ParameterGroup, rdsParameterGroup } from '../../hardware/presets/parameter-groups.ts';
 import { findSetting, parseSetting, type SettingValue } from '../../postgres/guc/settings.ts';
 import { isFormula, parseFormula } from '../../postgres/guc/settings-formula.ts';
@@ -43,7 +42,7 @@ export function withParameterGroups(context: Context, found: Servers, hosts: Hos
 }
 
 function groupOf(context: Context, server: Server, machine: Machine): ParameterGroup | null {
-  const group = managerIn(context.file).manager?.parameterGroup;
+  const group = context.catalog.managerIn(context.file).manager?.parameterGroup;
   if (group) return group;
   return isOnRds(context, machine.instance) ? rdsParameterGroup(server.version) : null;
 }
@@ -62,9 +61,9 @@ function evaluated(group: ParameterGroup, version: number, machine: Machine): Va
 }
 
 /** The canonical names of the settings that the scenario or its HA manager gives a server. */
-function writtenNames({ file }: Context, server: Server): Set<string | undefined> {
+function writtenNames({ file, catalog }: Context, server: Server): Set<string | undefined> {
   const written = {
-    ...managerIn(file).manager?.defaultSettings?.(file),
+    ...catalog.managerIn(file).manager?.defaultSettings?.(file),
     ...file.postgresql,
     ...file.servers[server.group ?? server.name]?.postgresql,
   };

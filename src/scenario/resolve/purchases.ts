@@ -1,6 +1,5 @@
 /** Warns of hardware that no provider sells. Such hardware is simulated as written. */
 
-import { managerIn } from '../../components/managers/catalog.ts';
 import type { DiskKind, VolumeSize } from '../../hardware/presets/disks.ts';
 import { findInstance, type Instance } from '../../hardware/presets/instances.ts';
 import { brokenRdsRules, rdsDiskKinds } from '../../hardware/presets/rds-volumes.ts';
@@ -19,8 +18,8 @@ const VOLUMES: Readonly<Record<Instance['provider'], readonly string[]>> = {
 };
 
 /** Whether a server of this instance type runs on RDS for PostgreSQL, Aurora excluded. */
-export function isOnRds({ file }: Context, instance: Instance | null): boolean {
-  const hosting = managerIn(file).manager?.hosting;
+export function isOnRds({ file, catalog }: Context, instance: Instance | null): boolean {
+  const hosting = catalog.managerIn(file).manager?.hosting;
   return hosting === 'rds' || (hosting === undefined && instance?.provider === 'rds');
 }
 
@@ -77,7 +76,7 @@ function diskObjections({ instance, kind, wanted, isRds }: Purchase): string[] {
 
 /** Warns at `path` if the managed service does not offer a database server of this type. */
 export function checkClass(context: Context, path: Path, instance: Instance): void {
-  const { manager, given } = managerIn(context.file);
+  const { manager, given } = context.catalog.managerIn(context.file);
   const isListed = instance.provider === 'rds' || findInstance(`db.${instance.name}`) !== null;
   const why =
     manager?.hosting === 'rds' && !isListed

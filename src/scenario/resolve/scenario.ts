@@ -1,8 +1,8 @@
-import { COMPONENTS, type ComponentFields, resolveComponents } from '../../components/catalog.ts';
-import { managerIn } from '../../components/managers/catalog.ts';
 import { NEVER, SECOND } from '../../kernel/time.ts';
 import { type ArchiveTarget, ORDINARY_ARCHIVE } from '../../postgres/wal/archive.ts';
 import { REREAD } from '../../workload/reread.ts';
+import type { Catalog } from '../catalog.ts';
+import type { ComponentFields } from '../catalog-types.ts';
 import type { MetricScope } from '../checks/metric-names.ts';
 import {
   resolveAlerts,
@@ -19,7 +19,6 @@ import { resolveFaults } from './faults.ts';
 import { resolveHardware } from './hardware.ts';
 import { Hosts } from './hosts.ts';
 import { checkIntervals } from './intervals.ts';
-import { withUnmanaged } from './managed-cluster.ts';
 import { resolveNetwork } from './network.ts';
 import { withParameterGroups } from './parameter-groups.ts';
 import { resolveServers } from './servers.ts';
@@ -40,7 +39,6 @@ export function resolveScenario(context: Context): Scenario {
   checkIntervals(context, duration);
   const topology = resolveTopology(context, duration);
   const faults = resolveFaults(context, topology, duration);
-  const { proxysql, cache, citus, shards, multi_primary } = file;
   return {
     name: file.name ?? 'scenario',
     title: file.title ?? file.name ?? 'scenario',
@@ -49,9 +47,12 @@ export function resolveScenario(context: Context): Scenario {
     duration,
     warmup: file.warmup ?? 0,
     ...topology,
-    other: { proxysql, cache, citus, shards, multi_primary },
     faults,
-    ...judgementOf(context, topology, metricScope(topology, Object.keys(file.alerts ?? {}))),
+    ...judgementOf(
+      context,
+      topology,
+      metricScope(topology, Object.keys(file.alerts ?? {}), context.catalog),
+    ),
   };
 }
 
@@ -67,11 +68,10 @@ function resolveTopology(context: Context, duration: number) {
   const hardware = resolveHardware(context);
   const hosts = new Hosts(context, network, hardware);
   const configured = withParameterGroups(context, resolveServers(context, network, hosts), hosts);
-  const managerName = managerIn(context.file).manager?.name;
-  const found = withStorage(context, withUnmanaged(context, configured, managerName));
+  const found = withStorage(context, context.catalog.withUnmanaged(context, configured));
   const { servers, groups } = found;
   const targets = new Targets(context, found);
-  const components = resolveComponents({
+  const components = context.catalog.resolve({
     context,
     duration,
     network,
@@ -111,6 +111,7 @@ function resolveArchive({ archive }: ScenarioFile): ArchiveTarget | null {
 export function metricScope(
   topology: ComponentFields & Pick<Scenario, 'servers' | 'workload'>,
   alerts: readonly string[],
+  catalog: Catalog,
 ): MetricScope {
   const { servers, workload } = topology;
   const rereads = [...workload.clients.values()].some(({ reread }) => reread > 0);
@@ -119,7 +120,9 @@ export function metricScope(
     transactions: [...workload.transactions.keys(), ...(rereads ? [REREAD] : [])],
     clients: [...workload.clients.keys()],
     alerts,
-    ...Object.assign({}, ...COMPONENTS.map((each) => each.metricSubjects?.(topology))),
+    pools: [],
+    members: [],
+    ...catalog.metricSubjects(topology),
   };
 }
 

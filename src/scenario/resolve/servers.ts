@@ -1,4 +1,3 @@
-import { managerIn } from '../../components/managers/catalog.ts';
 import type { PatroniTags } from '../../ha/patroni-settings.ts';
 import { SECOND } from '../../kernel/time.ts';
 import {
@@ -53,7 +52,7 @@ export function resolveServers(context: Context, network: Network, hosts: Hosts)
   const version = versionOf(context, ['postgresql'], context.file.postgresql) ?? DEFAULT_VERSION;
   const written = readSettings(context, ['postgresql'], context.file.postgresql, version);
   const given = withManagerOverrides(context, ['postgresql'], written);
-  const { manager } = managerIn(context.file);
+  const { manager } = context.catalog.managerIn(context.file);
   const common = { ...manager?.defaultSettings?.(context.file), ...given };
   checkSyncNames(context, ['postgresql'], common);
   const shared = mergeSettings(version, [common]);

@@ -17,11 +17,8 @@ import {
   parseFormula,
 } from '../../postgres/guc/settings-formula.ts';
 import { INCLUDES } from '../../postgres/guc/settings-text.ts';
-import {
-  PLAN_CACHE_MODE,
-  PLANNER_SETTINGS,
-  PLANNER_WORK_MEM_LIMIT,
-} from '../../sql/compile/settings.ts';
+import { PLANNER_WORK_MEM_LIMIT } from '../../sql/compile/settings.ts';
+import { PLAN_CACHE_MODE, PLANNER_SETTINGS } from '../../sql/script/planner-settings.ts';
 import type { Machine } from '../model.ts';
 import { type Finding, listed, type Path } from '../problem.ts';
 import { nearest } from '../suggest.ts';

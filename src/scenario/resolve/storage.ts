@@ -1,6 +1,5 @@
 /** Gives each server its storage, and the settings that this storage imposes. */
 
-import { STORAGE_KINDS, storageKind } from '../../components/storage/catalog.ts';
 import { findSetting } from '../../postgres/guc/settings.ts';
 import type { Server, Storage } from '../model.ts';
 import type { Path } from '../problem.ts';
@@ -9,9 +8,9 @@ import type { Servers } from './servers.ts';
 
 export function withStorage(context: Context, found: Servers): Servers {
   const { file } = context;
-  const implied = STORAGE_KINDS.map((each) => each.impliedBy?.(file)).find(Boolean) as
-    | Storage
-    | undefined;
+  const implied = context.catalog.storageKinds
+    .map((each) => each.impliedBy?.(file))
+    .find(Boolean) as Storage | undefined;
   const written = (server: Server) => {
     const given = file.servers[server.group ?? server.name]?.storage;
     return given?.kind === 'local' && implied && !server.isUnmanaged ? undefined : given;
@@ -45,7 +44,7 @@ export function withStorage(context: Context, found: Servers): Servers {
 const pathOf = ({ group, name }: Server): Path => ['servers', group ?? name];
 
 function attached(context: Context, server: Server, storage: Storage): Server {
-  const kind = storageKind(storage.kind);
+  const kind = context.catalog.storageKinds.find((each) => each.kind === storage.kind);
   if (kind === undefined) return server;
   const imposed = kind.imposedSettings?.(storage, server) ?? {};
   const sections = [

@@ -1,7 +1,5 @@
-import { type ComponentFields, daemonsOf } from '../../components/catalog.ts';
-import type { DaemonSpec } from '../../components/component.ts';
-import { agentTarget, managerOf } from '../../components/managers/catalog.ts';
 import type { FaultTarget } from '../../faults/fault.ts';
+import type { ComponentFields } from '../catalog-types.ts';
 import type { Scenario } from '../model.ts';
 import type { Path } from '../problem.ts';
 import { type Context, unknownName } from './context.ts';
@@ -9,22 +7,9 @@ import { type Context, unknownName } from './context.ts';
 /** The parts of a scenario that a fault can name. */
 export type Named = Pick<
   Scenario,
-  | 'network'
-  | 'hardware'
-  | 'servers'
-  | 'groups'
-  | 'store'
-  | 'hosts'
-  | 'patroni'
-  | 'brain'
-  | 'workload'
+  'network' | 'hardware' | 'servers' | 'groups' | 'hosts' | 'workload'
 > &
   ComponentFields;
-
-/** Returns the component's process that a target stands for; undefined for any other target. */
-export function daemonOf(fields: ComponentFields, target: FaultTarget): DaemonSpec | undefined {
-  return daemonsOf(fields).find((each) => JSON.stringify(each.target) === JSON.stringify(target));
-}
 
 /** Resolves fault targets. A group name expands to several targets. */
 export class FaultTargets {
@@ -74,7 +59,7 @@ export class FaultTargets {
     const members = groups.get(name);
     if (members !== undefined) return members.map((server) => ({ kind: 'server', server }));
     if (zone !== undefined) return zone;
-    const daemon = daemonsOf(this.named).find((each) => each.name === name);
+    const daemon = this.context.catalog.daemons(this.named).find((each) => each.name === name);
     if (daemon !== undefined) return [daemon.target];
     return this.part(name) ?? (hosts.has(name) ? [{ kind: 'host', host: name }] : undefined);
   }
@@ -94,9 +79,9 @@ export class FaultTargets {
     const { groups, workload } = this.named;
     if (second === 'backend')
       return groups.get(first!)?.map((server) => ({ kind: 'backend', server }));
-    const { manager } = managerOf(this.named);
-    if (second === manager?.agent && this.isManaged(first!))
-      return groups.get(first!)?.map((server) => agentTarget(manager, server));
+    const agent = this.context.catalog.agent(this.named);
+    if (second === agent?.name && this.isManaged(first!))
+      return groups.get(first!)?.map((server) => agent.on(server));
     if (first === 'clients' && workload.clients.has(second))
       return [{ kind: 'clients', group: second }];
     return undefined;
@@ -105,13 +90,13 @@ export class FaultTargets {
   /** Returns the names of all possible fault targets. */
   names(): string[] {
     const { network, groups, hosts } = this.named;
-    const agent = managerOf(this.named).manager?.agent;
+    const agent = this.context.catalog.agent(this.named)?.name;
     const servers = [...groups.keys()];
     const managed = servers.filter((name) => this.isManaged(name));
     const all = [
       ...servers,
       ...(agent === undefined ? [] : managed.map((server) => `${server}.${agent}`)),
-      ...daemonsOf(this.named).map(({ name }) => name),
+      ...this.context.catalog.daemons(this.named).map(({ name }) => name),
       ...network.zones.keys(),
       ...hosts.keys(),
     ];

@@ -1,77 +1,91 @@
 /** The `faults` and `hunt` sections. */
 import { z } from 'zod';
+import type { FaultKind, FaultSchemas } from '../catalog-types.ts';
 import {
-  type Definitions,
-  FAULT_NAMES,
-  FAULTS,
-  type FaultKind,
-} from '../../components/faults/catalog.ts';
-import { targetNames } from '../../components/faults/definition.ts';
-import { count, duration, law, optional, refuse, section, text, withCandidates } from './values.ts';
+  count,
+  duration,
+  law,
+  ofKind,
+  oneOrMore,
+  optional,
+  refuse,
+  section,
+  text,
+  withCandidates,
+} from './values.ts';
 
-const optionalKinds = Object.fromEntries(
-  FAULTS.map(({ kind, schema }) => [kind, schema.optional()]),
-) as { [Kind in FaultKind]: z.ZodOptional<Definitions[Kind]['schema']> };
+/** One fault target, as written in a scenario. */
+export const targetName = ofKind('target', text);
 
-const KEYS = ['at', 'when', 'for', ...FAULT_NAMES];
+export const targetNames = oneOrMore(targetName);
 
-export const fault = z
-  .strictObject(
-    {
-      at: optional(
-        law,
-        'when the fault starts, from the start of the run; a distribution gives a random time',
-      ),
-      when: optional(
-        section('when', {
-          event: text.describe('the name of the event, such as txn.acknowledged'),
-          count: optional(count(1), 'which occurrence of the event starts the fault; default 1'),
-        }),
-        'start the fault at an event, instead of `at`',
-      ),
-      for: optional(
-        duration,
-        'how long the fault lasts, if it can be undone; default until the end of the run',
-      ),
-      ...optionalKinds,
-    },
-    {
-      error: (issue) =>
-        issue.code === 'unrecognized_keys'
-          ? withCandidates('is not a kind of fault', KEYS)
-          : 'a fault is written as {at: 60s, crash: pg1}',
-    },
-  )
-  .transform((given, context) => {
-    const kinds = FAULT_NAMES.filter((kind) => given[kind] !== undefined);
-    if (kinds.length === 0 && context.issues.length > 0) return z.NEVER; // already reported
-    if (kinds.length === 0) return refuse(context, given, 'needs a fault, such as crash: pg1');
-    if (kinds.length > 1)
-      return refuse(context, given, `has ${kinds.length} faults; write one per entry`);
-    if ((given.at === undefined) === (given.when === undefined))
-      return refuse(context, given, 'needs exactly one of `at` (a time) and `when` (an event)');
-    return { ...given, kind: kinds[0]! };
+function faultWith(schemas: FaultSchemas) {
+  const names = Object.keys(schemas) as FaultKind[];
+  const optionalKinds = Object.fromEntries(
+    names.map((kind) => [kind, schemas[kind].optional()]),
+  ) as { [Kind in FaultKind]: z.ZodOptional<FaultSchemas[Kind]> };
+  return z
+    .strictObject(
+      {
+        at: optional(
+          law,
+          'when the fault starts, from the start of the run; a distribution gives a random time',
+        ),
+        when: optional(
+          section('when', {
+            event: text.describe('the name of the event, such as txn.acknowledged'),
+            count: optional(count(1), 'which occurrence of the event starts the fault; default 1'),
+          }),
+          'start the fault at an event, instead of `at`',
+        ),
+        for: optional(
+          duration,
+          'how long the fault lasts, if it can be undone; default until the end of the run',
+        ),
+        ...optionalKinds,
+      },
+      {
+        error: (issue) =>
+          issue.code === 'unrecognized_keys'
+            ? withCandidates('is not a kind of fault', ['at', 'when', 'for', ...names])
+            : 'a fault is written as {at: 60s, crash: pg1}',
+      },
+    )
+    .transform((given, context) => {
+      const kinds = names.filter((kind) => given[kind] !== undefined);
+      if (kinds.length === 0 && context.issues.length > 0) return z.NEVER; // already reported
+      if (kinds.length === 0) return refuse(context, given, 'needs a fault, such as crash: pg1');
+      if (kinds.length > 1)
+        return refuse(context, given, `has ${kinds.length} faults; write one per entry`);
+      if ((given.at === undefined) === (given.when === undefined))
+        return refuse(context, given, 'needs exactly one of `at` (a time) and `when` (an event)');
+      return { ...given, kind: kinds[0]! };
+    });
+}
+
+/** Returns the schema of `faults`, given that of each kind. */
+export const faultsWith = (schemas: FaultSchemas) => z.array(faultWith(schemas)).max(10_000);
+
+/** Returns the schema of `hunt`, the search space of `pgherd hunt`. */
+export function huntWith(schemas: FaultSchemas) {
+  const names = Object.keys(schemas);
+  const kindName = z.enum(names as [FaultKind, ...FaultKind[]], {
+    error: withCandidates('is not a kind of fault', names),
   });
 
-export const faults = z.array(fault).max(10_000);
-
-const kindName = z.enum(FAULT_NAMES as [FaultKind, ...FaultKind[]], {
-  error: withCandidates('is not a kind of fault', FAULT_NAMES),
-});
-
-/** The search space of `pgherd hunt`. */
-export const hunt = section('hunt', {
-  faults: optional(
-    z
-      .array(z.union([kindName, z.partialRecord(kindName, targetNames)]))
-      .min(1, 'needs at least one kind of fault'),
-    'the kinds of fault to try, each a name or {KIND: allowed targets}; default those ' +
-      'that the topology should tolerate',
-  ),
-  at_most: optional(count(1, 1000), 'the maximum number of faults in one schedule; default 3'),
-  duration: optional(
-    duration,
-    'the simulated time of each trial; default derived from the time that the topology ' +
-      'needs to recover',
-  ),
-});
+  return section('hunt', {
+    faults: optional(
+      z
+        .array(z.union([kindName, z.partialRecord(kindName, targetNames)]))
+        .min(1, 'needs at least one kind of fault'),
+      'the kinds of fault to try, each a name or {KIND: allowed targets}; default those ' +
+        'that the topology should tolerate',
+    ),
+    at_most: optional(count(1, 1000), 'the maximum number of faults in one schedule; default 3'),
+    duration: optional(
+      duration,
+      'the simulated time of each trial; default derived from the time that the topology ' +
+        'needs to recover',
+    ),
+  });
+}

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { STORAGE_SCHEMA } from '../../components/storage/catalog.ts';
+import type { StorageSchema } from '../catalog-types.ts';
 import { profile } from './profile.ts';
 import {
   amount,
@@ -236,57 +236,60 @@ const mysql = section('MySQL’s replication', {
   ),
 });
 
-export const server = section('a server', {
-  mysql: optional(
-    mysql,
-    'use MySQL-style semi-synchronous commit; everything else behaves as in Postgres',
-  ),
-  zone: optional(name, "the server's zone; default that of its host, else the first zone"),
-  hardware: optional(
-    name,
-    'an entry of `hardware`; default the only entry if there is just one, else the ' +
-      'default hardware',
-  ),
-  host: optional(name, 'an entry of `hosts` to run on; default a host of its own'),
-  standby_of: optional(
-    name,
-    'the server to stream from, or a group with as many `replicas` as this entry, whose ' +
-      'servers get one standby each; a server without this key is a primary',
-  ),
-  replicas: optional(
-    count(1, 1000),
-    'make this entry a group of identical servers, named NAME-1, NAME-2 and so on',
-  ),
-  storage: optional(
-    STORAGE_SCHEMA,
-    "the storage architecture; default that of a standby's primary, else `local`",
-  ),
-  recovery_min_apply_delay: optional(
-    z.union([z.string(), z.number()]),
-    'the replay delay of a standby, as the setting of the same name; default 0',
-  ),
-  slot: optional(
-    flag,
-    'stream through a physical replication slot on the upstream server; default off',
-  ),
-  application_name: optional(
-    text,
-    "the name that synchronous_standby_names matches; default the server's name",
-  ),
-  tags: optional(tags, "the server's Patroni tags"),
-  postgresql: optional(
-    postgresql,
-    "this server's version and settings, which override the top-level `postgresql` and " +
-      'take the same forms',
-  ),
-  pg_hba: optional(
-    text,
-    'the text of a pg_hba.conf whose addresses are zones, hosts or `all`; default every ' +
-      'client may connect',
-  ),
-  start: optional(start, "this server's initial state, which overrides the top-level `start`"),
-});
+const serverWith = (storage: StorageSchema) =>
+  section('a server', {
+    mysql: optional(
+      mysql,
+      'use MySQL-style semi-synchronous commit; everything else behaves as in Postgres',
+    ),
+    zone: optional(name, "the server's zone; default that of its host, else the first zone"),
+    hardware: optional(
+      name,
+      'an entry of `hardware`; default the only entry if there is just one, else the ' +
+        'default hardware',
+    ),
+    host: optional(name, 'an entry of `hosts` to run on; default a host of its own'),
+    standby_of: optional(
+      name,
+      'the server to stream from, or a group with as many `replicas` as this entry, whose ' +
+        'servers get one standby each; a server without this key is a primary',
+    ),
+    replicas: optional(
+      count(1, 1000),
+      'make this entry a group of identical servers, named NAME-1, NAME-2 and so on',
+    ),
+    storage: optional(
+      storage,
+      "the storage architecture; default that of a standby's primary, else `local`",
+    ),
+    recovery_min_apply_delay: optional(
+      z.union([z.string(), z.number()]),
+      'the replay delay of a standby, as the setting of the same name; default 0',
+    ),
+    slot: optional(
+      flag,
+      'stream through a physical replication slot on the upstream server; default off',
+    ),
+    application_name: optional(
+      text,
+      "the name that synchronous_standby_names matches; default the server's name",
+    ),
+    tags: optional(tags, "the server's Patroni tags"),
+    postgresql: optional(
+      postgresql,
+      "this server's version and settings, which override the top-level `postgresql` and " +
+        'take the same forms',
+    ),
+    pg_hba: optional(
+      text,
+      'the text of a pg_hba.conf whose addresses are zones, hosts or `all`; default every ' +
+        'client may connect',
+    ),
+    start: optional(start, "this server's initial state, which overrides the top-level `start`"),
+  });
 
-export const servers = named(server).refine((given) => Object.keys(given).length > 0, {
-  error: 'a scenario needs at least one server',
-});
+/** Returns the schema of `servers`, given that of a server's `storage`. */
+export const serversWith = (storage: StorageSchema) =>
+  named(serverWith(storage)).refine((given) => Object.keys(given).length > 0, {
+    error: 'a scenario needs at least one server',
+  });

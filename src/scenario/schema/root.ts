@@ -1,13 +1,13 @@
 import { z } from 'zod';
-import { SECTIONS } from '../../components/catalog.ts';
-import { faults, hunt } from './faults.ts';
+import type { ComponentSections, FaultSchemas, StorageSchema } from '../catalog-types.ts';
+import { faultsWith, huntWith } from './faults.ts';
 import {
   archive,
   hardware,
   hosts,
   network,
   postgresql,
-  servers,
+  serversWith,
   simulation,
   start,
 } from './machines.ts';
@@ -110,7 +110,14 @@ const general = {
   warmup: optional(duration, 'the initial time that is excluded from the metrics; default 0s'),
 };
 
-const topology = {
+/** The parts of the schema that come from the catalog. */
+interface CatalogSchemas {
+  readonly sections: ComponentSections;
+  readonly storage: StorageSchema;
+  readonly faults: FaultSchemas;
+}
+
+const topology = ({ sections, storage }: CatalogSchemas) => ({
   network: optional(
     network,
     'zones, and the round-trip times, bandwidth and packet loss between them',
@@ -129,17 +136,17 @@ const topology = {
     "PostgreSQL's version and settings for all servers: a map, {file: PATH}, or the text " +
       'of a postgresql.conf or of SHOW ALL',
   ),
-  servers: servers.describe('the Postgres servers, by name'),
+  servers: serversWith(storage).describe('the Postgres servers, by name'),
   start: optional(start, 'the state of all servers when the run starts'),
   simulation: optional(simulation, 'the level of detail of the simulation'),
   archive: optional(
     archive,
     'the WAL archive that archive_command writes and restore_command reads',
   ),
-  ...SECTIONS,
-};
+  ...sections,
+});
 
-const checks = {
+const checks = ({ faults }: CatalogSchemas) => ({
   observe: optional(
     comparisons,
     'preconditions, as comparisons such as failover.count == 1; if one is false, the run ' +
@@ -170,7 +177,7 @@ const checks = {
     named(alert),
     'named alerting rules, evaluated as Prometheus does and reported as alerts.NAME metrics',
   ),
-  hunt: optional(hunt, 'the fault schedules that `pgherd hunt` may try'),
+  hunt: optional(huntWith(faults), 'the fault schedules that `pgherd hunt` may try'),
   size: optional(
     sizeSection,
     'the choices among which `pgherd size` searches; without it, they are derived from the ' +
@@ -185,16 +192,20 @@ const checks = {
     'lists of values by dotted path; every combination is run, up to 5,000',
   ),
   sweep_expect: optional(comparisons, 'checks on every point of the sweep'),
-};
-
-/** Validates a scenario file and parses its quantities. */
-export const scenarioSchema = section('a scenario', {
-  ...general,
-  ...topology,
-  workload: workload.describe('the tables, the transactions and the clients that run them'),
-  faults: optional(faults, 'the faults to inject, each written as {at: 60s, crash: pg1}'),
-  ...checks,
 });
 
+/** Returns the schema that validates a scenario file and parses its quantities. */
+export const scenarioSchemaWith = (catalog: CatalogSchemas) =>
+  section('a scenario', {
+    ...general,
+    ...topology(catalog),
+    workload: workload.describe('the tables, the transactions and the clients that run them'),
+    faults: optional(
+      faultsWith(catalog.faults),
+      'the faults to inject, each written as {at: 60s, crash: pg1}',
+    ),
+    ...checks(catalog),
+  });
+
 /** A parsed scenario file: quantities are in base units, and names are not yet resolved. */
-export type ScenarioFile = z.output<typeof scenarioSchema>;
+export type ScenarioFile = z.output<ReturnType<typeof scenarioSchemaWith>>;

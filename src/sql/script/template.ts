@@ -1,10 +1,13 @@
-import type { Access } from '../../postgres/executor/access.ts';
+import type { Nanoseconds } from '../../kernel/time.ts';
+import type { Access, Skip } from '../../postgres/executor/access.ts';
 import type { ForeignKeyCheck } from '../../postgres/executor/foreign-keys.ts';
 import type { StatementPlanning } from '../../postgres/executor/plan-cache.ts';
 import type { StatementRoutines } from '../../postgres/executor/routines.ts';
 import { changes, PLAIN } from '../../postgres/executor/statement-rows.ts';
+import type { Slice } from '../../postgres/heap/slice.ts';
 import type { Opens } from '../../postgres/partitioning/opening.ts';
 import type { RoutedPartition, Routing } from '../../postgres/partitioning/routing.ts';
+import type { RowKey } from '../../postgres/partitioning/strays.ts';
 import type { PlanValues, QueryPlan } from '../../postgres/plan/plan-work.ts';
 import type { ShardRoute } from '../../postgres/protocol/shard-route.ts';
 import type {
@@ -16,8 +19,6 @@ import type {
   Verb,
 } from '../../postgres/protocol/statement.ts';
 import { commitRecord, statement } from '../../workload/script.ts';
-import type { RowRouting } from '../compile/partitions/routing.ts';
-import type { Reach, ReachOf } from '../compile/scans/index-entries.ts';
 import type { Expression } from './pgbench/expression.ts';
 import type { Environment } from './pgbench/functions.ts';
 import type { Value } from './pgbench/values.ts';
@@ -418,4 +419,33 @@ function mayCommit({ verb, details, writes }: Template): boolean {
   if (writes) return true;
   if (verb === 'select') return (details?.rowLock ?? null) !== null;
   return verb === 'commit' || verb === 'commit prepared' || changes(verb);
+}
+
+/** The part of an index that a scan reads: the row of a unique key, or a range of entries. */
+export type Reach =
+  | { readonly kind: 'row'; readonly key: number }
+  | {
+      readonly kind: 'entries';
+      readonly from: number;
+      readonly entries: number;
+      /** True if there is no condition, so the scan reads the whole index. */
+      readonly isWhole: boolean;
+      readonly skip?: Skip;
+      readonly slice?: Slice;
+    };
+
+export type ReachOf = (environment: Environment) => Reach | undefined;
+
+/**
+ * Returns the partitions whose bounds accept the row's key: just one, unless scripts replace one
+ * partition with another. Returns null if the key is unknown.
+ */
+export type ChoosePartition = (
+  environment: Environment,
+) => { readonly given: readonly Relation[]; readonly key: RowKey } | null;
+
+export interface RowRouting extends Routing {
+  readonly choose: ChoosePartition | null;
+  /** For keys based on the clock: the offset before now. */
+  readonly before?: (environment: Environment) => Nanoseconds;
 }

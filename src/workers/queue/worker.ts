@@ -1,7 +1,6 @@
 /** `pgherd worker`: takes tasks from the queue until it is stopped. */
 import { availableParallelism } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { WorkerOptions } from '../../cli/queue-options.ts';
 import { extendGrace } from '../../platform/interrupt.ts';
 import type { Environment } from '../environment.ts';
 import { Alarm } from './alarm.ts';
@@ -206,4 +205,10 @@ class QueueWorker {
     if (!outage && !this.isConnected) this.notices.warn('connected to the queue again');
     this.isConnected = outage === null;
   }
+}
+
+export interface WorkerOptions {
+  queue: string;
+  jobs?: number;
+  quiet?: boolean;
 }

@@ -1,5 +1,6 @@
 import { hostsOfAll } from '../../../faults/world.ts';
-import { type FaultDefinition, type OnTargets, targetNames } from '../definition.ts';
+import { targetNames } from '../../../scenario/schema/faults.ts';
+import type { FaultDefinition, OnTargets } from '../definition.ts';
 import { targetRefusal } from '../shared/refusals.ts';
 import { namesOf } from '../shared/target-names.ts';
 

@@ -1,6 +1,7 @@
 import type { FaultWorld } from '../../../faults/world.ts';
 import { MINUTE, type Process } from '../../../kernel/index.ts';
-import { type FaultDefinition, type OnServer, targetName } from '../definition.ts';
+import { targetName } from '../../../scenario/schema/faults.ts';
+import type { FaultDefinition, OnServer } from '../definition.ts';
 
 export const removeDataDirectory: FaultDefinition<
   'remove_data_directory',

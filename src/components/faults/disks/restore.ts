@@ -3,9 +3,10 @@ import type { FaultWorld } from '../../../faults/world.ts';
 import { formatDuration } from '../../../kernel/format.ts';
 import { MILLISECOND, type Process, SECOND } from '../../../kernel/index.ts';
 import type { Instance } from '../../../replication/instance.ts';
+import { targetName } from '../../../scenario/schema/faults.ts';
 import { optional, section, throughput } from '../../../scenario/schema/values.ts';
 import { managerOf } from '../../managers/catalog.ts';
-import { type FaultDefinition, targetName } from '../definition.ts';
+import type { FaultDefinition } from '../definition.ts';
 
 const schema = z
   .union([

@@ -4,6 +4,7 @@ import { hostsOfAll } from '../../../faults/world.ts';
 import type { DiskLimit } from '../../../hardware/disk.ts';
 import type { DurationSpec } from '../../../hardware/presets/laws.ts';
 import { NEVER } from '../../../kernel/index.ts';
+import { targetNames } from '../../../scenario/schema/faults.ts';
 import {
   count,
   factor,
@@ -12,7 +13,7 @@ import {
   section,
   throughput,
 } from '../../../scenario/schema/values.ts';
-import { type FaultDefinition, targetNames } from '../definition.ts';
+import type { FaultDefinition } from '../definition.ts';
 import { targetRefusal } from '../shared/refusals.ts';
 import { namesOf } from '../shared/target-names.ts';
 

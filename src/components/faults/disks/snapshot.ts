@@ -1,4 +1,5 @@
-import { type FaultDefinition, type OnServer, targetName } from '../definition.ts';
+import { targetName } from '../../../scenario/schema/faults.ts';
+import type { FaultDefinition, OnServer } from '../definition.ts';
 
 export const snapshot: FaultDefinition<'snapshot', typeof targetName, OnServer> = {
   kind: 'snapshot',

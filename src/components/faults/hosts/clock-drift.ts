@@ -1,8 +1,9 @@
 import { z } from 'zod';
 import type { Targets } from '../../../faults/fault.ts';
 import { hostsOfAll } from '../../../faults/world.ts';
+import { targetNames } from '../../../scenario/schema/faults.ts';
 import { ofKind, section } from '../../../scenario/schema/values.ts';
-import { type FaultDefinition, targetNames } from '../definition.ts';
+import type { FaultDefinition } from '../definition.ts';
 import { targetRefusal } from '../shared/refusals.ts';
 import { namesOf } from '../shared/target-names.ts';
 

@@ -3,9 +3,10 @@ import type { Targets } from '../../../faults/fault.ts';
 import { hostsOfAll } from '../../../faults/world.ts';
 import { formatDuration } from '../../../kernel/format.ts';
 import type { Nanoseconds } from '../../../kernel/index.ts';
+import { targetNames } from '../../../scenario/schema/faults.ts';
 import { ofKind, section } from '../../../scenario/schema/values.ts';
 import { parseDuration } from '../../../scenario/units.ts';
-import { type FaultDefinition, targetNames } from '../definition.ts';
+import type { FaultDefinition } from '../definition.ts';
 import { targetRefusal } from '../shared/refusals.ts';
 import { namesOf } from '../shared/target-names.ts';
 

@@ -1,5 +1,6 @@
 import { hostsOfAll, programsOf } from '../../../faults/world.ts';
-import { type FaultDefinition, type OnTargets, targetNames } from '../definition.ts';
+import { targetNames } from '../../../scenario/schema/faults.ts';
+import type { FaultDefinition, OnTargets } from '../definition.ts';
 import { targetRefusal } from '../shared/refusals.ts';
 import { verb } from '../shared/target-names.ts';
 

@@ -1,6 +1,7 @@
 import type { Targets } from '../../../faults/fault.ts';
 import { type FaultWorld, hostsOfAll } from '../../../faults/world.ts';
-import { type FaultDefinition, type OnTargets, targetNames } from '../definition.ts';
+import { targetNames } from '../../../scenario/schema/faults.ts';
+import type { FaultDefinition, OnTargets } from '../definition.ts';
 import { targetRefusal } from '../shared/refusals.ts';
 import { machineOf, verb } from '../shared/target-names.ts';
 

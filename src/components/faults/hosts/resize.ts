@@ -6,8 +6,9 @@ import type { Host } from '../../../hardware/host.ts';
 import type { Process } from '../../../kernel/index.ts';
 import type { Instance } from '../../../replication/instance.ts';
 import { unknownName } from '../../../scenario/resolve/context.ts';
+import { targetName } from '../../../scenario/schema/faults.ts';
 import { name, section } from '../../../scenario/schema/values.ts';
-import { type FaultDefinition, targetName } from '../definition.ts';
+import type { FaultDefinition } from '../definition.ts';
 import { verb } from '../shared/target-names.ts';
 
 const schema = section('resize', {

@@ -1,5 +1,6 @@
+import { targetNames } from '../../../scenario/schema/faults.ts';
 import { daemonsOf } from '../../catalog.ts';
-import { type FaultDefinition, type OnTargets, targetNames } from '../definition.ts';
+import type { FaultDefinition, OnTargets } from '../definition.ts';
 import { verb } from '../shared/target-names.ts';
 import { switchOff } from './power-off.ts';
 

@@ -3,8 +3,9 @@ import { stopped } from '../../../ha/postgres-control.ts';
 import type { Process } from '../../../kernel/index.ts';
 import type { BaseBackupOptions } from '../../../replication/base-backup.ts';
 import type { Instance } from '../../../replication/instance.ts';
+import { targetName } from '../../../scenario/schema/faults.ts';
 import { optional, section, throughput, word } from '../../../scenario/schema/values.ts';
-import { type FaultDefinition, targetName } from '../definition.ts';
+import type { FaultDefinition } from '../definition.ts';
 
 const schema = z
   .union([

@@ -5,12 +5,13 @@ import { formatMegabytes } from '../../../kernel/format.ts';
 import { MILLISECOND, type Process, SECOND } from '../../../kernel/index.ts';
 import type { Table, TableDefinition } from '../../../postgres/heap/relation.ts';
 import type { Statement } from '../../../postgres/protocol/statement.ts';
-import { databaseOf } from '../../../run/build/instances.ts';
+import { targetName } from '../../../scenario/schema/faults.ts';
 import { optional, section, size, text, throughput } from '../../../scenario/schema/values.ts';
 import { nearest } from '../../../scenario/suggest.ts';
 import { PLAIN } from '../../../sql/script/template.ts';
 import { commitRecord, statement } from '../../../workload/script.ts';
-import { type FaultDefinition, targetName } from '../definition.ts';
+import { databaseOf } from '../../database.ts';
+import type { FaultDefinition } from '../definition.ts';
 
 const schema = section('bulk_load', {
   target: targetName.describe('the server to load into'),

@@ -4,8 +4,9 @@ import type { FaultWorld } from '../../../faults/world.ts';
 import { formatDuration } from '../../../kernel/format.ts';
 import { type Nanoseconds, type Process, SECOND, Signal } from '../../../kernel/index.ts';
 import { unknownName } from '../../../scenario/resolve/context.ts';
+import { targetName } from '../../../scenario/schema/faults.ts';
 import { count, duration, optional, section, text } from '../../../scenario/schema/values.ts';
-import { type FaultDefinition, targetName } from '../definition.ts';
+import type { FaultDefinition } from '../definition.ts';
 
 const schema = section('connection_storm', {
   target: targetName.describe('the server to connect to'),

@@ -1,7 +1,8 @@
 import type { Targets } from '../../../faults/fault.ts';
 import { hostsOfAll } from '../../../faults/world.ts';
+import { targetNames } from '../../../scenario/schema/faults.ts';
 import { section } from '../../../scenario/schema/values.ts';
-import { type FaultDefinition, targetNames } from '../definition.ts';
+import type { FaultDefinition } from '../definition.ts';
 import { namesOf } from '../shared/target-names.ts';
 import { closePaths } from './partition.ts';
 

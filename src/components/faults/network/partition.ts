@@ -2,7 +2,8 @@ import { z } from 'zod';
 import type { Targets } from '../../../faults/fault.ts';
 import { type FaultWorld, hostsOfAll } from '../../../faults/world.ts';
 import type { Path } from '../../../hardware/network.ts';
-import { type FaultDefinition, targetNames } from '../definition.ts';
+import { targetNames } from '../../../scenario/schema/faults.ts';
+import type { FaultDefinition } from '../definition.ts';
 import { namesOf } from '../shared/target-names.ts';
 
 const schema = z

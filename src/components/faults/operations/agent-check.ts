@@ -1,6 +1,7 @@
+import { targetName } from '../../../scenario/schema/faults.ts';
 import { section, text } from '../../../scenario/schema/values.ts';
 import { checkAgentLine } from '../../agent-line.ts';
-import { type FaultDefinition, targetName } from '../definition.ts';
+import type { FaultDefinition } from '../definition.ts';
 import { outsiderRefusal } from '../shared/refusals.ts';
 
 const schema = section('agent_check', {

@@ -2,10 +2,12 @@ import { z } from 'zod';
 import type { Targets } from '../../../faults/fault.ts';
 import { waitEventName } from '../../../measure/metrics/server/waits.ts';
 import { WAIT_EVENTS } from '../../../postgres/waits.ts';
+import type { FaultReader } from '../../../scenario/catalog.ts';
 import { unknownName } from '../../../scenario/resolve/context.ts';
 import { DEFAULT_VERSION } from '../../../scenario/resolve/settings.ts';
+import { targetNames } from '../../../scenario/schema/faults.ts';
 import { optional, section, text } from '../../../scenario/schema/values.ts';
-import { type FaultDefinition, type FaultReader, targetNames } from '../definition.ts';
+import type { FaultDefinition } from '../definition.ts';
 import { namesOf } from '../shared/target-names.ts';
 
 const schema = z

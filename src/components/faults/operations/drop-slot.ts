@@ -1,5 +1,6 @@
+import { targetName } from '../../../scenario/schema/faults.ts';
 import { section, text } from '../../../scenario/schema/values.ts';
-import { type FaultDefinition, targetName } from '../definition.ts';
+import type { FaultDefinition } from '../definition.ts';
 
 const schema = section('drop_slot', {
   target: targetName.describe('the server that has the slot'),

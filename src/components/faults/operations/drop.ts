@@ -1,7 +1,8 @@
 import type { Process } from '../../../kernel/index.ts';
 import { dropDatabase, dropTablespace } from '../../../postgres/commands/dropping.ts';
+import { targetName } from '../../../scenario/schema/faults.ts';
 import { name, optional, section } from '../../../scenario/schema/values.ts';
-import { type FaultDefinition, targetName } from '../definition.ts';
+import type { FaultDefinition } from '../definition.ts';
 
 const schema = section('drop', {
   target: targetName.describe('the primary to run DROP on'),

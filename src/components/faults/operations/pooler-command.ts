@@ -1,7 +1,8 @@
 import { POOLER_COMMANDS, type PoolerCommand } from '../../../pooling/pooler.ts';
 import { unknownName } from '../../../scenario/resolve/context.ts';
+import { targetName } from '../../../scenario/schema/faults.ts';
 import { optional, section, text, word } from '../../../scenario/schema/values.ts';
-import { type FaultDefinition, targetName } from '../definition.ts';
+import type { FaultDefinition } from '../definition.ts';
 
 const schema = section('pooler_command', {
   target: targetName.describe('the PgBouncer, as pgbouncer.NAME'),

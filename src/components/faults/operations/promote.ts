@@ -1,4 +1,5 @@
-import { type FaultDefinition, type OnTargets, targetName } from '../definition.ts';
+import { targetName } from '../../../scenario/schema/faults.ts';
+import type { FaultDefinition, OnTargets } from '../definition.ts';
 import { namesOf } from '../shared/target-names.ts';
 
 export const promote: FaultDefinition<'promote', typeof targetName, OnTargets> = {

@@ -1,7 +1,8 @@
 import { z } from 'zod';
 import { programsOf } from '../../../faults/world.ts';
+import { targetNames } from '../../../scenario/schema/faults.ts';
 import { section } from '../../../scenario/schema/values.ts';
-import { type FaultDefinition, targetNames } from '../definition.ts';
+import type { FaultDefinition } from '../definition.ts';
 import { configured, type Reconfiguration, readReconfiguration } from '../shared/reconfigure.ts';
 import { processRefusal } from '../shared/refusals.ts';
 import { verb } from '../shared/target-names.ts';

@@ -1,7 +1,8 @@
 import type { FaultWorld } from '../../../faults/world.ts';
 import type { Process } from '../../../kernel/index.ts';
 import type { ServerState } from '../../../postgres/events.ts';
-import { type FaultDefinition, type OnTargets, targetNames } from '../definition.ts';
+import { targetNames } from '../../../scenario/schema/faults.ts';
+import type { FaultDefinition, OnTargets } from '../definition.ts';
 import { namesOf } from '../shared/target-names.ts';
 
 export const rollingRestart: FaultDefinition<'rolling_restart', typeof targetNames, OnTargets> = {

@@ -1,9 +1,10 @@
 import { z } from 'zod';
 import type { Scenario } from '../../../scenario/model.ts';
 import { managedPrimaries } from '../../../scenario/resolve/managed-cluster.ts';
+import { targetName } from '../../../scenario/schema/faults.ts';
 import { optional, section, text } from '../../../scenario/schema/values.ts';
 import { managerOf } from '../../managers/catalog.ts';
-import { type FaultDefinition, targetName } from '../definition.ts';
+import type { FaultDefinition } from '../definition.ts';
 import { outsiderRefusal } from '../shared/refusals.ts';
 
 const schema = z

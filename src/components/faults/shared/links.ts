@@ -3,8 +3,9 @@ import { z } from 'zod';
 import type { Stretch } from '../../../faults/fault.ts';
 import { type FaultWorld, hostsOfAll } from '../../../faults/world.ts';
 import type { Degradation } from '../../../hardware/network.ts';
+import type { FaultReader } from '../../../scenario/catalog.ts';
+import { targetNames } from '../../../scenario/schema/faults.ts';
 import { optional } from '../../../scenario/schema/values.ts';
-import { type FaultReader, targetNames } from '../definition.ts';
 import { namesOf } from './target-names.ts';
 
 export const link = {

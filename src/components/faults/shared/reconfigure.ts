@@ -3,10 +3,11 @@ import { z } from 'zod';
 import type { Targets } from '../../../faults/fault.ts';
 import type { SettingValue } from '../../../postgres/guc/settings.ts';
 import { REQUIRED_PARAMETERS } from '../../../replication/required-parameters.ts';
+import type { FaultReader } from '../../../scenario/catalog.ts';
 import { withManagerOverrides } from '../../../scenario/resolve/managed-settings.ts';
 import { checkSyncNames } from '../../../scenario/resolve/servers.ts';
 import { DEFAULT_VERSION, readSettings, versionOf } from '../../../scenario/resolve/settings.ts';
-import { type FaultReader, targetName } from '../definition.ts';
+import { targetName } from '../../../scenario/schema/faults.ts';
 
 /** A server and the settings to change on it. */
 export const configured = {

@@ -1,5 +1,5 @@
 import type { Scenario } from '../../../scenario/model.ts';
-import { daemonOf } from '../../../scenario/resolve/targets.ts';
+import { daemonOf } from '../../catalog.ts';
 import type { OnTargets } from '../definition.ts';
 import { nameOf } from './target-names.ts';
 

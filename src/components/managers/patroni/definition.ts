@@ -5,7 +5,7 @@ import { behaviourOf } from '../../../ha/patroni/versions.ts';
 import { PATRONI_FACTS, PATRONI_PARAMETERS, WATCHDOG_FACTS } from '../../../ha/patroni-settings.ts';
 import { STONITH_FACTS } from '../../../ha/stonith-settings.ts';
 import { MILLISECOND, SECOND } from '../../../kernel/time.ts';
-import type { Delay } from '../../../run/build/recovery-bound.ts';
+import type { Delay } from '../../outage-causes.ts';
 import { STORE_NAMES, storeKind } from '../../stores/catalog.ts';
 import type { Store } from '../../stores/section.ts';
 import { withPrimaryLimits } from '../helpers.ts';

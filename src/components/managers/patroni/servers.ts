@@ -3,11 +3,12 @@
 import { nodeToFollow } from '../../../ha/patroni/recover.ts';
 import { behaviourOf } from '../../../ha/patroni/versions.ts';
 import { PATRONI_MINIMUMS } from '../../../ha/patroni-settings.ts';
+import type { Overrides, Servers, SettingValues } from '../../../scenario/manager-rules.ts';
 import type { Server } from '../../../scenario/model.ts';
 import type { Context } from '../../../scenario/resolve/context.ts';
 import { nearest } from '../../../scenario/suggest.ts';
 import { standbyNamesBy } from '../helpers.ts';
-import type { Given, Overrides, Servers, SettingValues } from '../manager.ts';
+import type { Given } from '../manager.ts';
 import type { sections } from './section.ts';
 
 /** postgresql/config.py: CMDLINE_OPTIONS, get_server_parameters, build_recovery_params. */

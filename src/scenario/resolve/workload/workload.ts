@@ -1,4 +1,3 @@
-import { COMPONENTS } from '../../../components/catalog.ts';
 import { type Moment, parseMoment } from '../../../workload/calendar.ts';
 import { naturalEntries } from '../../natural-order.ts';
 import type { Path } from '../../problem.ts';
@@ -33,7 +32,7 @@ export function resolveWorkload(context: Context, servers: Servers, hosts: Hosts
   const timeOfDay = startTimeOfDay(given);
   const partitions = resolvePartitions(context, given, now);
   const pgbench = resolvePgbench(context, transactions);
-  const [layout] = COMPONENTS.flatMap((each) => each.layout?.(context, servers) ?? []);
+  const layout = context.catalog.layout(context, servers);
   const parts = { transactions, statistics, partitions, now, layout };
   const plans = resolvePlans(context, servers, parts);
   if (layout !== undefined) checkDistribution(context, layout, plans?.catalog);

@@ -6,12 +6,12 @@
  */
 import { type Nanoseconds, SECOND } from '../../../kernel/time.ts';
 import type { ChunkMaker } from '../../../postgres/partitioning/chunks.ts';
-import type { RoutedPartition, Routing } from '../../../postgres/partitioning/routing.ts';
+import type { RoutedPartition } from '../../../postgres/partitioning/routing.ts';
 import type { RowKey } from '../../../postgres/partitioning/strays.ts';
-import type { Relation } from '../../../postgres/protocol/statement.ts';
 import { type Moment, parseMoment } from '../../../workload/calendar.ts';
 import type { Expression } from '../../script/pgbench/expression.ts';
 import type { Environment } from '../../script/pgbench/functions.ts';
+import type { ChoosePartition, RowRouting } from '../../script/template.ts';
 import { parameterIn } from '../parameters.ts';
 import { nodesOf, type PlanNode } from '../plan.ts';
 import { type Columns, operandOf } from '../scans/conditions.ts';
@@ -23,20 +23,6 @@ import type { PlannedTable, PlannedWorld } from '../tables/planned-tables.ts';
 import { instantOf, rangeTexts, takesNumber, takesText } from './bounds.ts';
 import { commandOf } from './commands.ts';
 import { keyColumnOf, leavesOf } from './hierarchy.ts';
-
-/**
- * Returns the partitions whose bounds accept the row's key: just one, unless scripts replace one
- * partition with another. Returns null if the key is unknown.
- */
-export type ChoosePartition = (
-  environment: Environment,
-) => { readonly given: readonly Relation[]; readonly key: RowKey } | null;
-
-export interface RowRouting extends Routing {
-  readonly choose: ChoosePartition | null;
-  /** For keys based on the clock: the offset before now. */
-  readonly before?: (environment: Environment) => Nanoseconds;
-}
 
 interface Bounded {
   readonly table: PlannedTable;

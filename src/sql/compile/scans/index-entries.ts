@@ -10,11 +10,10 @@
  */
 
 import { hashOf } from '../../../postgres/buffers/page.ts';
-import type { Skip } from '../../../postgres/executor/access.ts';
-import type { Slice } from '../../../postgres/heap/slice.ts';
 import type { Expression } from '../../script/pgbench/expression.ts';
 import type { Environment } from '../../script/pgbench/functions.ts';
 import type { Value } from '../../script/pgbench/values.ts';
+import type { Reach, ReachOf } from '../../script/template.ts';
 import { parameterIn } from '../parameters.ts';
 import type { PlannedIndex } from '../tables/planned-tables.ts';
 import {
@@ -31,21 +30,6 @@ interface Part {
   readonly from: number;
   readonly share: number;
 }
-
-/** The part of an index that a scan reads: the row of a unique key, or a range of entries. */
-export type Reach =
-  | { readonly kind: 'row'; readonly key: number }
-  | {
-      readonly kind: 'entries';
-      readonly from: number;
-      readonly entries: number;
-      /** True if there is no condition, so the scan reads the whole index. */
-      readonly isWhole: boolean;
-      readonly skip?: Skip;
-      readonly slice?: Slice;
-    };
-
-export type ReachOf = (environment: Environment) => Reach | undefined;
 
 interface Bounds {
   readonly lower: { readonly operand: Operand; readonly included: boolean } | null;

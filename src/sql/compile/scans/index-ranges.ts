@@ -1,8 +1,9 @@
 /** Determines the index ranges that a scan reads, including those for lists of keys. */
 import type { Expression } from '../../script/pgbench/expression.ts';
+import type { ReachOf } from '../../script/template.ts';
 import type { PlannedIndex } from '../tables/planned-tables.ts';
 import { type Condition, elementsOf } from './conditions.ts';
-import { type ReachOf, reachOf, type Scanned } from './index-entries.ts';
+import { reachOf, type Scanned } from './index-entries.ts';
 
 /** The length that the planner assumes of an unknown array (selfuncs.c: estimate_array_length). */
 const UNKNOWN_LENGTH = 10;

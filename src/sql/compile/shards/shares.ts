@@ -5,7 +5,7 @@
  */
 import type { Slice } from '../../../postgres/heap/slice.ts';
 import type { ShardTask } from '../../../postgres/protocol/shard-route.ts';
-import type { Reach } from '../scans/index-entries.ts';
+import type { Reach } from '../../script/template.ts';
 import type { DataLayout } from './layout.ts';
 
 /** Every node keeps a table of up to this many rows whole, so that no two keys share a row. */

@@ -9,6 +9,7 @@
  */
 import type { TableDefinition, TableIndexDefinition } from '../../../postgres/heap/relation.ts';
 import { tableOptions } from '../../../postgres/heap/table-options.ts';
+import { DEFAULT_DISTINCT } from '../../script/ddl/schema.ts';
 import { factsFor, keyColumnOf, parentOf, partitionsOf } from '../partitions/hierarchy.ts';
 import {
   type Catalog,
@@ -35,9 +36,6 @@ const HEAP_FILLFACTOR = 100;
 const INDEX_FILLFACTOR = 90;
 /** A column with at least this correlation counts as ordered; any other counts as random. */
 const ORDERED = 0.9;
-/** selfuncs.h: DEFAULT_NUM_DISTINCT. */
-export const DEFAULT_DISTINCT = 200;
-
 const ASCENDING = new RegExp(
   '^(nextval|now|statement_timestamp|clock_timestamp|transaction_timestamp|uuidv7)\\(' +
     '|^(CURRENT_TIMESTAMP|CURRENT_DATE|LOCALTIMESTAMP)',

@@ -4,10 +4,11 @@
  * key implies. ANALYZE would have found these counts; without them the planner assumes 200.
  */
 import { pow } from '../../../kernel/index.ts';
+import { DEFAULT_DISTINCT } from '../../script/ddl/schema.ts';
 import { factsFor, leavesOf } from '../partitions/hierarchy.ts';
 import { caselessColumns } from './caseless-keys.ts';
 import { type Catalog, type CatalogColumn, type CatalogTable, tableName } from './catalog.ts';
-import { DEFAULT_DISTINCT, knownDistinct } from './definitions.ts';
+import { knownDistinct } from './definitions.ts';
 import { type Facts, NO_FACTS, type TableFacts } from './facts.ts';
 import { columnFinder, tableFinder } from './names.ts';
 

@@ -1,12 +1,11 @@
 /** CREATE INDEX, DROP INDEX, ALTER INDEX and REINDEX. */
 import type { NewIndex } from '../../../postgres/commands/steps.ts';
 import { SHARE } from '../../../postgres/locking/lock-modes.ts';
-import { DEFAULT_DISTINCT } from '../../compile/tables/definitions.ts';
 import type { Token } from '../lexer.ts';
 import { Refusal } from '../problem.ts';
 import { splitList } from '../statements/computed-values.ts';
 import { type Command, readParenthesized, readUntil } from './command.ts';
-import { inSchemaOf, type SchemaColumn, type SchemaTable } from './schema.ts';
+import { DEFAULT_DISTINCT, inSchemaOf, type SchemaColumn, type SchemaTable } from './schema.ts';
 import { columnOfType, isDeduplicated } from './types.ts';
 
 /** An index as a statement describes it. */

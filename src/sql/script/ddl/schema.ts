@@ -130,3 +130,6 @@ export function inSchemaOf({ name: table }: Pick<SchemaTable, 'name'>, name: str
 export function notNullColumn(check: string): string | undefined {
   return /^check[\s(]*"?([^\s"()]+)"? is not null[\s)]*$/i.exec(check)?.[1];
 }
+
+/** selfuncs.h: DEFAULT_NUM_DISTINCT. */
+export const DEFAULT_DISTINCT = 200;

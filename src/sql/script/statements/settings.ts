@@ -10,10 +10,10 @@ import {
 } from '../../../postgres/guc/settings.ts';
 import type { Isolation } from '../../../postgres/procarray/entry.ts';
 import type { TransactionSettings } from '../../../postgres/protocol/statement.ts';
-import { PLAN_CACHE_MODE, PLANNER_SETTINGS } from '../../compile/settings.ts';
 import type { Token, Tokens } from '../lexer.ts';
 import type { Expression, Names } from '../pgbench/expression.ts';
 import type { Environment } from '../pgbench/functions.ts';
+import { PLAN_CACHE_MODE, PLANNER_SETTINGS } from '../planner-settings.ts';
 import { Refusal } from '../problem.ts';
 import { hasParameter } from './computed-values.ts';
 

@@ -1,0 +1,85 @@
+/** Joins the catalogs of components, HA managers, storage kinds and faults for the language. */
+import type { z } from 'zod';
+import type { Catalog } from '../scenario/catalog.ts';
+import { expandSettings } from '../scenario/expand/settings.ts';
+import { type ScenarioFile, scenarioSchemaWith } from '../scenario/schema/root.ts';
+import {
+  COMPONENTS,
+  daemonsOf,
+  type ListedFields,
+  type ListedTarget,
+  SECTIONS,
+} from './catalog.ts';
+import { OFFERS, unusedEndpoints } from './endpoints.ts';
+import { definitionOf, FAULT_SCHEMAS, faultWarnings, type ListedFault } from './faults/catalog.ts';
+import { agentTarget, MANAGERS, managerIn, managerOf, serverPrice } from './managers/catalog.ts';
+import { withUnmanaged } from './managers/unmanaged.ts';
+import { syncNamesWithoutStandby } from './standby-names.ts';
+import { STORAGE_KINDS, STORAGE_SCHEMA } from './storage/catalog.ts';
+import { volumeWarnings } from './storage/lint.ts';
+
+interface WrittenSections {
+  /** These sections as written. Kept for programs that read them; pgherd uses the resolved ones. */
+  readonly other: Pick<ScenarioFile, 'proxysql' | 'cache' | 'citus' | 'shards' | 'multi_primary'>;
+}
+
+declare module '../scenario/catalog-types.ts' {
+  interface CatalogTypes {
+    sections: typeof SECTIONS;
+    fields: ListedFields & WrittenSections;
+    target: ListedTarget;
+    storage: typeof STORAGE_SCHEMA;
+    faultSchemas: typeof FAULT_SCHEMAS;
+    fault: ListedFault;
+  }
+}
+
+export const scenarioSchema: z.ZodType<ScenarioFile> = scenarioSchemaWith({
+  sections: SECTIONS,
+  storage: STORAGE_SCHEMA,
+  faults: FAULT_SCHEMAS,
+});
+
+/** The argument through which the scenario language reaches every component. */
+export const catalog: Catalog = {
+  schema: scenarioSchema,
+  endpoints: OFFERS,
+  storageKinds: STORAGE_KINDS,
+  expand(expansion) {
+    const pasted = MANAGERS.flatMap((each) => each.expand?.(expansion) ?? []);
+    expandSettings(expansion, pasted);
+    for (const component of COMPONENTS) component.expand?.(expansion);
+  },
+  managerIn,
+  withUnmanaged,
+  missingEndpoint: (section) => MANAGERS.find(({ name }) => name === section)?.missingEndpoint,
+  layout: (context, servers) =>
+    COMPONENTS.flatMap((each) => each.layout?.(context, servers) ?? [])[0],
+  resolve(resolving) {
+    const { proxysql, cache, citus, shards, multi_primary } = resolving.context.file;
+    const other = { proxysql, cache, citus, shards, multi_primary };
+    return Object.assign({ other }, ...COMPONENTS.map((each) => each.resolve(resolving)));
+  },
+  resolveFault: (kind, given, reader) => definitionOf({ kind }).resolve(given, reader),
+  daemons: daemonsOf,
+  agent(fields) {
+    const { manager } = managerOf(fields);
+    if (manager?.agent === undefined) return undefined;
+    return { name: manager.agent, on: (server) => agentTarget(manager, server) };
+  },
+  events: (file) => COMPONENTS.flatMap((each) => each.events?.(file) ?? []),
+  metricSubjects: (fields) =>
+    Object.assign({}, ...COMPONENTS.map((each) => each.metricSubjects?.(fields))),
+  hasManager: (fields) => managerOf(fields).manager !== undefined,
+  serverPrice,
+  hardwareOf: (fault) => definitionOf(fault).hardware?.(fault),
+  lint: (scenario, file) => [
+    ...syncNamesWithoutStandby(scenario),
+    ...faultWarnings(scenario),
+    ...volumeWarnings(scenario),
+    ...COMPONENTS.flatMap((each) => each.lint?.(scenario, file) ?? []),
+  ],
+  unusedEndpoints,
+  whyUnmeasured: (metric, scenario) =>
+    COMPONENTS.flatMap((each) => each.whyUnmeasured?.(metric, scenario) ?? [])[0] ?? null,
+};

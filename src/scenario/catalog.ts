@@ -1,0 +1,130 @@
+/**
+ * The language's view of the components. Loading takes a `Catalog` as an argument;
+ * `components/language.ts` derives it from the definitions.
+ */
+
+import type { z } from 'zod';
+import type { FaultTarget } from '../faults/fault.ts';
+import type { Trace } from '../kernel/index.ts';
+import type { Nanoseconds } from '../kernel/time.ts';
+import type { MetricSubjects } from '../measure/catalog.ts';
+import type { SettingValue } from '../postgres/guc/settings.ts';
+import type { DataLayout } from '../sql/compile/shards/layout.ts';
+import type { ComponentFields, Fault, FaultKind } from './catalog-types.ts';
+import type { Expansion } from './expand/expansion.ts';
+import type { ManagerRules } from './manager-rules.ts';
+import type { ConnectTarget, Machine, Network, Scenario, Server } from './model.ts';
+import type { Finding, Path } from './problem.ts';
+import type { Targets } from './resolve/connect.ts';
+import type { Context } from './resolve/context.ts';
+import type { Hosts } from './resolve/hosts.ts';
+import type { Servers } from './resolve/servers.ts';
+import type { FaultTargets } from './resolve/targets.ts';
+import type { ScenarioFile } from './schema/root.ts';
+
+export interface Catalog {
+  /** The schema of a scenario file, with the components' sections and the kinds of fault. */
+  readonly schema: z.ZodType<ScenarioFile>;
+  readonly endpoints: readonly EndpointNames<ConnectTarget>[];
+  /** The kinds of storage other than the local disk. */
+  readonly storageKinds: readonly StorageRules[];
+
+  /** Rewrites pasted configuration to the scenario's own keys, before the schema is checked. */
+  expand(expansion: Expansion): void;
+  /** Returns the file's HA manager, if it has one, with its section. */
+  managerIn(file: ScenarioFile): { manager: ManagerRules | undefined; given: object };
+  /** Returns the error for an endpoint of `section` that users may expect but that does not exist. */
+  missingEndpoint(section: string): string | undefined;
+  /** Marks the servers that the HA manager does not run. */
+  withUnmanaged(context: Context, servers: Servers): Servers;
+  /** Returns how the tables are divided among servers, if they are. */
+  layout(context: Context, servers: Servers): DataLayout | undefined;
+  resolve(resolving: Resolving): ComponentFields;
+  /** Returns a fault's parameters, or null after reporting a problem. */
+  resolveFault(kind: FaultKind, given: unknown, reader: FaultReader): object | null;
+
+  /** Returns the components' processes that faults can name. */
+  daemons(fields: ComponentFields): readonly DaemonSpec[];
+  /** Returns the HA manager's per-server daemon, if it has one. */
+  agent(fields: ComponentFields): { name: string; on(server: string): FaultTarget } | undefined;
+  /** Returns the event classes of the components that the file uses. */
+  events(file: ScenarioFile): readonly (new (trace: Trace) => object)[];
+  /** Returns the values of the placeholders in the components' metrics. */
+  metricSubjects(fields: ComponentFields): MetricSubjects;
+
+  hasManager(fields: ComponentFields): boolean;
+  /** Returns the monthly price of a server's machine in US dollars, or null if it is unknown. */
+  serverPrice(fields: ComponentFields, machine: Machine): number | null;
+  /** Returns the entry of `hardware` that a fault uses, if any. */
+  hardwareOf(fault: Fault): string | undefined;
+  /** Returns the warnings about a scenario's components, storage and faults. */
+  lint(scenario: Scenario, file: ScenarioFile): Finding[];
+  /** Returns a warning for each endpoint of `base` to which none of the runs connects. */
+  unusedEndpoints(base: Scenario, runs: readonly Scenario[]): Finding[];
+  /** Returns why the scenario does not measure a component's metric, or null. */
+  whyUnmeasured(metric: string, scenario: Scenario): string | null;
+}
+
+/** The parts of a scenario that are resolved before its components. */
+export interface Resolving {
+  readonly context: Context;
+  readonly duration: Nanoseconds;
+  readonly network: Network;
+  readonly hosts: Hosts;
+  readonly servers: Servers;
+  /** Resolves servers and the endpoints of any component, whatever its place in the catalog. */
+  readonly targets: Targets;
+}
+
+/** The endpoints `SECTION.NAME` that clients and other components can connect to. */
+export interface EndpointNames<Offered extends { readonly kind: string }> {
+  readonly section: string;
+  readonly kind: Offered['kind'];
+  /** Whether an endpoint accepts connections, so that it can be a host in a connection string. */
+  readonly isHost: boolean;
+  /** The NAME to which clients without `connect` connect, if the file has the section. */
+  readonly defaultName?: string;
+  /** Returns each NAME of a file that has the section. */
+  names(file: ScenarioFile): readonly string[];
+  target(name: string): Offered;
+  /** The inverse of `target`. */
+  nameOf(target: Offered): string;
+}
+
+/** A process that faults can name. */
+export interface DaemonSpec {
+  /** The name in a fault, such as `pgbouncer.main`. */
+  readonly name: string;
+  /** The value that stands for the process in `Scenario.faults`. */
+  readonly target: FaultTarget;
+  /** The name of its host, which may be cost-free; null if the process is not simulated. */
+  readonly host: string | null;
+  /** Set if clients cannot reach the servers without the process. `title` names it in messages. */
+  readonly gateway?: { readonly title: string; readonly zone: string };
+}
+
+/** The keys of `servers.X.storage`, before they are resolved. */
+export interface GivenStorage {
+  readonly kind: string;
+}
+
+/** The hooks of a `StorageKind` that the language calls. */
+export interface StorageRules<Given extends GivenStorage = GivenStorage> {
+  readonly kind: Given['kind'];
+  /** The name in messages, such as `Aurora`. */
+  readonly title: string;
+  /** Returns the storage of servers without a `storage` key, if another section implies it. */
+  impliedBy?(file: ScenarioFile): Given | undefined;
+  /** Returns the settings that the storage forces. Setting another value gets a warning. */
+  imposedSettings?(given: Given, server: Server): Readonly<Record<string, SettingValue>>;
+}
+
+/** The state for resolving one fault. */
+export interface FaultReader {
+  readonly context: Context;
+  readonly targets: FaultTargets;
+  /** The path of the fault's key, such as `faults.0.crash`. */
+  readonly path: Path;
+  /** The value of `for`; null if it is absent. */
+  readonly lasts: Nanoseconds | null;
+}
