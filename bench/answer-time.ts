@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { BATCHES, halfWidth, meanOf } from '../src/measure/statistics/batch-means.ts';
 import type { Precision } from '../src/measure/statistics/precision.ts';
-import { RealPostgres } from '../test/helpers/real-postgres.ts';
+import { PostgresMissing, RealPostgres } from '../test/helpers/real-postgres.ts';
 
 export interface Question {
   readonly script: 'select-only' | 'tpcb-like';
@@ -54,7 +54,7 @@ export async function answerTimes(
   for (const question of questions) {
     const began = performance.now();
     const server = await RealPostgres.start().catch((error: Error) => {
-      if (error.message.includes('needs PostgreSQL')) return null;
+      if (error instanceof PostgresMissing) return null;
       throw error;
     });
     if (server === null)

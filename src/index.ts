@@ -32,6 +32,7 @@ export {
 } from './measure/statistics/estimates.ts';
 export type { MetricInterval, Precision } from './measure/statistics/precision.ts';
 export { summarize } from './measure/statistics/summary.ts';
+export type { Warning } from './measure/warnings.ts';
 export { renderJson } from './report/json.ts';
 export type { Report } from './report/report.ts';
 export { renderSizing } from './report/terminal/sizing.ts';
@@ -48,6 +49,7 @@ export {
   scenarioJsonSchema,
 } from './run/index.ts';
 export { simulate } from './run/simulate.ts';
+export type { ScenarioWarning } from './scenario/problem.ts';
 export type { PlanAnswer, Planned, PlanRequest } from './sql/compile/request.ts';
 export { type CapacityResult, findCapacity } from './studies/capacity/capacity.ts';
 export type { CapacityReport, Probe, VariantCapacity } from './studies/capacity/result.ts';

@@ -1,9 +1,12 @@
-/** Finds the guesses of `pgherd import` that a search's answer depends on, by their comments. */
+/** Finds the guesses of `pgherd import` that a search's answer depends on, by their marks. */
 import { isPair, isScalar, type Node, parseDocument, visit } from 'yaml';
+import { MARKS } from '../import/notes.ts';
+import { type Warning, warnIf } from '../measure/warnings.ts';
+import { listed } from '../scenario/problem.ts';
 
 /** Warnings about the values that are still marked, by what they describe. */
 export interface ImportGuesses {
-  readonly workload: readonly string[];
+  readonly workload: readonly Warning[];
   /** Whether the servers' hardware is a guess. */
   readonly hardware: boolean;
 }
@@ -16,31 +19,33 @@ export function importGuesses(text: string, set: readonly string[] = []): Import
   const comments = [...commentsOf(text)].filter(([path]) =>
     replaced.every((each) => !`${path}.`.startsWith(each) && !each.startsWith(`${path}.`)),
   );
-  const marked = (paths: RegExp, words: RegExp) =>
-    comments.filter(([path, comment]) => paths.test(path) && words.test(comment));
+  const marked = (paths: RegExp, mark: string) =>
+    comments.filter(([path, comment]) => paths.test(path) && comment.startsWith(mark));
   const rate = /^workload\.clients\.[^.]+\.rate$/;
-  const tables = marked(/^workload\.statistics\./, /^guessed/).map(([path]) =>
+  const tables = marked(/^workload\.statistics\./, MARKS.guessed).map(([path]) =>
     path.slice('workload.statistics.'.length),
   );
   return {
     workload: [
-      ...(tables.length > 0 ? [rowsWarning(tables)] : []),
-      ...marked(rate, /^guessed/).map(
-        ([path]) => `the load is a guess; correct ${path}, or import again with --period`,
+      ...warnIf(tables.length > 0, { code: 'guessed-statistics' }, rowsWarning(tables)),
+      ...marked(rate, MARKS.guessed).map(([path]) =>
+        assumed(path, `the load is a guess; correct ${path}, or import again with --period`),
       ),
-      ...marked(rate, /^the mean over/).map(
-        ([path, comment]) =>
-          `the load is ${comment}, not the peak; give the peak with --set ${path}=RATE`,
+      ...marked(rate, MARKS.mean).map(([path, mean]) =>
+        assumed(path, `the load is ${mean}, not the peak; give the peak with --set ${path}=RATE`),
       ),
     ],
-    hardware: marked(/^hardware\.[^.]+$/, /^guessed/).length > 0,
+    hardware: marked(/^hardware\.[^.]+$/, MARKS.guessed).length > 0,
   };
 }
 
+function assumed(subject: string, text: string): Warning {
+  return { code: 'assumed-value', subject, text };
+}
+
 function rowsWarning(tables: readonly string[]): string {
-  const more = tables.length > MOST_NAMES ? ` and ${tables.length - MOST_NAMES} more` : '';
   return (
-    `the row counts of ${tables.slice(0, MOST_NAMES).join(', ')}${more} are guesses, and the ` +
+    `the row counts of ${listed(tables, MOST_NAMES)} are guesses, and the ` +
     'plans, memory and disk space depend on them; correct them in workload.statistics and ' +
     'remove their "guessed" comments'
   );
@@ -49,7 +54,7 @@ function rowsWarning(tables: readonly string[]): string {
 /** Returns the comment beside or above each key that has one, by the key's path. */
 function commentsOf(text: string): Map<string, string> {
   const comments = new Map<string, string>();
-  if (!/# (guessed|the mean over)/.test(text)) return comments;
+  if (!Object.values(MARKS).some((mark) => text.includes(`# ${mark}`))) return comments;
   visit(parseDocument(text), {
     Pair(index, pair, ancestors) {
       const [key, value] = [pair.key, pair.value] as (Node | null)[];

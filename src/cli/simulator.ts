@@ -45,7 +45,7 @@ export function simulatorFor(source: Source, options: SimulatorOptions, io: Io):
     async derive(run, changes) {
       const set = Object.entries(changes).map(([path, to]) => `${path}=${JSON.stringify(to)}`);
       const loaded = await io.model.load({ ...source, text: JSON.stringify(run.values) }, set);
-      const relocated = (problems: readonly Problem[]) =>
+      const relocated = <T extends Problem>(problems: readonly T[]) =>
         problems.map((each) => inUsersFile(each, run, source));
       if (!loaded.ok) return { ok: false, problems: relocated(loaded.problems) };
       const base = loaded.scenario.runs[0]!;
@@ -82,7 +82,7 @@ export function simulatorFor(source: Source, options: SimulatorOptions, io: Io):
 }
 
 /** Moves a problem from a candidate's generated text to the nearest key in the user's file. */
-function inUsersFile(problem: Problem, run: Run, source: Source): Problem {
+function inUsersFile<T extends Problem>(problem: T, run: Run, source: Source): T {
   if (problem.file !== source.file && problem.file !== '--set') return problem;
   const steps = problem.what.replace(/=.*/s, '').split('.');
   const path = steps.map((step) => (/^\d+$/.test(step) ? Number(step) : step));

@@ -23,7 +23,7 @@ import type { ReadRouter } from '../routing/read-routing.ts';
 import type { DaemonSpec, EndpointNames, Resolving } from '../scenario/catalog.ts';
 import type { Expansion } from '../scenario/expand/expansion.ts';
 import type { ConnectTarget, Scenario } from '../scenario/model.ts';
-import type { Finding, Path } from '../scenario/problem.ts';
+import type { Finding, Path, WarningFinding } from '../scenario/problem.ts';
 import type { Context } from '../scenario/resolve/context.ts';
 import type { Servers } from '../scenario/resolve/servers.ts';
 import type { ScenarioFile } from '../scenario/schema/root.ts';
@@ -73,7 +73,7 @@ export interface Component<
   /** Returns the cost-free hosts to create; `freeHostName` gives their names. */
   freeHosts?(scenario: Scenario): readonly { readonly use: string; readonly zone: string }[];
   /** Returns warnings about valid but probably unintended configurations. */
-  lint?(scenario: Scenario, file: ScenarioFile): Finding[];
+  lint?(scenario: Scenario, file: ScenarioFile): WarningFinding[];
   /** Returns the reasons why the scenario cannot be run. */
   refusals?(scenario: Scenario): Finding[];
   /** Set if the component becomes part of the servers, and so is built before the others. */
@@ -109,6 +109,8 @@ export interface Generated {
 /** One table of a view. The first row is the header. */
 export interface Sheet {
   readonly title: string;
+  /** The pooler whose console shows the sheet, if any. */
+  readonly pooler?: string;
   readonly rows: readonly (readonly string[])[];
 }
 

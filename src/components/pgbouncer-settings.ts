@@ -1,6 +1,7 @@
 /** PgBouncer's settings: their defaults by version, and their translation to the pooler model. */
 import { LINUX_SOCKET } from '../hardware/tcp.ts';
 import { NEVER, SECOND } from '../kernel/time.ts';
+import type { ScenarioWarningCode } from '../measure/warnings.ts';
 import { pgbouncerErrors } from '../pooling/errors.ts';
 import type { PoolerSettings, PoolMode } from '../pooling/settings.ts';
 import { readFacts, type SettingValue } from '../postgres/guc/settings.ts';
@@ -130,13 +131,13 @@ export function resolveSettings(
   given: Readonly<Record<string, unknown>>,
   release: number,
 ): PgbouncerSettings {
-  const warn = (key: string, why: string) =>
-    context.findings.warning([...path, key], why, { atKey: true });
+  const warn = (key: string, why: string, code: ScenarioWarningCode = 'adjusted-value') =>
+    context.findings.warning(code, [...path, key], why, { atKey: true });
   warnUnused(context, path, given, UNUSED);
   const known = { ...given };
   for (const [key, since] of Object.entries(INTRODUCED)) {
     if (release >= since || given[key] === undefined) continue;
-    warn(key, `needs PgBouncer 1.${since}, so it is ignored in 1.${release}`);
+    warn(key, `needs PgBouncer 1.${since}, so it is ignored in 1.${release}`, 'ignored-key');
     known[key] = undefined;
   }
   const query = given['server_reset_query'];

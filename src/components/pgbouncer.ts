@@ -151,7 +151,7 @@ function releaseOf({ context }: Resolving, name: string, version: string | undef
   const minor = /^v?1\.(\d+)(\.\d+)?$/.exec(version)?.[1];
   if (minor !== undefined) return Number(minor);
   const why = `is not a PgBouncer release such as 1.21, so 1.${DEFAULT_RELEASE} is simulated`;
-  context.findings.warning(['pgbouncer', name, 'version'], why);
+  context.findings.warning('adjusted-value', ['pgbouncer', name, 'version'], why);
   return DEFAULT_RELEASE;
 }
 

@@ -54,6 +54,7 @@ function sheetsOf({ options, processes }: Pooler, tableOf: TableOf): Sheet[] {
   if (processes.length === 0) return [{ title: `${options.name} is not running`, rows: [] }];
   return processes.map((process, index) => ({
     title: processes.length > 1 ? `${options.name}, process ${index + 1}` : options.name,
+    pooler: options.name,
     rows: tableOf(process, index),
   }));
 }

@@ -11,7 +11,7 @@ import { PoolerStatistics } from '../pooling/statistics.ts';
 import type { Address, Target } from '../routing/address.ts';
 import type { DaemonSpec, Resolving } from '../scenario/catalog.ts';
 import type { ConnectTarget, Scenario } from '../scenario/model.ts';
-import type { Finding, Path } from '../scenario/problem.ts';
+import type { Finding, Path, WarningFinding } from '../scenario/problem.ts';
 import {
   flag,
   name,
@@ -125,14 +125,18 @@ export function describePooler(section: string, { name, target }: PoolerSpec): E
 }
 
 /** Warns that client groups with session settings do not share a pool with the others. */
-export function lintPoolers(section: string, specs: PoolerSpecs, scenario: Scenario): Finding[] {
+export function lintPoolers(
+  section: string,
+  specs: PoolerSpecs,
+  scenario: Scenario,
+): WarningFinding[] {
   return [...scenario.workload.clients.values()].flatMap(({ name, connect, settings }) => {
     if (!settings || connect.kind !== section || !('pool' in connect)) return [];
     if (specs.get(connect.pool)?.model.poolPerUser) return [];
     const why =
       `has session settings, which ${section}.${connect.pool} treats as those of a separate ` +
       'user (ALTER ROLE ... SET), with a pool of its own';
-    return [{ path: ['workload', 'clients', name], why, atKey: true }];
+    return [{ code: 'model-limit', path: ['workload', 'clients', name], why, atKey: true }];
   });
 }
 

@@ -5,7 +5,7 @@ import { type Nanoseconds, NEVER } from '../kernel/time.ts';
 import { type ReadReplica, ReadRouter } from '../routing/read-routing.ts';
 import type { Resolving } from '../scenario/catalog.ts';
 import type { ConnectTarget, Scenario } from '../scenario/model.ts';
-import type { Finding } from '../scenario/problem.ts';
+import { type Finding, withCode } from '../scenario/problem.ts';
 import { firstPrimary } from '../scenario/resolve/servers.ts';
 import {
   duration,
@@ -96,7 +96,7 @@ export const readRouting: Component<
         return [name, { definedAt, next: { target: writes, path: [...definedAt, 'writes'] } }];
       }),
   },
-  lint: ignoredPreferences,
+  lint: (scenario) => withCode('ignored-key', ignoredPreferences(scenario)),
   build: (site, { routing }) => ({
     drivers: new Map(
       [...routing].map(([name, route]) => [`routing.${name}`, driverOf(site, route)]),

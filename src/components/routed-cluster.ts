@@ -25,7 +25,7 @@ export function routedCluster(
     const [first, second] = managedPrimaries(servers);
     const why = `routes only to the cluster of ${first?.name}; set \`cluster\` to choose one`;
     if (second && managerIn(context.file).manager) {
-      context.findings.warning(path, why, { atKey: true });
+      context.findings.warning('assumed-value', path, why, { atKey: true });
     }
     return {};
   }

@@ -1,7 +1,7 @@
 /** Sharding in the application, or in a Vitess-style router beside it. */
 
 import type { Scenario } from '../scenario/model.ts';
-import type { Finding } from '../scenario/problem.ts';
+import type { Finding, WarningFinding } from '../scenario/problem.ts';
 import { optional } from '../scenario/schema/values.ts';
 import { ShardingEvents } from '../sharding/events.ts';
 import { buildShards } from './application-shards/build.ts';
@@ -76,11 +76,12 @@ function refusals({ shards, workload }: Scenario): Finding[] {
   });
 }
 
-function lint({ shards, servers, workload }: Scenario): Finding[] {
+function lint({ shards, servers, workload }: Scenario): WarningFinding[] {
   if (shards === null) return [];
-  const findings: Finding[] = [];
+  const findings: WarningFinding[] = [];
   if (shards.by !== 'table' && tablesOf(workload)?.sharded.length === 0)
     findings.push({
+      code: 'likely-mistake',
       path: ['shards', 'by'],
       why: 'shards nothing: no table has the sharding column',
     });
@@ -89,13 +90,13 @@ function lint({ shards, servers, workload }: Scenario): Finding[] {
   );
   if (shards.commit === 'two-phase' && unprepared !== undefined) {
     const why = `will fail, because max_prepared_transactions is 0 on ${unprepared}; raise it`;
-    findings.push({ path: ['shards', 'commit'], why });
+    findings.push({ code: 'likely-mistake', path: ['shards', 'commit'], why });
   }
   if (shards.rebalance !== null) {
     const why =
       'assumes that the shards of a server have equal sizes, and keeps the table sizes of the ' +
       'start, so scans and cache hit ratios do not improve afterwards';
-    findings.push({ path: ['shards', 'rebalance'], why, atKey: true });
+    findings.push({ code: 'model-limit', path: ['shards', 'rebalance'], why, atKey: true });
   }
   return findings;
 }

@@ -104,6 +104,7 @@ function resolve(resolving: Resolving): ReadonlyMap<string, VipSpec> {
       );
     else if (takeover === undefined && zones.size > 1)
       findings.warning(
+        'likely-mistake',
         ['vip', name],
         'its servers are in several zones, which ARP does not span; moving the address needs ' +
           'a cloud API call, so set `takeover` (now 0)',

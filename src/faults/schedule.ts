@@ -56,6 +56,11 @@ function cue(world: FaultWorld, { start }: Timing): Cue | null {
   return waitedFor;
 }
 
+/** Returns the end of a fault's first event, which says how long the fault lasts. */
+export function spanSuffix(span: Nanoseconds | null): string {
+  return span === null ? '' : ` for ${formatDuration(span)}`;
+}
+
 function* play<Fault extends Timing>(
   world: FaultWorld,
   events: FaultEvents,
@@ -66,8 +71,7 @@ function* play<Fault extends Timing>(
   const { sim } = world;
   if (!waitedFor) yield sim.holdUntil(instantOf(world, fault.start, fault.index));
   else if (!waitedFor.given) yield waitedFor.signal.wait();
-  const span = fault.for === null ? '' : ` for ${formatDuration(fault.for)}`;
-  sim.trace.note('fault', `${effect.begins(fault)}${span}`);
+  sim.trace.note('fault', `${effect.begins(fault)}${spanSuffix(fault.for)}`);
   const undo = effect.apply(world, fault);
   events.began.emit(fault.index);
   if (fault.for === null || !undo) return;

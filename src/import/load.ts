@@ -10,7 +10,7 @@ import {
 } from '../kernel/format.ts';
 import type { SettingValue } from '../postgres/guc/settings.ts';
 import type { Draft } from './draft.ts';
-import { listOf, type Notes } from './notes.ts';
+import { listOf, MARKS, type Notes } from './notes.ts';
 import { type Group, groupStatements } from './statements/grouping.ts';
 import { placeholderStatements, statementOf } from './statements/placeholder.ts';
 import { type Transaction, transactionsOf } from './statements/scripts.ts';
@@ -100,7 +100,7 @@ function setTables(
   const { section, guessed, partitioned } = statisticsOf(draft.workload, schema, texts);
   draft.set(['workload', 'schema'], null); // the caller knows the file's name
   if (Object.keys(section).length > 0) draft.set(['workload', 'statistics'], section);
-  for (const table of guessed) draft.comment(['workload', 'statistics', table], 'guessed');
+  for (const table of guessed) draft.comment(['workload', 'statistics', table], MARKS.guessed);
   if (guessed.length > 0) {
     notes.guessed('', `row counts of ${listOf(guessed)}; correct them in workload.statistics`);
   }
@@ -160,7 +160,7 @@ function setClients(
   const app = ['workload', 'clients', 'app'];
   const count = Math.min(limit, needed);
   draft.set([...app, 'count'], count, count === activity?.connections ? undefined : 'guessed');
-  const origin = seconds === null ? 'guessed' : `the mean over ${formatRoughSeconds(seconds)}`;
+  const origin = seconds === null ? MARKS.guessed : `${MARKS.mean} ${formatRoughSeconds(seconds)}`;
   draft.set(
     [...app, 'rate'],
     rate < 0.01 ? `${Math.max(0.01, short(rate * 86_400))}/d` : `${rate}/s`,

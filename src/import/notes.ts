@@ -7,6 +7,12 @@
  */
 export type NoteKind = 'mapped' | 'guessed' | 'ignored' | 'warning';
 
+/**
+ * The marks that begin the comment on a value in an imported scenario. They are part of the file
+ * format, because `size` and `capacity` read them from stored files: never reword them.
+ */
+export const MARKS = { guessed: 'guessed', mean: 'the mean over' } as const;
+
 export interface Note {
   readonly kind: NoteKind;
   /** The file or server that the note is about; empty if it is about the whole import. */

@@ -5,6 +5,7 @@ import { counted } from '../kernel/format.ts';
 import type { SettingValue } from '../postgres/guc/settings.ts';
 import { parseStandbyNames, priorityOf } from '../replication/standby-names.ts';
 import { type Draft, scenarioName } from './draft.ts';
+import { MARKS } from './notes.ts';
 
 /** The name of the primary, where no source names it. */
 export const PRIMARY = 'pg1';
@@ -45,7 +46,7 @@ function guessHardware(draft: Draft, settings: ReadonlyMap<string, SettingValue>
   const memory = powerOfTwo(Math.max(8, (4 * Number(settings.get('shared_buffers') ?? 0)) / GIB));
   const cores = Math.min(128, powerOfTwo(Math.max(4, 2 * busy, memory / 8)));
   const machine = { cores, memory: `${memory}GB`, disk: 'nvme' };
-  draft.set(['hardware', 'db'], machine, 'guessed; latency depends on it');
+  draft.set(['hardware', 'db'], machine, `${MARKS.guessed}; latency depends on it`);
   draft.notes.guessed('', `hardware: ${cores} cores, ${memory} GB of memory and a local NVMe disk`);
 }
 

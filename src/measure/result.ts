@@ -7,6 +7,7 @@ import type { Phase } from './outages/failovers.ts';
 import type { SeriesPoints } from './series/series.ts';
 import type { Estimate } from './statistics/estimates.ts';
 import type { Precision } from './statistics/precision.ts';
+import type { Warned } from './warnings.ts';
 
 /**
  * The result of a run. Everything except `history` is plain data and can be passed between threads.
@@ -216,7 +217,7 @@ export interface BillItem {
   priceList?: 'EC2' | 'RDS';
 }
 
-export interface RunResult {
+export interface RunResult extends Warned {
   /** `base`, the variant's name, or `path=value,...` for a point of a sweep. */
   variant: string;
   title?: string;
@@ -237,7 +238,6 @@ export interface RunResult {
   expect: ComparisonResult[];
   claims: ClaimResult[];
   invariants: InvariantResult[];
-  warnings: string[];
   /** One entry for each CPU-bound server; absent if there is none. */
   confidence?: Confidence[];
   /** One entry for each primary that wrote and began no checkpoint. Not in the JSON. */

@@ -232,7 +232,7 @@ export const LESSONS: readonly Lesson[] = [
       { variant: 'longer', label: 'checkpoint_timeout = 90s' },
     ],
     watch: 'In the chart, watch the rate of WAL just after each checkpoint begins.',
-    chart: 'WAL write rate',
+    chart: 'servers.*.wal.rate',
     figures: [
       { label: 'WAL written', metric: 'servers.main.wal.bytes' },
       { label: 'full-page images', metric: 'servers.main.wal.fpi' },
@@ -304,7 +304,7 @@ export const LESSONS: readonly Lesson[] = [
       { variant: 'every-shard', label: 'All shards per query' },
     ],
     watch: 'From 5 s, compare the two sides in the chart of the median latency (p50).',
-    chart: 'Latency, p50',
+    chart: 'latency.p50',
     figures: [
       { label: 'median latency', metric: 'latency.p50' },
       { label: 'p99 latency', metric: 'latency.p99' },

@@ -194,13 +194,11 @@ export class FrameRecorder {
 }
 
 function poolsOf(world: World): PoolFrame[] {
-  return world.view('SHOW POOLS').flatMap(({ title, rows: [head, ...rows] }) => {
-    if (!head) return [];
+  return world.view('SHOW POOLS').flatMap(({ pooler: name, rows: [head, ...rows] }) => {
+    if (!head || !name) return [];
     const total = (column: string) => sum(rows.map((row) => Number(row[head.indexOf(column)])));
     const [active, waiting] = [total('sv_active'), total('cl_waiting')];
-    return [
-      { name: title.split(',')[0]!, active, idle: total('sv_idle') + total('sv_used'), waiting },
-    ];
+    return [{ name, active, idle: total('sv_idle') + total('sv_used'), waiting }];
   });
 }
 

@@ -1,11 +1,9 @@
 /** Turns a request of the page into a run. */
 
-import { catalog } from '../components/language.ts';
 import { loadScenario } from '../run/load.ts';
 import { applyOptions } from '../scenario/document/changes.ts';
 import { documentOf } from '../scenario/document/document.ts';
 import { readYaml } from '../scenario/document/yaml.ts';
-import { unusedThroughout } from '../scenario/lint/lint.ts';
 import type { Problem } from '../scenario/problem.ts';
 import type { Run } from '../scenario/variants.ts';
 import { type PlanRequest, requestText } from '../sql/compile/request.ts';
@@ -48,12 +46,10 @@ export function prepareRun(packed: PackedScenario, request: RunRequest): Prepare
   if (lacksPlan) return { ok: false, problems: [missingPlan(variant.name, options)] };
   const base = loaded.runs[0]!;
   // What this run leaves unused is usually there for another variant.
-  const unused = unusedThroughout(base.scenario, [base.scenario], catalog).map((each) =>
-    messageOf(base.locate(each)),
-  );
-  const warnings = base.warnings.filter((each) => !unused.includes(messageOf(each)));
+  const warnings = base.warnings.filter(({ code }) => code !== 'unused-definition');
   const why = 'is left out, because the player does not compare runs; use `pgherd run`';
-  for (const what of variant.unchecked ?? []) warnings.push(base.locate({ path: [], what, why }));
+  for (const what of variant.unchecked ?? [])
+    warnings.push({ ...base.locate({ path: [], what, why }), code: 'unmeasured-metric' });
   const run = { ...base, variant: variant.name, title: variant.title, warnings };
   return { ok: true, run, saved: { file, text } };
 }

@@ -65,7 +65,7 @@ export interface Lesson {
   readonly sides: readonly [LessonSide, LessonSide];
   /** What to look at during playback. */
   readonly watch: string;
-  /** The start of a chart's title, to open instead of the events where the diagram shows little. */
+  /** The series of a chart to open instead of the events where the diagram shows little. */
   readonly chart?: string;
   /** The figures of the reveal, each read from both sides' results: see `reveal.ts`. */
   readonly figures: readonly { readonly label: string; readonly metric: string }[];

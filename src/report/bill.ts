@@ -2,6 +2,7 @@
 
 import { formatCount } from '../kernel/format.ts';
 import type { BillItem, RunResult } from '../measure/result.ts';
+import { codedWarnings, warningFields } from '../measure/warnings.ts';
 import { listed } from '../scenario/problem.ts';
 import type { Report } from './report.ts';
 import { type Style, wrap } from './terminal/style.ts';
@@ -111,10 +112,13 @@ export function withPriceWarning(report: Report): Report {
   if (rds.length === 0 || ec2.length === 0) return report;
   const some = (names: string[]) =>
     listed(names.length > 4 ? [...names.slice(0, 3), `${names.length - 3} more`] : names);
-  const warning =
+  const text =
     `the monthly costs mix RDS prices (${some(rds)}) with EC2 prices (${some(ec2)}); RDS ` +
     'includes operating the database and EC2 does not, so the difference is not that of the ' +
     'hardware alone';
-  const runs = report.runs.map((run) => ({ ...run, warnings: [...run.warnings, warning] }));
+  const runs = report.runs.map((run) => ({
+    ...run,
+    ...warningFields([...codedWarnings(run), { code: 'inexact-cost', text }]),
+  }));
   return { ...report, runs };
 }

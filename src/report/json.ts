@@ -38,6 +38,7 @@ function runOf(run: RunResult): Record<string, unknown> {
     claims: run.claims,
     ...(run.invariants.length > 0 ? { invariants: run.invariants } : {}),
     warnings: run.warnings,
+    ...(run.codedWarnings ? { codedWarnings: run.codedWarnings } : {}),
     series: sorted(run.series),
     events: run.events,
     ...(run.marks ? { marks: run.marks } : {}),

@@ -1,6 +1,7 @@
 /** The tables and sentences that the text and HTML forms of a sizing result share. */
 
 import { formatBytes, formatCount, formatPercent } from '../kernel/format.ts';
+import { STANDARD_FAILURE } from '../studies/size/failure.ts';
 import type { SizedCandidate, Sizing, Winner } from '../studies/size/result.ts';
 import { formatDollars, formatQuantity, formatUnitPrice } from './bill.ts';
 import { formatValue } from './units.ts';
@@ -84,7 +85,7 @@ export function frontierRows({ frontier, candidates }: Sizing): Rows {
 export function frontierNote({ failure }: Sizing): string {
   return (
     '★ winner, ✓ meets the requirements, ✗ misses one. Lost commits and downtime come from ' +
-    `${failure.startsWith('the scenario') ? '' : 'a standard failure: '}${failure}. ` +
+    `${failure === STANDARD_FAILURE ? 'a standard failure: ' : ''}${failure}. ` +
     '~ marks figures shared from the largest hardware of the same topology.'
   );
 }

@@ -12,7 +12,7 @@ import { unusedThroughout } from '../scenario/lint/lint.ts';
 import { unmeasuredMetrics } from '../scenario/lint/metrics.ts';
 import type { Scenario } from '../scenario/model.ts';
 import { inTextOrder, normalize } from '../scenario/normalize.ts';
-import type { Problem } from '../scenario/problem.ts';
+import { type Problem, type ScenarioWarning, locateWarning } from '../scenario/problem.ts';
 import type { ResolveOptions } from '../scenario/resolve/context.ts';
 import { expandRuns, type Run } from '../scenario/variants.ts';
 
@@ -33,7 +33,7 @@ export type Loaded =
       readonly runs: readonly Run[];
       /** The file's values, from which variants and sweeps are derived. */
       readonly document: ScenarioDocument;
-      readonly warnings: readonly Problem[];
+      readonly warnings: readonly ScenarioWarning[];
     }
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
@@ -78,7 +78,7 @@ function withMetricWarnings(run: Run, runs: readonly Run[]): Run {
       catalog,
     ),
   ];
-  const added = checked.map((each) => run.locate(each));
+  const added = checked.map((each) => locateWarning(run.locate, each));
   return { ...run, warnings: [...run.warnings, ...added] };
 }
 
@@ -96,7 +96,7 @@ export function loadDocument(unchanged: ScenarioDocument, options: LoadOptions =
   if (problems.length > 0) return { ok: false, problems: inTextOrder(problems) };
   const scenarios = runs.runs.map((run) => run.scenario);
   const unused = unusedThroughout(base.scenario, scenarios, catalog).map((each) =>
-    base.locate(each),
+    locateWarning(base.locate, each),
   );
   const [first, ...others] = runs.runs.map((run) => withMetricWarnings(run, runs.runs));
   const warnings = inTextOrder([...base.warnings, ...unused, ...first!.warnings]);

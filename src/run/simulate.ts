@@ -9,6 +9,7 @@ import { OperationHistory } from '../measure/history/history.ts';
 import { Measures } from '../measure/measures.ts';
 import { stillDownWarnings } from '../measure/outages/still-down.ts';
 import type { PlainValue, RunEvent, RunResult } from '../measure/result.ts';
+import { type Warning, warningFields } from '../measure/warnings.ts';
 import {
   claimsOf,
   closeCalls,
@@ -20,7 +21,7 @@ import {
 import { type Comparison, evaluate, metricsOf } from '../scenario/checks/expression.ts';
 import { billWarnings } from '../scenario/lint/load.ts';
 import type { Alert, Scenario } from '../scenario/model.ts';
-import { problemText } from '../scenario/problem.ts';
+import { resultWarning } from '../scenario/problem.ts';
 import type { Run } from '../scenario/variants.ts';
 import { unbuilt } from './build/unbuilt.ts';
 import { buildWorld, type World } from './build/world.ts';
@@ -149,13 +150,13 @@ export function simulateAlone(run: Run, options: SimulateOptions = {}): RunResul
     expect,
     claims: claimsOf(run, observe, (each) => judge(each, metrics)),
     invariants: measured.invariants,
-    warnings: [
-      ...run.warnings.map(problemText),
+    ...warningFields([
+      ...run.warnings.map(resultWarning),
       ...stillDown,
       ...transients.warnings(),
       ...billWarnings(scenario, measured.bill),
       ...(isChecked ? [] : missedExpectations(run, metrics, history !== null)),
-    ],
+    ]),
     ...(confidence.length > 0 ? { confidence } : {}),
     ...(writeBack.length > 0 ? { writeBack } : {}),
     ...(precision ? { precision } : {}),
@@ -207,16 +208,18 @@ function missedExpectations(
   { baseExpect = [] }: Run,
   metrics: ReadonlyMap<string, number | null>,
   hasHistory: boolean,
-): string[] {
+): Warning[] {
   return baseExpect
     .filter((each) => hasHistory || !namesAnomalies(each))
     .filter((each) => metricsOf(each).every(({ name }) => metrics.has(name)))
     .filter((each) => !judge(each, metrics).holds)
-    .map(
-      ({ text }) =>
+    .map(({ text }) => ({
+      code: 'missed-expectation',
+      check: text,
+      text:
         `not checked, but would fail the base's expectation ${text}; \`expect\` applies to the ` +
         'base only, so list it under `slo` to check every run',
-    );
+    }));
 }
 
 /** Converts an alert into the rule that the measurement layer evaluates. */

@@ -9,6 +9,7 @@ import type { Host } from '../hardware/host.ts';
 import { formatBytes, formatPercent, formatRoughSeconds } from '../kernel/format.ts';
 import { type Nanoseconds, toSeconds } from '../kernel/index.ts';
 import type { WriteBackEstimate } from '../measure/result.ts';
+import { type Warning, warnIf } from '../measure/warnings.ts';
 import type { Server } from '../postgres/server.ts';
 import type { Scenario } from '../scenario/model.ts';
 import { periodOf } from '../scenario/offered-load.ts';
@@ -20,8 +21,6 @@ const OVER_BASELINE = 1.1;
 /** Write-back matters if it adds this much disk utilization, and takes the total to `BUSY`. */
 const NOTICEABLE = 0.15;
 const BUSY = 0.8;
-/** The start of the warning about write-back. */
-export const BEFORE_CHECKPOINT = 'the run ends before';
 
 interface Reading {
   readonly server: Server;
@@ -74,9 +73,9 @@ export class Transients {
   }
 
   /** Returns the warnings. Call at the end of the run. */
-  warnings(): string[] {
+  warnings(): Warning[] {
     const machines = new Set<Host>();
-    const warnings: (string | null)[] = this.steadyStartLimits();
+    const warnings: (Warning | null)[] = this.steadyStartLimits();
     for (const before of this.readings ?? []) {
       const after = this.read(before.server);
       const seconds = toSeconds(after.usage.at - before.usage.at);
@@ -115,15 +114,16 @@ export class Transients {
   }
 
   /** Describes the parts of a steady start that this scenario needs and does not get. */
-  private steadyStartLimits(): string[] {
+  private steadyStartLimits(): Warning[] {
     const { servers, faults } = this.scenario;
     const steady = [...servers.values()].filter(
       ({ start, storage }) => start.isSteady && storage.kind === 'local',
     );
     const crashes = faults.some(({ kind }) => kind === 'crash' || kind === 'power_off');
+    const hasStandby = steady.some(({ standbyOf }) => standbyOf !== null);
     return [
-      ...(steady.length > 0 && crashes ? [NO_EARLIER_WAL] : []),
-      ...(steady.some(({ standbyOf }) => standbyOf !== null) ? [CLEAN_STANDBYS] : []),
+      ...warnIf(steady.length > 0 && crashes, { code: 'model-limit' }, NO_EARLIER_WAL),
+      ...warnIf(hasStandby, { code: 'model-limit' }, CLEAN_STANDBYS),
     ];
   }
 }
@@ -137,7 +137,7 @@ const CLEAN_STANDBYS =
 const NO_CREDITS = 'Set `start: {burst_credits: empty}` to measure what can be sustained';
 
 /** Describes the disk's credits that will run out first; null if the load is sustainable. */
-function diskCredits(before: Reading, after: Reading, seconds: number): string | null {
+function diskCredits(before: Reading, after: Reading, seconds: number): Warning | null {
   const spent = after.disk.spec.limits.flatMap((limit, i) => {
     const rate = (after.usage.taken[i]! - before.usage.taken[i]!) / seconds;
     if (!limit.name.endsWith('credits') || rate < OVER_BASELINE * limit.perSecond) return [];
@@ -149,31 +149,30 @@ function diskCredits(before: Reading, after: Reading, seconds: number): string |
   const whose = limit.name.startsWith('instance')
     ? "the instance's"
     : `the ${after.disk.spec.kind} volume's`;
+  const runOutAt = toSeconds(after.usage.at) + left;
   const when =
     left < 1
       ? 'They ran out during the run'
-      : `At this rate they run out ` +
-        `${formatRoughSeconds(toSeconds(after.usage.at) + left)} after the start`;
-  return (
+      : `At this rate they run out ${formatRoughSeconds(runOutAt)} after the start`;
+  const text =
     `${after.server.name} depends on burst credits: its disk does ${rateText(limit, rate)}, and ` +
     `${whose} baseline is ${rateText(limit, limit.perSecond)}. ${when}, which leaves ` +
-    `${formatPercent(limit.perSecond / rate)} of this I/O rate. ${NO_CREDITS}`
-  );
+    `${formatPercent(limit.perSecond / rate)} of this I/O rate. ${NO_CREDITS}`;
+  return { code: 'burst-credits', server: after.server.name, resource: 'disk', runOutAt, text };
 }
 
-function networkCredits(before: Reading, after: Reading, seconds: number): string | null {
+function networkCredits(before: Reading, after: Reading, seconds: number): Warning | null {
   const { name, host } = after.server;
   const baseline = host.machine.nicBitsPerSecond;
   const excess = (before.networkCredits - after.networkCredits) / seconds;
   if (baseline + excess < OVER_BASELINE * baseline || excess <= 0) return null;
   const end = toSeconds(after.usage.at) + after.networkCredits / excess;
-  const text = (bits: number) => `${Math.round(bits / 1e6)} Mbit/s`;
-  return (
-    `${name} depends on burst credits: it sends ${text(baseline + excess)}, and the instance's ` +
-    `baseline is ${text(baseline)}. At this rate they run out ` +
-    `${formatRoughSeconds(end)} after the start. ` +
-    NO_CREDITS
-  );
+  const rate = (bits: number) => `${Math.round(bits / 1e6)} Mbit/s`;
+  const text =
+    `${name} depends on burst credits: it sends ${rate(baseline + excess)}, and the instance's ` +
+    `baseline is ${rate(baseline)}. At this rate they run out ${formatRoughSeconds(end)} after ` +
+    `the start. ${NO_CREDITS}`;
+  return { code: 'burst-credits', server: name, resource: 'network', runOutAt: end, text };
 }
 
 /** Describes the write-back that a run ended too early to see, if it would load the disk. */
@@ -181,18 +180,17 @@ function writeBackWarning(
   { server, cycleSeconds, pagesPerSecond, demand }: WriteBackEstimate,
   measured: number,
   isSteady: boolean,
-): string | null {
+): Warning | null {
   if (!(demand - measured >= NOTICEABLE && demand >= BUSY)) return null;
   const advice = isSteady
     ? '`start.steady` saw no writes at the start of the run; lengthen `duration` instead'
     : 'Set `start: {steady: true}` to include it';
-  return (
-    `${BEFORE_CHECKPOINT} ${server}'s first checkpoint, due about ` +
-    `${formatRoughSeconds(cycleSeconds)} ` +
-    'after the start, while dirty pages accumulate. Writing them back (about ' +
-    `${Math.round(pagesPerSecond)} pages/s) would take the disk to ${formatPercent(demand)} ` +
-    `of its capacity, so these figures are optimistic. ${advice}`
-  );
+  const text =
+    `the run ends before ${server}'s first checkpoint, due about ` +
+    `${formatRoughSeconds(cycleSeconds)} after the start, while dirty pages accumulate. Writing ` +
+    `them back (about ${Math.round(pagesPerSecond)} pages/s) would take the disk to ` +
+    `${formatPercent(demand)} of its capacity, so these figures are optimistic. ${advice}`;
+  return { code: 'before-checkpoint', server, demand, text };
 }
 
 function rateText({ counts }: DiskLimit, rate: number): string {

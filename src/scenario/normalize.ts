@@ -3,7 +3,7 @@ import { Expansion, type Locate, type Values } from './expand/expansion.ts';
 import { inlineFiles } from './expand/files.ts';
 import { lint } from './lint/lint.ts';
 import type { Scenario } from './model.ts';
-import type { Finding, Problem } from './problem.ts';
+import { type Finding, type Problem, type ScenarioWarning, locateWarning } from './problem.ts';
 import { contextOf, type PipelineOptions } from './resolve/context.ts';
 import { resolveScenario } from './resolve/scenario.ts';
 import { findingsOf } from './schema/issues.ts';
@@ -15,7 +15,7 @@ export type Normalized =
   | {
       readonly ok: true;
       readonly scenario: Scenario;
-      readonly warnings: readonly Problem[];
+      readonly warnings: readonly ScenarioWarning[];
       /** The document's values with the content of the files that they name. */
       readonly values: Values;
       readonly locate: Locate;
@@ -40,7 +40,7 @@ export function normalize(document: ScenarioDocument, options: PipelineOptions):
   const scenario = resolveScenario(context);
   const { problems, warnings } = context.findings;
   if (problems.length > 0) return failed(locate, problems);
-  const all = [...warnings, ...lint(scenario, parsed.data, catalog)].map((each) => locate(each));
+  const all = [...warnings, ...lint(scenario, parsed.data, catalog)].map((each) => locateWarning(locate, each));
   return { ok: true, scenario, warnings: [...expansion.warnings, ...all], values, locate };
 }
 
@@ -55,7 +55,7 @@ function failed(locate: Locate, findings: readonly Finding[]): Normalized {
 }
 
 /** Problems file by file, each in the order of its text. */
-export function inTextOrder(problems: readonly Problem[]): Problem[] {
+export function inTextOrder<T extends Problem>(problems: readonly T[]): T[] {
   const files = [...new Set(problems.map(({ file }) => file))];
   return [...problems].sort(
     (a, b) =>

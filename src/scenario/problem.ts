@@ -1,3 +1,5 @@
+import type { ScenarioWarningCode, Warning } from '../measure/warnings.ts';
+
 /** An error or warning in a scenario, with its location. */
 export interface Problem {
   readonly file: string;
@@ -40,6 +42,34 @@ export interface Finding {
   readonly offset?: number | undefined;
 }
 
+/** The code and data that a warning has and an error lacks. */
+interface Coded {
+  readonly code: ScenarioWarningCode;
+  /** For `not-sold`: why the hardware cannot be bought. */
+  readonly objection?: string;
+}
+
+export type WarningFinding = Finding & Coded;
+export type ScenarioWarning = Problem & Coded;
+
+/** Turns findings of one kind into warnings. */
+export function withCode(code: Coded['code'], findings: readonly Finding[]): WarningFinding[] {
+  return findings.map((each) => ({ ...each, code }));
+}
+
+/** Maps a warning to its source location, and keeps its code and data. */
+export function locateWarning(
+  locate: (finding: Finding) => Problem,
+  { code, objection, ...finding }: WarningFinding,
+): ScenarioWarning {
+  return { ...locate(finding), code, ...(objection === undefined ? {} : { objection }) };
+}
+
+/** Returns a scenario's warning as a result holds it, without its location. */
+export function resultWarning(warning: ScenarioWarning): Warning {
+  return { code: warning.code, subject: warning.what, text: problemText(warning) };
+}
+
 /** Formats a path as `set` takes it: `servers.pg1.zone`. */
 export function pathText(path: Path): string {
   return path.length === 0 ? 'the scenario' : path.join('.');
@@ -54,7 +84,7 @@ export function listed(names: readonly string[], most = 12): string {
 /** Collects errors and warnings while a scenario is resolved. */
 export class Findings {
   readonly problems: Finding[] = [];
-  readonly warnings: Finding[] = [];
+  readonly warnings: WarningFinding[] = [];
 
   /** Records an error that makes the scenario unusable. */
   problem(path: Path, why: string, more: Partial<Finding> = {}): void {
@@ -62,7 +92,7 @@ export class Findings {
   }
 
   /** Records a warning that affects how the results should be read. */
-  warning(path: Path, why: string, more: Partial<Finding> = {}): void {
-    this.warnings.push({ path, why, ...more });
+  warning(code: Coded['code'], path: Path, why: string, more: Partial<WarningFinding> = {}): void {
+    this.warnings.push({ code, path, why, ...more });
   }
 }

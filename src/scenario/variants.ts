@@ -12,7 +12,7 @@ import { maskedOptions, overriddenPaths, withValuesOf } from './document/overrid
 import { pointName, sweepPoints } from './document/sweep.ts';
 import type { Claim, Scenario } from './model.ts';
 import { type Normalized, normalize } from './normalize.ts';
-import { type Finding, type Path, type Problem, problemText } from './problem.ts';
+import { type Finding, type Path, type Problem, problemText, type ScenarioWarning } from './problem.ts';
 import type { PipelineOptions } from './resolve/context.ts';
 
 /** One scenario to simulate: the base, one of its variants or a point of its sweep. */
@@ -39,7 +39,7 @@ export interface Run {
   /** Its metrics that a check or claim of any run names with a prefix. */
   readonly referencedMetrics?: readonly string[];
   /** Warnings about valid but probably unintended configuration. */
-  readonly warnings: readonly Problem[];
+  readonly warnings: readonly ScenarioWarning[];
   /** Maps a finding to its source location. */
   readonly locate: (finding: Finding) => Problem;
 }
@@ -183,9 +183,10 @@ function withOptions(
     : `is kept, because --set makes this run invalid: ${problemText(preferred.problems[0]!)}`;
   const outer = Object.keys(set).filter((key) => maskedOptions({ [key]: set[key] }, again).length);
   const locator = new Locator(base);
-  const added = [...overridden, ...(preferred.ok ? [] : outer)].map((target) =>
-    locator.problem({ path: [...at, target], why, atKey: true }),
-  );
+  const added = [...overridden, ...(preferred.ok ? [] : outer)].map((target) => ({
+    ...locator.problem({ path: [...at, target], why, atKey: true }),
+    code: 'set-conflict' as const,
+  }));
   return { ok: true, run: { ...result.run, warnings: [...result.run.warnings, ...added] } };
 }
 

@@ -6,6 +6,7 @@
  */
 
 import { managerOf } from '../components/managers/catalog.ts';
+import { spanSuffix } from '../faults/schedule.ts';
 import { MILLISECOND, type Nanoseconds, SECOND } from '../kernel/time.ts';
 import type { RunEvent } from '../measure/result.ts';
 import { buildWorld } from '../run/build/world.ts';
@@ -115,6 +116,12 @@ function newStates(
   known: Set<string>,
 ): Beginning {
   const spans = faults.map(({ for: lasts }) => (lasts === writeDuration(SHORT) ? 'short' : 'long'));
+  // The duration of a long fault depends on its start, so it is no part of the state.
+  const suffixes = faults.flatMap(({ for: lasts }) => (lasts ? spanSuffix(spanOf(lasts)) : []));
+  const withoutSpan = ({ kind, text }: RunEvent) => {
+    const suffix = kind === 'fault' && suffixes.find((each) => text.endsWith(each));
+    return suffix ? text.slice(0, -suffix.length) : text;
+  };
   const isNew = (instant: Nanoseconds) => {
     const past = events.filter(({ t }) => Math.round(t * SECOND) <= instant).map(withoutSpan);
     const state = [...spans, ...past].join('\n');
@@ -123,11 +130,6 @@ function newStates(
     return true;
   };
   return { faults, instants: instants.filter(isNew) };
-}
-
-/** An event's text without the fault's duration, which for long faults depends on the start. */
-function withoutSpan({ kind, text }: RunEvent): string {
-  return kind === 'fault' ? text.replace(/ for [\d.]+ (ms|s|min)$/, '') : text;
 }
 
 /**

@@ -31,11 +31,14 @@ function findBinaries(): string {
       ];
   const found = folders.find((folder) => PROGRAMS.every((name) => existsSync(join(folder, name))));
   if (found !== undefined) return found;
-  throw new Error(
+  throw new PostgresMissing(
     'This test needs PostgreSQL with pgbench and pg_stat_statements. Install it (on Debian: ' +
       'apt-get install postgresql), or set PGHERD_TEST_PG_BIN to the directory with initdb.',
   );
 }
+
+/** Thrown if PostgreSQL's programs are not installed. */
+export class PostgresMissing extends Error {}
 
 /** Postgres refuses to run as root, so root runs it as `postgres` or `nobody`. */
 export function serverAccount(): { uid: number; gid: number } | null {

@@ -75,10 +75,8 @@ describe.each(LESSONS)('the lesson $id', (lesson) => {
     expect(results.map(({ verdict }) => verdict)).toEqual(['held', 'held']);
     const stillDown = results.flatMap(({ warnings }) => warnings.join().match(/still down/) ?? []);
     expect(stillDown.length > 0).toBe(ENDS_IN_OUTAGE.includes(lesson.id));
-    if (lesson.chart) {
-      const titles = timeSection(results).charts.map(({ title }) => title);
-      expect(titles).toContainEqual(expect.stringMatching(`^${lesson.chart}`));
-    }
+    if (lesson.chart)
+      expect(timeSection(results).charts.map(({ series }) => series)).toContain(lesson.chart);
     for (const { values } of revealedFigures(lesson, results))
       expect(values).toEqual([expect.stringMatching(/\d/), expect.stringMatching(/\d/)]);
   });

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { RunResult } from '../../src/measure/result.ts';
 import { summarize } from '../../src/measure/statistics/summary.ts';
 import { busiestResource } from '../../src/measure/utilization/busiest.ts';
+import { warningFields } from '../../src/measure/warnings.ts';
 import { renderHtml } from '../../src/report/html/page.ts';
 import { renderJson } from '../../src/report/json.ts';
 import { runWarnings } from '../../src/report/terminal/events.ts';
@@ -100,8 +101,8 @@ variants: {lost: {faults+: [{at: 1s, power_off: pg2}]}}`) as [RunResult, RunResu
   });
 
   it('is reported once over several seeds', () => {
-    const warnings = lost.warnings.map((text) => text.replace(/\d+ unfinished/, '999 unfinished'));
-    expect(runWarnings([healthy, lost, { ...lost, seed: 2, warnings }], [])).toEqual([
+    const other = warningFields([{ ...lost.codedWarnings[0], unfinished: 999, text: 'reworded' }]);
+    expect(runWarnings([healthy, lost, { ...lost, seed: 2, ...other }], [])).toEqual([
       `${lost.warnings[0]} (lost; figures from lost, seed 1)`,
     ]);
   });

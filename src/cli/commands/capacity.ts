@@ -1,5 +1,6 @@
 /** `pgherd capacity FILE`. The search and its reports are loaded only when it runs. */
 import { type Command, Option } from 'commander';
+import { codedWarnings, warnIf, warningFields } from '../../measure/warnings.ts';
 import { reportAssets } from '../../platform/assets.ts';
 import { formatProblem } from '../../scenario/problem.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
@@ -76,10 +77,14 @@ async function capacity(
   const found = await findCapacity(simulator, requests, { transactions, full, onRound });
   if (!found.ok) return refuse(found.problems.map(formatProblem), io);
   const guesses = importGuesses(source.text, options.set);
-  const guessed = [...(guesses.hardware ? [GUESSED_HARDWARE] : []), ...guesses.workload];
+  const hardware = warnIf(
+    guesses.hardware,
+    { code: 'assumed-value', subject: 'hardware' },
+    GUESSED_HARDWARE,
+  );
   const variants = found.variants.map((each) => ({
     ...each,
-    warnings: [...guessed, ...each.warnings],
+    ...warningFields([...hardware, ...guesses.workload, ...codedWarnings(each)]),
   }));
   const report = { version: io.version, scenario: scenario.name, variants };
   const isUnjudged = variants.some(

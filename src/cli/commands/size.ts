@@ -1,5 +1,6 @@
 /** `pgherd size`: finds the cheapest configuration that meets `slo`, and writes it out. */
 import type { Command } from 'commander';
+import { codedWarnings, type Warning, warnIf, warningFields } from '../../measure/warnings.ts';
 import { reportAssets } from '../../platform/assets.ts';
 import { writeWhole } from '../../platform/output-files.ts';
 import { renderSizingHtml } from '../../report/html/sizing.ts';
@@ -93,8 +94,15 @@ async function sizeCommand(
     return refuse(thrown.problems.map(formatProblem), io);
   }
   const guesses = importGuesses(search.source.text, options.set);
-  const guessed = [...guesses.workload, ...(guesses.hardware ? [GUESSED_HARDWARE] : [])];
-  sizing = { ...sizing, warnings: [...guessed, ...sizing.warnings] };
+  const hardware = warnIf(
+    guesses.hardware,
+    { code: 'assumed-value', subject: 'hardware' },
+    GUESSED_HARDWARE,
+  );
+  sizing = {
+    ...sizing,
+    ...warningFields([...guesses.workload, ...hardware, ...codedWarnings(sizing)]),
+  };
   const ladder = options.ladder === false ? null : await ladderFor(sizing, search);
   const { written, failure } = saveWinner(sizing, search, options, guesses.workload);
   const status = await publishSearch(
@@ -126,7 +134,7 @@ function saveWinner(
   sizing: Sizing,
   search: Search,
   options: Omit<SizeCommandOptions, 'variant'>,
-  caveats: readonly string[],
+  caveats: readonly Warning[],
 ): { written: string | null; failure: string | null } {
   if (!sizing.winner) return { written: null, failure: null };
   const text = winnerText(sizing, sizing.winner, caveats);

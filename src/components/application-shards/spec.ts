@@ -109,7 +109,9 @@ function checkKeys({ context, duration }: Resolving, given: ShardsSection): void
   const problem = (path: Path, why: string) => findings.problem(['shards', ...path], why);
   const unused = (path: Path, value: unknown, isUsed: boolean) => {
     if (value === undefined || isUsed) return;
-    findings.warning(['shards', ...path], `has no effect with \`by: ${by}\``, { atKey: true });
+    findings.warning('ignored-key', ['shards', ...path], `has no effect with \`by: ${by}\``, {
+      atKey: true,
+    });
   };
   unused(['key'], given.key, by !== 'table');
   unused(['count'], given.count, by !== 'table' && by !== 'range');
@@ -117,6 +119,7 @@ function checkKeys({ context, duration }: Resolving, given: ShardsSection): void
   const isModulo = (by === 'hash' || by === 'modulo') && given.count === undefined;
   if (isModulo && rebalance?.parallel !== undefined)
     findings.warning(
+      'ignored-key',
       ['shards', 'rebalance', 'parallel'],
       'has no effect without `count`, because a new modulus moves all rows in one cutover',
     );
@@ -131,7 +134,11 @@ function checkKeys({ context, duration }: Resolving, given: ShardsSection): void
   if (by === 'table' && rebalance !== undefined)
     problem(['rebalance'], 'moving whole tables is not simulated; remove `rebalance`');
   if (rebalance !== undefined && rebalance.at >= duration)
-    findings.warning(['shards', 'rebalance', 'at'], 'is after the end of the run; no shard moves');
+    findings.warning(
+      'outside-run',
+      ['shards', 'rebalance', 'at'],
+      'is after the end of the run; no shard moves',
+    );
   checkInterval(context, ['shards', 'recovery_interval'], given.recovery_interval, duration);
   const unordered = ranges?.findIndex((bound, i) => i > 0 && bound <= ranges[i - 1]!) ?? -1;
   if (unordered > 0) problem(['ranges', unordered], 'must be greater than the bound before it');

@@ -9,7 +9,7 @@ import { Random } from '../../kernel/index.ts';
 import { endsBlock } from '../../postgres/executor/statement-rows.ts';
 import type { Statement } from '../../postgres/protocol/statement.ts';
 import type { Scenario } from '../../scenario/model.ts';
-import type { Finding } from '../../scenario/problem.ts';
+import type { Finding, WarningFinding } from '../../scenario/problem.ts';
 import type { ScenarioFile } from '../../scenario/schema/root.ts';
 import { buildScripts, readScripts, tablesOf } from '../../scenario/scripts.ts';
 import type { Script } from '../../workload/script.ts';
@@ -43,7 +43,7 @@ export function refusals(scenario: Scenario): Finding[] {
   });
 }
 
-export function lint(scenario: Scenario, file: ScenarioFile): Finding[] {
+export function lint(scenario: Scenario, file: ScenarioFile): WarningFinding[] {
   if (scenario.caches.size === 0) return [];
   const scripts = isPlanned(scenario) ? buildScripts(scenario) : new Map<string, Script>();
   const parsed = readScripts(scenario);
@@ -57,14 +57,21 @@ export function lint(scenario: Scenario, file: ScenarioFile): Finding[] {
       if (script === undefined || parsed.get(name)?.ok === false) return [];
       return [...omissions(scenario, spec, script)].map((why) => `transaction ${name}: ${why}`);
     });
-    if (users.length === 0) notes.push('no client group uses it; list one under `clients`');
-    if (users.some(({ reread }) => reread > 0)) {
-      notes.push('`reread` bypasses the cache; cache.stale_reads counts the stale hits');
-    }
-    if (file.cache?.[spec.name]?.flush_interval && spec.settings.pattern !== 'write-behind') {
-      notes.push('flush_interval has no effect without pattern: write-behind');
-    }
-    return notes.map((why) => ({ path, why, atKey: true }));
+    const warn = (applies: unknown, code: WarningFinding['code'], why: string) =>
+      applies ? [{ code, path, why, atKey: true }] : [];
+    const rereads = users.some(({ reread }) => reread > 0);
+    const isIdle =
+      file.cache?.[spec.name]?.flush_interval && spec.settings.pattern !== 'write-behind';
+    return [
+      ...notes.flatMap((why) => warn(true, 'model-limit', why)),
+      ...warn(!users.length, 'ignored-key', 'no client group uses it; list one under `clients`'),
+      ...warn(
+        rereads,
+        'model-limit',
+        '`reread` bypasses the cache; cache.stale_reads counts the stale hits',
+      ),
+      ...warn(isIdle, 'ignored-key', 'flush_interval has no effect without pattern: write-behind'),
+    ];
   });
 }
 

@@ -2,7 +2,7 @@
 
 import { ignoredKeys, NO_EFFECT } from '../../scenario/lint/ignored.ts';
 import type { ConnectTarget, Scenario } from '../../scenario/model.ts';
-import type { Finding } from '../../scenario/problem.ts';
+import type { WarningFinding } from '../../scenario/problem.ts';
 import type { ScenarioFile } from '../../scenario/schema/root.ts';
 import { ShardingEvents } from '../../sharding/events.ts';
 import type { Component } from '../component.ts';
@@ -30,25 +30,30 @@ export const citus: Component<typeof sections, { readonly citus: CitusSpec | nul
 
 const INDEX_BUILD = /\bcreate\s+(?:unique\s+)?index\b/i;
 
-function lint({ citus: spec, servers, workload }: Scenario, file: ScenarioFile): Finding[] {
+function lint({ citus: spec, servers, workload }: Scenario, file: ScenarioFile): WarningFinding[] {
   if (spec === null) return [];
   const findings = ignoredKeys(file, { 'citus.version': NO_EFFECT });
   if (spec.settings.shardCount < spec.initialWorkers) {
     const why = `is below the ${spec.initialWorkers} workers, so some of them hold no shard`;
-    findings.push({ path: ['citus', 'shard_count'], why });
+    findings.push({ code: 'likely-mistake', path: ['citus', 'shard_count'], why });
   }
   if (spec.rebalance !== null) {
     const why =
       'assumes shards of equal size and keeps the table sizes of the start, so scans and cache ' +
       'hit ratios do not improve afterwards';
-    findings.push({ path: ['citus', 'rebalance'], why, atKey: true });
+    findings.push({ code: 'model-limit', path: ['citus', 'rebalance'], why, atKey: true });
   }
   for (const each of workload.transactions.values()) {
     if (each.kind !== 'script' || !INDEX_BUILD.test(each.script)) continue;
     const why =
       'builds an index on the shards of a worker one after another, which is slower than Citus ' +
       'when cores are idle';
-    findings.push({ path: ['workload', 'transactions', each.name], why, atKey: true });
+    findings.push({
+      code: 'model-limit',
+      path: ['workload', 'transactions', each.name],
+      why,
+      atKey: true,
+    });
   }
   for (const [name, { connect }] of workload.clients) {
     const worker = serversOf(connect).find((each) =>
@@ -58,7 +63,12 @@ function lint({ citus: spec, servers, workload }: Scenario, file: ScenarioFile):
     const why =
       `reaches the Citus worker ${worker}, where statements are not routed and see only its ` +
       `share of the rows; set connect to ${spec.coordinator}`;
-    findings.push({ path: ['workload', 'clients', name], why, atKey: true });
+    findings.push({
+      code: 'likely-mistake',
+      path: ['workload', 'clients', name],
+      why,
+      atKey: true,
+    });
   }
   return findings;
 }

@@ -104,9 +104,17 @@ function rebalanceOf(
   if (onto.length === 0 && drained.length > 0)
     findings.problem([...path, 'drain'], 'leaves no worker; keep one, or name one in `add`');
   if (rebalance.at >= duration)
-    findings.warning([...path, 'at'], 'is not before the end of the run, so no shard moves');
+    findings.warning(
+      'outside-run',
+      [...path, 'at'],
+      'is not before the end of the run, so no shard moves',
+    );
   if (rebalance.add === undefined && rebalance.drain === undefined)
-    findings.warning(path, 'moves no shard, because they start balanced; set `add` or `drain`');
+    findings.warning(
+      'likely-mistake',
+      path,
+      'moves no shard, because they start balanced; set `add` or `drain`',
+    );
   return { at: rebalance.at, onto };
 }
 

@@ -3,7 +3,7 @@
 import { longestFencing } from '../../ha/fencing/stonith.ts';
 import { STONITH_FACTS, type StonithSettings } from '../../ha/stonith-settings.ts';
 import type { Scenario, Server } from '../../scenario/model.ts';
-import type { Finding } from '../../scenario/problem.ts';
+import type { WarningFinding } from '../../scenario/problem.ts';
 import { type Context, unknownName } from '../../scenario/resolve/context.ts';
 import { withDefaults } from '../../scenario/resolve/tool-settings.ts';
 import type { ScenarioFile } from '../../scenario/schema/root.ts';
@@ -119,19 +119,19 @@ function resolveStonith(context: Context, servers: ReadonlyMap<string, Server>):
   return { settings, hostMap, silence: given.failure ?? 0 };
 }
 
-function unsupportedLayers(scenario: Scenario, file: ScenarioFile): Finding[] {
+function unsupportedLayers(scenario: Scenario, file: ScenarioFile): WarningFinding[] {
   const { fencing = [] } = file;
   if (fencing.includes('none')) return [];
   const idle = fencing.filter((layer) => !scenario.fencing.includes(layer as FencingLayer));
   if (idle.length === 0) return [];
   const why = `${idle.join(' and ')}: has no effect without a \`patroni\` section`;
-  return [{ path: ['fencing'], why }];
+  return [{ code: 'ignored-key', path: ['fencing'], why }];
 }
 
-function unusedStonith({ fencing }: Scenario, file: ScenarioFile): Finding[] {
+function unusedStonith({ fencing }: Scenario, file: ScenarioFile): WarningFinding[] {
   if (!file.stonith || fencing.includes('stonith')) return [];
   const why = 'has no effect unless `fencing` includes stonith';
-  return [{ path: ['stonith'], why, atKey: true }];
+  return [{ code: 'ignored-key', path: ['stonith'], why, atKey: true }];
 }
 
 /** The last hosts to be reset may be the DCS majority, or the only surviving servers. */

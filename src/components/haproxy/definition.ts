@@ -132,7 +132,7 @@ function resolve(resolving: Resolving): HaproxySpec | null {
   const { backup = [] } = given;
   if (backup.length === 0 && settings['on-marked-up'] !== 'none') {
     const why = 'applies to backup servers, but `backup` lists none';
-    context.findings.warning(['haproxy', 'on-marked-up'], why, { atKey: true });
+    context.findings.warning('ignored-key', ['haproxy', 'on-marked-up'], why, { atKey: true });
   }
   const backups = backup.flatMap((each, i) => targets.servers(['haproxy', 'backup', i], each));
   const weights = naturalEntries(given.weight ?? {}).flatMap(([each, weight]) => {
@@ -218,7 +218,7 @@ function checkAgents(
   const why =
     `excludes ${light}: any percentage below 100% of its weight of 1 rounds to 0; use a ` +
     'weight of 100';
-  context.findings.warning(path, why);
+  context.findings.warning('likely-mistake', path, why);
 }
 
 function stickiness(

@@ -189,7 +189,7 @@ export function expand(expansion: Expansion): void {
   if (ignored.length === 0) return;
   const keywords = [...new Set(ignored.map(([, keyword]) => keyword))];
   const why = `recognized but not modelled: ${listed(keywords)}`;
-  expansion.warning(ignored[0]![0], why, { what: 'haproxy', atKey: true });
+  expansion.warning('ignored-key', ignored[0]![0], why, { what: 'haproxy', atKey: true });
 }
 
 function wordsOf(text: string): string[] {

@@ -52,7 +52,7 @@ function warnOfSlots({ file, findings }: Context, { servers }: Servers, publishe
     const at = ['servers', group ?? name, 'postgresql'];
     const isOwn = file.servers[group ?? name]?.postgresql?.['sync_replication_slots'] !== undefined;
     const path = [...(isOwn ? at : ['postgresql']), 'sync_replication_slots'];
-    findings.warning(path, `has no effect on ${name}: ${why}`, { atKey: true });
+    findings.warning('ignored-key', path, `has no effect on ${name}: ${why}`, { atKey: true });
   }
 }
 

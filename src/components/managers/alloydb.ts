@@ -83,7 +83,7 @@ export const alloyDb: Manager<typeof sections, AlloyDbSpec> = {
     const why =
       "failover times follow Google's claims of up to 30 s for detection and less than 30 s " +
       'for the start on the standby node; they are not measurements';
-    return [{ path: ['alloydb'], why, atKey: true }];
+    return [{ code: 'assumed-value', path: ['alloydb'], why, atKey: true }];
   },
   isLossless: () => true,
   build(site, spec) {
@@ -122,7 +122,11 @@ function resolve(resolving: ManagerResolving, given: Given<typeof sections>): Al
     unknownName(context, ['alloydb', 'standby'], standby, 'a standby', names);
   }
   if (given.hot_standby && given.startup !== undefined) {
-    context.findings.warning(['alloydb', 'startup'], 'has no effect with hot_standby');
+    context.findings.warning(
+      'ignored-key',
+      ['alloydb', 'startup'],
+      'has no effect with hot_standby',
+    );
   }
   return {
     kind: 'alloydb',

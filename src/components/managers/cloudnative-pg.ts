@@ -240,7 +240,7 @@ function dropUnusedFields(expansion: Expansion): void {
   if (paths.length === 0) return;
   const names = paths.map((path) => path.slice(1).join('.'));
   const why = `recognized but not modelled: ${listed(names)}`;
-  expansion.warning(paths[0]!, why, { what: 'cloudnative_pg', atKey: true });
+  expansion.warning('ignored-key', paths[0]!, why, { what: 'cloudnative_pg', atKey: true });
   for (const path of paths) expansion.set(path, undefined);
 }
 
@@ -288,7 +288,7 @@ function warnTooOld(
   effect = 'it is ignored',
 ): void {
   const why = `requires CloudNativePG 1.${SINCE[change]}; in this version ${effect}`;
-  findings.warning(['cloudnative_pg', ...keys], why, { atKey: true });
+  findings.warning('ignored-key', ['cloudnative_pg', ...keys], why, { atKey: true });
 }
 
 function isolationCheckOf(
@@ -385,7 +385,7 @@ function warnOfStandIns({ findings }: Context, path: Path, given: SettingValues)
   for (const [name, source] of Object.entries(STAND_INS)) {
     if (!given[name]) continue;
     const why = `is simulated as given, but CloudNativePG rejects it and sets it from ${source}`;
-    findings.warning([...path, name], why, { atKey: true });
+    findings.warning('likely-mistake', [...path, name], why, { atKey: true });
   }
 }
 

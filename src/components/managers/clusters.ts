@@ -1,6 +1,6 @@
 /** Runs one instance of an HA manager per cluster, and presents them as one. */
 import type { Scenario } from '../../scenario/model.ts';
-import type { Finding } from '../../scenario/problem.ts';
+import type { Finding, WarningFinding } from '../../scenario/problem.ts';
 import { managedPrimaries } from '../../scenario/resolve/managed-cluster.ts';
 import { MANAGERS, managerOf } from './catalog.ts';
 import type { ManagerSite, RunningManager } from './manager.ts';
@@ -45,7 +45,7 @@ export function clusterRefusals(scenario: Scenario): Finding[] {
 }
 
 /** Warns of primaries without a standby beside other clusters: `standby_of` may be missing. */
-export function lintClusters(scenario: Scenario): Finding[] {
+export function lintClusters(scenario: Scenario): WarningFinding[] {
   const { manager } = managerOf(scenario);
   const primaries = managedPrimaries(scenario.servers);
   if (!manager || primaries.length < 2 || clusterRefusals(scenario).length > 0) return [];
@@ -55,5 +55,10 @@ export function lintClusters(scenario: Scenario): Finding[] {
     `has no standby, so ${manager.name} runs it as a cluster of its own that cannot fail over; ` +
     'add standby_of if it belongs to another cluster';
   const entries = new Set(alone.map(({ name, group }) => group ?? name));
-  return [...entries].map((entry) => ({ path: ['servers', entry], why, atKey: true }));
+  return [...entries].map((entry) => ({
+    code: 'likely-mistake',
+    path: ['servers', entry],
+    why,
+    atKey: true,
+  }));
 }

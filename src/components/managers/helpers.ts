@@ -55,7 +55,8 @@ export function withPrimaryLimits(
     const raised = lower.map((name) => [name, primary[name]] as const);
     const values = raised.map(([name, value]) => `${name} = ${value}`).join(', ');
     const why = `has lower settings than the primary, so ${manager} starts it with ${values}`;
-    if (isFirstOfGroup(server)) findings.warning(pathOf(server), why, { atKey: true });
+    if (isFirstOfGroup(server))
+      findings.warning('adjusted-value', pathOf(server), why, { atKey: true });
     return { ...server, settings: { ...server.settings, ...Object.fromEntries(raised) } };
   });
 }
@@ -66,7 +67,8 @@ export function withoutCascades({ findings }: Context, manager: string, servers:
     const { standbyOf, primary } = server;
     if (standbyOf === null || standbyOf === primary) return server;
     const why = `${manager} has no cascading replication and makes it follow ${primary}`;
-    if (isFirstOfGroup(server)) findings.warning([...pathOf(server), 'standby_of'], why);
+    if (isFirstOfGroup(server))
+      findings.warning('adjusted-value', [...pathOf(server), 'standby_of'], why);
     return { ...server, standbyOf: primary };
   });
 }

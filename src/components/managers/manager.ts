@@ -19,7 +19,7 @@ import type { Expansion } from '../../scenario/expand/expansion.ts';
 import type { PastedSetting } from '../../scenario/expand/pasted.ts';
 import type { ManagerRules, Servers } from '../../scenario/manager-rules.ts';
 import type { Scenario } from '../../scenario/model.ts';
-import type { Finding } from '../../scenario/problem.ts';
+import type { WarningFinding } from '../../scenario/problem.ts';
 import type { ScenarioFile } from '../../scenario/schema/root.ts';
 import type { Built, Component } from '../component.ts';
 import type { FencingLayer } from '../fencing/definition.ts';
@@ -62,7 +62,7 @@ export interface Manager<
   expand?(expansion: Expansion): PastedSetting[];
   resolve(resolving: ManagerResolving, given: Section): Spec;
   /** Returns warnings about valid but probably unintended configurations. */
-  lint?(spec: Spec, file: ScenarioFile): Finding[];
+  lint?(spec: Spec, file: ScenarioFile): WarningFinding[];
 
   /** Returns the replication slots that it keeps, or null if they are disabled. */
   slots?(spec: Spec): SlotPolicy | null;

@@ -146,7 +146,7 @@ function resolveOrchestrator(
     });
   if (given.RecoverMasterClusterFilters === undefined) {
     const why = "never fails over by default; add RecoverMasterClusterFilters: ['*']";
-    findings.warning(path, why, { atKey: true });
+    findings.warning('likely-mistake', path, why, { atKey: true });
   }
   return {
     kind: 'orchestrator',

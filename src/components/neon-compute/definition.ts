@@ -4,7 +4,7 @@ import { Pooler } from '../../pooling/pooler.ts';
 import { PoolerStatistics } from '../../pooling/statistics.ts';
 import type { Target } from '../../routing/address.ts';
 import type { Scenario } from '../../scenario/model.ts';
-import type { Finding } from '../../scenario/problem.ts';
+import type { WarningFinding } from '../../scenario/problem.ts';
 import { Autoscaler, BYTES_PER_UNIT } from '../../serverless/autoscaler.ts';
 import { ComputeBranch } from '../../serverless/branch.ts';
 import { Compute } from '../../serverless/compute.ts';
@@ -47,11 +47,12 @@ export const neonCompute: Component<
   build,
 };
 
-function bypassedProxies({ neon, workload }: Scenario): Finding[] {
+function bypassedProxies({ neon, workload }: Scenario): WarningFinding[] {
   return [...workload.clients.values()].flatMap(({ name, connect }) =>
     [...neon]
       .filter(([, { server }]) => connect.kind === 'server' && connect.server === server)
       .map(([compute, { server }]) => ({
+        code: 'likely-mistake',
         path: ['workload', 'clients', name],
         why: `connects directly to ${server} and cannot wake it; set \`connect: neon.${compute}\``,
         atKey: true,
@@ -59,14 +60,16 @@ function bypassedProxies({ neon, workload }: Scenario): Finding[] {
   );
 }
 
-function uncopiedRows({ neon }: Scenario): Finding[] {
+function uncopiedRows({ neon }: Scenario): WarningFinding[] {
   const why =
     "a branch's tables start with the sizes and dead rows that they had at the start of the " +
     'run, not at the branch point';
   const isLater = ([, { branch }]: [string, ComputeSpec]) =>
     branch !== null && branch.createdAt > 0;
   const first = [...neon].find(isLater);
-  return first ? [{ path: ['neon', first[0], 'branch'], why, atKey: true }] : [];
+  return first
+    ? [{ code: 'model-limit', path: ['neon', first[0], 'branch'], why, atKey: true }]
+    : [];
 }
 
 function build(site: Site, scenario: Scenario): Built {

@@ -132,7 +132,7 @@ function checkServer({ context, servers, hosts }: Resolving, name: string, serve
   const why = `${server.name} does not use Neon's storage; give it \`storage: {kind: neon}\``;
   const isBranched = Object.values(file.neon!).some(({ branch }) => branch?.parent === name);
   if (isBranched || file.neon![name]!.branch) problem(why);
-  else findings.warning(['neon', name], why, { atKey: true });
+  else findings.warning('likely-mistake', ['neon', name], why, { atKey: true });
 }
 
 function unitsOf(

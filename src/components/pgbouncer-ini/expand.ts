@@ -57,7 +57,8 @@ function expandPooler(expansion: Expansion, path: Path, isModelled: IsModelled):
   const remark = ({ source, offset }: IniPosition<Source>, why: string) =>
     source.locate({ path, what: path.join('.'), offset, why });
   for (const each of ini.errors) expansion.problems.push(remark(each, each.why));
-  for (const each of ini.warnings) expansion.warnings.push(remark(each, each.why));
+  for (const each of ini.warnings)
+    expansion.warnings.push({ ...remark(each, each.why), code: 'ignored-key' });
   const databases = [...ini.databases.keys()];
   const database = chosen(expansion, [...path, 'database'], databases, usualDatabase(databases));
   const user = chosen(
@@ -79,7 +80,10 @@ function expandPooler(expansion: Expansion, path: Path, isModelled: IsModelled):
   }
   if (unmodelled.length > 0) {
     const names = listed(unmodelled.map(({ name }) => name));
-    expansion.warnings.push(remark(unmodelled[0]!, `not modelled, and without effect: ${names}`));
+    expansion.warnings.push({
+      ...remark(unmodelled[0]!, `not modelled, and without effect: ${names}`),
+      code: 'ignored-key',
+    });
   }
   if (expansion.get([...path, 'server']) === undefined)
     chooseServer(expansion, path, ini.databases.get(database ?? '')?.get('host')?.value);
@@ -118,7 +122,7 @@ function chosen(expansion: Expansion, path: Path, names: readonly string[], usua
   const others = names.filter((name) => name !== usual);
   if (others.length > 0) {
     const why = `simulates one pool and ignores in [${key}s]: ${listed(others)}`;
-    expansion.warning(path.slice(0, -1), `${why}; choose an entry with \`${key}\``, {
+    expansion.warning('ignored-key', path.slice(0, -1), `${why}; choose an entry with \`${key}\``, {
       atKey: true,
     });
   }

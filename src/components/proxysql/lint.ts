@@ -1,7 +1,7 @@
 /** Warns where the model of ProxySQL assumes rules or ignores what a script does. */
 import { SESSION_SETTING } from '../../postgres/protocol/session-state.ts';
 import type { Scenario } from '../../scenario/model.ts';
-import type { Finding } from '../../scenario/problem.ts';
+import { type Finding, type WarningFinding, withCode } from '../../scenario/problem.ts';
 import type { ScenarioFile } from '../../scenario/schema/root.ts';
 import { readScripts } from '../../scenario/scripts.ts';
 import type { ClientGroup } from '../../scenario/workload-model.ts';
@@ -10,7 +10,7 @@ const ASSUMED_RULES =
   'has no `rules`, so `^SELECT.*FOR UPDATE` is assumed to go to the writers and `^SELECT` to ' +
   'the readers; list your rules, or write `rules: []` for none, which is ProxySQL’s own default';
 
-export function lintProxysql(scenario: Scenario, file: ScenarioFile): Finding[] {
+export function lintProxysql(scenario: Scenario, file: ScenarioFile): WarningFinding[] {
   return [...scenario.proxysql.keys()].flatMap((name) => {
     const groups = [...scenario.workload.clients.values()].filter(({ connect }) =>
       connect.kind === 'hosts'
@@ -18,9 +18,12 @@ export function lintProxysql(scenario: Scenario, file: ScenarioFile): Finding[] 
         : connect.kind === 'proxysql' && connect.name === name,
     );
     if (groups.length === 0) return [];
-    const findings = sessionSettings(scenario, name, groups);
+    const findings = withCode('model-limit', sessionSettings(scenario, name, groups));
     if (file.proxysql?.[name]?.rules !== undefined) return findings;
-    return [{ path: ['proxysql', name], why: ASSUMED_RULES, atKey: true }, ...findings];
+    return [
+      { code: 'assumed-value', path: ['proxysql', name], why: ASSUMED_RULES, atKey: true },
+      ...findings,
+    ];
   });
 }
 

@@ -75,7 +75,7 @@ export function resolveProxysql(
     checkHostgroup(['rules', i, 'destination_hostgroup'], rule.destination_hostgroup);
     if (!/\b\d|\\d/.test(rule.match_pattern ?? '')) continue;
     const why = 'sees the names of script variables, not their values; use match_digest with \\?';
-    context.findings.warning([...path, 'rules', i, 'match_pattern'], why);
+    context.findings.warning('model-limit', [...path, 'rules', i, 'match_pattern'], why);
   }
   const weights = naturalEntries(given.weight ?? {}).flatMap(([each, weight]) =>
     targets.servers([...path, 'weight', each], each).map((member) => [member, weight] as const),
@@ -113,7 +113,7 @@ function resolveSettings(
   if (settings.max_replication_lag % SECOND !== 0) {
     const from = Math.ceil(settings.max_replication_lag / SECOND);
     const why = `ProxySQL measures lag in whole seconds, so a standby is shunned from ${from}s`;
-    context.findings.warning([...path, 'max_replication_lag'], why);
+    context.findings.warning('adjusted-value', [...path, 'max_replication_lag'], why);
   }
   return settings;
 }

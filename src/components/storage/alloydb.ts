@@ -5,7 +5,7 @@ import { alloyDbFamily } from '../../measure/metrics/services/alloydb.ts';
 import { ColumnarEngine } from '../../postgres/columnar/columnar-engine.ts';
 import type { Resolving } from '../../scenario/catalog.ts';
 import type { Scenario } from '../../scenario/model.ts';
-import type { Finding } from '../../scenario/problem.ts';
+import { type WarningFinding, withCode } from '../../scenario/problem.ts';
 import { unknownName } from '../../scenario/resolve/context.ts';
 import { name, optional, section, size, throughput } from '../../scenario/schema/values.ts';
 import { BlockClient, LogProcessingService } from '../../storage/alloydb/log-processing.ts';
@@ -121,11 +121,14 @@ function defaultZones({ network, servers }: Resolving, primary: string): string[
   return Array.from({ length: ZONES }, (_, at) => zones[at % zones.length]!);
 }
 
-function lint({ spec, path, servers }: Volume<AlloyDbStorageSpec>, scenario: Scenario): Finding[] {
-  const reasons = [
+function lint(
+  { spec, path, servers }: Volume<AlloyDbStorageSpec>,
+  scenario: Scenario,
+): WarningFinding[] {
+  const assumed =
     "AlloyDB is modelled from Google's descriptions, not from measurements: the log quorum, the " +
-      'speed of log processing, the cache policy and the cost of columnar scans are assumptions',
-  ];
+    'speed of log processing, the cache policy and the cost of columnar scans are assumptions';
+  const reasons: string[] = [];
   const zones = new Set(spec.zones).size;
   if (zones < ZONES) {
     reasons.push(
@@ -149,7 +152,11 @@ function lint({ spec, path, servers }: Volume<AlloyDbStorageSpec>, scenario: Sce
       );
     }
   }
-  return reasons.map((why) => ({ path, why, atKey: true }));
+  const at = (why: string) => ({ path, why, atKey: true });
+  return [
+    { ...at(assumed), code: 'assumed-value' },
+    ...withCode('likely-mistake', reasons.map(at)),
+  ];
 }
 
 function build(

@@ -5,7 +5,7 @@ import { SECOND } from '../../kernel/time.ts';
 import { auroraFamily } from '../../measure/metrics/services/aurora.ts';
 import type { Resolving } from '../../scenario/catalog.ts';
 import type { Network, Scenario, Server } from '../../scenario/model.ts';
-import type { Finding } from '../../scenario/problem.ts';
+import type { Finding, WarningFinding } from '../../scenario/problem.ts';
 import {
   count,
   duration,
@@ -148,7 +148,7 @@ function stallCause({ path, spec }: Volume<AuroraStorageSpec>): Cause {
   return { why, instead: repairAfter > SECOND ? [sooner] : [] };
 }
 
-function lint({ path, spec }: Volume<AuroraStorageSpec>): Finding[] {
+function lint({ path, spec }: Volume<AuroraStorageSpec>): WarningFinding[] {
   const { writeQuorum, readQuorum } = spec.settings;
   const copies = spec.nodes.length;
   const zones = new Set(spec.zones).size;
@@ -165,7 +165,7 @@ function lint({ path, spec }: Volume<AuroraStorageSpec>): Finding[] {
         'exceed half of copies, and write_quorum + read_quorum must exceed copies',
     );
   }
-  return reasons.map((why) => ({ path, why, atKey: true }));
+  return reasons.map((why) => ({ code: 'likely-mistake', path, why, atKey: true }));
 }
 
 function build(

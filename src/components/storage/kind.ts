@@ -4,7 +4,7 @@ import type { Host } from '../../hardware/host.ts';
 import type { ServerContext } from '../../postgres/context.ts';
 import type { GivenStorage, Resolving, StorageRules } from '../../scenario/catalog.ts';
 import type { Scenario, Server } from '../../scenario/model.ts';
-import type { Finding, Path } from '../../scenario/problem.ts';
+import type { Finding, Path, WarningFinding } from '../../scenario/problem.ts';
 import type { StorageBackend } from '../../storage/backend.ts';
 import type { Built, Component, Site } from '../component.ts';
 import type { Arbitrary } from '../managers/manager.ts';
@@ -36,7 +36,7 @@ export interface StorageKind<Given extends GivenStorage = GivenStorage, Spec = u
   /** Creates the storage nodes, before the servers exist. Without it, a run is refused. */
   build?(site: StorageSite, volume: Volume<Spec>, scenario: Scenario): RunningVolume;
   /** Returns warnings about valid but probably unintended configurations. */
-  lint?(volume: Volume<Spec>, scenario: Scenario): Finding[];
+  lint?(volume: Volume<Spec>, scenario: Scenario): WarningFinding[];
   /** Returns the reasons why the scenario cannot be run. */
   refusals?(volume: Volume<Spec>, scenario: Scenario): Finding[];
   /** Returns the longest waits that the storage adds to the recovery from a fault. */

@@ -5,7 +5,7 @@ import { MICROSECOND, SECOND } from '../../kernel/time.ts';
 import { neonFamily, type ObservedCompute } from '../../measure/metrics/services/neon.ts';
 import type { Resolving } from '../../scenario/catalog.ts';
 import type { Scenario } from '../../scenario/model.ts';
-import type { Finding } from '../../scenario/problem.ts';
+import type { WarningFinding } from '../../scenario/problem.ts';
 import { checkInterval } from '../../scenario/resolve/intervals.ts';
 import {
   count,
@@ -187,14 +187,14 @@ function resolve(resolving: Resolving, given: Given, volume: Omit<Volume, 'spec'
   };
 }
 
-function lint({ name, path, spec }: Volume<NeonSpec>, { neon }: Scenario): Finding[] {
+function lint({ name, path, spec }: Volume<NeonSpec>, { neon }: Scenario): WarningFinding[] {
   if (neon.get(name)?.branch) return [];
   const estimated = (['ingest_rate', 'getpage_time', 'redo_time'] as const).filter(
     (key) => spec.settings[key] === DEFAULTS[key],
   );
   if (estimated.length === 0) return [];
   const why = `the pageserver's speed is an estimate; set ${estimated.join(', ')} to replace it`;
-  return [{ path, why, atKey: true }];
+  return [{ code: 'assumed-value', path, why, atKey: true }];
 }
 
 function build(site: StorageSite, volume: Volume<NeonSpec>, scenario: Scenario): RunningNeon {

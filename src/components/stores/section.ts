@@ -4,7 +4,7 @@ import { z } from 'zod';
 import type { Nanoseconds } from '../../kernel/time.ts';
 import { ignoredKeys, NO_EFFECT } from '../../scenario/lint/ignored.ts';
 import type { Network, Server } from '../../scenario/model.ts';
-import type { Finding } from '../../scenario/problem.ts';
+import { type WarningFinding, withCode } from '../../scenario/problem.ts';
 import { type Context, namedZones, unknownName } from '../../scenario/resolve/context.ts';
 import type { Hosts } from '../../scenario/resolve/hosts.ts';
 import { versionText, warnUnused, withDefaults } from '../../scenario/resolve/tool-settings.ts';
@@ -124,7 +124,7 @@ function checkSettings(
   const section: Readonly<Record<string, unknown>> = file[name] ?? {};
   const about = objection.about.find((each) => section[each] !== undefined);
   const path = about === undefined ? [name] : [name, about];
-  if (objection.runs) findings.warning(path, objection.why);
+  if (objection.runs) findings.warning('adjusted-value', path, objection.why);
   else findings.problem(path, objection.why);
 }
 
@@ -193,12 +193,12 @@ function unusedName(wanted: string, names: ReadonlySet<string>): string {
 }
 
 /** Warns of settings without effect, and of a DCS that no manager uses. */
-export function lintStore({ name }: Store, isUsed: boolean, file: ScenarioFile): Finding[] {
+export function lintStore({ name }: Store, isUsed: boolean, file: ScenarioFile): WarningFinding[] {
   const { ignored = [], nested } = storeKind(name);
   const keys = [...ignored, ...(nested?.unused.map((key) => `${nested.name}.${key}`) ?? [])];
   const why = 'is unused without a `patroni` section';
   return [
-    ...(isUsed ? [] : [{ path: [name], why, atKey: true }]),
+    ...withCode('ignored-key', isUsed ? [] : [{ path: [name], why, atKey: true }]),
     ...ignoredKeys(file, Object.fromEntries(keys.map((key) => [`${name}.${key}`, NO_EFFECT]))),
   ];
 }

@@ -3,6 +3,7 @@
 import { MIB } from '../../hardware/sizes.ts';
 import { writeSize } from '../../scenario/units.ts';
 import type { Draft, DraftMap } from '../draft.ts';
+import { MARKS } from '../notes.ts';
 
 /** The last part of an image's name, and its tag: `postgresql` and `16.4`. */
 export function imageParts(image: string): { readonly name: string; readonly tag: string } {
@@ -64,7 +65,7 @@ export function addHardware(draft: Draft, source: string, name: string, given: R
     ...(memory === null ? ['16GB of memory'] : []),
     'a local NVMe disk',
   ].join(', ');
-  draft.set(['hardware', name], machine, `guessed: ${guessed}`);
+  draft.set(['hardware', name], machine, `${MARKS.guessed}: ${guessed}`);
   draft.notes.mapped(source, `resources as the hardware ${name}`);
   draft.notes.guessed(source, `hardware ${name}: ${guessed}`);
   return true;

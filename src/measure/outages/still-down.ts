@@ -4,23 +4,24 @@ import { formatFixedSeconds } from '../../kernel/format.ts';
 import type { Outage, RunResult } from '../result.ts';
 import { busyShares } from '../utilization/busy-time.ts';
 import { poolLoads } from '../utilization/pool-load.ts';
+import type { Warning } from '../warnings.ts';
 
 type Metrics = RunResult['metrics'];
 
 const ONGOING = /^(?:clients\.([^.]+)\.)?outage\.(read|write)\.ongoing$/;
 
 /** Returns a warning for reads and for writes, or else for each client group, that stayed down. */
-export function stillDownWarnings(metrics: Metrics, outages: readonly Outage[]): string[] {
-  return Object.keys(metrics).flatMap((name) => {
+export function stillDownWarnings(metrics: Metrics, outages: readonly Outage[]): Warning[] {
+  return Object.keys(metrics).flatMap((name): Warning | [] => {
     const seconds = name.endsWith('.ongoing') ? metrics[name] : null;
     const [, group, kind] = (seconds && ONGOING.exec(name)) || [];
     if (!seconds || kind === undefined) return [];
     if (group !== undefined && metrics[`outage.${kind}.ongoing`]) return [];
     const prefix = group === undefined ? '' : `clients.${group}.`;
     const of = (metric: string) => metrics[prefix + metric] ?? 0;
-    const cause = outageCause(outages, kind);
+    const outage = outageCause(outages, kind);
     // A single transaction, whether it is still open or was cancelled, is not an outage.
-    if (!cause && !of(`latency.${kind}.count`) && failedAttempts(metrics, prefix, kind) <= 1)
+    if (!outage && !of(`latency.${kind}.count`) && failedAttempts(metrics, prefix, kind) <= 1)
       return [];
     const whose = group === undefined ? `${kind}s` : `${kind}s of the clients ${group}`;
     const unfinished = of('unfinished');
@@ -29,10 +30,12 @@ export function stillDownWarnings(metrics: Metrics, outages: readonly Outage[]):
         ? 'Latency covers only the transactions that succeeded'
         : `${unfinished} unfinished ${unfinished === 1 ? 'transaction is' : 'transactions are'} ` +
           'missing from the latency metrics';
-    return [
+    const cause = outage ?? symptom(metrics, prefix);
+    const text =
       `${whose} were still down at the end of the run, after ${formatFixedSeconds(seconds, 1)}: ` +
-        `${cause ?? symptom(metrics, prefix)}. ${left}, and the downtime is a lower bound`,
-    ];
+      `${cause}. ${left}, and the downtime is a lower bound`;
+    const clients = group ?? null;
+    return { code: 'still-down', operation: kind, clients, cause, seconds, unfinished, text };
   });
 }
 

@@ -11,6 +11,8 @@ export interface Busiest {
   readonly resource: string;
   /** The share of its capacity in use. For a wait, the share of the sessions' time spent in it. */
   readonly utilization: number;
+  /** The client group, if the resource is that group's sessions and arrivals queue for them. */
+  readonly clients?: string;
 }
 
 /** A resource that is this busy limits the run, whatever sessions wait for. */
@@ -94,7 +96,7 @@ function sessionsOf(metrics: Metrics, groups: readonly string[]): Busiest | null
     const own = Math.min(of('sessions'), of('throughput.tps') * of('latency.service.mean'));
     const utilization = own / of('sessions');
     if (utilization >= SATURATED && of('latency.mean') > 2 * of('latency.service.mean'))
-      queued.push({ resource: `${group} sessions`, utilization });
+      queued.push({ resource: `${group} sessions`, utilization, clients: group });
     busy += own;
     all += of('sessions');
   }

@@ -13,7 +13,7 @@ const CLEAR_RATIO = 1.5;
 
 interface ChartsProps {
   readonly playback: Playback;
-  /** The start of the title of the chart to show until the user selects one. */
+  /** The series of the chart to show until the user selects one. */
   readonly first: string | undefined;
 }
 
@@ -28,7 +28,7 @@ export function Charts({ playback, first }: ChartsProps) {
   }, [results?.[0], results?.[1]]);
   const chart =
     charts.find((each) => each.title === title) ??
-    charts.find((each) => first !== undefined && each.title.startsWith(first)) ??
+    charts.find((each) => first !== undefined && each.series === first) ??
     charts.find(sidesDiffer) ??
     charts[0];
   if (!results) return noResults(playback);

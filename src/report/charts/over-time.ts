@@ -79,6 +79,7 @@ function latencies(runs: readonly NamedRun[]): TimeChart[] {
   if (runs.length > 1) {
     return LATENCIES.map((statistic) => ({
       title: `Latency, ${statistic}`,
+      series: `latency.${statistic}`,
       unit: 'seconds',
       lines: linesOf(runs, `latency.${statistic}`),
       isSmall: true,
@@ -109,7 +110,7 @@ function familyChart(runs: readonly NamedRun[], family: Family): TimeChart {
   const { series, title, unit, highest } = family;
   const members = membersOf(runs, [family]);
   const nameOf = (member: string) => series.split('*').join(member);
-  const axis = unit === 'fraction' ? { unit, span: [1] } : { unit };
+  const shared = unit === 'fraction' ? { series, unit, span: [1] } : { series, unit };
   // A server keeps its style in all charts.
   const everyone = membersOf(runs, [...RESOURCES, ...LAGS]);
   if (runs.length === 1 && members.length <= STYLES) {
@@ -119,12 +120,12 @@ function familyChart(runs: readonly NamedRun[], family: Family): TimeChart {
         style: (everyone.length <= STYLES ? everyone : members).indexOf(member),
       })),
     );
-    return { title, ...axis, lines };
+    return { title, ...shared, lines };
   }
   const maximum = ({ series }: RunResult) =>
     highestOf(members.flatMap((member) => series[nameOf(member)] ?? []));
   const subject = members.length === 1 ? members[0] : highest;
-  return { title: `${title}, ${subject}`, ...axis, lines: linesOf(runs, maximum, highest) };
+  return { title: `${title}, ${subject}`, ...shared, lines: linesOf(runs, maximum, highest) };
 }
 
 function membersOf(runs: readonly NamedRun[], families: readonly Family[]): string[] {

@@ -58,6 +58,8 @@ export type XAxis =
 
 export interface Chart {
   readonly title: string;
+  /** The series that is drawn, with `*` for a server or pool; a lesson opens a chart by it. */
+  readonly series?: string;
   /** A time axis gives step lines; the other axes give points. */
   readonly x: XAxis;
   readonly unit: Unit;

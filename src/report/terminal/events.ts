@@ -1,5 +1,6 @@
 import { formatCount, formatFixedSeconds, formatSeconds } from '../../kernel/format.ts';
 import type { RunEvent, RunResult } from '../../measure/result.ts';
+import { codedWarnings, type Warning } from '../../measure/warnings.ts';
 import { listed } from '../../scenario/problem.ts';
 import { longestOf } from '../lengths.ts';
 import { formatValue } from '../units.ts';
@@ -14,8 +15,6 @@ const MOST_PLOTS = 12;
 const MOST_EVENTS = 14;
 const MOST_LOSSES = 5;
 const MOST_REPEATED = 3;
-/** The figures by which warnings of the same unfinished outage differ between runs. */
-const MEASURED = /(?<=run, after )[\d.]+|\d+(?= unfinished)/g;
 
 /** Plots throughput over time: one line per run on a shared scale, with fault markers. */
 export function throughputPlot(runs: readonly RunResult[], style: Style): string[] {
@@ -186,8 +185,8 @@ export function runWarnings(runs: readonly RunResult[], known: readonly string[]
   const alike = new Map<string, { text: string; first: RunResult; variants: Set<string> }>();
   const varying = new Set<string>();
   for (const run of runs) {
-    for (const text of run.warnings.filter((each) => !known.includes(each))) {
-      const shape = text.replace(MEASURED, '');
+    for (const warning of codedWarnings(run).filter(({ text }) => !known.includes(text))) {
+      const [text, shape] = [warning.text, shapeOf(warning)];
       if (!alike.has(shape)) alike.set(shape, { text, first: run, variants: new Set() });
       alike.get(shape)!.variants.add(run.variant);
       if (alike.get(shape)!.text !== text) varying.add(shape);
@@ -201,6 +200,12 @@ export function runWarnings(runs: readonly RunResult[], known: readonly string[]
     ];
     return notes.length === 0 ? text : `${text} (${notes.join('; ')})`;
   });
+}
+
+/** Returns a key that the warnings of one unfinished outage share, although their figures differ. */
+function shapeOf(warning: Warning): string {
+  if (warning.code !== 'still-down') return warning.text;
+  return [warning.operation, warning.clients, warning.cause, warning.unfinished > 0].join();
 }
 
 function andMore(all: number, shown: number, indent: number): string[] {

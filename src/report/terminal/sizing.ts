@@ -1,5 +1,6 @@
 /** Renders the result of `pgherd size` for a terminal, and its winner as a scenario file. */
 import { Document, isMap, isSeq, visit } from 'yaml';
+import type { Warning } from '../../measure/warnings.ts';
 import type { Sizing, Winner } from '../../studies/size/result.ts';
 import { withEscapedControls } from '../control-characters.ts';
 import {
@@ -91,7 +92,7 @@ function frontierSection(sizing: Sizing, style: Style): string[] {
 export function winnerText(
   { scenario, requirements }: Sizing,
   winner: Winner,
-  caveats: readonly string[] = [],
+  caveats: readonly Warning[] = [],
 ): string {
   const document = new Document(winner.scenario, { aliasDuplicateObjects: false });
   visit(document, {
@@ -106,7 +107,7 @@ export function winnerText(
   const comments = [
     ...winner.shoppingList,
     ...separate.map(({ text }) => `Also met in a separate run with a primary failure: ${text}`),
-    ...caveats.flatMap((text) => wrap(`In ${scenario}, ${text}`, 96, 2)),
+    ...caveats.flatMap(({ text }) => wrap(`In ${scenario}, ${text}`, 96, 2)),
   ];
   const lines = withEscapedControls([
     `${WINNER_HEADER} for ${scenario}.`,

@@ -62,7 +62,7 @@ function checkMetrics(
 
 function checkUnits({ findings }: Context, path: Path, comparison: Comparison): void {
   for (const { why, offset } of findMissingUnits(comparison))
-    findings.warning(path, why, { offset, what: quoted(comparison.text) });
+    findings.warning('likely-mistake', path, why, { offset, what: quoted(comparison.text) });
   const wrong = findWrongUnit(comparison);
   if (wrong === undefined) return;
   findings.problem(path, wrong.why, { offset: wrong.offset, what: quoted(comparison.text) });

@@ -6,7 +6,13 @@ import {
   type ScenarioDocument,
   startsWith,
 } from '../document/document.ts';
-import { type Finding, type Path, type Problem, pathText } from '../problem.ts';
+import {
+  type Finding,
+  type Path,
+  type Problem,
+  pathText,
+  type ScenarioWarning,
+} from '../problem.ts';
 import type { ResolveOptions } from '../resolve/context.ts';
 
 export type Values = Readonly<Record<string, unknown>>;
@@ -31,7 +37,7 @@ export function isMap(value: unknown): value is Values {
 export class Expansion {
   value: Values;
   readonly problems: Problem[] = [];
-  readonly warnings: Problem[] = [];
+  readonly warnings: ScenarioWarning[] = [];
   readonly options: ResolveOptions;
   private readonly document: ScenarioDocument;
   private locator: Locator | undefined;
@@ -107,8 +113,13 @@ export class Expansion {
     this.problems.push(this.locate({ path, why, ...more }));
   }
 
-  warning(path: Path, why: string, more: Partial<Finding> = {}): void {
-    this.warnings.push(this.locate({ path, why, ...more }));
+  warning(
+    code: ScenarioWarning['code'],
+    path: Path,
+    why: string,
+    more: Partial<Finding> = {},
+  ): void {
+    this.warnings.push({ ...this.locate({ path, why, ...more }), code });
   }
 
   /** Reads the file whose name is at a path; reports a problem and returns null if that fails. */

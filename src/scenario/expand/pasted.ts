@@ -60,7 +60,11 @@ export function usableSettings(
     if (parsed.ok && typeof value !== 'object') return [setting];
     const finding = invalidValue(path, text, parsed.ok ? { why: 'is not a single value' } : parsed);
     if (source === 'conf') expansion.problems.push(locate(finding));
-    else expansion.warnings.push(locate({ ...finding, why: `is ignored: ${finding.why}` }));
+    else
+      expansion.warnings.push({
+        ...locate({ ...finding, why: `is ignored: ${finding.why}` }),
+        code: 'ignored-key',
+      });
     return [];
   });
   const [first] = unknown;
@@ -69,7 +73,10 @@ export function usableSettings(
     const hint = names.some(isOfModelledVersion) ? '; set `version` if the server is another' : '';
     const why = `PostgreSQL ${version} cannot set, and the run ignores: ${listed(names)}${hint}`;
     const what = section.join('.');
-    expansion.warnings.push(first.locate({ path: section, what, why, atKey: true }));
+    expansion.warnings.push({
+      ...first.locate({ path: section, what, why, atKey: true }),
+      code: 'ignored-key',
+    });
   }
   return usable;
 }

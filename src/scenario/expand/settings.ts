@@ -50,7 +50,8 @@ function expandSection(
     if (version !== undefined || read.version === null) continue;
     version = own['version'] = Math.min(NEWEST, Math.max(OLDEST, read.version));
     const why = `is from PostgreSQL ${read.version}, which is simulated as ${version}`;
-    if (version !== read.version) expansion.warnings.push(text.locate({ path, why }));
+    if (version !== read.version)
+      expansion.warnings.push({ ...text.locate({ path, why }), code: 'adjusted-value' });
   }
   pasted.push(...settingsAt(expansion, [...path, 'parameters'], 'written'));
   const overridden = new Set(Object.keys(own).map((name) => name.toLowerCase()));
@@ -98,7 +99,8 @@ export function settingsAt(
   source: PastedSetting['source'],
 ): PastedSetting[] {
   const given = expansion.get(path) ?? {};
-  if (!isMap(given)) expansion.warning(path, 'is ignored: it must be a map of settings');
+  if (!isMap(given))
+    expansion.warning('ignored-key', path, 'is ignored: it must be a map of settings');
   return expansion.entries(path).map(([name, value]) => {
     const origin = expansion.originAt([...path, name]);
     const locate: Locate = (finding) => origin({ ...finding, path: [] });

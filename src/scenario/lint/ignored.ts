@@ -1,5 +1,5 @@
 /** Warns of keys that the schema accepts and the simulation does not use. */
-import type { Finding, Path } from '../problem.ts';
+import type { Path, WarningFinding } from '../problem.ts';
 import type { ScenarioFile } from '../schema/root.ts';
 
 export const NO_EFFECT = 'is recognized but not modelled, so it has no effect';
@@ -16,9 +16,14 @@ export const UNSHARDED = {
 };
 
 /** Returns a warning for each ignored key. The tools' lists of unused settings warn elsewhere. */
-export function ignoredKeys(file: ScenarioFile, ignored = IGNORED): Finding[] {
+export function ignoredKeys(file: ScenarioFile, ignored = IGNORED): WarningFinding[] {
   return Object.entries(ignored).flatMap(([pattern, why]) =>
-    pathsIn(file, pattern.split('.')).map((path) => ({ path, why, atKey: true })),
+    pathsIn(file, pattern.split('.')).map((path) => ({
+      code: 'ignored-key',
+      path,
+      why,
+      atKey: true,
+    })),
   );
 }
 

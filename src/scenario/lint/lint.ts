@@ -3,7 +3,7 @@ import { isUsedOption } from '../../postgres/heap/table-options.ts';
 import type { Catalog } from '../catalog.ts';
 import type { Scenario } from '../model.ts';
 import { mostSessions } from '../offered-load.ts';
-import type { Finding } from '../problem.ts';
+import { type Finding, type WarningFinding, withCode } from '../problem.ts';
 import { explainedStatements } from '../resolve/workload/plans.ts';
 import type { ScenarioFile } from '../schema/root.ts';
 import type { ClientGroup } from '../workload-model.ts';
@@ -14,33 +14,36 @@ import { scriptWarnings } from './scripts.ts';
 import { statisticsWarnings, usedTables } from './statistics.ts';
 
 /** Finds configurations that are valid but probably unintended. */
-export function lint(scenario: Scenario, file: ScenarioFile, catalog: Catalog): Finding[] {
+export function lint(scenario: Scenario, file: ScenarioFile, catalog: Catalog): WarningFinding[] {
   const queues = queueWarnings(scenario);
   const isNew = ({ path }: Finding) => !queues.some((each) => each.path[2] === path[2]);
   return [
-    ...faultsInWarmup(scenario),
+    ...withCode('outside-run', faultsInWarmup(scenario)),
     ...ignoredKeys(file),
     ...(scenario.workload.layout ? unroutedRereads(scenario) : ignoredKeys(file, UNSHARDED)),
     ...catalog.lint(scenario, file),
-    ...crowdedServers(scenario),
-    ...disksFullOfWal(scenario),
-    ...otherIndexes(scenario),
-    ...unusedOptions(scenario),
-    ...scriptWarnings(scenario),
+    ...withCode('likely-mistake', crowdedServers(scenario)),
+    ...withCode('likely-mistake', disksFullOfWal(scenario)),
+    ...withCode('model-limit', otherIndexes(scenario)),
+    ...withCode('ignored-key', unusedOptions(scenario)),
+    ...withCode('approximated-sql', scriptWarnings(scenario)),
     ...loadWarnings(scenario, file),
-    ...queues,
-    ...rowsFoundAgain(scenario).filter(isNew),
+    ...withCode('approximated-sql', [...queues, ...rowsFoundAgain(scenario).filter(isNew)]),
     ...statisticsWarnings(scenario),
   ];
 }
 
-function unroutedRereads({ workload }: Scenario): Finding[] {
+function unroutedRereads({ workload }: Scenario): WarningFinding[] {
   const why =
     'is not routed to the shard of the row, so the `reads` metrics and the latency of rereads ' +
     'are wrong on a sharded database; remove it';
   return [...workload.clients.values()]
     .filter(({ reread }) => reread > 0)
-    .map(({ name }) => ({ path: ['workload', 'clients', name, 'reread'], why }));
+    .map(({ name }) => ({
+      code: 'model-limit',
+      path: ['workload', 'clients', name, 'reread'],
+      why,
+    }));
 }
 
 /** Finds definitions that none of the file's runs uses. */
@@ -48,7 +51,7 @@ export function unusedThroughout(
   base: Scenario,
   runs: readonly Scenario[],
   catalog: Catalog,
-): Finding[] {
+): WarningFinding[] {
   const machines = new Set(runs.flatMap((run) => machinesOf(run, catalog)));
   const transactions = new Set(
     runs.flatMap(({ workload }) =>
@@ -60,11 +63,11 @@ export function unusedThroughout(
       .filter((name) => !used.has(name))
       .map((name) => ({ path: [...path, name], why, atKey: true }));
   const scripts = base.workload.transactions.keys();
-  return [
+  return withCode('unused-definition', [
     ...unused(['hardware'], base.hardware.keys(), machines, 'nothing runs on it'),
     ...unused(['workload', 'transactions'], scripts, transactions, 'no client group runs it'),
     ...catalog.unusedEndpoints(base, runs),
-  ];
+  ]);
 }
 
 function machinesOf({ hosts, faults }: Scenario, catalog: Catalog): string[] {

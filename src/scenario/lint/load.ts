@@ -3,20 +3,24 @@
 import { formatPercent } from '../../kernel/format.ts';
 import { type Nanoseconds, toSeconds } from '../../kernel/time.ts';
 import type { BillItem } from '../../measure/result.ts';
+import { type Warning, warnIf } from '../../measure/warnings.ts';
 import { DAY, jobStarts } from '../../workload/load-curve.ts';
 import type { Scenario } from '../model.ts';
 import { clockText, meanLoad, offersLoad, periodOf } from '../offered-load.ts';
-import type { Finding } from '../problem.ts';
+import { type Finding, type WarningFinding, withCode } from '../problem.ts';
 import type { ScenarioFile } from '../schema/root.ts';
 import type { ClientGroup } from '../workload-model.ts';
 
-export function loadWarnings(scenario: Scenario, file: ScenarioFile): Finding[] {
+export function loadWarnings(scenario: Scenario, file: ScenarioFile): WarningFinding[] {
   const groups = [...scenario.workload.clients.values()];
   const isUnused = file.workload.time_of_day !== undefined && periodOf(scenario) === null;
   const why = 'has no effect: no client group has a `daily` curve or works `at` a time of day';
   return [
-    ...groups.flatMap((group) => groupWarning(scenario, group) ?? []),
-    ...(isUnused ? [{ path: ['workload', 'time_of_day'], why }] : []),
+    ...withCode(
+      'outside-run',
+      groups.flatMap((group) => groupWarning(scenario, group) ?? []),
+    ),
+    ...withCode('ignored-key', isUnused ? [{ path: ['workload', 'time_of_day'], why }] : []),
   ];
 }
 
@@ -59,17 +63,18 @@ function neverRuns({ duration, workload }: Scenario, group: ClientGroup): string
 const REPRESENTATIVE = 0.1;
 
 /** Warns if the bill extrapolates usage from an untypical part of a repeating load. */
-export function billWarnings(scenario: Scenario, bill: readonly BillItem[]): string[] {
+export function billWarnings(scenario: Scenario, bill: readonly BillItem[]): Warning[] {
   const period = periodOf(scenario);
   const byUse = bill.some(({ category }) => /_traffic$|^io_requests$/.test(category));
   if (period === null || !byUse) return [];
   const [run, cycle] = [meanLoad(scenario), meanLoad(scenario, 0, period)];
   const ratio = cycle.rate > 0 ? run.rate / cycle.rate : run.sessions / cycle.sessions;
-  if (!(Math.abs(ratio - 1) > REPRESENTATIVE)) return [];
   const whole = period === DAY ? 'day' : 'cycle';
-  return [
+  return warnIf(
+    Math.abs(ratio - 1) > REPRESENTATIVE,
+    { code: 'inexact-cost' },
     'the monthly cost of traffic and I/O requests is extrapolated from this run, whose load is ' +
       `${formatPercent(ratio)} of the mean over a whole ${whole}; run a whole ${whole} to ` +
       'price them',
-  ];
+  );
 }

@@ -8,7 +8,7 @@ import { WAIT_EVENTS } from '../../postgres/waits.ts';
 import type { Catalog } from '../catalog.ts';
 import { type Comparison, metricsOf, splitReference } from '../checks/expression.ts';
 import type { Scenario } from '../model.ts';
-import type { Finding, Path } from '../problem.ts';
+import type { Path, WarningFinding } from '../problem.ts';
 import { nearest } from '../suggest.ts';
 import type { TransactionSpec } from '../workload-model.ts';
 
@@ -24,7 +24,7 @@ export function unmeasuredMetrics(
   path: Path,
   comparisons: readonly Comparison[],
   catalog: Catalog,
-): Finding[] {
+): WarningFinding[] {
   return comparisons.flatMap((comparison, i) =>
     metricsOf(comparison).flatMap(({ name, offset }) => {
       const { variant, metric } = splitReference(name);
@@ -35,7 +35,7 @@ export function unmeasuredMetrics(
       );
       if (reason === null) return [];
       const why = `is not measured in ${variant ?? 'this scenario'}: ${reason}`;
-      return [{ path: [...path, i], what: `"${name}"`, why, offset }];
+      return [{ code: 'unmeasured-metric', path: [...path, i], what: `"${name}"`, why, offset }];
     }),
   );
 }

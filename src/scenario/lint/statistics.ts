@@ -15,7 +15,7 @@ import { tableFinder } from '../../sql/compile/tables/names.ts';
 import { toastingOf } from '../../sql/compile/tables/toasting.ts';
 import { DEFAULT_DISTINCT } from '../../sql/script/ddl/schema.ts';
 import type { Scenario } from '../model.ts';
-import type { Finding } from '../problem.ts';
+import { type Finding, type WarningFinding, withCode } from '../problem.ts';
 import { plannedScripts } from '../resolve/workload/pgbench-plans.ts';
 import { predefinedOf, scriptsOf } from '../resolve/workload/scripts.ts';
 
@@ -27,7 +27,7 @@ const RARELY = 0.2;
 const MANY_ROWS = 100;
 const MOST_LISTED = 3;
 
-export function statisticsWarnings(scenario: Scenario): Finding[] {
+export function statisticsWarnings(scenario: Scenario): WarningFinding[] {
   const { plans, statistics } = scenario.workload;
   if (plans === null) return [];
   const find = tableFinder(plans.catalog);
@@ -43,11 +43,12 @@ export function statisticsWarnings(scenario: Scenario): Finding[] {
       ...missingRows(plans, table, hasNoRows),
       ...assumedJoinColumns(plans, table),
       ...guesses(plans, table),
-      ...unsentValues(scenario, plans, table),
     ];
-    return reasons.map((why) => ({ ...place, why, atKey: true }));
+    const at = (why: string) => ({ ...place, why, atKey: true });
+    const unsent = unsentValues(scenario, plans, table).map(at);
+    return [...withCode('guessed-statistics', reasons.map(at)), ...withCode('model-limit', unsent)];
   });
-  return [...ofTables, ...missingStatements(scenario, plans)];
+  return [...ofTables, ...withCode('likely-mistake', missingStatements(scenario, plans))];
 }
 
 /** Tables that plans read or write, and those that new rows refer to; partitions as their root. */

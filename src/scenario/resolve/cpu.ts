@@ -11,6 +11,6 @@ export function familySpeed(context: Context, path: Path, instance: Instance | n
   if (speed !== null) return speed;
   const why =
     'has no CPU score, so its CPUs are assumed to be as fast as those of m7a; set `speed`';
-  context.findings.warning([...path, 'instance'], why);
+  context.findings.warning('assumed-value', [...path, 'instance'], why);
   return 1;
 }

@@ -45,7 +45,11 @@ function startOf(
     context.findings.problem([...path, 'at'], what);
   } else if (toDistribution(at!).quantile(0.99) >= duration) {
     const why = `may fall after the end of the run at ${toSeconds(duration)} s`;
-    context.findings.warning([...path, 'at'], `${why}, in which case the fault is not injected`);
+    context.findings.warning(
+      'outside-run',
+      [...path, 'at'],
+      `${why}, in which case the fault is not injected`,
+    );
   }
   return at!.kind === 'constant' ? { kind: 'time', at: at!.value } : { kind: 'drawn', at: at! };
 }

@@ -21,7 +21,11 @@ export function checkInterval(
   else if (duration / interval > MOST_REPETITIONS) {
     findings.problem(path, `repeats more than the limit of a billion times in one run; ${advice}`);
   } else {
-    findings.warning(path, `repeats more than 10 million times, so the run is slow; ${advice}`);
+    findings.warning(
+      'likely-mistake',
+      path,
+      `repeats more than 10 million times, so the run is slow; ${advice}`,
+    );
   }
 }
 

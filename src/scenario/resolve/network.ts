@@ -80,7 +80,7 @@ function checkPair(
   for (const side of sides) {
     if (known.includes(side)) continue;
     if (regionNames.includes(side)) {
-      context.findings.warning(path, `no zone is in ${side}`, { atKey: true });
+      context.findings.warning('likely-mistake', path, `no zone is in ${side}`, { atKey: true });
       continue;
     }
     const why = `"${side}" is neither a zone nor a zone's region`;

@@ -7,7 +7,6 @@ import { GIB } from '../../hardware/sizes.ts';
 import type { Path } from '../problem.ts';
 import type { Context } from './context.ts';
 
-const AS_WRITTEN = 'it is simulated as written';
 
 /** The disk kinds that each provider attaches over the network. */
 const VOLUMES: Readonly<Record<Instance['provider'], readonly string[]>> = {
@@ -43,8 +42,12 @@ export interface Purchase {
 }
 
 /** Warns at `path` if the disk cannot be bought, or not with this instance. */
-export function checkDisk({ findings }: Context, path: Path, purchase: Purchase): void {
-  for (const why of diskObjections(purchase)) findings.warning(path, `${why}; ${AS_WRITTEN}`);
+export function checkDisk(context: Context, path: Path, purchase: Purchase): void {
+  for (const why of diskObjections(purchase)) warnNotSold(context, path, why);
+}
+
+function warnNotSold({ findings }: Context, path: Path, objection: string): void {
+  findings.warning('not-sold', path, `${objection}; it is simulated as written`, { objection });
 }
 
 function diskObjections({ instance, kind, wanted, isRds }: Purchase): string[] {
@@ -82,5 +85,5 @@ export function checkClass(context: Context, path: Path, instance: Instance): vo
     manager?.hosting === 'rds' && !isListed
       ? `the catalog has no RDS class for ${instance.name}, so its price is unknown`
       : manager?.classObjection?.(given, instance);
-  if (why) context.findings.warning(path, `${why}; ${AS_WRITTEN}`);
+  if (why) warnNotSold(context, path, why);
 }

@@ -89,9 +89,13 @@ export function readSettings(
     settings[fact.name] = parsed;
     const isPlanned = context.file.workload.schema !== undefined;
     if (isPlanned && fact.name === 'work_mem' && Number(parsed) > PLANNER_WORK_MEM_LIMIT)
-      context.findings.warning(at, 'plans are chosen as for 2GB, the most that the planner takes');
+      context.findings.warning(
+        'model-limit',
+        at,
+        'plans are chosen as for 2GB, the most that the planner takes',
+      );
     const price = parsed === false ? NOT_LOST[fact.name] : undefined;
-    if (price !== undefined) context.findings.warning(at, price, { atKey: true });
+    if (price !== undefined) context.findings.warning('model-limit', at, price, { atKey: true });
   }
   warnUnmodelled(context, path, unmodelled, settings, version);
   warnOfEach(context, path, ofExtensions, {
@@ -117,8 +121,10 @@ export function warnOfEach(
 ): void {
   if (names.length > MOST_SINGLE_WARNINGS) {
     const more = { what: path.join('.'), atKey: true };
-    findings.warning([...path, names[0]!], `${names.length} ${many}`, more);
-  } else for (const name of names) findings.warning([...path, name], one, { atKey: true });
+    findings.warning('ignored-key', [...path, names[0]!], `${names.length} ${many}`, more);
+  } else
+    for (const name of names)
+      findings.warning('ignored-key', [...path, name], one, { atKey: true });
 }
 
 /** Logging, files, locales and the like: named last, as they hardly affect performance. */
@@ -164,7 +170,11 @@ function readValue(
     findings.problems.push(invalidValue(path, value, meant));
     return undefined;
   }
-  findings.warning(path, `is read as ${spelled}; PostgreSQL itself accepts only that spelling`);
+  findings.warning(
+    'adjusted-value',
+    path,
+    `is read as ${spelled}; PostgreSQL itself accepts only that spelling`,
+  );
   return meant.value;
 }
 
@@ -254,7 +264,7 @@ function factOf(
 ): SettingFact | undefined {
   if (INCLUDES.includes(name.toLowerCase())) {
     const why = 'is not followed; add the settings of the included files to this section';
-    context.findings.warning(path, why, { atKey: true });
+    context.findings.warning('ignored-key', path, why, { atKey: true });
     return undefined;
   }
   const fact = findSetting(name, version);

@@ -37,7 +37,7 @@ export function warnUnused(
 ): void {
   const present = unused.filter((name) => given[name] !== undefined);
   for (const name of present.filter((each) => elsewhere[each] !== undefined))
-    context.findings.warning([...path, name], elsewhere[name]!, { atKey: true });
+    context.findings.warning('ignored-key', [...path, name], elsewhere[name]!, { atKey: true });
   const others = present.filter((name) => elsewhere[name] === undefined);
   warnOfEach(context, path, others, {
     one: 'is recognized but not modelled, so it has no effect',

@@ -3,7 +3,7 @@
 import { formatPercent } from '../../kernel/format.ts';
 import { toSeconds } from '../../kernel/time.ts';
 import { SATURATED } from '../../measure/utilization/busiest.ts';
-import { BEFORE_CHECKPOINT } from '../../run/transients.ts';
+import { codedWarnings, type Warning, warnIf, warningFields } from '../../measure/warnings.ts';
 import { loadVaries, peakLoad } from '../../scenario/offered-load.ts';
 import { problemText } from '../../scenario/problem.ts';
 import type { Run } from '../../scenario/variants.ts';
@@ -18,11 +18,9 @@ import { capacityOf, type Explored, type Judged } from './search.ts';
 /** With fewer transactions, fewer than 20 lie above the 99th percentile. */
 const FEW_TRANSACTIONS = 2000;
 
-const START_WARNINGS: Readonly<Record<string, string>> = {
-  'start.burst_credits':
-    'the load would use up burst credits, so the search used `start.burst_credits: empty`. Set ' +
-    'it to `full` for the capacity during a burst',
-};
+const CREDITS_EMPTIED =
+  'the load would use up burst credits, so the search used `start.burst_credits: empty`. Set ' +
+  'it to `full` for the capacity during a burst';
 
 export function conclude({ run, seed }: SimulationRequest, explored: Explored): VariantCapacity {
   const { isClosed, start, windows, fullRuns } = explored;
@@ -53,15 +51,14 @@ export function conclude({ run, seed }: SimulationRequest, explored: Explored): 
     checks: checksOf(judged.trial),
     set: capacity && { ...scaleLoad(run, capacity.factor), ...start },
     probes: [...ascending(windows), ...ascending(fullRuns)].map(plain),
-    warnings: [
-      ...Object.keys(start).map((key) => START_WARNINGS[key]!),
+    ...warningFields([
+      ...warnIf('start.burst_credits' in start, { code: 'assumed-value' }, CREDITS_EMPTIED),
       ...ownWarnings(run, limit, isClosed),
-      ...new Set(primaryWarnings(shown)),
-      ...judged.trial.result.warnings.filter(
-        (warning) =>
-          !known.has(warning) && (judged.isFullRun || !warning.startsWith(BEFORE_CHECKPOINT)),
+      ...new Map(primaryWarnings(shown).map((each) => [each.text, each])).values(),
+      ...codedWarnings(judged.trial.result).filter(
+        ({ code, text }) => !known.has(text) && (judged.isFullRun || code !== 'before-checkpoint'),
       ),
-    ],
+    ]),
     confidence: limit.trial.result.confidence ?? [],
   };
 }
@@ -81,61 +78,60 @@ function headroomOf(capacity: Probe, today: Probe, isClosed: boolean): number {
   return byThroughput ? capacity.throughput / today.throughput : capacity.factor;
 }
 
-function ownWarnings({ scenario }: Run, limit: Judged, isClosed: boolean): string[] {
-  const warnings: string[] = [];
+function ownWarnings({ scenario }: Run, limit: Judged, isClosed: boolean): Warning[] {
+  const warnings: Warning[] = [];
   const { bottleneck, resources, throughput, measuredSeconds, isFullRun } = limit;
   const device = resources.find(isDevice);
   if (bottleneck?.kind === 'sessions' && bottleneck.utilization > 0.5 && device) {
     const { subject } = bottleneck;
     const { count } = scenario.workload.clients.get(subject)!;
-    warnings.push(
+    const text =
       `the ${count} sessions of ${subject} are the limit, while ${device.name} is at ` +
-        `${formatPercent(device.utilization)}. If the application would open more ` +
-        `connections, raise workload.clients.${subject}.count`,
-    );
+      `${formatPercent(device.utilization)}. If the application would open more ` +
+      `connections, raise workload.clients.${subject}.count`;
+    warnings.push({ code: 'session-limit', clients: subject, sessions: count, text });
   }
   const writeBack = limit.trial.result.writeBack?.find(({ demand }) => demand >= SATURATED);
   if (writeBack && !isFullRun) {
-    warnings.push(
-      `the disk load of ${writeBack.server} includes an estimate of write-back, because the ` +
-        'runs end before the first checkpoint. Latencies leave it out, and are higher near the ' +
-        'capacity. To simulate it, add --set start.steady=true (slow)' +
-        (isClosed ? '. Closed-loop sessions would then slow down rather than fail' : ''),
-    );
+    const { server, demand } = writeBack;
+    const text =
+      `the disk load of ${server} includes an estimate of write-back, because the ` +
+      'runs end before the first checkpoint. Latencies leave it out, and are higher near the ' +
+      'capacity. To simulate it, add --set start.steady=true (slow)' +
+      (isClosed ? '. Closed-loop sessions would then slow down rather than fail' : '');
+    warnings.push({ code: 'estimated-write-back', server, demand, text });
   }
   const measured = Math.round(throughput * measuredSeconds);
   if (measured < FEW_TRANSACTIONS && limit.factor > 1 / 8) {
-    warnings.push(
-      `only ${measured} transactions were measured near the capacity, so it varies with the seed`,
-    );
+    const text = `only ${measured} transactions were measured near the capacity, so it varies with the seed`;
+    warnings.push({ code: 'few-transactions', transactions: measured, text });
   }
   const isCold = [...scenario.servers.values()].some(({ start }) => start.buffers === 'cold');
-  if (isCold && !isFullRun)
-    warnings.push('servers start with cold caches, which a short run does not fill');
-  return warnings;
+  const cold = 'servers start with cold caches, which a short run does not fill';
+  return [...warnings, ...warnIf(isCold && !isFullRun, { code: 'model-limit' }, cold)];
 }
 
 /** Describes what the load at the capacity costs or leaves out on each primary. */
-function primaryWarnings({ trial: { run, result } }: Judged): string[] {
+function primaryWarnings({ trial: { run, result } }: Judged): Warning[] {
   const { servers, hosts } = run.scenario;
   const primaries = [...servers.values()].filter(({ standbyOf }) => standbyOf === null);
   return primaries.flatMap(({ name, host, start }) => {
     const of = (metric: string) => result.metrics[`servers.${name}.${metric}`] ?? 0;
     const { instance } = hosts.get(host)!.machine;
     const baseline = instance?.cpuCredits?.baseline ?? Number.POSITIVE_INFINITY;
-    const warnings: string[] = [];
-    if (of('cpu.utilization') > baseline) {
-      warnings.push(
+    return [
+      ...warnIf(
+        of('cpu.utilization') > baseline,
+        { code: 'burstable-cpu', instance: instance?.name ?? '' },
         `${instance?.name} is burstable: above ${formatPercent(baseline)} CPU it needs ` +
           'unlimited mode, and the CPU time costs extra',
-      );
-    }
-    if (start.areImagesLogged && of('wal.bytes') > 0 && of('wal.fpi_bytes') === 0) {
-      warnings.push(
+      ),
+      ...warnIf(
+        start.areImagesLogged && of('wal.bytes') > 0 && of('wal.fpi_bytes') === 0,
+        { code: 'model-limit' },
         '`start.full_page_images: logged` leaves out full-page images, which a higher load would ' +
           'log more often. To include them, add --set start.full_page_images=due',
-      );
-    }
-    return warnings;
+      ),
+    ];
   });
 }

@@ -1,5 +1,6 @@
 /** The result of a capacity search. It is plain data, and `pgherd capacity --json` prints it. */
 import type { ComparisonResult, Confidence } from '../../measure/result.ts';
+import type { Warned } from '../../measure/warnings.ts';
 import type { Changes } from '../simulator.ts';
 import type { Resource } from '../utilization.ts';
 
@@ -47,7 +48,7 @@ export interface CheckAtCapacity {
   readonly needs: 'faults' | 'duration' | 'samples' | null;
 }
 
-export interface VariantCapacity {
+export interface VariantCapacity extends Readonly<Warned> {
   readonly variant: string;
   readonly seed: number;
   /** `closed` if no client group has a rate, so that load is a number of sessions. */
@@ -71,8 +72,6 @@ export interface VariantCapacity {
   readonly set: Changes | null;
   /** In ascending order of load, windows before full runs. */
   readonly probes: readonly Probe[];
-  /** The search's own warnings, and those of the run at capacity. */
-  readonly warnings: readonly string[];
   /** The error range of each server that is CPU-bound at capacity. */
   readonly confidence: Confidence[];
 }

@@ -44,9 +44,6 @@ const PILOT_TRANSACTIONS = 1000;
 /** The length of the windows that only fill gaps in the latency curve. */
 const CURVE_TRANSACTIONS = 5000;
 
-/** The advice in the warning of a run that depends on burst credits. */
-const NO_CREDITS = '`start: {burst_credits: empty}`';
-
 export class VariantSearch {
   private readonly simulator: Simulator;
   private readonly request: SimulationRequest;
@@ -138,10 +135,10 @@ export class VariantSearch {
   /** Starts again without burst credits if a load passed only by using them up. */
   private restartIfTransient(): void {
     const { start: written = {} } = this.request.run.values as { start?: object };
-    const { warnings = [], writeBack = [] } = bracketOf(this.windows).low?.trial.result ?? {};
+    const { codedWarnings = [], writeBack = [] } = bracketOf(this.windows).low?.trial.result ?? {};
     if ('burst_credits' in written || 'start.burst_credits' in this.start) return;
     const willSpend = writeBack.some((each) => each.demandWithoutCredits > FULL_DISK);
-    if (!willSpend && !warnings.some((warning) => warning.includes(NO_CREDITS))) return;
+    if (!willSpend && !codedWarnings.some(({ code }) => code === 'burst-credits')) return;
     this.start = { 'start.burst_credits': 'empty' };
     this.windows = [];
   }

@@ -3,6 +3,7 @@
 import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { formatPercent, formatRoughSeconds } from '../../kernel/format.ts';
 import { NEVER, toSeconds } from '../../kernel/time.ts';
+import { codedWarnings, type Warning, warnIf } from '../../measure/warnings.ts';
 import { SKIP_PAGES_THRESHOLD } from '../../postgres/heap/vacuum-skip.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import { lateErrors, type Parts } from './combine.ts';
@@ -18,21 +19,29 @@ const OUTGROWN = 20;
 const OUTGROWN_BY_INSERTS = 5;
 /** The SQLSTATE of a transaction that gets no transaction ID. */
 const WRAPAROUND = '54000';
+const INEXACT = { code: 'inexact-estimate' } as const;
 
 export function caveats(
   scenario: Scenario,
   parts: Parts,
   drained: readonly Exhaustion[],
-): string[] {
+): Warning[] {
   const credits = drained
     .filter(({ server }, i) => drained.findIndex((each) => each.server === server) === i)
     .map(
-      ({ server, at }) =>
-        `the disk of ${server} runs out of burst credits about ` +
-        `${formatRoughSeconds(toSeconds(at))} into ` +
-        'the run',
+      ({ server, at }): Warning => ({
+        code: 'burst-credits',
+        server,
+        resource: 'disk',
+        runOutAt: toSeconds(at),
+        text:
+          `the disk of ${server} runs out of burst credits about ` +
+          `${formatRoughSeconds(toSeconds(at))} into the run`,
+      }),
     );
-  const ofWindows = parts.windows[0]!.result.warnings.filter((text) => /Mbit\/s/.test(text));
+  const ofWindows = codedWarnings(parts.windows[0]!.result).filter(
+    (each) => each.code === 'burst-credits' && each.resource === 'network',
+  );
   return [
     ...credits,
     ...ofWindows,
@@ -46,15 +55,16 @@ export function caveats(
 }
 
 /** A disk counts as full once another WAL segment does not fit. */
-function fullDisks({ twin: { scenario }, small: { metrics } }: Parts): string[] {
+function fullDisks({ twin: { scenario }, small: { metrics } }: Parts): Warning[] {
   return [...scenario.servers.values()].flatMap(({ name, host, settings }) => {
     const { sizeBytes } = scenario.hosts.get(host)!.machine.disk;
     const free = sizeBytes - (metrics[`servers.${name}.disk.used.max`] ?? 0);
-    return free < settings.wal_segment_size ? [`the disk of ${name} fills during the run`] : [];
+    const text = `the disk of ${name} fills during the run`;
+    return warnIf(free < settings.wal_segment_size, { code: 'disk-full', server: name }, text);
   });
 }
 
-function errors(parts: Parts): string[] {
+function errors(parts: Parts): Warning[] {
   const late = lateErrors(parts);
   if (late.length === 0) return [];
   const { firstErrors, small } = parts;
@@ -65,38 +75,50 @@ function errors(parts: Parts): string[] {
   const stopped = Object.entries(small.metrics).flatMap(([name, value]) =>
     value ? (/^servers\.([^.]+)\.autovacuum\.refusals$/.exec(name)?.[1] ?? []) : [],
   );
-  const wraparound = (server: string) =>
-    `${server} reaches the wraparound limit and stops assigning transaction IDs about ` +
-    `${timeOf([WRAPAROUND])} into the run`;
+  const wraparound = (server: string): Warning => ({
+    code: 'wraparound',
+    server,
+    text:
+      `${server} reaches the wraparound limit and stops assigning transaction IDs about ` +
+      `${timeOf([WRAPAROUND])} into the run`,
+  });
   return [
     ...(late.includes(WRAPAROUND) ? stopped.map(wraparound) : []),
-    `transactions fail with SQLSTATE ${late.join(', ')} from about ${timeOf(late)} into the ` +
-      'run; latency and utilization describe the time before that',
-    ...(late.some((each) => each.startsWith('08'))
-      ? ['failed connection attempts do not scale with the load, so error counts are too high']
-      : []),
+    {
+      code: 'late-errors',
+      sqlstates: late,
+      text:
+        `transactions fail with SQLSTATE ${late.join(', ')} from about ${timeOf(late)} into the ` +
+        'run; latency and utilization describe the time before that',
+    },
+    ...warnIf(
+      late.some((each) => each.startsWith('08')),
+      INEXACT,
+      'failed connection attempts do not scale with the load, so error counts are too high',
+    ),
   ];
 }
 
-function growth({ small: { metrics } }: Parts): string[] {
+function growth({ small: { metrics } }: Parts): Warning[] {
   const total = (suffix: string) =>
     Object.keys(metrics)
       .filter((name) => name.includes('.tables.') && name.endsWith(`.bytes.${suffix}`))
       .reduce((sum, name) => sum + (metrics[name] ?? 0), 0);
   const grown = total('end') / total('min') - 1;
-  if (!(grown >= NOTABLE_GROWTH)) return [];
   const amount = grown < 10 ? `by ${formatPercent(grown)}` : 'more than tenfold';
-  return [
+  return warnIf(
+    grown >= NOTABLE_GROWTH,
+    INEXACT,
     `the tables grow ${amount}, but latency and utilization were measured at their initial ` +
       'size; run again with the final size to see its effect',
-  ];
+  );
 }
 
 /**
  * Names the growing tables that vacuum reads in full for longer in the twin. `runTwin` corrects
  * this for insert-only tables, unless they are so small that single pages decide.
  */
-function earlyFreezing({ twin, small: { metrics } }: Parts): string[] {
+function earlyFreezing({ twin, small: { metrics } }: Parts): Warning[] {
   const tables = Object.keys(metrics).flatMap((name) => {
     const [, prefix, table] = /^(servers\.[^.]+\.tables\.(.+))\.vacuums$/.exec(name) ?? [];
     if (table === undefined || !metrics[name]) return [];
@@ -107,26 +129,27 @@ function earlyFreezing({ twin, small: { metrics } }: Parts): string[] {
     const staysSmall = of('heap_bytes.min') < UNSKIPPED_BYTES && largest < limit;
     return grows && staysSmall && largest * twin.factor > UNSKIPPED_BYTES ? [table] : [];
   });
-  if (tables.length === 0) return [];
-  return [
+  return warnIf(
+    tables.length > 0,
+    INEXACT,
     `the transaction ID age of ${[...new Set(tables)].join(', ')} may be too low, because vacuum ` +
       'skips fewer pages of a table that is still tiny in the twin; give its real size in ' +
       '`statistics`, or run without --fast',
-  ];
-}
-
-function longJobs({ windows }: Parts): string[] {
-  return windows.flatMap(({ level: { job }, result, seconds }) =>
-    job && !result.metrics[`clients.${job.name}.latency.count`]
-      ? [
-          `the job ${job.name} did not finish within its window, so only its first ${seconds} s ` +
-            'count towards latency and utilization',
-        ]
-      : [],
   );
 }
 
-function unestimated(scenario: Scenario, { windows }: Parts): string[] {
+function longJobs({ windows }: Parts): Warning[] {
+  return windows.flatMap(({ level: { job }, result, seconds }) =>
+    warnIf(
+      job && !result.metrics[`clients.${job.name}.latency.count`],
+      INEXACT,
+      `the job ${job?.name} did not finish within its window, so only its first ${seconds} s ` +
+        'count towards latency and utilization',
+    ),
+  );
+}
+
+function unestimated(scenario: Scenario, { windows }: Parts): Warning[] {
   const { transactions } = scenario.workload;
   const isSkewed = [...transactions.values()].some(
     (each) => each.kind === 'script' && /random_zipfian/i.test(each.script),
@@ -154,5 +177,5 @@ function unestimated(scenario: Scenario, { windows }: Parts): string[] {
       'invariants cover every moment of a run, so --fast can find one broken but not confirm it',
     ],
   ];
-  return notes.flatMap(([applies, text]) => (applies ? [text] : []));
+  return notes.flatMap(([applies, text]) => warnIf(applies, INEXACT, text));
 }

@@ -98,15 +98,13 @@ export function checkWindow(
     );
   }
   const busiest = busiestResource(metrics);
-  const isQueued =
-    busiest?.resource.endsWith(' sessions') && busiest.resource !== 'client sessions';
   const full = [
     busiestDevice(metrics),
     ...poolLoads(metrics).map(({ name, cpu, utilization }) => ({
       resource: name,
       utilization: Math.max(cpu, utilization),
     })),
-    isQueued ? busiest : null,
+    busiest?.clients ? busiest : null,
   ].find((each) => each && each.utilization >= SATURATED);
   if (!full) return;
   throw new NotScalable(

@@ -8,11 +8,12 @@ import { type Nanoseconds, toSeconds } from '../../kernel/time.ts';
 import type { EstimationWindow } from '../../measure/estimation.ts';
 import type { ComparisonResult, InvariantResult, RunResult } from '../../measure/result.ts';
 import { busiestResource } from '../../measure/utilization/busiest.ts';
+import { codedWarnings, warningFields } from '../../measure/warnings.ts';
 import { unbuilt } from '../../run/build/unbuilt.ts';
 import { simulateAlone, withReferences } from '../../run/simulate.ts';
 import { claimsOf, judge, type Refused, undecided, verdictOf } from '../../run/verdict.ts';
 import { type Comparison, hasReferences, metricsOf } from '../../scenario/checks/expression.ts';
-import { problemText } from '../../scenario/problem.ts';
+import { resultWarning } from '../../scenario/problem.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { combinedBill } from './bill.ts';
 import { caveats } from './caveats.ts';
@@ -82,8 +83,11 @@ function estimate(run: Run, options: FastOptions): RunResult | Refused {
   if (transactions < WORTH_ESTIMATING && options.factor === undefined) {
     const full = simulateAlone(run, { seed, onProgress });
     if ('refused' in full) return full;
-    const note = 'the run has too few transactions to gain from --fast, and was simulated in full';
-    return { ...full, warnings: [...full.warnings, note] };
+    const text = 'the run has too few transactions to gain from --fast, and was simulated in full';
+    return {
+      ...full,
+      ...warningFields([...codedWarnings(full), { code: 'simulated-in-full', text }]),
+    };
   }
   const factor = chooseFactor(scenario, transactions, options.factor);
   const windowOptions = { seed, transactions: windowTransactions };
@@ -154,7 +158,7 @@ function resultOf(run: Run, parts: Parts, drained: readonly Exhaustion[]): RunRe
     ...checks,
     claims: claimsOf(run, checks.observe, (each) => judge(each, metrics)),
     invariants,
-    warnings: [...run.warnings.map(problemText), ...caveats(scenario, parts, drained)],
+    ...warningFields([...run.warnings.map(resultWarning), ...caveats(scenario, parts, drained)]),
     ...(confidence && { confidence }),
     bill,
     series: Object.fromEntries(mapValues(series, ({ value }) => value)),

@@ -1,4 +1,6 @@
 /** The replication step: read-only transactions move to standbys. */
+
+import { metricsOf } from '../../scenario/checks/expression.ts';
 import type { Server } from '../../scenario/model.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { ClientGroup } from '../../scenario/workload-model.ts';
@@ -96,6 +98,8 @@ function needsMultiplexing(run: Run, primary: Server, groups: readonly ClientGro
 }
 
 function needsOwnWrites({ scenario }: Run, groups: readonly ClientGroup[]): boolean {
-  const isRequired = scenario.slo.some(({ text }) => text.includes('reads.stale'));
+  const isRequired = scenario.slo
+    .flatMap(metricsOf)
+    .some(({ name }) => name.includes('reads.stale'));
   return isRequired || groups.some(({ reread }) => reread > 0);
 }

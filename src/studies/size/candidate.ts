@@ -35,9 +35,6 @@ export const USAGE: readonly CostCategory[] = [
   'region_traffic',
 ];
 
-/** Ends the warnings about hardware that no provider sells. */
-const NOT_SOLD = '; it is simulated as written';
-
 /** Derives and prices the choices. Returns them by fixed charges, the unavailable ones last. */
 export async function candidatesOf(plan: Plan, choices: readonly Choice[]): Promise<Candidate[]> {
   const candidates: Candidate[] = [];
@@ -72,9 +69,9 @@ async function candidateOf(plan: Plan, choice: Choice): Promise<Candidate> {
   const derived = await deriveChoice(plan, plan.screening, choice);
   if (!derived.ok) return unavailable(problemsText(derived.problems));
   const { run } = derived;
-  const notSold = run.warnings.find(({ why }) => why.endsWith(NOT_SOLD));
+  const notSold = run.warnings.find(({ code }) => code === 'not-sold');
   if (notSold && (choice.instance !== null || choice.disk !== null))
-    return unavailable(notSold.why.slice(0, -NOT_SOLD.length));
+    return unavailable(notSold.objection!);
   const fixed = run.scenario.volumes.size > 0 ? null : hostsPrice(run.scenario);
   return { status: null, reason: null, ...blank, run, fixed };
 }

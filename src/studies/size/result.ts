@@ -1,6 +1,7 @@
 /** The result of a search for the cheapest configuration. It is plain data, as in `--json`. */
 import type { ErrorRange } from '../../measure/error-ranges.ts';
 import type { BillItem, ComparisonResult } from '../../measure/result.ts';
+import type { Warned } from '../../measure/warnings.ts';
 
 /** `local` is self-managed PostgreSQL on the host's own disk. */
 export type StorageKind = 'local' | 'rds' | 'aurora' | 'neon' | 'alloydb';
@@ -112,7 +113,7 @@ export interface Requirement {
   readonly isAboutFailure: boolean;
 }
 
-export interface Sizing {
+export interface Sizing extends Readonly<Warned> {
   readonly scenario: string;
   readonly variant: string;
   readonly seed: number;
@@ -142,5 +143,4 @@ export interface Sizing {
   readonly seconds: { readonly screening: number; readonly confirmation: number };
   /** Describes the faults behind the loss and downtime figures. */
   readonly failure: string;
-  readonly warnings: readonly string[];
 }

@@ -1,5 +1,6 @@
 /** Finds the cheapest configuration of a scenario that meets its `slo`. */
 import { toSeconds } from '../../kernel/time.ts';
+import { warningFields } from '../../measure/warnings.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { Simulator } from '../simulator.ts';
 import { candidatesOf } from './candidate.ts';
@@ -79,9 +80,9 @@ function resultOf({ scenario, variant }: Run, search: Search, isExhaustive: bool
       confirmation: toSeconds(plan.confirmation.scenario.duration),
     },
     failure: plan.hasFaults ? 'the scenario’s faults' : STANDARD_FAILURE,
-    warnings: [
+    ...warningFields([
       ...searchWarnings(plan, candidates),
       ...(winner ? winnerWarnings(plan, winner, best!, candidates) : []),
-    ],
+    ]),
   };
 }

@@ -49,19 +49,21 @@ export function resolvePatroni(
   for (const [former, now] of Object.entries(PATRONI_RENAMED)) {
     if (given[former] === undefined) continue;
     given[now] ??= given[former];
-    context.findings.warning(['patroni', former], `is now called ${now}`, { atKey: true });
+    context.findings.warning('adjusted-value', ['patroni', former], `is now called ${now}`, {
+      atKey: true,
+    });
   }
   const version = versionText(context, ['patroni', 'version'], file.version, PATRONI_VERSION);
   if (Number.parseInt(version.replace('v', ''), 10) < 3) {
     const why = 'is older than the simulated versions and is treated as 3.0';
-    context.findings.warning(['patroni', 'version'], why);
+    context.findings.warning('adjusted-value', ['patroni', 'version'], why);
   }
   const settings = withDefaults<PatroniSettings>(PATRONI_FACTS, given);
   if (settings.maximum_lag_on_failover < 0) {
     const why =
       'a negative value does not disable the limit: only a standby ahead of the last ' +
       'published LSN can then be promoted; use 1TB to allow any lag';
-    context.findings.warning(['patroni', 'maximum_lag_on_failover'], why);
+    context.findings.warning('likely-mistake', ['patroni', 'maximum_lag_on_failover'], why);
   }
   return {
     version,
@@ -96,7 +98,8 @@ function settingsOf(
   const settings = { ...given };
   if (behaviour.adjustsTimings) {
     const { timing, notes } = adjustTimings(given);
-    for (const { name, why } of notes) context.findings.warning(['patroni', name], why);
+    for (const { name, why } of notes)
+      context.findings.warning('adjusted-value', ['patroni', name], why);
     Object.assign(settings, timing);
   }
   if (!behaviour.hasQuorumCommit && given.synchronous_mode === 'quorum') {
@@ -124,5 +127,5 @@ function later(
 ): void {
   const [since] = CHANGES[change].since;
   const why = `requires Patroni ${since}; in this version ${effect}`;
-  context.findings.warning(path, why, { atKey: true });
+  context.findings.warning('ignored-key', path, why, { atKey: true });
 }

@@ -119,7 +119,10 @@ export function liftPatroni(expansion: Expansion): PastedSetting[] {
   if (ignored.length > 0) {
     const names = listed(ignored.map(({ name }) => name));
     const why = `Patroni ignores ${names} here; move to bootstrap.dcs.postgresql.parameters`;
-    expansion.warnings.push(ignored[0]!.locate({ path: [], why, atKey: true }));
+    expansion.warnings.push({
+      ...ignored[0]!.locate({ path: [], why, atKey: true }),
+      code: 'ignored-key',
+    });
   }
   return [...dynamic, ...local.filter((setting) => !ignored.includes(setting))];
 }
@@ -134,6 +137,6 @@ function liftValid(expansion: Expansion, dcs: Path, keys: readonly string[]): vo
   if (issue === undefined) expansion.move(from, ['patroni', ...keys]);
   else {
     const why = issue.code === 'unrecognized_keys' ? 'Patroni has no such setting' : issue.message;
-    expansion.warning(from, `is ignored: ${why}`, { atKey: true });
+    expansion.warning('ignored-key', from, `is ignored: ${why}`, { atKey: true });
   }
 }

@@ -61,11 +61,11 @@ function warn({ findings }: Context, servers: Servers, server: Server, followed:
   if (wanted !== null && !servers.has(wanted)) {
     const why = `is not a server, so Patroni makes it follow the leader, initially ${primary}`;
     const near = nearest(wanted, [...servers.keys()]);
-    findings.warning([...path, 'tags', 'replicatefrom'], why, { nearest: near });
+    findings.warning('likely-mistake', [...path, 'tags', 'replicatefrom'], why, { nearest: near });
   } else if (!tags.nostream && standbyOf !== followed && standbyOf !== primary) {
     const why =
       `Patroni makes it follow ${followed}; add tags: {replicatefrom: ${standbyOf}} to follow ` +
       `${standbyOf}`;
-    findings.warning([...path, 'standby_of'], why);
+    findings.warning('adjusted-value', [...path, 'standby_of'], why);
   }
 }

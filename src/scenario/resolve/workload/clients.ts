@@ -90,7 +90,9 @@ function tlsOf({ context }: Resolver, path: Path, given: ClientsFile): Pick<Clie
   const tls = tlsOptionsOf(own.sslmode ?? given.sslmode, version, isDirect);
   const warn = (key: 'sslnegotiation' | 'ssl_max_protocol_version') => {
     const at = given[key] === undefined ? [...path, 'connect', key] : [...path, key];
-    context.findings.warning(at, 'has no effect; add `sslmode: require`', { atKey: true });
+    context.findings.warning('ignored-key', at, 'has no effect; add `sslmode: require`', {
+      atKey: true,
+    });
   };
   if (isDirect && !tls?.isDirect) warn('sslnegotiation');
   if (version !== undefined && tls === null) warn('ssl_max_protocol_version');
@@ -124,7 +126,11 @@ function clientPlace(
   const { hosts, context } = resolver;
   if (given.host === undefined) {
     if (given.cpu !== undefined)
-      context.findings.warning([...path, 'cpu'], 'has no effect unless the group has a `host`');
+      context.findings.warning(
+        'ignored-key',
+        [...path, 'cpu'],
+        'has no effect unless the group has a `host`',
+      );
     if (given.threads !== undefined)
       context.findings.problem([...path, 'threads'], 'needs a `host` on the client group');
     return { zone: hosts.zone(path, given.zone), host: null };

@@ -293,12 +293,15 @@ function warn(
   if (at.kind === 'statement') {
     const [name, statement] = statementAt(scripts, at.index);
     const inScript = placeInScript(statement, offset);
-    findings.warning(scriptPath(context, name), message, { what, offset: inScript });
+    findings.warning('approximated-sql', scriptPath(context, name), message, {
+      what,
+      offset: inScript,
+    });
   } else if (written !== null) {
-    findings.warning(written, message, { what, atKey: true });
+    findings.warning('guessed-statistics', written, message, { what, atKey: true });
   } else {
     const where = offset < 0 ? { atKey: true } : { offset };
-    findings.warning(['workload', 'schema'], message, { what, ...where });
+    findings.warning('approximated-sql', ['workload', 'schema'], message, { what, ...where });
   }
 }
 

@@ -32,6 +32,7 @@ export function sessionSettings(
     if (known !== undefined) settings[known] = value;
     else
       context.findings.warning(
+        'ignored-key',
         path,
         `${name} is not modelled as a session setting, so it has no effect`,
       );

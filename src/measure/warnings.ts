@@ -1,0 +1,64 @@
+/** Warnings as data. A program reads the code and the data; the text may be reworded. */
+
+/** The kinds of warning that loading a scenario gives. docs/warnings.md describes all codes. */
+export type ScenarioWarningCode =
+  | 'ignored-key'
+  | 'unused-definition'
+  | 'adjusted-value'
+  | 'assumed-value'
+  | 'guessed-statistics'
+  | 'approximated-sql'
+  | 'model-limit'
+  | 'likely-mistake'
+  | 'outside-run'
+  | 'not-sold'
+  | 'unmeasured-metric'
+  | 'set-conflict';
+
+/** A warning's code with its data. Times are in seconds, and utilizations are fractions. */
+export type WarningData =
+  | { code: ScenarioWarningCode; subject?: string }
+  | {
+      code: 'still-down';
+      operation: string;
+      clients: string | null;
+      cause: string;
+      seconds: number;
+      unfinished: number;
+    }
+  | { code: 'burst-credits'; server: string; resource: 'disk' | 'network'; runOutAt: number }
+  | { code: 'before-checkpoint' | 'estimated-write-back'; server: string; demand: number }
+  | { code: 'disk-full' | 'wraparound'; server: string }
+  | { code: 'late-errors'; sqlstates: readonly string[] }
+  | { code: 'missed-expectation'; check: string }
+  | { code: 'session-limit'; clients: string; sessions: number }
+  | { code: 'few-transactions'; transactions: number }
+  | { code: 'burstable-cpu'; instance: string }
+  | { code: 'thin-margin'; cpu: number }
+  | { code: 'inexact-cost' | 'inexact-estimate' | 'simulated-in-full' | 'undecided' }
+  | { code: 'trade-off' | 'scenario-warnings' | 'uncoded' };
+
+export type Warning = WarningData & { text: string };
+
+/** The fields in which a result holds its warnings. */
+export interface Warned {
+  warnings: string[];
+  /** The same warnings with their codes; absent if there are none, or in an older stored result. */
+  codedWarnings?: Warning[];
+}
+
+/** Returns the fields of a result that has these warnings. */
+export function warningFields(all: Warning[]): Warned {
+  return { warnings: all.map(({ text }) => text), ...(all.length > 0 && { codedWarnings: all }) };
+}
+
+/** Returns a result's warnings. One that was stored without a code has the code `uncoded`. */
+export function codedWarnings({ warnings, codedWarnings: coded }: Readonly<Warned>): Warning[] {
+  const byText = new Map(coded?.map((each) => [each.text, each]));
+  return warnings.map((text) => byText.get(text) ?? { code: 'uncoded', text });
+}
+
+/** Returns the warning in a list if `condition` is truthy, and otherwise an empty list. */
+export function warnIf(condition: unknown, data: WarningData, text: string): Warning[] {
+  return condition ? [{ ...data, text }] : [];
+}
