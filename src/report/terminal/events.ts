@@ -202,7 +202,7 @@ export function runWarnings(runs: readonly RunResult[], known: readonly string[]
   });
 }
 
-/** Returns a key that the warnings of one unfinished outage share, although their figures differ. */
+/** Returns a key that is the same for the warnings of one outage, whatever their figures. */
 function shapeOf(warning: Warning): string {
   if (warning.code !== 'still-down') return warning.text;
   return [warning.operation, warning.clients, warning.cause, warning.unfinished > 0].join();

@@ -103,7 +103,9 @@ function ownWarnings({ scenario }: Run, limit: Judged, isClosed: boolean): Warni
   }
   const measured = Math.round(throughput * measuredSeconds);
   if (measured < FEW_TRANSACTIONS && limit.factor > 1 / 8) {
-    const text = `only ${measured} transactions were measured near the capacity, so it varies with the seed`;
+    const text =
+      `only ${measured} transactions were measured near the capacity, so it varies with the ` +
+      'seed';
     warnings.push({ code: 'few-transactions', transactions: measured, text });
   }
   const isCold = [...scenario.servers.values()].some(({ start }) => start.buffers === 'cold');
