@@ -2,6 +2,7 @@
 import type { z } from 'zod';
 import type { Catalog } from '../scenario/catalog.ts';
 import { expandSettings } from '../scenario/expand/settings.ts';
+import { withCode } from '../scenario/problem.ts';
 import { type ScenarioFile, scenarioSchemaWith } from '../scenario/schema/root.ts';
 import {
   COMPONENTS,
@@ -74,9 +75,9 @@ export const catalog: Catalog = {
   serverPrice,
   hardwareOf: (fault) => definitionOf(fault).hardware?.(fault),
   lint: (scenario, file) => [
-    ...syncNamesWithoutStandby(scenario),
-    ...faultWarnings(scenario),
-    ...volumeWarnings(scenario),
+    ...withCode('likely-mistake', syncNamesWithoutStandby(scenario)),
+    ...withCode('likely-mistake', faultWarnings(scenario)),
+    ...withCode('model-limit', volumeWarnings(scenario)),
     ...COMPONENTS.flatMap((each) => each.lint?.(scenario, file) ?? []),
   ],
   unusedEndpoints,

@@ -12,7 +12,7 @@ import { unusedThroughout } from '../scenario/lint/lint.ts';
 import { unmeasuredMetrics } from '../scenario/lint/metrics.ts';
 import type { Scenario } from '../scenario/model.ts';
 import { inTextOrder, normalize } from '../scenario/normalize.ts';
-import { type Problem, type ScenarioWarning, locateWarning } from '../scenario/problem.ts';
+import { locateWarning, type Problem, type ScenarioWarning } from '../scenario/problem.ts';
 import type { ResolveOptions } from '../scenario/resolve/context.ts';
 import { expandRuns, type Run } from '../scenario/variants.ts';
 

@@ -14,7 +14,7 @@ import type { ComponentFields, Fault, FaultKind } from './catalog-types.ts';
 import type { Expansion } from './expand/expansion.ts';
 import type { ManagerRules } from './manager-rules.ts';
 import type { ConnectTarget, Machine, Network, Scenario, Server } from './model.ts';
-import type { Finding, Path } from './problem.ts';
+import type { Finding, Path, WarningFinding } from './problem.ts';
 import type { Targets } from './resolve/connect.ts';
 import type { Context } from './resolve/context.ts';
 import type { Hosts } from './resolve/hosts.ts';
@@ -58,7 +58,7 @@ export interface Catalog {
   /** Returns the entry of `hardware` that a fault uses, if any. */
   hardwareOf(fault: Fault): string | undefined;
   /** Returns the warnings about a scenario's components, storage and faults. */
-  lint(scenario: Scenario, file: ScenarioFile): Finding[];
+  lint(scenario: Scenario, file: ScenarioFile): WarningFinding[];
   /** Returns a warning for each endpoint of `base` to which none of the runs connects. */
   unusedEndpoints(base: Scenario, runs: readonly Scenario[]): Finding[];
   /** Returns why the scenario does not measure a component's metric, or null. */

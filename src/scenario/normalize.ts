@@ -3,7 +3,7 @@ import { Expansion, type Locate, type Values } from './expand/expansion.ts';
 import { inlineFiles } from './expand/files.ts';
 import { lint } from './lint/lint.ts';
 import type { Scenario } from './model.ts';
-import { type Finding, type Problem, type ScenarioWarning, locateWarning } from './problem.ts';
+import { type Finding, locateWarning, type Problem, type ScenarioWarning } from './problem.ts';
 import { contextOf, type PipelineOptions } from './resolve/context.ts';
 import { resolveScenario } from './resolve/scenario.ts';
 import { findingsOf } from './schema/issues.ts';
@@ -40,7 +40,9 @@ export function normalize(document: ScenarioDocument, options: PipelineOptions):
   const scenario = resolveScenario(context);
   const { problems, warnings } = context.findings;
   if (problems.length > 0) return failed(locate, problems);
-  const all = [...warnings, ...lint(scenario, parsed.data, catalog)].map((each) => locateWarning(locate, each));
+  const all = [...warnings, ...lint(scenario, parsed.data, catalog)].map((each) =>
+    locateWarning(locate, each),
+  );
   return { ok: true, scenario, warnings: [...expansion.warnings, ...all], values, locate };
 }
 

@@ -12,7 +12,13 @@ import { maskedOptions, overriddenPaths, withValuesOf } from './document/overrid
 import { pointName, sweepPoints } from './document/sweep.ts';
 import type { Claim, Scenario } from './model.ts';
 import { type Normalized, normalize } from './normalize.ts';
-import { type Finding, type Path, type Problem, problemText, type ScenarioWarning } from './problem.ts';
+import {
+  type Finding,
+  type Path,
+  type Problem,
+  problemText,
+  type ScenarioWarning,
+} from './problem.ts';
 import type { PipelineOptions } from './resolve/context.ts';
 
 /** One scenario to simulate: the base, one of its variants or a point of its sweep. */

@@ -28,7 +28,9 @@ export function withUnmanaged({ file, findings }: Context, found: Servers): Serv
     const why =
       `has no failover, because ${manager} runs only the ${managed}; it still gets ` +
       "the manager's PostgreSQL settings";
-    findings.warning(['servers', found.servers.get(name)!.group ?? name], why, { atKey: true });
+    findings.warning('likely-mistake', ['servers', found.servers.get(name)!.group ?? name], why, {
+      atKey: true,
+    });
   }
   const mark = (server: Server): Server =>
     linked.has(server.primary) ? { isUnmanaged: true, ...server } : server;

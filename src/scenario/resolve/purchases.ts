@@ -7,7 +7,6 @@ import { GIB } from '../../hardware/sizes.ts';
 import type { Path } from '../problem.ts';
 import type { Context } from './context.ts';
 
-
 /** The disk kinds that each provider attaches over the network. */
 const VOLUMES: Readonly<Record<Instance['provider'], readonly string[]>> = {
   aws: ['gp3', 'gp2', 'io1', 'io2'],

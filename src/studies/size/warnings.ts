@@ -18,7 +18,6 @@ import { imageShare, overstatesTraffic, trafficShare } from './traffic.ts';
 /** Published peaks of Aurora and Neon are as low as this share of the simulated ones. */
 const SEPARATED_PEAK = 1 / 3;
 
-
 export function searchWarnings(plan: Plan, all: readonly SizedCandidate[]): Warning[] {
   const { current, requirements } = plan;
   const undecided = all.filter(({ status }) => status === 'undecided').length;
