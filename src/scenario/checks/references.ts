@@ -1,11 +1,19 @@
 /** Validates and links the checks that name another run's metric, such as `base.latency.p99`. */
 
+import type { Claim } from '../model.ts';
 import { type Finding, listed, type Path, type Problem } from '../problem.ts';
 import type { PipelineOptions } from '../resolve/context.ts';
 import { metricScope } from '../resolve/scenario.ts';
 import { nearest } from '../suggest.ts';
 import { comparisonsOf, type Run, unique } from '../variants.ts';
-import { type Comparison, namesRun, type Reference, referencesOf } from './expression.ts';
+import {
+  type Comparison,
+  metricsOf,
+  namesRun,
+  type Reference,
+  referencesOf,
+  splitReference,
+} from './expression.ts';
 import { knownMetric } from './metric-names.ts';
 
 /** Returns a problem for each reference to a variant or a metric that does not exist. */
@@ -27,9 +35,32 @@ export function referenceProblems(runs: readonly Run[], options: PipelineOptions
     ...check(base, ['slo'], slo),
     ...check(base, ['sweep_expect'], sweepExpect),
     ...claims.flatMap((claim, i) => check(base, ['claims', i, 'expect'], claim.expect)),
+    ...claims.flatMap((claim, i) => unknownInVariant(claim, i, named, options)),
     ...named.flatMap((run) => check(run, ['observe'], run.observe)),
     ...named.flatMap((run) => check(run, ['expect'], run.expect)),
   ]);
+}
+
+/** Finds the metrics of a claim that neither its variant nor the base has. */
+function unknownInVariant(
+  { variant, expect }: Claim,
+  index: number,
+  named: readonly Run[],
+  options: PipelineOptions,
+): Problem[] {
+  if (variant === null) return [];
+  return expect.flatMap((comparison, i) =>
+    metricsOf(comparison).flatMap(({ name, offset }) => {
+      if (splitReference(name).variant !== null) return [];
+      const [wrong, inBase] = [variant, 'base'].map((each) =>
+        whyUnknown({ name, offset, variant: each, metric: name }, named, options),
+      );
+      const path = ['claims', index, 'expect', i];
+      return wrong && inBase
+        ? [named[0]!.locate({ path, what: `"${name}"`, offset, ...wrong })]
+        : [];
+    }),
+  );
 }
 
 function whyUnknown(

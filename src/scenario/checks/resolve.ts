@@ -21,7 +21,7 @@ export function resolveComparisons(
   context: Context,
   path: Path,
   texts: readonly string[] | undefined,
-  scope: MetricScope,
+  scope: MetricScope | null,
 ): Comparison[] {
   return (texts ?? []).flatMap((text, i) => {
     const at = [...path, i];
@@ -44,11 +44,12 @@ function checkMetrics(
   context: Context,
   path: Path,
   comparison: Comparison,
-  scope: MetricScope,
+  scope: MetricScope | null,
 ): void {
   const isKnown = context.options.knownMetric ?? knownMetric;
   for (const { name, offset } of metricsOf(comparison)) {
-    if (splitReference(name).variant !== null) continue; // checked once all runs are resolved
+    // Another run's metrics are checked once all runs are resolved.
+    if (scope === null || splitReference(name).variant !== null) continue;
     const verdict = isKnown(name, scope);
     if (verdict.known) continue;
     context.findings.problem(path, 'is not a metric of this scenario', {
@@ -79,7 +80,8 @@ export function resolveClaims(context: Context, scope: MetricScope): Claim[] {
     ids.add(id);
     if (variant !== undefined) checkVariant(context, [...path, 'variant'], variant);
     checkEvidence(context, path, given);
-    const expect = resolveComparisons(context, [...path, 'expect'], given.expect ?? [], scope);
+    const own = (variant ?? 'base') === 'base' ? scope : null;
+    const expect = resolveComparisons(context, [...path, 'expect'], given.expect ?? [], own);
     const { command, not_simulated: notSimulated, fact, fact_source: factSource } = given;
     const notes = {
       byConstruction: given.by_construction,
