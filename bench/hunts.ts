@@ -15,7 +15,7 @@ import { fingerprintOf, huntedTable, type Row, readRows } from './hunted-table.t
 const { model }: typeof import('../src/workers/simulator-model.ts') = await built(
   'workers/simulator-model.js',
 );
-const { Searcher }: typeof import('../src/cli/trial-runner.ts') =
+const { TrialRunner }: typeof import('../src/cli/trial-runner.ts') =
   await built('cli/trial-runner.js');
 const { threadExecutor }: typeof import('../src/workers/threads.ts') =
   await built('workers/threads.js');
@@ -63,7 +63,7 @@ async function huntBatch(row: Row, batch: number): Promise<Row> {
   if (count === 0 || row.broken !== 'none') return row;
   const hunt = await huntOf(row.fencing);
   const ground = { source, set: [], jobs: availableParallelism(), run: runOf(row.fencing) };
-  const searcher = new Searcher(ground, io, false);
+  const searcher = new TrialRunner(ground, io, false);
   searcher.begin(row.fencing, count);
   const outcome = await searcher.conduct(hunt.explore(row.schedules, count));
   if ('stopped' in outcome) throw new Error(JSON.stringify(outcome.stopped));

@@ -4,7 +4,7 @@ import { formatProblem, type Problem } from '../scenario/problem.ts';
 import type { Run } from '../scenario/variants.ts';
 import type { SimulationRequest, Simulator } from '../studies/simulator.ts';
 import type { Source } from '../workers/model.ts';
-import type { ExecutionHooks, Fault, TaskOutcome } from '../workers/tasks.ts';
+import type { ExecutionHooks, InternalError, TaskOutcome } from '../workers/tasks.ts';
 import type { Io } from './io.ts';
 
 /** Identifies a simulation by its run in the user's file and the `--set` options that derive it. */
@@ -16,11 +16,11 @@ export interface Candidate {
 
 /** Ends a search early. `fault` is null if the user interrupted it. */
 export class SearchStopped extends Error {
-  readonly fault: Fault | null;
+  readonly fault: InternalError | null;
   /** The simulation that had the internal error. */
   readonly candidate: Candidate | null;
 
-  constructor(fault: Fault | null, candidate: Candidate | null = null) {
+  constructor(fault: InternalError | null, candidate: Candidate | null = null) {
     super(fault?.message ?? 'interrupted');
     this.fault = fault;
     this.candidate = candidate;

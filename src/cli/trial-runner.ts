@@ -1,24 +1,24 @@
 import { formatPercentDown } from '../kernel/format.ts';
 import type { Search, Trial, Tried } from '../testing/trial.ts';
-import type { Fault, Job } from '../workers/tasks.ts';
+import type { InternalError, Job } from '../workers/tasks.ts';
 import type { Io } from './io.ts';
 import { StatusLine, timeLeft } from './progress.ts';
 
 /** The run to search, and the number of threads. */
-export interface Ground extends Omit<Job, 'tasks'> {
+export interface SearchTarget extends Omit<Job, 'tasks'> {
   readonly run: number;
 }
 
 /** The reason a search stopped early: an interrupt or an internal error. */
 export interface Stopped {
-  readonly stopped: Fault | 'interrupted';
+  readonly stopped: InternalError | 'interrupted';
 }
 
 /** Runs fault searches in threads and shows their progress. */
-export class Searcher {
+export class TrialRunner {
   /** The number of consecutive trials completed since `begin()`. */
   tried = 0;
-  private readonly ground: Ground;
+  private readonly ground: SearchTarget;
   private readonly io: Pick<Io, 'stderr' | 'execute' | 'interrupted'>;
   private readonly line: StatusLine;
   private purpose = '';
@@ -26,7 +26,7 @@ export class Searcher {
   private done = 0;
   private started = 0;
 
-  constructor(ground: Ground, io: Searcher['io'], quiet: boolean) {
+  constructor(ground: SearchTarget, io: TrialRunner['io'], quiet: boolean) {
     this.ground = ground;
     this.io = io;
     this.line = new StatusLine(io.stderr, quiet);

@@ -1,4 +1,4 @@
-import type { Operation, OperationHistory, Step } from '../measure/history/history.ts';
+import type { HistoryStep, Operation, OperationHistory } from '../measure/history/history.ts';
 
 /** `edn`: one operation per line, as Jepsen writes it. `json`: an array for elle-cli. */
 export type HistoryFormat = 'edn' | 'json';
@@ -48,7 +48,7 @@ function jsonLine({ at, type, operation }: Event, index: number, nameOf: NameOf)
 }
 
 /** Returns a step's value. Reads have one only in a successful completion. */
-function valuesIn(step: Step, type: Event['type']): number | readonly number[] | null {
+function valuesIn(step: HistoryStep, type: Event['type']): number | readonly number[] | null {
   if (step.kind === 'append') return step.value;
   return type === 'ok' ? step.values : null;
 }

@@ -6,7 +6,7 @@
  * server. A connection fails if there is no endpoint. Open connections stay with their pod.
  */
 
-import type { ApiServer, Role } from '../ha/cloudnative-pg/api-server.ts';
+import type { ApiServer, PodRole } from '../ha/cloudnative-pg/api-server.ts';
 import type { Host } from '../hardware/host.ts';
 import type { Network } from '../hardware/network.ts';
 import type { Nanoseconds, Random } from '../kernel/index.ts';
@@ -16,7 +16,7 @@ import type { Address, Target } from './address.ts';
 export const SERVICES = ['rw', 'ro', 'r'] as const;
 export type ServiceName = (typeof SERVICES)[number];
 
-const SELECTED: { readonly [name in ServiceName]: readonly Role[] } = {
+const SELECTED: { readonly [name in ServiceName]: readonly PodRole[] } = {
   rw: ['primary'],
   ro: ['replica'],
   r: ['primary', 'replica', 'unhealthy'],
@@ -32,7 +32,7 @@ export class KubernetesService implements Address {
   private readonly network: Network;
   private readonly api: ApiServer;
   private readonly instances: ReadonlyMap<string, Instance>;
-  private readonly roles: readonly Role[];
+  private readonly roles: readonly PodRole[];
   private readonly random: Random;
   /** Each node's view of the endpoints. */
   private readonly endpoints = new Map<Host, Endpoints>();

@@ -11,7 +11,7 @@ import { readScripts } from '../scenario/scripts.ts';
 import type { Environment } from '../sql/script/pgbench/functions.ts';
 import type { Program } from '../sql/script/program.ts';
 import { fillIn } from '../sql/script/template.ts';
-import type { Execution, Script, ScriptClient, Step } from '../workload/script.ts';
+import type { Execution, Script, ScriptClient, ScriptStep } from '../workload/script.ts';
 import { buildWorld } from './build/world.ts';
 
 /** The simulated time within which a statement must finish. */
@@ -19,7 +19,10 @@ const TIME_LIMIT: Nanoseconds = 600 * SECOND;
 const VERBS = ['select', 'insert', 'update', 'delete', 'declare'];
 
 /** Returns the resource usage of each planned statement, in order; null if it did not run. */
-export function analyzed(scenario: Scenario, transaction: string): (StatementUsage | null)[] {
+export function analyzeTransaction(
+  scenario: Scenario,
+  transaction: string,
+): (StatementUsage | null)[] {
   const parsed = readScripts(scenario, true).get(transaction);
   const groups = [...scenario.workload.clients.values()];
   const runs = groups.find(({ run }) => run.some((each) => each.transaction === transaction));
@@ -67,7 +70,7 @@ class Once implements Execution {
   /** After an error, execution resumes with the next statement. */
   start(): void {}
 
-  next(): Step {
+  next(): ScriptStep {
     const { commands } = this.program;
     while (this.at < commands.length) {
       const command = commands[this.at++]!;

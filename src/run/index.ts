@@ -6,11 +6,11 @@ export type { FaultStart, FaultTarget, Stretch } from '../faults/fault.ts';
 export type { Fault, FaultKind } from '../scenario/catalog-types.ts';
 export {
   type Comparison,
+  type Evaluation,
   type Expression,
   evaluate,
   type Metrics,
   metricsOf,
-  type Outcome,
   parseComparison,
 } from '../scenario/checks/expression.ts';
 export { knownMetric } from '../scenario/checks/metric-names.ts';
@@ -26,6 +26,6 @@ export { explainedStatements } from '../scenario/resolve/workload/plans.ts';
 export { starterScenario } from '../scenario/starter.ts';
 export type { Run } from '../scenario/variants.ts';
 export type * from '../scenario/workload-model.ts';
-export { analyzed } from './analyze.ts';
+export { analyzeTransaction } from './analyze.ts';
 export { scenarioJsonSchema } from './json-schema.ts';
 export { type Loaded, type LoadOptions, loadDocument, loadScenario } from './load.ts';

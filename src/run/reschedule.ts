@@ -41,7 +41,7 @@ export function reschedule(
 }
 
 /** The possible fault targets of a scenario, by name. */
-export interface Strikable {
+export interface PossibleTargets {
   readonly zones: readonly string[];
   /** One name per host. */
   readonly machines: readonly string[];
@@ -49,7 +49,7 @@ export interface Strikable {
   readonly programs: readonly string[];
 }
 
-export function strikable(scenario: Scenario): Strikable {
+export function faultTargetsOf(scenario: Scenario): PossibleTargets {
   const context = contextOf({ servers: {}, workload: {} }, { catalog });
   const targets = new FaultTargets(context, scenario);
   const machines = new Map<string, string>();

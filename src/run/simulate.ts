@@ -23,7 +23,7 @@ import { billWarnings } from '../scenario/lint/load.ts';
 import type { Alert, Scenario } from '../scenario/model.ts';
 import { resultWarning } from '../scenario/problem.ts';
 import type { Run } from '../scenario/variants.ts';
-import { unbuilt } from './build/unbuilt.ts';
+import { refusalsOf } from './build/refusals.ts';
 import { buildWorld, type World } from './build/world.ts';
 import { confidenceOf } from './confidence.ts';
 import { Driver } from './driver.ts';
@@ -93,7 +93,7 @@ export function withReferences(
 /** Like `simulate`, but leaves the checks that name a run undecided, for `judgeReferences`. */
 export function simulateAlone(run: Run, options: SimulateOptions = {}): RunResult | Refused {
   const { scenario } = run;
-  const findings = unbuilt(scenario);
+  const findings = refusalsOf(scenario);
   if (findings.length > 0) return { refused: findings.map((each) => run.locate(each)) };
   const seed = options.seed ?? scenario.seed;
   const { precision: target } = options;

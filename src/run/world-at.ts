@@ -1,7 +1,7 @@
 import type { Nanoseconds } from '../kernel/index.ts';
 import { Statements } from '../measure/latency/statements.ts';
 import type { Run } from '../scenario/variants.ts';
-import { unbuilt } from './build/unbuilt.ts';
+import { refusalsOf } from './build/refusals.ts';
 import { buildWorld, type World } from './build/world.ts';
 import type { Refused } from './simulate.ts';
 
@@ -14,7 +14,7 @@ export function worldAt(
   at: Nanoseconds,
   onProgress: (simulated: Nanoseconds) => void = () => {},
 ): World | Refused {
-  const findings = unbuilt(run.scenario);
+  const findings = refusalsOf(run.scenario);
   if (findings.length > 0) return { refused: findings.map((each) => run.locate(each)) };
   const world = buildWorld(run.scenario, seed);
   Statements.of(world.observed); // starts collecting for pg_stat_statements

@@ -69,7 +69,7 @@ function managersOf(partitions: Scenario['workload']['partitions']): PartitionMa
 }
 
 /** Finds the problems that prevent the clients' scripts from running. */
-export function unbuiltScripts(scenario: Scenario): Finding[] {
+export function scriptRefusals(scenario: Scenario): Finding[] {
   const { clients, transactions } = scenario.workload;
   const groups = [...clients.values()];
   return [...readScripts(scenario)].flatMap(([name, parsed]) => {

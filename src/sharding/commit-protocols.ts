@@ -10,10 +10,10 @@ import type { NodeConnection, NodeConnections } from './node-connections.ts';
 import type { ShardedDatabase } from './nodes.ts';
 
 /** A step that may take time. It returns its error, or null on success. */
-export type Outcome = Generator<undefined, ErrorResponse | null, undefined>;
+export type CommitStep = Generator<undefined, ErrorResponse | null, undefined>;
 
 /** Commits on the coordinator, with a decision for each of `gids`, and fills in `record`. */
-export type Decide = (record: CommitRecord, gids: readonly string[]) => Outcome;
+export type Decide = (record: CommitRecord, gids: readonly string[]) => CommitStep;
 
 /** A transaction that is about to commit. */
 export interface Committing {
@@ -50,7 +50,7 @@ export function decideOn(server: Server): Decide {
 }
 
 /** Commits a transaction with at most one writer: one round trip, to all nodes in parallel. */
-export function* commitInOnePhase(committing: Committing): Outcome {
+export function* commitInOnePhase(committing: Committing): CommitStep {
   const { connections, session, writers, readers, record } = committing;
   const [writer] = writers;
   if (writer) connections.send(writer, command('commit', session, record));
@@ -60,7 +60,7 @@ export function* commitInOnePhase(committing: Committing): Outcome {
 }
 
 /** Commits one writer after another and stops at the first error. Earlier commits stay. */
-export function* commitInOrder(committing: Committing): Outcome {
+export function* commitInOrder(committing: Committing): CommitStep {
   const { connections, session, writers, record } = committing;
   const commit = register(committing, 1);
   commit.parts.push(...writers.map(({ node }) => new CommitPart(node, null)));
@@ -90,7 +90,7 @@ export function* commitInTwoPhases(
   committing: Committing,
   decide: Decide | null,
   hasLocalWrites: boolean,
-): Outcome {
+): CommitStep {
   const { database, connections, session, writers, readers, record } = committing;
   const commit = register(committing, 2);
   const voters = decide === null ? writers.slice(1) : writers;
@@ -151,7 +151,7 @@ function* prepare(
   { database, connections, session }: Committing,
   voters: readonly NodeConnection[],
   parts: readonly CommitPart[],
-): Outcome {
+): CommitStep {
   voters.forEach((voter, index) => {
     const { gid, prepare: record } = parts[index]!;
     connections.send(voter, command('prepare transaction', session, record, { gid }));
@@ -167,7 +167,7 @@ function* prepare(
   return failure;
 }
 
-function* decideByFirstWriter(committing: Committing, commit: DistributedCommit): Outcome {
+function* decideByFirstWriter(committing: Committing, commit: DistributedCommit): CommitStep {
   const { connections, session, writers, record } = committing;
   const first = writers[0]!;
   commit.deciding = first.endpoint;

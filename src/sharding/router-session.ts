@@ -13,11 +13,11 @@ import {
 } from '../postgres/protocol/statement.ts';
 import { command, NODE_FAILED } from './commands.ts';
 import {
+  type CommitStep,
   commitInOnePhase,
   commitInOrder,
   commitInTwoPhases,
   type Decide,
-  type Outcome,
 } from './commit-protocols.ts';
 import {
   isWorking,
@@ -94,7 +94,7 @@ export class RouterSession {
    * Returns at the first error, after cancelling the rest. An open transaction then needs
    * `rollback`.
    */
-  *run(tasks: readonly Task[]): Outcome {
+  *run(tasks: readonly Task[]): CommitStep {
     const { connections } = this;
     if (this.hasLostParticipant()) return NODE_FAILED;
     this.cancellation = null;
@@ -135,7 +135,7 @@ export class RouterSession {
    * the transaction is over. After a fatal error the outcome is unknown, and the caller must pass
    * the error on and close the client's connection.
    */
-  *commit(record: CommitRecord | null, options: CommitOptions): Outcome {
+  *commit(record: CommitRecord | null, options: CommitOptions): CommitStep {
     const error = this.hasLostParticipant()
       ? NODE_FAILED
       : yield* this.commitBy(record ?? new CommitRecord(), options);
@@ -162,7 +162,7 @@ export class RouterSession {
     this.end();
   }
 
-  private commitBy(record: CommitRecord, options: CommitOptions): Outcome {
+  private commitBy(record: CommitRecord, options: CommitOptions): CommitStep {
     const { database, connections, session, participants } = this;
     const { protocol, decide = null, alwaysPrepares = false, hasLocalWrites = false } = options;
     const writers = participants.filter(({ hasWritten }) => hasWritten);

@@ -1,5 +1,5 @@
 /** A simulator for searches that runs every candidate in the calling thread. */
-import { unbuilt } from '../run/build/unbuilt.ts';
+import { refusalsOf } from '../run/build/refusals.ts';
 import { type LoadOptions, loadScenario } from '../run/load.ts';
 import { simulate } from '../run/simulate.ts';
 import { formatProblem } from '../scenario/problem.ts';
@@ -13,7 +13,7 @@ export function localSimulator(options: LoadOptions = {}): Simulator {
       const loaded = loadScenario(JSON.stringify(run.values), { ...options, set });
       if (!loaded.ok) return loaded;
       const derived = { ...loaded.runs[0]!, variant: run.variant, title: run.title };
-      const problems = unbuilt(derived.scenario).map((each) => run.locate(each));
+      const problems = refusalsOf(derived.scenario).map((each) => run.locate(each));
       return problems.length > 0 ? { ok: false, problems } : { ok: true, run: derived };
     },
     async simulate(requests) {

@@ -1,5 +1,5 @@
 /** Generates scenarios as plain values, within the ranges of each tool's settings table. */
-import { unbuilt } from '../run/build/unbuilt.ts';
+import { refusalsOf } from '../run/build/refusals.ts';
 import { loadScenario } from '../run/load.ts';
 import { writeDuration } from '../scenario/units.ts';
 import { type Choices, onceIn, oneOf, scaled } from './choices.ts';
@@ -47,5 +47,5 @@ export function drawScenario(choices: Choices): PlainValues {
 /** Whether a scenario with these values loads and can be run. */
 export function runs(values: PlainValues): boolean {
   const loaded = loadScenario(JSON.stringify(values));
-  return loaded.ok && unbuilt(loaded.scenario).length === 0;
+  return loaded.ok && refusalsOf(loaded.scenario).length === 0;
 }

@@ -5,7 +5,7 @@
 import { z } from 'zod';
 import { definitionOf, FAULTS, refusalOf } from '../components/faults/catalog.ts';
 import { MILLISECOND, type Nanoseconds, SECOND } from '../kernel/time.ts';
-import { type PlainFault, reschedule, strikable } from '../run/reschedule.ts';
+import { faultTargetsOf, type PlainFault, reschedule } from '../run/reschedule.ts';
 import type { Fault, FaultKind } from '../scenario/catalog-types.ts';
 import type { HuntedKind, Scenario } from '../scenario/model.ts';
 import { writeDuration } from '../scenario/units.ts';
@@ -35,7 +35,7 @@ export class FaultSpace {
   /** `faults` lists the kinds to draw; null means those the topology is expected to survive. */
   constructor(scenario: Scenario, faults: readonly HuntedKind[] | null, choices: Choices) {
     this.scenario = scenario;
-    const { zones, machines, programs } = strikable(scenario);
+    const { zones, machines, programs } = faultTargetsOf(scenario);
     const survivable = FAULTS.filter(({ demands }) => demands);
     const wanted = faults ?? survivable.map(({ kind }) => ({ kind, targets: null }));
     const kinds = wanted.map(({ kind, targets }): Kind => {

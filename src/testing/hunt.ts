@@ -13,7 +13,7 @@ import { type Nanoseconds, SECOND, toSeconds } from '../kernel/time.ts';
 import { findInvariant } from '../measure/invariants/catalog.ts';
 import type { Promised } from '../measure/invariants/watches.ts';
 import { recoveryBound } from '../run/build/recovery-bound.ts';
-import { unbuilt } from '../run/build/unbuilt.ts';
+import { refusalsOf } from '../run/build/refusals.ts';
 import type { FaultKind } from '../scenario/catalog-types.ts';
 import { FAULTS_AT_MOST } from '../scenario/checks/resolve.ts';
 import type { Scenario } from '../scenario/model.ts';
@@ -113,7 +113,7 @@ export class Hunt {
 
 /** The problems that prevent hunting in a scenario. */
 export function huntFindings(scenario: Scenario): Finding[] {
-  const findings = unbuilt({ ...scenario, faults: [] });
+  const findings = refusalsOf({ ...scenario, faults: [] });
   const progress = progressOf(scenario);
   const duration = scenario.hunt?.duration ?? null;
   if (duration === null || duration > progress) return findings;

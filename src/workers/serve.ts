@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks';
 import { getEnvironmentData, parentPort, setEnvironmentData } from 'node:worker_threads';
 import type { LoadOutcome, Model } from './model.ts';
-import { faultOf, type Job, perform, type Task, type TaskOutcome } from './tasks.ts';
+import { internalErrorOf, type Job, perform, type Task, type TaskOutcome } from './tasks.ts';
 
 /** A task sent to a thread, with its index in the job. */
 export interface Assignment extends Task {
@@ -72,6 +72,6 @@ async function attempt(action: () => Promise<TaskOutcome>): Promise<TaskOutcome>
   try {
     return await action();
   } catch (thrown) {
-    return { fault: faultOf(thrown, 0) };
+    return { fault: internalErrorOf(thrown, 0) };
   }
 }

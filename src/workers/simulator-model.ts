@@ -79,12 +79,12 @@ function readWith(source: Source, set: readonly string[], plans: Plans): LoadOut
 
 /** Returns the statements, each with its resource usage when run alone. */
 async function withUsage(scenario: Scenario): Promise<ExplainedStatement[]> {
-  const { analyzed } = await import('../run/analyze.ts');
+  const { analyzeTransaction } = await import('../run/analyze.ts');
   const seen = new Map<string, (StatementUsage | null)[]>();
   return interruptibly(() =>
     explainedStatements(scenario).map((statement) => {
       const { transaction } = statement;
-      const usages = seen.get(transaction) ?? analyzed(scenario, transaction);
+      const usages = seen.get(transaction) ?? analyzeTransaction(scenario, transaction);
       seen.set(transaction, usages);
       return { ...statement, usage: usages.shift() ?? null };
     }),
@@ -104,8 +104,8 @@ function planned(run: Run): PlannedRun {
     seed: run.scenario.seed,
     durationSeconds: toSeconds(run.scenario.duration),
     async refusals() {
-      const { unbuilt } = await import('../run/build/unbuilt.ts');
-      return interruptibly(() => unbuilt(run.scenario).map((each) => run.locate(each)));
+      const { refusalsOf } = await import('../run/build/refusals.ts');
+      return interruptibly(() => refusalsOf(run.scenario).map((each) => run.locate(each)));
     },
     async causes(outages) {
       const { causesFor } = await import('../run/causes/outages.ts');

@@ -31,13 +31,17 @@ export interface Job {
 }
 
 /** An internal error, with the simulated time at which it was thrown. */
-export interface Fault {
+export interface InternalError {
   message: string;
   stack: string;
   simulatedSeconds: number;
 }
 
-export type TaskOutcome = { result: FinishedRun } | { tried: Tried } | Refusal | { fault: Fault };
+export type TaskOutcome =
+  | { result: FinishedRun }
+  | { tried: Tried }
+  | Refusal
+  | { fault: InternalError };
 
 /** Whether the outcome cancels the remaining tasks: an internal error or a violation. */
 export function endsAll(outcome: TaskOutcome): boolean {
@@ -73,11 +77,11 @@ export async function perform(
     const result = await run.simulate(seed, reportProgress, history, { precision, fast, record });
     return 'refused' in result ? result : { result };
   } catch (thrown) {
-    return { fault: faultOf(thrown, simulatedSeconds) };
+    return { fault: internalErrorOf(thrown, simulatedSeconds) };
   }
 }
 
-export function faultOf(thrown: unknown, simulatedSeconds: number): Fault {
+export function internalErrorOf(thrown: unknown, simulatedSeconds: number): InternalError {
   if (!(thrown instanceof Error)) return { message: String(thrown), stack: '', simulatedSeconds };
   const { name, message, stack } = thrown;
   return { message: `${name}: ${message}`, stack: stack ?? '', simulatedSeconds };

@@ -5,7 +5,7 @@ import {
   type ExecutionHooks,
   type Executor,
   endsAll,
-  faultOf,
+  internalErrorOf,
   type Job,
   type TaskOutcome,
 } from './tasks.ts';
@@ -17,7 +17,7 @@ import {
  */
 export function threadExecutor(entry: URL, first: Worker | null = null): Executor {
   const idle: Worker[] = first ? [first] : [];
-  return (job, hooks) => new Crew(entry, job, hooks, idle).work();
+  return (job, hooks) => new ThreadPool(entry, job, hooks, idle).work();
 }
 
 /**
@@ -30,7 +30,7 @@ export function threadAhead(entry: URL): Worker {
   return worker;
 }
 
-class Crew {
+class ThreadPool {
   private readonly entry: URL;
   private readonly job: Job;
   private readonly hooks: ExecutionHooks;
@@ -99,7 +99,7 @@ class Crew {
     });
     worker.on('error', (error) => {
       if (this.stopped) return;
-      this.settle(worker, current, { fault: faultOf(error, 0) });
+      this.settle(worker, current, { fault: internalErrorOf(error, 0) });
       this.workers.delete(worker);
       if (this.busy.size === 0) this.finish();
     });

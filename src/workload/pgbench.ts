@@ -12,7 +12,7 @@ import {
   type Execution,
   type Script,
   type ScriptClient,
-  type Step,
+  type ScriptStep,
   statement,
 } from './script.ts';
 
@@ -99,7 +99,7 @@ class SelectOnly implements Execution {
     this.isDone = false;
   }
 
-  next(): Step {
+  next(): ScriptStep {
     if (this.isDone) return null;
     this.isDone = true;
     const { random, prepared } = this.client;
@@ -132,7 +132,7 @@ class TpcB implements Execution {
     this.teller = random.integer(1, 10 * scale);
   }
 
-  next(): Step {
+  next(): ScriptStep {
     const { prepared } = this.client;
     const { account } = this;
     switch (this.at++) {

@@ -6,7 +6,7 @@
 import type { Random } from '../kernel/index.ts';
 import { changes } from '../postgres/executor/statement-rows.ts';
 import type { Relation, Statement } from '../postgres/protocol/statement.ts';
-import { type Execution, type Script, type Step, statement } from './script.ts';
+import { type Execution, type Script, type ScriptStep, statement } from './script.ts';
 
 /** The transaction name of these reads. */
 export const REREAD = 'reread';
@@ -54,7 +54,7 @@ export class Reread implements Execution {
     this.isAsked = false;
   }
 
-  next(): Step {
+  next(): ScriptStep {
     if (this.isAsked) return null;
     this.isAsked = true;
     return statement('select', this.relation, this.key, this.prepared);

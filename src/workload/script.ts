@@ -37,13 +37,13 @@ export interface ScriptClient {
  * Null marks the end of the script. `no value` means that an expression failed (division by zero,
  * an unset variable), which would abort the client in pgbench.
  */
-export type Step = Statement | Batch | Nanoseconds | null | 'no value';
+export type ScriptStep = Statement | Batch | Nanoseconds | null | 'no value';
 
 /** One session's execution of a script. Each message is generated when it is needed. */
 export interface Execution {
   /** Restarts the script from the top. */
   start(): void;
-  next(): Step;
+  next(): ScriptStep;
 }
 
 export function statement(

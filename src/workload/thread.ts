@@ -12,7 +12,7 @@
  * take a twentieth of the mean latency and others three times the mean. This needs a profile with
  * `loopback: 0`, as for a Unix socket; with any delay, the thread has moved on.
  */
-import { type Cores, type Role, threadAmong } from '../hardware/cores/cores.ts';
+import { type Cores, type ProcessRole, threadAmong } from '../hardware/cores/cores.ts';
 import type { Nanoseconds, Process, ProcessId, Simulation } from '../kernel/index.ts';
 
 /** The kinds of CPU burst: reading replies, starting a transaction, and waiting for a core. */
@@ -40,7 +40,7 @@ interface Turn {
 export class ClientThread {
   private readonly sim: Simulation;
   private readonly cpu: Cores;
-  private readonly role: Role;
+  private readonly role: ProcessRole;
   /** Pending requests by session: to read a reply (`answered`) or start a transaction. */
   private readonly answered = new Map<number, Turn>();
   private readonly beginning = new Map<number, Turn>();

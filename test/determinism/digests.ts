@@ -17,8 +17,8 @@ import { disturb } from './disturb.ts';
 const compiled = (module: string) => import(new URL(module, DIST).href);
 const { shippedPlans }: typeof import('../../src/sql/planner/cache.ts') =
   await compiled('sql/planner/cache.js');
-const { unbuilt }: typeof import('../../src/run/build/unbuilt.ts') =
-  await compiled('run/build/unbuilt.js');
+const { refusalsOf }: typeof import('../../src/run/build/refusals.ts') =
+  await compiled('run/build/refusals.js');
 const { buildWorld }: typeof import('../../src/run/build/world.ts') =
   await compiled('run/build/world.js');
 const { loadScenario }: typeof import('../../src/run/index.ts') = await compiled('run/index.js');
@@ -37,7 +37,7 @@ function runsOf(file: string): readonly Run[] {
   const { variants, sweep, sweep_expect, claims, ...base } = parse(readFileSync(file, 'utf8'));
   const loaded = loadScenario(stringify(base), { file, plans: shippedPlans });
   if (!loaded.ok) throw new Error(`${file} cannot be read`);
-  return loaded.runs.filter(({ scenario }) => unbuilt(scenario).length === 0);
+  return loaded.runs.filter(({ scenario }) => refusalsOf(scenario).length === 0);
 }
 
 function worldOf({ scenario }: Run): World {

@@ -3,7 +3,7 @@
  * clients and faults. Rates are low and timeouts short, so that a short run sees a whole failover.
  */
 import { Random } from '../../src/kernel/index.ts';
-import { unbuilt } from '../../src/run/build/unbuilt.ts';
+import { refusalsOf } from '../../src/run/build/refusals.ts';
 import { loadScenario } from '../../src/run/load.ts';
 import type { Run } from '../../src/scenario/variants.ts';
 import { type Choices, onceIn, oneOf } from '../../src/testing/choices.ts';
@@ -24,7 +24,7 @@ export function choicesOf(seed: number | string): Choices {
 /** The base run of a scenario, or null if it is refused. */
 export function runOf(values: PlainValues): Run | null {
   const loaded = loadScenario(JSON.stringify(values));
-  return loaded.ok && unbuilt(loaded.scenario).length === 0 ? loaded.runs[0]! : null;
+  return loaded.ok && refusalsOf(loaded.scenario).length === 0 ? loaded.runs[0]! : null;
 }
 
 /** The case with this seed. Scenarios that are refused are drawn again. */

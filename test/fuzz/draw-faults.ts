@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { FAULT_NAMES, FAULTS, refusalOf } from '../../src/components/faults/catalog.ts';
 import { POOLER_COMMANDS } from '../../src/pooling/pooler.ts';
-import { type PlainFault, reschedule, strikable } from '../../src/run/reschedule.ts';
+import { faultTargetsOf, type PlainFault, reschedule } from '../../src/run/reschedule.ts';
 import type { FaultKind } from '../../src/scenario/catalog-types.ts';
 import type { Scenario } from '../../src/scenario/model.ts';
 import { type Choices, onceIn, oneOf, scaled } from '../../src/testing/choices.ts';
@@ -64,7 +64,7 @@ const VARIANTS: Partial<Record<FaultKind, Draw>> = {
 
 /** Up to six faults that the scenario accepts, in its first half and often close together. */
 export function drawFaults(choices: Choices, scenario: Scenario): PlainFault[] {
-  const { zones, machines, programs } = strikable(scenario);
+  const { zones, machines, programs } = faultTargetsOf(scenario);
   const servers = [...scenario.servers.keys()];
   const backends = servers.map((server) => `${server}.backend`);
   const pools = [servers, servers, machines, programs, zones, backends];

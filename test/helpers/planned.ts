@@ -1,6 +1,6 @@
 import { SECOND } from '../../src/kernel/index.ts';
 import type { Instance } from '../../src/replication/instance.ts';
-import { unbuilt } from '../../src/run/build/unbuilt.ts';
+import { refusalsOf } from '../../src/run/build/refusals.ts';
 import { buildWorld } from '../../src/run/build/world.ts';
 import { formatProblem, loadScenario, type Scenario } from '../../src/run/index.ts';
 import type { Planned, PlanRequest } from '../../src/sql/compile/request.ts';
@@ -100,7 +100,7 @@ async function planned(postgres: PlanningServer, text: string): Promise<Scenario
   const answer: Planned = await ask(postgres, request!);
   const loaded = loadScenario(text, { plans: () => answer });
   if (!loaded.ok) throw new Error(loaded.problems.map(formatProblem).join('\n'));
-  const refused = unbuilt(loaded.scenario);
+  const refused = refusalsOf(loaded.scenario);
   if (refused.length > 0) throw new Error(refused.map(({ why }) => why).join());
   return loaded.scenario;
 }

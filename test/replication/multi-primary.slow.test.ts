@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { unbuilt } from '../../src/run/build/unbuilt.ts';
+import { refusalsOf } from '../../src/run/build/refusals.ts';
 import { simulate } from '../../src/run/simulate.ts';
 import { load } from '../scenario/support.ts';
 
@@ -159,5 +159,5 @@ test.each([
   ['wal_level: logical', 'wal_level: logical, max_replication_slots: 0', 'at least 1'],
 ])('%s changed to %s is refused', (from, to, why) => {
   const text = scenario({ writers: [once(0), once(0)] }).replace(from, to);
-  expect(JSON.stringify(unbuilt(load(text).scenario))).toContain(why);
+  expect(JSON.stringify(refusalsOf(load(text).scenario))).toContain(why);
 });

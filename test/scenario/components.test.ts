@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { COMPONENTS } from '../../src/components/catalog.ts';
 import { clientTargets, endpointsUsed, namesIn, OFFERS } from '../../src/components/endpoints.ts';
-import { unbuilt } from '../../src/run/build/unbuilt.ts';
+import { refusalsOf } from '../../src/run/build/refusals.ts';
 import { importsOf, type SourceFile, sourceFile, sourceFiles } from '../helpers/source.ts';
 import { load } from './support.ts';
 
@@ -95,6 +95,6 @@ describe('components that connect to components', () => {
   test('a route to itself is refused', () => {
     const scenario = scenarioOf('routing: {r: {writes: routing.r}}', 'routing.r');
     expect([...endpointsUsed(scenario, clientTargets(scenario))]).toEqual(['routing.r']);
-    expect(unbuilt(scenario).map(({ path }) => path)).toEqual([['routing', 'r', 'writes']]);
+    expect(refusalsOf(scenario).map(({ path }) => path)).toEqual([['routing', 'r', 'writes']]);
   });
 });

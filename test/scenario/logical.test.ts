@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { agreedOptions } from '../../src/components/logical/subscription-options.ts';
-import { unbuilt } from '../../src/run/build/unbuilt.ts';
+import { refusalsOf } from '../../src/run/build/refusals.ts';
 import { buildWorld } from '../../src/run/build/world.ts';
 import { load, problems } from './support.ts';
 
@@ -44,14 +44,14 @@ describe('logical: publications and subscriptions', () => {
       'two-phase commit is not implemented for subscriptions',
     ],
   ])('%s is rejected at run time', (logical, why) => {
-    const findings = unbuilt(load(scenario(logical)).scenario);
+    const findings = refusalsOf(load(scenario(logical)).scenario);
     expect(findings.map((each) => each.why).join()).toContain(why);
   });
 
   test('features that a version lacks', () => {
     const old = '{postgresql: {wal_level: logical, version: 15}}';
     const text = scenario('{publisher: pg1, subscribers: sub, failover: on}', old);
-    const [finding] = unbuilt(load(text).scenario).filter(({ path }) => path[0] === 'logical');
+    const [finding] = refusalsOf(load(text).scenario).filter(({ path }) => path[0] === 'logical');
     expect(finding).toMatchObject({ path: ['logical', 'feed', 'failover'] });
   });
 
@@ -70,7 +70,7 @@ describe('logical: publications and subscriptions', () => {
       const { scenario: one } = load(
         text.replace('sub: {}', `sub: {postgresql: {version: ${version}}}`),
       );
-      return unbuilt(one).filter(({ path }) => path[0] === 'logical');
+      return refusalsOf(one).filter(({ path }) => path[0] === 'logical');
     };
     expect(found(last)).toHaveLength(1);
     expect(found(last)[0]!.why).toContain(words);

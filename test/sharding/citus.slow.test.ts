@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { unbuilt } from '../../src/run/build/unbuilt.ts';
+import { refusalsOf } from '../../src/run/build/refusals.ts';
 import { simulate } from '../../src/run/simulate.ts';
 import { shardOf } from '../../src/sharding/citus/hash.ts';
 import { nextMove } from '../../src/sharding/citus/rebalancer.ts';
@@ -179,7 +179,7 @@ test('wrong nodes and unsimulated settings are named', () => {
   const drain = { rebalance: { at: '1s', drain: ['w1', 'w2'] } };
   expect(problems(text(drain)).join()).toContain('leaves no worker');
   const { scenario: replicated } = load(text({ shard_replication_factor: 2 }));
-  expect(JSON.stringify(unbuilt(replicated))).toContain('replicated shards are not simulated');
+  expect(JSON.stringify(refusalsOf(replicated))).toContain('replicated shards are not simulated');
 });
 
 test('clients that bypass the coordinator get a warning', () => {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { LINUX_SOCKET } from '../../src/hardware/tcp.ts';
 import { MILLISECOND, type Process, SECOND } from '../../src/kernel/index.ts';
 import { CommitRecord } from '../../src/postgres/protocol/statement.ts';
-import { decideOn, type Outcome } from '../../src/sharding/commit-protocols.ts';
+import { type CommitStep, decideOn } from '../../src/sharding/commit-protocols.ts';
 import { ShardedDatabase } from '../../src/sharding/nodes.ts';
 import { recoverTransactions } from '../../src/sharding/recovery.ts';
 import { type CommitOptions, RouterSession } from '../../src/sharding/router-session.ts';
@@ -55,7 +55,7 @@ function cluster(workers = 2, limits: readonly number[] = []) {
       sim.run(sim.now + 5 * SECOND);
     },
     /** Runs `body` on connections to the first two workers, and counts what it costs. */
-    measure(body: () => Outcome) {
+    measure(body: () => CommitStep) {
       const result = { error: 'no reply' as string | null, roundTrips: 0, flushes: [0] };
       const run = function* (): Process {
         yield* session.run([read(0), read(1)]);

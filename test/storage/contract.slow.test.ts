@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { STORAGE_KINDS, storageKind } from '../../src/components/storage/catalog.ts';
 import { loadScenario, type Run } from '../../src/run/index.ts';
-import { strikable } from '../../src/run/reschedule.ts';
+import { faultTargetsOf } from '../../src/run/reschedule.ts';
 import { simulate } from '../../src/run/simulate.ts';
 
 const SEPARATED = STORAGE_KINDS.filter(({ build }) => build).map(({ kind }) => kind);
@@ -158,7 +158,7 @@ describe.each(SEPARATED)('separated %s storage', (kind) => {
 
   test('has nodes that a hunt can hit', () => {
     expect(nodesOf(kind).length).toBeGreaterThan(0);
-    expect(strikable(load(kind).scenario).machines).toEqual(
+    expect(faultTargetsOf(load(kind).scenario).machines).toEqual(
       expect.arrayContaining([...nodesOf(kind)]),
     );
   });

@@ -15,7 +15,7 @@ import type { Claim } from '../../scenario/model.ts';
 import { formatProblem } from '../../scenario/problem.ts';
 import type { FinishedRun, LoadedScenario, Source } from '../../workers/model.ts';
 import { judgeOutcomes, withReferencedTasks } from '../../workers/referenced-tasks.ts';
-import type { Fault, TaskOutcome } from '../../workers/tasks.ts';
+import type { InternalError, TaskOutcome } from '../../workers/tasks.ts';
 import type { ClaimsOptions } from '../commands/claims.ts';
 import { replayCommand } from '../commands/replay.ts';
 import { explainFault, refuse } from '../commands/run.ts';
@@ -180,7 +180,7 @@ function claimsIn({ name, runs }: LoadedScenario): (Claim & Stated)[] {
 }
 
 /** Returns the outcome's internal error, which may be a failed consistency check, or null. */
-function faultIn(outcome: TaskOutcome): Fault | null {
+function faultIn(outcome: TaskOutcome): InternalError | null {
   if ('fault' in outcome) return outcome.fault;
   if (!('result' in outcome) || outcome.result.lawsBroken.length === 0) return null;
   const { lawsBroken, cost } = outcome.result;

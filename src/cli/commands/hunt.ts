@@ -10,7 +10,7 @@ import { inputsOf } from '../../workers/source-files.ts';
 import { EXIT, type ExitStatus } from '../exit.ts';
 import { findScenario } from '../files.ts';
 import type { Io } from '../io.ts';
-import { type Ground, Searcher, type Stopped } from '../trial-runner.ts';
+import { type SearchTarget, type Stopped, TrialRunner } from '../trial-runner.ts';
 import { CounterexampleFile } from './counterexample.ts';
 import { commandLine, pathArgument } from './replay.ts';
 import { chooseRun } from './run.ts';
@@ -38,7 +38,7 @@ export async function huntCommand(file: string, options: HuntOptions, io: Io): P
     return EXIT.badInput;
   }
   const { hunt, ground, scenario } = prepared;
-  const searcher = new Searcher(ground, io, options.quiet === true);
+  const searcher = new TrialRunner(ground, io, options.quiet === true);
   searcher.begin('schedules', options.runs);
   /** The number of the first schedule in the current stage. */
   let first = options.exhaustive ? 0 : options.from;
@@ -86,7 +86,7 @@ export async function huntCommand(file: string, options: HuntOptions, io: Io): P
 }
 
 type Prepared =
-  | { ok: true; ground: Ground; scenario: LoadedScenario; hunt: Hunt }
+  | { ok: true; ground: SearchTarget; scenario: LoadedScenario; hunt: Hunt }
   | { ok: false; messages: string[] };
 
 async function prepare(file: string, options: HuntOptions, io: Io): Promise<Prepared> {

@@ -17,7 +17,7 @@ import { nearest } from '../../scenario/suggest.ts';
 import type { LoadedScenario, Source } from '../../workers/model.ts';
 import { judgeOutcomes, withReferencedTasks } from '../../workers/referenced-tasks.ts';
 import { inputsOf } from '../../workers/source-files.ts';
-import type { Fault, Task, TaskOutcome } from '../../workers/tasks.ts';
+import type { InternalError, Task, TaskOutcome } from '../../workers/tasks.ts';
 import { EXIT, type ExitStatus, statusOf } from '../exit.ts';
 import {
   type ExportOptions,
@@ -303,7 +303,7 @@ async function page(report: Report): Promise<string> {
 }
 
 /** Prints an internal error with the command that reproduces it. */
-export function explainFault(fault: Fault, replay: Replay, io: Io): ExitStatus {
+export function explainFault(fault: InternalError, replay: Replay, io: Io): ExitStatus {
   io.stderr.write(
     `pgherd ${io.version}: internal error (a bug in pgherd, not in the scenario)\n  ` +
       `${fault.message}\n  variant ${replay.variant}, seed ${replay.seed}, simulated second ` +

@@ -21,12 +21,12 @@ const WATCH_TIMEOUT = 45 * SECOND;
 /** The default request timeout. */
 const REQUEST_TIMEOUT = 10 * SECOND;
 
-export type Role = 'primary' | 'replica' | 'unhealthy';
+export type PodRole = 'primary' | 'replica' | 'unhealthy';
 
 export interface PodState {
   readonly isReady: boolean;
   /** The label cnpg.io/instanceRole, which services select on. */
-  readonly role: Role;
+  readonly role: PodRole;
   /** True from an exit for lack of WAL disk space until the pod is ready or exits otherwise. */
   readonly isDiskFull?: boolean;
 }

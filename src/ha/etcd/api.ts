@@ -139,7 +139,7 @@ export type Response =
 export type ClientRef = number;
 
 /** An entry of the replicated log. */
-export interface Command {
+export interface EtcdCommand {
   /** The proposing member, its incarnation and a sequence number identify the open request. */
   readonly member: NodeId;
   readonly incarnation: number;

@@ -11,12 +11,12 @@ import {
   type Simulation,
 } from '../../kernel/index.ts';
 import { type Message, type NodeId, type Persisted, RaftNode, type Ready } from '../raft/index.ts';
-import type { ClientRef, Command, RenewalMessage, Request, Response } from './api.ts';
+import type { ClientRef, EtcdCommand, RenewalMessage, Request, Response } from './api.ts';
 import type { EtcdConfig } from './config.ts';
 import { EtcdServer } from './server.ts';
 
 /** A message between members. */
-export type PeerMessage = Message<Command> | RenewalMessage;
+export type PeerMessage = Message<EtcdCommand> | RenewalMessage;
 
 /** A member's disk: `yield disk.fsync(bytes)` resumes the running process when all is durable. */
 export interface EtcdDisk {
@@ -55,7 +55,7 @@ const RECORD_OVERHEAD_BYTES = 64;
  */
 export class EtcdMember {
   readonly id: NodeId;
-  readonly node: RaftNode<Command>;
+  readonly node: RaftNode<EtcdCommand>;
   server: EtcdServer;
   private readonly sim: Simulation;
   private readonly config: EtcdConfig;
@@ -80,7 +80,7 @@ export class EtcdMember {
     disk: EtcdDisk,
     random: Random,
     ports: MemberPorts,
-    initial: Persisted<Command> | null = null,
+    initial: Persisted<EtcdCommand> | null = null,
   ) {
     this.sim = sim;
     this.id = id;
@@ -187,7 +187,7 @@ export class EtcdMember {
   }
 
   /** Passes Raft's output to the server, and wakes the API process if its timers moved earlier. */
-  private handle(ready: Ready<Command>): void {
+  private handle(ready: Ready<EtcdCommand>): void {
     const { server, sim } = this;
     server.handle(ready, sim.now);
     if (ready.softState !== null) this.ports.leadership?.(ready.softState.leader, this.term);
@@ -214,13 +214,13 @@ export class EtcdMember {
   private buildNode(
     voters: readonly NodeId[],
     random: Random,
-    initial: Persisted<Command> | null,
-  ): RaftNode<Command> {
+    initial: Persisted<EtcdCommand> | null,
+  ): RaftNode<EtcdCommand> {
     const { electionTicks, heartbeatTicks, quorumTicks, tickInterval, preVote } = this.config;
     const draw = () => this.config.drawElectionTicks(random, this.id);
     const ticks = { electionTicks, heartbeatTicks, quorumTicks };
     const phase = random.integer(1, tickInterval);
-    return new RaftNode<Command>(
+    return new RaftNode<EtcdCommand>(
       this.sim,
       { id: this.id, voters, ...ticks, preVote, draw, checkQuorum: true },
       tickInterval,
@@ -254,7 +254,7 @@ export class EtcdMember {
 }
 
 /** The bytes that a round writes to the WAL. */
-function bytesOf(ready: Ready<Command>): number {
+function bytesOf(ready: Ready<EtcdCommand>): number {
   let bytes = RECORD_OVERHEAD_BYTES;
   for (const { data } of ready.entries) {
     bytes += RECORD_OVERHEAD_BYTES + (data === null ? 0 : payloadBytes(data.request));
@@ -262,7 +262,7 @@ function bytesOf(ready: Ready<Command>): number {
   return bytes;
 }
 
-function payloadBytes(request: Command['request']): number {
+function payloadBytes(request: EtcdCommand['request']): number {
   if (request.type === 'txn') {
     let bytes = 0;
     for (const inner of [...request.success, ...request.failure]) bytes += payloadBytes(inner);

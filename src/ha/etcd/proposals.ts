@@ -1,6 +1,6 @@
 import { type Nanoseconds, NEVER } from '../../kernel/index.ts';
 import type { NodeId } from '../raft/index.ts';
-import type { Command, Response } from './api.ts';
+import type { EtcdCommand, Response } from './api.ts';
 
 /** Called once when the command was applied here, or the request timeout is over. */
 export type ProposalDone = (response: Response, now: Nanoseconds) => void;
@@ -21,16 +21,16 @@ export class Proposals {
   private readonly member: NodeId;
   private readonly incarnation: number;
   private readonly timeout: Nanoseconds;
-  private readonly offer: (command: Command) => void;
+  private readonly offer: (command: EtcdCommand) => void;
   private readonly open = new Map<number, OpenProposal>(); // in the order of deadlines
-  private held: Command[] = [];
+  private held: EtcdCommand[] = [];
   private sequence = 0;
 
   constructor(
     member: NodeId,
     incarnation: number,
     timeout: Nanoseconds,
-    offer: (command: Command) => void,
+    offer: (command: EtcdCommand) => void,
   ) {
     this.member = member;
     this.incarnation = incarnation;
@@ -44,7 +44,7 @@ export class Proposals {
   }
 
   propose(
-    request: Command['request'],
+    request: EtcdCommand['request'],
     hasLeader: boolean,
     now: Nanoseconds,
     done: ProposalDone,
@@ -57,7 +57,7 @@ export class Proposals {
   }
 
   /** Queues a command that Raft dropped because it had no leader. */
-  dropped(command: Command): void {
+  dropped(command: EtcdCommand): void {
     this.held.push(command);
   }
 
@@ -69,7 +69,7 @@ export class Proposals {
     for (const command of held) if (this.open.has(command.sequence)) this.offer(command);
   }
 
-  applied(command: Command, response: Response, now: Nanoseconds): void {
+  applied(command: EtcdCommand, response: Response, now: Nanoseconds): void {
     if (command.member !== this.member || command.incarnation !== this.incarnation) return;
     const proposal = this.open.get(command.sequence);
     if (!proposal) return;

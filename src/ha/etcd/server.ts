@@ -2,7 +2,7 @@ import { type Nanoseconds, NEVER } from '../../kernel/index.ts';
 import { type Entry, NONE, type NodeId, type Ready, type SoftState } from '../raft/index.ts';
 import type {
   ClientRef,
-  Command,
+  EtcdCommand,
   LeaseId,
   Operation,
   RenewalMessage,
@@ -26,7 +26,7 @@ const STUCK_TICKS = 3;
 /** The member functions that a server uses. Each may be called at any time. */
 export interface ServerPorts {
   reply(ref: ClientRef, response: Response): void;
-  propose(command: Command): void;
+  propose(command: EtcdCommand): void;
   readIndex(context: number): void;
   sendRenewal(message: RenewalMessage): void;
   /** The instant of the raft loop's last tick. */
@@ -127,7 +127,7 @@ export class EtcdServer {
   }
 
   /** Processes Raft's output in etcd's order: leadership, read states, committed entries. */
-  handle(ready: Ready<Command>, now: Nanoseconds): void {
+  handle(ready: Ready<EtcdCommand>, now: Nanoseconds): void {
     if (ready.softState !== null) this.leadership(ready.softState, now);
     if (this.leader !== NONE) this.proposals.release();
     const read = ready.readStates.at(-1);
@@ -136,7 +136,7 @@ export class EtcdServer {
   }
 
   /** Handles a command that Raft dropped because it had no leader. */
-  dropped(command: Command): void {
+  dropped(command: EtcdCommand): void {
     this.proposals.dropped(command);
   }
 
@@ -165,7 +165,7 @@ export class EtcdServer {
   }
 
   private propose(
-    request: Command['request'],
+    request: EtcdCommand['request'],
     now: Nanoseconds,
     done: (answer: Response) => void,
   ): void {
@@ -181,7 +181,7 @@ export class EtcdServer {
   }
 
   /** Assigns a cluster-wide unique ID to a lease grant that has none. */
-  private withLeaseId(request: Command['request']): Command['request'] {
+  private withLeaseId(request: EtcdCommand['request']): EtcdCommand['request'] {
     if (request.type !== 'lease-grant' || request.id !== undefined) return request;
     const id = (this.incarnation * 1_000_000 + ++this.leaseIds) * 256 + this.self;
     return { ...request, id };
@@ -198,7 +198,7 @@ export class EtcdServer {
     if (newLeader) this.reads.leaderChanged(now);
   }
 
-  private apply(entry: Entry<Command>, now: Nanoseconds): void {
+  private apply(entry: Entry<EtcdCommand>, now: Nanoseconds): void {
     if (entry.data === null) {
       this.reads.firstCommitInTerm(now);
       if (this.isLeader) this.lessor.promote(now);
@@ -210,7 +210,7 @@ export class EtcdServer {
     this.reads.appliedTo(entry.index, now);
   }
 
-  private applyCommand(request: Command['request'], now: Nanoseconds): Response {
+  private applyCommand(request: EtcdCommand['request'], now: Nanoseconds): Response {
     if (request.type === 'lease-grant') {
       const id = request.id!;
       const ttl = this.lessor.grant(id, request.ttlSeconds, now);

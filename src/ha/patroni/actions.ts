@@ -10,7 +10,7 @@ import { promoted, stopped, type Waiting } from '../postgres-control.ts';
 import type { PatroniAgent } from './agent.ts';
 import type { Callback } from './callbacks.ts';
 import { type ClusterView, cloneSources } from './cluster.ts';
-import type { BeforePromotion, DemoteMode, Outcome } from './decision.ts';
+import type { BeforePromotion, DemoteMode, FinalDecision } from './decision.ts';
 import { demote, releaseKey } from './demote.ts';
 import { DEMOTIONS } from './demotion.ts';
 import { nodeToFollow } from './recover.ts';
@@ -30,7 +30,7 @@ export class Actions {
     this.agent = agent;
   }
 
-  *carryOut(outcome: Exclude<Outcome, { kind: 'lead' }>, view: ClusterView | null): Waiting {
+  *carryOut(outcome: Exclude<FinalDecision, { kind: 'lead' }>, view: ClusterView | null): Waiting {
     const { agent } = this;
     const { executor, instance, watchdog } = agent;
     switch (outcome.kind) {

@@ -27,7 +27,7 @@ import { CALLBACKS, type Callback } from './callbacks.ts';
 import type { ClusterView, Tags } from './cluster.ts';
 import type { Dcs, Waiting } from './dcs/dcs.ts';
 import { decide } from './decide.ts';
-import { CYCLE_START, type Decision, isStep, type Outcome } from './decision.ts';
+import { CYCLE_START, type Decision, type FinalDecision, isStep } from './decision.ts';
 import { shutDown } from './demote.ts';
 import { Executor } from './executor.ts';
 import { Failsafe } from './failsafe.ts';
@@ -350,7 +350,7 @@ export class PatroniAgent {
     } else memory.unlockedSince ??= this.now;
   }
 
-  private *carryOut(outcome: Outcome) {
+  private *carryOut(outcome: FinalDecision) {
     if (outcome.kind !== 'lead') return yield* this.actions.carryOut(outcome, this.view);
     if (!this.isPaused) this.watchdog.activate();
     if (outcome.failsafe) {

@@ -2,7 +2,7 @@
  * The initial DCS contents for clusters that are already in service: each agent's lease and member
  * key, the leader key and the status, as a Raft log that is committed and durable on all members.
  */
-import type { Command, KeyValue, LeaseId, Operation } from '../etcd/index.ts';
+import type { EtcdCommand, KeyValue, LeaseId, Operation } from '../etcd/index.ts';
 import type { Entry, Persisted } from '../raft/index.ts';
 import type { SyncState } from './cluster.ts';
 import {
@@ -33,7 +33,7 @@ export interface InitialCluster {
 }
 
 export interface InitialState {
-  readonly log: Persisted<Command>;
+  readonly log: Persisted<EtcdCommand>;
   readonly keys: readonly KeyValue[];
   readonly revision: number;
   /** Each agent's lease, by name. */
@@ -68,14 +68,14 @@ export function initialState(
       { key: LEADER, value: leaderValue(cluster), lease: leases.get(leader)! },
     ].map((put) => ({ ...put, key: prefix + put.key }));
   });
-  const requests: Command['request'][] = [
+  const requests: EtcdCommand['request'][] = [
     ...[...leases.values()].flatMap((id) =>
       ttlSeconds === null ? [] : { type: 'lease-grant' as const, ttlSeconds, id },
     ),
     ...puts.map((put): Operation => ({ type: 'put', ...put })),
   ];
   const entries = requests.map(
-    (request, i): Entry<Command> => ({
+    (request, i): Entry<EtcdCommand> => ({
       index: i + 1,
       term: TERM,
       data: { member: 0, incarnation: 0, sequence: i + 1, request },

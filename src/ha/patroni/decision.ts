@@ -148,7 +148,7 @@ export interface BeforePromotion {
 }
 
 /** A step: carry it out, put the outcome into `progress` or the views, and decide again. */
-export type Step =
+export type PatroniStep =
   /** Keep the lease alive; `publish`: also write optime and slots to `/status`. */
   | { readonly kind: 'renew'; readonly publish: boolean; readonly message: string }
   /** Send GET /patroni to these members in parallel: 2 s timeout, no retry. */
@@ -177,7 +177,7 @@ export type Step =
   | { readonly kind: 'clear failover'; readonly message: string };
 
 /** A decision that ends the cycle. */
-export type Outcome =
+export type FinalDecision =
   /** Continue as the leader. `failsafe` is true if the DCS is unreachable. */
   | { readonly kind: 'lead'; readonly failsafe: boolean; readonly message: string }
   | { readonly kind: 'promote'; readonly before: BeforePromotion | null; readonly message: string }
@@ -206,7 +206,7 @@ export type Outcome =
   | { readonly kind: 'cancel promotion'; readonly message: string }
   | { readonly kind: 'nothing'; readonly message: string };
 
-export type Decision = Step | Outcome;
+export type Decision = PatroniStep | FinalDecision;
 
 const STEPS = [
   'renew',
@@ -220,7 +220,7 @@ const STEPS = [
 ];
 
 /** Whether the cycle continues after this decision has been carried out. */
-export function isStep(decision: Decision): decision is Step {
+export function isStep(decision: Decision): decision is PatroniStep {
   return STEPS.includes(decision.kind);
 }
 

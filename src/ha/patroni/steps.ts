@@ -6,7 +6,7 @@ import { call, type Service } from '../../hardware/service.ts';
 import { type Process, SECOND, Signal } from '../../kernel/index.ts';
 import type { PatroniAgent } from './agent.ts';
 import type { Waiting } from './dcs/dcs.ts';
-import type { Answers, CycleProgress, MemberAnswer, Step } from './decision.ts';
+import type { Answers, CycleProgress, MemberAnswer, PatroniStep } from './decision.ts';
 import type { NodeStatus, RestApi } from './rest-api.ts';
 
 /** The timeout for requests to other members' REST APIs (ha.py:fetch_node_status). */
@@ -19,7 +19,10 @@ export class Steps {
     this.agent = agent;
   }
 
-  *take(step: Step, progress: CycleProgress): Generator<undefined, CycleProgress, undefined> {
+  *take(
+    step: PatroniStep,
+    progress: CycleProgress,
+  ): Generator<undefined, CycleProgress, undefined> {
     switch (step.kind) {
       case 'renew': {
         const renewal = yield* this.renew(step.publish);

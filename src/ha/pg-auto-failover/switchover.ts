@@ -10,7 +10,7 @@ import { isStable, type NodeRecord } from './states.ts';
 /** Exceeds any priority that an operator can set (CANDIDATE_PRIORITY_INCREMENT). */
 const PREFERENCE = 101;
 
-export type Command =
+export type SwitchoverCommand =
   | { readonly refused: string }
   | {
       readonly assignments: readonly Assignment[];
@@ -18,7 +18,10 @@ export type Command =
       readonly preferences: ReadonlyMap<string, number>;
     };
 
-export function performSwitchover(nodes: readonly NodeRecord[], to: string | null): Command {
+export function performSwitchover(
+  nodes: readonly NodeRecord[],
+  to: string | null,
+): SwitchoverCommand {
   const primary = nodes.find((node) => isStable(node, 'primary'));
   if (!primary) return { refused: 'no node is in a stable primary state' };
   const standbys = nodes.filter((node) => node !== primary);

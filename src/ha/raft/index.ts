@@ -4,4 +4,4 @@ export { type Entry, type HardState, type Message, NONE, type NodeId } from './m
 export { type Letter, type NodePorts, RaftNode } from './node.ts';
 export { committedIndex, majority, type VoteResult, voteResult } from './quorum.ts';
 export { Raft, type Ready, type SoftState } from './raft.ts';
-export type { Persisted, RaftConfig, ReadState, Role } from './state.ts';
+export type { Persisted, RaftConfig, RaftRole, ReadState } from './state.ts';

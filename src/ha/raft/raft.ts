@@ -17,12 +17,18 @@ import {
   handleHeartbeatReply,
   handleReadIndex,
 } from './replication.ts';
-import { type Persisted, type RaftConfig, RaftState, type ReadState, type Role } from './state.ts';
+import {
+  type Persisted,
+  type RaftConfig,
+  type RaftRole,
+  RaftState,
+  type ReadState,
+} from './state.ts';
 
 /** The leader known to a node, and the node's role. */
 export interface SoftState {
   readonly leader: NodeId;
-  readonly role: Role;
+  readonly role: RaftRole;
 }
 
 /**

@@ -10,7 +10,7 @@ import {
 import { Progress } from './progress.ts';
 import { type PendingRead, ReadQueue } from './reads.ts';
 
-export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
+export type RaftRole = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 
 export interface RaftConfig {
   readonly id: NodeId;
@@ -58,7 +58,7 @@ export class RaftState<Data> {
   readonly log: RaftLog<Data>;
   term: number;
   vote: NodeId;
-  role: Role = 'follower';
+  role: RaftRole = 'follower';
   leader: NodeId = NONE;
   /** Ticks since the last leader message, vote cast or quorum check. */
   electionElapsed = 0;

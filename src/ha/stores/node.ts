@@ -19,7 +19,7 @@ import {
 } from '../../kernel/index.ts';
 import {
   type ClientRef,
-  type Command,
+  type EtcdCommand,
   type EtcdConfig,
   EtcdMember,
   type PeerMessage,
@@ -76,7 +76,7 @@ export interface NodeOptions {
   readonly members: readonly NodeId[];
   readonly config: EtcdConfig;
   /** The disk content at the start of the run. */
-  readonly initial: Persisted<Command>;
+  readonly initial: Persisted<EtcdCommand>;
   readonly leaderKeys: readonly LeaderKeyObserver[];
   /** The name of its random stream. */
   readonly stream: string;

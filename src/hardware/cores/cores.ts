@@ -10,7 +10,7 @@ export type Scheduler = (typeof SCHEDULERS)[number];
 export const VISIT_KINDS = 7;
 
 /** How a fair scheduler treats a process. */
-export interface Role {
+export interface ProcessRole {
   /** Its scheduling weight; 1024 is nice 0. */
   readonly weight: number;
   /** The process stands in for many, so each burst counts as a different, sleeping task. */
@@ -19,15 +19,15 @@ export interface Role {
   readonly isBackend: boolean;
 }
 
-export const PROCESS: Role = { weight: 1024, standsIn: false, isBackend: false };
-export const BACKEND: Role = { ...PROCESS, isBackend: true };
-export const STAND_IN: Role = { ...BACKEND, standsIn: true };
+export const PROCESS: ProcessRole = { weight: 1024, standsIn: false, isBackend: false };
+export const BACKEND: ProcessRole = { ...PROCESS, isBackend: true };
+export const STAND_IN: ProcessRole = { ...BACKEND, standsIn: true };
 
 /**
  * The role of one of `threads` threads. They share their session's weight, whereas each Postgres
  * process has its own (setsid; kernel/sched/autogroup.c, fair.c: calc_group_shares).
  */
-export function threadAmong(threads: number): Role {
+export function threadAmong(threads: number): ProcessRole {
   return { ...PROCESS, weight: Math.max(2, Math.round(PROCESS.weight / threads)) };
 }
 
@@ -52,7 +52,12 @@ export interface Cores {
    * overheads. A burst longer than a slice pauses while `group` is frozen, and is abandoned if the
    * wait is cancelled. A process keeps the role that it last passed.
    */
-  serve(duration: Nanoseconds, group?: ProcessGroup | null, kind?: number, role?: Role): undefined;
+  serve(
+    duration: Nanoseconds,
+    group?: ProcessGroup | null,
+    kind?: number,
+    role?: ProcessRole,
+  ): undefined;
   /** Like `serve`, but never sliced. The process resumes no earlier than `notBefore`. */
   serveWhole(duration: Nanoseconds, notBefore?: Nanoseconds): undefined;
   /** Adds CPU work without waiting for it: on the caller's core, or (`occupyAny`) on any core. */

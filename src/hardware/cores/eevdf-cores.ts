@@ -22,7 +22,7 @@ import {
   type Simulation,
 } from '../../kernel/index.ts';
 import { Core, NOTHING, Task } from './core.ts';
-import type { Cores, Role } from './cores.ts';
+import type { Cores, ProcessRole } from './cores.ts';
 import { DecayingMean } from './decaying-mean.ts';
 import { type Pace, REFERENCE_PACE, SMT_GAIN, smtSlowdown } from './pace.ts';
 import {
@@ -129,7 +129,7 @@ export class EevdfCores implements Cores {
     duration: Nanoseconds,
     group: ProcessGroup | null = null,
     kind = 0,
-    role?: Role,
+    role?: ProcessRole,
   ): undefined {
     const { sim } = this;
     const task = this.taskOf(sim.running, role);
@@ -168,7 +168,7 @@ export class EevdfCores implements Cores {
     this.waker?.caches.cool();
   }
 
-  private taskOf(process: ProcessId, role?: Role): Task {
+  private taskOf(process: ProcessId, role?: ProcessRole): Task {
     const body = this.sim.bodyOf(process)!;
     let task = this.tasks.get(body);
     if (task === undefined || role?.standsIn) {

@@ -18,7 +18,7 @@ import {
   type Random,
   type Simulation,
 } from '../../kernel/index.ts';
-import type { Cores, Role } from './cores.ts';
+import type { Cores, ProcessRole } from './cores.ts';
 import { type Pace, REFERENCE_PACE, SMT_GAIN, smtSlowdown } from './pace.ts';
 import { Interruptions, privateRefillOf, refillOf, type SwitchCosts } from './switch-costs.ts';
 
@@ -75,7 +75,7 @@ export class FifoCores extends Processor implements Cores {
     duration: Nanoseconds,
     group: ProcessGroup | null = null,
     kind: number = 0,
-    role?: Role,
+    role?: ProcessRole,
   ): undefined {
     const isBackend = role?.isBackend === true;
     if (duration <= this.slice) this.sim.holdUntil(this.visit(duration, kind, isBackend));

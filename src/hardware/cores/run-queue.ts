@@ -13,7 +13,7 @@
  * which dominates the simulator's cost with thousands on a core.
  */
 import { MILLISECOND, type Nanoseconds } from '../../kernel/index.ts';
-import { PROCESS, type Role } from './cores.ts';
+import { PROCESS, type ProcessRole } from './cores.ts';
 import { DecayingMean } from './decaying-mean.ts';
 
 /** CONFIG_HZ = 250, as in Debian's kernels and the measured one. */
@@ -21,7 +21,7 @@ export const TICK = 4 * MILLISECOND;
 
 /** A task's scheduling state (struct sched_entity). Virtual times are integers. */
 export class Entity {
-  role: Role = PROCESS;
+  role: ProcessRole = PROCESS;
   /** The weight of its role when it last woke. */
   weight = PROCESS.weight;
   vruntime = 0;

@@ -3,13 +3,20 @@ import { type DraftMap, isMap } from '../draft.ts';
 import { dockerSize, imageParts, positive, type Resources } from './containers.ts';
 import { at, isScalar, mapAt, textAt } from './documents.ts';
 
-export type Role = 'postgres' | 'patroni' | 'etcd' | 'consul' | 'zookeeper' | 'haproxy' | 'other';
+export type ServiceRole =
+  | 'postgres'
+  | 'patroni'
+  | 'etcd'
+  | 'consul'
+  | 'zookeeper'
+  | 'haproxy'
+  | 'other';
 
 export interface Service {
   readonly name: string;
   /** The names by which other services reach it. */
   readonly aliases: readonly string[];
-  readonly role: Role;
+  readonly role: ServiceRole;
   readonly image: string;
   /** The words of the entry point and the command. */
   readonly command: readonly string[];
@@ -86,7 +93,7 @@ const POSTGRES_IMAGE =
   /^(?:postgres(?:ql)?(?:-repmgr|-\d.*|-ssl|-ha)?|postgis|timescaledb.*|pgvector|citus|paradedb)$/;
 const CLIENT_PROGRAMS = /^(?:psql|pgbench|pg_dump(?:all)?|pg_restore|createdb)$/;
 
-function roleOf(service: Omit<Service, 'role'>, isBuilt: boolean): Role {
+function roleOf(service: Omit<Service, 'role'>, isBuilt: boolean): ServiceRole {
   const { name, command, environment, configFiles } = service;
   const image = imageParts(service.image).name;
   const programs = command.map((word) => word.split('/').at(-1)!);

@@ -14,7 +14,7 @@ import { RowVersions, type Version, valuesUpTo } from './versions.ts';
 import { type View, Visibility, type Writer } from './visibility.ts';
 
 /** One read or write of a row. */
-export type Step =
+export type HistoryStep =
   | { readonly kind: 'append'; readonly row: RowId; readonly value: number }
   | ListRead;
 
@@ -39,7 +39,7 @@ export interface Operation {
   /** NaN if the operation was still running at the end of the run. */
   readonly endedAt: Nanoseconds;
   readonly outcome: 'ok' | 'fail' | 'info';
-  readonly steps: readonly Step[];
+  readonly steps: readonly HistoryStep[];
 }
 
 class Append {

@@ -111,7 +111,7 @@ export interface Scan extends Target {
   readonly wantsNoRows?: boolean;
 }
 
-export type Step =
+export type CommandStep =
   | (Target & { readonly kind: 'lock'; readonly mode: LockMode; readonly nowait?: boolean })
   /** Writes catalog rows about a table. */
   | { readonly kind: 'catalog'; readonly table: number; readonly change: CatalogChange }

@@ -13,7 +13,7 @@ import { ERRORS, type ErrorResponse, type Statement } from '../protocol/statemen
 import { commitUnlessInBlock, createIndex, dropIndex, reindex, renameIndex } from './indexes.ts';
 import { lockTable } from './locks.ts';
 import { moveTable, rewriteTable, truncateTable } from './rewrite.ts';
-import type { Scan, Step } from './steps.ts';
+import type { CommandStep, Scan } from './steps.ts';
 import {
   CommandFailure,
   type CommandRunner,
@@ -24,7 +24,7 @@ import {
 } from './work.ts';
 
 export interface TableCommand {
-  readonly steps: readonly Step[];
+  readonly steps: readonly CommandStep[];
   /** The command's name if it cannot run inside a transaction block; otherwise null. */
   readonly outsideBlock: string | null;
 }
@@ -70,7 +70,7 @@ function refusalOf(
   return errorOf('25001', `${outsideBlock} cannot run inside a transaction block`);
 }
 
-function* runStep(runner: PartsExecutor, statement: Statement, step: Step): Running {
+function* runStep(runner: PartsExecutor, statement: Statement, step: CommandStep): Running {
   if (step.kind === 'lock') return yield* lockTable(runner, step, step.mode, step.nowait);
   if ('isPart' in step && !exists(runner, step)) return;
   const { server, changes } = runner;

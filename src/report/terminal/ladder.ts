@@ -1,7 +1,7 @@
 /** Renders the scaling ladder for the terminal. */
 import { Document, visit } from 'yaml';
 import type { Ladder, Rung, TriedRung } from '../../studies/ladder/ladder.ts';
-import type { Outcome } from '../../studies/ladder/outcome.ts';
+import type { StepOutcome } from '../../studies/ladder/outcome.ts';
 import { withEscapedControls } from '../control-characters.ts';
 import { formatValue } from '../units.ts';
 import { sides } from '../verdicts.ts';
@@ -65,7 +65,7 @@ function rungLines(rung: Rung, style: Style): string[] {
   ];
 }
 
-function outcomeLines(outcome: Outcome, style: Style): string[] {
+function outcomeLines(outcome: StepOutcome, style: Style): string[] {
   const { slo, objection, bottleneck, servers, monthlyCost } = outcome;
   const share = (value: number | null, what: string) =>
     value ? [`${formatValue(value, 'fraction')} ${what}`] : [];

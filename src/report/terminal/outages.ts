@@ -12,7 +12,7 @@ const MOST_WAITS = 8;
 const LEAST_WAIT = 0.005;
 
 /** The result of one outage across several seeds. */
-export interface Outcome {
+export interface OutageResult {
   /** Outage length in seconds per seed. Infinity: it never ended. Null: it did not happen. */
   readonly totals: readonly (number | null)[];
   /** Commits lost per run, averaged over the seeds. */
@@ -20,7 +20,7 @@ export interface Outcome {
 }
 
 /** The outcome of a rerun with different settings. */
-export interface Alternative extends Outcome {
+export interface Alternative extends OutageResult {
   /** The overrides, each as `path=value`. */
   readonly set: readonly string[];
 }
@@ -111,7 +111,7 @@ function reason(cause: Cause | undefined, style: Style): string[] {
 
 /** Renders one line per alternative: `with patroni.loop_wait=5s: 31.2 s instead of 38.6 s`. */
 export function alternativeLines(
-  { totals, lost: lostBefore }: Outcome,
+  { totals, lost: lostBefore }: OutageResult,
   alternatives: readonly Alternative[],
   style: Style,
 ): string[] {
@@ -131,10 +131,11 @@ export function alternativeLines(
 }
 
 /** Describes the change, paired by seed. It is significant if its interval excludes zero. */
-function difference(totals: Outcome['totals'], others: Outcome['totals']): string {
+function difference(totals: OutageResult['totals'], others: OutageResult['totals']): string {
   const [before, after] = [formatTotals(totals), formatTotals(others)];
   if (after === before) return 'no difference';
-  const ended = (all: Outcome['totals']) => all.map((each) => (each === Infinity ? null : each));
+  const ended = (all: OutageResult['totals']) =>
+    all.map((each) => (each === Infinity ? null : each));
   const { low, high, n } = pairedDifference(ended(totals), ended(others)) ?? { n: 0 };
   const isChance = n === totals.length && low != null && high != null && low <= 0 && high >= 0;
   return isChance

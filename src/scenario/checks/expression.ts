@@ -42,7 +42,7 @@ export interface ExpressionError {
 }
 
 /** The result of a comparison. It fails if either side has no value; `why` then explains. */
-export interface Outcome {
+export interface Evaluation {
   readonly text: string;
   readonly left: number | null;
   readonly right: number | null;
@@ -118,7 +118,7 @@ export function namesRun(text: string): boolean {
 export type Metrics = (name: string) => number | null | undefined;
 
 /** Evaluates a comparison. A metric without observations or a division by zero has no value. */
-export function evaluate(comparison: Comparison, metrics: Metrics): Outcome {
+export function evaluate(comparison: Comparison, metrics: Metrics): Evaluation {
   const left = amountOf(comparison.left, metrics);
   const right = amountOf(comparison.right, metrics);
   const { text } = comparison;

@@ -14,7 +14,7 @@ import {
   type WireMessage,
 } from '../../postgres/protocol/statement.ts';
 import { TLS_DECLINED } from '../../postgres/protocol/tls.ts';
-import type { Outcome } from '../commit-protocols.ts';
+import type { CommitStep } from '../commit-protocols.ts';
 import type { CommitOptions, RouterSession, Task } from '../router-session.ts';
 import type { ShardGate } from '../shard-gate.ts';
 import type { StatementRouter } from './statement-router.ts';
@@ -93,7 +93,7 @@ export class ApplicationSession {
   }
 
   /** Runs a batch's statements one at a time. Returns the first error, or a fatal one. */
-  private *batch(batch: Batch): Outcome {
+  private *batch(batch: Batch): CommitStep {
     const reader = new BatchReader(batch);
     let first: ErrorResponse | null = null;
     for (;;) {
@@ -106,7 +106,7 @@ export class ApplicationSession {
     }
   }
 
-  private *execute(statement: Statement): Outcome {
+  private *execute(statement: Statement): CommitStep {
     const { verb } = statement;
     if (verb === 'commit' || verb === 'rollback') {
       const commits = verb === 'commit' && this.status === 'in block';
@@ -136,7 +136,7 @@ export class ApplicationSession {
   }
 
   /** Commits on behalf of `committing`, or rolls back if it is null. */
-  private *end(committing: Statement | null): Outcome {
+  private *end(committing: Statement | null): CommitStep {
     const { nodes } = this;
     let error: ErrorResponse | null = null;
     if (nodes.isOpen && committing === null) yield* nodes.rollback();
@@ -147,7 +147,7 @@ export class ApplicationSession {
     return error;
   }
 
-  private *dispatch(statement: Statement): Outcome {
+  private *dispatch(statement: Statement): CommitStep {
     const { nodes, router } = this;
     const { route } = statement;
     if (route === undefined) return yield* nodes.run(this.unroutedTasks(statement));

@@ -7,7 +7,7 @@ import type { Nanoseconds } from '../../kernel/index.ts';
 import type { Statement } from '../../postgres/protocol/statement.ts';
 import type { Transaction } from '../../postgres/xact/transaction.ts';
 import { NODE_FAILED, OUTCOME_UNKNOWN } from '../commands.ts';
-import type { Outcome } from '../commit-protocols.ts';
+import type { CommitStep } from '../commit-protocols.ts';
 import { isWorking, type NodeConnection } from '../node-connections.ts';
 import type { RouterSession, Task } from '../router-session.ts';
 import type { CitusCluster } from './cluster.ts';
@@ -51,7 +51,7 @@ export class AdaptiveExecutor {
   }
 
   /** Runs the tasks. Returns at the first error, after cancelling the others. */
-  *run(tasks: readonly Task[]): Outcome {
+  *run(tasks: readonly Task[]): CommitStep {
     const { connections } = this.router;
     if (this.router.hasLostParticipant()) return NODE_FAILED;
     this.unfinished = tasks.length;
@@ -81,7 +81,7 @@ export class AdaptiveExecutor {
   }
 
   /** Cancels an autocommit write on its worker and returns its outcome. */
-  private *abandon(connection: NodeConnection): Outcome {
+  private *abandon(connection: NodeConnection): CommitStep {
     const { cancellation } = this.backend;
     this.router.connections.cancel(connection);
     yield* this.router.connections.settle([connection]);
@@ -90,7 +90,7 @@ export class AdaptiveExecutor {
   }
 
   /** Waits for all tasks, and for all connections that are being established. */
-  private *drive(): Outcome {
+  private *drive(): CommitStep {
     const { connections } = this.router;
     let hasWaited = false;
     for (;;) {

@@ -7,14 +7,14 @@ import type { Backend } from '../../postgres/protocol/backend.ts';
 import type { ShardTask } from '../../postgres/protocol/shard-route.ts';
 import type { Statement } from '../../postgres/protocol/statement.ts';
 import { command } from '../commands.ts';
-import type { Outcome } from '../commit-protocols.ts';
+import type { CommitStep } from '../commit-protocols.ts';
 
 /** Citus's resource locks are advisory locks of its own class; these keys keep them apart. */
 const FIRST_KEY = -4_503_599_627_370_496;
 const KEYS_PER_TABLE = 65_536;
 
 /** Locks the coordinator's empty copy of the table, so that DDL and queries wait for each other. */
-export function* lockTable(backend: Backend, statement: Statement): Outcome {
+export function* lockTable(backend: Backend, statement: Statement): CommitStep {
   const { server, owner } = backend;
   const { relation } = statement;
   if (relation === null) return null;
@@ -30,7 +30,7 @@ export function* lockShards(
   backend: Backend,
   table: number,
   shards: readonly ShardTask[],
-): Outcome {
+): CommitStep {
   const { server, owner } = backend;
   for (const { shard } of shards) {
     const key = FIRST_KEY + table * KEYS_PER_TABLE + shard;
@@ -47,7 +47,7 @@ export function referenceLock({ verb, session }: Statement, table: number): Stat
   return { ...command('select', session, null, { advisory }), key: FIRST_KEY + table };
 }
 
-function* finish({ server, owner, transaction }: Backend, request: LockRequest): Outcome {
+function* finish({ server, owner, transaction }: Backend, request: LockRequest): CommitStep {
   const outcome = yield* server.locks.finish(owner, request);
   return outcome === 'granted' ? null : lockError(outcome, server, transaction);
 }

@@ -16,7 +16,7 @@ import {
 } from '../../postgres/protocol/statement.ts';
 import { CLIENT_READ, CPU } from '../../postgres/waits.ts';
 import { command, NODE_FAILED } from '../commands.ts';
-import { DECISION_BYTES, type Outcome } from '../commit-protocols.ts';
+import { type CommitStep, DECISION_BYTES } from '../commit-protocols.ts';
 import { RouterSession, type Task } from '../router-session.ts';
 import type { ShardGate } from '../shard-gate.ts';
 import { AdaptiveExecutor, type Cancellable } from './adaptive-executor.ts';
@@ -140,7 +140,7 @@ export class CitusSession implements Delegate, Cancellable {
   }
 
   /** Runs a transaction command on the workers. The backend runs it afterwards. */
-  private *control(statement: Statement): Outcome {
+  private *control(statement: Statement): CommitStep {
     const { verb } = statement;
     const { isAborted } = this.backend.transaction;
     if (SAVEPOINT_VERBS.includes(verb)) return yield* this.savepoint(statement);
@@ -151,7 +151,7 @@ export class CitusSession implements Delegate, Cancellable {
     return CANNOT_PREPARE;
   }
 
-  private *savepoint(statement: Statement): Outcome {
+  private *savepoint(statement: Statement): CommitStep {
     const { connections, participants } = this.router;
     if (!this.backend.transaction.inBlock) return null;
     if (this.router.hasLostParticipant()) return NODE_FAILED;
@@ -162,7 +162,7 @@ export class CitusSession implements Delegate, Cancellable {
     return participants.find(({ error }) => error !== null)?.error ?? null;
   }
 
-  private *distribute(statement: Statement): Outcome {
+  private *distribute(statement: Statement): CommitStep {
     const { backend, cluster } = this;
     const route = statement.route!;
     if (UTILITY_VERBS.includes(statement.verb)) return yield* this.propagate(statement);
@@ -182,7 +182,7 @@ export class CitusSession implements Delegate, Cancellable {
   }
 
   /** A read uses the first worker that answers. A write goes to every worker's copy. */
-  private *useReferenceTables(statement: Statement): Outcome {
+  private *useReferenceTables(statement: Statement): CommitStep {
     const { writes, tables } = statement.route!;
     const nodes = this.cluster.activeWorkers();
     if (!writes) {
@@ -200,7 +200,7 @@ export class CitusSession implements Delegate, Cancellable {
   }
 
   /** Runs DDL or maintenance on the coordinator's empty table, then on all workers in parallel. */
-  private *propagate(statement: Statement): Outcome {
+  private *propagate(statement: Statement): CommitStep {
     const { executor } = this.backend;
     const { verb, details } = statement;
     const error = executor.begin(statement) ? null : yield* executor.finish(statement);
@@ -216,7 +216,7 @@ export class CitusSession implements Delegate, Cancellable {
   }
 
   /** Charges each task like a simple SELECT, for its query text, its messages and its result. */
-  private *run(tasks: readonly Task[]): Outcome {
+  private *run(tasks: readonly Task[]): CommitStep {
     const { server, wait } = this.backend;
     yield server.host.cpu.serve(
       tasks.length * server.costs.statement('select', false),
@@ -239,7 +239,7 @@ export class CitusSession implements Delegate, Cancellable {
   }
 
   /** Waits while a move holds one of the shards, and registers as a writer of each. */
-  private *enterShards(shards: readonly ShardTask[]): Outcome {
+  private *enterShards(shards: readonly ShardTask[]): CommitStep {
     const { written } = this;
     const { gates, sim } = this.cluster;
     for (const { shard } of shards) {
@@ -261,7 +261,7 @@ export class CitusSession implements Delegate, Cancellable {
   }
 
   /** Commits a statement outside a block. A single task has already committed on its worker. */
-  private *autocommit({ commit: record }: Statement): Outcome {
+  private *autocommit({ commit: record }: Statement): CommitStep {
     const error = this.router.isOpen ? yield* this.commit(record) : null;
     if (error !== null) return error;
     this.leaveShards(true);
@@ -269,7 +269,7 @@ export class CitusSession implements Delegate, Cancellable {
     return null;
   }
 
-  private *commit(record: CommitRecord | null): Outcome {
+  private *commit(record: CommitRecord | null): CommitStep {
     const { router, backend } = this;
     const hasWriters = router.participants.some(({ hasWritten }) => hasWritten);
     backend.wait.now(CLIENT_READ);
@@ -284,7 +284,7 @@ export class CitusSession implements Delegate, Cancellable {
   }
 
   /** Inserts one row into pg_dist_transaction per prepared transaction, and commits. */
-  private *decide(record: CommitRecord, rows: number): Outcome {
+  private *decide(record: CommitRecord, rows: number): CommitStep {
     const { transaction, server, wait } = this.backend;
     wait.now(CPU);
     yield server.host.cpu.serve(

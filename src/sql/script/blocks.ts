@@ -1,5 +1,5 @@
 import { endsBlock } from '../../postgres/executor/statement-rows.ts';
-import type { Command } from './program.ts';
+import type { ScriptCommand } from './program.ts';
 
 /** The transaction state in which a script can end. */
 export interface BlockStates {
@@ -11,7 +11,7 @@ export interface BlockStates {
 const UNREACHED = undefined;
 
 /** Tracks transaction blocks along every path through a script. Jumps only go forward. */
-export function followBlocks(commands: readonly Command[]): BlockStates {
+export function followBlocks(commands: readonly ScriptCommand[]): BlockStates {
   const before: (number | null | undefined)[] = new Array(commands.length + 1).fill(UNREACHED);
   const reach = (at: number, openedBy: number | null) => {
     before[at] = before[at] ?? openedBy;
@@ -29,7 +29,7 @@ export function followBlocks(commands: readonly Command[]): BlockStates {
   return { openedBy: before[commands.length] ?? null };
 }
 
-function after(command: Command, state: number | null, at: number): number | null {
+function after(command: ScriptCommand, state: number | null, at: number): number | null {
   if (command.kind !== 'statement') return state;
   const { verb } = command.template;
   if (verb === 'begin') return state ?? at;

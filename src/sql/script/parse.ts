@@ -12,7 +12,7 @@ import { type Expression, ExpressionParser, type Names } from './pgbench/express
 import { pgbenchSource } from './pgbench/results.ts';
 import { type Predefined, scaleOf, Variables } from './pgbench/variables.ts';
 import { Refusal, type ScriptProblem, warningAt } from './problem.ts';
-import type { Command, Program, ReadTemplate, StatementCommand } from './program.ts';
+import type { Program, ReadTemplate, ScriptCommand, StatementCommand } from './program.ts';
 import { ResultReader, type ResultSource, type Stored } from './results.ts';
 import { ScriptSessionState } from './session-state.ts';
 import { readCalls } from './statements/calls.ts';
@@ -61,9 +61,9 @@ const MOST_PROBLEMS = 10;
 interface OpenIf {
   readonly token: Token;
   /** The jump to the next branch, while its target is still unknown. */
-  pending: Extract<Command, { kind: 'unless' }> | null;
+  pending: Extract<ScriptCommand, { kind: 'unless' }> | null;
   /** Jumps from the ends of branches. */
-  readonly exits: Extract<Command, { kind: 'jump' }>[];
+  readonly exits: Extract<ScriptCommand, { kind: 'jump' }>[];
   hasElse: boolean;
 }
 
@@ -98,7 +98,7 @@ class ScriptParser {
   readonly problems: ScriptProblem[] = [];
   private readonly warnings: ScriptProblem[] = [];
   private readonly text: string;
-  private readonly commands: Command[] = [];
+  private readonly commands: ScriptCommand[] = [];
   /** The first token of each command. */
   private readonly places: Token[] = [];
   private readonly variables: Variables;
@@ -334,7 +334,7 @@ class ScriptParser {
     this.problems.push(problem);
   }
 
-  private add(place: Token, command: Command): void {
+  private add(place: Token, command: ScriptCommand): void {
     this.places.push(place);
     this.commands.push(command);
   }

@@ -28,7 +28,7 @@ export interface StatementCommand {
 }
 
 /** One step of a script. */
-export type Command =
+export type ScriptCommand =
   | { readonly kind: 'set'; readonly variable: number; readonly expression: Expression }
   | { readonly kind: 'sleep'; readonly amount: Expression; readonly unit: Nanoseconds }
   | StatementCommand
@@ -39,7 +39,7 @@ export type Command =
   | { readonly kind: 'unless'; readonly condition: Expression; to: number };
 
 export interface Program {
-  readonly commands: readonly Command[];
+  readonly commands: readonly ScriptCommand[];
   /** The initial value of each variable; undefined: not set yet. */
   readonly variables: readonly Value[];
   /** The variable that holds the client's number. */

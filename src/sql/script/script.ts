@@ -2,7 +2,7 @@
 import { type Nanoseconds, NEVER } from '../../kernel/index.ts';
 import { batchOf } from '../../postgres/protocol/batch.ts';
 import type { Statement } from '../../postgres/protocol/statement.ts';
-import type { Execution, Script, ScriptClient, Step } from '../../workload/script.ts';
+import type { Execution, Script, ScriptClient, ScriptStep } from '../../workload/script.ts';
 import type { Expression } from './pgbench/expression.ts';
 import type { Environment } from './pgbench/functions.ts';
 import { isTrue, toInteger, type Value } from './pgbench/values.ts';
@@ -56,7 +56,7 @@ class ProgramExecution implements Execution {
     this.segments = null;
   }
 
-  next(): Step {
+  next(): ScriptStep {
     const { environment, variables } = this;
     const { commands } = this.program;
     while (this.at < commands.length) {

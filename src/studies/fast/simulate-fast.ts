@@ -9,7 +9,7 @@ import type { EstimationWindow } from '../../measure/estimation.ts';
 import type { ComparisonResult, InvariantResult, RunResult } from '../../measure/result.ts';
 import { busiestResource } from '../../measure/utilization/busiest.ts';
 import { codedWarnings, warningFields } from '../../measure/warnings.ts';
-import { unbuilt } from '../../run/build/unbuilt.ts';
+import { refusalsOf } from '../../run/build/refusals.ts';
 import { simulateAlone, withReferences } from '../../run/simulate.ts';
 import { claimsOf, judge, type Refused, undecided, verdictOf } from '../../run/verdict.ts';
 import { type Comparison, hasReferences, metricsOf } from '../../scenario/checks/expression.ts';
@@ -61,7 +61,7 @@ export function estimateAlone(run: Run, options: FastOptions = {}): RunResult | 
   if (options.factor !== undefined && !(options.factor >= 2)) {
     throw new RangeError('the factor must be at least 2');
   }
-  const findings = unbuilt(run.scenario);
+  const findings = refusalsOf(run.scenario);
   if (findings.length > 0) return { refused: findings.map((each) => run.locate(each)) };
   try {
     return estimate(run, options);

@@ -1,8 +1,8 @@
 /** The caching step: a cache-aside cache for rows that are read by their key. */
-import type { Step } from './step.ts';
+import type { LadderStep } from './step.ts';
 import { helperHost, readersOf, sectionOf } from './topology.ts';
 
-export const cache: Step = {
+export const cache: LadderStep = {
   name: 'cache',
   propose(run) {
     if (Object.keys(sectionOf(run, 'cache')).length > 0) return 'there is already a cache';

@@ -3,15 +3,15 @@ import { problemText } from '../../scenario/problem.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { Changes, Simulator } from '../simulator.ts';
 import { cache } from './cache.ts';
-import { improves, type Outcome, outcomeOf } from './outcome.ts';
+import { improves, outcomeOf, type StepOutcome } from './outcome.ts';
 import { partition } from './partition.ts';
 import { pool } from './pool.ts';
 import { replicate } from './replicate.ts';
 import { shard } from './shard.ts';
-import type { Proposal, Step, StepName } from './step.ts';
+import type { LadderStep, Proposal, StepName } from './step.ts';
 import { tune } from './tune.ts';
 
-export const STEPS: readonly Step[] = [tune, pool, replicate, cache, partition, shard];
+export const STEPS: readonly LadderStep[] = [tune, pool, replicate, cache, partition, shard];
 
 /** A step that was simulated, at the first size that suffices or else at its best size. */
 export interface TriedRung extends Proposal {
@@ -19,7 +19,7 @@ export interface TriedRung extends Proposal {
   readonly status: 'suffices' | 'helps' | 'does not help';
   /** The earlier steps whose changes the simulated scenario also has. */
   readonly buildsOn: readonly StepName[];
-  readonly outcome: Outcome;
+  readonly outcome: StepOutcome;
 }
 
 export interface SkippedRung {
@@ -31,7 +31,7 @@ export interface SkippedRung {
 export type Rung = TriedRung | SkippedRung;
 
 export interface Ladder {
-  readonly today: Outcome;
+  readonly today: StepOutcome;
   /** One entry for each step, in order. */
   readonly rungs: readonly Rung[];
   /** The first step that suffices; `today` if none is needed, and null if none suffices. */
@@ -44,7 +44,7 @@ export interface Ladder {
 
 /** One of a step's proposals, by its position in the step's offer. */
 interface Choice {
-  readonly step: Step;
+  readonly step: LadderStep;
   readonly series: number;
   readonly size: number;
 }
@@ -58,7 +58,7 @@ interface Configuration {
 }
 
 interface Trial extends Configuration {
-  readonly outcome: Outcome;
+  readonly outcome: StepOutcome;
 }
 
 /** Simulates `run` and its successors with one seed, so that they share their random numbers. */
@@ -90,7 +90,11 @@ export async function walkLadder(run: Run, simulator: Simulator, seed: number): 
   return { today: outcome, rungs, first, changes, unchecked: [] };
 }
 
-function rungOf({ name }: Step, { choices, proposal, outcome }: Trial, helps: boolean): TriedRung {
+function rungOf(
+  { name }: LadderStep,
+  { choices, proposal, outcome }: Trial,
+  helps: boolean,
+): TriedRung {
   const status = outcome.suffices ? 'suffices' : helps ? 'helps' : 'does not help';
   const buildsOn = choices.slice(0, -1).map(({ step }) => step.name);
   return { step: name, status, buildsOn, ...proposal!, outcome };
@@ -108,7 +112,7 @@ class Walk {
   }
 
   /** Tries a step on top of the steps kept so far. A string says why it does not apply. */
-  async take(step: Step, kept: Trial): Promise<Trial | string> {
+  async take(step: LadderStep, kept: Trial): Promise<Trial | string> {
     const earlier = kept.choices.filter((each) => !step.replaces?.includes(each.step.name));
     const base = earlier.length === kept.choices.length ? kept : await this.build(earlier);
     if (typeof base === 'string') return base;

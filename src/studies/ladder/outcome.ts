@@ -5,7 +5,7 @@ import { rejectionsIn } from '../size/rejections.ts';
 import { unsustained } from '../size/sustained.ts';
 import { bottleneck, type Resource } from '../utilization.ts';
 
-export interface Outcome {
+export interface StepOutcome {
   /** Whether every `slo` check holds and there is no `objection`. */
   readonly suffices: boolean;
   readonly slo: readonly ComparisonResult[];
@@ -33,7 +33,7 @@ const REJECTION_TOLERANCE = 0.01;
 const UNMEASURED_MISS = 1e6;
 
 /** Summarizes a result. `today` is null for the unchanged scenario. */
-export function outcomeOf(run: Run, result: RunResult, today: Outcome | null): Outcome {
+export function outcomeOf(run: Run, result: RunResult, today: StepOutcome | null): StepOutcome {
   const { metrics, slo = [] } = result;
   const errors = metrics['errors'] ?? 0;
   const errorShare = errors / Math.max(1, errors + (metrics['latency.count'] ?? 0));
@@ -66,7 +66,7 @@ function objectionTo(run: Run, result: RunResult): string | null {
 const BROKEN_SESSIONS = 'transaction pooling breaks session state that the scripts use';
 
 /** Whether `next` has 5% more throughput, or misses the checks by 10% less, without new errors. */
-export function improves(next: Outcome, previous: Outcome): boolean {
+export function improves(next: StepOutcome, previous: StepOutcome): boolean {
   if (next.suffices) return true;
   if (next.objection === BROKEN_SESSIONS && previous.objection !== BROKEN_SESSIONS) return false;
   if (next.errorShare > previous.errorShare + ERROR_TOLERANCE) return false;
@@ -76,7 +76,7 @@ export function improves(next: Outcome, previous: Outcome): boolean {
 }
 
 /** Returns the product of the factors by which the failed checks miss their limits. */
-function miss({ slo }: Outcome): number {
+function miss({ slo }: StepOutcome): number {
   const factors = slo.map(({ holds, left, right }) => {
     if (holds) return 1;
     if (left === null || right === null) return UNMEASURED_MISS;

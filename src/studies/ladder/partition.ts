@@ -2,7 +2,7 @@
 import type { Run } from '../../scenario/variants.ts';
 import { formatMoment, parseMoment } from '../../workload/calendar.ts';
 import { partitionedSchema } from './partition-ddl.ts';
-import type { Proposal, Step } from './step.ts';
+import type { LadderStep, Proposal } from './step.ts';
 import { allowedKeys, byWeight, quoted, type TableUse, tableUses } from './table-use.ts';
 import { sectionOf } from './topology.ts';
 
@@ -11,7 +11,7 @@ const HASH_PARTITIONS = [16, 64];
 const MOST_TABLES = 3;
 const MOST_DAYS_BY_WEEK = 180;
 
-export const partition: Step = {
+export const partition: LadderStep = {
   name: 'partition',
   propose(run) {
     if (run.scenario.workload.schema === null)

@@ -3,7 +3,7 @@ import { endpointsUsed } from '../../components/endpoints.ts';
 import type { Scenario } from '../../scenario/model.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { ClientGroup } from '../../scenario/workload-model.ts';
-import type { Proposal, Step } from './step.ts';
+import type { LadderStep, Proposal } from './step.ts';
 import {
   byTarget,
   connecting,
@@ -13,7 +13,7 @@ import {
   usualPoolSize,
 } from './topology.ts';
 
-export const pool: Step = {
+export const pool: LadderStep = {
   name: 'pool',
   propose(run) {
     const { scenario } = run;

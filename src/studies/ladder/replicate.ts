@@ -5,7 +5,7 @@ import type { Server } from '../../scenario/model.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { ClientGroup } from '../../scenario/workload-model.ts';
 import { isPooled } from './pool.ts';
-import type { Proposal, Step } from './step.ts';
+import type { LadderStep, Proposal } from './step.ts';
 import {
   connecting,
   primariesOf,
@@ -22,7 +22,7 @@ const NEW_STANDBYS = [1, 2, 4, 8];
 /** Clients with reads, by the name of the target that their writes go to. */
 type Readers = ReadonlyMap<string, readonly ClientGroup[]>;
 
-export const replicate: Step = {
+export const replicate: LadderStep = {
   name: 'replicate',
   propose(run) {
     const { scenario } = run;

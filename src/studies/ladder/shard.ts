@@ -3,12 +3,12 @@ import type { Server } from '../../scenario/model.ts';
 import type { Run } from '../../scenario/variants.ts';
 import type { Changes } from '../simulator.ts';
 import { type Distribution, guessDistributions } from './distribution.ts';
-import type { Proposal, Step } from './step.ts';
+import type { LadderStep, Proposal } from './step.ts';
 import { primariesOf, serverLike, unusedName } from './topology.ts';
 
 const WORKERS = [2, 4, 8];
 
-export const shard: Step = {
+export const shard: LadderStep = {
   name: 'shard',
   replaces: ['replicate', 'partition'],
   propose(run) {

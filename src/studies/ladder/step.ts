@@ -22,7 +22,7 @@ export interface Proposal {
  */
 export type Offer = readonly (readonly Proposal[])[] | string;
 
-export interface Step {
+export interface LadderStep {
   readonly name: StepName;
   /** Earlier steps whose changes this one does not build on. */
   readonly replaces?: readonly StepName[];

@@ -6,12 +6,12 @@ import type { Machine, Scenario, Server } from '../../scenario/model.ts';
 import { writeSize } from '../../scenario/units.ts';
 import type { Run } from '../../scenario/variants.ts';
 import { nodesOf } from '../../sql/compile/plan.ts';
-import type { Step } from './step.ts';
+import type { LadderStep } from './step.ts';
 import { entryName, machineOf, sectionOf } from './topology.ts';
 
 type Settings = Record<string, string | number>;
 
-export const tune: Step = {
+export const tune: LadderStep = {
   name: 'tune',
   propose(run) {
     const changes = settingChanges(run);

@@ -11,11 +11,11 @@ export const HEARTBEAT_MILLISECONDS = 1000;
 export const LEASE_SECONDS = 5;
 export const LEASE_START = `now() - interval '${LEASE_SECONDS} s'`;
 
-export type Role = 'worker' | 'submitter';
+export type QueueRole = 'worker' | 'submitter';
 
 export interface Member {
   readonly id: string;
-  readonly role: Role;
+  readonly role: QueueRole;
   /** The host and process, for messages. */
   readonly name: string;
   readonly version: string;
@@ -26,13 +26,13 @@ export interface Member {
   readonly progress: readonly number[];
 }
 
-export function newMember(role: Role, version: string, build: string, threads = 0): Member {
+export function newMember(role: QueueRole, version: string, build: string, threads = 0): Member {
   const name = `${hostname()} (pid ${process.pid})`;
   return { id: randomUUID(), role, name, version, build, threads, tasks: [], progress: [] };
 }
 
 /** An SQL query for the ids of the tasks that live members of a role have listed. */
-export function tasksListedBy(role: Role): string {
+export function tasksListedBy(role: QueueRole): string {
   return `SELECT unnest(tasks) FROM ${SCHEMA}.members
     WHERE role = '${role}' AND seen_at > ${LEASE_START}`;
 }
@@ -46,7 +46,7 @@ export async function sendHeartbeat(database: Database, member: Member): Promise
   );
 }
 
-export function liveMembers(database: Database, role: Role): Promise<Member[]> {
+export function liveMembers(database: Database, role: QueueRole): Promise<Member[]> {
   return database.query<Member>(
     `SELECT * FROM ${SCHEMA}.members WHERE role = $1 AND seen_at > ${LEASE_START} ORDER BY name`,
     [role],

@@ -1,6 +1,6 @@
 /** Runs the tasks that a worker has taken, in its local threads. */
 import { sealThreads } from '../serve.ts';
-import { type Executor, faultOf, type Task, type TaskOutcome } from '../tasks.ts';
+import { type Executor, internalErrorOf, type Task, type TaskOutcome } from '../tasks.ts';
 import { buildId } from './build.ts';
 import { decode } from './encoding.ts';
 import { QueueError } from './errors.ts';
@@ -37,7 +37,7 @@ export class Runner {
       return await this.simulate(await this.sharedOf(attempt.claim), attempt);
     } catch (error) {
       if (error instanceof QueueError) throw error;
-      return attempt.cancel.signal.aborted ? null : { fault: faultOf(error, 0) };
+      return attempt.cancel.signal.aborted ? null : { fault: internalErrorOf(error, 0) };
     }
   }
 

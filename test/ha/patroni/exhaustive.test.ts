@@ -2,11 +2,11 @@ import { expect, test } from 'vitest';
 import type { FailoverRequest } from '../../../src/ha/patroni/cluster.ts';
 import { decide } from '../../../src/ha/patroni/decide.ts';
 import {
+  type FinalDecision,
   type HaInput,
   isPrimary,
   isStep,
-  type Outcome,
-  type Step,
+  type PatroniStep,
 } from '../../../src/ha/patroni/decision.ts';
 import { answer, answers, cluster, input, settings, standby } from './fixtures.ts';
 
@@ -18,15 +18,15 @@ interface World {
 }
 
 interface Conversation {
-  readonly steps: readonly Step[];
+  readonly steps: readonly PatroniStep[];
   readonly last: HaInput;
-  readonly outcome: Outcome;
+  readonly outcome: FinalDecision;
 }
 
 /** Plays the agent: carries out steps until the cycle ends. */
 function converse(start: HaInput, world: World): Conversation {
   let current = start;
-  const steps: Step[] = [];
+  const steps: PatroniStep[] = [];
   for (;;) {
     const decision = decide(current);
     if (!isStep(decision)) return { steps, last: current, outcome: decision };
@@ -36,7 +36,7 @@ function converse(start: HaInput, world: World): Conversation {
   }
 }
 
-function carryOut(current: HaInput, step: Step, world: World): HaInput {
+function carryOut(current: HaInput, step: PatroniStep, world: World): HaInput {
   const { progress } = current;
   const view = current.cluster as Exclude<HaInput['cluster'], string>;
   const failed: HaInput = { ...current, cluster: 'unreachable' };
@@ -133,7 +133,7 @@ function violations(start: HaInput, { steps, last, outcome }: Conversation): str
     last.cluster === 'unreachable' ? 'unreachable' : (last.cluster.leader?.name ?? null);
   const kept = last.progress.renewal === 'renewed' || last.progress.race === 'won';
   const lock = leader === last.me && kept;
-  const asked = (kind: Step['kind']) => steps.some((step) => step.kind === kind);
+  const asked = (kind: PatroniStep['kind']) => steps.some((step) => step.kind === kind);
   if (outcome.kind === 'promote' && !lock) broken.push('promotes without the key');
   if (outcome.kind === 'lead' && !outcome.failsafe && !lock) broken.push('leads without the key');
   if (outcome.kind === 'start' && outcome.role === 'primary') {

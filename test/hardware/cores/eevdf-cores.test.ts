@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import {
   BACKEND,
   PROCESS,
-  type Role,
+  type ProcessRole,
   STAND_IN,
   threadAmong,
 } from '../../../src/hardware/cores/cores.ts';
@@ -28,7 +28,7 @@ function machine(cores: number, costs: Partial<SwitchCosts> = {}) {
   const all = { ...FREE_SWITCHING, ...costs };
   const cpu = new EevdfCores(sim, cores, rules, all, sim.random('cores'));
   /** A process that never sleeps, and the CPU time that it has received. */
-  const hog = (role: Role = PROCESS, visit = 100 * MICROSECOND) => {
+  const hog = (role: ProcessRole = PROCESS, visit = 100 * MICROSECOND) => {
     const had = { time: 0 };
     const body = function* (): Process {
       for (;;) {

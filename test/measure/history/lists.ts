@@ -1,4 +1,4 @@
-import type { Operation, Step } from '../../../src/measure/history/history.ts';
+import type { HistoryStep, Operation } from '../../../src/measure/history/history.ts';
 
 /**
  * Parses an operation in shorthand: `ax1` appends 1 to x, `ry12` reads [1, 2] from y, and `ry`
@@ -23,7 +23,7 @@ export function operation(text: string, number: number): Operation {
   };
 }
 
-function stepOf([, kind, row, digits]: RegExpMatchArray): Step {
+function stepOf([, kind, row, digits]: RegExpMatchArray): HistoryStep {
   const name = row!.charCodeAt(0);
   const values = [...digits!].map(Number);
   if (kind === 'a') return { kind: 'append', row: name, value: values[0]! };

@@ -5,7 +5,7 @@ import type { Statement } from '../../../src/postgres/protocol/statement.ts';
 import { formatProblem, loadScenario } from '../../../src/run/index.ts';
 import { parseScript } from '../../../src/sql/script/parse.ts';
 import { sqlScript } from '../../../src/sql/script/script.ts';
-import type { Step } from '../../../src/workload/script.ts';
+import type { ScriptStep } from '../../../src/workload/script.ts';
 
 const TPCB = `\\set aid random(1, 100000 * :scale)
 \\set bid random(1, 1 * :scale)
@@ -21,13 +21,13 @@ INSERT INTO pgbench_history (tid, bid, aid, delta, mtime)
 END;
 `;
 
-function steps(text: string, number = 3): Step[] {
+function steps(text: string, number = 3): ScriptStep[] {
   const parsed = parseScript(text, 2);
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
   const client = { number, random: new Random('steps'), prepared: true };
   const execution = sqlScript('x', 0, parsed.program).execution(client);
   execution.start();
-  const all: Step[] = [];
+  const all: ScriptStep[] = [];
   for (let step = execution.next(); step !== null; step = execution.next()) {
     all.push(step);
     if (step === 'no value') break;
@@ -35,7 +35,7 @@ function steps(text: string, number = 3): Step[] {
   return all;
 }
 
-const words = (all: Step[]) =>
+const words = (all: ScriptStep[]) =>
   all.map((step) =>
     step !== null && typeof step === 'object'
       ? `${step.verb} ${step.relation?.name.slice(8) ?? ''} ${step.key}`.replace(/ +/g, ' ').trim()

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Keys } from '../../../src/postgres/protocol/statement.ts';
 import { loadScenario } from '../../../src/run/load.ts';
-import { tablesOf, unbuiltScripts } from '../../../src/scenario/scripts.ts';
+import { scriptRefusals, tablesOf } from '../../../src/scenario/scripts.ts';
 import { shardedText, statementsOf, tasksOf } from './sharded.ts';
 
 const distribute = {
@@ -66,7 +66,7 @@ describe("pgbench's tables, distributed", () => {
     ['INSERT INTO pgbench_history (tid) VALUES (1);', 'without a partition column value'],
     ['CREATE UNIQUE INDEX ON pgbench_accounts (bid);', 'unique indexes on non-partition'],
   ])('reject %s', (script, words) => {
-    expect(unbuiltScripts(scenarioOf(script))[0]?.why).toContain(words);
+    expect(scriptRefusals(scenarioOf(script))[0]?.why).toContain(words);
   });
 
   it.each([

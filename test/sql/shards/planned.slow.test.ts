@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { blocksIn } from '../../../src/postgres/heap/slice.ts';
 import { formatProblem, loadScenario } from '../../../src/run/index.ts';
 import { scriptWarnings } from '../../../src/scenario/lint/scripts.ts';
-import { unbuiltScripts } from '../../../src/scenario/scripts.ts';
+import { scriptRefusals } from '../../../src/scenario/scripts.ts';
 import type { PlanRequest } from '../../../src/sql/compile/request.ts';
 import { ask } from '../../../src/sql/planner/ask.ts';
 import { planningServer } from '../../helpers/planning-server.ts';
@@ -80,7 +80,7 @@ describe('the route of a planned statement', () => {
     ['SELECT count(*) FROM orders o JOIN plans p ON p.id = o.plan', 'all', []],
   ])('%s', async (sql, kind, values) => {
     const scenario = await scenarioOf(sql);
-    expect([...unbuiltScripts(scenario), ...scriptWarnings(scenario)]).toEqual([]);
+    expect([...scriptRefusals(scenario), ...scriptWarnings(scenario)]).toEqual([]);
     const writes = /INSERT|UPDATE/.test(sql);
     expect(statementsOf(scenario)[0]!.route).toMatchObject({ kind, values, writes });
   });
@@ -131,7 +131,7 @@ describe('what Citus rejects', () => {
     ['INSERT INTO events (day) VALUES (1)', 'events', 'without a partition column value'],
     ['SELECT * FROM orders WHERE id = 1 FOR UPDATE', 'FOR', 'with FOR UPDATE/SHARE commands'],
   ])('%s', async (sql, token, words) => {
-    const [problem] = unbuiltScripts(await scenarioOf(sql));
+    const [problem] = scriptRefusals(await scenarioOf(sql));
     expect(problem?.why).toContain(words);
     expect(problem?.what).toBe(`workload.transactions.t: ${token}`);
   });

@@ -10,7 +10,7 @@ import type { Interpreter } from '../interpreter.ts';
 import type { Waiting } from './dcs.ts';
 
 /** `failed`: no member replied in time. The request may still have been applied. */
-export type Outcome = Response | 'failed';
+export type DcsOutcome = Response | 'failed';
 
 /** The agent's host and the DCS members that it can use. */
 export interface ClientOptions {
@@ -46,7 +46,7 @@ export abstract class StoreClient {
   }
 
   /** Sends a request. With `retrying` false, only the member last used is tried. */
-  abstract request(request: Request, retrying?: boolean): Waiting<Outcome>;
+  abstract request(request: Request, retrying?: boolean): Waiting<DcsOutcome>;
 
   /**
    * Makes one attempt. An unreachable member times out after `connecting`. If a connection is

@@ -6,7 +6,7 @@
 import { shuffled } from '../../../hardware/shuffled.ts';
 import { MILLISECOND, type Nanoseconds } from '../../../kernel/index.ts';
 import type { Request } from '../../etcd/index.ts';
-import { isTransient, type Outcome, StoreClient } from './client.ts';
+import { type DcsOutcome, isTransient, StoreClient } from './client.ts';
 import type { Waiting } from './dcs.ts';
 import {
   afterFailure,
@@ -34,7 +34,7 @@ export class EtcdClient extends StoreClient {
     this.orders = null;
   }
 
-  *request(request: Request, retrying = true): Waiting<Outcome> {
+  *request(request: Request, retrying = true): Waiting<DcsOutcome> {
     const { network, servers, settings, random } = this.options;
     const { sim } = network;
     const { retry_timeout } = settings;

@@ -6,7 +6,7 @@
  */
 import { MILLISECOND, type Nanoseconds, SECOND } from '../../../kernel/index.ts';
 import type { Request } from '../../etcd/index.ts';
-import { type ClientOptions, isTransient, type Outcome, StoreClient } from './client.ts';
+import { type ClientOptions, type DcsOutcome, isTransient, StoreClient } from './client.ts';
 import type { Waiting } from './dcs.ts';
 
 /** utils.py:Retry: the first delay, which doubles up to one second, plus up to 0.8 s of jitter. */
@@ -22,7 +22,7 @@ export class RetryingClient extends StoreClient {
     this.timeout = timeout;
   }
 
-  *request(request: Request, retrying = true): Waiting<Outcome> {
+  *request(request: Request, retrying = true): Waiting<DcsOutcome> {
     const { network, settings, servers, random } = this.options;
     const { sim } = network;
     const deadline = sim.now + settings.retry_timeout;

@@ -10,7 +10,7 @@ import type {
 import { ERRORS, type ErrorResponse, type Verb } from '../../../postgres/protocol/statement.ts';
 import type { PlannedTable } from '../tables/planned-tables.ts';
 import type { RoutineLibrary } from './library.ts';
-import type { Effects, RowTriggerSet, Step, Term } from './model.ts';
+import type { Effects, RoutineStep, RowTriggerSet, Term } from './model.ts';
 import { type Cell, evaluate, type Frame, Row, truthOf, Unknown } from './values.ts';
 
 /** How a list of steps ended; null if it ran to its end. */
@@ -27,7 +27,7 @@ type Steps = Generator<undefined, Exit, undefined>;
 
 export class StatementExecution implements StatementRoutines {
   /** AFTER ROW triggers that are waiting for the end of the statement. */
-  readonly queued: { readonly steps: readonly Step[]; readonly frame: Frame }[] = [];
+  readonly queued: { readonly steps: readonly RoutineStep[]; readonly frame: Frame }[] = [];
   readonly library: RoutineLibrary;
   readonly random: Random;
   /** The statement's parameters. */
@@ -61,7 +61,7 @@ export class StatementExecution implements StatementRoutines {
     return set === undefined ? null : new RowEvent(this, set, library.world.tables[relation]!, row);
   }
 
-  *run(steps: readonly Step[], frame: Frame, runner: RoutineRunner): Steps {
+  *run(steps: readonly RoutineStep[], frame: Frame, runner: RoutineRunner): Steps {
     const { library, random } = this;
     const of = (term: Term) => evaluate(term, frame, random);
     for (const step of steps) {
@@ -129,7 +129,7 @@ export class StatementExecution implements StatementRoutines {
   }
 
   private *attempt(
-    step: Extract<Step, { kind: 'try' }>,
+    step: Extract<RoutineStep, { kind: 'try' }>,
     frame: Frame,
     runner: RoutineRunner,
   ): Steps {
@@ -145,7 +145,11 @@ export class StatementExecution implements StatementRoutines {
     return handled === ERRORS.raised ? exit : handled;
   }
 
-  private *loop(step: Extract<Step, { kind: 'loop' }>, frame: Frame, runner: RoutineRunner): Steps {
+  private *loop(
+    step: Extract<RoutineStep, { kind: 'loop' }>,
+    frame: Frame,
+    runner: RoutineRunner,
+  ): Steps {
     for (let turn = 0; turn < (step.limit ?? Number.POSITIVE_INFINITY); turn++) {
       runner.charge('routineStep');
       const cancelled = runner.isDue ? yield* runner.pay() : null;

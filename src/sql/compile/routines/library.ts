@@ -17,7 +17,13 @@ import type { PlannedTable, PlannedWorld } from '../tables/planned-tables.ts';
 import type { CopyText } from '../writes/copy.ts';
 import { CompiledStatement } from './inner-statement.ts';
 import { StatementExecution } from './interpreter.ts';
-import { allSteps, type Effects, type Routines, type RowTriggerSet, type Step } from './model.ts';
+import {
+  allSteps,
+  type Effects,
+  type RoutineStep,
+  type Routines,
+  type RowTriggerSet,
+} from './model.ts';
 import { type Cell, Unknown } from './values.ts';
 
 /** Keys of advisory locks are drawn from this many values, so that they seldom meet. */
@@ -132,7 +138,7 @@ export class RoutineLibrary {
       after,
       ...triggers.flatMap((each) => [each.before, each.after]),
     ];
-    const lists = new Set<readonly Step[]>(listsOf(effects));
+    const lists = new Set<readonly RoutineStep[]>(listsOf(effects));
     const reached = new Set<CompiledStatement>();
     for (const steps of lists) {
       for (const step of allSteps(steps)) {

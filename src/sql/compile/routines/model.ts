@@ -14,7 +14,7 @@ export type Term =
   | { readonly variable: number }
   | { readonly operator: string; readonly operands: readonly Term[] };
 
-export type Step =
+export type RoutineStep =
   | { readonly kind: 'assign'; readonly variable: number; readonly value: Term }
   /** Executes `Routines.statements[statement]`; `result` receives an array of its first `rows`. */
   | {
@@ -38,23 +38,23 @@ export type Step =
       readonly kind: 'if';
       readonly condition: Term;
       readonly guess: boolean;
-      readonly whenTrue: readonly Step[];
-      readonly whenFalse: readonly Step[];
+      readonly whenTrue: readonly RoutineStep[];
+      readonly whenFalse: readonly RoutineStep[];
     }
   /** Repeats `steps` until a `leave` names the loop, at most `limit` times. */
   | {
       readonly kind: 'loop';
       readonly id: number;
       readonly limit?: number;
-      readonly steps: readonly Step[];
+      readonly steps: readonly RoutineStep[];
     }
   /** A block with EXCEPTION: a subtransaction. A handler without `sqlstates` is WHEN OTHERS. */
   | {
       readonly kind: 'try';
-      readonly steps: readonly Step[];
+      readonly steps: readonly RoutineStep[];
       readonly handlers: readonly {
         readonly sqlstates?: readonly string[];
-        readonly steps: readonly Step[];
+        readonly steps: readonly RoutineStep[];
       }[];
     }
   | { readonly kind: 'leave'; readonly loop: number; readonly continues: boolean }
@@ -76,14 +76,14 @@ export interface RowTriggerSet {
   readonly newValues: Readonly<Record<string, Term>>;
   readonly oldValues: Readonly<Record<string, Term>>;
   /** Variable 0 is NEW and variable 1 is OLD. `before` returns the row, or null to skip it. */
-  readonly before: readonly Step[];
-  readonly after: readonly Step[];
+  readonly before: readonly RoutineStep[];
+  readonly after: readonly RoutineStep[];
 }
 
 /** What a statement runs besides its own plan. Its first variables are its parameters. */
 export interface Effects {
-  readonly before: readonly Step[];
-  readonly after: readonly Step[];
+  readonly before: readonly RoutineStep[];
+  readonly after: readonly RoutineStep[];
   readonly triggers: readonly RowTriggerSet[];
 }
 
@@ -110,7 +110,7 @@ export interface InnerStatement {
 }
 
 export interface Routines {
-  readonly bodies: readonly (readonly Step[])[];
+  readonly bodies: readonly (readonly RoutineStep[])[];
   readonly statements: readonly InnerStatement[];
   /** All triggers on INSERT, to warn of those that COPY leaves out. */
   readonly insertTriggers?: readonly { readonly table: TableName; readonly name: string }[];
@@ -124,7 +124,7 @@ export function operation(operator: string, ...operands: Term[]): Term {
 }
 
 /** Lists steps and all steps nested in them, without following calls. */
-export function allSteps(steps: readonly Step[]): Step[] {
+export function allSteps(steps: readonly RoutineStep[]): RoutineStep[] {
   return steps.flatMap((step) => {
     if (step.kind === 'if') return [step, ...allSteps(step.whenTrue), ...allSteps(step.whenFalse)];
     if (step.kind === 'try') {
@@ -146,7 +146,7 @@ const tableName = z.object({ schema: z.string(), name: z.string() });
 
 const invocation = { arguments: z.array(term), result: z.number().exactOptional() };
 
-const steps: z.ZodType<readonly Step[]> = z.lazy(() =>
+const steps: z.ZodType<readonly RoutineStep[]> = z.lazy(() =>
   z.array(
     z.discriminatedUnion('kind', [
       z.object({ kind: z.literal('assign'), variable: z.number(), value: term }),

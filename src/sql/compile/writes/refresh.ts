@@ -1,5 +1,5 @@
 /** REFRESH MATERIALIZED VIEW: the view's planned query, run as one step of a command. */
-import { Command } from '../../script/ddl/command.ts';
+import { DdlCommand } from '../../script/ddl/command.ts';
 import { readRefresh } from '../../script/ddl/maintenance.ts';
 import type { ScriptSchema } from '../../script/ddl/schema.ts';
 import type { Tokens } from '../../script/lexer.ts';
@@ -18,7 +18,7 @@ export interface Refresh {
 export function readPlannedRefresh(tokens: Tokens, schema: ScriptSchema): Refresh | null {
   const place = tokens.next;
   if (!tokens.skipWords('refresh', 'materialized', 'view')) return null;
-  const command = new Command(tokens, schema);
+  const command = new DdlCommand(tokens, schema);
   const name = readRefresh(command, place);
   const { template } = command;
   const { tableCommand } = template.details!;

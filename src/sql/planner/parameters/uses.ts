@@ -25,7 +25,7 @@ export interface Met {
   readonly column: CatalogColumn;
 }
 
-export type Role =
+export type ParameterRole =
   | 'equal'
   | 'lower'
   | 'upper'
@@ -42,7 +42,7 @@ export type Role =
 
 /** What the surroundings of an expression say about the parameters in it. */
 export interface Context {
-  readonly role: Role;
+  readonly role: ParameterRole;
   readonly met?: Met | undefined;
   /** A cast or a function stands between the parameter and the column. */
   readonly isIndirect?: boolean;
@@ -72,7 +72,7 @@ export interface Use extends Context {
 
 /** A comparison of a column with anything, parameter or not. */
 export interface Comparison extends Met {
-  readonly role: Role;
+  readonly role: ParameterRole;
   readonly hasParameter: boolean;
 }
 
@@ -104,16 +104,16 @@ interface Scope {
 
 const FREE: Context = { role: 'free' };
 const NUMBER: Context = { role: 'free', type: 'integer' };
-const ROLES: Readonly<Record<string, Role>> = {
+const ROLES: Readonly<Record<string, ParameterRole>> = {
   '=': 'equal',
   '>': 'lower',
   '>=': 'lower',
   '<': 'upper',
   '<=': 'upper',
 };
-const MIRRORED: Partial<Record<Role, Role>> = { lower: 'upper', upper: 'lower' };
+const MIRRORED: Partial<Record<ParameterRole, ParameterRole>> = { lower: 'upper', upper: 'lower' };
 const MATCHES = ['<>', '@>', '<@', '&&', '@@', '?', '?|', '?&', '%', '~', '~*', '@?', '<->', '<=>'];
-const COMPARED: readonly Role[] = ['equal', 'lower', 'upper'];
+const COMPARED: readonly ParameterRole[] = ['equal', 'lower', 'upper'];
 
 /** Arguments that must be one of a few words, by function and position. */
 const WORDS: Readonly<Record<string, readonly (string | undefined)[]>> = {
@@ -302,7 +302,12 @@ class UseFinder {
     return this.named(node, scope)?.column.type.startsWith('timestamp') === true;
   }
 
-  private compare(left: Node | undefined, right: Node | undefined, role: Role, scope: Scope): void {
+  private compare(
+    left: Node | undefined,
+    right: Node | undefined,
+    role: ParameterRole,
+    scope: Scope,
+  ): void {
     const lefts = nodeAs(left, 'RowExpr')?.args;
     if (lefts === undefined) {
       this.against(left, right, { role }, scope);

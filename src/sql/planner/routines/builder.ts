@@ -5,7 +5,7 @@ import {
   NULL,
   type Origin,
   operation,
-  type Step,
+  type RoutineStep,
   type Term,
   UNKNOWN,
 } from '../../compile/routines/model.ts';
@@ -37,7 +37,7 @@ const SIMULATED_BUILTINS =
   /^pg_(notify|sleep|((try_)?advisory_(xact_)?lock|advisory_unlock)(_shared)?)$/;
 const IGNORED_BUILTINS = /^(pg_sleep_\w+|dblink\w*|lo_\w+|pg_logical_emit_message)$/;
 
-export const NOTIFY: Step = { kind: 'builtin', name: 'pg_notify', arguments: [] };
+export const NOTIFY: RoutineStep = { kind: 'builtin', name: 'pg_notify', arguments: [] };
 
 export class BodyBuilder {
   readonly planner: RoutinePlanner;
@@ -45,7 +45,7 @@ export class BodyBuilder {
   /** Where warnings point; the translator moves it from statement to statement. */
   origin: Origin;
   transitions: ReadonlyMap<string, string> = new Map();
-  steps: Step[] = [];
+  steps: RoutineStep[] = [];
   /** A script's own calls of built-in functions are read with the script, not here. */
   isScriptStatement = false;
   /** Warnings about control flow, which matter only if the body does any work. */
@@ -67,7 +67,7 @@ export class BodyBuilder {
   }
 
   /** Returns the body's steps and reports its guesses. */
-  finish(): Step[] {
+  finish(): RoutineStep[] {
     const matters =
       this.work(this.steps) > 0 || raises(allSteps(this.steps)) || this.scope.knownFields !== null;
     for (const { origin, message } of matters ? this.guesses : []) {
@@ -77,9 +77,9 @@ export class BodyBuilder {
   }
 
   /** Returns the steps that `build` emits, instead of appending them. */
-  async collect(build: () => Promise<unknown>): Promise<Step[]> {
+  async collect(build: () => Promise<unknown>): Promise<RoutineStep[]> {
     const outer = this.steps;
-    const inner: Step[] = [];
+    const inner: RoutineStep[] = [];
     this.steps = inner;
     await build();
     this.steps = outer;
@@ -103,7 +103,7 @@ export class BodyBuilder {
   }
 
   /** Counts the statements that steps can reach, to compare branches. */
-  work(steps: readonly Step[]): number {
+  work(steps: readonly RoutineStep[]): number {
     return allSteps(steps).reduce((sum, step) => {
       if (step.kind === 'call') return sum + this.planner.workOf(step.body);
       return sum + (step.kind === 'statement' || step.kind === 'builtin' ? 1 : 0);
@@ -228,7 +228,7 @@ export class BodyBuilder {
     this.guesses.push({ origin, message: `${message}; it is assumed to be always ${guess}` });
   }
 
-  private preference(steps: readonly Step[]): number {
+  private preference(steps: readonly RoutineStep[]): number {
     if (raises(steps)) return Number.NEGATIVE_INFINITY;
     const nested = allSteps(steps);
     const setsField = nested.some(
@@ -278,7 +278,7 @@ export function excerpt(text: string): string {
   return `"${line.length > 60 ? `${line.slice(0, 57)}...` : line}"`;
 }
 
-function raises(steps: readonly Step[]): boolean {
+function raises(steps: readonly RoutineStep[]): boolean {
   return steps.some(({ kind }) => kind === 'raise');
 }
 

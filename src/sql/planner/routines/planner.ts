@@ -10,8 +10,8 @@ import {
   allSteps,
   type InnerStatement,
   type Origin,
+  type RoutineStep,
   type Routines,
-  type Step,
 } from '../../compile/routines/model.ts';
 import { quoted } from '../../compile/tables/statistics.ts';
 import {
@@ -49,7 +49,11 @@ export class RoutinePlanner {
   readonly statements: InnerStatement[] = [];
   readonly request: PlanRequest;
   private readonly routines: readonly Routine[];
-  private readonly bodies: { steps: readonly Step[]; work: number; returnsKnown: boolean }[] = [];
+  private readonly bodies: {
+    steps: readonly RoutineStep[];
+    work: number;
+    returnsKnown: boolean;
+  }[] = [];
   private readonly translated = new Map<string, number>();
   /** The functions and triggers that are being translated, to detect recursion. */
   private readonly active = new Set<string>();
@@ -144,7 +148,7 @@ export class RoutinePlanner {
     return first;
   }
 
-  addBody(steps: readonly Step[], work = 1, returnsKnown = false): number {
+  addBody(steps: readonly RoutineStep[], work = 1, returnsKnown = false): number {
     return this.bodies.push({ steps, work, returnsKnown }) - 1;
   }
 

@@ -6,7 +6,7 @@ import {
   allSteps,
   NULL,
   operation,
-  type Step,
+  type RoutineStep,
   type Term,
   UNKNOWN,
 } from '../../compile/routines/model.ts';
@@ -267,7 +267,7 @@ class Translator {
   ): Promise<void> {
     const { builder } = this;
     const steps = await builder.collect(() => this.list(body));
-    const handlers: Extract<Step, { kind: 'try' }>['handlers'][number][] = [];
+    const handlers: Extract<RoutineStep, { kind: 'try' }>['handlers'][number][] = [];
     for (const { PLpgSQL_exception: handler } of list) {
       const names = handler.conditions.map((each) => each.PLpgSQL_condition.condname);
       const sqlstates = FAILURES.filter(
@@ -302,7 +302,7 @@ class Translator {
     label: string | undefined,
     isLoop: boolean,
     build: (id: number) => Promise<void>,
-  ): Promise<{ id: number; steps: Step[] }> {
+  ): Promise<{ id: number; steps: RoutineStep[] }> {
     const { builder, enclosing } = this;
     const { origin } = builder;
     const id = builder.newLoop();
@@ -325,7 +325,7 @@ class Translator {
   /** LOOP and WHILE. A loop whose end the simulator cannot tell runs once. */
   private async conditionalLoop({ label, cond, body }: PlStatementFields): Promise<void> {
     const { builder, fetches } = this;
-    let test: Step | undefined;
+    let test: RoutineStep | undefined;
     const { id, steps } = await this.enclosed(label, true, async (own) => {
       if (cond !== undefined) {
         test = leaveIf(not(operation('is true', await this.expression(cond))), own);
@@ -333,7 +333,7 @@ class Translator {
       }
       await this.list(body);
     });
-    const ends = (each: Step) =>
+    const ends = (each: RoutineStep) =>
       each.kind === 'return' || (each.kind === 'leave' && !each.continues && each.loop <= id);
     // A loop that waits for FOUND to change ends only with data, unless it fetches from a cursor.
     const found = JSON.stringify(builder.scope.named('found')!.term);
@@ -465,8 +465,8 @@ class Translator {
 }
 
 /** Leaves a loop unless the condition is known to be false. */
-function leaveIf(condition: Term, loop: number): Step {
-  const whenTrue: Step[] = [{ kind: 'leave', loop, continues: false }];
+function leaveIf(condition: Term, loop: number): RoutineStep {
+  const whenTrue: RoutineStep[] = [{ kind: 'leave', loop, continues: false }];
   return { kind: 'if', condition, guess: true, whenTrue, whenFalse: [] };
 }
 

@@ -1,7 +1,7 @@
 /** Turns the further plans that rules make of a statement into statements of their own. */
 
 import type { PlanNode } from '../../compile/plan.ts';
-import type { Step } from '../../compile/routines/model.ts';
+import type { RoutineStep } from '../../compile/routines/model.ts';
 import { findNodes, type Node, nodeAs, parseSql, type RangeVar } from '../../parse/parser.ts';
 import { identifier } from './bind.ts';
 import { NOTIFY } from './builder.ts';
@@ -10,8 +10,8 @@ import { drawsOf } from './inner-statement.ts';
 import type { RoutinePlanner } from './planner.ts';
 
 export interface RuleActions {
-  readonly before: readonly Step[];
-  readonly after: readonly Step[];
+  readonly before: readonly RoutineStep[];
+  readonly after: readonly RoutineStep[];
   /** An unconditional DO INSTEAD rule applies, so the statement itself does not run. */
   readonly replacesStatement: boolean;
 }
@@ -45,7 +45,7 @@ export async function ruleActions(
   const isInsert = kind === 'InsertStmt';
   const others = isInsert ? rewritten.slice(1) : rewritten.slice(0, -1);
   const origin = own[0] ? planner.originOf('rule', own[0].name) : statement.origin;
-  const steps: Step[] = findNodes(own, 'NotifyStmt').map(() => NOTIFY);
+  const steps: RoutineStep[] = findNodes(own, 'NotifyStmt').map(() => NOTIFY);
   for (const plan of replacesStatement ? rewritten : others) {
     const sql = actionText(planner, plan);
     const parsed = parseSql(sql);

@@ -5,8 +5,8 @@ import { childrenOf, nodesOf, type PlanNode } from '../../compile/plan.ts';
 import {
   NULL,
   operation,
+  type RoutineStep,
   type RowTriggerSet,
-  type Step,
   type TableName,
   type Term,
 } from '../../compile/routines/model.ts';
@@ -36,8 +36,8 @@ export interface Firing {
 }
 
 export interface FiredTriggers {
-  readonly before: Step[];
-  readonly after: Step[];
+  readonly before: RoutineStep[];
+  readonly after: RoutineStep[];
   readonly triggers: RowTriggerSet[];
   /** The statement changes a view through INSTEAD OF triggers. */
   replacesChange: boolean;
@@ -85,7 +85,7 @@ export async function firedTriggers(
     }
   }
   // Statement-level triggers have no NEW or OLD, and their own variables.
-  const isolated = (steps: Step[]): Step[] =>
+  const isolated = (steps: RoutineStep[]): RoutineStep[] =>
     steps.length === 0 ? [] : [{ kind: 'call', body: planner.addBody(steps), arguments: [] }];
   const [first, ...rest] = fired.after;
   const after = fired.replacesChange ? [first!, ...isolated(rest)] : isolated(fired.after);
@@ -136,7 +136,7 @@ async function chain(
   change: Change,
   triggers: readonly ParsedTrigger[],
   timing: ReturnType<typeof timingOf>,
-): Promise<Step[]> {
+): Promise<RoutineStep[]> {
   const { planner } = outer;
   const own = triggers.filter((each) => timingOf(each) === timing);
   if (own.length === 0) return [];
@@ -169,7 +169,7 @@ async function chain(
       builder.steps.push({ kind: 'call', body, arguments: [NEW, OLD], result });
       if (timing === 'AFTER' || !tree.row) return;
       const condition = operation('is null', { variable: result });
-      const whenTrue: Step[] = [{ kind: 'return', value: NULL }];
+      const whenTrue: RoutineStep[] = [{ kind: 'return', value: NULL }];
       builder.steps.push({ kind: 'if', condition, guess: false, whenTrue, whenFalse: [] });
       if (verb !== 'delete') builder.assign(NEW.variable, { variable: result });
     };
@@ -200,7 +200,12 @@ export async function triggerScope(
 }
 
 /** Calls a view's INSTEAD OF triggers for as many rows as the planner expects. */
-function insteadOf(builder: BodyBuilder, change: Change, steps: Step[], modify: PlanNode): Step {
+function insteadOf(
+  builder: BodyBuilder,
+  change: Change,
+  steps: RoutineStep[],
+  modify: PlanNode,
+): RoutineStep {
   const { verb, newValues, oldValues } = change;
   const record = (values: Change['newValues']) =>
     operation('record', ...Object.entries(values).flatMap(([value, term]) => [{ value }, term]));

@@ -21,7 +21,7 @@ import { chooseDatabase, clientPath, type Database, guessSchemas, tablesOf } fro
 import { dumpedFacts } from './dump-statistics.ts';
 import { qualified } from './rewrite.ts';
 import { SchemaRunner } from './runner.ts';
-import { type Command, calledFunction, readSchema } from './script.ts';
+import { calledFunction, readSchema, type SchemaCommand } from './script.ts';
 import { versionErrors } from './versions.ts';
 
 export interface LoadedSchema {
@@ -108,8 +108,8 @@ function isTooLarge(session: PlanningSession, { sections }: Database): boolean {
   return true;
 }
 
-function canRollBack(commands: readonly Command[]): boolean {
-  const isPlain = ({ node }: Command) =>
+function canRollBack(commands: readonly SchemaCommand[]): boolean {
+  const isPlain = ({ node }: SchemaCommand) =>
     !NEEDS_OWN_DATABASE.test(kindOf(node)) || calledFunction(node) === 'set_config';
   return commands.length <= MOST_ENCLOSED_COMMANDS && commands.every(isPlain);
 }

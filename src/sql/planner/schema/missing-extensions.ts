@@ -11,7 +11,7 @@ import type { ServerError } from '../pglite.ts';
 import { createdBy, describe, mentionsAny } from './objects.ts';
 import type { Repair } from './repairs.ts';
 import { clauseOffsets, identifier, qualified, withoutClause } from './rewrite.ts';
-import type { Command } from './script.ts';
+import type { SchemaCommand } from './script.ts';
 
 /** Types of well-known extensions. With only these missing, another unknown type is a mistake. */
 const TYPES: readonly (readonly [extensions: RegExp, types: RegExp])[] = [
@@ -45,7 +45,7 @@ export class MissingExtensions {
   private firstOffset = -1;
 
   /** Returns a way to keep the statement in spite of an error that an extension would avoid. */
-  repair(command: Command, text: string, error: ServerError): Repair | null {
+  repair(command: SchemaCommand, text: string, error: ServerError): Repair | null {
     if (!this.explains(command, error)) return null;
     const type = missingType(command, error);
     if (type !== null) {
@@ -74,7 +74,7 @@ export class MissingExtensions {
   }
 
   /** Records the statement as skipped if a missing extension explains its error. */
-  skips(command: Command, error: ServerError): boolean {
+  skips(command: SchemaCommand, error: ServerError): boolean {
     const extension = nodeAs(command.node, 'CreateExtensionStmt');
     const isMissing = /is not available$|^required extension/.test(error.message);
     if (extension !== undefined && isMissing) {
@@ -102,7 +102,7 @@ export class MissingExtensions {
     return schema !== 'public' && isOwn;
   }
 
-  private explains(command: Command, error: ServerError): boolean {
+  private explains(command: SchemaCommand, error: ServerError): boolean {
     const { code = '', message } = error;
     if (mentionsAny(message, this.skippedNames)) return true;
     if (this.extensions.size === 0 || code === UNDEFINED_COLUMN) return false;
@@ -150,7 +150,7 @@ export class MissingExtensions {
 }
 
 /** The type in the statement of which Postgres says that it does not exist. */
-function missingType({ node }: Command, { message }: ServerError): TypeName | null {
+function missingType({ node }: SchemaCommand, { message }: ServerError): TypeName | null {
   const name = /^type "?(.*?)(?:\[\])?"? does not exist$/.exec(message)?.[1];
   if (name === undefined) return null;
   const types = objectsIn(node).filter((each) => 'names' in each) as TypeName[];
@@ -158,7 +158,7 @@ function missingType({ node }: Command, { message }: ServerError): TypeName | nu
 }
 
 /** Where the statement failed. Errors about the table of a foreign key have no position. */
-function failedOffset(command: Command, text: string, error: ServerError): number {
+function failedOffset(command: SchemaCommand, text: string, error: ServerError): number {
   if (error.position >= 0) return unitsOf(text, error.position);
   const name = /"(?:.*\.)?(.*)"/.exec(error.message)?.[1];
   const keys = findNodes(command.node, 'Constraint').filter((each) => each.pktable !== undefined);

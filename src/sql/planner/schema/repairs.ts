@@ -5,7 +5,7 @@
 import { nodeAs } from '../../parse/parser.ts';
 import type { ServerError } from '../pglite.ts';
 import { identifier, withoutLz4, withoutTablespace } from './rewrite.ts';
-import type { Command } from './script.ts';
+import type { SchemaCommand } from './script.ts';
 
 /** How to try a failed statement again. */
 export interface Repair {
@@ -19,7 +19,7 @@ export interface Repair {
 const UNCHECKED = 'SET check_function_bodies = off;';
 
 /** Returns a repair for the error that `text`, the current form of `command`, raised. */
-export function repairFor(command: Command, text: string, error: ServerError): Repair | null {
+export function repairFor(command: SchemaCommand, text: string, error: ServerError): Repair | null {
   const [, kind, name = ''] =
     /^(role|tablespace|collation|schema) "(.*?)" (?:for encoding \S+ )?does not exist$/s.exec(
       error.message,
@@ -54,7 +54,7 @@ const BOOKKEEPING =
   /^relation "(\w+\.)?_*(\w*(schema|sqlx|prisma)_migrations|flyway_\w+|alembic_version)"/;
 
 /** Errors that leave the database as the script wants it. `isEmpty`: nothing is created yet. */
-export function isHarmless({ node }: Command, error: ServerError, isEmpty: boolean): boolean {
+export function isHarmless({ node }: SchemaCommand, error: ServerError, isEmpty: boolean): boolean {
   const { code, message } = error;
   // Parameters of other versions and of extensions.
   if (nodeAs(node, 'VariableSetStmt') !== undefined) return code === '42704';

@@ -12,7 +12,7 @@ import { MissingExtensions } from './missing-extensions.ts';
 import { createdBy, mentionsAny } from './objects.ts';
 import { isHarmless, repairFor } from './repairs.ts';
 import { qualified, withoutConcurrently } from './rewrite.ts';
-import type { Command, CountedRows, Section } from './script.ts';
+import type { CountedRows, SchemaCommand, Section } from './script.ts';
 import { TIMEOUT_HINT, timeLimits } from './time-limits.ts';
 
 const MOST_ERRORS = 50;
@@ -69,7 +69,7 @@ export class SchemaRunner {
     if (this.inTransaction && !this.isEnclosed) await session.server.query('COMMIT');
   }
 
-  private async command(command: Command): Promise<void> {
+  private async command(command: SchemaCommand): Promise<void> {
     if ('TransactionStmt' in command.node) return await this.transactionCommand(command);
     let text = withoutConcurrently(command.text, command.node);
     for (let repairs = 0; ; repairs++) {
@@ -117,7 +117,7 @@ export class SchemaRunner {
     return again;
   }
 
-  private async transactionCommand(command: Command): Promise<void> {
+  private async transactionCommand(command: SchemaCommand): Promise<void> {
     const { kind = '', chain = false } = nodeAs(command.node, 'TransactionStmt')!;
     const begins = kind === 'TRANS_STMT_BEGIN' || kind === 'TRANS_STMT_START';
     if (this.isEnclosed || (begins && this.inTransaction)) return;
@@ -151,7 +151,7 @@ export class SchemaRunner {
     }
   }
 
-  private fail(command: Command, text: string, error: ServerError): void {
+  private fail(command: SchemaCommand, text: string, error: ServerError): void {
     if (isHarmless(command, error, this.isEmpty) || this.missing.skips(command, error)) return;
     // A constraint violation or RAISE that the rows which were only counted might have avoided.
     if (this.hasUnloadedRows && /^(23|P0)/.test(error.code ?? '') && this.isDataChange(command)) {
@@ -169,7 +169,7 @@ export class SchemaRunner {
     for (const name of createdBy(command.node)) this.failed.add(name);
   }
 
-  private isDataChange({ node }: Command): boolean {
+  private isDataChange({ node }: SchemaCommand): boolean {
     return /^(Insert|Update|Delete|Merge|Do|Call|Select)Stmt$/.test(kindOf(node));
   }
 

@@ -16,7 +16,7 @@ import { type MetaCommand, type ScriptStatement, scriptItems } from '../../parse
 import { type DumpedStatistics, statisticsIn } from './dump-statistics.ts';
 
 /** A statement to run on the server. */
-export interface Command {
+export interface SchemaCommand {
   readonly kind: 'run';
   readonly text: string;
   readonly offset: number;
@@ -31,7 +31,7 @@ export interface CountedRows {
   rows: number;
 }
 
-export type Step = Command | CountedRows;
+export type SchemaStep = SchemaCommand | CountedRows;
 
 /** A default of search_path for new sessions, from ALTER DATABASE or ALTER ROLE. */
 export interface DefaultPath {
@@ -46,7 +46,7 @@ export interface Section {
   /** Null before the first `\connect`. */
   readonly database: string | null;
   readonly offset: number;
-  readonly steps: Step[];
+  readonly steps: SchemaStep[];
   readonly statistics: DumpedStatistics[];
 }
 
@@ -121,7 +121,7 @@ class ScriptReader {
   private inserts = 0;
   private insertCharacters = 0;
   /** The INSERTs that are to run, each with the step that would count it instead. */
-  private readonly runInserts: { steps: Step[]; at: number; counted: CountedRows }[] = [];
+  private readonly runInserts: { steps: SchemaStep[]; at: number; counted: CountedRows }[] = [];
 
   read(text: string): SchemaScript {
     if (text.startsWith('PGDMP')) {

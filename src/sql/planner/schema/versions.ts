@@ -13,7 +13,7 @@ import {
   scanSql,
   unitOffsets,
 } from '../../parse/parser.ts';
-import type { Command } from './script.ts';
+import type { SchemaCommand } from './script.ts';
 
 export interface VersionError {
   /** Offset into the schema. */
@@ -49,7 +49,7 @@ const hintFor = (since: number) => `Set postgresql.version to ${since} or later,
 
 /** Returns the first use of each feature that `version` lacks. */
 export function versionErrors(
-  commands: readonly Command[],
+  commands: readonly SchemaCommand[],
   catalog: Catalog,
   version: number,
 ): VersionError[] {
@@ -68,14 +68,17 @@ export function versionErrors(
   return [...syntax, ...newFunctions(commands, tables), ...invalidKeys(tables, catalog)];
 }
 
-function keywordOffset({ text, offset }: Command, keyword: string): number {
+function keywordOffset({ text, offset }: SchemaCommand, keyword: string): number {
   const tokens = scanSql(text);
   const token = tokens.ok ? tokens.value.find((each) => each.text.toLowerCase() === keyword) : null;
   return offset + (token?.start ?? 0);
 }
 
 /** Calls of uuidv4() and uuidv7(), unless the schema defines them itself. */
-function newFunctions(all: readonly Command[], tables: readonly Command[]): VersionError[] {
+function newFunctions(
+  all: readonly SchemaCommand[],
+  tables: readonly SchemaCommand[],
+): VersionError[] {
   const nameOf = (names: readonly Node[] | undefined) => namesOf(names).at(-1) ?? '';
   const own = new Set(all.map(({ node }) => nameOf(nodeAs(node, 'CreateFunctionStmt')?.funcname)));
   for (const { node, text, offset } of tables) {
@@ -91,7 +94,7 @@ function newFunctions(all: readonly Command[], tables: readonly Command[]): Vers
 }
 
 /** Before 18, partitioned tables take no NOT VALID key (ATAddForeignKeyConstraint). */
-function invalidKeys(commands: readonly Command[], { tables }: Catalog): VersionError[] {
+function invalidKeys(commands: readonly SchemaCommand[], { tables }: Catalog): VersionError[] {
   return tables.flatMap(({ kind, name, references }) =>
     references
       .filter(({ isValid }) => kind === 'p' && !isValid)

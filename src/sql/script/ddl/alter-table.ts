@@ -2,7 +2,7 @@
 import { ACCESS_EXCLUSIVE, SHARE_ROW_EXCLUSIVE } from '../../../postgres/locking/lock-modes.ts';
 import { Alteration } from './alteration.ts';
 import { readAddColumn, readAlterColumn, readDropColumn, readRenameColumn } from './columns.ts';
-import { type Command, readParenthesized, readUntil } from './command.ts';
+import { type DdlCommand, readParenthesized, readUntil } from './command.ts';
 import {
   CONSTRAINT_WORDS,
   readAddConstraint,
@@ -18,7 +18,7 @@ const ACTIONS = [
 ];
 
 /** After ALTER TABLE. */
-export function readAlterTable(command: Command): void {
+export function readAlterTable(command: DdlCommand): void {
   const { tokens } = command;
   const alteration = new Alteration(command, command.readTable(tokens.skipWords('if', 'exists')));
   do readAction(alteration);

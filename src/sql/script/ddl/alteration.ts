@@ -7,11 +7,11 @@ import type { ColumnChange } from '../../../postgres/heap/changed-columns.ts';
 import { type LockMode, SHARE_UPDATE_EXCLUSIVE } from '../../../postgres/locking/lock-modes.ts';
 import type { CatalogChange } from '../../../postgres/partitioning/catalog-pages.ts';
 import type { Tokens } from '../lexer.ts';
-import type { Command } from './command.ts';
+import type { DdlCommand } from './command.ts';
 import type { SchemaTable } from './schema.ts';
 
 export class Alteration {
-  readonly command: Command;
+  readonly command: DdlCommand;
   readonly tokens: Tokens;
   readonly table: SchemaTable;
   change: CatalogChange = 'attribute';
@@ -27,7 +27,7 @@ export class Alteration {
   private readonly others: (readonly [SchemaTable, LockMode])[] = [];
   private readonly deferred: (() => void)[] = [];
 
-  constructor(command: Command, table: SchemaTable) {
+  constructor(command: DdlCommand, table: SchemaTable) {
     this.command = command;
     this.tokens = command.tokens;
     this.table = table;

@@ -1,5 +1,5 @@
 /** Collects the steps of one DDL statement while it is read. */
-import type { IndexName, Step } from '../../../postgres/commands/steps.ts';
+import type { CommandStep, IndexName } from '../../../postgres/commands/steps.ts';
 import type { LockMode } from '../../../postgres/locking/lock-modes.ts';
 import type { CatalogChange } from '../../../postgres/partitioning/catalog-pages.ts';
 import type { Verb } from '../../../postgres/protocol/statement.ts';
@@ -10,10 +10,10 @@ import { readTable } from '../statements/table-commands.ts';
 import { PLAIN, type Template } from '../template.ts';
 import type { SchemaTable, ScriptSchema } from './schema.ts';
 
-export class Command {
+export class DdlCommand {
   readonly tokens: Tokens;
   readonly schema: ScriptSchema;
-  readonly steps: Step[] = [];
+  readonly steps: CommandStep[] = [];
   verb: Verb = 'alter';
   /** The command's name if it cannot run inside a transaction block. */
   outsideBlock: string | null = null;

@@ -4,7 +4,7 @@ import { SHARE } from '../../../postgres/locking/lock-modes.ts';
 import type { Token } from '../lexer.ts';
 import { Refusal } from '../problem.ts';
 import { splitList } from '../statements/computed-values.ts';
-import { type Command, readParenthesized, readUntil } from './command.ts';
+import { type DdlCommand, readParenthesized, readUntil } from './command.ts';
 import { DEFAULT_DISTINCT, inSchemaOf, type SchemaColumn, type SchemaTable } from './schema.ts';
 import { columnOfType, isDeduplicated } from './types.ts';
 
@@ -29,7 +29,7 @@ const DEFAULT_FILLFACTOR = 90;
 const WIDEST_KEY = 2696;
 
 /** After CREATE [UNIQUE] INDEX. */
-export function readCreateIndex(command: Command, place: Token, unique: boolean): void {
+export function readCreateIndex(command: DdlCommand, place: Token, unique: boolean): void {
   const { tokens } = command;
   const concurrently = tokens.skipWords('concurrently');
   const ifNotExists = tokens.skipWords('if', 'not', 'exists');
@@ -50,7 +50,7 @@ export function readCreateIndex(command: Command, place: Token, unique: boolean)
 }
 
 /** Reads the key columns and the clauses after them. */
-export function readIndexShape({ tokens }: Command) {
+export function readIndexShape({ tokens }: DdlCommand) {
   const keys = splitList(readParenthesized(tokens));
   if (keys.length === 0 || keys.some((key) => key.length === 0)) tokens.refuse('expected a column');
   const included = tokens.skipWords('include') ? splitList(readParenthesized(tokens)) : [];
@@ -74,7 +74,7 @@ export function singleKey(column: Token): ReturnType<typeof readIndexShape> {
 }
 
 /** Adds the steps that build an index, and warns of what is guessed about it. */
-export function addIndex(command: Command, table: SchemaTable, text: IndexText): void {
+export function addIndex(command: DdlCommand, table: SchemaTable, text: IndexText): void {
   const { keys, included, predicate, concurrently = false, ifNotExists = false } = text;
   const bare = table.name.slice(table.name.lastIndexOf('.') + 1);
   const keyNames =
@@ -110,7 +110,7 @@ function isExpression([first, second]: readonly Token[]): boolean {
 }
 
 function shapeOf(
-  { tokens }: Command,
+  { tokens }: DdlCommand,
   table: SchemaTable,
   text: IndexText,
 ): Omit<NewIndex, 'table' | 'isPart'> {
@@ -154,7 +154,7 @@ function shapeOf(
 }
 
 /** Adds the step that drops an index of a table, as dropping a column or a constraint does. */
-export function dropIndexNamed(command: Command, place: Token, name: string): void {
+export function dropIndexNamed(command: DdlCommand, place: Token, name: string): void {
   const index = command.schema.indexName(name);
   command.steps.push({ kind: 'drop index', index, concurrently: false, ifExists: true });
   if (index.inSchema !== null) command.tokens.warn(place, KEEPS_PLANS);
@@ -163,7 +163,7 @@ export function dropIndexNamed(command: Command, place: Token, name: string): vo
 const KEEPS_PLANS = 'ends the maintenance of an index, but queries that use it keep their plans';
 
 /** After DROP INDEX. */
-export function readDropIndex(command: Command, place: Token): void {
+export function readDropIndex(command: DdlCommand, place: Token): void {
   const { tokens } = command;
   const concurrently = tokens.skipWords('concurrently');
   const ifExists = tokens.skipWords('if', 'exists');
@@ -179,7 +179,7 @@ export function readDropIndex(command: Command, place: Token): void {
 }
 
 /** After ALTER INDEX. */
-export function readAlterIndex(command: Command, place: Token): void {
+export function readAlterIndex(command: DdlCommand, place: Token): void {
   const { tokens } = command;
   const ifExists = tokens.skipWords('if', 'exists');
   const index = command.readIndex(ifExists);
@@ -194,7 +194,12 @@ export function readAlterIndex(command: Command, place: Token): void {
   command.catalog('attribute');
 }
 
-export function renameIndex(command: Command, from: string, to: string, ifExists: boolean): void {
+export function renameIndex(
+  command: DdlCommand,
+  from: string,
+  to: string,
+  ifExists: boolean,
+): void {
   const { schema } = command;
   const table = schema.tableOfIndex(from);
   if (table !== undefined) {
@@ -207,7 +212,7 @@ export function renameIndex(command: Command, from: string, to: string, ifExists
 }
 
 /** After REINDEX. */
-export function readReindex(command: Command): void {
+export function readReindex(command: DdlCommand): void {
   const { tokens, steps } = command;
   const options = tokens.isSymbol('(') ? splitList(readParenthesized(tokens)) : [];
   const kinds = ['INDEX', 'TABLE', 'SCHEMA', 'DATABASE'];

@@ -1,5 +1,5 @@
 /** VACUUM FULL, CLUSTER, ANALYZE, TRUNCATE and REFRESH MATERIALIZED VIEW. */
-import type { Step, Target } from '../../../postgres/commands/steps.ts';
+import type { CommandStep, Target } from '../../../postgres/commands/steps.ts';
 import {
   ACCESS_EXCLUSIVE,
   EXCLUSIVE,
@@ -9,12 +9,12 @@ import {
 import type { Token } from '../lexer.ts';
 import { Refusal } from '../problem.ts';
 import { splitList } from '../statements/computed-values.ts';
-import { type Command, readParenthesized } from './command.ts';
+import { type DdlCommand, readParenthesized } from './command.ts';
 import { isOn } from './indexes.ts';
 import { inSchemaOf, type SchemaTable } from './schema.ts';
 
 /** Reads the tables of VACUUM or ANALYZE, each with an optional list of columns. */
-function readLeaves(command: Command): Target[] {
+function readLeaves(command: DdlCommand): Target[] {
   const { tokens } = command;
   if (tokens.isAtEnd) return command.allTables().flatMap(({ leaves }) => leaves);
   const leaves: Target[] = [];
@@ -27,14 +27,14 @@ function readLeaves(command: Command): Target[] {
 }
 
 /** Adds a step that runs under its own lock and, outside a block, in its own transaction. */
-function addSeparately(command: Command, mode: LockMode, step: Step & Target): void {
+function addSeparately(command: DdlCommand, mode: LockMode, step: CommandStep & Target): void {
   if (command.steps.length > 0) command.steps.push({ kind: 'commit' });
   command.lock({ locks: [{ table: step.table, isPart: step.isPart }] }, mode);
   command.steps.push(step);
 }
 
 /** After VACUUM. False if it is not VACUUM FULL. */
-export function readVacuumFull(command: Command): boolean {
+export function readVacuumFull(command: DdlCommand): boolean {
   const { tokens } = command;
   const options = tokens.isSymbol('(') ? splitList(readParenthesized(tokens)) : [];
   while (tokens.isWord('full', 'freeze', 'verbose', 'analyze')) options.push([tokens.take()]);
@@ -50,7 +50,7 @@ export function readVacuumFull(command: Command): boolean {
 }
 
 /** After ANALYZE. */
-export function readAnalyze(command: Command, place: Token): void {
+export function readAnalyze(command: DdlCommand, place: Token): void {
   const { tokens } = command;
   const options = tokens.isSymbol('(') ? splitList(readParenthesized(tokens)) : [];
   tokens.skipWords('verbose');
@@ -63,7 +63,7 @@ export function readAnalyze(command: Command, place: Token): void {
 }
 
 /** After CLUSTER. Without USING, the table's first index is taken. */
-export function readCluster(command: Command, place: Token): void {
+export function readCluster(command: DdlCommand, place: Token): void {
   const { tokens } = command;
   if (tokens.isSymbol('(')) readParenthesized(tokens);
   tokens.skipWords('verbose');
@@ -85,7 +85,7 @@ export function readCluster(command: Command, place: Token): void {
 }
 
 /** After TRUNCATE. */
-export function readTruncate(command: Command, place: Token): void {
+export function readTruncate(command: DdlCommand, place: Token): void {
   const { tokens, schema } = command;
   tokens.skipWords('table');
   const tables = new Set<SchemaTable>(command.readTables());
@@ -114,7 +114,7 @@ export function readTruncate(command: Command, place: Token): void {
 }
 
 /** After REFRESH MATERIALIZED VIEW. Returns the view if its query has to be planned and run. */
-export function readRefresh(command: Command, place: Token): readonly Token[] | null {
+export function readRefresh(command: DdlCommand, place: Token): readonly Token[] | null {
   const { tokens, steps } = command;
   const concurrently = tokens.skipWords('concurrently');
   const from = tokens.all.indexOf(tokens.next);

@@ -10,7 +10,7 @@ import { type Token, Tokens } from '../lexer.ts';
 import { Refusal } from '../problem.ts';
 import { readTable } from '../statements/table-commands.ts';
 import { ONLY_LOCKS } from './alter-table.ts';
-import { type Command, skipPast } from './command.ts';
+import { type DdlCommand, skipPast } from './command.ts';
 
 /** Objects that belong to a table: the word before the table's name, and the lock of CREATE. */
 const OF_TABLES: ReadonlyMap<string, readonly [word: string, mode: LockMode]> = new Map([
@@ -31,7 +31,7 @@ const OBJECTS = ['table', 'index', 'materialized view', ...OF_TABLES.keys(), ...
   .map((word) => word.toUpperCase());
 
 /** After CREATE, ALTER or DROP, at the kind of an object other than a table or an index. */
-export function readObject(command: Command, verb: Token, replaces: boolean): void {
+export function readObject(command: DdlCommand, verb: Token, replaces: boolean): void {
   const { tokens } = command;
   const isCreate = verb.value === 'create';
   const ofTable = OF_TABLES.get(tokens.next.value);
@@ -54,7 +54,7 @@ export function readObject(command: Command, verb: Token, replaces: boolean): vo
 }
 
 /** Locks the known tables that are named after one of `words`. */
-function lockMentioned(command: Command, words: readonly string[], mode: LockMode): void {
+function lockMentioned(command: DdlCommand, words: readonly string[], mode: LockMode): void {
   const { all } = command.tokens;
   all.forEach(({ kind, value }, at) => {
     if (kind !== 'name' || !words.includes(value)) return;
@@ -69,7 +69,7 @@ function lockMentioned(command: Command, words: readonly string[], mode: LockMod
 }
 
 /** After CREATE TABLE or CREATE MATERIALIZED VIEW. Only later DDL of the script can use it. */
-export function readCreateTable(command: Command): void {
+export function readCreateTable(command: DdlCommand): void {
   const { tokens, schema } = command;
   const ifNotExists = tokens.skipWords('if', 'not', 'exists');
   const name = readTable(tokens);
@@ -89,7 +89,7 @@ export function readCreateTable(command: Command): void {
 }
 
 /** After DROP TABLE or DROP MATERIALIZED VIEW. */
-export function readDropTable(command: Command): void {
+export function readDropTable(command: DdlCommand): void {
   const { tokens, schema } = command;
   const ifExists = tokens.skipWords('if', 'exists');
   const place = tokens.next;
@@ -111,7 +111,7 @@ export function readDropTable(command: Command): void {
 }
 
 /** After COMMENT ON. A comment on a table or a column locks the table. */
-export function readComment(command: Command): void {
+export function readComment(command: DdlCommand): void {
   const { tokens } = command;
   if (tokens.skipWords('table') || tokens.skipWords('materialized', 'view')) {
     command.lock({ locks: command.readTable().locks.slice(0, 1) }, SHARE_UPDATE_EXCLUSIVE);

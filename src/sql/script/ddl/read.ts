@@ -6,7 +6,7 @@ import { type Token, Tokens } from '../lexer.ts';
 import { readLockMode } from '../statements/table-commands.ts';
 import type { Template } from '../template.ts';
 import { readAlterTable } from './alter-table.ts';
-import { Command } from './command.ts';
+import { DdlCommand } from './command.ts';
 import { readAlterIndex, readCreateIndex, readDropIndex, readReindex } from './indexes.ts';
 import { readAnalyze, readCluster, readTruncate, readVacuumFull } from './maintenance.ts';
 import { readComment, readCreateTable, readDropTable, readObject } from './objects.ts';
@@ -20,14 +20,14 @@ export const DDL_WORDS = [
 /** Returns null, without taking a token, for any other statement and for a plain VACUUM. */
 export function readDdl(given: Tokens, schema: ScriptSchema): Template | null {
   if (given.next !== given.all[0]) return null;
-  const command = new Command(new Tokens(given.all), schema);
+  const command = new DdlCommand(new Tokens(given.all), schema);
   if (!read(command)) return null;
   given.takeRest();
   given.warnings.push(...command.tokens.warnings);
   return command.template;
 }
 
-function read(command: Command): boolean {
+function read(command: DdlCommand): boolean {
   const { tokens } = command;
   const place = tokens.next;
   if (tokens.skipWords('vacuum')) return readVacuumFull(command);
@@ -43,7 +43,7 @@ function read(command: Command): boolean {
   return true;
 }
 
-function readLock(command: Command): void {
+function readLock(command: DdlCommand): void {
   command.tokens.skipWords('table');
   const tables = command.readTables();
   const { mode, nowait } = readLockMode(command.tokens);
@@ -51,7 +51,7 @@ function readLock(command: Command): void {
   for (const table of tables) command.lock(table, mode, nowait);
 }
 
-function readDefinition(command: Command, verb: Token): void {
+function readDefinition(command: DdlCommand, verb: Token): void {
   const { tokens } = command;
   const replaces = tokens.skipWords('or', 'replace');
   const unique = tokens.skipWords('unique');

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { analyzed } from '../../../../src/run/analyze.ts';
+import { analyzeTransaction } from '../../../../src/run/analyze.ts';
 import { loadScenario } from '../../../../src/run/index.ts';
 import { simulate } from '../../../../src/run/simulate.ts';
 import { planningServer } from '../../../helpers/planning-server.ts';
@@ -19,7 +19,9 @@ function simulated(loaded: Loaded) {
     warnings: loaded.warnings.map(({ why }) => why).join('\n'),
     /** The rows of each node of each statement, run alone. */
     rows: () =>
-      analyzed(loaded.scenario, 'work').map((each) => each?.analyzed?.nodes.map((n) => n.rows)),
+      analyzeTransaction(loaded.scenario, 'work').map((each) =>
+        each?.analyzed?.nodes.map((n) => n.rows),
+      ),
     buffers: (of: string) =>
       metric(`transactions.work.buffers_hit.${of}`) + metric('transactions.work.buffers_read.min'),
     rowsOf: (table: string) => metric(`servers.main.tables.${table}.live_tuples.end`),

@@ -11,11 +11,11 @@ import { PAGE_BYTES } from '../../hardware/sizes.ts';
 import { formatBytes } from '../../kernel/format.ts';
 import type { ConnectTarget, Scenario } from '../../scenario/model.ts';
 import type { Finding } from '../../scenario/problem.ts';
-import { unbuiltScripts } from '../../scenario/scripts.ts';
+import { scriptRefusals } from '../../scenario/scripts.ts';
 import { standbyFindings } from './standbys.ts';
 import { startFindings } from './start.ts';
 
-export function unbuilt(scenario: Scenario): Finding[] {
+export function refusalsOf(scenario: Scenario): Finding[] {
   return [
     ...room(scenario),
     ...sharedMemory(scenario),
@@ -72,7 +72,7 @@ function workload(scenario: Scenario): Finding[] {
   const { schema, plans, partitions, pgbench } = scenario.workload;
   const findings: Finding[] = [];
   const at = 'workload';
-  if (plans !== null || schema === null) findings.push(...unbuiltScripts(scenario));
+  if (plans !== null || schema === null) findings.push(...scriptRefusals(scenario));
   else {
     const why =
       'its statements have no plans; get them with plansFor from pgherd/plans and pass them ' +
