@@ -185,8 +185,8 @@ claims:
   - id: D224
     says: Replicas unlock read throughput and add replication lag
     source: common advice
-    variant: replicas-reread
-    expect: [throughput.read > 3 * 0.8 * 240, reads.stale > 0]
+    variant: replicas-4
+    expect: [throughput.read > 3 * 0.8 * 240, servers.replica-1.replication.replay_lag.max > 1ms]
   - id: D224-citus
     says: Citus unlocks more writes than one primary's 250 a second, and adds trips to workers
     source: common advice
