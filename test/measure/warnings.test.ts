@@ -103,7 +103,7 @@ describe('no code branches on the wording of a message', () => {
     [
       String.raw`${MESSAGE}[?!]?\.${SEARCH}`,
       String.raw`\.(?:test|exec)\([\w.?!]*${MESSAGE}`,
-      String.raw`\b(?:why|warning|message|title) [!=]== '\S+ `,
+      String.raw`\b(?:why|warning|message|title) [!=]== '[^'\s]+ `,
       String.raw`\bwarnings\s*\.\w+\([^;]{0,80}?\b(?:text\.${SEARCH}|test\(text\))`,
     ].join('|'),
     'g',
