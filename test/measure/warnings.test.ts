@@ -26,8 +26,8 @@ ${more}`;
 
 describe('codes', () => {
   test("a result and its JSON have the scenario's warnings and the run's, with data", () => {
-    const more = 'postgresql: {log_statement: all}\nfaults: [{at: 1s, power_off: pg1}]';
-    const loaded = loadScenario(scenario(more));
+    const more = 'postgresql: {log_statement: all}\nfaults: [{at: 1s, crash: pg1}]';
+    const loaded = loadScenario(scenario(more), { set: ['duration=5s'] });
     expect(loaded.warnings).toMatchObject([{ code: 'ignored-key', line: 9 }]);
     const result = simulate(loaded.runs[0]);
     const [run] = JSON.parse(renderJson({ ...failover, runs: [result] })).runs;
