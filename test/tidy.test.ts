@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, normalize } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { SCRIPTS } from '../src/platform/assets.ts';
-import * as house from './helpers/house.ts';
+import { folderOf } from './helpers/layers.ts';
 import {
   functionsOf,
   importsOf,
@@ -12,6 +12,7 @@ import {
   sourceFile,
   sourceFiles,
 } from './helpers/source.ts';
+import * as rules from './helpers/source-rules.ts';
 
 const LINE = 100;
 
@@ -79,31 +80,9 @@ describe('sizes', () => {
 });
 
 describe('layers', () => {
-  test('imports go downwards only', () => {
-    expect(house.layeringFaults(SOURCES)).toEqual([]);
-  });
-
-  test('no part of the model imports what measures it', () => {
-    const faults = SOURCES.filter(({ path }) => house.MODEL_FOLDERS.includes(house.folderOf(path)!))
-      .filter((file) => importsOf(file).some((target) => target.startsWith('src/measure/')))
-      .map(({ path }) => path);
-    expect(faults).toEqual([]);
-  });
-
-  test('from kernel to scenario nothing imports from Node', () => {
-    const faults = SOURCES.filter(({ path }) =>
-      house.DETERMINISTIC_FOLDERS.includes(house.folderOf(path)!),
-    ).flatMap((file) =>
-      importsOf(file)
-        .filter((target) => target.startsWith('node:'))
-        .map((target) => `${file.path} imports ${target}: have it handed in`),
-    );
-    expect(faults).toEqual([]);
-  });
-
   test('the kernel knows no word of the subject', () => {
     const faults = pathsUnder('src/kernel').flatMap((path) =>
-      house.subjectFaults(path, readFileSync(join(ROOT, path), 'utf8')),
+      rules.subjectFaults(path, readFileSync(join(ROOT, path), 'utf8')),
     );
     expect(faults).toEqual([]);
   });
@@ -111,7 +90,7 @@ describe('layers', () => {
 
 describe('repeatability', () => {
   test('nothing in a run depends on the machine', () => {
-    expect(SOURCES.flatMap(house.repeatabilityFaults)).toEqual([]);
+    expect(SOURCES.flatMap(rules.repeatabilityFaults)).toEqual([]);
   });
 });
 
@@ -120,12 +99,12 @@ const AHEAD: readonly string[] = [];
 
 describe('finish', () => {
   test('no test is left out, no type is forced, no work is left for later', () => {
-    expect(FILES.flatMap(house.unfinishedFaults)).toEqual([]);
+    expect(FILES.flatMap(rules.unfinishedFaults)).toEqual([]);
   });
 
   test('the README of each folder of the model ends with what is left out', () => {
-    const inhabited = new Set(SOURCES.map(({ path }) => house.folderOf(path)));
-    const faults = house.DETERMINISTIC_FOLDERS.filter((folder) => inhabited.has(folder)).filter(
+    const inhabited = new Set(SOURCES.map(({ path }) => folderOf(path)));
+    const faults = rules.DETERMINISTIC_FOLDERS.filter((folder) => inhabited.has(folder)).filter(
       (folder) => {
         const readme = join(ROOT, 'src', folder, 'README.md');
         if (!existsSync(readme)) return true;
@@ -182,7 +161,7 @@ describe('finish', () => {
 
 describe('these rules find what they look for', () => {
   const faultsOf = (path: string, text: string) =>
-    house.repeatabilityFaults(sourceFile(path, text));
+    rules.repeatabilityFaults(sourceFile(path, text));
 
   test.each([
     ['const t = new Date();', 'Date'],
@@ -217,22 +196,6 @@ describe('these rules find what they look for', () => {
     expect(faultsOf('src/workload/x.ts', text)).toEqual([]);
   });
 
-  test('imports upwards, sideways in both directions, and to nowhere', () => {
-    const faults = house.layeringFaults([
-      sourceFile('src/kernel/a.ts', "import { Host } from '../hardware/host.ts';"),
-      sourceFile('src/ha/a.ts', "import type { Route } from '../routing/a.ts';"),
-      sourceFile('src/routing/a.ts', "export * from '../ha/a.ts';"),
-      sourceFile('src/attic/a.ts', "import '../kernel/a.ts'; // import '../cli/x.ts'"),
-      sourceFile('src/report/a.ts', "import { run } from '../scenario/run.ts';"),
-    ]);
-    expect(faults).toEqual([
-      'src/kernel/a.ts imports src/hardware/host.ts: hardware is above kernel',
-      'src/attic/a.ts: no storey for the folder attic',
-      'src/ha/a.ts imports src/routing/a.ts, and back',
-      'src/routing/a.ts imports src/ha/a.ts, and back',
-    ]);
-  });
-
   test('the length of functions, methods and arrows, whatever their heads look like', () => {
     const text = [
       'export function one(a: number): void {',
@@ -262,8 +225,8 @@ describe('these rules find what they look for', () => {
   });
 
   test('words of the subject and unfinished work', () => {
-    expect(house.subjectFaults('x', 'the WAL of pg1')).toHaveLength(2);
+    expect(rules.subjectFaults('x', 'the WAL of pg1')).toHaveLength(2);
     const left = ['// TO', 'DO later\n', 'test.on', 'ly(1); x as a', 'ny'].join('');
-    expect(house.unfinishedFaults(sourceFile('test/x.ts', left))).toHaveLength(3);
+    expect(rules.unfinishedFaults(sourceFile('test/x.ts', left))).toHaveLength(3);
   });
 });

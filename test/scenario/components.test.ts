@@ -8,9 +8,16 @@ import { load } from './support.ts';
 const FOLDER = 'src/components/';
 const CATALOG = `${FOLDER}catalog.ts`;
 const SHARED = [
-  ...['catalog.ts', 'component.ts', 'parts.ts'],
+  ...['catalog.ts', 'component.ts', 'helpers.ts', 'language.ts', 'endpoints.ts', 'database.ts'],
+  ...[
+    'charges.ts',
+    'free-hosts.ts',
+    'outage-causes.ts',
+    'suggested-settings.ts',
+    'fencing/build.ts',
+  ],
   ...['managers/catalog.ts', 'managers/manager.ts', 'managers/clusters.ts', 'stores/catalog.ts'],
-  ...['storage/catalog.ts', 'storage/kind.ts'],
+  ...['storage/catalog.ts', 'storage/kind.ts', 'faults/catalog.ts', 'faults/definition.ts'],
 ].map((name) => FOLDER + name);
 /** An importer reads one tool's configuration, so it may use that tool's schema. */
 const FILES = sourceFiles('src', 'bench/reference').filter(
@@ -38,9 +45,9 @@ describe('imports', () => {
   });
 
   test('the check finds an import of a single component', () => {
-    const text = "import { dns } from './components/dns.ts';\nimport './components/catalog.ts';";
-    expect(singleImports([sourceFile('src/scenario/x.ts', text)])).toEqual([
-      'src/scenario/x.ts imports src/components/dns.ts',
+    const text = "import { dns } from '../components/dns.ts';\nimport '../components/catalog.ts';";
+    expect(singleImports([sourceFile('src/run/x.ts', text)])).toEqual([
+      'src/run/x.ts imports src/components/dns.ts',
     ]);
   });
 

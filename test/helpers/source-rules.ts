@@ -1,67 +1,10 @@
-import { importsOf, lineOf, type SourceFile } from './source.ts';
+import { folderOf, upTo } from './layers.ts';
+import { lineOf, type SourceFile } from './source.ts';
 
-/** The layers of the codebase, lowest first. A folder imports only from its layer and below. */
-export const STOREYS: readonly (readonly string[])[] = [
-  ['kernel'],
-  ['hardware'],
-  ['storage'],
-  ['postgres'],
-  ['replication'],
-  ['ha', 'routing', 'pooling', 'scaling', 'caching', 'serverless'],
-  ['sharding'],
-  ['workload', 'faults'],
-  ['measure'],
-  ['scenario'],
-  ['sizing'],
-  ['report', 'testing', 'calibrate', 'import'],
-  ['player'],
-  ['cli'],
-];
-
-export const storeyOf = (folder: string): number =>
-  STOREYS.findIndex((storey) => storey.includes(folder));
-
-const upTo = (folder: string) => STOREYS.slice(0, storeyOf(folder) + 1).flat();
-
-/** The simulated system, which must not depend on the code that measures it. */
-export const MODEL_FOLDERS = upTo('faults');
 /** The folders that compute a run, which must give the same bits on every host and in a browser. */
-export const DETERMINISTIC_FOLDERS = upTo('scenario');
-
-/** Returns `kernel` for `src/kernel/time.ts`, or null for a path outside the folders of `src`. */
-export function folderOf(path: string): string | null {
-  return /^src\/([^/]+)\//.exec(path)?.[1] ?? null;
-}
-
-/** Returns a message for each import that goes upwards or forms a cycle within a layer. */
-export function layeringFaults(files: readonly SourceFile[]): string[] {
-  const faults: string[] = [];
-  const sideways = new Map<string, string>();
-  for (const file of files) {
-    const from = folderOf(file.path);
-    if (from === null) continue;
-    if (storeyOf(from) < 0) {
-      faults.push(`${file.path}: no storey for the folder ${from}`);
-      continue;
-    }
-    for (const target of importsOf(file)) {
-      const to = folderOf(target);
-      if (to === null) {
-        if (/^src\/[^/]+$/.test(target) && DETERMINISTIC_FOLDERS.includes(from)) {
-          faults.push(`${file.path} imports ${target} from above`);
-        }
-      } else if (storeyOf(to) > storeyOf(from)) {
-        faults.push(`${file.path} imports ${target}: ${to} is above ${from}`);
-      } else if (to !== from && storeyOf(to) === storeyOf(from)) {
-        sideways.set(`${from} ${to}`, `${file.path} imports ${target}`);
-      }
-    }
-  }
-  for (const [pair, fault] of sideways) {
-    if (sideways.has(pair.split(' ').reverse().join(' '))) faults.push(`${fault}, and back`);
-  }
-  return faults;
-}
+export const DETERMINISTIC_FOLDERS = upTo('run').filter(
+  (folder) => !['platform', 'sql/parse', 'sql/planner'].includes(folder),
+);
 
 interface Ban {
   readonly pattern: RegExp;

@@ -1,0 +1,89 @@
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import {
+  folderOf,
+  importCycles,
+  LAYERS,
+  nodeImports,
+  upTo,
+  upwardImports,
+} from './helpers/layers.ts';
+import { ROOT, sourceFile, sourceFiles } from './helpers/source.ts';
+
+const SOURCES = sourceFiles('src');
+
+describe('import rules', () => {
+  test('a folder imports only from those before it', () => {
+    expect(upwardImports(SOURCES)).toEqual([]);
+    const folders = new Set(SOURCES.map(({ path }) => folderOf(path)));
+    expect(LAYERS.filter((folder) => !folders.has(folder))).toEqual([]);
+  });
+
+  test('the studies, and all that they use, run without Node', () => {
+    expect(nodeImports(SOURCES)).toEqual([]);
+  });
+
+  test('no import cycle outside postgres/ has more than 30 files', () => {
+    const cycles = importCycles(SOURCES).filter(([first]) => folderOf(first) !== 'postgres');
+    expect(cycles.filter((cycle) => cycle.length > 30)).toEqual([]);
+  });
+
+  test('from sql/ on, no folder has more than 28 loose files', () => {
+    const counts = new Map<string, number>();
+    for (const { path } of SOURCES.filter(
+      (file) => !upTo('workload').includes(folderOf(file.path)),
+    ))
+      counts.set(dirname(path), (counts.get(dirname(path)) ?? 0) + 1);
+    expect([...counts].filter(([, count]) => count > 28)).toEqual([]);
+  });
+
+  // Without the catalog's declarations, a use of a component's keys or fields is a type error.
+  test('the scenario language compiles without the components', () => {
+    const folder = mkdtempSync(join(tmpdir(), 'pgherd-language-'));
+    const project = {
+      extends: join(ROOT, 'tsconfig.json'),
+      compilerOptions: { typeRoots: [join(ROOT, 'node_modules/@types')] },
+      include: [join(ROOT, 'src/scenario'), join(ROOT, 'src/*.d.ts')],
+    };
+    writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(project));
+    const { status, stdout } = spawnSync('npx', ['tsc', '-p', folder], {
+      cwd: ROOT,
+      encoding: 'utf8',
+    });
+    rmSync(folder, { recursive: true });
+    expect({ status, stdout }).toEqual({ status: 0, stdout: '' });
+  });
+});
+
+describe('the rules find what they look for', () => {
+  test('imports upwards, also of types, and an unknown folder', () => {
+    const files = [
+      sourceFile('src/scenario/a.ts', "import type { A } from '../components/catalog.ts';"),
+      sourceFile('src/sql/script/a.ts', "export * from '../compile/a.ts';"),
+      sourceFile('src/run/a.ts', "const api = await import('../index.ts');"),
+      sourceFile('src/attic/a.ts', "import '../kernel/a.ts';"),
+      sourceFile('src/report/a.ts', "import '../run/a.ts'; // import '../cli/x.ts'"),
+    ];
+    expect(upwardImports(files).map((message) => message.split(/[ :]/)[0])).toEqual(
+      files.slice(0, 4).map(({ path }) => path),
+    );
+  });
+
+  test('imports of Node, direct or through a folder that needs it', () => {
+    const files = [
+      sourceFile('src/studies/a.ts', "import 'node:fs';"),
+      sourceFile('src/run/a.ts', "import '../sql/planner/cache.ts';"),
+      sourceFile('src/sql/planner/a.ts', "import 'node:fs';"),
+    ];
+    expect(nodeImports(files)).toHaveLength(2);
+  });
+
+  test('a cycle, without the files that only lead to it', () => {
+    const file = (name, next) => sourceFile(`src/run/${name}.ts`, `import './${next}.ts';`);
+    const files = [file('a', 'b'), file('b', 'c'), file('c', 'b')];
+    expect(importCycles(files)).toEqual([['src/run/b.ts', 'src/run/c.ts']]);
+  });
+});

@@ -1,0 +1,59 @@
+/** The import rules that `src/README.md` states. Each function returns one message per breach. */
+import { importsOf, type SourceFile } from './source.ts';
+
+/** The folders of `src`, lowest first. A folder imports only from those before it. */
+export const LAYERS = [
+  ...['platform', 'kernel', 'hardware', 'storage', 'postgres', 'replication', 'ha', 'routing'],
+  ...['pooling', 'caching', 'serverless', 'sharding', 'faults', 'workload'],
+  ...['sql/parse', 'sql/script', 'sql/compile', 'sql/planner'],
+  ...['measure', 'scenario', 'components', 'run', 'studies'],
+  ...['import', 'calibrate', 'testing', 'report', 'player', 'workers', 'cli'],
+];
+
+export const upTo = (folder: string) => LAYERS.slice(0, LAYERS.indexOf(folder) + 1);
+
+/** Returns `kernel` for `src/kernel/time.ts`, or null for a path outside the folders of `src`. */
+export function folderOf(path: string): string | null {
+  return /^src\/((?:sql\/)?[^/]+)\//.exec(path)?.[1] ?? null;
+}
+
+export function upwardImports(files: readonly SourceFile[]): string[] {
+  return files.flatMap((file) => {
+    const from = folderOf(file.path);
+    if (from === null) return [];
+    if (!LAYERS.includes(from)) return [`${file.path}: the folder ${from} is not in LAYERS`];
+    return importsOf(file)
+      .filter((target) => target.startsWith('src/') && !upTo(from).includes(folderOf(target)!))
+      .map((target) => `${file.path} imports ${target}, which is above ${from}`);
+  });
+}
+
+const NEEDS_NODE = ['platform', 'sql/planner'];
+
+/** Finds the imports that would keep a study from running in a browser. */
+export function nodeImports(files: readonly SourceFile[]): string[] {
+  const portable = upTo('studies').filter((folder) => !NEEDS_NODE.includes(folder));
+  return files
+    .filter(({ path }) => portable.includes(folderOf(path)!))
+    .flatMap((file) =>
+      importsOf(file)
+        .filter((target) => target.startsWith('node:') || NEEDS_NODE.includes(folderOf(target)!))
+        .map((target) => `${file.path} imports ${target}, which needs Node`),
+    );
+}
+
+/** Returns each set of files that all import one another, directly or not. Types count. */
+export function importCycles(files: readonly SourceFile[]): string[][] {
+  const imports = new Map(files.map((file) => [file.path, importsOf(file)]));
+  const reach = new Map(
+    files.map(({ path }) => {
+      const reached = new Set(imports.get(path));
+      for (const each of reached) for (const next of imports.get(each) ?? []) reached.add(next);
+      return [path, reached];
+    }),
+  );
+  return [...reach].flatMap(([path, reached]) => {
+    const cycle = [...reached].filter((other) => reach.get(other)?.has(path)).sort();
+    return cycle[0] === path ? [cycle] : [];
+  });
+}
