@@ -71,6 +71,9 @@ export const catalog: Catalog = {
   events: (file) => COMPONENTS.flatMap((each) => each.events?.(file) ?? []),
   metricSubjects: (fields) =>
     Object.assign({}, ...COMPONENTS.map((each) => each.metricSubjects?.(fields))),
+  isPublished: ({ logical, multiPrimary }, table) =>
+    multiPrimary !== null ||
+    [...logical.values()].some(({ tables }) => tables?.includes(table) ?? true),
   hasManager: (fields) => managerOf(fields).manager !== undefined,
   serverPrice,
   hardwareOf: (fault) => definitionOf(fault).hardware?.(fault),

@@ -100,7 +100,7 @@ export function closeCalls(
 type Referenced = RunResult | Refused | undefined;
 
 /**
- * Returns `result` with the checks and claims that name a run decided, and the verdict that follows.
+ * Returns `result` with the checks and claims that name a run decided, and the resulting verdict.
  * `outcomeOf` is called once for each other run that they name.
  */
 export function judgeReferences<Result extends RunResult>(

@@ -33,7 +33,7 @@ export interface Catalog {
   expand(expansion: Expansion): void;
   /** Returns the file's HA manager, if it has one, with its section. */
   managerIn(file: ScenarioFile): { manager: ManagerRules | undefined; given: object };
-  /** Returns the error for an endpoint of `section` that users may expect but that does not exist. */
+  /** Returns the error for an endpoint that users may expect of `section`, but that it lacks. */
   missingEndpoint(section: string): string | undefined;
   /** Marks the servers that the HA manager does not run. */
   withUnmanaged(context: Context, servers: Servers): Servers;
@@ -52,6 +52,8 @@ export interface Catalog {
   /** Returns the values of the placeholders in the components' metrics. */
   metricSubjects(fields: ComponentFields): MetricSubjects;
 
+  /** Whether logical replication carries a table's changes to another server. */
+  isPublished(fields: ComponentFields, table: string): boolean;
   hasManager(fields: ComponentFields): boolean;
   /** Returns the monthly price of a server's machine in US dollars, or null if it is unknown. */
   serverPrice(fields: ComponentFields, machine: Machine): number | null;

@@ -24,7 +24,7 @@ export type Normalized =
 
 /**
  * Validates and resolves the values of one document, which `--set` and a variant have already
- * changed. The files that it names and pasted configuration are expanded before the schema is checked.
+ * changed. Files and pasted configuration are expanded before the schema is checked.
  */
 export function normalize(document: ScenarioDocument, options: PipelineOptions): Normalized {
   const { catalog } = options;

@@ -143,9 +143,10 @@ describe('Ctrl-C', () => {
     ['just before, with the handler still to run', signal, ''],
     ['earlier, with the handler done', `${signal}; await setTimeout(50)`, ''],
   ])('ends an endless computation when it arrives %s', (_, before, during) => {
+    const module = new URL('platform/interrupt.js', DIST);
     const program = `
       import { setTimeout } from 'node:timers/promises';
-      import { interruptedBySignal, interruptibly } from '${new URL('platform/interrupt.js', DIST)}';
+      import { interruptedBySignal, interruptibly } from '${module}';
       interruptedBySignal();
       ${before};
       await interruptibly(() => { ${during}; for (;;); });`;

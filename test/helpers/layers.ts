@@ -3,9 +3,9 @@ import { importsOf, type SourceFile } from './source.ts';
 
 /** The folders of `src`, lowest first. A folder imports only from those before it. */
 export const LAYERS = [
-  ...['platform', 'kernel', 'hardware', 'storage', 'postgres', 'replication', 'ha', 'routing'],
+  ...['kernel', 'hardware', 'storage', 'postgres', 'replication', 'ha', 'routing'],
   ...['pooling', 'caching', 'serverless', 'sharding', 'faults', 'workload'],
-  ...['sql/parse', 'sql/script', 'sql/compile', 'sql/planner'],
+  ...['platform', 'sql/parse', 'sql/script', 'sql/compile', 'sql/planner'],
   ...['measure', 'scenario', 'components', 'run', 'studies'],
   ...['import', 'calibrate', 'testing', 'report', 'player', 'workers', 'cli'],
 ];

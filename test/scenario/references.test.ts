@@ -19,6 +19,7 @@ variants: {${variants}
 ${more}`;
 }
 
+const LAG = 'servers.pg2.replication.replay_lag.max';
 const MORE = 'throughput.tps > 1.5 * base.throughput.tps';
 
 function finished(outcome: ReturnType<typeof simulate>): RunResult {
@@ -58,11 +59,19 @@ describe('loading a check that names a run', () => {
     ],
     [
       scenario('', 'alerts: {a: {when: base.servers.pg1.connections > 1}}'),
-      'x.yaml:6:20: "base.servers.pg1.connections": names a run, but an alert is evaluated during ' +
-        'its own run; use a number',
+      'x.yaml:6:20: "base.servers.pg1.connections": names a run, but an alert is evaluated ' +
+        'during its own run; use a number',
     ],
   ])('locates error %#', (text, message) => {
     expect(problems(text)).toEqual([message]);
+  });
+
+  it('takes the names in a claim from its variant', () => {
+    const more = 'standby: {set: {servers.pg2: {standby_of: pg1}}},';
+    const claim = (variant) =>
+      scenario('', `claims: [{id: a, says: b, variant: ${variant}, expect: ${LAG} < 1s}]`, more);
+    expect(load(claim('standby')).scenario.claims).toHaveLength(1);
+    expect(problems(claim('double'))).toEqual([expect.stringContaining('not a metric of double')]);
   });
 
   it('looks a metric up among the servers of the named run', () => {

@@ -29,7 +29,7 @@ export function lint(scenario: Scenario, file: ScenarioFile, catalog: Catalog): 
     ...withCode('approximated-sql', scriptWarnings(scenario)),
     ...loadWarnings(scenario, file),
     ...withCode('approximated-sql', [...queues, ...rowsFoundAgain(scenario).filter(isNew)]),
-    ...statisticsWarnings(scenario),
+    ...statisticsWarnings(scenario, catalog),
   ];
 }
 

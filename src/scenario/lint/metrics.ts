@@ -53,7 +53,8 @@ const neverStandby: Rule = (name, scenario, catalog) => {
   if (!server || server.standbyOf !== null) return null;
   const standby = [...servers.values()].find(({ standbyOf }) => standbyOf === server.name);
   if (!standby) return `${server.name} is a primary without standbys`;
-  if (faults.length > 0 && (catalog.hasManager(scenario) || faults.length > 1)) return null; // it may rejoin
+  const mayRejoin = faults.length > (catalog.hasManager(scenario) ? 0 : 1);
+  if (mayRejoin) return null;
   return `${server.name} is the primary; name a standby, such as ${standby.name}`;
 };
 

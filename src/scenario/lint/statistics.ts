@@ -14,6 +14,7 @@ import { ginColumns, ginIndexes } from '../../sql/compile/tables/gin-keys.ts';
 import { tableFinder } from '../../sql/compile/tables/names.ts';
 import { toastingOf } from '../../sql/compile/tables/toasting.ts';
 import { DEFAULT_DISTINCT } from '../../sql/script/ddl/schema.ts';
+import type { Catalog } from '../catalog.ts';
 import type { Scenario } from '../model.ts';
 import { type Finding, type WarningFinding, withCode } from '../problem.ts';
 import { plannedScripts } from '../resolve/workload/pgbench-plans.ts';
@@ -27,7 +28,7 @@ const RARELY = 0.2;
 const MANY_ROWS = 100;
 const MOST_LISTED = 3;
 
-export function statisticsWarnings(scenario: Scenario): WarningFinding[] {
+export function statisticsWarnings(scenario: Scenario, components: Catalog): WarningFinding[] {
   const { plans, statistics } = scenario.workload;
   if (plans === null) return [];
   const find = tableFinder(plans.catalog);
@@ -45,7 +46,7 @@ export function statisticsWarnings(scenario: Scenario): WarningFinding[] {
       ...guesses(plans, table),
     ];
     const at = (why: string) => ({ ...place, why, atKey: true });
-    const unsent = unsentValues(scenario, plans, table).map(at);
+    const unsent = unsentValues(scenario, plans, table, components).map(at);
     return [...withCode('guessed-statistics', reasons.map(at)), ...withCode('model-limit', unsent)];
   });
   return [...ofTables, ...withCode('likely-mistake', missingStatements(scenario, plans))];
@@ -139,15 +140,15 @@ function ginGuess(guessed: readonly { index: string; column: string }[]): string
 }
 
 /** Logical replication has rows of their width in the heap, without out-of-line values. */
-function unsentValues(scenario: Scenario, plans: PlanAnswer, table: CatalogTable): string[] {
-  const { logical, multiPrimary } = scenario;
+function unsentValues(
+  scenario: Scenario,
+  plans: PlanAnswer,
+  table: CatalogTable,
+  components: Catalog,
+): string[] {
   const { catalog, facts } = plans;
   const names = [table, ...leavesOf(catalog, table)].map(tableName);
-  const isPublished =
-    multiPrimary !== null ||
-    [...logical.values()].some(({ tables }) => {
-      return tables === null || tables.some((name) => names.includes(name));
-    });
+  const isPublished = names.some((name) => components.isPublished(scenario, name));
   if (!isPublished || toastingOf(table, factsFor(catalog, facts, table)).columns.length === 0) {
     return [];
   }

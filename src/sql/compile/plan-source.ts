@@ -50,9 +50,9 @@ export function haveSameShape(one: PlanNode, other: PlanNode): boolean {
 }
 
 /**
- * The index locks that `partitions/opened-relations.ts` leaves out. The planner locks all indexes of each table that is
- * scanned; a cached plan only those that it reads. Indexes that are only written are not kept
- * locked (execIndexing.c: ExecCloseIndices).
+ * The index locks that `partitions/opened-relations.ts` leaves out. The planner locks all indexes
+ * of each table that is scanned; a cached plan only those that it reads. Indexes that are only
+ * written are not kept locked (execIndexing.c: ExecCloseIndices).
  */
 function indexLocksOf(world: PlannedWorld, plan: PlanNode, isPlanned: boolean): IndexLock[] {
   const nodes = nodesOf(plan);

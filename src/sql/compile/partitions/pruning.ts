@@ -3,8 +3,8 @@
  * sample. Its conditions on the partition key, with parameters in place of the sample's values,
  * select the partitions for other values, which are scanned the same way with the matching index.
  *
- * The key must be a single integer or timestamp (`sql/compile/scans/timestamps.ts`). Not pruned: text keys compared with
- * parameters, which use the sample's partitions, and partitions below a join.
+ * The key must be a single integer or timestamp (`../scans/timestamps.ts`). Not pruned: text keys
+ * compared with parameters, which use the sample's partitions, and partitions below a join.
  */
 import type { Expression } from '../../script/pgbench/expression.ts';
 import type { Environment } from '../../script/pgbench/functions.ts';

@@ -4,8 +4,8 @@
  * referencing rows, or deletes or updates them.
  *
  * References come from the statement's text and parameters: a number identifies a row
- * (`sql/compile/scans/index-entries.ts`), and any other value refers to an arbitrary existing row. An existing row always
- * refers to the same row, derived from its column's `distinct` numbered values.
+ * (`../scans/index-entries.ts`), and any other value refers to an arbitrary existing row. An
+ * existing row always refers to the same row, derived from its column's `distinct` numbered values.
  *
  * Postgres does not plan these queries. They use the referenced key's index and, on the referencing
  * side, an index that starts with the foreign key's columns or else a full scan.
